@@ -135,7 +135,7 @@ func judge(ctx context.Context, c Checker, h *history.History, lim Limits) Resul
 	return res
 }
 
-// judgeOnce runs a checker and reports whether it ended because of the memory limit.
+// judgeOnce runs a checker and reports whether the memory limit ended it before it had found a violation.
 func judgeOnce(ctx context.Context, c Checker, h *history.History, lim Limits) (res Result, full bool) {
 	began := time.Now()
 	ctx, cancel := context.WithTimeoutCause(ctx, lim.Timeout, fmt.Errorf("the limit of %v was reached", lim.Timeout))
@@ -151,7 +151,7 @@ func judgeOnce(ctx context.Context, c Checker, h *history.History, lim Limits) (
 			res.Verdict = Unknown
 		}
 		res.Details = verdict.Clip(res.Details)
-		full = errors.Is(context.Cause(ctx), verdict.ErrMemory)
+		full = res.Verdict != Fail && errors.Is(context.Cause(ctx), verdict.ErrMemory)
 	}()
 	return c.Check(ctx, h, lim), false
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Check judges a whole history. A violation counts only if two searches confirm it. Evidence that doesn't hold when it is checked
+// Check judges a whole history. Evidence that doesn't hold when it is checked
 // again is a bug of Whitewater, and no verdict.
 func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.Result {
 	l := &linear{h: h, rules: lim.Rules(h)}

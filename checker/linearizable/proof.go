@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
@@ -14,15 +15,19 @@ import (
 )
 
 // prove makes a counterexample of a group of keys without an order: of an answer that is certainly wrong, or else of few operations that
-// have no order. The answer at which the search got stuck is the first to suspect.
+// have no order. The answer at which the search got stuck is the first to suspect. The violation stands even if ctx ends: the
+// counterexample is longer then.
 func (l *linear) prove(ctx context.Context, p *component.Part) (*verdict.Counterexample, error) {
-	if p.Due >= 0 {
+	if component.Explain(ctx, p); p.Due >= 0 {
 		due := &l.h.Ops[p.Due]
 		if c := l.stale(ctx, shownKeys(due), due); c != nil {
 			return c, nil
 		}
 	}
-	few := component.Reduce(ctx, p)
+	reducing, cancel := ShareOfTime(ctx, 2) // and confirming
+	defer cancel()
+	few := component.Reduce(reducing, p)
+	cutShort := reducing.Err() != nil
 	var ops []*history.Op
 	for i := range few.Ops {
 		if id := few.Ops[i].ID; id != component.None && len(few.Ops) <= fewOps {
@@ -35,6 +40,9 @@ func (l *linear) prove(ctx context.Context, p *component.Part) (*verdict.Counter
 	c, err := proven(ctx, l.h, few, "")
 	if l.bug(p.Keys, err); c != nil {
 		c.Of = len(p.Ops)
+		if cutShort {
+			c.Notes = append(c.Notes, "there was no time or memory left to reduce it further; raise --checker-timeout or --checker-memory")
+		}
 	}
 	return c, err
 }
@@ -102,42 +110,61 @@ func stale(ctx context.Context, h *history.History, s *component.Suspicion) (*ve
 	if p == nil {
 		return nil, nil
 	}
-	c, err := proven(ctx, &history.History{Meta: h.Meta, Faults: h.Faults, Statuses: h.Statuses, Ops: ops}, p, why)
-	if errors.Is(err, component.ErrUnconfirmed) {
-		return nil, nil
-	}
-	return c, err
+	// Three operations are confirmed in no time, even after a limit was reached.
+	return proven(context.WithoutCancel(ctx), &history.History{Meta: h.Meta, Faults: h.Faults, Statuses: h.Statuses, Ops: ops}, p, why)
 }
 
 // inStore is what the model's own store says beside a value.
 var inStore = regexp.MustCompile(` \(create \d+, mod \d+, version \d+(, lease [0-9a-f]+)?\)`)
 
-// proven makes a counterexample of a few operations without an order, which two searches must confirm. Without a reason, it says at which
-// operation the search got stuck.
+// proven makes a counterexample of a few operations without an order, and asks Porcupine for a second opinion. It fails only if that
+// contradicts the first. Without a reason, it says at which operation the search got stuck.
 func proven(ctx context.Context, h *history.History, few *component.Part, why string) (*verdict.Counterexample, error) {
-	if err := component.Confirm(ctx, few); err != nil {
-		return nil, err
-	}
 	if why == "" {
-		why = fmt.Sprintf("no order of these %s explains their answers", verdict.Count(len(few.Ops), "operation"))
-		if few.Differs != "" {
-			due := &h.Ops[few.Due]
-			why = fmt.Sprintf("no order explains the answer to %s: %s", due.Name(), inStore.ReplaceAllString(few.Differs, ""))
-			if due.Request.Kind == history.Append { // which was searched for as a compare-and-swap
-				why = fmt.Sprintf("no order explains what %s appended to", due.Name())
-			}
-		}
+		why = stuckAt(ctx, h, few)
 	}
-	c := &verdict.Counterexample{Name: few.Keys[0], Why: keysWord(few.Keys) + ": " + why, Notes: append([]string{"confirmed by Porcupine"}, few.Assumed()...)}
-	for i := range few.Ops {
-		if id := few.Ops[i].ID; id != component.None {
+	c := &verdict.Counterexample{Name: few.Keys[0], Why: keysWord(few.Keys) + ": " + why}
+	switch err := component.Confirm(ctx, few); {
+	case errors.Is(err, component.ErrUnconfirmed):
+		c.Notes = []string{"found by one search; Porcupine reached its limit before it could confirm it"}
+	case err != nil:
+		return nil, err
+	default:
+		c.Notes = []string{"confirmed by Porcupine"}
+		c.Files = picture(ctx, h, few)
+	}
+	c.Notes = append(c.Notes, few.Assumed()...)
+	shown := few.Ops
+	if len(shown) > shownOps {
+		at := slices.IndexFunc(shown, func(o component.Op) bool { return o.ID == few.Due })
+		at = min(max(at-shownOps/2, 0), len(shown)-shownOps)
+		shown = shown[at : at+shownOps]
+		c.Notes = append(c.Notes, fmt.Sprintf("only %d of %d operations are shown, around the place where the search got stuck", shownOps, len(few.Ops)))
+	}
+	for i := range shown {
+		if id := shown[i].ID; id != component.None {
 			c.Ops = append(c.Ops, h.Ops[id])
 		}
 	}
 	c.Ops = verdict.InOrder(c.Ops)
 	c.Context = verdict.Around(h, c.Ops)
-	c.Files = picture(ctx, h, few)
 	return c, nil
+}
+
+// shownOps is the most operations in a counterexample that couldn't be reduced.
+const shownOps = 2000
+
+// stuckAt says which answer of a few operations no order explains.
+func stuckAt(ctx context.Context, h *history.History, few *component.Part) string {
+	differs := component.Explain(ctx, few)
+	if differs == "" {
+		return fmt.Sprintf("no order of these %s explains their answers", verdict.Count(len(few.Ops), "operation"))
+	}
+	due := &h.Ops[few.Due]
+	if due.Request.Kind == history.Append { // which was searched for as a compare-and-swap
+		return fmt.Sprintf("no order explains what %s appended to", due.Name())
+	}
+	return fmt.Sprintf("no order explains the answer to %s: %s", due.Name(), inStore.ReplaceAllString(differs, ""))
 }
 
 // pictureTime bounds the drawing of one counterexample.

@@ -2,7 +2,6 @@ package linearizable
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,8 +34,12 @@ func (l *linear) search(ctx context.Context) {
 		return
 	}
 	for i, p := range hard {
-		part, cancel := ShareOfTime(ctx, len(hard)-i+1)
-		if got, err := component.Search(part, p, component.Hard); !l.decide(part, p, got, err) && len(p.Keys) > 1 {
+		share, cancel := ShareOfTime(ctx, len(hard)-i+1)
+		got, err := component.Search(share, p, component.Hard)
+		if got == component.Illegal {
+			share = ctx // a violation may use the time of the remaining groups
+		}
+		if !l.decide(share, p, got, err) && len(p.Keys) > 1 {
 			open = append(open, p)
 		}
 		cancel()
@@ -90,9 +93,9 @@ func (l *linear) decide(ctx context.Context, p *component.Part, got component.Ve
 	return false
 }
 
-// bug records evidence that didn't hold when it was checked again. What wasn't confirmed in time isn't a bug.
+// bug records evidence that didn't hold when it was checked again.
 func (l *linear) bug(keys []string, err error) {
-	if err != nil && !errors.Is(err, component.ErrUnconfirmed) {
+	if err != nil {
 		l.bugs = append(l.bugs, keysWord(keys)+": "+err.Error())
 	}
 }

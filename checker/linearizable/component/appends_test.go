@@ -142,7 +142,7 @@ func TestAppendsTwin(t *testing.T) {
 			h := texted(rand.New(rand.NewPCG(seed, 5)), again)
 			got := true
 			for _, p := range Split(h, certificate.RulesOf(h)) {
-				v, _ := search(ctx, p, Hard)
+				v, _ := Search(ctx, p, Hard)
 				got = got && v == Legal
 			}
 			if want := insearch(h, 0, history.KV{}, false); got != want {

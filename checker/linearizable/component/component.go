@@ -44,10 +44,10 @@ type Part struct {
 	// Lost says why the part cannot be searched at all.
 	Lost string
 
-	// Due is the ID of the operation at which a search got stuck last, and Differs says how its answer differs from the one that it would
-	// have got there.
-	Due     int
-	Differs string
+	// Due is the ID of the operation at which the last search got stuck.
+	Due int
+	// deadEnds is how many the search met before it knew that there is no order.
+	deadEnds int
 
 	*store
 }

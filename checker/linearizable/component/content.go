@@ -1,6 +1,8 @@
 package component
 
 import (
+	"fmt"
+
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -11,6 +13,11 @@ type content struct {
 	cells   []held // by key, and then by lease: not empty if it has ended for good
 	hash    hash
 	changes []change
+	model   model.Evaluator
+}
+
+func newContent(n *names) *content {
+	return &content{names: n, cells: make([]held, len(n.keys)+len(n.leases))}
 }
 
 // held is what a key holds. Its create and mod revisions are not kept: any key that is there has one above 1.
@@ -46,6 +53,9 @@ func (h *hash) flip(a, b, c uint64) {
 	h[0] ^= x
 	h[1] ^= mix(x ^ 0x5851F42D4C957F2D)
 }
+
+// flipOp adds an operation to the hash of a set, or takes it away.
+func (h *hash) flipOp(i int) { h.flip(uint64(i)+1, 2, 3) }
 
 // mix is the last step of SplitMix64, which spreads the bits of a number.
 func mix(x uint64) uint64 {
@@ -110,6 +120,57 @@ func (c *content) Scan(key, end string, each func(history.KV) bool) {
 			return
 		}
 	}
+}
+
+// holds reports whether the keys have the values that an operation needs.
+func (c *content) holds(needs []cell) bool {
+	for _, need := range needs {
+		if need.value != anything && c.cells[need.key].value != need.value {
+			return false
+		}
+	}
+	return true
+}
+
+// numbered is the revision at which every operation is carried out. So every key that exists has a create revision above 1, as in a
+// real store.
+const numbered = 1
+
+// do carries an operation out if its answer is right, and reports whether it is.
+func (c *content) do(o *Op, showsPrev model.ShowsPrev) bool {
+	changes, differs := c.evaluate(o, showsPrev)
+	if differs != "" {
+		return false
+	}
+	c.apply(changes)
+	if o.Once {
+		c.write(c.names.leases[o.Lease], held{version: 1})
+	}
+	return true
+}
+
+// evaluate returns what an operation would change, and how its answer differs from the right one.
+func (c *content) evaluate(o *Op, showsPrev model.ShowsPrev) (changes []model.Change, differs string) {
+	want, changes := c.model.Eval(c, numbered, o.Request)
+	if o.Result != nil {
+		if differs = model.Differs(o.Request, o.Result, &want, showsPrev); differs != "" {
+			return nil, differs
+		}
+	}
+	for i := range changes {
+		if id := changes[i].KV.Lease; c.over(id) {
+			return nil, refused(o, id)
+		}
+	}
+	return changes, ""
+}
+
+// refused is what is wrong with a put under a lease that has ended. If its outcome is unknown, nothing is: the store refused it.
+func refused(o *Op, lease int64) (differs string) {
+	if !o.Maybe {
+		differs = fmt.Sprintf("lease %x had ended", lease)
+	}
+	return differs
 }
 
 // apply makes changes, in a way that back can undo.

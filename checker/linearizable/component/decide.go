@@ -8,25 +8,47 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 )
 
-// Limits on the dead ends that one search remembers, some 40 bytes each.
+// Limits on the dead ends that one search remembers, some 60 bytes each.
 const (
 	Easy = 1 << 14 // what takes more counts as hard
 	Hard = 4 << 20
 )
 
 // Search looks for an order of the part's operations, and gives up after a number of dead ends. An order that it finds is carried out
-// again by other code. An error says that it did not hold.
-func Search(ctx context.Context, p *Part, ends int) (Verdict, error) {
-	if p.Lost != "" || len(p.Ops) > OpsLimit {
+// again by other code. An error says that it did not hold. If there is no order, p.Due is an operation near the cause.
+func Search(ctx context.Context, p *Part, deadEnds int) (Verdict, error) {
+	if p.Lost != "" || len(p.Ops) > OpsLimit || ctx.Err() != nil {
 		return Unknown, nil
 	}
-	verdict, order := search(ctx, p, ends)
-	if verdict == Legal {
-		if err := p.Verify(order); err != nil {
+	problem := newProblem(p)
+	switch got, order, misfit := byZones(problem); {
+	case got == Illegal:
+		p.Due = p.Ops[misfit].ID
+		return Illegal, nil
+	case got == Legal && p.Verify(order) == nil: // zones look only at values, and an answer may say more
+		return Legal, nil
+	}
+	s := newSearch(problem, min(deadEnds, Easy), deciding)
+	got := s.run(ctx)
+	if got == Unknown && len(s.optional) > 0 && problem.finite() {
+		s = newSearch(problem, deadEnds, refuting)
+		if s.run(ctx) == Illegal {
+			got = Illegal
+		}
+	}
+	if got == Unknown && deadEnds > Easy {
+		s = newSearch(problem, deadEnds, deciding)
+		got = s.run(ctx)
+	}
+	switch got {
+	case Illegal:
+		p.Due, p.deadEnds = s.deepest.op, s.cache.size()
+	case Legal:
+		if err := p.Verify(s.order); err != nil {
 			return Unknown, fmt.Errorf("an order of %d operations does not hold: %w", len(p.Ops), err)
 		}
 	}
-	return verdict, nil
+	return got, nil
 }
 
 // Undecided is why a search came to no verdict.
@@ -40,26 +62,41 @@ func (p *Part) Undecided() string {
 	return "too many orders are possible to try them within the limits of time and memory"
 }
 
-// ErrUnconfirmed means that one search found a violation, and no other confirmed it in time. That doesn't count as a violation.
-var ErrUnconfirmed = errors.New("not confirmed in time")
+// Explain is for a part without an order. It sets p.Due to the operation at which the longest partial order ends, and returns how that
+// operation's answer differs from the one it should have got. It returns "" and leaves p.Due alone if that is hard to find out.
+func Explain(ctx context.Context, p *Part) (differs string) {
+	if ctx.Err() != nil {
+		return ""
+	}
+	s := newSearch(newProblem(p), Easy, explaining)
+	if s.run(ctx) != Illegal {
+		return ""
+	}
+	p.Due = s.deepest.op
+	return s.deepest.differs
+}
 
-// Reduce leaves few operations of a part without an order, which have none either.
+// Reduce leaves few operations of a part without an order, which have none either. When ctx ends, it returns what it has by then.
 func Reduce(ctx context.Context, p *Part) *Part {
-	return Shrink(p, func(p *Part) bool {
-		verdict, _ := search(ctx, p, Easy)
-		return verdict == Illegal
+	deadEnds := max(Easy, 2*p.deadEnds) // a smaller part may be as hard as the whole
+	return Shrink(ctx, p, func(p *Part) bool {
+		got, _ := Search(ctx, p, deadEnds)
+		return got == Illegal
 	})
 }
+
+// ErrUnconfirmed means that Porcupine reached a limit before it had an opinion.
+var ErrUnconfirmed = errors.New("not confirmed within the limits")
 
 // Confirm checks that neither Search nor Porcupine finds an order of a few operations. Any other error than ErrUnconfirmed is a bug of
 // Whitewater.
 func Confirm(ctx context.Context, few *Part) error {
-	own, _ := search(ctx, few, Easy)
+	own, _ := Search(ctx, few.with(few.Ops), Easy)
 	switch other := Porcupine(ctx, few); {
 	case own == Legal || other == Legal:
 		return fmt.Errorf("%d suspect operations are in order", len(few.Ops))
-	case own == Unknown || other == Unknown:
-		return fmt.Errorf("%d suspect operations: %w", len(few.Ops), ErrUnconfirmed)
+	case other == Unknown:
+		return ErrUnconfirmed
 	}
 	return nil
 }

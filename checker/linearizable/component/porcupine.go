@@ -12,11 +12,17 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/escape"
 )
 
-// porcupineSteps bounds one search of Porcupine: it remembers every state that it has been in.
-const porcupineSteps = 1 << 20
+// Limits of one search of Porcupine. With each step, it remembers a state and one bit for each operation.
+const (
+	porcupineSteps = 1 << 20
+	porcupineBits  = 1 << 31
+)
 
 // Porcupine searches with Anish Athalye's Porcupine. It shares nothing with Search but the model of the store.
 func Porcupine(ctx context.Context, p *Part) Verdict {
+	if ctx.Err() != nil {
+		return Unknown
+	}
 	m := &modelling{part: p, ctx: ctx}
 	got := porcupine.CheckOperationsTimeout(m.model(nil), p.operations(verdict.Forever), 0)
 	switch {
@@ -47,7 +53,7 @@ func (m *modelling) model(name func(id int) string) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return state{newReplay(m.part), ""} },
 		Step: func(at, in, _ any) (bool, any) {
-			if m.steps++; m.steps > porcupineSteps || m.ctx.Err() != nil {
+			if m.steps++; m.steps > min(porcupineSteps, porcupineBits/len(m.part.Ops)) || m.ctx.Err() != nil {
 				m.stopped = true
 				return false, at
 			}

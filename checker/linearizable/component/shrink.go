@@ -1,6 +1,7 @@
 package component
 
 import (
+	"context"
 	"slices"
 	"sort"
 	"time"
@@ -14,29 +15,36 @@ import (
 // result's being illegal proves that the part is:
 //
 //   - a prefix in time, where what had not returned becomes unknown;
+//   - the time from a write of the only key on, which replaces whatever happened before;
 //   - without a key: transactions that compared it do what they did, ranges do not show it;
 //   - without an operation that changed nothing;
 //   - without what a write was answered, and what it compared: it does what it did, whatever it finds;
 //   - an acknowledged write becomes one of unknown outcome, if nothing needs it then, so that it is left out.
 //
-// illegal decides; where it cannot, it says false. If the part itself is not illegal, it is returned as it is.
-func Shrink(p *Part, illegal func(*Part) bool) *Part {
+// illegal decides; where it cannot, it says false. If the part itself is not illegal, it is returned as it is. When ctx ends,
+// Shrink returns the smallest part so far.
+func Shrink(ctx context.Context, p *Part, illegal func(*Part) bool) *Part {
 	s := &shrinking{part: p, illegal: illegal}
 	if len(p.Ops) > fewOps {
-		s.shortestPrefix()
+		s.shortestPrefix(ctx)
 	}
-	for before := -1; before != s.weight(); {
+	for before := -1; before != s.weight() && ctx.Err() == nil; {
 		before = s.weight()
-		s.dropKeys()
-		s.each(func(o *Op) bool { return o.Result != nil && quiet(o.Request, o.Result) }, func(Op) []Op { return nil })
-		s.each(func(o *Op) bool { return o.Result != nil && !quiet(o.Request, o.Result) }, func(o Op) []Op { return []Op{mute(o)} })
-		s.each(func(o *Op) bool { return !o.Maybe }, func(o Op) []Op { return []Op{unknown(o)} })
+		s.dropKeys(ctx)
+		if len(s.part.Ops) > readable {
+			s.shortSuffix(ctx)
+		}
+		s.each(ctx, func(o *Op) bool { return o.Result != nil && quiet(o.Request, o.Result) }, func(Op) []Op { return nil })
+		s.each(ctx, func(o *Op) bool { return o.Result != nil && !quiet(o.Request, o.Result) }, func(o Op) []Op { return []Op{mute(o)} })
+		s.each(ctx, func(o *Op) bool { return !o.Maybe }, func(o Op) []Op { return []Op{unknown(o)} })
 	}
 	return s.part
 }
 
-// fewOps are not cut in time: that makes writes unknown, and an acknowledged one explains more.
-const fewOps = 64
+const (
+	fewOps   = 64 // so few keep their end: cutting it makes writes unknown, and an acknowledged one explains more
+	readable = 16 // so few keep their beginning, too
+)
 
 type shrinking struct {
 	part    *Part
@@ -113,10 +121,11 @@ func (p *Part) open() (n int) {
 
 // useful is the part without operations of unknown outcome that nothing needs, and without the ends of leases that nothing is put under.
 func (p *Part) useful() *Part {
-	o, under := newOrdering(p), map[int64]bool{}
+	dropped := newDemand(newProblem(p)).dropUseless()
+	under := map[int64]bool{}
 	var ops []Op
 	for i := range p.Ops {
-		if !o.done[i] {
+		if !dropped[i] {
 			ops = append(ops, p.Ops[i])
 			for sub := range model.Requests(p.Ops[i].Request) {
 				under[sub.Lease] = true
@@ -127,7 +136,7 @@ func (p *Part) useful() *Part {
 }
 
 // shortestPrefix finds the earliest moment by whose returns the part is illegal.
-func (s *shrinking) shortestPrefix() {
+func (s *shrinking) shortestPrefix(ctx context.Context) {
 	var ends []time.Duration
 	for i := range s.part.Ops {
 		if !s.part.Ops[i].Maybe {
@@ -137,7 +146,7 @@ func (s *shrinking) shortestPrefix() {
 	slices.Sort(ends)
 	whole := s.part
 	s.cut = true
-	sort.Search(len(ends), func(i int) bool { return s.try(whole.prefix(ends[i])) })
+	sort.Search(len(ends), func(i int) bool { return ctx.Err() == nil && s.try(whole.prefix(ends[i])) })
 	s.cut = false
 }
 
@@ -155,10 +164,63 @@ func (p *Part) prefix(end time.Duration) *Part {
 	return p.with(ops)
 }
 
+// shortSuffix cuts the beginning off a register's operations. It tries the last write, and then ones that lie further and further back.
+func (s *shrinking) shortSuffix(ctx context.Context) {
+	p := s.part
+	if len(p.Keys) > 1 || slices.ContainsFunc(p.Ops, func(o Op) bool { return o.Lease != 0 }) {
+		return
+	}
+	problem := newProblem(p)
+	if len(problem.names.versions) > 0 { // a version counts the earlier writes
+		return
+	}
+	var writes []int
+	for i, o := range p.Ops {
+		if !o.Maybe && mute(o).Request.Kind == history.Put && o.Request.Options == nil {
+			writes = append(writes, i)
+		}
+	}
+	for back := 1; back <= len(writes) && ctx.Err() == nil; back *= 2 {
+		if s.try(problem.suffix(writes[len(writes)-back])) {
+			return
+		}
+	}
+}
+
+// suffix returns the operations from a write on. Those that may lie before the write lose their answers. Of those that certainly do,
+// only the last write of each value that is still needed stays, so that readers can see where the value came from.
+func (p *problem) suffix(write int) *Part {
+	from, to := p.Ops[write].Call, p.Ops[write].Return
+	needed := map[cell]bool{}
+	for i, o := range p.Ops {
+		if o.Call > to {
+			for _, c := range p.facts[i].needs {
+				needed[c] = true
+			}
+		}
+	}
+	var ops []Op
+	for i, o := range slices.Backward(p.Ops) {
+		makes := p.facts[i].makes
+		switch {
+		case o.Maybe || o.Call > to:
+			ops = append(ops, o)
+		case p.facts[i].quiet:
+		case o.Return >= from:
+			ops = append(ops, mute(o))
+		case len(makes) == 1 && needed[makes[0]]:
+			delete(needed, makes[0])
+			ops = append(ops, mute(o))
+		}
+	}
+	slices.Reverse(ops)
+	return p.with(ops)
+}
+
 // dropKeys leaves keys out, one after another.
-func (s *shrinking) dropKeys() {
+func (s *shrinking) dropKeys(ctx context.Context) {
 	for _, key := range s.part.Keys {
-		if len(s.part.Keys) == 1 {
+		if len(s.part.Keys) == 1 || ctx.Err() != nil {
 			return
 		}
 		rest := slices.DeleteFunc(slices.Clone(s.part.Keys), func(k string) bool { return k == key })
@@ -169,9 +231,9 @@ func (s *shrinking) dropKeys() {
 }
 
 // each changes all operations of some kind: first many together, then fewer and fewer.
-func (s *shrinking) each(kind func(*Op) bool, change func(Op) []Op) {
+func (s *shrinking) each(ctx context.Context, kind func(*Op) bool, change func(Op) []Op) {
 	for chunk := max(len(s.part.Ops)/2, 1); chunk > 0; chunk /= 2 {
-		for at := 0; at < len(s.part.Ops); at += chunk {
+		for at := 0; at < len(s.part.Ops) && ctx.Err() == nil; at += chunk {
 			var ops []Op
 			hit := false
 			for i, o := range s.part.Ops {

@@ -13,7 +13,7 @@ import (
 
 // Split sorts a history into its components, the smallest first.
 func Split(h *history.History, rules certificate.Rules) []*Part {
-	s := &splitting{h: h, rules: rules, store: &store{showsPrev: rules.ShowsPrev}, parent: map[string]string{}, leases: map[int64]*tenure{}, of: map[string]*Part{}}
+	s := &splitting{h: h, rules: rules, store: &store{showsPrev: rules.ShowsPrev}, parent: map[string]string{}, leases: map[int64]*leaseUse{}, of: map[string]*Part{}}
 	s.name()
 	s.join()
 	parts := s.parts()
@@ -36,21 +36,21 @@ type splitting struct {
 	store  *store
 	keys   []string          // that are judged, sorted
 	parent map[string]string // of the union of keys
-	leases map[int64]*tenure
+	leases map[int64]*leaseUse
 	of     map[string]*Part // by key
 }
 
-// tenure is what is known of a lease.
-type tenure struct {
+// leaseUse is what is known of a lease.
+type leaseUse struct {
 	grants  []int
 	revokes []int
 	keys    []string // that were put under it
 }
 
-func (s *splitting) lease(id int64) *tenure {
+func (s *splitting) lease(id int64) *leaseUse {
 	t := s.leases[id]
 	if t == nil {
-		t = &tenure{}
+		t = &leaseUse{}
 		s.leases[id] = t
 	}
 	return t

@@ -24,14 +24,14 @@ import (
 // empty store had at first. A write under a lease can leave it too, because its end deletes what the write put there, but not what a
 // later write did.
 type Suspicion struct {
-	Key    string
-	op     *history.Op
-	saw    Text
-	source *history.Op // of the writes that can have left what op saw, the one that returned last
-	newer  *history.Op // of the writes of something else that were over when op was called, the one that was called last
-	left   Text        // by newer
-	late   *history.Op // a write of what op saw that was called after op had returned
-	vain   *history.Op // an operation that asked for what op saw, and can't have left it
+	Key       string
+	op        *history.Op
+	saw       Text
+	source    *history.Op // of the writes that can have left what op saw, the one that returned last
+	newer     *history.Op // of the writes of something else that were over when op was called, the one that was called last
+	left      Text        // by newer
+	late      *history.Op // a write of what op saw that was called after op had returned
+	notSource *history.Op // an operation that asked for what op saw, and can't have left it
 }
 
 // Suspect is for an operation that answered. See must then be called with every operation of the history, in any order.
@@ -66,7 +66,7 @@ func (s *Suspicion) See(op *history.Op) {
 	last, asked := writes[len(writes)-1], slices.ContainsFunc(writes, s.leaves)
 	source := op.Result.Outcome != history.Fail && (s.leaves(last) || asked && !certain)
 	if asked && !source {
-		s.vain = op
+		s.notSource = op
 	}
 	switch {
 	case source && op.Call > s.op.Return:
@@ -149,8 +149,8 @@ func (s *Suspicion) Proof() (few []history.Op, p *Part, why string) {
 		}
 	case s.late != nil:
 		add(s.late, s.saw.written(s.Key), nil)
-	case s.vain != nil:
-		few = append(few, *s.vain)
+	case s.notSource != nil:
+		few = append(few, *s.notSource)
 	}
 	answer := &history.Result{Outcome: history.OK}
 	if !s.saw.Absent {
@@ -185,12 +185,12 @@ func (s *Suspicion) why(possible bool) string {
 		return fmt.Sprintf("%s, but %s, %s, had returned %s%s before it was called", saw, s.newer.Name(), wrote, certificate.Ago(s.op.Call-s.newer.Return), behind)
 	case s.late != nil:
 		return fmt.Sprintf("%s, but returned %s before %s, which wrote it, was called", saw, certificate.Ago(s.late.Call-s.op.Return), s.late.Name())
-	case s.vain == nil:
+	case s.notSource == nil:
 		return saw + ", which was never written"
-	case s.vain.Result.Outcome == history.Fail:
-		return fmt.Sprintf("%s, whose write, op %d, the store had refused (%s)", saw, s.vain.ID, s.vain.Result.Error)
+	case s.notSource.Result.Outcome == history.Fail:
+		return fmt.Sprintf("%s, whose write, op %d, the store had refused (%s)", saw, s.notSource.ID, s.notSource.Result.Error)
 	}
-	return fmt.Sprintf("%s, which %s wrote and replaced before it committed", saw, s.vain.Name())
+	return fmt.Sprintf("%s, which %s wrote and replaced before it committed", saw, s.notSource.Name())
 }
 
 func (t Text) String() string {

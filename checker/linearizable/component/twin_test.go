@@ -2,6 +2,7 @@ package component
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -31,6 +32,30 @@ func tiny(rng *rand.Rand) *history.History {
 	return h
 }
 
+// allAgree checks that every way to decide a part gives a verdict.
+func allAgree(p *Part, want Verdict) error {
+	ctx := context.Background()
+	if got, err := Search(ctx, p, Hard); got != want || err != nil {
+		return fmt.Errorf("the part is found to be %v, want %v (%v)", got, want, err)
+	}
+	problem := newProblem(p)
+	if want == Legal && problem.finite() && newSearch(problem, Hard, refuting).run(ctx) != Legal {
+		return errors.New("a legal part was refuted")
+	}
+	for _, mode := range []mode{deciding, explaining} {
+		s := newSearch(problem, Hard, mode)
+		if got := s.run(ctx); got != want {
+			return fmt.Errorf("the search in mode %d says %v, want %v", mode, got, want)
+		}
+		if want == Legal {
+			if err := p.Verify(s.order); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // The search and Porcupine agree on small histories: gets, puts, deletes, appends, ranges,
 // transactions, range deletes and leases, with unknown outcomes.
 func TestTwins(t *testing.T) {
@@ -43,15 +68,9 @@ func TestTwins(t *testing.T) {
 				continue
 			}
 			want := Porcupine(ctx, p)
-			got, order := search(ctx, p, Hard)
 			verdicts[fmt.Sprint(want, len(p.Keys) > 1)]++
-			if got != want {
-				t.Fatalf("seed %d: the search says %v, Porcupine %v\n%s\n%+v", seed, got, want, h, p.Ops)
-			}
-			if got == Legal {
-				if err := p.Verify(order); err != nil {
-					t.Fatalf("seed %d: %v\n%s", seed, err, h)
-				}
+			if err := allAgree(p, want); err != nil {
+				t.Fatalf("seed %d: %v\n%s\n%+v", seed, err, h, p.Ops)
 			}
 		}
 	}
@@ -69,13 +88,15 @@ func TestShrinkKeepsLegal(t *testing.T) {
 				continue
 			}
 			legal := Porcupine(ctx, p) == Legal
-			few := Shrink(p, func(q *Part) bool {
+			keepsLegal := func(q *Part) bool {
 				illegal := Porcupine(ctx, q) == Illegal
 				if legal && illegal {
 					t.Fatalf("seed %d: shrinking broke what was legal\n%s\n%+v\n%+v", seed, h, p.Ops, q.Ops)
 				}
 				return illegal
-			})
+			}
+			(&shrinking{part: p, illegal: keepsLegal}).shortSuffix(ctx) // which Shrink doesn't try on so few operations
+			few := Shrink(ctx, p, keepsLegal)
 			if !legal {
 				shrunk++
 				if Porcupine(ctx, few) != Illegal {
