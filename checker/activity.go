@@ -37,9 +37,12 @@ func checkActivity(_ context.Context, h *history.History, _ Limits) Result {
 			continue // many requests of users are meant to be refused; see checkAuth
 		}
 		all[op.Request.Kind]++
-		if op.Result.Outcome == history.OK {
+		switch {
+		case op.Result.Outcome == history.OK:
 			ok[op.Request.Kind]++
 			total++
+		case expectedRefusal(op):
+			ok[op.Request.Kind]++
 		}
 	}
 	if total < enoughOps {
@@ -57,6 +60,24 @@ func checkActivity(_ context.Context, h *history.History, _ Limits) Result {
 		summary += fmt.Sprintf("; %s without a majority are not counted", certificate.Ago(lost))
 	}
 	return f.done(len(h.Ops), summary, "")
+}
+
+// expectedRefusal reports whether a refusal is the store's proper answer to a request that cleans up or has come too late. A workload
+// can't avoid these, and they show as much as a success does. Other refusals don't count: if no read or write of a kind succeeds,
+// nothing is known about that kind.
+func expectedRefusal(op *history.Op) bool {
+	if op.Result.Outcome != history.Fail {
+		return false
+	}
+	switch op.Request.Kind {
+	case history.Revoke, history.KeepAlive:
+		return op.Result.Error == "lease not found"
+	case history.Proclaim:
+		return op.Result.Error == "not elected"
+	case history.Compact:
+		return op.Result.Error == "compacted"
+	}
+	return false
 }
 
 // underLoad reports whether an operation was under way during the load: a store that can't keep up spends the load on operations that were

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -23,9 +22,7 @@ var everything = history.Need{Key: "", End: "\x00", Write: true}
 // answers are right, and so they are after a change with an unknown outcome.
 func checkAuth(_ context.Context, h *history.History, lim Limits) Result {
 	f := newFindings(h)
-	if !lim.Strict {
-		f.known = known.Unmistakable(&h.Meta, "auth")
-	}
+	f.setAsideKnown("auth", lim)
 	if !slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Request.User != "" }) {
 		return f.done(0, "", "no requests of users")
 	}

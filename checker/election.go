@@ -3,10 +3,12 @@ package checker
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sort"
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -15,6 +17,7 @@ import (
 // leader's key existed then and that no older candidate's did; a request for the leader returns the oldest candidate.
 func checkElection(_ context.Context, h *history.History, lim Limits) Result {
 	f := newFindings(h)
+	f.setAsideKnown("election", lim)
 	e := &election{findings: f, wins: wins(h)}
 	for i := range h.Ops {
 		op := &h.Ops[i]
@@ -33,9 +36,12 @@ func checkElection(_ context.Context, h *history.History, lim Limits) Result {
 			continue
 		}
 		if e.count++; e.x == nil {
-			e.x = newContests(lim, h)
+			e.x, e.used = newContests(lim, h), leaderKeyUses(h)
 		}
 		judge(op)
+	}
+	if e.x != nil {
+		f.keptWaiting(e.x, "election", history.Campaign)
 	}
 	return f.done(e.count, fmt.Sprintf("%d campaigns, proclamations, and queries: one leader at each revision, the oldest candidate", e.count), "no election was held")
 }
@@ -43,7 +49,8 @@ func checkElection(_ context.Context, h *history.History, lim Limits) Result {
 type election struct {
 	*findings
 	x     *contests
-	wins  map[string][]win // by election, in the order of winning
+	wins  map[string][]win      // by election, in the order of winning
+	used  map[int64]*history.Op // by lease: the first answered request with which a winner used or gave up its key
 	count int
 }
 
@@ -73,8 +80,26 @@ func wins(h *history.History) map[string][]win {
 	return all
 }
 
-// campaigned: the answer names a key that was created at the revision it says. When it came the candidate led; what
-// others did later with older keys is judged where they did it.
+// leaderKeyUses returns, by lease, the first answered proclamation, resignation, or revocation.
+func leaderKeyUses(h *history.History) map[int64]*history.Op {
+	uses := map[int64]*history.Op{}
+	for i := range h.Ops {
+		op := &h.Ops[i]
+		lease := op.Request.Lease
+		if key := op.Request.Leader; key != nil {
+			lease = key.Lease
+		} else if op.Request.Kind != history.Revoke {
+			continue
+		}
+		if op.Result.Outcome == history.OK && op.Result.Header.Revision > 0 && uses[lease] == nil {
+			uses[lease] = op
+		}
+	}
+	return uses
+}
+
+// campaigned checks that the answer names a key that was created at the revision it says, and that this key was the oldest at some
+// revision.
 func (e *election) campaigned(op *history.Op) {
 	key := op.Result.Leader
 	if key == nil {
@@ -84,7 +109,41 @@ func (e *election) campaigned(op *history.Op) {
 		if l.created > key.Rev && l.deleted == 0 && key.Rev > 0 {
 			e.fail("wrong-leader-key", fmt.Sprintf("op %d won with %s of revision %d, but the key is %s", op.ID, key.Key, key.Rev, l), []history.Op{*op})
 		}
+		if l.created != key.Rev || l.deleted == 0 {
+			continue
+		}
+		if older, ok := e.x.olderContender(contest(key.Key), l, l.deleted); ok {
+			e.neverOldest(op, l, older)
+		}
 	}
+}
+
+// neverOldest reports a campaign that was won although an older candidate outlived the winner's key. The rule needs no clock: at no
+// revision was that key the oldest.
+func (e *election) neverOldest(op *history.Op, mine, older life) {
+	if use := e.used[op.Request.Lease]; use != nil && use.Call > op.Return && use.Result.Header.Revision <= mine.deleted {
+		e.fail("won-too-early", fmt.Sprintf("op %d won with %s, while an older candidate was there: %s", op.ID, mine, older), e.x.with(older, op))
+		return
+	}
+	const kind = "won-without-key"
+	// A jump of the leader's clock ends all leases at once, so every run with such a fault would end with this known bug.
+	if bug := e.known["kept-waiting"]; bug != nil && clockShifted(e.h, op) {
+		bug.Findings++
+		return
+	}
+	why := fmt.Sprintf("op %d was answered that it leads %s, but its key had been deleted at revision %d, while it waited behind %s; the next candidate may lead at the same time",
+		op.ID, op.Request.Key, mine.deleted, older)
+	e.fail(kind, why, e.x.with(older, op), append(e.knownNote("election", kind), afterCampaign)...)
+}
+
+// afterCampaign is what a program must do about won-without-key.
+const afterCampaign = "to be safe, cancel a campaign when its session ends, check after winning that the key still exists, and make every write depend on the key's create revision"
+
+// clockShifted reports whether a fault changed a member's clock while an operation was under way, or just before.
+func clockShifted(h *history.History, op *history.Op) bool {
+	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		return f.Does(history.ShiftsClock) && f.Start <= op.Return && verdict.FaultEnd(f) >= op.Call-time.Second
+	})
 }
 
 // proclaimed: at the revision of an acknowledged proclamation its key leads, and no newer candidate had an earlier answer that
@@ -106,7 +165,7 @@ func (e *election) proclaimed(op *history.Op) {
 		e.fail("proclaimed-without-key", fmt.Sprintf("op %d proclaimed at revision %d by a key that was gone: %s", op.ID, rev, l), []history.Op{*op})
 		return
 	}
-	if other, ok := e.x.elder(contest(key.Key), mine, rev); ok && key.Rev > 0 {
+	if other, ok := e.x.olderContender(contest(key.Key), mine, rev); ok && key.Rev > 0 {
 		e.fail("two-leaders", fmt.Sprintf("op %d proclaimed %q at revision %d as %s, while an older candidate was there: %s", op.ID, op.Request.Value, rev, mine, other), e.x.with(other, op))
 	}
 }
@@ -119,7 +178,7 @@ func (e *election) observed(op *history.Op) {
 		return
 	}
 	if len(op.Result.KVs) == 0 {
-		if l, ok := e.x.elder(name, life{created: rev + 1}, rev); ok {
+		if l, ok := e.x.olderContender(name, life{created: rev + 1}, rev); ok {
 			e.fail("leader-not-shown", fmt.Sprintf("op %d was answered at revision %d that %s has no leader, but there was %s", op.ID, rev, op.Request.Key, l), []history.Op{*op})
 		}
 		return
@@ -134,7 +193,7 @@ func (e *election) observed(op *history.Op) {
 		e.fail("leader-gone", fmt.Sprintf("op %d was shown at revision %d a leader that was gone: %s", op.ID, rev, l), []history.Op{*op})
 		return
 	}
-	if other, ok := e.x.elder(name, shown, rev); ok {
+	if other, ok := e.x.olderContender(name, shown, rev); ok {
 		e.fail("wrong-leader", fmt.Sprintf("op %d was shown %s as the leader at revision %d, while an older candidate was there: %s", op.ID, shown, rev, other), []history.Op{*op})
 	}
 }

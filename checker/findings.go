@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -20,6 +21,23 @@ type findings struct {
 
 func newFindings(h *history.History) *findings {
 	return &findings{h: h, byKind: map[string]int{}}
+}
+
+// setAsideKnown makes the unmistakable bugs of the tested release no violations of a check, unless the user wants them to be.
+func (f *findings) setAsideKnown(check string, lim Limits) {
+	if !lim.Strict {
+		f.known = known.Unmistakable(&f.h.Meta, check)
+	}
+}
+
+// knownNote names the bug that certainly causes a kind of finding, for the notes of a counterexample.
+func (f *findings) knownNote(check, kind string) []string {
+	b := known.Causing(&f.h.Meta, check, kind)
+	if b == nil {
+		return nil
+	}
+	bug := b.For(f.h.Meta.Version)
+	return []string{fmt.Sprintf("this is the known bug %s, %s: %s", bug.Bug, bug.Status(), bug.URL)}
 }
 
 // longestSentence is the maximum length of what a finding says: keys and values can be very long.

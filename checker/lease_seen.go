@@ -119,7 +119,7 @@ func deletableFrom(h *history.History, keys []string) map[string]time.Duration {
 					may(sub.Leader.Key, "")
 				}
 			case history.Lock, history.Campaign: // a client that gives up waiting deletes a key named after its lease
-				may(fmt.Sprintf("%s/%x", sub.Key, uint64(sub.Lease)), "")
+				may(contenderKey(sub), "")
 			}
 		}
 	}

@@ -58,6 +58,11 @@ func contest(key string) string {
 	return key[:strings.LastIndexByte(key, '/')+1]
 }
 
+// contenderKey is the key with which a request for a lock or an election waits in line.
+func contenderKey(req *history.Request) string {
+	return fmt.Sprintf("%s/%x", req.Key, uint64(req.Lease))
+}
+
 // contests are all locks or elections. Each contender has a key under the contest's name, and the one that was created first holds it.
 type contests struct {
 	c     *chronicle
@@ -108,8 +113,8 @@ func (x *contests) at(key string, rev int64) (mine life, there bool) {
 	return mine, there
 }
 
-// elder returns a contender whose key is older than another one, and still existed at a revision.
-func (x *contests) elder(name string, than life, rev int64) (life, bool) {
+// olderContender returns a contender whose key is older than another one, and still existed at a revision.
+func (x *contests) olderContender(name string, than life, rev int64) (life, bool) {
 	all := x.of(name)
 	n, _ := slices.BinarySearchFunc(all, than.created, func(l life, created int64) int { return cmp.Compare(l.created, created) })
 	for n--; n >= 0 && all[n].reach >= rev; n-- {

@@ -23,6 +23,7 @@ import (
 // that overlap in time are counted, as what fencing is for, and are no violation.
 func checkLock(_ context.Context, h *history.History, lim Limits) Result {
 	f := newFindings(h)
+	f.setAsideKnown("lock", lim)
 	var grants []int
 	for i := range h.Ops {
 		if op := &h.Ops[i]; op.Request.Kind == history.Lock && op.Result.Outcome == history.OK {
@@ -36,6 +37,7 @@ func checkLock(_ context.Context, h *history.History, lim Limits) Result {
 	for _, i := range grants {
 		f.grant(x, &h.Ops[i])
 	}
+	f.keptWaiting(x, "lock", history.Lock)
 	bare := f.overlaps(grants)
 	pass := "each to the oldest contender, whose key existed"
 	if bare {
@@ -51,17 +53,18 @@ func (f *findings) grant(x *contests, op *history.Op) {
 		return
 	}
 	mine, there := x.at(op.Result.Key, rev)
-	switch other, found := x.elder(name, mine, rev); {
+	switch other, found := x.olderContender(name, mine, rev); {
 	case there && found:
 		f.fail("two-holders", fmt.Sprintf("op %d: %s was granted at revision %d to %s, while an older contender was there: %s", op.ID, op.Request.Key, rev, mine, other), x.with(other, op))
 	case !there && mine.deleted > 0 && x.c.watchedUntil(mine.deleted) >= rev:
-		f.fail("granted-without-key", fmt.Sprintf("op %d: %s was granted at revision %d to a key that was gone: %s", op.ID, op.Request.Key, rev, mine), []history.Op{*op})
+		f.fail("granted-without-key", fmt.Sprintf("op %d: %s was granted at revision %d to a key that was gone: %s", op.ID, op.Request.Key, rev, mine), []history.Op{*op},
+			f.knownNote("lock", "granted-without-key")...)
 	}
 }
 
-// tenure is the time in which a client believes that it holds a lock: from the grant's return to its next request to let
+// holding is the time in which a client believes that it holds a lock: from the grant's return to its next request to let
 // go, or to do without.
-type tenure struct {
+type holding struct {
 	op       *history.Op // the grant
 	from, to time.Duration
 }
@@ -70,19 +73,19 @@ type tenure struct {
 // leases, because then holding it is all that it promises. It reports whether all locks were like that.
 func (f *findings) overlaps(grants []int) (allBare bool) {
 	allBare = true
-	ends, byLock := f.lettingGo(), map[string][]tenure{}
+	ends, byLock := f.lettingGo(), map[string][]holding{}
 	for _, i := range grants {
 		op := &f.h.Ops[i]
 		to, ended := ends[i]
 		if !ended && op.Request.Lease == 0 {
 			to = verdict.Forever
 		}
-		byLock[op.Request.Key] = append(byLock[op.Request.Key], tenure{op, op.Return, max(to, op.Return)})
+		byLock[op.Request.Key] = append(byLock[op.Request.Key], holding{op, op.Return, max(to, op.Return)})
 	}
 	for _, name := range verdict.SortedKeys(byLock) {
 		held := byLock[name]
-		slices.SortFunc(held, func(a, b tenure) int { return cmp.Compare(a.from, b.from) })
-		bare := !slices.ContainsFunc(held, func(t tenure) bool { return t.op.Result.Header.Revision != 0 || t.op.Request.Lease != 0 })
+		slices.SortFunc(held, func(a, b holding) int { return cmp.Compare(a.from, b.from) })
+		bare := !slices.ContainsFunc(held, func(t holding) bool { return t.op.Result.Header.Revision != 0 || t.op.Request.Lease != 0 })
 		allBare = allBare && bare
 		n, longest, example, last := 0, time.Duration(0), "", held[0]
 		for _, next := range held[1:] {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -18,9 +17,7 @@ import (
 // a stream is compared with what other streams, acknowledged writers, and readers saw.
 func checkWatch(ctx context.Context, h *history.History, lim Limits) Result {
 	f := newFindings(h)
-	if !lim.Strict {
-		f.known = known.Unmistakable(&h.Meta, "watch")
-	}
+	f.setAsideKnown("watch", lim)
 	if len(h.Watches) == 0 {
 		return f.done(0, "", "no watch was opened")
 	}

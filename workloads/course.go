@@ -37,6 +37,27 @@ func (c *course) end(then func(history.Op) history.Request) history.Request {
 	return history.Request{Kind: history.Revoke, Lease: c.lease}
 }
 
+// outlast keeps the lease alive for longer than its time to live. Clients that wait for this one lose their leases in that time.
+func (c *course) outlast(then func(history.Op) history.Request) history.Request {
+	const renewals = 5 // each after a third of the time to live
+	left := renewals
+	var renew func(history.Op) history.Request
+	renewed := func(last history.Op) history.Request {
+		if !ok(last) || last.Result.TTL <= 0 {
+			return then(last)
+		}
+		if left--; left == 0 {
+			return c.wait(c.ttl()/3, then)
+		}
+		return c.wait(c.ttl()/3, renew)
+	}
+	renew = func(history.Op) history.Request {
+		c.state = renewed
+		return history.Request{Kind: history.KeepAlive, Lease: c.lease}
+	}
+	return renew(history.Op{})
+}
+
 // pause waits for d on average, between 0 and 2d.
 func (c *course) pause(d time.Duration, then func(history.Op) history.Request) history.Request {
 	return c.wait(time.Duration(c.rng.Int64N(int64(2*d)+1)), then)

@@ -8,13 +8,13 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Election has candidates that campaign, proclaim values while they lead, and resign or revoke their lease. One worker
-// in four only asks who leads.
+// Election has candidates that campaign, proclaim values while they lead, and resign or revoke their lease. With outlast,
+// a leader stays until the leases of the waiting candidates have ended. One worker in four only asks who leads.
 var Election = Workload{
 	Name:   "election",
 	Doc:    "candidates campaign, proclaim and resign; observers ask who leads",
 	Prefix: "election/",
-	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"resign": 70, "revoke": 30}},
+	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"resign": 70, "revoke": 30, "outlast": 0}},
 	Closed: true,
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := &candidate{course: newCourse(p, worker, rng), mix: choose(p.Mix), name: fmt.Sprintf("election/%d", group(worker, 4))}
@@ -59,9 +59,16 @@ func (g *candidate) govern(history.Op) history.Request {
 		g.state = g.proclaimed
 		return history.Request{Kind: history.Proclaim, Leader: g.leader, Value: g.values.next()}
 	}
-	if g.mix.pick(g.rng) == "revoke" {
+	switch g.mix.pick(g.rng) {
+	case "revoke":
 		return g.end(g.start)
+	case "outlast":
+		return g.outlast(g.resign)
 	}
+	return g.resign(history.Op{})
+}
+
+func (g *candidate) resign(history.Op) history.Request {
 	g.state = g.resigned
 	return history.Request{Kind: history.Resign, Leader: g.leader}
 }

@@ -8,17 +8,24 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Lock takes locks, holds them for a while, and releases them.
+// Lock takes locks, holds them for a while, and releases them. With outlast, a holder keeps its lock until the leases of the waiting
+// clients have ended.
 var Lock = Workload{
 	Name:   "lock",
 	Doc:    "locks, taken, held and released",
 	Prefix: "lock/",
-	Params: Params{TTL: 5, Hold: 50 * time.Millisecond},
+	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"release": 100, "outlast": 0}},
 	Closed: true,
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := newLocker(p, worker, rng)
 		g.name = fmt.Sprintf("lock/%d", group(worker, 3))
-		g.inside = func(history.Op) history.Request { return g.pause(g.Hold, g.unlock) }
+		mix := choose(p.Mix)
+		g.inside = func(history.Op) history.Request {
+			if p.Mix["outlast"] > 0 && mix.pick(rng) == "outlast" {
+				return g.outlast(g.unlock)
+			}
+			return g.pause(g.Hold, g.unlock)
+		}
 		return g.next
 	},
 }

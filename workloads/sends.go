@@ -62,15 +62,16 @@ var sends = map[string]map[string][]history.Kind{
 		"":      {history.Grant, history.Put, history.KeepAlive, history.TimeToLive, history.Get, history.Range},
 		"leave": {history.Delete, history.Revoke}, "revoke": {history.Revoke},
 	},
-	"lock":     {"": {history.Grant, history.Lock, history.Unlock, history.Revoke}},
+	"lock":     {"": {history.Grant, history.Lock, history.Unlock, history.Revoke}, "outlast": {history.KeepAlive}},
 	"lock-set": {"": {history.Grant, history.Lock, history.Unlock, history.Revoke, history.Get, history.Put}},
 	"lock-etcd-set": {
 		"":       {history.Grant, history.Lock, history.Unlock, history.Revoke, history.Get, history.Txn},
 		"exists": {history.KeepAlive},
 	},
 	"election": {
-		"":       {history.Grant, history.Campaign, history.Proclaim, history.Leader, history.Revoke},
-		"resign": {history.Resign},
+		"":        {history.Grant, history.Campaign, history.Proclaim, history.Leader, history.Revoke},
+		"resign":  {history.Resign},
+		"outlast": {history.KeepAlive, history.Resign},
 	},
 	"kubernetes": {
 		"create": {history.Txn}, "update": {history.Txn, history.Get}, "delete": {history.Txn, history.Get}, "get": {history.Get},

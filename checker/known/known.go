@@ -3,6 +3,7 @@ package known
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -16,11 +17,19 @@ type Bug struct {
 	Advisory string // name of a security advisory: "GHSA-rfx7-8w68-q57q"
 	Title    string // what goes wrong, in one sentence without a period
 	Affected []Branch
+	// Since is set instead of Affected for a bug that no release has fixed yet: the first branch that has it, such as "3.5".
+	Since    string
 	Findings []Finding // what shows the bug; any one of them is enough
+	// Needs reports whether a run had what it takes for the bug to happen; nil = nothing special.
+	Needs func(*history.History) bool
 	// Unmistakable means that nothing else is known to cause these findings in affected releases. They don't count as
 	// violations then, because otherwise they would hide new bugs. Findings of other bugs are only compared with it.
 	Unmistakable bool
-	Specimen     Specimen
+	// Certain means the same, but the findings stay violations, because only a scenario that aims at the bug runs into it.
+	Certain bool
+	// Harmless are further findings of the bug that break no safety promise. They don't count as violations.
+	Harmless []Finding
+	Specimen Specimen
 }
 
 // Branch is the part of a release branch that has a bug.
@@ -36,8 +45,9 @@ type Finding struct{ Check, Text string }
 // Specimen is how to see a bug: a scenario, a release that has the bug, and the first one that doesn't.
 type Specimen struct {
 	Scenario  string
-	Checks    []string // checks to run; none = all
-	Bad, Good string
+	Checks    []string       // checks to run; none = all
+	Mix       map[string]int // of the workload; nil = the scenario's
+	Bad, Good string         // Good is "" if the bug is still open
 }
 
 // ID is the number of the bug's issue, or the name of its advisory.
@@ -75,6 +85,31 @@ func (b *Bug) FixedFor(version string) string {
 	return ""
 }
 
+// Open reports whether no release has fixed the bug yet.
+func (b *Bug) Open() bool { return b.Since != "" }
+
+// Affects reports whether a release has the bug. An open bug is also assumed in a release whose version isn't known.
+func (b *Bug) Affects(version string) bool {
+	if !b.Open() {
+		return b.FixedFor(version) != ""
+	}
+	return branch(version) == 0 || branch(version) >= branch(b.Since)
+}
+
+// branch numbers the branch of a version so that later ones are greater; 0 = not a version.
+func branch(version string) int {
+	var major, minor int
+	if _, err := fmt.Sscanf(version, "%d.%d", &major, &minor); err != nil {
+		return 0
+	}
+	return 1000*major + minor
+}
+
+// For describes the bug to users of a version.
+func (b *Bug) For(version string) verdict.KnownBug {
+	return verdict.KnownBug{Bug: b.Name(), Title: b.Title, URL: b.URL(), FixedIn: b.FixedFor(version)}
+}
+
 // Shown reports whether a check's result has one of the bug's findings, and returns its text.
 func (b *Bug) Shown(r *verdict.Result) (text string, ok bool) {
 	if r.Verdict != verdict.Fail {
@@ -84,14 +119,31 @@ func (b *Bug) Shown(r *verdict.Result) (text string, ok bool) {
 	for _, c := range r.Counterexample {
 		found = append(found, c.Why)
 	}
-	for _, f := range b.Findings {
-		for _, text := range found {
-			if f.Check == r.Checker && strings.HasPrefix(text, f.Text) {
-				return text, true
-			}
+	for _, text := range found {
+		if b.fits(r.Checker, text) {
+			return text, true
 		}
 	}
 	return "", false
+}
+
+func (b *Bug) fits(check, text string) bool {
+	return slices.ContainsFunc(b.Findings, func(f Finding) bool { return f.Check == check && strings.HasPrefix(text, f.Text) })
+}
+
+// Suspects returns the known bugs that may have caused a run's violation: the release has them, the run had what they need, and its
+// first finding fits. Later findings are mostly consequences of the first, and fit almost anything.
+func Suspects(h *history.History, results []verdict.Result) (bugs []*Bug) {
+	first := slices.IndexFunc(results, func(r verdict.Result) bool { return r.Verdict == verdict.Fail })
+	if first < 0 {
+		return nil
+	}
+	for _, b := range Of(&h.Meta) {
+		if b.fits(results[first].Checker, results[first].Why) && (b.Needs == nil || b.Needs(h)) {
+			bugs = append(bugs, b)
+		}
+	}
+	return bugs
 }
 
 // Of returns the known bugs of the system that a history is from.
@@ -100,7 +152,7 @@ func Of(m *history.Meta) (bugs []*Bug) {
 		return nil
 	}
 	for i := range All {
-		if All[i].FixedFor(m.Version) != "" {
+		if All[i].Affects(m.Version) {
 			bugs = append(bugs, &All[i])
 		}
 	}
@@ -118,20 +170,30 @@ func Find(id string) (*Bug, bool) {
 	return nil, false
 }
 
-// Unmistakable returns the bugs of the tested release that explain findings of a check, by the kind of finding. Nothing else is known to
-// cause these.
+// Unmistakable returns the bugs of the tested release whose findings of a check don't count as violations, by the kind of finding.
 func Unmistakable(m *history.Meta, check string) map[string]*verdict.KnownBug {
 	bugs := map[string]*verdict.KnownBug{}
 	for _, b := range Of(m) {
-		if !b.Unmistakable {
-			continue
+		findings := b.Harmless
+		if b.Unmistakable {
+			findings = slices.Concat(b.Findings, b.Harmless)
 		}
-		bug := &verdict.KnownBug{Bug: b.Name(), Title: b.Title, URL: b.URL(), FixedIn: b.FixedFor(m.Version)}
-		for _, f := range b.Findings {
+		bug := b.For(m.Version)
+		for _, f := range findings {
 			if f.Check == check {
-				bugs[f.Text] = bug
+				bugs[f.Text] = &bug
 			}
 		}
 	}
 	return bugs
+}
+
+// Causing returns the bug of the tested release that certainly causes a kind of finding; nil if there is none.
+func Causing(m *history.Meta, check, kind string) *Bug {
+	for _, b := range Of(m) {
+		if (b.Certain || b.Unmistakable) && b.fits(check, kind) || slices.Contains(b.Harmless, Finding{check, kind}) {
+			return b
+		}
+	}
+	return nil
 }

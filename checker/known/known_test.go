@@ -1,6 +1,7 @@
 package known
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -33,10 +34,10 @@ func TestFixedFor(t *testing.T) {
 func TestSpecimens(t *testing.T) {
 	for i := range All {
 		b := &All[i]
-		if b.FixedFor(b.Specimen.Bad) == "" {
+		if !b.Affects(b.Specimen.Bad) {
 			t.Errorf("%s: %s doesn't have the bug", b.Name(), b.Specimen.Bad)
 		}
-		if b.FixedFor(b.Specimen.Good) != "" {
+		if b.Open() != (b.Specimen.Good == "") || !b.Open() && b.Affects(b.Specimen.Good) {
 			t.Errorf("%s: %s has the bug, too", b.Name(), b.Specimen.Good)
 		}
 		if found, ok := Find(b.Name()); !ok || found != b {
@@ -73,5 +74,50 @@ func TestShown(t *testing.T) {
 	result.Verdict = verdict.Pass
 	if _, ok := lock.Shown(&result); ok {
 		t.Error("a passed check shows a bug")
+	}
+}
+
+func TestOpenBug(t *testing.T) {
+	bug, _ := Find("22376")
+	for version, want := range map[string]bool{"3.4.25": false, "3.5.0": true, "3.10.1": true, "3.8.0-alpha.0": true, "": true} {
+		if got := bug.Affects(version); got != want {
+			t.Errorf("%q: affected = %v", version, got)
+		}
+	}
+	if got := bug.For("3.7.4").Status(); got != "not fixed in any release yet" {
+		t.Errorf("status: %s", got)
+	}
+}
+
+// A bug is named only if the run had what it needs, and the first finding fits.
+func TestSuspects(t *testing.T) {
+	const (
+		three = "meta target=etcd version=3.5.1 nodes=(n1 n2 n3)\n"
+		kill  = "fault 0 [1s 1s 2s 2s] kill leader nodes=(n1) took-effect\n"
+	)
+	diverged := []verdict.Result{
+		{Checker: "linearizable", Verdict: verdict.Fail, Why: "key x: op 3 saw no value"},
+		{Checker: "watch", Verdict: verdict.Fail, Why: "unreliable: watch 1 did not deliver revision 5"},
+	}
+	for text, want := range map[string][]string{
+		three:        nil,
+		three + kill: {"13766"},
+		three + kill + "fault 1 [3s 3s 4s 4s] compact leader nodes=(n1) took-effect": {"13766"},
+		three + "fault 0 [1s 1s 2s 2s] kill-defrag leader nodes=(n1) took-effect":    {"13766", "14685"},
+		three + "fault 0 [1s 1s 2s 2s] pause leader nodes=(n1) took-effect":          {"20418"},
+		"meta target=etcd version=3.5.4 nodes=(n1)\n" + kill:                         {"14370"},
+		"meta target=etcd version=3.7.4 nodes=(n1 n2 n3)\n" + kill:                   nil,
+	} {
+		h, err := history.ParseHistory(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, bug := range Suspects(h, diverged) {
+			got = append(got, bug.ID())
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s\ngot %v, want %v", text, got, want)
+		}
 	}
 }

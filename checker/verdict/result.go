@@ -43,13 +43,21 @@ type Span struct {
 	What string        `json:"what"`
 }
 
-// KnownBug is a bug of the tested release that is known and fixed in a later one.
+// KnownBug is a bug of the tested release that is known.
 type KnownBug struct {
 	Bug      string `json:"bug"` // "etcd 15220"
 	Title    string `json:"title"`
 	URL      string `json:"url"`
-	FixedIn  string `json:"fixed_in"`
+	FixedIn  string `json:"fixed_in"` // "" = no release has fixed it yet
 	Findings int    `json:"findings"` // how often the check saw it
+}
+
+// Status says whether the bug is fixed: "fixed in 3.5.8".
+func (b KnownBug) Status() string {
+	if b.FixedIn == "" {
+		return "not fixed in any release yet"
+	}
+	return "fixed in " + b.FixedIn
 }
 
 // Lines bounds Result.Details; what is left out is counted in the last line.

@@ -44,12 +44,13 @@ func (s *sim) await(life, client context.Context, n *node, req history.Request) 
 	return out, nil
 }
 
-// turn waits until this place is first. It returns false if the place is gone by then.
+// turn waits until this place is first. It returns false as soon as the place is gone.
 func (s *sim) turn(ctx context.Context, n *node, req history.Request, key string, place int64) (bool, error) {
 	if s.bug.jump == nil || !s.bug.jump(s, req.Kind) {
 		first := func() bool {
 			kv, ok := s.first(req.Key, n.revision)
-			return n.revision >= place && (!ok || kv.Create >= place)
+			mine, there := s.store.at(key, n.revision)
+			return n.revision >= place && (!ok || kv.Create >= place || !there || mine.Create != place)
 		}
 		if err := s.until(ctx, first); err != nil {
 			return false, err

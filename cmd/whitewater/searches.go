@@ -168,8 +168,12 @@ func writeSearches(w io.Writer, all []searched) error {
 		if len(times) == 0 {
 			continue
 		}
-		fmt.Fprintf(out, "| %s | %s | [%s](%s): %s | `%s` | %d of %d | %s | %s | %d of %d runs without it |\n", b.Specimen.Bad, b.Specimen.Good, b.ID(), b.URL(),
-			b.Title, b.Specimen.Scenario, successes, len(times), medianTime(times), escape.Markdown(summary.Clip(example, 160)), clean, fixed)
+		fixedIn, without := b.Specimen.Good, fmt.Sprintf("%d of %d runs without it", clean, fixed)
+		if b.Open() {
+			fixedIn, without = "open", "–"
+		}
+		fmt.Fprintf(out, "| %s | %s | [%s](%s): %s | `%s` | %d of %d | %s | %s | %s |\n", b.Specimen.Bad, fixedIn, b.ID(), b.URL(),
+			b.Title, b.Specimen.Scenario, successes, len(times), medianTime(times), escape.Markdown(summary.Clip(example, 160)), without)
 	}
 	return out.Flush()
 }

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"strings"
 	"time"
@@ -51,7 +53,7 @@ func specimensList(a *app) *cobra.Command {
 		}
 		rows := [][]string{{"ID", "RELEASE", "FIXED IN", "SCENARIO", "BUG"}}
 		for _, b := range known.All {
-			rows = append(rows, []string{b.ID(), b.Specimen.Bad, b.Specimen.Good, b.Specimen.Scenario, b.Title})
+			rows = append(rows, []string{b.ID(), b.Specimen.Bad, cmp.Or(b.Specimen.Good, "open"), b.Specimen.Scenario, b.Title})
 		}
 		columns(a.out, rows)
 		return nil
@@ -64,7 +66,7 @@ func specimensRun(a *app) *cobra.Command {
 		Use:   "run ID...|all",
 		Short: "Search for bugs in the releases that have them, and compare with the releases that fixed them",
 		Long: "Run a specimen's scenario on the release with the bug and on the fixed release in turn, each time with a new seed, until the\n" +
-			"bug is found or the budget is spent. The fixed release runs at least once.\n\n" +
+			"bug is found or the budget is spent. The fixed release, if there is one, runs at least once.\n\n" +
 			"The time to find a bug is the time that the release with the bug was running. Each search is added to specimens.jsonl in the\n" +
 			"store, from which `specimens table` makes a table. Exit codes: 0 = all were found, 4 = some were not, 1 = a fixed release has\n" +
 			"the bug, too.",
@@ -152,6 +154,9 @@ func specimenScenario(b *known.Bug, seed uint64) (*scenarios.Scenario, error) {
 	if len(b.Specimen.Checks) > 0 {
 		s.Checks = b.Specimen.Checks
 	}
+	if b.Specimen.Mix != nil {
+		s.Load.Mix = maps.Clone(b.Specimen.Mix)
+	}
 	return s, nil
 }
 
@@ -160,8 +165,8 @@ func specimenScenario(b *known.Bug, seed uint64) (*scenarios.Scenario, error) {
 func search(ctx context.Context, b *known.Bug, s *scenarios.Scenario, budget time.Duration, run func(*scenarios.Scenario) (*reports.Summary, error)) (*searched, error) {
 	f := &searched{Bug: b.Issue, Advisory: b.Advisory, Release: b.Specimen.Bad, FixedIn: b.Specimen.Good, Scenario: s.Name, Seed: s.Seed, Program: program(), Time: time.Now().UTC().Truncate(time.Second)}
 	began := time.Now()
-	for ctx.Err() == nil && (f.Finding == "" || f.FixedRuns == 0) {
-		bad := f.Finding == "" && f.Runs <= f.FixedRuns
+	for ctx.Err() == nil && (f.Finding == "" || f.FixedRuns == 0 && !b.Open()) {
+		bad := b.Open() || f.Finding == "" && f.Runs <= f.FixedRuns
 		if f.Runs > 0 && f.Finding == "" && time.Since(began) >= budget {
 			break
 		}
@@ -188,6 +193,9 @@ func (f *searched) text(w io.Writer) {
 		fmt.Fprintf(w, "✗ etcd %s: the fixed release %s has it, too: %s\n  run %s\n", f.id(), f.FixedIn, f.FixedFinding, f.Run)
 	case f.Finding == "":
 		fmt.Fprintf(w, "? etcd %s: not found in %s in %s, %.0f s, and %d operations\n", f.id(), f.Release, verdict.Count(f.Runs, "run"), f.Seconds, f.Operations)
+	case f.FixedIn == "":
+		fmt.Fprintf(w, "✓ etcd %s: found in %s in run %d, after %.0f s and %d operations; no release has fixed it yet\n  %s\n  run %s\n",
+			f.id(), f.Release, f.Runs, f.Seconds, f.Operations, f.Finding, f.Run)
 	default:
 		fmt.Fprintf(w, "✓ etcd %s: found in %s in run %d, after %.0f s and %d operations; not in %s of %s\n  %s\n  run %s\n",
 			f.id(), f.Release, f.Runs, f.Seconds, f.Operations, verdict.Count(f.FixedRuns, "run"), f.FixedIn, f.Finding, f.Run)

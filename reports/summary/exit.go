@@ -131,7 +131,7 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if behind := s.Backlog(); behind != "" {
 		s.Warnings = append(s.Warnings, behind)
 	}
-	s.Warnings = append(s.Warnings, s.aboutKnown()...)
+	s.Warnings = append(s.Warnings, s.aboutKnown(h)...)
 	for _, r := range s.Checks {
 		s.Warnings = append(s.Warnings, r.Explained...)
 	}
@@ -191,7 +191,7 @@ func (s *Summary) reason(h *history.History, opts Options, f Findings) string {
 	}
 	text := plural(s.count(checker.Pass), "check") + " passed"
 	for _, bug := range s.Known {
-		text += fmt.Sprintf("; known: %s, fixed in %s", bug.Bug, bug.FixedIn)
+		text += fmt.Sprintf("; known: %s, %s", bug.Bug, bug.Status())
 	}
 	if met := len(s.Claims); met > 0 {
 		text += ", " + plural(met, "claim") + " met"

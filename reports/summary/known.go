@@ -2,10 +2,13 @@ package summary
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // knownBugs are those that the checks set aside, each once.
@@ -24,19 +27,28 @@ func knownBugs(results []checker.Result) (all []verdict.KnownBug) {
 	return all
 }
 
-// aboutKnown says which known bugs were seen, and which ones a violation may be.
-func (s *Summary) aboutKnown() (lines []string) {
+// aboutKnown says which known bugs were set aside, and, in one line, which ones a violation may be.
+func (s *Summary) aboutKnown(h *history.History) (lines []string) {
+	suspects := known.Suspects(h, s.Checks)
 	for _, bug := range s.Known {
-		lines = append(lines, fmt.Sprintf("known bug %s: %s (%s). It is fixed in %s and doesn't count as a violation, except with --strict.",
-			bug.Bug, bug.Title, plural(bug.Findings, "finding"), bug.FixedIn))
-	}
-	for _, bug := range known.Of(&s.Meta) {
-		for i := range s.Checks {
-			if _, shown := bug.Shown(&s.Checks[i]); shown {
-				lines = append(lines, fmt.Sprintf("the violation may be the known bug %s, fixed in %s: %s", bug.Name(), bug.FixedFor(s.Meta.Version), bug.Title))
-				break
-			}
+		if !slices.ContainsFunc(suspects, func(b *known.Bug) bool { return b.Name() == bug.Bug }) {
+			lines = append(lines, fmt.Sprintf("known bug %s: %s (%s). It is %s, and doesn't count as a violation here, except with --strict.",
+				bug.Bug, bug.Title, plural(bug.Findings, "finding"), bug.Status()))
 		}
 	}
-	return lines
+	switch len(suspects) {
+	case 0:
+		return lines
+	case 1:
+		bug, verb := suspects[0].For(s.Meta.Version), "may be"
+		if suspects[0].Certain || suspects[0].Unmistakable {
+			verb = "is"
+		}
+		return append(lines, fmt.Sprintf("the violation %s the known bug %s, %s: %s", verb, bug.Bug, bug.Status(), bug.Title))
+	}
+	var names []string
+	for _, b := range suspects {
+		names = append(names, fmt.Sprintf("%s (%s)", b.Name(), b.For(s.Meta.Version).Status()))
+	}
+	return append(lines, "the violation may be one of these known bugs: "+strings.Join(names, ", ")+"; `whitewater specimens list` describes them")
 }

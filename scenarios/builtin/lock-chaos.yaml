@@ -12,6 +12,7 @@ load:
   warmup: 1s
   ttl: 2s
   hold: 700ms
+  mix: { release: 90, outlast: 10 }
 faults:
   random: [kill, pause, partition]
   interval: 4s

@@ -86,7 +86,7 @@ func Reduce(ctx context.Context, p *Part) *Part {
 }
 
 // ErrUnconfirmed means that Porcupine reached a limit before it had an opinion.
-var ErrUnconfirmed = errors.New("not confirmed within the limits")
+var ErrUnconfirmed = errors.New("not confirmed in time")
 
 // Confirm checks that neither Search nor Porcupine finds an order of a few operations. Any other error than ErrUnconfirmed is a bug of
 // Whitewater.

@@ -129,7 +129,7 @@ func TestSources(t *testing.T) {
 
 // unsaid are texts in the sources that no report shows.
 var unsaid = []string{"permission denied", "login refused", "answered by the client", "cannot allocate memory", "out of memory", "another value",
-	"not an extension", "the check is over", "ended leases"}
+	"not an extension", "nil pointer dereference", "the check is over", "ended leases"}
 
 // silent are files without texts for reports: what checks prove, and what is wrong with a certificate, which is a checker's mistake.
 var silent = []string{"catalog.go", "verify.go"}
