@@ -10,13 +10,13 @@ lint:
 race:
 	go test -race ./...
 
-# Every fuzz test for a while: make fuzz FUZZTIME=5m
+# Every fuzz test for a while: make fuzz FUZZTIME=5m. Without a limit, Go spends up to a minute shrinking each new input.
 FUZZTIME ?= 20s
 fuzz:
 	@go list -f '{{.Dir}}' ./... | while read -r dir; do \
 		grep -ho 'func Fuzz[A-Za-z0-9_]*' "$$dir"/*_test.go 2>/dev/null | cut -c6- | while read -r name; do \
 			echo "== $$dir $$name"; \
-			(cd "$$dir" && go test -run '^$$' -fuzz "^$$name$$" -fuzztime $(FUZZTIME) .) || exit 1; \
+			(cd "$$dir" && go test -run '^$$' -fuzz "^$$name$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1x .) || exit 1; \
 		done || exit 1; \
 	done
 
