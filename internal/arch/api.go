@@ -12,7 +12,8 @@ import (
 )
 
 // Public lists the packages whose exported API stays compatible.
-var Public = []string{"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "store", "harness", "reports", "."}
+var Public = []string{"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "store", "harness", "reports", ".",
+	"cluster/drivers", "reports/terminal"}
 
 // API lists what the public packages export, one line each, like Go's own api files:
 //
