@@ -2,7 +2,7 @@
 version: 1
 name: consul
 doc: Consul's key-value store, whose reads have three levels of consistency
-command: [consul, agent, -server, "-bootstrap-expect={nodes}", "-node={id}", "-data-dir={data}", "-config-file=consul.hcl",
+command: [sh, "{here}/member.sh", "-bootstrap-expect={nodes}", "-node={id}", "-data-dir={data}", "-config-file=consul.hcl",
   "-retry-join={n1.address.lan}", -retry-interval=1s, -disable-host-node-id]
 ports: [client, server, lan]
 files:

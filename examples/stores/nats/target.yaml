@@ -18,7 +18,7 @@ leader: { http: "{address.http}/jsz?accounts=1&streams=1&stream-leader-only=1", 
 setup: [python3, "{here}/client.py", create, "{address}", "{nodes}"]
 client: python3 {here}/client.py
 
-# --judge linearizable shows how much the levels differ.
+# NATS doesn't promise linearizable reads, not even from the leader (nats-server#7146). --judge linearizable shows how much the levels differ.
 levels:
-  leader: { reads: linearizable }   # the leader of the bucket answers: allow_direct is off
+  leader: { reads: stale }          # the leader of the bucket answers: allow_direct is off
   direct: { reads: stale }          # any member answers: the default of buckets
