@@ -111,26 +111,32 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 		say("faults.interval", "must be above 0 for random faults")
 	}
 	for _, step := range s.Faults.At {
-		if step.T+step.For > s.Load.Duration {
-			say("faults.at", "%s ends after the load, which lasts %s", step, units.FormatDuration(s.Load.Duration))
-		}
-		if step.For <= 0 {
-			say("faults.at", "%s has no duration: add one, such as 4s", step)
-		}
-		if step.Target != "" && !targetForm.MatchString(step.Target) {
-			say("faults.at", "%s: unknown target %q%s; allowed: %s", step, step.Target, spelling.Meant(step.Target, targets), targetDoc)
-		}
-		if n, err := strconv.Atoi(strings.TrimLeft(step.Target, "np")); err == nil && n > s.Target.Nodes {
-			say("faults.at", "%s: unknown node %s; the cluster has %d members", step, step.Target, s.Target.Nodes)
-		}
-		if strings.HasPrefix(step.Target, "p") && !s.Target.Fronted() {
-			say("faults.at", "%s: there are no proxies to hit; target.front adds them", step)
-		}
+		s.checkStep(step, say)
 	}
 	if s.Checker.Timeout < time.Second {
 		say("checker.timeout", "must be at least 1s")
 	}
 	return all
+}
+
+// checkStep says what is wrong with a fault at a fixed time.
+func (s *Scenario) checkStep(step Step, say func(path, format string, args ...any)) {
+	if step.T+step.For > s.Load.Duration {
+		say("faults.at", "%s ends after the load, which lasts %s; it needs a load.duration of %s, or an earlier time",
+			step, units.FormatDuration(s.Load.Duration), units.FormatDuration(step.T+step.For))
+	}
+	if step.For <= 0 {
+		say("faults.at", "%s has no duration: add one, such as 4s", step)
+	}
+	if step.Target != "" && !targetForm.MatchString(step.Target) {
+		say("faults.at", "%s: unknown target %q%s; allowed: %s", step, step.Target, spelling.Meant(step.Target, targets), targetDoc)
+	}
+	if n, err := strconv.Atoi(strings.TrimLeft(step.Target, "np")); err == nil && n > s.Target.Nodes {
+		say("faults.at", "%s: unknown node %s; the cluster has %d members", step, step.Target, s.Target.Nodes)
+	}
+	if strings.HasPrefix(step.Target, "p") && !s.Target.Fronted() {
+		say("faults.at", "%s: there are no proxies to hit; target.front adds them", step)
+	}
 }
 
 // linked returns the scenario's faults that need links, each once.

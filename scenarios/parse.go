@@ -72,7 +72,7 @@ type parser struct {
 }
 
 func newParser(kind, file string, data []byte) *parser {
-	return &parser{kind: kind, file: file, lines: strings.Split(string(data), "\n"), nodes: map[string]*yaml.Node{}}
+	return &parser{kind: kind, file: file, lines: strings.Split(plainSpaces(string(data)), "\n"), nodes: map[string]*yaml.Node{}}
 }
 
 // limitBytes is the maximum size of a file.
@@ -84,7 +84,7 @@ func (p *parser) document(data []byte) *yaml.Node {
 		p.problems = append(p.problems, Problem{Line: 1, Col: 1, What: fmt.Sprintf("the file is larger than %d bytes", limitBytes)})
 		return nil
 	}
-	decoder := yaml.NewDecoder(bytes.NewReader(data))
+	decoder := yaml.NewDecoder(strings.NewReader(plainSpaces(string(data))))
 	var doc, more yaml.Node
 	err := decoder.Decode(&doc)
 	if err == nil && len(doc.Content) == 1 {

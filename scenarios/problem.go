@@ -63,7 +63,7 @@ func (p *parser) err() error {
 	if len(p.problems) == 0 {
 		return nil
 	}
-	return &Error{p.kind, p.file, p.problems, p.lines}
+	return &Error{p.kind, p.file, p.pointAtSpaces(), p.lines}
 }
 
 func (p *parser) problem(n *yaml.Node, what string) {

@@ -167,6 +167,8 @@ type Names struct {
 	Linked []string
 	// Routine are the faults that can go on beside others.
 	Routine []string
+	// Release returns an error if a text is not a release of etcd, and Client if a target file can't have a client; nil = any is allowed.
+	Release, Client func(string) error
 }
 
 // Default returns the default values of all fields.

@@ -33,8 +33,8 @@ func targetTable(t *Target, n Names) object {
 	return object{
 		{"name", "store to test: a driver, or the path of a target file (docs/STORES.md)", targetName{choice{&t.Name, n.Targets}}},
 		{"binary", "path of the server program; default: the built-in one", text{&t.Binary}},
-		{"etcd", "etcd release to test, from 3.4.0 on; built from source when it is first used", text{&t.Etcd}},
-		{"upgrades", "further etcd releases, to which the fault `upgrade` upgrades the members, one after the other", textList{&t.Upgrades}},
+		{"etcd", "etcd release to test, from 3.4.0 on; built from source when it is first used", vetted{text{&t.Etcd}, n.Release}},
+		{"upgrades", "further etcd releases, to which the fault `upgrade` upgrades the members, one after the other", vetted{textList{&t.Upgrades}, n.Release}},
 		{"version", "version that the members must report: 3.7.3, or 3.7 for any 3.7 release", text{&t.Version}},
 		{"nodes", "number of members: 1, 3, 5, 7, or 9", integer(&t.Nodes)},
 		{"args", "extra server flags, without their dashes", texts{&t.Args}},

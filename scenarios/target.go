@@ -170,7 +170,7 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"ready", "how a member shows that it's ready; default: it accepts connections from clients", probeTable(&s.Ready)},
 		{"leader", "what only the leader answers; default: members don't say which one leads, and faults of the leader hit any member", probeTable(&s.Leader)},
 		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, as one of the first member, and again until it ends with exit code 0", wordsOf{&s.Setup}},
-		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md", text{&s.Client}},
+		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md", vetted{text{&s.Client}, n.Client}},
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
 	}

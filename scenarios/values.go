@@ -101,6 +101,31 @@ func (v text) write() *yaml.Node {
 
 func (v text) form() string { return "text" }
 
+// vetted is a text, or a list of texts, of which only the caller knows what is allowed.
+type vetted struct {
+	value
+	check func(string) error // nil = everything is
+}
+
+func (v vetted) read(p *parser, n *yaml.Node) {
+	before := len(p.problems)
+	if v.value.read(p, n); v.check == nil || len(p.problems) > before {
+		return
+	}
+	items := []*yaml.Node{n}
+	if n.Kind == yaml.SequenceNode {
+		items = n.Content
+	}
+	for _, item := range items {
+		if item = resolve(item); item == n && n.Value == "" {
+			continue // not set
+		}
+		if err := v.check(item.Value); err != nil {
+			p.problem(item, fmt.Sprintf("%s: %v", p.inside(), err))
+		}
+	}
+}
+
 // choice is one of several words.
 type choice struct {
 	to      *string
@@ -111,11 +136,12 @@ func (v choice) read(p *parser, n *yaml.Node) {
 	if !p.isScalar(n, v.form()) {
 		return
 	}
-	if len(v.allowed) > 0 && !slices.Contains(v.allowed, n.Value) {
+	word := listedAs(n.Value, v.allowed)
+	if len(v.allowed) > 0 && !slices.Contains(v.allowed, word) {
 		p.unknown(n, "value", p.inside(), v.allowed)
 		return
 	}
-	*v.to = n.Value
+	*v.to = word
 }
 
 func (v choice) write() *yaml.Node { return text{v.to}.write() }
@@ -264,14 +290,14 @@ func (v wordList) read(p *parser, n *yaml.Node) {
 	*v.to = nil
 	for _, item := range list {
 		item = resolve(item)
-		switch {
+		switch word := listedAs(item.Value, v.allowed); {
 		case !p.isScalar(item, v.what):
-		case len(v.allowed) > 0 && !slices.Contains(v.allowed, item.Value):
+		case len(v.allowed) > 0 && !slices.Contains(v.allowed, word):
 			p.unknown(item, v.what, "", v.allowed)
-		case slices.Contains(*v.to, item.Value):
+		case slices.Contains(*v.to, word):
 			p.problem(item, fmt.Sprintf("%s %q is named twice", v.what, item.Value))
 		default:
-			*v.to = append(*v.to, item.Value)
+			*v.to = append(*v.to, word)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/netns"
@@ -110,6 +111,7 @@ type overrides struct {
 	// wherever they stood: "none" leaves out the file's faults, never a flag's.
 	target, random, set []func(*scenarios.Scenario) error
 	left                []string // what a target file left out of the scenario
+	late                []string // what a shorter load did
 }
 
 func newOverrides(names scenarios.Names) *overrides { return &overrides{names: names} }
@@ -161,14 +163,33 @@ func (o *overrides) scenario(name string, noClaims bool) (*scenarios.Scenario, e
 	if noClaims {
 		s.Claims = nil
 	}
+	planned := slices.Clone(s.Faults.At)
 	if err := o.apply(s); err != nil {
 		return nil, err
 	}
+	o.dropLate(s, planned)
 	if err := errors.Join(s.Validate(o.names), checkNames(s)); err != nil {
 		return nil, usage(err)
 	}
 	_, err := storeOf(s)
 	return s, err
+}
+
+// dropLate leaves out the scenario's own faults that no longer fit into a load that a flag has shortened, if any fault is left.
+func (o *overrides) dropLate(s *scenarios.Scenario, planned []scenarios.Step) {
+	var kept []scenarios.Step
+	var late []string
+	for _, step := range s.Faults.At {
+		if step.T+step.For > s.Load.Duration && slices.Contains(planned, step) {
+			late = append(late, step.String())
+		} else {
+			kept = append(kept, step)
+		}
+	}
+	if o.late = nil; len(late) > 0 && len(kept) > 0 {
+		s.Faults.At = kept
+		o.late = []string{fmt.Sprintf("left out, because the load ends after %s: %s", units.FormatDuration(s.Load.Duration), strings.Join(late, ", "))}
+	}
 }
 
 // apply sets what the flags say.
@@ -179,6 +200,17 @@ func (o *overrides) apply(s *scenarios.Scenario) error {
 		}
 	}
 	return nil
+}
+
+// limitsOf returns the checks' limits that a command's flags set, or else the default ones.
+func limitsOf(cmd *cobra.Command) checker.Limits {
+	s := scenarios.Default()
+	if flag := cmd.Flags().Lookup("checker-timeout"); flag != nil {
+		if v, ok := flag.Value.(*overrideValue); ok {
+			_ = v.o.apply(s) // the command reports an error when it applies the flags itself
+		}
+	}
+	return harness.LimitsOf(s)
 }
 
 // overrideValue is the value of a flag that sets a field.
@@ -229,7 +261,7 @@ func (v *overrideValue) apply(s *scenarios.Scenario, text string) error {
 	switch v.path {
 	case "target.name":
 		if scenarios.IsTargetFile(text) {
-			store, err := scenarios.LoadTarget(text, v.o.names)
+			store, err := scenarios.LoadTarget(text, vetting(v.o.names))
 			if err == nil {
 				v.o.left, err = harness.Retarget(s, text, store)
 			}

@@ -24,7 +24,7 @@ func scenarioCommand(a *app) *cobra.Command {
 
 // load reads a scenario and its claims: one that is wrong anywhere is refused before anything is launched.
 func load(nameOrPath string) (*scenarios.Scenario, error) {
-	s, err := scenarios.Find(nameOrPath, names())
+	s, err := scenarios.Find(nameOrPath, vetting(names()))
 	if s == nil {
 		return nil, usage(err)
 	}
@@ -37,6 +37,16 @@ func load(nameOrPath string) (*scenarios.Scenario, error) {
 		return nil, usage(err)
 	}
 	return s, nil
+}
+
+// vetting returns names with the checks of releases and clients, for files that are about to be used.
+func vetting(n scenarios.Names) scenarios.Names {
+	n.Client = storeClient
+	n.Release = func(text string) error {
+		_, err := releases.Parse(text)
+		return err
+	}
+	return n
 }
 
 // sound asks the catalogs what only they know: the kinds of a mix, the shapes of a fault, and whether there is room for
@@ -57,7 +67,7 @@ func sound(s *scenarios.Scenario) error {
 	return nil
 }
 
-// checkNames asks the nemesis whether it knows the exact faults, with their targets and shapes, and checks the etcd release.
+// checkNames asks the nemesis whether it knows the exact faults, with their targets and shapes, and checks the etcd releases.
 func checkNames(s *scenarios.Scenario) error {
 	var wrong []error
 	for _, step := range s.Faults.At {
@@ -68,6 +78,11 @@ func checkNames(s *scenarios.Scenario) error {
 	if s.Target.Etcd != "" {
 		if _, err := releases.Parse(s.Target.Etcd); err != nil {
 			wrong = append(wrong, fmt.Errorf("scenario %s: target.etcd: %w", s.Name, err))
+		}
+	}
+	for _, release := range s.Target.Upgrades {
+		if _, err := releases.Parse(release); err != nil {
+			wrong = append(wrong, fmt.Errorf("scenario %s: target.upgrades: %w", s.Name, err))
 		}
 	}
 	return errors.Join(wrong...)

@@ -5,11 +5,14 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	example "github.com/whitewater-kv/whitewater/examples/stores/http"
 	"github.com/whitewater-kv/whitewater/harness"
@@ -66,7 +69,7 @@ func targetValidate(a *app) *cobra.Command {
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			return a.validate(args, func(name string) error {
-				_, err := scenarios.LoadTarget(name, names())
+				_, err := scenarios.LoadTarget(name, vetting(names()))
 				return err
 			})
 		},
@@ -82,9 +85,12 @@ func storeOf(s *scenarios.Scenario) (*target.Store, error) {
 		}
 		return nil, nil
 	}
-	store, err := scenarios.LoadTarget(s.Target.Name, names())
+	store, err := scenarios.LoadTarget(s.Target.Name, vetting(names()))
 	if err != nil {
 		return nil, usage(err)
+	}
+	if err := storeClient(s.Target.Client); err != nil {
+		return nil, usagef("target.client: %w", err)
 	}
 	level, err := store.Level(s.Load.Level)
 	if err != nil {
@@ -108,9 +114,24 @@ func storeOf(s *scenarios.Scenario) (*target.Store, error) {
 	return store, nil
 }
 
-// tellLeft says what a target file left out of the scenario.
+// storeClient returns an error if the client of a target file's store is the name of a built-in one, and not a command.
+func storeClient(command string) error {
+	words := strings.Fields(command)
+	if len(words) == 0 {
+		return nil
+	}
+	_, builtIn := etcd.FindClient(command)
+	_, err := exec.LookPath(words[0])
+	if builtIn && (err != nil || words[0] == "etcdctl") || len(words) == 1 && words[0] == ownClient {
+		return fmt.Errorf("%s is a built-in client, which only works with target etcd: "+
+			"a target file needs a command that follows docs/CLIENTS.md, such as python3 {here}/client.py", words[0])
+	}
+	return nil
+}
+
+// tellLeft says what a target file, or a shorter load, left out of the scenario.
 func (o *overrides) tellLeft(to io.Writer) {
-	for _, line := range o.left {
+	for _, line := range slices.Concat(o.left, o.late) {
 		fmt.Fprintln(to, line)
 	}
 }

@@ -24,7 +24,7 @@ func Nearest(word string, allowed []string) string {
 	}
 	best, least := "", 1+max(1, len(word)/3)
 	for _, candidate := range allowed {
-		if d := typos(word, candidate); d < least {
+		if d := typos(strings.ToLower(word), strings.ToLower(candidate)); d < least {
 			best, least = candidate, d
 		}
 	}
