@@ -143,7 +143,7 @@ func (f *findings) sum(op *history.Op, shown map[string]string) (total int64, wr
 // snapshots of the past, so nothing else is checked.
 func judgeAccounts(_ context.Context, f *findings, name string, ops []*history.Op) {
 	var first *history.Op
-	expected := int64(0)
+	expected, doubted := int64(0), false
 	for _, op := range ops {
 		if what, _ := applied(op); what != "read" || op.Result.Outcome != history.OK {
 			continue
@@ -155,15 +155,17 @@ func judgeAccounts(_ context.Context, f *findings, name string, ops []*history.O
 		total, wrong := f.sum(op, shown)
 		switch {
 		case wrong != "":
-			f.doubt("op %d shows %q as the balance of %s, which is not a whole number", op.ID, shown[wrong], wrong)
-			return
+			if !doubted {
+				f.doubt("op %d shows %q as the balance of %s, which is not a whole number", op.ID, shown[wrong], wrong)
+			}
+			doubted = true
 		case first == nil:
 			first, expected = op, total
 		case total != expected:
 			f.fail("wrong-total", fmt.Sprintf("op %d shows balances that add up to %d; op %d showed %d", op.ID, total, first.ID, expected), []history.Op{*first, *op})
 		}
 	}
-	if first == nil {
+	if first == nil && !doubted {
 		f.doubt("%s was never read", name)
 	}
 }

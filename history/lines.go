@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 )
 
@@ -249,10 +250,13 @@ func callOf(line []byte) (id int, found bool) {
 	return id, err == nil
 }
 
-// parseLine reads one line; ok is false if it is empty. One that is wrong and has no newline was cut off.
+// NewerRelease is the advice for a word in a history that this release doesn't know.
+const NewerRelease = "if the history was written by a newer release of Whitewater, check it with that release"
+
+// parseLine reads one line; ok is false if it is empty or a comment. One that is wrong and has no newline was cut off.
 func parseLine(text []byte, line int, ended bool, p *parser) (r Record, ok bool, err error) {
 	s := &jsonScanner{b: text, names: p.names, arena: p.arena}
-	if s.next() == 0 && ended {
+	if first := s.next(); first == 0 && ended || first != '{' && IsComment(text) {
 		return r, false, nil
 	}
 	r = s.record()
@@ -263,5 +267,8 @@ func parseLine(text []byte, line int, ended bool, p *parser) (r Record, ok bool,
 		return Record{}, false, fmt.Errorf("line %d: %w", line, ErrTorn)
 	}
 	s.err.Line = line
+	if strings.HasPrefix(s.err.Message, "unknown ") { // it may change what an operation means, so it can't be passed over
+		s.err.Message += "; " + NewerRelease
+	}
 	return Record{}, false, s.err
 }

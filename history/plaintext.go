@@ -7,6 +7,12 @@ import (
 	"unicode/utf16"
 )
 
+// IsComment reports whether a line between JSON lines is a comment: it begins with # or //.
+func IsComment(line []byte) bool {
+	line = bytes.TrimLeft(line, " \t")
+	return bytes.HasPrefix(line, []byte("#")) || bytes.HasPrefix(line, []byte("//"))
+}
+
 // PlainText gives a file's text as UTF-8 without a byte order mark and with line feeds as line ends, however an editor,
 // Windows, or an old Mac saved it.
 func PlainText(data []byte) ([]byte, error) {
@@ -37,4 +43,15 @@ func PlainText(data []byte) ([]byte, error) {
 		data = bytes.ReplaceAll(data, []byte{'\r'}, []byte{'\n'})
 	}
 	return data, nil
+}
+
+// AfterComments is a text from its first line on that is neither empty nor a comment.
+func AfterComments(text []byte) []byte {
+	for line := range bytes.Lines(text) {
+		if len(bytes.TrimSpace(line)) > 0 && !IsComment(line) {
+			break
+		}
+		text = text[len(line):]
+	}
+	return text
 }

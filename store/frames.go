@@ -158,12 +158,12 @@ var zstdStart = []byte{0x28, 0xb5, 0x2f, 0xfd}
 
 // form is how a history is written.
 func form(f *os.File) historyForm {
-	start := make([]byte, 4)
+	start := make([]byte, 4096)
 	n, _ := f.ReadAt(start, 0) // a file that cannot be read is found out by its reader
 	switch {
-	case bytes.HasPrefix(zstdStart, start[:n]): // as far as it goes
+	case bytes.HasPrefix(zstdStart, start[:min(n, len(zstdStart))]): // as far as it goes
 		return packed
-	case start[0] == '{':
+	case bytes.HasPrefix(history.AfterComments(start[:n]), []byte("{")):
 		return jsonLines
 	}
 	return text

@@ -40,6 +40,9 @@ func differs(req *history.Request, got, want *history.Result, showsPrev ShowsPre
 		}
 		return kvsDiffer(got.KVs, want.KVs, false)
 	case history.Txn:
+		if inner && got.Succeeded && !want.Succeeded && guardedPut(req) {
+			return foundDiffers(&req.If[0])
+		}
 		return txnDiffers(req, got, want, showsPrev)
 	}
 	return ""
@@ -50,6 +53,23 @@ func outcome(r *history.Result) string {
 		return "won"
 	}
 	return "lost"
+}
+
+// guardedPut reports whether a transaction only puts a key that has a certain value, or none. Searches put appends in this form.
+func guardedPut(req *history.Request) bool {
+	if len(req.If) != 1 || len(req.Then) != 1 || len(req.Else) > 0 || req.Then[0].Kind != history.Put {
+		return false
+	}
+	c := &req.If[0]
+	return c.Key == req.Then[0].Key && c.End == "" && c.Op == "=" && (c.Target == "value" || c.Target == "create" && c.Number == 0)
+}
+
+// foundDiffers says what a guarded put needs its key to hold, without speaking of compares: its client may have sent none.
+func foundDiffers(c *history.Compare) string {
+	if c.Target == "value" {
+		return fmt.Sprintf("it must have found %s in %s, which held something else", Quote(c.Value), c.Key)
+	}
+	return fmt.Sprintf("it must have been the first to write %s, which already had a value", c.Key)
 }
 
 func txnDiffers(req *history.Request, got, want *history.Result, showsPrev ShowsPrev) string {

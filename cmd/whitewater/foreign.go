@@ -10,14 +10,18 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/txn"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/exchange"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -25,19 +29,21 @@ import (
 type foreignFlags struct {
 	cas, order *word
 	initial    *string
+	cmd        *cobra.Command
 }
 
 func addForeignFlags(cmd *cobra.Command) *foreignFlags {
 	return &foreignFlags{
+		cmd: cmd,
 		cas: wordFlag(cmd, "failed-cas", "", "for another tool's history: ignore failed compare-and-swaps (dropped), or read them as \"the value differed\" (differed)",
 			"dropped", "differed"),
-		order:   wordFlag(cmd, "order", "", "for another tool's history: order events by line (lines), by timestamp (time), or by line if the timestamps agree (checked)", "checked", "lines", "time"),
-		initial: cmd.Flags().String("initial", "", "for another tool's history: initial value of registers and counters, such as 0; nil = none"),
+		order:   wordFlag(cmd, "order", "", "for another tool's history: order events by line (lines), by timestamp (time), or by :index, else by line if the timestamps agree (checked)", "checked", "lines", "time"),
+		initial: cmd.Flags().String("initial", "", "for another tool's history: initial value of registers and counters, such as 0, or {x 0, y 1} by key; nil = none"),
 	}
 }
 
 func (f *foreignFlags) options() exchange.Options {
-	o := exchange.Options{Initial: *f.initial}
+	o := exchange.Options{Initial: *f.initial, Violates: f.violates}
 	if f.cas.value == "differed" {
 		o.FailedCAS = exchange.Differed
 	}
@@ -50,12 +56,33 @@ func (f *foreignFlags) options() exchange.Options {
 	return o
 }
 
+// violates reports whether the values that a history's reads show are a violation, within the command's limits.
+func (f *foreignFlags) violates(h *history.History) bool {
+	results := checker.Judge(f.cmd.Context(), h, []string{"linearizable", "transactions"}, limitsOf(f.cmd))
+	return slices.ContainsFunc(results, func(r checker.Result) bool { return r.Verdict == checker.Fail })
+}
+
+// unused says which of the flags were given for a history that doesn't need them.
+func (f *foreignFlags) unused() (notes []string) {
+	for _, name := range []string{"failed-cas", "initial", "order"} {
+		if f.cmd.Flags().Changed(name) {
+			notes = append(notes, "--"+name+" has no effect: it is only for histories in the forms of Jepsen, Elle, and Porcupine")
+		}
+	}
+	return notes
+}
+
 // foreignBytes bounds another tool's history, which is read whole.
 const foreignBytes = 512 << 20
 
 // foreign reads a history that another tool recorded: a file, also a packed one, the folder of a Jepsen test, or that of
 // a report of etcd's robustness tests. It is false if the name is none of these.
 func (a *app) foreign(name string, flags *foreignFlags) (*history.History, bool, error) {
+	if flags.cmd.Flags().Changed("initial") && strings.TrimSpace(*flags.initial) == "" {
+		return nil, true, usagef(`--initial is empty: expected a value such as 0, nil for none, or '""' for an empty text`)
+	}
+	unused := flags.unused()
+	defer func() { a.notes(unused) }()
 	info, err := os.Stat(name)
 	if err != nil {
 		return nil, false, nil // perhaps a run's ID
@@ -80,6 +107,7 @@ func (a *app) foreign(name string, flags *foreignFlags) (*history.History, bool,
 	if ours || err != nil {
 		return nil, err != nil, err
 	}
+	unused = nil
 	h, notes, err := exchange.Load(data, flags.options())
 	return a.noted(name, h, notes, err)
 }
@@ -113,7 +141,7 @@ var textStart = regexp.MustCompile(`^\s*(#[^\n]*\n\s*)*(p\d+\s+\S+\s+\[|(meta|wa
 // isJournal reports whether a text begins with a line of our own journal, also one that a script wrote again, with other
 // spaces or its fields in another order. Of a mistaken line, what stands before the mistake shows whose it is.
 func isJournal(text []byte) bool {
-	line := json.NewDecoder(bytes.NewReader(text))
+	line := json.NewDecoder(bytes.NewReader(history.AfterComments(text)))
 	if start, err := line.Token(); err != nil || start != json.Delim('{') {
 		return false
 	}
@@ -155,6 +183,8 @@ func readForeign(name string) (data []byte, ours bool, err error) {
 	}
 	rest, err := io.ReadAll(io.LimitReader(f, foreignBytes-int64(n)+1))
 	switch {
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return nil, false, usagef("%s is cut off, as when a test is killed; to check the rest, unpack it and remove its unfinished last line", name)
 	case err != nil:
 		return nil, false, environment(fmt.Errorf("read %s: %w", name, err))
 	case n+len(rest) > foreignBytes:
@@ -172,7 +202,7 @@ func unzipped(name string) (*history.History, error) {
 	defer f.Close()
 	in := bufio.NewReader(f)
 	var h *history.History
-	if start, _ := in.Peek(1); len(start) == 1 && start[0] == '{' { // an error comes again with the first line
+	if start, _ := in.Peek(in.Size()); bytes.HasPrefix(history.AfterComments(start), []byte("{")) { // an error comes again with the first line
 		h, err = history.ReadJSONL(in)
 	} else {
 		var text []byte
@@ -201,11 +231,31 @@ func (a *app) foreignChecks(h *history.History) (names []string) {
 		case h.Meta.Target == "import" && c.Name == "activity":
 		case h.Meta.Target == "import" && c.Name == "durable" && !looked:
 			a.notes([]string{"durable is not judged: the history has no final reads"})
+		case h.Meta.Target == "import" && c.Name == "transactions" && rewritesInitial(h):
+			a.notes([]string{"transactions is not judged: it needs unique values, and an initial one is written again; linearizable covers them"})
+		case h.Meta.Target == "import" && (c.Name == "transactions" || c.Name == "set"):
+			names = slices.Insert(names, 0, c.Name) // their findings have the words of the other tool, so they make the headline
 		default:
 			names = append(names, c.Name)
 		}
 	}
 	return names
+}
+
+// rewritesInitial reports whether an operation may have written the value that a register of transactions began with.
+func rewritesInitial(h *history.History) (again bool) {
+	initial := map[string]string{}
+	for i := range h.Ops {
+		op := &h.Ops[i]
+		verdict.EachPut(&op.Request, func(p verdict.Pair) {
+			if op.Stage == history.Warmup && strings.HasPrefix(p.Key, txn.Registers) {
+				initial[p.Key] = p.Value
+			} else if value, ok := initial[p.Key]; ok && value == p.Value && op.Result.Outcome != history.Fail {
+				again = true
+			}
+		})
+	}
+	return again
 }
 
 // commandLine is what was typed, to be typed again.
@@ -225,6 +275,6 @@ func (a *app) notes(notes []string) {
 			fmt.Fprintf(a.err, "whitewater: … and %d more notes\n", len(notes)-most)
 			return
 		}
-		fmt.Fprintln(a.err, "whitewater:", note)
+		fmt.Fprintln(a.err, "whitewater:", escape.Terminal(note))
 	}
 }

@@ -39,6 +39,7 @@ type ednReader struct {
 	at    int
 	depth int
 	err   *placed
+	ended bool // the error is that the text ends
 }
 
 // deepestForm bounds how far forms nest.
@@ -48,9 +49,12 @@ func (r *ednReader) fail(format string, args ...any) {
 	if r.err == nil {
 		at := min(r.at, len(r.text))
 		r.err = &placed{1 + strings.Count(r.text[:at], "\n"), fmt.Sprintf(format, args...)}
-		r.at = len(r.text)
+		r.ended, r.at = r.at >= len(r.text), len(r.text)
 	}
 }
+
+// noBreakSpace is what a space may become when text is copied from a page.
+const noBreakSpace = "\u00a0"
 
 // space skips spaces, commas, comments and discarded forms.
 func (r *ednReader) space() {
@@ -58,7 +62,9 @@ func (r *ednReader) space() {
 		switch c := r.text[r.at]; {
 		case c == ' ' || c == '\n' || c == '\t' || c == '\r' || c == ',':
 			r.at++
-		case c == ';':
+		case strings.HasPrefix(r.text[r.at:], noBreakSpace):
+			r.at += len(noBreakSpace)
+		case c == ';', c == '#' && strings.HasPrefix(r.text[r.at:], "# "):
 			if end := strings.IndexByte(r.text[r.at:], '\n'); end >= 0 {
 				r.at += end
 			} else {
@@ -136,13 +142,15 @@ func (r *ednReader) mapping() node {
 	n := node{kind: 'm', at: r.at}
 	n.items = r.items(1, '}')
 	if len(n.items)%2 == 1 {
+		r.at-- // at its brace: the text isn't cut off
 		r.fail("a map with a key that has no value")
+		r.at = len(r.text)
 	}
 	return n
 }
 
 func (r *ednReader) quoted() node {
-	end := r.at + 1
+	start, end := r.at, r.at+1
 	for end < len(r.text) && r.text[end] != '"' {
 		if r.text[end] == '\\' {
 			end++
@@ -150,7 +158,9 @@ func (r *ednReader) quoted() node {
 		end++
 	}
 	if end >= len(r.text) {
+		first := r.err == nil
 		r.fail("a string that does not end")
+		r.ended = r.ended || first && !strings.Contains(strings.TrimSpace(r.text[start:]), "\n")
 		return node{}
 	}
 	literal := r.text[r.at : end+1]
@@ -170,8 +180,9 @@ func (r *ednReader) word() string {
 	if end < 0 {
 		end = len(rest)
 	}
-	r.at += end
-	return rest[:end]
+	word, _, _ := strings.Cut(rest[:end], noBreakSpace)
+	r.at += len(word)
+	return word
 }
 
 func (r *ednReader) atom() node {

@@ -34,7 +34,8 @@ const (
 type Order uint8
 
 const (
-	// Checked is the order of the lines. A file whose times clearly contradict it is refused.
+	// Checked is the order of the indexes, if every line has one. Otherwise it is that of the lines, and a file whose times
+	// clearly contradict it is refused.
 	Checked Order = iota
 	// ByLine is the order of the lines, whatever their times say.
 	ByLine
@@ -47,16 +48,27 @@ type Options struct {
 	FailedCAS FailedCAS
 	Order     Order
 	// Initial is the value that every register holds at the beginning, as a history would show it: "0", "nil" (none).
-	// If it is empty and reads show a value that no operation wrote, the history is marked as incomplete: it may be the
-	// initial value.
+	// A map gives each key its own: "{x 0, y 1}". If it is empty and the first reads show a value that no write explains, the
+	// history is marked as incomplete: it may be the initial value.
 	Initial string
+	// Violates judges a history. It is asked if Initial is empty and only a search can tell whether writes explain the first
+	// reads. If it is nil, they are assumed to.
+	Violates func(*history.History) bool
 }
 
 // format is a form of file that Load reads.
 type format struct {
 	name  string
-	looks func(text []byte) bool // whether a file is of this form, by how it begins
+	clean func(text []byte) []byte // takes out what isn't part of the form; may be nil
+	looks func(text []byte) bool   // whether a file is of this form, by how it begins
 	read  func(text string, in *importer) error
+}
+
+func (f format) cleaned(text []byte) []byte {
+	if f.clean == nil {
+		return text
+	}
+	return f.clean(text)
 }
 
 // formats are tried in this order.
@@ -78,8 +90,8 @@ func Load(data []byte, o Options) (h *history.History, notes []string, err error
 		return &history.History{}, []string{"the file is empty"}, nil
 	}
 	for _, f := range formats {
-		if f.looks(text) {
-			return load(f, text, o)
+		if plain := f.cleaned(text); f.looks(plain) {
+			return load(f, plain, o)
 		}
 	}
 	first, _, _ := bytes.Cut(bytes.TrimSpace(text), []byte("\n"))
@@ -88,7 +100,9 @@ func Load(data []byte, o Options) (h *history.History, notes []string, err error
 
 func load(f format, text []byte, o Options) (*history.History, []string, error) {
 	in := newImporter(string(text), o)
-	if err := f.read(in.text, in); err != nil {
+	if err := f.read(in.text, in); err != nil && in.isResults() {
+		return nil, nil, errResults
+	} else if err != nil {
 		return nil, nil, err
 	}
 	h, err := in.history()

@@ -163,7 +163,7 @@ func TestJSONErrors(t *testing.T) {
 		"[{\"type\":\"ok\"}]": "line 1: an operation without :process",
 		"[\n{\"process\":1,\"type\":\"no\",\"f\":\"read\",\"index\":7}]": `line 2: unknown type "no"; allowed: invoke, ok, fail, info`,
 		"{\"process\":1,\n\"type\":}":                                    "line 2: invalid character '}' looking for beginning of value",
-		"[{\"process\":1":                                                "line 1: unexpected EOF",
+		"[{\"process\":1":                                                "line 1: unexpected EOF: " + cutOff,
 		"[{\"a\":" + strings.Repeat("[", 200):                            "line 1: nested more than 100 deep",
 		`{"process":1,"type":"invoke","f":"read","time":1.5}`:            `line 1: a :time that is not a whole number of nanoseconds: "1.5"`,
 		`{"process":1,"type":"invoke","value":3}`:                        "line 1: an operation without :f",

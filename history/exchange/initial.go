@@ -1,142 +1,258 @@
 package exchange
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
-	"time"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// initial finds out whether registers may have held a value before the first operation.
-type initial map[string]*beginning // by key
-
-// beginning is what operations show of a key's first value.
-type beginning struct {
-	written, seen map[string]bool // what any operation tried to write, and what was read
-	absent        bool            // it was read as absent
-	deleted       bool            // some operation deletes it
-	appended      bool            // it is a text that grows: reads show more than was written at once
-}
-
-func (b initial) of(key string) *beginning {
-	if b[key] == nil {
-		b[key] = &beginning{written: map[string]bool{}, seen: map[string]bool{}}
-	}
-	return b[key]
-}
-
-func (b initial) see(key, value string, present bool) {
-	if present {
-		b.of(key).seen[value] = true
-	} else {
-		b.of(key).absent = true
-	}
-}
-
-// guess is the only value that reads show and no operation wrote: registers may begin with it, unless one began empty.
-func (b initial) guess() (value string, ok bool) {
-	values := map[string]bool{}
-	for _, k := range b {
-		if k.absent && !k.deleted {
-			return "", false
-		}
-		for v := range k.seen {
-			if !k.written[v] && !k.appended {
-				values[v] = true
-			}
-		}
-	}
-	for value = range values {
-	}
-	return value, len(values) == 1
-}
-
-// begin gives every register and counter its initial value, by an operation before the first. If the history doesn't say which it is,
-// and the reads leave it open, the history is incomplete: it is judged with the value that accuses the store of least.
+// begin gives registers and counters their initial values, by operations before the first. If nothing says which these are, and the
+// history needs some, it is incomplete: it is judged with the values that its first reads show.
 func (t *translator) begin(h *history.History, processes *processes) {
-	value, keys, counters := t.in.Initial, slices.Sorted(maps.Keys(t.initial)), t.counters()
-	if value == "" {
-		guess, ok := t.initial.guess()
-		if ok {
-			counters = nil
-		} else {
-			guess, ok = begunWith(counters)
-			keys = nil
-		}
-		if !ok {
-			return
-		}
-		h.Meta.Incomplete = fmt.Sprintf("reads show %s, which no operation wrote: if %s begin with it, add --initial %s; if they begin empty, add --initial nil",
-			guess, map[bool]string{true: "registers", false: "counters"}[counters == nil], guess)
-		value = guess
-	} else {
-		r := &ednReader{text: value}
-		if form, ok := r.next(); ok && r.at == len(value) {
-			if form.isNil() {
-				return
-			}
-			value = form.String()
-		}
+	values := t.stated()
+	if t.in.Initial == "" {
+		values = t.guessed(h)
 	}
-	var first []history.Request
-	for _, key := range keys {
-		first = append(first, history.Request{Kind: history.Put, Key: key, Value: value})
-	}
-	for _, key := range slices.Sorted(maps.Keys(counters)) {
-		first = append(first, history.Request{Kind: history.Apply, Key: counterPrefix + key, Value: "add " + value})
-	}
-	ops := make([]history.Op, 0, len(first)+len(h.Ops))
-	for _, req := range first {
-		ops = append(ops, history.Op{Process: history.Process(processes.fresh), Stage: history.Warmup,
+	var first []history.Op
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		req := history.Request{Kind: history.Put, Key: name, Value: values[name]}
+		if t.initial[name].counter {
+			req.Kind, req.Value = history.Apply, "add "+req.Value
+		}
+		first = append(first, history.Op{Process: history.Process(processes.fresh), Stage: history.Warmup,
 			Request: req, Result: history.Result{Outcome: history.OK}})
 		processes.fresh++
 	}
-	h.Ops = append(ops, h.Ops...)
+	h.Ops = append(first, h.Ops...)
 	for i := range h.Ops {
 		h.Ops[i].ID = i
 	}
 }
 
-// counters are all counters, each with the number that a read showed before anything was added: "" if none did.
-func (t *translator) counters() map[string]string {
-	all, changed := map[string]string{}, map[string]time.Duration{}
-	for i := range t.ops { // in the order of their calls
-		op := &t.ops[i]
-		if key, _, _ := t.keyed(op); t.subjects[key] == counter && !slices.Contains(reads, op.f) {
-			if _, ok := changed[key]; !ok {
-				changed[key] = op.call
-			}
-		}
+// initialForm is Options.Initial as a value. What isn't one form of EDN is a text.
+func (o Options) initialForm() node {
+	if o.Initial == "" {
+		return nothing
 	}
-	for i := range t.ops {
-		op := &t.ops[i]
-		key, _, returned := t.keyed(op)
-		if t.subjects[key] != counter {
-			continue
-		}
-		n, ok := returned.number()
-		if at, added := changed[key]; ok && op.kind == "ok" && slices.Contains(reads, op.f) && (!added || op.ret < at) {
-			all[key] = strconv.FormatInt(n, 10)
-		} else if all[key] == "" {
-			all[key] = ""
-		}
+	r := &ednReader{text: o.Initial}
+	form, ok := r.next()
+	if _, more := r.next(); !ok || more || r.err != nil {
+		return quoted(o.Initial)
 	}
-	return all
+	return form
 }
 
-// begunWith is the one number other than 0 that counters showed before anything was added to them.
-func begunWith(counters map[string]string) (value string, ok bool) {
-	for _, shown := range counters {
-		if shown == "" || shown == value {
-			continue
+// stated are the initial values that the options give: one for all, or a map with one for each key.
+func (t *translator) stated() map[string]string {
+	form, values := t.in.initialForm(), map[string]string{}
+	switch {
+	case form.isNil():
+	case len(t.initial) == 0:
+		t.in.note("--initial has no effect: the history has no registers or counters")
+	case t.byKey(form):
+		for i := 0; i < len(form.items); i += 2 {
+			if name, value := t.holder(form.items[i].String()), form.items[i+1]; t.initial[name] == nil {
+				t.in.note("--initial names %s, which is not a register or counter of the history", form.items[i])
+			} else if !value.isNil() {
+				values[name] = value.String()
+			}
 		}
-		if shown == "0" || value != "" {
-			return "", false
+	default:
+		for name := range t.initial {
+			values[name] = form.String()
 		}
-		value = shown
 	}
-	return value, value != ""
+	return values
+}
+
+// byKey reports whether an initial value is a map from the history's keys to their values.
+func (t *translator) byKey(form node) bool {
+	for i := 0; form.kind == 'm' && i < len(form.items); i += 2 {
+		if f := t.facts[form.items[i].String()]; f != nil && !f.wrote.maps {
+			return true
+		}
+	}
+	return false
+}
+
+// holder is the name of the register or counter that has a key of the history.
+func (t *translator) holder(key string) string {
+	if t.subjects[key] == counter {
+		return counterPrefix + key
+	}
+	return t.named(key)
+}
+
+// guessed are the initial values that the first reads show, if the history is a violation without them.
+func (t *translator) guessed(h *history.History) map[string]string {
+	values, needed, empty := map[string]string{}, map[string]string{}, false
+	for name, b := range t.initial {
+		value, how := b.guess()
+		if how >= possibly {
+			values[name] = value
+		}
+		if how == certainly {
+			needed[name] = value
+		}
+		empty = empty || how == wasEmpty
+	}
+	if len(needed) == 0 {
+		if len(values) == 0 || t.in.Violates == nil || !t.in.Violates(h) {
+			return nil
+		}
+		needed = values
+	}
+	names := slices.Sorted(maps.Keys(needed))
+	value, counters := needed[names[0]], t.initial[names[0]].counter
+	what := "registers"
+	if counters {
+		what = "counters"
+	}
+	if empty || slices.ContainsFunc(names, func(name string) bool { return needed[name] != value }) {
+		h.Meta.Incomplete = fmt.Sprintf("the first reads show values that no write explains: "+
+			"if %s begin with them, add --initial %s; if they begin empty, add --initial nil", what, argument(t.mapOf(needed)))
+		return values
+	}
+	h.Meta.Incomplete = fmt.Sprintf("the first reads show %s, which no write explains: "+
+		"if %s begin with it, add --initial %s; if they begin empty, add --initial nil", value, what, argument(spelled(value)))
+	for name, b := range t.initial {
+		if b.counter == counters && !b.appended {
+			values[name] = value
+		}
+	}
+	return values
+}
+
+// keysInMessage bounds the keys whose initial values a message shows.
+const keysInMessage = 8
+
+// mapOf writes initial values as Options.Initial takes them.
+func (t *translator) mapOf(values map[string]string) string {
+	var pairs []string
+	for _, key := range slices.Sorted(maps.Keys(t.facts)) {
+		if value, ok := values[t.holder(key)]; ok {
+			pairs = append(pairs, spelled(key)+" "+spelled(value))
+		}
+	}
+	if len(pairs) > keysInMessage {
+		pairs = append(pairs[:keysInMessage], "…")
+	}
+	return "{" + strings.Join(pairs, ", ") + "}"
+}
+
+// spelled is a value in a form that is read as that value again.
+func spelled(value string) string {
+	r := &ednReader{text: value}
+	if form, ok := r.next(); ok && !form.isNil() && form.String() == value {
+		return value
+	}
+	return strconv.Quote(value)
+}
+
+// argument is a text as one word of a shell.
+func argument(text string) string {
+	if numeral(text).kind != 'y' {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
+
+// initial is what operations show of the first values of registers and counters, by name.
+type initial map[string]*beginning
+
+func (i initial) of(name string) *beginning {
+	if i[name] == nil {
+		i[name] = &beginning{writers: map[string][]*operation{}}
+	}
+	return i[name]
+}
+
+// beginning is what operations show of one first value. They are added in the order of their calls.
+type beginning struct {
+	counter  bool
+	appended bool                    // it is a text that grows: reads show more than was written at once
+	writers  map[string][]*operation // those that tried to write a value
+	deleter  *operation              // the first that may have deleted it
+	replaced *operation              // the write that returned first; of a counter, the addition that was called first
+	first    []sighting              // reads that may have come before every write
+}
+
+// sighting is a value that an operation saw.
+type sighting struct {
+	by    *operation
+	value node
+}
+
+func (b *beginning) see(op *operation, value node) {
+	if r := b.replaced; r == nil || r != op && (b.counter || op.call <= r.ret) {
+		b.first = append(b.first, sighting{op, value})
+	}
+}
+
+func (b *beginning) write(op *operation, value node) {
+	if !value.isNil() {
+		b.writers[value.String()] = append(b.writers[value.String()], op)
+	} else if op.kind != "fail" {
+		b.deleter = cmp.Or(b.deleter, op)
+	}
+	if op.kind == "ok" && (b.replaced == nil || op.ret < b.replaced.ret) {
+		b.replaced = op
+	}
+}
+
+// evidence is how well the first reads show an initial value.
+type evidence uint8
+
+const (
+	none      evidence = iota
+	wasEmpty           // they show that there was none
+	possibly           // a write may explain them too
+	certainly          // no write can
+)
+
+// guess is the value that the first reads show best.
+func (b *beginning) guess() (value string, best evidence) {
+	for _, s := range b.first {
+		switch how := b.weigh(s); {
+		case how == wasEmpty:
+			return "", wasEmpty
+		case how > best, how == best && how != none && s.value.String() == usualInitial:
+			value, best = s.value.String(), how
+		}
+	}
+	return value, best
+}
+
+// usualInitial is what most tests put into their registers before they begin.
+const usualInitial = "0"
+
+// weigh says what a first read shows. A value that just one write has, which began before the read ended, is taken to come from
+// there: that is how tests with unique values find reads of aborted and unfinished transactions.
+func (b *beginning) weigh(s sighting) evidence {
+	value := s.value.String()
+	switch {
+	case b.appended, b.counter && b.replaced != nil && b.replaced.call <= s.by.ret:
+		return none
+	case s.value.isNil() && b.deleter != nil && b.deleter.call <= s.by.ret:
+		return none
+	case s.value.isNil(), b.counter && value == "0":
+		return wasEmpty
+	}
+	how, writers := certainly, b.writers[value]
+	for _, w := range writers {
+		switch {
+		case w.call > s.by.ret:
+			return how
+		case len(writers) == 1 && w.f != "cas" && value != usualInitial:
+			return none
+		case w != s.by && w.kind != "fail":
+			how = possibly
+		}
+	}
+	return how
 }

@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,6 +22,7 @@ var jsonHistory = regexp.MustCompile(`^\s*(\[\s*)?\{\s*"|^\s*\[\s*\]`)
 var jsonMaps = format{
 	name:  "JSON",
 	looks: jsonHistory.Match,
+	clean: plainJSON,
 	read: func(text string, in *importer) error {
 		decoder := json.NewDecoder(strings.NewReader(text))
 		decoder.UseNumber()
@@ -29,6 +31,8 @@ var jsonMaps = format{
 			switch {
 			case errors.Is(err, io.EOF):
 				return nil
+			case errors.Is(err, io.ErrUnexpectedEOF):
+				return &placed{in.line(int(decoder.InputOffset())), err.Error() + ": " + cutOff}
 			case err != nil:
 				return &placed{in.line(int(decoder.InputOffset())), err.Error()}
 			}
@@ -39,9 +43,29 @@ var jsonMaps = format{
 	},
 }
 
+// plainJSON takes out of a text what people and terminals add to JSON: lines of comment, colors, and no-break spaces outside
+// strings. Lines keep their numbers.
+func plainJSON(text []byte) []byte {
+	plain := make([]byte, 0, len(text))
+	for line := range bytes.Lines(colorless(text)) {
+		if history.IsComment(line) {
+			plain = append(plain, '\n')
+			continue
+		}
+		if bytes.Contains(line, []byte(noBreakSpace)) {
+			line = stringOrSpace.ReplaceAll(line, []byte("$1 "))
+		}
+		plain = append(plain, line...)
+	}
+	return plain
+}
+
+// stringOrSpace matches a string, or a no-break space outside one.
+var stringOrSpace = regexp.MustCompile(`("(?:[^"\\]|\\.)*")|\x{a0}`)
+
 // ReadJSON reads a history of operation maps in JSON whose registers begin empty.
 func ReadJSON(data []byte, cas FailedCAS) (*history.History, []string, error) {
-	return load(jsonMaps, data, Options{FailedCAS: cas, Initial: "nil"})
+	return load(jsonMaps, plainJSON(data), Options{FailedCAS: cas, Initial: "nil"})
 }
 
 // readJSON reads a value as the form of EDN that it stands for: the names of members are keywords.

@@ -1,8 +1,10 @@
 package exchange
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -16,8 +18,19 @@ import (
 //	{:process 0, :type :ok, :f :append, :key "0", :value "x 0 0 y"}
 var ednMaps = format{
 	name: "EDN",
+	clean: func(text []byte) []byte {
+		if bytes.HasPrefix(text, []byte{0x1b}) { // otherwise, such sequences are in strings
+			return colorless(text)
+		}
+		return text
+	},
 	looks: func(text []byte) bool {
-		return strings.IndexByte("{[(;#", strings.TrimSpace(string(text[:min(len(text), 4096)]) + "x")[0]) >= 0
+		for line := range bytes.Lines(text) {
+			if line = bytes.TrimSpace(line); len(line) > 0 && !bytes.HasPrefix(line, []byte("# ")) {
+				return strings.IndexByte("{[(;#", line[0]) >= 0 && !datedLog.Match(line)
+			}
+		}
+		return false
 	},
 	read: func(text string, in *importer) error {
 		r := &ednReader{text: text}
@@ -25,6 +38,9 @@ var ednMaps = format{
 			if err := in.addForm(form); err != nil {
 				return err
 			}
+		}
+		if r.ended {
+			r.err.message += ": " + cutOff
 		}
 		if r.err != nil {
 			return r.err
@@ -73,14 +89,21 @@ func (in *importer) addMap(op node) error {
 	}
 	for _, name := range []string{"process", "type"} {
 		if _, ok := op.get(name); !ok {
-			return fmt.Errorf("an operation without :%s", name)
+			return lacking(op, name)
 		}
 	}
 	e.value, _ = op.get("value")
 	e.key, _ = op.get("key")
 	if e.f == "" && !isTransaction(e.value) && e.process != nemesis {
-		return errors.New("an operation without :f")
+		return lacking(op, "f")
 	}
+	if e.kind == "ok" && e.value.kind == 0 && slices.Contains(reads, e.f) && otherName(op, "value") != "" {
+		return lacking(op, "value")
+	}
+	index, _ := op.get("index")
+	e.index, e.indexed = numeral(index.text).number()
+	final, _ := op.get("final?")
+	e.final = final.text == "true"
 	refused, _ := op.get("refused")
 	e.refused = refused.text == "true"
 	e.effects, _ = op.get(effectsKey)

@@ -1,8 +1,8 @@
 package exchange
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -29,53 +29,118 @@ func apply(op *operation, object, what string, argument node, answers ...node) (
 	return req, res, true
 }
 
-// object is an operation on a counter, a queue, or the accounts of a bank.
-func (t *translator) object(op *operation, key string, asked, returned node) (history.Request, history.Result, bool) {
-	if asked.isNil() && op.kind == "ok" && !slices.Contains(reads, op.f) {
-		asked = returned
+// given is the argument of an operation, which some tools only record with its completion.
+func given(op *operation, asked, returned node) node {
+	if asked.isNil() && op.kind == "ok" {
+		return returned
 	}
-	switch subject := t.subjects[key]; {
-	case subject == counter && slices.Contains(reads, op.f):
+	return asked
+}
+
+func (t *translator) counter(op *operation, key string, asked, returned node) (history.Request, history.Result, bool) {
+	name := counterPrefix + key
+	first := t.initial.of(name)
+	first.counter = true
+	switch {
+	case slices.Contains(reads, op.f):
 		if returned.isNil() {
 			returned = number(0)
 		}
-		return apply(op, counterPrefix+key, "read", nothing, returned)
-	case subject == counter && (op.f == "add" || slices.Contains(counts, op.f)):
+		sum, ok := numeral(returned.text).number()
+		if op.kind == "ok" && !ok {
+			t.unread(op, returned, "a whole number")
+			return leftOut()
+		} else if op.kind == "ok" {
+			first.see(op, number(sum))
+		}
+		return apply(op, name, "read", nothing, number(sum))
+	case op.f == "add" || slices.Contains(counts, op.f):
+		if op.f == "add" { // what an increment answers is the sum, if anything
+			asked = given(op, asked, returned)
+		}
 		n, ok := asked.number()
 		switch {
 		case !ok && op.f != "add" && asked.isNil():
 			n = 1
 		case !ok:
-			return t.end(op, "a counter changes by "+asked.String()+", which is not a whole number")
+			return t.end(op, "a counter changes by "+excerpt(asked)+", which is not a whole number")
 		}
 		if slices.Contains(decrements, op.f) {
 			n = -n
 		}
-		return apply(op, counterPrefix+key, "add", number(n))
-	case op.f == "enqueue":
-		return apply(op, queuePrefix+key, "enqueue", asked)
-	case op.f == "dequeue":
-		if op.kind == "ok" && returned.isNil() {
-			t.in.note("dequeues that found nothing are not judged")
-			return history.Request{}, history.Result{}, false
+		if op.kind != "fail" {
+			first.replaced = cmp.Or(first.replaced, op)
 		}
-		return apply(op, queuePrefix+key, "dequeue", nothing, returned)
+		return apply(op, name, "add", number(n))
+	}
+	return t.wordless(op)
+}
+
+func (t *translator) queue(op *operation, key string, asked, returned node) (history.Request, history.Result, bool) {
+	name, wrote, ok := queuePrefix+key, &t.of(key).wrote, op.kind == "ok"
+	switch {
+	case op.f == "enqueue":
+		return apply(op, name, "enqueue", given(op, asked, returned))
+	case op.f == "dequeue" && ok && returned.isNil():
+		t.in.note("dequeues that found nothing are not judged")
+		return leftOut()
+	case op.f == "dequeue" && (!ok || wrote.fits(returned)):
+		return apply(op, name, "dequeue", nothing, returned)
+	case op.f == "drain" && (!ok || returned.isList() && wrote.holds(returned)):
+		return apply(op, name, "drain", nothing, returned.items...)
+	case op.f == "dequeue":
+		t.unread(op, returned, "a value like those that are enqueued")
 	case op.f == "drain":
-		return apply(op, queuePrefix+key, "drain", nothing, returned.items...)
-	case subject == bank && op.f == "transfer":
+		t.unread(op, returned, "a list of values like those that are enqueued")
+	default:
+		return t.wordless(op)
+	}
+	// It took something, and what that was isn't known.
+	return history.Request{Kind: history.Apply, Key: name, Value: op.f}, history.Result{Error: "unreadable answer"}, true
+}
+
+func (t *translator) bank(op *operation, key string, asked, returned node) (history.Request, history.Result, bool) {
+	switch {
+	case op.f == "transfer":
+		asked = given(op, asked, returned)
 		from, _ := asked.get("from")
 		to, _ := asked.get("to")
 		amount, _ := asked.get("amount")
 		return apply(op, bankPrefix+key, "transfer", vector(from, to, amount))
-	case subject == bank && slices.Contains(reads, op.f):
+	case slices.Contains(reads, op.f):
 		req, res, _ := apply(op, bankPrefix+key, "read", nothing)
-		for i := 0; i+1 < len(returned.items) && op.kind == "ok"; i += 2 {
-			res.KVs = append(res.KVs, history.KV{Key: returned.items[i].String(), Value: returned.items[i+1].String()})
+		if op.kind != "ok" {
+			return req, res, true
 		}
-		slices.SortStableFunc(res.KVs, func(a, b history.KV) int { return strings.Compare(a.Key, b.Key) })
+		items, ok := balances(returned, t.of(key).accounts.values)
+		if !ok {
+			t.unread(op, returned, "a map of accounts to balances, or a list of balances")
+			return leftOut()
+		}
+		res.KVs = sortedPairs(items)
 		return req, res, true
 	}
 	return t.wordless(op)
+}
+
+// balances are the accounts and balances of an answer, in turns. A list of numbers is the accounts 0, 1, 2, …. The names in any
+// other answer must be like those of the accounts that transfers name, or they may be those of a total or a version.
+func balances(answer node, accounts map[string]bool) (items []node, ok bool) {
+	if answer.kind == 'l' && !slices.ContainsFunc(answer.items, func(n node) bool { return !n.isScalar() && !n.isNil() }) {
+		for i, balance := range answer.items {
+			items = append(items, number(int64(i)), balance)
+		}
+		return items, true
+	}
+	items, ok = entries(answer)
+	numbers, known := 0, len(accounts) == 0 || len(items) == 0
+	for i := 0; i < len(items); i += 2 {
+		if numeral(items[i].text).kind == 'i' {
+			numbers++
+		}
+		known = known || accounts[items[i].text]
+	}
+	return items, ok && (numbers == len(items)/2 || numbers == 0 && known)
 }
 
 // watched is a watch of a register, as in Jepsen's test of etcd: the values that it went through since this process's last

@@ -37,7 +37,7 @@ func (in *importer) record(op node) (alone bool, err error) {
 	}
 	line, err := history.ParseOp(own.items[1].text)
 	if err != nil {
-		return false, fmt.Errorf(":%s: %w", ownRecord, err)
+		return false, unreadRecord(err)
 	}
 	line.ID = int(id)
 	in.records.ops = append(in.records.ops, line)
@@ -54,9 +54,17 @@ func (in *importer) own() (h *history.History, ok bool, err error) {
 		return nil, false, nil
 	}
 	if h, err = history.ParseHistory(strings.Join(r.lines, "\n")); err != nil {
-		return nil, false, fmt.Errorf(":%s: %w", ownRecord, err)
+		return nil, false, unreadRecord(err)
 	}
 	h.Ops = r.ops
 	h.Sort()
 	return h, true, nil
+}
+
+// unreadRecord is the error of a line of the text form.
+func unreadRecord(err error) error {
+	if strings.Contains(err.Error(), ": unknown ") {
+		return fmt.Errorf(":%s: %w; %s", ownRecord, err, history.NewerRelease)
+	}
+	return fmt.Errorf(":%s: %w", ownRecord, err)
 }

@@ -14,13 +14,21 @@ func (t *translator) register(op *operation, key string, asked, returned node) (
 	if op.f == "get" || op.f == "put" { // tools with these functions read an empty text where nothing is
 		asked, returned = filled(asked), filled(returned)
 	}
-	if returned.isList() && len(returned.items) == 0 && !t.of(key).wroteLists {
+	if returned.isList() && len(returned.items) == 0 && !t.of(key).wrote.lists {
 		returned = nothing
 	}
 	switch {
 	case slices.Contains(reads, op.f):
-		if op.kind == "ok" {
-			res.KVs = t.saw(name, returned)
+		switch {
+		case op.kind != "ok":
+		case len(asked.items) > 0 && asked.String() != returned.String():
+			t.unread(op, returned, "no value in its invocation, which has "+excerpt(asked)+"; if that names a key, put it in :key")
+			return leftOut()
+		case !t.readable(key, returned):
+			t.unread(op, returned, likeWrites)
+			return leftOut()
+		default:
+			res.KVs = t.saw(op, name, returned)
 		}
 		return history.Request{Kind: history.Get, Key: name}, res, true
 	case slices.Contains(writes, op.f):
@@ -30,9 +38,9 @@ func (t *translator) register(op *operation, key string, asked, returned node) (
 		if asked.isNil() && t.filled && op.kind != "ok" && op.kind != "fail" {
 			return t.end(op, "a write whose value wasn't recorded may have taken effect")
 		}
-		return t.write(name, asked), res, true
+		return t.write(op, name, asked), res, true
 	case op.f == "delete":
-		return t.write(name, nothing), res, true
+		return t.write(op, name, nothing), res, true
 	case op.f == "append":
 		t.initial.of(name).appended = true
 		return history.Request{Kind: history.Append, Key: name, Value: asked.String()}, res, true
@@ -51,22 +59,20 @@ func filled(value node) node {
 }
 
 // write puts a value, or deletes the key if that is nil.
-func (t *translator) write(name string, value node) history.Request {
+func (t *translator) write(op *operation, name string, value node) history.Request {
+	t.initial.of(name).write(op, value)
 	if value.isNil() {
-		t.initial.of(name).deleted = true
 		return history.Request{Kind: history.Delete, Key: name}
 	}
-	t.initial.of(name).written[value.String()] = true
 	return history.Request{Kind: history.Put, Key: name, Value: value.String()}
 }
 
 // saw is what a read showed.
-func (t *translator) saw(name string, value node) []history.KV {
+func (t *translator) saw(op *operation, name string, value node) []history.KV {
+	t.initial.of(name).see(op, value)
 	if value.isNil() {
-		t.initial.see(name, "", false)
 		return nil
 	}
-	t.initial.see(name, value.String(), true)
 	return []history.KV{{Key: name, Value: value.String()}}
 }
 
@@ -76,18 +82,24 @@ func (t *translator) cas(op *operation, name string, asked, returned node, res h
 	if asked.isNil() {
 		asked = returned
 	}
-	if len(asked.items) != 2 {
+	if len(asked.items) != 2 || asked.kind != 'l' {
 		return t.wordless(op)
 	}
 	old, value := asked.items[0], asked.items[1]
 	switch {
+	case op.kind == "ok" && returned.isFalse():
+		op.kind = "fail" // it wrote nothing, although its answer counts
+	case op.kind == "ok" && (returned.kind == 'm' || returned.isList()) && returned.String() != asked.String() &&
+		slices.ContainsFunc(returned.items, node.isFalse):
+		t.unread(op, returned, "[old new], true, or false")
+		op.kind, res = "info", history.Result{Error: "unreadable answer"}
 	case op.kind == "fail" && t.in.FailedCAS == Differed && !op.refused:
 		res = history.Result{Outcome: history.OK}
 	case op.kind == "ok":
 		res.Succeeded = true
-		t.saw(name, old)
+		t.saw(op, name, old)
 	}
-	put := t.write(name, value)
+	put := t.write(op, name, value)
 	if !old.isNil() && !value.isNil() {
 		return history.Request{Kind: history.CAS, Key: name, Expect: old.String(), Value: value.String()}, res, true
 	}

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -92,7 +93,9 @@ func robustFile[T any](report fs.FS, name string, each func(*T) error) error {
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		if err == nil {
+		if errors.Is(err, io.ErrUnexpectedEOF) {
+			err = fmt.Errorf("%w: the file is cut off, as when a test is killed", err)
+		} else if err == nil {
 			err = each(object)
 		}
 		if err != nil {
@@ -105,17 +108,17 @@ func robustFile[T any](report fs.FS, name string, each func(*T) error) error {
 // robust puts a report into our words.
 type robust struct {
 	h      *history.History
-	node   history.NodeID // the client: reports don't name the member
+	node   history.NodeID // the client, which stands for the member where a report doesn't name that
 	notes  map[string]int
 	leased map[string]bool // keys that were put under a lease
 }
 
 func (in *robust) operation(o *robustOp) error {
-	if o.Input.Type == "defragment" {
+	if o.Input.request.Type == "defragment" {
 		in.notes["defragmentations are left out: they change nothing"]++
 		return nil
 	}
-	req, err := in.request(&o.Input)
+	req, err := in.request(&o.Input.request)
 	if err != nil {
 		return err
 	}
@@ -134,6 +137,12 @@ func (in *robust) operation(o *robustOp) error {
 		op.Result = history.Result{Outcome: history.Fail, Error: res.ClientError}
 	default:
 		op.Result = in.result(&op.Request, &o.Output)
+	}
+	if member := o.Output.Member; member != "" {
+		if op.Result.Header.Member, err = strconv.ParseUint(member, 16, 64); err != nil {
+			return fmt.Errorf("member-id %q: expected a hexadecimal number", member)
+		}
+		op.Node = history.NodeID(member)
 	}
 	in.h.Ops = append(in.h.Ops, op)
 	return nil
@@ -157,9 +166,9 @@ func (in *robust) request(r *robustRequest) (history.Request, error) {
 
 func ranging(r *robustRange) history.Request {
 	if r.End == "" {
-		return history.Request{Kind: history.Get, Key: r.Start, Revision: r.Revision}
+		return history.Request{Kind: history.Get, Key: r.Start, Revision: r.Revision, KeysOnly: r.KeysOnly}
 	}
-	return history.Request{Kind: history.Range, Key: r.Start, End: r.End, Limit: r.Limit, Revision: r.Revision}
+	return history.Request{Kind: history.Range, Key: r.Start, End: r.End, Limit: r.Limit, Revision: r.Revision, KeysOnly: r.KeysOnly}
 }
 
 // txn is a transaction; one that only puts or deletes a key is how the tests record a put or a delete.
@@ -255,9 +264,10 @@ func prefixEnd(prefix string) string {
 }
 
 func (in *robust) watch(o *robustWatch) error {
-	w := history.Watch{ID: len(in.h.Watches), Node: in.node, Purpose: "load", Key: o.Request.Key, Start: o.Request.Revision, Resumes: -1,
-		Progress: o.Request.WithProgressNotify, PrevKV: o.Request.WithPrevKV}
-	if o.Request.WithPrefix {
+	asked := &o.Request.request
+	w := history.Watch{ID: len(in.h.Watches), Node: in.node, Purpose: "load", Key: asked.Key, Start: asked.Revision, Resumes: -1,
+		Progress: asked.WithProgressNotify, PrevKV: asked.WithPrevKV}
+	if asked.WithPrefix {
 		w.End = prefixEnd(w.Key)
 	}
 	if w.Key == "" && w.End == "\x00" {

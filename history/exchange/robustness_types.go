@@ -1,13 +1,19 @@
 package exchange
 
-import "fmt"
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strings"
+)
 
 // The JSON of etcd's robustness tests (tests/robustness/model and report in etcd's repository): an operation of
-// Porcupine's, with etcd's request and what is known of its response. Members that are not named here are passed over.
+// Porcupine's, with etcd's request and what is known of its response. Members of answers that aren't named here are passed
+// over; those of requests only if they are zero.
 type (
 	robustOp struct {
 		ClientId     int
-		Input        robustRequest
+		Input        known[robustRequest]
 		Call, Return int64 // nanoseconds since the test began
 		Output       robustResponse
 	}
@@ -22,6 +28,7 @@ type (
 	robustRange struct {
 		Start, End      string
 		Limit, Revision int64
+		KeysOnly        bool
 	}
 	robustPut struct {
 		Key     string
@@ -51,6 +58,7 @@ type (
 		Range       *robustPairs
 		ClientError string // the store refused
 		Revision    int64  // −1: the answer is of no use for ordering
+		Member      string `json:"member-id"` // in hexadecimal, since etcd 3.7
 		Persisted   bool   // found in a member's log by the test, after the fact
 		Error       string
 	}
@@ -81,11 +89,7 @@ type (
 
 	// robustWatch is a watch with all that it was sent.
 	robustWatch struct {
-		Request struct {
-			Key                                        string
-			Revision                                   int64
-			WithPrefix, WithProgressNotify, WithPrevKV bool
-		}
+		Request   known[robustWatchRequest]
 		Responses []struct {
 			Events           []robustEvent
 			IsProgressNotify bool
@@ -93,6 +97,11 @@ type (
 			Time             int64
 			Error            string
 		}
+	}
+	robustWatchRequest struct {
+		Key                                        string
+		Revision                                   int64
+		WithPrefix, WithProgressNotify, WithPrevKV bool
 	}
 	robustEvent struct {
 		Type      string
@@ -110,4 +119,51 @@ func (v robustValue) text() string {
 		return fmt.Sprintf("fnv32a:%08x", v.Hash)
 	}
 	return v.Value
+}
+
+// known is a request without unknown options. One that is set may change what the right answer is.
+type known[T any] struct{ request T }
+
+// UnmarshalJSON reads the request, or names the option that isn't known.
+func (k *known[T]) UnmarshalJSON(data []byte) error {
+	var all any
+	loose := json.NewDecoder(bytes.NewReader(data))
+	loose.UseNumber()
+	if err := loose.Decode(&all); err != nil {
+		return err
+	}
+	if err := json.Unmarshal(data, &k.request); err != nil {
+		return err
+	}
+	dropZeros(all)
+	set, err := json.Marshal(all)
+	if err != nil {
+		return err
+	}
+	strict := json.NewDecoder(bytes.NewReader(set))
+	strict.DisallowUnknownFields()
+	if err := strict.Decode(new(T)); err != nil {
+		return fmt.Errorf("a request has the option %s, which this release of Whitewater doesn't know, so its answer can't be judged",
+			strings.TrimPrefix(err.Error(), "json: unknown field "))
+	}
+	return nil
+}
+
+// dropZeros removes the members of objects that are zero or empty, at any depth. It reports whether the value is so itself.
+func dropZeros(value any) (zero bool) {
+	switch v := value.(type) {
+	case map[string]any:
+		for name, member := range v {
+			if dropZeros(member) {
+				delete(v, name)
+			}
+		}
+		return len(v) == 0
+	case []any:
+		for _, item := range v {
+			dropZeros(item)
+		}
+		return len(v) == 0
+	}
+	return value == nil || value == false || value == "" || value == json.Number("0")
 }

@@ -16,16 +16,17 @@ const (
 	queue                   // enqueue, dequeue, drain
 	bank                    // transfer; reads show all balances
 	mutex                   // acquire, release
-	unclear                 // reads show what no function writes
+	unclear                 // add, with reads of neither numbers nor lists
 )
 
 // facts are what the operations on one key do and show.
 type facts struct {
-	writes, appends, adds, counts, transfers, queues, locks bool
-	texts                                                   bool // what is appended are texts
-	wroteScalars, wroteLists, wroteMaps                     bool
-	showsScalars, showsLists, showsMaps                     bool
-	inTransactions, appendedThere, writtenThere             bool
+	writes, replaces, appends, adds, counts, transfers, queues, locks bool   // replaces: by cas or delete
+	texts                                                             bool   // what is appended are texts
+	wrote                                                             shapes // of all that is written, appended, added, or enqueued
+	accounts                                                          shapes // that transfers name
+	answers                                                           []node // of reads, unless they are nil
+	inTransactions, appendedThere, writtenThere                       bool
 }
 
 // functions by what they do. Tools differ in their names.
@@ -40,25 +41,53 @@ var (
 
 // subject is what the facts amount to.
 func (f *facts) subject() subject {
+	lists, scalars := slices.ContainsFunc(f.answers, node.isList), slices.ContainsFunc(f.answers, node.isScalar)
 	switch {
 	case f.locks:
 		return mutex
 	case f.queues:
 		return queue
-	case f.transfers, f.showsMaps && !f.writes && !f.adds && !f.appends:
+	case f.transfers, f.onlyRead() && slices.ContainsFunc(f.answers, numbered):
 		return bank
-	case f.counts, f.adds && f.showsScalars && !f.showsLists:
+	case f.counts, f.adds && scalars && !lists:
 		return counter
+	case f.adds && !lists && len(f.answers) > 0:
+		return unclear
 	case f.adds:
 		return set
-	case f.appendedThere, f.appends && (f.showsLists || !f.texts):
+	case f.appendedThere, f.appends && (lists || !f.texts):
 		return list
-	case f.showsLists && f.wroteScalars && !f.wroteLists && !f.showsScalars:
+	case lists && !scalars && f.writesElements():
 		return set
-	case f.showsLists && f.writes && !f.wroteLists, f.showsMaps && f.writes && !f.wroteMaps:
-		return unclear
 	}
 	return register
+}
+
+// numbered reports whether an answer is a map whose first key is a number, as those of accounts are.
+func numbered(answer node) bool {
+	return answer.kind == 'm' && len(answer.items) > 0 && numeral(answer.items[0].text).kind == 'i'
+}
+
+// writesElements reports whether writes add to a set, as in Jepsen's causal-reverse. A register whose reads show its version
+// too looks much the same, but its answers are all pairs, and have numbers that were never written.
+func (f *facts) writesElements() bool {
+	if !f.wrote.scalars || f.wrote.lists || f.replaces || f.writtenThere {
+		return false
+	}
+	for _, answer := range f.answers {
+		if answer.kind != 'l' || len(answer.items) != 2 {
+			return true
+		}
+	}
+	pair := f.answers[0]
+	a, b := pair.items[0].String(), pair.items[1].String()
+	return a != b && f.wrote.values[a] && f.wrote.values[b] && !f.wrote.repeated &&
+		!slices.ContainsFunc(f.answers, func(other node) bool { return other.String() != pair.String() })
+}
+
+// onlyRead reports whether nothing changes the key.
+func (f *facts) onlyRead() bool {
+	return !(f.writes || f.appends || f.adds || f.counts || f.transfers || f.queues || f.locks || f.inTransactions)
 }
 
 // look gathers the facts of every key.
@@ -73,34 +102,65 @@ func (t *translator) look() {
 			continue
 		}
 		key, asked, returned := t.keyed(op)
-		f := t.of(key)
-		switch {
-		case slices.Contains(reads, op.f):
-			if op.kind == "ok" {
-				f.showsScalars, f.showsLists, f.showsMaps = f.showsScalars || returned.isScalar(), f.showsLists || returned.isList(), f.showsMaps || returned.kind == 'm'
-			}
-		case slices.Contains(writes, op.f):
-			f.writes = true
-			f.wroteScalars, f.wroteLists, f.wroteMaps = f.wroteScalars || asked.isScalar(), f.wroteLists || asked.isList(), f.wroteMaps || asked.kind == 'm'
-		case op.f == "cas" || op.f == "delete":
-			f.writes, f.wroteLists, f.wroteMaps = true, true, true
-		case op.f == "append":
-			f.appends, f.texts = true, f.texts || asked.kind == 's'
-		case op.f == "add":
-			f.adds = true
-		case slices.Contains(counts, op.f):
-			f.counts = true
-		case slices.Contains(queues, op.f):
-			f.queues = true
-		case op.f == "transfer":
-			f.transfers = true
-		case op.f == "acquire" || op.f == "release":
-			f.locks = true
-		}
+		t.of(key).learn(op, t.unversioned(asked), t.unversioned(returned))
 	}
+	changed := map[subject]bool{}
 	for key, f := range t.facts {
 		t.subjects[key] = f.subject()
 		t.lists = t.lists || f.appendedThere
+		if !f.onlyRead() {
+			changed[t.subjects[key]] = true
+		}
+	}
+	for _, all := range []subject{bank, counter} { // a key that is only read is like all others
+		for key, f := range t.facts {
+			if len(changed) == 1 && changed[all] && f.onlyRead() {
+				t.subjects[key] = all
+			}
+		}
+	}
+}
+
+// learn adds what an operation outside transactions does and shows.
+func (f *facts) learn(op *operation, asked, returned node) {
+	if asked.isNil() && op.kind == "ok" {
+		asked = returned
+	}
+	switch {
+	case slices.Contains(reads, op.f):
+		if op.kind == "ok" && !returned.isNil() {
+			f.answers = append(f.answers, returned)
+		}
+	case slices.Contains(writes, op.f):
+		f.writes = true
+		f.wrote.add(asked)
+	case op.f == "cas":
+		f.writes, f.replaces = true, true
+		for _, value := range asked.items {
+			f.wrote.add(value)
+		}
+	case op.f == "delete":
+		f.writes, f.replaces = true, true
+	case op.f == "append":
+		f.appends, f.texts = true, f.texts || asked.kind == 's'
+		f.wrote.add(asked)
+	case op.f == "add":
+		f.adds = true
+		f.wrote.add(asked)
+	case slices.Contains(counts, op.f):
+		f.counts = true
+	case slices.Contains(queues, op.f):
+		if f.queues = true; op.f == "enqueue" {
+			f.wrote.add(asked)
+		}
+	case op.f == "transfer":
+		f.transfers = true
+		for _, side := range []string{"from", "to"} {
+			account, _ := asked.get(side)
+			f.accounts.add(account)
+		}
+	case op.f == "acquire" || op.f == "release":
+		f.locks = true
 	}
 }
 
@@ -123,6 +183,9 @@ func (t *translator) lookInside(group string, micros []node) {
 		f.inTransactions = true
 		f.appendedThere = f.appendedThere || m.items[0].text == "append"
 		f.writtenThere = f.writtenThere || slices.Contains(writes, m.items[0].text)
+		if !slices.Contains(reads, m.items[0].text) {
+			f.wrote.add(m.items[2])
+		}
 	}
 }
 
@@ -213,13 +276,23 @@ func unpaired(value node) node {
 	return value.items[1]
 }
 
-// bare is a value without the version that Jepsen's test of etcd puts beside it.
+// bare is a value without the version that Jepsen's test of etcd puts beside it, with a note if it had one.
 func (t *translator) bare(value node) node {
-	if !t.versioned || value.kind != 'l' || len(value.items) != 2 {
-		return value
+	if t.hasVersion(value) {
+		t.in.note("the versions beside values are left out")
 	}
-	t.in.note("the versions beside values are left out")
-	return value.items[1]
+	return t.unversioned(value)
+}
+
+func (t *translator) unversioned(value node) node {
+	if t.hasVersion(value) {
+		return value.items[1]
+	}
+	return value
+}
+
+func (t *translator) hasVersion(value node) bool {
+	return t.versioned && value.kind == 'l' && len(value.items) == 2
 }
 
 // What the keys of the different loads begin with: by it their checkers know them.

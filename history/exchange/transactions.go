@@ -53,15 +53,37 @@ func (t *translator) micros(op *operation) (group string, micros []node, ok bool
 	for i := range micros {
 		micros[i] = whole(asked.items[i])
 	}
-	if op.kind != "ok" || !returned.isList() {
+	if op.kind != "ok" {
 		return group, micros, true
 	}
-	for i := range min(len(micros), len(returned.items)) {
-		if answer := returned.items[i]; len(answer.items) == 3 && len(micros[i].items) == 3 && (micros[i].items[2].isNil() || slices.Contains(reads, micros[i].items[0].text)) {
+	for i, part := range micros {
+		if len(part.items) != 3 {
+			continue
+		}
+		answer, read := answerTo(part, i, returned), slices.Contains(reads, strings.ToLower(part.items[0].text))
+		switch {
+		case answer.kind != 0 && (read || part.items[2].isNil()):
 			micros[i] = answer
+		case read && (part.items[2].isNil() || !returned.isNil()):
+			micros[i] = vector(part.items[0], part.items[1], node{kind: unanswered})
 		}
 	}
 	return group, micros, true
+}
+
+// unanswered is the kind of the value of a read that a transaction's answer doesn't repeat.
+const unanswered = '?'
+
+// answerTo is the part of a transaction's answer that repeats the i-th of its request; the zero node if there is none.
+func answerTo(part node, i int, returned node) node {
+	if returned.kind != 'l' || i >= len(returned.items) {
+		return node{}
+	}
+	answer := whole(returned.items[i])
+	if answer.kind != 'l' || len(answer.items) != 3 || answer.items[1].String() != part.items[1].String() {
+		return node{}
+	}
+	return answer
 }
 
 func (t *translator) transaction(op *operation, group string, micros []node) (history.Request, history.Result, bool) {
@@ -71,20 +93,24 @@ func (t *translator) transaction(op *operation, group string, micros []node) (hi
 		if len(micro.items) != 3 {
 			return t.end(op, "a transaction with parts that are not [function key value]")
 		}
-		f, value, name := strings.ToLower(micro.items[0].text), micro.items[2], t.named(group+micro.items[1].String())
+		f, key, value := strings.ToLower(micro.items[0].text), group+micro.items[1].String(), micro.items[2]
+		name := t.named(key)
 		var answer history.Result
 		switch isList := strings.HasPrefix(name, listPrefix); {
 		case slices.Contains(reads, f):
+			if op.kind == "ok" && !t.understood(op, key, value, isList) {
+				continue
+			}
 			req.Then = append(req.Then, history.Request{Kind: history.Get, Key: name})
 			if text := listed(value); isList && op.kind == "ok" && text != "" {
 				answer.KVs = []history.KV{{Key: name, Value: text}}
 			} else if !isList && op.kind == "ok" {
-				answer.KVs = t.saw(name, value)
+				answer.KVs = t.saw(op, name, value)
 			}
 		case f == "append":
 			req.Then = append(req.Then, history.Request{Kind: history.Append, Key: name, Value: element(value)})
 		case slices.Contains(writes, f):
-			req.Then = append(req.Then, t.write(name, value))
+			req.Then = append(req.Then, t.write(op, name, value))
 		default:
 			return t.end(op, "Whitewater has no model of transactions with :"+f+", which may have changed any key")
 		}
@@ -96,4 +122,19 @@ func (t *translator) transaction(op *operation, group string, micros []node) (hi
 		res.Responses = nil // other tools don't say whether there was anything to delete
 	}
 	return req, res, true
+}
+
+// understood reports whether the answer to a read in a transaction can be judged, and notes it if it can't.
+func (t *translator) understood(op *operation, key string, value node, isList bool) bool {
+	switch {
+	case value.kind == unanswered:
+		t.unread(op, op.returned, "its parts again, with the values that were read: [[:r key value] …]")
+	case isList && !t.listable(key, value):
+		t.unread(op, value, likeElements)
+	case !isList && !t.readable(key, value):
+		t.unread(op, value, likeWrites)
+	default:
+		return true
+	}
+	return false
 }

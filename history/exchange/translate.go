@@ -21,6 +21,11 @@ type translator struct {
 	versioned bool // values are [version value], as in Jepsen's test of etcd
 	lists     bool // some transaction appends
 	filled    bool // clients choose what they write: only completions say it
+	eventual  bool // additions reach readers in the end, as in Maelstrom's broadcast
+
+	gaps        []string // what can't be judged, a sentence each
+	unreadable  int      // answers of a form that isn't understood
+	firstUnread string
 
 	left  map[string]int // functions that were left out, and how often
 	ended *operation     // the first that may have changed any key; nothing after it is judged
@@ -33,6 +38,7 @@ func newTranslator(in *importer, ops []operation) *translator {
 
 // translate fills in the history's operations, and what it lacks.
 func (t *translator) translate(h *history.History) {
+	t.normalize()
 	t.look()
 	t.filled = slices.ContainsFunc(t.ops, func(op operation) bool {
 		_, asked, returned := t.keyed(&op)
@@ -42,10 +48,10 @@ func (t *translator) translate(h *history.History) {
 	for i := range t.ops {
 		op := &t.ops[i]
 		process := processes.number(op.process)
-		if op.kind != "ok" && op.kind != "fail" {
+		req, res, ok := t.operation(op)
+		if op.kind != "ok" && op.kind != "fail" || ok && res.Outcome == history.Unknown {
 			processes.retire(op.process)
 		}
-		req, res, ok := t.operation(op)
 		if t.ended != nil {
 			break
 		}
@@ -62,13 +68,27 @@ func (t *translator) translate(h *history.History) {
 			}
 		}
 	}
+	if t.eventual {
+		h.Meta.Judge = ""
+		if !slices.ContainsFunc(t.ops, func(op operation) bool { return op.final && op.kind == "ok" }) {
+			t.gaps = append(t.gaps, "no read has :final? true, so it isn't known whether every broadcast arrived")
+		}
+	}
 	t.begin(h, processes)
 	h.Meta.Incomplete = t.incomplete(h)
 }
 
 // incomplete says what of the file is not judged.
 func (t *translator) incomplete(h *history.History) string {
-	var reasons []string
+	reasons := t.gaps
+	if t.unreadable > 0 {
+		why := t.firstUnread
+		if t.unreadable > 1 {
+			why += fmt.Sprintf(" (and %d more such answers)", t.unreadable-1)
+		}
+		t.in.note("not judged: %s", why)
+		reasons = append(reasons, why)
+	}
 	if t.ended != nil {
 		reasons = append(reasons, fmt.Sprintf("line %d and what follows it: %s", t.in.line(t.ended.at), t.why))
 	}
@@ -104,11 +124,18 @@ func (t *translator) operation(op *operation) (req history.Request, res history.
 	case set:
 		return t.set(op, key, asked, returned)
 	case mutex:
-		return t.mutex(op, key)
-	case counter, queue, bank:
-		return t.object(op, key, asked, returned)
+		return t.mutex(op, key, returned)
+	case counter:
+		return t.counter(op, key, asked, returned)
+	case queue:
+		return t.queue(op, key, asked, returned)
+	case bank:
+		return t.bank(op, key, asked, returned)
 	case unclear:
-		return t.end(op, "reads of "+key+" show lists or maps, and no operation writes any")
+		if op.kind == "ok" && slices.Contains(reads, op.f) && !returned.isNil() {
+			t.unread(op, returned, "a counter's number, or a list of a set's elements")
+		}
+		return leftOut()
 	}
 	return t.register(op, key, asked, returned)
 }
@@ -121,14 +148,19 @@ var harmless = []string{"compact", "grant", "revoke", "keepalive", "timetolive",
 func (t *translator) wordless(op *operation) (history.Request, history.Result, bool) {
 	if slices.Contains(harmless, op.f) || weak(op.f) {
 		t.left[op.f]++
-		return history.Request{}, history.Result{}, false
+		return leftOut()
 	}
-	return t.end(op, fmt.Sprintf("Whitewater has no model of :%s, which may have changed any key", op.f))
+	return t.end(op, fmt.Sprintf("Whitewater has no model of :%s, which may have changed any key; %s", op.f, advice(op.f)))
+}
+
+// leftOut is the translation of an operation that isn't part of the history.
+func leftOut() (history.Request, history.Result, bool) {
+	return history.Request{}, history.Result{}, false
 }
 
 func (t *translator) end(op *operation, why string) (history.Request, history.Result, bool) {
 	t.ended, t.why = op, why
-	return history.Request{}, history.Result{}, false
+	return leftOut()
 }
 
 // outcome is what is known of an operation's effect, without its answer.
@@ -162,6 +194,10 @@ func (t *translator) list(op *operation, key string, asked, returned node) (hist
 		}
 		return history.Request{Kind: history.Append, Key: name, Value: element(asked)}, res, true
 	case slices.Contains(reads, op.f):
+		if op.kind == "ok" && !t.listable(key, returned) {
+			t.unread(op, returned, likeElements)
+			return leftOut()
+		}
 		if text := listed(returned); op.kind == "ok" && text != "" {
 			res.KVs = []history.KV{{Key: name, Value: text}}
 		}
@@ -196,23 +232,30 @@ func (t *translator) set(op *operation, key string, asked, returned node) (histo
 		return history.Request{Kind: history.Put, Key: start + asked.String(), Value: asked.String()}, res, true
 	case slices.Contains(reads, op.f):
 		if op.kind == "ok" {
+			if !t.of(key).wrote.holds(returned) {
+				t.unread(op, returned, likeElements)
+				return leftOut()
+			}
 			for _, item := range returned.items {
 				res.KVs = append(res.KVs, history.KV{Key: start + item.String(), Value: item.String()})
 			}
 			slices.SortStableFunc(res.KVs, func(a, b history.KV) int { return strings.Compare(a.Key, b.Key) })
 			res.Count = int64(len(res.KVs))
 		}
-		return history.Request{Kind: history.Range, Key: start, End: start[:len(start)-1] + "0"}, res, true // "0" follows "/"
+		end := start[:len(start)-1] + "0" // "0" follows "/"
+		return history.Request{Kind: history.Range, Key: start, End: end, Serializable: t.eventual && !op.final}, res, true
 	}
 	return t.wordless(op)
 }
 
 // mutex is an operation on a lock. A process holds it by a key of its own.
-func (t *translator) mutex(op *operation, key string) (history.Request, history.Result, bool) {
+func (t *translator) mutex(op *operation, key string, returned node) (history.Request, history.Result, bool) {
 	res, holder := outcome(op), prefixed(lockPrefix, key)+"/p"+op.process
 	switch op.f {
 	case "acquire":
-		if op.kind == "ok" {
+		if op.kind == "ok" && returned.isFalse() {
+			res = history.Result{Outcome: history.Fail, Error: "not granted"}
+		} else if op.kind == "ok" {
 			res.Key = holder
 		}
 		return history.Request{Kind: history.Lock, Key: prefixed(lockPrefix, key)}, res, true
@@ -226,11 +269,22 @@ func (t *translator) mutex(op *operation, key string) (history.Request, history.
 func (t *translator) ranged(op *operation) (history.Request, history.Result, bool) {
 	res := outcome(op)
 	if op.kind == "ok" {
-		for i := 0; i+1 < len(op.returned.items); i += 2 {
-			res.KVs = append(res.KVs, history.KV{Key: op.returned.items[i].String(), Value: op.returned.items[i+1].String()})
+		items, ok := entries(op.returned)
+		if !ok && !op.returned.isNil() {
+			t.unread(op, op.returned, "a map of keys to values")
+			return leftOut()
 		}
-		slices.SortStableFunc(res.KVs, func(a, b history.KV) int { return strings.Compare(a.Key, b.Key) })
+		res.KVs = sortedPairs(items)
 		res.Count = int64(len(res.KVs))
 	}
 	return history.Request{Kind: history.Range, Key: op.asked.items[0].String(), End: op.asked.items[1].String()}, res, true
+}
+
+// sortedPairs are keys and values, given in turns, in the order of the keys.
+func sortedPairs(items []node) (pairs []history.KV) {
+	for i := 0; i+1 < len(items); i += 2 {
+		pairs = append(pairs, history.KV{Key: items[i].String(), Value: items[i+1].String()})
+	}
+	slices.SortStableFunc(pairs, func(a, b history.KV) int { return strings.Compare(a.Key, b.Key) })
+	return pairs
 }

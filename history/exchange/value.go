@@ -50,6 +50,8 @@ func (n node) words() []string {
 
 func (n node) isNil() bool { return n.kind == 0 || n.kind == 'n' }
 
+func (n node) isFalse() bool { return n.kind == 'b' && n.text == "false" }
+
 // isList reports whether the form is a list or a set.
 func (n node) isList() bool { return n.kind == 'l' || n.kind == 't' }
 

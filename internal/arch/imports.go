@@ -10,6 +10,7 @@ import (
 // only point down: history imports no other layer, and a checker never depends on a server.
 var layers = map[string][]string{
 	"history":             {},
+	"history/exchange":    {"history", "internal/spelling"},
 	"cluster":             {"history", "internal/writelog"},
 	"cluster/memkv":       {"cluster", "history", "internal/seed"},
 	"cluster/etcd":        {"cluster", "history", "internal/procs", "internal/links", "internal/packets"},

@@ -1,0 +1,66 @@
+package exchange
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// cutOff is the advice for a file that ends too early.
+const cutOff = "the file is cut off, as when a test is killed; to check the rest, remove its unfinished last line and close any list around the operations"
+
+// errResults is the error of the file in which Jepsen writes its verdict.
+var errResults = errors.New("this is a test's verdict (results.edn), not its history: check the history.edn beside it, or the test's folder")
+
+// otherNames are what tools call the members of an operation map instead.
+var otherNames = map[string][]string{
+	"process": {"client", "client_id", "client-id", "clientid", "thread", "worker", "session", "proc", "pid"},
+	"type":    {"kind", "event", "status", "phase"},
+	"f":       {"op", "operation", "function", "fn", "action", "method", "cmd"},
+	"value":   {"result", "output", "response", "return", "ret", "val"},
+}
+
+// otherName is the member that an operation map has in the place of another; "" if it has none.
+func otherName(op node, name string) string {
+	for _, other := range otherNames[name] {
+		if value, ok := op.get(other); ok && !value.isNil() {
+			return other
+		}
+	}
+	return ""
+}
+
+// lacking is the error of an operation map without a member.
+func lacking(op node, name string) error {
+	if other := otherName(op, name); other != "" {
+		return fmt.Errorf("an operation without :%s; if %q is that, rename it to %q", name, other, name)
+	}
+	return fmt.Errorf("an operation without :%s", name)
+}
+
+// overlapping is the error of an invocation by a process that is still waiting.
+func (in *importer) overlapping(e *event, open *operation) error {
+	return fmt.Errorf("line %d: process %s invokes :%s before its last operation has completed (line %d): "+
+		"give requests that are under way together different processes, and end one that got no answer with :info",
+		in.line(e.at), e.process, e.f, in.line(open.at))
+}
+
+// uninvoked is the error of a completion without an invocation.
+func (in *importer) uninvoked(e *event) error {
+	if !slices.ContainsFunc(in.events, func(e event) bool { return e.kind == "invoke" }) {
+		return fmt.Errorf("line %d: the history has only completions, as in Elle's short form, so it doesn't say which operations overlapped: "+
+			"record a line of :type :invoke when each operation begins", in.line(e.at))
+	}
+	what := "an operation"
+	if e.f != "" {
+		what = ":" + e.f
+	}
+	return fmt.Errorf("line %d: process %s completes %s, which it did not invoke: "+
+		"each completion needs an earlier :invoke of the same process; is the file's beginning missing?", in.line(e.at), e.process, what)
+}
+
+// isResults reports whether a text that is not a history is Jepsen's verdict on one.
+func (in *importer) isResults() bool {
+	return len(in.events) == 0 && (strings.Contains(in.text, ":valid?") || strings.Contains(in.text, `"valid?"`))
+}
