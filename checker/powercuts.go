@@ -17,7 +17,7 @@ import (
 // checkPowerCuts judges the disks that power cuts would have left. At every moment from its acknowledgement on, a write must be
 // certain to survive on a majority of the members, and no member's database may claim to contain a change that it doesn't have.
 //
-// It is a violation only if real members that were started from such disks had lost a write.
+// It is a violation only if real members that were started from such disks had lost a write, or didn't start.
 func checkPowerCuts(ctx context.Context, h *history.History, lim Limits) Result {
 	f := newFindings(h)
 	p := newPowerCuts(h, lim)
@@ -175,7 +175,7 @@ type PowerCut struct {
 const powerCutTries = 2
 
 // PowerCuts returns the power cuts that are worth trying with real members: those that may lose a write, or, if there are none, the one that
-// comes closest: at the write that was acknowledged soonest after it was durable.
+// comes closest: at the write that was acknowledged soonest after it was durable. It adds those after which a member may not start.
 func PowerCuts(h *history.History) (all []PowerCut) {
 	p := newPowerCuts(h, Limits{})
 	risks, tried := p.risks(), map[string]int{}
@@ -185,11 +185,28 @@ func PowerCuts(h *history.History) (all []PowerCut) {
 		})
 		risks = []risk{{write: closest, from: closest.op.Return}}
 	}
-	for _, r := range risks {
+	for _, r := range append(risks, p.firstDamage()...) {
 		if tried[r.kind]++; tried[r.kind] <= powerCutTries {
 			cut := PowerCut{At: r.from, Op: r.write.op}
 			verdict.EachDone(&cut.Op.Request, &cut.Op.Result, func(p verdict.Pair) { cut.Key, cut.Value = p.Key, p.Value })
 			all = append(all, cut)
+		}
+	}
+	return all
+}
+
+// firstDamage returns the first moment at which each member's disk is damaged, with the last write that was acknowledged by then.
+func (p *powerCuts) firstDamage() (all []risk) {
+	for _, e := range p.disks {
+		if len(e.Disk.Damage) == 0 {
+			continue
+		}
+		at := e.Disk.Damage[0].At
+		for _, w := range slices.Backward(p.writes) {
+			if w.op.Return <= at {
+				all = append(all, risk{kind: "no-start", write: w, from: at})
+				break
+			}
 		}
 	}
 	return all

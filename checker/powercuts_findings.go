@@ -25,11 +25,15 @@ func (f *findings) powerCuts(p *powerCuts, risks []risk) {
 			r = risks[i]
 		}
 		lost, ended, failed := false, 0, ""
+		broken, damage := history.NodeID(""), "" // a member that ended, if its disk was found damaged at this moment
 		for _, e := range p.disks {
 			s := started(e.Disk, cut)
 			lost, failed = lost || s.Error == "" && !s.Kept, max(failed, s.Error)
 			if s.Ended {
 				ended++
+				if i := slices.IndexFunc(e.Disk.Damage, func(x history.DiskDamage) bool { return x.At == cut.At }); i >= 0 {
+					broken, damage = e.Node, e.Disk.Damage[i].Why
+				}
 			}
 		}
 		stuck := ended > (p.members-1)/2 // no majority is left
@@ -40,6 +44,9 @@ func (f *findings) powerCuts(p *powerCuts, risks []risk) {
 				[]history.Op{*op}, p.times(f.result.Spans)...).Show(p.leftAt(cut, p.writes[write]))
 		case stuck:
 			f.fail("no-start", fmt.Sprintf("after a power cut at %s, members don't start", f.h.When(cut.At)), []history.Op{*op}).Show(p.leftAt(cut, p.writes[write]))
+		case broken != "":
+			f.fail("no-start", fmt.Sprintf("after a power cut at %s, %s doesn't start", f.h.When(cut.At), broken), []history.Op{*op}, damage).
+				Show(p.leftAt(cut, p.writes[write]))
 		case failed != "":
 			f.doubt("after a power cut at %s, members didn't answer: %s", f.h.When(cut.At), failed)
 		}

@@ -55,7 +55,7 @@ var diskTargets = []choice{
 var brokenDisk = Fault{
 	Name: "disk",
 	Doc: "Let the disks misbehave. slow: each sync takes 100 ms longer. stall: everything that is written, and every sync, waits until the fault is healed. " +
-		"write-errors, read-errors: writes and syncs, or reads, fail with an I/O error. full: nothing can be written, as if there were no space left. flipped-bits: each read has one wrong bit. " +
+		"write-errors, read-errors: writes and syncs, or reads, fail with an I/O error. full: nothing can be written, as if there were no space left; files can still be renamed, shortened, and removed. flipped-bits: each read has one wrong bit. " +
 		"For read-errors and flipped-bits, the processes are started again, because the kernel remembers what they have read. Heal by mending the disks, and by starting the processes that have ended.",
 	Proof:  "the number of syncs that were slow, of changes that wait, of operations that failed, or of reads with a wrong bit",
 	Limits: "a full disk also refuses to overwrite, as copy-on-write file systems do. etcd doesn't notice wrong bits in its database, so Whitewater may report wrong data",

@@ -42,10 +42,10 @@ var powerTargets = []choice{
 var powerLoss = Fault{
 	Name: "power-loss",
 	Doc: "Kill the processes (SIGKILL) in the middle of a sync, and drop everything that they had written and not synced; heal by starting them again. " +
-		"torn: each changed page survives with a probability of one half, and so do the first changes of names. at-write, at-name: it happens when something is written, or a file is created, renamed, or removed; at-log, at-snapshot, at-database: when etcd writes or syncs this file. " +
+		"torn: any of the sectors and names that weren't synced may survive. at-write, at-name: it happens when something is written, or a file is created, renamed, or removed; at-log, at-snapshot, at-database: when etcd writes or syncs this file. " +
 		"lying-syncs: until the fault is healed, syncs report success without making anything durable, and the power fails at its end. Only a store on a broken disk loses data then, but Whitewater reports it like any other loss.",
 	Proof:  "the processes are gone, and there were changes to lose; lying-syncs: the number of syncs without effect",
-	Limits: "the members' disks lose power, not the machine's; a sync of any file also makes all earlier changes of names durable, as on ext4 and XFS",
+	Limits: "the members' disks lose power, not the machine's",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("all"),
 	Shapes:  []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, lyingSyncs},
 	Effects: does(history.Kills), draws: powerTargets,

@@ -10,10 +10,8 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 )
-
-// pageSize is the size of the database's pages. Each of the first two describes the whole database.
-const pageSize = 4096
 
 // damageFile damages a file in the data directory of a member that isn't running, and returns what it did.
 func damageFile(dataDir string, d cluster.Damage) (string, error) {
@@ -52,8 +50,13 @@ func damage(file *os.File, d cluster.Damage) (string, error) {
 	rng := rand.New(rand.NewPCG(d.Seed, 4))
 	places := []int{used/2 + rng.IntN(used/4)}
 	if d.File == cluster.Database {
-		places = []int{16 + rng.IntN(64), pageSize + 16 + rng.IntN(64)}
-		used = 2 * pageSize
+		page, err := member.PageBytes(file)
+		if err != nil {
+			return "", err
+		}
+		// Each of the first two pages describes the whole database.
+		places = []int{16 + rng.IntN(64), page + 16 + rng.IntN(64)}
+		used = 2 * page
 	}
 	name, from := filepath.Base(file.Name()), places[0]
 	switch d.How {

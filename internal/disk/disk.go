@@ -21,7 +21,7 @@ type Fault struct {
 	LoseSyncs  bool          // syncs report success and make nothing durable
 	FailWrites bool          // changes and syncs fail with an I/O error
 	FailReads  bool          // reads fail with an I/O error
-	Full       bool          // changes fail because the disk is full
+	Full       bool          // writes and new names fail because the disk is full; renaming, removing, and shortening work
 	FlipBits   bool          // each read has one wrong bit
 }
 
@@ -32,7 +32,7 @@ type Cut struct {
 	Before string
 	After  int    // as many operations of this kind take place before
 	File   string // only operations on files whose names end with this count; "" = all
-	Torn   bool   // each changed page may survive, and the first changes of names
+	Torn   bool   // any changed sectors and names may survive
 	Seed   uint64
 }
 
@@ -54,7 +54,7 @@ type Events struct {
 
 	// At is the operation before which the power failed last: "write db".
 	At string
-	// When the power failed last: changed pages and names that weren't synced, those of them that were lost, and the pages' files.
+	// When the power failed last: changed parts of files and names that weren't synced, those of them that were lost, and the files.
 	Unsynced, Lost, Files int
 }
 

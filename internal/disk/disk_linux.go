@@ -125,10 +125,7 @@ func (d *Disk) Lose(c Cut) error {
 func (d *Disk) Settle() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for inode := range d.undo.files {
-		d.undo.sync(inode)
-	}
-	d.undo.sync(0)
+	d.undo.syncAll()
 }
 
 // Close forgets what isn't synced. The process must have ended.
@@ -159,6 +156,17 @@ func (d *Disk) revive() {
 
 // begin waits until an operation on a file may take effect, and returns with d.mu locked; or it returns why the operation fails.
 func (d *Disk) begin(kind string, path func() string) syscall.Errno {
+	errno := d.beginWithoutSpace(kind, path)
+	if errno == 0 && d.fault.Full {
+		d.events.Refused++
+		d.mu.Unlock()
+		return syscall.ENOSPC
+	}
+	return errno
+}
+
+// beginWithoutSpace is begin for what a full disk still does: syncing, renaming, removing, and shortening.
+func (d *Disk) beginWithoutSpace(kind string, path func() string) syscall.Errno {
 	d.mu.Lock()
 	serial := 0
 	for {
@@ -221,9 +229,6 @@ func (d *Disk) decide(kind string, late bool) (wait func(), errno syscall.Errno)
 	case f.FailWrites:
 		d.events.Refused++
 		return nil, syscall.EIO
-	case f.Full && kind != Sync:
-		d.events.Refused++
-		return nil, syscall.ENOSPC
 	}
 	return nil, 0
 }

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/durable"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
@@ -95,6 +98,8 @@ func act(words []string) error {
 			return err
 		}
 		return open(os.O_CREATE|os.O_RDWR, func(f *os.File) error { return writeMapped(f, count) })
+	case "fill": // fill FILE LETTER writes a page
+		return open(os.O_CREATE|os.O_RDWR, func(f *os.File) error { _, err := f.WriteString(strings.Repeat(words[2], pageBytes)); return err })
 	case "link":
 		return os.Link(path(1), path(2))
 	case "remove":
@@ -222,7 +227,12 @@ func TestPowerLoss(t *testing.T) {
 		{"replaced", "write a one, sync a, replace a x", "a=x", "a=one"},
 		{"shrunk", "write a one, sync a, shrink a, append a x", "a=ox", "a=one"},
 		{"reserved", "grow a, sync a, write a one", "a=one", "a="},
-		{"another file synced", "write a one, write b two, sync b", "a=one b=two", "a= b=two"},
+		{"another file synced", "write a one, write b two, sync b", "a=one b=two", "b=two"},
+		{"folder synced", "write a one, sync .", "a=one", "a="},
+		{"renamed, and another file synced", "write a one, write b two, sync a, sync b, rename a c, write b six, sync b", "b=six c=one", "a=one b=six"},
+		{"renamed, and another folder synced", "mkdir d, write a one, sync a, rename a c, sync d", "c=one d/", "a=one d/"},
+		{"renamed and synced", "mkdir d, write d/a one, rename d/a d/b, sync d/b", "d/ d/b=one", "d/ d/b=one"},
+		{"linked", "write a one, link a b, sync a", "a=one b=one", "a=one b=one"},
 		{"removed", "write a one, sync a, remove a", "", "a=one"},
 		{"removed durably", "write a one, sync a, remove a, sync .", "", ""},
 		{"renamed", "write a one, write b two, sync a, sync b, rename a b", "b=one", "a=one b=two"},
@@ -393,5 +403,64 @@ func TestMoment(t *testing.T) {
 		} else if c.File != "" && e.At != "write a" {
 			t.Errorf("the power failed before %q, not a write of a", e.At)
 		}
+	}
+}
+
+// A full disk lets a store free space.
+func TestFullDisk(t *testing.T) {
+	tr := newTrial(t)
+	tr.start("write a one", "write b two", "mkdir d")
+	tr.until("done")
+	tr.kill()
+	tr.Break(Fault{Full: true})
+	tr.start("remove a", "shrink b", "rename b c", "remove d", "sync .", "append c more")
+	if log := tr.until("done"); strings.Count(log, ": ok") != 5 || tr.files() != "c=t" {
+		t.Errorf("%s\nfiles: %s", log, tr.files())
+	}
+}
+
+// leftBy returns what torn power losses with many seeds leave after a script.
+func leftBy(t *testing.T, script string) []string {
+	left := map[string]bool{}
+	for seed := range uint64(24) {
+		tr := newTrial(t)
+		tr.start(strings.Split(script, ", ")...)
+		tr.until("done")
+		tr.kill()
+		if err := tr.Lose(Cut{Torn: true, Seed: seed}); err != nil {
+			t.Fatal(err)
+		}
+		left[tr.files()] = true
+	}
+	return slices.Sorted(maps.Keys(left))
+}
+
+// A file that is replaced by a synced copy is old or new, by the seed, until its folder is synced.
+func TestTornNames(t *testing.T) {
+	const replace = "write a old, write log x, sync a, write tmp new, sync tmp, rename tmp a, sync log"
+	for script, want := range map[string][]string{
+		replace:              {"a=new log=x", "a=old log=x tmp=new"},
+		replace + ", sync .": {"a=new log=x"},
+	} {
+		if got := leftBy(t, script); !slices.Equal(got, want) {
+			t.Errorf("%s: left %q, want %q", script, got, want)
+		}
+	}
+}
+
+// A page can be half written, but a sector can't.
+func TestTornSectors(t *testing.T) {
+	mixed := false
+	for _, left := range leftBy(t, "fill a o, sync a, fill a n") {
+		page := strings.TrimPrefix(left, "a=")
+		mixed = mixed || strings.Contains(page, "o") && strings.Contains(page, "n")
+		for sector := range slices.Chunk([]byte(page), durable.SectorBytes) {
+			if len(page) != pageBytes || bytes.Count(sector, sector[:1]) != len(sector) {
+				t.Fatalf("left: %s", left)
+			}
+		}
+	}
+	if !mixed {
+		t.Error("no page was half written")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"strings"
 	"syscall"
 
 	"github.com/hanwen/go-fuse/v2/fs"
@@ -32,7 +33,11 @@ func (h *handle) fd() int {
 // change carries out an operation on the file, which changes what is in a part of it.
 func (h *handle) change(op writelog.Op, offset, length int64, effect func() syscall.Errno) syscall.Errno {
 	d := h.disk
-	if errno := d.begin(Write, h.path); errno != 0 {
+	begin := d.begin
+	if op.Kind == writelog.Truncate { // a longer file only gets a hole
+		begin = d.beginWithoutSpace
+	}
+	if errno := begin(Write, h.path); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -51,7 +56,13 @@ func (h *handle) name() string {
 	if h.disk.Record == nil {
 		return ""
 	}
-	return h.path()
+	path := h.path()
+	if strings.HasSuffix(path, " (deleted)") { // a rename has replaced it, unless that is its name
+		if _, err := os.Lstat(path); err != nil {
+			return ""
+		}
+	}
+	return path
 }
 
 func (h *handle) path() string {

@@ -22,8 +22,8 @@ func (d *Disk) record(op writelog.Op, path string) {
 	}
 }
 
-// make carries out the creation of a file or folder. kind is 0 for one that isn't recorded.
-func (d *Disk) make(kind writelog.Kind, path string, effect func() syscall.Errno) syscall.Errno {
+// make carries out the creation of a file or folder. kind is 0 for one that isn't recorded. source is the file that a link is made to.
+func (d *Disk) make(kind writelog.Kind, path, source string, effect func() syscall.Errno) syscall.Errno {
 	if errno := d.begin(Name, fixed(path)); errno != 0 {
 		return errno
 	}
@@ -31,7 +31,7 @@ func (d *Disk) make(kind writelog.Kind, path string, effect func() syscall.Errno
 	_, err := os.Lstat(path)
 	errno := effect()
 	if errno == 0 && err != nil { // opening an existing file doesn't create it
-		d.undo.names = append(d.undo.names, rename{to: path})
+		d.undo.name(rename{to: path}, source)
 		if kind != 0 {
 			d.record(writelog.Op{Kind: kind}, path)
 		}
@@ -43,7 +43,7 @@ func fixed(path string) func() string { return func() string { return path } }
 
 // unlink moves the file to the undo folder.
 func (d *Disk) unlink(path string) syscall.Errno {
-	if errno := d.begin(Name, fixed(path)); errno != 0 {
+	if errno := d.beginWithoutSpace(Name, fixed(path)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -54,13 +54,13 @@ func (d *Disk) unlink(path string) syscall.Errno {
 	if err != nil {
 		return gofs.ToErrno(err)
 	}
-	d.undo.names = append(d.undo.names, rename{to: path, replaced: spare})
+	d.undo.name(rename{to: path, replaced: spare}, "")
 	d.record(writelog.Op{Kind: writelog.Unlink}, path)
 	return 0
 }
 
 func (d *Disk) rmdir(path string) syscall.Errno {
-	if errno := d.begin(Name, fixed(path)); errno != 0 {
+	if errno := d.beginWithoutSpace(Name, fixed(path)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -71,14 +71,14 @@ func (d *Disk) rmdir(path string) syscall.Errno {
 	if err != nil {
 		return gofs.ToErrno(err)
 	}
-	d.undo.names = append(d.undo.names, rename{to: path, folder: info.Mode().Perm() | fs.ModeDir})
+	d.undo.name(rename{to: path, folder: info.Mode().Perm() | fs.ModeDir}, "")
 	d.record(writelog.Op{Kind: writelog.Unlink}, path)
 	return 0
 }
 
 // move renames a file or folder. It keeps a link to a file that is replaced.
 func (d *Disk) move(from, to string) syscall.Errno {
-	if errno := d.begin(Name, fixed(to)); errno != 0 {
+	if errno := d.beginWithoutSpace(Name, fixed(to)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -102,14 +102,14 @@ func (d *Disk) move(from, to string) syscall.Errno {
 		}
 		return gofs.ToErrno(err)
 	}
-	d.undo.names = append(d.undo.names, change)
+	d.undo.name(change, "")
 	d.record(writelog.Op{Kind: writelog.Rename, To: d.relative(to)}, from)
 	return 0
 }
 
 // link gives a file another name.
 func (d *Disk) link(from, to string, effect func() syscall.Errno) syscall.Errno {
-	return d.make(0, to, func() syscall.Errno {
+	return d.make(0, to, from, func() syscall.Errno {
 		errno := effect()
 		if errno == 0 {
 			d.record(writelog.Op{Kind: writelog.Link, To: d.relative(to)}, from)
@@ -124,13 +124,13 @@ func (d *Disk) relative(path string) string {
 	return filepath.ToSlash(name)
 }
 
-// sync makes a file and all names durable. h is nil for a folder.
+// sync makes a file or folder durable. h is nil for a folder.
 func (d *Disk) sync(path string, h *handle) syscall.Errno {
 	name := fixed(path)
 	if h != nil {
 		name = h.path
 	}
-	if errno := d.begin(Sync, name); errno != 0 {
+	if errno := d.beginWithoutSpace(Sync, name); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -139,7 +139,7 @@ func (d *Disk) sync(path string, h *handle) syscall.Errno {
 		return 0
 	}
 	if h == nil {
-		d.undo.sync(0)
+		d.undo.syncFolder(path)
 		d.record(writelog.Op{Kind: writelog.SyncDir}, path)
 		return 0
 	}
@@ -147,7 +147,7 @@ func (d *Disk) sync(path string, h *handle) syscall.Errno {
 	if err := syscall.Fstat(h.fd(), &info); err != nil {
 		return gofs.ToErrno(err)
 	}
-	d.undo.sync(info.Ino)
+	d.undo.syncFile(path, info.Ino)
 	d.record(writelog.Op{Kind: writelog.Sync}, h.name())
 	return 0
 }

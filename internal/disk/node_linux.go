@@ -53,7 +53,7 @@ func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out 
 		inner   fs.FileHandle
 		options uint32
 	)
-	errno := n.disk.make(writelog.Create, n.path(name), func() (errno syscall.Errno) {
+	errno := n.disk.make(writelog.Create, n.path(name), "", func() (errno syscall.Errno) {
 		inode, inner, options, errno = n.LoopbackNode.Create(ctx, name, flags&^ownFlags, mode, out)
 		return errno
 	})
@@ -69,7 +69,7 @@ func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out 
 
 // Mkdir is fs.NodeMkdirer's.
 func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.EntryOut) (inode *fs.Inode, errno syscall.Errno) {
-	errno = n.disk.make(writelog.Mkdir, n.path(name), func() (errno syscall.Errno) {
+	errno = n.disk.make(writelog.Mkdir, n.path(name), "", func() (errno syscall.Errno) {
 		inode, errno = n.LoopbackNode.Mkdir(ctx, name, mode, out)
 		return errno
 	})
@@ -78,7 +78,7 @@ func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.En
 
 // Mknod is fs.NodeMknoder's.
 func (n *node) Mknod(ctx context.Context, name string, mode, device uint32, out *fuse.EntryOut) (inode *fs.Inode, errno syscall.Errno) {
-	errno = n.disk.make(0, n.path(name), func() (errno syscall.Errno) {
+	errno = n.disk.make(0, n.path(name), "", func() (errno syscall.Errno) {
 		inode, errno = n.LoopbackNode.Mknod(ctx, name, mode, device, out)
 		return errno
 	})
@@ -87,7 +87,7 @@ func (n *node) Mknod(ctx context.Context, name string, mode, device uint32, out 
 
 // Symlink is fs.NodeSymlinker's.
 func (n *node) Symlink(ctx context.Context, target, name string, out *fuse.EntryOut) (inode *fs.Inode, errno syscall.Errno) {
-	errno = n.disk.make(0, n.path(name), func() (errno syscall.Errno) {
+	errno = n.disk.make(0, n.path(name), "", func() (errno syscall.Errno) {
 		inode, errno = n.LoopbackNode.Symlink(ctx, target, name, out)
 		return errno
 	})

@@ -2,26 +2,28 @@ package disk
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
 	"syscall"
+
+	"github.com/whitewater-kv/whitewater/internal/durable"
 )
 
-// pageBytes is the unit that a disk writes as a whole.
-const pageBytes = 4096
+// pageBytes is the unit in which earlier contents are remembered.
+const pageBytes = durable.PageBytes
 
 // undo remembers how files and names were when they were last synced.
 type undo struct {
-	folder string // for removed files, which may come back
-	files  map[uint64]*changed
-	names  []rename // oldest first
-	serial int
+	folder  string // for removed files, which may come back
+	files   map[uint64]*changed
+	names   durable.Names[rename]
+	renamed bool // a name has changed since the last sync of anything
+	serial  int
 }
 
 // changed is a file with changes that aren't synced.
@@ -106,46 +108,79 @@ func (c *changed) read(page int64) ([]byte, error) {
 
 var zeros [pageBytes]byte
 
-// dirty reports whether a power loss would drop anything.
+// dirty reports whether a power loss would drop anything recent. Most programs have some old name that they never sync.
 func (u *undo) dirty() bool {
 	for _, c := range u.files {
 		if len(c.pages) > 0 {
 			return true
 		}
 	}
-	return len(u.names) > 0
+	return u.renamed
 }
 
-// sync makes a file durable, and all names: file systems with a journal write them in order, and so before the file.
-func (u *undo) sync(inode uint64) {
+// name remembers a change of names that has taken place. source is the name that a new link was made from; "" = it isn't a link.
+func (u *undo) name(r rename, source string) {
+	c := durable.Change[rename]{Path: r.to, How: r}
+	if from := cmp.Or(r.from, source); from != "" {
+		c.Path, c.To = from, r.to
+	}
+	var info syscall.Stat_t
+	if syscall.Lstat(r.to, &info) == nil {
+		c.File = info.Ino
+	}
+	u.renamed = true
+	u.keep(u.names.Add(c))
+}
+
+// syncFile makes a file durable, and the names that lead to it.
+func (u *undo) syncFile(path string, inode uint64) {
+	u.drop(inode)
+	u.keep(u.names.SyncFile(path, inode))
+	u.renamed = false
+}
+
+// syncFolder makes the names in a folder durable, and those that lead to it.
+func (u *undo) syncFolder(path string) {
+	u.keep(u.names.SyncFolder(path))
+	u.renamed = false
+}
+
+// syncAll makes everything durable.
+func (u *undo) syncAll() {
+	u.keep(u.names.SyncAll())
+	u.close()
+}
+
+// keep removes what was needed to undo changes of names that are durable now.
+func (u *undo) keep(saved []durable.Change[rename]) {
+	for _, c := range saved {
+		if c.How.replaced != "" {
+			u.forget(c.How.replaced)
+		}
+	}
+}
+
+// drop forgets the earlier content of a file.
+func (u *undo) drop(inode uint64) {
 	if c := u.files[inode]; c != nil {
 		c.file.Close()
 		delete(u.files, inode)
 	}
-	for _, r := range u.names {
-		if r.replaced != "" {
-			u.forget(r.replaced)
-		}
-	}
-	u.names = nil
 }
 
 // close forgets everything.
 func (u *undo) close() {
-	for _, c := range u.files {
-		c.file.Close()
+	for inode := range u.files {
+		u.drop(inode)
 	}
-	u.files, u.names = map[uint64]*changed{}, nil
+	u.names, u.renamed = durable.Names[rename]{}, false
 }
 
 // forget removes a file for good.
 func (u *undo) forget(path string) {
 	var info syscall.Stat_t
 	if syscall.Lstat(path, &info) == nil && info.Nlink == 1 {
-		if c := u.files[info.Ino]; c != nil {
-			c.file.Close()
-			delete(u.files, info.Ino)
-		}
+		u.drop(info.Ino)
 	}
 	os.Remove(path)
 }
@@ -154,101 +189,4 @@ func (u *undo) forget(path string) {
 func (u *undo) spare() (string, error) {
 	u.serial++
 	return filepath.Join(u.folder, fmt.Sprint(u.serial)), os.MkdirAll(u.folder, 0o700)
-}
-
-// restore drops what isn't synced. With rng, some of it survives: any of the changed pages, the first pages that a file has grown by,
-// and the first changes of names. It returns the number of changed pages and names, how many of them are lost, and the number of files with changed pages.
-func (u *undo) restore(rng *rand.Rand) (unsynced, lost, files int, err error) {
-	var errs []error
-	inodes := make([]uint64, 0, len(u.files))
-	for inode := range u.files {
-		inodes = append(inodes, inode)
-	}
-	slices.Sort(inodes) // so that a seed repeats the choice
-	for _, inode := range inodes {
-		changed, dropped, err := u.files[inode].restore(rng)
-		errs = append(errs, err, u.files[inode].file.Close())
-		if changed > 0 {
-			files++
-		}
-		unsynced, lost = unsynced+changed, lost+dropped
-	}
-	kept := 0
-	if rng != nil && len(u.names) > 0 {
-		kept = rng.IntN(len(u.names) + 1)
-	}
-	unsynced, lost = unsynced+len(u.names), lost+len(u.names)-kept
-	for _, r := range slices.Backward(u.names[kept:]) {
-		errs = append(errs, r.revert())
-	}
-	for _, r := range u.names[:kept] {
-		if r.replaced != "" {
-			errs = append(errs, os.Remove(r.replaced))
-		}
-	}
-	u.files, u.names = map[uint64]*changed{}, nil
-	return unsynced, lost, files, errors.Join(errs...)
-}
-
-// restore returns the number of pages that differ from the synced ones, and how many of them are lost.
-func (c *changed) restore(rng *rand.Rand) (differ, lost int, err error) {
-	info, err := c.file.Stat()
-	if err != nil {
-		return 0, 0, err
-	}
-	size := c.size
-	if grown := info.Size() - c.size; rng != nil && grown > 0 {
-		size = min(info.Size(), (c.size+rng.Int64N(grown+pageBytes))/pageBytes*pageBytes)
-		size = max(size, c.size)
-	}
-	pages := make([]int64, 0, len(c.pages))
-	for page := range c.pages {
-		pages = append(pages, page)
-	}
-	slices.Sort(pages)
-	now := make([]byte, pageBytes)
-	for _, page := range pages {
-		old := c.pages[page]
-		n, err := c.file.ReadAt(now, page*pageBytes)
-		if err != nil && !errors.Is(err, io.EOF) {
-			return differ, lost, err
-		}
-		if bytes.Equal(now[:n], old) || n == 0 && bytes.Equal(old, zeros[:len(old)]) { // the file's size makes zeros
-			continue
-		}
-		differ++
-		if old == nil { // beyond the end
-			if page*pageBytes >= size {
-				lost++
-			}
-			continue
-		}
-		if rng != nil && rng.IntN(2) == 0 {
-			continue
-		}
-		lost++
-		if _, err := c.file.WriteAt(old, page*pageBytes); err != nil {
-			return differ, lost, err
-		}
-	}
-	return differ, lost, c.file.Truncate(size)
-}
-
-// revert undoes a change of names.
-func (r rename) revert() error {
-	switch {
-	case r.from != "":
-		if err := os.Rename(r.to, r.from); err != nil {
-			return err
-		}
-	case r.replaced == "" && r.folder == 0:
-		return os.Remove(r.to)
-	}
-	switch {
-	case r.folder != 0:
-		return os.Mkdir(r.to, r.folder)
-	case r.replaced != "":
-		return os.Rename(r.replaced, r.to)
-	}
-	return nil
 }

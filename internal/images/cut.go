@@ -11,21 +11,17 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/durable"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
-
-// page is the smallest part of a file that reaches a disk as a whole.
-const page = 4096
 
 // Write makes the folder dir as a power cut at this moment could have left the member's. With rng, a random part of what isn't
 // durable survives; without, nothing of it. Paths limits the folder to files below these; none = all.
 func (d *Disk) Write(dir string, rng *rand.Rand, paths ...string) error {
-	names := d.sure
-	if rng != nil && len(d.journal) > 0 {
-		names = maps.Clone(d.sure)
-		for _, c := range d.journal[:rng.IntN(len(d.journal)+1)] {
-			names.apply(c)
-		}
+	names := maps.Clone(d.sure)
+	kept, _ := d.journal.Cut(rng)
+	for _, c := range kept {
+		names.apply(c.How)
 	}
 	links := map[*file]string{}
 	for _, name := range slices.Sorted(maps.Keys(names)) {
@@ -108,27 +104,23 @@ func (d *Disk) Tail(name string, from int64, rng *rand.Rand) (data []byte, size 
 // Pending reports whether a file has writes that aren't durable.
 func (d *Disk) Pending(name string) bool { f := d.now[name]; return f != nil && len(f.pending) > 0 }
 
-// survivors returns what of the pending writes a power cut could leave: nothing, everything, or each page in any of its versions.
-// Changes of the size survive in order.
+// survivors returns what of the pending writes a power cut could leave: each part of the file in any of its versions. Changes of the
+// size survive in order.
 func survivors(pending []write, rng *rand.Rand) []write {
 	if rng == nil || len(pending) == 0 {
 		return nil
 	}
-	switch rng.IntN(4) {
-	case 0:
-		return nil
-	case 1:
-		return pending
-	}
+	tear := durable.NewTear(rng)
+	unit := tear.UnitBytes
 	versions, sizes := map[int64]int{}, 0
 	for _, w := range pending {
 		if w.kind != writelog.Write {
 			sizes++
 		}
-		w.pages(func(part write) { versions[part.offset/page]++ })
+		w.divide(unit, func(part write) { versions[part.offset/unit]++ })
 	}
-	sizes = rng.IntN(sizes + 1)
-	left := map[int64]int{} // the versions of a page that come before the one that survives, and this one
+	sizes = tear.Keeps(sizes)
+	left := map[int64]int{} // the versions of a unit that come before the one that survives, and this one
 	var all []write
 	for _, w := range pending {
 		if w.kind != writelog.Write {
@@ -137,10 +129,10 @@ func survivors(pending []write, rng *rand.Rand) []write {
 			}
 			continue
 		}
-		w.pages(func(part write) {
-			n := part.offset / page
+		w.divide(unit, func(part write) {
+			n := part.offset / unit
 			if _, chosen := left[n]; !chosen {
-				left[n] = rng.IntN(versions[n] + 1)
+				left[n] = tear.Keeps(versions[n])
 			}
 			if left[n]--; left[n] >= 0 {
 				all = append(all, part)
@@ -150,14 +142,14 @@ func survivors(pending []write, rng *rand.Rand) []write {
 	return all
 }
 
-// pages divides a write into its pages.
-func (w write) pages(each func(write)) {
+// divide divides a write at the multiples of unit.
+func (w write) divide(unit int64, each func(write)) {
 	if w.kind != writelog.Write {
 		return
 	}
 	for end, at := w.offset+w.size, w.offset; at < end; {
 		part := w
-		part.offset, part.at, part.size = at, w.at+at-w.offset, min(end-at, page-at%page)
+		part.offset, part.at, part.size = at, w.at+at-w.offset, min(end-at, unit-at%unit)
 		each(part)
 		at += part.size
 	}

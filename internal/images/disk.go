@@ -1,8 +1,6 @@
 // Package images rebuilds members' folders from a log of their file operations, as a power cut would have left them.
 //
-// The model is that of journaling file systems such as ext4, XFS, and btrfs: a sync makes the contents of its file durable,
-// and all earlier changes of names. Of everything else, each page may have reached the disk or not, in any of the versions that
-// it had since the last sync, and so may the changes of names, up to any of them.
+// Package durable decides what survives.
 package images
 
 import (
@@ -16,13 +14,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/durable"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
 // Disk is the folder of one member. Contents are in scratch files, so memory doesn't grow with them.
 type Disk struct {
 	scratch string
-	created int
+	created uint64
 	files   map[*file]bool // those whose content is still needed
 	spool   *os.File       // data of writes that aren't durable
 	spooled int64
@@ -31,12 +30,13 @@ type Disk struct {
 	now  tree // as the member sees it
 	sure tree // what a power cut leaves at least
 	// journal has the changes of names that aren't durable.
-	journal []change
+	journal durable.Names[change]
 }
 
 // file is a file's durable content, and what was done to it since. Folders have neither.
 type file struct {
 	folder  bool
+	id      uint64
 	data    *os.File
 	size    int64
 	end     int64 // there are only zeros from here on, which data doesn't have
@@ -91,15 +91,16 @@ func (d *Disk) apply(op writelog.Op) (err error) {
 		if f, err = d.create(op.Kind == writelog.Mkdir); err != nil {
 			return err
 		}
-		d.change(change{kind: op.Kind, path: name, file: f})
-		return nil
+		return d.change(change{kind: op.Kind, path: name, file: f})
 	}
 	if f == nil {
 		return errors.New("it doesn't exist")
 	}
 	switch op.Kind {
-	case writelog.Rename, writelog.Link, writelog.Unlink:
-		d.change(change{kind: op.Kind, path: name, to: path.Clean(op.To), file: f})
+	case writelog.Unlink:
+		return d.change(change{kind: op.Kind, path: name, file: f})
+	case writelog.Rename, writelog.Link:
+		return d.change(change{kind: op.Kind, path: name, to: path.Clean(op.To), file: f})
 	case writelog.Write:
 		if _, err := d.spool.WriteAt(op.Data, d.spooled); err != nil {
 			return err
@@ -110,7 +111,10 @@ func (d *Disk) apply(op writelog.Op) (err error) {
 	case writelog.Truncate, writelog.Allocate:
 		f.pending = append(f.pending, write{kind: op.Kind, offset: op.Offset, size: op.Size})
 	case writelog.Sync, writelog.SyncDir:
-		return d.sync(f)
+		if f.folder {
+			return d.commit(d.journal.SyncFolder(name))
+		}
+		return errors.Join(d.flush(f), d.commit(d.journal.SyncFile(name, f.id)))
 	}
 	return nil
 }
@@ -124,18 +128,19 @@ func (d *Disk) create(folder bool) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{data: data}
+	f := &file{id: d.created, data: data}
 	d.files[f] = true
 	return f, nil
 }
 
-func (d *Disk) change(c change) {
+func (d *Disk) change(c change) error {
 	d.now.apply(c)
-	d.journal = append(d.journal, c)
+	pending := durable.Change[change]{Path: c.path, To: c.to, How: c}
+	if c.kind != writelog.Unlink {
+		pending.File = c.file.id
+	}
+	return d.commit(d.journal.Add(pending))
 }
-
-// sync makes a file's content and all names durable.
-func (d *Disk) sync(f *file) error { return errors.Join(d.flush(f), d.commit()) }
 
 // Settle makes everything durable. Disks do that by themselves within a minute.
 func (d *Disk) Settle() error {
@@ -143,7 +148,7 @@ func (d *Disk) Settle() error {
 	for f := range d.files {
 		errs = append(errs, d.flush(f))
 	}
-	if err := errors.Join(append(errs, d.commit())...); err != nil {
+	if err := errors.Join(append(errs, d.commit(d.journal.SyncAll()))...); err != nil {
 		return fmt.Errorf("rebuild a disk: %w", err)
 	}
 	return nil
@@ -160,14 +165,13 @@ func (d *Disk) flush(f *file) error {
 	return nil
 }
 
-// commit makes all changes of names durable.
-func (d *Disk) commit() error {
+// commit makes changes of names durable.
+func (d *Disk) commit(saved []durable.Change[change]) error {
 	gone := false
-	for _, c := range d.journal {
-		d.sure.apply(c)
-		gone = gone || c.kind == writelog.Unlink || c.kind == writelog.Rename
+	for _, c := range saved {
+		d.sure.apply(c.How)
+		gone = gone || c.How.kind == writelog.Unlink || c.How.kind == writelog.Rename
 	}
-	d.journal = d.journal[:0]
 	if gone {
 		return d.forget()
 	}
@@ -187,11 +191,14 @@ func (d *Disk) settle(f *file) {
 	}
 }
 
-// forget removes the contents of files that have no name any more. There are no pending changes of names.
+// forget removes the contents of files that no power cut can leave a name for.
 func (d *Disk) forget() error {
 	named := map[*file]bool{}
 	for _, f := range d.sure {
 		named[f] = true
+	}
+	for _, c := range d.journal.Pending() {
+		named[c.How.file] = true
 	}
 	var errs []error
 	for f := range d.files {
@@ -233,7 +240,7 @@ func (d *Disk) Files(folder string) (paths []string) {
 
 // Parent returns the folder that has a folder of this name: "data/member" for "wal" if there is a folder data/member/wal; "" if none has.
 func (d *Disk) Parent(folder string) string {
-	for name, f := range d.sure {
+	for name, f := range d.now {
 		if f.folder && strings.HasSuffix("/"+name, "/"+folder) {
 			return path.Dir(name)
 		}

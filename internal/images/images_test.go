@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/durable"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
@@ -104,7 +105,11 @@ func TestCertain(t *testing.T) {
 	for _, test := range []struct{ name, script, want string }{
 		{"nothing was synced", "create a\nwrite a 0 hello", ""},
 		{"a synced file", "create a\nwrite a 0 hello\nsync a\nwrite a 0 HELLO", "a=hello"},
-		{"a sync of another file saves the name but not the content", "create a\nwrite a 0 hello\ncreate b\nsync b", "a= b="},
+		{"a sync of another file saves neither name nor content", "create a\nwrite a 0 hello\ncreate b\nsync b", "b="},
+		{"nor a rename", "create a\ncreate b\nsync-dir .\nrename a c\nwrite b 0 1\nsync b", "a= b=1"},
+		{"a sync of the folder saves the name but not the content", "create a\nwrite a 0 hello\nsync-dir .", "a="},
+		{"a sync of another folder doesn't", "mkdir d\ncreate a\nsync-dir d", "d/"},
+		{"a sync saves the names that lead to the file", "mkdir d\ncreate d/a\nrename d/a d/b\ncreate c\nsync d/b", "d/ d/b="},
 		{"a rename that isn't durable", "create a\nwrite a 0 1\nsync a\nrename a b", "a=1"},
 		{"a durable rename over another file", "create a\nwrite a 0 1\ncreate b\nwrite b 0 2\nsync a\nsync b\nrename a b\nsync-dir .", "b=1"},
 		{"a renamed folder", "mkdir w.tmp\ncreate w.tmp/0\nwrite w.tmp/0 0 1\nsync w.tmp/0\nrename w.tmp w\nsync-dir .\nwrite w/0 1 2\nsync w/0", "w/ w/0=12"},
@@ -114,6 +119,7 @@ func TestCertain(t *testing.T) {
 		{"sizes", "create a\nallocate a 1 3\nwrite a 1 x\nsync a\ntruncate a 1\nsync a\ntruncate a 3\nsync a", "a=..."},
 		{"zeros in front", "create a\nwrite a 2 x\nsync a", "a=..x"},
 		{"two names", "create a\nwrite a 0 1\nlink a b\nsync b", "a=1 b=1"},
+		{"a file whose name isn't durable yet keeps its content", "create a\nwrite a 0 1\nmkdir d\ncreate d/b\nunlink d/b\nsync-dir d\nsync a", "a=1 d/"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if got := shown(t, play(t, test.script), nil); got != test.want {
@@ -125,15 +131,16 @@ func TestCertain(t *testing.T) {
 
 // Of what isn't durable, every combination may be left that a disk can leave, and no other.
 func TestPossible(t *testing.T) {
-	long := strings.Repeat("x", page)
+	long := strings.Repeat("x", durable.SectorBytes)
 	for _, test := range []struct {
 		name, script string
 		want         []string
 	}{
-		{"each version of a page", "create a\nwrite a 0 1\nsync a\nwrite a 0 2\nwrite a 0 3", []string{"a=1", "a=2", "a=3"}},
-		{"a later page without an earlier one", "create a\nsync a\nwrite a 0 " + long + "y",
-			[]string{"a=", "a=" + long, "a=" + long + "y", "a=" + text(make([]byte, page)) + "y"}},
+		{"each version of a sector", "create a\nwrite a 0 1\nsync a\nwrite a 0 2\nwrite a 0 3", []string{"a=1", "a=2", "a=3"}},
+		{"a later sector without an earlier one", "create a\nsync a\nwrite a 0 " + long + "y",
+			[]string{"a=", "a=" + long, "a=" + long + "y", "a=" + text(make([]byte, durable.SectorBytes)) + "y"}},
 		{"names in their order", "create a\nsync a\nrename a b\nrename b c", []string{"a=", "b=", "c="}},
+		{"a later name without an earlier one", "create a\ncreate b", []string{"", "a=", "b=", "a= b="}},
 		{"a name without its content", "create a\nwrite a 0 1\nrename a b", []string{"", "a=", "a=1", "b=", "b=1"}},
 		{"a new size without the data", "create a\nsync a\nallocate a 0 2\nwrite a 0 1", []string{"a=", "a=..", "a=1", "a=1."}},
 	} {

@@ -161,3 +161,12 @@ func (b *bolt) bucket(value []byte) ([]byte, error) {
 	}
 	return value[16:], nil
 }
+
+// PageBytes returns the size of a database's pages, which is that of the machine that made it.
+func PageBytes(database io.ReaderAt) (int, error) {
+	b, err := openBolt(database)
+	if err != nil {
+		return 0, err
+	}
+	return int(b.pageSize), nil
+}

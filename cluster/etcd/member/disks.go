@@ -127,7 +127,7 @@ func (s *survey) next(op writelog.Op) error {
 	}
 	if s.folder != "" && op.At >= s.image {
 		s.image = op.At + time.Duration((s.rng.Float64()+0.5)*float64(imageEvery))
-		if err := s.database(op.At); err != nil {
+		if err := s.database(op.At, s.rng); err != nil {
 			return err
 		}
 	}
@@ -157,6 +157,7 @@ const databaseFile = "snap/db"
 // follow reads what has become certain of the write-ahead log.
 func (s *survey) follow(op writelog.Op) error {
 	index, term := s.log.end()
+	snapshot := s.log.restored()
 	for {
 		if err := s.read(op.At); err != nil {
 			return err
@@ -172,6 +173,10 @@ func (s *survey) follow(op writelog.Op) error {
 	}
 	if i, t := s.log.end(); i != index || t != term {
 		s.found.Log = append(s.found.Log, history.SavedLog{At: op.At, Index: i, Term: t})
+	}
+	// From now on, the member starts from the new snapshot. If its database may still be missing, that lasts too briefly to be found by chance.
+	if n, now := len(s.found.Databases), s.log.restored(); now != snapshot && op.At >= s.since && (n == 0 || s.found.Databases[n-1].Index < now.Index) {
+		return s.database(op.At, nil)
 	}
 	return nil
 }
@@ -243,14 +248,14 @@ func (s *survey) saved(at time.Duration) error {
 	return nil
 }
 
-// database reads a possible database, and compares it with the snapshots in the write-ahead log.
-func (s *survey) database(at time.Duration) error {
+// database reads a possible database, and compares it with the snapshots in the write-ahead log. Without rng, it reads the certain one.
+func (s *survey) database(at time.Duration, rng *rand.Rand) error {
 	dir, err := os.MkdirTemp(s.scratch, "image-*")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	if err := s.disk.Write(dir, s.rng, path.Join(s.folder, "snap")); err != nil {
+	if err := s.disk.Write(dir, rng, path.Join(s.folder, "snap")); err != nil {
 		return err
 	}
 	s.found.Images++

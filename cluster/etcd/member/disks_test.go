@@ -317,3 +317,29 @@ func TestDisksBeforeTheStart(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// A member that gets the leader's database must sync its folder before the log names the snapshot.
+func TestDisksFindAFolderThatIsNotSynced(t *testing.T) {
+	for _, syncs := range []bool{false, true} {
+		w := newWriter(t)
+		grow(w.dir, 1, 10)
+		tr := trace(t, w.dir)
+		w.save(1, 1, 1, 2, 3)
+		tr.look(0, true)
+		tr.at = 1
+		tr.add(writelog.Op{Kind: writelog.Create, Path: "member/snap/tmp"})
+		tr.add(writelog.Op{Kind: writelog.Sync, Path: "member/snap/tmp"})
+		tr.add(writelog.Op{Kind: writelog.Rename, Path: "member/snap/tmp", To: fmt.Sprintf("member/snap/%016x.snap.db", 100)})
+		if syncs {
+			tr.add(writelog.Op{Kind: writelog.SyncDir, Path: "member/snap"})
+		}
+		w.snapshot(100, 1)
+		w.save(1, 100, 101)
+		tr.look(2, true)
+		w.close()
+		damage := tr.survey(1).Damage
+		if found := len(damage) == 1 && damage[0].At == 2; syncs && len(damage) > 0 || !syncs && !found {
+			t.Errorf("folder synced: %v; damage: %v", syncs, damage)
+		}
+	}
+}

@@ -89,7 +89,7 @@ func (d *Disks) files(id history.NodeID, f cluster.DiskFault) (_ fault, ok bool)
 	case cluster.DiskFault{FailReads: true}:
 		spec["errno"], spec["methods"] = int64(syscall.EIO), []any{"read"}
 	case cluster.DiskFault{Full: true}:
-		spec["errno"], spec["methods"] = int64(syscall.ENOSPC), changes
+		spec["errno"], spec["methods"] = int64(syscall.ENOSPC), []any{"write", "create", "mkdir"} // a store can still free space
 	default:
 		return fault{}, false
 	}

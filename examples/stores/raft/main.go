@@ -5,9 +5,10 @@
 // GET /KEY and PUT /KEY work at every member. PUT compares first if there is a header If-Value. GET /.leader succeeds at the leader.
 // The variable BUG switches on a bug:
 //
-//	stale-read   a member answers reads from its own state, without asking the leader
-//	early-ack    a write is acknowledged before a majority has it
-//	forget       a member saves nothing, so it has forgotten its log and its vote after a restart
+//	stale-read       a member answers reads from its own state, without asking the leader
+//	early-ack        a write is acknowledged before a majority has it
+//	forget           a member saves nothing, so it has forgotten its log and its vote after a restart
+//	no-folder-sync   a member renames a synced copy over its log and doesn't sync the folder, so a power loss can bring back the old log
 package main
 
 import (

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"time"
 
@@ -85,8 +86,22 @@ func (s *store) load(path string) (err error) {
 	if err := s.file.Truncate(end); err != nil {
 		return err
 	}
-	_, err = s.file.Seek(end, 0)
-	return err
+	if _, err := s.file.Seek(end, 0); err != nil {
+		return err
+	}
+	return syncFolder(filepath.Dir(path))
+}
+
+// syncFolder makes the names in a folder durable. Windows neither needs nor allows that.
+func syncFolder(path string) error {
+	if runtime.GOOS == "windows" {
+		return nil
+	}
+	folder, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(folder.Sync(), folder.Close())
 }
 
 func (s *store) remember(line saved) error {
@@ -126,13 +141,41 @@ func (s *store) save(line saved) error {
 	if s.bug != "forget" && (line.State != nil || len(line.Entries) > 0) {
 		text, err := json.Marshal(line)
 		if err == nil {
-			_, err = s.file.Write(append(text, '\n'))
+			err = s.write(append(text, '\n'))
 		}
 		if err != nil {
 			return err
 		}
 	}
 	return s.remember(line)
+}
+
+// write adds a line to the log's file, and makes it durable.
+func (s *store) write(line []byte) error {
+	if s.bug == "no-folder-sync" {
+		return replace(s.file.Name(), line)
+	}
+	if _, err := s.file.Write(line); err != nil {
+		return err
+	}
+	return s.file.Sync()
+}
+
+// replace replaces a file with a synced copy that has another line. Its mistake is that syncFolder doesn't follow.
+func replace(path string, line []byte) error {
+	old, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	next, err := os.CreateTemp(filepath.Dir(path), "next")
+	if err != nil {
+		return err
+	}
+	_, err = next.Write(append(old, line...))
+	if err := errors.Join(err, next.Sync(), next.Close()); err != nil {
+		return err
+	}
+	return os.Rename(next.Name(), path)
 }
 
 func (s *store) apply(ready raft.Ready) {

@@ -1,13 +1,21 @@
 package main
 
 import (
+	"os"
 	"os/exec"
 	"testing"
 	"time"
 
 	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
+
+func TestMain(m *testing.M) {
+	if !members.MaybeEnter() {
+		os.Exit(m.Run())
+	}
+}
 
 // The store keeps its promises while members are killed, paused, and cut off.
 func TestStore(t *testing.T) {
@@ -21,6 +29,24 @@ func TestStaleRead(t *testing.T) {
 		s.Expect = scenarios.Violation
 		s.Faults = scenarios.Faults{At: []scenarios.Step{{T: time.Second, For: 3 * time.Second, Do: "partition", Target: "leader"}}}
 	}})
+}
+
+// A power loss takes nothing from members that sync, and acknowledged writes from those that forget to sync their folder.
+func TestPowerLoss(t *testing.T) {
+	if err := members.TryDisk(t.Context()); err != nil {
+		t.Skip(err)
+	}
+	for _, bug := range []string{"", "no-folder-sync"} {
+		t.Run("bug="+bug, func(t *testing.T) {
+			whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": bug}, Change: func(s *scenarios.Scenario) {
+				gentle(t)(s)
+				s.Faults = scenarios.Faults{At: []scenarios.Step{{T: 3 * time.Second, For: time.Second, Do: "power-loss", Target: "all"}}}
+				if bug != "" {
+					s.Expect = scenarios.Violation
+				}
+			}})
+		})
+	}
 }
 
 // gentle is a load for a few cores, with clients in Python.

@@ -4,7 +4,7 @@ name: raft-store
 doc: A small replicated key-value store on go.etcd.io/raft
 command: ["{here}/raft", "{number}", "{address}", "{address.raft}", "{data}", "{peers}"]
 env:
-  BUG: ""                     # or stale-read, early-ack, forget
+  BUG: ""                     # or stale-read, early-ack, forget, no-folder-sync
 ports: [client, raft]
 peers: { each: "{peer.number}={peer.link.raft}", self: true }
 leader: { http: /.leader }
