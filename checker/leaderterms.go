@@ -17,24 +17,25 @@ import (
 // for a moment, so that two statuses which disagree prove nothing.
 func checkLeaderTerms(_ context.Context, h *history.History, lim Limits) Result {
 	f := newFindings(h)
-	var leads []lead
+	leaders, statuses := 0, f.termsNeverBack()
 	if !lim.NoEvidence {
-		leads = f.oneLeaderPerTerm("two leaders")
-		for i := 1; i < len(leads); i++ {
-			if a, b := leads[i-1].Term, leads[i].Term; b > a+1 {
-				f.note("no leader was elected in %d terms between %d and %d", b-a-1, a, b)
+		f.eachCluster(func(history.Cluster) {
+			leads := f.oneLeaderPerTerm("two leaders")
+			leaders += len(leads)
+			for i := 1; i < len(leads); i++ {
+				if a, b := leads[i-1].Term, leads[i].Term; b > a+1 {
+					f.note("no leader was elected in %d terms between %d and %d", b-a-1, a, b)
+				}
 			}
-		}
+			f.elections()
+		})
 	}
-	judged := f.termsNeverBack()
-	if !lim.NoEvidence {
-		f.elections()
-	}
-	if len(leads) == 0 && judged > 0 {
+	pass := fmt.Sprintf("%s in %d statuses, one for each term, and no term went back", verdict.Count(leaders, "leader"), statuses)
+	if leaders == 0 && statuses > 0 {
 		f.note("no member's log names a leader: at most one leader per term was not judged")
+		pass = fmt.Sprintf("no term went back in %d statuses", statuses)
 	}
-	return f.done(len(leads)+judged, fmt.Sprintf("%s in %d statuses, one for each term, and no term went back", verdict.Count(len(leads), "leader"), judged),
-		"no member reported a leader or a term")
+	return f.done(leaders+statuses, pass, "no member reported a leader or a term")
 }
 
 // lead is a member that became leader of a term.

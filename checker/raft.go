@@ -20,37 +20,61 @@ import (
 // all, and so does a leader.
 type raft struct {
 	*findings
+	cluster history.Cluster
 	putters putters
 	logs    []raftLog
 	logged  []*history.Entry // by operation: an entry that only this operation can have asked for
 }
 
 func checkRaft(ctx context.Context, h *history.History, lim Limits) Result {
-	r := &raft{findings: newFindings(h)}
+	f := newFindings(h)
 	if lim.NoEvidence {
-		return r.done(0, "", "the members' files are not used")
+		return f.done(0, "", "the members' files are not used")
 	}
-	r.putters, r.logs, r.logged = puttersOf(lim, h), raftLogs(h), make([]*history.Entry, len(h.Ops))
-	leads, entries := len(r.oneLeaderPerTerm("election-safety")), 0
+	var entries, logs, leads int
+	var unread []history.Cluster
+	by, logged := puttersOf(lim, h), make([]*history.Entry, len(h.Ops))
+	f.eachCluster(func(c history.Cluster) {
+		if why := verdict.Stopped(ctx); why != "" {
+			f.doubt("%s", why)
+			return
+		}
+		clear(logged)
+		r := &raft{findings: f, cluster: c, putters: by, logs: raftLogs(c.History), logged: logged}
+		leads += len(r.oneLeaderPerTerm("election-safety"))
+		logs += len(r.logs)
+		judged := r.judgeLogs()
+		if entries += judged; judged == 0 {
+			unread = append(unread, c)
+		}
+	})
+	if entries > 0 {
+		for _, c := range unread {
+			f.doubt("no member's log was read; %s", whichCluster(c))
+		}
+	}
+	pass := fmt.Sprintf("%d entries in %s, %s: one leader per term, logs match, nothing committed is missing", entries, verdict.Count(logs, "log"),
+		verdict.Count(leads, "election"))
+	return f.done(entries, pass, "no member's log was read")
+}
+
+// judgeLogs judges the logs of one cluster, and returns the number of their entries.
+func (r *raft) judgeLogs() (entries int) {
 	for i := range r.logs {
 		entries += len(r.logs[i].entries)
 		r.hardStates(&r.logs[i])
+		r.termsInOrder(&r.logs[i])
 		r.compare(i)
 	}
 	r.onMajority()
 	r.leaderCompleteness()
-	if why := verdict.Stopped(ctx); why != "" {
-		r.doubt("%s", why)
-	}
 	r.acknowledged()
-	for _, e := range h.Evidence {
-		if e.WAL == nil && (h.Meta.Front == "" || slices.Contains(h.Meta.Nodes, e.Node)) {
+	for _, e := range r.h.Evidence {
+		if e.WAL == nil && (r.h.Meta.Front == "" || slices.Contains(r.h.Meta.Nodes, e.Node)) {
 			r.note("%s: no log to judge", e.Node)
 		}
 	}
-	pass := fmt.Sprintf("%d entries in %s, %s: one leader per term, logs match, nothing committed is missing", entries, verdict.Count(len(r.logs), "log"),
-		verdict.Count(leads, "election"))
-	return r.done(entries+leads, pass, "no member's log was read")
+	return entries
 }
 
 // raftLog is one member's log.
@@ -120,6 +144,18 @@ func (r *raft) hardStates(l *raftLog) {
 			continue
 		}
 		r.fail(kind, why, nil).Show(statesAround(l, i))
+	}
+}
+
+// termsInOrder: an entry's term is never lower than that of the entry before it.
+func (r *raft) termsInOrder(l *raftLog) {
+	all := l.WAL.Entries // also those before a snapshot from the leader
+	for i := 1; i < len(all); i++ {
+		if a, b := &all[i-1], &all[i]; b.Index == a.Index+1 && b.Term < a.Term {
+			why := fmt.Sprintf("%s has entry %d of term %d after entry %d of term %d", l.Node, b.Index, b.Term, a.Index, a.Term)
+			r.fail("term-went-back", why, r.askedFor(a, b)).Show(entriesAt(r.logs, a.Index), entriesAt(r.logs, b.Index))
+			return
+		}
 	}
 }
 

@@ -77,7 +77,7 @@ func (r *raft) acknowledged() {
 	}
 	from := r.judgedFrom(last)
 	for i, e := range r.logged {
-		if e != nil {
+		if e != nil || !r.cluster.Has(&r.h.Ops[i]) {
 			continue
 		}
 		if rev, wrote := r.wrote(i); wrote && rev >= from {

@@ -2,9 +2,13 @@ package cluster
 
 import (
 	"context"
+	"errors"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
+
+// ErrBehind is the error of making a new cluster from a member that may lack acknowledged writes, usually because leadership has moved.
+var ErrBehind = errors.New("it may lack acknowledged writes")
 
 // Upkeep is what operators do to a running cluster when members or machines are lost, or space runs out.
 type Upkeep interface {
@@ -13,7 +17,8 @@ type Upkeep interface {
 	// Add adds a removed member again, without its files. A learner votes only when it has caught up; otherwise, the member votes at once. Add
 	// returns when it does.
 	Add(ctx context.Context, node history.NodeID, learner bool) error
-	// Rescue makes a new cluster of one member with its data, after all others are lost. They count as removed.
+	// Rescue makes a new cluster of one member with its data, after all others are lost. They count as removed. After ErrBehind, nothing
+	// is lost, and all members can be started again.
 	Rescue(context.Context, history.NodeID) error
 	// Fill has the members refuse writes, as if their databases had reached the quota.
 	Fill(context.Context, history.NodeID) error

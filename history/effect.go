@@ -27,6 +27,8 @@ const (
 	Starves     Effect = "starves"
 	Removes     Effect = "removes"
 	Fills       Effect = "fills"
+	Replaces    Effect = "replaces"
+	ResetsTerms Effect = "resets-terms"
 )
 
 // Effects lists all effects.
@@ -67,6 +69,19 @@ var Effects = []struct {
 		"`crashes` accepts that a target ends by itself, and `activity` doesn't count time in which the others are no majority of all members"},
 	{Fills, "the store has no space left, and refuses writes",
 		"`activity` doesn't count that time"},
+	{Replaces, "the targets may come back as new members, with other IDs and without their files",
+		"a node's answers before and after it may name different members"},
+	{ResetsTerms, "the store goes on in a new cluster, whose terms and log indexes begin again",
+		"`raft` and `leader-terms` judge the clusters before and after it separately"},
+}
+
+// implied has effects that these faults have always had, but didn't declare in older histories.
+var implied = map[string][]Effect{
+	"remove":      {Replaces},
+	"replace":     {Replaces},
+	"damage":      {Replaces},
+	"lost-quorum": {Replaces},
+	"restore":     {Replaces, ResetsTerms},
 }
 
 // known has the effects of faults in old histories, which don't contain them, and of other tools' faults: by name and shape,
@@ -113,7 +128,8 @@ func (f *Fault) declared() []Effect {
 
 // Does reports whether the fault is known to have any of the effects.
 func (f *Fault) Does(any ...Effect) bool {
-	return slices.ContainsFunc(f.declared(), func(e Effect) bool { return slices.Contains(any, e) })
+	asked := func(e Effect) bool { return slices.Contains(any, e) }
+	return slices.ContainsFunc(f.declared(), asked) || slices.ContainsFunc(implied[f.Name], asked)
 }
 
 // MayDo is like Does, but also true for a fault with an unknown effect or none. Checkers use it to decide what to excuse, so
@@ -121,6 +137,14 @@ func (f *Fault) Does(any ...Effect) bool {
 func (f *Fault) MayDo(any ...Effect) bool {
 	effects := f.declared()
 	return len(effects) == 0 || f.Does(any...) || slices.ContainsFunc(effects, func(e Effect) bool { return !e.known() })
+}
+
+// MayHave reports whether a fault may have had the effect on a node between two moments. A fault that failed may still have it later.
+func (h *History) MayHave(effect Effect, node NodeID, from, to time.Duration) bool {
+	return slices.ContainsFunc(h.Faults, func(f Fault) bool {
+		over := f.End > 0 && f.End < from && f.Error == ""
+		return f.Start <= to && !over && slices.Contains(f.Nodes, node) && f.MayDo(effect)
+	})
 }
 
 // EndsProcesses reports whether the targets' processes may end by themselves because of the fault.

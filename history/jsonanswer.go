@@ -144,6 +144,8 @@ func (s *jsonScanner) watch() *Watch {
 			w.NoPut = s.flag()
 		case "no_delete":
 			w.NoDelete = s.flag()
+		case "needs_leader":
+			w.NeedsLeader = s.flag()
 		case "stream":
 			w.Stream = int(s.number())
 		case "resumes":

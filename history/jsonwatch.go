@@ -16,6 +16,7 @@ func appendWatch(b []byte, w *Watch) []byte {
 	b = appendFlag(b, `,"fragment":true`, w.Fragment)
 	b = appendFlag(b, `,"no_put":true`, w.NoPut)
 	b = appendFlag(b, `,"no_delete":true`, w.NoDelete)
+	b = appendFlag(b, `,"needs_leader":true`, w.NeedsLeader)
 	b = appendNumber(b, `,"stream":`, int64(w.Stream))
 	if w.Resumes != -1 {
 		b = strconv.AppendInt(append(b, `,"resumes":`...), int64(w.Resumes), 10)

@@ -4,24 +4,25 @@ import "time"
 
 // Watch is one watch stream on one member, from its opening to its end.
 type Watch struct {
-	ID        int
-	Node      NodeID
-	Purpose   string // "observer": all keys, the whole run; "replay": all keys from revision 1 after healing; "load": a workload's; "glimpse": all keys from the first revision that is left, for a moment
-	Key, End  string // as in a range; "" with End "\x00" = every key
-	User      string // as in a request
-	Start     int64  // first revision asked for; 0 = from now
-	PrevKV    bool
-	Progress  bool // progress notifications asked for
-	Fragment  bool
-	NoPut     bool
-	NoDelete  bool
-	Stream    int // watches of a member with the same number share a stream; 0 = a stream of its own
-	Resumes   int // the ID of the watch that this one resumes; -1 = none
-	Opened    time.Duration
-	Closed    time.Duration
-	Responses []WatchResponse
-	Compacted int64  // the store cancelled it: revisions below this one are compacted
-	Error     string // why it ended, if not by us
+	ID          int
+	Node        NodeID
+	Purpose     string // "observer": all keys, the whole run; "replay": all keys from revision 1 after healing; "load": a workload's; "glimpse": all keys from the first revision that is left, for a moment
+	Key, End    string // as in a range; "" with End "\x00" = every key
+	User        string // as in a request
+	Start       int64  // first revision asked for; 0 = from now
+	PrevKV      bool
+	Progress    bool // progress notifications asked for
+	Fragment    bool
+	NoPut       bool
+	NoDelete    bool
+	NeedsLeader bool // a member without a leader refuses or ends it; only on a stream of its own
+	Stream      int  // watches of a member with the same number share a stream; 0 = a stream of its own
+	Resumes     int  // the ID of the watch that this one resumes; -1 = none
+	Opened      time.Duration
+	Closed      time.Duration
+	Responses   []WatchResponse
+	Compacted   int64  // the store cancelled it: revisions below this one are compacted
+	Error       string // why it ended, if not by us
 }
 
 // All reports whether the watch shows every change of every key. "" and "\x00" both stand for the first key: clients can't send the former.
@@ -118,6 +119,8 @@ type Evidence struct {
 	Sent     *Sent      `json:"sent,omitempty"` // nil = its messages to other members couldn't be read
 	// Disk says what power cuts would have left. nil = the member's file operations weren't recorded.
 	Disk *Disk `json:"disk,omitempty"`
+	// Earlier has the member's part in each cluster that a restore has ended, oldest first. Leads, WAL, and Sent are about the last cluster.
+	Earlier []Era `json:"earlier,omitempty"`
 }
 
 // Sent is what a member's messages to the other members say.

@@ -111,6 +111,13 @@ func (v *values) events(r *WatchResponse) {
 }
 
 func (v *values) evidence(e *Evidence) {
+	for _, era := range e.Earlier {
+		for i := 0; era.WAL != nil && i < len(era.WAL.Entries); i++ {
+			if r := era.WAL.Entries[i].Request; r != nil {
+				v.request(r)
+			}
+		}
+	}
 	if e.WAL == nil {
 		return
 	}

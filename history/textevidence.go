@@ -13,6 +13,8 @@ import "strconv"
 //	wal n1 first=1 commit=9 term=2
 //	state n1 term=2 vote=7 commit=9
 //	entry n1 index=5 term=2 digest=77 put x 1
+//
+// A line "restored n1 [8s] member=7" says that the member's leads, messages, and log above it are those of an earlier cluster.
 func evidenceLines(e Evidence, line func(func(*text))) {
 	of := func(word string, rest func(*text)) {
 		line(func(t *text) {
@@ -22,9 +24,15 @@ func evidenceLines(e Evidence, line func(func(*text))) {
 		})
 	}
 	of("evidence", func(t *text) { writeOptions(t, &e, evidenceFields) })
-	for _, l := range e.Leads {
-		of("lead", func(t *text) { t.times(l.At); writeOptions(t, &l, leadFields) })
+	for _, era := range e.Earlier {
+		leadLines(era.Leads, of)
+		writeSent(era.Sent, of)
+		if era.WAL != nil {
+			walLines(era.WAL, of)
+		}
+		of("restored", func(t *text) { t.times(era.Until); writeOptions(t, &era, eraFields) })
 	}
+	leadLines(e.Leads, of)
 	for _, c := range e.Crashes {
 		of("crash", func(t *text) { t.times(c.At); t.word(c.Class); t.word(c.Line); writeOptions(t, &c, crashFields) })
 	}
@@ -40,6 +48,12 @@ func evidenceLines(e Evidence, line func(func(*text))) {
 	}
 	if e.Disk != nil {
 		diskLines(e.Disk, of)
+	}
+}
+
+func leadLines(leads []Lead, of func(word string, rest func(*text))) {
+	for _, l := range leads {
+		of("lead", func(t *text) { t.times(l.At); writeOptions(t, &l, leadFields) })
 	}
 }
 
@@ -63,6 +77,10 @@ var evidenceFields = []field[Evidence]{
 	{"restarts", func(e *Evidence) slot { return (*intSlot)(&e.Restarts) }},
 	{"hash", func(e *Evidence) slot { return &hashSlot{&e.Hash} }},
 	{"notes", func(e *Evidence) slot { return (*wordsSlot)(&e.Notes) }},
+}
+
+var eraFields = []field[Era]{
+	{"member", func(e *Era) slot { return (*unsignedSlot)(&e.Member) }},
 }
 
 var leadFields = []field[Lead]{
@@ -150,6 +168,14 @@ func (s *scanner) lead(h *History) {
 	l := Lead{At: s.moment()}
 	readOptions(s, &l, leadFields)
 	e.Leads = append(e.Leads, l)
+}
+
+func (s *scanner) restored(h *History) {
+	e := s.member(h)
+	era := Era{Until: s.moment(), Leads: e.Leads, WAL: e.WAL, Sent: e.Sent}
+	readOptions(s, &era, eraFields)
+	e.Earlier = append(e.Earlier, era)
+	e.Leads, e.WAL, e.Sent = nil, nil, nil
 }
 
 func (s *scanner) crash(h *History) {

@@ -19,6 +19,7 @@ var lineForms = []struct {
 	{"status", (*scanner).status},
 	{"evidence", (*scanner).evidence},
 	{"lead", (*scanner).lead},
+	{"restored", (*scanner).restored},
 	{"crash", (*scanner).crash},
 	{"exit", (*scanner).exit},
 	{"snapshot", (*scanner).snapshot},

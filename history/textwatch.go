@@ -11,6 +11,7 @@ var watchFields = []field[Watch]{
 	{"fragment", func(w *Watch) slot { return (*flagSlot)(&w.Fragment) }},
 	{"no-put", func(w *Watch) slot { return (*flagSlot)(&w.NoPut) }},
 	{"no-delete", func(w *Watch) slot { return (*flagSlot)(&w.NoDelete) }},
+	{"needs-leader", func(w *Watch) slot { return (*flagSlot)(&w.NeedsLeader) }},
 	{"stream", func(w *Watch) slot { return (*intSlot)(&w.Stream) }},
 	{"resumes", func(w *Watch) slot { return &resumesSlot{&w.Resumes} }},
 	{"compacted", func(w *Watch) slot { return (*numberSlot)(&w.Compacted) }},

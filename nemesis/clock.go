@@ -27,7 +27,7 @@ const clockLimits = "each process has its own clock; how long the kernel lets a 
 
 var clock = Fault{
 	Name:   "clock",
-	Doc:    "Change how fast time passes for the targets, and so their timers, timeouts, and leases. fast: four times as fast; slow: a quarter as fast; jump: a minute passes at once, as after a suspended machine wakes up; monotonic: as fast, but the date stays right. Heal by restoring the speed and the date.",
+	Doc:    "Change how fast time passes for the targets, and so their timers, timeouts, and leases. fast: four times as fast; slow: a quarter as fast; jump: a minute passes at once, as for a process that was frozen for that long; monotonic: as fast, but the date stays right. Heal by restoring the speed and the date.",
 	Proof:  "the process has read its clock and seen the changed time",
 	Limits: clockLimits,
 	Levers: []Lever{Clocks}, Least: 1, Target: at("leader"),

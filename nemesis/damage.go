@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -40,7 +41,7 @@ var damage = Fault{
 	Levers: []Lever{Processes, Files}, Least: 3, Can: reportsStatus, Target: at("minority"),
 	Shapes: []string{"log-flip", "log-cut", "log-zeros", "snapshot-flip", "snapshot-cut", "snapshot-zeros",
 		"database-flip", "database-cut", "database-zeros", "old", "value"},
-	Effects: does(history.Kills, history.BreaksDisk),
+	Effects: does(history.Kills, history.BreaksDisk, history.Replaces),
 	draws:   damageDraws(), heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		if most := (len(c.Nodes) - 1) / 2; len(hit.Nodes) > most {
@@ -90,6 +91,7 @@ func damageNode(ctx context.Context, c *cluster.Cluster, hit Hit, n history.Node
 // noticing returns a Heal that starts the members, and replaces those that notice the damage.
 func noticing(c *cluster.Cluster, hit Hit) Heal {
 	return func(ctx context.Context) error {
+		awaitAgreement(ctx, c, hit.Others)
 		revision := awaitAnswer(ctx, c, hit.Others[0]).Revision
 		return each(hit.Nodes, func(n history.NodeID) error {
 			if c.Process.State(n) != "running" {
@@ -106,6 +108,27 @@ func noticing(c *cluster.Cluster, hit Hit) Heal {
 			hit.say("%s noticed it, and was replaced", n)
 			return doing("replace", n, c.Files.Replace(ctx, n))
 		})
+	}
+}
+
+// awaitAgreement waits until these members have a leader among them, and all have its last committed entry. Before that, a member that has
+// forgotten an acknowledged write could help elect one that never got it, and the fault would have lost the write.
+func awaitAgreement(ctx context.Context, c *cluster.Cluster, nodes []history.NodeID) {
+	ctx, cancel := context.WithTimeout(ctx, noticeTime)
+	defer cancel()
+	for {
+		if leader, term := findLeader(ctx, c); slices.Contains(nodes, leader) {
+			committed := c.Status(ctx, leader).Index
+			if sleep(ctx, askEvery) == nil && !slices.ContainsFunc(nodes, func(n history.NodeID) bool {
+				s := c.Status(ctx, n)
+				return !s.Up || s.Leader != leader || s.Term != term || s.Index < committed
+			}) {
+				return
+			}
+		}
+		if sleep(ctx, askEvery) != nil {
+			return
+		}
 	}
 }
 

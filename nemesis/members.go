@@ -45,7 +45,7 @@ var replaceMember = Fault{
 	Proof:  "the member answers with another ID",
 	Limits: "the new member has the old one's address",
 	Levers: []Lever{Processes, Files}, Least: 3, Target: at("follower"), Can: reportsStatus, Patience: rollPatience,
-	Effects: does(history.Kills, history.Removes), heals: 8 * time.Second,
+	Effects: does(history.Kills, history.Removes, history.Replaces), heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		hit.Count.Store(int64(c.Status(ctx, hit.Nodes[0]).Member))
 		for _, n := range hit.Nodes { // never two at once, which could cost the majority

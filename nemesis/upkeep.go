@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,7 @@ var removeMember = Fault{
 		"up; voter: they vote at once.",
 	Proof:  "the processes end by themselves, as removed members do",
 	Levers: []Lever{Processes, Upkeep}, Least: 3, Target: at("follower"), Can: reportsStatus,
-	Shapes: []string{"learner", "voter"}, Effects: does(history.Removes), Patience: rollPatience,
+	Shapes: []string{"learner", "voter"}, Effects: does(history.Removes, history.Replaces), Patience: rollPatience,
 	draws: []choice{
 		{weight: 2, least: 3, target: "follower", shape: "learner"},
 		{weight: 1, least: 3, target: "follower", shape: "voter"},
@@ -56,27 +57,27 @@ var lostQuorum = Fault{
 	Doc: "Lose all members but the leader, for good. Recover as operators do: make a new cluster of the leader, with its data, and add the others to it, " +
 		"without their files.",
 	Proof:  "the leader leads a cluster of its own",
-	Limits: "the leader has everything that was acknowledged; any other member might lack the last writes",
+	Limits: "only the leader has everything that was acknowledged; if leadership has moved, all members start again, and the next leader is tried",
 	Levers: []Lever{Processes, Upkeep}, Least: 3, Target: at("all"), Can: reportsStatus,
-	Effects: does(history.Kills), Patience: rollPatience, heals: 20 * time.Second,
+	Effects: does(history.Kills, history.Replaces), Patience: rollPatience, heals: 20 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		last := hit.Leader
-		before := c.Status(ctx, last)
-		if last == "" || before.Leader != last {
-			return nil, errors.New("no leader")
-		}
-		lost := slices.DeleteFunc(slices.Clone(c.Nodes), func(n history.NodeID) bool { return n == last })
+		var lost []history.NodeID
 		again := restarting(c, Hit{Nodes: c.Nodes})
-		if err := each(lost, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
+		last, err := fromLeader(ctx, c, func(leader history.NodeID) error {
+			lost = slices.DeleteFunc(slices.Clone(c.Nodes), func(n history.NodeID) bool { return n == leader })
+			if err := each(lost, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
+				return err
+			}
+			err := c.Upkeep.Rescue(ctx, leader)
+			if errors.Is(err, cluster.ErrBehind) {
+				return cmp.Or(again(ctx), err)
+			}
+			return err
+		})
+		if err != nil {
 			return again, err
 		}
-		// If it still leads in the same term, no other member can have acknowledged anything that it lacks.
-		if now := c.Status(ctx, last); now.Leader != last || now.Term != before.Term {
-			return again, fmt.Errorf("%s no longer leads, so it may lack acknowledged writes", last)
-		}
-		if err := c.Upkeep.Rescue(ctx, last); err != nil {
-			return again, err
-		}
+		hit.Count.Store(int64(slices.Index(c.Nodes, last)))
 		heal := func(ctx context.Context) error { return addAgain(ctx, c, lost, true) }
 		for c.Status(ctx, last).Leader != last {
 			if err := sleep(ctx, askEvery); err != nil {
@@ -87,7 +88,7 @@ var lostQuorum = Fault{
 	},
 	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		lost := slices.DeleteFunc(slices.Clone(hit.Nodes), func(n history.NodeID) bool { return c.Process.State(n) == "running" })
-		s := c.Status(ctx, hit.Leader)
+		s := c.Status(ctx, c.Nodes[hit.Count.Load()])
 		return fmt.Sprintf("%s leads in term %d, and %s are lost", s.Node, s.Term, join(lost)), s.Up && s.Leader == s.Node && len(lost) == len(hit.Nodes)-1
 	},
 }
@@ -95,23 +96,41 @@ var lostQuorum = Fault{
 var restore = Fault{
 	Name: "restore",
 	Doc: "Save a snapshot, and move the store to a new cluster of the same members, which starts with the snapshot's data. When the snapshot is saved, a " +
-		"majority is frozen, so that nothing that was acknowledged is missing.",
-	Proof:  "the log has fewer entries than before",
+		"majority is frozen, and the remaining member must be the last leader, so that nothing that was acknowledged is missing.",
+	Proof:  "the log has fewer entries than the store's revision would need",
 	Limits: "only etcd; the tool that restores snapshots is built when it is first needed",
 	Levers: []Lever{Processes, Upkeep, Snapshots}, Least: 3, Target: at("all"), Can: reportsStatus, Patience: rollPatience,
-	Effects: does(history.Kills), heals: 5 * time.Second,
+	Effects: does(history.Kills, history.Replaces, history.ResetsTerms), heals: 5 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		if hit.Leader == "" {
-			return nil, errors.New("no leader")
-		}
-		hit.Count.Store(int64(c.Status(ctx, hit.Leader).Index))
-		err := c.Snapshots.Restore(ctx, hit.Leader)
+		_, err := fromLeader(ctx, c, func(leader history.NodeID) error {
+			hit.Count.Store(surplus(awaitAnswer(ctx, c, leader)))
+			return c.Snapshots.Restore(ctx, leader)
+		})
 		return restarting(c, hit), err
 	},
 	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		s := c.Status(ctx, hit.Nodes[0])
-		return fmt.Sprintf("the log had %d entries, and has %d", hit.Count.Load(), s.Index), s.Up && s.Index < uint64(hit.Count.Load())
+		return fmt.Sprintf("%s is at revision %d, and its log has %d entries", s.Node, s.Revision, s.Index), s.Up && surplus(s) < hit.Count.Load()
 	},
+}
+
+// surplus is how many more log entries than revisions a member has. Each revision needs an entry, so it falls only when the log begins again.
+func surplus(s history.Status) int64 { return int64(s.Index) - s.Revision }
+
+// fromLeader makes a new cluster from the leader, and returns that member. Leadership can move at any moment, and only the driver can tell,
+// once the other members have stopped, whether the chosen one has everything. If it doesn't, the next leader is tried.
+func fromLeader(ctx context.Context, c *cluster.Cluster, rebuild func(leader history.NodeID) error) (history.NodeID, error) {
+	err := ErrNoLeader
+	for {
+		if leader, _ := findLeader(ctx, c); leader != "" {
+			if err = rebuild(leader); !errors.Is(err, cluster.ErrBehind) {
+				return leader, err
+			}
+		}
+		if sleep(ctx, askEvery) != nil {
+			return "", err
+		}
+	}
 }
 
 var quota = Fault{

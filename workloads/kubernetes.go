@@ -22,7 +22,11 @@ var Kubernetes = Workload{
 		return g.next
 	},
 	Watches: func(Params, history.NodeID, *rand.Rand) []history.Watch {
-		return []history.Watch{watching(pods), watching(events)}
+		watches := []history.Watch{watching(pods), watching(events)}
+		for i := range watches {
+			watches[i].NeedsLeader = true // an API server would rather ask again than wait at a member that is cut off
+		}
+		return watches
 	},
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/history"
@@ -26,13 +25,10 @@ func (s *system) collect(ctx context.Context) ([]history.Evidence, error) {
 			return all, fmt.Errorf("collect evidence: %w", err)
 		}
 		readLog(filepath.Join(n.dir, logName), epoch, append([]uint64{e.Member}, n.former...), &e)
-		e.Leads = slices.DeleteFunc(e.Leads, func(l history.Lead) bool { return l.At < s.restored })
+		e.Leads = s.sinceRestore(e.Leads)
 		files := member.Read(filepath.Join(n.dir, dataName))
 		e.WAL, e.Snaps = files.WAL, files.Snaps
-		if s.restored > 0 {
-			e.WAL = nil
-			e.Notes = append(e.Notes, "its log begins with a restored snapshot, and isn't judged")
-		}
+		e.Earlier = n.earlier
 		e.Sent = s.sent.by(id)
 		e.Notes = append(e.Notes, files.Notes...)
 		if files.WAL != nil && (files.Member != e.Member || files.Cluster != s.id) {

@@ -28,6 +28,7 @@ type node struct {
 	removed  atomic.Bool   // from the cluster
 	member   atomic.Uint64 // its ID, which changes when it is replaced
 	former   []uint64      // its earlier IDs
+	earlier  []history.Era // its part in the clusters that restores have ended
 	client   address       // on which it listens
 	peer     address
 	toClient address // by which this machine reaches it

@@ -37,44 +37,25 @@ func restorer(ctx context.Context, b *binary, say func(string)) (string, error) 
 
 // Restore is cluster.Snapshots's.
 func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {
-	processes, term, others := x.s.processes(), x.s.status(ctx, leader).Term, x.s.others(leader)
-	for _, id := range others {
-		if err := processes.Pause(ctx, id); err != nil {
-			return err
-		}
-		x.s.fabric.Reset(id, leader) // what it has sent could still commit something
-	}
 	file := filepath.Join(x.s.spec.Dir, "nodes", "snapshot.db")
 	defer os.Remove(file)
-	for complete := false; !complete; {
-		before, err := x.quiet(ctx, leader)
-		if err != nil {
-			return err
+	processes := x.s.processes()
+	if err := x.saveAll(ctx, leader, file); err != nil {
+		for _, id := range x.s.others(leader) {
+			if processes.State(id) == "paused" {
+				err = errors.Join(err, processes.Resume(context.WithoutCancel(ctx), id))
+			}
 		}
-		if err := x.save(ctx, leader, file); err != nil {
-			return err
-		}
-		after, err := x.quiet(ctx, leader)
-		if err != nil {
-			return err
-		}
-		complete = after.Index == before.Index
+		return err
 	}
 	for _, id := range x.s.order {
 		if err := processes.Kill(ctx, id); err != nil {
 			return err
 		}
 	}
-	if err := x.s.newest(term, others); err != nil {
+	if err := x.replaceAll(ctx, file); err != nil {
 		return err
 	}
-	for _, id := range x.s.order {
-		if err := x.restore(ctx, x.s.nodes[id], file); err != nil {
-			return err
-		}
-	}
-	x.s.restored = x.s.spec.Since()
-	x.s.sent.restart()
 	for _, id := range x.s.order {
 		if err := x.s.nodes[id].Start(); err != nil {
 			return err
@@ -87,6 +68,61 @@ func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {
 	}
 	return nil
 }
+
+// saveAll freezes the leader's followers, and saves a snapshot with everything that was ever committed.
+func (x snapshots) saveAll(ctx context.Context, leader history.NodeID, file string) error {
+	for _, id := range x.s.others(leader) {
+		if err := x.s.processes().Pause(ctx, id); err != nil {
+			return err
+		}
+		x.s.fabric.Reset(id, leader) // what it has sent could still commit something
+	}
+	at := x.s.standingOf(ctx, leader)
+	if at.leads == 0 {
+		return fmt.Errorf("%s doesn't lead: %w", leader, cluster.ErrBehind)
+	}
+	for {
+		before, err := x.quiet(ctx, leader)
+		if err != nil {
+			return err
+		}
+		if err := x.save(ctx, leader, file); err != nil {
+			return err
+		}
+		at.commit = before.Index
+		if err := x.s.newest(at); err != nil {
+			return err
+		}
+		if after, err := x.quiet(ctx, leader); err != nil || after.Index == before.Index {
+			return err
+		}
+	}
+}
+
+// replaceAll gives all members the snapshot's data, and keeps the evidence of the cluster that ends with that. It isn't interrupted,
+// because members with old and new files would make one cluster of two histories.
+func (x snapshots) replaceAll(ctx context.Context, file string) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreTimeout)
+	defer cancel()
+	eras := map[history.NodeID]history.Era{}
+	for _, id := range x.s.order {
+		n := x.s.nodes[id]
+		eras[id] = history.Era{Member: n.member.Load(), Leads: x.s.leadsOf(n), WAL: n.log()}
+		if err := x.restore(ctx, n, file); err != nil {
+			return err
+		}
+	}
+	x.s.restored = x.s.spec.Since()
+	for id, era := range eras {
+		era.Until, era.Sent = x.s.restored, x.s.sent.by(id)
+		x.s.nodes[id].earlier = append(x.s.nodes[id].earlier, era)
+	}
+	x.s.sent.restart()
+	return nil
+}
+
+// restoreTimeout limits the time to replace the files of all members.
+const restoreTimeout = time.Minute
 
 // quietFor is how long a leader without followers must have committed nothing, so that nothing is on its way.
 const quietFor = 300 * time.Millisecond
@@ -105,17 +141,6 @@ func (x snapshots) quiet(ctx context.Context, leader history.NodeID) (last histo
 			return s, err
 		}
 	}
-}
-
-// newest returns an error if a member that doesn't run has been in a later term. It may then have acknowledged writes that the leader of this
-// term lacks.
-func (s *system) newest(term uint64, others []history.NodeID) error {
-	for _, id := range others {
-		if files := member.Read(filepath.Join(s.nodes[id].dir, dataName)); files.WAL != nil && files.WAL.Term > term {
-			return fmt.Errorf("%s was already in term %d, and the leader in term %d may lack acknowledged writes", id, files.WAL.Term, term)
-		}
-	}
-	return nil
 }
 
 // save writes a snapshot of a member's database to a file.

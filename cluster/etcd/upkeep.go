@@ -13,6 +13,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -148,15 +149,20 @@ func (u upkeep) Rescue(ctx context.Context, id history.NodeID) error {
 	if !ok {
 		return fmt.Errorf("rescue %s: no such member", id)
 	}
-	others := u.s.others(id)
-	if err := u.s.newest(u.s.status(ctx, id).Term, others); err != nil {
-		return err
-	}
+	at := u.s.standingOf(ctx, id)
 	// Only a member that shuts down writes down how much is committed. After a crash, the new cluster would lack the last writes.
 	if err := u.s.processes().Stop(ctx, id); err != nil {
 		return err
 	}
-	for _, other := range others {
+	log := n.log()
+	if log == nil || at.commit == 0 || log.Commit < at.commit {
+		return fmt.Errorf("%s didn't write down how much is committed: %w", id, cluster.ErrBehind)
+	}
+	at.commit = log.Commit
+	if err := u.s.newest(at); err != nil {
+		return err
+	}
+	for _, other := range u.s.others(id) {
 		u.s.nodes[other].removed.Store(true)
 		u.s.sent.away(other, func(a *history.Away) { a.Leaves, a.Left = u.s.spec.Since(), u.s.spec.Since() })
 	}

@@ -1,7 +1,9 @@
 package etcd
 
 import (
+	"errors"
 	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -104,5 +106,69 @@ func TestRestore(t *testing.T) {
 	}
 	if s := c.Status(ctx, "n1"); s.Index >= 50 {
 		t.Errorf("the log still has %d entries", s.Index)
+	}
+	all, err := c.Collect(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	elections := 0
+	for _, e := range all {
+		if len(e.Earlier) != 1 || len(e.Earlier[0].WAL.Entries) <= len(e.WAL.Entries) || len(e.WAL.Entries) == 0 {
+			t.Fatalf("%s lacks the log from before or after the restore: %+v", e.Node, e)
+		}
+		elections += len(e.Earlier[0].Leads)
+	}
+	if elections == 0 {
+		t.Error("the elections before the restore are missing")
+	}
+}
+
+// A follower may not know of the last commits, so no new cluster is made from it, and the old one goes on.
+func TestNoNewClusterFromAFollower(t *testing.T) {
+	if _, err := exec.LookPath("go"); err != nil {
+		t.Skip("the tool that restores snapshots is built with Go")
+	}
+	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true}), bounded(t)
+	put := func() bool {
+		return dial(t, c, "n1").Do(ctx, history.Request{Kind: history.Put, Key: "k", Value: "1"}).Outcome == history.OK
+	}
+	follower := func() history.NodeID {
+		until(t, "a write succeeds", put)
+		if c.Status(ctx, "n1").Leader == "n1" {
+			return "n2"
+		}
+		return "n1"
+	}
+	if err := c.Snapshots.Restore(ctx, follower()); !errors.Is(err, cluster.ErrBehind) {
+		t.Fatalf("restore from a follower: %v", err)
+	}
+	last := follower()
+	for _, id := range c.Nodes {
+		if id != last {
+			if err := c.Process.Kill(ctx, id); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if err := c.Upkeep.Rescue(ctx, last); !errors.Is(err, cluster.ErrBehind) {
+		t.Fatalf("rescue of a follower: %v", err)
+	}
+	for _, id := range c.Nodes {
+		if err := c.Process.Start(ctx, id); err != nil {
+			t.Fatal(err)
+		}
+	}
+	until(t, "the old cluster goes on", put)
+}
+
+// A member that loses its leader ends the watches that need one.
+func TestWatchNeedsLeader(t *testing.T) {
+	c, ctx := launch(t, cluster.Spec{Nodes: 3}), bounded(t)
+	if err := errors.Join(c.Process.Kill(ctx, "n2"), c.Process.Kill(ctx, "n3")); err != nil {
+		t.Fatal(err)
+	}
+	err := c.Watch(ctx, history.Watch{Node: "n1", Key: "k", NeedsLeader: true}, func(history.WatchResponse) {})
+	if err == nil || !strings.Contains(err.Error(), "no leader") {
+		t.Errorf("the watch ended with %v", err)
 	}
 }

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -53,6 +55,9 @@ func (c *client) watch(ctx context.Context, w history.Watch, each func(history.W
 	var asking sync.WaitGroup
 	defer asking.Wait()
 	defer end()
+	if w.NeedsLeader {
+		ctx = metadata.AppendToOutgoingContext(ctx, rpctypes.MetadataRequireLeaderKey, rpctypes.MetadataHasLeader)
+	}
 	stream, err := pb.NewWatchClient(c.conn).Watch(ctx, grpc.WaitForReady(true))
 	if err == nil {
 		err = stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: watchRequest(w)}})

@@ -1,0 +1,32 @@
+package checker
+
+import (
+	"fmt"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// eachCluster calls judge for the clusters before, between, and after restores, with f.h set to that part of the history. Their terms
+// and log indexes have nothing to do with each other.
+func (f *findings) eachCluster(judge func(history.Cluster)) {
+	whole := f.h
+	defer func() { f.h = whole }()
+	clusters := whole.Clusters()
+	for _, c := range clusters {
+		f.h = c.History
+		before := len(f.result.Counterexample)
+		judge(c)
+		for i := before; len(clusters) > 1 && i < len(f.result.Counterexample); i++ {
+			found := &f.result.Counterexample[i]
+			found.Notes = append(found.Notes, whichCluster(c))
+		}
+	}
+}
+
+// whichCluster says which of several clusters a finding is about.
+func whichCluster(c history.Cluster) string {
+	if c.Restored() {
+		return fmt.Sprintf("this is about the cluster that was restored at %s", c.When(c.From))
+	}
+	return fmt.Sprintf("this is about the cluster before the restore at %s", c.When(c.Until))
+}
