@@ -8,7 +8,7 @@ inputs:
     description: Further flags of whitewater run, such as --seed 7 --nodes 5.
     default: ""
   version:
-    description: The release to install; a module version.
+    description: latest builds the action's own commit. Any other module version needs a module proxy that serves Whitewater.
     default: latest
   store:
     description: The folder in which the run is kept.
@@ -37,7 +37,12 @@ runs:
       shell: bash
       env:
         VERSION: ${{ inputs.version }}
-      run: go install "github.com/whitewater-kv/whitewater/cmd/whitewater@$VERSION"
+      run: |
+        if [ "$VERSION" = latest ]; then
+          go install -C "$GITHUB_ACTION_PATH" ./cmd/whitewater
+        else
+          go install "github.com/whitewater-kv/whitewater/cmd/whitewater@$VERSION"
+        fi
     - name: Run
       id: run
       shell: bash

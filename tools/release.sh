@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Builds the archives of a release, with their checksums, into a folder:
 #   tools/release.sh dist
-# Each has the program, the README and the docs. The same commit and Go version give the same archives.
+# Each has the program, the README, the docs, and the licences of the software that is built in.
+# The same commit and Go version give the same archives.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 out=${1:?usage: tools/release.sh FOLDER [OS/ARCH ...]}
@@ -21,7 +22,9 @@ for platform in "${platforms[@]}"; do
 	name=whitewater-$version-${platform%/*}-${platform#*/}
 	echo "$name"
 	mkdir -p "$work/$name"
-	CGO_ENABLED=0 GOOS=${platform%/*} GOARCH=${platform#*/} go build -trimpath -ldflags=-s -o "$work/$name/whitewater" ./cmd/whitewater
+	export CGO_ENABLED=0 GOOS=${platform%/*} GOARCH=${platform#*/}
+	go build -trimpath -ldflags=-s -o "$work/$name/whitewater" ./cmd/whitewater
+	tools/notices.sh >"$work/$name/THIRD-PARTY-NOTICES.txt"
 	cp -r README.md docs "$work/$name"
 	tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$time" -C "$work" -c "$name" | gzip -n -9 >"$out/$name.tar.gz"
 done

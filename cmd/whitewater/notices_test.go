@@ -1,0 +1,30 @@
+package main
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// The archives of a release carry the licence of every module in the program, of Go, and of the scripts in reports.
+func TestNotices(t *testing.T) {
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("needs bash")
+	}
+	script := exec.CommandContext(t.Context(), "bash", "../../tools/notices.sh")
+	var problems strings.Builder
+	script.Stderr = &problems
+	notices, err := script.Output()
+	if err != nil {
+		t.Fatalf("%v: %s", err, &problems)
+	}
+	modules, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}}: {{end}}{{end}}", ".").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range append(strings.Split(string(modules), "\n"), "go.etcd.io/etcd/server/v3", "The Go Authors", "uPlot.LICENSE") {
+		if !strings.Contains(string(notices), want) {
+			t.Errorf("nothing about %s", want)
+		}
+	}
+}
