@@ -33,7 +33,7 @@ if [ -z "$releases" ]; then
 	done
 fi
 
-faults=$("$program" list nemeses | awk '$1 !~ /grade$/ { print $1 }') # without upgrades
+faults=$("$program" list faults | awk '$1 !~ /grade$/ { print $1 }') # without upgrades
 scenarios=$("$program" list scenarios | awk '$1 ~ /-chaos$/ { print $1 }')
 
 # The cells in an order that looks random but is always the same, so that a part of them covers a bit of everything.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -42,13 +43,13 @@ var catalogs = []struct {
 		}
 		return all, nil
 	}},
-	{"nemeses", "faults", func() (all []entry, _ error) {
+	{"faults", "what can be injected", func() (all []entry, _ error) {
 		for _, f := range nemesis.All {
 			all = append(all, entry{f.Name, f.Doc})
 		}
 		return all, nil
 	}},
-	{"checkers", "properties that a history is judged by, and what a pass proves", func() (all []entry, _ error) {
+	{"checks", "properties that a history is judged by, and what a pass proves", func() (all []entry, _ error) {
 		for _, c := range checker.All {
 			all = append(all, entry{c.Name, c.Doc})
 		}
@@ -79,6 +80,9 @@ var catalogs = []struct {
 	}},
 }
 
+// catalogAliases are other names of catalogs.
+var catalogAliases = map[string]string{"nemeses": "faults", "checkers": "checks"}
+
 func listCommand(a *app) *cobra.Command {
 	var kinds []string
 	for _, c := range catalogs {
@@ -86,16 +90,17 @@ func listCommand(a *app) *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use:       "list " + strings.Join(kinds, "|"),
-		Short:     "List the built-in scenarios, workloads, faults, checks, targets, or metrics",
+		Short:     "List the built-in scenarios, workloads, faults, checks, targets, clients, or metrics",
 		Args:      cobra.ExactArgs(1),
 		ValidArgs: kinds,
 	}
 	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		if !slices.Contains(kinds, args[0]) {
+		kind := cmp.Or(catalogAliases[args[0]], args[0])
+		if !slices.Contains(kinds, kind) {
 			return usage(scenarios.Unknown("catalog", args[0], kinds))
 		}
-		return a.list(args[0], output.value)
+		return a.list(kind, output.value)
 	}
 	return cmd
 }

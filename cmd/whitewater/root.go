@@ -11,14 +11,6 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// The groups of commands in help.
-const (
-	groupRun     = "run"
-	groupLook    = "look"
-	groupSandbox = "sandbox"
-	groupSetup   = "setup"
-)
-
 const start = `Whitewater tests and benchmarks Raft key-value clusters, such as etcd, while it injects faults.
 
   whitewater run                      test 3 etcd members that are killed, paused, and partitioned; takes a minute
@@ -52,34 +44,16 @@ func newRoot(a *app) *cobra.Command {
 			return sensible(cmd.Flags())
 		},
 	}
-	root.AddGroup(
-		&cobra.Group{ID: groupRun, Title: "Run:"},
-		&cobra.Group{ID: groupLook, Title: "Look:"},
-		&cobra.Group{ID: groupSandbox, Title: "Sandbox:"},
-		&cobra.Group{ID: groupSetup, Title: "Setup:"},
-	)
 	root.SetVersionTemplate(program() + "\n")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return usagef("%s%s\n   see: %s --help", plainly(err), meantFlag(cmd, err), cmd.CommandPath())
 	})
-	for _, group := range []struct {
-		id       string
-		commands []*cobra.Command
-	}{
-		{groupRun, runCommands(a)},
-		{groupLook, lookCommands(a)},
-		{groupSandbox, sandboxCommands(a)},
-		{groupSetup, setupCommands(a)},
-	} {
-		for _, cmd := range group.commands {
-			cmd.GroupID = group.id
-			root.AddCommand(cmd)
-		}
-	}
+	root.AddCommand(commands(a)...)
 	root.AddCommand(flagsTopic(root))
-	root.SetHelpCommandGroupID(groupSetup)
+	root.SetUsageFunc(writeUsage)
 	root.InitDefaultHelpCmd()
 	strict(root)
+	nameArguments(root)
 	settle(root)
 	return root
 }
@@ -166,38 +140,6 @@ func fromEnvironment(flags *pflag.FlagSet, getenv func(string) string) (err erro
 		f.Changed = true
 	})
 	return err
-}
-
-// flagsTopic is the page of "help flags": every flag of every command, once.
-func flagsTopic(root *cobra.Command) *cobra.Command {
-	topic := &cobra.Command{Use: "flags", Short: "All flags, with the environment variable for each"}
-	topic.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
-		out := cmd.OutOrStdout()
-		fmt.Fprint(out, "A flag overrides its environment variable, and both override the scenario.\n\n")
-		all := pflag.NewFlagSet("all", pflag.ContinueOnError)
-
-		visit(root, func(cmd *cobra.Command) {
-			cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-				if f.Hidden || f.Name == "help" || f.Name == "version" {
-					return
-				}
-				if all.Lookup(f.Name) == nil {
-					all.AddFlag(f)
-				}
-
-			})
-		})
-		var rows [][]string
-		all.VisitAll(func(f *pflag.Flag) {
-			name := "--" + f.Name
-			if f.Shorthand != "" {
-				name += ", -" + f.Shorthand
-			}
-			rows = append(rows, []string{name, variable(f.Name), f.Usage})
-		})
-		columns(out, rows)
-	})
-	return topic
 }
 
 // visit calls f for every command that a person may call.

@@ -1,0 +1,189 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// group is a heading in help, with the names of the commands or flags below it.
+type group struct {
+	title string
+	names string // separated by spaces, in the order in which they are shown
+}
+
+var commandGroups = []group{
+	{"Test and measure", "run bench claims matrix replay check"},
+	{"Look at results", "ls show serve report compare export prune"},
+	{"Set up", "doctor list scenario cluster cleanup completion version help"},
+	{"For developers of stores", "target etcd bisect shrink specimens selftest"},
+}
+
+// firstFlags are the flags that people need first, by command.
+var firstFlags = map[string]string{
+	"run":   "duration rate nodes workload nemesis fault seed etcd target repeat",
+	"bench": "rate duration claim find-max clients nodes etcd endpoints target repeat",
+}
+
+// flagGroups has every flag of the commands with many. A test checks that none is missing.
+var flagGroups = []group{
+	{"Load", "workload load rate duration warmup total stage arrival clients conns timeout mix rw-ratio txn-ops consistency " +
+		"live-keys ops-per-key key-space-size sequential-keys key-size val-size limit ttl hold client generators"},
+	{"Faults", "nemesis fault nemesis-interval nemesis-hold power-cuts"},
+	{"Cluster", "nodes etcd binary target level node-arg tls auth-token election-timeout heartbeat-interval snapshot-count vary " +
+		"assertions unsafe-no-fsync direct front net hosts kube namespace image"},
+	{"An existing cluster", "endpoints prefix allow-writes cacert cert key insecure-skip-tls-verify user password password-file"},
+	{"Checks", "checks claim no-claims find-max expect judge strict lifetimes evidence checker-timeout checker-memory stream " +
+		"stop-on-violation stop-grace stop-on-missed-claim allow"},
+	{"Several runs", "seed repeat until-fail budget"},
+	{"Output", "store keep open quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
+}
+
+// manyFlags is how many flags a command needs for its help to have headings.
+const manyFlags = 20
+
+// writeUsage writes the part of a command's help that follows its description.
+func writeUsage(cmd *cobra.Command) error {
+	out := cmd.OutOrStderr()
+	fmt.Fprint(out, "Usage:\n  ")
+	if cmd.HasAvailableSubCommands() {
+		fmt.Fprintln(out, cmd.CommandPath(), "COMMAND")
+	} else {
+		fmt.Fprintln(out, cmd.UseLine())
+	}
+	if cmd.HasExample() {
+		fmt.Fprintf(out, "\nExamples:\n%s\n", cmd.Example)
+	}
+	writeCommands(out, cmd)
+	for _, section := range flagSections(cmd) {
+		fmt.Fprintf(out, "\n%s:\n%s", section.title, section.flags.FlagUsages())
+	}
+	if !cmd.HasParent() {
+		fmt.Fprint(out, "\n\"whitewater COMMAND --help\" describes a command, and \"whitewater help flags\" lists all flags.\n")
+	}
+	return nil
+}
+
+func writeCommands(out io.Writer, cmd *cobra.Command) {
+	byName := map[string]*cobra.Command{}
+	var all []string
+	for _, sub := range cmd.Commands() {
+		if sub.IsAvailableCommand() || sub.Name() == "help" {
+			byName[sub.Name()], all = sub, append(all, sub.Name())
+		}
+	}
+	if len(all) == 0 {
+		return
+	}
+	groups := []group{{"Commands", strings.Join(all, " ")}}
+	if !cmd.HasParent() {
+		groups = commandGroups
+	}
+	for _, g := range groups {
+		fmt.Fprintf(out, "\n%s:\n", g.title)
+		for name := range strings.FieldsSeq(g.names) {
+			fmt.Fprintf(out, "  %-11s %s\n", name, byName[name].Short)
+		}
+	}
+}
+
+// flagSection is a heading in a command's help, with its flags.
+type flagSection struct {
+	title string
+	flags *pflag.FlagSet
+}
+
+// flagSections puts each flag of a command under one heading.
+func flagSections(cmd *cobra.Command) (sections []flagSection) {
+	var left []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden && f.Name != "help" {
+			left = append(left, f.Name)
+		}
+	})
+	groups := []group{{"Flags", strings.Join(left, " ")}}
+	if first, ok := firstFlags[cmd.Name()]; ok && cmd.Parent() == cmd.Root() {
+		groups = slices.Concat([]group{{"Common flags", first}}, flagGroups, []group{{"Other flags", groups[0].names}})
+	} else if len(left) > manyFlags {
+		groups = append([]group{{"Flags", ungrouped(left)}}, flagGroups...)
+	}
+	for _, g := range groups {
+		set := pflag.NewFlagSet(g.title, pflag.ContinueOnError)
+		set.SortFlags = false
+		for name := range strings.FieldsSeq(g.names) {
+			if at := slices.Index(left, name); at >= 0 {
+				left = slices.Delete(left, at, at+1)
+				f := *cmd.Flags().Lookup(name)
+				f.Usage = strings.ReplaceAll(f.Usage, "`", `"`) // pflag would take a word in back quotes for the flag's type
+				set.AddFlag(&f)
+			}
+		}
+		if set.HasFlags() {
+			sections = append(sections, flagSection{g.title, set})
+		}
+	}
+	return sections
+}
+
+// ungrouped returns those of some flags that no group has: the ones that are special to a command.
+func ungrouped(flags []string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(flags), func(name string) bool {
+		return slices.ContainsFunc(flagGroups, func(g group) bool { return slices.Contains(strings.Fields(g.names), name) })
+	}), " ")
+}
+
+// nameArguments makes every command say which arguments it takes when it gets too few or too many.
+func nameArguments(cmd *cobra.Command) {
+	for _, sub := range cmd.Commands() {
+		nameArguments(sub)
+	}
+	_, wanted, takesSome := strings.Cut(cmd.Use, " ")
+	count := cmd.Args
+	if !takesSome || count == nil {
+		return
+	}
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if count(cmd, args) == nil {
+			return nil
+		}
+		name := strings.TrimPrefix(cmd.CommandPath(), cmd.Root().Name()+" ")
+		if len(args) == 0 {
+			return usagef("%s needs %s\n   see: %s --help", name, wanted, cmd.CommandPath())
+		}
+		return usagef("%s takes %s, but got %q\n   see: %s --help", name, wanted, args, cmd.CommandPath())
+	}
+}
+
+// flagsTopic is the page of "help flags": every flag of every command, once.
+func flagsTopic(root *cobra.Command) *cobra.Command {
+	topic := &cobra.Command{Use: "flags", Short: "All flags, with the environment variable for each"}
+	topic.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
+		out := cmd.OutOrStdout()
+		fmt.Fprint(out, "A flag overrides its environment variable, and both override the scenario.\n\n")
+		all := pflag.NewFlagSet("all", pflag.ContinueOnError)
+		visit(root, func(cmd *cobra.Command) {
+			cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+				if f.Hidden || f.Name == "help" || f.Name == "version" {
+					return
+				}
+				if all.Lookup(f.Name) == nil {
+					all.AddFlag(f)
+				}
+			})
+		})
+		var rows [][]string
+		all.VisitAll(func(f *pflag.Flag) {
+			name := "--" + f.Name
+			if f.Shorthand != "" {
+				name += ", -" + f.Shorthand
+			}
+			rows = append(rows, []string{name, variable(f.Name), f.Usage})
+		})
+		columns(out, rows)
+	})
+	return topic
+}
