@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -26,7 +27,7 @@ type Member struct {
 	Disk Disk
 	// Elsewhere starts the process on another machine; nil = on this one.
 	Elsewhere func(procs.Command) (Process, error)
-	// Reason chooses the lines that say why a process ended, from the last ones of its log; nil = the last few.
+	// Reason chooses the lines that say why a process ended, from the last ones of its log; nil = those from a panic on, or the last few.
 	Reason func(tail []string) []string
 
 	mu     sync.Mutex
@@ -108,10 +109,23 @@ func (m *Member) recordExit(proc Process, noted chan<- struct{}) {
 }
 
 func (m *Member) reason(proc Process) []string {
-	if m.Reason == nil {
-		return proc.Tail(TailLines)
+	choose := m.Reason
+	if choose == nil {
+		choose = fromPanic
 	}
-	return m.Reason(proc.Tail(reasonLines))
+	exit, _ := proc.Exit()
+	return exit.Reason(choose(proc.Tail(reasonLines)))
+}
+
+// fromPanic returns the lines from the last panic of a Go program on, because its stacks follow the reason. Otherwise it returns the last lines.
+func fromPanic(tail []string) []string {
+	from := max(0, len(tail)-TailLines)
+	for i, line := range tail[:from] {
+		if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
+			from = i
+		}
+	}
+	return slices.Clone(tail[from:min(len(tail), from+TailLines)])
 }
 
 // Process returns the newest process.

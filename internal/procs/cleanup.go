@@ -81,7 +81,8 @@ func removeGroup(dir string) (removed bool, err error) {
 
 // Family is the kind of an entry "TOKEN FOLDER", for processes that children have started. On Linux, Cleanup finds them after their
 // parents' end: by the variable FamilyVariable with the token in their environment, or, because some programs overwrite that, by a
-// working directory below the folder and the group of one of the other entries.
+// working directory below the folder and the group of one of the other entries. The folder may be left out. A family includes its
+// branches, whose tokens are "TOKEN.NAME".
 const (
 	Family         = "family"
 	FamilyVariable = "WHITEWATER_FAMILY"

@@ -39,10 +39,12 @@ func family(what string, groups map[string]bool) (members []string) {
 	return members
 }
 
-// marked reports whether a process has the family's variable.
+// marked reports whether a process has the family's variable, or that of one of its branches.
 func marked(process, token string) bool {
 	environment, _ := os.ReadFile(process + "/environ") // it has ended, or belongs to another user
-	return slices.Contains(strings.Split(string(environment), "\x00"), FamilyVariable+"="+token)
+	return slices.ContainsFunc(strings.Split(string(environment), "\x00"), func(pair string) bool {
+		return strings.HasPrefix(pair+".", FamilyVariable+"="+token+".")
+	})
 }
 
 // within reports whether a process belongs to one of the groups and works below the folder.

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"sync"
 	"syscall"
@@ -25,6 +26,8 @@ type Command struct {
 	Env  []string // complete environment
 	Dir  string
 	Log  string // file to which stdout and stderr are appended
+	// LogBytes is the size above which the middle of the log is left out; 0 = DefaultLogBytes. See Shortened.
+	LogBytes int64
 	// Stdin and Stdout are pipes to and from the process, whose ends the caller closes; nil = no input, and Log.
 	Stdin, Stdout *os.File
 	// Mounts gives the process mounts of its own, and the right to make some: nobody else sees them, and they end with it. Only on Linux.
@@ -39,11 +42,11 @@ type Command struct {
 
 // Process is a child process. It is safe for concurrent use.
 type Process struct {
-	name, log string
-	begun     int64 // size of the log at the start
-	group     int   // also the pid
-	done      chan struct{}
-	killed    func()
+	name   string
+	log    *logFile
+	group  int // also the pid
+	done   chan struct{}
+	killed func()
 
 	pausing sync.Mutex // one change between paused and running at a time
 
@@ -62,6 +65,9 @@ type Exit struct {
 	Status string        // "exit status 1", "signal: killed"
 	Asked  bool          // requested by Kill or Stop, and it ended in that way
 	CPU    time.Duration // processor time, with that of its own children that have ended
+	// Full is the system's error if the process ended by itself while the disk of its log was full; "" = it had room. Such a process
+	// can't log why it ends.
+	Full string
 }
 
 // Start starts the command.
@@ -78,7 +84,7 @@ func Start(c Command) (*Process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", c.Name, err)
 	}
-	p := &Process{name: c.Name, log: c.Log, begun: info.Size(), hook: c.Own, group: cmd.Process.Pid, done: make(chan struct{}), killed: c.Killed}
+	p := &Process{name: c.Name, log: watchLog(c.Log, info.Size(), c.LogBytes), hook: c.Own, group: cmd.Process.Pid, done: make(chan struct{}), killed: c.Killed}
 	go p.reap(cmd)
 	if c.Own == nil {
 		return p, nil
@@ -134,12 +140,16 @@ func (p *Process) reap(cmd *exec.Cmd) {
 		status = err.Error()
 	}
 	_ = p.Lift() // the process has ended, but its control group hasn't
+	p.log.close()
 	p.mu.Lock()
 	p.state = "exited"
 	if end := endOf(status); slices.Contains(p.asked, end) {
 		p.state = end
 	}
 	p.exit = Exit{At: time.Now(), Status: status, Asked: p.state != "exited"}
+	if !p.exit.Asked {
+		p.exit.Full = full(filepath.Dir(p.log.path))
+	}
 	if state := cmd.ProcessState; state != nil {
 		p.exit.CPU = state.UserTime() + state.SystemTime()
 	}
@@ -290,4 +300,4 @@ func (p *Process) signal(sig syscall.Signal) error {
 }
 
 // Tail returns the last lines that the process wrote to its log, without those of earlier processes.
-func (p *Process) Tail(lines int) []string { return tail(p.log, p.begun, lines) }
+func (p *Process) Tail(lines int) []string { return p.log.tail(lines) }
