@@ -66,7 +66,11 @@ func (c *client) open(ctx context.Context) error {
 }
 
 func (c *client) launch(ctx context.Context) error {
-	proc, err := c.crew.Program.start(ctx, c.name, c.log, c.crew.Own)
+	family, err := c.crew.family()
+	if err != nil {
+		return err
+	}
+	proc, err := c.crew.Program.start(ctx, c.name, c.log, family, c.crew.Own)
 	if err != nil {
 		return err
 	}
@@ -217,7 +221,7 @@ func (c *client) read(life context.Context, proc *process) {
 	if unanswered > 0 {
 		why += ", with requests unanswered"
 	}
-	c.crew.fault(c.name, why+wrote(proc.Tail(tailLines)))
+	c.crew.fault(c.name, why+wrote(exit.Reason(proc.Tail(tailLines))))
 }
 
 // abandon ends all open calls, and returns how many there were.

@@ -2,6 +2,7 @@ package clients
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 // Crew is all processes of one client program in a run. Each is a client of one member.
@@ -26,6 +28,7 @@ type Crew struct {
 	idle idle
 
 	mu     sync.Mutex
+	token  string // of the family of all processes that the programs start; "" = none was started yet
 	count  int
 	cpu    time.Duration
 	faults remarks
@@ -64,6 +67,23 @@ func (c *Crew) dial(ctx context.Context, node history.NodeID, level string) (clu
 		return nil, err
 	}
 	return m, nil
+}
+
+// family returns the token of the crew's processes, which is recorded before its first use.
+func (c *Crew) family() (string, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.token != "" {
+		return c.token, nil
+	}
+	token := rand.Text()
+	if c.Own != nil {
+		if err := c.Own(procs.Family, token); err != nil {
+			return "", err
+		}
+	}
+	c.token = token
+	return token, nil
 }
 
 // Describe adds to the run's description what the program did. Call it when all clients are closed.

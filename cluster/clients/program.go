@@ -4,6 +4,7 @@ package clients
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -65,6 +67,7 @@ const (
 	endTimeout   = 2 * time.Second // to end after the end of the input
 	lineBytes    = 64 << 20        // longest line of a program
 	tailLines    = 8               // of what the program wrote to stderr
+	logBytes     = 16 << 20        // of that, before its middle is left out; there are many clients
 )
 
 // process is a running program with its pipes.
@@ -75,10 +78,12 @@ type process struct {
 	// lines reads from out.
 	lines *bufio.Scanner
 	offer Offer
+	// ending ends the processes that the program has started, after its own end.
+	ending sync.WaitGroup
 }
 
-// start starts the program and reads what it offers.
-func (p Program) start(ctx context.Context, name, log string, own func(kind, what string) error) (*process, error) {
+// start starts the program and reads what it offers. The processes that it starts belong to the family; see procs.Family.
+func (p Program) start(ctx context.Context, name, log, family string, own func(kind, what string) error) (*process, error) {
 	stdin, in, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -87,8 +92,10 @@ func (p Program) start(ctx context.Context, name, log string, own func(kind, wha
 	if err != nil {
 		return nil, errors.Join(err, stdin.Close(), in.Close())
 	}
-	proc, err := procs.Start(procs.Command{Name: name, Path: p.Path, Args: p.Args, Env: slices.Concat(os.Environ(), p.Env),
-		Log: log, Stdin: stdin, Stdout: stdout, Own: own})
+	branch := family + "." + rand.Text()
+	env := slices.Concat(os.Environ(), p.Env, []string{procs.FamilyVariable + "=" + branch})
+	proc, err := procs.Start(procs.Command{Name: name, Path: p.Path, Args: p.Args, Env: env,
+		Log: log, LogBytes: logBytes, Stdin: stdin, Stdout: stdout, Own: own})
 	stdin.Close() // the child has its own
 	stdout.Close()
 	if err != nil {
@@ -96,6 +103,12 @@ func (p Program) start(ctx context.Context, name, log string, own func(kind, wha
 	}
 	c := &process{Process: proc, in: in, out: out, lines: bufio.NewScanner(out)}
 	c.lines.Buffer(nil, lineBytes)
+	c.ending.Go(func() { // at once, because they may keep the program's output open
+		<-proc.Done()
+		ctx, cancel := context.WithTimeout(context.Background(), endTimeout)
+		defer cancel()
+		_, _ = procs.Cleanup(ctx, []procs.Owned{{Kind: procs.Family, What: branch}}) // SIGKILL can only come too late
+	})
 	if err := c.greet(ctx); err != nil {
 		c.end(false)
 		said := c.Tail(tailLines)
@@ -150,7 +163,9 @@ func (c *process) end(wait bool) (byItself bool) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), endTimeout)
 	defer cancel()
-	_ = c.Kill(ctx) // SIGKILL can only come too late
+	if c.Kill(ctx) == nil { // SIGKILL can only come too late
+		c.ending.Wait()
+	}
 	c.out.Close()
 	return byItself
 }
@@ -162,7 +177,7 @@ func (p *Program) Check(ctx context.Context, needs []history.Kind) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	c, err := p.start(ctx, "client "+p.Name, filepath.Join(dir, "log"), nil)
+	c, err := p.start(ctx, "client "+p.Name, filepath.Join(dir, "log"), rand.Text(), nil)
 	if err != nil {
 		return err
 	}
