@@ -77,6 +77,8 @@ type Spec struct {
 	KeepData bool
 	// Since returns the time since the start of the run, for timestamps in the evidence. nil = time since Launch.
 	Since func() time.Duration
+	// Waiting is called with a sentence that says what a slow launch is waiting for; nil = not needed.
+	Waiting func(what string)
 	// Own is called with everything that may outlive a killed harness, before it is used. nil = not needed.
 	Own       func(kind, what string) error
 	Log       *slog.Logger // nil = discard

@@ -183,17 +183,19 @@ func (r *system) prepare(p *place) error {
 	return nil
 }
 
-// await waits until all members are ready and, if they say which one leads, until one does. It ends when a member dies.
+// await waits until all members are ready and, if they say which one leads, until one does. It ends when a member dies, or
+// doesn't listen and has nothing to do.
 func (r *system) await(ctx context.Context) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	var what error
+	wait := r.newWait(usualPatience)
 	for {
 		now := r.missing(ctx)
 		if now == nil {
 			return nil
 		}
-		if what == nil || ctx.Err() == nil { // the last question may have been cut short
+		if deadline, _ := ctx.Deadline(); what == nil || ctx.Err() == nil && time.Now().Before(deadline) { // the last question may have been cut short
 			what = now
 		}
 		for _, p := range r.addresses.all {
@@ -203,6 +205,9 @@ func (r *system) await(ctx context.Context) error {
 				}
 				return err
 			}
+		}
+		if err := wait.goOn(ctx, what); err != nil {
+			return err
 		}
 		select {
 		case <-ctx.Done():

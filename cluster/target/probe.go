@@ -31,6 +31,11 @@ func (p *prober) isReady(ctx context.Context) error {
 	if !p.ready.zero() {
 		return p.ask(ctx, p.ready)
 	}
+	return p.connect(ctx)
+}
+
+// connect returns why the member's port for clients accepts no connection, or nil.
+func (p *prober) connect(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	conn, err := p.dial(ctx, "tcp", p.address)

@@ -1,0 +1,73 @@
+package target
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"syscall"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/procs"
+)
+
+// patience is how a launch waits for its members.
+type patience struct {
+	quiet time.Duration // before it says what it is waiting for
+	again time.Duration // between two such messages
+	deaf  time.Duration // before it gives up on a member that doesn't listen and is idle
+}
+
+// usualPatience is a variable so that tests needn't wait that long.
+var usualPatience = patience{quiet: 3 * time.Second, again: 9 * time.Second, deaf: 30 * time.Second}
+
+// idleShare is the share of a processor below which a member isn't busy with its start, as a compiler or a virtual machine would be.
+const idleShare = .05
+
+// wait is the wait for the members of one launch.
+type wait struct {
+	*system
+	patience
+	began  time.Time
+	next   time.Duration // when the next message is due
+	usage  procs.Usage   // at the last message
+	looked time.Time     // when that was
+}
+
+func (r *system) newWait(p patience) *wait {
+	return &wait{system: r, patience: p, began: time.Now(), next: p.quiet}
+}
+
+// goOn says from time to time what is missing. It returns an error if there is no point in waiting any longer.
+func (w *wait) goOn(ctx context.Context, missing error) error {
+	waited := time.Since(w.began)
+	if waited < w.next || ctx.Err() != nil {
+		return nil
+	}
+	usage, _ := procs.ReadUsage() // where it isn't known, every member counts as idle
+	for _, p := range w.addresses.all {
+		if w.next >= w.deaf && w.idle(p.id, usage) && w.probes[p.id].refuses(ctx) {
+			return &cluster.EnvironmentError{Doing: "launch " + string(p.id), Tail: w.members[p.id].Tail(3),
+				Err:  fmt.Errorf("it doesn't listen on %s after %.0f s: %w", w.probes[p.id].address, waited.Seconds(), syscall.ECONNREFUSED),
+				Hint: "the command in the target file must make it listen on {address}"}
+		}
+	}
+	w.next, w.usage, w.looked = w.next+w.again, usage, time.Now()
+	if w.spec.Waiting != nil {
+		w.spec.Waiting("waiting: " + missing.Error())
+	}
+	return nil
+}
+
+// idle reports whether a member has hardly used a processor since the last message.
+func (w *wait) idle(id history.NodeID, now procs.Usage) bool {
+	proc, _ := w.members[id].Process() // it was started
+	local, ok := proc.(*procs.Process)
+	return ok && now.Spent(w.usage, local.PID()).Seconds() < idleShare*time.Since(w.looked).Seconds()
+}
+
+// refuses reports whether nothing listens on the member's port for clients.
+func (p *prober) refuses(ctx context.Context) bool {
+	return errors.Is(p.connect(ctx), syscall.ECONNREFUSED)
+}
