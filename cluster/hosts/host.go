@@ -36,6 +36,7 @@ type Host struct {
 	once    sync.Once
 	forward func(ctx context.Context, port string) (string, error) // nil = this machine reaches members directly
 	beating sync.WaitGroup
+	removed func() error // records that the agent's folder is gone; nil = not needed
 
 	mu       sync.Mutex
 	uploaded map[string]string // by the path here
@@ -53,6 +54,11 @@ type Shell struct {
 
 // Join starts an agent on a host, by a script that run runs there. If to.Members is empty, the agent must have been reached by SSH.
 func Join(ctx context.Context, to cluster.Host, run func(script string) (*Shell, error)) (*Host, error) {
+	return join(ctx, to, folderName(), run)
+}
+
+// join is Join with the name of the agent's folder.
+func join(ctx context.Context, to cluster.Host, name string, run func(script string) (*Shell, error)) (*Host, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -64,7 +70,7 @@ func Join(ctx context.Context, to cluster.Host, run func(script string) (*Shell,
 	ctx, cancel := context.WithTimeout(ctx, uploadTimeout)
 	defer cancel()
 	h := &Host{Host: to, lost: make(chan struct{}), uploaded: map[string]string{program: ""}}
-	if h.shell, err = run(bootstrap(to, sum, size)); err != nil {
+	if h.shell, err = run(bootstrap(to, name, sum, size)); err != nil {
 		return nil, &cluster.EnvironmentError{Doing: "connect to " + to.Address, Err: err}
 	}
 	unhook := context.AfterFunc(ctx, func() { _ = h.shell.End() }) // which ends the greeting
@@ -178,6 +184,12 @@ func (h *Host) hangUp() {
 
 // Close ends everything on the host. It returns when the host has removed it.
 func (h *Host) Close() error {
+	connected := true
+	select {
+	case <-h.lost:
+		connected = false
+	default:
+	}
 	h.hangUp()
 	h.beating.Wait()
 	defer h.calls.Close() // ends reading
@@ -185,6 +197,9 @@ func (h *Host) Close() error {
 	defer cancel()
 	select {
 	case <-h.shell.Done:
+		if connected && h.removed != nil { // what a lost host did isn't known
+			return h.removed()
+		}
 		return nil
 	case <-ctx.Done():
 		return errors.Join(fmt.Errorf("%s has not ended its members after %v", h.Address, closeTimeout), h.shell.End())

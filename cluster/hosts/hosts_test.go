@@ -143,7 +143,7 @@ func TestKeep(t *testing.T) {
 // A host needs only a few tools. Without gzip, it gets the program as it is.
 func TestFewTools(t *testing.T) {
 	bin := t.TempDir()
-	for _, tool := range []string{"sh", "mktemp", "head", "wc", "chmod", "mv", "rm"} {
+	for _, tool := range []string{"sh", "mkdir", "head", "wc", "chmod", "mv", "rm"} {
 		path, err := exec.LookPath(tool)
 		if err == nil {
 			err = os.Symlink(path, filepath.Join(bin, tool))

@@ -22,17 +22,19 @@ const (
 )
 
 // bootstrap returns a shell script that takes the program from its input, unless the host has it, and runs it. The shell stays, to
-// remove the folder if the agent can't. In a folder that others can write to, only the user's own file is trusted.
-func bootstrap(to cluster.Host, sum string, size int64) string {
+// remove the folder if the agent can't. In a folder that others can write to, only the user's own file is trusted. If the connection
+// ends, the shell gets SIGPIPE when it writes, and it only removes the folder after signals that it traps.
+func bootstrap(to cluster.Host, name, sum string, size int64) string {
 	program := "$d/whitewater"
 	if to.Keep {
 		program = "$f/whitewater-" + sum
 	}
 	return fmt.Sprintf(`umask 077
 f=%s
-d=$(mktemp -d "$f/whitewater-run-XXXXXX") || exit 1
+d="$f/%s"
 trap 'rm -rf "$d"' EXIT
-trap 'exit 1' HUP INT TERM
+trap 'exit 1' HUP INT PIPE TERM
+mkdir "$d" || { trap - EXIT; exit 1; }
 p="%s"
 if [ ! -x "$p" ] || [ ! -O "$p" ] || [ -L "$p" ]; then
   if command -v gzip >/dev/null; then
@@ -42,10 +44,10 @@ if [ ! -x "$p" ] || [ ! -O "$p" ] || [ -L "$p" ]; then
     echo "%s"
     head -c %d >"$d/upload"
   fi
-  [ "$(wc -c <"$d/upload")" -eq %[5]d ] && chmod 700 "$d/upload" && mv "$d/upload" "$p" || exit 1
+  [ "$(wc -c <"$d/upload")" -eq %[6]d ] && chmod 700 "$d/upload" && mv "$d/upload" "$p" || exit 1
 fi
 %s="$d" "$p"
-`, folder(to.Folder), program, uploadPacked, upload, size, variable)
+`, folder(to.Folder), name, program, uploadPacked, upload, size, variable)
 }
 
 func folder(given string) string {

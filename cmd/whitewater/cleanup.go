@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/kube"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/store"
@@ -24,8 +25,9 @@ func cleanupCommand(a *app) *cobra.Command {
 		Use:   "cleanup",
 		Short: "Remove what killed runs left behind: processes, sockets, pods, keys on existing clusters",
 		Long: "Stop processes that killed runs left behind, and remove their sockets. Runs record each process that they start; no other\n" +
-			"process is touched. Also remove their pods (--kube), and the keys and leases that benchmarks left on existing clusters (bench --endpoints); if\n" +
-			"such a cluster needs a password, pass the same flags as to bench. Runs that are still going are left alone.",
+			"process is touched. Also remove their pods (--kube), their folders on hosts (--hosts), and the keys and leases that\n" +
+			"benchmarks left on existing clusters (bench --endpoints); if such a cluster needs a password, pass the same flags as to\n" +
+			"bench. Runs that are still going are left alone.",
 		Args: cobra.NoArgs,
 	}
 	root := storeFlag(cmd)
@@ -64,7 +66,7 @@ func cleanupCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// sweep ends the processes and pods that the run in a folder owned, and says which.
+// sweep ends the processes and pods that the run in a folder owned, removes its folders on hosts, and says which.
 func sweep(ctx context.Context, path string) ([]string, error) {
 	things, err := store.Owned(path)
 	if err != nil {
@@ -79,13 +81,14 @@ func sweep(ctx context.Context, path string) ([]string, error) {
 		return ended, err
 	}
 	removed, err := removeSockets(filepath.Join(path, "nodes"))
-	pods, left := removePods(ctx, path)
-	return slices.Concat(ended, removed, pods), errors.Join(err, left)
+	pods, podsErr := removeElsewhere(ctx, path, kube.Created, kube.Removed, kube.Remove)
+	folders, foldersErr := removeElsewhere(ctx, path, hosts.Created, hosts.Removed, hosts.Remove)
+	return slices.Concat(ended, removed, pods, folders), errors.Join(err, podsErr, foldersErr)
 }
 
-// removePods removes the pods that a run left in Kubernetes.
-func removePods(ctx context.Context, path string) (removed []string, err error) {
-	notes, err := unsettled(path, kube.Created, kube.Removed)
+// removeElsewhere removes what a run left on other machines: what it noted as created, and not as gone.
+func removeElsewhere(ctx context.Context, path, created, gone string, remove func(context.Context, string) (string, error)) (removed []string, err error) {
+	notes, err := unsettled(path, created, gone)
 	if err != nil || len(notes) == 0 {
 		return nil, err
 	}
@@ -93,19 +96,18 @@ func removePods(ctx context.Context, path string) (removed []string, err error) 
 	if err != nil {
 		return nil, err
 	}
+	var errs []error
 	for _, note := range notes {
-		line, err := kube.Remove(ctx, note)
-		if err != nil {
-			return removed, err
+		line, err := remove(ctx, note)
+		if err == nil {
+			err = run.Own(gone, note)
 		}
 		if line != "" {
 			removed = append(removed, line)
 		}
-		if err := run.Own(kube.Removed, note); err != nil {
-			return removed, err
-		}
+		errs = append(errs, err)
 	}
-	return removed, nil
+	return removed, errors.Join(errs...)
 }
 
 // removeSockets removes what members listened at: it can't be used any more.
