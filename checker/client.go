@@ -19,8 +19,17 @@ func checkClient(ctx context.Context, h *history.History, lim Limits) Result {
 	if h.Meta.Client == "" {
 		return f.done(0, "", "Whitewater's own client sent the load")
 	}
+	f.judgeMisreported(findMisreported(h, lim))
 	for _, what := range h.Meta.ClientFaults {
-		f.fail("protocol", what, nil).Show(lines("what the client did", h.Meta.ClientFaults))
+		kind := "protocol"
+		if strings.Contains(what, clientMixedUp) {
+			kind = mixedUp
+		}
+		if why := clientLacked(what); why != "" {
+			f.doubt("%s", why)
+			continue
+		}
+		f.fail(kind, what, nil).Show(lines("what the client did", h.Meta.ClientFaults))
 	}
 	if n := len(h.Ops); n > 0 && h.Meta.ClientCPU > 0 {
 		f.note("processor time of the client: %.1f s, %.0f µs for each operation", h.Meta.ClientCPU.Seconds(), float64(h.Meta.ClientCPU.Microseconds())/float64(n))
@@ -40,6 +49,9 @@ func checkClient(ctx context.Context, h *history.History, lim Limits) Result {
 	}
 	return f.done(len(h.Ops), "the client sent every write once, and gave no wrong answer of its own", "no operations")
 }
+
+// mixedUp is the kind of finding of a client that answered a request twice, or one that it never got. Any of its answers may be wrong then.
+const mixedUp = "extra-answer"
 
 // judgeOwnAnswers looks for wrong answers among those that the client gave without asking the store. A client that caches may have
 // given other answers itself, too, while something else passed the link.
@@ -117,13 +129,15 @@ func repeated(h *history.History, i int, entries []history.Entry, lim Limits) st
 
 // asked is the history of what the store was really asked. If Whitewater's own client sent the load, that is the history itself. Otherwise, a
 // write that was sent several times becomes as many writes, and it isn't known to which of them the answer belongs. If the client answers some
-// operations itself, its reads are left out, and writes that it acknowledged itself may still be sent at any later time.
+// operations itself, its reads are left out, and writes that it acknowledged itself may still be sent at any later time. Where the members'
+// logs contradict an answer, the outcome isn't known.
 func asked(h *history.History, lim Limits) *history.History {
 	if h.Meta.Client == "" {
 		return h
 	}
-	again, caches := sentAgain(h, lim.Sharing()), ownAnswers(h) > 0
-	if len(again) == 0 && !caches {
+	lim = lim.Sharing()
+	again, wrong, caches := sentAgain(h, lim), findMisreported(h, lim), ownAnswers(h) > 0
+	if len(again) == 0 && !caches && len(wrong.logged)+len(wrong.seen)+len(wrong.madeUp) == 0 {
 		return h
 	}
 	changed := *h
@@ -133,10 +147,10 @@ func asked(h *history.History, lim Limits) *history.History {
 		id, process = max(id, h.Ops[i].ID), max(process, h.Ops[i].Process)
 	}
 	for i, op := range h.Ops {
-		if caches && op.Request.ReadOnly() && (op.Stage == history.Load || op.Stage == history.Warmup) {
+		if caches && op.Request.ReadOnly() && ofLoad(&op) {
 			continue
 		}
-		if len(again[i]) == 0 && !op.Result.Unasked {
+		if len(again[i]) == 0 && !op.Result.Unasked && !wrong.excuses(i) {
 			changed.Ops = append(changed.Ops, op)
 			continue
 		}
@@ -152,18 +166,27 @@ func asked(h *history.History, lim Limits) *history.History {
 	return &changed
 }
 
-// blameClient says so if the client is the only one at fault.
+// blameClient says so if the client is the only one at fault, and keeps the store from being blamed alone if the client may be the reason.
 func blameClient(results []Result) {
-	var client *Result
-	for i := range results {
-		switch r := &results[i]; {
-		case r.Checker == clientCheck && r.Verdict == Fail:
-			client = r
-		case r.Verdict == Fail || r.Verdict == Unknown:
-			return
-		}
+	i := slices.IndexFunc(results, func(r Result) bool { return r.Checker == clientCheck })
+	if i < 0 {
+		return
 	}
-	if client != nil {
+	client := &results[i]
+	confused := slices.ContainsFunc(client.Counterexample, func(c Counterexample) bool { return c.Name == mixedUp })
+	correct := true
+	for i := range results {
+		r := &results[i]
+		if r.Verdict == Fail && !verdict.OfMembers(r.Checker) {
+			if confused {
+				r.Excuse("the client gave more answers than it got requests, which may be the reason for what was found")
+			} else if strings.HasPrefix(client.Why, bothSuspected) {
+				r.Why = bothSuspected + r.Why
+			}
+		}
+		correct = correct && (r == client || r.Verdict == Pass || r.Verdict == Skipped)
+	}
+	if correct && client.Verdict == Fail && !strings.Contains(client.Why, clientSuspected) {
 		client.Why = "the store is correct, and the client is not: " + client.Why
 	}
 }

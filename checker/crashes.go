@@ -4,14 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
 
 // checkCrashes judges that no member broke down by itself: no panic, fatal error or data race in its log, and no end of
-// its process that were not requested. A member with a broken disk may end.
+// its process that were not requested. A member with a broken disk may end, and so may one whose machine ran out of something.
 func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 	f := newFindings(h)
 	if lim.NoEvidence {
@@ -33,20 +32,24 @@ func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 			crashes = append(crashes, c.Line)
 		}
 		for _, c := range e.Crashes {
-			switch {
+			switch lacked := crashedFor(h, &e, c); {
 			case byFault(c.At):
 				excused++
-			case strings.Contains(c.Line, "cannot allocate memory") || strings.Contains(c.Line, "out of memory"):
-				f.doubt("the machine had no memory left for %s at %s", e.Node, h.When(c.At))
+			case lacked != nil:
+				f.doubt("%s", lacked.lackedBy(h, e.Node, c.At))
+			case missingResource(c.Line) == memory: // a fault may have left it with too little
+				f.doubt("%s", memory.lackedBy(h, e.Node, c.At))
 			default:
 				f.fail(c.Class, fmt.Sprintf("%s logged at %s, line %d: %s", e.Node, h.When(c.At), c.No, c.Line), nil).
 					Show(lines("what "+string(e.Node)+" logged", crashes)).During(h, c.At, c.At)
 			}
 		}
 		for _, x := range e.Exits {
-			switch {
+			switch lacked := ranOutOf(h, e.Node, x.At, x.Tail...); {
 			case byFault(x.At):
 				excused++
+			case lacked != nil:
+				f.doubt("%s", lacked.lackedBy(h, e.Node, x.At))
 			case x.Status == "signal: killed":
 				f.doubt("%s was killed at %s, but not by Whitewater: the system may have had no memory left", e.Node, h.When(x.At))
 			default:
@@ -58,6 +61,7 @@ func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 			f.note("%s: %s", e.Node, note)
 		}
 	}
+	f.doubts = slices.Compact(f.doubts)
 	if excused > 0 {
 		f.note("ends and log lines of members that their faults explain: %d", excused)
 	}

@@ -3,6 +3,7 @@
     whitewater run --client 'python3 examples/clients/faulty.py repeat'   sends a write again after a timeout
     whitewater run --client 'python3 examples/clients/faulty.py cache'    answers reads from a cache
     whitewater run --client 'python3 examples/clients/faulty.py crash'    ends after some requests
+    whitewater run --client 'python3 examples/clients/faulty.py fail'     reports writes as failed that took effect
 """
 import http.client
 import sys
@@ -54,5 +55,18 @@ class Crash(Gateway):
         return super().send(request)
 
 
+class Fail(Gateway):
+    """Reports every fifth write as failed, although it was sent."""
+
+    writes = 0
+
+    def answer(self, request):
+        answer = super().answer(request)
+        self.writes += request["f"] == "write"
+        if request["f"] == "write" and self.writes % 5 == 0:
+            return {"type": "fail", "error": "a planted bug"}
+        return answer
+
+
 if __name__ == "__main__":
-    main({"repeat": Repeat, "cache": Cache, "crash": Crash}[sys.argv[1]])
+    main({"repeat": Repeat, "cache": Cache, "crash": Crash, "fail": Fail}[sys.argv[1]])

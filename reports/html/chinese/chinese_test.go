@@ -131,8 +131,9 @@ func TestSources(t *testing.T) {
 var unsaid = []string{"permission denied", "login refused", "answered by the client", "cannot allocate memory", "out of memory", "another value",
 	"not an extension", "nil pointer dereference", "the check is over", "ended leases"}
 
-// silent are files without texts for reports: what checks prove, and what is wrong with a certificate, which is a checker's mistake.
-var silent = []string{"catalog.go", "verify.go"}
+// silent are files without texts for reports: what checks prove, what is wrong with a certificate, which is a checker's mistake, and what
+// checks look for in the words of others.
+var silent = []string{"catalog.go", "verify.go", "shortage_words.go"}
 
 var (
 	value        = regexp.MustCompile(`%[-+#.\d*]*[a-z]|%%|\(s\)`)

@@ -1,0 +1,29 @@
+package checker
+
+import "github.com/whitewater-kv/whitewater/history"
+
+// resource is something that a machine can run out of.
+type resource struct {
+	name   string
+	effect history.Effect // of the faults that take it away on purpose
+	errors []string       // what systems and runtimes say then, in lower case
+}
+
+var (
+	diskSpace = &resource{"disk space", history.BreaksDisk, []string{"no space left on device", "disk quota exceeded", "disc quota exceeded"}}
+	memory    = &resource{"memory", history.Starves, []string{"cannot allocate memory", "out of memory"}}
+	resources = []*resource{diskSpace, memory,
+		{"file handles", history.Starves, []string{"too many open files"}},
+		{"threads", history.Starves, []string{"failed to create new os thread", "pthread_create failed"}},
+	}
+)
+
+// diskWasFull begins the line that Whitewater adds to the last ones of a process that ended while the machine's disk was full.
+const diskWasFull = "whitewater: the disk was full"
+
+// Parts of the sentences of history.Meta.ClientFaults.
+const (
+	clientEnded      = ": ended by itself"
+	clientNotStarted = ": could not be started again"
+	clientMixedUp    = ": answered a request" // twice, or one that it never got
+)
