@@ -63,7 +63,7 @@ func undecided(s *summary.Summary) (lines []string) {
 		}
 	}
 	if len(lines) == 0 && s.Exit != summary.ExitPass && s.Exit != summary.ExitViolation && s.Exit != summary.ExitClaim {
-		lines = append(lines, annotation("title="+escape.Property(at(strings.ToLower(s.Verdict), s)), s.Reason))
+		lines = append(lines, annotation("title="+escape.Property(at(strings.ToLower(s.Verdict), s)), s.Explanation()))
 	}
 	return lines
 }

@@ -184,7 +184,7 @@ func runCase(s *summary.Summary, errors int, class string) *testCase {
 	if kind == "" || kind == "unknown" && errors > 0 { // a check or claim has said so
 		return nil
 	}
-	c.Error = &outlet{Type: kind, Message: s.Reason}
+	c.Error = &outlet{Type: kind, Message: s.Reason, Text: strings.Join(s.Details, "\n")}
 	return c
 }
 

@@ -62,7 +62,11 @@ func head(s *summary.Summary) string {
 	if s.Meta.Target != "" { // else the history of another tool, which doesn't name its cluster
 		facts = fmt.Sprintf("%s × %d · seed %d · %s", escape.Markdown(s.Meta.System()), len(s.Meta.Nodes), s.Meta.Seed, facts)
 	}
-	return title + "\n\n" + escape.Markdown(s.Reason) + "\n\n" + facts + "\n\n"
+	reason := escape.Markdown(s.Reason)
+	for _, line := range s.Details {
+		reason += "\n> " + escape.Markdown(line) + "  "
+	}
+	return title + "\n\n" + reason + "\n\n" + facts + "\n\n"
 }
 
 func checkTable(s *summary.Summary) string {

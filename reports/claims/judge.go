@@ -36,6 +36,7 @@ type Judged struct {
 	N          int64   // operations, or faults, or seconds, that it rests on
 	Why        string
 	Longer     time.Duration // how much longer a run would have to be to decide; 0 = not the question
+	Busy       bool          // it is inconclusive because it was missed on a busy machine
 	part       float64       // of the run, that is of the claim's phase
 }
 
@@ -59,6 +60,8 @@ type Facts struct {
 	Checks          []checker.Result
 	// Untrusted says why the latencies of this run cannot be trusted: the generator was late, the machine was busy.
 	Untrusted string
+	// Busy says what took processor time from the store. A claim about speed may then be met, but isn't missed.
+	Busy string
 }
 
 // Judge judges a claim. The same facts give the same verdict; the stream of randomness is not read.
@@ -93,6 +96,9 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	if c.latency() && f.Untrusted != "" && j.Verdict != Inconclusive {
 		j.Verdict, j.Why, j.Longer = Inconclusive, "the numbers cannot be trusted: "+f.Untrusted, 0
 	}
+	if f.Busy != "" && j.Verdict == Missed && j.tooSlow(f.Recording) {
+		j.Verdict, j.Why, j.Longer, j.Busy = Inconclusive, "the machine was busy: "+f.Busy, 0, true
+	}
 	if c.To > 0 {
 		j.Longer = 0 // a longer run has no longer window
 	}
@@ -109,6 +115,20 @@ func (c Claim) place() string {
 
 // latency reports whether the claim rests on the generator having been on time to the millisecond.
 func (c Claim) latency() bool { return c.Metric.PerOp && c.Unit == Duration }
+
+// tooSlow reports whether a faster machine might have met a claim that was missed. It would not have answered more than was offered.
+func (j *Judged) tooSlow(r *latency.Recording) bool {
+	switch j.Unit {
+	case Duration, Elections:
+		return j.Holds(0)
+	case Rate:
+		if span := r.Span(j.Phase).Seconds(); r.Open && span > 0 {
+			return !j.Holds(0) && j.Holds(float64(j.due(r))/span*(1+paceTolerance))
+		}
+		return !j.Holds(0)
+	}
+	return false
+}
 
 // decide compares an interval with the limit: met or missed only if the whole of it is on one side.
 func (j *Judged) decide() {

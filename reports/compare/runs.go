@@ -173,6 +173,8 @@ func warnings(base, other []Run) (all []string) {
 			}
 			if why := r.Document.Fidelity.Untrusted; why != "" {
 				all = append(all, fmt.Sprintf("the latencies of %s cannot be trusted: %s", r.Document.Run, why))
+			} else if why := r.Document.Fidelity.Busy; why != "" {
+				all = append(all, fmt.Sprintf("%s was measured on a busy machine: %s", r.Document.Run, why))
 			}
 		}
 	}

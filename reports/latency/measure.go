@@ -89,9 +89,27 @@ func measure(h *history.History, phases []history.Phase) *Recording {
 	}
 	r.divideUnsent(ended)
 	if r.Length > 0 {
-		r.Offered = float64(due) / r.Length.Seconds()
+		r.Offered = float64(due) / r.planned(load, h.Meta.Rate).Seconds()
 	}
 	return r
+}
+
+// planned is the part of the load in which operations fell due. That is all of it, unless an open loop with a fixed number of operations
+// lasted longer because it waited for the last answers.
+func (r *Recording) planned(load []*history.Op, rate float64) time.Duration {
+	if !r.Open || rate <= 0 || r.LeftCount() > 0 {
+		return r.Length
+	}
+	var due, answered time.Duration // the last ones, since the start
+	for _, op := range load {
+		due, answered = max(due, op.Due-r.Start), max(answered, op.Return-r.Start)
+	}
+	due += time.Duration(float64(time.Second) / rate)
+	const slack = 100 * time.Millisecond
+	if due > 0 && due < r.Length-slack && answered <= r.Length && answered > r.Length-slack {
+		return due
+	}
+	return r.Length
 }
 
 // countOnly has a slice for each operation and outcome, without a latency.

@@ -66,13 +66,13 @@ func Exit(f Findings) (code int, allowed []string) {
 	case f.Safety != checker.Pass || f.Unknown:
 		codes = append(codes, ExitUnknown)
 	}
-	for _, c := range f.Claims {
-		switch c {
-		case claims.Missed:
-			codes = append(codes, ExitClaim)
-		case claims.Inconclusive:
-			codes = append(codes, ExitUnknown)
-		}
+	missed := slices.Contains(f.Claims, claims.Missed)
+	if missed {
+		codes = append(codes, ExitClaim)
+	}
+	// A missed claim is missed, whatever another one would have shown.
+	if slices.Contains(f.Claims, claims.Inconclusive) && (!missed || slices.Contains(f.Allow, "claim")) {
+		codes = append(codes, ExitUnknown)
 	}
 	if f.Environment {
 		codes = append(codes, ExitEnvironment)
@@ -95,6 +95,17 @@ func Exit(f Findings) (code int, allowed []string) {
 	return Worst(kept...), allowed
 }
 
+// ExitBesideMissedClaim is the run's exit code if another run of the same series has missed a claim. It differs if only a claim is inconclusive.
+func (s *Summary) ExitBesideMissedClaim() int {
+	if s.Exit != ExitUnknown {
+		return s.Exit
+	}
+	f := s.findings
+	f.Claims = append(slices.Clone(f.Claims), claims.Missed)
+	code, _ := Exit(f)
+	return code
+}
+
 var words = map[int]string{
 	ExitPass: "PASS", ExitViolation: "VIOLATION", ExitClaim: "CLAIM MISSED", ExitUnknown: "UNKNOWN",
 	ExitEnvironment: "ENVIRONMENT", ExitUsage: "USAGE", ExitInternal: "INTERNAL ERROR", ExitInterrupt: "INTERRUPTED",
@@ -115,6 +126,9 @@ func Word(code int) string {
 // conclude sets the verdict, the exit code and the reason.
 func (s *Summary) conclude(h *history.History, opts Options) {
 	s.cut = CutOff(h)
+	if shortage := checker.Shortage(h); shortage != "" { // it comes first, because it explains what else went wrong
+		opts.Environment = strings.TrimSuffix(shortage+"\n"+opts.Environment, "\n")
+	}
 	f := Findings{
 		Safety: checker.Overall(s.Checks), Unknown: s.undecided(h) != "", Environment: opts.Environment != "",
 		Internal: opts.Internal != "", Signal: opts.Signal, Expect: s.Expect, Allow: opts.Allow,
@@ -124,7 +138,13 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	}
 	s.Exit, s.Allowed = Exit(f)
 	s.Verdict = Word(s.Exit)
-	s.Reason = s.reason(h, opts, f)
+	s.Reason, s.findings = s.reason(h, opts, f), f
+	if s.Exit == ExitEnvironment || s.Exit == ExitInternal {
+		s.Reason, s.Details = headline(s.Reason)
+	} else if opts.Environment != "" {
+		problem, _ := headline(opts.Environment)
+		s.Warnings = append(s.Warnings, problem)
+	}
 	if s.cut != "" && s.Reason != s.cut {
 		s.Warnings = append(s.Warnings, s.cut)
 	}
@@ -215,7 +235,7 @@ func (s *Summary) unknownReason(h *history.History, f Findings) string {
 		return s.undecided(h)
 	}
 	missed, open := s.firstClaim(claims.Missed), s.firstClaim(claims.Inconclusive)
-	if missed != "" && open != "" { // the missed claim comes first, although the exit code is that of the inconclusive one
+	if missed != "" && open != "" { // the missed claim is allowed
 		return missed + "; " + open
 	}
 	return missed + open

@@ -40,7 +40,8 @@ func TestExit(t *testing.T) {
 		{"environment before unknown", Findings{Safety: checker.Unknown, Environment: true}, 5},
 		{"interrupt before unknown", Findings{Safety: checker.Unknown, Signal: 130}, 130},
 		{"unknown before a missed claim", Findings{Safety: checker.Unknown, Claims: []claims.Verdict{missed}}, 4},
-		{"inconclusive before missed", Findings{Safety: checker.Pass, Claims: []claims.Verdict{missed, open}}, 4},
+		{"missed before inconclusive", Findings{Safety: checker.Pass, Claims: []claims.Verdict{open, missed}}, 3},
+		{"inconclusive, if the missed one is allowed", Findings{Safety: checker.Pass, Claims: []claims.Verdict{missed, open}, Allow: []string{"claim"}}, 4},
 
 		{"expected and found", Findings{Safety: checker.Fail, Expect: "violation"}, 0},
 		{"expected and found, faults without effect", Findings{Safety: checker.Fail, Unknown: true, Expect: "violation"}, 0},

@@ -27,7 +27,7 @@ func TestReasonOfPass(t *testing.T) {
 	}
 }
 
-// What is surely missed is said before what is open, though the exit code is that of what is open.
+// A claim that is missed is the result, even if another one is open.
 func TestReasonOfClaims(t *testing.T) {
 	h := example.Run(example.Options{Seed: 1, Length: 30 * time.Second})
 	var all []claims.Claim
@@ -39,7 +39,7 @@ func TestReasonOfClaims(t *testing.T) {
 		all = append(all, claim)
 	}
 	s := summary.Summarise(h, example.Passed(h), summary.Options{Claims: all})
-	if s.Exit != summary.ExitUnknown || !strings.HasPrefix(s.Reason, "claim missed: read.p99 < 1us, measured 1.9") || !strings.Contains(s.Reason, "; claim inconclusive: read.p99.99 < 1h, ") {
+	if s.Exit != summary.ExitClaim || !strings.HasPrefix(s.Reason, "read.p99 < 1us, measured 1.9") {
 		t.Errorf("exit %d: %s", s.Exit, s.Reason)
 	}
 }

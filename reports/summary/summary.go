@@ -26,6 +26,7 @@ type Summary struct {
 	Verdict string // "PASS", "VIOLATION", "CLAIM MISSED", "UNKNOWN", "ENVIRONMENT", "INTERNAL ERROR", "INTERRUPTED"
 	Exit    int
 	Reason  string   // one sentence
+	Details []string // lines that follow the reason: further errors, the end of a log, a stack
 	Allowed []string // what would have decided the exit code, had this call not allowed it
 	// Warnings are sentences that a reader needs beside the verdict.
 	Warnings []string
@@ -62,7 +63,8 @@ type Summary struct {
 	Kept       int64 // bytes of the members' data in the run's folder
 	Unwritten  error // why the run's folder does not have these reports; nil = it has them, or there is no folder
 
-	cut string // see CutOff
+	cut      string   // see CutOff
+	findings Findings // what Exit is made of
 }
 
 // Options are what a summary needs beside the history and the checks. The zero value will do.
@@ -94,6 +96,10 @@ type Fidelity struct {
 	Steal        float64 // share of the machine's time that went to other machines, 0 to 1
 	FsyncP50     time.Duration
 	FsyncP99     time.Duration
+	// What processes used of the processors during the load, in cores; zeros = not measured.
+	AllCPU       float64 // all of them, on average
+	OtherCPU     float64 // other programs, on average
+	OtherCPUPeak float64 // other programs, in the busiest two seconds
 }
 
 // Gauge is a member's metric before and after the run.
@@ -175,7 +181,7 @@ func recorded(h *history.History) int {
 func (s *Summary) judgeClaims(h *history.History, all []claims.Claim) {
 	facts := claims.Facts{
 		Recording: s.Latency, Part: func(from, to time.Duration) *latency.Recording { return latency.MeasurePart(h, from, to) }, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
-		Unavailable: unavailable(h, s.Latency), Untrusted: untrusted(s.Trust), WatchLag: watchLag(h),
+		Unavailable: unavailable(h, s.Latency), Untrusted: untrusted(s.Trust), Busy: s.Busy(), WatchLag: watchLag(h),
 	}
 	if len(h.Statuses) > 0 {
 		facts.LeaderGap = func(phase string) (time.Duration, bool) {

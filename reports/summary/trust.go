@@ -24,6 +24,8 @@ const (
 	pauseLimit  = 20 * time.Millisecond
 	shareLimit  = .5  // of all cores, for the generator
 	stealLimit  = .05 // of the machine's time
+	otherLimit  = .1  // of all cores, for other programs, on average
+	fullLimit   = .5  // of all cores: below this, programs hardly wait for each other
 	fsyncLimit  = 50 * time.Millisecond
 	achievedMin = .99 // of what was due, sent before the load ended
 )
@@ -58,6 +60,10 @@ func trust(r *latency.Recording, f Fidelity) []Trust {
 	}
 	out = append(out, Trust{Name: "CPU steal", Value: fmt.Sprintf("%.1f %%", 100*f.Steal), Limit: "≤ 5 %", OK: f.Steal <= stealLimit, Gates: true,
 		Doc: "time that the hypervisor gave to other machines"})
+	if f.AllCPU > 0 {
+		out = append(out, Trust{Name: "other programs", Value: fmt.Sprintf("%.2f of %d cores", f.OtherCPU, f.Cores), Limit: "≤ 10 %", OK: !f.crowded(),
+			Doc: "processor time that other programs used during the load; above the limit, a missed claim about speed is inconclusive"})
+	}
 	if f.FsyncP99 > 0 {
 		out = append(out, Trust{Name: "fsync", Value: fmt.Sprintf("p50 %s, p99 %s", claims.ShowDuration(f.FsyncP50), claims.ShowDuration(f.FsyncP99)),
 			Limit: "p99 ≤ " + claims.ShowDuration(fsyncLimit), OK: f.FsyncP99 <= fsyncLimit,
@@ -72,6 +78,24 @@ func untrusted(all []Trust) string {
 		if t.Gates && !t.OK {
 			return t.Name + ": " + t.Value + " (limit: " + t.Limit + ")"
 		}
+	}
+	return ""
+}
+
+// crowded reports whether other programs took processor time that the store could have used: a part of a machine that was short of it, or
+// most of the machine for a moment.
+func (f Fidelity) crowded() bool {
+	cores := float64(f.Cores)
+	return f.OtherCPU > otherLimit*cores && f.AllCPU > fullLimit*cores || f.OtherCPUPeak > fullLimit*cores
+}
+
+// Busy says what else took processor time from the store, or "".
+func (s *Summary) Busy() string {
+	switch f := s.Fidelity; {
+	case f.crowded():
+		return fmt.Sprintf("other programs used %.1f of %d cores, at most %.1f", f.OtherCPU, f.Cores, f.OtherCPUPeak)
+	case f.Steal > stealLimit:
+		return fmt.Sprintf("other machines got %.0f%% of its processor time", 100*f.Steal)
 	}
 	return ""
 }

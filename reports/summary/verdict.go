@@ -29,6 +29,7 @@ type Document struct {
 	Verdict  string   `json:"verdict"`
 	ExitCode int      `json:"exit_code"`
 	Reason   string   `json:"reason"`
+	Details  []string `json:"details,omitempty"` // lines that follow the reason
 	Expect   string   `json:"expect"`
 	Warnings []string `json:"warnings,omitempty"` // what a reader needs to know beside the verdict
 	Loop     string   `json:"loop"`               // "open" or "closed"
@@ -123,6 +124,8 @@ type FidelityLine struct {
 	FsyncP99   float64 `json:"fsync_p99"`
 	Unsent     int64   `json:"unsent,omitempty"` // operations that were due and never sent: the store did not keep up
 	Untrusted  string  `json:"untrusted,omitempty"`
+	CPUOthers  float64 `json:"cpu_others,omitempty"` // cores that other programs used during the load
+	Busy       string  `json:"busy,omitempty"`       // what took processor time from the store
 }
 
 // TargetLine is the system under test.
@@ -150,7 +153,7 @@ func VerdictWord(v checker.Verdict) string {
 func (s *Summary) Document() Document {
 	d := Document{
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
-		Reason: Clip(s.Reason, 500), Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
+		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
 		Files: s.Files, Repro: s.Reproduce.Command, Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes)},
@@ -201,7 +204,7 @@ func (d *Document) fill(s *Summary) {
 	d.Fidelity = FidelityLine{
 		SlipP99: s.Latency.Slips.Quantile(.99).Seconds(), Offered: s.Latency.Offered, GCPauseMax: s.Fidelity.GCPauseMax.Seconds(),
 		CPUSteal: s.Fidelity.Steal, FsyncP99: s.Fidelity.FsyncP99.Seconds(), Untrusted: s.Untrusted(),
-		Achieved: s.Latency.Rate(latency.All, latency.All), Unsent: s.Latency.LeftCount(),
+		Achieved: s.Latency.Rate(latency.All, latency.All), Unsent: s.Latency.LeftCount(), CPUOthers: s.Fidelity.OtherCPU, Busy: s.Busy(),
 	}
 	for _, pair := range s.Reproduce.Env {
 		d.Env[pair.Name] = Clip(pair.Value, 200)
@@ -299,7 +302,7 @@ func (d Document) JSON() ([]byte, error) {
 }
 
 func (d *Document) dropDetails() {
-	d.Env = nil
+	d.Env, d.Details = nil, nil
 	checks, claims := make([]CheckLine, len(d.Checks)), make([]ClaimLine, len(d.Claims))
 	for i, c := range d.Checks {
 		c.Detail = Clip(c.Detail, 60)

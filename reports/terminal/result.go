@@ -256,6 +256,9 @@ func (b *block) verdict() {
 		colour = red
 	}
 	b.line("%s  %s", b.style.paint(b.s.Verdict, bold, colour), escape.Terminal(b.s.Reason))
+	for _, line := range b.s.Details {
+		b.line("  | %s", escape.Terminal(line))
+	}
 }
 
 func (b *block) mark(v checker.Verdict) string {
