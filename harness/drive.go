@@ -24,6 +24,7 @@ type drive struct {
 	gates      gates
 	start, end time.Duration // of the load, warm-up included
 	loadStart  time.Duration // of its measured part
+	stopped    atomic.Int64  // see interruption
 	background sync.WaitGroup
 	probes     *probes // nil until they are needed
 }
@@ -80,9 +81,17 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 			}
 		}
 	}
+	measured := d.plan.others.measure()
+	unhook := context.AfterFunc(ctx, func() { d.interruption() })
 	d.load(ctx, workers)
+	unhook()
+	end := d.rec.Now()
+	if ctx.Err() != nil {
+		end = d.interruption() // healing may have taken a while since then
+	}
+	measured()
 	d.rec.UpdateMeta(func(m *history.Meta) {
-		m.LoadEnd, m.Interrupted, m.Unsent = min(d.rec.Now(), d.end), ctx.Err() != nil, unsent(workers)
+		m.LoadEnd, m.Interrupted, m.Unsent = min(end, d.end), ctx.Err() != nil, unsent(workers)
 		if d.plan.generators != nil {
 			m.Unsent = d.plan.generators.unsent()
 		}
@@ -258,6 +267,12 @@ func (d *drive) load(ctx context.Context, crews []*crew) {
 	working.Wait()
 	stopBreaking()
 	nemesis.Wait()
+}
+
+// interruption is when the load was ended early: the time of the first call.
+func (d *drive) interruption() time.Duration {
+	d.stopped.CompareAndSwap(0, int64(d.rec.Now()))
+	return time.Duration(d.stopped.Load())
 }
 
 // begin sets the times of the load.

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -21,7 +23,7 @@ const slowedByAssertions = "latencies are higher than users would see: the membe
 // Judge checks what was recorded as its scenario says, and writes every report into the run's folder, which then holds
 // the members' data only if it is to be kept. If the reports of a new run cannot be written, its verdict is ENVIRONMENT,
 // unless it is a violation; a stored run keeps its verdict, and the summary's Unwritten says why its reports are the old ones.
-// A bare history has no folder: it is judged alone. The options' Claims, Expect, Fidelity, Gauges, Environment, Internal and
+// A new run is judged by what a later check will find in its folder. A bare history has no folder: it is judged alone. The options' Claims, Expect, Fidelity, Gauges, Environment, Internal and
 // Report are set here, and Signal if it is 0.
 func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, opts reports.Options) (*reports.Summary, error) {
 	stated, err := ParseClaims(s.Claims)
@@ -29,15 +31,17 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 		return nil, err
 	}
 	limits := LimitsOf(s)
+	r.Signal = cmp.Or(opts.Signal, r.Signal)
+	if !r.stored && !r.Run.Bare() {
+		r.complete(ctx, s, keep)
+	}
 	results := checker.Judge(ctx, r.History, s.Checks, limits)
 	if r.Online != nil {
 		r.Online.Agree(ctx, r.History, results, limits)
 	}
 	opts.Claims, opts.Expect, opts.Fidelity, opts.Gauges, opts.Environment = stated, s.Expect, r.Fidelity, r.Gauges, r.Environment
 	opts.Internal = bug(results)
-	if opts.Signal == 0 {
-		opts.Signal = r.Signal
-	}
+	opts.Signal, opts.Warnings = r.Signal, append(opts.Warnings, r.warnings...)
 	if s.Target.Assertions {
 		opts.Warnings = append(opts.Warnings, slowedByAssertions)
 	}
@@ -51,6 +55,7 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 	sum := reports.Summarise(r.History, results, opts)
 	err = dropData(r.Run, keep, sum.Exit)
 	sum.Kept = keptData(r.Run)
+	r.Run.FreeReserve()
 	if err == nil {
 		err = write(r.Run, sum)
 	}
@@ -63,12 +68,43 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 		_ = r.Run.Finish() // the manifest takes in the reports that could be replaced, if any
 	} else {
 		// A full disk must not hide a violation, so the result is still reported.
-		opts.Environment = joinErrors(opts.Environment, err)
+		r.Environment = joinErrors(r.Environment, err)
+		r.persist()
+		opts.Environment = r.Environment
 		sum = reports.Summarise(r.History, results, opts)
 		retract(r.Run, sum)
 	}
 	sum.Unwritten = err
 	return sum, nil
+}
+
+// complete stores what a new run has only in memory so far. A history comes before the members' data. If the disk has no room for all of it
+// even so, the run is judged by the part that was stored, and a violation in the rest becomes a warning.
+func (r *Recorded) complete(ctx context.Context, s *scenarios.Scenario, keep Keep) {
+	defer r.persist()
+	err := r.Run.Flush()
+	if err != nil {
+		r.Run.FreeReserve()
+		err = r.Run.Flush()
+	}
+	if err != nil && keep != KeepAlways && dropData(r.Run, KeepNever, 0) == nil {
+		err = r.Run.Flush()
+	}
+	if err == nil {
+		return
+	}
+	r.Environment = cmp.Or(r.Environment, err.Error())
+	part, err := r.Run.History()
+	if err != nil {
+		return // a later check can't read it either, and says so
+	}
+	for _, result := range checker.Judge(ctx, r.History, s.Checks, LimitsOf(s)) {
+		if result.Verdict == checker.Fail {
+			r.warnings = append(r.warnings, "the whole history, which could not be stored, has a violation: "+summary.Clip(result.Why, 500))
+			break
+		}
+	}
+	r.History, r.Online = part, nil
 }
 
 // LimitsOf returns what a scenario says about the checks.
@@ -105,6 +141,9 @@ func retract(run *store.Run, sum *reports.Summary) {
 	}
 	if err != nil {
 		os.Remove(run.File(store.VerdictFile))
+	}
+	if run.Finish() != nil {
+		os.Remove(run.File(store.ManifestFile)) // an earlier one doesn't match any more
 	}
 }
 

@@ -14,16 +14,17 @@ const enoughMemory = 1 << 30
 // memoryLeft returns an error if this process, which keeps the history until it is judged, uses so much memory that judging it would take
 // more than the machine has left. That takes about as much again. It returns nil where the system doesn't say.
 func memoryLeft() error {
-	info, err := os.ReadFile("/proc/meminfo")
-	if err != nil {
-		return nil
-	}
 	own, err := os.ReadFile("/proc/self/status")
 	if err != nil {
 		return nil
 	}
-	used, free := kilobytes(own, "VmRSS:")<<10, kilobytes(info, "MemAvailable:")<<10
-	return judgeable(used, free)
+	return judgeable(kilobytes(own, "VmRSS:")<<10, freeMemory())
+}
+
+// freeMemory is how many bytes the machine has left; 0 where the system doesn't say.
+func freeMemory() int64 {
+	info, _ := os.ReadFile("/proc/meminfo")
+	return kilobytes(info, "MemAvailable:") << 10
 }
 
 func judgeable(used, free int64) error {

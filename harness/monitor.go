@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"runtime/debug"
@@ -54,15 +55,18 @@ func newMonitor(rec *history.Recorder, plan Plan, keep func([]history.Record) er
 	return m
 }
 
-// run drains until done is closed, and once more then.
+// run drains until done is closed, and once more then. If records can't be kept, it ends the load, but goes on draining: there may be room
+// for them later.
 func (m *monitor) run(done <-chan struct{}) error {
+	var lost error
 	tick := time.NewTicker(monitorEvery)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
-			if err := m.drain(); err != nil {
-				return err
+			if err := m.drain(); err != nil && lost == nil {
+				lost = err
+				m.halt()
 			}
 			m.certified()
 			m.endEarly()
@@ -71,7 +75,7 @@ func (m *monitor) run(done <-chan struct{}) error {
 			m.certified()
 			m.endEarly()
 		case <-done:
-			return errors.Join(m.full, m.drain())
+			return errors.Join(m.full, cmp.Or(lost, m.drain()))
 		}
 	}
 }
@@ -100,17 +104,17 @@ func (m *monitor) certified() {
 	was, c := m.reported, m.online.now()
 	m.reported = c
 	if c.Findings > was.Findings && was.Findings == 0 {
-		m.violation(c.First[0])
+		m.found("violation: " + c.First[0])
 	}
 	if c.Stopped != "" && was.Stopped == "" && c.Revision > 1 {
 		m.progress.Event(m.rec.Now()-m.meta.LoadStart, fmt.Sprintf("certified to revision %d and no further: %s", c.Revision, c.Stopped))
 	}
 }
 
-// violation reports what was found during the run. The first one sets the time at which the load ends.
-func (m *monitor) violation(finding string) {
+// found reports what was found during the run. The first one sets the time at which the load ends.
+func (m *monitor) found(finding string) {
 	now := m.rec.Now()
-	m.progress.Event(now-m.meta.LoadStart, "violation: "+summary.Clip(finding, 300))
+	m.progress.Event(now-m.meta.LoadStart, summary.Clip(finding, 300))
 	if m.abort != nil && m.until == 0 {
 		m.until = now + m.grace
 	}
@@ -165,7 +169,7 @@ func (m *monitor) digest(records []history.Record) {
 			m.count(r.Return.Result.Outcome)
 		case r.Status != nil:
 			if r.Status.State == "exited" && m.states[r.Status.Node].State != "exited" && m.crashes && !m.broken.Ends(r.Status.Node, r.Status.At) {
-				m.violation(fmt.Sprintf("%s ended unexpectedly", r.Status.Node))
+				m.found(fmt.Sprintf("%s ended unexpectedly", r.Status.Node)) // whether the machine is to blame only shows after the run
 			}
 			m.states[r.Status.Node] = *r.Status
 		case r.Fault != nil:

@@ -119,7 +119,7 @@ func TestStopOnCrash(t *testing.T) {
 		s.Load.Duration, s.Abort.On, s.Checks, s.Faults.Random = time.Minute, scenarios.Violation, checks, nil
 		r, said := recordedOn(t, s, crashing)
 		judged := checks[0] == "crashes"
-		if early := r.History.Meta.LoadEnd-r.History.Meta.LoadStart < 30*time.Second; early != judged || strings.Contains(said, "violation: n2 ended unexpectedly") != judged {
+		if early := r.History.Meta.LoadEnd-r.History.Meta.LoadStart < 30*time.Second; early != judged || strings.Contains(said, "n2 ended unexpectedly") != judged {
 			t.Errorf("%v: ended early: %t\n%s", checks, early, said)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"os"
 	"runtime/debug"
@@ -17,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -76,7 +78,8 @@ type Recorded struct {
 	// Signal is the exit code of the signal that ended a stored run; 0 = none did.
 	Signal int
 
-	stored bool // it was judged before, and its folder may be read-only by now
+	stored   bool     // it was judged before, and its folder may be read-only by now
+	warnings []string // about the run itself, whatever is checked
 }
 
 // Run launches a cluster, carries out the scenario on it and ends the cluster; nothing is left but the run's folder. When
@@ -123,7 +126,10 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		return nil, err
 	}
 	err = cfg.record(ctx, plan, rec, r)
-	r.History = rec.History()
+	if rest := rec.Drain(); len(rest) > 0 { // of a launch that failed
+		err = errors.Join(err, run.Record(rest))
+	}
+	r.History, r.warnings = rec.History(), shortenedLogs(run)
 	if early := ctx.Err() != nil && len(r.History.Ops) == 0; err != nil && !early { // a run that was interrupted before its load isn't a problem of the environment
 		r.Environment = sentence(err)
 	}
@@ -133,10 +139,21 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 			r.Environment = sentence(err)
 		}
 	}
-	if err := r.save(); err != nil { // what was recorded can be judged
-		r.Environment = joinErrors(r.Environment, err)
-	}
+	r.persist()
 	return r, nil
+}
+
+// shortenedLogs returns a warning if members or client programs wrote so much that a part of it was left out.
+func shortenedLogs(run *store.Run) []string {
+	var names []string
+	for _, pattern := range []string{"nodes/*/*.log", ClientsFolder + "/*.log"} {
+		found, _ := fs.Glob(os.DirFS(run.Path()), pattern) // the pattern is right
+		names = append(names, slices.DeleteFunc(found, func(name string) bool { return !procs.Shortened(run.File(name)) })...)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"logs grew too large, so only their beginnings and ends are kept and checked: " + summary.Clip(strings.Join(names, ", "), 200)}
 }
 
 // check returns an error that names what a program forgot to set.
@@ -207,6 +224,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 
 	spec := SpecOf(cfg.Scenario)
 	spec.Dir, spec.Since, spec.Own, spec.Log, spec.ClientLog, spec.Written = r.Run.Path(), rec.Now, r.Run.Own, logs.own, logs.clients, logs.written
+	spec.Waiting = func(what string) { cfg.Progress.Event(0, summary.Clip(what, 300)) }
 	c, err := cfg.Driver.Launch(ctx, withLevers(spec, plan.Schedule))
 	if err != nil {
 		return err
@@ -216,7 +234,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		m.Nodes, m.Version, m.Target, m.ElectionTimeout, m.Lossy, m.Front, m.Settings = c.Nodes, c.Version, c.Driver, c.ElectionTimeout, c.Lossy, spec.Front, c.Settings
 		m.Detour = cfg.detour(c)
 	})
-	plan.Meta.Nodes = c.Nodes
+	plan.Meta.Nodes, plan.others = c.Nodes, othersBeside(c)
 	cfg.Progress.Event(0, fmt.Sprintf("%s × %d: up after %.1f s", strings.TrimSpace(c.Driver+" "+c.Version), len(c.Nodes), rec.Now().Seconds()))
 	logs.own.Info("launched", "version", c.Version, "nodes", c.Nodes, "schedule", plan.Schedule.String())
 
@@ -244,16 +262,13 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		}
 		m.claims, m.stop = newClaimWatch(stated, plan.Timeout), func() { missed.Store(true); stop() }
 	}
-	watching.Go(func() {
-		if lost = m.run(done); lost != nil {
-			stop() // a run that cannot be written down is not worth going on with
-		}
-	})
+	watching.Go(func() { lost = m.run(done) })
 	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
 	before := takeGauge()
 	err = Drive(driving, c, plan, rec, logs.own)
 	after := takeGauge()
 	measure(&r.Fidelity, before, after)
+	plan.others.fidelity(&r.Fidelity)
 	plan.generators.fidelity(&r.Fidelity, before, after)
 	if crew != nil {
 		crew.CloseIdle()
@@ -298,12 +313,11 @@ func (p *Plan) hire(crew *clients.Crew, c *cluster.Cluster) {
 // keep is where drained records go.
 func (cfg Config) keep(run *store.Run) func([]history.Record) error {
 	return func(records []history.Record) error {
+		var shown error
 		if cfg.Live != nil {
-			if err := cfg.Live(records); err != nil {
-				return err
-			}
+			shown = cfg.Live(records)
 		}
-		return run.Record(records)
+		return errors.Join(shown, run.Record(records))
 	}
 }
 

@@ -1,11 +1,13 @@
 package harness
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -23,11 +25,34 @@ type around struct {
 	Environment string           `json:"environment,omitempty"`
 	// Online is how far the run was certified while it went on.
 	Online *checker.Certified `json:"online,omitempty"`
+	// Signal is the exit code of the signal that ended the run.
+	Signal   int      `json:"signal,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// unsavedFile is an empty file that says that aroundFile couldn't be written. A full disk usually has room for it.
+const unsavedFile = "UNSAVED"
+
+// persist stores what decides the verdict beside the history. If it can't, that is a problem of the environment, now and in a later check.
+func (r *Recorded) persist() {
+	err := r.save()
+	if err != nil && r.Run.FreeReserve() {
+		err = r.save()
+	}
+	if err == nil {
+		os.Remove(r.Run.File(unsavedFile)) // if there is one
+		return
+	}
+	if !strings.Contains(r.Environment, aroundFile) {
+		r.Environment = joinErrors(r.Environment, err)
+	}
+	_ = os.WriteFile(r.Run.File(unsavedFile), nil, 0o644) // without it, the run counts as killed, and never passes either
 }
 
 // save keeps what is not in the history, so that the run can be judged and reported again.
 func (r *Recorded) save() error {
-	data, err := json.MarshalIndent(around{Fidelity: r.Fidelity, Gauges: r.Gauges, Environment: r.Environment, Online: r.Online}, "", "  ")
+	a := around{Fidelity: r.Fidelity, Gauges: r.Gauges, Environment: r.Environment, Online: r.Online, Signal: r.Signal, Warnings: r.warnings}
+	data, err := json.MarshalIndent(a, "", "  ")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", aroundFile, err)
 	}
@@ -52,28 +77,45 @@ func Stored(run *store.Run) (*Recorded, error) {
 	if err != nil {
 		return nil, unreadable(run, err)
 	}
-	r := &Recorded{Run: run, History: h, Signal: endedBy(run), stored: true}
+	r := &Recorded{Run: run, History: h, stored: true}
 	if run.Bare() {
 		return r, nil
 	}
 	if err := r.loadDisks(run); err != nil {
 		return nil, err
 	}
+	if err := r.load(); err != nil {
+		return nil, err
+	}
 	if killed(run) {
 		h.Meta.Interrupted = true
 		return r, nil
 	}
-	data, err := run.Read(aroundFile)
-	if err != nil {
-		return nil, err
-	}
-	var a around
-	if err := json.Unmarshal(data, &a); err != nil {
-		return nil, fmt.Errorf("read %s: %w", run.File(aroundFile), err)
-	}
-	r.Fidelity, r.Gauges, r.Environment, r.Online = a.Fidelity, a.Gauges, a.Environment, a.Online
 	r.Schedule, err = storedSchedule(run)
 	return r, err
+}
+
+// load reads what persist has stored.
+func (r *Recorded) load() error {
+	if r.Run.Bare() {
+		return nil
+	}
+	var a around
+	if !killed(r.Run) {
+		data, err := r.Run.Read(aroundFile)
+		if err != nil {
+			return err
+		}
+		if err := json.Unmarshal(data, &a); err != nil {
+			return fmt.Errorf("read %s: %w", r.Run.File(aroundFile), err)
+		}
+	}
+	r.Fidelity, r.Gauges, r.Environment, r.Online = a.Fidelity, a.Gauges, a.Environment, a.Online
+	r.Signal, r.warnings = cmp.Or(a.Signal, endedBy(r.Run)), a.Warnings
+	if _, err := os.Stat(r.Run.File(unsavedFile)); err == nil {
+		r.Environment = cmp.Or(r.Environment, "the run could not be stored completely; its disk may have been full")
+	}
+	return nil
 }
 
 // killed reports whether a run's harness did not live to write down what it measured.
@@ -82,7 +124,7 @@ func killed(run *store.Run) bool {
 	return !run.Bare() && errors.Is(err, fs.ErrNotExist)
 }
 
-// endedBy is the exit code of the signal that ended a stored run; 0 = none did. The run's verdict alone says which it was.
+// endedBy is the exit code of the signal that ended a stored run; 0 = none did. Older runs only have it in their verdict.
 func endedBy(run *store.Run) int {
 	entry, _ := store.EntryOf(run.Path())
 	if !summary.Interrupted(entry.ExitCode) {

@@ -22,6 +22,10 @@ func JudgeStream(ctx context.Context, run *store.Run, s *scenarios.Scenario, opt
 	if err := run.Intact(); err != nil {
 		return nil, err
 	}
+	stored := &Recorded{Run: run}
+	if err := stored.load(); err != nil {
+		return nil, err
+	}
 	killed := killed(run)
 	judged, err := checker.JudgeStream(ctx, func(each func(history.Record) error) (bool, error) {
 		torn, err := run.Records(each)
@@ -43,7 +47,8 @@ func JudgeStream(ctx context.Context, run *store.Run, s *scenarios.Scenario, opt
 			results = append(results, checker.Result{Checker: name, Why: "the history was not read whole: a stream judges linearizable alone"})
 		}
 	}
-	opts.Claims, opts.Expect, opts.Internal, opts.Signal, opts.Counted = stated, s.Expect, bug(results), endedBy(run), judged.Ops
+	opts.Claims, opts.Expect, opts.Internal, opts.Signal, opts.Counted = stated, s.Expect, bug(results), stored.Signal, judged.Ops
+	opts.Environment, opts.Warnings = stored.Environment, append(opts.Warnings, stored.warnings...)
 	return reports.Summarise(judged.History, results, opts), nil
 }
 
@@ -75,3 +80,6 @@ func TooLarge(run *store.Run, s *scenarios.Scenario) (bool, int64, error) {
 	unpacked, err := run.Unpacked()
 	return unpacked > int64(s.Checker.Memory)/unpackedShare, unpacked, err
 }
+
+// Fits reports whether the machine has enough memory left to read and judge a history of this size whole; false if that isn't known.
+func Fits(unpacked int64) bool { return unpacked < freeMemory()/unpackedShare }

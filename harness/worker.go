@@ -26,31 +26,49 @@ type worker struct {
 // is free: the wait counts, because latency counts from the due time. What is still waiting when the load ends is counted,
 // not sent. Operations that fall due while the member's gate is shut are not part of the load; earlier ones wait until it opens.
 func (w *worker) openLoop(ctx context.Context, pace workloads.Pace, first, stride, total int) {
-	for n := first; total == 0 || n < total; n += stride {
+	n := first
+	for ; total == 0 || n < total; n += stride {
 		due := w.run.start + pace(n)
-		if due >= w.run.end || w.run.until(ctx, due) != nil {
+		if due >= w.run.end {
+			break
+		}
+		if !w.sendAt(ctx, due) {
 			return
 		}
-		since, shut := w.run.gates.since(w.node)
-		if shut && due >= since {
-			continue
+		if ctx.Err() != nil && due >= w.run.interruption() {
+			return
 		}
-		for shut && w.run.rec.Now() < w.run.end {
-			if w.run.until(ctx, w.run.rec.Now()+gateLook) != nil {
-				return
-			}
-			_, shut = w.run.gates.since(w.node)
-		}
-		if w.run.rec.Now() >= w.run.end {
+	}
+	if total == 0 || n <= total { // the load lasts until the next operation would be due, or its rate would seem higher than it is
+		_ = w.run.until(ctx, min(w.run.start+pace(n), w.run.end))
+	}
+}
+
+// sendAt sends an operation of an open loop, or counts it if the load is over first. It returns false if the workload has no more.
+func (w *worker) sendAt(ctx context.Context, due time.Duration) bool {
+	_ = w.run.until(ctx, due) // ctx is looked at below
+	since, shut := w.run.gates.since(w.node)
+	if shut && due >= since {
+		return true
+	}
+	for shut && w.run.rec.Now() < w.run.end && w.run.until(ctx, w.run.rec.Now()+gateLook) == nil {
+		_, shut = w.run.gates.since(w.node)
+	}
+	switch {
+	case ctx.Err() != nil:
+		if due < w.run.interruption() {
 			w.leave(due)
-			continue
 		}
+	case w.run.rec.Now() >= w.run.end:
+		w.leave(due)
+	default:
 		req, ok := w.request(ctx)
 		if !ok {
-			return
+			return false
 		}
 		w.do(ctx, w.run.stage(due), due, req)
 	}
+	return true
 }
 
 // leave counts an operation that was due and is not sent any more.

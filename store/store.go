@@ -45,6 +45,7 @@ type Run struct {
 	mu      sync.Mutex
 	encoder *zstd.Encoder
 	journal *os.File // open, and locked, while the run is being written; nil otherwise
+	reserve *os.File // see FreeReserve; nil = there is none
 	whole   int64    // bytes of the journal that are whole frames
 	worked  bool     // an operation was recorded
 	// Lines that a full disk kept out of the journal, and out of what people read beside it.
@@ -128,6 +129,7 @@ func (r *Run) begin(root string, meta history.Meta) error {
 		return err
 	}
 	lock(r.journal)
+	r.reserve = reserve(r.path)
 	if err := r.Record([]history.Record{{Meta: &meta}}); err != nil {
 		return err
 	}
@@ -182,6 +184,24 @@ func (r *Run) Record(records []history.Record) error {
 	return errors.Join(r.append(FaultsFile, &r.faults), r.append(EventsFile, &r.events))
 }
 
+// Flush writes the records that a full disk has refused so far, if there are any.
+func (r *Run) Flush() error {
+	if !r.behind() {
+		return nil
+	}
+	if err := r.Record(nil); r.behind() {
+		return err
+	}
+	return nil
+}
+
+// behind reports whether the history lacks records.
+func (r *Run) behind() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.unsaved) > 0
+}
+
 // append moves whole lines to the end of a file of the folder. They stay where they are if it does not take them.
 func (r *Run) append(name string, lines *[]byte) error {
 	if len(*lines) == 0 {
@@ -212,6 +232,7 @@ func appendWhole(f *os.File, size int64, data []byte) error {
 
 // close ends the writing of the history.
 func (r *Run) close() error {
+	r.FreeReserve()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.journal == nil {
