@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness"
@@ -30,6 +31,7 @@ type step struct {
 	Max      float64 `json:"max_ms"`
 	Met      bool    `json:"met"`
 	Unclear  bool    `json:"inconclusive,omitempty"` // no claim is missed, and one is inconclusive
+	Busy     string  `json:"busy,omitempty"`         // why it is inconclusive, if a claim was missed on a busy machine
 	Verdict  string  `json:"verdict"`
 	Reason   string  `json:"reason"`
 	Report   string  `json:"report"`
@@ -105,10 +107,13 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 		missed = missed || c.Verdict == claims.Missed
 	}
 	st.Unclear = !st.Met && !missed
+	if st.Unclear && slices.ContainsFunc(sum.Claims, func(c claims.Judged) bool { return c.Busy }) {
+		st.Busy = sum.Busy()
+	}
 	k.Steps = append(k.Steps, st)
 	if st.Met {
 		k.Met = max(k.Met, rate)
-	} else if k.Missed == 0 || rate < k.Missed {
+	} else if st.Busy == "" && (k.Missed == 0 || rate < k.Missed) {
 		k.Missed = rate
 	}
 }
@@ -124,8 +129,17 @@ func (k *knee) next() float64 {
 	return (k.Met + k.Missed) / 2
 }
 
-// unclear reports that the first rate already leaves a claim open: going down would bring fewer samples, not more.
-func (k *knee) unclear() bool { return len(k.Steps) == 1 && k.Steps[0].Unclear }
+// unclear reports that the first rate already leaves a claim open: going down would bring fewer samples, not more. A busy machine ends
+// the search, too.
+func (k *knee) unclear() bool { return len(k.Steps) == 1 && k.Steps[0].Unclear || k.busy() != "" }
+
+// busy says why the last step can't be judged, if the machine was busy.
+func (k *knee) busy() string {
+	if len(k.Steps) == 0 {
+		return ""
+	}
+	return k.Steps[len(k.Steps)-1].Busy
+}
 
 func (k *knee) done() bool {
 	return k.unclear() || k.Met > 0 && k.Missed > 0 && k.Missed <= k.Met*closeEnough || k.Met == 0 && k.Missed > 0 && k.Missed < 1
@@ -141,6 +155,8 @@ func (k *knee) text(w io.Writer) {
 	}
 	columns(w, rows)
 	switch {
+	case k.busy() != "":
+		fmt.Fprintf(w, "\nthe search ended, because the machine was busy: %s\n", k.busy())
 	case k.unclear():
 		fmt.Fprintf(w, "\nthe runs are too short to judge the claims; use a longer --duration, or a higher --rate\n")
 	case k.Met == 0:

@@ -45,7 +45,7 @@ func checkCommand(a *app) *cobra.Command {
 			return err
 		}
 		how := streaming{asked: *stream, refused: cmd.Flags().Changed("stream") && !*stream, checks: cmd.Flags().Changed("checks"),
-			powerCuts: cmd.Flags().Changed("power-cuts")}
+			powerCuts: cmd.Flags().Changed("power-cuts"), limited: cmd.Flags().Changed("checker-memory")}
 		sum, err := a.check(cmd.Context(), *root, args, flags, *noClaims, *out.allow, foreign, how)
 		if err != nil {
 			return err
@@ -88,7 +88,11 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 	if how.asked {
 		return a.checkStream(ctx, run, s, allow, how)
 	}
-	if large, size, err := harness.TooLarge(run, s); err == nil && large && !how.refused { // reading it reports the error
+	large, size, err := harness.TooLarge(run, s)
+	if large && !how.limited && !run.Bare() && harness.Fits(size) { // the run itself judged it whole, with the same limit
+		large = false
+	}
+	if err == nil && large && !how.refused { // reading it reports the error
 		fmt.Fprintf(a.err, "whitewater: the history is too large for --checker-memory (%d MiB uncompressed, limit %v): running only the linearizable check, as with --stream\n",
 			size>>20, s.Checker.Memory)
 		return a.checkStream(ctx, run, s, allow, how)
@@ -103,6 +107,7 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 type streaming struct {
 	asked, refused bool
 	checks         bool // which checks it names
+	limited        bool // it sets a memory limit of its own
 	powerCuts      bool // repeat the members' file operations, which were recorded beside the history
 }
 
@@ -174,15 +179,27 @@ func storedScenario(run *store.Run) (*scenarios.Scenario, error) {
 		s.Name = "history"
 		return s, nil
 	}
+	return scenarioOf(run, scenarios.Names{})
+}
+
+// scenarioOf reads the scenario in a run's folder. If it is missing or damaged, that isn't a mistake of the call.
+func scenarioOf(run *store.Run, known scenarios.Names) (*scenarios.Scenario, error) {
 	text, err := run.Read(harness.ScenarioFile)
 	if err != nil { // by any other scenario it would be judged as what it is not
 		return nil, environment(fmt.Errorf("%w; to check only its history, run: whitewater check %s", err, quoted(run.File(store.HistoryFile))))
 	}
-	s, err := scenarios.Parse(run.File(harness.ScenarioFile), text, scenarios.Names{})
-	if err != nil {
-		return nil, usage(err)
+	s, err := scenarios.Parse(run.File(harness.ScenarioFile), text, known)
+	if err == nil {
+		return s, nil
 	}
-	return s, nil
+	if damaged := run.Intact(); damaged != nil {
+		return nil, environment(damaged)
+	}
+	wrote := readMachine(run).Build.Whitewater
+	if _, unlisted := run.Read(store.ManifestFile); unlisted != nil && (wrote == "" || wrote == builds().Whitewater) {
+		return nil, environment(fmt.Errorf("run %s is damaged or was changed: %w", run.ID(), err))
+	}
+	return nil, usage(err) // another version wrote it
 }
 
 // recheck judges a stored run.

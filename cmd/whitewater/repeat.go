@@ -66,6 +66,9 @@ func (a *app) once(parent context.Context, r *running, s *scenarios.Scenario) er
 	if err != nil {
 		return err
 	}
+	if warning := r.notAgain(sum); warning != "" {
+		sum.Warnings = append([]string{warning}, sum.Warnings...)
+	}
 	return finish(sum.Exit, a.present(r.out, sum))
 }
 
@@ -98,6 +101,7 @@ func (a *app) campaign(parent context.Context, r *running, b batch) error {
 	}
 	defer silence()
 	s := a.all(ctx, r, i, b)
+	s.warning = r.notAgain(s.sums()...)
 	if b.index != nil {
 		s.index = b.index(s)
 		err = errors.Join(s.index.store(*r.root), a.browse(r.out, s.index.path))

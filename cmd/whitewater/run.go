@@ -78,6 +78,7 @@ type running struct {
 	driver    *cluster.Driver  // in place of the scenario's
 	elsewhere string           // the flags that reach its cluster, if that existed before; nothing secret
 	schedule  nemesis.Schedule // in place of the scenario's faults
+	sought    string           // the run whose violation is replayed; "" = none
 	borrowed  func(*loan)      // is given the cluster that a benchmark borrowed; nil = not needed
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -45,13 +46,20 @@ type series struct {
 	parts []part
 	left  []string // names of what was not begun, because the budget was spent or the call was ended
 	index *index   // the page that shows all; nil: there is none
+	// warning is a sentence that a reader needs beside the result; "" = none.
+	warning string
 }
 
-// code is the worst of the parts'; what was not begun is unknown.
+// code is the worst of the parts'; what was not begun is unknown. As in one run, a missed claim comes before an inconclusive one.
 func (s *series) code() int {
 	codes := []int{reports.ExitPass}
+	missed := slices.ContainsFunc(s.parts, func(p part) bool { return p.code() == reports.ExitClaim })
 	for _, p := range s.parts {
-		codes = append(codes, p.code())
+		code := p.code()
+		if missed && p.sum != nil {
+			code = p.sum.ExitBesideMissedClaim()
+		}
+		codes = append(codes, code)
 	}
 	if len(s.left) > 0 || len(s.parts) == 0 {
 		codes = append(codes, reports.ExitUnknown)
@@ -107,6 +115,7 @@ type seriesDocument struct {
 	Runs     []seriesLine `json:"runs"`
 	Left     []string     `json:"left,omitempty"`  // not begun
 	Index    string       `json:"index,omitempty"` // the page that shows all
+	Warning  string       `json:"warning,omitempty"`
 }
 
 type seriesLine struct {
@@ -122,7 +131,7 @@ type seriesLine struct {
 func (s *series) document() seriesDocument {
 	doc := seriesDocument{
 		Schema: "whitewater/series/1", What: s.what, Verdict: strings.ToLower(reports.Word(s.code())), ExitCode: s.code(), Left: s.left,
-		Runs: []seriesLine{},
+		Runs: []seriesLine{}, Warning: s.warning,
 	}
 	for _, p := range s.parts {
 		line := seriesLine{
@@ -214,6 +223,9 @@ func (s *series) text(w io.Writer) {
 	}
 	columns(w, rows)
 	fmt.Fprintf(w, "\n%s  %s: %s\n", reports.Word(s.code()), s.what, s.tally())
+	if s.warning != "" {
+		fmt.Fprintf(w, "warning  %s\n", s.warning)
+	}
 	if s.index != nil && s.index.path != "" {
 		fmt.Fprintf(w, "index  %s\n", s.index.path)
 	}
@@ -253,6 +265,9 @@ func (s *series) markdown(w io.Writer) error {
 	}
 	if len(s.left) > 0 {
 		fmt.Fprintf(&b, "\nNot begun: %d\n", len(s.left))
+	}
+	if s.warning != "" {
+		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(s.warning))
 	}
 	_, err := io.WriteString(w, b.String()+"\n")
 	return err

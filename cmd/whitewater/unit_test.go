@@ -300,6 +300,9 @@ func TestKnee(t *testing.T) {
 			t.Errorf("capacity %v: between %v and %v after %d steps", capacity, k.Met, k.Missed, len(k.Steps))
 		}
 	}
+	if k = (knee{Steps: []step{{Rate: 100, Met: true}, {Rate: 200, Unclear: true, Busy: "other programs"}}, Met: 100}); !k.done() || !k.unclear() {
+		t.Error("the search goes on although the machine is busy")
+	}
 	k = knee{Steps: []step{{Rate: 100, Unclear: true}}, Missed: 100}
 	if !k.done() || !k.unclear() {
 		t.Error("a first rate that cannot be judged must end the search")
