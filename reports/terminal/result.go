@@ -385,18 +385,3 @@ func (b *block) end() {
 	again := b.s.Reproduce.Command
 	b.row("repeat", "%s  %s", pad(again, 48), b.style.paint(fmt.Sprintf("exit %d", b.s.Exit), bold))
 }
-
-func plural(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return claims.Thousands(int64(n)) + " " + what + "s"
-}
-
-// length is how long a load lasted, without more digits than anybody needs.
-func length(d time.Duration) string {
-	if d > 0 && d < time.Second || d >= 10*time.Minute {
-		return claims.ShowDuration(d)
-	}
-	return fmt.Sprintf("%.0f s", d.Seconds())
-}
