@@ -30,7 +30,8 @@ func checkCommand(a *app) *cobra.Command {
 			"robustness tests.\n\n" +
 			"With --stream the history is read record by record, so memory use doesn't grow with its length. Only the linearizable\n" +
 			"check runs then, using the store's revisions, and the reports stay as they are. A history that is too large for\n" +
-			"--checker-memory is read in the same way, and the other checks are unknown.",
+			"--checker-memory is read in the same way, and the other checks are unknown. Without that flag, a run is read whole if the\n" +
+			"machine has enough memory.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}

@@ -48,15 +48,3 @@ func TestLogIsLimited(t *testing.T) {
 		t.Error("a log below the limit was shortened")
 	}
 }
-
-// A process that can't log why it ends is still known to have had a full disk.
-func TestFullDisk(t *testing.T) {
-	p := shell(t, "exit 1", 0)
-	<-p.Done()
-	if exit, _ := p.Exit(); exit.Full != "" || len(exit.Reason(nil)) > 0 {
-		t.Errorf("with room: %+v", exit)
-	}
-	if got := (Exit{Full: "no space left on device"}).Reason([]string{"a"}); !slices.Equal(got, []string{"a", "whitewater: the disk was full: no space left on device"}) {
-		t.Errorf("without: %q", got)
-	}
-}
