@@ -10,10 +10,12 @@ lint:
 race:
 	go test -race ./...
 
-# Every fuzz test for a while: make fuzz FUZZTIME=5m. Without a limit, Go spends up to a minute shrinking each new input.
+# Every fuzz test for a while: make fuzz FUZZTIME=5m PACKAGES=./history.
+# Without a limit, Go spends up to a minute shrinking each new input.
 FUZZTIME ?= 20s
+PACKAGES ?= ./...
 fuzz:
-	@go list -f '{{.Dir}}' ./... | while read -r dir; do \
+	@go list -f '{{.Dir}}' $(PACKAGES) | while read -r dir; do \
 		grep -ho 'func Fuzz[A-Za-z0-9_]*' "$$dir"/*_test.go 2>/dev/null | cut -c6- | while read -r name; do \
 			echo "== $$dir $$name"; \
 			(cd "$$dir" && go test -run '^$$' -fuzz "^$$name$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1x .) || exit 1; \
