@@ -2,9 +2,6 @@ package terminal
 
 import (
 	"fmt"
-	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -51,7 +48,7 @@ func (b *block) counterexample() {
 
 // operations shows those of a counterexample, and marks the one that it is about.
 func (b *block) operations(c summary.Counterexample) {
-	ops := shownOps(c)
+	ops := c.Shown(counterexampleOps)
 	rows := make([][6]string, 0, len(ops))
 	var wide [6]int
 	for _, op := range ops {
@@ -77,36 +74,6 @@ func (b *block) operations(c summary.Counterexample) {
 	if more := len(c.Ops) - len(rows); more > 0 {
 		b.line("  … and %d more %s", more, b.elsewhere())
 	}
-}
-
-// namedOp is how a sentence speaks of an operation.
-var namedOp = regexp.MustCompile(`\bop (\d+)\b`)
-
-// shownOps are the operations that there is room for: those that the sentence names, and the nearest to the accused one.
-func shownOps(c summary.Counterexample) []history.Op {
-	named := map[string]bool{}
-	for _, m := range namedOp.FindAllStringSubmatch(c.Why, counterexampleOps) {
-		named[m[1]] = true
-	}
-	accused := max(0, slices.IndexFunc(c.Ops, c.Accused))
-	distance := func(i int) int {
-		if named[strconv.Itoa(c.Ops[i].ID)] {
-			return 0
-		}
-		return 1 + max(i-accused, accused-i)
-	}
-	places := make([]int, len(c.Ops))
-	for i := range places {
-		places[i] = i
-	}
-	slices.SortStableFunc(places, func(i, j int) int { return distance(i) - distance(j) })
-	places = places[:min(len(places), counterexampleOps)]
-	slices.Sort(places)
-	ops := make([]history.Op, len(places))
-	for i, place := range places {
-		ops[i] = c.Ops[place]
-	}
-	return ops
 }
 
 // elsewhere is where everything is that has no room here: a history without a run's folder has a report only if asked.
