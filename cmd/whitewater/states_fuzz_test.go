@@ -37,8 +37,8 @@ func FuzzBisectState(f *testing.F) {
 			}
 			return
 		}
-		b.Skipped = nil // as when the releases are listed again
-		b.search = bisect.Search{Releases: []string{"3.5.0", "3.5.1", "3.5.2"}, Error: 0.05, MaxRuns: 3}
+		b.search = bisect.Search{Error: 0.05, MaxRuns: 3}
+		b.choose(nil)
 		b.say = func(string, ...any) {}
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
