@@ -100,7 +100,7 @@ var restore = Fault{
 	Proof:  "the log has fewer entries than the store's revision would need",
 	Limits: "only etcd; the tool that restores snapshots is built when it is first needed",
 	Levers: []Lever{Processes, Upkeep, Snapshots}, Least: 3, Target: at("all"), Can: reportsStatus, Patience: rollPatience,
-	Effects: does(history.Kills, history.Replaces, history.ResetsTerms), heals: 5 * time.Second,
+	Effects: does(history.Kills, history.Replaces, history.ResetsTerms), heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		_, err := fromLeader(ctx, c, func(leader history.NodeID) error {
 			hit.Count.Store(surplus(awaitAnswer(ctx, c, leader)))

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -47,11 +48,6 @@ func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {
 			}
 		}
 		return err
-	}
-	for _, id := range x.s.order {
-		if err := processes.Kill(ctx, id); err != nil {
-			return err
-		}
 	}
 	if err := x.replaceAll(ctx, file); err != nil {
 		return err
@@ -99,26 +95,39 @@ func (x snapshots) saveAll(ctx context.Context, leader history.NodeID, file stri
 	}
 }
 
-// replaceAll gives all members the snapshot's data, and keeps the evidence of the cluster that ends with that. It isn't interrupted,
+// replaceAll ends all members, keeps the evidence of their cluster, and gives them the snapshot's data. It isn't interrupted,
 // because members with old and new files would make one cluster of two histories.
 func (x snapshots) replaceAll(ctx context.Context, file string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreTimeout)
 	defer cancel()
-	eras := map[history.NodeID]history.Era{}
-	for _, id := range x.s.order {
-		n := x.s.nodes[id]
-		eras[id] = history.Era{Member: n.member.Load(), Leads: x.s.leadsOf(n), WAL: n.log()}
-		if err := x.restore(ctx, n, file); err != nil {
-			return err
-		}
+	if err := x.each(func(_ int, n *node) error { return x.s.processes().Kill(ctx, n.id) }); err != nil {
+		return err
+	}
+	eras := make([]history.Era, len(x.s.order))
+	if err := x.each(func(i int, n *node) error {
+		eras[i] = history.Era{Member: n.member.Load(), Leads: x.s.leadsOf(n), WAL: n.log()}
+		return x.restore(ctx, n, file)
+	}); err != nil {
+		return err
 	}
 	x.s.restored = x.s.spec.Since()
-	for id, era := range eras {
-		era.Until, era.Sent = x.s.restored, x.s.sent.by(id)
-		x.s.nodes[id].earlier = append(x.s.nodes[id].earlier, era)
+	for i, id := range x.s.order {
+		eras[i].Until, eras[i].Sent = x.s.restored, x.s.sent.by(id)
+		x.s.nodes[id].earlier = append(x.s.nodes[id].earlier, eras[i])
 	}
 	x.s.sent.restart()
 	return nil
+}
+
+// each does something for all members at once, because the store is down until the last one is done.
+func (x snapshots) each(do func(place int, n *node) error) error {
+	var working sync.WaitGroup
+	errs := make([]error, len(x.s.order))
+	for i, id := range x.s.order {
+		working.Go(func() { errs[i] = do(i, x.s.nodes[id]) })
+	}
+	working.Wait()
+	return errors.Join(errs...)
 }
 
 // restoreTimeout limits the time to replace the files of all members.
