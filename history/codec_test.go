@@ -251,11 +251,21 @@ func BenchmarkDecode(b *testing.B) {
 	}
 }
 
+// BenchmarkAppendRecord writes a read and a write as the default run has them, and a write of 256 bytes as benchmarks have it.
 func BenchmarkAppendRecord(b *testing.B) {
-	op := newRandom(3).op()
-	buf := make([]byte, 0, 1<<16)
-	b.ReportAllocs()
-	for b.Loop() {
-		buf = AppendRecord(buf[:0], Record{Return: &op})
+	h, err := ParseHistory(`p4 n3 [31.2995s 31.301s due=31.2994s] get r17 -> 7f3a.4.12 create=12 mod=160 version=9 rev=168 member=2305843009213693952 cluster=1152921504606846976 term=3
+p4 n3 [31.4s 31.5s] put r17 7f3a.4.13 -> ok prev=(r17 7f3a.4.12 create=12 mod=160 version=9) rev=169 member=2305843009213693952 cluster=1152921504606846976 term=3
+p4 n3 [31.6s 31.7s] put b/000017 ` + strings.Repeat("x", 256) + ` -> ok rev=170 member=2305843009213693952 cluster=1152921504606846976 term=3`)
+	if err != nil {
+		b.Fatal(err)
+	}
+	for i, name := range []string{"read", "write", "large"} {
+		b.Run(name, func(b *testing.B) {
+			buf := make([]byte, 0, 1<<16)
+			b.ReportAllocs()
+			for b.Loop() {
+				buf = AppendRecord(buf[:0], Record{Return: &h.Ops[i]})
+			}
+		})
 	}
 }

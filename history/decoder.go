@@ -133,7 +133,8 @@ func (r Request) MarshalJSON() ([]byte, error) {
 // UnmarshalJSON reads a request.
 func (r *Request) UnmarshalJSON(data []byte) error {
 	s := &jsonScanner{b: data}
-	if *r = s.request(); s.err != nil {
+	*r = Request{}
+	if s.request(r); s.err != nil {
 		return s.err
 	}
 	return nil

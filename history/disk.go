@@ -9,17 +9,17 @@ type Disk struct {
 	// Ends is when the record of the file operations was cut off; 0 = it is complete.
 	Ends time.Duration `json:"ends,omitempty"`
 	// Took is how long it took to find this out, for all members together.
-	Took time.Duration `json:"took_ns,omitempty"`
+	Took time.Duration `json:"took_ns,omitempty" text:"took"`
 	// Log says how far the write-ahead log was certain to survive, and Databases what the database contained, each from a moment on.
-	Log       []SavedLog      `json:"log"`
-	Databases []SavedDatabase `json:"databases,omitempty"`
-	Damage    []DiskDamage    `json:"damage,omitempty"`
-	Starts    []DiskStart     `json:"starts,omitempty"`
+	Log       []SavedLog      `json:"log" text:"-"`
+	Databases []SavedDatabase `json:"databases,omitempty" text:"-"`
+	Damage    []DiskDamage    `json:"damage,omitempty" text:"-"`
+	Starts    []DiskStart     `json:"starts,omitempty" text:"-"`
 }
 
 // SavedLog is the last entry that a power cut leaves in a write-ahead log.
 type SavedLog struct {
-	At    time.Duration `json:"at"`
+	At    time.Duration `json:"at" text:"-"`
 	Index uint64        `json:"index"`
 	Term  uint64        `json:"term"`
 }
@@ -27,7 +27,7 @@ type SavedLog struct {
 // SavedDatabase is what a power cut leaves in a database: the changes by all entries up to Index, as the database says, and the
 // revision of the last change.
 type SavedDatabase struct {
-	At       time.Duration `json:"at"`
+	At       time.Duration `json:"at" text:"-"`
 	Index    uint64        `json:"index"`
 	Revision int64         `json:"rev"`
 }
@@ -40,7 +40,7 @@ type DiskDamage struct {
 
 // DiskStart is what a real member did that was started, with all others, from the disks that a power cut would have left.
 type DiskStart struct {
-	At    time.Duration `json:"at"`              // the moment of the power cut
+	At    time.Duration `json:"at" text:"-"`     // the moment of the power cut
 	Op    int           `json:"op"`              // the acknowledged write that was looked for
 	Kept  bool          `json:"kept"`            // the member has it
 	Error string        `json:"error,omitempty"` // why there is no answer
@@ -68,30 +68,6 @@ func diskLines(d *Disk, of func(word string, rest func(*text))) {
 	for _, x := range d.Starts {
 		of("started", func(t *text) { t.times(x.At); writeOptions(t, &x, diskStartFields) })
 	}
-}
-
-var diskFields = []field[Disk]{
-	{"moments", func(d *Disk) slot { return (*intSlot)(&d.Moments) }},
-	{"images", func(d *Disk) slot { return (*intSlot)(&d.Images) }},
-	{"ends", func(d *Disk) slot { return (*durationSlot)(&d.Ends) }},
-	{"took", func(d *Disk) slot { return (*durationSlot)(&d.Took) }},
-}
-
-var savedLogFields = []field[SavedLog]{
-	{"index", func(x *SavedLog) slot { return (*unsignedSlot)(&x.Index) }},
-	{"term", func(x *SavedLog) slot { return (*unsignedSlot)(&x.Term) }},
-}
-
-var savedDatabaseFields = []field[SavedDatabase]{
-	{"index", func(x *SavedDatabase) slot { return (*unsignedSlot)(&x.Index) }},
-	{"rev", func(x *SavedDatabase) slot { return (*numberSlot)(&x.Revision) }},
-}
-
-var diskStartFields = []field[DiskStart]{
-	{"op", func(x *DiskStart) slot { return (*intSlot)(&x.Op) }},
-	{"kept", func(x *DiskStart) slot { return (*flagSlot)(&x.Kept) }},
-	{"error", func(x *DiskStart) slot { return (*textSlot)(&x.Error) }},
-	{"ended", func(x *DiskStart) slot { return (*flagSlot)(&x.Ended) }},
 }
 
 func (s *scanner) diskLine(h *History) {

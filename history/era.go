@@ -9,11 +9,11 @@ import (
 // Era is a member's part in a cluster that ended when the store was restored from a snapshot. The next cluster has the same data,
 // but its terms and log indexes begin again.
 type Era struct {
-	Until  time.Duration `json:"until"` // a moment between the two clusters, at which no member ran; the same for all members
+	Until  time.Duration `json:"until" text:"-"` // a moment between the two clusters, at which no member ran; the same for all members
 	Member uint64        `json:"member,omitempty"`
-	Leads  []Lead        `json:"leads,omitempty"`
-	WAL    *WAL          `json:"wal,omitempty"`
-	Sent   *Sent         `json:"sent,omitempty"`
+	Leads  []Lead        `json:"leads,omitempty" text:"-"`
+	WAL    *WAL          `json:"wal,omitempty" text:"-"`
+	Sent   *Sent         `json:"sent,omitempty" text:"-"`
 }
 
 // Cluster is the part of a history in which terms and log indexes can be compared.

@@ -77,7 +77,7 @@ func DecodeAnswer(line []byte, pending func(id int) (Request, bool)) (id int, re
 			read.Version = s.number()
 		case string(name) == "unasked":
 			s.fail("unknown member %q", name)
-		case s.resultMember(name, &res):
+		case readMember(s, name, &res, resultFields):
 			pairs = pairs || string(name) == "kvs"
 		default:
 			s.repeated(name)
@@ -128,12 +128,13 @@ func (s *jsonScanner) answered() (id int, outcome Outcome) {
 // repeated skips a member that belongs to the request.
 func (s *jsonScanner) repeated(name []byte) {
 	switch string(name) {
-	case "index", "type", "process", "node", "time", "f", "key", "end", "value", "at", "limit", "lease", "ttl", "wait",
-		"serializable", "keys_only", "count_only", "leader", "if", "then", "else":
-		s.skip()
+	case "index", "type", "process", "node", "time", "f":
 	default:
-		s.fail("unknown member %q of an answer", name)
+		if requestFields.member(name) == nil {
+			s.fail("unknown member %q of an answer", name)
+		}
 	}
+	s.skip()
 }
 
 // end wants the end of the line, and returns the first error.

@@ -88,7 +88,7 @@ type Meta struct {
 	// reads too, in a negative control; "serializable" = linearizable reads too.
 	Judge       string  `json:"judge,omitempty"`
 	Rate        float64 `json:"rate,omitempty"` // offered operations per second; 0 = closed loop
-	Open        bool    `json:"open_loop"`
+	Open        bool    `json:"open_loop" text:"open"`
 	Clients     int     `json:"clients,omitempty"`
 	Interrupted bool    `json:"interrupted,omitempty"`
 	// Client is the program that sent the load's operations; "" = Whitewater's own client. ClientFaults are its violations of
@@ -130,7 +130,7 @@ type Meta struct {
 	// client when the load ended.
 	Unsent []int64 `json:"unsent,omitempty"`
 	// Planned is the number of fault steps of the schedule; more than were recorded means that some never ran.
-	Planned int `json:"planned_faults"`
+	Planned int `json:"planned_faults" text:"planned"`
 	// ElectionTimeout is the target's, for claims stated in election timeouts.
 	ElectionTimeout time.Duration `json:"election_timeout,omitempty"`
 }

@@ -2,6 +2,7 @@ package history
 
 import (
 	"encoding/base64"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -17,9 +18,10 @@ func AppendRecord(b []byte, r Record) []byte {
 	case r.Return != nil:
 		b = appendOp(b, r.Return, types[min(r.Return.Result.Outcome, Fail)])
 	case r.Watch != nil:
-		b = appendWatch(b, r.Watch)
+		b = appendMembers(append(b, `{"type":"watch"`...), r.Watch, watchFields.members)
 	case r.Response != nil:
-		b = appendResponse(b, r.WatchID, r.Response)
+		b = strconv.AppendInt(append(b, `{"type":"response","watch":`...), int64(r.WatchID), 10)
+		b = appendMembers(b, r.Response, responseFields.members)
 	case r.Fault != nil:
 		b = appendText(b, `{"type":"info","process":"nemesis","f":`, r.Fault.Name)
 		b = appendNumber(b, `,"time":`, int64(r.Fault.Start))
@@ -87,153 +89,56 @@ func appendRequest(b []byte, r *Request) []byte {
 	b = append(b, `"f":"`...)
 	b = append(b, r.Kind.Function()...)
 	b = append(b, '"')
-	b = appendWord(b, `,"key":`, r.Key)
-	b = appendWord(b, `,"end":`, r.End)
-	switch r.Kind {
-	case Get: // "value" is what was read
-	case CAS:
-		b = appendText(b, `,"value":[`, r.Expect)
-		b = append(appendText(b, `,`, r.Value), ']')
-	case Put:
-		b = appendText(b, `,"value":`, r.Value)
-	default:
-		b = appendWord(b, `,"value":`, r.Value)
-	}
-	b = appendNumber(b, `,"at":`, r.Revision)
-	b = appendNumber(b, `,"limit":`, r.Limit)
-	b = appendNumber(b, `,"lease":`, r.Lease)
-	b = appendNumber(b, `,"ttl":`, r.TTL)
-	b = appendNumber(b, `,"wait":`, r.Wait)
-	b = appendWord(b, `,"user":`, r.User)
-	b = appendFlag(b, `,"serializable":true`, r.Serializable)
-	b = appendFlag(b, `,"keys_only":true`, r.KeysOnly)
-	b = appendFlag(b, `,"count_only":true`, r.CountOnly)
-	if r.Leader != nil {
-		b = append(appendLeader(append(b, `,"leader":{`...), r.Leader), '}')
-	}
-	if r.Options != nil {
-		b = appendValue(b, `,"options":`, r.Options)
-	}
-	if len(r.If) > 0 {
-		b = appendList(append(b, `,"if":`...), r.If, appendCompare)
-	}
-	if len(r.Then) > 0 {
-		b = appendList(append(b, `,"then":`...), r.Then, appendRequest)
-	}
-	if len(r.Else) > 0 {
-		b = appendList(append(b, `,"else":`...), r.Else, appendRequest)
-	}
-	return b
+	return appendMembers(b, r, requestFields.members)
 }
 
-func appendCompare(b []byte, c *Compare) []byte {
-	b = appendText(b, `"key":`, c.Key)
-	b = appendWord(b, `,"end":`, c.End)
-	b = appendText(b, `,"target":`, c.Target)
-	b = appendText(b, `,"op":`, c.Op)
-	b = appendWord(b, `,"value":`, c.Value)
-	return appendNumber(b, `,"number":`, c.Number)
+// appendOperands appends what a request writes. A get has none, because its "value" is what was read.
+func appendOperands(b []byte, prefix string, r *Request) []byte {
+	switch {
+	case r.Kind == CAS:
+		b = appendText(append(b, prefix...), "[", r.Expect)
+		return append(appendText(b, ",", r.Value), ']')
+	case r.Kind == Put, r.Kind != Get && r.Value != "":
+		return appendText(b, prefix, r.Value)
+	}
+	return b
 }
 
 // appendResult appends the result's members, each with its comma. A get's answer is its value; null if there is none.
 func appendResult(b []byte, req *Request, r *Result) []byte {
-	switch {
-	case req.Kind == Get && r.Outcome == OK && len(r.KVs) == 0:
+	members := resultFields.members
+	switch read := req.Kind == Get && r.Outcome == OK; {
+	case read && len(r.KVs) == 0:
 		b = append(b, `,"value":null`...)
-	case req.Kind == Get && r.Outcome == OK && len(r.KVs) == 1 && r.KVs[0].Key == req.Key && r.KVs[0].Lease == 0:
-		b = appendText(b, `,"value":`, r.KVs[0].Value)
-		b = appendNumber(b, `,"create":`, r.KVs[0].Create)
-		b = appendNumber(b, `,"mod":`, r.KVs[0].Mod)
-		b = appendNumber(b, `,"version":`, r.KVs[0].Version)
-	case len(r.KVs) > 0:
-		b = appendList(append(b, `,"kvs":`...), r.KVs, appendPair)
+	case read && len(r.KVs) == 1 && r.KVs[0].Key == req.Key && r.KVs[0].Lease == 0:
+		b = appendMembers(b, &r.KVs[0], pairFields.members[1:]) // without the key
+		members = members[1:]
 	}
-	if len(r.Prev) > 0 {
-		b = appendList(append(b, `,"prev":`...), r.Prev, appendPair)
-	}
-	b = appendFlag(b, `,"won":true`, r.Succeeded)
-	b = appendFlag(b, `,"more":true`, r.More)
-	b = appendNumber(b, `,"count":`, r.Count)
-	b = appendNumber(b, `,"deleted":`, r.Deleted)
-	b = appendNumber(b, `,"granted_lease":`, r.Lease)
-	b = appendNumber(b, `,"ttl_left":`, r.TTL)
-	b = appendNumber(b, `,"ttl_granted":`, r.Granted)
-	b = appendWord(b, `,"holder":`, r.Key)
-	if r.Leader != nil {
-		b = append(appendLeader(append(b, `,"leader_key":{`...), r.Leader), '}')
-	}
-	if len(r.Keys) > 0 {
-		b = append(b, `,"keys":`...)
-		for i, key := range r.Keys {
-			b = appendText(b, separator(i), key)
-		}
-		b = append(b, ']')
-	}
-	b = appendHeader(b, r.Header)
-	b = appendFlag(b, `,"unasked":true`, r.Unasked)
-	b = appendWord(b, `,"error":`, r.Error)
-	if len(r.Responses) > 0 {
-		b = append(b, `,"responses":`...)
-		for i := range r.Responses {
-			b = append(appendAnswer(append(b, separator(i)...), &r.Responses[i]), '}')
-		}
-		b = append(b, ']')
-	}
-	return b
+	return appendMembers(b, r, members)
 }
 
-// appendAnswer appends one answer of a transaction, with its opening brace. An outcome that is not set is left out.
+// appendAnswer appends one answer of a transaction. An outcome that is not set is left out. The request is not beside its answer in the
+// line, so a get has no short form.
 func appendAnswer(b []byte, r *Result) []byte {
 	start := len(b)
 	if r.Outcome != Unknown {
 		b = appendText(b, `,"type":`, types[min(r.Outcome, Fail)])
 	}
-	// The request is not beside its answer in the line, so no short form of a get's.
-	if b = appendResult(b, &Request{Kind: Range}, r); len(b) == start {
-		return append(b, '{')
+	return enclose(appendMembers(b, r, resultFields.members), start)
+}
+
+func appendPair(b []byte, kv *KV) []byte { return appendObject(b, kv, pairFields) }
+
+func appendEvent(b []byte, e *Event) []byte {
+	name := `{"put":`
+	if e.Delete {
+		name = `{"delete":`
 	}
-	b[start] = '{'
-	return b
-}
-
-func appendHeader(b []byte, h Header) []byte {
-	b = appendNumber(b, `,"rev":`, h.Revision)
-	b = appendUnsigned(b, `,"term":`, h.Term)
-	b = appendUnsigned(b, `,"member":`, h.Member)
-	return appendUnsigned(b, `,"cluster":`, h.Cluster)
-}
-
-func appendPair(b []byte, kv *KV) []byte {
-	b = appendText(b, `"key":`, kv.Key)
-	b = appendText(b, `,"value":`, kv.Value)
-	b = appendNumber(b, `,"create":`, kv.Create)
-	b = appendNumber(b, `,"mod":`, kv.Mod)
-	b = appendNumber(b, `,"version":`, kv.Version)
-	return appendNumber(b, `,"lease":`, kv.Lease)
-}
-
-func appendLeader(b []byte, k *LeaderKey) []byte {
-	b = appendText(b, `"name":`, k.Name)
-	b = appendText(b, `,"key":`, k.Key)
-	b = appendNumber(b, `,"rev":`, k.Rev)
-	return appendNumber(b, `,"lease":`, k.Lease)
-}
-
-// appendList appends objects whose members each appends.
-func appendList[T any](b []byte, list []T, each func([]byte, *T) []byte) []byte {
-	for i := range list {
-		b = append(b, separator(i)...)
-		b = append(b, '{')
-		b = append(each(b, &list[i]), '}')
+	b = appendPair(append(b, name...), &e.KV)
+	if e.Prev != nil {
+		b = appendPair(append(b, `,"prev":`...), e.Prev)
 	}
-	return append(b, ']')
-}
-
-func separator(i int) string {
-	if i == 0 {
-		return "["
-	}
-	return ","
+	return append(b, '}')
 }
 
 func appendNumber(b []byte, name string, n int64) []byte {
@@ -243,30 +148,12 @@ func appendNumber(b []byte, name string, n int64) []byte {
 	return strconv.AppendInt(append(b, name...), n, 10)
 }
 
-func appendUnsigned(b []byte, name string, n uint64) []byte {
-	if n == 0 {
-		return b
-	}
-	return strconv.AppendUint(append(b, name...), n, 10)
-}
-
-func appendFlag(b []byte, member string, set bool) []byte {
-	if !set {
-		return b
-	}
-	return append(b, member...)
-}
-
-func appendWord(b []byte, name, text string) []byte {
-	if text == "" {
-		return b
-	}
-	return appendText(b, name, text)
-}
-
 // appendText appends a string. Bytes that are no UTF-8 cannot be in JSON: they become {"base64":"…"}.
 func appendText(b []byte, name, text string) []byte {
 	b = append(b, name...)
+	if quoted := append(append(b, '"'), text...); printable(quoted[len(b)+1:]) {
+		return append(quoted, '"')
+	}
 	if !utf8.ValidString(text) {
 		b = append(b, `{"base64":"`...)
 		b = base64.StdEncoding.AppendEncode(b, []byte(text))
@@ -286,6 +173,24 @@ func appendText(b []byte, name, text string) []byte {
 		}
 	}
 	return append(append(b, text[from:]...), '"')
+}
+
+// printable reports whether a string is ASCII that needs no escapes, as nearly all are. It looks at eight bytes at once, like plainBytes.
+func printable(text []byte) bool {
+	const ones, high = 0x0101010101010101, 0x8080808080808080
+	for ; len(text) >= 8; text = text[8:] {
+		x := binary.LittleEndian.Uint64(text)
+		quote, slash := x^'"'*ones, x^'\\'*ones
+		if ((quote-ones)|(slash-ones)|(x-' '*ones)|(x+ones)|x)&high != 0 {
+			return false
+		}
+	}
+	for _, c := range text {
+		if c < ' ' || c == '"' || c == '\\' || c >= 0x7f {
+			return false
+		}
+	}
+	return true
 }
 
 const hex = "0123456789abcdef"

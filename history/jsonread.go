@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"strings"
 	"time"
 )
@@ -108,11 +109,11 @@ func (s *jsonScanner) op(kind string) *Op {
 			read.Version = s.number()
 		case "value":
 			if null = s.null(); !null {
-				s.value(&op.Request)
+				s.operands(&op.Request)
 			}
 		default:
 			f = f || string(name) == "f"
-			if !s.requestMember(name, &op.Request) && !s.resultMember(name, &op.Result) {
+			if !s.requestMember(name, &op.Request) && !readMember(s, name, &op.Result, resultFields) {
 				s.fail("unknown member %q", name)
 			}
 		}
@@ -158,8 +159,8 @@ func (s *jsonScanner) stage() Stage {
 	return Load
 }
 
-// value reads what is written; of a CAS, the pair of what is expected and what is written.
-func (s *jsonScanner) value(r *Request) {
+// operands reads what is written; of a CAS, the pair of what is expected and what is written.
+func (s *jsonScanner) operands(r *Request) {
 	if s.next() != '[' {
 		r.Value = s.text()
 		return
@@ -179,62 +180,24 @@ func (s *jsonScanner) value(r *Request) {
 
 // requestMember reads the value of a request's member, if the name is one's.
 func (s *jsonScanner) requestMember(name []byte, r *Request) bool {
-	switch string(name) {
-	case "f":
+	if string(name) == "f" {
 		r.Kind = s.function()
-	case "key":
-		r.Key = s.name()
-	case "end":
-		r.End = s.name()
-	case "value":
-		s.value(r)
-	case "at":
-		r.Revision = s.number()
-	case "limit":
-		r.Limit = s.number()
-	case "lease":
-		r.Lease = s.number()
-	case "ttl":
-		r.TTL = s.number()
-	case "wait":
-		r.Wait = s.number()
-	case "user":
-		r.User = s.name()
-	case "serializable":
-		r.Serializable = s.flag()
-	case "keys_only":
-		r.KeysOnly = s.flag()
-	case "count_only":
-		r.CountOnly = s.flag()
-	case "leader":
-		r.Leader = s.leader()
-	case "options":
-		r.Options = unmarshal[Options](s)
-	case "if":
-		s.array(func() { r.If = append(r.If, s.compare()) })
-	case "then":
-		s.array(func() { r.Then = append(r.Then, s.request()) })
-	case "else":
-		s.array(func() { r.Else = append(r.Else, s.request()) })
-	default:
-		return false
+		return true
 	}
-	return true
+	return readMember(s, name, r, requestFields)
 }
 
-func (s *jsonScanner) request() Request {
-	var r Request
+func (s *jsonScanner) request(r *Request) {
 	f := false
 	s.object(func(name []byte) {
 		f = f || string(name) == "f"
-		if !s.requestMember(name, &r) {
+		if !s.requestMember(name, r) {
 			s.fail("unknown member %q of a request", name)
 		}
 	})
 	if !f {
 		s.fail("a request without %q", "f")
 	}
-	return r
 }
 
 func (s *jsonScanner) function() Kind {
@@ -252,25 +215,77 @@ func (s *jsonScanner) function() Kind {
 	return Get
 }
 
-func (s *jsonScanner) compare() Compare {
-	var c Compare
+// answer reads one answer of a transaction.
+func (s *jsonScanner) answer(r *Result) {
 	s.object(func(name []byte) {
-		switch string(name) {
-		case "key":
-			c.Key = s.name()
-		case "end":
-			c.End = s.name()
-		case "target":
-			c.Target = s.name()
-		case "op":
-			c.Op = s.name()
-		case "value":
-			c.Value = s.text()
-		case "number":
-			c.Number = s.number()
-		default:
-			s.fail("unknown member %q of a condition", name)
+		if string(name) == "type" {
+			r.Outcome = outcomeOf(s.name())
+		} else if !readMember(s, name, r, resultFields) {
+			s.fail("unknown member %q of a response", name)
 		}
 	})
-	return c
+}
+
+func (s *jsonScanner) pair(kv *KV) { readObject(s, kv, pairFields, "a pair") }
+
+func (s *jsonScanner) watch() *Watch {
+	w := &Watch{Resumes: -1}
+	s.object(func(name []byte) {
+		if string(name) == "type" {
+			s.skip()
+		} else if !readMember(s, name, w, watchFields) {
+			s.fail("unknown member %q of a watch", name)
+		}
+	})
+	return w
+}
+
+func (s *jsonScanner) response() (r *WatchResponse, watch int) {
+	r = s.arena.response()
+	s.object(func(name []byte) {
+		switch {
+		case string(name) == "type":
+			s.skip()
+		case string(name) == "watch":
+			watch = int(s.number())
+		case !readMember(s, name, r, responseFields):
+			s.fail("unknown member %q of a response", name)
+		}
+	})
+	return r, watch
+}
+
+func (s *jsonScanner) events() (events []Event) {
+	s.next()
+	text, known := s.b[s.at:], &heard{}
+	if s.arena != nil {
+		known = s.arena.remembered(text)
+	}
+	if len(known.text) > 0 && bytes.HasPrefix(text, known.text) {
+		s.at += len(known.text)
+		return known.events
+	}
+	s.array(func() {
+		events = s.arena.event(events, Event{})
+		s.event(&events[len(events)-1])
+	})
+	if text = text[:len(text)-len(s.b)+s.at]; s.err == nil && s.arena != nil && len(text) < blockBytes {
+		known.text, known.events = append(known.text[:0], text...), events
+	}
+	return events
+}
+
+func (s *jsonScanner) event(e *Event) {
+	s.object(func(name []byte) {
+		switch string(name) {
+		case "put", "delete":
+			e.Delete = string(name) == "delete"
+			s.pair(&e.KV)
+		case "prev":
+			e.Prev = &KV{}
+			s.pair(e.Prev)
+		default:
+			s.fail("unknown member %q of an event", name)
+		}
+	})
 }

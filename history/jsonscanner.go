@@ -62,42 +62,61 @@ func (s *jsonScanner) found() string {
 
 // object calls each for every member, with its name; each must read the value.
 func (s *jsonScanner) object(each func(name []byte)) {
-	s.list('{', '}', func() {
-		name := s.bytes()
-		if s.expect(':') {
+	for more := s.open('{', '}'); more; more = s.more('}') {
+		if name, ok := s.memberName(); ok {
 			each(name)
 		}
-	})
+	}
+}
+
+// memberName reads a name with its colon.
+func (s *jsonScanner) memberName() (name []byte, ok bool) {
+	if rest := s.b[s.at:]; len(rest) > 0 && rest[0] == '"' { // as we write it
+		if end := 1 + plainBytes(rest[1:]); end+1 < len(rest) && rest[end] == '"' && rest[end+1] == ':' {
+			s.at += end + 2
+			return rest[1:end], true
+		}
+	}
+	name = s.bytes()
+	return name, s.expect(':')
 }
 
 // array calls each for every element, which must read it.
-func (s *jsonScanner) array(each func()) { s.list('[', ']', each) }
+func (s *jsonScanner) array(each func()) {
+	for more := s.open('[', ']'); more; more = s.more(']') {
+		each()
+	}
+}
 
-func (s *jsonScanner) list(open, end byte, each func()) {
-	if !s.expect(open) {
-		return
+// open reads the beginning of an object or array, and reports whether something is in it.
+func (s *jsonScanner) open(begin, end byte) bool {
+	if !s.expect(begin) {
+		return false
 	}
 	// A request in a request is an object in a list.
-	if s.depth++; s.depth > 2*deepest+4 {
-		s.fail("nested more than %d deep", s.depth-1)
+	if s.depth >= 2*deepest+4 {
+		s.fail("nested more than %d deep", s.depth)
+		return false
 	}
 	if s.next() == end {
 		s.at++
-		s.depth--
-		return
+		return false
 	}
-	for s.err == nil {
-		if each(); s.stop {
-			break
-		}
-		if s.err == nil && s.next() == ',' {
-			s.at++
-			continue
-		}
+	s.depth++
+	return true
+}
+
+// more reads a comma, or the end of an object or array, and reports whether it was a comma.
+func (s *jsonScanner) more(end byte) bool {
+	if !s.stop && s.err == nil && s.next() == ',' {
+		s.at++
+		return true
+	}
+	if !s.stop {
 		s.expect(end)
-		break
 	}
 	s.depth--
+	return false
 }
 
 // bytes is a string's contents: part of the line where nothing was escaped.
@@ -108,7 +127,7 @@ func (s *jsonScanner) bytes() []byte {
 	start := s.at
 	s.at += plainBytes(s.b[s.at:])
 	if s.at == len(s.b) {
-		s.fail("a string that does not end")
+		s.fail("unterminated string")
 		return nil
 	}
 	switch s.b[s.at] {
@@ -148,7 +167,7 @@ func (s *jsonScanner) escaped(start int) []byte {
 	}
 	if s.at >= len(s.b) {
 		s.at = len(s.b)
-		s.fail("a string that does not end")
+		s.fail("unterminated string")
 		return nil
 	}
 	s.at++
@@ -271,7 +290,7 @@ func (s *jsonScanner) unsigned() uint64 {
 	word := s.literal()
 	n, err := strconv.ParseUint(string(word), 10, 64)
 	if err != nil && s.err == nil {
-		s.fail("expected a whole number, not negative, found %q", word)
+		s.fail("expected a non-negative integer, found %q", word)
 	}
 	return n
 }

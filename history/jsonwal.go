@@ -45,26 +45,7 @@ func (w *WAL) UnmarshalJSON(data []byte) error {
 
 func (s *jsonScanner) wal() *WAL {
 	w := &WAL{}
-	s.object(func(name []byte) {
-		switch string(name) {
-		case "first":
-			w.First = s.unsigned()
-		case "commit":
-			w.Commit = s.unsigned()
-		case "term":
-			w.Term = s.unsigned()
-		case "States":
-			if !s.null() {
-				s.array(func() { w.States = append(w.States, s.hardState()) })
-			}
-		case "Entries":
-			if !s.null() {
-				w.Entries = s.entries(w.Entries)
-			}
-		default:
-			s.skip()
-		}
-	})
+	readObject(s, w, walFields, "")
 	return w
 }
 
@@ -72,47 +53,6 @@ func (s *jsonScanner) wal() *WAL {
 func (s *jsonScanner) entries(list []Entry) []Entry {
 	a := cmp.Or(s.arena, &arena{})
 	a.entries = a.entries[:0]
-	s.array(func() { a.entries = append(a.entries, s.entry()) })
+	s.array(func() { readObject(s, grow(&a.entries), entryFields, "") })
 	return append(list, a.entries...)
-}
-
-func (s *jsonScanner) hardState() HardState {
-	var h HardState
-	s.object(func(name []byte) {
-		switch string(name) {
-		case "term":
-			h.Term = s.unsigned()
-		case "vote":
-			h.Vote = s.unsigned()
-		case "commit":
-			h.Commit = s.unsigned()
-		default:
-			s.skip()
-		}
-	})
-	return h
-}
-
-func (s *jsonScanner) entry() Entry {
-	var e Entry
-	s.object(func(name []byte) {
-		switch string(name) {
-		case "index":
-			e.Index = s.unsigned()
-		case "term":
-			e.Term = s.unsigned()
-		case "digest":
-			e.Digest = s.unsigned()
-		case "proposer":
-			e.Proposer = s.unsigned()
-		case "request":
-			if !s.null() {
-				e.Request = s.arena.request()
-				*e.Request = s.request()
-			}
-		default:
-			s.skip()
-		}
-	})
-	return e
 }

@@ -21,20 +21,6 @@ type Options struct {
 	Physical  bool   `json:"physical,omitempty"`   // Compact: answer when the old revisions have been removed
 }
 
-// optionFields are the names of the options in the text form.
-var optionFields = []field[Options]{
-	{"sort", func(o *Options) slot { return (*textSlot)(&o.Sort) }},
-	{"no-order", func(o *Options) slot { return (*flagSlot)(&o.NoOrder) }},
-	{"min-mod", func(o *Options) slot { return (*numberSlot)(&o.MinMod) }},
-	{"max-mod", func(o *Options) slot { return (*numberSlot)(&o.MaxMod) }},
-	{"min-create", func(o *Options) slot { return (*numberSlot)(&o.MinCreate) }},
-	{"max-create", func(o *Options) slot { return (*numberSlot)(&o.MaxCreate) }},
-	{"stream", func(o *Options) slot { return (*flagSlot)(&o.Stream) }},
-	{"keep-lease", func(o *Options) slot { return (*flagSlot)(&o.KeepLease) }},
-	{"no-prev", func(o *Options) slot { return (*flagSlot)(&o.NoPrev) }},
-	{"physical", func(o *Options) slot { return (*flagSlot)(&o.Physical) }},
-}
-
 // Option returns the request's options, which are all zero if it has none.
 func (r *Request) Option() Options {
 	if r.Options == nil {

@@ -10,7 +10,8 @@ type random struct{ *rand.Rand }
 
 // words holds every string that a codec could take for something else.
 var words = []string{"x", "y", "k17", "", "ok", "lost", "absent", "won", "more", "unasked", "fail", "unknown", "null", "two words", `q"uo\te`,
-	"a=b", "->", "a->b", "(x 1)", "{}", ";", "#", "\x00", "\xff\xfe", "line\nbreak", "naïve ✓", "12", "-1", "0x10", "true", "rev", "rev=1", "\u2028", "\x7f", " "}
+	"a=b", "->", "a->b", "(x 1)", "{}", ";", "#", "\x00", "\xff\xfe", "line\nbreak", "naïve ✓", "12", "-1", "0x10", "true", "rev", "rev=1", "\u2028", "\x7f", " ",
+	"longer than eight bytes", "eight by\"tes, twice", "1234567\\89abcdef", "1234\x7f56789", "1234\n56789", "1234\xff56789"}
 
 func (r random) word() string { return words[r.IntN(len(words))] }
 func (r random) maybe() bool  { return r.IntN(4) == 0 }

@@ -54,16 +54,15 @@ func (e *Event) Same(other *Event) bool {
 
 // Fault is one fault as carried out: planned, injected, checked for effect, healed.
 type Fault struct {
-	ID     int           `json:"id"`
-	Step   string        `json:"step"` // the schedule's line: "at 8s for 2s kill leader"
-	Name   string        `json:"name"`
-	Target string        `json:"target"` // as planned: "leader"
+	ID     int           `json:"id" text:"-"`
+	Name   string        `json:"name" text:"-"`
+	Target string        `json:"target" text:"-"` // as planned: "leader"
+	Nodes  []NodeID      `json:"nodes"`           // as resolved
 	Shape  string        `json:"shape,omitempty"`
-	Nodes  []NodeID      `json:"nodes"` // as resolved
-	Start  time.Duration `json:"start"` // injection begins
-	Active time.Duration `json:"active"`
-	Heal   time.Duration `json:"heal"` // healing begins
-	End    time.Duration `json:"end"`  // healing is done
+	Start  time.Duration `json:"start" text:"-"` // injection begins
+	Active time.Duration `json:"active" text:"-"`
+	Heal   time.Duration `json:"heal" text:"-"` // healing begins
+	End    time.Duration `json:"end" text:"-"`  // healing is done
 	// Effects are what the fault does, as it declares. Does and MayDo also know the faults that declare nothing.
 	Effects []Effect `json:"effects,omitempty"`
 	// TookEffect is set when the fault saw its own effect; Evidence says what it saw.
@@ -73,21 +72,22 @@ type Fault struct {
 	Beside       bool     `json:"beside,omitempty"` // routine work that may fail because of other faults
 	LeaderBefore NodeID   `json:"leader_before,omitempty"`
 	TermBefore   uint64   `json:"term_before,omitempty"`
+	Step         string   `json:"step"` // the schedule's line: "at 8s for 2s kill leader"
 }
 
 // Status is what a member said of itself at one moment, or that it said nothing.
 type Status struct {
-	At       time.Duration `json:"at"`
-	Node     NodeID        `json:"node"`
-	Up       bool          `json:"up"`    // it answered
-	State    string        `json:"state"` // as the supervisor knows: "running", "paused", "killed", "stopped", "exited"
+	At       time.Duration `json:"at" text:"-"`
+	Node     NodeID        `json:"node" text:"-"`
+	Up       bool          `json:"up" text:"-"`    // it answered
+	State    string        `json:"state" text:"-"` // as the supervisor knows: "running", "paused", "killed", "stopped", "exited"
 	Member   uint64        `json:"member,omitempty"`
 	Leader   NodeID        `json:"leader,omitempty"` // the leader that it knows; "" = none
 	Term     uint64        `json:"term,omitempty"`
 	Index    uint64        `json:"index,omitempty"`   // raft index
 	Applied  uint64        `json:"applied,omitempty"` // raft applied index
 	Revision int64         `json:"rev,omitempty"`
-	DBBytes  int64         `json:"db_bytes,omitempty"`
+	DBBytes  int64         `json:"db_bytes,omitempty" text:"db"`
 	Errors   []string      `json:"errors,omitempty"` // alarms
 }
 
@@ -106,33 +106,33 @@ type Message struct {
 
 // Evidence is what was read from one member's files and from the member itself after the run.
 type Evidence struct {
-	Node     NodeID     `json:"node"`
+	Node     NodeID     `json:"node" text:"-"`
 	Member   uint64     `json:"member,omitempty"`
 	Restarts int        `json:"restarts,omitempty"`
-	Crashes  []LogLine  `json:"crashes,omitempty"` // panics, fatal errors, Go runtime errors, data races
-	Leads    []Lead     `json:"leads,omitempty"`   // "became leader at term" in its log
+	Crashes  []LogLine  `json:"crashes,omitempty" text:"-"` // panics, fatal errors, Go runtime errors, data races
+	Leads    []Lead     `json:"leads,omitempty" text:"-"`   // "became leader at term" in its log
 	Hash     *HashKV    `json:"hash,omitempty"`
-	WAL      *WAL       `json:"wal,omitempty"`
-	Exits    []Exit     `json:"exits,omitempty"` // ends of its process that were not requested
-	Notes    []string   `json:"notes,omitempty"` // what could not be read, and why
-	Snaps    []Snapshot `json:"snapshots,omitempty"`
-	Sent     *Sent      `json:"sent,omitempty"` // nil = its messages to other members couldn't be read
+	WAL      *WAL       `json:"wal,omitempty" text:"-"`
+	Exits    []Exit     `json:"exits,omitempty" text:"-"` // ends of its process that were not requested
+	Notes    []string   `json:"notes,omitempty"`          // what could not be read, and why
+	Snaps    []Snapshot `json:"snapshots,omitempty" text:"-"`
+	Sent     *Sent      `json:"sent,omitempty" text:"-"` // nil = its messages to other members couldn't be read
 	// Disk says what power cuts would have left. nil = the member's file operations weren't recorded.
-	Disk *Disk `json:"disk,omitempty"`
+	Disk *Disk `json:"disk,omitempty" text:"-"`
 	// Earlier has the member's part in each cluster that a restore has ended, oldest first. Leads, WAL, and Sent are about the last cluster.
-	Earlier []Era `json:"earlier,omitempty"`
+	Earlier []Era `json:"earlier,omitempty" text:"-"`
 }
 
 // Sent is what a member's messages to the other members say.
 type Sent struct {
 	Messages int    `json:"messages"`
-	Leads    []Lead `json:"leads,omitempty"` // the first message in each term that only a leader sends
-	Votes    []Vote `json:"votes,omitempty"` // that it gave to others
+	Leads    []Lead `json:"leads,omitempty" text:"-"` // the first message in each term that only a leader sends
+	Votes    []Vote `json:"votes,omitempty" text:"-"` // that it gave to others
 	Commits  int    `json:"commits,omitempty"`
 	// Weakest is the commit that the fewest members had in their logs when the member, as leader, announced it.
-	Weakest *Commit `json:"weakest,omitempty"`
+	Weakest *Commit `json:"weakest,omitempty" text:"-"`
 	// Away are the times in which the member wasn't part of the cluster.
-	Away []Away `json:"away,omitempty"`
+	Away []Away `json:"away,omitempty" text:"-"`
 }
 
 // Away is a time in which a member had been removed from the cluster. Changes of the members take effect between a request and its
@@ -146,14 +146,14 @@ type Away struct {
 
 // Vote is a vote for another member.
 type Vote struct {
-	At   time.Duration `json:"at"`
+	At   time.Duration `json:"at" text:"-"`
 	Term uint64        `json:"term"`
 	For  NodeID        `json:"for"`
 }
 
 // Commit is a leader's statement that all entries up to an index are committed.
 type Commit struct {
-	At      time.Duration `json:"at"`
+	At      time.Duration `json:"at" text:"-"`
 	Term    uint64        `json:"term"`
 	Index   uint64        `json:"index"`
 	Members int           `json:"members"` // that had acknowledged the entry, with the leader
@@ -161,22 +161,22 @@ type Commit struct {
 
 // LogLine is a line of a member's log that says more than routine.
 type LogLine struct {
-	At    time.Duration `json:"at"`
-	Class string        `json:"class"` // "panic", "fatal", "runtime", "race"
-	Line  string        `json:"line"`
+	At    time.Duration `json:"at" text:"-"`
+	Class string        `json:"class" text:"-"` // "panic", "fatal", "runtime", "race"
+	Line  string        `json:"line" text:"-"`
 	No    int           `json:"no"` // line number in the log
 }
 
 // Lead is a member's own word that it became leader.
 type Lead struct {
-	At   time.Duration `json:"at"`
+	At   time.Duration `json:"at" text:"-"`
 	Term uint64        `json:"term"`
 }
 
 // Exit is the end of a member's process.
 type Exit struct {
-	At     time.Duration `json:"at"`
-	Status string        `json:"status"`
+	At     time.Duration `json:"at" text:"-"`
+	Status string        `json:"status" text:"-"`
 	Tail   []string      `json:"tail"` // the last lines of its log
 }
 
@@ -195,11 +195,11 @@ type Snapshot struct {
 
 // WAL is a member's write-ahead log, decoded.
 type WAL struct {
-	First   uint64 `json:"first"` // index of the first entry still there
-	Commit  uint64 `json:"commit"`
-	Term    uint64 `json:"term"`
-	States  []HardState
-	Entries []Entry
+	First   uint64      `json:"first"` // index of the first entry still there
+	Commit  uint64      `json:"commit"`
+	Term    uint64      `json:"term"`
+	States  []HardState `text:"-"`
+	Entries []Entry     `text:"-"`
 }
 
 // HardState is a raft hard state as it was saved, in order.
@@ -213,8 +213,8 @@ type HardState struct {
 type Entry struct {
 	Index   uint64   `json:"index"`
 	Term    uint64   `json:"term"`
-	Digest  uint64   `json:"digest"`            // of the entry's bytes and type
-	Request *Request `json:"request,omitempty"` // what it asks of the store, if it does
+	Digest  uint64   `json:"digest"`                     // of the entry's bytes and type
+	Request *Request `json:"request,omitempty" text:"-"` // what it asks of the store, if it does
 	// Proposer is the low 16 bits of the id of the member that was asked, which passed the request to the leader; 0 = not known.
 	Proposer uint64 `json:"proposer,omitempty"`
 }

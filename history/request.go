@@ -32,12 +32,12 @@ const (
 
 // Compare is one condition of a transaction.
 type Compare struct {
-	Key    string `json:"key"`
-	End    string `json:"end,omitempty"` // the condition holds for every key of the range; without any, for an absent one
-	Target string `json:"target"`        // "value", "version", "mod", "create", "lease"
-	Op     string `json:"op"`            // "=", "!=", "<", ">"
-	Value  string `json:"value,omitempty"`
-	Number int64  `json:"number,omitempty"`
+	Key    string `json:"key" text:"-"`
+	End    string `json:"end,omitempty"`   // the condition holds for every key of the range; without any, for an absent one
+	Target string `json:"target" text:"-"` // "value", "version", "mod", "create", "lease"
+	Op     string `json:"op" text:"-"`     // "=", "!=", "<", ">"
+	Value  string `json:"value,omitempty" text:"-"`
+	Number int64  `json:"number,omitempty" text:"-"`
 }
 
 // LeaderKey identifies a won election, as etcd's election service does.
@@ -115,8 +115,8 @@ type Header struct {
 
 // KV is a key with its value and its place in the store's history.
 type KV struct {
-	Key     string `json:"key"`
-	Value   string `json:"value"`
+	Key     string `json:"key" text:"-"`
+	Value   string `json:"value" text:"-"`
 	Create  int64  `json:"create,omitempty"` // revision of its creation
 	Mod     int64  `json:"mod,omitempty"`    // revision of its last change
 	Version int64  `json:"version,omitempty"`

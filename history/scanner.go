@@ -140,7 +140,7 @@ func (s *scanner) word(what string) string {
 func (s *scanner) quoted() string {
 	prefix, err := strconv.QuotedPrefix(s.line[s.at:])
 	if err != nil {
-		s.fail("a quoted string that does not end, or holds a bad escape: %s", s.rest())
+		s.fail("unterminated string, or a bad escape in it: %s", s.rest())
 		return ""
 	}
 	text, err := strconv.Unquote(prefix)
@@ -168,7 +168,7 @@ func (s *scanner) unsigned(what string) uint64 {
 	n, err := strconv.ParseUint(word, 0, 64)
 	if err != nil {
 		s.at = min(start, s.at)
-		s.fail("expected %s (a whole number, not negative), found %q", what, word)
+		s.fail("expected %s (a non-negative integer), found %q", what, word)
 	}
 	return n
 }

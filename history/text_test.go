@@ -7,7 +7,7 @@ import (
 )
 
 // Every line here is the canonical form of what it says: parsed and written again, it is the same.
-const golden = `meta workload=register nodes=(n1 n2 n3) seed=7 epoch=2026-11-22T06:15:00Z judge=linearizable rate=2000 open clients=30 untimed load-start=1s unsent=(0 3) planned=2 election-timeout=1s
+const golden = `meta run=r1 scenario=calm workload=register target=etcd version=3.7.3 nodes=(n1 n2 n3) seed=7 epoch=2026-11-22T06:15:00Z consistency=l judge=linearizable rate=2000 open clients=30 interrupted client=etcdctl client-faults=("it ended") client-notes=(slow) client-cpu=2s generators=2 lost-generators=(1) clock-error=1ms front=gateway detour=ssh settings=(a) lossy untimed incomplete="a gap" load-start=1s load-end=9s healed=10s converged=11s final-start=12s final-end=13s unsent=(0 3) planned=2 election-timeout=1s
 p1 n1 [1ms 2ms] get x -> 3 mod=5 rev=7
 p1 n1 [3ms 4ms] get x -> absent rev=7
 p1 n1 [5ms 6ms due=2ms] get x serializable -> 3 create=2 mod=5 version=3 lease=9 rev=7 member=81 cluster=9 term=2
@@ -43,23 +43,42 @@ p4 n1 [54ms 55ms] leader chair -> ok (chair/4d again create=15 mod=16 version=2 
 p4 n1 [55ms 56ms] append x "7 " lease=9 -> ok prev=(x "6 " mod=2) rev=17
 p5 n1 [55ms 2s] txn then {append x ""; get x} -> unknown deadline exceeded
 p9 n3 [56ms 57ms probe] get x -> 4 mod=12 rev=12
+p6 n1 [58ms 59ms] range a b user=u1:secret sort=value no-order max-mod=9 min-create=2 -> ok unasked
+p6 n1 [60ms 61ms] delete a no-prev -> ok
+p6 n1 [62ms 63ms] pause 5ms -> ok
 watch 0 n1 [1ms 10s] observer end="\x00" start=1 prev-kv progress compacted=4
 response 0 [2ms] rev=1 created
 response 0 [5ms] rev=7 member=81 put (x 1 create=7 mod=7 version=1) delete (y "" mod=7) prev (y 3 mod=2)
 response 0 [6ms] rev=7 progress
-watch 1 n1 [1ms 10s] load key=a resumes=0 error="watcher was cancelled"
+watch 1 n1 [1ms 10s] load key=a fragment no-put no-delete needs-leader stream=2 resumes=0 user=u1:secret error="watcher was cancelled"
+response 1 [7ms] rev=8 cluster=9 term=2 fragment
 fault 0 [8s 8.1s 10s 10.3s] kill leader nodes=(n2) took-effect evidence=("pid 41 is gone") leader-before=n2 term-before=3 step="at 8s for 2s kill leader"
-status n1 [3s] up running leader=n2 term=3 index=40 applied=39 rev=8 db=20480
+fault 1 [9s 9s 9s 9s] compact one nodes=(n1) shape=plain effects=(compacts) error="no leader" beside
+status n1 [3s] up running member=81 leader=n2 term=3 index=40 applied=39 rev=8 db=20480 errors=(NOSPACE)
 status n2 [4s] down killed
-evidence n1 member=81 restarts=1 hash=(9 0 123) notes=("no snapshot")
+evidence n1 member=81 restarts=1 hash=(9 4 123) notes=("no snapshot")
+lead n1 [1s] term=5
+sent n1 messages=3
+wal n1 first=1 commit=2 term=5
+restored n1 [2s] member=80
 lead n1 [3s] term=2
 crash n1 [4s] panic "panic: boom" no=12
 exit n1 [5s] "exit status 2" tail=("panic: boom" "goroutine 1")
 snapshot n1 index=100 term=2
+sent n1 messages=412 commits=80
+sent-lead n1 [3s] term=2
+vote n1 [2.5s] term=1 for=n2
+away n1 leaves=5s left=6s joins=7s votes=8s
+commit n1 [4s] term=2 index=9 members=2
 wal n1 first=1 commit=9 term=2
 state n1 term=2 vote=81 commit=9
 entry n1 index=5 term=2 digest=77 put x 1
 entry n1 index=6 term=2 digest=78 proposer=9
+disk n1 moments=900 images=40 ends=9s took=1s
+saved-log n1 [3s] index=5 term=2
+saved-db n1 [3s] index=4 rev=3
+damage n1 [3s] "the log can't be read"
+started n1 [3s] op=7 kept error=timeout ended
 `
 
 func TestTextRoundTrip(t *testing.T) {
@@ -125,7 +144,7 @@ func TestParseErrors(t *testing.T) {
 		`p1 n1 [1ms 2ms] get x -> `:                        `column 26: expected a result, found the end of the line; allowed: a value, absent, ok, fail, unknown`,
 		`p1 n1 [1ms 2ms] put x 1 -> done`:                  `column 28: expected a result, found "done"; allowed: ok, fail, unknown`,
 		`p1 n1 [1ms 2ms] cas x 1 2 -> (x 1)`:               `column 30: expected a result, found "(x 1)"; allowed: ok, lost, fail, unknown`,
-		`p1 n1 [1ms 2ms] get x -> "3`:                      `column 26: a quoted string that does not end, or holds a bad escape: "\"3"`,
+		`p1 n1 [1ms 2ms] get x -> "3`:                      `column 26: unterminated string, or a bad escape in it: "\"3"`,
 		`p1 n1 [1ms 2ms] txn if {age x = 3} -> ok`:         `column 25: expected what to compare, found "age x = 3} -> ok"; allowed: value, version, mod, create, lease`,
 		`p1 n1 [1ms 2ms] txn if {mod x ~ 3} -> ok`:         `column 31: expected a comparison, found "~ 3} -> ok"; allowed: != = < >`,
 		`p1 n1 [1ms 2ms] txn then {get x -> ok`:            `column 33: expected "}", found "-> ok"`,

@@ -1,7 +1,5 @@
 package history
 
-import "strconv"
-
 // evidenceLines writes what was read from one member, a line for each finding:
 //
 //	evidence n1 member=7 restarts=1 rev=9 hash=123 notes=("no snapshot")
@@ -70,79 +68,6 @@ func walLines(w *WAL, of func(word string, rest func(*text))) {
 			}
 		})
 	}
-}
-
-var evidenceFields = []field[Evidence]{
-	{"member", func(e *Evidence) slot { return (*unsignedSlot)(&e.Member) }},
-	{"restarts", func(e *Evidence) slot { return (*intSlot)(&e.Restarts) }},
-	{"hash", func(e *Evidence) slot { return &hashSlot{&e.Hash} }},
-	{"notes", func(e *Evidence) slot { return (*wordsSlot)(&e.Notes) }},
-}
-
-var eraFields = []field[Era]{
-	{"member", func(e *Era) slot { return (*unsignedSlot)(&e.Member) }},
-}
-
-var leadFields = []field[Lead]{
-	{"term", func(l *Lead) slot { return (*unsignedSlot)(&l.Term) }},
-}
-
-var crashFields = []field[LogLine]{
-	{"no", func(l *LogLine) slot { return (*intSlot)(&l.No) }},
-}
-
-var exitFields = []field[Exit]{
-	{"tail", func(x *Exit) slot { return (*wordsSlot)(&x.Tail) }},
-}
-
-var snapshotFields = []field[Snapshot]{
-	{"index", func(x *Snapshot) slot { return (*unsignedSlot)(&x.Index) }},
-	{"term", func(x *Snapshot) slot { return (*unsignedSlot)(&x.Term) }},
-}
-
-var walFields = []field[WAL]{
-	{"first", func(w *WAL) slot { return (*unsignedSlot)(&w.First) }},
-	{"commit", func(w *WAL) slot { return (*unsignedSlot)(&w.Commit) }},
-	{"term", func(w *WAL) slot { return (*unsignedSlot)(&w.Term) }},
-}
-
-var stateFields = []field[HardState]{
-	{"term", func(x *HardState) slot { return (*unsignedSlot)(&x.Term) }},
-	{"vote", func(x *HardState) slot { return (*unsignedSlot)(&x.Vote) }},
-	{"commit", func(x *HardState) slot { return (*unsignedSlot)(&x.Commit) }},
-}
-
-var entryFields = []field[Entry]{
-	{"index", func(x *Entry) slot { return (*unsignedSlot)(&x.Index) }},
-	{"term", func(x *Entry) slot { return (*unsignedSlot)(&x.Term) }},
-	{"digest", func(x *Entry) slot { return (*unsignedSlot)(&x.Digest) }},
-	{"proposer", func(x *Entry) slot { return (*unsignedSlot)(&x.Proposer) }},
-}
-
-// hashSlot is the hash of a member's store: (revision compacted hash).
-type hashSlot struct{ hash **HashKV }
-
-func (x *hashSlot) empty() bool { return *x.hash == nil }
-
-func (x *hashSlot) write(t *text) {
-	h := *x.hash
-	t.open("(")
-	t.bare(strconv.FormatInt(h.Revision, 10))
-	t.bare(strconv.FormatInt(h.Compact, 10))
-	t.bare(strconv.FormatUint(uint64(h.Hash), 10))
-	t.close(")")
-}
-
-func (x *hashSlot) read(s *scanner) {
-	s.expect("(")
-	h := HashKV{Revision: s.number("a revision"), Compact: s.number("the compacted revision")}
-	sum := s.unsigned("a hash")
-	if sum > 1<<32-1 {
-		s.fail("a hash has 32 bits, found %d", sum)
-	}
-	h.Hash = uint32(sum)
-	s.expect(")")
-	*x.hash = &h
 }
 
 func (s *scanner) evidence(h *History) {

@@ -108,57 +108,6 @@ func (h *History) String() string {
 	return b.String()
 }
 
-var metaFields = []field[Meta]{
-	{"run", func(m *Meta) slot { return (*textSlot)(&m.Run) }},
-	{"scenario", func(m *Meta) slot { return (*textSlot)(&m.Scenario) }},
-	{"workload", func(m *Meta) slot { return (*textSlot)(&m.Workload) }},
-	{"target", func(m *Meta) slot { return (*textSlot)(&m.Target) }},
-	{"version", func(m *Meta) slot { return (*textSlot)(&m.Version) }},
-	{"nodes", func(m *Meta) slot { return (*nodesSlot)(&m.Nodes) }},
-	{"seed", func(m *Meta) slot { return (*unsignedSlot)(&m.Seed) }},
-	{"epoch", func(m *Meta) slot { return (*timeSlot)(&m.Epoch) }},
-	{"consistency", func(m *Meta) slot { return (*textSlot)(&m.Consistency) }},
-	{"judge", func(m *Meta) slot { return (*textSlot)(&m.Judge) }},
-	{"rate", func(m *Meta) slot { return (*rateSlot)(&m.Rate) }},
-	{"open", func(m *Meta) slot { return (*flagSlot)(&m.Open) }},
-	{"clients", func(m *Meta) slot { return (*intSlot)(&m.Clients) }},
-	{"client", func(m *Meta) slot { return (*textSlot)(&m.Client) }},
-	{"front", func(m *Meta) slot { return (*textSlot)(&m.Front) }},
-	{"detour", func(m *Meta) slot { return (*textSlot)(&m.Detour) }},
-	{"settings", func(m *Meta) slot { return (*wordsSlot)(&m.Settings) }},
-	{"client-faults", func(m *Meta) slot { return (*wordsSlot)(&m.ClientFaults) }},
-	{"client-notes", func(m *Meta) slot { return (*wordsSlot)(&m.ClientNotes) }},
-	{"client-cpu", func(m *Meta) slot { return (*durationSlot)(&m.ClientCPU) }},
-	{"generators", func(m *Meta) slot { return (*intSlot)(&m.Generators) }},
-	{"lost-generators", func(m *Meta) slot { return (*countsSlot)(&m.LostGenerators) }},
-	{"clock-error", func(m *Meta) slot { return (*durationSlot)(&m.ClockError) }},
-	{"interrupted", func(m *Meta) slot { return (*flagSlot)(&m.Interrupted) }},
-	{"untimed", func(m *Meta) slot { return (*flagSlot)(&m.Untimed) }},
-	{"incomplete", func(m *Meta) slot { return (*textSlot)(&m.Incomplete) }},
-	{"load-start", func(m *Meta) slot { return (*durationSlot)(&m.LoadStart) }},
-	{"load-end", func(m *Meta) slot { return (*durationSlot)(&m.LoadEnd) }},
-	{"healed", func(m *Meta) slot { return (*durationSlot)(&m.Healed) }},
-	{"converged", func(m *Meta) slot { return (*durationSlot)(&m.Converged) }},
-	{"final-start", func(m *Meta) slot { return (*durationSlot)(&m.FinalStart) }},
-	{"final-end", func(m *Meta) slot { return (*durationSlot)(&m.FinalEnd) }},
-	{"unsent", func(m *Meta) slot { return (*countsSlot)(&m.Unsent) }},
-	{"planned", func(m *Meta) slot { return (*intSlot)(&m.Planned) }},
-	{"election-timeout", func(m *Meta) slot { return (*durationSlot)(&m.ElectionTimeout) }},
-}
-
-var faultFields = []field[Fault]{
-	{"nodes", func(f *Fault) slot { return (*nodesSlot)(&f.Nodes) }},
-	{"shape", func(f *Fault) slot { return (*textSlot)(&f.Shape) }},
-	{"effects", func(f *Fault) slot { return (*effectsSlot)(&f.Effects) }},
-	{"took-effect", func(f *Fault) slot { return (*flagSlot)(&f.TookEffect) }},
-	{"evidence", func(f *Fault) slot { return (*wordsSlot)(&f.Evidence) }},
-	{"error", func(f *Fault) slot { return (*textSlot)(&f.Error) }},
-	{"beside", func(f *Fault) slot { return (*flagSlot)(&f.Beside) }},
-	{"leader-before", func(f *Fault) slot { return (*textSlot)(&f.LeaderBefore) }},
-	{"term-before", func(f *Fault) slot { return (*unsignedSlot)(&f.TermBefore) }},
-	{"step", func(f *Fault) slot { return (*textSlot)(&f.Step) }},
-}
-
 // fault writes: fault 0 [8s 8.1s 10s 10.3s] kill leader nodes=(n2) took-effect evidence=("pid 41 is gone").
 func (t *text) fault(f Fault) {
 	t.bare(fmt.Sprintf("fault %d", f.ID))
@@ -182,17 +131,6 @@ func (s *scanner) fault(h *History) {
 	f.Target = s.word("the fault's target")
 	readOptions(s, &f, faultFields)
 	h.Faults = append(h.Faults, f)
-}
-
-var statusFields = []field[Status]{
-	{"member", func(st *Status) slot { return (*unsignedSlot)(&st.Member) }},
-	{"leader", func(st *Status) slot { return (*textSlot)(&st.Leader) }},
-	{"term", func(st *Status) slot { return (*unsignedSlot)(&st.Term) }},
-	{"index", func(st *Status) slot { return (*unsignedSlot)(&st.Index) }},
-	{"applied", func(st *Status) slot { return (*unsignedSlot)(&st.Applied) }},
-	{"rev", func(st *Status) slot { return (*numberSlot)(&st.Revision) }},
-	{"db", func(st *Status) slot { return (*numberSlot)(&st.DBBytes) }},
-	{"errors", func(st *Status) slot { return (*wordsSlot)(&st.Errors) }},
 }
 
 // status writes: status n1 [3s] up running leader=n2 term=3 rev=8.

@@ -1,9 +1,6 @@
 package history
 
-import (
-	"strings"
-	"time"
-)
+import "strings"
 
 // form is how a kind of request is written: its verb, then these fields by position, then options.
 type form struct {
@@ -44,23 +41,6 @@ func (k Kind) String() string {
 	return "unknown kind"
 }
 
-var requestFields = []field[Request]{
-	{"key", func(r *Request) slot { return (*textSlot)(&r.Key) }},
-	{"end", func(r *Request) slot { return (*textSlot)(&r.End) }},
-	{"expect", func(r *Request) slot { return (*textSlot)(&r.Expect) }},
-	{"value", func(r *Request) slot { return (*textSlot)(&r.Value) }},
-	{"rev", func(r *Request) slot { return (*numberSlot)(&r.Revision) }},
-	{"limit", func(r *Request) slot { return (*numberSlot)(&r.Limit) }},
-	{"lease", func(r *Request) slot { return (*numberSlot)(&r.Lease) }},
-	{"ttl", func(r *Request) slot { return (*numberSlot)(&r.TTL) }},
-	{"leader", func(r *Request) slot { return &leaderSlot{&r.Leader} }},
-	{"wait", func(r *Request) slot { return &waitSlot{&r.Wait} }},
-	{"user", func(r *Request) slot { return (*textSlot)(&r.User) }},
-	{"serializable", func(r *Request) slot { return (*flagSlot)(&r.Serializable) }},
-	{"keys-only", func(r *Request) slot { return (*flagSlot)(&r.KeysOnly) }},
-	{"count-only", func(r *Request) slot { return (*flagSlot)(&r.CountOnly) }},
-}
-
 // String is the request as text, as in Op.String.
 func (r Request) String() string {
 	t := &text{}
@@ -83,11 +63,7 @@ func (t *text) request(r Request) {
 	form := forms[r.Kind]
 	t.bare(form.verb)
 	for _, name := range form.fields {
-		for _, f := range requestFields {
-			if f.name == name {
-				f.in(&r).write(t)
-			}
-		}
+		t.value(requestFields.option(name)(&r))
 	}
 	writeOptions(t, &r, requestFields, form.fields...)
 	if r.Options != nil {
@@ -138,16 +114,14 @@ func (s *scanner) request() Request {
 	var r Request
 	r.Kind = s.kind()
 	for _, name := range forms[r.Kind].fields {
-		for _, f := range requestFields {
-			if f.name == name && s.err == nil {
-				f.in(&r).read(s)
-			}
-		}
+		s.value(requestFields.option(name)(&r))
 	}
 	var options Options
 	for readOption(s, &r, requestFields) || readOption(s, &options, optionFields) {
 	}
-	s.noOption(names(requestFields) + ", " + names(optionFields))
+	if s.optionAhead() {
+		s.unknownOption(requestFields.optionNames() + ", " + optionFields.optionNames())
+	}
 	if options != (Options{}) {
 		r.Options = &options
 	}
@@ -184,8 +158,6 @@ var operators = []string{"!=", "=", "<", ">"}
 
 var targets = []string{"value", "version", "mod", "create", "lease"}
 
-var compareFields = []field[Compare]{{"end", func(c *Compare) slot { return (*textSlot)(&c.End) }}}
-
 func (t *text) compare(c Compare) {
 	t.bare(c.Target)
 	t.word(c.Key)
@@ -195,8 +167,7 @@ func (t *text) compare(c Compare) {
 		t.word(c.Value)
 		return
 	}
-	n := numberSlot(c.Number)
-	n.write(t)
+	t.value(&c.Number)
 }
 
 func (s *scanner) compare() Compare {
@@ -228,37 +199,3 @@ func (s *scanner) compare() Compare {
 	}
 	return c
 }
-
-// leaderSlot is a won election: (name key rev lease).
-type leaderSlot struct{ key **LeaderKey }
-
-func (x *leaderSlot) empty() bool { return *x.key == nil }
-
-func (x *leaderSlot) write(t *text) {
-	t.open("(")
-	if k := *x.key; k != nil {
-		t.word(k.Name)
-		t.word(k.Key)
-		rev, lease := numberSlot(k.Rev), numberSlot(k.Lease)
-		rev.write(t)
-		lease.write(t)
-	}
-	t.close(")")
-}
-
-func (x *leaderSlot) read(s *scanner) {
-	s.expect("(")
-	if s.accept(")") {
-		*x.key = nil
-		return
-	}
-	*x.key = &LeaderKey{Name: s.word("the election's name"), Key: s.word("the leader's key"), Rev: s.number("a revision"), Lease: s.number("a lease")}
-	s.expect(")")
-}
-
-// waitSlot is a duration that the vocabulary keeps as nanoseconds.
-type waitSlot struct{ nanos *int64 }
-
-func (x *waitSlot) empty() bool     { return *x.nanos == 0 }
-func (x *waitSlot) write(t *text)   { t.bare(time.Duration(*x.nanos).String()) }
-func (x *waitSlot) read(s *scanner) { *x.nanos = int64(s.duration("a time to wait")) }

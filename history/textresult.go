@@ -5,31 +5,6 @@ import (
 	"strings"
 )
 
-var resultFields = []field[Result]{
-	{"count", func(r *Result) slot { return (*numberSlot)(&r.Count) }},
-	{"deleted", func(r *Result) slot { return (*numberSlot)(&r.Deleted) }},
-	{"key", func(r *Result) slot { return (*textSlot)(&r.Key) }},
-	{"lease", func(r *Result) slot { return (*numberSlot)(&r.Lease) }},
-	{"ttl", func(r *Result) slot { return (*numberSlot)(&r.TTL) }},
-	{"granted", func(r *Result) slot { return (*numberSlot)(&r.Granted) }},
-	{"keys", func(r *Result) slot { return (*wordsSlot)(&r.Keys) }},
-	{"leader", func(r *Result) slot { return &leaderSlot{&r.Leader} }},
-	{"prev", func(r *Result) slot { return (*pairsSlot)(&r.Prev) }},
-	{"rev", func(r *Result) slot { return (*numberSlot)(&r.Header.Revision) }},
-	{"member", func(r *Result) slot { return (*unsignedSlot)(&r.Header.Member) }},
-	{"cluster", func(r *Result) slot { return (*unsignedSlot)(&r.Header.Cluster) }},
-	{"term", func(r *Result) slot { return (*unsignedSlot)(&r.Header.Term) }},
-	{"more", func(r *Result) slot { return (*flagSlot)(&r.More) }},
-	{"unasked", func(r *Result) slot { return (*flagSlot)(&r.Unasked) }},
-}
-
-var pairFields = []field[KV]{
-	{"create", func(kv *KV) slot { return (*numberSlot)(&kv.Create) }},
-	{"mod", func(kv *KV) slot { return (*numberSlot)(&kv.Mod) }},
-	{"version", func(kv *KV) slot { return (*numberSlot)(&kv.Version) }},
-	{"lease", func(kv *KV) slot { return (*numberSlot)(&kv.Lease) }},
-}
-
 // observes reports whether the result's text shows the value read at the request's key right after the outcome: of a
 // get, and of a CAS that was lost.
 func observes(req Request, res Result) bool {

@@ -1,28 +1,5 @@
 package history
 
-var sentFields = []field[Sent]{
-	{"messages", func(x *Sent) slot { return (*intSlot)(&x.Messages) }},
-	{"commits", func(x *Sent) slot { return (*intSlot)(&x.Commits) }},
-}
-
-var voteFields = []field[Vote]{
-	{"term", func(x *Vote) slot { return (*unsignedSlot)(&x.Term) }},
-	{"for", func(x *Vote) slot { return (*textSlot)(&x.For) }},
-}
-
-var commitFields = []field[Commit]{
-	{"term", func(x *Commit) slot { return (*unsignedSlot)(&x.Term) }},
-	{"index", func(x *Commit) slot { return (*unsignedSlot)(&x.Index) }},
-	{"members", func(x *Commit) slot { return (*intSlot)(&x.Members) }},
-}
-
-var awayFields = []field[Away]{
-	{"leaves", func(x *Away) slot { return (*durationSlot)(&x.Leaves) }},
-	{"left", func(x *Away) slot { return (*durationSlot)(&x.Left) }},
-	{"joins", func(x *Away) slot { return (*durationSlot)(&x.Joins) }},
-	{"votes", func(x *Away) slot { return (*durationSlot)(&x.Votes) }},
-}
-
 // writeSent writes what a member's messages said. of writes one line about the member.
 func writeSent(s *Sent, of func(kind string, rest func(*text))) {
 	if s == nil {

@@ -2,40 +2,6 @@ package history
 
 import "fmt"
 
-var watchFields = []field[Watch]{
-	{"key", func(w *Watch) slot { return (*textSlot)(&w.Key) }},
-	{"end", func(w *Watch) slot { return (*textSlot)(&w.End) }},
-	{"start", func(w *Watch) slot { return (*numberSlot)(&w.Start) }},
-	{"prev-kv", func(w *Watch) slot { return (*flagSlot)(&w.PrevKV) }},
-	{"progress", func(w *Watch) slot { return (*flagSlot)(&w.Progress) }},
-	{"fragment", func(w *Watch) slot { return (*flagSlot)(&w.Fragment) }},
-	{"no-put", func(w *Watch) slot { return (*flagSlot)(&w.NoPut) }},
-	{"no-delete", func(w *Watch) slot { return (*flagSlot)(&w.NoDelete) }},
-	{"needs-leader", func(w *Watch) slot { return (*flagSlot)(&w.NeedsLeader) }},
-	{"stream", func(w *Watch) slot { return (*intSlot)(&w.Stream) }},
-	{"resumes", func(w *Watch) slot { return &resumesSlot{&w.Resumes} }},
-	{"compacted", func(w *Watch) slot { return (*numberSlot)(&w.Compacted) }},
-	{"user", func(w *Watch) slot { return (*textSlot)(&w.User) }},
-	{"error", func(w *Watch) slot { return (*textSlot)(&w.Error) }},
-}
-
-// resumesSlot is the number of another watch; none is -1.
-type resumesSlot struct{ id *int }
-
-func (x *resumesSlot) empty() bool     { return *x.id == -1 }
-func (x *resumesSlot) write(t *text)   { t.bare(fmt.Sprint(*x.id)) }
-func (x *resumesSlot) read(s *scanner) { *x.id = int(s.number("a watch's number")) }
-
-var responseFields = []field[WatchResponse]{
-	{"rev", func(r *WatchResponse) slot { return (*numberSlot)(&r.Header.Revision) }},
-	{"member", func(r *WatchResponse) slot { return (*unsignedSlot)(&r.Header.Member) }},
-	{"cluster", func(r *WatchResponse) slot { return (*unsignedSlot)(&r.Header.Cluster) }},
-	{"term", func(r *WatchResponse) slot { return (*unsignedSlot)(&r.Header.Term) }},
-	{"created", func(r *WatchResponse) slot { return (*flagSlot)(&r.Created) }},
-	{"progress", func(r *WatchResponse) slot { return (*flagSlot)(&r.Progress) }},
-	{"fragment", func(r *WatchResponse) slot { return (*flagSlot)(&r.Fragment) }},
-}
-
 // watch writes: watch 1 n1 [1ms 10s] observer end="\x00" start=1.
 func (t *text) watch(w Watch) {
 	t.bare(fmt.Sprintf("watch %d", w.ID))
