@@ -22,6 +22,10 @@ func bind(checkers []Checker, h *history.History) []Checker {
 			bound[i].Check = func(ctx context.Context, _ *history.History, lim Limits) Result {
 				return c.Check(ctx, h, lim.Sharing()) // the other checks share what they learn from another history
 			}
+		case h.Meta.ExistingKeys != "" && !verdict.OfMembers(c.Name):
+			bound[i].Check = func(context.Context, *history.History, Limits) Result {
+				return Result{Verdict: Skipped, Why: "the load only read keys that other clients write, so its answers can't be judged"}
+			}
 		case h.Meta.Lossy && h.Meta.Judge != "linearizable" && !verdict.OfMembers(c.Name):
 			bound[i].Check = func(context.Context, *history.History, Limits) Result {
 				return Result{Verdict: Skipped, Why: "the store doesn't claim to keep acknowledged writes; --judge linearizable shows what it loses"}

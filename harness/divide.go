@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -20,6 +21,9 @@ func Divisible(s *scenarios.Scenario, generators int) error {
 	loads, err := loadsOf(s, "")
 	if err != nil || generators == 1 {
 		return err
+	}
+	if s.Load.Keys.Prefix != "" {
+		return errors.New("load.keys.prefix: existing keys can only be read by one load generator")
 	}
 	for _, l := range loads {
 		if _, err := l.Workload.Divide(l.Params, 0, generators); err != nil {

@@ -58,6 +58,9 @@ func Drive(ctx context.Context, c *cluster.Cluster, plan Plan, rec *history.Reco
 
 // carryOut does the run: the load until ctx ends, and everything that outlives the load until ending does.
 func (d *drive) carryOut(ctx, ending context.Context) error {
+	if err := d.useExistingKeys(ctx); err != nil {
+		return err
+	}
 	workers, err := d.connect(ctx)
 	if err != nil {
 		return err

@@ -40,7 +40,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		Meta: history.Meta{
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,
 			Consistency: s.Load.Consistency, Judge: s.Load.Judge, Rate: meanRate(s.Load),
-			Open: slices.ContainsFunc(loads, Load.open), Planned: schedule.Faults(),
+			Open: slices.ContainsFunc(loads, Load.open), Planned: schedule.Faults(), ExistingKeys: s.Load.Keys.Prefix,
 		},
 	}
 	for i, load := range loads {
@@ -105,6 +105,9 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 			RangeLimit: int64(s.Load.Limit), Sequential: s.Load.Keys.Sequential, KeySpace: s.Load.Keys.KeySpace,
 			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps,
 		})
+	}
+	if s.Load.Keys.Prefix != "" {
+		return loads, onExistingKeys(loads)
 	}
 	return loads, nil
 }

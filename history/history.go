@@ -113,6 +113,8 @@ type Meta struct {
 	Settings []string `json:"settings,omitempty"`
 	// Lossy says that the store doesn't claim to keep acknowledged writes, so its answers can't be judged; see Judge.
 	Lossy bool `json:"lossy,omitempty"`
+	// ExistingKeys is the prefix of the keys that the load read, if it wrote none itself. The history has stand-ins for them, without values.
+	ExistingKeys string `json:"existing_keys,omitempty"`
 	// Untimed says that the history's source recorded an order of events and no times. Call and Return then keep that
 	// order and mean nothing else: they yield no latency, no rate and no duration.
 	Untimed bool `json:"untimed,omitempty"`

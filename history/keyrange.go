@@ -14,3 +14,13 @@ func InRange(key, start, end string) bool {
 
 // Covers reports whether the key lies in the request's range.
 func (r *Request) Covers(key string) bool { return InRange(key, r.Key, r.End) }
+
+// PrefixEnd returns the end of the range of all keys that begin with a prefix.
+func PrefixEnd(prefix string) string {
+	for i := len(prefix) - 1; i >= 0; i-- {
+		if prefix[i] < 0xff {
+			return prefix[:i] + string([]byte{prefix[i] + 1})
+		}
+	}
+	return "\x00"
+}

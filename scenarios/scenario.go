@@ -100,6 +100,7 @@ type Keys struct {
 	ValSize    units.Size
 	KeySpace   int // number of distinct keys in a benchmark
 	Sequential bool
+	Prefix     string // of existing keys, which a benchmark reads instead of writing its own
 }
 
 // Faults describes the faults during the load: random ones, and some at fixed times.

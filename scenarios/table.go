@@ -74,6 +74,7 @@ func loadTable(l *Load, n Names) object {
 			{"ops-per-key", "number of operations on a key before a new key replaces it", integer(&l.Keys.OpsPerKey)},
 			{"key-size", "minimum size of a key, in bytes", size(&l.Keys.KeySize)},
 			{"val-size", "minimum size of a value, in bytes", size(&l.Keys.ValSize)},
+			{"prefix", "read existing keys that begin with this, and write nothing; for benchmarks that only read", text{&l.Keys.Prefix}},
 			{"key-space", "number of distinct keys in a benchmark", integer(&l.Keys.KeySpace)},
 			{"sequential", "use a benchmark's keys in order instead of at random", boolean{&l.Keys.Sequential}},
 		}},

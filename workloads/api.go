@@ -66,7 +66,7 @@ func (g *api) span() (key, end string) {
 	case to < g.Keys:
 		return numbered("api/", from, 1), numbered("api/", to, 1)
 	}
-	return numbered("api/", from, 1), after("api/")
+	return numbered("api/", from, 1), history.PrefixEnd("api/")
 }
 
 func (g *api) next(last history.Op) (history.Request, bool) {
@@ -262,7 +262,7 @@ func (g *api) steps(depth int) (steps []history.Request) {
 	case g.one(8):
 		steps = g.twofold(depth)
 	case g.one(10):
-		steps = []history.Request{g.step(), {Kind: history.Delete, Key: g.key(), End: after("api/")}}
+		steps = []history.Request{g.step(), {Kind: history.Delete, Key: g.key(), End: history.PrefixEnd("api/")}}
 	}
 	return steps
 }

@@ -32,9 +32,9 @@ var Auth = Workload{
 	},
 	Watches: func(Params, history.NodeID, *rand.Rand) []history.Watch {
 		return []history.Watch{
-			{Key: area(1), End: after(area(1)), PrevKV: true, User: "watcher:1"},
+			{Key: area(1), End: history.PrefixEnd(area(1)), PrevKV: true, User: "watcher:1"},
 			{Key: area(1), End: "\x00", User: "watcher:1"}, // not permitted
-			{Key: area(0), End: after(area(0)), User: "watcher:1"},
+			{Key: area(0), End: history.PrefixEnd(area(0)), User: "watcher:1"},
 		}
 	},
 }
@@ -61,7 +61,7 @@ func change(key, end, format string, args ...any) history.Request {
 
 // watcher makes the user whose watches last for the whole run.
 var watcher = []history.Request{
-	change("", "", "add-role watcher"), change(area(1), after(area(1)), "grant watcher read"),
+	change("", "", "add-role watcher"), change(area(1), history.PrefixEnd(area(1)), "grant watcher read"),
 	change("", "", "add-user watcher 1"), change("", "", "grant-role watcher watcher"),
 }
 
@@ -170,7 +170,7 @@ func (g *guest) someone() string {
 
 // span returns a request for a range in an area: all of it, a part, or everything from there on.
 func (g *guest) span(kind history.Kind, place int) history.Request {
-	req := history.Request{Kind: kind, Key: area(place), End: after(area(place))}
+	req := history.Request{Kind: kind, Key: area(place), End: history.PrefixEnd(area(place))}
 	switch g.rng.IntN(4) {
 	case 0:
 		req.Key, req.End = g.authKey(place, 1), g.authKey(place, 3)
@@ -249,8 +249,8 @@ func (a *administrator) found() (all []history.Request) {
 // foundRole makes a role that may use an area.
 func (a *administrator) foundRole(i int) []history.Request {
 	key := area(1 + i)
-	a.permitted[i] = map[string]string{key: after(key)}
-	return []history.Request{change("", "", "add-role %s", a.role(i)), change(key, after(key), "grant %s readwrite", a.role(i))}
+	a.permitted[i] = map[string]string{key: history.PrefixEnd(key)}
+	return []history.Request{change("", "", "add-role %s", a.role(i)), change(key, history.PrefixEnd(key), "grant %s readwrite", a.role(i))}
 }
 
 // foundUser makes a user with two roles.
@@ -322,7 +322,7 @@ func (a *administrator) plan() []history.Request {
 // ends have different first keys, because etcd doesn't tell them apart when it replaces a permission.
 func (a *administrator) permission(role int) history.Request {
 	place := 1 + a.rng.IntN(areas-1)
-	key, end := area(place), after(area(place))
+	key, end := area(place), history.PrefixEnd(area(place))
 	switch a.rng.IntN(5) {
 	case 0:
 		key, end = a.authKey(place, 1), ""

@@ -2,7 +2,9 @@ package workloads
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -49,7 +51,7 @@ var (
 	WatchLatency = bench(Workload{
 		Name: "watch-latency", Doc: "puts with a watch on every member, to measure the time from put to event",
 		Watches: func(Params, history.NodeID, *rand.Rand) []history.Watch {
-			return []history.Watch{{Key: benchPrefix, End: after(benchPrefix)}}
+			return []history.Watch{{Key: benchPrefix, End: history.PrefixEnd(benchPrefix)}}
 		},
 	}, func(g *benchmark) history.Request { return put(g.key(), g.values.next()) })
 
@@ -101,6 +103,21 @@ type benchmark struct {
 func (p Params) benchKey(n int) string {
 	last := strconv.Itoa(p.KeySpace + int(p.RangeLimit))
 	return numbered(benchPrefix, n, max(p.KeySize-len(benchPrefix), len(last)))
+}
+
+// KeyNumber returns the number in a benchmark's key.
+func KeyNumber(key string) int {
+	n, _ := strconv.Atoi(strings.TrimPrefix(key, benchPrefix)) // 0 for other keys
+	return n
+}
+
+// WithNumber returns a benchmark's key with another number.
+func WithNumber(key string, n int) string { return numbered(benchPrefix, n, len(key)-len(benchPrefix)) }
+
+// OnlyReads reports whether the workload is a benchmark that writes nothing but the keys of its Setup.
+func (w Workload) OnlyReads() bool {
+	writes := func(k history.Kind) bool { return k != history.Get && k != history.Range }
+	return w.Prefix == benchPrefix && !slices.ContainsFunc(w.Sends(nil), writes)
 }
 
 // number returns the number of the next key, among those of this load generator. In order, its workers take turns and go through all keys

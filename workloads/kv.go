@@ -109,7 +109,7 @@ func (g *kv) read(kind string) history.Request {
 	switch kind {
 	case "range":
 	case "prefix":
-		req.Key, req.End = g.prefix, after(g.prefix)
+		req.Key, req.End = g.prefix, history.PrefixEnd(g.prefix)
 	case "limit":
 		req.Limit = 1 + g.rng.Int64N(g.RangeLimit)
 	case "count":

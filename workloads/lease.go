@@ -55,7 +55,7 @@ var Discovery = Workload{
 
 // watching returns a watch of a prefix.
 func watching(name string) history.Watch {
-	return history.Watch{Key: name, End: after(name), PrevKV: true, Progress: true}
+	return history.Watch{Key: name, End: history.PrefixEnd(name), PrevKV: true, Progress: true}
 }
 
 // owner registers keys under leases, one after the other.

@@ -83,9 +83,3 @@ func numbered(prefix string, n, digits int) string {
 	text := strconv.Itoa(n)
 	return prefix + strings.Repeat("0", max(0, digits-len(text))) + text
 }
-
-// after returns the end of the range of keys with this prefix.
-func after(prefix string) string {
-	last := len(prefix) - 1
-	return prefix[:last] + string(prefix[last]+1)
-}

@@ -91,7 +91,7 @@ func put(key, value string) history.Request {
 
 // prefix returns a request for all keys with this prefix.
 func prefix(name string) history.Request {
-	return history.Request{Kind: history.Range, Key: name, End: after(name)}
+	return history.Request{Kind: history.Range, Key: name, End: history.PrefixEnd(name)}
 }
 
 // readsOf returns a get for each key in the requests.

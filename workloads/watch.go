@@ -36,7 +36,7 @@ func (g *watched) next(last history.Op) (history.Request, bool) {
 	case "delete":
 		return history.Request{Kind: history.Delete, Key: g.key()}, true
 	case "delete-range":
-		return history.Request{Kind: history.Delete, Key: g.key(), End: after("watch/")}, true
+		return history.Request{Kind: history.Delete, Key: g.key(), End: history.PrefixEnd("watch/")}, true
 	case "txn":
 		txn := history.Request{Kind: history.Txn}
 		for _, i := range g.rng.Perm(g.keys)[:min(g.keys, 2+g.rng.IntN(4))] {
@@ -61,12 +61,12 @@ func (g *watched) next(last history.Op) (history.Request, bool) {
 func watchShapes(p Params, _ history.NodeID, rng *rand.Rand) []history.Watch {
 	name := func(i int) string { return numbered("watch/", i, 3) }
 	all := []history.Watch{
-		{Key: "watch/", End: after("watch/"), PrevKV: true, Progress: true},
-		{Key: "watch/", End: after("watch/"), Start: 1, PrevKV: true, Fragment: true},
-		{Key: "watch/", End: after("watch/"), Start: 2 + rng.Int64N(20), Progress: true},
-		{Key: "watch/", End: after("watch/"), Start: 100 + rng.Int64N(200), PrevKV: true}, // in the future, at first
-		{Key: "watch/", End: after("watch/"), NoDelete: true},
-		{Key: "watch/", End: after("watch/"), NoPut: true, PrevKV: true, Progress: true},
+		{Key: "watch/", End: history.PrefixEnd("watch/"), PrevKV: true, Progress: true},
+		{Key: "watch/", End: history.PrefixEnd("watch/"), Start: 1, PrevKV: true, Fragment: true},
+		{Key: "watch/", End: history.PrefixEnd("watch/"), Start: 2 + rng.Int64N(20), Progress: true},
+		{Key: "watch/", End: history.PrefixEnd("watch/"), Start: 100 + rng.Int64N(200), PrevKV: true}, // in the future, at first
+		{Key: "watch/", End: history.PrefixEnd("watch/"), NoDelete: true},
+		{Key: "watch/", End: history.PrefixEnd("watch/"), NoPut: true, PrevKV: true, Progress: true},
 		{Key: name(p.Keys / 3), End: name(2 * p.Keys / 3), Progress: true, Fragment: true},
 		{Key: name(p.Keys / 2), End: "\x00", NoDelete: true, Progress: true},
 	}

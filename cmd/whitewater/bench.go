@@ -21,6 +21,7 @@ const (
 var benchFlags = []override{
 	{flag: "rw-ratio", path: "load.rw-ratio"},
 	{flag: "txn-ops", path: "load.txn-ops"},
+	{flag: "prefix", path: "load.keys.prefix"},
 }
 
 func benchCommand(a *app) *cobra.Command {
@@ -32,8 +33,8 @@ func benchCommand(a *app) *cobra.Command {
 			"--endpoints; `whitewater list scenarios` shows the others.\n\n" +
 			"The load is an open loop: operations have planned start times, and latency counts from those. With --rate 0 it is a\n" +
 			"closed loop, and every report says so. --find-max searches for the highest rate at which all claims are met.\n\n" +
-			"On an existing cluster, reads need --allow-writes too: the benchmark writes the keys that it reads, and removes them\n" +
-			"afterwards.",
+			"On an existing cluster, --prefix reads keys that are already there, and writes nothing. With --allow-writes, the\n" +
+			"benchmark writes keys of its own, and removes them afterwards.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeScenarios,
 	}

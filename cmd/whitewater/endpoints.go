@@ -53,11 +53,11 @@ func addAccess(cmd *cobra.Command) *endpoints {
 // benchPrefix begins every key of the benchmarks' workloads.
 const benchPrefix = "b/"
 
-// use makes the runs those of the flags' cluster, if there is one. Nothing of it is broken, and nothing but keys with the
-// benchmarks' prefix is written.
+// use makes the runs those of the flags' cluster, if there is one. Nothing of it is broken, and nothing is written
+// but keys with the benchmarks' prefix, if that is allowed.
 func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) error {
 	if len(*e.list) == 0 {
-		return given(cmd, "needs --endpoints", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
+		return given(cmd, "needs --endpoints", "prefix", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
 	}
 	for _, f := range targetFlags {
 		if f.flag == "client" {
@@ -74,9 +74,39 @@ func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) e
 	if err != nil {
 		return usagef("--endpoints: %w", err)
 	}
-	if !*e.write {
-		return usagef("--endpoints needs --allow-writes: every benchmark writes the keys that it reads, and removes them afterwards; they begin with %s", benchPrefix)
+	launch := func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+		c, l, err := e.borrow(ctx, access, spec, cmd.ErrOrStderr())
+		if err == nil && r.borrowed != nil {
+			r.borrowed(l)
+		}
+		return c, err
 	}
+	switch {
+	case s.Load.Keys.Prefix != "": // the harness makes sure that nothing is written
+		access.Prefix = s.Load.Keys.Prefix
+		launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+			return connectToRead(ctx, access, spec)
+		}
+	case !*e.write:
+		return usagef("--endpoints needs --prefix PREFIX, to read keys that the cluster already has, or --allow-writes, to write keys that begin with %s and remove them afterwards", benchPrefix)
+	}
+	if err := removable(r, s); err != nil {
+		return err
+	}
+	target := scenarios.Default().Target
+	target.Name, target.Version, target.Client, target.Direct = "etcd", s.Target.Version, s.Target.Client, true
+	if n := len(access.Endpoints); n%2 == 1 && n <= 9 { // what a scenario may say
+		target.Nodes = n
+	}
+	s.Target = target
+	s.Load.Clients = units.Count{N: s.Load.Clients.For(len(access.Endpoints))}
+	r.elsewhere = e.again(access)
+	r.driver = &cluster.Driver{Name: "etcd", Launch: launch}
+	return nil
+}
+
+// removable returns an error if a scenario would leave something on an existing cluster that can't be removed afterwards.
+func removable(r *running, s *scenarios.Scenario) error {
 	for _, name := range s.Load.Workloads {
 		w, err := workloads.Find(name)
 		if err != nil {
@@ -95,21 +125,6 @@ func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) e
 	if strings.HasPrefix(s.Target.Client, "clientv3-leasing") {
 		return usagef("--endpoints: --client %s writes keys that do not begin with %s", s.Target.Client, benchPrefix)
 	}
-	target := scenarios.Default().Target
-	target.Name, target.Version, target.Client, target.Direct = "etcd", s.Target.Version, s.Target.Client, true
-	if n := len(access.Endpoints); n%2 == 1 && n <= 9 { // what a scenario may say
-		target.Nodes = n
-	}
-	s.Target = target
-	s.Load.Clients = units.Count{N: s.Load.Clients.For(len(access.Endpoints))}
-	r.elsewhere = e.again(access)
-	r.driver = &cluster.Driver{Name: "etcd", Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
-		c, l, err := e.borrow(ctx, access, spec, cmd.ErrOrStderr())
-		if err == nil && r.borrowed != nil {
-			r.borrowed(l)
-		}
-		return c, err
-	}}
 	return nil
 }
 
@@ -170,7 +185,10 @@ func (e *endpoints) access() (etcd.Access, error) {
 
 // again is the part of a command line that reaches the cluster another time, without what is secret.
 func (e *endpoints) again(a etcd.Access) string {
-	words := []string{"--endpoints", strings.Join(a.Endpoints, ","), "--allow-writes"}
+	words := []string{"--endpoints", strings.Join(a.Endpoints, ",")}
+	if *e.write {
+		words = append(words, "--allow-writes")
+	}
 	for _, pair := range [][2]string{
 		{"--cacert", e.files.CA}, {"--cert", e.files.Cert}, {"--key", e.files.Key}, {"--user", a.User}, {"--password-file", e.passwordFile},
 	} {
@@ -196,6 +214,15 @@ func quoted(word string) string {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// connectToRead connects to an existing cluster, of which only keys with the access's prefix are read.
+func connectToRead(ctx context.Context, access etcd.Access, spec cluster.Spec) (*cluster.Cluster, error) {
+	c, err := etcd.Connect(ctx, access, spec)
+	if err == nil {
+		c.Prefix = access.Prefix
+	}
+	return c, err
 }
 
 // borrow connects to an existing cluster, for as long as a benchmark takes. What it takes to clean up there is

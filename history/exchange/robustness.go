@@ -253,22 +253,12 @@ func (v *robustVersion) pair(key string) history.KV {
 	return kv
 }
 
-// prefixEnd is the first key behind all that begin with a prefix.
-func prefixEnd(prefix string) string {
-	for n := len(prefix); n > 0; n-- {
-		if last := prefix[n-1]; last < 0xff {
-			return prefix[:n-1] + string([]byte{last + 1})
-		}
-	}
-	return "\x00"
-}
-
 func (in *robust) watch(o *robustWatch) error {
 	asked := &o.Request.request
 	w := history.Watch{ID: len(in.h.Watches), Node: in.node, Purpose: "load", Key: asked.Key, Start: asked.Revision, Resumes: -1,
 		Progress: asked.WithProgressNotify, PrevKV: asked.WithPrevKV}
 	if asked.WithPrefix {
-		w.End = prefixEnd(w.Key)
+		w.End = history.PrefixEnd(w.Key)
 	}
 	if w.Key == "" && w.End == "\x00" {
 		w.Purpose = "observer"
