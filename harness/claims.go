@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -12,7 +13,8 @@ import (
 // takes longer, so each further time comes after a quarter more.
 const firstJudged = 10 * time.Second
 
-// claimWatch judges claims during a run. It knows only what operations took, so it leaves out claims about anything else.
+// claimWatch is the observer that judges claims during a run. It knows only what operations took, so it leaves out
+// claims about anything else.
 type claimWatch struct {
 	claims  []claims.Claim
 	timeout time.Duration // after which every operation has an answer or is given up
@@ -30,12 +32,25 @@ func newClaimWatch(stated []claims.Claim, timeout time.Duration) *claimWatch {
 	return w
 }
 
+// observe stops the load when a claim is missed.
+func (w *claimWatch) observe(b batch) error {
+	if len(w.claims) == 0 || b.meta.LoadEnd > 0 {
+		return nil
+	}
+	w.load.Meta = b.meta
+	w.add(b.records)
+	j := w.missed(b.now)
+	if j == nil {
+		return nil
+	}
+	w.claims = nil
+	return &abort{because: fmt.Sprintf("a missed claim: %s, measured: %s", j.Expr, j.ShowValue()), complete: true}
+}
+
 // add keeps the times of the operations that returned.
 func (w *claimWatch) add(records []history.Record) {
 	for _, r := range records {
 		switch {
-		case r.Meta != nil:
-			w.load.Meta = *r.Meta
 		case r.Fault != nil && r.Fault.End > 0:
 			w.load.Faults = append(w.load.Faults, *r.Fault)
 		case r.Return != nil && (r.Return.Stage == history.Load || r.Return.Stage == history.Warmup):

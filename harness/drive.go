@@ -40,16 +40,16 @@ func Drive(ctx context.Context, c *cluster.Cluster, plan Plan, rec *history.Reco
 	if c.Lost == nil {
 		return d.carryOut(ctx, watching)
 	}
-	ctx, stop := context.WithCancel(ctx)
-	ending, lose := context.WithCancelCause(watching)
+	load, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	ending, giveUp := context.WithCancelCause(watching)
 	d.background.Go(func() {
-		if err := d.awaitLoss(watching); err != nil {
-			lose(err)
-			stop()
+		if err := d.awaitLoss(watching); err != nil { // nothing that follows the load is possible either
+			giveUp(err)
+			stop(err)
 		}
 	})
-	defer stop()
-	err := d.carryOut(ctx, ending)
+	err := d.carryOut(load, ending)
 	if cause := context.Cause(ending); cause != nil {
 		return cause
 	}
@@ -65,7 +65,7 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer dismiss(workers)
+	defer closeClients(workers)
 	if d.plan.generators != nil {
 		d.gates.tell = d.plan.generators.hurry
 	}
@@ -102,32 +102,33 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 	return d.finish(ending)
 }
 
-// crew is the workers of one load.
-type crew struct {
+// loadWorkers are the workers of one load.
+type loadWorkers struct {
 	load    Load
 	workers []*worker
 	clients []cluster.Client
 }
 
 // connect opens every client's connection before anything is measured. If generators send the load, they have opened theirs.
-func (d *drive) connect(ctx context.Context) ([]*crew, error) {
+func (d *drive) connect(ctx context.Context) ([]*loadWorkers, error) {
 	if d.plan.generators != nil {
 		return nil, d.plan.generators.prepare(ctx, &d.plan, d.cluster)
 	}
-	var crews []*crew
+	var groups []*loadWorkers
 	for i, load := range d.plan.Loads {
-		crew := &crew{load: load}
-		crews = append(crews, crew)
-		if err := d.staff(ctx, crew, i); err != nil {
-			dismiss(crews)
+		group := &loadWorkers{load: load}
+		groups = append(groups, group)
+		if err := d.openClients(ctx, group, i); err != nil {
+			closeClients(groups)
 			return nil, err
 		}
 	}
-	return crews, nil
+	return groups, nil
 }
 
-func (d *drive) staff(ctx context.Context, crew *crew, number int) error {
-	load, conns := crew.load, d.conns(crew.load)
+// openClients opens the connections of a load, and makes its workers.
+func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int) error {
+	load, conns := group.load, d.conns(group.load)
 	dial := d.cluster.Dial
 	if d.plan.Dial != nil {
 		dial = d.plan.Dial
@@ -139,7 +140,7 @@ func (d *drive) staff(ctx context.Context, crew *crew, number int) error {
 	clients, errs := d.dialEach(ctx, dial, nodes)
 	for i, client := range clients {
 		if errs[i] == nil {
-			crew.clients = append(crew.clients, client)
+			group.clients = append(group.clients, client)
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -152,11 +153,11 @@ func (d *drive) staff(ctx context.Context, crew *crew, number int) error {
 	for i := range d.clients(load) {
 		place := i*max(d.plan.parts, 1) + d.plan.part
 		rng := d.plan.Seed.Stream("workload "+load.Workload.Name, number, place)
-		crew.workers = append(crew.workers, &worker{
+		group.workers = append(group.workers, &worker{
 			run:     d,
 			place:   place,
 			node:    nodes[i%conns],
-			client:  crew.clients[i%conns],
+			client:  group.clients[i%conns],
 			next:    load.Workload.New(load.Params, place, shared, rng),
 			log:     d.rec.Log(),
 			process: d.rec.Process(),
@@ -211,11 +212,11 @@ func (d *drive) dialEach(ctx context.Context, dial clients.Dialler, nodes []hist
 	return opened, errs
 }
 
-// dismiss closes all clients at once, because a client program may take its time to end.
-func dismiss(crews []*crew) {
+// closeClients closes all clients at once, because a client program may take its time to end.
+func closeClients(groups []*loadWorkers) {
 	var closing sync.WaitGroup
-	for _, crew := range crews {
-		for _, client := range crew.clients {
+	for _, group := range groups {
+		for _, client := range group.clients {
 			closing.Go(func() { client.Close() })
 		}
 	}
@@ -223,14 +224,14 @@ func dismiss(crews []*crew) {
 }
 
 // prepare writes what the loads expect to find.
-func (d *drive) prepare(ctx context.Context, crews []*crew) error {
+func (d *drive) prepare(ctx context.Context, groups []*loadWorkers) error {
 	for i, load := range d.plan.Loads {
 		if load.Workload.Setup == nil {
 			continue
 		}
 		w := &worker{run: d, node: d.cluster.Nodes[0], log: d.rec.Log(), process: d.rec.Process()}
 		if d.plan.generators == nil {
-			w.client = crews[i].clients[0]
+			w.client = groups[i].clients[0]
 		} else {
 			client, err := d.cluster.Dial(ctx, w.node)
 			if err != nil {
@@ -249,7 +250,7 @@ func (d *drive) prepare(ctx context.Context, crews []*crew) error {
 }
 
 // load runs the workers and the nemesis side by side until the time is up, and the nemesis is healed.
-func (d *drive) load(ctx context.Context, crews []*crew) {
+func (d *drive) load(ctx context.Context, groups []*loadWorkers) {
 	start := d.rec.Now()
 	if d.plan.generators != nil {
 		start += startMargin
@@ -259,10 +260,10 @@ func (d *drive) load(ctx context.Context, crews []*crew) {
 
 	breaking, stopBreaking := context.WithCancel(ctx)
 	var nemesis sync.WaitGroup
-	nemesis.Go(func() { d.breakThings(breaking) })
+	nemesis.Go(func() { d.injectFaults(breaking) })
 	var working sync.WaitGroup
-	for i, crew := range crews {
-		d.set(ctx, &working, crew, i)
+	for i, group := range groups {
+		d.startWorkers(ctx, &working, group, i)
 	}
 	if d.plan.generators != nil {
 		d.plan.generators.run(ctx, d)
@@ -286,9 +287,9 @@ func (d *drive) begin(start time.Duration) {
 }
 
 // unsent adds up what workers left unsent.
-func unsent(crews []*crew) (all []int64) {
-	for _, crew := range crews {
-		for _, w := range crew.workers {
+func unsent(groups []*loadWorkers) (all []int64) {
+	for _, group := range groups {
+		for _, w := range group.workers {
 			all = addUp(all, w.unsent)
 		}
 	}
@@ -306,12 +307,12 @@ func addUp(all, more []int64) []int64 {
 	return all
 }
 
-// set puts a crew to work.
-func (d *drive) set(ctx context.Context, working *sync.WaitGroup, crew *crew, number int) {
-	load := crew.load
+// startWorkers starts the workers of a load.
+func (d *drive) startWorkers(ctx context.Context, working *sync.WaitGroup, group *loadWorkers, number int) {
+	load := group.load
 	if load.open() {
 		pace := load.pace(d.plan.Warmup, d.plan.Seed.Stream("pace", number))
-		for _, w := range crew.workers {
+		for _, w := range group.workers {
 			working.Go(func() { w.openLoop(ctx, pace, w.place, load.Clients, load.Total) })
 		}
 		return
@@ -319,13 +320,13 @@ func (d *drive) set(ctx context.Context, working *sync.WaitGroup, crew *crew, nu
 	var taken atomic.Int64
 	total := share(load.Total, d.plan.part, d.plan.parts)
 	take := func() bool { return load.Total == 0 || taken.Add(1) <= int64(total) }
-	for _, w := range crew.workers {
+	for _, w := range group.workers {
 		working.Go(func() { w.closedLoop(ctx, take) })
 	}
 }
 
-// breakThings carries out the schedule. Its times count from the beginning of the measured part.
-func (d *drive) breakThings(ctx context.Context) {
+// injectFaults carries out the schedule. Its times count from the beginning of the measured part.
+func (d *drive) injectFaults(ctx context.Context) {
 	if len(d.plan.Schedule) == 0 {
 		return
 	}

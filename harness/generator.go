@@ -45,7 +45,7 @@ type generator struct {
 	drivers []cluster.Driver
 	began   time.Time // zero of its clock before it knows the run's
 	drive   *drive    // nil until it is prepared
-	crews   []*crew
+	groups  []*loadWorkers
 	stop    context.CancelFunc
 	done    chan struct{} // closed when the load has ended; nil = it hasn't begun
 	before  gauge         // at the start of the load
@@ -166,7 +166,7 @@ func (g *generator) prepare(t *task) error {
 		rec: history.NewPartRecorder(g.began.Add(t.Epoch), t.Part+1, t.Parts+1)}
 	ctx, cancel := context.WithTimeout(context.Background(), prepareTimeout)
 	defer cancel()
-	if g.crews, err = d.connect(ctx); err != nil {
+	if g.groups, err = d.connect(ctx); err != nil {
 		return err
 	}
 	g.drive = d
@@ -183,8 +183,8 @@ func (g *generator) start(at time.Duration) {
 		defer close(g.done)
 		_ = g.drive.until(ctx, at) // what is due later waits by itself, but a closed loop would begin at once
 		var working sync.WaitGroup
-		for i, crew := range g.crews {
-			g.drive.set(ctx, &working, crew, i)
+		for i, group := range g.groups {
+			g.drive.startWorkers(ctx, &working, group, i)
 		}
 		working.Wait()
 	}()
@@ -195,7 +195,7 @@ func (g *generator) report() news {
 	n := news{CPU: cpuTime() - g.before.cpu}
 	select {
 	case <-g.done:
-		n.Done, n.Unsent, n.Pause = true, unsent(g.crews), longestPause(g.before, takeGauge())
+		n.Done, n.Unsent, n.Pause = true, unsent(g.groups), longestPause(g.before, takeGauge())
 	default:
 	}
 	n.Through = g.drive.rec.Now()
@@ -221,5 +221,5 @@ func (g *generator) end() {
 		g.stop()
 		<-g.done
 	}
-	dismiss(g.crews)
+	closeClients(g.groups)
 }

@@ -11,6 +11,16 @@ import (
 // enoughMemory is below what a run needs anyway.
 const enoughMemory = 1 << 30
 
+// watchMemory is the observer that stops the load when left returns an error, so that the history can still be judged.
+func watchMemory(left func() error) observer {
+	return func(b batch) error {
+		if b.meta.LoadEnd > 0 {
+			return nil
+		}
+		return left()
+	}
+}
+
 // memoryLeft returns an error if this process, which keeps the history until it is judged, uses so much memory that judging it would take
 // more than the machine has left. That takes about as much again. It returns nil where the system doesn't say.
 func memoryLeft() error {

@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -35,18 +34,6 @@ const (
 	ClientLogFile = "client.log"
 	ClientsFolder = "clients" // what client programs wrote to stderr
 )
-
-// Garbage collections are rare while a load is measured: a recorded history only grows, so looking through it again and
-// again would find nothing, and take the processor from the members. But garbage shall not be what the memory is full of.
-const (
-	gcPercent    = 400
-	garbageBytes = 1 << 30
-)
-
-// gcPace is how much garbage may gather, in percent of a heap.
-func gcPace(heapBytes uint64) int {
-	return int(min(gcPercent, max(50, 100*garbageBytes/max(heapBytes, 1))))
-}
 
 // Config is one run to be carried out. Scenario, Driver, and Store are required.
 type Config struct {
@@ -223,7 +210,8 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	defer func() { err = errors.Join(err, logs.close()) }()
 
 	spec := SpecOf(cfg.Scenario)
-	spec.Dir, spec.Since, spec.Own, spec.Log, spec.ClientLog, spec.Written = r.Run.Path(), rec.Now, r.Run.Own, logs.own, logs.clients, logs.written
+	spec.Dir, spec.Own, spec.Since = r.Run.Path(), r.Run.Own, rec.Now
+	spec.Log, spec.ClientLog, spec.Written = logs.own, logs.clients, logs.written
 	spec.Waiting = func(what string) { cfg.Progress.Event(0, summary.Clip(what, 300)) }
 	c, err := cfg.Driver.Launch(ctx, withLevers(spec, plan.Schedule))
 	if err != nil {
@@ -231,94 +219,108 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
 	rec.UpdateMeta(func(m *history.Meta) {
-		m.Nodes, m.Version, m.Target, m.ElectionTimeout, m.Lossy, m.Front, m.Settings = c.Nodes, c.Version, c.Driver, c.ElectionTimeout, c.Lossy, spec.Front, c.Settings
-		m.Detour = cfg.detour(c)
+		m.Target, m.Version, m.Nodes = c.Driver, c.Version, c.Nodes
+		m.ElectionTimeout, m.Settings = c.ElectionTimeout, c.Settings
+		m.Lossy, m.Front, m.Detour = c.Lossy, spec.Front, cfg.detour(c)
 	})
 	plan.Meta.Nodes, plan.others = c.Nodes, othersBeside(c)
 	cfg.Progress.Event(0, fmt.Sprintf("%s × %d: up after %.1f s", strings.TrimSpace(c.Driver+" "+c.Version), len(c.Nodes), rec.Now().Seconds()))
 	logs.own.Info("launched", "version", c.Version, "nodes", c.Nodes, "schedule", plan.Schedule.String())
 
-	crew, err := cfg.staff(ctx, &plan, c, rec, r.Run)
+	programs, err := cfg.chooseSender(ctx, &plan, c, rec, r.Run)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, plan.generators.close()) }()
-	done := make(chan struct{})
-	var watching sync.WaitGroup
-	var lost error
-	driving, stop := context.WithCancel(ctx)
-	defer stop()
-	m := newMonitor(rec, plan, cfg.keep(r.Run), cfg.Progress)
-	m.halt, m.online, m.crashes = stop, startOnline(plan, cfg.Scenario, logs.own), len(cfg.Scenario.Checks) == 0 || slices.Contains(cfg.Scenario.Checks, "crashes")
-	defer func() { r.Online = m.online.finish() }()
-	if cfg.Scenario.Abort.On == scenarios.Violation {
-		m.abort, m.grace = stop, cfg.Scenario.Abort.Grace
+	certifying := startOnline(plan, cfg.Scenario, logs.own)
+	defer func() { r.Online = certifying.finish() }()
+	m, err := cfg.newMonitor(plan, rec, r.Run, certifying)
+	if err != nil {
+		return err
 	}
-	var missed atomic.Bool // a claim, so that the load ended early
-	if cfg.Scenario.Abort.Claims {
-		stated, err := ParseClaims(cfg.Scenario.Claims)
-		if err != nil {
-			return err
-		}
-		m.claims, m.stop = newClaimWatch(stated, plan.Timeout), func() { missed.Store(true); stop() }
-	}
-	watching.Go(func() { lost = m.run(done) })
 	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
+	load, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	done := make(chan struct{})
+	var observing sync.WaitGroup
+	var problems error
+	observing.Go(func() { problems = m.run(load, stop, done) })
+
 	before := takeGauge()
-	err = Drive(driving, c, plan, rec, logs.own)
+	err = Drive(load, c, plan, rec, logs.own)
 	after := takeGauge()
 	measure(&r.Fidelity, before, after)
 	plan.others.fidelity(&r.Fidelity)
 	plan.generators.fidelity(&r.Fidelity, before, after)
-	if crew != nil {
-		crew.CloseIdle()
-		rec.UpdateMeta(crew.Describe)
+	if programs != nil {
+		programs.CloseIdle()
+		rec.UpdateMeta(programs.Describe)
 	}
-	if missed.Load() && ctx.Err() == nil { // the run is complete: it was to end here
+	if cause, ok := errors.AsType[*abort](context.Cause(load)); ok && cause.complete && ctx.Err() == nil {
 		faults := rec.History().FaultCount()
 		rec.UpdateMeta(func(m *history.Meta) { m.Interrupted, m.Planned = false, faults })
 	}
 	close(done)
-	watching.Wait()
-	return errors.Join(err, lost)
+	observing.Wait()
+	return errors.Join(err, problems)
 }
 
-// staff decides what sends the load: Whitewater's own client, a client program, whose processes it returns, or load generators.
-func (cfg Config) staff(ctx context.Context, plan *Plan, c *cluster.Cluster, rec *history.Recorder, run *store.Run) (crew *clients.Crew, err error) {
+// newMonitor puts the observers of a run together.
+func (cfg Config) newMonitor(plan Plan, rec *history.Recorder, run *store.Run, certifying *online) (*monitor, error) {
+	early := newEarlyCheck(cfg.Scenario, cfg.Progress, certifying)
+	view := newProgressView(plan, cfg.Progress, &early.reported)
+	observers := []observer{cfg.journal(run), view.observe, early.observe, watchMemory(memoryLeft), paceGC}
+	if cfg.Scenario.Abort.Claims {
+		stated, err := ParseClaims(cfg.Scenario.Claims)
+		if err != nil {
+			return nil, err
+		}
+		observers = append(observers, newClaimWatch(stated, plan.Timeout).observe)
+	}
+	return &monitor{rec: rec, progress: cfg.Progress, observers: observers, news: certifying.news(), onNews: early.review}, nil
+}
+
+// journal is the observer that writes records into the run's folder. After a failure it keeps trying: there may be room later.
+func (cfg Config) journal(run *store.Run) observer {
+	return func(b batch) error {
+		var shown error
+		if cfg.Live != nil {
+			shown = cfg.Live(b.records)
+		}
+		if err := errors.Join(shown, run.Record(b.records)); err != nil {
+			return fmt.Errorf("write the history: %w", err)
+		}
+		return nil
+	}
+}
+
+// chooseSender decides what sends the load: Whitewater's own client, a client program, whose processes it returns, or load generators.
+func (cfg Config) chooseSender(ctx context.Context, plan *Plan, c *cluster.Cluster, rec *history.Recorder, run *store.Run) (programs *clients.Crew, err error) {
 	plan.Dial = c.DialProxy // what else is sent shows the members themselves
 	if cfg.Client != nil {
-		crew = &clients.Crew{Program: *cfg.Client, Reach: c.Reach, Dir: run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: run.Own}
-		plan.hire(crew, c)
+		programs = &clients.Crew{
+			Program: *cfg.Client, Reach: c.Reach, Dir: run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: run.Own,
+		}
+		plan.useClientProgram(programs, c)
 	}
 	if c.Dial == nil {
-		return crew, fmt.Errorf("%s can only be reached by a client program: harness.Config: Client is missing", c.Driver)
+		return programs, fmt.Errorf("%s can only be reached by a client program: harness.Config: Client is missing", c.Driver)
 	}
 	if cfg.Generators > 1 {
 		plan.generators, err = cfg.generators(ctx, c, rec, run)
 	}
-	return crew, err
+	return programs, err
 }
 
-// hire has a client program send the load, and everything else, too, if the cluster has no clients of its own.
-func (p *Plan) hire(crew *clients.Crew, c *cluster.Cluster) {
-	p.Dial = crew.Dial
+// useClientProgram has a client program send the load, and everything else, too, if the cluster has no clients of its own.
+func (p *Plan) useClientProgram(programs *clients.Crew, c *cluster.Cluster) {
+	p.Dial = programs.Dial
 	if c.Dial != nil {
-		c.Dial = crew.Program.Restrain(c.Dial)
+		c.Dial = programs.Program.Restrain(c.Dial)
 		return
 	}
-	c.Dial, p.DialProbe = crew.DialBest, crew.Dial
-	p.NoRanges = !slices.Contains(crew.Program.Supports, history.Range.Function())
-}
-
-// keep is where drained records go.
-func (cfg Config) keep(run *store.Run) func([]history.Record) error {
-	return func(records []history.Record) error {
-		var shown error
-		if cfg.Live != nil {
-			shown = cfg.Live(records)
-		}
-		return errors.Join(shown, run.Record(records))
-	}
+	c.Dial, p.DialProbe = programs.DialBest, programs.Dial
+	p.NoRanges = !slices.Contains(programs.Program.Supports, history.Range.Function())
 }
 
 // logs are the files into which a run's parts speak; nothing of it reaches the terminal.

@@ -1,0 +1,67 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// from is an observer that gives a reason to stop from a second on.
+func from(second time.Duration, reason error) observer {
+	return func(b batch) error {
+		if b.now < second*time.Second {
+			return nil
+		}
+		return reason
+	}
+}
+
+// The first reason ends the load, every problem is reported once, and observers get all records even so.
+func TestLoadEndsWithOneCause(t *testing.T) {
+	violation, full := &abort{because: "the violation"}, errors.New("the disk is full")
+	tooLarge := judgeable(4<<30, 3<<30)
+	memory := watchMemory(func() error { return tooLarge })
+	for name, test := range map[string]struct {
+		observers      []observer
+		loadEnd        time.Duration
+		cause, problem error
+	}{
+		"no reason":                 {},
+		"an abort":                  {observers: []observer{from(1, violation)}, cause: violation},
+		"a problem after an abort":  {observers: []observer{from(2, full), from(1, violation)}, cause: violation, problem: full},
+		"an abort after a problem":  {observers: []observer{from(1, full), from(2, violation)}, cause: full, problem: full},
+		"a problem after the load":  {observers: []observer{from(1, full)}, loadEnd: 1, problem: full},
+		"too large a history":       {observers: []observer{memory}, cause: tooLarge, problem: tooLarge},
+		"no memory, after the load": {observers: []observer{memory}, loadEnd: 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			rec := history.NewRecorder(history.Meta{LoadEnd: test.loadEnd})
+			statuses := 0
+			count := func(b batch) error {
+				for _, r := range b.records {
+					if r.Status != nil {
+						statuses++
+					}
+				}
+				return nil
+			}
+			m := &monitor{rec: rec, progress: silence(t), observers: append(test.observers, count)}
+			load, stop := context.WithCancelCause(t.Context())
+			defer stop(nil)
+			done := make(chan struct{})
+			time.AfterFunc(13*monitorEvery/4, func() { rec.AddStatus(history.Status{Node: "n1"}) })
+			time.AfterFunc(14*monitorEvery/4, func() { close(done) })
+			err := m.run(load, stop, done)
+			if !errors.Is(err, test.problem) || err != nil && err.Error() != test.problem.Error() {
+				t.Errorf("%s: problems %q, want %v", name, err, test.problem)
+			}
+			if cause := context.Cause(load); cause != test.cause || statuses != 1 {
+				t.Errorf("%s: cause %v, want %v; %d statuses observed", name, cause, test.cause, statuses)
+			}
+		})
+	}
+}
