@@ -9,12 +9,12 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// beyond are the checkers that docs/GUARANTEES.md describes.
+// beyond are the checkers beyond linearizability.
 var beyond = []string{"serializable", "watch", "transactions", "bank", "set", "lease", "discovery", "lock", "election", "raft", "hashes", "client", "availability", "auth"}
 
 // Every one of them has its section, and every kind of violation that its golden histories show is named there.
 func TestGuaranteesAreDescribed(t *testing.T) {
-	data, err := os.ReadFile("../docs/GUARANTEES.md")
+	data, err := os.ReadFile("../docs/CHECKING.md")
 	if err != nil {
 		t.Fatal(err)
 	}

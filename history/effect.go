@@ -56,7 +56,7 @@ var Effects = []struct {
 	{Compacts, "old revisions are removed from the store, up to any revision",
 		"`watch` and `linearizable` accept that the store refuses a revision as compacted"},
 	{ShiftsClock, "the targets' clocks jump, or run too fast or too slow",
-		"leases depend on the leader's clock, so `lease` explains why they ended early, and doesn't report a violation (see [leases](LEASES.md#wrong-clocks))"},
+		"leases depend on the leader's clock, so `lease` explains why they ended early, and doesn't report a violation (see [leases](CHECKING.md#wrong-clocks))"},
 	{StallsDisk, "nothing that the targets write reaches their disks until the fault is healed",
 		"without a majority, no request can succeed, so `activity` doesn't count that time. `lease` ignores the lifetimes that a target promised then"},
 	{BreaksDisk, "the targets' disks refuse to read or write, or damage what they read",

@@ -50,18 +50,18 @@ func catalogue() string {
 		for _, l := range f.Levers {
 			levers = append(levers, string(l))
 		}
-		nodes := "1 node"
+		nodes := ""
 		if f.Least > 1 {
-			nodes = fmt.Sprintf("%d nodes", f.Least)
+			nodes = fmt.Sprintf("; %d nodes", f.Least)
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s; %s | %s |\n", f.Name, byShape(f, func(shape string) string { return string(f.Target(shape)) }),
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s%s | %s |\n", f.Name, byShape(f, func(shape string) string { return string(f.Target(shape)) }),
 			byShape(f, func(shape string) string { return effects(f.Effects(shape)) }), strings.Join(levers, ", "), nodes, f.Proof)
 	}
 	b.WriteString("\n")
 	for _, f := range nemesis.All {
 		fmt.Fprintf(&b, "**`%s`.** %s", f.Name, f.Doc)
 		if len(f.Shapes) > 0 {
-			fmt.Fprintf(&b, " Shapes: `%s`; the first is the default.", strings.Join(f.Shapes, "`, `"))
+			fmt.Fprintf(&b, " Shapes: `%s`.", strings.Join(f.Shapes, "`, `"))
 		}
 		if f.Limits != "" {
 			fmt.Fprintf(&b, " *Limits:* %s.", f.Limits)

@@ -17,7 +17,7 @@ func table(s *Scenario, n Names) object {
 			{"memory", "memory limit for all checks together; a check that reaches it is unknown, never passed", size(&s.Checker.Memory)},
 			{"strict", "count known bugs of the tested release as violations", boolean{&s.Checker.Strict}},
 			{"lifetimes", "count leases that end early as violations, even if a fault changed the leader's clock", boolean{&s.Checker.Lifetimes}},
-			{"power-cuts", "record what members do to their files, and check what a power cut at any moment would have left (docs/POWERCUTS.md; Linux)", boolean{&s.Checker.PowerCuts}},
+			{"power-cuts", "record what members do to their files, and check what a power cut at any moment would have left (docs/CHECKING.md#power-cuts; Linux)", boolean{&s.Checker.PowerCuts}},
 			{"evidence", "let checks use the members' own files, such as their logs", boolean{&s.Checker.Evidence}},
 		}},
 		{"abort", "when to end the load early; the cluster is still healed, read, and checked", object{
@@ -94,6 +94,6 @@ func faultsTable(f *Faults, n Names) object {
 		{"hold", "how long a random fault lasts: 3s, or 2s..4s; 0s = 50 to 76 % of the interval", span(&f.Hold)},
 		{"gap", "minimum time from the end of a random fault to the start of the next; 0 = 24 to 36 % of the interval", duration(&f.Gap)},
 		{"at", "faults at fixed times, in addition to the random ones", steps(&f.At, n.Faults)},
-		{"script", "a fault that waits for Raft messages between members, step by step (docs/SCRIPTS.md); it is repeated like a random fault", textList{&f.Script}},
+		{"script", "a fault that waits for Raft messages between members, step by step (docs/FAULTS.md#scripts); it is repeated like a random fault", textList{&f.Script}},
 	}
 }

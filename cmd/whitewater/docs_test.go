@@ -1,0 +1,203 @@
+package main
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// printed is a command or a file, as a page prints it.
+type printed struct{ page, text string }
+
+var (
+	fenced      = regexp.MustCompile("(?s)```(\\w*)\n(.*?)```")
+	commandLine = regexp.MustCompile(`(?m)^ *(?:\$ )?(whitewater [a-z-].*)$`)
+	inlineCode  = regexp.MustCompile("`(whitewater [a-z][^`]*)`")
+)
+
+// examples returns the commands and the YAML files of the README and all pages.
+func examples(t *testing.T) (commands, files []printed) {
+	pages, err := filepath.Glob("../../docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	add := func(page, text string) {
+		text = strings.Join(strings.Fields(strings.ReplaceAll(text, "\\\n", " ")), " ")
+		if !slices.ContainsFunc(commands, func(e printed) bool { return e.text == text }) {
+			commands = append(commands, printed{page, text})
+		}
+	}
+	for _, path := range append(pages, "../../README.md") {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		page := filepath.Base(path)
+		for _, block := range fenced.FindAllStringSubmatch(string(data), -1) {
+			if block[1] == "yaml" {
+				files = append(files, printed{page, block[2]})
+			}
+			for _, m := range commandLine.FindAllStringSubmatch(strings.ReplaceAll(block[2], "\\\n", " "), -1) {
+				add(page, m[1])
+			}
+		}
+		for _, m := range inlineCode.FindAllStringSubmatch(fenced.ReplaceAllString(string(data), ""), -1) {
+			add(page, m[1])
+		}
+	}
+	return commands, files
+}
+
+var (
+	// placeholder matches what a reader has to fill in.
+	placeholder = regexp.MustCompile(`\b[A-Z]{3,}\b|…`)
+	// needsMore matches commands that need what a test doesn't have: another machine, another release, the reader's files, or a reader.
+	needsMore = regexp.MustCompile(`--endpoints|--hosts|--kube|--etcd|--binary|--target|--client |upgrades|baseline|base new|chaos\.yaml|` +
+		`^whitewater (bisect|specimens (run|table)|etcd|serve|cluster|selftest|matrix run|target validate)|--power-cuts|power-cuts|[|>] *[a-z]`)
+	launches = regexp.MustCompile(`^whitewater (run|bench|claims|replay)\b`)
+)
+
+// Every command of the pages is run as it is printed, in a folder with one stored run. One that starts a cluster is interrupted once that
+// is up, unless WHITEWATER_SOAK is set. Of one that needs more than this machine, the command, flags, and scenario must exist.
+func TestCommandsOfThePages(t *testing.T) {
+	commands, _ := examples(t)
+	if len(commands) < 80 {
+		t.Fatalf("only %d commands were found", len(commands))
+	}
+	dir := t.TempDir()
+	for _, line := range []string{"whitewater run calm --nodes 1 --duration 1s --warmup 0s -q --allow unknown", "whitewater scenario init mine.yaml"} {
+		if code, out := shell(t, dir, line, false); code != 0 {
+			t.Fatalf("%s: exit code %d\n%s", line, code, out)
+		}
+	}
+	for _, e := range commands {
+		t.Run(e.page, func(t *testing.T) {
+			if !accepted(t, e.text) || placeholder.MatchString(e.text) || needsMore.MatchString(e.text) {
+				return
+			}
+			t.Parallel()
+			here := t.TempDir()
+			if err := exec.Command("cp", "-RP", dir+"/.", here).Run(); err != nil {
+				t.Fatal(err)
+			}
+			if strings.Contains(e.text, "scenario init") {
+				here = t.TempDir()
+			}
+			code, out := shell(t, here, e.text, launches.MatchString(e.text) && os.Getenv("WHITEWATER_SOAK") == "")
+			lacking := code == summary.ExitEnvironment && strings.Contains(e.text, "doctor")
+			if !lacking && !slices.Contains([]int{summary.ExitPass, summary.ExitViolation, summary.ExitClaim, summary.ExitUnknown, 130}, code) {
+				t.Errorf("%s: exit code %d\n%s", e.text, code, out)
+			}
+		})
+	}
+}
+
+// accepted checks the words of a command line without running it. It returns false if the line only names a command or a flag.
+func accepted(t *testing.T, line string) (complete bool) {
+	words := strings.Fields(line)[1:]
+	if !placeholder.MatchString(line) { // let a shell remove quotes and comments
+		script := exec.Command("sh", "-c", `whitewater() { printf '%s\n' "$@" >&2; }; `+line)
+		script.Dir, script.Env = t.TempDir(), append(os.Environ(), "CI_NODE_INDEX=1", "CI_NODE_TOTAL=4")
+		var printed strings.Builder
+		script.Stderr = &printed
+		if err := script.Run(); err != nil {
+			t.Fatalf("%s: %v: %s", line, err, &printed)
+		}
+		words = strings.Split(strings.TrimSuffix(printed.String(), "\n"), "\n")
+	}
+	cmd, rest, err := newRoot(&app{}).Find(words)
+	if err != nil || !cmd.HasParent() && !placeholder.MatchString(line) {
+		t.Fatalf("%s: no such command: %v", line, err)
+	}
+	if placeholder.MatchString(line) {
+		for _, word := range rest {
+			if name, isFlag := strings.CutPrefix(word, "--"); isFlag && name != "help" && cmd.Flags().Lookup(name) == nil {
+				t.Errorf("%s: no flag %s", line, word)
+			}
+		}
+		return false
+	}
+	if at := slices.Index(rest, "--target") + 1; at > 0 && at < len(rest) {
+		if !strings.HasPrefix(rest[at], "examples/") { // the reader's, as `target init` writes it
+			rest[at] = "examples/stores/http/target.yaml"
+		}
+		rest[at] = "../../" + rest[at]
+	}
+	if err := cmd.ParseFlags(rest); err != nil && len(rest) == 1 && strings.Contains(err.Error(), "needs an argument") {
+		return false
+	} else if err != nil {
+		t.Fatalf("%s: %v", line, err)
+	}
+	args := cmd.Flags().Args()
+	if err := cmd.ValidateArgs(args); err != nil && len(args) > 0 {
+		t.Fatalf("%s: %v", line, err)
+	} else if err != nil {
+		return false
+	}
+	if strings.Contains(cmd.Use, "SCENARIO") && len(args) > 0 && filepath.Ext(args[0]) == "" {
+		if _, err := load(args[0]); err != nil {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+	return true
+}
+
+// shell runs a command line, and returns its exit code and what it printed. With interrupt, Ctrl-C follows when a cluster is up.
+func shell(t *testing.T, dir, line string, interrupt bool) (code int, output string) {
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", "exec "+line)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GITHUB_ACTIONS=")
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd.Stderr = cmd.Stdout
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if output += lines.Text() + "\n"; interrupt && strings.Contains(lines.Text(), "up after") {
+			interrupt = cmd.Process.Signal(os.Interrupt) != nil
+		}
+	}
+	_ = cmd.Wait() // the exit code says it
+	return cmd.ProcessState.ExitCode(), output
+}
+
+// The scenarios of the pages are valid, and the complete ones pass.
+func TestScenariosOfThePages(t *testing.T) {
+	_, files := examples(t)
+	files = slices.DeleteFunc(files, func(e printed) bool { return !regexp.MustCompile(`(?m)^(load|faults|scenarios):`).MatchString(e.text) })
+	if len(files) < 4 {
+		t.Fatalf("only %d scenarios were found", len(files))
+	}
+	for _, e := range files {
+		t.Run(e.page, func(t *testing.T) {
+			t.Parallel()
+			dir, line := t.TempDir(), "whitewater run example.yaml -q --allow claim"
+			switch {
+			case strings.Contains(e.text, "scenarios:"):
+				shell(t, dir, "whitewater scenario init mine.yaml", false)
+				line = "whitewater matrix list example.yaml"
+			case !strings.Contains(e.text, "version:"):
+				e.text, line = "version: 1\n"+e.text, "whitewater scenario validate example.yaml"
+			}
+			if err := os.WriteFile(filepath.Join(dir, "example.yaml"), []byte(e.text), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			code, out := shell(t, dir, line, false)
+			for tries := 1; code == summary.ExitUnknown && tries < 3; tries++ { // on a busy machine, a fault may come too late
+				code, out = shell(t, dir, line, false)
+			}
+			if code != 0 {
+				t.Errorf("%s: exit code %d\n%s\n%s", line, code, e.text, out)
+			}
+		})
+	}
+}
