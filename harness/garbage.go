@@ -3,6 +3,8 @@ package harness
 import (
 	"runtime/debug"
 	"runtime/metrics"
+
+	"github.com/whitewater-kv/whitewater/internal/room"
 )
 
 // Garbage collections are rare while a load is measured: a recorded history only grows, so looking through it again and
@@ -12,15 +14,19 @@ const (
 	garbageBytes = 1 << 30
 )
 
-// gcPace is how much garbage may gather, in percent of a heap.
-func gcPace(heapBytes uint64) int {
-	return int(min(gcPercent, max(50, 100*garbageBytes/max(heapBytes, 1))))
+// gcPace is so many bytes of garbage in percent of a heap, within bounds.
+func gcPace(heapBytes, garbage uint64) int {
+	return int(min(gcPercent, max(50, 100*garbage/max(heapBytes, 1))))
 }
 
 // paceGC is the observer that adapts the garbage collector to the size of the history.
 func paceGC(batch) error {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	debug.SetGCPercent(gcPace(live[0].Value.Uint64()))
+	garbage := uint64(garbageBytes)
+	if m, known := room.MemoryNow(); known {
+		garbage = min(garbage, uint64(m.Free)/4)
+	}
+	debug.SetGCPercent(gcPace(live[0].Value.Uint64(), garbage))
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/room"
 )
 
 // from is an observer that gives a reason to stop from a second on.
@@ -23,8 +24,8 @@ func from(second time.Duration, reason error) observer {
 // The first reason ends the load, every problem is reported once, and observers get all records even so.
 func TestLoadEndsWithOneCause(t *testing.T) {
 	violation, full := &abort{because: "the violation"}, errors.New("the disk is full")
-	tooLarge := judgeable(4<<30, 3<<30)
-	memory := watchMemory(func() error { return tooLarge })
+	tooLarge := judgeable(room.Memory{Used: 4 * gib, Free: 3 * gib})
+	memory := watchRoom(func() error { return tooLarge })
 	for name, test := range map[string]struct {
 		observers      []observer
 		loadEnd        time.Duration

@@ -9,7 +9,7 @@ func TestGarbagePace(t *testing.T) {
 		heapMiB uint64
 		percent int
 	}{{0, 400}, {10, 400}, {256, 400}, {512, 200}, {1 << 10, 100}, {2 << 10, 50}, {16 << 10, 50}} {
-		if got := gcPace(c.heapMiB << 20); got != c.percent {
+		if got := gcPace(c.heapMiB<<20, garbageBytes); got != c.percent {
 			t.Errorf("%d MiB: %d %%, want %d %%", c.heapMiB, got, c.percent)
 		}
 	}

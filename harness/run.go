@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -203,6 +204,11 @@ func (cfg Config) detour(c *cluster.Cluster) string {
 
 // record launches the cluster and drives it, with the monitor beside it.
 func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, r *Recorded) (err error) {
+	if free, known := room.Disk(r.Run.Path()); known {
+		if err := diskFor(plan, cfg.Store, free); err != nil {
+			return err
+		}
+	}
 	logs, err := openLogs(r.Run, cfg.Scenario.Checker.PowerCuts)
 	if err != nil {
 		return err
@@ -269,7 +275,8 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 func (cfg Config) newMonitor(plan Plan, rec *history.Recorder, run *store.Run, certifying *online) (*monitor, error) {
 	early := newEarlyCheck(cfg.Scenario, cfg.Progress, certifying)
 	view := newProgressView(plan, cfg.Progress, &early.reported)
-	observers := []observer{cfg.journal(run), view.observe, early.observe, watchMemory(memoryLeft), paceGC}
+	disk := diskLeft(func() (int64, bool) { return room.Disk(run.Path()) })
+	observers := []observer{cfg.journal(run), view.observe, early.observe, watchRoom(memoryLeft), watchRoom(disk), paceGC}
 	if cfg.Scenario.Abort.Claims {
 		stated, err := ParseClaims(cfg.Scenario.Claims)
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -75,11 +76,18 @@ func undecide(m *history.Meta, results []checker.Result) {
 // million operations and all checks.
 const unpackedShare = 3
 
-// TooLarge reports whether reading a run's history whole would take more memory than its checks may, and how large it is.
+// TooLarge reports whether reading a run's history whole would take more memory than its checks may, or than is left, and how large it is.
 func TooLarge(run *store.Run, s *scenarios.Scenario) (bool, int64, error) {
 	unpacked, err := run.Unpacked()
-	return unpacked > int64(s.Checker.Memory)/unpackedShare, unpacked, err
+	most := int64(s.Checker.Memory)
+	if m, known := room.MemoryNow(); known {
+		most = min(most, m.Free)
+	}
+	return unpacked > most/unpackedShare, unpacked, err
 }
 
 // Fits reports whether the machine has enough memory left to read and judge a history of this size whole; false if that isn't known.
-func Fits(unpacked int64) bool { return unpacked < freeMemory()/unpackedShare }
+func Fits(unpacked int64) bool {
+	m, _ := room.MemoryNow()
+	return unpacked < m.Free/unpackedShare
+}

@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
@@ -119,7 +120,7 @@ func storage(dir string) []finding {
 		f.State, f.Note = warn, "slow: etcd asks for less than 10 ms"
 	}
 	all := []finding{f}
-	if free, ok := freeBytes(dir); ok {
+	if free, ok := room.Disk(dir); ok {
 		f := finding{"disk", fmt.Sprintf("%.1f GB free in %s", float64(free)/1e9, dir), fine, ""}
 		if free < 1e9 {
 			f.State, f.Note = warn, "a long run may fill it"

@@ -94,7 +94,7 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 		large = false
 	}
 	if err == nil && large && !how.refused { // reading it reports the error
-		fmt.Fprintf(a.err, "whitewater: the history is too large for --checker-memory (%d MiB uncompressed, limit %v): running only the linearizable check, as with --stream\n",
+		fmt.Fprintf(a.err, "whitewater: the history is too large for --checker-memory or the free memory (%d MiB uncompressed, limit %v): running only the linearizable check, as with --stream\n",
 			size>>20, s.Checker.Memory)
 		return a.checkStream(ctx, run, s, allow, how)
 	}

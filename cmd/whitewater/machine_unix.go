@@ -12,12 +12,3 @@ func openFiles() (uint64, bool) {
 	}
 	return uint64(limit.Cur), true // signed on FreeBSD
 }
-
-// freeBytes is what an ordinary user can still write to a file system.
-func freeBytes(dir string) (uint64, bool) {
-	var fs unix.Statfs_t
-	if err := unix.Statfs(dir, &fs); err != nil {
-		return 0, false
-	}
-	return uint64(fs.Bavail) * uint64(fs.Bsize), true
-}

@@ -2,6 +2,3 @@ package main
 
 // Windows has no limit on open files that a user could raise.
 func openFiles() (uint64, bool) { return 0, false }
-
-// What is free matters to runs, which Windows has none of.
-func freeBytes(string) (uint64, bool) { return 0, false }

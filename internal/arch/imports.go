@@ -33,6 +33,7 @@ var layers = map[string][]string{
 		"internal"},
 	".":                 {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "harness"},
 	"serve":             {"history", "store", "reports", "checker", "internal"},
+	"internal/room":     {},
 	"internal/seed":     {},
 	"internal/units":    {},
 	"internal/procs":    {},
