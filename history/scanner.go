@@ -186,9 +186,14 @@ func (s *scanner) duration(what string) time.Duration {
 
 // wordLen is the length of the bare word that text begins with. Words end at spaces and at the marks of the language.
 func wordLen(text string) int {
-	for i := 0; i < len(text); i++ {
-		if strings.IndexByte(" \t\r\n\"()[]{};=<>", text[i]) >= 0 || strings.HasPrefix(text[i:], "->") {
+	for i := range len(text) {
+		switch text[i] {
+		case ' ', '\t', '\r', '\n', '"', '(', ')', '[', ']', '{', '}', ';', '=', '<', '>':
 			return i
+		case '-':
+			if strings.HasPrefix(text[i:], "->") {
+				return i
+			}
 		}
 	}
 	return len(text)

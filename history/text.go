@@ -76,7 +76,8 @@ func (op Op) String() string {
 // ParseOp reads an operation in the form that Op.String writes: "p1 n1 [1ms 2ms] get x -> 3 mod=5 rev=7".
 func ParseOp(line string) (Op, error) {
 	s := &scanner{line: line}
-	op := s.op()
+	var op Op
+	s.op(&op)
 	return op, s.finish()
 }
 
@@ -91,8 +92,7 @@ func (s *scanner) finish() error {
 	return nil
 }
 
-func (s *scanner) op() Op {
-	var op Op
+func (s *scanner) op(op *Op) {
 	op.Process = s.process()
 	op.Node = NodeID(s.word("a node"))
 	s.expect("[")
@@ -109,10 +109,9 @@ func (s *scanner) op() Op {
 		op.Stage = s.stage()
 	}
 	s.expect("]")
-	op.Request = s.request()
+	s.request(&op.Request)
 	s.expect("->")
-	op.Result = s.result(op.Request, false)
-	return op
+	s.result(op.Request, &op.Result, false)
 }
 
 func (s *scanner) process() Process {

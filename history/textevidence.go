@@ -152,8 +152,8 @@ func (s *scanner) entry(h *History) {
 	var x Entry
 	readOptions(s, &x, entryFields)
 	if !s.done() {
-		r := s.request()
-		x.Request = &r
+		x.Request = &Request{}
+		s.request(x.Request)
 	}
 	w.Entries = append(w.Entries, x)
 }

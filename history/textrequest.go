@@ -51,7 +51,8 @@ func (r Request) String() string {
 // ParseRequest reads a request in the form that Request.String writes: "put x 1 lease=7".
 func ParseRequest(line string) (Request, error) {
 	s := &scanner{line: line}
-	r := s.request()
+	var r Request
+	s.request(&r)
 	return r, s.finish()
 }
 
@@ -110,14 +111,16 @@ func (s *scanner) block(each func()) {
 	s.leave()
 }
 
-func (s *scanner) request() Request {
-	var r Request
+func (s *scanner) request(r *Request) {
 	r.Kind = s.kind()
 	for _, name := range forms[r.Kind].fields {
-		s.value(requestFields.option(name)(&r))
+		s.value(requestFields.option(name)(r))
+	}
+	if s.ahead("->") {
+		return
 	}
 	var options Options
-	for readOption(s, &r, requestFields) || readOption(s, &options, optionFields) {
+	for readOption(s, r, requestFields) || readOption(s, &options, optionFields) {
 	}
 	if s.optionAhead() {
 		s.unknownOption(requestFields.optionNames() + ", " + optionFields.optionNames())
@@ -129,12 +132,11 @@ func (s *scanner) request() Request {
 		s.block(func() { r.If = append(r.If, s.compare()) })
 	}
 	if s.keyword("then") {
-		s.block(func() { r.Then = append(r.Then, s.request()) })
+		s.block(func() { s.request(grow(&r.Then)) })
 	}
 	if s.keyword("else") {
-		s.block(func() { r.Else = append(r.Else, s.request()) })
+		s.block(func() { s.request(grow(&r.Else)) })
 	}
-	return r
 }
 
 func (s *scanner) kind() Kind {

@@ -61,33 +61,33 @@ func (t *text) result(req Request, res Result, nested bool) {
 }
 
 // result reads the answer.
-func (s *scanner) result(req Request, nested bool) Result {
-	var res Result
-	word := s.outcome(req, &res, nested)
+func (s *scanner) result(req Request, res *Result, nested bool) {
+	word := s.outcome(req, res, nested)
 	if s.keyword("won") {
 		res.Succeeded = true
 	}
 	switch {
 	case s.keyword("absent"):
-	case (word == "" || word == "lost") && observes(req, res) && !s.done() && !s.punctuation() && s.valueAhead():
-		kv := KV{Key: req.Key, Value: s.word("a value")}
-		for readOption(s, &kv, pairFields) {
+	case (word == "" || word == "lost") && observes(req, *res) && !s.done() && !s.punctuation() && s.valueAhead():
+		res.KVs = []KV{{Key: req.Key, Value: s.word("a value")}}
+		for readOption(s, &res.KVs[0], pairFields) {
 		}
-		res.KVs = []KV{kv}
 	default:
 		for s.err == nil && s.ahead("(") {
 			res.KVs = append(res.KVs, s.pair())
 		}
 	}
-	readOptions(s, &res, resultFields)
+	readOptions(s, res, resultFields)
 	if s.ahead("{") {
-		side := sideTaken(req, res)
-		s.block(func() { res.Responses = append(res.Responses, s.result(nth(side, len(res.Responses)), true)) })
+		side := sideTaken(req, *res)
+		s.block(func() {
+			answered := nth(side, len(res.Responses))
+			s.result(answered, grow(&res.Responses), true)
+		})
 	}
 	if !s.done() && !s.ahead(";") && !s.ahead("}") {
 		res.Error = s.reason()
 	}
-	return res
 }
 
 // outcomes are the words for outcomes, by number.
