@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -19,10 +20,10 @@ type Clock interface {
 }
 
 // ClockKind is one of the two clocks that programs read.
-type ClockKind string
+type ClockKind = levers.ClockKind
 
 // The clocks of a process.
 const (
-	Date      ClockKind = "date"
-	Monotonic ClockKind = "monotonic" // the time that has passed, for timeouts and leases
+	Date      = levers.Date
+	Monotonic = levers.Monotonic
 )

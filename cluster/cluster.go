@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -131,11 +132,7 @@ type Network interface {
 }
 
 // Traffic is the state of a link, with counters since the cluster started.
-type Traffic struct {
-	Passed int64 // bytes delivered
-	Held   int64 // bytes that arrived at the link but aren't delivered yet
-	Cut    bool
-}
+type Traffic = levers.Traffic
 
 // Releases replaces the program of members that don't run.
 type Releases interface {

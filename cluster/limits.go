@@ -1,6 +1,9 @@
 package cluster
 
-import "github.com/whitewater-kv/whitewater/history"
+import (
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/history"
+)
 
 // Limits keeps members' processes from getting more of a resource than they have. A process that is started again has no such limit.
 type Limits interface {
@@ -13,11 +16,11 @@ type Limits interface {
 }
 
 // Resource is something that processes need.
-type Resource string
+type Resource = levers.Resource
 
 // The resources that can be limited.
 const (
-	Memory    Resource = "memory" // address space, in bytes
-	OpenFiles Resource = "files"  // open files and connections
-	Processor Resource = "cpu"    // limited to a twentieth of a processor
+	Memory    = levers.Memory
+	OpenFiles = levers.OpenFiles
+	Processor = levers.Processor
 )

@@ -1,6 +1,9 @@
 package cluster
 
-import "github.com/whitewater-kv/whitewater/history"
+import (
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/history"
+)
 
 // Packets disturbs the IP packets between two nodes. TCP repeats what was lost, and recovers as slowly as in a real network.
 type Packets interface {
@@ -11,4 +14,4 @@ type Packets interface {
 }
 
 // Disturbance is the share of packets that are lost, repeated, and reordered; zeros = none.
-type Disturbance struct{ Lose, Repeat, Reorder float64 }
+type Disturbance = levers.Disturbance

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"path/filepath"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -48,6 +49,9 @@ type Spec struct {
 	Heartbeat     time.Duration
 	Election      time.Duration
 	SnapshotCount int // log entries between snapshots
+	// Site opens the machines for the members; nil = this one. sites.Driver chooses it from Hosts and Kube, as the drivers of package
+	// drivers do.
+	Site func(context.Context, Spec) (*Site, error)
 	// Vary has the driver choose other settings of the server at random, from this seed; 0 = the usual ones.
 	Vary uint64
 	TLS  bool
@@ -96,6 +100,9 @@ func (s Spec) Complete() Spec {
 	}
 	return s
 }
+
+// NodesDir is the folder with the members' own folders.
+func (s Spec) NodesDir() string { return filepath.Join(s.Dir, "nodes") }
 
 // ErrEnded is the reason if a member's process ended by itself while the cluster was launched.
 var ErrEnded = errors.New("its process ended")

@@ -39,7 +39,7 @@ func (c *Crew) DialBest(ctx context.Context, node history.NodeID) (cluster.Clien
 	return &lent{client, node, &c.idle}, nil
 }
 
-// Close is cluster.Client's.
+// Close implements cluster.Client.
 func (l *lent) Close() error {
 	l.to.mu.Lock()
 	defer l.to.mu.Unlock()

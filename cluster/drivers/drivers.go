@@ -8,11 +8,12 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/cluster/sites"
 )
 
 // All lists the drivers, the default first.
 var All = []cluster.Driver{
-	etcd.Driver,
+	sites.Driver(etcd.Driver),
 	memkv.Driver,
 }
 

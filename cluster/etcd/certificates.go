@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/links"
 )
@@ -32,7 +31,7 @@ type certificates struct {
 // validity is longer than any run.
 const validity = 30 * 24 * time.Hour
 
-func issue(dir string, nodes []history.NodeID, machines ...*hosts.Host) (*certificates, error) {
+func issue(dir string, nodes []history.NodeID, ips ...net.IP) (*certificates, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -55,9 +54,7 @@ func issue(dir string, nodes []history.NodeID, machines ...*hosts.Host) (*certif
 	for _, id := range nodes {
 		members.IPAddresses = append(members.IPAddresses, nowhere(id))
 	}
-	for _, h := range machines {
-		members.IPAddresses = append(members.IPAddresses, h.IP())
-	}
+	members.IPAddresses = append(members.IPAddresses, ips...)
 	clients := template("whitewater client")
 	clients.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
 	proxy := template("") // etcd's gRPC proxy refuses a client certificate with a common name

@@ -20,13 +20,16 @@ func (s *system) collect(ctx context.Context) ([]history.Evidence, error) {
 		n := s.nodes[id]
 		e := history.Evidence{Node: id, Member: n.member.Load()}
 		n.Record(s.epoch, &e)
-		epoch, err := s.fetch(ctx, n)
+		if err := n.Machine.Fetch(ctx, n.Name); err != nil {
+			return all, fmt.Errorf("collect evidence: %w", err)
+		}
+		epoch, err := n.Machine.Time(ctx, s.epoch)
 		if err != nil {
 			return all, fmt.Errorf("collect evidence: %w", err)
 		}
-		readLog(filepath.Join(n.dir, logName), epoch, append([]uint64{e.Member}, n.former...), &e)
+		readLog(filepath.Join(n.Dir, logName), epoch, append([]uint64{e.Member}, n.former...), &e)
 		e.Leads = s.sinceRestore(e.Leads)
-		files := member.Read(filepath.Join(n.dir, dataName))
+		files := member.Read(filepath.Join(n.Dir, dataName))
 		e.WAL, e.Snaps = files.WAL, files.Snaps
 		e.Earlier = n.earlier
 		e.Sent = s.sent.by(id)
@@ -41,7 +44,7 @@ func (s *system) collect(ctx context.Context) ([]history.Evidence, error) {
 		if f := s.fronts[id]; f != nil {
 			e := history.Evidence{Node: f.id}
 			f.Record(s.epoch, &e)
-			readLog(f.Log, s.epoch, nil, &e)
+			readLog(filepath.Join(f.Dir, f.Log), s.epoch, nil, &e)
 			all = append(all, e)
 		}
 	}

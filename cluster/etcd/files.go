@@ -28,7 +28,7 @@ func (f fileLever) stopped(id history.NodeID) (string, error) {
 		return "", fmt.Errorf("the files of %s are in use: it is %s", id, state)
 	}
 	n.settle()
-	return filepath.Join(n.dir, dataName), nil
+	return filepath.Join(n.Dir, dataName), nil
 }
 
 // settle makes a disk of the member's own forget the earlier content of its files, which it would bring back after a power loss.
@@ -38,7 +38,7 @@ func (n *node) settle() {
 	}
 }
 
-// Save is cluster.Files's.
+// Save implements cluster.Files.
 func (f fileLever) Save(id history.NodeID) error {
 	data, err := f.stopped(id)
 	if err != nil {
@@ -48,7 +48,7 @@ func (f fileLever) Save(id history.NodeID) error {
 	return errors.Join(os.RemoveAll(saved), os.CopyFS(saved, os.DirFS(filepath.Join(data, "member"))))
 }
 
-// Damage is cluster.Files's.
+// Damage implements cluster.Files.
 func (f fileLever) Damage(id history.NodeID, d cluster.Damage) (what string, err error) {
 	data, err := f.stopped(id)
 	if err != nil {
@@ -70,13 +70,13 @@ func (f fileLever) Damage(id history.NodeID, d cluster.Damage) (what string, err
 	return what, nil
 }
 
-// Replace is cluster.Files's.
+// Replace implements cluster.Files.
 func (f fileLever) Replace(ctx context.Context, id history.NodeID) error {
 	n, ok := f.s.nodes[id]
 	if !ok {
 		return fmt.Errorf("replace %s: no such member", id)
 	}
-	if err := f.s.processes().Kill(ctx, id); err != nil {
+	if err := f.s.group.Kill(ctx, id); err != nil {
 		return err
 	}
 	if !n.removed.Load() { // otherwise, an earlier attempt removed it

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os"
 	"runtime"
 	"slices"
 	"strconv"
@@ -165,7 +164,7 @@ const ownAddress = "[unix://c]:1"
 // environ returns a member's environment. It doesn't include the current one, because etcd reads ETCD_ variables as flags.
 // n is the member; nil = for another process, which needs no proxy.
 func (s *system) environ(b *binary, n *node) []string {
-	env := append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "TMPDIR=" + os.TempDir()}, b.env...)
+	env := slices.Clone(b.env)
 	if n != nil && n.proxy != "" {
 		own := ownAddress
 		if n.client.network == "tcp" {

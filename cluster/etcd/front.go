@@ -3,14 +3,12 @@ package etcd
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 // The proxies that belong to every etcd program.
@@ -35,7 +33,7 @@ type front struct {
 func (s *system) startFronts(ctx context.Context, b *binary) error {
 	s.fronts = make(map[history.NodeID]*front)
 	for _, id := range s.order {
-		f, err := s.newFront(id, b)
+		f, err := s.newFront(ctx, id, b)
 		if err != nil {
 			return members.Environment("launch "+string(history.ProxyOf(id)), err)
 		}
@@ -47,27 +45,25 @@ func (s *system) startFronts(ctx context.Context, b *binary) error {
 	return s.await(ctx, func() string { return s.unproxied(ctx) })
 }
 
-func (s *system) newFront(id history.NodeID, b *binary) (*front, error) {
+func (s *system) newFront(ctx context.Context, id history.NodeID, b *binary) (*front, error) {
 	f := &front{id: history.ProxyOf(id)}
-	dir := filepath.Join(s.spec.Dir, "nodes", string(f.id))
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	f.Command = machine.Command{Name: string(f.id), Path: b.path, Env: s.environ(b, nil), Log: "proxy.log"}
+	f.Reason = exitReason
+	if err := s.group.Attach(&f.Member); err != nil {
 		return nil, err
 	}
-	addr, held, err := members.ReservePort()
+	port, err := f.Reserve(ctx, "")
 	if err != nil {
 		return nil, err
 	}
-	s.held = append(s.held, held)
-	f.listen, f.endpoint = address{"tcp", addr}, addr
-	f.Command = procs.Command{Name: string(f.id), Dir: dir, Path: b.path, Args: s.frontArgs(addr, s.nodes[id].endpoint), Env: s.environ(b, nil),
-		Log: filepath.Join(dir, "proxy.log"), Own: s.spec.Own}
-	f.Reason = exitReason
+	f.listen, f.endpoint = address{port.Network, port.Addr}, port.Addr
+	f.Args = s.frontArgs(port.Addr, s.nodes[id].endpoint)
 	if s.fabric != nil {
-		if f.endpoint, err = s.fabric.Listen(history.Clients, f.id, "tcp", addr); err != nil {
+		if f.endpoint, err = s.fabric.Listen(history.Clients, f.id, port.Network, port.Addr); err != nil {
 			return nil, err
 		}
 	}
-	return f, os.WriteFile(filepath.Join(dir, "args"), []byte(f.Script()), 0o644)
+	return f, f.WriteFile(ctx, "args", f.Script())
 }
 
 // frontArgs are the arguments of a proxy that listens at one address and knows the other.

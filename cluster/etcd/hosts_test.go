@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
+	"github.com/whitewater-kv/whitewater/cluster/sites"
 )
 
 // inHosts is the folder of the test's hosts, for programs that run in their network.
@@ -79,7 +80,7 @@ func (h testHosts) left() string {
 // Members on two hosts pass the same tests as those on this machine. Nothing of them is left there.
 func TestHosts(t *testing.T) {
 	if use := hostsToUse(); use != nil {
-		clustertest.Run(t, Driver, cluster.Spec{Hosts: use})
+		clustertest.Run(t, Driver, sites.Choose(cluster.Spec{Hosts: use}))
 		return
 	}
 	h := newHosts(t)
@@ -121,7 +122,7 @@ func TestNoHost(t *testing.T) {
 	if err := os.WriteFile(config, []byte("Host nowhere\n  ProxyCommand false\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, err := Launch(context.Background(), cluster.Spec{Dir: t.TempDir(), Hosts: []cluster.Host{{Address: "nowhere", Config: config}}})
+	_, err := Launch(context.Background(), sites.Choose(cluster.Spec{Dir: t.TempDir(), Hosts: []cluster.Host{{Address: "nowhere", Config: config}}}))
 	if err == nil || !strings.Contains(err.Error(), "start the agent on nowhere: ") || !strings.Contains(err.Error(), "  | ") {
 		t.Errorf("%v", err)
 	}

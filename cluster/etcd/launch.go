@@ -1,6 +1,6 @@
 // Package etcd is the driver for etcd: the server built into this binary, or any etcd program from 3.4 on.
 //
-// Members are processes on this machine. Where possible, they listen on Unix sockets in their own folders. Members call
+// Members are processes on any machine. Where possible, they listen on Unix sockets in their own folders. Members call
 // each other through forward proxies (HTTP_PROXY), which know the caller, and clients have a link to each member. Both
 // can be cut.
 package etcd
@@ -11,7 +11,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,13 +19,10 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
-	"github.com/whitewater-kv/whitewater/cluster/kube"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/links"
-	"github.com/whitewater-kv/whitewater/internal/packets"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 // Driver launches etcd.
@@ -39,11 +35,8 @@ func powerCuts(ctx context.Context, l cluster.FileLog) (map[history.NodeID]*hist
 // Sizes are the possible numbers of members. An even number tolerates no more failures than one member less.
 var Sizes = []int{1, 3, 5, 7, 9}
 
-const (
-	closeTimeout = time.Minute
-	// launches limits the attempts to find free ports.
-	launches = 5
-)
+// launches limits the attempts to find free ports.
+const launches = 5
 
 // system is a running cluster.
 type system struct {
@@ -58,14 +51,10 @@ type system struct {
 	order    []history.NodeID
 	nodes    map[history.NodeID]*node
 	fronts   map[history.NodeID]*front // by member; empty = no proxies
-	fabric   *links.Fabric             // nil = direct connections
-	packets  *packets.Network          // nil = links need no packets
-	sent     *sent                     // what members told each other; nil = direct connections
+	group    *members.Group            // nil = foreign
+	fabric   *links.Fabric             // the links of clients; nil = direct connections
+	sent     *sent                     // what members told each other; nil = not known
 	certs    *certificates             // nil = no TLS
-	held     []io.Closer               // reserved ports
-	hosts    []*hosts.Host             // the members' machines; none = this one
-	pods     *kube.Pods                // which are those machines; nil = they are others
-	posts    posts
 	dials    *dialler
 	shared   sharedStreams
 	tool     string                     // restores snapshots; "" = not needed
@@ -85,15 +74,8 @@ func Launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	var tool string
-	if spec.Snapshots {
-		if tool, err = restorer(ctx, all[0].binary, func(step string) { spec.Log.Info(step) }); err != nil {
-			return nil, err
-		}
-	}
 	for attempt := 1; ; attempt++ {
 		s := newSystem(spec)
-		s.tool = tool
 		s.programs = slices.Clone(all)
 		err := s.launch(ctx)
 		if err == nil {
@@ -120,13 +102,6 @@ func defaults(spec cluster.Spec) (cluster.Spec, error) {
 	if spec.AuthToken != "" && !slices.Contains(Tokens, spec.AuthToken) {
 		return spec, fmt.Errorf("launch: unknown kind of tokens %q; allowed: %s", spec.AuthToken, strings.Join(Tokens, ", "))
 	}
-	if elsewhere(spec) {
-		if spec.Written != nil {
-			return spec, errors.New("launch: power cuts of members on other hosts aren't possible: their disks are out of reach")
-		}
-		spec.Packets, spec.Snapshots = false, false // faults that need them say so
-		spec.Disks = spec.Disks && spec.Kube == nil // pods have no right to that
-	}
 	spec = vary(spec)
 	if spec.Heartbeat == 0 {
 		spec.Heartbeat = 100 * time.Millisecond
@@ -148,48 +123,63 @@ func newSystem(spec cluster.Spec) *system {
 	for i := range spec.Nodes {
 		id := history.NodeID(fmt.Sprintf("n%d", i+1))
 		s.order = append(s.order, id)
-		n := &node{id: id, dir: filepath.Join(spec.Dir, "nodes", string(id))}
-		n.Command = procs.Command{Name: string(id), Dir: n.dir, Log: filepath.Join(n.dir, logName), Own: spec.Own}
-		n.BeforeStart, n.Reason, n.Disk = n.removeSockets, exitReason, members.DiskOf(id, filepath.Join(n.dir, dataName), spec)
+		n := &node{id: id}
+		n.Command = machine.Command{Name: string(id), Log: logName}
+		n.Reason = exitReason
 		s.nodes[id] = n
 	}
-	if !spec.Direct {
-		s.fabric = links.New(spec.Log)
+	return s
+}
+
+// open gives the members their machines and programs, which may take longer than launching them.
+func (s *system) open(ctx context.Context) (err error) {
+	var all []*members.Member
+	for _, id := range s.order {
+		all = append(all, &s.nodes[id].Member)
 	}
-	if !spec.Direct && !elsewhere(spec) {
-		s.fabric.Protocol, s.sent = &member.Messages, newSent(s.order)
-		s.fabric.Watch(func(m *history.Message, _ int64) bool {
-			s.sent.see(m, spec.Since())
+	if s.group, err = members.Open(ctx, s.spec, all); err != nil {
+		return err
+	}
+	if !s.spec.Direct {
+		s.fabric = s.group.ClientLinks()
+	}
+	if messages := s.group.ReadMessages(&member.Messages); messages != nil {
+		s.sent = newSent(s.order)
+		messages.Watch(func(m *history.Message, _ int64) bool {
+			s.sent.see(m, s.spec.Since())
 			return false
 		})
 	}
-	return s
+	for _, p := range s.programs {
+		if err := s.group.Install(ctx, p.path); err != nil {
+			return members.Environment("install etcd "+p.version, err)
+		}
+	}
+	if s.spec.Snapshots && s.group.FilesInPlace() {
+		s.tool, err = restorer(ctx, s.programs[0].binary, func(step string) { s.spec.Log.Info(step) })
+	}
+	return err
 }
 
 func (s *system) launch(ctx context.Context) error {
 	b := s.programs[0].binary
 	s.version = b.version
-	for _, id := range s.order {
-		if err := s.nodes[id].prepare(); err != nil {
-			return err
-		}
-	}
-	if err := s.openHosts(ctx); err != nil { // which may take longer than launching members
+	if err := s.open(ctx); err != nil {
 		return err
 	}
 	ctx, cancel := members.Launching(ctx)
 	defer cancel()
 	if s.spec.TLS {
 		var err error
-		if s.certs, err = issue(filepath.Join(s.spec.Dir, "nodes", "tls"), s.order, s.hosts...); err != nil {
+		if s.certs, err = issue(filepath.Join(s.spec.NodesDir(), tlsFolder), s.order, s.group.IPs()...); err != nil {
 			return members.Environment("make certificates", err)
 		}
 		if s.fabric != nil {
 			s.fabric.Secrets = s.certs.peers
 		}
 	}
-	if s.spec.Packets && s.fabric != nil {
-		if err := s.openPackets(ctx); err != nil {
+	if s.spec.Packets {
+		if err := s.group.UsePackets(ctx); err != nil {
 			return err
 		}
 	}
@@ -203,7 +193,7 @@ func (s *system) launch(ctx context.Context) error {
 	if err := s.configure(ctx); err != nil {
 		return err
 	}
-	if err := s.share(ctx); err != nil {
+	if err := s.sendSecrets(ctx); err != nil {
 		return err
 	}
 	for _, id := range s.order {
@@ -241,11 +231,11 @@ func (s *system) configure(ctx context.Context) (err error) {
 	for _, id := range s.order {
 		n := s.nodes[id]
 		if s.fabric != nil {
-			if n.proxy, err = s.proxyFor(n); err != nil {
+			if n.proxy, err = n.Machine.Links().Proxy(id, s.routes()); err != nil {
 				return members.Environment("launch "+string(id), err)
 			}
 		}
-		if err := s.equip(n, s.programs[0]); err != nil {
+		if err := s.equip(ctx, n, s.programs[0]); err != nil {
 			return err
 		}
 		urls[id] = s.peerURL(id)
@@ -257,7 +247,7 @@ func (s *system) configure(ctx context.Context) (err error) {
 	s.id = clusterID
 	for id, n := range s.nodes {
 		n.member.Store(ids[id])
-		if files := member.Read(filepath.Join(n.dir, dataName)); files.Member != 0 { // it existed before
+		if files := member.Read(filepath.Join(n.Dir, dataName)); files.Member != 0 { // it existed before
 			n.member.Store(files.Member)
 			s.id = files.Cluster
 		}
@@ -266,26 +256,35 @@ func (s *system) configure(ctx context.Context) (err error) {
 }
 
 // equip sets the program that a member runs from its next start on.
-func (s *system) equip(n *node, p server) error {
-	n.Path, n.Args, n.Env = p.path, s.own(n, p.flags), s.environ(p.binary, n)
-	if err := os.WriteFile(filepath.Join(n.dir, "args"), []byte(n.Script()), 0o644); err != nil {
-		return members.Environment("prepare "+string(n.id), err)
+func (s *system) equip(ctx context.Context, n *node, p server) (err error) {
+	if n.Path, err = n.Machine.Install(ctx, p.path); err != nil {
+		return members.Environment("prepare "+n.Name, err)
 	}
-	return nil
+	n.Args = s.own(n, p.flags)
+	n.Env = s.environ(p.binary, n)
+	return n.WriteFile(ctx, "args", n.Script())
 }
 
 func (s *system) cluster() *cluster.Cluster {
-	c := &cluster.Cluster{Driver: "etcd", Version: s.version, Nodes: slices.Clone(s.order), ElectionTimeout: s.spec.Election,
-		Endpoints: make(map[history.NodeID]string), Dial: s.dial, Status: s.status, Watch: s.watch, Collect: s.collect,
-		Settings: s.programs[0].flags.varied,
-		Close:    s.close, Reach: s.reach, Process: s.processes(), Admin: admin{s}}
+	c := &cluster.Cluster{
+		Driver:          "etcd",
+		Version:         s.version,
+		Nodes:           slices.Clone(s.order),
+		Endpoints:       make(map[history.NodeID]string),
+		Settings:        s.programs[0].flags.varied,
+		ElectionTimeout: s.spec.Election,
+		Dial:            s.dial,
+		Reach:           s.reach,
+		Status:          s.status,
+		Watch:           s.watch,
+		Collect:         s.collect,
+		Close:           s.close,
+		Admin:           admin{s},
+	}
 	for id, n := range s.nodes {
 		c.Endpoints[id] = n.endpoint
 	}
-	if slices.ContainsFunc(s.hosts, (*hosts.Host).Forwarded) {
-		c.Detour = "the API server of Kubernetes"
-	}
-	if s.spec.Written == nil && len(s.hosts) == 0 { // otherwise the record of what members write would be incomplete
+	if s.spec.Written == nil && s.group.FilesInPlace() { // with Written, the record of what members write would be incomplete
 		c.Files, c.Upkeep = fileLever{s}, upkeep{s}
 	}
 	if s.tool != "" {
@@ -294,76 +293,31 @@ func (s *system) cluster() *cluster.Cluster {
 	if len(s.programs) > 1 {
 		c.Releases = upgrades{s}
 	}
-	if len(s.hosts) == 0 {
-		c.Clock, c.Limits = members.NewClocks(s.processes()), members.Limits{Members: s.processes()}
-	} else {
-		c.Clock, c.Limits = hosts.Clocks{Members: s.processes()}, hosts.Limits{Members: s.processes()}
-	}
-	if len(s.hosts) > 0 {
-		c.Post = s.post
-	}
 	if s.spec.Front != "" {
 		s.show(c)
 	}
 	if s.spec.TLS {
 		c.TLS = clientFiles(s.certs.dir)
 	}
-	if s.fabric != nil && len(s.hosts) > 0 {
-		c.Network, c.Connections = members.Network{Fabric: s.links(), Nodes: slices.Concat(c.Nodes, c.Proxies)}, s.links()
-	} else if s.fabric != nil {
-		c.Network = members.Network{Fabric: s.fabric, Nodes: slices.Concat(c.Nodes, c.Proxies)}
-		c.Connections = s.fabric
-		c.Messages = s.fabric
-		if s.packets != nil {
-			c.Packets = packetLever{s.packets}
-		}
-	}
-	if s.spec.Disks {
-		c.Disks = s.processes().Disks()
-	}
-	if s.pods != nil {
-		s.addChaos(c)
-	}
+	s.group.AddLevers(c)
+	s.group.AddPost(c, s.generatorAccess)
 	return c
-}
-
-func (s *system) processes() members.Processes {
-	all := members.Processes{}
-	for id, n := range s.nodes {
-		all[id] = &n.Member
-	}
-	for _, f := range s.fronts {
-		all[f.id] = &f.Member
-	}
-	return all
 }
 
 // close ends everything, in any state. It may be called again.
 func (s *system) close() error {
-	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
-	defer cancel()
 	var errs []error
 	for _, probe := range s.probes {
 		errs = append(errs, probe.Close())
 	}
-	for _, f := range s.fronts {
-		errs = append(errs, f.End(ctx))
+	if s.group == nil {
+		return errors.Join(errs...)
 	}
-	errs = append(errs, s.bringBack(ctx))
-	for _, n := range s.nodes {
-		if !s.foreign {
-			errs = append(errs, n.close(ctx, s.spec.KeepData))
+	errs = append(errs, s.group.Close())
+	if s.spec.KeepData {
+		for _, n := range s.nodes {
+			errs = append(errs, trimWAL(filepath.Join(n.Dir, dataName, "member", "wal")))
 		}
-	}
-	errs = append(errs, s.closeHosts())
-	for _, port := range s.held {
-		port.Close()
-	}
-	if s.fabric != nil {
-		errs = append(errs, s.fabric.Close())
-	}
-	if s.packets != nil {
-		errs = append(errs, s.packets.Close())
 	}
 	if s.certs != nil {
 		errs = append(errs, os.RemoveAll(s.certs.dir))

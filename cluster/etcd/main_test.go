@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
+	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -39,7 +40,7 @@ func TestMain(m *testing.M) {
 
 // harnessToKill launches a cluster, prints what it owns, cuts a link, and waits to be killed.
 func harnessToKill(dir string) {
-	c, err := Launch(context.Background(), cluster.Spec{Dir: dir, Hosts: hostsToUse(), Own: func(kind, what string) error {
+	c, err := sites.Driver(Driver).Launch(context.Background(), cluster.Spec{Dir: dir, Hosts: hostsToUse(), Own: func(kind, what string) error {
 		_, err := fmt.Println(kind, what)
 		return err
 	}})

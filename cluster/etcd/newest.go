@@ -53,12 +53,12 @@ func (s *system) newest(at standing) error {
 }
 
 // log reads the member's write-ahead log; nil = it has none.
-func (n *node) log() *history.WAL { return member.Read(filepath.Join(n.dir, dataName)).WAL }
+func (n *node) log() *history.WAL { return member.Read(filepath.Join(n.Dir, dataName)).WAL }
 
 // leadsOf returns when a member on this machine became the leader of the current cluster.
 func (s *system) leadsOf(n *node) []history.Lead {
 	var e history.Evidence
-	readLog(filepath.Join(n.dir, logName), s.epoch, append([]uint64{n.member.Load()}, n.former...), &e)
+	readLog(filepath.Join(n.Dir, logName), s.epoch, append([]uint64{n.member.Load()}, n.former...), &e)
 	return s.sinceRestore(e.Leads)
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dialog"
 )
@@ -68,7 +69,7 @@ func TestPost(t *testing.T) {
 		until(t, "the hosts are as before", func() bool { return h.left() == before })
 		return
 	}
-	c := launch(t, cluster.Spec{Nodes: 1, Hosts: use, TLS: true, AuthToken: "simple"})
+	c := launch(t, sites.Choose(cluster.Spec{Nodes: 1, Hosts: use, TLS: true, AuthToken: "simple"}))
 	partner, ways, err := c.Post(bounded(t), 0, []string{inPost + "=1"})
 	if err != nil {
 		t.Fatal(err)

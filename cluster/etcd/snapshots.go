@@ -36,15 +36,14 @@ func restorer(ctx context.Context, b *binary, say func(string)) (string, error) 
 	return releases.Get(ctx, b.version, program, say)
 }
 
-// Restore is cluster.Snapshots's.
+// Restore implements cluster.Snapshots.
 func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {
 	file := filepath.Join(x.s.spec.Dir, "nodes", "snapshot.db")
 	defer os.Remove(file)
-	processes := x.s.processes()
 	if err := x.saveAll(ctx, leader, file); err != nil {
 		for _, id := range x.s.others(leader) {
-			if processes.State(id) == "paused" {
-				err = errors.Join(err, processes.Resume(context.WithoutCancel(ctx), id))
+			if x.s.group.State(id) == "paused" {
+				err = errors.Join(err, x.s.group.Resume(context.WithoutCancel(ctx), id))
 			}
 		}
 		return err
@@ -68,10 +67,10 @@ func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {
 // saveAll freezes the leader's followers, and saves a snapshot with everything that was ever committed.
 func (x snapshots) saveAll(ctx context.Context, leader history.NodeID, file string) error {
 	for _, id := range x.s.others(leader) {
-		if err := x.s.processes().Pause(ctx, id); err != nil {
+		if err := x.s.group.Pause(ctx, id); err != nil {
 			return err
 		}
-		x.s.fabric.Reset(id, leader) // what it has sent could still commit something
+		x.s.group.Connections().Reset(id, leader) // what it has sent could still commit something
 	}
 	at := x.s.standingOf(ctx, leader)
 	if at.leads == 0 {
@@ -100,7 +99,7 @@ func (x snapshots) saveAll(ctx context.Context, leader history.NodeID, file stri
 func (x snapshots) replaceAll(ctx context.Context, file string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreTimeout)
 	defer cancel()
-	if err := x.each(func(_ int, n *node) error { return x.s.processes().Kill(ctx, n.id) }); err != nil {
+	if err := x.each(func(_ int, n *node) error { return x.s.group.Kill(ctx, n.id) }); err != nil {
 		return err
 	}
 	eras := make([]history.Era, len(x.s.order))
@@ -179,7 +178,7 @@ func (x snapshots) save(ctx context.Context, id history.NodeID, path string) err
 // restore replaces a member's files. The cluster keeps its ID and those of its first members, which depend on the token and the URLs.
 func (x snapshots) restore(ctx context.Context, n *node, file string) error {
 	n.settle()
-	data := filepath.Join(n.dir, dataName)
+	data := filepath.Join(n.Dir, dataName)
 	if err := os.RemoveAll(data); err != nil {
 		return err
 	}

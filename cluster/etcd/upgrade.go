@@ -69,7 +69,7 @@ func (u upgrades) Use(id history.NodeID, release int) error {
 	if state := n.State(); state == "running" || state == "paused" {
 		return fmt.Errorf("%s is %s, and can't get another program", id, state)
 	}
-	return u.s.equip(n, u.s.programs[release])
+	return u.s.equip(context.Background(), n, u.s.programs[release]) // the program was installed at the launch
 }
 
 // Running returns the version that a member reports.

@@ -28,7 +28,7 @@ const (
 	askPatience = 5 * time.Second
 )
 
-// Remove is cluster.Upkeep's.
+// Remove implements cluster.Upkeep.
 func (u upkeep) Remove(ctx context.Context, id history.NodeID) error {
 	n, ok := u.s.nodes[id]
 	if !ok {
@@ -47,13 +47,13 @@ func (u upkeep) Remove(ctx context.Context, id history.NodeID) error {
 	return err
 }
 
-// Add is cluster.Upkeep's.
+// Add implements cluster.Upkeep.
 func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error {
 	n, ok := u.s.nodes[id]
 	if !ok || !n.removed.Load() {
 		return fmt.Errorf("add %s: it isn't a removed member", id)
 	}
-	if err := u.s.processes().Kill(ctx, id); err != nil {
+	if err := u.s.group.Kill(ctx, id); err != nil {
 		return err
 	}
 	n.settle()
@@ -80,7 +80,7 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 		return err
 	}
 	n.removed.Store(false)
-	if err := os.RemoveAll(filepath.Join(n.dir, dataName)); err != nil {
+	if err := os.RemoveAll(filepath.Join(n.Dir, dataName)); err != nil {
 		return err
 	}
 	n.replaceArg("--initial-cluster-state", "existing")
@@ -143,7 +143,7 @@ func (s *system) others(than history.NodeID) []history.NodeID {
 	return slices.DeleteFunc(slices.Clone(s.order), func(id history.NodeID) bool { return id == than })
 }
 
-// Rescue is cluster.Upkeep's.
+// Rescue implements cluster.Upkeep.
 func (u upkeep) Rescue(ctx context.Context, id history.NodeID) error {
 	n, ok := u.s.nodes[id]
 	if !ok {
@@ -151,7 +151,7 @@ func (u upkeep) Rescue(ctx context.Context, id history.NodeID) error {
 	}
 	at := u.s.standingOf(ctx, id)
 	// Only a member that shuts down writes down how much is committed. After a crash, the new cluster would lack the last writes.
-	if err := u.s.processes().Stop(ctx, id); err != nil {
+	if err := u.s.group.Stop(ctx, id); err != nil {
 		return err
 	}
 	log := n.log()
@@ -172,7 +172,7 @@ func (u upkeep) Rescue(ctx context.Context, id history.NodeID) error {
 	return n.Start()
 }
 
-// Fill is cluster.Upkeep's.
+// Fill implements cluster.Upkeep.
 func (u upkeep) Fill(ctx context.Context, id history.NodeID) error {
 	return u.alarm(ctx, id, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, MemberID: u.s.nodes[id].member.Load(), Alarm: pb.AlarmType_NOSPACE}, nil)
 }
@@ -192,13 +192,13 @@ func (u upkeep) alarm(ctx context.Context, id history.NodeID, r *pb.AlarmRequest
 	return err
 }
 
-// Full is cluster.Upkeep's.
+// Full implements cluster.Upkeep.
 func (u upkeep) Full(ctx context.Context, id history.NodeID) (full bool, err error) {
 	err = u.alarm(ctx, id, &pb.AlarmRequest{Action: pb.AlarmRequest_GET}, func(*pb.AlarmMember) error { full = true; return nil })
 	return full, err
 }
 
-// MakeRoom is cluster.Upkeep's.
+// MakeRoom implements cluster.Upkeep.
 func (u upkeep) MakeRoom(ctx context.Context, id history.NodeID) error {
 	for _, member := range u.s.order {
 		if u.s.nodes[member].removed.Load() {

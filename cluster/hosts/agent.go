@@ -1,11 +1,10 @@
-// Package hosts runs members on other machines, which SSH reaches, or Kubernetes.
+// Package hosts is a machine that a shell reaches: by SSH, or in a pod of Kubernetes.
 //
 // The harness copies its own program to each host and starts it there as an agent. Both talk over the agent's input and output. When
 // that connection ends, for whatever reason, the agent ends the members and removes their files.
 package hosts
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -18,11 +17,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/cluster/local"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/dialog"
-	"github.com/whitewater-kv/whitewater/internal/links"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 const (
@@ -36,18 +33,18 @@ const (
 	endTimeout = 10 * time.Second
 )
 
-// Agent is the part of the harness on one host. The harness calls its exported methods.
+// Agent is the part of the harness on one host: it passes the harness's calls of its exported methods on to a local.Machine.
 type Agent struct {
 	folder string
-	links  *links.Fabric
+	host   *local.Machine
 	heard  chan struct{} // gets a value when the harness calls
-	clocks shifted
-	drives drives
 
 	mu        sync.Mutex
-	processes []*procs.Process
-	partners  map[int]*dialog.Partner // those of the processes that answer questions
-	ports     []io.Closer
+	processes []machine.Process        // by number
+	newest    map[string]int           // the number of the last process of each name
+	partners  map[int]*dialog.Partner  // those of the processes that answer questions
+	disks     map[string]machine.Disk  // by member
+	hurried   map[string]chan struct{} // by member; closed when the power has failed on another host
 }
 
 // MaybeServe serves as an agent until the harness is gone, if this process was started for that, and reports whether it was.
@@ -57,11 +54,28 @@ func MaybeServe() bool {
 		return false
 	}
 	os.Unsetenv(variable)
-	a := &Agent{folder: folder, links: links.New(slog.New(slog.DiscardHandler)), heard: make(chan struct{}, 1)}
-	if err := a.serve(os.Stdin, os.Stdout); err != nil {
+	folder, err := filepath.Abs(folder)
+	if err == nil {
+		err = newAgent(folder).serve(os.Stdin, os.Stdout)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "whitewater's agent:", err)
 	}
 	return true
+}
+
+func newAgent(folder string) *Agent {
+	m := local.New(folder, slog.New(slog.DiscardHandler))
+	m.Temp = folder
+	return &Agent{
+		folder:   folder,
+		host:     m,
+		heard:    make(chan struct{}, 1),
+		newest:   map[string]int{},
+		partners: map[int]*dialog.Partner{},
+		disks:    map[string]machine.Disk{},
+		hurried:  map[string]chan struct{}{},
+	}
 }
 
 // serve answers the harness until the connection ends or has been silent for too long. Then it ends and removes everything.
@@ -84,22 +98,7 @@ func (a *Agent) serve(in io.ReadCloser, out io.WriteCloser) error {
 			waiting = false
 		}
 	}
-	return a.end()
-}
-
-// end kills the members first: they can't do anything after their links have healed.
-func (a *Agent) end() error {
-	ctx, cancel := context.WithTimeout(context.Background(), endTimeout)
-	defer cancel()
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	errs := make([]error, len(a.processes))
-	var ending sync.WaitGroup
-	for i, p := range a.processes {
-		ending.Go(func() { errs[i] = p.Kill(ctx) })
-	}
-	ending.Wait()
-	return errors.Join(errors.Join(errs...), a.links.Close(), os.RemoveAll(a.folder))
+	return errors.Join(a.host.Close(), os.RemoveAll(a.folder))
 }
 
 // input closes over when it ends.
@@ -138,8 +137,15 @@ func (a *Agent) Ping(_ None, now *time.Time) error {
 	return nil
 }
 
-// Address returns the IPv4 address for members; "" asks for the one that SSH has reached.
-func (a *Agent) Address(at string, ip *[4]byte) error {
+// Greeting is what an agent says about its host.
+type Greeting struct {
+	IP      netip.Addr // where members listen
+	Folder  string
+	Program string // the agent's own
+}
+
+// Greet sets the IPv4 address for members; "" asks for the one that SSH has reached. It is called before anything is started.
+func (a *Agent) Greet(at string, g *Greeting) error {
 	if at == "" {
 		fields := strings.Fields(os.Getenv("SSH_CONNECTION")) // both addresses, with their ports
 		if len(fields) < 3 {
@@ -151,85 +157,8 @@ func (a *Agent) Address(at string, ip *[4]byte) error {
 	if err != nil || !parsed.Unmap().Is4() {
 		return fmt.Errorf("members can't listen on %s: expected an IPv4 address", at)
 	}
-	*ip = parsed.Unmap().As4()
-	return nil
-}
-
-// Reserve reserves a free port at an address of the host.
-func (a *Agent) Reserve(ip [4]byte, addr *string) error {
-	where, held, err := members.ReservePortAt(ip)
-	if err != nil {
-		return fmt.Errorf("reserve a port at %s: %w", netip.AddrFrom4(ip), err)
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.ports = append(a.ports, held)
-	*addr = where
-	return nil
-}
-
-// path returns where a file is on the host. Names from the harness can't lead out of the agent's folder.
-func (a *Agent) path(name string) (string, error) {
-	if !filepath.IsLocal(name) {
-		return "", fmt.Errorf("%q is not in the agent's folder", name)
-	}
-	return filepath.Join(a.folder, name), nil
-}
-
-// Link is a link between two nodes, and what to do with it.
-type Link struct {
-	From, To      history.NodeID
-	Delay, Jitter time.Duration
-	Rate          int // bytes per second
-}
-
-// Target is where the host's members find another one.
-type Target struct {
-	Name string // in requests to the proxy
-	Node history.NodeID
-	Addr string
-}
-
-// Proxy opens the proxy by which a member calls others.
-func (a *Agent) Proxy(src history.NodeID, url *string) (err error) {
-	*url, err = a.links.ForwardProxy(src)
+	a.host.IP = parsed.Unmap()
+	program, err := os.Executable()
+	*g = Greeting{IP: a.host.IP, Folder: a.folder, Program: program}
 	return err
-}
-
-// Place sets where a member listens.
-func (a *Agent) Place(t Target, _ *None) error {
-	a.links.Host(t.Name, t.Node, "tcp", t.Addr)
-	return nil
-}
-
-// Cut holds what members of this host send on a link, and what they are answered.
-func (a *Agent) Cut(l Link, _ *None) error { return a.links.Cut(l.From, l.To) }
-
-// Mend ends a cut.
-func (a *Agent) Mend(l Link, _ *None) error { return a.links.Mend(l.From, l.To) }
-
-// MendAll ends all cuts, delays, and limits.
-func (a *Agent) MendAll(None, *None) error { return a.links.MendAll() }
-
-// Delay delays a link.
-func (a *Agent) Delay(l Link, _ *None) error {
-	return a.links.Delay(l.From, l.To, l.Delay, l.Jitter)
-}
-
-// Limit limits a link.
-func (a *Agent) Limit(l Link, _ *None) error {
-	a.links.Limit(l.From, l.To, l.Rate)
-	return nil
-}
-
-// Reset closes the connections of a link, and returns their number.
-func (a *Agent) Reset(l Link, closed *int) error {
-	*closed = a.links.Reset(l.From, l.To)
-	return nil
-}
-
-// Traffic returns the counters of a link.
-func (a *Agent) Traffic(l Link, t *links.Traffic) error {
-	*t = a.links.Traffic(l.From, l.To)
-	return nil
 }

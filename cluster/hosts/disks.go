@@ -2,66 +2,65 @@ package hosts
 
 import (
 	"context"
-	"path/filepath"
+	"errors"
+	"fmt"
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/internal/disk"
-	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/cluster/local"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
-// Disk is the disk of a member on a host. It implements members.Disk. A fault without an effect is noticed, because every fault of a disk
-// looks at its events, so only Lose returns errors.
-type Disk struct {
+// Disk implements machine.Machine. It returns an error if the host doesn't allow such disks.
+func (h *Host) Disk(ctx context.Context, member string, record func(writelog.Op)) (machine.Disk, error) {
+	if record != nil {
+		return nil, errors.New("the disks of other hosts are out of reach")
+	}
+	if _, err := call[None](ctx, h, "OpenDisk", member); err != nil {
+		return nil, err
+	}
+	return hostDisk{h, member}, nil
+}
+
+// hostDisk implements machine.Disk. A fault without an effect is noticed, because every fault of a disk looks at its events, so only Lose
+// returns errors.
+type hostDisk struct {
 	host   *Host
 	member string
 }
 
-// Disk returns the disk of a member whose data is in this folder, and how to start the member on it.
-func (h *Host) Disk(member, folder string) (*Disk, func(procs.Command) (members.Process, error)) {
-	return &Disk{h, member}, func(c procs.Command) (members.Process, error) { return h.start(c, folder) }
+func (d hostDisk) Start(c machine.Command) (machine.Process, error) {
+	return d.host.start(Command{Command: c, OnDisk: true})
 }
 
-// TryDisk returns why members can't have disks of their own on the host, or nil.
-func (h *Host) TryDisk(ctx context.Context) error {
-	_, err := call[None](ctx, h, "TryDisk", None(false))
-	return err
-}
+func (d hostDisk) Break(f levers.DiskFault) { _, _ = callDisk[None](d, "BreakDisk", Power{Fault: f}) }
 
-// Break is members.Disk's.
-func (d *Disk) Break(f disk.Fault) { _, _ = ask[None](d, "BreakDisk", Power{Fault: f}) }
-
-// Events is members.Disk's.
-func (d *Disk) Events() disk.Events {
-	e, _ := ask[disk.Events](d, "DiskEvents", Power{})
+func (d hostDisk) Events() levers.DiskEvents {
+	e, _ := callDisk[levers.DiskEvents](d, "DiskEvents", Power{})
 	return e
 }
 
-// Settle is members.Disk's.
-func (d *Disk) Settle() { _, _ = ask[None](d, "SettleDisk", Power{}) }
+func (d hostDisk) Settle() { _, _ = callDisk[None](d, "SettleDisk", Power{}) }
 
-// Lose is members.Disk's.
-func (d *Disk) Lose(c disk.Cut) error {
-	_, err := ask[None](d, "LosePower", Power{Cut: c})
+func (d hostDisk) Lose(c levers.PowerCut) error {
+	_, err := callDisk[None](d, "LosePower", Power{Cut: c})
 	return err
 }
 
-// Close is members.Disk's. The agent removes the files.
-func (d *Disk) Close() error { return nil }
+// Close does nothing: the agent removes the files.
+func (hostDisk) Close() error { return nil }
 
-func ask[R any](d *Disk, method string, p Power) (R, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
+func callDisk[R any](d hostDisk, method string, p Power) (R, error) {
 	p.Member = d.member
-	return call[R](ctx, d.host, method, p)
+	return callBriefly[R](d.host, method, p)
 }
 
 // hurryEvery is how often a host is told that the power has failed elsewhere, until it has failed there, too.
 const hurryEvery = 20 * time.Millisecond
 
-// Darken is members.Disk's.
-func (d *Disk) Darken(ctx context.Context, c disk.Cut, others <-chan struct{}) {
+func (d hostDisk) Darken(ctx context.Context, c levers.PowerCut, others <-chan struct{}) {
 	dark := make(chan struct{})
 	var hurrying sync.WaitGroup
 	hurrying.Go(func() {
@@ -71,7 +70,7 @@ func (d *Disk) Darken(ctx context.Context, c disk.Cut, others <-chan struct{}) {
 			return
 		}
 		for {
-			_, _ = ask[None](d, "Hurry", Power{})
+			_, _ = callDisk[None](d, "Hurry", Power{})
 			select {
 			case <-dark:
 				return
@@ -87,100 +86,96 @@ func (d *Disk) Darken(ctx context.Context, c disk.Cut, others <-chan struct{}) {
 // Power is a question about a member's disk, or a change of it.
 type Power struct {
 	Member string
-	Fault  disk.Fault
-	Cut    disk.Cut
+	Fault  levers.DiskFault
+	Cut    levers.PowerCut
 	Within time.Duration
 }
 
-// drives has the disks of an agent's members.
-type drives struct {
-	mu      sync.Mutex
-	all     map[string]*disk.Disk
-	hurried map[string]chan struct{} // closed when the power has failed elsewhere
-}
-
-// of returns a member's disk; nil = it has none.
-func (d *drives) of(member string) *disk.Disk {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.all[member]
-}
-
-// open returns the disk for a member's data, which stays the same when the member is started again.
-func (d *drives) open(member, folder, data string) *disk.Disk {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.all == nil {
-		d.all, d.hurried = map[string]*disk.Disk{}, map[string]chan struct{}{}
-	}
-	if d.all[member] == nil {
-		d.all[member] = disk.New(disk.Options{Folder: filepath.Join(folder, data), Undo: filepath.Join(folder, "unsynced")})
-	}
-	return d.all[member]
-}
-
-// TryDisk starts a process on a disk of its own.
-func (a *Agent) TryDisk(None, *None) error {
+// OpenDisk gives a member a disk of its own, after trying whether the host allows that.
+func (a *Agent) OpenDisk(member string, _ *None) error {
 	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
 	defer cancel()
-	return members.TryDisk(ctx)
+	if err := local.TryDisk(ctx); err != nil {
+		return err
+	}
+	own, err := a.host.Disk(ctx, member, nil)
+	if err != nil {
+		return err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.disks[member] = own
+	return nil
+}
+
+func (a *Agent) disk(member string) (machine.Disk, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.disks[member] == nil {
+		return nil, fmt.Errorf("%s has no disk of its own", member)
+	}
+	return a.disks[member], nil
 }
 
 // BreakDisk makes a disk misbehave from now on.
 func (a *Agent) BreakDisk(p Power, _ *None) error {
-	if own := a.drives.of(p.Member); own != nil {
+	own, err := a.disk(p.Member)
+	if err == nil {
 		own.Break(p.Fault)
 	}
-	return nil
+	return err
 }
 
 // DiskEvents returns what a disk has done.
-func (a *Agent) DiskEvents(p Power, e *disk.Events) error {
-	if own := a.drives.of(p.Member); own != nil {
+func (a *Agent) DiskEvents(p Power, e *levers.DiskEvents) error {
+	own, err := a.disk(p.Member)
+	if err == nil {
 		*e = own.Events()
 	}
-	return nil
+	return err
 }
 
 // SettleDisk makes everything durable that was written so far.
 func (a *Agent) SettleDisk(p Power, _ *None) error {
-	if own := a.drives.of(p.Member); own != nil {
+	own, err := a.disk(p.Member)
+	if err == nil {
 		own.Settle()
 	}
-	return nil
+	return err
 }
 
 // CutPower makes the power of a disk fail, and returns when it has.
 func (a *Agent) CutPower(p Power, _ *None) error {
-	own := a.drives.of(p.Member)
-	if own == nil {
-		return nil
+	own, err := a.disk(p.Member)
+	if err != nil {
+		return err
 	}
 	others := make(chan struct{})
-	a.drives.mu.Lock()
-	a.drives.hurried[p.Member] = others
-	a.drives.mu.Unlock()
+	a.mu.Lock()
+	a.hurried[p.Member] = others
+	a.mu.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), p.Within)
 	defer cancel()
 	own.Darken(ctx, p.Cut, others)
 	return nil
 }
 
-// Hurry says that the power has failed elsewhere.
+// Hurry says that the power has failed on another host.
 func (a *Agent) Hurry(p Power, _ *None) error {
-	a.drives.mu.Lock()
-	defer a.drives.mu.Unlock()
-	if others := a.drives.hurried[p.Member]; others != nil {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if others := a.hurried[p.Member]; others != nil {
 		close(others)
-		delete(a.drives.hurried, p.Member)
+		delete(a.hurried, p.Member)
 	}
 	return nil
 }
 
 // LosePower drops what isn't synced on the disk of a member that has ended.
 func (a *Agent) LosePower(p Power, _ *None) error {
-	if own := a.drives.of(p.Member); own != nil {
-		return own.Lose(p.Cut)
+	own, err := a.disk(p.Member)
+	if err != nil {
+		return err
 	}
-	return nil
+	return own.Lose(p.Cut)
 }

@@ -7,24 +7,20 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 // The disk of a member on a host breaks and loses power as one here.
 func TestDisks(t *testing.T) {
 	h, folder := dial(t, cluster.Host{})
-	if err := h.TryDisk(bounded(t)); err != nil {
+	if err := members.TryDisk(bounded(t)); err != nil {
 		t.Skip(err)
 	}
-	m := &members.Member{Command: procs.Command{Name: "n1", Path: "/bin/sh", Args: []string{"-c", "while :; do echo written >data/file; done"}, Log: "member.log"}}
-	m.Disk, m.Elsewhere = h.Disk("n1", "data")
-	if err := m.Start(); err != nil {
-		t.Fatal(err)
-	}
-	all := members.Processes{"n1": m}
-	disks := all.Disks()
+	script := []string{"-c", "while :; do echo written >data/file; done"}
+	c, m := launch(t, h, machine.Command{Name: "n1", Path: "/bin/sh", Args: script, Log: "member.log"}, true)
+	disks := c.Disks
 	until := func(what string, ok func(cluster.DiskEvents) bool) {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); !ok(disks.Events("n1")); time.Sleep(time.Millisecond) {

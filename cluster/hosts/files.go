@@ -1,76 +1,45 @@
 package hosts
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
-	"time"
 )
 
-const (
-	// partBytes is how much of a file one call carries.
-	partBytes = 1 << 20
-	// uploadTimeout limits the time to upload one program.
-	uploadTimeout = 10 * time.Minute
-)
+// partBytes is how much of a file one call carries.
+const partBytes = 1 << 20
 
-// program returns the name on the host of a program from this machine, and uploads it when it is first needed.
-func (h *Host) program(ctx context.Context, path string) (string, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if name, ok := h.uploaded[path]; ok {
-		return name, nil
-	}
-	name := fmt.Sprintf("program-%d", len(h.uploaded))
-	if err := h.send(ctx, path, name, true); err != nil {
-		return "", fmt.Errorf("upload %s: %w", path, err)
-	}
-	h.uploaded[path] = name
-	return name, nil
-}
-
-// Send copies a file to the agent's folder.
-func (h *Host) Send(ctx context.Context, path, name string) error {
-	return h.send(ctx, path, name, false)
-}
-
-func (h *Host) send(ctx context.Context, path, name string, run bool) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	part := make([]byte, partBytes)
-	for at := int64(0); ; {
-		n, err := io.ReadFull(file, part)
-		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-			return err
-		}
-		if _, failed := call[None](ctx, h, "Write", Part{Name: name, At: at, Bytes: part[:n], Run: run}); failed != nil || err != nil {
-			return failed
-		}
-		at += int64(n)
-	}
-}
-
-// Fetch copies a folder, or one file, from the agent's folder to the same name below another folder here.
-func (h *Host) Fetch(ctx context.Context, name, to string) error {
+// Fetch implements machine.Machine. What it has fetched earlier stays if the host is lost.
+func (h *Host) Fetch(ctx context.Context, name string) error {
 	files, err := call[[]File](ctx, h, "List", name)
 	if err != nil {
 		return err
 	}
+	fetched := map[string]bool{}
 	for _, f := range files {
 		if !filepath.IsLocal(f.Name) {
 			return fmt.Errorf("%s: %q is outside of the agent's folder", h.Address, f.Name)
 		}
-		if err := h.fetch(ctx, f, filepath.Join(to, f.Name)); err != nil {
+		path := filepath.Join(h.Mirror, f.Name)
+		if err := h.fetch(ctx, f, path); err != nil {
 			return fmt.Errorf("fetch %s: %w", f.Name, err)
 		}
+		fetched[path] = true
 	}
-	return nil
+	return filepath.WalkDir(filepath.Join(h.Mirror, name), func(path string, entry fs.DirEntry, err error) error {
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		if err != nil || entry.IsDir() || fetched[path] {
+			return err
+		}
+		return os.Remove(path) // it is gone from the host
+	})
 }
 
 func (h *Host) fetch(ctx context.Context, f File, path string) error {
@@ -96,4 +65,68 @@ func (h *Host) fetch(ctx context.Context, f File, path string) error {
 		at += part.Length
 	}
 	return errors.Join(file.Truncate(at), file.Close())
+}
+
+// File is a file on a host.
+type File struct {
+	Name string // in the agent's folder
+	Size int64
+}
+
+// Part is a part of a file. Zeros at its end are left out, because the logs of databases have many of them.
+type Part struct {
+	Name   string
+	At     int64
+	Bytes  []byte
+	Length int64 // with the zeros; only to read
+	Run    bool  // it may be executed; only to write
+}
+
+// List returns the files below a folder.
+func (a *Agent) List(name string, files *[]File) error {
+	root, err := a.host.Path(name)
+	if err != nil {
+		return err
+	}
+	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil // members remove files at any time
+		}
+		if err != nil || !entry.Type().IsRegular() {
+			return err
+		}
+		info, err := entry.Info()
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		within, err := filepath.Rel(a.folder, path)
+		*files = append(*files, File{within, info.Size()})
+		return err
+	})
+}
+
+// Read returns a part of a file; nothing if the file has been removed.
+func (a *Agent) Read(want Part, got *Part) error {
+	path, err := a.host.Path(want.Name)
+	if err != nil {
+		return err
+	}
+	file, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	data := make([]byte, min(want.Length, partBytes))
+	n, err := file.ReadAt(data, want.At)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	got.Length, got.Bytes = int64(n), bytes.TrimRight(data[:n], "\x00")
+	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
+	"net/netip"
 	"net/rpc"
 	"os"
 	"strings"
@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 )
 
 const (
@@ -25,12 +26,16 @@ const (
 	greetingLines = 1000
 )
 
-// Host is a connection to the agent on another machine.
+// Host implements machine.Machine by a connection to the agent on another machine.
 type Host struct {
 	cluster.Host
+	// Mirror is the folder here that Send copies from, and Fetch to.
+	Mirror string
+
+	folder  string // the agent's
 	shell   *Shell
 	calls   *rpc.Client
-	ip      [4]byte       // where members listen
+	ip      netip.Addr    // where members listen
 	ahead   time.Duration // how far this machine's clock is ahead of the host's, at most
 	lost    chan struct{} // closed when the connection has ended
 	once    sync.Once
@@ -38,8 +43,8 @@ type Host struct {
 	beating sync.WaitGroup
 	removed func() error // records that the agent's folder is gone; nil = not needed
 
-	mu       sync.Mutex
-	uploaded map[string]string // by the path here
+	mu        sync.Mutex
+	installed map[string]string // paths on the host, by the path here
 }
 
 // Shell is a script that runs on a host. Its input and output are the connection to the agent.
@@ -69,7 +74,7 @@ func join(ctx context.Context, to cluster.Host, name string, run func(script str
 	}
 	ctx, cancel := context.WithTimeout(ctx, uploadTimeout)
 	defer cancel()
-	h := &Host{Host: to, lost: make(chan struct{}), uploaded: map[string]string{program: ""}}
+	h := &Host{Host: to, lost: make(chan struct{})}
 	if h.shell, err = run(bootstrap(to, name, sum, size)); err != nil {
 		return nil, &cluster.EnvironmentError{Doing: "connect to " + to.Address, Err: err}
 	}
@@ -86,7 +91,10 @@ func join(ctx context.Context, to cluster.Host, name string, run func(script str
 	}
 	h.calls = rpc.NewClient(connection)
 	h.beating.Go(h.beat)
-	if h.ip, err = call[[4]byte](ctx, h, "Address", to.Members); err == nil {
+	greeting, err := call[Greeting](ctx, h, "Greet", to.Members)
+	if err == nil {
+		h.ip, h.folder = greeting.IP, greeting.Folder
+		h.installed = map[string]string{program: greeting.Program}
 		h.ahead, err = h.compare(ctx)
 	}
 	if err != nil {
@@ -157,21 +165,15 @@ func (h *Host) compare(ctx context.Context) (ahead time.Duration, err error) {
 	return ahead, nil
 }
 
-// Clock returns what the host's clock showed at a time of this machine. It may be a little early, so that nothing in the host's logs seems
-// to have happened before it did.
-func (h *Host) Clock(ctx context.Context, at time.Time) (time.Time, error) {
+// Time implements machine.Machine. It may be a little early, so that nothing in the host's logs seems to have happened before it did.
+func (h *Host) Time(ctx context.Context, at time.Time) (time.Time, error) {
 	ahead, err := h.compare(ctx)
 	return at.Add(-max(ahead, h.ahead)), err
 }
 
-// IP is the address on which members listen.
-func (h *Host) IP() net.IP { return h.ip[:] }
-
-// Reserve reserves a free port for a member, until the connection ends.
-func (h *Host) Reserve() (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
-	return call[string](ctx, h, "Reserve", h.ip)
+// Describe implements machine.Machine.
+func (h *Host) Describe() machine.Description {
+	return machine.Description{Name: h.Address, Folder: h.folder, IP: h.ip}
 }
 
 // hangUp ends the connection, and with it everything that runs on the host. The script ends when the agent has.
@@ -228,4 +230,19 @@ func call[R, A any](ctx context.Context, h *Host, method string, args A) (result
 		err = ctx.Err()
 	}
 	return result, fmt.Errorf("%s: %w", h.Address, err)
+}
+
+// callBriefly calls a method of the agent that answers at once.
+func callBriefly[R, A any](h *Host, method string, args A) (R, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
+	defer cancel()
+	return call[R](ctx, h, method, args)
+}
+
+// within returns how long a call may take on the host.
+func within(ctx context.Context) time.Duration {
+	if deadline, ok := ctx.Deadline(); ok {
+		return time.Until(deadline)
+	}
+	return signalTimeout
 }

@@ -3,18 +3,21 @@ package hosts
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 // The test binary is also the agent, and a process on a host.
@@ -55,17 +58,27 @@ func dial(t *testing.T, to cluster.Host) (*Host, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	h.Mirror = t.TempDir()
 	t.Cleanup(func() { h.Close() })
 	return h, folder
 }
 
 func start(t *testing.T, h *Host) *process {
 	t.Helper()
-	p, err := h.Start(procs.Command{Name: "n1", Path: executable(t), Args: []string{"member"}, Log: "/elsewhere/member.log"})
+	p, err := h.Start(memberCommand(t, h))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return p.(*process)
+}
+
+// memberCommand runs the test's program, which is the agent's own on the host.
+func memberCommand(t *testing.T, h *Host) machine.Command {
+	program, err := h.Install(bounded(t), executable(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return machine.Command{Name: "n1", Path: program, Args: []string{"member"}, Log: "member.log"}
 }
 
 func executable(t *testing.T) string {
@@ -119,7 +132,7 @@ func TestLostHost(t *testing.T) {
 	if left, err := os.ReadDir(folder); err != nil || len(left) > 0 {
 		t.Errorf("left: %v, %v", left, err)
 	}
-	if _, err := h.Start(procs.Command{Name: "n1", Path: executable(t)}); err == nil || !strings.Contains(err.Error(), errLost.Error()) {
+	if _, err := h.Start(machine.Command{Name: "n1", Path: executable(t)}); err == nil || !strings.Contains(err.Error(), errLost.Error()) {
 		t.Errorf("started on a lost host: %v", err)
 	}
 }
@@ -161,22 +174,57 @@ func TestFewTools(t *testing.T) {
 func TestFiles(t *testing.T) {
 	h, _ := dial(t, cluster.Host{})
 	content := slices.Concat(make([]byte, partBytes+5), []byte("middle"), make([]byte, partBytes), []byte("end"), make([]byte, 3*partBytes))
-	from, to := filepath.Join(t.TempDir(), "from"), t.TempDir()
-	if err := os.WriteFile(from, content, 0o600); err != nil {
+	log := filepath.Join(h.Mirror, "n1", "data", "log")
+	for _, version := range [][]byte{append(content, "longer"...), content} {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(log), 0o700), os.WriteFile(log, version, 0o600), h.Send(bounded(t), "n1")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := errors.Join(os.Rename(log, log+".old"), h.Fetch(bounded(t), "n1")); err != nil {
 		t.Fatal(err)
 	}
-	if err := h.Send(bounded(t), from, "n1/data/log"); err != nil {
-		t.Fatal(err)
+	if _, err := os.Stat(log + ".old"); err == nil {
+		t.Error("a file that the host doesn't have is still here")
 	}
-	if err := h.Fetch(bounded(t), "n1", to); err != nil {
-		t.Fatal(err)
-	}
-	if got, err := os.ReadFile(filepath.Join(to, "n1", "data", "log")); err != nil || !bytes.Equal(got, content) {
+	if got, err := os.ReadFile(log); err != nil || !bytes.Equal(got, content) {
 		t.Errorf("%d bytes, want %d: %v", len(got), len(content), err)
 	}
 	for _, outside := range []string{"../x", "/etc/passwd", "n1/../../x"} {
-		if err := h.Fetch(bounded(t), outside, to); err == nil || !strings.Contains(err.Error(), "not in the agent's folder") {
+		if err := h.Fetch(bounded(t), outside); err == nil || !strings.Contains(err.Error(), "not in the machine's folder") {
 			t.Errorf("fetched %s: %v", outside, err)
 		}
+	}
+}
+
+// A folder that never ends isn't copied.
+func TestEndlessFolder(t *testing.T) {
+	h, _ := dial(t, cluster.Host{})
+	folder := t.TempDir()
+	if err := os.Symlink(".", filepath.Join(folder, "again")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := h.Install(bounded(t), folder); err == nil || !strings.HasPrefix(err.Error(), "copy "+folder+" to here: ") {
+		t.Errorf("installed: %v", err)
+	}
+}
+
+// A forwarded port accepts all connections, so the agent says whether a member listens behind it.
+func TestForwardedPort(t *testing.T) {
+	h, _ := dial(t, cluster.Host{})
+	h.forward = func(_ context.Context, port string) (string, error) { return "127.0.0.1:" + port, nil }
+	port, err := h.Reserve(bounded(t), "")
+	if err != nil || port.Near == port.Addr {
+		t.Fatalf("%+v, %v", port, err)
+	}
+	if err := port.Accepts(bounded(t)); !errors.Is(err, syscall.ECONNREFUSED) {
+		t.Errorf("before the member listens: %v", err)
+	}
+	l, err := net.Listen("tcp", port.Addr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if err := port.Accepts(bounded(t)); err != nil {
+		t.Error(err)
 	}
 }

@@ -1,27 +1,47 @@
 package hosts
 
 import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
-// member starts a member on a host, and returns when it runs.
-func member(t *testing.T, h *Host) (members.Processes, *members.Member) {
-	m := &members.Member{Command: procs.Command{Name: "n1", Path: executable(t), Args: []string{"member"}, Log: "member.log"}, Elsewhere: h.Start}
+// launch starts a member on a host, and returns its levers.
+func launch(t *testing.T, h *Host, command machine.Command, disks bool) (*cluster.Cluster, *members.Member) {
+	site := func(context.Context, cluster.Spec) (*cluster.Site, error) {
+		return &cluster.Site{Machines: []machine.Machine{h}}, nil
+	}
+	m := &members.Member{Command: command}
+	group, err := members.Open(bounded(t), cluster.Spec{Dir: t.TempDir(), Site: site, Disks: disks}.Complete(), []*members.Member{m})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { group.Close() })
 	if err := m.Start(); err != nil {
 		t.Fatal(err)
 	}
+	c := &cluster.Cluster{}
+	group.AddLevers(c)
+	return c, m
+}
+
+// member starts a member on a host, and returns when it runs.
+func member(t *testing.T, h *Host) (*cluster.Cluster, *members.Member) {
+	c, m := launch(t, h, memberCommand(t, h), false)
 	for end := time.Now().Add(time.Minute); len(m.Tail(1)) == 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("the member hasn't started")
 		}
 	}
-	return members.Processes{"n1": m}, m
+	return c, m
 }
 
 // The clock of a member on a host changes as here, and its next process has the machine's.
@@ -31,7 +51,7 @@ func TestClocks(t *testing.T) {
 	}
 	h, _ := dial(t, cluster.Host{})
 	all, m := member(t, h)
-	c, ctx := Clocks{all}, bounded(t)
+	c, ctx := all.Clock, bounded(t)
 	ahead := func(want time.Duration) {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
@@ -55,7 +75,7 @@ func TestClocks(t *testing.T) {
 	if err := c.Shift(ctx, "n1", cluster.Monotonic, -time.Hour, 1); err == nil {
 		t.Error("a monotonic clock went back")
 	}
-	if err := all.Kill(ctx, "n1"); err != nil {
+	if err := all.Process.Kill(ctx, "n1"); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Restore(ctx, "n1"); err != nil {
@@ -73,7 +93,7 @@ func TestClocks(t *testing.T) {
 func TestLimits(t *testing.T) {
 	h, _ := dial(t, cluster.Host{})
 	all, _ := member(t, h)
-	l := Limits{all}
+	l := all.Limits
 	for _, r := range []cluster.Resource{cluster.OpenFiles, cluster.Memory} {
 		_, before, err := l.Use("n1", r)
 		if err != nil {
@@ -100,14 +120,14 @@ func TestLimits(t *testing.T) {
 // The kernel knows how long a member ran, and a file on its host can be tried.
 func TestObserve(t *testing.T) {
 	h, _ := dial(t, cluster.Host{})
-	all, _ := member(t, h)
-	if s, err := ShareOf(bounded(t), all, "n1"); err != nil || s.Ran <= 0 || s.Processors < 1 {
+	member(t, h)
+	if s, err := h.Share(bounded(t), "n1"); err != nil || s.Ran <= 0 || s.Processors < 1 {
 		t.Errorf("%+v, %v", s, err)
 	}
 	if got, err := h.Try(bounded(t), "try/file"); err != nil || got.Sync <= 0 || got.Write != "" || got.Read != "" {
 		t.Errorf("%+v, %v", got, err)
 	}
-	if err := h.Send(bounded(t), executable(t), "try/folder/file"); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Join(h.Mirror, "try", "folder"), 0o700), h.Send(bounded(t), "try")); err != nil {
 		t.Fatal(err)
 	}
 	if got, err := h.Try(bounded(t), "try/folder"); err != nil || got.Write == "" || got.Read == "" {

@@ -1,53 +1,39 @@
 package hosts
 
 import (
-	"context"
-
-	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 )
 
-// Limits is the cluster.Limits lever of members on hosts.
-type Limits struct{ Members members.Processes }
+// Limits implements machine.Process.
+func (p *process) Limits() machine.Limits { return limits{p} }
+
+// limits implements machine.Limits.
+type limits struct{ *process }
+
+func (l limits) Limit(r levers.Resource) error {
+	_, err := callBriefly[None](l.host, "Restrict", Limited{l.number, r})
+	return err
+}
+
+func (l limits) Use(r levers.Resource) (has, most uint64, err error) {
+	u, err := callBriefly[Used](l.host, "Use", Limited{l.number, r})
+	return u.Has, u.Most, err
+}
+
+func (l limits) Lift() error {
+	_, err := callBriefly[None](l.host, "Lift", Limited{Process: l.number})
+	return err
+}
 
 // Limited is a process and one of its resources.
 type Limited struct {
 	Process  int
-	Resource string
+	Resource levers.Resource
 }
 
 // Used is how much a process has of a resource, and how much it may have.
 type Used struct{ Has, Most uint64 }
-
-// about calls a method of the agent about a member's newest process.
-func about[R any](l Limits, id history.NodeID, method string, r cluster.Resource) (result R, err error) {
-	p, err := remote(l.Members, id)
-	if err != nil {
-		return result, err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
-	return call[R](ctx, p.host, method, Limited{p.number, string(r)})
-}
-
-// Limit is cluster.Limits's.
-func (l Limits) Limit(id history.NodeID, r cluster.Resource) error {
-	_, err := about[None](l, id, "Restrict", r)
-	return err
-}
-
-// Use is cluster.Limits's.
-func (l Limits) Use(id history.NodeID, r cluster.Resource) (has, most uint64, err error) {
-	u, err := about[Used](l, id, "Use", r)
-	return u.Has, u.Most, err
-}
-
-// Lift is cluster.Limits's.
-func (l Limits) Lift(id history.NodeID) error {
-	_, err := about[None](l, id, "Lift", "")
-	return err
-}
 
 // Restrict allows a process no more of a resource than it has.
 func (a *Agent) Restrict(l Limited, _ *None) error {
@@ -55,14 +41,14 @@ func (a *Agent) Restrict(l Limited, _ *None) error {
 	if err != nil {
 		return err
 	}
-	return p.Limit(l.Resource)
+	return p.Limits().Limit(l.Resource)
 }
 
 // Use returns how much a process has of a resource.
 func (a *Agent) Use(l Limited, u *Used) error {
 	p, err := a.process(l.Process)
 	if err == nil {
-		u.Has, u.Most, err = p.Use(l.Resource)
+		u.Has, u.Most, err = p.Limits().Use(l.Resource)
 	}
 	return err
 }
@@ -73,5 +59,5 @@ func (a *Agent) Lift(l Limited, _ *None) error {
 	if err != nil {
 		return err
 	}
-	return p.Lift()
+	return p.Limits().Lift()
 }

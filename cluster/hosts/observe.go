@@ -10,33 +10,28 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/cluster/local"
 )
 
-// Share is how long a process ran, how long it had to wait for a processor, and how often another process took its place.
-type Share struct {
-	Ran, Waited time.Duration
-	Replaced    uint64
-	Processors  int // of the host
-}
-
-// ShareOf returns what a member on a host has had of the processors until now.
-func ShareOf(ctx context.Context, all members.Processes, id history.NodeID) (Share, error) {
-	p, err := remote(all, id)
-	if err != nil {
-		return Share{}, err
-	}
-	return call[Share](ctx, p.host, "Share", p.number)
+// Share returns what a member's newest process has had of the processors until now.
+func (h *Host) Share(ctx context.Context, member string) (levers.Share, error) {
+	return call[levers.Share](ctx, h, "Share", member)
 }
 
 // Share adds up what the kernel has counted for the threads of a process.
-func (a *Agent) Share(number int, s *Share) error {
+func (a *Agent) Share(member string, s *levers.Share) error {
+	a.mu.Lock()
+	number, started := a.newest[member]
+	a.mu.Unlock()
+	if !started {
+		return fmt.Errorf("%s was never started", member)
+	}
 	p, err := a.process(number)
 	if err != nil {
 		return err
 	}
-	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", p.PID()))
+	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", p.(*local.Process).PID()))
 	if len(threads) == 0 {
 		return errors.Join(err, errors.New("the kernel doesn't list the threads of the process"))
 	}
@@ -62,20 +57,14 @@ func (a *Agent) Share(number int, s *Share) error {
 	return nil
 }
 
-// Trial is what happened to a file.
-type Trial struct {
-	Sync        time.Duration // how long the sync took
-	Write, Read string        // why writing or syncing, and reading, failed; "" = they didn't
-}
-
 // Try writes, syncs, and reads a file in the agent's folder.
-func (h *Host) Try(ctx context.Context, name string) (Trial, error) {
-	return call[Trial](ctx, h, "Try", name)
+func (h *Host) Try(ctx context.Context, name string) (levers.Trial, error) {
+	return call[levers.Trial](ctx, h, "Try", name)
 }
 
 // Try writes, syncs, and reads a file.
-func (a *Agent) Try(name string, t *Trial) error {
-	path, err := a.path(name)
+func (a *Agent) Try(name string, t *levers.Trial) error {
+	path, err := a.host.Path(name)
 	if err != nil {
 		return err
 	}

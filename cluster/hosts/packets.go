@@ -49,7 +49,7 @@ func (p *Packets) Disturbed(from, to history.NodeID) (sum int64) {
 }
 
 // Connections returns the host's connections to an address.
-func (a *Agent) Connections(to [4]byte, all *[]sockets.Connection) (err error) {
-	*all, err = sockets.To(netip.AddrFrom4(to))
+func (a *Agent) Connections(to netip.Addr, all *[]sockets.Connection) (err error) {
+	*all, err = sockets.To(to)
 	return err
 }

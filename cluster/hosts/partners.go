@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/dialog"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
@@ -20,28 +20,26 @@ type Question struct {
 	Within  time.Duration
 }
 
-// Employ starts the agent's own program as a process that answers questions, and returns its number.
-func (a *Agent) Employ(c Command, number *int) error {
-	folder, err := a.room(c.Name)
+// StartPartner starts the agent's own program as a process that answers questions, and returns its number.
+func (a *Agent) StartPartner(c machine.Command, number *int) (err error) {
+	if c.Path, err = os.Executable(); err != nil {
+		return err
+	}
+	c.Log = "log"
+	var partner *dialog.Partner
+	p, err := a.host.StartWith(c, func(c procs.Command) (_ *procs.Process, err error) {
+		if partner, err = dialog.Start(c); err != nil {
+			return nil, err
+		}
+		return partner.Process, nil
+	})
 	if err != nil {
 		return err
 	}
-	program, err := os.Executable()
-	if err != nil {
-		return err
-	}
+	*number = a.add(c.Name, p)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	p, err := dialog.Start(procs.Command{Name: c.Name, Path: program, Args: c.Args, Env: c.environ(folder), Dir: folder, Log: filepath.Join(folder, "log")})
-	if err != nil {
-		return err
-	}
-	*number = len(a.processes)
-	a.processes = append(a.processes, p.Process)
-	if a.partners == nil {
-		a.partners = map[int]*dialog.Partner{}
-	}
-	a.partners[*number] = p
+	a.partners[*number] = partner
 	return nil
 }
 
@@ -59,21 +57,15 @@ func (a *Agent) Ask(q Question, answer *[]byte) (err error) {
 	return err
 }
 
-// Tap opens a link from clients on this host to a member, and returns where they find it.
-func (a *Agent) Tap(to Target, addr *string) (err error) {
-	*addr, err = a.links.Listen(history.Clients, to.Node, "tcp", to.Addr)
-	return err
-}
-
 // Partner is a process on a host that answers questions.
 type Partner struct {
 	host   *Host
 	number int
 }
 
-// Employ starts this program on the host, as a process that answers questions.
-func (h *Host) Employ(ctx context.Context, name string, args, env []string) (*Partner, error) {
-	number, err := call[int](ctx, h, "Employ", Command{Name: name, Args: args, Env: env})
+// StartPartner implements cluster.Outpost.
+func (h *Host) StartPartner(ctx context.Context, c machine.Command) (cluster.Partner, error) {
+	number, err := call[int](ctx, h, "StartPartner", c)
 	if err != nil {
 		return nil, err
 	}
@@ -94,11 +86,6 @@ func (p *Partner) Close() error {
 		return nil
 	}
 	return err
-}
-
-// Tap opens a link from clients on the host to a member's address, and returns where they find it. The link can be cut like all others.
-func (h *Host) Tap(ctx context.Context, member history.NodeID, addr string) (string, error) {
-	return call[string](ctx, h, "Tap", Target{Node: member, Addr: addr})
 }
 
 // Lost reports whether the connection to the host has ended.

@@ -2,17 +2,16 @@ package hosts
 
 import (
 	"context"
-	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 )
 
 // signalTimeout limits a change of a process's state if the context has no deadline, and every question about it.
 const signalTimeout = 30 * time.Second
 
-// process is a process on a host.
+// process implements machine.Process.
 type process struct {
 	host   *Host
 	number int
@@ -20,18 +19,17 @@ type process struct {
 	ending Ending // valid once done is closed
 }
 
-// Start starts a member's process on the host. A program from this machine is uploaded first.
-func (h *Host) Start(c procs.Command) (members.Process, error) { return h.start(c, "") }
+// Start implements machine.Machine.
+func (h *Host) Start(c machine.Command) (machine.Process, error) { return h.start(Command{Command: c}) }
 
-// start starts a process that sees a folder of its own through a disk; "" = through none.
-func (h *Host) start(c procs.Command, disk string) (members.Process, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), uploadTimeout)
-	defer cancel()
-	path, err := h.program(ctx, c.Path)
-	if err != nil {
-		return nil, err
-	}
-	number, err := call[int](ctx, h, "Start", Command{Name: c.Name, Path: path, Args: c.Args, Env: slices.Clone(c.Env), Log: c.Log, Disk: disk})
+// Run implements machine.Machine.
+func (h *Host) Run(ctx context.Context, c machine.Command) (string, error) {
+	return call[string](ctx, h, "Run", Command{Command: c, Within: within(ctx)})
+}
+
+// start has no time limit of its own, so that no process starts unnoticed. It ends if the host is lost.
+func (h *Host) start(c Command) (machine.Process, error) {
+	number, err := call[int](context.Background(), h, "Start", c)
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +44,7 @@ func (p *process) wait() {
 	var err error
 	p.ending, err = call[Ending](context.Background(), p.host, "Wait", p.number)
 	if err != nil {
-		p.ending = Ending{"killed", procs.Exit{Status: err.Error(), Asked: true}}
+		p.ending = Ending{"killed", levers.Exit{Status: err.Error(), Asked: true}}
 	}
 	p.ending.Exit.At = time.Now() // the host has another clock
 }
@@ -56,16 +54,12 @@ func (p *process) signal(ctx context.Context, do string) error {
 	return err
 }
 
-// Pause is members.Process's.
 func (p *process) Pause(ctx context.Context) error { return p.signal(ctx, "pause") }
 
-// Resume is members.Process's.
 func (p *process) Resume(ctx context.Context) error { return p.signal(ctx, "resume") }
 
-// Stop is members.Process's.
 func (p *process) Stop(ctx context.Context) error { return p.end(ctx, "stop") }
 
-// Kill is members.Process's.
 func (p *process) Kill(ctx context.Context) error { return p.end(ctx, "kill") }
 
 func (p *process) end(ctx context.Context, how string) error {
@@ -84,37 +78,34 @@ func (p *process) end(ctx context.Context, how string) error {
 	}
 }
 
-// State is members.Process's.
 func (p *process) State() string {
 	if _, ended := p.Exit(); ended {
 		return p.ending.State
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
-	state, err := call[string](ctx, p.host, "State", p.number)
+	state, err := callBriefly[string](p.host, "State", p.number)
 	if err != nil {
 		return "killed"
 	}
 	return state
 }
 
-// Done is members.Process's.
 func (p *process) Done() <-chan struct{} { return p.done }
 
-// Exit is members.Process's.
-func (p *process) Exit() (procs.Exit, bool) {
+func (p *process) Exit() (levers.Exit, bool) {
 	select {
 	case <-p.done:
 		return p.ending.Exit, true
 	default:
-		return procs.Exit{}, false
+		return levers.Exit{}, false
 	}
 }
 
-// Tail is members.Process's.
 func (p *process) Tail(lines int) []string {
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
-	tail, _ := call[[]string](ctx, p.host, "Tail", Lines{p.number, lines}) // the log is gone with the host
+	tail, _ := callBriefly[[]string](p.host, "Tail", Lines{p.number, lines}) // the log is gone with the host
 	return tail
+}
+
+func (p *process) Spent() time.Duration {
+	spent, _ := callBriefly[time.Duration](p.host, "Spent", p.number) // then it isn't known
+	return spent
 }

@@ -4,11 +4,14 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/netip"
+	"syscall"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -19,8 +22,8 @@ const knockTimeout = 3 * time.Second
 type Door struct{ Addr, Word string }
 
 // Knock opens a door at an address of the host for a short time.
-func (a *Agent) Knock(ip [4]byte, d *Door) error {
-	l, err := net.ListenTCP("tcp4", net.TCPAddrFromAddrPort(netip.AddrPortFrom(netip.AddrFrom4(ip), 0)))
+func (a *Agent) Knock(_ None, d *Door) error {
+	l, err := net.ListenTCP("tcp4", net.TCPAddrFromAddrPort(netip.AddrPortFrom(a.host.IP, 0)))
 	if err != nil {
 		return err
 	}
@@ -38,13 +41,13 @@ func (a *Agent) Knock(ip [4]byte, d *Door) error {
 
 // Relay carries connections from a port that only the host itself can reach to one of its addresses.
 func (a *Agent) Relay(to string, port *string) (err error) {
-	*port, err = a.links.Listen(history.Clients, "relay", "tcp", to)
+	*port, err = a.host.Links().Listen(history.Clients, "relay", "tcp", to)
 	return err
 }
 
 // reachable reports whether this machine can connect to the members' address. The same address may belong to another machine here.
 func (h *Host) reachable(ctx context.Context) (bool, error) {
-	door, err := call[Door](ctx, h, "Knock", h.ip)
+	door, err := call[Door](ctx, h, "Knock", None(false))
 	if err != nil {
 		return false, err
 	}
@@ -72,11 +75,45 @@ func (h *Host) Forward(ctx context.Context, forward func(ctx context.Context, po
 // Forwarded reports whether this machine can't connect to members directly.
 func (h *Host) Forwarded() bool { return h.forward != nil }
 
-// Near returns where this machine reaches a member's address.
-func (h *Host) Near(ctx context.Context, addr string) (string, error) {
-	if h.forward == nil {
-		return addr, nil
+// Reserve implements machine.Machine. It is always a TCP port, because other machines must reach it.
+func (h *Host) Reserve(ctx context.Context, _ string) (machine.Port, error) {
+	addr, err := call[string](ctx, h, "Reserve", None(false))
+	port := machine.Port{Network: "tcp", Addr: addr, Near: addr}
+	if err != nil || h.forward == nil {
+		return port, err
 	}
+	port.Accepts = func(ctx context.Context) error { // a forwarded port accepts all connections
+		refused, err := call[bool](ctx, h, "Refuses", addr)
+		if refused {
+			return fmt.Errorf("connect to %s: %w", addr, syscall.ECONNREFUSED)
+		}
+		return err
+	}
+	port.Near, err = h.forwarded(ctx, addr)
+	return port, err
+}
+
+// Reserve reserves a free port, until the connection ends.
+func (a *Agent) Reserve(_ None, addr *string) error {
+	port, err := a.host.Reserve(context.Background(), "")
+	*addr = port.Addr
+	return err
+}
+
+// Refuses reports whether nothing listens at an address of the host.
+func (a *Agent) Refuses(addr string, refused *bool) error {
+	conn, err := net.DialTimeout("tcp", addr, knockTimeout)
+	if err == nil {
+		return conn.Close()
+	}
+	if *refused = errors.Is(err, syscall.ECONNREFUSED); *refused {
+		return nil
+	}
+	return err
+}
+
+// forwarded returns an address here that leads to one of the host.
+func (h *Host) forwarded(ctx context.Context, addr string) (string, error) {
 	relay, err := call[string](ctx, h, "Relay", addr)
 	if err != nil {
 		return "", err

@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,7 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
-	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 )
 
 // The test binary is also the agent.
@@ -21,6 +22,12 @@ func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == "member" {
 		fmt.Println("started")
 		select {}
+	}
+	if len(os.Args) == 3 && os.Args[1] == "listen" {
+		dir, _ := os.Getwd()
+		fmt.Println("in", dir)
+		fmt.Println(http.ListenAndServe(os.Args[2], http.NotFoundHandler()))
+		return
 	}
 	os.Exit(m.Run())
 }
@@ -62,7 +69,10 @@ func TestPods(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	member, err := h.Start(procs.Command{Name: "n2", Path: program, Args: []string{"member"}, Log: "log"})
+	if program, err = h.Install(ctx, program); err != nil {
+		t.Error(err)
+	}
+	member, err := h.Start(machine.Command{Name: "n2", Path: program, Args: []string{"member"}, Log: "log"})
 	if err != nil {
 		t.Error(err)
 	} else if err := member.Pause(ctx); err != nil || member.State() != "paused" {

@@ -24,6 +24,9 @@ import (
 // server answers as an API server whose pods run as soon as there is a StatefulSet or a Job for them.
 type server struct {
 	refuse string // "create jobs"
+	// If onExec isn't nil, it runs the commands of pods, which then have the address of this machine and this folder as their volume.
+	onExec http.HandlerFunc
+	volume string
 
 	mu      sync.Mutex
 	used    []string // "create batch/jobs"
@@ -33,6 +36,10 @@ type server struct {
 var verbs = map[string]string{http.MethodPost: "create", http.MethodGet: "list", http.MethodPatch: "patch", http.MethodDelete: "delete"}
 
 func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if s.onExec != nil && strings.HasSuffix(r.URL.Path, "/exec") {
+		s.onExec(w, r)
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.Header().Set("Content-Type", "application/json")
@@ -90,10 +97,14 @@ func (s *server) pods() map[string]any {
 			if owner.resource == "jobs" {
 				meta["annotations"] = map[string]any{"batch.kubernetes.io/job-completion-index": fmt.Sprint(i)}
 			}
+			ip := fmt.Sprintf("192.0.2.%d", len(items))
+			if s.onExec != nil {
+				ip = "127.0.0.1"
+			}
 			items = append(items, map[string]any{"kind": "Pod", "apiVersion": "v1", "metadata": meta,
 				"status": map[string]any{
 					"podIP":             "2001:db8::1",
-					"podIPs":            []any{map[string]any{"ip": "2001:db8::1"}, map[string]any{"ip": fmt.Sprintf("192.0.2.%d", len(items))}},
+					"podIPs":            []any{map[string]any{"ip": "2001:db8::1"}, map[string]any{"ip": ip}},
 					"containerStatuses": []any{map[string]any{"name": container, "state": map[string]any{"running": map[string]any{}}}}}})
 		}
 	}

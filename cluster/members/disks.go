@@ -4,15 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/local"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/disk"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
@@ -20,61 +19,60 @@ import (
 // the process must end.
 func MaybeEnter() bool { return disk.MaybeEnter() }
 
-// Disk is a member's own disk: a *disk.Disk, or one on another machine.
-type Disk interface {
-	Break(disk.Fault)
-	Events() disk.Events
-	Darken(ctx context.Context, c disk.Cut, others <-chan struct{})
-	Lose(disk.Cut) error
-	Settle()
-	Close() error
-}
-
-// DiskOf returns the disk for a member's data folder, or nil if the spec doesn't ask for any.
-func DiskOf(id history.NodeID, data string, spec cluster.Spec) Disk {
-	if !spec.Disks && spec.Written == nil {
+// addDisks gives each member a disk of its own, if the spec asks for that. If a machine has none, faults that need them say so.
+func (g *Group) addDisks(ctx context.Context) error {
+	if !g.spec.Disks && g.spec.Written == nil {
 		return nil
 	}
-	o := disk.Options{Folder: data, Undo: filepath.Join(filepath.Dir(data), "unsynced")}
-	if spec.Written != nil {
-		o.Record = func(op writelog.Op) {
-			op.Node, op.At = id, spec.Since()
-			spec.Written(op)
+	disks := make([]machine.Disk, len(g.order))
+	for i, m := range g.order {
+		var err error
+		disks[i], err = m.Machine.Disk(ctx, m.Name, g.recorder(m.ID()))
+		switch {
+		case err == nil:
+			continue
+		case g.spec.Written != nil:
+			return fmt.Errorf("launch: power cuts of %s aren't possible: %w", m.Name, err)
+		case !errors.Is(err, errors.ErrUnsupported):
+			g.spec.Log.Warn("faults of disks aren't possible", "machine", m.Machine.Describe().Name, "err", err)
 		}
+		return nil
 	}
-	return disk.New(o)
+	for i, m := range g.order {
+		m.Disk = disks[i]
+	}
+	return nil
+}
+
+// recorder returns what reports a member's file operations to Spec.Written, or nil.
+func (g *Group) recorder(id history.NodeID) func(writelog.Op) {
+	if g.spec.Written == nil {
+		return nil
+	}
+	return func(op writelog.Op) {
+		op.Node, op.At = id, g.spec.Since()
+		g.spec.Written(op)
+	}
 }
 
 // TryDisk returns why members can't have disks of their own on this machine, or nil.
-func TryDisk(ctx context.Context) error {
-	folder, err := os.MkdirTemp("", "whitewater-disk-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(folder)
-	own := disk.New(disk.Options{Folder: filepath.Join(folder, "data")})
-	proc, err := own.Start(procs.Command{Name: "a process on a disk of its own", Path: "true", Dir: folder, Log: filepath.Join(folder, "log")})
-	if err != nil {
-		return err
-	}
-	return proc.Kill(ctx)
-}
+func TryDisk(ctx context.Context) error { return local.TryDisk(ctx) }
 
-// Disks is the cluster.Disks lever of these members.
-type Disks struct{ members Processes }
+// diskLever implements cluster.Disks.
+type diskLever struct{ members Processes }
 
-// Disks returns the lever for members that are ready. What they wrote to get ready is durable, even if they never sync: it would be on any
+// settledDisks returns the lever for members that are ready. What they wrote to get ready is durable, even if they never sync: it would be on any
 // disk within a minute, and a member that forgets how it was set up can't show what else it forgot.
-func (p Processes) Disks() Disks {
+func (p Processes) settledDisks() diskLever {
 	for _, m := range p {
 		if m.Disk != nil {
 			m.Disk.Settle()
 		}
 	}
-	return Disks{p}
+	return diskLever{p}
 }
 
-func (d Disks) of(id history.NodeID) (Disk, error) {
+func (d diskLever) of(id history.NodeID) (machine.Disk, error) {
 	m, ok := d.members[id]
 	if !ok || m.Disk == nil {
 		return nil, fmt.Errorf("%s: it has no disk of its own", id)
@@ -82,22 +80,20 @@ func (d Disks) of(id history.NodeID) (Disk, error) {
 	return m.Disk, nil
 }
 
-// Break is cluster.Disks's.
-func (d Disks) Break(id history.NodeID, f cluster.DiskFault) error {
+func (d diskLever) Break(id history.NodeID, f cluster.DiskFault) error {
 	own, err := d.of(id)
 	if err == nil {
-		own.Break(disk.Fault(f))
+		own.Break(f)
 	}
 	return err
 }
 
-// brink is how long the last operations seem slow to the members before they end. Answers that they send too early arrive.
-const brink = 50 * time.Millisecond
+// stallBeforeKill is how long the last operations seem slow to the members before they end. Answers that they send too early arrive.
+const stallBeforeKill = 50 * time.Millisecond
 
 const killTimeout = 20 * time.Second
 
-// CutPower is cluster.Disks's.
-func (d Disks) CutPower(ctx context.Context, ids []history.NodeID, cut cluster.PowerCut) error {
+func (d diskLever) CutPower(ctx context.Context, ids []history.NodeID, cut cluster.PowerCut) error {
 	var cutting sync.WaitGroup
 	failed, fail := context.WithCancel(context.Background())
 	defer fail()
@@ -107,13 +103,13 @@ func (d Disks) CutPower(ctx context.Context, ids []history.NodeID, cut cluster.P
 			return err
 		}
 		cutting.Go(func() {
-			own.Darken(ctx, disk.Cut(cut), failed.Done())
+			own.Darken(ctx, cut, failed.Done())
 			fail()
 		})
 	}
 	cutting.Wait()
 	select {
-	case <-time.After(brink):
+	case <-time.After(stallBeforeKill):
 	case <-ctx.Done():
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTimeout) // a member without power must end
@@ -123,9 +119,9 @@ func (d Disks) CutPower(ctx context.Context, ids []history.NodeID, cut cluster.P
 		cut.Seed++
 		cutting.Go(func() {
 			// It can't be paused first: a thread that waits for the disk may be the one that gets the signal.
-			errs[i] = d.members.do(id, func(proc Process) error { return proc.Kill(ctx) })
+			errs[i] = d.members.do(id, func(proc machine.Process) error { return proc.Kill(ctx) })
 			if errs[i] == nil {
-				errs[i] = d.members[id].Disk.Lose(disk.Cut(cut))
+				errs[i] = d.members[id].Disk.Lose(cut)
 			}
 		})
 	}
@@ -133,11 +129,10 @@ func (d Disks) CutPower(ctx context.Context, ids []history.NodeID, cut cluster.P
 	return errors.Join(errs...)
 }
 
-// Events is cluster.Disks's.
-func (d Disks) Events(id history.NodeID) cluster.DiskEvents {
+func (d diskLever) Events(id history.NodeID) cluster.DiskEvents {
 	own, err := d.of(id)
 	if err != nil {
 		return cluster.DiskEvents{}
 	}
-	return cluster.DiskEvents(own.Events())
+	return own.Events()
 }

@@ -2,6 +2,7 @@ package members
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"time"
@@ -25,6 +26,9 @@ func Prepared(spec cluster.Spec) (cluster.Spec, error) {
 	dir, err := filepath.Abs(spec.Dir)
 	if spec.Dir == "" || err != nil {
 		return spec, fmt.Errorf("launch: missing folder for the members: %q", spec.Dir)
+	}
+	if spec.Site == nil && (len(spec.Hosts) > 0 || spec.Kube != nil) {
+		return spec, errors.New("launch: Hosts and Kube need a Site: use the driver through sites.Driver")
 	}
 	spec.Dir = dir
 	return spec.Complete(), nil

@@ -4,47 +4,39 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/links"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 // Processes is the cluster.Process lever of these members.
 type Processes map[history.NodeID]*Member
 
-func (p Processes) do(id history.NodeID, f func(Process) error) error {
+// newest returns a member's newest process.
+func (p Processes) newest(id history.NodeID) (machine.Process, error) {
 	m, ok := p[id]
 	if !ok {
-		return fmt.Errorf("%s: no such member", id)
+		return nil, fmt.Errorf("%s: no such member", id)
 	}
-	proc, err := m.Process()
+	return m.Process()
+}
+
+func (p Processes) do(id history.NodeID, f func(machine.Process) error) error {
+	proc, err := p.newest(id)
 	if err != nil {
 		return err
 	}
 	return f(proc)
 }
 
-// local does the same with a process of this machine.
-func (p Processes) local(id history.NodeID, f func(*procs.Process) error) error {
-	return p.do(id, func(proc Process) error {
-		own, ok := proc.(*procs.Process)
-		if !ok {
-			return fmt.Errorf("%s runs on another machine", id)
-		}
-		return f(own)
-	})
-}
-
-// lastWords is how long a process is paused before it is killed. Clients receive the answers that are on their way in that time.
+// pauseBeforeKill is how long a process is paused before it is killed. Clients receive the answers that are on their way in that time.
 // Otherwise nobody could say whether the process had kept its promises when it died.
-const lastWords = 20 * time.Millisecond
+const pauseBeforeKill = 20 * time.Millisecond
 
 // end ends a process. If ctx ends first, the process is killed before it returns: otherwise, it would end later, when nobody starts it again.
-func end(ctx context.Context, proc Process, by func(context.Context) error) error {
+func end(ctx context.Context, proc machine.Process, by func(context.Context) error) error {
 	err := by(ctx)
 	if err == nil || ctx.Err() == nil {
 		return err
@@ -54,12 +46,12 @@ func end(ctx context.Context, proc Process, by func(context.Context) error) erro
 	return errors.Join(err, proc.Kill(killing))
 }
 
-// Kill is cluster.Process's.
+// Kill implements cluster.Process.
 func (p Processes) Kill(ctx context.Context, id history.NodeID) error {
-	return p.do(id, func(proc Process) error {
+	return p.do(id, func(proc machine.Process) error {
 		if proc.Pause(ctx) == nil {
 			select {
-			case <-time.After(lastWords):
+			case <-time.After(pauseBeforeKill):
 			case <-ctx.Done():
 			}
 		}
@@ -67,22 +59,22 @@ func (p Processes) Kill(ctx context.Context, id history.NodeID) error {
 	})
 }
 
-// Stop is cluster.Process's.
+// Stop implements cluster.Process.
 func (p Processes) Stop(ctx context.Context, id history.NodeID) error {
-	return p.do(id, func(proc Process) error { return end(ctx, proc, proc.Stop) })
+	return p.do(id, func(proc machine.Process) error { return end(ctx, proc, proc.Stop) })
 }
 
-// Pause is cluster.Process's.
+// Pause implements cluster.Process.
 func (p Processes) Pause(ctx context.Context, id history.NodeID) error {
-	return p.do(id, func(proc Process) error { return proc.Pause(ctx) })
+	return p.do(id, func(proc machine.Process) error { return proc.Pause(ctx) })
 }
 
-// Resume is cluster.Process's.
+// Resume implements cluster.Process.
 func (p Processes) Resume(ctx context.Context, id history.NodeID) error {
-	return p.do(id, func(proc Process) error { return proc.Resume(ctx) })
+	return p.do(id, func(proc machine.Process) error { return proc.Resume(ctx) })
 }
 
-// Start is cluster.Process's.
+// Start implements cluster.Process.
 func (p Processes) Start(_ context.Context, id history.NodeID) error {
 	m, ok := p[id]
 	if !ok {
@@ -91,7 +83,7 @@ func (p Processes) Start(_ context.Context, id history.NodeID) error {
 	return m.Start()
 }
 
-// State is cluster.Process's.
+// State implements cluster.Process.
 func (p Processes) State(id history.NodeID) string {
 	if m, ok := p[id]; ok {
 		return m.State()
@@ -99,61 +91,40 @@ func (p Processes) State(id history.NodeID) string {
 	return ""
 }
 
-// Fabric cuts and delays links: a *links.Fabric, or those of several machines.
-type Fabric interface {
-	Cut(from, to history.NodeID) error
-	Mend(from, to history.NodeID) error
-	Delay(from, to history.NodeID, delay, jitter time.Duration) error
-	MendAll() error
-	Traffic(from, to history.NodeID) links.Traffic
+// clockLever implements cluster.Clock. A member's next process has the machine's clock again.
+type clockLever struct{ members Processes }
+
+func (c clockLever) Shift(ctx context.Context, id history.NodeID, kind cluster.ClockKind, jump time.Duration, rate float64) error {
+	return c.members.do(id, func(p machine.Process) error { return p.Clock().Shift(ctx, kind, jump, rate) })
 }
 
-// Network is the cluster.Network lever of a fabric. It checks that both ends of a link exist.
-type Network struct {
-	Fabric Fabric
-	Nodes  []history.NodeID
-}
-
-func (n Network) check(from, to history.NodeID) error {
-	for _, id := range []history.NodeID{from, to} {
-		if id != history.Clients && !slices.Contains(n.Nodes, id) {
-			return fmt.Errorf("link %s to %s: no such member: %s", from, to, id)
-		}
+func (c clockLever) Read(id history.NodeID, kind cluster.ClockKind) (shown, right time.Duration, err error) {
+	p, err := c.members.newest(id)
+	if err != nil {
+		return 0, 0, err
 	}
-	if from == to {
-		return fmt.Errorf("link %s to %s: a member has no link to itself", from, to)
-	}
-	return nil
+	return p.Clock().Read(kind)
 }
 
-// Cut is cluster.Network's.
-func (n Network) Cut(from, to history.NodeID) error {
-	if err := n.check(from, to); err != nil {
-		return err
-	}
-	return n.Fabric.Cut(from, to)
+func (c clockLever) Restore(ctx context.Context, id history.NodeID) error {
+	return c.members.do(id, func(p machine.Process) error { return p.Clock().Restore(ctx) })
 }
 
-// Mend is cluster.Network's.
-func (n Network) Mend(from, to history.NodeID) error {
-	if err := n.check(from, to); err != nil {
-		return err
-	}
-	return n.Fabric.Mend(from, to)
+// limitLever implements cluster.Limits.
+type limitLever struct{ members Processes }
+
+func (l limitLever) Limit(id history.NodeID, r cluster.Resource) error {
+	return l.members.do(id, func(p machine.Process) error { return p.Limits().Limit(r) })
 }
 
-// Delay is cluster.Network's.
-func (n Network) Delay(from, to history.NodeID, delay, jitter time.Duration) error {
-	if err := n.check(from, to); err != nil {
-		return err
+func (l limitLever) Use(id history.NodeID, r cluster.Resource) (has, most uint64, err error) {
+	p, err := l.members.newest(id)
+	if err != nil {
+		return 0, 0, err
 	}
-	return n.Fabric.Delay(from, to, delay, jitter)
+	return p.Limits().Use(r)
 }
 
-// MendAll is cluster.Network's.
-func (n Network) MendAll() error { return n.Fabric.MendAll() }
-
-// Traffic is cluster.Network's.
-func (n Network) Traffic(from, to history.NodeID) cluster.Traffic {
-	return cluster.Traffic(n.Fabric.Traffic(from, to))
+func (l limitLever) Lift(id history.NodeID) error {
+	return l.members.do(id, func(p machine.Process) error { return p.Limits().Lift() })
 }

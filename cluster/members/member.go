@@ -1,4 +1,4 @@
-// Package members runs the processes of a store's members, and makes levers of them.
+// Package members runs the members of a store on machines of any kind, for all drivers that start processes.
 package members
 
 import (
@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -13,43 +15,33 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/disk"
-	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/netns"
 )
 
-// Member is a member's process, which may end and be started again. Its exported fields are set before the first start.
+// Member is a member's process, which may end and be started again. Drivers set Command and Reason, and a Group sets the other fields.
 type Member struct {
-	procs.Command
-	// BeforeStart is called before each start, when no earlier process is running; nil = nothing to do.
-	BeforeStart func()
-	// Disk is the member's own disk; nil = the machine's.
-	Disk Disk
-	// Elsewhere starts the process on another machine; nil = on this one.
-	Elsewhere func(procs.Command) (Process, error)
+	machine.Command
 	// Reason chooses the lines that say why a process ended, from the last ones of its log; nil = those from a panic on, or the last few.
 	Reason func(tail []string) []string
 
+	Machine machine.Machine
+	Dir     string       // its folder in the run's folder
+	Disk    machine.Disk // its own; nil = the machine's
+
+	ports   []machine.Port
+	network *netns.Space // its own; nil = the machine's
+
 	mu     sync.Mutex
-	proc   Process
+	proc   machine.Process
 	starts int
 	noted  chan struct{} // closed when the end of proc is recorded
 
 	notes   sync.Mutex
-	unasked []procs.Exit
+	unasked []levers.Exit
 	tails   [][]string
-}
-
-// Process is a member's process: a *procs.Process, or one on another machine.
-type Process interface {
-	Pause(context.Context) error
-	Resume(context.Context) error
-	Stop(context.Context) error
-	Kill(context.Context) error
-	State() string
-	Done() <-chan struct{}
-	Exit() (procs.Exit, bool)
-	Tail(lines int) []string
 }
 
 const (
@@ -58,6 +50,21 @@ const (
 	// reasonLines is the number of log lines to search for the reason of a crash. The stacks of all goroutines may follow it.
 	reasonLines = 10_000
 )
+
+// ID returns the member's name as a node.
+func (m *Member) ID() history.NodeID { return history.NodeID(m.Name) }
+
+// WriteFile writes a file in the member's folder, both here and on its machine.
+func (m *Member) WriteFile(ctx context.Context, name, text string) error {
+	err := os.WriteFile(filepath.Join(m.Dir, name), []byte(text), 0o644)
+	if err == nil {
+		err = m.Machine.Send(ctx, filepath.Join(m.Name, name))
+	}
+	if err != nil {
+		return Environment("prepare "+m.Name, err)
+	}
+	return nil
+}
 
 // Start starts the process. It doesn't wait for the member to answer, because a member that is cut off wouldn't.
 func (m *Member) Start() error {
@@ -69,10 +76,11 @@ func (m *Member) Start() error {
 		}
 		<-m.noted // soon: the end of the log must still belong to the old process
 	}
-	if m.BeforeStart != nil {
-		m.BeforeStart()
+	start := m.Machine.Start
+	if m.Disk != nil {
+		start = m.Disk.Start
 	}
-	proc, err := m.begin()
+	proc, err := start(m.inNetwork(m.Command))
 	if err != nil {
 		return Environment("launch "+m.Name, err)
 	}
@@ -83,18 +91,23 @@ func (m *Member) Start() error {
 	return nil
 }
 
-func (m *Member) begin() (Process, error) {
-	switch {
-	case m.Elsewhere != nil:
-		return m.Elsewhere(m.Command)
-	case m.Disk != nil:
-		return m.Disk.(*disk.Disk).Start(m.Command) // on this machine
+// Run runs another program as the member would see it: on its machine, in its folder, and with its environment.
+func (m *Member) Run(ctx context.Context, program string, args ...string) (string, error) {
+	c := m.Command
+	c.Path, c.Args = program, args
+	return m.Machine.Run(ctx, m.inNetwork(c))
+}
+
+// inNetwork returns a command that runs in the member's own network, if it has one.
+func (m *Member) inNetwork(c machine.Command) machine.Command {
+	if m.network != nil {
+		c.Path, c.Args = m.network.Enter(c.Path, c.Args)
 	}
-	return procs.Start(m.Command)
+	return c
 }
 
 // recordExit records an unexpected end, before a new process writes to the log.
-func (m *Member) recordExit(proc Process, noted chan<- struct{}) {
+func (m *Member) recordExit(proc machine.Process, noted chan<- struct{}) {
 	defer close(noted)
 	<-proc.Done()
 	exit, _ := proc.Exit()
@@ -108,7 +121,7 @@ func (m *Member) recordExit(proc Process, noted chan<- struct{}) {
 	m.tails = append(m.tails, tail)
 }
 
-func (m *Member) reason(proc Process) []string {
+func (m *Member) reason(proc machine.Process) []string {
 	choose := m.Reason
 	if choose == nil {
 		choose = fromPanic
@@ -129,7 +142,7 @@ func fromPanic(tail []string) []string {
 }
 
 // Process returns the newest process.
-func (m *Member) Process() (Process, error) {
+func (m *Member) Process() (machine.Process, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.proc == nil {
@@ -195,20 +208,23 @@ func (m *Member) Record(epoch time.Time, e *history.Evidence) {
 	}
 }
 
-// End ends the process in any state, for good.
-func (m *Member) End(ctx context.Context) error {
+// close ends the process in any state, and fetches its log, or all its files.
+func (m *Member) close(ctx context.Context, allFiles bool) error {
 	proc, err := m.Process()
 	if err != nil {
-		return nil // there is none
+		return nil // it was never started
 	}
-	if err := proc.Kill(ctx); err != nil {
-		return err
+	if err = proc.Kill(ctx); err == nil {
+		m.awaitNote()
+		if m.Disk != nil {
+			err = m.Disk.Close()
+		}
 	}
-	m.awaitNote()
-	if m.Disk != nil {
-		return m.Disk.Close()
+	name := filepath.Join(m.Name, m.Log)
+	if allFiles {
+		name = m.Name
 	}
-	return nil
+	return errors.Join(err, m.Machine.Fetch(ctx, name))
 }
 
 // Environment makes an error for a problem of the machine, with hints for the usual reasons.

@@ -2,13 +2,14 @@ package members
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 )
 
 // Script returns a shell script that starts the member in the same way.
 func (m *Member) Script() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "cd %s\n", m.Dir)
+	fmt.Fprintf(&text, "cd %s\n", filepath.Join(m.Machine.Describe().Folder, m.Name))
 	for _, variable := range m.Env {
 		fmt.Fprintf(&text, "%s \\\n", quote(variable))
 	}

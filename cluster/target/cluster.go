@@ -1,34 +1,33 @@
 package target
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"sync/atomic"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/links"
-	"github.com/whitewater-kv/whitewater/internal/netns"
 )
 
 func (r *system) cluster() *cluster.Cluster {
-	c := &cluster.Cluster{Driver: r.Name, Endpoints: map[history.NodeID]string{}, Leaderless: r.leaderless(),
-		Status: r.status, Collect: r.collect, Close: r.close, Reach: r.reach, Process: r.members, Clock: members.NewClocks(r.members), Limits: members.Limits{Members: r.members}}
+	c := &cluster.Cluster{
+		Driver:     r.Name,
+		Endpoints:  map[history.NodeID]string{},
+		Leaderless: r.leaderless(),
+		Reach:      r.reach,
+		Status:     r.status,
+		Collect:    r.collect,
+		Close:      r.group.Close,
+	}
 	for _, p := range r.addresses.all {
 		c.Nodes = append(c.Nodes, p.id)
-		c.Endpoints[p.id] = cmp.Or(p.entrance, p.ports[r.Ports[0]])
+		c.Endpoints[p.id] = p.endpoint
 	}
 	if !r.spec.Net {
 		c.Unlinked = r.unlinked()
 	}
-	if !r.spec.Direct {
-		c.Network, c.Connections = members.Network{Fabric: r.fabric, Nodes: c.Nodes}, r.fabric
-	}
-	if r.spec.Disks {
-		c.Disks = r.members.Disks()
-	}
+	r.group.AddLevers(c)
+	r.group.AddPost(c, nil)
 	return c
 }
 
@@ -36,19 +35,19 @@ func (r *system) cluster() *cluster.Cluster {
 // must ask the leader.
 func (r *system) reach(id history.NodeID) (cluster.Way, error) {
 	way := cluster.Way{Members: map[history.NodeID]string{}}
-	if r.members[id] == nil {
+	if r.group.Processes[id] == nil {
 		return way, fmt.Errorf("reach %s: no such member", id)
 	}
 	if r.spec.Direct {
 		for _, p := range r.addresses.all {
-			way.Members[p.id] = p.ports[r.Ports[0]]
+			way.Members[p.id] = p.near
 		}
 		way.Endpoint = way.Members[id]
 		return way, nil
 	}
 	var counts []*links.Tally
 	for _, p := range r.addresses.all {
-		endpoint, count, err := r.fabric.Tap(history.Clients, p.id, "tcp", p.ports[r.Ports[0]])
+		endpoint, count, err := r.group.ClientLinks().Tap(history.Clients, p.id, "tcp", p.near)
 		if err != nil {
 			return way, err
 		}
@@ -93,7 +92,7 @@ func (r *system) leader() (leader history.NodeID) {
 func (r *system) status(ctx context.Context, id history.NodeID) history.Status {
 	report := history.Status{Node: id}
 	if p := r.probes[id]; p != nil {
-		report.State = r.members.State(id)
+		report.State = r.group.State(id)
 		report.Up = report.State == "running" && p.isReady(ctx) == nil
 		p.leads.Store(report.Up && (p.leader.zero() && len(r.addresses.all) == 1 || !p.leader.zero() && p.ask(ctx, p.leader) == nil))
 		if report.Up {
@@ -108,18 +107,8 @@ func (r *system) status(ctx context.Context, id history.NodeID) history.Status {
 func (r *system) collect(context.Context) (all []history.Evidence, err error) {
 	for _, p := range r.addresses.all {
 		e := history.Evidence{Node: p.id}
-		r.members[p.id].Record(r.epoch, &e)
+		r.group.Processes[p.id].Record(r.epoch, &e)
 		all = append(all, e)
 	}
 	return all, nil
-}
-
-// prober asks one member.
-type prober struct {
-	address       string
-	env           []string
-	dir           string
-	ready, leader Probe
-	network       *netns.Space // the member's own; nil = this machine's
-	leads         atomic.Bool  // the last answer to leader
 }

@@ -26,13 +26,14 @@ var (
 		{"data", "an empty folder for the member's data, which stays the same when the member is started again"},
 		{"port", "the port on which it listens for clients; `{port.PORT}`: one of its other ports"},
 		{"address", "the same with its host, `127.0.0.1:41234`; `{address.PORT}`"},
+		{"host", "the host alone, `127.0.0.1`; also `{n1.host}`"},
 		{"n1.port", "a port of the first member, `{n2.port}` one of the second, …; also `{n1.port.PORT}`, `{n1.address}`, `{n1.address.PORT}`"},
 		{"peers", "the list of members that `peers` describes"},
 	}
 	PeerPlaceholders = []Placeholder{
 		{"peer.id", "the name of the other member; also `{peer.number}`"},
 		{"peer.link", "an address at which only this member reaches the other one; faults can cut and delay it; `{peer.link.PORT}`"},
-		{"peer.address", "the address at which the other member listens, which faults can't cut; `{peer.address.PORT}`; also `{peer.port}`"},
+		{"peer.address", "the address at which the other member listens, which faults can't cut; `{peer.address.PORT}`; also `{peer.port}`, `{peer.host}`"},
 	}
 )
 
@@ -59,14 +60,15 @@ type place struct {
 	id    history.NodeID
 	data  string
 	ports map[string]string // addresses by name
-	// entrance is the clients' address from this machine's network, if the member has its own; "" = that of its port.
-	entrance string
+	// near is where this program reaches its port for clients, and endpoint is where other programs on this machine do.
+	near, endpoint string
 }
 
 // addresses are those of all members, in order.
 type addresses struct {
 	store *Store
 	all   []place
+	here  string // stands for {here} until install replaces it
 	// link returns an address at which only one member reaches a port of another one.
 	link func(from, to history.NodeID, address string) (string, error)
 }
@@ -77,7 +79,7 @@ func (a *addresses) value(of *place, name string) (string, error) {
 	case "nodes":
 		return strconv.Itoa(len(a.all)), nil
 	case "here":
-		return a.store.Folder, nil
+		return a.here, nil
 	case "data":
 		return of.data, nil
 	case "peers":
@@ -106,6 +108,8 @@ func (a *addresses) own(of *place, name, what string) (string, error) {
 		return string(of.id), nil
 	case what == "number":
 		return strings.TrimPrefix(string(of.id), "n"), nil
+	case what == "host":
+		return address[:strings.LastIndexByte(address, ':')], nil
 	case kind != "port" && kind != "address":
 		return "", unknown(name)
 	case !known:

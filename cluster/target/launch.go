@@ -5,26 +5,23 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/links"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 const (
-	closeTimeout = time.Minute
 	setupTimeout = 30 * time.Second // for one try
 	logName      = "member.log"
-	dataName     = "data"
 	// SourceFile is the name of the target file's copy in the run's folder.
 	SourceFile = "target.yaml"
 )
@@ -50,13 +47,9 @@ type system struct {
 	spec      cluster.Spec
 	epoch     time.Time // wall clock when Since was zero
 	addresses addresses
-	members   members.Processes
+	group     *members.Group
 	probes    map[history.NodeID]*prober
-	fabric    *links.Fabric
-	held      []io.Closer // reserved ports
-	networks  networks    // of the members, if each has its own
-	setup     Probe       // the program that prepares the cluster; the zero value after it has succeeded
-	family    string      // marks all processes that members start
+	setup     Probe // the program that prepares the cluster; the zero value after it has succeeded
 }
 
 func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
@@ -67,66 +60,81 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := members.Launching(ctx)
-	defer cancel()
-	r := &system{Store: s, spec: spec, epoch: time.Now().Add(-spec.Since()), members: members.Processes{},
-		probes: map[history.NodeID]*prober{}, fabric: links.New(spec.Log), networks: networks{}, family: rand.Text()}
-	r.addresses = addresses{store: s, link: r.link}
-	if err := r.start(ctx); err != nil {
-		return nil, errors.Join(err, r.close())
+	r := &system{Store: s, spec: spec, epoch: time.Now().Add(-spec.Since()), probes: map[history.NodeID]*prober{}}
+	r.addresses = addresses{store: s, here: rand.Text(), link: r.link}
+	var all []*members.Member
+	for i := range spec.Nodes {
+		all = append(all, &members.Member{Command: machine.Command{Name: fmt.Sprintf("n%d", i+1), Log: logName, Forks: true}})
+	}
+	if r.group, err = members.Open(ctx, spec, all); err != nil {
+		return nil, err
+	}
+	if err := r.start(ctx, all); err != nil {
+		return nil, errors.Join(err, r.group.Close())
 	}
 	return r.cluster(), nil
 }
 
-func (r *system) start(ctx context.Context) error {
-	if r.spec.Own != nil {
-		if err := r.spec.Own(procs.Family, r.relatives()); err != nil {
-			return err
-		}
-	}
+func (r *system) start(ctx context.Context, all []*members.Member) error {
 	if len(r.Source) > 0 {
 		if err := os.WriteFile(filepath.Join(r.spec.Dir, SourceFile), r.Source, 0o644); err != nil {
 			return members.Environment("copy the target file", err)
 		}
 	}
-	if err := r.reserve(); err != nil {
-		return err
+	for _, m := range all {
+		if err := r.reserve(ctx, m); err != nil {
+			return err
+		}
 	}
 	if r.spec.Net {
 		if err := r.separate(ctx); err != nil {
 			return err
 		}
 	}
-	for i := range r.addresses.all {
-		if err := r.prepare(&r.addresses.all[i]); err != nil {
+	for i, m := range all { // copying programs may take longer than launching members
+		if err := r.prepare(ctx, m, &r.addresses.all[i]); err != nil {
 			return err
 		}
 	}
-	for _, p := range r.addresses.all {
-		if err := r.members[p.id].Start(); err != nil {
+	ctx, cancel := members.Launching(ctx)
+	defer cancel()
+	for _, m := range all {
+		if err := m.Start(); err != nil {
+			if e := new(cluster.EnvironmentError); errors.As(err, &e) && strings.Contains(err.Error(), exec.ErrNotFound.Error()) {
+				e.Hint = "programs outside of {here} must be installed where the members run"
+			}
 			return err
 		}
 	}
 	return r.await(ctx)
 }
 
-// relatives is the entry for all processes that members start.
-func (r *system) relatives() string { return r.family + " " + filepath.Join(r.spec.Dir, "nodes") }
-
-// reserve chooses the members' folders and ports.
-func (r *system) reserve() error {
-	for i := range r.spec.Nodes {
-		id := history.NodeID(fmt.Sprintf("n%d", i+1))
-		p := place{id: id, data: filepath.Join(r.spec.Dir, "nodes", string(id), dataName), ports: map[string]string{}}
-		for _, name := range r.Ports {
-			address, held, err := members.ReservePort()
-			if err != nil {
-				return members.Environment("launch "+string(id), err)
-			}
-			p.ports[name] = address
-			r.held = append(r.held, held)
+// reserve chooses a member's ports.
+func (r *system) reserve(ctx context.Context, m *members.Member) error {
+	p := place{id: m.ID(), data: filepath.Join(m.Machine.Describe().Folder, m.Name, machine.Data), ports: map[string]string{}}
+	for i, name := range r.Ports {
+		port, err := m.Reserve(ctx, "")
+		if err != nil {
+			return err
 		}
-		r.addresses.all = append(r.addresses.all, p)
+		p.ports[name] = port.Addr
+		if i == 0 {
+			p.near, p.endpoint = port.Near, port.Near
+		}
+	}
+	r.addresses.all = append(r.addresses.all, p)
+	return nil
+}
+
+// separate gives each member a network of its own. Other programs can then only reach it through a link.
+func (r *system) separate(ctx context.Context) (err error) {
+	if err := r.group.Separate(ctx); err != nil {
+		return err
+	}
+	for i, p := range r.addresses.all {
+		if r.addresses.all[i].endpoint, err = r.group.ClientLinks().Listen(history.Clients, p.id, "tcp", p.near); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -136,24 +144,20 @@ func (r *system) link(from, to history.NodeID, address string) (string, error) {
 	if r.spec.Direct || r.spec.Net {
 		return address, nil
 	}
-	return r.fabric.Listen(from, to, "tcp", address)
+	return r.group.Processes[from].Machine.Links().Listen(from, to, "tcp", address)
 }
 
-// prepare makes a member's folder and files, and the command that starts it.
-func (r *system) prepare(p *place) error {
+// prepare gives a member its command, its files, and its probes.
+func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error {
 	var wrong error
 	full := func(text string) string {
-		text, err := expand(text, func(name string) (string, error) { return r.addresses.value(p, name) })
-		wrong = errors.Join(wrong, err)
+		if wrong == nil {
+			text, wrong = expand(text, func(name string) (string, error) { return r.addresses.value(p, name) })
+		}
+		if wrong == nil {
+			text, wrong = r.install(ctx, m.Machine, text)
+		}
 		return text
-	}
-	folder := filepath.Dir(p.data)
-	m := &members.Member{Command: procs.Command{Name: string(p.id), Dir: folder, Log: filepath.Join(folder, logName), Own: r.spec.Own,
-		Env: []string{"PATH=" + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "TMPDIR=" + os.TempDir(), procs.FamilyVariable + "=" + r.family}}}
-	m.Disk = members.DiskOf(p.id, p.data, r.spec)
-	r.members[p.id] = m
-	if err := os.MkdirAll(p.data, 0o755); err != nil {
-		return members.Environment("prepare "+m.Name, err)
 	}
 	m.Path = full(r.Command[0])
 	for _, arg := range r.Command[1:] {
@@ -165,8 +169,7 @@ func (r *system) prepare(p *place) error {
 	if r.Setup != nil && len(r.probes) == 0 {
 		r.setup = Probe{Command: r.Setup}.with(full)
 	}
-	r.probes[p.id] = &prober{address: p.ports[r.Ports[0]], env: m.Env, dir: folder, ready: r.Ready.with(full), leader: r.Leader.with(full),
-		network: r.networks[p.id]}
+	r.probes[p.id] = &prober{member: m, address: p.ports[r.Ports[0]], ready: r.Ready.with(full), leader: r.Leader.with(full)}
 	files := map[string]string{"args": m.Script()}
 	for name, text := range r.Files {
 		files[name] = full(text)
@@ -174,11 +177,17 @@ func (r *system) prepare(p *place) error {
 	if wrong != nil {
 		return fmt.Errorf("prepare %s: %w", m.Name, wrong)
 	}
-	m.Path, m.Args = r.networks.enter(p.id, m.Path, m.Args)
 	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
-			return members.Environment("prepare "+m.Name, err)
+		if err := m.WriteFile(ctx, name, text); err != nil {
+			return err
 		}
+	}
+	err := os.MkdirAll(filepath.Join(m.Dir, machine.Data), 0o755)
+	if err == nil {
+		err = m.Machine.Send(ctx, filepath.Join(m.Name, machine.Data))
+	}
+	if err != nil {
+		return members.Environment("prepare "+m.Name, err)
 	}
 	return nil
 }
@@ -199,7 +208,7 @@ func (r *system) await(ctx context.Context) error {
 			what = now
 		}
 		for _, p := range r.addresses.all {
-			if err := r.members[p.id].Died(); err != nil {
+			if err := r.group.Processes[p.id].Died(); err != nil {
 				if strings.Contains(strings.ToLower(strings.Join(err.Tail, "\n")), "address already in use") {
 					err.Hint = "the port is reserved for this member: the server must set SO_REUSEADDR before it listens"
 				}
@@ -244,30 +253,9 @@ func (r *system) missing(ctx context.Context) error {
 
 func (r *system) tails() (lines []string) {
 	for _, p := range r.addresses.all {
-		for _, line := range r.members[p.id].Tail(3) {
+		for _, line := range r.group.Processes[p.id].Tail(3) {
 			lines = append(lines, string(p.id)+": "+line)
 		}
 	}
 	return lines
-}
-
-// close ends everything, in any state.
-func (r *system) close() error {
-	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
-	defer cancel()
-	var errs []error
-	for _, m := range r.members {
-		errs = append(errs, m.End(ctx))
-	}
-	_, err := procs.Cleanup(ctx, []procs.Owned{{Kind: procs.Family, What: r.relatives()}})
-	errs = append(errs, err, r.fabric.Close(), r.networks.close())
-	for _, port := range r.held {
-		port.Close()
-	}
-	for _, p := range r.addresses.all {
-		if !r.spec.KeepData {
-			errs = append(errs, os.RemoveAll(p.data))
-		}
-	}
-	return errors.Join(errs...)
 }

@@ -2,20 +2,29 @@ package target
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"os/exec"
 	"strings"
+	"sync/atomic"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/members"
 )
 
 const (
 	probeTimeout = time.Second
 	answerBytes  = 1 << 20 // how much of an answer is searched
 )
+
+// prober asks one member.
+type prober struct {
+	member        *members.Member
+	address       string // on which it listens for clients
+	ready, leader Probe
+	leads         atomic.Bool // the last answer to leader
+}
 
 // with replaces the placeholders of a probe.
 func (p Probe) with(full func(string) string) Probe {
@@ -38,11 +47,7 @@ func (p *prober) isReady(ctx context.Context) error {
 func (p *prober) connect(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	conn, err := p.dial(ctx, "tcp", p.address)
-	if err != nil {
-		return err
-	}
-	return conn.Close()
+	return p.member.Accepts(ctx)
 }
 
 // ask returns nil if the member gives the expected answer.
@@ -89,26 +94,15 @@ func (p *prober) client() *http.Client {
 	}
 }
 
-func (p *prober) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	if p.network != nil {
-		return p.network.Dial(ctx, address)
-	}
-	return new(net.Dialer).DialContext(ctx, network, address)
+func (p *prober) dial(ctx context.Context, _, address string) (net.Conn, error) {
+	return p.member.Dial(ctx, address)
 }
 
+// run runs a probe's command on the member's machine.
 func (p *prober) run(ctx context.Context, question Probe) (string, error) {
-	program, args := question.Command[0], question.Command[1:]
-	if p.network != nil {
-		program, args = p.network.Enter(program, args)
+	answer, err := p.member.Run(ctx, question.Command[0], question.Command[1:]...)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", question.Command[0], err)
 	}
-	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Env, cmd.Dir, cmd.WaitDelay = p.env, p.dir, time.Second
-	answer, err := cmd.CombinedOutput()
-	if ctx.Err() != nil {
-		return "", fmt.Errorf("%s: %w", question.Command[0], ctx.Err())
-	}
-	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
-		return "", fmt.Errorf("%s: %w: %s", question.Command[0], err, strings.TrimSpace(string(answer)))
-	}
-	return string(answer), nil
+	return answer, nil
 }

@@ -5,6 +5,7 @@ package target
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/procs"
@@ -22,7 +24,7 @@ import (
 
 // TestMain lets the test's own program be a member: it says who it is, which file it found, and asks its peer when told to.
 func TestMain(m *testing.M) {
-	if netns.MaybeKeep() {
+	if netns.MaybeKeep() || hosts.MaybeServe() {
 		return
 	}
 	if len(os.Args) < 4 || os.Args[1] != "member" {
@@ -47,7 +49,17 @@ func TestMain(m *testing.M) {
 }
 
 func ask(ctx context.Context, address, path string) (string, error) {
-	return (&prober{address: address}).get(ctx, Probe{HTTP: path})
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
+	if err != nil {
+		return "", err
+	}
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	answer, err := io.ReadAll(response.Body)
+	return string(answer), err
 }
 
 func store() *Store {

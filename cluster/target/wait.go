@@ -9,7 +9,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
 // patience is how a launch waits for its members.
@@ -30,9 +29,9 @@ type wait struct {
 	*system
 	patience
 	began  time.Time
-	next   time.Duration // when the next message is due
-	usage  procs.Usage   // at the last message
-	looked time.Time     // when that was
+	next   time.Duration                    // when the next message is due
+	spent  map[history.NodeID]time.Duration // processor time at the last message
+	looked time.Time                        // when that was
 }
 
 func (r *system) newWait(p patience) *wait {
@@ -45,26 +44,28 @@ func (w *wait) goOn(ctx context.Context, missing error) error {
 	if waited < w.next || ctx.Err() != nil {
 		return nil
 	}
-	usage, _ := procs.ReadUsage() // where it isn't known, every member counts as idle
+	spent := map[history.NodeID]time.Duration{}
 	for _, p := range w.addresses.all {
-		if w.next >= w.deaf && w.idle(p.id, usage) && w.probes[p.id].refuses(ctx) {
-			return &cluster.EnvironmentError{Doing: "launch " + string(p.id), Tail: w.members[p.id].Tail(3),
+		proc, _ := w.group.Processes[p.id].Process() // it was started
+		spent[p.id] = proc.Spent()                   // where it isn't known, every member counts as idle
+		if w.next >= w.deaf && w.idle(spent[p.id]-w.spent[p.id]) && w.probes[p.id].refuses(ctx) {
+			return &cluster.EnvironmentError{Doing: "launch " + string(p.id), Tail: w.group.Processes[p.id].Tail(3),
 				Err:  fmt.Errorf("it doesn't listen on %s after %.0f s: %w", w.probes[p.id].address, waited.Seconds(), syscall.ECONNREFUSED),
 				Hint: "the command in the target file must make it listen on {address}"}
 		}
 	}
-	w.next, w.usage, w.looked = w.next+w.again, usage, time.Now()
+	w.next += w.again
+	w.spent, w.looked = spent, time.Now()
 	if w.spec.Waiting != nil {
 		w.spec.Waiting("waiting: " + missing.Error())
 	}
 	return nil
 }
 
-// idle reports whether a member has hardly used a processor since the last message.
-func (w *wait) idle(id history.NodeID, now procs.Usage) bool {
-	proc, _ := w.members[id].Process() // it was started
-	local, ok := proc.(*procs.Process)
-	return ok && now.Spent(w.usage, local.PID()).Seconds() < idleShare*time.Since(w.looked).Seconds()
+// idle reports whether a member has hardly used a processor since the last message. Less than nothing means that one of its processes
+// has ended.
+func (w *wait) idle(spent time.Duration) bool {
+	return spent >= 0 && spent.Seconds() < idleShare*time.Since(w.looked).Seconds()
 }
 
 // refuses reports whether nothing listens on the member's port for clients.

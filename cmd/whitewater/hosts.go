@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/kube"
+	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -39,8 +40,8 @@ func (p placement) apply(driver string, spec *cluster.Spec) error {
 		return usagef("--hosts and --kube can't be used together")
 	case p.Kube == "" && cmp.Or(p.Namespace, p.Image) != "":
 		return usagef("--namespace and --image need --kube")
-	case p != placement{} && driver != "etcd":
-		return usagef("--hosts and --kube are only possible with etcd, not with %s", driver)
+	case p != placement{} && driver == memkv.Driver.Name:
+		return usagef("--hosts and --kube aren't possible with %s, which runs inside this program", driver)
 	case p.Hosts != "":
 		hosts, err := scenarios.LoadHosts(absolute(p.Hosts))
 		if err != nil {

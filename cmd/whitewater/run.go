@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -204,7 +205,7 @@ func (r *running) target(s *scenarios.Scenario, store *target.Store) (cluster.Dr
 	if n := r.loadGenerators(); where.Kube != nil && n > 1 {
 		where.Kube.Generators = n
 	}
-	launch := d.Launch
+	launch := sites.Driver(d).Launch
 	d.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		spec.KeepData, spec.Hosts, spec.Kube = r.keep.value != string(harness.KeepNever), where.Hosts, where.Kube
 		c, err := launch(ctx, spec)

@@ -12,16 +12,20 @@ var layers = map[string][]string{
 	"history":             {},
 	"history/exchange":    {"history", "internal/spelling"},
 	"cluster":             {"history", "internal/writelog"},
+	"cluster/levers":      {},
+	"cluster/machine":     {"cluster/levers", "history", "internal/writelog"},
+	"cluster/local":       {"cluster", "history", "internal/procs", "internal/links", "internal/disk", "internal/writelog", "internal/clocks"},
+	"cluster/sites":       {"cluster"},
 	"cluster/memkv":       {"cluster", "history", "internal/seed"},
-	"cluster/etcd":        {"cluster", "history", "internal/procs", "internal/links", "internal/packets"},
+	"cluster/etcd":        {"cluster", "history", "internal/procs", "internal/links"},
 	"cluster/etcd/member": {"history", "internal/links", "internal/images", "internal/writelog"},
 	"cluster/drivers":     {"cluster", "history"},
-	"cluster/members":     {"cluster", "history", "internal/procs", "internal/links", "internal/disk", "internal/writelog", "internal/clocks"},
-	"cluster/hosts":       {"cluster", "history", "internal/procs", "internal/links", "internal/clocks", "internal/sockets", "internal/dialog", "internal/disk"},
+	"cluster/members":     {"cluster", "history", "internal/procs", "internal/links", "internal/disk", "internal/writelog", "internal/netns", "internal/packets"},
+	"cluster/hosts":       {"cluster", "history", "internal/procs", "internal/sockets", "internal/dialog", "internal/writelog"},
 	"cluster/kube/chaos":  {"cluster", "history"},
-	"cluster/kube":        {"cluster"},
+	"cluster/kube":        {"cluster", "history", "internal/writelog"},
 	"cluster/clients":     {"cluster", "history", "internal/procs"},
-	"cluster/target":      {"cluster", "history", "internal/procs", "internal/links", "internal/netns"},
+	"cluster/target":      {"cluster", "history", "internal/links"},
 	"workloads":           {"history", "internal/seed"},
 	"nemesis":             {"cluster", "history", "internal/seed", "internal/spelling"},
 	"checker":             {"checker", "history", "internal/escape"},
@@ -36,14 +40,14 @@ var layers = map[string][]string{
 	"internal/room":     {},
 	"internal/seed":     {},
 	"internal/units":    {},
-	"internal/procs":    {},
-	"internal/links":    {"history", "internal/seed"},
+	"internal/procs":    {"cluster/levers"},
+	"internal/links":    {"cluster/levers", "history", "internal/seed"},
 	"internal/netns":    {"internal/procs"},
-	"internal/packets":  {"history", "internal/netns", "internal/procs"},
+	"internal/packets":  {"cluster/levers", "history", "internal/netns", "internal/procs"},
 	"internal/dialog":   {"internal/procs"},
-	"internal/disk":     {"internal/procs", "internal/writelog", "internal/durable"},
+	"internal/disk":     {"cluster/levers", "internal/procs", "internal/writelog", "internal/durable"},
 	"internal/durable":  {},
-	"internal/clocks":   {"internal/procs"},
+	"internal/clocks":   {"cluster/levers", "internal/procs"},
 	"internal/sockets":  {},
 	"internal/arch":     {},
 	"internal/images":   {"history", "internal/writelog", "internal/durable"},
@@ -57,10 +61,16 @@ var layers = map[string][]string{
 
 // notFor has exceptions from layers.
 var notFor = map[string][]string{
-	"harness":   {"cluster/etcd", "cluster/drivers", "cluster/memkv"}, // its tests need no etcd
-	"cluster":   {"cluster/etcd", "cluster/memkv", "cluster/clients"},
-	"scenarios": {"cluster/etcd", "cluster/drivers", "cluster/memkv", "cluster/clients", "cluster/members", "cluster/hosts"}, // they describe clusters
+	"harness":         {"cluster/etcd", "cluster/drivers", "cluster/memkv"}, // its tests need no etcd
+	"cluster":         {"cluster/etcd", "cluster/memkv", "cluster/clients", "cluster/local", "cluster/members"},
+	"cluster/etcd":    kindsOfMachines,
+	"cluster/target":  kindsOfMachines,
+	"cluster/members": {"cluster/hosts", "cluster/kube", "cluster/sites"},
+	"scenarios":       {"cluster/etcd", "cluster/drivers", "cluster/memkv", "cluster/clients", "cluster/members", "cluster/hosts"}, // they describe clusters
 }
+
+// kindsOfMachines are the packages that a driver can't import, so that it can't ask where its members run.
+var kindsOfMachines = []string{"cluster/local", "cluster/hosts", "cluster/kube", "cluster/sites"}
 
 // doors lists the only packages that may import each dependency, so that replacing a dependency changes only one
 // folder. The longest matching name applies.

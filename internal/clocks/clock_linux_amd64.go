@@ -6,13 +6,15 @@ import (
 	"fmt"
 	"os"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
 // Supported returns why this machine can't change the clocks of a process, or nil.
 func Supported() error { return nil }
 
 // clocksOf has the clocks of each kind, as clock_gettime numbers them. The first is the one that most programs read.
-var clocksOf = map[Kind][]int64{Date: {0, 5, 11}, Monotonic: {1, 4, 6, 7}}
+var clocksOf = map[levers.ClockKind][]int64{levers.Date: {0, 5, 11}, levers.Monotonic: {1, 4, 6, 7}}
 
 // Clock changes the clocks of one process. It isn't safe for concurrent use.
 type Clock struct {
@@ -63,7 +65,7 @@ func (c *Clock) install(ctx context.Context) error {
 }
 
 // Change changes the clocks of one kind.
-func (c *Clock) Change(ctx context.Context, kind Kind, change Change) error {
+func (c *Clock) Change(ctx context.Context, kind levers.ClockKind, change Change) error {
 	if err := change.check(kind); err != nil {
 		return err
 	}
@@ -78,10 +80,10 @@ func (c *Clock) Change(ctx context.Context, kind Kind, change Change) error {
 // back.
 func (c *Clock) Restore(ctx context.Context) error {
 	return c.set(ctx, func(s *settings) {
-		for _, id := range clocksOf[Date] {
+		for _, id := range clocksOf[levers.Date] {
 			s[id] = setting{Rate: normal}
 		}
-		for _, id := range clocksOf[Monotonic] {
+		for _, id := range clocksOf[levers.Monotonic] {
 			s[id] = s[id].changed(machine(id), Change{Rate: 1})
 		}
 	})
@@ -101,4 +103,6 @@ func (c *Clock) set(ctx context.Context, change func(*settings)) error {
 }
 
 // Read returns what the process saw when it last read a clock of this kind.
-func (c *Clock) Read(kind Kind) (Reading, error) { return c.page.reading(clocksOf[kind][0]) }
+func (c *Clock) Read(kind levers.ClockKind) (Reading, error) {
+	return c.page.reading(clocksOf[kind][0])
+}

@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
 // Supported returns why this machine can't change the clocks of a process, or nil.
@@ -23,10 +25,10 @@ func Open(context.Context, Process) (*Clock, error) { return nil, Supported() }
 func (*Clock) Close() error { return nil }
 
 // Change returns an error.
-func (*Clock) Change(context.Context, Kind, Change) error { return Supported() }
+func (*Clock) Change(context.Context, levers.ClockKind, Change) error { return Supported() }
 
 // Restore returns an error.
 func (*Clock) Restore(context.Context) error { return Supported() }
 
 // Read returns an error.
-func (*Clock) Read(Kind) (Reading, error) { return Reading{}, Supported() }
+func (*Clock) Read(levers.ClockKind) (Reading, error) { return Reading{}, Supported() }

@@ -9,15 +9,8 @@ import (
 	"context"
 	"errors"
 	"time"
-)
 
-// Kind is one of the two ways in which programs read the time.
-type Kind string
-
-// The kinds of clocks.
-const (
-	Date      Kind = "date"
-	Monotonic Kind = "monotonic" // time that has passed, for timers and timeouts
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
 // Change is what happens to a clock.
@@ -43,11 +36,11 @@ type Process interface {
 }
 
 // check returns an error for a change that no clock can make.
-func (c Change) check(kind Kind) error {
+func (c Change) check(kind levers.ClockKind) error {
 	switch {
 	case c.Rate <= 0 || c.Rate > maxRate:
 		return errors.New("the rate of a clock must be above 0 and at most 1000")
-	case kind == Monotonic && c.Jump < 0:
+	case kind == levers.Monotonic && c.Jump < 0:
 		return errors.New("a monotonic clock can't go back")
 	}
 	return nil

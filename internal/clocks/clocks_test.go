@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
@@ -85,16 +86,16 @@ func TestChange(t *testing.T) {
 	defer c.Close()
 	for _, tt := range []struct {
 		what            string
-		kind            clocks.Kind
+		kind            levers.ClockKind
 		change          clocks.Change
 		wall, monotonic float64 // seconds that pass in one second
 		jump            time.Duration
 	}{
-		{"nothing", clocks.Date, clocks.Change{Rate: 1}, 1, 1, 0},
-		{"fast", clocks.Monotonic, clocks.Change{Rate: 4}, 1, 4, 0},
-		{"slow", clocks.Monotonic, clocks.Change{Rate: .25}, 1, .25, 0},
-		{"tomorrow", clocks.Date, clocks.Change{Rate: 1, Jump: 24 * time.Hour}, 1, .25, 24 * time.Hour},
-		{"yesterday", clocks.Date, clocks.Change{Rate: 10, Jump: -48 * time.Hour}, 10, .25, -48 * time.Hour},
+		{"nothing", levers.Date, clocks.Change{Rate: 1}, 1, 1, 0},
+		{"fast", levers.Monotonic, clocks.Change{Rate: 4}, 1, 4, 0},
+		{"slow", levers.Monotonic, clocks.Change{Rate: .25}, 1, .25, 0},
+		{"tomorrow", levers.Date, clocks.Change{Rate: 1, Jump: 24 * time.Hour}, 1, .25, 24 * time.Hour},
+		{"yesterday", levers.Date, clocks.Change{Rate: 10, Jump: -48 * time.Hour}, 10, .25, -48 * time.Hour},
 	} {
 		before := look(t, p)
 		if err := c.Change(ctx, tt.kind, tt.change); err != nil {
@@ -113,7 +114,7 @@ func TestChange(t *testing.T) {
 			t.Errorf("%s: in a second, %.2f s passed on the wall clock, and %.2f s on the monotonic one", tt.what, wall, monotonic)
 		}
 	}
-	if r, err := c.Read(clocks.Date); err != nil || r.Ahead() > -23*time.Hour || r.Ahead() < -24*time.Hour {
+	if r, err := c.Read(levers.Date); err != nil || r.Ahead() > -23*time.Hour || r.Ahead() < -24*time.Hour {
 		t.Errorf("the wall clock is said to be %v ahead, %v", r.Ahead(), err)
 	}
 	if err := c.Restore(ctx); err != nil {
@@ -133,7 +134,7 @@ func TestNeverBack(t *testing.T) {
 	}
 	defer c.Close()
 	for i := range 300 {
-		err := c.Change(ctx, clocks.Monotonic, clocks.Change{Rate: []float64{100, .01, 1}[i%3], Jump: time.Duration(i%2) * time.Second})
+		err := c.Change(ctx, levers.Monotonic, clocks.Change{Rate: []float64{100, .01, 1}[i%3], Jump: time.Duration(i%2) * time.Second})
 		if i%5 == 0 {
 			err = errors.Join(err, c.Restore(ctx))
 		}
@@ -152,7 +153,7 @@ func TestPausedAndEnded(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if err := errors.Join(p.Pause(ctx), c.Change(ctx, clocks.Date, clocks.Change{Rate: 1, Jump: time.Hour})); err != nil || p.State() != "paused" {
+	if err := errors.Join(p.Pause(ctx), c.Change(ctx, levers.Date, clocks.Change{Rate: 1, Jump: time.Hour})); err != nil || p.State() != "paused" {
 		t.Fatal(err, p.State())
 	}
 	if err := p.Resume(ctx); err != nil {
@@ -164,7 +165,7 @@ func TestPausedAndEnded(t *testing.T) {
 	if err := p.Kill(ctx); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Change(ctx, clocks.Date, clocks.Change{Rate: 1}); err == nil {
+	if err := c.Change(ctx, levers.Date, clocks.Change{Rate: 1}); err == nil {
 		t.Error("changed the clock of a process that has ended")
 	}
 	if _, err := clocks.Open(ctx, p); err == nil {
@@ -180,7 +181,7 @@ func TestImpossibleChanges(t *testing.T) {
 	}
 	defer c.Close()
 	for _, change := range []clocks.Change{{}, {Rate: -1}, {Rate: 1e6}, {Rate: 1, Jump: -1}} {
-		if err := c.Change(ctx, clocks.Monotonic, change); err == nil {
+		if err := c.Change(ctx, levers.Monotonic, change); err == nil {
 			t.Errorf("accepted %+v", change)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
@@ -51,11 +52,11 @@ func Try(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	if err := c.Change(ctx, Date, Change{Jump: time.Hour, Rate: 1}); err != nil {
+	if err := c.Change(ctx, levers.Date, Change{Jump: time.Hour, Rate: 1}); err != nil {
 		return err
 	}
 	for {
-		if r, err := c.Read(Date); err != nil || r.Ahead() >= time.Hour {
+		if r, err := c.Read(levers.Date); err != nil || r.Ahead() >= time.Hour {
 			return err
 		}
 		select {

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
 const (
@@ -23,14 +25,14 @@ type Disk struct {
 
 	mu      sync.Mutex // held while an operation takes effect
 	undo    undo
-	fault   Fault
-	events  Events
+	fault   levers.DiskFault
+	events  levers.DiskEvents
 	waiting map[int]time.Time // since when operations are held
 	serial  int
-	changed chan struct{} // closed when the fault changes
-	dead    chan struct{} // closed when the process was killed
-	cut     *Cut          // awaited
-	dark    chan struct{} // closed when the power has failed
+	changed chan struct{}    // closed when the fault changes
+	dead    chan struct{}    // closed when the process was killed
+	cut     *levers.PowerCut // awaited
+	dark    chan struct{}    // closed when the power has failed
 }
 
 // New returns the disk for a folder.
@@ -40,11 +42,11 @@ func New(o Options) *Disk {
 }
 
 // Break makes the disk misbehave from now on; the zero Fault heals it.
-func (d *Disk) Break(f Fault) {
+func (d *Disk) Break(f levers.DiskFault) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if f != (Fault{}) {
-		d.events = Events{}
+	if f != (levers.DiskFault{}) {
+		d.events = levers.DiskEvents{}
 	}
 	d.fault = f
 	close(d.changed)
@@ -52,7 +54,7 @@ func (d *Disk) Break(f Fault) {
 }
 
 // Events returns what the disk has done.
-func (d *Disk) Events() Events {
+func (d *Disk) Events() levers.DiskEvents {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	e := d.events
@@ -65,19 +67,19 @@ func (d *Disk) Events() Events {
 // Darken makes the power fail: from the cut's moment on, nothing that the process does takes effect, and it gets no answers. The process
 // must be killed then. If the moment doesn't come soon, or if others is closed because the power has failed elsewhere, the next sync will
 // do, and then any time.
-func (d *Disk) Darken(ctx context.Context, c Cut, others <-chan struct{}) {
+func (d *Disk) Darken(ctx context.Context, c levers.PowerCut, others <-chan struct{}) {
 	patience := rare
 	if c.File != "" {
 		patience = idle
 	}
-	if d.failsAt(ctx, c, others, patience) || d.failsAt(ctx, Cut{Before: Sync}, others, idle) || d.failsAt(ctx, Cut{Before: Sync}, nil, behind) {
+	if d.failsAt(ctx, c, others, patience) || d.failsAt(ctx, levers.PowerCut{Before: Sync}, others, idle) || d.failsAt(ctx, levers.PowerCut{Before: Sync}, nil, behind) {
 		return
 	}
-	d.failsAt(ctx, Cut{}, nil, 0)
+	d.failsAt(ctx, levers.PowerCut{}, nil, 0)
 }
 
 // failsAt waits for the moment of a power cut, and reports whether it came.
-func (d *Disk) failsAt(ctx context.Context, c Cut, others <-chan struct{}, patience time.Duration) bool {
+func (d *Disk) failsAt(ctx context.Context, c levers.PowerCut, others <-chan struct{}, patience time.Duration) bool {
 	d.mu.Lock()
 	if !closed(d.dark) {
 		d.cut, d.events.At = &c, ""
@@ -108,7 +110,7 @@ func (d *Disk) fail() {
 }
 
 // Lose drops what isn't synced. The process must have ended.
-func (d *Disk) Lose(c Cut) error {
+func (d *Disk) Lose(c levers.PowerCut) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	var rng *rand.Rand

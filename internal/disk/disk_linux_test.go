@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/durable"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
@@ -248,9 +249,9 @@ func TestPowerLoss(t *testing.T) {
 			if got := tr.files(); got != c.written {
 				t.Errorf("written: %s, want %s", got, c.written)
 			}
-			tr.Darken(t.Context(), Cut{}, nil)
+			tr.Darken(t.Context(), levers.PowerCut{}, nil)
 			tr.kill()
-			if err := tr.Lose(Cut{}); err != nil {
+			if err := tr.Lose(levers.PowerCut{}); err != nil {
 				t.Fatal(err)
 			}
 			if got := tr.files(); got != c.left {
@@ -329,17 +330,17 @@ func BenchmarkLog(b *testing.B) {
 func TestFaults(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		fault  Fault
+		fault  levers.DiskFault
 		script string
 		want   string
-		seen   func(Events) int
+		seen   func(levers.DiskEvents) int
 	}{
-		{"slow syncs", Fault{SyncDelay: time.Millisecond}, "write a one, sync a", "ok ok", func(e Events) int { return e.Delayed }},
-		{"write errors", Fault{FailWrites: true}, "write a one, mkdir d", "input/output-error input/output-error", func(e Events) int { return e.Refused - 1 }},
-		{"read errors", Fault{FailReads: true}, "write a one, read a one", "ok input/output-error", func(e Events) int { return min(e.Refused, 1) }},
-		{"full", Fault{Full: true}, "write a one, mkdir d", "no-space-left-on-device no-space-left-on-device", func(e Events) int { return e.Refused - 1 }},
-		{"wrong bits", Fault{FlipBits: true}, "write b two, read old old", "ok it-is", func(e Events) int { return e.Flipped }},
-		{"lost syncs", Fault{LoseSyncs: true}, "write a one, sync a", "ok ok", func(e Events) int { return e.Lied }},
+		{"slow syncs", levers.DiskFault{SyncDelay: time.Millisecond}, "write a one, sync a", "ok ok", func(e levers.DiskEvents) int { return e.Delayed }},
+		{"write errors", levers.DiskFault{FailWrites: true}, "write a one, mkdir d", "input/output-error input/output-error", func(e levers.DiskEvents) int { return e.Refused - 1 }},
+		{"read errors", levers.DiskFault{FailReads: true}, "write a one, read a one", "ok input/output-error", func(e levers.DiskEvents) int { return min(e.Refused, 1) }},
+		{"full", levers.DiskFault{Full: true}, "write a one, mkdir d", "no-space-left-on-device no-space-left-on-device", func(e levers.DiskEvents) int { return e.Refused - 1 }},
+		{"wrong bits", levers.DiskFault{FlipBits: true}, "write b two, read old old", "ok it-is", func(e levers.DiskEvents) int { return e.Flipped }},
+		{"lost syncs", levers.DiskFault{LoseSyncs: true}, "write a one, sync a", "ok ok", func(e levers.DiskEvents) int { return e.Lied }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			tr := newTrial(t)
@@ -367,7 +368,7 @@ func TestFaults(t *testing.T) {
 // A stalled disk holds changes until it is healed, or the process is killed.
 func TestStall(t *testing.T) {
 	tr := newTrial(t)
-	tr.Break(Fault{Stall: true})
+	tr.Break(levers.DiskFault{Stall: true})
 	tr.start("write a one")
 	for tr.Events().Held == 0 {
 		time.Sleep(time.Millisecond)
@@ -380,7 +381,7 @@ func TestStall(t *testing.T) {
 	for tr.Events().Held == 1 {
 		time.Sleep(time.Millisecond)
 	}
-	tr.Break(Fault{})
+	tr.Break(levers.DiskFault{})
 	tr.until("done")
 	if got := tr.files(); got != "a=one" {
 		t.Errorf("written after the fault: %s", got)
@@ -389,7 +390,7 @@ func TestStall(t *testing.T) {
 
 // The power fails at a moment with something to lose, also while syncs are under way.
 func TestMoment(t *testing.T) {
-	for _, c := range []Cut{{Before: Sync}, {Before: Write, After: 3}, {Before: Name, Torn: true, Seed: 7}, {Before: Write, File: "a"}} {
+	for _, c := range []levers.PowerCut{{Before: Sync}, {Before: Write, After: 3}, {Before: Name, Torn: true, Seed: 7}, {Before: Write, File: "a"}} {
 		tr := newTrial(t)
 		tr.start("write a one", "log a 1000000000")
 		tr.until("write a one")
@@ -412,7 +413,7 @@ func TestFullDisk(t *testing.T) {
 	tr.start("write a one", "write b two", "mkdir d")
 	tr.until("done")
 	tr.kill()
-	tr.Break(Fault{Full: true})
+	tr.Break(levers.DiskFault{Full: true})
 	tr.start("remove a", "shrink b", "rename b c", "remove d", "sync .", "append c more")
 	if log := tr.until("done"); strings.Count(log, ": ok") != 5 || tr.files() != "c=t" {
 		t.Errorf("%s\nfiles: %s", log, tr.files())
@@ -427,7 +428,7 @@ func leftBy(t *testing.T, script string) []string {
 		tr.start(strings.Split(script, ", ")...)
 		tr.until("done")
 		tr.kill()
-		if err := tr.Lose(Cut{Torn: true, Seed: seed}); err != nil {
+		if err := tr.Lose(levers.PowerCut{Torn: true, Seed: seed}); err != nil {
 			t.Fatal(err)
 		}
 		left[tr.files()] = true

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
@@ -24,16 +25,16 @@ func New(o Options) *Disk { return &Disk{o} }
 func (*Disk) Start(procs.Command) (*procs.Process, error) { return nil, errSystem }
 
 // Break does nothing.
-func (*Disk) Break(Fault) {}
+func (*Disk) Break(levers.DiskFault) {}
 
 // Events returns none.
-func (*Disk) Events() Events { return Events{} }
+func (*Disk) Events() levers.DiskEvents { return levers.DiskEvents{} }
 
 // Darken does nothing.
-func (*Disk) Darken(context.Context, Cut, <-chan struct{}) {}
+func (*Disk) Darken(context.Context, levers.PowerCut, <-chan struct{}) {}
 
 // Lose returns an error.
-func (*Disk) Lose(Cut) error { return errSystem }
+func (*Disk) Lose(levers.PowerCut) error { return errSystem }
 
 // Settle does nothing.
 func (*Disk) Settle() {}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/links"
 )
@@ -51,7 +52,7 @@ func FuzzBytesOutAreBytesIn(f *testing.F) {
 		for _, way := range [][2]history.NodeID{{"n1", "n2"}, {"n2", "n1"}} {
 			// The end of the stream may be delivered before its chunk leaves the queue.
 			waitFor(t, "all passed, and nothing is held", func() bool {
-				return fab.Traffic(way[0], way[1]) == links.Traffic{Passed: int64(len(sent))}
+				return fab.Traffic(way[0], way[1]) == levers.Traffic{Passed: int64(len(sent))}
 			})
 		}
 	})

@@ -21,6 +21,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 )
@@ -198,17 +199,10 @@ func (f *Fabric) MendAll() error {
 	return nil
 }
 
-// Traffic has the counters of an edge since the fabric was created.
-type Traffic struct {
-	Passed int64 // bytes delivered
-	Held   int64 // bytes that arrived but aren't delivered yet
-	Cut    bool
-}
-
 // Traffic returns the counters of an edge.
-func (f *Fabric) Traffic(from, to history.NodeID) Traffic {
+func (f *Fabric) Traffic(from, to history.NodeID) levers.Traffic {
 	e := f.edge(from, to)
-	return Traffic{Passed: e.passed.Load(), Held: e.held.Load(), Cut: e.isCut()}
+	return levers.Traffic{Passed: e.passed.Load(), Held: e.held.Load(), Cut: e.isCut()}
 }
 
 // Close ends all listeners and connections, and waits for their goroutines.

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/links"
 )
@@ -150,7 +151,7 @@ func TestOneDirection(t *testing.T) {
 	}
 	// Bytes are counted as passed, possibly slightly after they were read here.
 	waitFor(t, "4 bytes passed the open link, none held", func() bool {
-		return f.Traffic("n2", "n1") == links.Traffic{Passed: 4}
+		return f.Traffic("n2", "n1") == levers.Traffic{Passed: 4}
 	})
 
 	must(t, f.Mend("n1", "n2"))

@@ -19,6 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/procs"
@@ -31,9 +32,6 @@ const (
 	// packetBytes is more than the kernel puts into a packet.
 	packetBytes = 64 << 10
 )
-
-// Rule says which share of the packets from one node to another suffers what; zeros = none.
-type Rule struct{ Lose, Repeat, Reorder float64 }
 
 // Count is what became of the packets from one node to another.
 type Count struct{ Passed, Lost, Repeated, Reordered int64 }
@@ -57,7 +55,7 @@ type node struct {
 
 // course is the way from one node to another.
 type course struct {
-	rule                              atomic.Pointer[Rule]
+	rule                              atomic.Pointer[levers.Disturbance]
 	passed, lost, repeated, reordered atomic.Int64
 }
 
@@ -82,7 +80,7 @@ func Open(ctx context.Context, ids []history.NodeID, keeper procs.Command) (*Net
 func (x *node) open(ctx context.Context, id history.NodeID, number, all int, keeper procs.Command) (err error) {
 	x.id, x.addr, x.to = id, fmt.Sprintf("10.77.0.%d", number+1), make([]course, all)
 	for i := range x.to {
-		x.to[i].rule.Store(new(Rule))
+		x.to[i].rule.Store(new(levers.Disturbance))
 	}
 	if x.space, err = netns.Open(ctx, keeper); err != nil {
 		return err
@@ -132,8 +130,8 @@ func (n *Network) find(id history.NodeID) int {
 	return slices.IndexFunc(n.nodes, func(x node) bool { return x.id == id })
 }
 
-// Set changes what happens to the packets from one node to another.
-func (n *Network) Set(from, to history.NodeID, r Rule) error {
+// Disturb changes what happens to the packets from one node to another.
+func (n *Network) Disturb(from, to history.NodeID, r levers.Disturbance) error {
 	i, j := n.find(from), n.find(to)
 	if i < 0 || j < 0 || i == j {
 		return fmt.Errorf("packets from %q to %q: want two different nodes", from, to)
@@ -150,6 +148,12 @@ func (n *Network) Count(from, to history.NodeID) Count {
 	}
 	c := &n.nodes[i].to[j]
 	return Count{Passed: c.passed.Load(), Lost: c.lost.Load(), Repeated: c.repeated.Load(), Reordered: c.reordered.Load()}
+}
+
+// Disturbed returns how many packets from one node to another were lost, repeated, or reordered.
+func (n *Network) Disturbed(from, to history.NodeID) int64 {
+	c := n.Count(from, to)
+	return c.Lost + c.Repeated + c.Reordered
 }
 
 // Dial connects from one node's side to a listener of this machine on the other's side.

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/procs"
@@ -46,7 +47,7 @@ func TestNetwork(t *testing.T) {
 			}()
 		}
 	}()
-	if err := n.Set("n1", "n2", Rule{Lose: .05, Repeat: .1, Reorder: .1}); err != nil {
+	if err := n.Disturb("n1", "n2", levers.Disturbance{Lose: .05, Repeat: .1, Reorder: .1}); err != nil {
 		t.Fatal(err)
 	}
 	conn, err := n.Dial(t.Context(), "n1", "n2", "tcp", l.Addr().String())
@@ -68,7 +69,7 @@ func TestNetwork(t *testing.T) {
 	if _, err := n.Dial(t.Context(), "n1", "n2", "unix", filepath.Join(t.TempDir(), "none")); err == nil {
 		t.Error("connected to nothing")
 	}
-	if err := n.Set("n1", "n1", Rule{}); err == nil {
+	if err := n.Disturb("n1", "n1", levers.Disturbance{}); err == nil {
 		t.Error("a node has a way to itself")
 	}
 }

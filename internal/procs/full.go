@@ -23,12 +23,3 @@ func full(folder string) string {
 	}
 	return ""
 }
-
-// Reason returns lines of the process's log, followed by one that says that the disk was full, if it was. The check of crashes looks
-// for that line.
-func (e Exit) Reason(tail []string) []string {
-	if e.Full == "" {
-		return tail
-	}
-	return append(tail, "whitewater: the disk was full: "+e.Full)
-}

@@ -8,23 +8,25 @@ import (
 	"strings"
 	"syscall"
 	"unsafe"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
-var resources = map[string]int{"memory": syscall.RLIMIT_AS, "files": syscall.RLIMIT_NOFILE}
+var resources = map[levers.Resource]int{levers.Memory: syscall.RLIMIT_AS, levers.OpenFiles: syscall.RLIMIT_NOFILE}
 
 // CanLimit returns why Limit isn't possible on this machine, or nil.
 func CanLimit() error { return nil }
 
 // restraints are what Lift removes.
 type restraints struct {
-	before  map[string]syscall.Rlimit // limits before Limit, by resource
+	before  map[levers.Resource]syscall.Rlimit // limits before Limit, by resource
 	control *control
 }
 
 // Limit allows the process no more of a resource than it has now: "memory" (address space) or "files" (open files and connections).
 // With "cpu", it gets a twentieth of a processor.
-func (p *Process) Limit(resource string) error {
-	if resource == "cpu" {
+func (p *Process) Limit(resource levers.Resource) error {
+	if resource == levers.Processor {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		return p.throttle()
@@ -37,7 +39,7 @@ func (p *Process) Limit(resource string) error {
 	defer p.mu.Unlock()
 	r := &p.restraints
 	if r.before == nil {
-		r.before = map[string]syscall.Rlimit{}
+		r.before = map[levers.Resource]syscall.Rlimit{}
 	}
 	if _, limited := r.before[resource]; !limited {
 		r.before[resource] = before
@@ -63,8 +65,8 @@ func (p *Process) Lift() error {
 }
 
 // Use returns how much the process has of a resource, and how much it may have. For "cpu", it returns how often the process had to wait.
-func (p *Process) Use(resource string) (has, most uint64, err error) {
-	if resource == "cpu" {
+func (p *Process) Use(resource levers.Resource) (has, most uint64, err error) {
+	if resource == levers.Processor {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if p.restraints.control == nil {
@@ -77,14 +79,14 @@ func (p *Process) Use(resource string) (has, most uint64, err error) {
 	return has, limit.Cur, err
 }
 
-func (p *Process) limits(resource string) (has uint64, limit syscall.Rlimit, err error) {
+func (p *Process) limits(resource levers.Resource) (has uint64, limit syscall.Rlimit, err error) {
 	if exit, ended := p.Exit(); ended {
 		return 0, limit, fmt.Errorf("%s (pid %d) has ended: %s", p.name, p.group, exit.Status)
 	}
 	if err := prlimit(p.group, resources[resource], nil, &limit); err != nil {
 		return 0, limit, fmt.Errorf("limits of %s (pid %d): %w", p.name, p.group, err)
 	}
-	if resource == "files" {
+	if resource == levers.OpenFiles {
 		has, err = p.firstFree()
 		return has, limit, err
 	}

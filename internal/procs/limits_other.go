@@ -5,6 +5,8 @@ package procs
 import (
 	"fmt"
 	"runtime"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
 // CanLimit returns why Limit isn't possible on this machine, or nil.
@@ -15,10 +17,10 @@ func CanLimit() error {
 type restraints struct{}
 
 // Limit returns an error.
-func (p *Process) Limit(string) error { return CanLimit() }
+func (p *Process) Limit(levers.Resource) error { return CanLimit() }
 
 // Lift does nothing: there are no limits.
 func (p *Process) Lift() error { return nil }
 
 // Use returns an error.
-func (p *Process) Use(string) (has, most uint64, err error) { return 0, 0, CanLimit() }
+func (p *Process) Use(levers.Resource) (has, most uint64, err error) { return 0, 0, CanLimit() }

@@ -5,6 +5,8 @@ package procs
 import (
 	"os"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
 func exists(path string) bool {
@@ -15,7 +17,7 @@ func exists(path string) bool {
 // A limited process has as much as it may have, and the limit is gone when it is lifted. One that has ended has none.
 func TestLimits(t *testing.T) {
 	p, _ := start(t, "sleep")
-	for _, resource := range []string{"files", "memory"} {
+	for _, resource := range []levers.Resource{levers.OpenFiles, levers.Memory} {
 		_, before, err := p.Use(resource)
 		if err != nil {
 			t.Fatal(err)

@@ -16,6 +16,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
 // Command describes the process to start.
@@ -60,15 +62,7 @@ type Process struct {
 }
 
 // Exit is the end of a process.
-type Exit struct {
-	At     time.Time
-	Status string        // "exit status 1", "signal: killed"
-	Asked  bool          // requested by Kill or Stop, and it ended in that way
-	CPU    time.Duration // processor time, with that of its own children that have ended
-	// Full is the system's error if the process ended by itself while the disk of its log was full; "" = it had room. Such a process
-	// can't log why it ends.
-	Full string
-}
+type Exit = levers.Exit
 
 // Start starts the command.
 func Start(c Command) (*Process, error) {

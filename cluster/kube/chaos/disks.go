@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -17,16 +18,10 @@ type Disks struct {
 	Volume string // where it is mounted in each pod
 	Files  string // a pattern for the paths that faults affect; ** stands for any folders
 	// Try writes, syncs, and reads a file of the member's pod whose path matches the pattern.
-	Try func(context.Context, history.NodeID) (Trial, error)
+	Try func(context.Context, history.NodeID) (levers.Trial, error)
 
 	mu   sync.Mutex
 	last map[history.NodeID]*diskFault // the last fault of each member
-}
-
-// Trial is what happened to a file.
-type Trial struct {
-	Sync        time.Duration // how long the sync took
-	Write, Read string        // why writing or syncing, and reading, failed; "" = they didn't
 }
 
 // diskFault is a fault of a member's disk, which may have ended.
@@ -42,7 +37,7 @@ const tryTimeout = 2 * time.Second
 
 var errDisk = errors.New("not possible in Kubernetes: Chaos Mesh can only delay syncs, and fail reads and changes")
 
-// Break is cluster.Disks's.
+// Break implements cluster.Disks.
 func (d *Disks) Break(id history.NodeID, f cluster.DiskFault) error {
 	d.mu.Lock()
 	last := d.last[id]
@@ -96,10 +91,10 @@ func (d *Disks) files(id history.NodeID, f cluster.DiskFault) (_ fault, ok bool)
 	return fault{ioChaos, spec}, true
 }
 
-// CutPower is cluster.Disks's.
+// CutPower implements cluster.Disks.
 func (d *Disks) CutPower(context.Context, []history.NodeID, cluster.PowerCut) error { return errDisk }
 
-// Events is cluster.Disks's. What members do isn't counted in their pods, so each call tries the disk itself while a fault lasts.
+// Events implements cluster.Disks. What members do isn't counted in their pods, so each call tries the disk itself while a fault lasts.
 func (d *Disks) Events(id history.NodeID) cluster.DiskEvents {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -8,24 +8,25 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
 // A disk's faults are seen by trying it, and are remembered after their end.
 func TestDisks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f, now := newFake(), Trial{}
+		f, now := newFake(), levers.Trial{}
 		d := &Disks{Mesh: lever(f).Mesh, Volume: "/members", Files: "/members/*/*/data/**/*",
-			Try: func(context.Context, history.NodeID) (Trial, error) { return now, nil }}
+			Try: func(context.Context, history.NodeID) (levers.Trial, error) { return now, nil }}
 		for _, tt := range []struct {
 			fault            cluster.DiskFault
-			healthy, suffers Trial
+			healthy, suffers levers.Trial
 			want             cluster.DiskEvents
 		}{
-			{cluster.DiskFault{SyncDelay: time.Second}, Trial{Sync: time.Millisecond}, Trial{Sync: time.Second}, cluster.DiskEvents{Delayed: 1}},
-			{cluster.DiskFault{FailWrites: true}, Trial{Read: "no such file"}, Trial{Write: "input/output error"}, cluster.DiskEvents{Refused: 1}},
-			{cluster.DiskFault{FailReads: true}, Trial{}, Trial{Read: "input/output error"}, cluster.DiskEvents{Refused: 1}},
-			{cluster.DiskFault{Full: true}, Trial{}, Trial{Write: "no space left on device"}, cluster.DiskEvents{Refused: 1}},
+			{cluster.DiskFault{SyncDelay: time.Second}, levers.Trial{Sync: time.Millisecond}, levers.Trial{Sync: time.Second}, cluster.DiskEvents{Delayed: 1}},
+			{cluster.DiskFault{FailWrites: true}, levers.Trial{Read: "no such file"}, levers.Trial{Write: "input/output error"}, cluster.DiskEvents{Refused: 1}},
+			{cluster.DiskFault{FailReads: true}, levers.Trial{}, levers.Trial{Read: "input/output error"}, cluster.DiskEvents{Refused: 1}},
+			{cluster.DiskFault{Full: true}, levers.Trial{}, levers.Trial{Write: "no space left on device"}, cluster.DiskEvents{Refused: 1}},
 		} {
 			if err := d.Break("n1", tt.fault); err != nil || len(f.left()) != 1 {
 				t.Fatalf("%+v: %v, %v", tt.fault, err, f.left())
@@ -66,8 +67,8 @@ func (e *elsewhere) Lift(history.NodeID) error { e.lifted++; return nil }
 // A member's processor is limited once it waits more than it runs.
 func TestLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f, now, others := newFake(), Share{Ran: time.Hour, Waited: time.Minute, Replaced: 100, Processors: 4}, &elsewhere{}
-		l := &Limits{Limits: others, Mesh: lever(f).Mesh, Share: func(context.Context, history.NodeID) (Share, error) { return now, nil }}
+		f, now, others := newFake(), levers.Share{Ran: time.Hour, Waited: time.Minute, Replaced: 100, Processors: 4}, &elsewhere{}
+		l := &Limits{Limits: others, Mesh: lever(f).Mesh, Share: func(context.Context, history.NodeID) (levers.Share, error) { return now, nil }}
 		if has, most, err := l.Use("n1", cluster.Memory); has != 3 || most != 4 || err != nil || l.Limit("n1", cluster.Memory) == nil {
 			t.Errorf("memory: %d of %d, %v", has, most, err)
 		}
@@ -75,12 +76,12 @@ func TestLimits(t *testing.T) {
 			t.Fatalf("%v, %v", err, f.left())
 		}
 		for _, tt := range []struct {
-			now  Share
+			now  levers.Share
 			want uint64
 		}{
-			{Share{Ran: time.Hour + time.Second, Waited: time.Minute, Replaced: 107}, 0},
-			{Share{Ran: time.Hour + time.Second, Waited: time.Minute + 2*time.Second, Replaced: 109}, 9},
-			{Share{Ran: time.Second, Waited: time.Minute, Replaced: 50}, 0}, // another process
+			{levers.Share{Ran: time.Hour + time.Second, Waited: time.Minute, Replaced: 107}, 0},
+			{levers.Share{Ran: time.Hour + time.Second, Waited: time.Minute + 2*time.Second, Replaced: 109}, 9},
+			{levers.Share{Ran: time.Second, Waited: time.Minute, Replaced: 50}, 0}, // another process
 		} {
 			now = tt.now
 			if has, _, err := l.Use("n1", cluster.Processor); has != tt.want || err != nil {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"sync"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -15,23 +15,16 @@ type Limits struct {
 	cluster.Limits // for other resources
 	Mesh           *Mesh
 	// Share returns what the member has had of the processors until now.
-	Share func(context.Context, history.NodeID) (Share, error)
+	Share func(context.Context, history.NodeID) (levers.Share, error)
 
 	mu     sync.Mutex
 	active map[history.NodeID]stress
 }
 
-// Share is how long a process ran, how long it had to wait for a processor, and how often another process took its place.
-type Share struct {
-	Ran, Waited time.Duration
-	Replaced    uint64
-	Processors  int // of its node
-}
-
 // stress is a fault, and the member's share before.
 type stress struct {
 	running
-	before Share
+	before levers.Share
 }
 
 // rivals returns a fault that starts 19 other processes for each processor, so that the member gets about a twentieth.
@@ -40,7 +33,7 @@ func (l *Limits) rivals(id history.NodeID, processors int) fault {
 		"stressors": map[string]any{"cpu": map[string]any{"workers": int64(19 * processors), "load": int64(100)}}}}
 }
 
-// Limit is cluster.Limits's.
+// Limit implements cluster.Limits.
 func (l *Limits) Limit(id history.NodeID, r cluster.Resource) error {
 	if r != cluster.Processor {
 		return l.Limits.Limit(id, r)
@@ -63,13 +56,13 @@ func (l *Limits) Limit(id history.NodeID, r cluster.Resource) error {
 	return nil
 }
 
-func (l *Limits) share(id history.NodeID) (Share, error) {
+func (l *Limits) share(id history.NodeID) (levers.Share, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), tryTimeout)
 	defer cancel()
 	return l.Share(ctx, id)
 }
 
-// Use is cluster.Limits's. A member that waited less than it ran wasn't limited.
+// Use implements cluster.Limits. A member that waited less than it ran wasn't limited.
 func (l *Limits) Use(id history.NodeID, r cluster.Resource) (has, most uint64, err error) {
 	if r != cluster.Processor {
 		return l.Limits.Use(id, r)
@@ -87,7 +80,7 @@ func (l *Limits) Use(id history.NodeID, r cluster.Resource) (has, most uint64, e
 	return now.Replaced - s.before.Replaced, 0, nil
 }
 
-// Lift is cluster.Limits's.
+// Lift implements cluster.Limits.
 func (l *Limits) Lift(id history.NodeID) error {
 	l.mu.Lock()
 	s, ok := l.active[id]

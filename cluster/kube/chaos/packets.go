@@ -37,7 +37,7 @@ type Network struct {
 	Mesh *Mesh
 }
 
-// MendAll is cluster.Network's. It returns an error if the members may still suffer from a fault of Chaos Mesh.
+// MendAll implements cluster.Network. It returns an error if the members may still suffer from a fault of Chaos Mesh.
 func (n Network) MendAll() error { return errors.Join(n.Network.MendAll(), n.Mesh.left()) }
 
 type link struct{ from, to history.NodeID }
@@ -55,14 +55,14 @@ type running struct {
 	name string
 }
 
-// Disturb is cluster.Packets's. Calls at the same time share resources.
+// Disturb implements cluster.Packets. Calls at the same time share resources.
 func (p *Packets) Disturb(from, to history.NodeID, d cluster.Disturbance) error {
 	c := p.join(link{from, to}, d)
 	<-c.done
 	return c.err
 }
 
-// Disturbed is cluster.Packets's.
+// Disturbed implements cluster.Packets.
 func (p *Packets) Disturbed(from, to history.NodeID) int64 { return p.Seen(from, to) }
 
 // join adds a link to the next change.

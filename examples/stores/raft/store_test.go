@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 func TestMain(m *testing.M) {
-	if !members.MaybeEnter() {
+	if !members.MaybeEnter() && !hosts.MaybeServe() {
 		os.Exit(m.Run())
 	}
 }

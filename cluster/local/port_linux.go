@@ -1,4 +1,4 @@
-package members
+package local
 
 import (
 	"io"
@@ -7,15 +7,10 @@ import (
 	"syscall"
 )
 
-// ReservePort reserves a free port on 127.0.0.1. On Linux, a socket that is bound but doesn't listen keeps the port
+// reservePort reserves a free port at an address of this machine. On Linux, a socket that is bound but doesn't listen keeps the port
 // from other programs. Because both sides allow reuse, as Go's listeners do, the member can listen on the port, also
 // after a restart.
-func ReservePort() (addr string, held io.Closer, err error) {
-	return ReservePortAt([4]byte{127, 0, 0, 1})
-}
-
-// ReservePortAt does the same at another address of this machine.
-func ReservePortAt(ip [4]byte) (addr string, held io.Closer, err error) {
+func reservePort(ip [4]byte) (addr string, held io.Closer, err error) {
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return "", nil, os.NewSyscallError("socket", err)

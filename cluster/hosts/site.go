@@ -1,0 +1,76 @@
+package hosts
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"sync"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+)
+
+// OpenSite connects to the spec's Hosts by SSH. Those that get no member are for load generators. It is a value for cluster.Spec.Site.
+func OpenSite(ctx context.Context, spec cluster.Spec) (*cluster.Site, error) {
+	dial := func(ctx context.Context, i int) (cluster.Outpost, error) {
+		h, err := Dial(ctx, spec.Hosts[i], filepath.Join(spec.NodesDir(), fmt.Sprintf("ssh-%d.log", i+1)), spec.Own)
+		if err != nil {
+			return nil, err
+		}
+		h.Mirror = spec.NodesDir()
+		return h, nil
+	}
+	used := min(len(spec.Hosts), spec.Nodes)
+	return Connect(ctx, used, len(spec.Hosts)-used, dial)
+}
+
+// Connect returns a site of machines that dial opens by their number: first those for members, all at once, and then the spare ones,
+// each when a load generator needs it. Without spare ones, generators take turns on the members' machines.
+func Connect(ctx context.Context, used, spare int, dial func(context.Context, int) (cluster.Outpost, error)) (*cluster.Site, error) {
+	all := make([]connection, used+spare)
+	errs := make([]error, used)
+	var dialing sync.WaitGroup
+	for i := range used {
+		dialing.Go(func() { _, errs[i] = all[i].open(ctx, i, dial) })
+	}
+	dialing.Wait()
+	if err := errors.Join(errs...); err != nil {
+		return nil, errors.Join(err, closeAll(all))
+	}
+	site := &cluster.Site{Close: func() error { return closeAll(all[used:]) }}
+	for i := range used {
+		site.Machines = append(site.Machines, all[i].machine)
+	}
+	site.Outpost = func(ctx context.Context, number int) (cluster.Outpost, error) {
+		i := number % used
+		if spare > 0 {
+			i = used + number%spare
+		}
+		return all[i].open(ctx, i, dial)
+	}
+	return site, nil
+}
+
+// connection is a machine that is dialed at most once.
+type connection struct {
+	once    sync.Once
+	machine cluster.Outpost
+	err     error
+}
+
+func (c *connection) open(ctx context.Context, i int, dial func(context.Context, int) (cluster.Outpost, error)) (cluster.Outpost, error) {
+	c.once.Do(func() { c.machine, c.err = dial(ctx, i) })
+	return c.machine, c.err
+}
+
+func closeAll(all []connection) error {
+	var errs []error
+	for i := range all {
+		c := &all[i]
+		c.once.Do(func() { c.err = errLost }) // which waits for a dial that has begun
+		if c.err == nil {
+			errs = append(errs, c.machine.Close())
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,46 @@
+package levers
+
+import "time"
+
+// DiskFault is how a disk misbehaves. The zero value is a healthy disk.
+type DiskFault struct {
+	SyncDelay  time.Duration // each sync takes this much longer
+	Stall      bool          // changes and syncs wait until the fault ends
+	LoseSyncs  bool          // syncs report success and make nothing durable
+	FailWrites bool          // changes and syncs fail with an I/O error
+	FailReads  bool          // reads fail with an I/O error
+	Full       bool          // writes and new names fail because the disk is full; renaming, removing, and shortening work
+	FlipBits   bool          // each read has one wrong bit
+}
+
+// PowerCut says when the power fails, and what survives. The zero value means at once, and nothing.
+type PowerCut struct {
+	// Before is the kind of operation before which the power fails: "write", "sync", or "name" (a file is created, renamed, or removed);
+	// "" = at once. It is one at which something isn't synced, because otherwise nothing could be lost.
+	Before string
+	After  int    // as many operations of this kind take place before, at one of the members
+	File   string // only operations on files whose names end with this count; "" = all
+	Torn   bool   // any changed sectors and names may survive
+	Seed   uint64
+}
+
+// DiskEvents counts what a disk has done since its last fault began, and what the last power loss dropped.
+type DiskEvents struct {
+	Delayed int           // slow syncs
+	Held    int           // changes and syncs that had to wait
+	Longest time.Duration // the longest wait that has ended, or still lasts
+	Lied    int           // syncs without effect
+	Refused int           // operations that failed
+	Flipped int           // reads with a wrong bit
+
+	// At is the operation before which the power failed last: "write db"; "" = at any time.
+	At string
+	// When the power failed last: changed parts of files and names that weren't synced, those of them that were lost, and the files.
+	Unsynced, Lost, Files int
+}
+
+// Trial is what happened to a file.
+type Trial struct {
+	Sync        time.Duration // how long the sync took
+	Write, Read string        // why writing or syncing, and reading, failed; "" = they didn't
+}

@@ -1,0 +1,49 @@
+package levers
+
+import "time"
+
+// ClockKind is one of the two clocks that programs read.
+type ClockKind string
+
+// The clocks of a process.
+const (
+	Date      ClockKind = "date"
+	Monotonic ClockKind = "monotonic" // the time that has passed, for timeouts and leases
+)
+
+// Resource is something that processes need.
+type Resource string
+
+// The resources that can be limited.
+const (
+	Memory    Resource = "memory" // address space, in bytes
+	OpenFiles Resource = "files"  // open files and connections
+	Processor Resource = "cpu"    // limited to a twentieth of a processor
+)
+
+// Share is how long a process ran, how long it had to wait for a processor, and how often another process took its place.
+type Share struct {
+	Ran, Waited time.Duration
+	Replaced    uint64
+	Processors  int // of its machine
+}
+
+// Exit is the end of a process.
+type Exit struct {
+	At     time.Time
+	Status string        // "exit status 1", "signal: killed"
+	Asked  bool          // requested by Kill or Stop, and it ended in that way
+	CPU    time.Duration // processor time, with that of its own children that have ended
+	// Full is the system's error if the process ended by itself while the disk of its log was full; "" = it had room. Such a process
+	// can't log why it ends.
+	Full string
+}
+
+// Reason returns lines of the process's log, followed by one that says that the disk was full, if it was. The check of crashes looks
+// for that line.
+func (e Exit) Reason(tail []string) []string {
+	if e.Full == "" {
+		return tail
+	}
+	return append(tail, "whitewater: the disk was full: "+e.Full)
+}

@@ -1,0 +1,48 @@
+package local
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/disk"
+	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/writelog"
+)
+
+// ownDisk implements machine.Disk.
+type ownDisk struct {
+	*disk.Disk
+	on *Machine
+}
+
+// Disk implements machine.Machine. If the system doesn't allow such disks, starting a process on it fails; TryDisk finds out earlier.
+func (m *Machine) Disk(_ context.Context, member string, record func(writelog.Op)) (machine.Disk, error) {
+	dir, err := m.Path(member)
+	if err != nil {
+		return nil, err
+	}
+	options := disk.Options{Folder: filepath.Join(dir, machine.Data), Undo: filepath.Join(dir, "unsynced"), Record: record}
+	return ownDisk{disk.New(options), m}, nil
+}
+
+func (d ownDisk) Start(c machine.Command) (machine.Process, error) {
+	return d.on.StartWith(c, d.Disk.Start)
+}
+
+// TryDisk returns why members can't have disks of their own on this machine, or nil.
+func TryDisk(ctx context.Context) error {
+	folder, err := os.MkdirTemp("", "whitewater-disk-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(folder)
+	own := disk.New(disk.Options{Folder: filepath.Join(folder, "data")})
+	const name = "a process on a disk of its own"
+	proc, err := own.Start(procs.Command{Name: name, Path: "true", Dir: folder, Log: filepath.Join(folder, "log")})
+	if err != nil {
+		return err
+	}
+	return proc.Kill(ctx)
+}

@@ -1,0 +1,50 @@
+package members
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"path/filepath"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+)
+
+// Reserve reserves a port for the member; the first one is for clients. If socket isn't "", it may be a Unix socket with this name in the
+// member's folder.
+func (m *Member) Reserve(ctx context.Context, socket string) (machine.Port, error) {
+	if socket != "" {
+		socket = filepath.Join(m.Name, socket)
+	}
+	port, err := m.Machine.Reserve(ctx, socket)
+	if err != nil {
+		return port, Environment("launch "+m.Name, err)
+	}
+	m.ports = append(m.ports, port)
+	return port, nil
+}
+
+// Dial connects to the member at the Addr of one of its ports. It bypasses the links.
+func (m *Member) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	i := slices.IndexFunc(m.ports, func(p machine.Port) bool { return p.Addr == addr })
+	switch {
+	case i < 0:
+		return nil, fmt.Errorf("%s is not an address of %s", addr, m.Name)
+	case m.network != nil:
+		return m.network.Dial(ctx, addr)
+	}
+	return new(net.Dialer).DialContext(ctx, m.ports[i].Network, m.ports[i].Near)
+}
+
+// Accepts returns why the member's port for clients accepts no connection, or nil.
+func (m *Member) Accepts(ctx context.Context) error {
+	port := m.ports[0]
+	if port.Accepts != nil {
+		return port.Accepts(ctx)
+	}
+	conn, err := m.Dial(ctx, port.Addr)
+	if err != nil {
+		return err
+	}
+	return conn.Close()
+}

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/hosts"
+	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// The store runs on hosts that SSH reaches, from the same target file. Its program is copied there, each fault proves its effect, and
+// nothing stays behind.
+func TestOnHosts(t *testing.T) {
+	load, host := gentle(t), hoststest.Serve(t)
+	store, err := scenarios.LoadTarget("target.yaml", harness.Names())
+	if err != nil {
+		t.Fatal(err)
+	}
+	client, err := store.ClientCommand()
+	if err != nil {
+		t.Fatal(err)
+	}
+	store.Folder = t.TempDir() // {here}
+	if out, err := exec.Command("go", "build", "-o", filepath.Join(store.Folder, "raft"), ".").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	driver := store.Driver("")
+	launch, nodes := driver.Launch, ""
+	driver.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+		spec.Hosts, spec.Site = []cluster.Host{host, host}, hosts.OpenSite // n1 and n3 share the first agent
+		nodes = spec.NodesDir()
+		return launch(ctx, spec)
+	}
+	summary := whitewater.Test(t, whitewater.Config{Driver: driver, Change: func(s *scenarios.Scenario) {
+		load(s)
+		s.Target.Client = client
+		s.Faults = scenarios.Faults{At: []scenarios.Step{
+			{T: time.Second, For: time.Second, Do: "kill", Target: "n1"},
+			{T: 4 * time.Second, For: time.Second, Do: "pause", Target: "n2"},
+			{T: 7 * time.Second, For: time.Second, Do: "partition", Target: "leader"},
+		}}
+	}})
+	var proven []string
+	for _, f := range summary.Faults {
+		t.Logf("%s: %s", summary.Describe(f.Fault), strings.Join(f.Evidence, "; "))
+		if f.TookEffect && len(f.Evidence) > 0 {
+			proven = append(proven, f.Name)
+		}
+	}
+	if got := strings.Join(proven, " "); got != "kill pause partition" {
+		t.Errorf("these faults took effect: %s", got)
+	}
+	if args, err := os.ReadFile(filepath.Join(nodes, "n2", "args")); err != nil || strings.Count(string(args), host.Folder) != 3 {
+		t.Errorf("n2's folder, program, and data must be in %s: %v\n%s", host.Folder, err, args)
+	}
+	if log, err := os.ReadFile(filepath.Join(nodes, "n2", "member.log")); err != nil {
+		t.Errorf("n2's log wasn't fetched: %q, %v", log, err)
+	}
+	if left, err := os.ReadDir(host.Folder); err != nil || len(left) > 0 {
+		t.Errorf("left on the host: %v, %v", left, err)
+	}
+}
