@@ -88,6 +88,13 @@ var All = []Bug{
 		Specimen: Specimen{Scenario: "read-index-retry", Bad: "3.6.8", Good: "3.6.9"},
 	},
 	{
+		Issue: 22340, Title: "a member that loses power just after it got a snapshot doesn't start again",
+		Affected: []Branch{{"3.5", 0, 35}, {"3.6", 0, 15}, {"3.7", 0, 2}},
+		Findings: []Finding{{"power-cuts", "no-start"}},
+		Needs:    leftBehind,
+		Specimen: Specimen{Scenario: "watch-snapshot", Checks: []string{"power-cuts"}, PowerCuts: true, Bad: "3.7.1", Good: "3.7.2"},
+	},
+	{
 		Issue: 11456, Title: "a lock is granted to a session that ended while it waited",
 		Affected: []Branch{{"3.4", 0, 0}},
 		Findings: []Finding{{"lock", "granted-without-key"}},

@@ -47,6 +47,7 @@ type Specimen struct {
 	Scenario  string
 	Checks    []string       // checks to run; none = all
 	Mix       map[string]int // of the workload; nil = the scenario's
+	PowerCuts bool           // the bug shows only in what a power cut would have left
 	Bad, Good string         // Good is "" if the bug is still open
 }
 

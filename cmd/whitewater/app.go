@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -140,12 +141,15 @@ func environment(err error) error { return &ended{summary.ExitEnvironment, err} 
 // codeOf is an error's exit code.
 func codeOf(err error) int {
 	var end *ended
+	var coded *campaign.Error
 	var machine *cluster.EnvironmentError
 	var file *scenarios.Error
 	var claim *claims.Error
 	switch {
 	case errors.As(err, &end):
 		return end.code
+	case errors.As(err, &coded):
+		return coded.Exit
 	case errors.As(err, &machine):
 		return summary.ExitEnvironment
 	case errors.As(err, &file), errors.As(err, &claim):

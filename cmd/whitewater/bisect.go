@@ -1,20 +1,19 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
-	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/internal/bisect"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/bisection"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 func bisectCommand(a *app) *cobra.Command {
@@ -73,16 +72,11 @@ func bisectCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		sym := symptom{Checks: *checks, Finding: *finding}
-		if err := sym.complete(s); err != nil {
-			return err
+		opts := bisection.Options{
+			Scenario: s, Good: ends[0], Bad: ends[1], Symptom: bisection.Symptom{Checks: *checks, Finding: *finding},
+			Error: *wrong, MaxRuns: *most, Store: *r.root, Fresh: *fresh,
 		}
-		b, err := openBisection(*r.root, s, ends, sym, *fresh)
-		if err != nil {
-			return err
-		}
-		b.search = bisect.Search{Noisy: len(sym.Claims) > 0, Error: *wrong, MaxRuns: *most}
-		return a.bisect(cmd.Context(), r, b, s, *budget)
+		return a.bisect(cmd.Context(), r, opts, *budget)
 	}
 	return cmd
 }
@@ -103,43 +97,39 @@ func goodAndBad(good, bad string) (ends [2]releases.Version, err error) {
 	return ends, nil
 }
 
-// bisect carries out a search with real clusters, and presents it.
-func (a *app) bisect(parent context.Context, r *running, b *bisection, s *scenarios.Scenario, budget time.Duration) error {
-	ctx, i, stop := a.hearing(parent)
-	defer stop()
-	silence, err := r.serveMetrics(a)
+// bisect carries out a search with real clusters.
+func (a *app) bisect(parent context.Context, r *running, opts bisection.Options, budget time.Duration) error {
+	if err := opts.Symptom.Complete(opts.Scenario, names().Checks); err != nil {
+		return usage(err)
+	}
+	opts.Log = io.Discard
+	if r.out.format.value == "text" {
+		opts.Log = escape.Lines(a.out)
+	}
+	b, err := bisection.Open(opts)
 	if err != nil {
 		return err
 	}
-	defer silence()
-	available, err := releases.Available(ctx)
-	if err != nil {
-		cache, _ := releases.User()
-		available, _ = cache.List()
-		fmt.Fprintf(a.err, "whitewater: %v\nwhitewater: only releases that have already been built are tested\n", err)
-	}
-	b.choose(available)
-	b.say = func(format string, args ...any) {
-		if r.out.format.value == "text" {
-			fmt.Fprintf(escape.Lines(a.out), format, args...)
+	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
+		available, err := releases.Available(ctx)
+		if err != nil {
+			cache, _ := releases.User()
+			available, _ = cache.List()
+			fmt.Fprintf(a.err, "whitewater: %v\nwhitewater: only releases that have already been built are tested\n", err)
 		}
-	}
+		b.Begin(available)
+		c.Run, c.Budget = a.buildingFirst(r, c.Run), budget
+		return a.conduct(ctx, c, b, r.out)
+	})
+}
+
+// buildingFirst builds a job's release before it runs, so that a failure to build it can be told from others.
+func (a *app) buildingFirst(r *running, run campaign.Runner) campaign.Runner {
 	silent := *r.quiet || r.progress.value == "none" || r.progress.value == "json"
-	b.try = func(ctx context.Context, release string, seed uint64) (*reports.Summary, error) {
-		again := *s
-		again.Target.Etcd, again.Seed = release, seed
-		if err := a.provide(ctx, &again, silent); err != nil {
-			return nil, &unbuilt{err}
+	return func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
+		if err := a.provide(ctx, job.Scenario, silent); err != nil {
+			return nil, &bisection.Unbuilt{Err: err}
 		}
-		return a.one(ctx, r, &again, i)
+		return run(ctx, job)
 	}
-	harness.DrawSeed(s)
-	b.Seed = cmp.Or(b.Seed, s.Seed)
-	if err := b.run(ctx, budget); err != nil {
-		return err
-	}
-	if i.signal() != 0 && b.Result.Release == "" {
-		b.Result.ExitCode = i.signal()
-	}
-	return finish(b.Result.ExitCode, a.presentBisection(r.out, b))
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/series"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -34,15 +36,15 @@ func claimsCommand(a *app) *cobra.Command {
 		if len(args) > 0 {
 			all = args
 		}
-		var jobs []job
+		var jobs []campaign.Job
 		for _, name := range all {
 			s, err := r.scenario(flags, name)
 			if err != nil {
 				return err
 			}
-			jobs = append(jobs, job{name, s})
+			jobs = append(jobs, campaign.Job{Name: name, Scenario: s})
 		}
-		return a.campaign(cmd.Context(), r, batch{what: "claims", jobs: jobs, budget: *budget})
+		return a.series(cmd.Context(), r, &series.Series{What: "claims", Jobs: jobs}, *budget)
 	}
 	return cmd
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime"
 	"sync"
 	"syscall"
 	"time"
@@ -19,6 +20,7 @@ type interrupts struct {
 	code   int    // 129, 130 or 143 after the first; 0 = none
 	folder string // of the run under way, for the second
 	loan   *loan  // the cluster that it borrowed, if any
+	temp   string // a temporary folder, which the second must not leave behind
 }
 
 // endings are the signals that end a program in order: Ctrl-C, a supervisor's request, and a terminal that was closed, unless
@@ -104,6 +106,14 @@ func (i *interrupts) borrows(l *loan) {
 	i.loan = l
 }
 
+// tempDir makes a temporary folder. The caller removes it, unless the program is ended at once.
+func (i *interrupts) tempDir(pattern string) (dir string, err error) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.temp, err = os.MkdirTemp("", pattern)
+	return i.temp, err
+}
+
 // abandonTimeout bounds what is still done when a run is ended at once.
 const abandonTimeout = 5 * time.Second
 
@@ -119,6 +129,9 @@ func (i *interrupts) abandon() {
 	}
 	if i.loan != nil {
 		_ = i.loan.repay(ctx) // it says what is left
+	}
+	for i.temp != "" && os.RemoveAll(i.temp) != nil && ctx.Err() == nil { // runs are still adding files to it
+		runtime.Gosched()
 	}
 	os.Exit(i.code)
 }

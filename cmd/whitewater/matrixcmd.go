@@ -1,22 +1,20 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign/series"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/store"
 )
 
 func matrixCommand(a *app) *cobra.Command {
@@ -129,21 +127,16 @@ func matrixRun(a *app) *cobra.Command {
 			*budget = m.Budget
 		}
 		if *interleave {
-			slices.SortStableFunc(all, func(x, y scenarios.Cell) int { return cmp.Compare(x.Seed, y.Seed) })
-		} else if err := failedFirst(all, *r.root); err != nil {
-			return err
-		}
-		var jobs []job
-		for _, c := range a.possible(cmd.Context(), all) {
-			jobs = append(jobs, job{c.Name, c.Scenario})
+			series.Interleave(all)
+		} else if err := series.FailedFirst(all, *r.root); err != nil {
+			return environment(err)
 		}
 		name := "releases"
 		if len(args) > 0 {
 			name = strings.Join(args, " ")
 		}
-		return a.campaign(cmd.Context(), r, batch{what: "matrix " + name, jobs: jobs, budget: *budget, index: func(s *series) *index {
-			return matrixIndex(m, all, indexName(name, *shard), s)
-		}})
+		page := &series.Page{Store: *r.root, File: name, Shard: *shard, Axes: m.Axes, Cells: all}
+		return a.series(cmd.Context(), r, series.Matrix(page, a.possible(cmd.Context(), all)), *budget)
 	}
 	return cmd
 }
@@ -159,27 +152,4 @@ func (a *app) possible(ctx context.Context, all []scenarios.Cell) []scenarios.Ce
 		fmt.Fprintf(a.err, "left out: %s: not possible on this machine: %v\n", c.Name, try())
 		return true
 	})
-}
-
-// failedFirst sorts cells by what is known of their scenarios: the ones that failed, then the ones that were not run for
-// the longest time.
-func failedFirst(all []scenarios.Cell, root string) error {
-	entries, err := store.List(root)
-	if err != nil {
-		return environment(err)
-	}
-	last := map[string]store.Entry{}
-	for _, e := range entries { // the newest first
-		if _, seen := last[e.Scenario]; !seen {
-			last[e.Scenario] = e
-		}
-	}
-	slices.SortStableFunc(all, func(x, y scenarios.Cell) int {
-		a, b := last[x.Scenario.Name], last[y.Scenario.Name]
-		if failed := (b.ExitCode != 0) != (a.ExitCode != 0); failed {
-			return map[bool]int{true: -1, false: 1}[a.ExitCode != 0]
-		}
-		return a.Time.Truncate(time.Hour).Compare(b.Time.Truncate(time.Hour))
-	})
-	return nil
 }

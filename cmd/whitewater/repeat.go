@@ -2,14 +2,14 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/findmax"
+	"github.com/whitewater-kv/whitewater/harness/campaign/series"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -18,6 +18,9 @@ type repeating struct {
 	times     *int
 	untilFail *bool
 	budget    *time.Duration
+	// Set by replay, not by flags:
+	schedule nemesis.Schedule // in place of the scenario's faults
+	replays  string           // the run whose violation is expected to show again; "" = none
 }
 
 func addRepeating(cmd *cobra.Command) *repeating {
@@ -28,107 +31,36 @@ func addRepeating(cmd *cobra.Command) *repeating {
 	}
 }
 
-// unbounded is how many runs --until-fail makes when nothing says otherwise.
-const unbounded = 10_000
-
 // repeat carries out a scenario once, or several times with a result for all.
-func (a *app) repeat(parent context.Context, r *running, rep *repeating, s *scenarios.Scenario) error {
+func (a *app) repeat(ctx context.Context, r *running, rep *repeating, s *scenarios.Scenario) error {
 	times := *rep.times
-	if times < 1 || times > unbounded {
-		return usagef("--repeat %d: from 1 to %d", times, unbounded)
+	if err := checkRepeat(times); err != nil {
+		return err
 	}
+	job := campaign.Job{Scenario: s, Schedule: rep.schedule}
 	if times == 1 && !*rep.untilFail && *rep.budget == 0 {
-		return a.once(parent, r, s)
+		return a.follow(ctx, r, &series.Once{Job: job, Replays: rep.replays})
 	}
 	if times == 1 {
-		times = unbounded
+		times = series.MaxRuns
 	}
-	harness.DrawSeed(s)
-	var jobs []job
-	for n := range times {
-		again := *s
-		again.Seed = s.Seed + uint64(n)
-		jobs = append(jobs, job{fmt.Sprintf("%s seed=%d", again.Name, again.Seed), &again})
-	}
-	return a.campaign(parent, r, batch{what: s.Name, jobs: jobs, budget: *rep.budget, untilFail: *rep.untilFail, open: times == unbounded})
+	all := series.Repeat(job, times)
+	all.UntilFail, all.Replays = *rep.untilFail, rep.replays
+	return a.series(ctx, r, all, *rep.budget)
 }
 
-// once carries out one run and presents it.
-func (a *app) once(parent context.Context, r *running, s *scenarios.Scenario) error {
-	ctx, i, stop := a.hearing(parent)
-	defer stop()
-	silence, err := r.serveMetrics(a)
+func checkRepeat(times int) error {
+	if times < 1 || times > series.MaxRuns {
+		return usagef("--repeat %d: from 1 to %d", times, series.MaxRuns)
+	}
+	return nil
+}
+
+// findMax searches for the highest rate at which the scenario's claims are met.
+func (a *app) findMax(ctx context.Context, r *running, s *scenarios.Scenario) error {
+	search, err := findmax.New(s)
 	if err != nil {
-		return err
+		return usage(err)
 	}
-	defer silence()
-	sum, err := a.one(ctx, r, s, i)
-	if err != nil {
-		return err
-	}
-	if warning := r.notAgain(sum); warning != "" {
-		sum.Warnings = append([]string{warning}, sum.Warnings...)
-	}
-	return finish(sum.Exit, a.present(r.out, sum))
-}
-
-// job is one run to be carried out.
-type job struct {
-	name     string
-	scenario *scenarios.Scenario
-}
-
-// batch is what all carries out, one after the other: runs that are measured never share the machine.
-type batch struct {
-	what      string
-	jobs      []job
-	budget    time.Duration
-	untilFail bool
-	open      bool                 // its length means nothing: what is not begun is not missing
-	index     func(*series) *index // makes the page that shows all; nil: there is none
-}
-
-// campaign carries out a batch and presents it.
-func (a *app) campaign(parent context.Context, r *running, b batch) error {
-	if b.index == nil && *r.out.copies["html"] != "" {
-		return usagef("--html: not available for several runs; each run has its own report in its folder")
-	}
-	ctx, i, stop := a.hearing(parent)
-	defer stop()
-	silence, err := r.serveMetrics(a)
-	if err != nil {
-		return err
-	}
-	defer silence()
-	s := a.all(ctx, r, i, b)
-	s.warning = r.notAgain(s.sums()...)
-	if b.index != nil {
-		s.index = b.index(s)
-		err = errors.Join(s.index.store(*r.root), a.browse(r.out, s.index.path))
-	}
-	return finish(s.code(), errors.Join(err, a.presentSeries(r.out, s)))
-}
-
-// all carries out a batch, as far as the budget and the signals let it.
-func (a *app) all(ctx context.Context, r *running, i *interrupts, b batch) *series {
-	s := &series{what: b.what}
-	began := time.Now()
-	for n, j := range b.jobs {
-		if spent := b.budget > 0 && time.Since(began) >= b.budget; spent || ctx.Err() != nil {
-			for _, left := range b.jobs[n:] {
-				if !b.open {
-					s.left = append(s.left, left.name)
-				}
-			}
-			break
-		}
-		start := time.Now()
-		sum, err := a.one(ctx, r, j.scenario, i)
-		p := part{name: j.name, sum: sum, err: err, took: time.Since(start)}
-		s.parts = append(s.parts, p)
-		if b.untilFail && p.code() != reports.ExitPass {
-			break
-		}
-	}
-	return s
+	return a.follow(ctx, r, search)
 }

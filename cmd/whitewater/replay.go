@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/store"
@@ -52,9 +51,9 @@ func replayCommand(a *app) *cobra.Command {
 		if err := r.divisible(s); err != nil {
 			return err
 		}
-		r.schedule = stored.Schedule
+		rep.schedule = stored.Schedule
 		if entry, _ := store.EntryOf(run.Path()); entry.ExitCode == reports.ExitViolation {
-			r.sought = run.ID()
+			rep.replays = run.ID()
 		}
 		if was, is := readMachine(run).Build.Etcd, builds().Etcd; was != "" && was != is && s.Target.Binary == "" && s.Target.Etcd == "" {
 			fmt.Fprintf(a.err, "whitewater: the run used etcd %s; this program has etcd %s built in\n", was, is)
@@ -62,29 +61,6 @@ func replayCommand(a *app) *cobra.Command {
 		return a.repeat(cmd.Context(), r, rep, s)
 	}
 	return cmd
-}
-
-// notAgain says that the violation that is replayed didn't show in these runs, and what to do. It returns "" if it did, if none is replayed,
-// or if no run came to its end.
-func (r *running) notAgain(runs ...*reports.Summary) string {
-	tries := 0
-	for _, sum := range runs {
-		if checker.Overall(sum.Checks) == checker.Fail {
-			return ""
-		}
-		if sum.Exit == reports.ExitPass || sum.Exit == reports.ExitClaim || sum.Exit == reports.ExitUnknown {
-			tries++
-		}
-	}
-	if r.sought == "" || tries == 0 {
-		return ""
-	}
-	count := "1 try"
-	if tries > 1 {
-		count = fmt.Sprintf("%d tries", tries)
-	}
-	return fmt.Sprintf("the violation of run %s didn't show again in %s; timing differs between runs, so it may still be there: try --repeat %d --until-fail",
-		r.sought, count, min(unbounded, 10*tries))
 }
 
 // ownCluster is the error of a run on a cluster that was not launched by us: only there can it be done again.

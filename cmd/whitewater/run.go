@@ -14,7 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -76,11 +76,9 @@ type running struct {
 	place       placement
 	generators  *int // nil = the command has no such flag
 	// Set by commands, not by flags:
-	driver    *cluster.Driver  // in place of the scenario's
-	elsewhere string           // the flags that reach its cluster, if that existed before; nothing secret
-	schedule  nemesis.Schedule // in place of the scenario's faults
-	sought    string           // the run whose violation is replayed; "" = none
-	borrowed  func(*loan)      // is given the cluster that a benchmark borrowed; nil = not needed
+	driver    *cluster.Driver // in place of the scenario's
+	elsewhere string          // the flags that reach its cluster, if that existed before; nothing secret
+	borrowed  func(*loan)     // is given the cluster that a benchmark borrowed; nil = not needed
 }
 
 func addRunning(cmd *cobra.Command) *running {
@@ -118,12 +116,12 @@ func runnable() error {
 	return environment(errors.New("runs need Linux, macOS or FreeBSD; on Windows, stored runs can be checked, reported, compared, exported and served"))
 }
 
-// one carries out one scenario and judges it. An error means that there is no run.
-func (a *app) one(ctx context.Context, r *running, s *scenarios.Scenario, i *interrupts) (*reports.Summary, error) {
+// one carries out one job and judges it. An error means that there is no run.
+func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrupts) (*reports.Summary, error) {
 	if err := runnable(); err != nil {
 		return nil, err
 	}
-	harness.DrawSeed(s)
+	s := job.Scenario
 	described, err := storeOf(s)
 	if err != nil {
 		return nil, err
@@ -159,7 +157,7 @@ func (a *app) one(ctx context.Context, r *running, s *scenarios.Scenario, i *int
 	}
 	r.borrowed = i.borrows
 	recorded, err := harness.Run(ctx, harness.Config{
-		Scenario: s, Driver: d, Client: client, Generators: r.loadGenerators(), Store: *r.root, Schedule: r.schedule, Progress: progress,
+		Scenario: s, Driver: d, Client: client, Generators: r.loadGenerators(), Store: *r.root, Schedule: job.Schedule, Progress: progress,
 		Began: func(run *store.Run) { i.owns(run.Path()) },
 		Live:  r.records,
 	})

@@ -4,15 +4,14 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 func shrinkCommand(a *app) *cobra.Command {
@@ -63,51 +62,12 @@ func shrinkCommand(a *app) *cobra.Command {
 		if err != nil {
 			return environment(err)
 		}
-		ctx, i, stop := a.hearing(cmd.Context())
-		defer stop()
-		if *budget > 0 {
-			bounded, cancel := context.WithTimeout(ctx, *budget)
-			defer cancel()
-			ctx = bounded
-		}
-		left, err := harness.Shrink(ctx, stored.Schedule, s.Load.Duration, *attempts, a.attempt(r, s, i))
-		if err != nil {
-			return err
-		}
-		fmt.Fprintf(a.out, "\n%d of %d faults still show the violation, in a load of %s, after %d runs%s:\n%s", len(left.Schedule), len(stored.Schedule),
-			left.Duration, left.Runs, budgetOut(left.Whole), left.Schedule)
-		if len(s.Faults.Script) > 0 && len(left.Schedule) > 0 {
-			if err := a.shrinkScript(ctx, r, s, i, left, *attempts); err != nil {
-				return err
-			}
-		}
-		return exit(i.signal())
+		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
+			c.Timeout = *budget
+			return a.conduct(ctx, c, shrink.New(s, stored.Schedule, *attempts), r.out)
+		})
 	}
 	return cmd
-}
-
-func budgetOut(whole bool) string {
-	if whole {
-		return ""
-	}
-	return "; the budget ran out, so fewer may be enough"
-}
-
-// shrinkScript leaves out lines of the script that the violation doesn't need.
-func (a *app) shrinkScript(ctx context.Context, r *running, s *scenarios.Scenario, i *interrupts, from harness.Shrunk, attempts int) error {
-	again := *s
-	lines, runs, whole, err := harness.ShrinkScript(ctx, s.Faults.Script, attempts, func(ctx context.Context, lines []string) (bool, error) {
-		again.Faults.Script = lines
-		return a.attempt(r, &again, i)(ctx, from.Schedule, from.Duration)
-	})
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(a.out, "\n%d of %d lines of the script still show the violation, after %d runs%s:\n", len(lines), len(s.Faults.Script), runs, budgetOut(whole))
-	for _, line := range lines {
-		fmt.Fprintf(a.out, "    - %s\n", line)
-	}
-	return nil
 }
 
 // smallest prints the counterexamples, as the checks shrank them.
@@ -118,22 +78,5 @@ func smallest(w io.Writer, sum *reports.Summary) {
 			fmt.Fprintf(w, "  %s\n", op)
 		}
 		fmt.Fprintf(w, "  %s\n", c.Why)
-	}
-}
-
-// attempt does a run again with another schedule and length, and reports whether a violation is found.
-func (a *app) attempt(r *running, s *scenarios.Scenario, i *interrupts) harness.Attempt {
-	return func(ctx context.Context, schedule nemesis.Schedule, length time.Duration) (bool, error) {
-		again := *s
-		again.Load.Duration = length
-		r.schedule = schedule
-		if r.schedule == nil {
-			r.schedule = nemesis.Schedule{} // nil would mean the scenario's own
-		}
-		sum, err := a.one(ctx, r, &again, i)
-		if err != nil {
-			return false, err
-		}
-		return checker.Overall(sum.Checks) == checker.Fail, nil
 	}
 }

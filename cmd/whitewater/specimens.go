@@ -2,10 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
-	"fmt"
-	"io"
-	"maps"
 	"path/filepath"
 	"strings"
 	"time"
@@ -13,10 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker/known"
-	"github.com/whitewater-kv/whitewater/checker/verdict"
-	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/specimens"
 )
 
 func specimensCommand(a *app) *cobra.Command {
@@ -81,41 +75,17 @@ func specimensRun(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if *times < 1 || *times > unbounded {
-			return usagef("--repeat %d: from 1 to %d", *times, unbounded)
+		if err := checkRepeat(*times); err != nil {
+			return err
 		}
-		ctx, i, stop := a.hearing(cmd.Context())
-		defer stop()
-		codes := []int{reports.ExitPass}
-		for range *times {
-			for _, b := range bugs {
-				s, err := specimenScenario(b, *seed)
-				if err != nil {
-					return err
-				}
-				found, err := search(ctx, b, s, *budget, func(s *scenarios.Scenario) (*reports.Summary, error) { return a.one(ctx, r, s, i) })
-				if err != nil {
-					return err
-				}
-				if ctx.Err() != nil {
-					return exit(i.signal())
-				}
-				if err := found.store(filepath.Join(*r.root, searchesFile)); err != nil {
-					return environment(err)
-				}
-				if r.out.format.value == "json" {
-					err = writeJSON(a.out, found)
-				} else {
-					found.text(a.out)
-				}
-				if err != nil {
-					return err
-				}
-				codes = append(codes, found.code())
-				*seed = s.Seed
-			}
+		searches, err := specimens.New(specimens.Options{
+			Bugs: bugs, Repeat: *times, Seed: *seed, Budget: *budget, Store: *r.root, Program: program(), Load: load,
+			Show: func(o campaign.Outcome) error { return a.presentOutcome(r.out, o) },
+		})
+		if err != nil {
+			return err
 		}
-		return exit(reports.Worst(codes...))
+		return a.follow(cmd.Context(), r, searches)
 	}
 	return cmd
 }
@@ -141,63 +111,23 @@ func parseSpecimens(args []string) (bugs []*known.Bug, err error) {
 	return bugs, nil
 }
 
-// specimenScenario is the scenario that finds the bug. It ends early when a check finds a violation during the run.
-func specimenScenario(b *known.Bug, seed uint64) (*scenarios.Scenario, error) {
-	s, err := load(b.Specimen.Scenario)
-	if err != nil {
-		return nil, err
+func specimensTable(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "table [FILE]",
+		Short: "Summarize recorded searches in a Markdown table",
+		Args:  cobra.MaximumNArgs(1),
 	}
-	s.Seed = seed
-	harness.DrawSeed(s)
-	s.Abort.On, s.Abort.Grace = scenarios.Violation, 0
-	s.Checker.Strict = b.Unmistakable // otherwise its findings would be set aside
-	if len(b.Specimen.Checks) > 0 {
-		s.Checks = b.Specimen.Checks
-	}
-	if b.Specimen.Mix != nil {
-		s.Load.Mix = maps.Clone(b.Specimen.Mix)
-	}
-	return s, nil
-}
-
-// search runs the scenario on the release with the bug and on the fixed one in turn, until the bug is found or the budget is
-// spent. It leaves the next unused seed in the scenario.
-func search(ctx context.Context, b *known.Bug, s *scenarios.Scenario, budget time.Duration, run func(*scenarios.Scenario) (*reports.Summary, error)) (*searched, error) {
-	f := &searched{Bug: b.Issue, Advisory: b.Advisory, Release: b.Specimen.Bad, FixedIn: b.Specimen.Good, Scenario: s.Name, Seed: s.Seed, Program: program(), Time: time.Now().UTC().Truncate(time.Second)}
-	began := time.Now()
-	for ctx.Err() == nil && (f.Finding == "" || f.FixedRuns == 0 && !b.Open()) {
-		bad := b.Open() || f.Finding == "" && f.Runs <= f.FixedRuns
-		if f.Runs > 0 && f.Finding == "" && time.Since(began) >= budget {
-			break
+	root := storeFlag(cmd)
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
+		path := filepath.Join(*root, specimens.File)
+		if len(args) > 0 {
+			path = args[0]
 		}
-		again := *s
-		s.Seed++
-		again.Target.Etcd = b.Specimen.Good
-		if bad {
-			again.Target.Etcd = b.Specimen.Bad
-		}
-		start := time.Now()
-		sum, err := run(&again)
+		all, err := specimens.Read(path)
 		if err != nil {
-			return nil, err
+			return usage(err)
 		}
-		f.add(b, bad, sum, time.Since(start))
+		return specimens.WriteTable(a.out, all)
 	}
-	return f, nil
-}
-
-// text prints the result of a search.
-func (f *searched) text(w io.Writer) {
-	switch {
-	case f.FixedFinding != "":
-		fmt.Fprintf(w, "✗ etcd %s: the fixed release %s has it, too: %s\n  run %s\n", f.id(), f.FixedIn, f.FixedFinding, f.Run)
-	case f.Finding == "":
-		fmt.Fprintf(w, "? etcd %s: not found in %s in %s, %.0f s, and %d operations\n", f.id(), f.Release, verdict.Count(f.Runs, "run"), f.Seconds, f.Operations)
-	case f.FixedIn == "":
-		fmt.Fprintf(w, "✓ etcd %s: found in %s in run %d, after %.0f s and %d operations; no release has fixed it yet\n  %s\n  run %s\n",
-			f.id(), f.Release, f.Runs, f.Seconds, f.Operations, f.Finding, f.Run)
-	default:
-		fmt.Fprintf(w, "✓ etcd %s: found in %s in run %d, after %.0f s and %d operations; not in %s of %s\n  %s\n  run %s\n",
-			f.id(), f.Release, f.Runs, f.Seconds, f.Operations, verdict.Count(f.FixedRuns, "run"), f.FixedIn, f.Finding, f.Run)
-	}
+	return cmd
 }

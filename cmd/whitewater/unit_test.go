@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/selftest"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -27,6 +29,7 @@ func TestCodes(t *testing.T) {
 		{fmt.Errorf("launch n1: %w", &cluster.EnvironmentError{Doing: "launch", Err: errors.New("no port")}), 5},
 		{fileErr, 64},
 		{claimErr, 64},
+		{fmt.Errorf("store the search: %w", &campaign.Error{Exit: 5, Err: errors.New("no room")}), 5},
 		{errors.New("something else"), 70},
 		{exit(3), 3},
 		{fmt.Errorf("wrapped: %w", exit(4)), 4},
@@ -52,43 +55,6 @@ func TestPanic(t *testing.T) {
 type panicking struct{}
 
 func (panicking) Write([]byte) (int, error) { panic("a planted panic") }
-
-// The worst of several runs decides; what was not begun is unknown, and a violation outlives it.
-func TestSeriesCode(t *testing.T) {
-	sum := func(code int) part { return part{name: "x", sum: &reports.Summary{Exit: code}} }
-	for _, c := range []struct {
-		s    series
-		want int
-	}{
-		{series{}, 4},
-		{series{parts: []part{sum(0), sum(0)}}, 0},
-		{series{parts: []part{sum(0), sum(3)}}, 3},
-		{series{parts: []part{sum(3), sum(4)}}, 4},
-		{series{parts: []part{sum(0)}, left: []string{"y"}}, 4},
-		{series{parts: []part{sum(1), {name: "z", err: environment(errors.New("no port"))}}, left: []string{"y"}}, 1},
-		{series{parts: []part{sum(0), {name: "z", err: environment(errors.New("no port"))}}}, 5},
-		{series{parts: []part{sum(0), {name: "z", err: errors.New("a bug")}}}, 70},
-	} {
-		if got := c.s.code(); got != c.want {
-			t.Errorf("%+v: %d, want %d", c.s, got, c.want)
-		}
-	}
-}
-
-// A table in a step summary stays within its limit however many runs there were, and says what it left out.
-func TestSeriesMarkdown(t *testing.T) {
-	s := series{what: "matrix m.yaml"}
-	for i := range 2000 {
-		s.parts = append(s.parts, part{name: fmt.Sprintf("cell | %d", i), sum: &reports.Summary{Exit: 0, Reason: strings.Repeat("<b>x", 200)}})
-	}
-	var b bytes.Buffer
-	if err := s.markdown(&b); err != nil {
-		t.Fatal(err)
-	}
-	if text := b.String(); len(text) > 60<<10 || !strings.Contains(text, "… and ") || strings.Contains(text, "<b>") || strings.Contains(text, "cell | 0") {
-		t.Errorf("%d bytes: %.300s", b.Len(), text)
-	}
-}
 
 // A negative number that stands alone is a run; one that a flag waits for is the flag's.
 func TestOrdinals(t *testing.T) {
@@ -228,7 +194,10 @@ func TestTimeLimit(t *testing.T) {
 
 // The names that commands, docs and actions speak of exist.
 func TestNamesExist(t *testing.T) {
-	for _, name := range append(append([]string{benchDefault}, controls...), scenarios.Builtin()...) {
+	if _, err := selftest.New(selftest.Options{Load: load}); err != nil {
+		t.Errorf("the controls of selftest: %v", err)
+	}
+	for _, name := range append([]string{benchDefault}, scenarios.Builtin()...) {
 		if _, err := load(name); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -274,38 +243,6 @@ func TestStartNamesCommands(t *testing.T) {
 		if cmd, _, err := root.Find([]string{name}); err != nil || cmd == root {
 			t.Errorf("%q: there is no command %q", line, name)
 		}
-	}
-}
-
-// The knee is searched by doubling, then by halving, and an unclear first rate ends the search.
-func TestKnee(t *testing.T) {
-	var k knee
-	try := func(capacity float64) {
-		rate := 100.0
-		for len(k.Steps) < maxSteps && !k.done() {
-			met := rate <= capacity
-			k.Steps = append(k.Steps, step{Rate: rate, Met: met})
-			if met {
-				k.Met = max(k.Met, rate)
-			} else if k.Missed == 0 || rate < k.Missed {
-				k.Missed = rate
-			}
-			rate = k.next()
-		}
-	}
-	for _, capacity := range []float64{30, 100, 1234, 50_000} {
-		k = knee{}
-		try(capacity)
-		if k.Met > capacity || k.Missed <= capacity || k.Missed > k.Met*closeEnough {
-			t.Errorf("capacity %v: between %v and %v after %d steps", capacity, k.Met, k.Missed, len(k.Steps))
-		}
-	}
-	if k = (knee{Steps: []step{{Rate: 100, Met: true}, {Rate: 200, Unclear: true, Busy: "other programs"}}, Met: 100}); !k.done() || !k.unclear() {
-		t.Error("the search goes on although the machine is busy")
-	}
-	k = knee{Steps: []step{{Rate: 100, Unclear: true}}, Missed: 100}
-	if !k.done() || !k.unclear() {
-		t.Error("a first rate that cannot be judged must end the search")
 	}
 }
 

@@ -35,6 +35,8 @@ var layers = map[string][]string{
 	"examples":            {"cluster", "history"},
 	"harness": {"harness", "cluster", "history", "workloads", "nemesis", "checker", "reports", "scenarios", "store",
 		"internal"},
+	"harness/campaign": {"harness", "cluster/etcd/releases", "cluster/memkv", "history", "nemesis", "checker", "reports", "scenarios",
+		"store", "internal"},
 	".":                 {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "harness"},
 	"serve":             {"history", "store", "reports", "checker", "internal"},
 	"internal/room":     {},
@@ -55,6 +57,8 @@ var layers = map[string][]string{
 	"internal/escape":   {},
 	"internal/spelling": {},
 	"internal/bisect":   {},
+	"internal/ddmin":    {"nemesis"},
+	"internal/output":   {},
 	"cmd/whitewater": {"cluster", "history", "workloads", "nemesis", "checker", "reports", "scenarios", "store",
 		"harness", "internal", "serve", "examples", "cmd/whitewater"},
 }

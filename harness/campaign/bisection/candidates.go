@@ -1,4 +1,4 @@
-package main
+package bisection
 
 import (
 	"fmt"
@@ -9,20 +9,20 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 )
 
-// choose sets the releases to search, from the good one to the bad one. A module proxy may build releases that it doesn't list, so
+// candidates returns the releases to search, from the good one to the bad one. A module proxy may build releases that it doesn't list, so
 // missing numbers count too. What can't be built is skipped when its turn comes.
-func (b *bisection) choose(available []releases.Version) {
-	good, bad := releases.Version(b.Good), releases.Version(b.Bad)
-	b.Skipped, b.search.Releases = nil, nil
-	for i, all := 0, releasesBetween(available, good, bad); i < len(all); i++ {
+func candidates(available []releases.Version, good, bad releases.Version) (all []string) {
+	listed := releasesBetween(available, good, bad)
+	for i, v := range listed {
 		if i > 0 {
-			b.search.Releases = append(b.search.Releases, gap(all[i-1], all[i])...)
+			all = append(all, gap(listed[i-1], v)...)
 		}
-		b.search.Releases = append(b.search.Releases, string(all[i]))
+		all = append(all, string(v))
 	}
 	if releases.Compare(good, bad) > 0 {
-		slices.Reverse(b.search.Releases)
+		slices.Reverse(all)
 	}
+	return all
 }
 
 // releasesBetween returns two releases and the available ones between them, oldest first. Pre-releases are left out, unless one of

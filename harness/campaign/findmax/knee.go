@@ -1,18 +1,14 @@
-package main
+package findmax
 
 import (
-	"context"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // Bounds of the search: it ends when the highest rate that is met and the lowest that is not are this close, and never
@@ -47,59 +43,12 @@ type knee struct {
 	Steps    []step  `json:"steps"`
 }
 
-// findMax searches the highest rate at which the claims are met: it doubles until one is not, then bisects.
-func (a *app) findMax(parent context.Context, r *running, s *scenarios.Scenario) error {
-	if s.Load.Rate == 0 {
-		return usagef("--find-max needs a --rate above 0 to start from")
-	}
-	if len(s.Load.Stages) > 0 {
-		return usagef("--find-max can't be combined with load.stages, which change the rate")
-	}
-	ctx, i, stop := a.hearing(parent)
-	defer stop()
-	harness.DrawSeed(s)
-	k := knee{Schema: "whitewater/knee/1"}
-	for rate := float64(s.Load.Rate); len(k.Steps) < maxSteps && ctx.Err() == nil; rate = k.next() {
-		again := *s
-		again.Load.Rate = units.Rate(rate)
-		// A rate that is not held is not met, whatever else is claimed.
-		again.Claims = append(again.Claims[:len(again.Claims):len(again.Claims)], scenarios.Claim{Expr: fmt.Sprintf("all.rate >= %g/s", rate*.95)})
-		sum, err := a.one(ctx, r, &again, i)
-		if err != nil {
-			return err
-		}
-		if sum.Exit == reports.ExitViolation || sum.Exit == reports.ExitEnvironment || sum.Exit == reports.ExitInternal {
-			return finish(sum.Exit, a.present(r.out, sum))
-		}
-		k.add(rate, sum)
-		if k.done() {
-			break
-		}
-	}
-	switch {
-	case k.unclear():
-		k.ExitCode = reports.ExitUnknown
-	case k.Met == 0:
-		k.ExitCode = reports.ExitClaim
-	}
-	if i.signal() != 0 {
-		k.ExitCode = i.signal()
-	}
-	if r.out.format.value == "json" {
-		if err := writeJSON(a.out, k); err != nil {
-			return err
-		}
-	} else {
-		k.text(a.out)
-	}
-	return exit(k.ExitCode)
-}
-
 func (k *knee) add(rate float64, sum *reports.Summary) {
 	all := sum.Latency.Latency(latency.All, latency.All, latency.Due)
 	st := step{
-		Rate: rate, P50: milliseconds(all.Quantile(.5)), P99: milliseconds(all.Quantile(.99)), Max: milliseconds(all.Quantile(1)),
-		Answered: sum.Latency.Rate(latency.All, latency.All), Met: true, Verdict: sum.Verdict, Reason: sum.Reason, Report: sum.Report,
+		Rate: rate, Answered: sum.Latency.Rate(latency.All, latency.All),
+		P50: milliseconds(all.Quantile(.5)), P99: milliseconds(all.Quantile(.99)), Max: milliseconds(all.Quantile(1)),
+		Met: true, Verdict: sum.Verdict, Reason: sum.Reason, Report: sum.Report,
 	}
 	missed := false
 	for _, c := range sum.Claims {
@@ -142,29 +91,40 @@ func (k *knee) busy() string {
 }
 
 func (k *knee) done() bool {
-	return k.unclear() || k.Met > 0 && k.Missed > 0 && k.Missed <= k.Met*closeEnough || k.Met == 0 && k.Missed > 0 && k.Missed < 1
+	switch {
+	case k.unclear() || len(k.Steps) >= maxSteps:
+		return true
+	case k.Missed == 0:
+		return false
+	case k.Met == 0:
+		return k.Missed < 1
+	}
+	return k.Missed <= k.Met*closeEnough
 }
 
-func (k *knee) text(w io.Writer) {
+func (k *knee) table() [][]string {
 	rows := [][]string{{"", "rate", "answered", "p50", "p99", "max", ""}}
 	for _, s := range k.Steps {
 		rows = append(rows, []string{
-			map[bool]string{true: "✓", false: "✗"}[s.Met], fmt.Sprintf("%.0f/s", s.Rate), fmt.Sprintf("%.0f/s", s.Answered),
+			campaign.Tick(s.Met), fmt.Sprintf("%.0f/s", s.Rate), fmt.Sprintf("%.0f/s", s.Answered),
 			fmt.Sprintf("%.2f ms", s.P50), fmt.Sprintf("%.2f ms", s.P99), fmt.Sprintf("%.1f ms", s.Max), s.Reason,
 		})
 	}
-	columns(w, rows)
+	return rows
+}
+
+func (k *knee) text() string {
 	switch {
 	case k.busy() != "":
-		fmt.Fprintf(w, "\nthe search ended, because the machine was busy: %s\n", k.busy())
+		return fmt.Sprintf("\nthe search ended, because the machine was busy: %s\n", k.busy())
 	case k.unclear():
-		fmt.Fprintf(w, "\nthe runs are too short to judge the claims; use a longer --duration, or a higher --rate\n")
+		return "\nthe runs are too short to judge the claims; use a longer --duration, or a higher --rate\n"
 	case k.Met == 0:
-		fmt.Fprintf(w, "\nthe claims were met at no rate, down to %.0f/s\n", k.Missed)
+		return fmt.Sprintf("\nthe claims were met at no rate, down to %.0f/s\n", k.Missed)
 	case k.Missed == 0:
-		fmt.Fprintf(w, "\nthe claims are met at %.0f/s and below; no higher rate was tried\n", k.Met)
+		return fmt.Sprintf("\nthe claims are met at %.0f/s and below; no higher rate was tried\n", k.Met)
 	default:
-		fmt.Fprintf(w, "\nthe claims are met up to %.0f/s, and missed at %.0f/s\n", k.Met, k.Missed)
+		return fmt.Sprintf("\nthe claims are met up to %.0f/s, and missed at %.0f/s\n", k.Met, k.Missed)
 	}
 }
 

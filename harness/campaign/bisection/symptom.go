@@ -1,6 +1,7 @@
-package main
+package bisection
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,39 +14,38 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// symptom says which runs show the bug: those with a violation, or those that miss a claim.
-type symptom struct {
+// Symptom says which runs show the bug: those with a violation, or those that miss a claim.
+type Symptom struct {
 	Checks  []string `json:"checks,omitempty"`  // only their violations count; empty = all
 	Finding string   `json:"finding,omitempty"` // only violations with this text count
 	Claims  []string `json:"claims,omitempty"`  // if there are any, only they count
 }
 
-// complete takes the claims from the scenario, and refuses combinations that can't work.
-func (y *symptom) complete(s *scenarios.Scenario) error {
+// Complete takes the claims from the scenario, and refuses unknown checks and combinations that can't work.
+func (y *Symptom) Complete(s *scenarios.Scenario, known []string) error {
 	for _, c := range s.Claims {
 		y.Claims = append(y.Claims, c.Expr)
 	}
 	restricted := len(y.Checks) > 0 || y.Finding != ""
-	known := names().Checks
 	for _, name := range y.Checks {
 		if !slices.Contains(known, name) {
-			return usage(fmt.Errorf("--check: %w", scenarios.Unknown("check", name, known)))
+			return fmt.Errorf("--check: %w", scenarios.Unknown("check", name, known))
 		}
 		if len(s.Checks) > 0 && !slices.Contains(s.Checks, name) {
-			return usagef("--check %s: the scenario doesn't run this check; it runs %s", name, strings.Join(s.Checks, ", "))
+			return fmt.Errorf("--check %s: the scenario doesn't run this check; it runs %s", name, strings.Join(s.Checks, ", "))
 		}
 	}
 	switch {
 	case restricted && len(y.Claims) > 0:
-		return usagef("--claim cannot be used with --check or --finding: search for a missed claim or for a violation")
+		return errors.New("--claim cannot be used with --check or --finding: search for a missed claim or for a violation")
 	case (restricted || len(y.Claims) > 0) && s.Abort.On != "":
-		return usagef("--stop-on-violation cannot be used with --check, --finding, or --claim: another violation could end a run too early")
+		return errors.New("--stop-on-violation cannot be used with --check, --finding, or --claim: another violation could end a run too early")
 	}
 	return nil
 }
 
 // noun names the symptom in a sentence.
-func (y symptom) noun() string {
+func (y Symptom) noun() string {
 	if len(y.Claims) > 0 {
 		return "a missed claim"
 	}
@@ -53,7 +53,7 @@ func (y symptom) noun() string {
 }
 
 // of says whether a run shows the bug, and why.
-func (y symptom) of(s *reports.Summary) (bisect.Outcome, string) {
+func (y Symptom) of(s *reports.Summary) (bisect.Outcome, string) {
 	switch s.Exit {
 	case reports.ExitPass, reports.ExitViolation, reports.ExitClaim:
 	default:
@@ -94,7 +94,7 @@ func (y symptom) of(s *reports.Summary) (bisect.Outcome, string) {
 }
 
 // match returns the violation that contains the text; "" if none does. all is false if the list of violations was cut.
-func (y symptom) match(r checker.Result) (why string, all bool) {
+func (y Symptom) match(r checker.Result) (why string, all bool) {
 	found := []string{r.Why}
 	for _, c := range r.Counterexample {
 		found = append(found, c.Why)

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/reports"
+)
+
+// campaign gives work a campaign that carries out runs as the flags say. While it works, signals end the context and live metrics are
+// served.
+func (a *app) campaign(parent context.Context, r *running, work func(context.Context, campaign.Campaign, *interrupts) error) error {
+	ctx, i, stop := a.hearing(parent)
+	defer stop()
+	stopServing, err := r.serveMetrics(a)
+	if err != nil {
+		return err
+	}
+	defer stopServing()
+	run := func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
+		sum, err := a.one(ctx, r, job, i)
+		if err != nil {
+			return nil, &campaign.Error{Exit: codeOf(err), Err: err}
+		}
+		return sum, nil
+	}
+	return work(ctx, campaign.Campaign{Run: run, Signal: i.signal}, i)
+}
+
+// follow is a whole command for a strategy that needs nothing special of its campaign.
+func (a *app) follow(parent context.Context, r *running, s campaign.Strategy) error {
+	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
+		return a.conduct(ctx, c, s, r.out)
+	})
+}
+
+// conduct carries out a campaign, presents its outcome, and ends the command with its exit code.
+func (a *app) conduct(ctx context.Context, c campaign.Campaign, s campaign.Strategy, flags *outputs) error {
+	o, err := c.Conduct(ctx, s)
+	if err != nil {
+		return err
+	}
+	return finish(o.Exit, a.presentOutcome(flags, o))
+}
+
+func (a *app) presentOutcome(flags *outputs, o campaign.Outcome) error {
+	if o.Run != nil {
+		return a.present(flags, o.Run)
+	}
+	return errors.Join(o.Problem, heard(o.Write(a.out, flags.format.value)))
+}

@@ -1,0 +1,76 @@
+// Package findmax is the strategy that finds the highest rate at which a scenario's claims are met.
+package findmax
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Search doubles the rate until a claim is missed, and then bisects. All runs have the same seed.
+type Search struct {
+	scenario *scenarios.Scenario
+	knee     knee
+	broken   *reports.Summary // a run that went wrong, whatever its rate; it ends the search
+}
+
+// New returns a search that starts at the scenario's rate.
+func New(s *scenarios.Scenario) (*Search, error) {
+	if s.Load.Rate == 0 {
+		return nil, errors.New("--find-max needs a --rate above 0 to start from")
+	}
+	if len(s.Load.Stages) > 0 {
+		return nil, errors.New("--find-max can't be combined with load.stages, which change the rate")
+	}
+	return &Search{scenario: s, knee: knee{Schema: "whitewater/knee/1"}}, nil
+}
+
+// Next implements campaign.Strategy.
+func (f *Search) Next() (campaign.Job, bool) {
+	if f.broken != nil || f.knee.done() {
+		return campaign.Job{}, false
+	}
+	s := campaign.Nth(f.scenario, 0)
+	if len(f.knee.Steps) > 0 {
+		s.Load.Rate = units.Rate(f.knee.next())
+	}
+	// A rate that is not held is not met, whatever else is claimed.
+	held := scenarios.Claim{Expr: fmt.Sprintf("all.rate >= %g/s", float64(s.Load.Rate)*.95)}
+	s.Claims = append(slices.Clip(s.Claims), held)
+	return campaign.Job{Scenario: s}, true
+}
+
+// Record implements campaign.Strategy.
+func (f *Search) Record(r campaign.Result) error {
+	if r.Err != nil {
+		return r.Err
+	}
+	switch r.Exit() {
+	case reports.ExitViolation, reports.ExitEnvironment, reports.ExitInternal:
+		f.broken = r.Summary
+	default:
+		f.knee.add(float64(r.Scenario.Load.Rate), r.Summary)
+	}
+	return nil
+}
+
+// Conclude implements campaign.Strategy.
+func (f *Search) Conclude(signal int) (campaign.Outcome, error) {
+	k := &f.knee
+	switch {
+	case f.broken != nil:
+		return campaign.Outcome{Exit: f.broken.Exit, Run: f.broken}, nil
+	case signal != 0:
+		k.ExitCode = signal
+	case k.unclear():
+		k.ExitCode = reports.ExitUnknown
+	case k.Met == 0:
+		k.ExitCode = reports.ExitClaim
+	}
+	return campaign.Outcome{Exit: k.ExitCode, Table: k.table(), Text: k.text(), Document: k}, nil
+}

@@ -1,0 +1,175 @@
+package series
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/output"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/ci"
+	"github.com/whitewater-kv/whitewater/reports/html"
+	"github.com/whitewater-kv/whitewater/reports/metrics"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// Export writes one file for the whole series, in a format of reports.Formats that can hold several runs. Links in it lead from
+// the given folder to the runs.
+func (s *Series) Export(w io.Writer, format, folder string) error {
+	switch {
+	case format == "junit":
+		return ci.WriteJUnit(w, s.withMissing()...)
+	case format == "metrics":
+		return metrics.WriteSeries(w, s.withMissing()...)
+	case format == "bench":
+		return ci.WriteBench(w, s.Runs()...)
+	case format == "json":
+		return output.JSON(w, s.document())
+	case format == "markdown":
+		_, err := io.WriteString(w, s.markdown())
+		return err
+	case format == "html" && s.Page != nil:
+		return html.WriteMatrix(w, s.Page.content(s), folder)
+	}
+	return ErrOneRunOnly
+}
+
+// ErrOneRunOnly is the error of a format that can't hold a series.
+var ErrOneRunOnly = errors.New("not available for several runs; each run has its own report in its folder")
+
+// withMissing returns the runs for reports that must not lose one: what was not carried out is there with the reason.
+func (s *Series) withMissing() (all []*summary.Summary) {
+	missing := func(name, environment string) *summary.Summary {
+		scenario, variant := splitName(name)
+		sum := reports.Summarise(&history.History{Meta: history.Meta{Scenario: scenario}}, nil, reports.Options{Environment: environment})
+		sum.Variant = variant
+		return sum
+	}
+	for _, r := range s.results {
+		if r.Summary == nil {
+			all = append(all, missing(r.Name, r.Reason()))
+			continue
+		}
+		_, r.Summary.Variant = splitName(r.Name)
+		all = append(all, r.Summary)
+	}
+	for _, name := range s.left() {
+		sum := missing(name, "")
+		sum.Reason = "not started: the budget ran out, or the command was interrupted"
+		all = append(all, sum)
+	}
+	return all
+}
+
+// splitName splits "calm target.nodes=3 seed=1" into the scenario and what is particular to the run.
+func splitName(name string) (scenario, variant string) {
+	scenario, variant, _ = strings.Cut(name, " ")
+	return scenario, strings.ReplaceAll(variant, " ", ",")
+}
+
+// Runs returns the runs that were carried out.
+func (s *Series) Runs() (all []*summary.Summary) {
+	for _, r := range s.results {
+		if r.Summary != nil {
+			all = append(all, r.Summary)
+		}
+	}
+	return all
+}
+
+// document is a series for programs.
+type document struct {
+	Schema   string   `json:"schema"`
+	What     string   `json:"what"`
+	Verdict  string   `json:"verdict"`
+	ExitCode int      `json:"exit_code"`
+	Runs     []line   `json:"runs"`
+	Left     []string `json:"left,omitempty"`  // not begun
+	Index    string   `json:"index,omitempty"` // the page that shows all
+	Warning  string   `json:"warning,omitempty"`
+}
+
+type line struct {
+	Name     string            `json:"name"`
+	Verdict  string            `json:"verdict"`
+	ExitCode int               `json:"exit_code"`
+	Reason   string            `json:"reason"`
+	Seconds  float64           `json:"seconds"`
+	Report   string            `json:"report,omitempty"`
+	Run      *summary.Document `json:"run,omitempty"`
+}
+
+func (s *Series) document() document {
+	doc := document{
+		Schema: "whitewater/series/1", What: s.What, Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit(),
+		Left: s.left(), Runs: []line{}, Warning: s.warning(),
+	}
+	for _, r := range s.results {
+		l := line{
+			Name: r.Name, Verdict: strings.ToLower(reports.Word(r.Exit())), ExitCode: r.Exit(), Reason: r.Reason(), Seconds: r.Took.Seconds(),
+		}
+		if r.Summary != nil {
+			d := r.Summary.Document()
+			l.Run, l.Report = &d, r.Summary.Report
+		}
+		doc.Runs = append(doc.Runs, l)
+	}
+	if s.Page != nil {
+		doc.Index = s.Page.Path
+	}
+	return doc
+}
+
+func (s *Series) table() (rows [][]string) {
+	for _, r := range s.results {
+		rows = append(rows, []string{campaign.Mark(r.Exit()), r.Name, reports.Word(r.Exit()), r.Took.Round(time.Second).String(), r.Reason()})
+	}
+	for _, name := range s.left() {
+		rows = append(rows, []string{"?", name, "NOT BEGUN"})
+	}
+	return rows
+}
+
+func (s *Series) text() string {
+	text := fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
+	if s.warning() != "" {
+		text += "warning  " + s.warning() + "\n"
+	}
+	if s.Page != nil && s.Page.Path != "" {
+		text += "index  " + s.Page.Path + "\n"
+	}
+	return text
+}
+
+func (s *Series) tally() string {
+	return fmt.Sprintf("%d of %d passed, exit %d", s.passed(), len(s.results)+len(s.left()), s.exit())
+}
+
+func (s *Series) warning() string { return notAgain(s.Replays, s.results...) }
+
+// markdown returns the series as a table, cut where a step summary would end.
+func (s *Series) markdown() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "### %s %s\n\n%s\n\n| | run | verdict | reason |\n|---|---|---|---|\n", campaign.Mark(s.exit()), s.What, s.tally())
+	for i, r := range s.results {
+		name, reason := escape.Markdown(r.Name), escape.Markdown(summary.Clip(r.Reason(), 300))
+		row := fmt.Sprintf("| %s | %s | %s | %s |\n", campaign.Mark(r.Exit()), name, reports.Word(r.Exit()), reason)
+		if b.Len()+len(row) > ci.MarkdownBytes-200 {
+			fmt.Fprintf(&b, "\n… and %d more\n", len(s.results)-i)
+			break
+		}
+		b.WriteString(row)
+	}
+	if len(s.left()) > 0 {
+		fmt.Fprintf(&b, "\nNot begun: %d\n", len(s.left()))
+	}
+	if s.warning() != "" {
+		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(s.warning()))
+	}
+	return b.String() + "\n"
+}
