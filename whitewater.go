@@ -17,7 +17,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -74,7 +76,7 @@ func Test(t *testing.T, c Config) *reports.Summary {
 		t.Fatalf("whitewater: %v", err)
 	}
 	sum, err := harness.Judge(context.WithoutCancel(t.Context()), recorded, r.Scenario, harness.KeepFailed, reports.Options{Program: "whitewater",
-		Reproduce: summary.Reproduce{Command: fmt.Sprintf("go test -run '^%s$'", t.Name())}})
+		Reproduce: reproduce(t.Name())})
 	if err != nil {
 		t.Fatalf("whitewater: %v", err)
 	}
@@ -88,6 +90,19 @@ func Test(t *testing.T, c Config) *reports.Summary {
 	}
 	t.Errorf("%s\n%s", sum.Verdict, &text)
 	return sum
+}
+
+// reproduce has the commands that run a test again.
+func reproduce(test string) summary.Reproduce {
+	parts := strings.Split(test, "/") // -run has a pattern for each level of subtests
+	for i, part := range parts {
+		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
+	}
+	once := "go test -run '" + strings.ReplaceAll(strings.Join(parts, "/"), "'", `'\''`) + "'"
+	return summary.Reproduce{
+		Command:  once,
+		Commands: summary.Commands{Replay: once, Several: once + " -count 5", UntilFail: once + " -count 10 -failfast"},
+	}
 }
 
 // prepare returns the run to carry out.

@@ -46,7 +46,7 @@ func checkActivity(_ context.Context, h *history.History, _ Limits) Result {
 		}
 	}
 	if total < enoughOps {
-		f.doubt("only %d operations succeeded, and %d are needed for the verdicts to mean something", total, enoughOps)
+		f.doubt("only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)
 	}
 	for kind := range history.Pause {
 		if n := all[kind]; n >= enoughOfKind && ok[kind] < min(enoughOfKind, n/10) {
@@ -177,3 +177,6 @@ func (f *findings) faults() {
 		}
 	}
 }
+
+// TooFewOperations ends the reason of a run that was too short.
+const TooFewOperations = "are needed for the verdicts to mean something"

@@ -56,6 +56,7 @@ func Judge(ctx context.Context, h *history.History, names []string, lim Limits) 
 	}
 	blameClient(results)
 	for i := range results {
+		stricter(h, &results[i])
 		untimed(h, &results[i])
 	}
 	return results
@@ -138,7 +139,7 @@ func judge(ctx context.Context, c Checker, h *history.History, lim Limits) Resul
 // judgeOnce runs a checker and reports whether the memory limit ended it before it had found a violation.
 func judgeOnce(ctx context.Context, c Checker, h *history.History, lim Limits) (res Result, full bool) {
 	began := time.Now()
-	ctx, cancel := context.WithTimeoutCause(ctx, lim.Timeout, fmt.Errorf("the limit of %v was reached", lim.Timeout))
+	ctx, cancel := verdict.WatchTime(ctx, lim.Timeout)
 	defer cancel()
 	ctx, stop := verdict.WatchMemory(ctx, lim.MemoryBytes)
 	defer stop()

@@ -46,12 +46,12 @@ func waits(ctx context.Context, _ *history.History, _ Limits) Result {
 func TestLimits(t *testing.T) {
 	lim := small
 	lim.Timeout = time.Millisecond
-	if res := judge(context.Background(), checker(waits), &history.History{}, lim); res.Why != "the limit of 1ms was reached" {
+	if res := judge(context.Background(), checker(waits), &history.History{}, lim); res.Why != "the time limit of 1ms was reached" {
 		t.Errorf("time: got %q", res.Why)
 	}
 	lim = small
 	lim.MemoryBytes = 1
-	if res := judge(context.Background(), checker(waits), &history.History{}, lim); !strings.HasPrefix(res.Why, "the limit of 0 MiB was reached (heap ") {
+	if res := judge(context.Background(), checker(waits), &history.History{}, lim); res.Why != "the memory limit of 1 was reached" || !res.Reached("the memory limit") {
 		t.Errorf("memory: got %q", res.Why)
 	}
 	ctx, cancel := context.WithCancel(context.Background())

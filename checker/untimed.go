@@ -12,7 +12,6 @@ var spans = regexp.MustCompile(`,? [\d.e+]+ (?:s|ms|µs) before `)
 // untimed takes the spans of time out of what was found in a history that has none: what its sentences say of the order
 // stays true.
 func untimed(h *history.History, r *Result) {
-	stricter(h, r)
 	if !h.Meta.Untimed {
 		return
 	}

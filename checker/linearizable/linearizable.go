@@ -123,5 +123,5 @@ func ShareOfTime(ctx context.Context, n int) (context.Context, context.CancelFun
 		return context.WithCancel(ctx)
 	}
 	part := 2 * time.Until(deadline) / time.Duration(n+1)
-	return context.WithTimeoutCause(ctx, part, fmt.Errorf("its share of the time, %v, was over", part.Round(time.Millisecond)))
+	return context.WithTimeoutCause(ctx, part, fmt.Errorf("its share of %s, %v, was over", verdict.TimeLimit, part.Round(time.Millisecond)))
 }

@@ -202,7 +202,7 @@ func (p *pass) details(out *certificate.Outcome) []string {
 // refuted makes the results of a stream in which answers are wrong. It reads the history once more for the operations that can show it.
 // What values show is a violation of linearizability, with a counterexample; everything is a violation of "revisions".
 func (p *pass) refuted(source Source, out *certificate.Outcome, result *verdict.Result, lim verdict.Limits) ([]verdict.Result, error) {
-	ctx, cancel := context.WithTimeoutCause(p.ctx, lim.Timeout, fmt.Errorf("the limit of %v was reached", lim.Timeout))
+	ctx, cancel := verdict.WatchTime(p.ctx, lim.Timeout)
 	defer cancel()
 	all, list := suspicions{}, []*component.Suspicion{}
 	revisions := verdict.Result{Checker: "revisions", Verdict: verdict.Fail, Ops: out.Ops, Why: verdict.FirstOf(out.Findings[0].String(), out.Total)}

@@ -7,10 +7,13 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
 // Limits bound what a check may spend. Reaching one is Unknown, and is said.
@@ -30,7 +33,24 @@ const (
 )
 
 // ErrMemory is the cause of a context that ended because of the memory limit.
-var ErrMemory = errors.New("the limit")
+var ErrMemory = errors.New(MemoryLimit)
+
+// The limits, as sentences name them.
+const (
+	TimeLimit   = "the time limit"
+	MemoryLimit = "the memory limit"
+)
+
+// Reached reports whether a result says that a limit kept the check from deciding something.
+func (r *Result) Reached(limit string) bool {
+	says := func(text string) bool { return strings.Contains(text, limit) }
+	return says(r.Why) || slices.ContainsFunc(r.Details, says)
+}
+
+// WatchTime returns a context that ends after the time limit.
+func WatchTime(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("%s of %s was reached", TimeLimit, units.FormatDuration(limit)))
+}
 
 // WatchMemory returns a context that ends when the process's heap exceeds the limit, garbage aside. Heap that was in use
 // before the check began counts too, because it is the machine's memory that runs out.
@@ -42,10 +62,10 @@ func WatchMemory(ctx context.Context, limitBytes uint64) (context.Context, func(
 		tick := time.NewTicker(50 * time.Millisecond)
 		defer tick.Stop()
 		for {
-			if used := HeapBytes(); used > limitBytes {
+			if HeapBytes() > limitBytes {
 				// If there is little garbage, the limit is nearly reached. Collecting again and again would only cost time.
 				if runtime.GC(); HeapBytes() > limitBytes-limitBytes/8 {
-					cancel(fmt.Errorf("%w of %d MiB was reached (heap %d MiB)", ErrMemory, limitBytes>>20, used>>20))
+					cancel(fmt.Errorf("%w of %v was reached", ErrMemory, units.Size(limitBytes)))
 					return
 				}
 			}

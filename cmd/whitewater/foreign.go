@@ -32,6 +32,8 @@ type foreignFlags struct {
 	cmd        *cobra.Command
 }
 
+var foreignFlagNames = []string{"failed-cas", "initial", "order"}
+
 func addForeignFlags(cmd *cobra.Command) *foreignFlags {
 	return &foreignFlags{
 		cmd: cmd,
@@ -64,7 +66,7 @@ func (f *foreignFlags) violates(h *history.History) bool {
 
 // unused says which of the flags were given for a history that doesn't need them.
 func (f *foreignFlags) unused() (notes []string) {
-	for _, name := range []string{"failed-cas", "initial", "order"} {
+	for _, name := range foreignFlagNames {
 		if f.cmd.Flags().Changed(name) {
 			notes = append(notes, "--"+name+" has no effect: it is only for histories in the forms of Jepsen, Elle, and Porcupine")
 		}
@@ -258,13 +260,14 @@ func rewritesInitial(h *history.History) (again bool) {
 	return again
 }
 
-// commandLine is what was typed, to be typed again.
-func (a *app) commandLine() string {
-	words := []string{invocation()}
-	for _, arg := range a.args {
-		words = append(words, quoted(arg))
+// given are the flags that were given, each with its value.
+func (f *foreignFlags) given() (flags []string) {
+	for _, name := range foreignFlagNames {
+		if flag := f.cmd.Flags().Lookup(name); flag.Changed {
+			flags = append(flags, "--"+name+" "+quoted(flag.Value.String()))
+		}
 	}
-	return strings.Join(words, " ")
+	return flags
 }
 
 // notes says what of another tool's history could not be taken over, a few lines of it.

@@ -75,7 +75,9 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 			if err := flags.apply(s); err != nil {
 				return nil, err
 			}
-			return a.checkForeign(ctx, h, s, allow)
+			commands := checkCommands(quoted(args[0]), scenarios.Default(), s)
+			commands.Check = append(commands.Check, foreign.given()...)
+			return a.checkForeign(ctx, h, s, allow, commands)
 		}
 	}
 	run, err := a.open(root, args)
@@ -94,8 +96,8 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 		large = false
 	}
 	if err == nil && large && !how.refused { // reading it reports the error
-		fmt.Fprintf(a.err, "whitewater: the history is too large for --checker-memory or the free memory (%d MiB uncompressed, limit %v): running only the linearizable check, as with --stream\n",
-			size>>20, s.Checker.Memory)
+		fmt.Fprintf(a.err, "whitewater: the history is too large for --checker-memory or the free memory (%.1f MB uncompressed, limit %v): running only the linearizable check, as with --stream\n",
+			float64(size)/1e6, s.Checker.Memory)
 		return a.checkStream(ctx, run, s, allow, how)
 	}
 	if how.powerCuts && s.Checker.PowerCuts {
@@ -118,13 +120,14 @@ func (a *app) checkStream(ctx context.Context, run *store.Run, s *scenarios.Scen
 	if store.Running(run.Path()) {
 		return nil, usagef("run %s is still being written", run.ID())
 	}
+	again := summary.Reproduce{Commands: readMachine(run).commands(run, s)}
 	if how.asked && !how.checks {
 		s.Checks = []string{"linearizable"}
 	}
 	if len(s.Checks) > 0 && !slices.Contains(s.Checks, "linearizable") {
 		return nil, usagef("--checks %s: a history that is read as a stream allows only linearizable", strings.Join(s.Checks, ","))
 	}
-	sum, err := harness.JudgeStream(ctx, run, s, reports.Options{Program: program(), Allow: allow})
+	sum, err := harness.JudgeStream(ctx, run, s, reports.Options{Program: program(), Allow: allow, Reproduce: again})
 	if errors.Is(err, store.ErrText) {
 		return nil, usage(err)
 	}
@@ -144,7 +147,8 @@ func unreadable(run *store.Run, err error) error {
 }
 
 // checkForeign judges a history that has no run.
-func (a *app) checkForeign(ctx context.Context, h *history.History, s *scenarios.Scenario, allow []string) (*reports.Summary, error) {
+func (a *app) checkForeign(ctx context.Context, h *history.History, s *scenarios.Scenario, allow []string,
+	commands summary.Commands) (*reports.Summary, error) {
 	stated, err := harness.ParseClaims(s.Claims)
 	if err != nil {
 		return nil, usage(err)
@@ -154,7 +158,7 @@ func (a *app) checkForeign(ctx context.Context, h *history.History, s *scenarios
 	}
 	results := checker.Judge(ctx, h, s.Checks, harness.LimitsOf(s))
 	return reports.Summarise(h, results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Claims: stated,
-		Reproduce: summary.Reproduce{Command: a.commandLine()}}), nil
+		Reproduce: summary.Reproduce{Command: a.commandLine(), Commands: commands}}), nil
 }
 
 // judgeAgain are the flags of judging that make sense when the run is over.
@@ -187,7 +191,7 @@ func storedScenario(run *store.Run) (*scenarios.Scenario, error) {
 func scenarioOf(run *store.Run, known scenarios.Names) (*scenarios.Scenario, error) {
 	text, err := run.Read(harness.ScenarioFile)
 	if err != nil { // by any other scenario it would be judged as what it is not
-		return nil, environment(fmt.Errorf("%w; to check only its history, run: whitewater check %s", err, quoted(run.File(store.HistoryFile))))
+		return nil, environment(fmt.Errorf("%w; to check only its history, run: %s check %s", err, invocation(), quoted(run.File(store.HistoryFile))))
 	}
 	s, err := scenarios.Parse(run.File(harness.ScenarioFile), text, known)
 	if err == nil {

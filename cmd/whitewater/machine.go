@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"path/filepath"
-	"regexp"
 	"runtime"
 	"strings"
 
@@ -70,46 +68,18 @@ func readMachine(run *store.Run) (m machineRecord) {
 
 // reproduce is what the reports say of doing a run again.
 func (m machineRecord) reproduce(run *store.Run, s *scenarios.Scenario, schedule string) summary.Reproduce {
+	commands := m.commands(run, s)
 	if run.Bare() {
-		return summary.Reproduce{}
-	}
-	root := filepath.Dir(filepath.Dir(run.Path()))
-	command := invocation() + " replay " + run.ID() + m.options() + generatorsOption(m.Generators) + storeOption(root)
-	if m.Elsewhere != "" {
-		command = invocation() + " bench " + quoted(run.File(harness.ScenarioFile)) + " " + m.Elsewhere + generatorsOption(m.Generators) + storeOption(root)
+		return summary.Reproduce{Commands: commands}
 	}
 	return summary.Reproduce{
-		Command: command, File: harness.ScenarioFile, Scenario: string(s.YAML()), Schedule: schedule,
+		Command: commands.Replay, Commands: commands, File: harness.ScenarioFile, Scenario: string(s.YAML()), Schedule: schedule,
 		Versions: []summary.Pair{
 			{Name: "whitewater", Value: strings.TrimSpace(m.Build.Whitewater + " " + m.Build.Commit)},
 			{Name: "porcupine", Value: m.Build.Porcupine}, {Name: "go", Value: m.Build.Go},
 		},
 		Env: m.System,
 	}
-}
-
-// invocation is how this program is called: after "go run" there is no whitewater on the PATH.
-func invocation() string {
-	if path, err := os.Executable(); err != nil || !builtByGoRun(path) {
-		return "whitewater"
-	}
-	return "go run github.com/whitewater-kv/whitewater/cmd/whitewater"
-}
-
-// cached is the folder of a program in Go's build cache, from where `go run` starts it the second time.
-var cached = regexp.MustCompile(`^[0-9a-f]{64}-d$`)
-
-func builtByGoRun(path string) bool {
-	folder := filepath.Dir(path)
-	return filepath.Base(folder) == "exe" && strings.Contains(folder, "go-build") || cached.MatchString(filepath.Base(folder))
-}
-
-// storeOption is the flag that leads to a store, with the space before it; "" for the one that is looked at anyway.
-func storeOption(root string) string {
-	if filepath.Clean(root) == defaultStore {
-		return ""
-	}
-	return " --store " + quoted(root)
 }
 
 // system is the machine in a few words.

@@ -28,7 +28,7 @@ var layers = map[string][]string{
 	"cluster/target":      {"cluster", "history", "internal/links"},
 	"workloads":           {"history", "internal/seed"},
 	"nemesis":             {"cluster", "history", "internal/seed", "internal/spelling"},
-	"checker":             {"checker", "history", "internal/escape"},
+	"checker":             {"checker", "history", "internal/escape", "internal/units"},
 	"reports":             {"reports", "checker", "history", "internal/seed", "internal/escape", "internal/spelling", "internal/units"},
 	"store":               {"history"},
 	"scenarios":           {"history", "internal", "cluster"},

@@ -23,7 +23,7 @@ const MarkdownBytes = 60 << 10
 // left out from the end, with a note.
 func WriteMarkdown(w io.Writer, s *summary.Summary) error {
 	_, err := io.WriteString(w, capped([]string{
-		head(s), checkTable(s), claimTable(s), counterexampleBlock(s), throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
+		head(s), NextStep(s.Next()), checkTable(s), claimTable(s), counterexampleBlock(s), throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
 	}))
 	return err
 }
@@ -69,6 +69,14 @@ func head(s *summary.Summary) string {
 	return title + "\n\n" + reason + "\n\n" + facts + "\n\n"
 }
 
+// NextStep is the next step in Markdown; "" if there is none.
+func NextStep(step *summary.Step) string {
+	if step == nil {
+		return ""
+	}
+	return "**Next:** this command " + escape.Markdown(step.Purpose) + ".\n\n```sh\n" + escape.Fenced(step.Command) + "\n```\n\n"
+}
+
 func checkTable(s *summary.Summary) string {
 	if len(s.Checks) == 0 {
 		return ""
@@ -97,6 +105,9 @@ func claimTable(s *summary.Summary) string {
 	return b.String() + "\n"
 }
 
+// counterexampleOps is the most operations that are shown of a counterexample.
+const counterexampleOps = 20
+
 func counterexampleBlock(s *summary.Summary) string {
 	if len(s.Counterexamples) == 0 {
 		return ""
@@ -108,12 +119,12 @@ func counterexampleBlock(s *summary.Summary) string {
 		fmt.Fprintf(&b, ", %s of %d", summary.Operations(len(c.Ops)), c.Of)
 	}
 	b.WriteString(":\n\n```text\n")
-	for i, op := range c.Ops {
-		if i == 20 {
-			fmt.Fprintf(&b, "… and %d more\n", len(c.Ops)-i)
-			break
-		}
+	shown := c.Shown(counterexampleOps)
+	for _, op := range shown {
 		b.WriteString(escape.Fenced(s.LineOf(c, op)) + "\n")
+	}
+	if more := len(c.Ops) - len(shown); more > 0 {
+		fmt.Fprintf(&b, "… and %d more\n", more)
 	}
 	for _, t := range c.Tables {
 		b.WriteString(strings.ReplaceAll(summary.TableText(t), "```", "'''"))

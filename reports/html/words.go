@@ -37,6 +37,7 @@ var words = []struct{ Key, English, Chinese string }{
 	{"started", "started", "开始于"},
 	{"beside", "beside the faults", "故障之外"},
 	{"settings", "random settings", "随机设置"},
+	{"next", "Next", "下一步"},
 	{"copy", "Copy", "复制"},
 	{"pass", "pass", "通过"},
 	{"fail", "fail", "失败"},

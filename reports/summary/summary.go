@@ -113,6 +113,7 @@ type Gauge struct {
 // Reproduce is what it takes to do it again.
 type Reproduce struct {
 	Command  string // "whitewater replay 20261122T061500Z-7f3a"
+	Commands Commands
 	File     string // the scenario's
 	Scenario string // the resolved scenario, YAML
 	Schedule string // the faults, a line each

@@ -47,6 +47,7 @@ type Document struct {
 	Env      map[string]string     `json:"env"`
 	Files    []File                `json:"files"`
 	Repro    string                `json:"repro"`
+	Next     *Step                 `json:"next,omitempty"`    // what to do now; missing after a pass
 	Omitted  []string              `json:"omitted,omitempty"` // what was left out to keep the file small
 }
 
@@ -155,7 +156,7 @@ func (s *Summary) Document() Document {
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
-		Files: s.Files, Repro: s.Reproduce.Command, Env: map[string]string{},
+		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes)},
 	}
 	for _, r := range s.Checks {

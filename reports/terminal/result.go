@@ -376,12 +376,39 @@ func (b *block) warnings() {
 
 func (b *block) end() {
 	b.line("")
+	b.row("exit code", "%s", b.style.paint(fmt.Sprint(b.s.Exit), bold))
 	if b.s.Report != "" {
-		b.row("report", "%s", b.s.Report)
+		b.whole("report", b.s.Report)
 	}
 	if b.s.Kept > 0 {
 		b.row("kept", "%s", escape.Terminal(fmt.Sprintf("%.0f MB of members' data, in %s", max(1, float64(b.s.Kept)/1e6), filepath.Join(filepath.Dir(b.s.Report), "nodes"))))
 	}
-	again := b.s.Reproduce.Command
-	b.row("repeat", "%s  %s", pad(again, 48), b.style.paint(fmt.Sprintf("exit %d", b.s.Exit), bold))
+	next := b.s.Next()
+	if again := b.s.Reproduce.Command; again != "" && (next == nil || next.Command != again) {
+		b.whole("repeat", again)
+	}
+	b.next(next)
+}
+
+// WriteNext writes the next step as the end of a run's result has it, if there is one.
+func WriteNext(w io.Writer, next *summary.Step, style Style) error {
+	b := &block{style: style}
+	b.next(next)
+	_, err := io.WriteString(w, b.text.String())
+	return err
+}
+
+func (b *block) next(step *summary.Step) {
+	if step != nil {
+		b.whole("next", step.Command, bold)
+		b.row("", "%s", b.style.paint(step.Purpose, dim))
+	}
+}
+
+// whole writes a labelled line that is never broken, so that its text can be pasted.
+func (b *block) whole(label, text string, codes ...string) {
+	if text = escape.Terminal(text); len(codes) > 0 {
+		text = b.style.paint(text, codes...)
+	}
+	fmt.Fprintf(&b.text, "  %s %s\n", b.style.paint(pad(label, 9), dim), text)
 }

@@ -5,11 +5,10 @@
   document.documentElement.classList.add("js");
   if (window.self !== window.top) document.documentElement.classList.add("framed"); // serve has a bar of its own around it
 
-  const copy = $("copy");
-  if (copy && navigator.clipboard) {
+  if (navigator.clipboard) for (const copy of document.querySelectorAll(".copy")) {
     copy.hidden = false;
     copy.onclick = async () => {
-      await navigator.clipboard.writeText($("again").textContent);
+      await navigator.clipboard.writeText(copy.previousElementSibling.textContent);
       copy.firstElementChild.textContent = language.word("Copied");
     };
   }

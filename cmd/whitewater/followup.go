@@ -1,0 +1,169 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// commands are those that may follow a run that was judged by a scenario.
+func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.Commands {
+	own, err := storedScenario(run)
+	if err != nil {
+		own = s
+	}
+	if run.Bare() {
+		return checkCommands(quoted(run.Path()), own, s)
+	}
+	program, where := invocation(), storeOption(filepath.Dir(filepath.Dir(run.Path())))
+	file := quoted(run.File(harness.ScenarioFile))
+	options := m.options() + generatorsOption(m.Generators) + where
+	c := checkCommands(run.ID()+where, own, s)
+	c.Replay, c.Longer = program+" replay "+run.ID()+options, program+" run "+file+options
+	if m.Elsewhere != "" {
+		options = " " + m.Elsewhere + generatorsOption(m.Generators) + where
+		c.Replay = program + " bench " + file + options
+		c.Longer = c.Replay
+	}
+	c.Several, c.UntilFail = c.Replay+" --repeat 5", c.Replay+" --repeat 10 --until-fail"
+	if options == where { // shrink runs only on this machine
+		c.Shrink = program + " shrink " + run.ID() + " --schedule" + where
+	}
+	if t := s.Target; options == where && t.Binary == "" && t.Etcd == "" && t.Client == "" && !scenarios.IsTargetFile(t.Name) {
+		c.Doctor = program + " doctor" + where
+	}
+	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate
+		c.Longer = ""
+	} else if slices.EqualFunc(own.Claims, s.Claims, sameClaim) {
+		c.FindMax = program + " bench " + file + options + " --find-max"
+	}
+	return c
+}
+
+func sameClaim(a, b scenarios.Claim) bool { return a.Expr == b.Expr }
+
+// checkCommands are those for a history, named by args. Its own scenario says how it is checked without flags, and s how it was checked.
+func checkCommands(args string, own, s *scenarios.Scenario) summary.Commands {
+	c := summary.Commands{Program: invocation(), Check: []string{invocation() + " check " + args}, Limits: harness.LimitsOf(s)}
+	had := judgeOptions(own)
+	if len(s.Claims) < len(own.Claims) || !slices.EqualFunc(own.Claims, s.Claims[:len(own.Claims)], sameClaim) {
+		c.Check = append(c.Check, "--no-claims")
+		had = slices.DeleteFunc(had, func(flag string) bool { return strings.HasPrefix(flag, "--claim ") })
+	}
+	for _, flag := range judgeOptions(s) {
+		if !slices.Contains(had, flag) {
+			c.Check = append(c.Check, flag)
+		}
+	}
+	return c
+}
+
+// judgeOptions are the flags that say how a scenario's history is checked.
+func judgeOptions(s *scenarios.Scenario) []string {
+	flags := []string{
+		"--expect " + quoted(s.Expect),
+		"--checker-timeout " + units.FormatDuration(s.Checker.Timeout),
+		"--checker-memory " + s.Checker.Memory.String(),
+		fmt.Sprint("--evidence=", s.Checker.Evidence),
+		fmt.Sprint("--strict=", s.Checker.Strict),
+		fmt.Sprint("--lifetimes=", s.Checker.Lifetimes),
+	}
+	if len(s.Checks) > 0 {
+		flags = append(flags, "--checks "+quoted(strings.Join(s.Checks, ",")))
+	}
+	for _, claim := range s.Claims {
+		flags = append(flags, "--claim "+quoted(claim.Expr))
+	}
+	return flags
+}
+
+// nextOfSeries is the step after several runs that ended with an exit code: that of the first run which ended so. It is nil after a pass.
+func (a *app) nextOfSeries(code int, runs []*reports.Summary) *summary.Step {
+	for _, sum := range runs {
+		if sum.Exit == code {
+			return sum.Next()
+		}
+	}
+	switch code {
+	case reports.ExitPass:
+		return nil
+	case reports.ExitUnknown: // every run passed, and some weren't begun
+		again := app{args: withoutFlag(a.args, "--budget")}
+		return &summary.Step{Command: again.commandLine(), Purpose: "carries out all runs, without a budget"}
+	}
+	return &summary.Step{Command: a.commandLine(), Purpose: "tries again, once the problem above is fixed"}
+}
+
+// withoutFlag removes a flag that takes a value from a command line.
+func withoutFlag(args []string, flag string) (rest []string) {
+	for i := 0; i < len(args); i++ {
+		if args[i] == flag {
+			i++
+		} else if !strings.HasPrefix(args[i], flag+"=") {
+			rest = append(rest, args[i])
+		}
+	}
+	return rest
+}
+
+// commandLine is what was typed, to be typed again.
+func (a *app) commandLine() string {
+	words := []string{invocation()}
+	for _, arg := range a.args {
+		words = append(words, quoted(arg))
+	}
+	return strings.Join(words, " ")
+}
+
+// invocation is how a shell finds this program again: after "go run" or "./whitewater", it isn't on the PATH.
+func invocation() string {
+	const name = "whitewater"
+	path, err := os.Executable()
+	switch {
+	case err != nil:
+		return name
+	case builtByGoRun(path):
+		return "go run github.com/whitewater-kv/whitewater/cmd/whitewater"
+	case isCommand(name, path):
+		return name
+	}
+	return quoted(os.Args[0])
+}
+
+// isCommand reports whether the PATH leads from a name to a file.
+func isCommand(name, file string) bool {
+	found, err := exec.LookPath(name)
+	if err != nil {
+		return false
+	}
+	a, err1 := os.Stat(found)
+	b, err2 := os.Stat(file)
+	return err1 == nil && err2 == nil && os.SameFile(a, b)
+}
+
+// cached is the folder of a program in Go's build cache, from where `go run` starts it the second time.
+var cached = regexp.MustCompile(`^[0-9a-f]{64}-d$`)
+
+func builtByGoRun(path string) bool {
+	folder := filepath.Dir(path)
+	return filepath.Base(folder) == "exe" && strings.Contains(folder, "go-build") || cached.MatchString(filepath.Base(folder))
+}
+
+// storeOption is the flag that leads to a store, with the space before it; "" for the one that is looked at anyway.
+func storeOption(root string) string {
+	if filepath.Clean(root) == defaultStore {
+		return ""
+	}
+	return " --store " + quoted(root)
+}

@@ -1,0 +1,150 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+)
+
+// Step is a command that can be pasted into a shell as it is, and what it is good for.
+type Step struct {
+	Command string `json:"command"`
+	Purpose string `json:"purpose"` // "finds the fewest faults that still cause the violation"
+}
+
+// Commands are the commands from which the next step is chosen. One that is empty isn't possible for this run.
+type Commands struct {
+	Program   string   // how the program is called: "whitewater"
+	Replay    string   // repeats the run once
+	Several   string   // repeats it a few times
+	UntilFail string   // repeats it until it doesn't pass
+	Shrink    string   // repeats it with fewer faults
+	Longer    string   // repeats it, and takes --duration
+	FindMax   string   // repeats it at other rates
+	Doctor    string   // examines the machine, if the store is the built-in one on this machine
+	Check     []string // checks the history again: the command, then each flag with its value
+	// Limits are those with which the history was checked.
+	Limits checker.Limits
+}
+
+// Next is the step that helps most after this result; nil after a pass.
+func (s *Summary) Next() *Step {
+	for _, step := range s.steps() {
+		if step.Command != "" {
+			return &step
+		}
+	}
+	return nil
+}
+
+// steps are those that would help, the best first, whether they are possible or not.
+func (s *Summary) steps() []Step {
+	c := s.Reproduce.Commands
+	report := Step{c.check("--html report.html"), "writes a report with the details of every check"}
+	switch s.Exit {
+	case ExitPass:
+		return nil
+	case ExitViolation:
+		again := Step{c.UntilFail, "tries to make the violation happen again; timing differs between runs"}
+		if len(s.Faults) > 1 {
+			return []Step{{c.Shrink, "finds the fewest faults that still cause the violation"}, again, report}
+		}
+		return []Step{again, report}
+	case ExitClaim:
+		again := Step{c.Several, "shows whether the claim is missed every time"}
+		if s.dependsOnRate() {
+			return []Step{{c.FindMax, "finds the highest rate at which all claims are met"}, again, report}
+		}
+		return []Step{again, report}
+	case ExitUnknown:
+		return append(s.deciding(), Step{c.Replay, "tries again, with the same requests and faults"}, report)
+	case ExitEnvironment:
+		return []Step{{c.Doctor, "shows what this machine lacks"}, {c.Replay, "tries again, once the problem above is fixed"}, report}
+	case ExitInternal:
+		return []Step{{c.program("version"), "prints the versions for a bug report: this is a bug of Whitewater, not of the store"}, report}
+	}
+	return []Step{{c.Replay, "repeats the run from its start"}, {c.check(), "checks the history again"}}
+}
+
+// dependsOnRate reports whether a lower rate may meet the claims: a latency was missed in an open loop without faults, and no claim asks
+// for a rate.
+func (s *Summary) dependsOnRate() bool {
+	slow := func(c claims.Judged) bool {
+		return c.Verdict == claims.Missed && c.Metric.PerOp && c.Unit == claims.Duration
+	}
+	rate := func(c claims.Judged) bool { return c.Unit == claims.Rate }
+	return s.Latency.Open && len(s.Faults) == 0 && slices.ContainsFunc(s.Claims, slow) && !slices.ContainsFunc(s.Claims, rate)
+}
+
+// deciding are the steps that may decide what is unknown, in the order in which the reason is chosen.
+func (s *Summary) deciding() (steps []Step) {
+	c := s.Reproduce.Commands
+	unknown := func(is func(*checker.Result) bool) bool {
+		return slices.ContainsFunc(s.Checks, func(r checker.Result) bool { return r.Verdict == checker.Unknown && is(&r) })
+	}
+	memory := "--checker-memory " + units.Size(max(2*c.Limits.MemoryBytes, checker.DefaultMemoryBytes)).String()
+	switch {
+	case s.cut != "":
+		return []Step{{c.Replay, "repeats the run from its start"}}
+	case s.Counted && unknown(func(*checker.Result) bool { return true }):
+		return []Step{{c.check("--stream=false", memory), "checks the whole history, with a higher memory limit"}}
+	case unknown(func(r *checker.Result) bool { return r.Reached(verdict.MemoryLimit) }):
+		return []Step{{c.check(memory), "checks the same history again, with a higher memory limit"}}
+	case unknown(func(r *checker.Result) bool { return r.Reached(verdict.TimeLimit) }):
+		limit := units.FormatDuration(max(5*c.Limits.Timeout, checker.DefaultTimeout))
+		return []Step{{c.check("--checker-timeout " + limit), "checks the same history again, with a higher time limit"}}
+	case s.Expect == "violation" && s.findings.Safety != checker.Fail:
+		return []Step{{c.Several, "tries several times; timing differs between runs"}}
+	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect }):
+		return []Step{{c.Replay, "tries the same faults again; on a busy machine, a fault may come too late or have no effect"}}
+	case unknown(func(r *checker.Result) bool { return strings.Contains(r.Why, checker.TooFewOperations) }):
+		return []Step{{c.lasting(max(5*s.Latency.Length, 10*time.Second)), "runs longer, so that there are enough operations"}}
+	case s.count(checker.Skipped) == len(s.Checks) && s.Meta.Incomplete == "":
+		return []Step{{c.program("list checks"), "shows what each check is about; choose with --checks"}}
+	case s.findings.Safety != checker.Pass:
+		return nil
+	case s.Untrusted() != "" || s.Busy() != "":
+		return []Step{{c.Replay, "measures again; stop other programs on this machine first"}}
+	}
+	var more time.Duration
+	for _, claim := range s.Claims {
+		if claim.Verdict == claims.Inconclusive && claim.Longer < time.Hour {
+			more = max(more, claim.Longer)
+		}
+	}
+	length := s.Latency.Length + max(more, s.Latency.Length)
+	return []Step{{c.lasting(length), "runs longer, so that there are enough samples to decide the claims"}}
+}
+
+// check is the command that checks the history again, with these flags in place of those with the same names.
+func (c Commands) check(flags ...string) string {
+	if len(c.Check) == 0 {
+		return ""
+	}
+	name := func(flag string) string { return flag[:cmp.Or(strings.IndexAny(flag, " =")+1, len(flag)+1)-1] }
+	kept := slices.DeleteFunc(slices.Clone(c.Check), func(old string) bool {
+		return slices.ContainsFunc(flags, func(flag string) bool { return name(flag) == name(old) })
+	})
+	return strings.Join(append(kept, flags...), " ")
+}
+
+// lasting is the command that repeats the run with a load of at least this length.
+func (c Commands) lasting(length time.Duration) string {
+	if c.Longer == "" {
+		return ""
+	}
+	return c.Longer + " --duration " + units.FormatDuration((length + time.Second - 1).Truncate(time.Second))
+}
+
+func (c Commands) program(args string) string {
+	if c.Program == "" {
+		return ""
+	}
+	return c.Program + " " + args
+}

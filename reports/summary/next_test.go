@@ -1,0 +1,76 @@
+package summary_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/html/chinese"
+	"github.com/whitewater-kv/whitewater/reports/internal/example"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// Each way of not passing has its own next step, and a history without a run has one too.
+func TestNext(t *testing.T) {
+	commands := summary.Commands{
+		Program: "ww", Replay: "replay", Several: "several", UntilFail: "until-fail", Shrink: "shrink", Longer: "run", FindMax: "find-max",
+		Doctor: "doctor", Check: []string{"check X", "--checker-timeout 2m", "--strict=true"},
+		Limits: checker.Limits{Timeout: 2 * time.Minute, MemoryBytes: 8 << 30},
+	}
+	calm, faulty := example.Run(example.Options{Seed: 1, Length: 10 * time.Second}), example.Run(example.Options{Seed: 1, Faults: true})
+	late := *faulty
+	late.Meta.Planned = len(late.Faults) + 1
+	unknown := func(why string) []checker.Result { return []checker.Result{{Checker: "linearizable", Why: why}} }
+	claim := func(text string) summary.Options {
+		c, err := claims.Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return summary.Options{Claims: []claims.Claim{c}}
+	}
+	untrusted := claim("read.p99 < 1s")
+	untrusted.Fidelity.GCPauseMax = time.Second
+	for _, test := range []struct {
+		h       *history.History
+		results []checker.Result
+		opts    summary.Options
+		want    string
+	}{
+		{calm, example.Passed(calm), summary.Options{}, ""},
+		{calm, example.Violated(calm), summary.Options{}, "until-fail"},
+		{faulty, example.Violated(faulty), summary.Options{}, "shrink"},
+		{calm, example.Passed(calm), claim("read.p50 < 1us"), "find-max"},
+		{calm, example.Passed(calm), claim("read.rate > 9000/s"), "several"},
+		{calm, example.Passed(calm), claim("read.p99.99 < 1s"), "run --duration"},
+		{calm, example.Passed(calm), untrusted, "replay"},
+		{calm, example.Passed(calm), summary.Options{Expect: "violation"}, "several"},
+		{calm, example.Undecided(calm), summary.Options{}, "check X --strict=true --checker-timeout 10m"},
+		{calm, unknown("the memory limit of 8GiB was reached"), summary.Options{}, "check X --checker-timeout 2m --strict=true --checker-memory 16GiB"},
+		{calm, unknown("something else"), summary.Options{}, "replay"},
+		{calm, []checker.Result{{Verdict: checker.Skipped}}, summary.Options{}, "ww list checks"},
+		{&late, example.Passed(faulty), summary.Options{}, "replay"},
+		{&history.History{}, nil, summary.Options{Environment: "no disk"}, "doctor"},
+		{calm, example.Passed(calm), summary.Options{Internal: "a bug"}, "ww version"},
+		{calm, example.Passed(calm), summary.Options{Signal: summary.ExitInterrupt}, "replay"},
+	} {
+		test.opts.Reproduce.Commands = commands
+		s := summary.Summarise(test.h, test.results, test.opts)
+		next := s.Next()
+		if (next == nil) != (test.want == "") || next != nil && !strings.HasPrefix(next.Command, test.want) {
+			t.Errorf("%s, %s: %+v, want %q", s.Verdict, s.Reason, next, test.want)
+		}
+		s.Reproduce.Commands = summary.Commands{Program: "ww", Check: []string{"check X"}}
+		for _, step := range []*summary.Step{next, s.Next()} {
+			if (step == nil) != (test.want == "") {
+				t.Errorf("%s, %s: a step is missing", s.Verdict, s.Reason)
+			} else if step != nil {
+				if _, ok := chinese.Translate(step.Purpose); !ok {
+					t.Errorf("no translation in chinese/next.txt: %q", step.Purpose)
+				}
+			}
+		}
+	}
+}
