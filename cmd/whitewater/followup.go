@@ -30,33 +30,35 @@ func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.C
 	file := quoted(run.File(harness.ScenarioFile))
 	options := m.options() + generatorsOption(m.Generators) + where
 	c := checkCommands(run.ID()+where, own, s)
-	c.Replay, c.Longer = program+" replay "+run.ID()+options, program+" run "+file+options
+	judged := strings.Join(append([]string{""}, c.Check[1:]...), " ") // replay takes none of these flags
+	c.Replay, c.Longer = program+" replay "+run.ID()+options, program+" run "+file+options+judged
 	if m.Elsewhere != "" {
 		options = " " + m.Elsewhere + generatorsOption(m.Generators) + where
-		c.Replay = program + " bench " + file + options
+		c.Replay = program + " bench " + file + options + judged
 		c.Longer = c.Replay
 	}
-	c.Several, c.UntilFail = c.Replay+" --repeat 5", c.Replay+" --repeat 10 --until-fail"
-	if options == where { // shrink runs only on this machine
+	repeated := c.Replay
+	if judged != "" {
+		repeated = c.Longer
+	}
+	c.Several, c.UntilFail = repeated+" --repeat 5", repeated+" --repeat 10 --until-fail"
+	if options == where && judged == "" { // shrink runs only on this machine, and checks as the scenario says
 		c.Shrink = program + " shrink " + run.ID() + " --schedule" + where
 	}
 	if t := s.Target; options == where && t.Binary == "" && t.Etcd == "" && t.Client == "" && !scenarios.IsTargetFile(t.Name) {
 		c.Doctor = program + " doctor" + where
 	}
+	c.FindMax = program + " bench " + file + options + judged + " --find-max"
 	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate
-		c.Longer = ""
-	} else if slices.EqualFunc(own.Claims, s.Claims, sameClaim) {
-		c.FindMax = program + " bench " + file + options + " --find-max"
+		c.Longer, c.FindMax = "", ""
 	}
 	return c
 }
 
-func sameClaim(a, b scenarios.Claim) bool { return a.Expr == b.Expr }
-
 // checkCommands are those for a history, named by args. Its own scenario says how it is checked without flags, and s how it was checked.
 func checkCommands(args string, own, s *scenarios.Scenario) summary.Commands {
 	c := summary.Commands{Program: invocation(), Check: []string{invocation() + " check " + args}, Limits: harness.LimitsOf(s)}
-	had := judgeOptions(own)
+	had, sameClaim := judgeOptions(own), func(a, b scenarios.Claim) bool { return a.Expr == b.Expr }
 	if len(s.Claims) < len(own.Claims) || !slices.EqualFunc(own.Claims, s.Claims[:len(own.Claims)], sameClaim) {
 		c.Check = append(c.Check, "--no-claims")
 		had = slices.DeleteFunc(had, func(flag string) bool { return strings.HasPrefix(flag, "--claim ") })
