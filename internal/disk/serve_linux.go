@@ -82,6 +82,7 @@ func (d *Disk) serve(process *net.UnixConn) error {
 	timeout := always
 	options := &fs.Options{EntryTimeout: &timeout, AttrTimeout: &timeout}
 	options.MaxWrite, options.Logger = requestBytes, slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
+	options.MountOptions.Logger = options.Logger // the server has its own, which would write to the terminal
 	// Otherwise, the kernel drops what it remembers of a file whenever the file's time has changed. A page that is being written is then read
 	// back from the disk as it was before, and stays wrong in mappings of the file: etcd no longer finds what it has just written.
 	options.ExplicitDataCacheControl = true
