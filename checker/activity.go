@@ -171,9 +171,9 @@ func (f *findings) faults() {
 		case fault.Error != "":
 			f.doubt("fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
 		case !fault.TookEffect:
-			f.doubt("fault %s on %v at %s took no effect", fault.Name, fault.Nodes, f.h.When(fault.Start))
+			f.doubt("fault %s on %v at %s took no effect", fault.Name, fault.Nodes, f.h.When(verdict.FaultBegin(*fault)))
 		case !slices.ContainsFunc(f.h.Ops, func(op history.Op) bool { return op.Call <= to && op.Return >= from }):
-			f.doubt("no operation was under way during fault %s on %v at %s", fault.Name, fault.Nodes, f.h.When(fault.Start))
+			f.doubt("no operation was under way during fault %s on %v at %s", fault.Name, fault.Nodes, f.h.When(verdict.FaultBegin(*fault)))
 		}
 	}
 }

@@ -40,11 +40,11 @@ func checkAvailability(_ context.Context, h *history.History, _ Limits) Result {
 	worst := time.Duration(0)
 	for i := range h.Faults {
 		fault := &h.Faults[i]
-		active := max(fault.Active, fault.Start)
+		active := verdict.FaultBegin(*fault)
 		gap, _ := longestGap(returns, fault.Start, verdict.FaultEnd(*fault), nil)
 		worst = max(worst, gap)
 		line := fmt.Sprintf("%s %v at %s: longest time without success %s, first success %s after it began",
-			fault.Name, fault.Nodes, h.When(fault.Start), certificate.Ago(gap), firstAfter(all, active))
+			fault.Name, fault.Nodes, h.When(active), certificate.Ago(gap), firstAfter(all, active))
 		if fault.Heal > 0 {
 			line += fmt.Sprintf(", %s after healing began", firstAfter(all, fault.Heal))
 		}

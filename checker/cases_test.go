@@ -39,6 +39,9 @@ func runCases(t *testing.T, name string, check checkFunc) {
 			result := check(context.Background(), parse(t, strings.Join(lines, "\n")), Limits{})
 			got = said(result)
 			for _, c := range result.Counterexample {
+				if _, builtIn := Find(name); builtIn && !hasTitle(name, c.Kind) {
+					t.Errorf("kind %q has no title in anomalies_list.go", c.Kind)
+				}
 				if len(c.Ops) == 0 && len(c.Tables) == 0 {
 					t.Errorf("%s is a bare sentence: %s", c.Name, c.Why)
 				}

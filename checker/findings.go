@@ -63,7 +63,7 @@ func (f *findings) fail(kind, why string, ops []history.Op, notes ...string) *Co
 	}
 	ops = verdict.InOrder(append([]history.Op(nil), ops...))
 	f.result.Counterexample = append(f.result.Counterexample, Counterexample{
-		Name: name, Why: kind + ": " + why, Ops: ops, Notes: notes, Context: verdict.Around(f.h, ops), Of: len(f.h.Ops),
+		Name: name, Kind: kind, Why: kind + ": " + why, Ops: ops, Notes: notes, Context: verdict.Around(f.h, ops), Of: len(f.h.Ops),
 	})
 	return &f.result.Counterexample[len(f.result.Counterexample)-1]
 }

@@ -93,7 +93,7 @@ func (f *findings) overlaps(grants []int) (allBare bool) {
 			switch {
 			case both <= 0:
 			case bare:
-				f.fail("two-holders", fmt.Sprintf("%s was granted to p%d by %s (op %d) and to p%d by %s (op %d), before p%d asked to release it",
+				f.fail("two-holders", fmt.Sprintf("%s was granted to client %d by %s (op %d) and to client %d by %s (op %d), before client %d asked to release it",
 					name, last.op.Process, f.h.When(last.from), last.op.ID, next.op.Process, f.h.When(next.from), next.op.ID, last.op.Process), []history.Op{*last.op, *next.op})
 			default:
 				if n++; both > longest {

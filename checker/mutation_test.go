@@ -32,6 +32,11 @@ func TestMutationsAreCaught(t *testing.T) {
 					if res.Verdict == Fail {
 						failed = append(failed, res.Checker)
 					}
+					for _, c := range res.Counterexample {
+						if !hasTitle(res.Checker, c.Kind) {
+							t.Errorf("seed %d: kind %q of %s has no title in anomalies_list.go", seed, c.Kind, res.Checker)
+						}
+					}
 					if res.Bug != "" {
 						t.Errorf("seed %d: %s: %s", seed, res.Checker, res.Bug)
 					}

@@ -114,16 +114,16 @@ func judgeWatchLogs(_ context.Context, f *findings, name string, ops []*history.
 	for i, value := range order {
 		write := writes[value]
 		if before, again := place[value]; again || write == nil {
-			why := fmt.Sprintf("process %d was shown %s, which was never written", longest, value)
+			why := fmt.Sprintf("client %d was shown %s, which was never written", longest, value)
 			if again {
-				why = fmt.Sprintf("process %d was shown %s at places %d and %d, and it was written once", longest, value, before, i)
+				why = fmt.Sprintf("client %d was shown %s at places %d and %d, and it was written once", longest, value, before, i)
 			}
 			f.fail("unexpected", why, []history.Op{*shown[longest]})
 			return
 		}
 		place[value] = i
 		if latest != nil && write.Result.Outcome == history.OK && write.Return < latest.Call {
-			f.fail("out-of-order", fmt.Sprintf("process %d was shown %s after %s, which was written later", longest, value, latest.Request.Value), []history.Op{*write, *latest, *shown[longest]})
+			f.fail("out-of-order", fmt.Sprintf("client %d was shown %s after %s, which was written later", longest, value, latest.Request.Value), []history.Op{*write, *latest, *shown[longest]})
 			return
 		}
 		if latest == nil || write.Call > latest.Call {
@@ -136,7 +136,7 @@ func judgeWatchLogs(_ context.Context, f *findings, name string, ops []*history.
 		for i, value := range logs[process] {
 			at, known := place[value]
 			if last >= 0 && (!known && last < len(order)-1 || known && at != last+1) {
-				f.fail("diverged", fmt.Sprintf("process %d was shown %s right after %s, and process %d was not", process, value, logs[process][i-1], longest),
+				f.fail("diverged", fmt.Sprintf("client %d was shown %s right after %s, and client %d was not", process, value, logs[process][i-1], longest),
 					[]history.Op{*shown[process], *shown[longest]})
 				return
 			}
@@ -161,7 +161,7 @@ func (f *findings) skipped(order []string, place map[string]int, writes map[stri
 	for _, value := range verdict.SortedKeys(writes) {
 		w := writes[value]
 		if _, ok := place[value]; !ok && w.Result.Outcome == history.OK && w.Return < last.Call && w.Call > verdict.Over(first) {
-			f.fail("skipped", fmt.Sprintf("process %d was shown %s and %s, but not %s, which was written between them", shown.Process, order[0], last.Request.Value, value),
+			f.fail("skipped", fmt.Sprintf("client %d was shown %s and %s, but not %s, which was written between them", shown.Process, order[0], last.Request.Value, value),
 				[]history.Op{*first, *w, *last, *shown})
 			return
 		}

@@ -113,7 +113,10 @@ func (f *revisions) realTime(op *history.Op, wrote bool) {
 		first := f.h.Ops[before.by]
 		ops, by = append(ops, first), fmt.Sprintf("%s had returned at revision %d", first.Name(), before.rev)
 	}
-	f.fail("went back", fmt.Sprintf("%s was answered at revision %d, but %s %s before it was called", op.Name(), rev, by, certificate.Ago(op.Call-before.at)), ops)
+	why := fmt.Sprintf("%s was answered at revision %d, but %s %s before it was called", op.Name(), rev, by, certificate.Ago(op.Call-before.at))
+	if c := f.fail("went back", why, ops); c != nil && op.Request.ReadOnly() {
+		c.Kind = "read went back"
+	}
 }
 
 // milestone is the first moment at which a revision, or a later one, was shown to a client.

@@ -55,46 +55,46 @@ func TestJudgeStream(t *testing.T) {
 		{"a store without revisions", "p1 n1 [1ms 2ms] put x 1 -> ok\n",
 			"linearizable: unknown: undecided: the answer to operation 0 carries no revision\n"},
 		{"a stale read", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] put x 2 -> ok rev=3\np2 n2 [5ms 6ms] get x -> 1 mod=2 rev=2\n",
-			`linearizable: fail: key x: op 2 (get of p2 at n2) saw 1, but op 1 (put of p1 at n1), which wrote 2, had returned 1 ms (revision 3 against 2) before it was called
+			`linearizable: fail: key x: op 2 (get by client 2 at n2) saw 1, but op 1 (put by client 1 at n1), which wrote 2, had returned 1 ms (revision 3 against 2) before it was called
   p1 n1 [1ms 2ms] put x 1 -> ok rev=2
   p1 n1 [3ms 4ms] put x 2 -> ok rev=3
   p2 n2 [5ms 6ms] get x -> 1 mod=2 rev=2
-revisions: fail: op 2 (get of p2 at n2) was answered at revision 2, but op 1 (put of p1 at n1) had returned at revision 3, 1 ms before it was called
+revisions: fail: op 2 (get by client 2 at n2) was answered at revision 2, but op 1 (put by client 1 at n1) had returned at revision 3, 1 ms before it was called
   p1 n1 [3ms 4ms] put x 2 -> ok rev=3
   p2 n2 [5ms 6ms] get x -> 1 mod=2 rev=2
 `},
 		{"a revision that lies beside a right value", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] put y 1 -> ok rev=3\np2 n2 [5ms 6ms] get x -> 1 mod=2 rev=2\n",
 			`linearizable: unknown: undecided: the revisions contradict 1 answer, but the values don't show a violation
-revisions: fail: op 2 (get of p2 at n2) was answered at revision 2, but op 1 (put of p1 at n1) had returned at revision 3, 1 ms before it was called
+revisions: fail: op 2 (get by client 2 at n2) was answered at revision 2, but op 1 (put by client 1 at n1) had returned at revision 3, 1 ms before it was called
   p1 n1 [3ms 4ms] put y 1 -> ok rev=3
   p2 n2 [5ms 6ms] get x -> 1 mod=2 rev=2
 `},
 		{"one revision for two writes", "p1 n1 [1ms 9ms] put x 1 -> ok rev=2\np2 n2 [1ms 9ms] put y 1 -> ok rev=2\n",
 			`linearizable: unknown: undecided: the revisions contradict 1 answer, but the values don't show a violation
-revisions: fail: op 1 (put of p2 at n2) has revision 2, which another write has
+revisions: fail: op 1 (put by client 2 at n2) has revision 2, which another write has
   p1 n1 [1ms 9ms] put x 1 -> ok rev=2
   p2 n2 [1ms 9ms] put y 1 -> ok rev=2
 `},
 		{"a range that misses a key", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] put y 1 -> ok rev=3\np2 n2 [5ms 6ms] range a z -> ok (x 1 mod=2) count=1 rev=3\n",
-			`linearizable: fail: key y: op 2 (range of p2 at n2) saw no value, but op 1 (put of p1 at n1), which wrote 1, had returned 1 ms before it was called
+			`linearizable: fail: key y: op 2 (range by client 2 at n2) saw no value, but op 1 (put by client 1 at n1), which wrote 1, had returned 1 ms before it was called
   p1 n1 [3ms 4ms] put y 1 -> ok rev=3
   p2 n2 [5ms 6ms] range a z -> ok (x 1 mod=2) count=1 rev=3
-revisions: fail: op 2 (range of p2 at n2) was answered at revision 3, but it counted 1 keys, and there were 2
+revisions: fail: op 2 (range by client 2 at n2) was answered at revision 3, but it counted 1 keys, and there were 2
   p2 n2 [5ms 6ms] range a z -> ok (x 1 mod=2) count=1 rev=3
 `},
 		{"a right range with a wrong revision in it", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] put y 1 -> ok rev=3\np2 n2 [5ms 6ms] range a z limit=1 -> ok (x 1 mod=3) count=2 more rev=3\n",
 			`linearizable: unknown: undecided: the revisions contradict 1 answer, but the values don't show a violation
-revisions: fail: op 2 (range of p2 at n2) was answered at revision 3, but x was "1" (create 0, mod 3, version 0), and should have been "1" (create 2, mod 2, version 1)
+revisions: fail: op 2 (range by client 2 at n2) was answered at revision 3, but x was "1" (create 0, mod 3, version 0), and should have been "1" (create 2, mod 2, version 1)
   p2 n2 [5ms 6ms] range a z limit=1 -> ok (x 1 mod=3) count=2 rev=3 more
 `},
 		{"a revision that was compacted, and is answered", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] put x 2 -> ok rev=3\np1 n1 [5ms 6ms] compact 3 -> ok rev=3\np2 n2 [7ms 8ms] get x rev=2 -> 1 mod=2 rev=3\n",
-			`linearizable: fail: op 3 (get of p2 at n2) was answered from revision 2, but op 2 (compact of p1 at n1) had compacted up to revision 3, 1 ms before it was called
+			`linearizable: fail: op 3 (get by client 2 at n2) was answered from revision 2, but op 2 (compact by client 1 at n1) had compacted up to revision 3, 1 ms before it was called
   p1 n1 [5ms 6ms] compact 3 -> ok rev=3
   p2 n2 [7ms 8ms] get x rev=2 -> 1 mod=2 rev=3
 `},
 		{"a past revision, read wrongly", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] put x 2 -> ok rev=3\np2 n2 [5ms 6ms] get x rev=2 -> 2 mod=3 rev=3\n",
 			`linearizable: unknown: undecided: the revisions contradict 1 answer, but the values don't show a violation
-revisions: fail: op 2 (get of p2 at n2) read revision 2, but x was "2" (create 0, mod 3, version 0), and should have been "1" (create 2, mod 2, version 1)
+revisions: fail: op 2 (get by client 2 at n2) read revision 2, but x was "2" (create 0, mod 3, version 0), and should have been "1" (create 2, mod 2, version 1)
   p2 n2 [5ms 6ms] get x rev=2 -> 2 mod=3 rev=3
 `},
 	} {

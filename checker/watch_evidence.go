@@ -58,9 +58,9 @@ func deliveries(h *history.History, key string, rev int64) func() Table {
 			}
 			switch {
 			case len(events) > 0:
-				t.Add(false, verdict.WatchName(w), w.Purpose, times[0], verdict.Text(strings.Join(events, "; ")))
+				t.Add(false, verdict.WatchName(w), purpose(w), times[0], verdict.Text(strings.Join(events, "; ")))
 			case due:
-				t.Add(true, verdict.WatchName(w), w.Purpose, "", "nothing")
+				t.Add(true, verdict.WatchName(w), purpose(w), "", "nothing")
 			}
 		}
 		return t.Near()
@@ -113,4 +113,17 @@ func eventText(ev *history.Event) string {
 		text += fmt.Sprintf(", replaced %s of revision %d", ev.Prev.Value, ev.Prev.Mod)
 	}
 	return text
+}
+
+// purpose says what a watch was opened for.
+func purpose(w *history.Watch) string {
+	switch w.Purpose {
+	case "observer":
+		return "all changes during the run"
+	case "replay":
+		return "all changes, after the run"
+	case "glimpse":
+		return "the oldest changes that are left"
+	}
+	return w.Purpose
 }

@@ -55,12 +55,12 @@ type Op struct {
 	Return  time.Duration // when the client had its answer or gave up waiting
 }
 
-// Name is how a sentence speaks of the operation: "op 24 (get of p0 at n1)".
+// Name is how a sentence speaks of the operation: "op 24 (get by client 0 at n1)".
 func (op *Op) Name() string {
 	if op.Node == "" {
-		return fmt.Sprintf("op %d (%s of p%d)", op.ID, op.Request.Kind, op.Process)
+		return fmt.Sprintf("op %d (%s by client %d)", op.ID, op.Request.Kind, op.Process)
 	}
-	return fmt.Sprintf("op %d (%s of p%d at %s)", op.ID, op.Request.Kind, op.Process, op.Node)
+	return fmt.Sprintf("op %d (%s by client %d at %s)", op.ID, op.Request.Kind, op.Process, op.Node)
 }
 
 // History is everything recorded in a run: what checkers judge and reports summarise.

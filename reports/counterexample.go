@@ -34,7 +34,7 @@ func renderCounterexamples(s *Summary) (out []Output, err error) {
 
 func explain(s *Summary, c summary.Counterexample) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# %s\n\nCheck: %s.", escape.Markdown(c.Why), c.Check)
+	fmt.Fprintf(&b, "# %s: %s\n\n%s\n\nCheck: %s.", c.Title, escape.Markdown(c.Seen), escape.Markdown(c.Why), c.Check)
 	if len(c.Ops) > 0 {
 		fmt.Fprintf(&b, " %s of %d.", summary.Operations(len(c.Ops)), c.Of)
 	}
@@ -50,6 +50,7 @@ func explain(s *Summary, c summary.Counterexample) string {
 		title, rows, _ := strings.Cut(summary.TableText(t), "\n")
 		fmt.Fprintf(&b, "%s\n\n```text\n%s```\n\n", escape.Markdown(title), rows)
 	}
+	fmt.Fprintf(&b, "**Why this is wrong:** %s\n\n", escape.Markdown(c.Rule))
 	for _, note := range c.Notes {
 		fmt.Fprintf(&b, "- %s\n", escape.Markdown(note))
 	}

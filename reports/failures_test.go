@@ -99,7 +99,7 @@ func everywhere(t *testing.T, title string, sum *summary.Summary) {
 	if err := ci.WriteJUnit(&junit, sum); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(notes.String(), "title=violation in failures::"+sum.Checks[0].Checker+": ") {
+	if !strings.Contains(notes.String(), "title=violation in failures::"+sum.Counterexamples[0].Title+" ("+sum.Checks[0].Checker+"): ") {
 		t.Errorf("%s: annotations: %s", title, notes.String())
 	}
 	page, found := reports.Find("html")

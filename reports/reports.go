@@ -70,7 +70,7 @@ var Formats = []Format{
 	one("hlog", "latency.hlog", "HdrHistogram interval log, second by second", func(w io.Writer, s *Summary) error {
 		return latency.WriteLog(w, s.Latency)
 	}),
-	{"hgrm", "read.hgrm", "HdrHistogram percentile distributions, a file for each operation, from due and from send time", renderCurves},
+	{"hgrm", "read.hgrm", "HdrHistogram percentile distributions, a file for each operation, from the planned start and from sending", renderCurves},
 	one("csv", "timeseries.csv", "the run second by second", func(w io.Writer, s *Summary) error { return latency.WriteCSV(w, s.Latency) }),
 	{"svg", "rate.svg", "throughput and latency over time, as pictures", renderPlots},
 	{"counterexample", "counterexample", "what breaks the property: operations, explanation, timeline", renderCounterexamples},

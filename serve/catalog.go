@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -14,21 +15,23 @@ import (
 
 // Run is a run in the list, for people and for programs.
 type Run struct {
-	Scenario string    `json:"scenario"`
-	ID       string    `json:"id"`
-	Path     string    `json:"path"`
-	URL      string    `json:"url"`
-	Time     time.Time `json:"time"`
-	State    string    `json:"state"`   // "running", "finished", "unfinished"
-	Verdict  string    `json:"verdict"` // as in verdict.json; "" if it was not judged
-	ExitCode int       `json:"exit_code"`
-	Reason   string    `json:"reason,omitempty"`
-	Seed     uint64    `json:"seed,omitempty"`
-	Target   string    `json:"target,omitempty"` // "etcd 3.7.3 × 5"
-	Seconds  float64   `json:"seconds,omitempty"`
-	Ops      int64     `json:"ops,omitempty"`
-	Faults   int       `json:"faults"`
-	Bytes    int64     `json:"bytes"`
+	Scenario   string    `json:"scenario"`
+	ID         string    `json:"id"`
+	Path       string    `json:"path"`
+	URL        string    `json:"url"`
+	Time       time.Time `json:"time"`
+	State      string    `json:"state"`   // "running", "finished", "unfinished"
+	Verdict    string    `json:"verdict"` // as in verdict.json; "" if it was not judged
+	ExitCode   int       `json:"exit_code"`
+	Title      string    `json:"title,omitempty"` // of the violation
+	Reason     string    `json:"reason,omitempty"`
+	Seed       uint64    `json:"seed,omitempty"`
+	Target     string    `json:"target,omitempty"` // "etcd 3.7.3 × 5"
+	Seconds    float64   `json:"seconds,omitempty"`
+	Ops        int64     `json:"ops,omitempty"`
+	Throughput float64   `json:"throughput,omitempty"`
+	Faults     int       `json:"faults"`
+	Bytes      int64     `json:"bytes"`
 }
 
 // Words is the verdict as people read it, also where there is none.
@@ -94,7 +97,7 @@ func newCatalog(root string) *catalog {
 
 // list is every run, the newest first.
 func (c *catalog) list() ([]Run, error) {
-	entries, err := store.List(c.root)
+	entries, err := runsIn(c.root)
 	if err != nil {
 		return nil, err
 	}
@@ -108,6 +111,14 @@ func (c *catalog) list() ([]Run, error) {
 	}
 	c.read = kept // runs that were pruned are forgotten
 	return runs, nil
+}
+
+// runsIn lists the runs of a store. The folder of a cluster from "whitewater cluster up" is among them, but is not a run.
+func runsIn(root string) ([]store.Entry, error) {
+	entries, err := store.List(root)
+	return slices.DeleteFunc(entries, func(e store.Entry) bool {
+		return e.Scenario == "cluster" && e.Verdict == "" && stampOf(e.Path, "scenario.yaml") == stamp{}
+	}), err
 }
 
 // find is the run in a folder.
@@ -169,7 +180,7 @@ func newRun(e store.Entry, got details) Run {
 	d := got.document
 	r := Run{
 		Scenario: e.Scenario, ID: e.ID, Path: e.Path, URL: address(e.Scenario, e.ID), Time: e.Time, State: "finished", Verdict: e.Verdict,
-		ExitCode: e.ExitCode, Reason: d.Reason, Seed: d.Seed, Seconds: d.Seconds, Faults: len(d.Faults), Bytes: got.bytes,
+		ExitCode: e.ExitCode, Title: d.Title, Reason: d.Reason, Seed: d.Seed, Seconds: d.Seconds, Faults: len(d.Faults), Bytes: got.bytes,
 	}
 	if e.Schema != "" && e.Schema != summary.VerdictSchema {
 		r.Verdict, r.ExitCode, r.Reason = "", 0, "its verdict was written by another version of whitewater ("+e.Schema+")"
@@ -186,5 +197,6 @@ func newRun(e store.Entry, got details) Run {
 	for _, op := range d.Ops {
 		r.Ops += op.OK + op.Fail + op.Info
 	}
+	r.Throughput = d.Fidelity.Achieved // runs of earlier versions have it too
 	return r
 }

@@ -120,6 +120,7 @@ func (s *site) view(w http.ResponseWriter, r *http.Request) error {
 	body := map[string]any{"Name": name, "Raw": address(f.scenario, f.id, "raw", name), "Bytes": info.Size(), "Rest": info.Size() - int64(len(data))}
 	if plain(data) {
 		body["Text"] = strings.ToValidUTF8(string(data), "\uFFFD")
+		body["Markdown"] = path.Ext(name) == ".md"
 	} else {
 		body["Binary"] = true
 	}

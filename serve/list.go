@@ -26,7 +26,7 @@ func (f filter) match(r Run) bool {
 	if f.Scenario != "" && f.Scenario != r.Scenario || f.Verdict != "" && f.Verdict != r.Words() {
 		return false
 	}
-	text := strings.ToLower(strings.Join([]string{r.ID, r.Scenario, r.Reason, r.Target, r.Words(), strconv.FormatUint(r.Seed, 10)}, "\n"))
+	text := strings.ToLower(strings.Join([]string{r.ID, r.Scenario, r.Title, r.Reason, r.Target, r.Words(), strconv.FormatUint(r.Seed, 10)}, "\n"))
 	for _, word := range strings.Fields(strings.ToLower(f.Text)) {
 		if !strings.Contains(text, word) {
 			return false

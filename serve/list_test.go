@@ -30,6 +30,7 @@ func TestList(t *testing.T) {
 	s.judged("calm", "2026-11-22T06:15:00Z", "PASS", 0)
 	s.judged("register-chaos", "2026-11-22T06:16:00Z", "VIOLATION", 1)
 	s.begin("register-chaos", "2026-11-22T06:17:00Z")
+	s.begin("cluster", "2026-11-22T06:18:00Z") // from "cluster up"
 	lost := s.begin("calm", "2026-11-22T06:14:00Z")
 	if err := lost.Finish(); err != nil { // recorded, and never judged
 		t.Fatal(err)

@@ -196,7 +196,7 @@ func (s *site) currentJSON(w http.ResponseWriter, _ *http.Request) error {
 
 // under are the addresses of runs under way.
 func (s *site) under() ([]underWay, error) {
-	entries, err := store.List(s.root)
+	entries, err := runsIn(s.root)
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/html"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 //go:embed assets
@@ -28,7 +29,8 @@ var pageNames = []string{"list", "run", "files", "view", "live", "compare", "pro
 func parsePages() (*pages, error) {
 	p := &pages{map[string]*template.Template{}}
 	for _, name := range pageNames {
-		t, err := template.New(name).Funcs(html.Texts).Funcs(template.FuncMap{"bytes": bytesText, "count": claims.Thousands, "seconds": secondsText, "utc": utc}).
+		t, err := template.New(name).Funcs(html.Texts).Funcs(template.FuncMap{"bytes": bytesText, "count": claims.Thousands, "seconds": secondsText, "utc": utc,
+			"rate": summary.PerSecond, "markdown": markdown}).
 			ParseFS(assets, "assets/frame.gohtml", "assets/"+name+".gohtml")
 		if err != nil {
 			return nil, fmt.Errorf("parse page %s: %w", name, err)

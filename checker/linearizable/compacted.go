@@ -138,7 +138,7 @@ func (c *compacting) late(op *history.Op, oldest int64) {
 }
 
 func (c *compacting) find(why string, ops ...*history.Op) {
-	found := verdict.Counterexample{Name: compactionName, Why: why}
+	found := verdict.Counterexample{Name: compactionName, Kind: "compaction", Why: why}
 	for _, op := range ops {
 		found.Ops = append(found.Ops, *op)
 	}

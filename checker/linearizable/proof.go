@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
@@ -111,7 +112,11 @@ func stale(ctx context.Context, h *history.History, s *component.Suspicion) (*ve
 		return nil, nil
 	}
 	// Three operations are confirmed in no time, even after a limit was reached.
-	return proven(context.WithoutCancel(ctx), &history.History{Meta: h.Meta, Faults: h.Faults, Statuses: h.Statuses, Ops: ops}, p, why)
+	c, err := proven(context.WithoutCancel(ctx), &history.History{Meta: h.Meta, Faults: h.Faults, Statuses: h.Statuses, Ops: ops}, p, why)
+	if c != nil {
+		c.Kind = s.Kind()
+	}
+	return c, err
 }
 
 // inStore is what the model's own store says beside a value.
@@ -123,7 +128,7 @@ func proven(ctx context.Context, h *history.History, few *component.Part, why st
 	if why == "" {
 		why = stuckAt(ctx, h, few)
 	}
-	c := &verdict.Counterexample{Name: few.Keys[0], Why: keysWord(few.Keys) + ": " + why}
+	c := &verdict.Counterexample{Name: few.Keys[0], Kind: "no-order", Why: keysWord(few.Keys) + ": " + why}
 	switch err := component.Confirm(ctx, few); {
 	case errors.Is(err, component.ErrUnconfirmed):
 		c.Notes = []string{"found by one search; Porcupine reached its limit before it could confirm it"}
@@ -174,7 +179,7 @@ const pictureTime = 2 * time.Second
 func picture(ctx context.Context, h *history.History, p *component.Part) map[string][]byte {
 	ctx, cancel := context.WithTimeout(ctx, pictureTime)
 	defer cancel()
-	page := component.Picture(ctx, p, func(id int) string { return h.Ops[id].String() })
+	page := component.Picture(ctx, p, func(id int) string { return "client " + strings.TrimPrefix(h.Ops[id].String(), "p") })
 	if page == nil {
 		return nil
 	}

@@ -253,7 +253,7 @@ func (p *pass) refuted(source Source, out *certificate.Outcome, result *verdict.
 
 // counterexample is a finding with its operations.
 func counterexample(f *certificate.Finding, of int) verdict.Counterexample {
-	c := verdict.Counterexample{Name: "store", Why: f.String(), Ops: verdict.InOrder(f.Ops()), Of: of}
+	c := verdict.Counterexample{Name: "store", Kind: string(f.Kind), Why: f.String(), Ops: verdict.InOrder(f.Ops()), Of: of}
 	keys := f.Keys
 	if f.Op != nil {
 		keys = append(slices.Clone(keys), shownKeys(f.Op)...)

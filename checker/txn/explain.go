@@ -90,7 +90,7 @@ func (c *check) because(s step, a, b string) (why, times string, witnesses []int
 	x, y := &c.h.Ops[s.from], &c.h.Ops[s.to]
 	switch s.kind {
 	case process:
-		return fmt.Sprintf("process %d ran %s before %s", x.Process, a, b), "", nil
+		return fmt.Sprintf("client %d ran %s before %s", x.Process, a, b), "", nil
 	case real:
 		return fmt.Sprintf("%s returned at %s, before %s was called at %s", a, c.h.When(x.Return), b, c.h.When(y.Call)), "", nil
 	case wr:

@@ -67,7 +67,7 @@ func faultLine(h *history.History, fault *history.Fault) string {
 	if fault.End > 0 {
 		end = "healed at " + h.When(fault.End)
 	}
-	return fmt.Sprintf("fault %s on %s from %s, %s", what, NodeList(fault.Nodes), h.When(fault.Start), end)
+	return fmt.Sprintf("fault %s on %s from %s, %s", what, NodeList(fault.Nodes), h.When(FaultBegin(*fault)), end)
 }
 
 // NodeList is members' names for a sentence.
@@ -84,6 +84,9 @@ func NodeList(nodes []history.NodeID) string {
 
 // Forever stands for a time that has not come.
 const Forever = time.Duration(1<<63 - 1)
+
+// FaultBegin is when the fault took effect, which is the time that readers see.
+func FaultBegin(fault history.Fault) time.Duration { return max(fault.Start, fault.Active) }
 
 // FaultEnd is when the fault's effect was over; forever if it was never healed.
 func FaultEnd(fault history.Fault) time.Duration {

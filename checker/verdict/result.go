@@ -65,9 +65,10 @@ const Lines = 50
 
 // Counterexample is a small set of records that cannot be as the property says.
 type Counterexample struct {
-	Name  string       `json:"name"` // names its folder: a key, an anomaly
-	Why   string       `json:"why"`  // one sentence
-	Ops   []history.Op `json:"ops"`  // shrunk; in order of Call
+	Name  string       `json:"name"`           // names its folder: a key, an anomaly
+	Kind  string       `json:"kind,omitempty"` // of the finding, among those of its check: "two-holders"
+	Why   string       `json:"why"`            // one sentence
+	Ops   []history.Op `json:"ops"`            // shrunk; in order of Call
 	Notes []string     `json:"notes"`
 	// Tables are evidence beside the operations.
 	Tables []Table `json:"tables,omitempty"`

@@ -309,6 +309,7 @@ func (v *overrideValue) apply(s *scenarios.Scenario, text string) error {
 
 // nemesis sets the kinds of random faults; none also leaves out the file's exact ones, so that a run is calm.
 func (v *overrideValue) nemesis(s *scenarios.Scenario, text string) error {
+	v.o.left = nil // what a target file left out of the faults that are replaced here doesn't matter
 	switch text {
 	case "none":
 		s.Faults.Random, s.Faults.At = nil, nil

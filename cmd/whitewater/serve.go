@@ -23,7 +23,7 @@ func serveCommand(a *app) *cobra.Command {
 	remote := cmd.Flags().Bool("remote", false, "allow other machines to connect; they can read all runs, with environment and logs")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := serve.Allowed(*addr, *remote); err != nil {
-			return usagef("--addr %s: %w (--remote allows it)", *addr, err)
+			return usagef("--addr: %w", err)
 		}
 		hosts := slices.Clone(*names)
 		if host, _, err := net.SplitHostPort(*addr); err == nil && host != "" {

@@ -36,7 +36,7 @@ func violations(s *summary.Summary) (lines []string) {
 	}
 	for _, r := range s.Checks {
 		if r.Verdict == checker.Fail {
-			lines = append(lines, annotation("title="+escape.Property(at("violation", s)), r.Checker+": "+r.Why))
+			lines = append(lines, annotation("title="+escape.Property(at("violation", s)), s.Titled(r)))
 		}
 	}
 	return lines

@@ -194,7 +194,7 @@ func counterexampleText(s *summary.Summary, check string) string {
 		if c.Check != check {
 			continue
 		}
-		text.WriteString(c.Why + "\n")
+		text.WriteString(c.Title + ": " + c.Seen + "\n" + c.Why + "\n")
 		for _, op := range c.Ops {
 			text.WriteString("  " + s.LineOf(c, op) + "\n")
 		}

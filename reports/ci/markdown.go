@@ -5,7 +5,6 @@ import (
 	"io"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/internal/escape"
@@ -23,7 +22,7 @@ const MarkdownBytes = 60 << 10
 // left out from the end, with a note.
 func WriteMarkdown(w io.Writer, s *summary.Summary) error {
 	_, err := io.WriteString(w, capped([]string{
-		head(s), NextStep(s.Next()), checkTable(s), claimTable(s), counterexampleBlock(s), throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
+		head(s), NextStep(s.Next()), counterexampleBlock(s), claimTable(s), checkTable(s), throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
 	}))
 	return err
 }
@@ -58,11 +57,14 @@ func head(s *summary.Summary) string {
 	if s.Meta.Scenario != "" {
 		title += ": " + escape.Markdown(s.Meta.Scenario)
 	}
-	facts := fmt.Sprintf("%s operations · %d faults · exit %d", claims.Thousands(int64(s.Total)), len(s.Faults), s.Exit)
+	facts := fmt.Sprintf("%s operations · %d faults · exit %d", claims.Thousands(int64(s.Operations())), len(s.Faults), s.Exit)
 	if s.Meta.Target != "" { // else the history of another tool, which doesn't name its cluster
 		facts = fmt.Sprintf("%s × %d · seed %d · %s", escape.Markdown(s.Meta.System()), len(s.Meta.Nodes), s.Meta.Seed, facts)
 	}
 	reason := escape.Markdown(s.Reason)
+	if c := s.Headline(); c != nil {
+		reason = "**" + c.Title + ":** " + escape.Markdown(c.Seen) + ".\n\n" + reason
+	}
 	for _, line := range s.Details {
 		reason += "\n> " + escape.Markdown(line) + "  "
 	}
@@ -77,18 +79,27 @@ func NextStep(step *summary.Step) string {
 	return "**Next:** this command " + escape.Markdown(step.Purpose) + ".\n\n```sh\n" + escape.Fenced(step.Command) + "\n```\n\n"
 }
 
+// checkTable has a row for each check that judged something, and one line for all others.
 func checkTable(s *summary.Summary) string {
-	if len(s.Checks) == 0 {
-		return ""
-	}
 	var b strings.Builder
-	b.WriteString("| check | result | what was found | operations | time |\n|---|---|---|--:|--:|\n")
-	words := map[checker.Verdict]string{checker.Pass: "✓ pass", checker.Fail: "✗ **fail**", checker.Unknown: "? unknown", checker.Skipped: "– skipped"}
+	words := map[checker.Verdict]string{checker.Pass: "✓ pass", checker.Fail: "✗ **fail**", checker.Unknown: "? unknown"}
 	for _, r := range s.Checks {
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", escape.Markdown(r.Checker), words[r.Verdict], escape.Markdown(summary.Clip(r.Why, 300)), claims.Thousands(int64(r.Ops)),
-			claims.ShowDuration(r.Took))
+		if r.Verdict == checker.Skipped {
+			continue
+		}
+		if b.Len() == 0 {
+			b.WriteString("| check | result | what was found | checked | time |\n|---|---|---|--:|--:|\n")
+		}
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", escape.Markdown(r.Checker), words[r.Verdict], escape.Markdown(summary.Clip(s.Found(r), 300)),
+			claims.Thousands(int64(r.Ops)), claims.ShowDuration(r.Took))
 	}
-	return b.String() + "\n"
+	if b.Len() > 0 {
+		b.WriteString("\n")
+	}
+	if skipped := s.Skipped(); len(skipped) > 0 {
+		b.WriteString("Nothing to check: " + escape.Markdown(strings.Join(skipped, ", ")) + ".\n\n")
+	}
+	return b.String()
 }
 
 func claimTable(s *summary.Summary) string {
@@ -132,7 +143,7 @@ func counterexampleBlock(s *summary.Summary) string {
 	for _, note := range append(c.Notes[:len(c.Notes):len(c.Notes)], c.Context...) {
 		b.WriteString(escape.Fenced(summary.Clip(note, 200)) + "\n")
 	}
-	return b.String() + s.Clock() + "\n```\n\n"
+	return b.String() + s.Clock() + "\n```\n\n**Why this is wrong:** " + escape.Markdown(c.Rule) + "\n\n"
 }
 
 func throughput(s *summary.Summary) string {
@@ -151,12 +162,7 @@ func throughput(s *summary.Summary) string {
 	if len(rates) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("`%s`\n\n%s.\n\n", terminal.Sparkline(rates), escape.Markdown(capital(s.Story)))
-}
-
-func capital(sentence string) string {
-	first, size := utf8.DecodeRuneInString(sentence)
-	return strings.ToUpper(string(first)) + sentence[size:]
+	return fmt.Sprintf("`%s`\n\nThroughput: %s.\n\n", terminal.Sparkline(rates), escape.Markdown(s.Story))
 }
 
 func latencyTable(s *summary.Summary) string {
@@ -174,9 +180,9 @@ func latencyTable(s *summary.Summary) string {
 	if b.Len() == 0 {
 		return ""
 	}
-	loop := "open loop: it counts from the planned start of an operation"
+	loop := "open loop: it counts from the planned start"
 	if !s.Latency.Open {
-		loop = "closed loop: it counts from sending an operation"
+		loop = "closed loop: it counts from sending"
 	}
 	return "| operation | phase | ok | p50 | p99 | p99.9 | max | p99 from sending |\n|---|---|--:|--:|--:|--:|--:|--:|\n" + b.String() + "\nLatency, " + loop + ".\n\n"
 }
@@ -192,8 +198,8 @@ func faultTable(s *summary.Summary) string {
 		if !f.TookEffect {
 			effect = "✗ **no**"
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s |\n", escape.Markdown(s.Describe(f.Fault)), claims.ShowDuration(s.Since(f.Start)),
-			claims.ShowDuration(f.End-f.Start), effect, claims.ShowDuration(f.LeaderGap), reached(f.FirstOK), reached(f.Back))
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s |\n", escape.Markdown(s.Describe(f.Fault)), claims.ShowDuration(s.Since(f.Begin())),
+			claims.ShowDuration(max(0, f.End-f.Begin())), effect, claims.ShowDuration(f.LeaderGap), reached(f.FirstOK), reached(f.Back))
 	}
 	return b.String() + "\n"
 }

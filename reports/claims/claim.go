@@ -55,8 +55,8 @@ type Metric struct {
 var Metrics = []Metric{
 	{Name: "sustained", Unit: Rate, PerOp: true, Doc: "the rate that every full second of the phase held: 99 % of what was due, or as much as is claimed, with at most 0.1 % errors"},
 	{Name: "rate", Unit: Rate, PerOp: true, Doc: "operations answered per second"},
-	{Name: "p50", Unit: Duration, PerOp: true, Quantile: .5, Doc: "latency from due time, at least as long as its client waited where no answer came; p90, p99, p99.9, p99.99 likewise"},
-	{Name: "max", Unit: Duration, PerOp: true, Doc: "the longest latency from due time, waits without an answer included"},
+	{Name: "p50", Unit: Duration, PerOp: true, Quantile: .5, Doc: "latency from the planned start, at least as long as its client waited where no answer came; p90, p99, p99.9, p99.99 likewise"},
+	{Name: "max", Unit: Duration, PerOp: true, Doc: "the longest latency from the planned start, waits without an answer included"},
 	{Name: "unknown_rate", Unit: Share, PerOp: true, Doc: "operations whose effect is not known, of all"},
 	{Name: "fail_rate", Unit: Share, PerOp: true, Doc: "operations that were refused, of all; they have no latency"},
 	{Name: "recovery.max", Unit: Duration, Doc: "longest time from a fault's start to the first write that was sent after it and acknowledged"},

@@ -52,11 +52,18 @@ func ShowQuantile(h *latency.Histogram, q float64) string {
 	if q == 1 {
 		at = h.Max()
 	}
-	if !h.Exact(q) {
-		return "≥ " + ShowDuration(at)
+	switch {
+	case h.Exact(q):
+		return ShowDuration(at)
+	case at < LeastBound:
+		return "unknown"
 	}
-	return ShowDuration(at)
+	return "≥ " + ShowDuration(at)
 }
+
+// LeastBound is the least lower bound of a latency that says anything. Operations that were due in the last second of a load, and never
+// sent, are only known to have waited longer than zero.
+const LeastBound = 10 * time.Microsecond
 
 // Advice says how to come to a decision, or "".
 func (j Judged) Advice() string {

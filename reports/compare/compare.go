@@ -238,6 +238,9 @@ func percent(share float64) string {
 	if math.IsNaN(share) || math.IsInf(share, 0) {
 		return ""
 	}
+	if share >= 9 { // a factor is easier to read than thousands of per cent
+		return "× " + claims.Thousands(int64(math.Round(1+share)))
+	}
 	return fmt.Sprintf("%+.1f %%", 100*share)
 }
 

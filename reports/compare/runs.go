@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -132,19 +133,24 @@ func metricsOf(runs []Run) (all []metric) {
 		}
 	}
 	for _, op := range slices.Sorted(maps.Keys(ops)) {
-		of := func(pick func(summary.LatencySet) float64) func(Run) (float64, bool) {
+		of := func(figure string, pick func(summary.LatencySet) float64) func(Run) (float64, bool) {
 			return func(r Run) (float64, bool) {
 				set, ok := r.Document.Latency[op]
-				return pick(set), ok && set.PerSecond > 0
+				unknown := lowerBound(set, figure) && millis(pick(set)) < claims.LeastBound
+				return pick(set), ok && set.PerSecond > 0 && !unknown
 			}
 		}
 		all = append(all,
-			metric{name: op + " p50", unit: "ms", value: of(func(s summary.LatencySet) float64 { return s.P50 })},
-			metric{name: op + " p99", unit: "ms", value: of(func(s summary.LatencySet) float64 { return s.P99 })},
-			metric{name: op + " rate", unit: "/s", higher: true, value: of(func(s summary.LatencySet) float64 { return s.PerSecond })},
+			metric{name: op + " p50", unit: "ms", value: of("p50", func(s summary.LatencySet) float64 { return s.P50 })},
+			metric{name: op + " p99", unit: "ms", value: of("p99", func(s summary.LatencySet) float64 { return s.P99 })},
+			metric{name: op + " rate", unit: "/s", higher: true, value: of("rate", func(s summary.LatencySet) float64 { return s.PerSecond })},
 		)
 	}
 	return all
+}
+
+func lowerBound(set summary.LatencySet, figure string) bool {
+	return slices.Contains(strings.Fields(set.AtLeast), figure)
 }
 
 func millis(v float64) time.Duration { return time.Duration(v * float64(time.Millisecond)) }
@@ -198,16 +204,18 @@ func bounds(runs []Run) (all []string) {
 		counted := len(r.Document.Latency) == 0
 		for op, set := range r.Document.Latency {
 			counted = counted || set.Count > 0
-			if slices.Contains(strings.Fields(set.AtLeast), "p99") {
-				atLeast[op]++
+			for _, figure := range []string{"p50", "p99"} {
+				if lowerBound(set, figure) {
+					atLeast[op+" "+figure]++
+				}
 			}
 		}
 		if unanswered := r.Document.Ops; !counted && slices.ContainsFunc(slices.Collect(maps.Values(unanswered)), func(o summary.OpLine) bool { return o.Info > 0 }) {
 			old++
 		}
 	}
-	for _, op := range slices.Sorted(maps.Keys(atLeast)) {
-		all = append(all, fmt.Sprintf("%s p99 is a lower bound in %d of %d runs: operations that were never answered reach it", op, atLeast[op], len(runs)))
+	for _, name := range slices.Sorted(maps.Keys(atLeast)) {
+		all = append(all, fmt.Sprintf("%s is a lower bound in %d of %d runs: operations that were never answered reach it", name, atLeast[name], len(runs)))
 	}
 	if old > 0 && old < len(runs) {
 		all = append(all, fmt.Sprintf("%d of %d runs were measured by an older version, which left out operations without an answer: whitewater report renews them", old, len(runs)))

@@ -28,6 +28,8 @@ type charts struct {
 	Ops    map[string]curves `json:"ops"`
 	Order  []string          `json:"order"`
 	Axis   []float64         `json:"axis"` // 1/(1-q) of the curves' points
+	// Violation is when the first violation's operation returned; nil = there is none within the load.
+	Violation *float64 `json:"violation,omitempty"`
 }
 
 // face is the latency over time from one reading, in seconds.
@@ -70,14 +72,26 @@ func chartData(s *summary.Summary) charts {
 		c.Points = append(c.Points, [3]float64{round(s.Since(p.At).Seconds()), round(p.Latency.Seconds()), outcome})
 	}
 	for _, f := range s.Faults {
-		c.Bands = append(c.Bands, band{From: round(s.Since(f.Start).Seconds()), To: round(s.Since(f.End).Seconds()),
+		c.Bands = append(c.Bands, band{From: round(s.Since(f.Begin()).Seconds()), To: round(s.Since(f.End).Seconds()),
 			Name: f.Name, Label: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault)})
 	}
 	for _, check := range s.Checks {
 		c.mark(s, check)
 	}
+	c.Violation = violationTime(s)
 	c.curves(r)
 	return c
+}
+
+func violationTime(s *summary.Summary) *float64 {
+	if c := s.Headline(); c != nil {
+		for _, op := range c.Ops {
+			if at := round(s.Since(op.Return).Seconds()); c.Accused(op) && at >= 0 && at <= s.Latency.Length.Seconds() {
+				return &at
+			}
+		}
+	}
+	return nil
 }
 
 // mark adds the times in which a check found something wrong. Spans that can't be told apart in a chart become one.

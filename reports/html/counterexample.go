@@ -27,7 +27,36 @@ const (
 	drawingBytes         = 32 << 10
 )
 
+// finding is a violation with the counterexamples that the page has room for.
+type finding struct {
+	checker.Anomaly
+	Checks string
+	First  counterexample
+	Others []counterexample
+}
+
+// findings returns the violations of a run, and how many counterexamples have only their folders.
+func findings(s *summary.Summary, folder string) (all []finding, leftOut int) {
+	foremost := s.Foremost(counterexamplesShown)
+	for i, v := range s.Violations() {
+		leftOut += len(v.Examples)
+		if i >= counterexamplesShown {
+			continue
+		}
+		f := finding{Anomaly: v.Anomaly, Checks: strings.Join(v.Checks, ", "), First: newCounterexample(s, v.Examples[0], folder)}
+		for _, c := range v.Examples[1:] {
+			if slices.ContainsFunc(foremost, func(shown summary.Counterexample) bool { return shown.Folder == c.Folder }) {
+				f.Others = append(f.Others, newCounterexample(s, c, folder))
+			}
+		}
+		leftOut -= 1 + len(f.Others)
+		all = append(all, f)
+	}
+	return all, leftOut
+}
+
 type counterexample struct {
+	Rule                     string
 	Name, Why, Check, Folder string
 	Of, Kept                 int
 	Ops                      []exampleOp
@@ -59,7 +88,7 @@ func linkTo(folder, name string) link {
 }
 
 func newCounterexample(s *summary.Summary, c summary.Counterexample, folder string) counterexample {
-	out := counterexample{Name: c.Name, Why: c.Why, Check: c.Check, Folder: c.Folder, Of: c.Of, Kept: len(c.Ops), Tables: filled(c.Tables), Notes: c.Notes, Context: c.Context}
+	out := counterexample{Rule: c.Rule, Name: c.Name, Why: c.Why, Check: c.Check, Folder: c.Folder, Of: c.Of, Kept: len(c.Ops), Tables: filled(c.Tables), Notes: c.Notes, Context: c.Context}
 	files := []string{"explain.md"}
 	if len(c.Ops) > 0 {
 		files = append(files, "ops.jsonl", "timeline.svg")

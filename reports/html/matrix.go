@@ -116,7 +116,7 @@ func matrixFacts(m Matrix) []fact {
 			passed++
 		}
 		if c.Run != nil {
-			ops, faults = ops+c.Run.Total, faults+len(c.Run.Faults)
+			ops, faults = ops+c.Run.Operations(), faults+len(c.Run.Faults)
 		}
 		took += c.Took
 	}
@@ -141,7 +141,7 @@ func (m Matrix) row(c MatrixCell, folder string) *matrixRow {
 	}
 	row.Took = claims.ShowDuration(c.Took)
 	if s := c.Run; s != nil {
-		row.Seed, row.Ops, row.Faults = fmt.Sprint(s.Meta.Seed), count(s.Total), count(len(s.Faults))
+		row.Seed, row.Ops, row.Faults = fmt.Sprint(s.Meta.Seed), count(s.Operations()), count(len(s.Faults))
 		row.Report, row.Repro = address(folder, s.Report), s.Reproduce.Command
 	}
 	return row

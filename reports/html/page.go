@@ -7,8 +7,8 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/plots"
@@ -18,37 +18,39 @@ import (
 // page is the report as the template sees it: text, ready to be shown.
 type page struct {
 	*summary.Summary
-	Tone            string // "good", "bad", "open": the verdict's colour
-	Facts           []fact
-	Checks          []checkRow
-	Claims          []claimRow
-	Counterexamples []counterexample
-	MoreExamples    int // that have folders alone
-	Lanes           []lane
-	TimeAxis        []tick
-	Faults          []faultRow
-	Percentiles     []percentileRow
-	Omission        string
-	Outcomes        []outcomeRow
-	Members         []memberRow
-	Leaders         string
-	Elections       []electionRow
-	Doubt           string
-	Untimed         bool // the history has no times
-	Versions        []summary.Pair
-	Aria            map[string]string
-	Static          []template.HTML // charts for readers without scripts
-	Files           []fileRow
-	Glossary        any
-	Open            bool
-	Clock           string // the word for the moment from which times count
+	Tone         string // "good", "bad", "open": the verdict's colour
+	Tested       []string
+	Facts        []fact
+	Checks       []checkRow
+	Claims       []claimRow
+	Findings     []finding
+	MoreExamples int // that have folders alone
+	Lanes        []lane
+	TimeAxis     []tick
+	Faults       []faultRow
+	Percentiles  []percentileRow
+	Omission     string
+	Outcomes     []outcomeRow
+	Members      []memberRow
+	Leaders      string
+	Elections    []electionRow
+	Doubt        string
+	Untimed      bool // the history has no times
+	Versions     []summary.Pair
+	Aria         map[string]string
+	Static       []template.HTML // charts for readers without scripts: throughput, latency
+	Files        []fileRow
+	Glossary     any
+	Open         bool
+	Marked       bool   // the charts have a line at the violation
+	Clock        string // the word for the moment from which times count
 }
 
 type fact struct{ Key, Value string }
 
 type checkRow struct {
-	Name, Result, Why, Ops, Keys, Took string
-	Details                            []string
+	Name, Result, Why, Ops, Took string
+	Details                      []string
 }
 
 type claimRow struct {
@@ -75,20 +77,23 @@ func newPage(s *summary.Summary, folder string) *page {
 	case s.Latency.Start == 0:
 		p.Clock = "clock of the run"
 	}
-	p.Facts = facts(s)
+	p.Tested, p.Facts = tested(s), facts(s)
 	for _, r := range s.Checks {
-		p.Checks = append(p.Checks, checkRow{Name: r.Checker, Result: summary.VerdictWord(r.Verdict), Why: r.Why,
-			Ops: count(r.Ops), Keys: count(r.Keys), Took: claims.ShowDuration(r.Took), Details: r.Details})
+		if r.Verdict == checker.Skipped {
+			continue
+		}
+		row := checkRow{Name: r.Checker, Result: summary.VerdictWord(r.Verdict), Why: s.Found(r), Ops: count(r.Ops), Took: claims.ShowDuration(r.Took)}
+		if row.Why != r.Why {
+			row.Details = []string{r.Why}
+		}
+		row.Details = append(row.Details, r.Details...)
+		p.Checks = append(p.Checks, row)
 	}
 	for _, c := range s.Claims {
 		p.Claims = append(p.Claims, claim(c))
 	}
-	shown := s.Foremost(counterexamplesShown)
-	for _, c := range shown {
-		p.Counterexamples = append(p.Counterexamples, newCounterexample(s, c, folder))
-	}
-	if folder == "." {
-		p.MoreExamples = len(s.Counterexamples) - len(shown)
+	if p.Findings, p.MoreExamples = findings(s, folder); folder != "." {
+		p.MoreExamples = 0
 	}
 	p.Lanes, p.TimeAxis = lanes(s), timeAxis(s)
 	p.Faults = faultRows(s)
@@ -96,7 +101,7 @@ func newPage(s *summary.Summary, folder string) *page {
 	p.Outcomes = outcomeRows(s)
 	p.Members = memberRows(s)
 	p.Leaders, p.Elections = leaders(s), electionRows(s)
-	p.Aria = aria(s)
+	p.Aria, p.Marked = aria(s), violationTime(s) != nil
 	for _, v := range s.Reproduce.Versions {
 		if v.Value != "" { // it was not recorded
 			p.Versions = append(p.Versions, v)
@@ -125,34 +130,55 @@ func tone(exit int) string {
 	return "open"
 }
 
-func facts(s *summary.Summary) []fact {
-	pace := "closed loop"
-	if s.Latency.Open {
-		pace = fmt.Sprintf("open loop, %s/s", claims.Thousands(int64(s.Latency.Offered+.5)))
+// tested says in a few words what was tested: the store, the workload, the length, and the kinds of faults.
+func tested(s *summary.Summary) (parts []string) {
+	if s.Meta.Target != "" && len(s.Meta.Nodes) > 0 {
+		parts = append(parts, fmt.Sprintf("%s × %d", s.Meta.System(), len(s.Meta.Nodes)))
 	}
-	length := claims.ShowDuration(s.Latency.Length)
-	if s.Latency.Untimed {
-		pace, length = "unknown", "unknown"
+	if s.Meta.Workload != "" {
+		parts = append(parts, strings.TrimSpace("workload "+s.Meta.Workload+" "+consistency(s.Meta.Consistency)))
 	}
-	took := time.Duration(0)
-	for _, r := range s.Checks {
-		took += r.Took
+	if s.Timed() {
+		parts = append(parts, claims.ShowDuration(s.Latency.Length))
 	}
-	all := []fact{
-		{"target", strings.TrimSpace(fmt.Sprintf("%s × %d", s.Meta.System(), len(s.Meta.Nodes)))},
-		{"workload", strings.TrimSpace(s.Meta.Workload + " " + consistency(s.Meta.Consistency))},
-		{"load", pace}, {"seed", fmt.Sprint(s.Meta.Seed)}, {"length", length},
-		{"operations", count(s.Total)}, {"fault count", count(len(s.Faults))}, {"leader changes", count(max(0, len(s.Leaders)-1))},
-		{"checker time", claims.ShowDuration(took)}, {"exit code", fmt.Sprint(s.Exit)},
+	var kinds []string
+	for _, f := range s.Faults {
+		if !slices.Contains(kinds, f.Name) {
+			kinds = append(kinds, f.Name)
+		}
+	}
+	if len(kinds) > 0 {
+		return append(parts, "faults: "+summary.Clip(strings.Join(kinds, ", "), 80))
+	} else if s.Total > 0 {
+		return append(parts, "no faults")
+	}
+	return parts
+}
+
+func facts(s *summary.Summary) (all []fact) {
+	if s.Timed() {
+		pace := fact{"load", "closed loop"}
+		if s.Latency.Open {
+			pace = fact{"planned rate", summary.PerSecond(s.Latency.Offered)}
+		}
+		all = append(all, fact{"throughput fact", summary.PerSecond(s.Throughput())}, pace)
+	}
+	if s.Total > 0 {
+		all = append(all, fact{"operations", count(s.Operations())})
+		if s.Total != s.Operations() {
+			all = append(all, fact{"recorded", count(s.Total)})
+		}
+		all = append(all, fact{"fault count", count(len(s.Faults))}, fact{"leader changes", count(max(0, len(s.Leaders)-1))})
+	}
+	all = append(all, fact{"seed", fmt.Sprint(s.Meta.Seed)}, fact{"exit code", fmt.Sprint(s.Exit)})
+	if !s.Meta.Epoch.IsZero() {
+		all = append(all, fact{"started", s.Meta.Epoch.UTC().Format("2006-01-02 15:04:05 UTC")})
 	}
 	if len(s.Meta.Settings) > 0 {
 		all = append(all, fact{"settings", strings.Join(s.Meta.Settings, " ")})
 	}
 	if len(s.Beside) > 0 {
 		all = append(all, fact{"beside", strings.Join(s.Beside, "; ")})
-	}
-	if !s.Meta.Epoch.IsZero() {
-		all = append(all, fact{"started", s.Meta.Epoch.UTC().Format("2006-01-02 15:04:05 UTC")})
 	}
 	return all
 }
@@ -280,7 +306,7 @@ func aria(s *summary.Summary) map[string]string {
 	all := s.Latency.Latency(latency.All, latency.All, latency.Due)
 	return map[string]string{
 		"rate": "Throughput: " + s.Story + ".",
-		"latency": fmt.Sprintf("Latency from due time over the load: p50 %s, p99 %s, longest %s.", claims.ShowQuantile(all, .5),
+		"latency": fmt.Sprintf("Latency from the planned start over the load: p50 %s, p99 %s, longest %s.", claims.ShowQuantile(all, .5),
 			claims.ShowQuantile(all, .99), claims.ShowQuantile(all, 1)),
 		"curve": fmt.Sprintf("Percentile curves; the 99.9th percentile of the load is %s.", claims.ShowQuantile(all, .999)),
 	}

@@ -17,7 +17,7 @@ type faultRow struct {
 
 func faultRows(s *summary.Summary) (rows []faultRow) {
 	for _, f := range s.Faults {
-		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: claims.ShowDuration(s.Since(f.Start)), For: claims.ShowDuration(f.End - f.Start), Effect: "no",
+		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: claims.ShowDuration(s.Since(f.Begin())), For: claims.ShowDuration(max(0, f.End-f.Begin())), Effect: "no",
 			Evidence: summary.Clip(strings.Join(f.Evidence, "; "), 200), Leaderless: claims.ShowDuration(f.LeaderGap), FirstOK: reached(f.FirstOK), Back: reached(f.Back)}
 		if f.TookEffect {
 			row.Effect = "yes"
@@ -58,7 +58,7 @@ func percentileRows(s *summary.Summary) (rows []percentileRow) {
 				if h.Count() == 0 || face == latency.Send && !s.Latency.Open {
 					continue
 				}
-				row := percentileRow{Op: op, Phase: phase, From: face.String(), Count: claims.Thousands(h.Count()), First: face == latency.Due}
+				row := percentileRow{Op: op, Phase: phase, From: face.Origin(), Count: claims.Thousands(h.Count()), First: face == latency.Due}
 				for _, q := range shownQuantiles {
 					text := "–"
 					if float64(h.Count())*(1-q) >= 1 {

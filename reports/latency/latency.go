@@ -29,12 +29,20 @@ const (
 	Send             // from when it was sent
 )
 
-// String is the face's name in files and reports.
+// String is the face's name in files.
 func (f Face) String() string {
 	if f == Send {
 		return "send"
 	}
 	return "due"
+}
+
+// Origin is how reports name the moment, after "from".
+func (f Face) Origin() string {
+	if f == Send {
+		return "sending"
+	}
+	return "the planned start"
 }
 
 // Faces are both readings, the honest one first.

@@ -107,7 +107,7 @@ func (e *exposition) latencies(h *latency.Histogram, labels ...string) {
 }
 
 func latencyFamily(e *exposition) {
-	e.family("whitewater_op_latency_seconds", "summary", "seconds", "How long operations waited, from due time and from send time; one that was never answered counts as long as its client waited.")
+	e.family("whitewater_op_latency_seconds", "summary", "seconds", "How long operations waited, from the planned start (due) and from sending (send); one that was never answered counts as long as its client waited.")
 }
 
 // Write writes a run that has ended.
@@ -160,7 +160,11 @@ func (e *exposition) run(s *summary.Summary) {
 }
 
 func (e *exposition) pace(s *summary.Summary) {
-	e.family("whitewater_offered_rate", "gauge", "", "Operations due per second.")
+	if s.Timed() {
+		e.family("whitewater_throughput", "gauge", "", "Successful answers per second over the whole load.")
+		e.sample("whitewater_throughput", s.Throughput())
+	}
+	e.family("whitewater_offered_rate", "gauge", "", "The planned rate: operations due per second.")
 	e.sample("whitewater_offered_rate", s.Latency.Offered)
 	e.family("whitewater_unsent_ops", "gauge", "", "Operations that were due and never sent, because the store had not answered the ones before.")
 	e.sample("whitewater_unsent_ops", float64(s.Latency.LeftCount()))

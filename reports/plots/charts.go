@@ -59,7 +59,7 @@ func Offered(r *latency.Recording) []float64 {
 // Raw draws where the latencies of each second lie, darker where there are more, and marks the slowest, the failed and
 // the unknown one by one.
 func Raw(s *summary.Summary) string {
-	c := newCanvas("Latency from due time", "Latency of each second's operations, on a logarithmic scale.", s)
+	c := newCanvas("Latency from the planned start", "Latency of each second's operations, on a logarithmic scale.", s)
 	c.low, c.top, c.log = 1e-4, ceiling(s), true
 	c.faults(s)
 	c.axes(showSeconds)
@@ -90,7 +90,7 @@ func ceiling(s *summary.Summary) float64 {
 
 // Quantiles draws the percentiles of each second's operations.
 func Quantiles(s *summary.Summary) string {
-	c := newCanvas("Latency percentiles from due time", "p50, p95, p99 and the maximum of each second's operations, on a logarithmic scale. One that was never answered counts as long as its client waited.", s)
+	c := newCanvas("Latency percentiles from the planned start", "p50, p95, p99 and the maximum of each second's operations, on a logarithmic scale. One that was never answered counts as long as its client waited.", s)
 	c.low, c.top, c.log = 1e-4, ceiling(s), true
 	c.faults(s)
 	c.axes(showSeconds)

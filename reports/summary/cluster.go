@@ -54,7 +54,14 @@ type Member struct {
 func (s *Summary) watchLeaders(h *history.History) {
 	latest := map[history.NodeID]history.Status{}
 	var none time.Duration = -1
+	clusters, earlier := h.Clusters(), 0 // the leaders of clusters before a restore, after which terms begin again
 	for _, status := range h.Statuses {
+		for status.At > clusters[0].Until {
+			clusters, earlier = clusters[1:], len(s.Leaders)
+			for node := range latest {
+				latest[node] = history.Status{Node: node}
+			}
+		}
 		latest[status.Node] = status
 		leader, ok := agreed(latest, len(h.Meta.Nodes))
 		ok = ok && !cutOff(h, leader.Node, status.At)
@@ -69,7 +76,7 @@ func (s *Summary) watchLeaders(h *history.History) {
 			continue
 		}
 		leader.At = status.At
-		if last := len(s.Leaders) - 1; last < 0 || s.Leaders[last].Term < leader.Term || s.Leaders[last].Node != leader.Node && s.Leaders[last].Term == leader.Term {
+		if last := len(s.Leaders) - 1; last < earlier || s.Leaders[last].Term < leader.Term || s.Leaders[last].Node != leader.Node && s.Leaders[last].Term == leader.Term {
 			s.Leaders = append(s.Leaders, leader)
 		}
 	}
@@ -175,9 +182,15 @@ func stateOf(s history.Status) string {
 }
 
 func members(h *history.History) []Member {
+	elected := map[history.NodeID]int{}
+	for _, c := range h.Clusters() {
+		for _, e := range c.Evidence {
+			elected[e.Node] += len(e.Leads)
+		}
+	}
 	out := make([]Member, 0, len(h.Meta.Nodes))
 	for _, node := range h.Meta.Nodes {
-		m := Member{Node: node}
+		m := Member{Node: node, Elected: elected[node]}
 		for _, s := range h.Statuses {
 			if s.Node == node && s.Up {
 				m.DBBytes, m.Revision, m.Term = s.DBBytes, s.Revision, max(m.Term, s.Term)
@@ -186,7 +199,6 @@ func members(h *history.History) []Member {
 		for _, e := range h.Evidence {
 			if e.Node == node {
 				m.Restarts += e.Restarts
-				m.Elected += len(e.Leads)
 				m.Crashes = append(m.Crashes, e.Crashes...)
 				m.Exits = append(m.Exits, e.Exits...)
 				m.Notes = append(m.Notes, e.Notes...)

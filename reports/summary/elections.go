@@ -25,6 +25,13 @@ type Ballot struct {
 
 // elections returns all elections in order of time. There are none if the messages couldn't be read.
 func elections(h *history.History) (all []Election) {
+	for _, c := range h.Clusters() { // after a restore, terms begin again
+		all = append(all, electionsOf(c.History)...)
+	}
+	return all
+}
+
+func electionsOf(h *history.History) (all []Election) {
 	sent := map[history.NodeID]*history.Sent{}
 	for _, e := range h.Evidence {
 		if e.Sent != nil {

@@ -34,3 +34,23 @@ vote n3 [3.001s] term=4 for=n2`)
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}
 }
+
+// Terms begin again after a restore. The elections and leaders before it and after it all count.
+func TestElectionsAroundARestore(t *testing.T) {
+	h, err := history.ParseHistory(`
+evidence n1 member=1
+sent n1 messages=9
+vote n1 [1s] term=5 for=n1
+restored n1 [2s] member=1
+sent n1 messages=9
+vote n1 [3s] term=2 for=n1`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Meta.Nodes = []history.NodeID{"n1"}
+	h.Evidence[0].Leads, h.Evidence[0].Earlier[0].Leads = []history.Lead{{Term: 2}}, []history.Lead{{Term: 5}}
+	h.Statuses = []history.Status{{At: time.Second, Node: "n1", Up: true, Leader: "n1", Term: 5}, {At: 3 * time.Second, Node: "n1", Up: true, Leader: "n1", Term: 2}}
+	if s := Summarise(h, nil, Options{}); len(s.Elections) != 2 || len(s.Leaders) != 2 || s.Cluster[0].Elected != 2 {
+		t.Errorf("elections %v, leaders %v, elected %d times", s.Elections, s.Leaders, s.Cluster[0].Elected)
+	}
+}

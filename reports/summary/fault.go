@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -20,6 +21,9 @@ type Fault struct {
 	FirstOK   time.Duration // until the first write sent after it was acknowledged
 	Back      time.Duration // until the rate was back at 90 % of what it was; 0: it never fell
 }
+
+// Begin is when the fault took effect.
+func (f Fault) Begin() time.Duration { return verdict.FaultBegin(f.Fault) }
 
 // Never marks a time that was not reached.
 const Never = time.Duration(-1)
@@ -94,16 +98,13 @@ func faults(h *history.History, r *latency.Recording, leaderless []Span) []Fault
 	return out
 }
 
-// active is when a fault began to bite.
-func active(f history.Fault) time.Duration { return max(f.Start, f.Active) }
-
 // firstWrite is the time from a fault's start to the first acknowledgement of a write that was sent while it was
 // active or later; of any operation, where the load has no writes.
 func firstWrite(h *history.History, f history.Fault) time.Duration {
 	write, any := Never, Never
 	for i := range h.Ops {
 		op := &h.Ops[i]
-		if op.Call < active(f) || op.Result.Outcome != history.OK || op.Stage != history.Load {
+		if op.Call < verdict.FaultBegin(f) || op.Result.Outcome != history.OK || op.Stage != history.Load {
 			continue
 		}
 		took := op.Return - f.Start
@@ -134,11 +135,11 @@ func backToRate(h *history.History, r *latency.Recording, f history.Fault) time.
 		return Never
 	}
 	end := r.Start + r.Length
-	bins := make([]int, max(0, int((end-active(f))/tenth)))
+	bins := make([]int, max(0, int((end-verdict.FaultBegin(f))/tenth)))
 	for i := range h.Ops {
 		op := &h.Ops[i]
-		if op.Stage == history.Load && op.Result.Outcome == history.OK && op.Return >= active(f) {
-			if at := int((op.Return - active(f)) / tenth); at < len(bins) {
+		if op.Stage == history.Load && op.Result.Outcome == history.OK && op.Return >= verdict.FaultBegin(f) {
+			if at := int((op.Return - verdict.FaultBegin(f)) / tenth); at < len(bins) {
 				bins[at]++
 			}
 		}
@@ -153,7 +154,7 @@ func backToRate(h *history.History, r *latency.Recording, f history.Fault) time.
 			if i == 9 {
 				return 0
 			}
-			return active(f) - f.Start + time.Duration(i-9)*tenth
+			return verdict.FaultBegin(f) - f.Start + time.Duration(i-9)*tenth
 		}
 	}
 	return Never
@@ -196,20 +197,10 @@ func story(h *history.History, s *Summary) string {
 	if s.Latency.Untimed {
 		return "the history has no times"
 	}
-	rates := make([]int64, 0, len(s.Latency.Ended))
-	for _, n := range s.Latency.Seconds(latency.Quiet, true) {
-		rates = append(rates, s.Latency.Ended[n].OK)
-	}
-	if len(rates) == 0 {
-		for _, e := range s.Latency.Ended {
-			rates = append(rates, e.OK)
-		}
-	}
-	if len(rates) == 0 {
+	if !s.Timed() || s.Throughput() == 0 {
 		return "no operation was answered"
 	}
-	slices.Sort(rates)
-	text := fmt.Sprintf("about %s operations/s", claims.Thousands(rates[len(rates)/2]))
+	text := PerSecond(s.Throughput()) + " over the whole load"
 	gaps, _ := silences(h, s.Latency)
 	worst := slices.MaxFunc(gaps, func(a, b Span) int { return int(a.Length() - b.Length()) })
 	if worst.Length() < 500*time.Millisecond {
@@ -219,7 +210,7 @@ func story(h *history.History, s *Summary) string {
 	for i := len(s.Faults) - 1; i >= 0; i-- {
 		f := s.Faults[i]
 		if f.Start <= worst.From+500*time.Millisecond && f.End > worst.From-2*time.Second {
-			return text + fmt.Sprintf(", after %s at %s", s.Describe(f.Fault), claims.ShowDuration(s.Since(f.Start)))
+			return text + fmt.Sprintf(", after %s at %s", s.Describe(f.Fault), claims.ShowDuration(s.Since(f.Begin())))
 		}
 	}
 	return text

@@ -54,7 +54,7 @@ func TestBacklog(t *testing.T) {
 		h.Meta.Unsent = append(h.Meta.Unsent, 600)
 	}
 	s := summary.Summarise(h, example.Passed(h), summary.Options{})
-	want := "the store did not keep up: it handled about 399/s of the planned 1,000/s, and 6,000 operations were never sent"
+	want := "the store did not keep up: its throughput was 399/s of the planned 1,000/s, and 6,000 operations were never sent"
 	if len(s.Warnings) != 1 || s.Warnings[0] != want || s.Document().Fidelity.Unsent != 6000 {
 		t.Errorf("%q, %+v", s.Warnings, s.Document().Fidelity)
 	}

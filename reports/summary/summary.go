@@ -4,9 +4,7 @@ package summary
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"regexp"
-	"slices"
 	"strconv"
 	"time"
 
@@ -140,6 +138,7 @@ type Difference struct {
 // Counterexample is a checker's counterexample with the check it is from and its folder.
 type Counterexample struct {
 	checker.Counterexample
+	checker.Anomaly
 	Check  string
 	Folder string
 }
@@ -229,43 +228,10 @@ func counterexamples(results []checker.Result) (all []Counterexample) {
 				name = fmt.Sprintf("%s-%d", base, n)
 			}
 			taken[name] = true
-			all = append(all, Counterexample{c, r.Checker, "counterexample/" + name})
+			all = append(all, Counterexample{c, anomalyOf(r.Checker, c.Kind), r.Checker, "counterexample/" + name})
 		}
 	}
 	return all
-}
-
-// Foremost are a few of the counterexamples: what each failed check puts first before any further ones, and of one
-// check's those that it drew a picture of before others.
-func (s *Summary) Foremost(most int) (some []Counterexample) {
-	seen := map[string]int{}
-	rank := make([]int, len(s.Counterexamples)) // of each within its check
-	for _, drawn := range []bool{true, false} {
-		for i, c := range s.Counterexamples {
-			if c.drawn() == drawn {
-				rank[i] = seen[c.Check]
-				seen[c.Check]++
-			}
-		}
-	}
-	order := make([]int, len(rank))
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(rank[i], rank[j]) })
-	for _, i := range order[:min(most, len(order))] {
-		some = append(some, s.Counterexamples[i])
-	}
-	return some
-}
-
-func (c Counterexample) drawn() bool {
-	for name := range c.Files {
-		if path.Ext(name) == ".svg" {
-			return true
-		}
-	}
-	return false
 }
 
 // accused is the first operation or watch that a sentence names.

@@ -41,13 +41,13 @@ func trust(r *latency.Recording, f Fidelity) []Trust {
 	achieved := r.Kept()
 	slip := r.Slips.Quantile(.99)
 	out := []Trust{
-		{Name: "pace", Value: fmt.Sprintf("%s/s due, %.1f %% ended within the load", claims.Thousands(int64(r.Offered+.5)), 100*achieved),
+		{Name: "pace", Value: fmt.Sprintf("%s/s planned, %.1f %% ended within the load", claims.Thousands(int64(r.Offered+.5)), 100*achieved),
 			Limit: "≥ 99 %", OK: achieved >= achievedMin || !r.Open, Doc: mode},
 		{Name: "sent late", Value: fmt.Sprintf("p50 %s, p99 %s", claims.ShowDuration(r.Slips.Quantile(.5)), claims.ShowDuration(slip)),
 			Limit: "p99 ≤ " + claims.ShowDuration(slipLimit), OK: slip <= slipLimit, Gates: true,
 			Doc: "how late the load generator sent operations although a client was free"},
 		{Name: "waited for a client", Value: "p99 " + claims.ShowDuration(r.Queued.Quantile(.99)), OK: true,
-			Doc: "how long planned operations waited because their client was still busy; included in latencies from due time"},
+			Doc: "how long planned operations waited because their client was still busy; included in latencies from the planned start"},
 		{Name: "garbage collection", Value: "longest pause " + claims.ShowDuration(f.GCPauseMax),
 			Limit: "≤ " + claims.ShowDuration(pauseLimit), OK: f.GCPauseMax <= pauseLimit, Gates: true,
 			Doc: "pauses of the generator's own process"},
@@ -106,11 +106,11 @@ func (s *Summary) Backlog() string {
 	if r.LeftShare() <= 1-achievedMin || s.Counted {
 		return ""
 	}
-	planned, handled := int64(r.Offered+.5), int64(r.Rate(latency.All, latency.All)+.5)
+	planned, handled := int64(r.Offered+.5), int64(s.Throughput()+.5)
 	if handled >= planned { // it worked off what the warm-up had left, and was still late at the end
 		return fmt.Sprintf("the store did not keep up with the planned %s/s: %s operations were never sent", claims.Thousands(planned), claims.Thousands(r.LeftCount()))
 	}
-	return fmt.Sprintf("the store did not keep up: it handled about %s/s of the planned %s/s, and %s operations were never sent",
+	return fmt.Sprintf("the store did not keep up: its throughput was %s/s of the planned %s/s, and %s operations were never sent",
 		claims.Thousands(handled), claims.Thousands(planned), claims.Thousands(r.LeftCount()))
 }
 
@@ -123,7 +123,7 @@ func (s *Summary) Omission() string {
 	for _, op := range s.Latency.Ops {
 		due, send := s.Latency.Latency(op, latency.All, latency.Due), s.Latency.Latency(op, latency.All, latency.Send)
 		if d := due.Quantile(.99); s.Latency.Open && send.Count() > 0 && d > 100*time.Millisecond && d > 2*send.Quantile(.99) {
-			return fmt.Sprintf("%s p99 over the whole load: %s from the planned start of operations, %s from sending",
+			return fmt.Sprintf("%s p99 over the whole load: %s from the planned start, %s from sending",
 				op, claims.ShowQuantile(due, .99), claims.ShowQuantile(send, .99))
 		}
 	}

@@ -22,19 +22,22 @@ const VerdictBytes = 20 << 10
 // Document is verdict.json: all that a CI job needs of a run. Times are in seconds since the load's start, latencies
 // and rates in the unit that their name says.
 type Document struct {
-	Schema   string   `json:"schema"`
-	Run      string   `json:"run"`
-	Scenario string   `json:"scenario"`
-	Seed     uint64   `json:"seed"`
-	Verdict  string   `json:"verdict"`
-	ExitCode int      `json:"exit_code"`
-	Reason   string   `json:"reason"`
-	Details  []string `json:"details,omitempty"` // lines that follow the reason
-	Expect   string   `json:"expect"`
-	Warnings []string `json:"warnings,omitempty"` // what a reader needs to know beside the verdict
-	Loop     string   `json:"loop"`               // "open" or "closed"
-	Seconds  float64  `json:"seconds"`
-	Untimed  bool     `json:"untimed,omitempty"` // the history has no times: nothing was measured
+	Schema     string   `json:"schema"`
+	Run        string   `json:"run"`
+	Scenario   string   `json:"scenario"`
+	Seed       uint64   `json:"seed"`
+	Verdict    string   `json:"verdict"`
+	ExitCode   int      `json:"exit_code"`
+	Title      string   `json:"title,omitempty"` // of the violation: "Stale read"
+	Reason     string   `json:"reason"`
+	Details    []string `json:"details,omitempty"` // lines that follow the reason
+	Expect     string   `json:"expect"`
+	Warnings   []string `json:"warnings,omitempty"` // what a reader needs to know beside the verdict
+	Loop       string   `json:"loop"`               // "open" or "closed"
+	Seconds    float64  `json:"seconds"`
+	Operations int      `json:"operations"`           // of the load
+	Throughput *float64 `json:"throughput,omitempty"` // successful answers per second of the load; missing if it wasn't measured
+	Untimed    bool     `json:"untimed,omitempty"`    // the history has no times: nothing was measured
 
 	Checks   []CheckLine           `json:"checks"`
 	Known    []verdict.KnownBug    `json:"known,omitempty"` // known bugs of the tested release; they don't count as violations
@@ -58,6 +61,7 @@ type CheckLine struct {
 	Ops            int     `json:"ops"`
 	Keys           int     `json:"keys"`
 	Seconds        float64 `json:"seconds"`
+	Title          string  `json:"title,omitempty"` // of its first finding
 	Detail         string  `json:"detail"`
 	Counterexample string  `json:"counterexample,omitempty"` // its folder
 }
@@ -107,7 +111,8 @@ type FaultLine struct {
 	Kind       string           `json:"kind"`
 	Target     string           `json:"target"`
 	Nodes      []history.NodeID `json:"nodes"`
-	Start      float64          `json:"start"`
+	Start      float64          `json:"start"`  // when its injection began
+	Active     float64          `json:"active"` // when it took effect
 	End        float64          `json:"end"`
 	TookEffect bool             `json:"took_effect"`
 	LeaderGap  float64          `json:"leader_gap_s"`
@@ -164,7 +169,7 @@ func (s *Summary) Document() Document {
 			Keys: r.Keys, Seconds: r.Took.Seconds(), Detail: Clip(r.Why, 300)}
 		for _, c := range s.Counterexamples {
 			if c.Check == r.Checker {
-				line.Counterexample = c.Folder
+				line.Counterexample, line.Title = c.Folder, c.Title
 				break
 			}
 		}
@@ -193,19 +198,25 @@ func (s *Summary) Document() Document {
 	for _, f := range s.Faults {
 		d.Faults = append(d.Faults, FaultLine{
 			Kind: f.Name, Target: f.Target, Nodes: f.Nodes, Start: s.Since(f.Start).Seconds(),
-			End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect, LeaderGap: f.LeaderGap.Seconds(),
+			Active: s.Since(f.Begin()).Seconds(), End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect, LeaderGap: f.LeaderGap.Seconds(),
 			FirstOK: reached(f.FirstOK), Recovered: reached(f.Back),
 		})
+	}
+	if c := s.Headline(); c != nil {
+		d.Title = c.Title
 	}
 	d.fill(s)
 	return d
 }
 
 func (d *Document) fill(s *Summary) {
+	if d.Operations = s.Operations(); s.Timed() {
+		d.Throughput = number(s.Throughput(), 1)
+	}
 	d.Fidelity = FidelityLine{
 		SlipP99: s.Latency.Slips.Quantile(.99).Seconds(), Offered: s.Latency.Offered, GCPauseMax: s.Fidelity.GCPauseMax.Seconds(),
 		CPUSteal: s.Fidelity.Steal, FsyncP99: s.Fidelity.FsyncP99.Seconds(), Untrusted: s.Untrusted(),
-		Achieved: s.Latency.Rate(latency.All, latency.All), Unsent: s.Latency.LeftCount(), CPUOthers: s.Fidelity.OtherCPU, Busy: s.Busy(),
+		Achieved: s.Throughput(), Unsent: s.Latency.LeftCount(), CPUOthers: s.Fidelity.OtherCPU, Busy: s.Busy(),
 	}
 	for _, pair := range s.Reproduce.Env {
 		d.Env[pair.Name] = Clip(pair.Value, 200)

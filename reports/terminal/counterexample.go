@@ -17,33 +17,45 @@ const (
 	counterexampleTables = 3
 )
 
+// counterexample shows the first violation.
 func (b *block) counterexample() {
 	b.line("")
-	if len(b.s.Counterexamples) == 0 {
+	findings := b.s.Violations()
+	if len(findings) == 0 {
 		return
 	}
-	c := b.s.Counterexamples[0]
+	c := findings[0].Examples[0]
+	if b.s.Headline() == nil { // it was expected
+		b.line("  %s: %s", b.style.paint(c.Title, bold), c.Seen)
+	}
 	b.operations(c)
 	for _, t := range c.Tables[:min(len(c.Tables), counterexampleTables)] {
 		b.table(t)
 	}
-	if len(c.Ops) == 0 { // of a watch, of logs, of members: its notes say what was seen
-		for _, note := range c.Notes[:min(len(c.Notes), counterexampleNotes)] {
-			b.line("  %s", escape.Terminal(summary.Clip(note, 200)))
-		}
+	b.gap()
+	b.rows("why", c.Rule)
+	b.rows("note", c.Notes[:min(len(c.Notes), counterexampleNotes)]...)
+	b.rows("cluster", c.Context...)
+	if len(findings[0].Checks) > 1 {
+		b.rows("found by", strings.Join(findings[0].Checks, ", "))
 	}
-	for i, note := range c.Context {
-		label := "while:"
-		if i > 0 {
-			label = "      "
-		}
-		b.line("  %s %s", label, escape.Terminal(note))
+	b.row("", "%s", b.style.paint(strings.ToLower(b.s.Clock()[:1])+b.s.Clock()[1:], dim))
+	more := -1
+	for _, f := range findings {
+		more += len(f.Examples)
 	}
-	b.line("  %s", b.style.paint(strings.ToLower(b.s.Clock()[:1])+b.s.Clock()[1:], dim))
-	if n := len(b.s.Counterexamples) - 1; n > 0 {
-		b.line("  … and %s %s", plural(n, "more counterexample"), b.elsewhere())
+	if more > 0 {
+		b.row("", "%s", b.style.paint(fmt.Sprintf("%s %s", plural(more, "more counterexample"), b.elsewhere()), dim))
 	}
 	b.line("")
+}
+
+// rows writes recorded sentences below each other, with a label at the first.
+func (b *block) rows(label string, texts ...string) {
+	for _, text := range texts {
+		b.row(label, "%s", summary.Clip(text, 300))
+		label = ""
+	}
 }
 
 // operations shows those of a counterexample, and marks the one that it is about.
@@ -63,10 +75,16 @@ func (b *block) operations(c summary.Counterexample) {
 		rows = append(rows, row)
 	}
 	wide[3], wide[4] = b.room(wide)
+	narrow := b.style.Width > 0 && wide[0]+wide[1]+wide[2]+wide[3]+wide[4]+wide[5]+between > b.style.Width
 	for i, row := range rows {
 		mark := " "
 		if c.Accused(ops[i]) {
 			mark = b.mark(checker.Fail)
+		}
+		if narrow { // two lines for each
+			b.line("  %s  %s → %s %s", pad(row[0], wide[0]), summary.Clip(row[3], widest), summary.Clip(row[4], widest), mark)
+			b.line("  %s  %s", pad("", wide[0]), b.style.paint(strings.TrimSpace(row[1]+"  "+row[2]+"  "+row[5]), dim))
+			continue
 		}
 		b.line("  %s  %s  %s  %s  → %s %s  %s", pad(row[0], wide[0]), pad(row[1], wide[1]), pad(row[2], wide[2]), pad(summary.Clip(row[3], wide[3]), wide[3]),
 			pad(summary.Clip(row[4], wide[4]), wide[4]), mark, b.style.paint(row[5], dim))
@@ -104,10 +122,16 @@ func (b *block) table(t checker.Table) {
 	}
 }
 
+// Columns in the row of an operation.
+const (
+	widest  = 60 // for a request or an answer
+	least   = 24 // to which they are cut, before the row is split
+	between = 17 // for spaces, the arrow, and the mark
+)
+
 // room is how wide a counterexample's questions and answers may be, so that a row fits: what was asked comes first.
 func (b *block) room(wide [6]int) (asked, told int) {
-	const most, least, between = 60, 12, 17 // between: spaces, arrow and mark
-	asked, told = min(most, wide[3]), min(most, wide[4])
+	asked, told = min(widest, wide[3]), min(widest, wide[4])
 	if free := b.style.Width - between - wide[0] - wide[1] - wide[2] - wide[5]; b.style.Width > 0 && asked+told > free {
 		asked = max(least, min(asked, free-min(told, least)))
 		told = max(min(told, least), min(told, free-asked))

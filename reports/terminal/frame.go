@@ -21,6 +21,9 @@ func Frame(s Snapshot, style Style) []string {
 	}
 	if s.Fault != "" || s.Next != "" {
 		text := pad(escape.Terminal(s.Fault), 48)
+		if style.narrow() {
+			text = strings.TrimLeft(escape.Terminal(s.Fault)+"  ", " ")
+		}
 		if s.Fault != "" {
 			text = style.paint(text, yellow)
 		}
@@ -33,7 +36,10 @@ func Frame(s Snapshot, style Style) []string {
 }
 
 func runLine(s Snapshot, style Style) string {
-	const width = 30
+	width := 30
+	if style.narrow() {
+		width = 15
+	}
 	if s.Stage != "load" {
 		return fmt.Sprintf("%s   %s ops", s.Stage, claims.Thousands(s.Ops))
 	}
@@ -41,7 +47,7 @@ func runLine(s Snapshot, style Style) string {
 	if s.Length > 0 {
 		share = min(1, max(0, float64(s.At)/float64(s.Length)))
 	}
-	full := int(share * width)
+	full := int(share * float64(width))
 	bar := style.paint(strings.Repeat("█", full), cyan) + style.paint(strings.Repeat("░", width-full), dim)
 	return fmt.Sprintf("%.0f s / %.0f s  %s   %s ops", min(s.At, s.Length).Truncate(time.Second).Seconds(), s.Length.Seconds(), bar, claims.Thousands(s.Ops))
 }
@@ -54,6 +60,9 @@ func opsLine(s Snapshot, style Style) string {
 	unknown := fmt.Sprintf("unknown %d", s.Unknown)
 	if s.Unknown > 0 {
 		unknown = style.paint(unknown, yellow)
+	}
+	if style.narrow() {
+		return fmt.Sprintf("%s  p99 %s  %s", rate, claims.ShowDuration(s.P99), unknown)
 	}
 	return fmt.Sprintf("%s   p50 %s   p99 %s   %s   %s", pad(rate, 18), pad(claims.ShowDuration(s.P50), 7),
 		pad(claims.ShowDuration(s.P99), 7), unknown, style.paint(Sparkline(s.Recent), blue))

@@ -1,19 +1,16 @@
 package terminal
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -25,11 +22,7 @@ func Header(program string, m history.Meta) string {
 // WriteResult writes the last block of a run: what ran, what was checked, the verdict, the claims, where the report is.
 func WriteResult(w io.Writer, s *summary.Summary, style Style) error {
 	b := &block{s: s, style: style}
-	b.ran()
-	b.checked()
-	b.latency()
-	b.recovery()
-	b.line("")
+	b.measured()
 	b.verdict()
 	b.counterexample()
 	b.checks()
@@ -56,195 +49,16 @@ func (b *block) line(format string, args ...any) {
 	}
 }
 
+// gap writes an empty line, unless the last one is empty.
+func (b *block) gap() {
+	if !strings.HasSuffix(b.text.String(), "\n\n") {
+		b.line("")
+	}
+}
+
 // row writes a labelled line.
 func (b *block) row(label, format string, args ...any) {
 	b.line("  %s %s", b.style.paint(pad(label, 9), dim), fmt.Sprintf(format, args...))
-}
-
-func (b *block) ran() {
-	r := b.s.Latency
-	parts := []string{plural(b.s.Total, "operation") + b.unanswered(), b.faults()}
-	switch {
-	case r.Untimed:
-		parts = append(parts, "the history has no times")
-	case b.unmeasured():
-	case r.Open:
-		parts = append(parts, claims.Thousands(int64(r.Offered+.5))+"/s planned")
-	default:
-		parts = append(parts, "closed loop")
-	}
-	if !r.Untimed {
-		parts = append([]string{length(r.Length)}, parts...)
-	}
-	b.row("ran", "%s", strings.Join(parts, " · "))
-	b.settings()
-	b.failed()
-}
-
-// settings shows what was chosen at random, and what operators did meanwhile.
-func (b *block) settings() {
-	if chosen := b.s.Meta.Settings; len(chosen) > 0 {
-		b.row("settings", "%s", escape.Terminal(strings.Join(chosen, " ")))
-	}
-	if len(b.s.Beside) > 0 {
-		b.row("beside", "%s", escape.Terminal(strings.Join(b.s.Beside, "; ")))
-	}
-}
-
-// failed says why operations of the load were refused: beside a PASS they look like a contradiction.
-func (b *block) failed() {
-	const most = 3
-	var reasons []string
-	count := map[string]int64{}
-	for _, o := range b.s.Outcomes {
-		if o.Outcome == history.Fail {
-			if count[o.Class] == 0 {
-				reasons = append(reasons, o.Class)
-			}
-			count[o.Class] += o.Count
-		}
-	}
-	if len(reasons) == 0 {
-		return
-	}
-	slices.SortStableFunc(reasons, func(x, y string) int { return cmp.Compare(count[y], count[x]) })
-	var parts []string
-	for _, reason := range reasons[:min(most, len(reasons))] {
-		parts = append(parts, fmt.Sprintf("%s (%s)", escape.Terminal(cmp.Or(summary.Clip(reason, 60), "no reason given")), claims.Thousands(count[reason])))
-	}
-	if more := len(reasons) - most; more > 0 {
-		parts = append(parts, fmt.Sprintf("%d more reasons", more))
-	}
-	b.row("failed", "refused, without effect: %s", strings.Join(parts, ", "))
-}
-
-// unmeasured reports whether nothing is known of when operations were answered: they were counted and not kept, or none
-// belongs to the load.
-func (b *block) unmeasured() bool {
-	return b.s.Counted || b.s.Total > 0 && b.s.Latency.Count(latency.Filter{Outcomes: latency.Every})+b.s.Latency.LeftCount() == 0
-}
-
-// unanswered says how many operations of the load were refused, and of how many the effect is not known.
-func (b *block) unanswered() string {
-	var parts []string
-	for _, of := range []struct {
-		outcome history.Outcome
-		word    string
-	}{{history.Unknown, "of unknown outcome"}, {history.Fail, "failed"}} {
-		if n := b.s.Latency.Count(latency.Filter{Outcomes: []history.Outcome{of.outcome}}); n > 0 {
-			parts = append(parts, claims.Thousands(n)+" "+of.word)
-		}
-	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return " (" + strings.Join(parts, ", ") + ")"
-}
-
-func (b *block) faults() string {
-	took := 0
-	for _, f := range b.s.Faults {
-		if f.TookEffect {
-			took++
-		}
-	}
-	switch n := len(b.s.Faults); {
-	case n == 0 && b.s.Meta.Planned == 0:
-		return "no faults"
-	case took == n && n >= b.s.Meta.Planned:
-		return plural(n, "fault") + map[bool]string{true: ", took effect", false: ", all took effect"}[n == 1]
-	default:
-		return b.style.paint(fmt.Sprintf("%d of %s took effect", took, plural(max(n, b.s.Meta.Planned), "fault")), yellow)
-	}
-}
-
-func (b *block) checked() {
-	keys, took, shrunk := 0, time.Duration(0), ""
-	for _, r := range b.s.Checks {
-		keys, took = max(keys, r.Keys), took+r.Took
-		for _, c := range r.Counterexample {
-			if shrunk == "" && len(c.Ops) > 0 && c.Of > len(c.Ops) {
-				shrunk = fmt.Sprintf(" · reduced %s from %d operations to %d", escape.Terminal(c.Name), c.Of, len(c.Ops))
-			}
-		}
-	}
-	what := plural(len(b.s.Checks), "check")
-	if keys > 0 {
-		what = plural(keys, "key") + ", " + what
-	}
-	b.row("checked", "%s in %s%s", what, claims.ShowDuration(took), shrunk)
-	for _, r := range b.s.Checks {
-		if r.Extent != "" {
-			b.row("", "%s: %s", r.Checker, r.Extent)
-		}
-	}
-}
-
-// latency is one line for each operation: rate and latency without faults, and the latency during faults. The line above
-// them explains what the numbers count from.
-func (b *block) latency() {
-	r := b.s.Latency
-	var rows [][2]string
-	sent, open := false, false
-	for _, op := range r.Ops {
-		phase, label := b.s.Typical(op), ""
-		due, send := r.Latency(op, phase, latency.Due), r.Latency(op, phase, latency.Send)
-		if due.Count() == 0 {
-			continue
-		}
-		if phase == latency.Quiet && len(b.s.Faults) > 0 {
-			label = "without faults: "
-		}
-		text := label
-		if r.Length >= time.Second { // less says nothing about a second
-			text += fmt.Sprintf("%s/s  ", claims.Thousands(int64(r.Rate(op, phase)+.5)))
-		}
-		text += fmt.Sprintf("p50 %s  p99 %s", claims.ShowQuantile(due, .5), claims.ShowQuantile(due, .99))
-		if r.Open && send.Count() > 0 {
-			text += fmt.Sprintf(" (%s)", claims.ShowQuantile(send, .99))
-			sent = true
-		}
-		if faulty := r.Latency(op, latency.Faulty, latency.Due); faulty.Count() > 0 && phase != latency.All {
-			text += " · during faults: p99 " + claims.ShowQuantile(faulty, .99)
-		}
-		open = open || strings.Contains(text, "≥")
-		rows = append(rows, [2]string{op, text})
-	}
-	var legend []string
-	if sent {
-		legend = append(legend, "from the planned start of an operation (in parentheses: from sending it)")
-	}
-	if open {
-		legend = append(legend, "≥ = some operations got no answer")
-	}
-	if len(legend) > 0 {
-		b.row("latency", "%s", strings.Join(legend, "; "))
-	}
-	for _, row := range rows {
-		b.row(row[0], "%s", row[1])
-	}
-}
-
-// recovery is how long writes waited at most for the store to take them again after a fault.
-func (b *block) recovery() {
-	if len(b.s.Faults) == 0 || b.unmeasured() || b.s.Latency.Untimed {
-		return
-	}
-	worst := b.s.Faults[0]
-	for _, f := range b.s.Faults {
-		if f.FirstOK < 0 || worst.FirstOK >= 0 && f.FirstOK > worst.FirstOK {
-			worst = f
-		}
-		if worst.FirstOK < 0 {
-			break
-		}
-	}
-	what := fmt.Sprintf("%s at %s", b.s.Describe(worst.Fault), claims.ShowDuration(b.s.Since(worst.Start)))
-	if worst.FirstOK < 0 {
-		b.row("recovery", "%s", b.style.paint("no successful write after "+escape.Terminal(what), yellow))
-		return
-	}
-	b.row("recovery", "longest time from a fault to the next successful write: %s, after %s", claims.ShowDuration(worst.FirstOK), escape.Terminal(what))
 }
 
 func (b *block) verdict() {
@@ -255,7 +69,14 @@ func (b *block) verdict() {
 	case summary.ExitViolation, summary.ExitInternal, summary.ExitClaim:
 		colour = red
 	}
-	b.line("%s  %s", b.style.paint(b.s.Verdict, bold, colour), escape.Terminal(b.s.Reason))
+	word := b.style.paint(b.s.Verdict, bold, colour)
+	if c := b.s.Headline(); c != nil {
+		b.line("%s  %s: %s", word, b.style.paint(c.Title, bold), c.Seen)
+		b.line("")
+		b.row("proof", "%s", escape.Terminal(b.s.Reason))
+	} else {
+		b.line("%s  %s", word, escape.Terminal(b.s.Reason))
+	}
 	for _, line := range b.s.Details {
 		b.line("  | %s", escape.Terminal(line))
 	}
@@ -276,12 +97,10 @@ func (b *block) mark(v checker.Verdict) string {
 // checks shows what was judged; what had nothing to judge is named apart.
 func (b *block) checks() {
 	const apart = "   "
-	var skipped []string
 	line, label := "", "checks"
 	for _, r := range b.s.Checks {
 		part := b.mark(r.Verdict) + " " + r.Checker
 		if r.Verdict == checker.Skipped {
-			skipped = append(skipped, r.Checker)
 			continue
 		}
 		if line != "" && labelColumns+visible(line+apart+part) > b.checksWidth() {
@@ -294,17 +113,22 @@ func (b *block) checks() {
 		b.row(label, "%s", line)
 		label = ""
 	}
-	if len(skipped) > 0 {
+	if skipped := b.s.Skipped(); len(skipped) > 0 && !b.neverBegan() {
 		b.row(label, "%s nothing to check: %s", b.mark(checker.Skipped), b.style.paint(strings.Join(skipped, ", "), dim))
 	}
 	b.reasons()
 }
 
-// reasons says why checks did not pass, where the headline doesn't. Checks with the same reason share a line.
+// reasons says why checks are unknown, where the headline doesn't, and names further violations. Checks with the same reason share a line.
 func (b *block) reasons() {
+	findings := b.s.Violations()
+	for _, f := range findings[min(1, len(findings)):] {
+		b.row("", "%s %s (%s): %s", b.mark(checker.Fail), f.Title, strings.Join(f.Checks, ", "), escape.Terminal(summary.Clip(f.Examples[0].Why, 160)))
+	}
 	said := map[string]bool{}
 	for i, r := range b.s.Checks {
-		if said[r.Why] || strings.HasSuffix(b.s.Reason, r.Why) || r.Verdict != checker.Unknown && r.Verdict != checker.Fail {
+		open := r.Verdict == checker.Unknown || r.Verdict == checker.Fail && len(r.Counterexample) == 0
+		if said[r.Why] || strings.HasSuffix(b.s.Reason, r.Why) || !open {
 			continue
 		}
 		names := []string{r.Checker}
@@ -357,8 +181,16 @@ func margin(c claims.Judged) string {
 }
 
 func (b *block) warnings() {
+	more := 0
 	for _, warning := range b.s.Warnings {
+		if slices.ContainsFunc(b.s.Checks, func(r checker.Result) bool { return slices.Index(r.Explained, warning) > 0 }) {
+			more++ // a check may explain the same thing for each fault
+			continue
+		}
 		b.row("warning", "%s", b.style.paint(escape.Terminal(warning), yellow))
+	}
+	if more > 0 {
+		b.row("", "%s", b.style.paint(plural(more, "similar warning")+" "+b.elsewhere(), dim))
 	}
 	if reason := b.s.Untrusted(); reason != "" {
 		b.row("warning", "%s", b.style.paint("latencies are not reliable: "+reason, yellow))
@@ -375,7 +207,7 @@ func (b *block) warnings() {
 }
 
 func (b *block) end() {
-	b.line("")
+	b.gap()
 	b.row("exit code", "%s", b.style.paint(fmt.Sprint(b.s.Exit), bold))
 	if b.s.Report != "" {
 		b.whole("report", b.s.Report)

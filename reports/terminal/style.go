@@ -50,6 +50,9 @@ const (
 	cyan   = "36"
 )
 
+// narrow reports whether the live block has no room for all its figures.
+func (s Style) narrow() bool { return s.Width > 0 && s.Width < 72 }
+
 // paint colours a text, if the style has colour.
 func (s Style) paint(text string, codes ...string) string {
 	if !s.Color || text == "" {

@@ -6,7 +6,7 @@ doc: >-
 target: { nodes: 3, snapshot-count: 1000 }
 load:
   workload: register
-  rate: 600/s
+  rate: 300/s
   clients: 8n
   duration: 26s
   warmup: 1s

@@ -77,7 +77,7 @@ p1 n1 [20ms 21ms] get x -> absent rev=7
 ` + watch + `response 0 [10ms] rev=3 delete (x "" mod=3)
 response 0 [11ms] rev=5 delete (x "" mod=5)
 response 0 [11ms] rev=7 delete (x "" mod=7)
-`, "op 1 (delete of p2 at n1) cannot have had the effect that was seen: revision 7 deleted x (it had already happened)"},
+`, "op 1 (delete by client 2 at n1) cannot have had the effect that was seen: revision 7 deleted x (it had already happened)"},
 		{"a key that nobody names is somebody else's", `
 p1 n1 [1ms 2ms] put x 1 -> ok rev=2
 p1 n1 [3ms 4ms] get x -> 1 mod=2 rev=3
@@ -93,7 +93,7 @@ response 0 [11ms] rev=3 put (y 2 create=3 mod=3 version=1)
 p1 n1 [1ms 2ms] put x 1 -> ok rev=2
 p1 n1 [3ms 4ms] put x 2 -> ok rev=3
 p1 n1 [5ms 6ms] put x 3 -> ok prev=(x 2 mod=3) rev=4
-`, `op 1 (put of p1 at n1) was answered at revision 3, but the replaced pair is wrong: x was missing, and should have been "1" (create 2, mod 2, version 1)`},
+`, `op 1 (put by client 1 at n1) was answered at revision 3, but the replaced pair is wrong: x was missing, and should have been "1" (create 2, mod 2, version 1)`},
 		{"nothing is known of a revision", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] get x -> 1 rev=9\n",
 			"undecided: nothing is known of revision 3"},
 	} {

@@ -165,6 +165,26 @@ func (s *Suspicion) Proof() (few []history.Op, p *Part, why string) {
 	return few, p, s.why(possible)
 }
 
+// Kind is the kind of finding, for an answer that has a proof.
+func (s *Suspicion) Kind() string {
+	possible := s.source != nil || s.saw.Absent
+	switch {
+	case possible && s.op.Stage == history.Final: // all members had caught up by then
+		return "lost"
+	case possible && certificate.Wrote(&s.op.Request, &s.op.Result):
+		return "lost-update"
+	case possible:
+		return "stale"
+	case s.late != nil:
+		return "future"
+	case s.notSource == nil:
+		return "never-written"
+	case s.notSource.Result.Outcome == history.Fail:
+		return "failed-write"
+	}
+	return "intermediate"
+}
+
 // why says why an answer is wrong. possible means that the value may have been there at some time.
 func (s *Suspicion) why(possible bool) string {
 	saw := s.op.Name() + " saw "
@@ -188,7 +208,7 @@ func (s *Suspicion) why(possible bool) string {
 	case s.notSource == nil:
 		return saw + ", which was never written"
 	case s.notSource.Result.Outcome == history.Fail:
-		return fmt.Sprintf("%s, whose write, op %d, the store had refused (%s)", saw, s.notSource.ID, s.notSource.Result.Error)
+		return fmt.Sprintf("%s, whose write, op %d, was reported as failed (%s)", saw, s.notSource.ID, s.notSource.Result.Error)
 	}
 	return fmt.Sprintf("%s, which %s wrote and replaced before it committed", saw, s.notSource.Name())
 }

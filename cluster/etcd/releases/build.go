@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -43,10 +44,12 @@ func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)
 		{"downloading the source code", append([]string{"get"}, modules...)},
 		{"compiling (the first time takes minutes)", []string{"build", "-trimpath", "-buildvcs=false", "-o", string(p), pkg}},
 	} {
+		done := func() {}
 		if step.say != "" && say != nil {
-			say(fmt.Sprintf("%s %s: %s", p, v, step.say))
+			done = announce(say, fmt.Sprintf("%s %s: ", p, v), step.say)
 		}
-		if _, err := goCommand(ctx, scratch, step.args...); err != nil {
+		_, err := goCommand(ctx, scratch, step.args...)
+		if done(); err != nil {
 			return failed(err)
 		}
 	}
@@ -54,6 +57,27 @@ func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)
 		return failed(err)
 	}
 	return nil
+}
+
+// stillEvery is how often a long step says that it goes on.
+const stillEvery = 30 * time.Second
+
+// announce says that a step begins, and then how long it has taken so far, until done is called.
+func announce(say func(string), prefix, step string) (done func()) {
+	say(prefix + step)
+	stop := make(chan struct{})
+	var saying sync.WaitGroup
+	saying.Go(func() {
+		for took := stillEvery; ; took += stillEvery {
+			select {
+			case <-stop:
+				return
+			case <-time.After(stillEvery):
+				say(fmt.Sprintf("%sstill %s after %v", prefix, strings.Fields(step)[0], took))
+			}
+		}
+	})
+	return func() { close(stop); saying.Wait() }
 }
 
 // abandoned is the age from which an unfinished build can't belong to a running program.

@@ -11,7 +11,7 @@
       <property name="exit_code" value="1"></property>
     </properties>
     <testcase classname="register-chaos.seed=42.checks" name="linearizable" time="0.650">
-      <failure type="violation" message="key r17 is not linearizable: a read returned an older value">key r17 is not linearizable: a read returned an older value&#xA;  op 100  31.040 – 31.102 s  client 11  n3  put r17 12 → ok&#xA;  op 101  31.120 – 31.204 s  client 4  n3  put r17 17 → ok&#xA;  op 102  31.241 – 31.260 s  client 9  n3  get r17 → 17&#xA;  op 103  31.288 – 31.301 s  client 2  n1  get r17 → 12&#xA;  before these, r17 is 12&#xA;  client 2 was told 12 after client 9 had been told 17: no order has both&#xA;  n1 was back 0.9 s after a kill, term 3&#xA;  pause n2 was active&#xA;</failure>
+      <failure type="violation" message="key r17 is not linearizable: a read returned an older value">Stale read: a client read an old state, although a newer write had finished&#xA;key r17 is not linearizable: a read returned an older value&#xA;  op 100  31.040 – 31.102 s  client 11  n3  put r17 12 → ok&#xA;  op 101  31.120 – 31.204 s  client 4  n3  put r17 17 → ok&#xA;  op 102  31.241 – 31.260 s  client 9  n3  get r17 → 17&#xA;  op 103  31.288 – 31.301 s  client 2  n1  get r17 → 12&#xA;  before these, r17 is 12&#xA;  client 2 was told 12 after client 9 had been told 17: no order has both&#xA;  n1 was back 0.9 s after a kill, term 3&#xA;  pause n2 was active&#xA;</failure>
     </testcase>
     <testcase classname="register-chaos.seed=42.checks" name="durable" time="0.650"></testcase>
     <testcase classname="register-chaos.seed=42.checks" name="revisions" time="0.650"></testcase>

@@ -14,7 +14,7 @@
   }
 
   const data = $("data") && json("data");
-  if (!data || !data.ok || !data.ok.length) {
+  if (!data || !data.ok || !data.ok.length || !$("rate")) {
     for (const id of ["rate", "heat", "curve"]) if ($(id)) $(id).textContent = "–";
     return;
   }
@@ -62,6 +62,10 @@
       ctx.fillRect(from, bbox.top, Math.max(1, to - from), bbox.height);
       ctx.globalAlpha = 1;
       ctx.fillRect(from, bbox.top, Math.max(1, to - from), 3 * devicePixelRatio);
+    }
+    if (data.violation != null) { // a line where the first violation is
+      ctx.fillStyle = color("bad");
+      ctx.fillRect(u.valToPos(data.violation, "x", true) - devicePixelRatio, bbox.top, 2 * devicePixelRatio, bbox.height);
     }
     ctx.restore();
     names(u);
@@ -151,11 +155,11 @@
   function rate() {
     const e = $("rate");
     const u = new uPlot({
-      ...base(e, phone() ? 180 : 210, thousands),
+      ...base(e, phone() ? 170 : 210, thousands),
       scales: { x: { time: false, range: (_, a, b) => [a === times[0] ? 0 : a, b === times[times.length - 1] ? data.length : b] }, y: { range: (_, a, b) => [0, Math.max(1, b * 1.06)] } },
       series: [
         { label: language.word("time"), value: (_, v) => seconds(v) },
-        line(language.word("offered"), "dim", thousands, { dash: [4, 3], width: 1 }),
+        line(language.word("planned"), "dim", thousands, { dash: [4, 3], width: 1 }),
         line(language.word("ok/s"), "ok", thousands, { fill: color("ok") + "22" }),
         line(language.word("unknown"), "info", thousands, { dash: [7, 2] }),
         line(language.word("fail"), "fail", thousands, { dash: [2, 2] }),
@@ -188,6 +192,7 @@
 
   // The percentile curve: the horizontal axis is 1/(1-p), so that 99.9 % is as far from 99 % as 99 % from 90 %.
   let op = data.order[0];
+  const named = { due: "from the planned start", send: "from sending", quiet: "without faults", faulty: "during faults" };
   const looks = { "due quiet": ["ok", []], "send quiet": ["ok", [2, 3]], "due faulty": ["fail", []], "send faulty": ["fail", [2, 3]] };
   function curve() {
     const e = $("curve"), set = data.ops[op] || {};
@@ -205,7 +210,7 @@
       cursor: { drag: { x: true, y: false }, points: { size: 6 } },
       scales: { x: { time: false, distr: 3, range: (_, a, b) => [a, Math.max(b, 10)] }, y: { distr: 3 } },
       series: [{ label: "p", value: (_, v) => v == null ? "–" : percent(v) },
-        ...names.map((n) => line(n.split(" ").map((part) => language.word(part)).join(" "), looks[n][0], ms, { dash: looks[n][1], spanGaps: false }))],
+        ...names.map((n) => line(n.split(" ").reverse().map((part) => language.word(named[part])).join(", "), looks[n][0], ms, { dash: looks[n][1], spanGaps: false }))],
     }, [data.axis.slice(0, most.length), ...names.map((n) => set[n].slice(0, most.length))], e);
   }
 

@@ -129,7 +129,7 @@ func TestSources(t *testing.T) {
 
 // unsaid are texts in the sources that no report shows.
 var unsaid = []string{"permission denied", "login refused", "answered by the client", "cannot allocate memory", "out of memory", "another value",
-	"not an extension", "nil pointer dereference", "the check is over", "ended leases"}
+	"not an extension", "nil pointer dereference", "the check is over", "ended leases", "read went back"}
 
 // silent are files without texts for reports: what checks prove, what is wrong with a certificate, which is a checker's mistake, and what
 // checks look for in the words of others.
@@ -137,6 +137,7 @@ var silent = []string{"catalog.go", "verify.go", "shortage_words.go"}
 
 var (
 	value        = regexp.MustCompile(`%[-+#.\d*]*[a-z]|%%|\(s\)`)
+	kinds        = regexp.MustCompile(`^(?:[a-z-]+: [\w, -]+; )*[a-z-]+: [\w, -]+$`) // of findings, in the list of anomalies
 	severalWords = regexp.MustCompile(`[a-z]{2,}'?,? [a-z]`)
 )
 
@@ -153,7 +154,7 @@ func texts(t *testing.T, path string) (all []string) {
 				return false
 			}
 		case *ast.BasicLit:
-			if text, err := strconv.Unquote(n.Value); err == nil && n.Kind == token.STRING && !strings.Contains(text, "<") {
+			if text, err := strconv.Unquote(n.Value); err == nil && n.Kind == token.STRING && !strings.Contains(text, "<") && !kinds.MatchString(text) {
 				all = append(all, text)
 			}
 		}

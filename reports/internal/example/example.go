@@ -258,7 +258,7 @@ func Violated(h *history.History) []checker.Result {
 	}
 	out[0].Verdict, out[0].Why = checker.Fail, why
 	out[0].Counterexample = []checker.Counterexample{{
-		Name: "r17", Why: why, Of: 403, Ops: ops,
+		Name: "r17", Kind: "stale", Why: why, Of: 403, Ops: ops,
 		Notes:   []string{"before these, r17 is 12", "client 2 was told 12 after client 9 had been told 17: no order has both"},
 		Context: []string{"n1 was back 0.9 s after a kill, term 3", "pause n2 was active"},
 		Files:   map[string][]byte{"porcupine.html": []byte("<html></html>")},

@@ -1,0 +1,252 @@
+package checker
+
+// anomalies has every kind of finding of every check.
+var anomalies = []Anomaly{
+	// Reads and writes.
+	{
+		"Stale read", "a client read an old state, although a newer write had finished",
+		"A read that starts after a write has finished must see that write or a later one. Nothing wrote the old data again in between.",
+		"linearizable: stale; set: stale; revisions: read went back",
+	},
+	{
+		"Lost write", "the store acknowledged a write, and later didn't have it",
+		"An acknowledged write must stay until another one replaces or deletes it, whatever happens to the members.",
+		"linearizable: lost; durable: lost; set: lost; objects: lost; raft: acknowledged-not-in-log",
+	},
+	{
+		"Lost update", "a write was based on a value that another write had already replaced",
+		"Only one write can replace a given value. The other one must see the new value, or fail.",
+		"linearizable: lost-update; transactions: lost-update",
+	},
+	{
+		"Read from the future", "a client saw a change before it was made",
+		"An answer can only contain what had been written when it was given.",
+		"linearizable: future; revisions: from the future, foretold; serializable: from-the-future; watch: from-the-future; transactions: future-read; objects: early",
+	},
+	{
+		"Value never written", "a client saw a value that no successful write put there",
+		"A store can only return what was written to it. All writes were recorded, including those without an answer.",
+		"linearizable: never-written; durable: never written; set: unexpected; objects: unexpected; transactions: garbage-read; bank: no-number; revisions: unasked",
+	},
+	{
+		"Failed write took effect", "a write was reported as failed, but a client saw its value",
+		"A definite failure promises that nothing has changed. If that isn't certain, the outcome must be reported as unknown.",
+		"linearizable: failed-write; transactions: G1a, dirty-update; client: not-failed",
+	},
+	{
+		"Dirty read", "a client saw data of a transaction that hadn't finished",
+		"Others may only see the state before a transaction or after it, never one in between.",
+		"linearizable: intermediate; transactions: G1b",
+	},
+	{
+		"Contradicting answers", "clients got answers that can't all be true",
+		"Each operation must take effect at one moment between its call and its return. Every such order of these operations makes an answer wrong.",
+		"linearizable: no-order; objects: impossible-sum",
+	},
+	{
+		"Inconsistent snapshot", "an answer doesn't match what the store held at its revision",
+		"A revision names one state of the whole store. Everything that is read at that revision must come from that state.",
+		"linearizable: answer; revisions: answer, effect, not as numbered, key went back; serializable: missing-key, stale-for-its-revision, wrong-value",
+	},
+	{
+		"Revision went back", "a client got an older revision after a newer one had been returned",
+		"Revisions only grow, so a later answer can't have a lower one.",
+		"linearizable: early; revisions: went back, early; serializable: went-back",
+	},
+	{
+		"Conflicting revisions", "answers disagree about what was written at a revision",
+		"Each revision belongs to one write, and never changes its meaning. A key is created before it is changed.",
+		"revisions: two values, two keys, used twice, reused, created late; watch: contradiction",
+	},
+	{
+		"Wrong compaction", "an answer contradicts how far the store's history was compacted",
+		"Revisions before a finished compaction must be refused, and later ones must stay readable.",
+		"linearizable: compaction; watch: wrongly-compacted",
+	},
+	{
+		"Write applied twice", "a write that was sent once took effect more than once",
+		"Each request was sent once, so it may take effect once at most.",
+		"raft: twice-in-log; set: duplicated; objects: duplicated; transactions: duplicate-elements",
+	},
+	// Members.
+	{
+		"Members disagree", "members have different data for the same point in the log",
+		"All members apply the same entries in the same order, so they must have the same data.",
+		"durable: members differ; hashes: hash-mismatch; raft: log-matching, state-machine-safety",
+	},
+	{
+		"Two leaders", "two members led in the same term",
+		"A leader needs the votes of a majority, and each member votes once in a term. Two majorities always share a member.",
+		"leader-terms: two leaders; raft: election-safety",
+	},
+	{
+		"Voted twice", "a member voted for two candidates in one term",
+		"A member must remember its vote, also after a restart. Otherwise, two candidates can both win.",
+		"leader-terms: two votes; raft: voted-twice",
+	},
+	{
+		"Leader without a majority", "a member led although too few members had voted for it",
+		"Only the votes of a majority rule out a second leader in the same term.",
+		"leader-terms: too few votes",
+	},
+	{
+		"Commit without a majority", "an entry counted as committed although too few members had it",
+		"An entry is only safe once a majority has it, because then every later leader has it too.",
+		"leader-terms: committed too early; raft: not-on-majority",
+	},
+	{
+		"Committed entry lost", "a new leader lacked an entry that had been committed",
+		"Members may only vote for a candidate whose log is as new as their own, so every leader has all committed entries.",
+		"raft: leader-completeness",
+	},
+	{
+		"Raft state went back", "a member's term or commit index decreased",
+		"Terms and commit indexes only grow. A member that forgets them can undo what it has promised.",
+		"leader-terms: term went back; raft: term-went-back, commit-went-back",
+	},
+	{
+		"Member crashed", "a member panicked or exited on its own",
+		"A member must survive every request and every fault, except one that is meant to end it.",
+		"crashes: panic, fatal, runtime, exit",
+	},
+	{
+		"Data race", "the race detector reported a data race in a member",
+		"Two threads used the same memory without synchronization, so the result is undefined.",
+		"crashes: race",
+	},
+	{
+		"Write lost in a power cut", "a write was acknowledged before it was safe on the members' disks",
+		"A write may only be acknowledged after a majority has synced it to disk.",
+		"power-cuts: lost, not-durable, skipped",
+	},
+	{
+		"No restart after a power cut", "a member can't start from the files that a power cut leaves",
+		"Files must be written in an order that leaves them usable at every moment.",
+		"power-cuts: no-start",
+	},
+	// Transactions.
+	{
+		"Dirty write", "transactions overwrote each other's writes in different orders",
+		"Transactions must appear to run one after another, so their writes have the same order on every key and for every reader.",
+		"transactions: G0, incompatible-order",
+	},
+	{
+		"Circular information flow", "each of several transactions depends on the writes of another of them",
+		"Transactions must appear to run one after another. Here, each would have to come before the next, in a circle.",
+		"transactions: G1c",
+	},
+	{
+		"Read skew", "a transaction missed a write that must have come before it",
+		"Transactions must appear to run one after another. Here, each would have to come before the next, in a circle.",
+		"transactions: G-single, G-nonadjacent",
+	},
+	{
+		"Write skew", "transactions each missed a write of the other",
+		"Transactions must appear to run one after another. Here, each would have to come before the next, in a circle.",
+		"transactions: G2-item",
+	},
+	{
+		"Transaction contradicts itself", "a transaction read something other than what it had just read or written",
+		"Nothing else may change the data while a transaction runs.",
+		"transactions: internal",
+	},
+	{
+		"Bank doesn't balance", "a client saw accounts that no series of transfers can produce",
+		"Transfers are atomic, and only move money that is there. So all accounts stay, their total is constant, and none is negative.",
+		"bank: accounts-vanished, account-missing, wrong-total, below-zero; objects: wrong-total, below-zero",
+	},
+	// Watches.
+	{
+		"Missed watch event", "a watcher never got a change that it should have got",
+		"A watch must deliver every change of its keys, or end with an error.",
+		"watch: unreliable, silent; objects: skipped",
+	},
+	{
+		"Watch events out of order", "a watcher got changes or progress notifications in the wrong order",
+		"A watch must deliver changes in the order of their revisions. A progress notification promises that all earlier ones were delivered.",
+		"watch: unordered, behind-bookmark, bookmark-went-back; objects: out-of-order, diverged",
+	},
+	{
+		"Duplicate watch event", "a watcher got the same change twice",
+		"A watch must deliver each change once.",
+		"watch: duplicate",
+	},
+	{
+		"Transaction split by a watch", "a watcher got the changes of one revision in several parts",
+		"The changes of a revision must arrive together, or the watcher sees a state that never existed.",
+		"watch: not-atomic",
+	},
+	{
+		"Wrong watch event", "a watcher got an event that it hadn't asked for, or one with wrong contents",
+		"A watch must deliver the changes that it was asked for, as they were made.",
+		"watch: filter, before-start, wrong-version, no-previous, wrong-previous",
+	},
+	// Leases, locks, and elections.
+	{
+		"Lease expired early", "a key disappeared while its lease was still valid",
+		"A grant or renewal promises that the lease's keys stay for its time to live.",
+		"lease: vanished; discovery: vanished",
+	},
+	{
+		"Key outlived its lease", "a key was still there after its lease had ended",
+		"When a lease ends, all its keys are deleted at once, and it can't get new ones.",
+		"lease: alive-after-revoke, put-after-revoke, ended-in-parts; discovery: listed-after-leaving",
+	},
+	{
+		"Lease changed its length", "a client was told another time to live than the lease was granted with",
+		"A lease keeps the time to live with which it was granted.",
+		"lease: granted-changed",
+	},
+	{
+		"Lock held twice", "a client got a lock that another client held",
+		"A lock belongs to the client that has waited longest, until its key is deleted.",
+		"lock: two-holders",
+	},
+	{
+		"Lock granted after its session ended", "a client was told that it holds a lock that it had already lost",
+		"A client only holds a lock while its key exists. After that, the next client gets it.",
+		"lock: granted-without-key",
+	},
+	{
+		"Waiter never told", "a client kept waiting for its turn after it had lost its place",
+		"A client whose key was deleted can't get its turn any more, so its request must fail.",
+		"lock: kept-waiting; election: kept-waiting",
+	},
+	{
+		"Two election winners", "a client was told that it leads while another one did",
+		"The oldest candidate is the only leader, and only while its key exists.",
+		"election: two-leaders, won-too-early, won-without-key, proclaimed-without-key",
+	},
+	{
+		"Wrong leader reported", "a client was shown another leader than the election had",
+		"The oldest candidate is the only leader, and only while its key exists.",
+		"election: wrong-leader, wrong-leader-key, wrong-election, leader-gone, leader-not-shown",
+	},
+	// Permissions.
+	{
+		"Permission bypassed", "a user did something without having the right to",
+		"Every part of a request needs the permissions and the password that are valid at that time.",
+		"auth: allowed, allowed-nested, allowed-previous, allowed-lease, allowed-watch, old-password",
+	},
+	{
+		"Access wrongly denied", "a user was refused something that they have the right to",
+		"A permission or password is valid from the moment at which its change was acknowledged.",
+		"auth: refused, login-refused",
+	},
+	// Client programs.
+	{
+		"Client sent a write twice", "the client program repeated a write by itself",
+		"A write without an answer may have taken effect. Sending it again can apply it twice.",
+		"client: repeated",
+	},
+	{
+		"Client gave a wrong answer", "the client program returned something that the store hadn't said",
+		"A client must pass on the store's answers. If it answers by itself, as from a cache, the answer must be as good as the store's.",
+		"client: own-answer, made-up",
+	},
+	{
+		"Client broke the protocol", "the client program didn't answer as the protocol requires",
+		"A client program must give one valid answer to each request, and no others.",
+		"client: protocol, extra-answer",
+	},
+}

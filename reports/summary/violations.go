@@ -1,0 +1,130 @@
+package summary
+
+import (
+	"cmp"
+	"path"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// Violation is an anomaly that a run showed, however many checks found it, and however often.
+type Violation struct {
+	checker.Anomaly
+	Checks   []string
+	Examples []Counterexample // the first one is the one to show
+}
+
+// Violations groups the counterexamples by anomaly, in the order of the checks. One that is about the same operation as another check's
+// only adds its check to that one, unless it has a drawing.
+func (s *Summary) Violations() (all []Violation) {
+	for _, c := range s.Counterexamples {
+		at := slices.IndexFunc(all, func(v Violation) bool { return slices.ContainsFunc(v.Examples, c.repeats) })
+		repeated := at >= 0 && !c.drawn()
+		if !repeated {
+			at = slices.IndexFunc(all, func(v Violation) bool { return v.Title == c.Title })
+		}
+		if at < 0 {
+			at, all = len(all), append(all, Violation{Anomaly: c.Anomaly})
+		}
+		v := &all[at]
+		if !repeated {
+			v.Examples = append(v.Examples, c)
+		}
+		if !slices.Contains(v.Checks, c.Check) {
+			v.Checks = append(v.Checks, c.Check)
+		}
+	}
+	return all
+}
+
+// repeats reports whether another check has accused the same operation.
+func (c Counterexample) repeats(other Counterexample) bool {
+	return c.Check != other.Check && slices.ContainsFunc(c.Ops, func(op history.Op) bool { return c.Accused(op) && other.Accused(op) })
+}
+
+// Foremost are a few of the counterexamples: what each failed check puts first before any further ones, and of one
+// check's those that it drew a picture of before others.
+func (s *Summary) Foremost(most int) (some []Counterexample) {
+	seen := map[string]int{}
+	rank := make([]int, len(s.Counterexamples)) // of each within its check
+	for _, drawn := range []bool{true, false} {
+		for i, c := range s.Counterexamples {
+			if c.drawn() == drawn {
+				rank[i] = seen[c.Check]
+				seen[c.Check]++
+			}
+		}
+	}
+	order := make([]int, len(rank))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(rank[i], rank[j]) })
+	for _, i := range order[:min(most, len(order))] {
+		some = append(some, s.Counterexamples[i])
+	}
+	return some
+}
+
+func (c Counterexample) drawn() bool {
+	for name := range c.Files {
+		if path.Ext(name) == ".svg" {
+			return true
+		}
+	}
+	return false
+}
+
+// Headline is the counterexample that the reason of a violation is about; nil after other verdicts.
+func (s *Summary) Headline() *Counterexample {
+	first := slices.IndexFunc(s.Checks, func(r checker.Result) bool { return r.Verdict == checker.Fail })
+	if s.Exit != ExitViolation || first < 0 {
+		return nil
+	}
+	return s.firstOf(s.Checks[first])
+}
+
+func (s *Summary) firstOf(r checker.Result) *Counterexample {
+	for i := range s.Counterexamples {
+		if s.Counterexamples[i].Check == r.Checker {
+			return &s.Counterexamples[i]
+		}
+	}
+	return nil
+}
+
+// Found is what a check found, for a list of checks: of a violation that is shown above the list, only the title.
+func (s *Summary) Found(r checker.Result) string {
+	if c := s.firstOf(r); c != nil {
+		return c.Title
+	}
+	return r.Why
+}
+
+// Titled is what a check found, for a place where it stands alone: "Stale read (linearizable): key x: …".
+func (s *Summary) Titled(r checker.Result) string {
+	if c := s.firstOf(r); c != nil {
+		return c.Title + " (" + r.Checker + "): " + r.Why
+	}
+	return r.Checker + ": " + r.Why
+}
+
+// Skipped are the names of the checks that had nothing to judge.
+func (s *Summary) Skipped() (names []string) {
+	for _, r := range s.Checks {
+		if r.Verdict == checker.Skipped {
+			names = append(names, r.Checker)
+		}
+	}
+	return names
+}
+
+// anomalyOf also has words for the findings of a check that isn't built in.
+func anomalyOf(check, kind string) checker.Anomaly {
+	if a, ok := checker.AnomalyOf(check, kind); ok {
+		return a
+	}
+	return checker.Anomaly{Title: "Broken guarantee", Seen: "the store did something that a check forbids", Rule: "The check's sentence says what was expected."}
+}
