@@ -11,7 +11,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/units"
-	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -90,23 +89,6 @@ func judgeOptions(s *scenarios.Scenario) []string {
 	return flags
 }
 
-// nextOfSeries is the step after several runs that ended with an exit code: that of the first run which ended so. It is nil after a pass.
-func (a *app) nextOfSeries(code int, runs []*reports.Summary) *summary.Step {
-	for _, sum := range runs {
-		if sum.Exit == code {
-			return sum.Next()
-		}
-	}
-	switch code {
-	case reports.ExitPass:
-		return nil
-	case reports.ExitUnknown: // every run passed, and some weren't begun
-		again := app{args: withoutFlag(a.args, "--budget")}
-		return &summary.Step{Command: again.commandLine(), Purpose: "carries out all runs, without a budget"}
-	}
-	return &summary.Step{Command: a.commandLine(), Purpose: "tries again, once the problem above is fixed"}
-}
-
 // withoutFlag removes a flag that takes a value from a command line.
 func withoutFlag(args []string, flag string) (rest []string) {
 	for i := 0; i < len(args); i++ {
@@ -120,9 +102,9 @@ func withoutFlag(args []string, flag string) (rest []string) {
 }
 
 // commandLine is what was typed, to be typed again.
-func (a *app) commandLine() string {
+func commandLine(args []string) string {
 	words := []string{invocation()}
-	for _, arg := range a.args {
+	for _, arg := range args {
 		words = append(words, quoted(arg))
 	}
 	return strings.Join(words, " ")

@@ -75,8 +75,8 @@ func smallest(w io.Writer, sum *reports.Summary) {
 	for _, c := range sum.Counterexamples {
 		fmt.Fprintf(w, "%s, %s: %d of %d operations\n", c.Check, c.Name, len(c.Ops), max(c.Of, len(c.Ops)))
 		for _, op := range c.Ops {
-			fmt.Fprintf(w, "  %s\n", op)
+			fmt.Fprintf(w, "  %s\n", sum.LineOf(c, op))
 		}
-		fmt.Fprintf(w, "  %s\n", c.Why)
+		fmt.Fprintf(w, "  %s: %s\n", c.Title, c.Why)
 	}
 }

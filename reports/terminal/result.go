@@ -219,21 +219,9 @@ func (b *block) end() {
 	if again := b.s.Reproduce.Command; again != "" && (next == nil || next.Command != again) {
 		b.whole("repeat", again)
 	}
-	b.next(next)
-}
-
-// WriteNext writes the next step as the end of a run's result has it, if there is one.
-func WriteNext(w io.Writer, next *summary.Step, style Style) error {
-	b := &block{style: style}
-	b.next(next)
-	_, err := io.WriteString(w, b.text.String())
-	return err
-}
-
-func (b *block) next(step *summary.Step) {
-	if step != nil {
-		b.whole("next", step.Command, bold)
-		b.row("", "%s", b.style.paint(step.Purpose, dim))
+	if next != nil {
+		b.whole("next", next.Command, bold)
+		b.row("", "%s", b.style.paint(next.Purpose, dim))
 	}
 }
 

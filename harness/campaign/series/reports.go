@@ -84,14 +84,15 @@ func (s *Series) Runs() (all []*summary.Summary) {
 
 // document is a series for programs.
 type document struct {
-	Schema   string   `json:"schema"`
-	What     string   `json:"what"`
-	Verdict  string   `json:"verdict"`
-	ExitCode int      `json:"exit_code"`
-	Runs     []line   `json:"runs"`
-	Left     []string `json:"left,omitempty"`  // not begun
-	Index    string   `json:"index,omitempty"` // the page that shows all
-	Warning  string   `json:"warning,omitempty"`
+	Schema   string        `json:"schema"`
+	What     string        `json:"what"`
+	Verdict  string        `json:"verdict"`
+	ExitCode int           `json:"exit_code"`
+	Runs     []line        `json:"runs"`
+	Left     []string      `json:"left,omitempty"`  // not begun
+	Index    string        `json:"index,omitempty"` // the page that shows all
+	Warning  string        `json:"warning,omitempty"`
+	Next     *summary.Step `json:"next,omitempty"`
 }
 
 type line struct {
@@ -107,7 +108,7 @@ type line struct {
 func (s *Series) document() document {
 	doc := document{
 		Schema: "whitewater/series/1", What: s.What, Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit(),
-		Left: s.left(), Runs: []line{}, Warning: s.warning(),
+		Left: s.left(), Runs: []line{}, Warning: s.warning(), Next: s.nextStep(),
 	}
 	for _, r := range s.results {
 		l := line{
@@ -127,7 +128,7 @@ func (s *Series) document() document {
 
 func (s *Series) table() (rows [][]string) {
 	for _, r := range s.results {
-		rows = append(rows, []string{campaign.Mark(r.Exit()), r.Name, reports.Word(r.Exit()), r.Took.Round(time.Second).String(), r.Reason()})
+		rows = append(rows, []string{campaign.Mark(r.Exit()), r.Name, reports.Word(r.Exit()), r.Took.Round(time.Second).String(), titled(r)})
 	}
 	for _, name := range s.left() {
 		rows = append(rows, []string{"?", name, "NOT BEGUN"})
@@ -143,7 +144,35 @@ func (s *Series) text() string {
 	if s.Page != nil && s.Page.Path != "" {
 		text += "index  " + s.Page.Path + "\n"
 	}
+	if next := s.nextStep(); next != nil {
+		text += "next  " + next.Command + "\n      " + next.Purpose + "\n"
+	}
 	return text
+}
+
+// nextStep is that of the first run that ended as the series did; nil after a pass.
+func (s *Series) nextStep() *summary.Step {
+	exit := s.exit()
+	for _, run := range s.Runs() {
+		if run.Exit == exit {
+			return run.Next()
+		}
+	}
+	switch {
+	case exit == reports.ExitPass || s.Again == "":
+		return nil
+	case exit == reports.ExitUnknown: // some runs were not begun
+		return &summary.Step{Command: s.Again, Purpose: "carries out all runs, without a budget"}
+	}
+	return &summary.Step{Command: s.Again, Purpose: "tries again, once the problem above is fixed"}
+}
+
+// titled is a result's reason, after the title of its violation if it has one.
+func titled(r campaign.Result) string {
+	if r.Summary != nil && r.Summary.Headline() != nil {
+		return r.Summary.Headline().Title + ": " + r.Reason()
+	}
+	return r.Reason()
 }
 
 func (s *Series) tally() string {
@@ -157,7 +186,7 @@ func (s *Series) markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "### %s %s\n\n%s\n\n| | run | verdict | reason |\n|---|---|---|---|\n", campaign.Mark(s.exit()), s.What, s.tally())
 	for i, r := range s.results {
-		name, reason := escape.Markdown(r.Name), escape.Markdown(summary.Clip(r.Reason(), 300))
+		name, reason := escape.Markdown(r.Name), escape.Markdown(summary.Clip(titled(r), 300))
 		row := fmt.Sprintf("| %s | %s | %s | %s |\n", campaign.Mark(r.Exit()), name, reports.Word(r.Exit()), reason)
 		if b.Len()+len(row) > ci.MarkdownBytes-200 {
 			fmt.Fprintf(&b, "\n… and %d more\n", len(s.results)-i)
@@ -171,5 +200,5 @@ func (s *Series) markdown() string {
 	if s.warning() != "" {
 		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(s.warning()))
 	}
-	return b.String() + "\n"
+	return b.String() + "\n" + ci.NextStep(s.nextStep())
 }

@@ -18,6 +18,7 @@ type Series struct {
 	Jobs      []campaign.Job
 	UntilFail bool   // stop after the first run that doesn't pass
 	Replays   string // the run whose violation is expected to show again; "" = none
+	Again     string // the command that runs the series again, without a budget; "" = there is none
 	Page      *Page  // shows all cells of a matrix; nil = there is none
 
 	endless bool // jobs that were not begun are not missing
