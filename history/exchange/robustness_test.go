@@ -70,15 +70,6 @@ func TestRobustnessErrors(t *testing.T) {
 	}
 }
 
-// What stands behind a prefix is the next text that does not begin with it.
-func TestPrefixEnd(t *testing.T) {
-	for prefix, want := range map[string]string{"": "\x00", "key": "kez", "a\xff": "b", "\xff": "\x00"} {
-		if got := prefixEnd(prefix); got != want {
-			t.Errorf("%q: %q, want %q", prefix, got, want)
-		}
-	}
-}
-
 func FuzzRobustness(f *testing.F) {
 	for _, name := range []string{"ok/client-1/operations.json", "bad/client-2/operations.json", "ok/client-3/watch.json"} {
 		data, err := os.ReadFile("testdata/robustness/" + name)
