@@ -101,8 +101,8 @@ func withoutFlag(args []string, flag string) (rest []string) {
 	return rest
 }
 
-// commandLine is what was typed, to be typed again.
-func commandLine(args []string) string {
+// callWith is the command that calls this program with the arguments.
+func callWith(args []string) string {
 	words := []string{invocation()}
 	for _, arg := range args {
 		words = append(words, quoted(arg))

@@ -52,7 +52,7 @@ func checkCommand(a *app) *cobra.Command {
 			return err
 		}
 		if sum.Reproduce.Command == "" { // a bare history
-			sum.Reproduce.Command = commandLine(a.args)
+			sum.Reproduce.Command = callWith(a.args)
 		}
 		return finish(sum.Exit, a.present(out, sum))
 	}
@@ -158,7 +158,7 @@ func (a *app) checkForeign(ctx context.Context, h *history.History, s *scenarios
 	}
 	results := checker.Judge(ctx, h, s.Checks, harness.LimitsOf(s))
 	return reports.Summarise(h, results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Claims: stated,
-		Reproduce: summary.Reproduce{Command: commandLine(a.args), Commands: commands}}), nil
+		Reproduce: summary.Reproduce{Command: callWith(a.args), Commands: commands}}), nil
 }
 
 // judgeAgain are the flags of judging that make sense when the run is over.

@@ -21,7 +21,7 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 		return usagef("--html: %w", series.ErrOneRunOnly)
 	}
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-		c.Budget, s.Again = budget, commandLine(withoutFlag(a.args, "--budget"))
+		c.Budget, s.Again = budget, callWith(withoutFlag(a.args, "--budget"))
 		o, err := c.Conduct(ctx, s)
 		if err != nil {
 			return err
