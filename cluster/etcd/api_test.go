@@ -286,19 +286,27 @@ func (w *wire) table(t *testing.T) string {
 				rows = rows[:1]
 			}
 			slices.Sort(rows[1:])
+			var order []string
+			same := map[string][]string{} // rows that are sent by the same workloads, or aren't for the same reason, share a line
 			for _, row := range slices.Compact(rows) {
 				why, listed := unsent[row]
 				used[row] = listed
+				by := "none: " + why
 				switch sent := w.sent[row]; {
 				case sent == nil && !listed:
 					t.Errorf("%s is sent by no workload: send it, or give a reason", row)
 				case sent != nil && listed:
 					t.Errorf("%s is sent by %v, and listed as not sent", row, slices.Sorted(maps.Keys(sent)))
-				case listed:
-					fmt.Fprintf(&b, "| `%s` | none: %s |\n", strings.TrimPrefix(row, string(service.Name())+"/"), why)
-				default:
-					fmt.Fprintf(&b, "| `%s` | %s |\n", strings.TrimPrefix(row, string(service.Name())+"/"), few(sent))
+				case !listed:
+					by = few(sent)
 				}
+				if same[by] == nil {
+					order = append(order, by)
+				}
+				same[by] = append(same[by], "`"+strings.TrimPrefix(row, string(service.Name())+"/")+"`")
+			}
+			for _, by := range order {
+				fmt.Fprintf(&b, "| %s | %s |\n", strings.Join(same[by], ", "), by)
 			}
 		}
 	}
