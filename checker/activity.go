@@ -55,7 +55,7 @@ func checkActivity(_ context.Context, h *history.History, _ Limits) Result {
 	}
 	lost := f.progress()
 	f.faults()
-	summary := fmt.Sprintf("%d operations succeeded during the load, and %d faults took effect under it", total, h.FaultCount())
+	summary := fmt.Sprintf("%d operations succeeded while the load ran, late ones of the warm-up included, and %d faults took effect", total, h.FaultCount())
 	if lost > 0 {
 		summary += fmt.Sprintf("; %s without a majority are not counted", certificate.Ago(lost))
 	}

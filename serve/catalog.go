@@ -191,7 +191,7 @@ func newRun(e store.Entry, got details) Run {
 	case !e.Finished:
 		r.State = "unfinished"
 	}
-	if d.Target.Name != "" {
+	if r.Target = d.Target.Name; d.Target.Nodes > 0 && r.Target != "" {
 		r.Target = fmt.Sprintf("%s %s × %d", d.Target.Name, d.Target.Version, d.Target.Nodes)
 	}
 	for _, op := range d.Ops {

@@ -136,7 +136,7 @@ func tested(s *summary.Summary) (parts []string) {
 		parts = append(parts, fmt.Sprintf("%s × %d", s.Meta.System(), len(s.Meta.Nodes)))
 	}
 	if s.Meta.Workload != "" {
-		parts = append(parts, strings.TrimSpace("workload "+s.Meta.Workload+" "+consistency(s.Meta.Consistency)))
+		parts = append(parts, strings.TrimSuffix("workload "+s.Meta.Workload+", "+consistency(s.Meta.Consistency), ", "))
 	}
 	if s.Timed() {
 		parts = append(parts, claims.ShowDuration(s.Latency.Length))

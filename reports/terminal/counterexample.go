@@ -32,20 +32,20 @@ func (b *block) counterexample() {
 	for _, t := range c.Tables[:min(len(c.Tables), counterexampleTables)] {
 		b.table(t)
 	}
-	b.gap()
+	b.line("  %s", b.style.paint(strings.ToLower(b.s.Clock()[:1])+b.s.Clock()[1:], dim))
+	b.line("")
 	b.rows("why", c.Rule)
 	b.rows("note", c.Notes[:min(len(c.Notes), counterexampleNotes)]...)
 	b.rows("cluster", c.Context...)
 	if len(findings[0].Checks) > 1 {
 		b.rows("found by", strings.Join(findings[0].Checks, ", "))
 	}
-	b.row("", "%s", b.style.paint(strings.ToLower(b.s.Clock()[:1])+b.s.Clock()[1:], dim))
 	more := -1
 	for _, f := range findings {
 		more += len(f.Examples)
 	}
 	if more > 0 {
-		b.row("", "%s", b.style.paint(fmt.Sprintf("%s %s", plural(more, "more counterexample"), b.elsewhere()), dim))
+		b.row("also", "%s %s", plural(more, "more counterexample"), b.elsewhere())
 	}
 	b.line("")
 }

@@ -148,7 +148,7 @@ func (b *block) checked() {
 		what = plural(keys, "key") + ", " + what
 	}
 	if b.s.Total != b.s.Operations() {
-		what = plural(b.s.Total, "recorded operation") + " (also those around the load), " + what
+		what = plural(b.s.Total, "recorded operation") + " (with warm-up and final reads), " + what
 	}
 	b.row("checked", "%s in %s%s", what, claims.ShowDuration(took), shrunk)
 	for _, r := range b.s.Checks {

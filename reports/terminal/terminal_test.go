@@ -258,3 +258,27 @@ func TestSparkline(t *testing.T) {
 		t.Errorf("%s", got)
 	}
 }
+
+// A narrow terminal has fewer figures in the live block, and cuts none of them.
+func TestNarrowFrame(t *testing.T) {
+	now := terminal.Snapshot{Stage: "load", At: 100 * time.Second, Length: 600 * time.Second, Ops: 1_200_000, OK: 12_000, Offered: 12_000,
+		P99: 460 * time.Millisecond, Unknown: 1234}
+	text := strings.Join(terminal.Frame(now, terminal.Style{Width: 60}), "\n")
+	if !strings.Contains(text, "1,200,000 ops") || !strings.Contains(text, "unknown 1234") {
+		t.Error(text)
+	}
+}
+
+// The lines above the verdict stay few, however many kinds of operations there were, and so do the warnings below it.
+func TestCrowdedResult(t *testing.T) {
+	h := example.Run(example.Options{Seed: 1, Length: 10 * time.Second})
+	for i, kind := range []history.Kind{history.Delete, history.Range, history.Txn, history.Grant, history.Revoke} {
+		h.Ops[i].Request.Kind = kind
+	}
+	results := example.Passed(h)
+	results[0].Explained = []string{"first", "second", "third"}
+	text := result(t, h, results, terminal.Style{})
+	if !strings.Contains(text, "4 rarer kinds of operations in the report") || !strings.Contains(text, "first\n            2 similar warnings in the report") {
+		t.Error(text)
+	}
+}

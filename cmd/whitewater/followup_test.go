@@ -1,0 +1,49 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// Wherever a run took place, and however it was checked, the commands that may follow it exist, and take their flags. The story
+// next.txtar runs those that don't depend on the machine's speed.
+func TestFollowingCommandsExist(t *testing.T) {
+	t.Chdir(t.TempDir())
+	run, err := store.Create("elsewhere", "calm", history.Meta{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer run.Finish()
+	if err := run.Write(harness.ScenarioFile, scenarios.Default().YAML()); err != nil {
+		t.Fatal(err)
+	}
+	changed := scenarios.Default()
+	changed.Checks, changed.Expect, changed.Claims = []string{"linearizable"}, scenarios.Violation, []scenarios.Claim{{Expr: "read.p99<1s"}}
+	changed.Checker = scenarios.Limits{Timeout: 5e9, Memory: 2e6, Strict: true, Lifetimes: true}
+	for _, m := range []machineRecord{{}, {Generators: 2}, {placement: placement{Hosts: "hosts.yaml"}}, {Elsewhere: "--endpoints 127.0.0.1:1"}} {
+		for _, s := range []*scenarios.Scenario{scenarios.Default(), changed} {
+			c := m.commands(run, s)
+			for _, line := range []string{c.Replay, c.Several, c.UntilFail, c.Shrink, c.Longer, c.FindMax, c.Doctor, strings.Join(c.Check, " ")} {
+				if line == "" {
+					continue
+				}
+				args := strings.Fields(strings.ReplaceAll(strings.TrimPrefix(line, c.Program), "'", ""))
+				cmd, rest, err := newRoot(&app{getenv: func(string) string { return "" }}).Find(args)
+				if err == nil {
+					err = cmd.ParseFlags(rest)
+				}
+				if err == nil {
+					err = cmd.ValidateArgs(cmd.Flags().Args())
+				}
+				if err != nil || !strings.Contains(line, " --store elsewhere") {
+					t.Errorf("%s: %v", line, err)
+				}
+			}
+		}
+	}
+}
