@@ -302,10 +302,10 @@ func (cfg Config) journal(run *store.Run) observer {
 }
 
 // chooseSender decides what sends the load: Whitewater's own client, a client program, whose processes it returns, or load generators.
-func (cfg Config) chooseSender(ctx context.Context, plan *Plan, c *cluster.Cluster, rec *history.Recorder, run *store.Run) (programs *clients.Crew, err error) {
+func (cfg Config) chooseSender(ctx context.Context, plan *Plan, c *cluster.Cluster, rec *history.Recorder, run *store.Run) (programs *clients.Pool, err error) {
 	plan.Dial = c.DialProxy // what else is sent shows the members themselves
 	if cfg.Client != nil {
-		programs = &clients.Crew{
+		programs = &clients.Pool{
 			Program: *cfg.Client, Reach: c.Reach, Dir: run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: run.Own,
 		}
 		plan.useClientProgram(programs, c)
@@ -320,7 +320,7 @@ func (cfg Config) chooseSender(ctx context.Context, plan *Plan, c *cluster.Clust
 }
 
 // useClientProgram has a client program send the load, and everything else, too, if the cluster has no clients of its own.
-func (p *Plan) useClientProgram(programs *clients.Crew, c *cluster.Cluster) {
+func (p *Plan) useClientProgram(programs *clients.Pool, c *cluster.Cluster) {
 	p.Dial = programs.Dial
 	if c.Dial != nil {
 		c.Dial = programs.Program.Restrain(c.Dial)

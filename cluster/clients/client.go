@@ -17,7 +17,7 @@ import (
 
 // client is one process of the program, and after its end the next one.
 type client struct {
-	crew   *Crew
+	pool   *Pool
 	name   string // "client 3 at n2"
 	log    string
 	target Target
@@ -66,11 +66,11 @@ func (c *client) open(ctx context.Context) error {
 }
 
 func (c *client) launch(ctx context.Context) error {
-	family, err := c.crew.family()
+	family, err := c.pool.family()
 	if err != nil {
 		return err
 	}
-	proc, err := c.crew.Program.start(ctx, c.name, c.log, family, c.crew.Own)
+	proc, err := c.pool.Program.start(ctx, c.name, c.log, family, c.pool.Own)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (c *client) revive(life context.Context, pause time.Duration) bool {
 			return true
 		}
 		if life.Err() == nil {
-			c.crew.fault(c.name, "could not be started again: "+strings.ReplaceAll(err.Error(), "\n", " "))
+			c.pool.fault(c.name, "could not be started again: "+strings.ReplaceAll(err.Error(), "\n", " "))
 		}
 	}
 }
@@ -166,7 +166,7 @@ func (c *client) write(ctx context.Context, proc *process, line []byte) (written
 	}
 	written, err = proc.in.Write(line)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		c.crew.fault(c.name, "did not read its requests")
+		c.pool.fault(c.name, "did not read its requests")
 		if written > 0 {
 			proc.in.Close()
 		}
@@ -183,7 +183,7 @@ func (c *client) read(life context.Context, proc *process) {
 		patience := endTimeout
 		c.mu.Lock()
 		if len(c.pending)+len(c.late) > 0 {
-			patience += c.crew.Timeout
+			patience += c.pool.Timeout
 		}
 		c.mu.Unlock()
 		proc.out.SetReadDeadline(time.Now().Add(patience))
@@ -201,14 +201,14 @@ func (c *client) read(life context.Context, proc *process) {
 	}
 	exit, _ := proc.Exit()
 	unanswered := c.abandon()
-	c.crew.spent(exit.CPU)
+	c.pool.spent(exit.CPU)
 	why := ""
 	switch {
 	case life.Err() != nil && hangs:
 		why = "did not end when its input ended, and was killed"
 	case life.Err() != nil:
 		if exit.Status != "exit status 0" {
-			c.crew.note(c.name, "ended badly: "+exit.Status+wrote(proc.Tail(tailLines)))
+			c.pool.note(c.name, "ended badly: "+exit.Status+wrote(proc.Tail(tailLines)))
 		}
 		return
 	case hangs:
@@ -221,7 +221,7 @@ func (c *client) read(life context.Context, proc *process) {
 	if unanswered > 0 {
 		why += ", with requests unanswered"
 	}
-	c.crew.fault(c.name, why+wrote(exit.Reason(proc.Tail(tailLines))))
+	c.pool.fault(c.name, why+wrote(exit.Reason(proc.Tail(tailLines))))
 }
 
 // abandon ends all open calls, and returns how many there were.
@@ -250,7 +250,7 @@ func (c *client) answer(line []byte) {
 	waiting := c.pending[id]
 	switch {
 	case err != nil:
-		c.crew.fault(c.name, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line))))
+		c.pool.fault(c.name, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line))))
 	case waiting != nil:
 		if c.way.Traffic != nil && result.Outcome == history.OK {
 			sent, heard := c.way.Traffic()
@@ -260,17 +260,17 @@ func (c *client) answer(line []byte) {
 			result = history.Result{Outcome: history.Fail, Error: "not sent: the member accepts no connection"}
 		}
 		delete(c.pending, id)
-		if !slices.Contains(c.crew.Program.Supports, prevFeature) {
+		if !slices.Contains(c.pool.Program.Supports, prevFeature) {
 			result = withoutPrev(result)
 		}
 		waiting.answer <- result
 	case c.late[id]:
 		delete(c.late, id)
-		c.crew.note(c.name, "answered after the operation's timeout")
+		c.pool.note(c.name, "answered after the operation's timeout")
 	case id < c.next:
-		c.crew.fault(c.name, "answered a request twice")
+		c.pool.fault(c.name, "answered a request twice")
 	default:
-		c.crew.fault(c.name, "answered a request that it never got")
+		c.pool.fault(c.name, "answered a request that it never got")
 	}
 }
 

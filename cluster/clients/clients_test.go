@@ -71,10 +71,10 @@ func self(manner string) Program {
 	return Program{Name: manner, Path: os.Args[0], Env: []string{"TEST_CLIENT=" + manner}}
 }
 
-// crew has a client at a member that has sent nothing so far.
-func crew(t *testing.T) (*Crew, cluster.Client) {
+// pool has a client at a member that has sent nothing so far.
+func pool(t *testing.T) (*Pool, cluster.Client) {
 	began := time.Now()
-	c := &Crew{Program: self("odd"), Dir: t.TempDir(), Timeout: time.Second, Now: func() time.Duration { return time.Since(began) },
+	c := &Pool{Program: self("odd"), Dir: t.TempDir(), Timeout: time.Second, Now: func() time.Duration { return time.Since(began) },
 		Reach: func(history.NodeID) (cluster.Way, error) {
 			return cluster.Way{Endpoint: "127.0.0.1:1", Traffic: func() (sent, heard int64) { return 0, 0 }}, nil
 		}}
@@ -109,7 +109,7 @@ func TestConduct(t *testing.T) {
 	} {
 		t.Run(c.key, func(t *testing.T) {
 			t.Parallel()
-			crew, client := crew(t)
+			pool, client := pool(t)
 			if got := do(t, client, "put first 1"); got != "ok" {
 				t.Fatalf("the first request: %s", got)
 			}
@@ -126,7 +126,7 @@ func TestConduct(t *testing.T) {
 			}
 			client.Close()
 			var m history.Meta
-			crew.Describe(&m)
+			pool.Describe(&m)
 			expect(t, "fault", c.fault, m.ClientFaults)
 			expect(t, "note", c.note, m.ClientNotes)
 			if m.Client != "odd" || m.ClientCPU <= 0 {
@@ -146,7 +146,7 @@ func expect(t *testing.T, what, want string, got []string) {
 
 // An answer without a word from the member is marked: only the links can know that.
 func TestUnasked(t *testing.T) {
-	_, client := crew(t)
+	_, client := pool(t)
 	defer client.Close()
 	if res := client.Do(t.Context(), history.Request{Kind: history.Get, Key: "x"}); !res.Unasked {
 		t.Errorf("%+v is not marked", res)
@@ -166,14 +166,14 @@ func TestUndelivered(t *testing.T) {
 		{"the connection broke", 0, 0, 0, "unknown connection reset"},
 	} {
 		calls := int64(0) // nothing has happened before the call
-		crew, first := crew(t)
+		pool, first := pool(t)
 		first.Close()
-		crew.Reach = func(history.NodeID) (cluster.Way, error) {
+		pool.Reach = func(history.NodeID) (cluster.Way, error) {
 			return cluster.Way{Endpoint: "127.0.0.1:1",
 				Traffic: func() (int64, int64) { return calls * c.sent, 0 },
 				Refused: func() (int64, int64) { calls++; return (calls - 1) * c.refused, c.open }}, nil
 		}
-		client, err := crew.Dial(t.Context(), "n1")
+		client, err := pool.Dial(t.Context(), "n1")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -186,7 +186,7 @@ func TestUndelivered(t *testing.T) {
 
 // A program that is closed waits for the next caller at the same member, until CloseIdle ends it.
 func TestIdle(t *testing.T) {
-	c, first := crew(t)
+	c, first := pool(t)
 	first.Close()
 	for _, node := range []history.NodeID{"n1", "n1", "n2"} {
 		client, err := c.DialBest(t.Context(), node)

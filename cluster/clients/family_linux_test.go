@@ -23,7 +23,7 @@ func TestDetachedChild(t *testing.T) {
 		const script = `setsid sh -c 'echo $$ >"$0"; exec sleep 600' "$0" </dev/null &
 until [ -s "$0" ]; do sleep 0.01; done; echo '{"type":"ready","version":1}'; cat >/dev/null`
 		var families []procs.Owned
-		c := &Crew{Program: Program{Name: "sh", Path: "/bin/sh", Args: []string{"-c", script, file}}, Dir: t.TempDir(),
+		c := &Pool{Program: Program{Name: "sh", Path: "/bin/sh", Args: []string{"-c", script, file}}, Dir: t.TempDir(),
 			Now: func() time.Duration { return 0 }, Reach: func(history.NodeID) (cluster.Way, error) { return cluster.Way{}, nil },
 			Own: func(kind, what string) error {
 				if kind == procs.Family {

@@ -23,7 +23,7 @@ type lent struct {
 
 // DialBest returns a client of one member that uses the store in its strictest way. Closing it keeps the program for the next caller;
 // CloseIdle ends it.
-func (c *Crew) DialBest(ctx context.Context, node history.NodeID) (cluster.Client, error) {
+func (c *Pool) DialBest(ctx context.Context, node history.NodeID) (cluster.Client, error) {
 	c.idle.mu.Lock()
 	waiting := c.idle.clients[node]
 	if n := len(waiting); n > 0 {
@@ -51,7 +51,7 @@ func (l *lent) Close() error {
 }
 
 // CloseIdle ends all programs that wait for a caller.
-func (c *Crew) CloseIdle() {
+func (c *Pool) CloseIdle() {
 	c.idle.mu.Lock()
 	defer c.idle.mu.Unlock()
 	var closing sync.WaitGroup

@@ -75,8 +75,8 @@ func tellStory(t *testing.T, c *cluster.Cluster, p ClientProgram, ops []history.
 		t.Fatal(err)
 	}
 	began := time.Now()
-	crew := &clients.Crew{Program: program, Reach: c.Reach, Dir: t.TempDir(), Timeout: 10 * time.Second, Now: func() time.Duration { return time.Since(began) }}
-	client, err := crew.Dial(t.Context(), "n1")
+	pool := &clients.Pool{Program: program, Reach: c.Reach, Dir: t.TempDir(), Timeout: 10 * time.Second, Now: func() time.Duration { return time.Since(began) }}
+	client, err := pool.Dial(t.Context(), "n1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +101,7 @@ func tellStory(t *testing.T, c *cluster.Cluster, p ClientProgram, ops []history.
 	}
 	client.Close()
 	var m history.Meta
-	if crew.Describe(&m); len(m.ClientFaults)+len(m.ClientNotes) > 0 {
+	if pool.Describe(&m); len(m.ClientFaults)+len(m.ClientNotes) > 0 {
 		t.Errorf("%v %v", m.ClientFaults, m.ClientNotes)
 	}
 }

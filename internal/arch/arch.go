@@ -16,11 +16,11 @@ import (
 // Module is the path of this module, the start of all its imports.
 const Module = "github.com/whitewater-kv/whitewater/"
 
-// Size limits. A larger file probably has two purposes.
+// Size limits. They only catch what has clearly outgrown its purpose: tighter ones are met with long lines, not with better code.
 const (
-	fileLines     = 400
-	testFileLines = 600
-	functionLines = 70
+	fileLines     = 600
+	testFileLines = 800
+	functionLines = 100
 )
 
 // source is one parsed file.

@@ -16,8 +16,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
-// Crew is all processes of one client program in a run. Each is a client of one member.
-type Crew struct {
+// Pool is all processes of one client program in a run. Each is a client of one member.
+type Pool struct {
 	Program Program
 	Reach   func(history.NodeID) (cluster.Way, error)
 	Dir     string        // folder for what the processes write to stderr, a file each
@@ -36,79 +36,79 @@ type Crew struct {
 }
 
 // Dial starts the program for one member, to send the load.
-func (c *Crew) Dial(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-	return c.dial(ctx, node, c.Program.Level)
+func (p *Pool) Dial(ctx context.Context, node history.NodeID) (cluster.Client, error) {
+	return p.dial(ctx, node, p.Program.Level)
 }
 
-func (c *Crew) dial(ctx context.Context, node history.NodeID, level string) (cluster.Client, error) {
-	if c.Reach == nil {
-		return nil, fmt.Errorf("client %s: this store can only be reached by Whitewater's own client", c.Program.Name)
+func (p *Pool) dial(ctx context.Context, node history.NodeID, level string) (cluster.Client, error) {
+	if p.Reach == nil {
+		return nil, fmt.Errorf("client %s: this store can only be reached by Whitewater's own client", p.Program.Name)
 	}
-	way, err := c.Reach(node)
+	way, err := p.Reach(node)
 	if err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(c.Dir, 0o755); err != nil {
+	if err := os.MkdirAll(p.Dir, 0o755); err != nil {
 		return nil, err
 	}
-	c.mu.Lock()
-	c.count++
-	number := c.count
-	c.mu.Unlock()
+	p.mu.Lock()
+	p.count++
+	number := p.count
+	p.mu.Unlock()
 	scheme := "http://"
 	if way.TLS != nil {
 		scheme = "https://"
 	}
-	m := &client{crew: c, name: fmt.Sprintf("client %d at %s", number, node), log: filepath.Join(c.Dir, fmt.Sprintf("%d.log", number)),
+	m := &client{pool: p, name: fmt.Sprintf("client %d at %s", number, node), log: filepath.Join(p.Dir, fmt.Sprintf("%d.log", number)),
 		way: way, pending: map[int]*call{}, late: map[int]bool{},
 		target: Target{Type: "target", Version: Version, Node: node, Endpoint: way.Endpoint, URL: scheme + way.Endpoint,
-			TimeoutMS: c.Timeout.Milliseconds(), TLS: way.TLS, Members: way.Members, Level: level, User: way.User, Password: way.Password}}
+			TimeoutMS: p.Timeout.Milliseconds(), TLS: way.TLS, Members: way.Members, Level: level, User: way.User, Password: way.Password}}
 	if err := m.open(ctx); err != nil {
 		return nil, err
 	}
 	return m, nil
 }
 
-// family returns the token of the crew's processes, which is recorded before its first use.
-func (c *Crew) family() (string, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.token != "" {
-		return c.token, nil
+// family returns the token of the pool's processes, which is recorded before its first use.
+func (p *Pool) family() (string, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.token != "" {
+		return p.token, nil
 	}
 	token := rand.Text()
-	if c.Own != nil {
-		if err := c.Own(procs.Family, token); err != nil {
+	if p.Own != nil {
+		if err := p.Own(procs.Family, token); err != nil {
 			return "", err
 		}
 	}
-	c.token = token
+	p.token = token
 	return token, nil
 }
 
 // Describe adds to the run's description what the program did. Call it when all clients are closed.
-func (c *Crew) Describe(m *history.Meta) {
-	os.Remove(c.Dir) // only if it is empty: no process wrote anything
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	m.Client, m.ClientCPU, m.ClientFaults, m.ClientNotes = c.Program.Name, c.cpu, c.faults.list(), c.notes.list()
+func (p *Pool) Describe(m *history.Meta) {
+	os.Remove(p.Dir) // only if it is empty: no process wrote anything
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	m.Client, m.ClientCPU, m.ClientFaults, m.ClientNotes = p.Program.Name, p.cpu, p.faults.list(), p.notes.list()
 }
 
 // spent adds processor time.
-func (c *Crew) spent(cpu time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.cpu += cpu
+func (p *Pool) spent(cpu time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.cpu += cpu
 }
 
 // fault records that a client violated the protocol, and note what else is worth knowing.
-func (c *Crew) fault(client, what string) { c.remark(&c.faults, client, what) }
-func (c *Crew) note(client, what string)  { c.remark(&c.notes, client, what) }
+func (p *Pool) fault(client, what string) { p.remark(&p.faults, client, what) }
+func (p *Pool) note(client, what string)  { p.remark(&p.notes, client, what) }
 
-func (c *Crew) remark(to *remarks, client, what string) {
-	at := c.Now()
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (p *Pool) remark(to *remarks, client, what string) {
+	at := p.Now()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	to.add(what, fmt.Sprintf("%s at %.1f s", client, at.Seconds()))
 }
 
