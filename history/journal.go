@@ -95,6 +95,7 @@ func (j *Journal) addLog(more *Evidence) {
 		e.WAL.Entries = append(e.WAL.Entries, more.WAL.Entries...)
 	}
 	e.Exits, e.Notes, e.Snaps = append(e.Exits, more.Exits...), append(e.Notes, more.Notes...), append(e.Snaps, more.Snaps...)
+	e.Sent, e.Disk, e.Earlier = more.Sent, more.Disk, more.Earlier // the last part has them
 }
 
 // addWatch is the place of the watch with this ID; if it is known, only its end is news.

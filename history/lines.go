@@ -160,6 +160,10 @@ func (c *cutter) splitLog(text []byte) (first, rest []byte) {
 	if !c.split || !evidence || !found || i < 0 || !bytes.Contains(entries[:i], []byte(`"Entries":[`)) {
 		return nil, text
 	}
+	// These come after the log, and have lists that look like its entries.
+	if bytes.Contains(text, []byte(`"snapshots":[`)) || bytes.Contains(text, []byte(`"earlier":[`)) {
+		return nil, text
+	}
 	i += len(text) - len(entries) + len("},")
 	rest = fmt.Appendf(nil, `{"type":"log","evidence":{"wal":{%s"States":null,"Entries":[`, numbers)
 	c.shift += i - len(rest)

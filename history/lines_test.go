@@ -98,3 +98,19 @@ func TestLongLog(t *testing.T) {
 		t.Errorf("%v, want line 3, column %d", err, column)
 	}
 }
+
+// The logs from before a restore stand in the same line as the last one, and aren't mistaken for it.
+func TestLongLogsAroundRestore(t *testing.T) {
+	long := &WAL{First: 1, Commit: 20_000, Term: 2, States: []HardState{{Term: 2, Commit: 20_000}}}
+	for n := range uint64(20_000) {
+		long.Entries = append(long.Entries, Entry{Index: n + 1, Term: 2, Digest: n})
+	}
+	for name, last := range map[string]*WAL{"a long last log": long, "no last log": nil} {
+		h := &History{Evidence: []Evidence{{Node: "n1", WAL: last, Sent: &Sent{Messages: 7}, Earlier: []Era{{Until: 5, WAL: long}}}}}
+		var j Journal
+		torn, err := ReadLines(bytes.NewReader(lines(h)), func(r Record) error { j.Add(r); return nil })
+		if err != nil || torn || !reflect.DeepEqual(h, j.End()) {
+			t.Errorf("%s: read back differently: torn %v, %v", name, torn, err)
+		}
+	}
+}
