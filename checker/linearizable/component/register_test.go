@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -206,6 +207,20 @@ func TestBusyKey(t *testing.T) {
 		p := onlyPart(test.history(rand.New(rand.NewPCG(1, 33))))
 		if got, err := Search(context.Background(), p, test.deadEnds); got != Legal {
 			t.Errorf("%+v: %v, %v", test, got, err)
+		}
+	}
+}
+
+// Zones don't depend on where the clock of a history began.
+func TestZonesAtAnyTime(t *testing.T) {
+	for _, began := range []time.Duration{math.MinInt64 + 1, -1001, 1 << 62, math.MaxInt64 - time.Second} {
+		h := register{ops: 500, clients: 30}.history(rand.New(rand.NewPCG(1, 33)))
+		for i := range h.Ops {
+			h.Ops[i].Call += began
+			h.Ops[i].Return += began
+		}
+		if got, _, _ := byZones(newProblem(onlyPart(h))); got != Legal {
+			t.Errorf("from %d on: %v", began, got)
 		}
 	}
 }

@@ -132,8 +132,10 @@ func (z *zones) arrange(happened []bool) []int {
 			clusters = append(clusters, z.cluster([]int{i}, z.facts[i].makes[0].value))
 		}
 	}
-	slices.SortStableFunc(clusters, func(a, b cluster) int { // by differences, because sums could overflow
-		return cmp.Compare(a.firstReturn-b.firstReturn, b.lastCall-a.lastCall)
+	slices.SortStableFunc(clusters, func(a, b cluster) int {
+		aMiddle, aHalf := a.middle()
+		bMiddle, bHalf := b.middle()
+		return cmp.Or(cmp.Compare(aMiddle, bMiddle), cmp.Compare(aHalf, bHalf))
 	})
 	order := z.cluster(nil, absent).ops
 	for _, c := range clusters {
@@ -153,7 +155,7 @@ func (z *zones) cluster(ops []int, value int32) cluster {
 		ops = append(ops, next)
 		value = z.facts[next].makes[0].value
 	}
-	c := cluster{ops: ops, firstReturn: longAfter, lastCall: -longAfter}
+	c := cluster{ops: ops, firstReturn: verdict.Forever, lastCall: -verdict.Forever}
 	for _, i := range ops {
 		c.firstReturn = min(c.firstReturn, z.Ops[i].Return)
 		c.lastCall = max(c.lastCall, z.Ops[i].Call)
@@ -161,8 +163,11 @@ func (z *zones) cluster(ops []int, value int32) cluster {
 	return c
 }
 
-// longAfter is later than any operation, and far enough from the limits of time.Duration to be subtracted.
-const longAfter = verdict.Forever / 2
+// middle returns the middle of the zone, rounded down, and 1 if that drops half a nanosecond. It avoids the sum, which could overflow.
+func (c cluster) middle() (middle, half time.Duration) {
+	odd := c.firstReturn ^ c.lastCall
+	return c.firstReturn&c.lastCall + odd>>1, odd & 1
+}
 
 // check reports whether an order agrees with real time and has all operations. One is missing if it saw a value that nothing wrote.
 func (z *zones) check(order []int, happened []bool) (misfit int, ok bool) {
