@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -36,7 +37,7 @@ func checkElection(_ context.Context, h *history.History, lim Limits) Result {
 			continue
 		}
 		if e.count++; e.x == nil {
-			e.x, e.used = newContests(lim, h), leaderKeyUses(h)
+			e.x, e.later = newContests(lim, h), currentAnswers(h)
 		}
 		judge(op)
 	}
@@ -49,8 +50,8 @@ func checkElection(_ context.Context, h *history.History, lim Limits) Result {
 type election struct {
 	*findings
 	x     *contests
-	wins  map[string][]win      // by election, in the order of winning
-	used  map[int64]*history.Op // by lease: the first answered request with which a winner used or gave up its key
+	wins  map[string][]win // by election, in the order of winning
+	later []*history.Op    // answers whose revisions were current, in order of call
 	count int
 }
 
@@ -80,22 +81,25 @@ func wins(h *history.History) map[string][]win {
 	return all
 }
 
-// leaderKeyUses returns, by lease, the first answered proclamation, resignation, or revocation.
-func leaderKeyUses(h *history.History) map[int64]*history.Op {
-	uses := map[int64]*history.Op{}
+// currentAnswers returns the answered proclamations, resignations, revocations, and requests for the leader, in order of call. The
+// revision of each is at least that of everything which had happened before it was called.
+func currentAnswers(h *history.History) (ops []*history.Op) {
 	for i := range h.Ops {
-		op := &h.Ops[i]
-		lease := op.Request.Lease
-		if key := op.Request.Leader; key != nil {
-			lease = key.Lease
-		} else if op.Request.Kind != history.Revoke {
-			continue
-		}
-		if op.Result.Outcome == history.OK && op.Result.Header.Revision > 0 && uses[lease] == nil {
-			uses[lease] = op
+		switch op := &h.Ops[i]; op.Request.Kind {
+		case history.Proclaim, history.Resign, history.Revoke, history.Leader:
+			if op.Result.Outcome == history.OK && op.Result.Header.Revision > 0 && !op.Request.Serializable {
+				ops = append(ops, op)
+			}
 		}
 	}
-	return uses
+	slices.SortStableFunc(ops, func(a, b *history.Op) int { return cmp.Compare(a.Call, b.Call) })
+	return ops
+}
+
+// stillThere reports whether a contender's key certainly existed after a moment.
+func (e *election) stillThere(l life, after time.Duration) bool {
+	n := sort.Search(len(e.later), func(i int) bool { return e.later[i].Call > after })
+	return slices.ContainsFunc(e.later[n:], func(op *history.Op) bool { return op.Result.Header.Revision <= l.until })
 }
 
 // campaigned checks that the answer names a key that was created at the revision it says, and that this key was the oldest at some
@@ -121,7 +125,7 @@ func (e *election) campaigned(op *history.Op) {
 // neverOldest reports a campaign that was won although an older candidate outlived the winner's key. The rule needs no clock: at no
 // revision was that key the oldest.
 func (e *election) neverOldest(op *history.Op, mine, older life) {
-	if use := e.used[op.Request.Lease]; use != nil && use.Call > op.Return && use.Result.Header.Revision <= mine.deleted {
+	if e.stillThere(older, op.Return) { // with the known bug, the winner at least waits for the older keys
 		e.fail("won-too-early", fmt.Sprintf("op %d won with %s, while an older candidate was there: %s", op.ID, mine, older), e.x.with(older, op))
 		return
 	}

@@ -30,23 +30,24 @@ func (f *findings) keptWaiting(x *contests, check string, kind history.Kind) {
 		if answers == nil {
 			answers = answerLogs(f.h)
 		}
-		for _, mine := range x.c.lives(contenderKey(&op.Request)) {
-			if mine.deleted == 0 {
-				continue
-			}
-			shown := answers[op.Node].firstAt(mine.deleted)
-			if shown == nil || shown.Return < op.Call {
-				continue
-			}
-			later := answers[op.Node].firstSentAfter(shown.Return + noticeWithin)
-			if later == nil || later.Return >= op.Return || faultBetween(f.h, shown.Return, later.Return) {
-				continue
-			}
-			if older, ok := x.olderContender(op.Request.Key+"/", mine, max(later.Result.Header.Revision, mine.deleted)); ok {
-				why := fmt.Sprintf("op %d waited for %s for another %s after its key had been deleted at revision %d, behind %s",
-					op.ID, op.Request.Key, certificate.Ago(op.Return-shown.Return), mine.deleted, older)
-				f.fail("kept-waiting", why, []history.Op{*op, *shown, *later}, f.knownNote(check, "kept-waiting")...)
-			}
+		lives := x.c.lives(contenderKey(&op.Request))
+		// A session that asks again gets the same key. Only the end of the key's last life can be the end of the session.
+		if len(lives) == 0 || lives[len(lives)-1].deleted == 0 {
+			continue
+		}
+		mine := lives[len(lives)-1]
+		shown := answers[op.Node].firstAt(mine.deleted)
+		if shown == nil || shown.Return < op.Call {
+			continue
+		}
+		later := answers[op.Node].firstSentAfter(shown.Return + noticeWithin)
+		if later == nil || later.Return >= op.Return || faultBetween(f.h, shown.Return, later.Return) {
+			continue
+		}
+		if older, ok := x.olderContender(op.Request.Key+"/", mine, max(later.Result.Header.Revision, mine.deleted)); ok {
+			why := fmt.Sprintf("op %d waited for %s for another %s after its key had been deleted at revision %d, behind %s",
+				op.ID, op.Request.Key, certificate.Ago(op.Return-shown.Return), mine.deleted, older)
+			f.fail("kept-waiting", why, []history.Op{*op, *shown, *later}, f.knownNote(check, "kept-waiting")...)
 		}
 	}
 }
