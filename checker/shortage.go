@@ -21,14 +21,17 @@ func missingResource(text string) *resource {
 }
 
 // ranOutOf returns the resource that the machine lacked, by the lines that a member logged at a time, or nil. After a fault has taken
-// a resource from the member, such lines are about that fault.
+// a resource from the member, or while one may end it, such lines are about that fault: damaged data can ask for any amount of memory.
 func ranOutOf(h *history.History, node history.NodeID, at time.Duration, lines ...string) *resource {
 	text := strings.Join(lines, "\n")
 	if strings.Contains(text, diskWasFull) {
 		return diskSpace
 	}
 	r := missingResource(text)
-	if r == nil || slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.Does(r.effect) && f.Start <= at && slices.Contains(f.Nodes, node) }) {
+	explains := func(f history.Fault) bool {
+		return f.Ends(node, at) || f.Does(r.effect) && f.Start <= at && slices.Contains(f.Nodes, node)
+	}
+	if r == nil || slices.ContainsFunc(h.Faults, explains) {
 		return nil
 	}
 	return r
