@@ -89,15 +89,10 @@ func sentAgain(h *history.History, lim Limits) map[int][]history.Entry {
 		return found
 	}
 	by := puttersOf(lim, h)
-	for _, e := range h.Evidence {
-		if e.WAL == nil {
-			continue
-		}
-		for _, entry := range e.WAL.Entries {
-			for _, i := range by.writersOf(entry) {
-				if !slices.ContainsFunc(found[i], func(other history.Entry) bool { return other.Digest == entry.Digest }) {
-					found[i] = append(found[i], entry)
-				}
+	for _, entry := range loggedRequests(h, lim) {
+		for _, i := range by.writersOf(*entry) {
+			if !slices.ContainsFunc(found[i], func(other history.Entry) bool { return other.Digest == entry.Digest }) {
+				found[i] = append(found[i], *entry)
 			}
 		}
 	}

@@ -88,18 +88,20 @@ func findMisreported(h *history.History, lim Limits) *misreported {
 	return m
 }
 
-// loggedRequests are the entries of all members' logs that ask something of the store, each once.
+// loggedRequests are the entries of all members' logs that ask something of the store, each once. That includes the logs before a restore.
 func loggedRequests(h *history.History, lim Limits) (entries []*history.Entry) {
-	seen := map[[2]uint64]bool{}
+	if lim.NoEvidence {
+		return nil
+	}
+	seen := map[[3]uint64]bool{}
 	for _, e := range h.Evidence {
-		if e.WAL == nil || lim.NoEvidence {
-			continue
-		}
-		for i := range e.WAL.Entries {
-			entry := &e.WAL.Entries[i]
-			if at := [2]uint64{entry.Index, entry.Term}; entry.Request != nil && !seen[at] {
-				seen[at] = true
-				entries = append(entries, entry)
+		for _, log := range e.Logs() {
+			for i := range log.Entries {
+				entry := &log.Entries[i]
+				if at := [3]uint64{entry.Index, entry.Term, entry.Digest}; entry.Request != nil && !seen[at] {
+					seen[at] = true
+					entries = append(entries, entry)
+				}
 			}
 		}
 	}

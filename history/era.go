@@ -16,6 +16,14 @@ type Era struct {
 	Sent   *Sent         `json:"sent,omitempty" text:"-"`
 }
 
+// Logs returns the member's logs that were read, one for each cluster, oldest first.
+func (e *Evidence) Logs() (logs []*WAL) {
+	for _, era := range e.Earlier {
+		logs = append(logs, era.WAL)
+	}
+	return slices.DeleteFunc(append(logs, e.WAL), func(log *WAL) bool { return log == nil })
+}
+
 // Cluster is the part of a history in which terms and log indexes can be compared.
 type Cluster struct {
 	// History has only the statuses of this time, and the members' logs, elections, and messages. It shares the rest, with all

@@ -1,6 +1,7 @@
 package linearizable
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -270,11 +271,10 @@ func excuse(ctx context.Context, source Source, results []verdict.Result) error 
 	s := verdict.NewOtherClients()
 	for _, take := range []func(history.Record){
 		func(r history.Record) {
-			if r.Evidence != nil {
-				s.Log(r.Evidence.WAL)
-			}
-			if r.Log != nil {
-				s.Log(r.Log.WAL)
+			if e := cmp.Or(r.Evidence, r.Log); e != nil {
+				for _, log := range e.Logs() {
+					s.Log(log)
+				}
 			}
 		},
 		func(r history.Record) {

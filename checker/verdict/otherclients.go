@@ -17,7 +17,7 @@ var byMembers = map[string]bool{"raft": true, "hashes": true, "leader-terms": tr
 // and then the operations, so that it keeps no more than the logs.
 type OtherClients struct {
 	entries []history.Entry    // those that write, each once
-	seen    map[[2]uint64]bool // by index and term
+	seen    map[[3]uint64]bool // by index, term, and digest: after a restore, the first two repeat
 	puts    map[Pair]bool      // true = an operation asked for the same value
 	deletes map[Pair]bool      // from a key to an end; true = an operation asked for the same deletion
 	keys    map[string]bool    // true = an operation writes the key by name
@@ -28,7 +28,9 @@ type OtherClients struct {
 func FindOtherClients(h *history.History) *OtherClients {
 	s := NewOtherClients()
 	for i := range h.Evidence {
-		s.Log(h.Evidence[i].WAL)
+		for _, log := range h.Evidence[i].Logs() {
+			s.Log(log)
+		}
 	}
 	for i := range h.Ops {
 		s.Asked(&h.Ops[i].Request)
@@ -38,7 +40,7 @@ func FindOtherClients(h *history.History) *OtherClients {
 
 // NewOtherClients is for a history that comes record by record: first the members' logs, then the operations.
 func NewOtherClients() *OtherClients {
-	return &OtherClients{seen: map[[2]uint64]bool{}, puts: map[Pair]bool{}, deletes: map[Pair]bool{}, keys: map[string]bool{}, ranges: map[Pair]bool{}}
+	return &OtherClients{seen: map[[3]uint64]bool{}, puts: map[Pair]bool{}, deletes: map[Pair]bool{}, keys: map[string]bool{}, ranges: map[Pair]bool{}}
 }
 
 // Log takes a member's log.
@@ -47,7 +49,7 @@ func (s *OtherClients) Log(wal *history.WAL) {
 		return
 	}
 	for _, e := range wal.Entries {
-		at := [2]uint64{e.Index, e.Term}
+		at := [3]uint64{e.Index, e.Term, e.Digest}
 		if e.Request == nil || s.seen[at] {
 			continue
 		}
