@@ -7,7 +7,8 @@ command: [sh, "{here}/member.sh", "-bootstrap-expect={nodes}", "-node={id}", "-d
 ports: [client, server, lan]
 files:
   consul.hcl: |
-    bind_addr = "127.0.0.1"
+    bind_addr = "{host}"
+    client_addr = "{host}"
     ports { http = {port} server = {port.server} serf_lan = {port.lan} serf_wan = -1 dns = -1 grpc = -1 }
     performance { raft_multiplier = 1 }
     disable_update_check = true

@@ -5,7 +5,8 @@ import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-log = open(os.path.join(sys.argv[2], "log"), "a+")
+host, port, folder = sys.argv[1:]
+log = open(os.path.join(folder, "log"), "a+")
 log.seek(0)
 values = dict(map(json.loads, log))  # what was written before the last restart
 lock = threading.Lock()
@@ -37,4 +38,4 @@ class Store(BaseHTTPRequestHandler):
         pass
 
 
-ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Store).serve_forever()
+ThreadingHTTPServer((host, int(port)), Store).serve_forever()

@@ -3,8 +3,8 @@ version: 1
 name: http-store
 doc: A key-value store in forty lines of Python
 
-# The program that runs one member. It must stay in the foreground, and listen on the port that it is given.
-command: [python3, "{here}/server.py", "{port}", "{data}"]
+# The program that runs one member. It must stay in the foreground, and listen on the host and port that it is given.
+command: [python3, "{here}/server.py", "{host}", "{port}", "{data}"]
 env:
   BUG: ""                     # forget = acknowledge writes without saving them
 

@@ -1,8 +1,8 @@
 #!/bin/sh
 # Runs one member in the current folder: a Redis server, and a Sentinel, which replaces the primary if it is gone.
-#   member.sh NUMBER PORT-OF-THE-FIRST-MEMBER
+#   member.sh NUMBER HOST PORT, with the host and port of the first member
 if [ ! -e started ]; then
-	[ "$1" = 1 ] || echo "replicaof 127.0.0.1 $2" >> redis.conf
+	[ "$1" = 1 ] || echo "replicaof $2 $3" >> redis.conf
 	touch started
 fi
 redis-server ./sentinel.conf --sentinel --logfile sentinel.log &

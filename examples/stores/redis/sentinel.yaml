@@ -2,23 +2,27 @@
 version: 1
 name: redis-sentinel
 doc: Redis with Sentinel, which may lose acknowledged writes when it replaces the primary
-command: [sh, "{here}/member.sh", "{number}", "{n1.port}"]
+command: [sh, "{here}/member.sh", "{number}", "{n1.host}", "{n1.port}"]
 ports: [client, sentinel]
 files:
   redis.conf: |
-    bind 127.0.0.1
+    bind {host}
+    protected-mode no
     port {port}
+    replica-announce-ip {host}
     dir {data}
     appendonly yes
     appendfsync always
     save ""
   sentinel.conf: |
-    bind 127.0.0.1
+    bind {host}
+    protected-mode no
     port {port.sentinel}
-    sentinel monitor store 127.0.0.1 {n1.port} 2
+    sentinel announce-ip {host}
+    sentinel monitor store {n1.host} {n1.port} 2
     sentinel down-after-milliseconds store 1000
     sentinel failover-timeout store 3000
-leader: { command: [redis-cli, -p, "{port}", role], contains: master }
+leader: { command: [redis-cli, -h, "{host}", -p, "{port}", role], contains: master }
 client: python3 {here}/client.py
 
 # Replication is asynchronous, and Redis says so. --judge linearizable shows what that costs.

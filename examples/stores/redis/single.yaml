@@ -3,6 +3,7 @@ version: 1
 name: redis-single
 doc: A single Redis server
 nodes: 1
-command: [redis-server, --bind, 127.0.0.1, --port, "{port}", --dir, "{data}", --appendonly, "yes", --appendfsync, always, --save, ""]
-ready: { command: [redis-cli, -p, "{port}", ping], contains: PONG }
+command: [redis-server, --bind, "{host}", --port, "{port}", --protected-mode, "no", --dir, "{data}",
+  --appendonly, "yes", --appendfsync, always, --save, ""]
+ready: { command: [redis-cli, -h, "{host}", -p, "{port}", ping], contains: PONG }
 client: python3 {here}/client.py
