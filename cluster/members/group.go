@@ -189,15 +189,18 @@ func (g *Group) close() error {
 }
 
 // each calls do for all values at the same time.
-func each[T any](all []T, do func(T) error) error {
+func each[T any](all []T, do func(T) error) error { return errors.Join(askEach(all, do)...) }
+
+// askEach calls ask for all values at the same time, and returns the answers in their order.
+func askEach[T, A any](all []T, ask func(T) A) []A {
 	if len(all) == 1 {
-		return do(all[0])
+		return []A{ask(all[0])}
 	}
-	errs := make([]error, len(all))
+	answers := make([]A, len(all))
 	var wg sync.WaitGroup
 	for i, value := range all {
-		wg.Go(func() { errs[i] = do(value) })
+		wg.Go(func() { answers[i] = ask(value) })
 	}
 	wg.Wait()
-	return errors.Join(errs...)
+	return answers
 }

@@ -135,8 +135,8 @@ func (n networkLever) MendAll() error {
 }
 
 func (n networkLever) Traffic(from, to history.NodeID) (sum cluster.Traffic) {
-	for _, l := range n.carriers(from, to) {
-		part := l.Traffic(from, to)
+	parts := askEach(n.carriers(from, to), func(l machine.Links) cluster.Traffic { return l.Traffic(from, to) })
+	for _, part := range parts {
 		sum.Passed += part.Passed
 		sum.Held += part.Held
 		sum.Cut = sum.Cut || part.Cut
@@ -145,14 +145,16 @@ func (n networkLever) Traffic(from, to history.NodeID) (sum cluster.Traffic) {
 }
 
 func (n networkLever) Reset(a, b history.NodeID) (closed int) {
-	for _, l := range n.carriers(a, b) {
-		closed += l.Reset(a, b)
+	counts := askEach(n.carriers(a, b), func(l machine.Links) int { return l.Reset(a, b) })
+	for _, count := range counts {
+		closed += count
 	}
 	return closed
 }
 
 func (n networkLever) Limit(from, to history.NodeID, bytesPerSecond int) {
-	for _, l := range n.carriers(from, to) {
+	_ = each(n.carriers(from, to), func(l machine.Links) error {
 		l.Limit(from, to, bytesPerSecond)
-	}
+		return nil
+	})
 }
