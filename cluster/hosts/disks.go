@@ -2,7 +2,6 @@ package hosts
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -16,7 +15,7 @@ import (
 // Disk implements machine.Machine. It returns an error if the host doesn't allow such disks.
 func (h *Host) Disk(ctx context.Context, member string, record func(writelog.Op)) (machine.Disk, error) {
 	if record != nil {
-		return nil, errors.New("the disks of other hosts are out of reach")
+		return nil, ErrPowerCuts
 	}
 	if _, err := call[None](ctx, h, "OpenDisk", member); err != nil {
 		return nil, err

@@ -10,8 +10,14 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 )
 
+// ErrPowerCuts is the error for a Spec.Written, which only works on the harness's machine.
+var ErrPowerCuts = errors.New("power cuts of members on other hosts aren't possible: their disks are out of reach")
+
 // OpenSite connects to the spec's Hosts by SSH. Those that get no member are for load generators. It is a value for cluster.Spec.Site.
 func OpenSite(ctx context.Context, spec cluster.Spec) (*cluster.Site, error) {
+	if spec.Written != nil {
+		return nil, fmt.Errorf("launch: %w", ErrPowerCuts)
+	}
 	dial := func(ctx context.Context, i int) (cluster.Outpost, error) {
 		h, err := Dial(ctx, spec.Hosts[i], filepath.Join(spec.NodesDir(), fmt.Sprintf("ssh-%d.log", i+1)), spec.Own)
 		if err != nil {
@@ -63,14 +69,19 @@ func (c *connection) open(ctx context.Context, i int, dial func(context.Context,
 	return c.machine, c.err
 }
 
+// closeAll closes all at the same time, because each host that doesn't answer takes closeTimeout.
 func closeAll(all []connection) error {
-	var errs []error
+	errs := make([]error, len(all))
+	var closing sync.WaitGroup
 	for i := range all {
 		c := &all[i]
-		c.once.Do(func() { c.err = errLost }) // which waits for a dial that has begun
-		if c.err == nil {
-			errs = append(errs, c.machine.Close())
-		}
+		closing.Go(func() {
+			c.once.Do(func() { c.err = errLost }) // which waits for a dial that has begun
+			if c.err == nil {
+				errs[i] = c.machine.Close()
+			}
+		})
 	}
+	closing.Wait()
 	return errors.Join(errs...)
 }

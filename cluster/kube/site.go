@@ -17,6 +17,9 @@ import (
 
 // OpenSite starts a pod for each member, and those for load generators. It is a value for cluster.Spec.Site.
 func OpenSite(ctx context.Context, spec cluster.Spec) (*cluster.Site, error) {
+	if spec.Written != nil {
+		return nil, fmt.Errorf("launch: %w", hosts.ErrPowerCuts)
+	}
 	client, err := Open(spec.Kube.Context, spec.Kube.Namespace)
 	if err != nil {
 		return nil, &cluster.EnvironmentError{Doing: "connect to Kubernetes", Err: err}
