@@ -1,12 +1,14 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -61,6 +63,6 @@ func (a *app) listCatalogue() error {
 			rows = append(rows, []string{"", c.Expr})
 		}
 	}
-	columns(a.out, rows)
+	fmt.Fprint(a.out, output.Columns(rows))
 	return nil
 }

@@ -170,7 +170,7 @@ func shell(t *testing.T, dir, line string, interrupt bool) (code int, output str
 	return cmd.ProcessState.ExitCode(), output
 }
 
-// The scenarios of the pages are valid, and the complete ones pass.
+// The scenarios of the pages are valid, and the complete ones pass, apart from their claims about speed.
 func TestScenariosOfThePages(t *testing.T) {
 	_, files := examples(t)
 	files = slices.DeleteFunc(files, func(e printed) bool { return !regexp.MustCompile(`(?m)^(load|faults|scenarios):`).MatchString(e.text) })
@@ -180,7 +180,7 @@ func TestScenariosOfThePages(t *testing.T) {
 	for _, e := range files {
 		t.Run(e.page, func(t *testing.T) {
 			t.Parallel()
-			dir, line := t.TempDir(), "whitewater run example.yaml -q --allow claim"
+			dir, line := t.TempDir(), "whitewater run example.yaml -q --no-claims"
 			switch {
 			case strings.Contains(e.text, "scenarios:"):
 				shell(t, dir, "whitewater scenario init mine.yaml", false)

@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/netns"
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -44,12 +45,12 @@ func doctorCommand(a *app) *cobra.Command {
 		Short: "Check whether this machine is ready for runs and fast enough for measurements",
 		Args:  cobra.NoArgs,
 	}
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
+	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	store := storeFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		all := slices.Concat(machine(), storage(*store), network(), ownNetworks(cmd.Context()), ownClocks(cmd.Context()), ownDisks(cmd.Context()), programs(), faultFindings())
-		if output.value == "json" {
-			if err := writeJSON(a.out, all); err != nil {
+		if format.value == "json" {
+			if err := output.JSON(a.out, all); err != nil {
 				return err
 			}
 		} else {
@@ -62,7 +63,7 @@ func doctorCommand(a *app) *cobra.Command {
 				}
 				rows = append(rows, []string{mark, f.Name, value})
 			}
-			columns(a.out, rows)
+			fmt.Fprint(a.out, output.Columns(rows))
 		}
 		for _, f := range all {
 			if f.State == missing {

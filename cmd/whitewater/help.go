@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/whitewater-kv/whitewater/internal/output"
 )
 
 // group is a heading in help, with the names of the commands or flags below it.
@@ -183,7 +185,7 @@ func flagsTopic(root *cobra.Command) *cobra.Command {
 			}
 			rows = append(rows, []string{name, variable(f.Name), f.Usage})
 		})
-		columns(out, rows)
+		fmt.Fprint(out, output.Columns(rows))
 	})
 	return topic
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/drivers"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -94,18 +96,18 @@ func listCommand(a *app) *cobra.Command {
 		Args:      cobra.ExactArgs(1),
 		ValidArgs: kinds,
 	}
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
+	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		kind := cmp.Or(catalogAliases[args[0]], args[0])
 		if !slices.Contains(kinds, kind) {
 			return usage(scenarios.Unknown("catalog", args[0], kinds))
 		}
-		return a.list(kind, output.value)
+		return a.list(kind, format.value)
 	}
 	return cmd
 }
 
-func (a *app) list(kind, output string) error {
+func (a *app) list(kind, format string) error {
 	for _, c := range catalogs {
 		if c.name != kind {
 			continue
@@ -114,14 +116,14 @@ func (a *app) list(kind, output string) error {
 		if err != nil {
 			return err
 		}
-		if output == "json" {
-			return writeJSON(a.out, all)
+		if format == "json" {
+			return output.JSON(a.out, all)
 		}
 		var rows [][]string
 		for _, e := range all {
 			rows = append(rows, []string{e.Name, e.Doc})
 		}
-		columns(a.out, rows)
+		fmt.Fprint(a.out, output.Columns(rows))
 	}
 	return nil
 }

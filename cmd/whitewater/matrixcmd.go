@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -80,15 +81,15 @@ func etcdAxis(cmd *cobra.Command) *[]string {
 func matrixList(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "list FILE|SCENARIO...", Short: "List the cells of a matrix (-o json for a CI matrix)", Args: matrixArgs}
 	etcd := etcdAxis(cmd)
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
+	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	shard := cmd.Flags().String("shard", "", "run only a part of the cells: 2/6 = the second of six parts")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		_, all, err := cells(args, *etcd, *shard)
 		if err != nil {
 			return err
 		}
-		if output.value == "json" {
-			return writeJSON(a.out, append([]scenarios.Cell{}, all...))
+		if format.value == "json" {
+			return output.JSON(a.out, append([]scenarios.Cell{}, all...))
 		}
 		for _, c := range all {
 			fmt.Fprintln(a.out, c.Name)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -28,7 +29,7 @@ type listed struct {
 func lsCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "ls [SCENARIO]", Short: "List the stored runs, newest first", Args: cobra.MaximumNArgs(1)}
 	root := storeFlag(cmd)
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
+	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		entries, err := a.stored(*root)
 		if err != nil {
@@ -41,14 +42,14 @@ func lsCommand(a *app) *cobra.Command {
 					Time: e.Time, Verdict: verdictOf(e), ExitCode: e.ExitCode, Finished: e.Finished})
 			}
 		}
-		if output.value == "json" {
-			return writeJSON(a.out, all)
+		if format.value == "json" {
+			return output.JSON(a.out, all)
 		}
 		var rows [][]string
 		for _, e := range all {
 			rows = append(rows, []string{e.ID, e.Scenario, e.Verdict, e.Time.Local().Format(time.DateTime)})
 		}
-		columns(a.out, rows)
+		fmt.Fprint(a.out, output.Columns(rows))
 		return nil
 	}
 	return cmd
@@ -87,18 +88,18 @@ func showCommand(a *app) *cobra.Command {
 		ValidArgsFunction: completeRuns,
 	}
 	root := storeFlag(cmd)
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json", "markdown")
+	format := wordFlag(cmd, "output", "o", "output format", "text", "json", "markdown")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		run, err := a.open(*root, args)
 		if err != nil {
 			return err
 		}
-		file := map[string]string{"text": "summary.txt", "json": store.VerdictFile, "markdown": "summary.md"}[output.value]
+		file := map[string]string{"text": "summary.txt", "json": store.VerdictFile, "markdown": "summary.md"}[format.value]
 		data, err := run.Read(file)
 		if err != nil {
 			return usagef("run %s has no %s; to create it, run: %s check %s%s", run.ID(), file, invocation(), run.ID(), storeOption(*root))
 		}
-		_, err = a.printed(output.value).Write(data)
+		_, err = a.printed(format.value).Write(data)
 		return err
 	}
 	return cmd

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -35,7 +36,7 @@ func clusterUp(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 	}
 	o.add(cmd, targetFlags...)
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
+	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	store := storeFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := runnable(); err != nil {
@@ -58,7 +59,7 @@ func clusterUp(a *app) *cobra.Command {
 		if err := a.provide(ctx, s, false); err != nil {
 			return err
 		}
-		return a.stay(ctx, d, s, *store, output.value)
+		return a.stay(ctx, d, s, *store, format.value)
 	}
 	return cmd
 }
@@ -88,9 +89,9 @@ func describe(c *cluster.Cluster, dir string) sandboxCluster {
 const clusterFile = "cluster.json"
 
 // announce says how to reach a cluster: on stdout, and in its folder.
-func (a *app) announce(up sandboxCluster, run *store.Run, nodes int, output string) error {
-	if output == "json" {
-		if err := writeJSON(a.out, up); err != nil {
+func (a *app) announce(up sandboxCluster, run *store.Run, nodes int, format string) error {
+	if format == "json" {
+		if err := output.JSON(a.out, up); err != nil {
 			return err
 		}
 	} else {
@@ -131,7 +132,7 @@ const closeTimeout = 30 * time.Second
 
 // stay launches a cluster and keeps it until the context ends. Its folder is one of the store's, so that cleanup finds
 // what it started.
-func (a *app) stay(ctx context.Context, d cluster.Driver, s *scenarios.Scenario, root, output string) (err error) {
+func (a *app) stay(ctx context.Context, d cluster.Driver, s *scenarios.Scenario, root, format string) (err error) {
 	run, err := store.Create(root, "cluster", history.Meta{Scenario: "cluster", Target: d.Name})
 	if err != nil {
 		return environment(err)
@@ -148,7 +149,7 @@ func (a *app) stay(ctx context.Context, d cluster.Driver, s *scenarios.Scenario,
 		return err
 	}
 	defer func() { err = errors.Join(err, leave(c)) }()
-	if err := a.announce(describe(c, run.Path()), run, len(c.Nodes), output); err != nil {
+	if err := a.announce(describe(c, run.Path()), run, len(c.Nodes), format); err != nil {
 		return err
 	}
 	<-ctx.Done()

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/specimens"
+	"github.com/whitewater-kv/whitewater/internal/output"
 )
 
 func specimensCommand(a *app) *cobra.Command {
@@ -26,9 +28,9 @@ func specimensCommand(a *app) *cobra.Command {
 
 func specimensList(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List the specimens", Args: cobra.NoArgs}
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
+	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	cmd.RunE = func(*cobra.Command, []string) error {
-		if output.value == "json" {
+		if format.value == "json" {
 			type line struct {
 				ID       string `json:"id"`
 				Title    string `json:"title"`
@@ -43,13 +45,13 @@ func specimensList(a *app) *cobra.Command {
 				lines = append(lines, line{ID: b.ID(), Title: b.Title, URL: b.URL(),
 					Release: b.Specimen.Bad, FixedIn: b.Specimen.Good, Scenario: b.Specimen.Scenario})
 			}
-			return writeJSON(a.out, lines)
+			return output.JSON(a.out, lines)
 		}
 		rows := [][]string{{"ID", "RELEASE", "FIXED IN", "SCENARIO", "BUG"}}
 		for _, b := range known.All {
 			rows = append(rows, []string{b.ID(), b.Specimen.Bad, cmp.Or(b.Specimen.Good, "open"), b.Specimen.Scenario, b.Title})
 		}
-		columns(a.out, rows)
+		fmt.Fprint(a.out, output.Columns(rows))
 		return nil
 	}
 	return cmd

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -72,17 +73,17 @@ func builds() build {
 
 func versionCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "version", Short: "Print the versions of whitewater and its main parts", Args: cobra.NoArgs}
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
+	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	cmd.RunE = func(*cobra.Command, []string) error {
 		b := builds()
-		if output.value == "json" {
-			return writeJSON(a.out, b)
+		if format.value == "json" {
+			return output.JSON(a.out, b)
 		}
 		rows := [][]string{{"whitewater", b.Whitewater}, {"etcd", b.Etcd + " (built in)"}, {"porcupine", b.Porcupine}, {"go", b.Go + " " + b.Platform}}
 		if b.Commit != "" {
 			rows = append(rows, []string{"commit", b.Commit + map[bool]string{true: " and changes"}[b.Modified]})
 		}
-		columns(a.out, rows)
+		fmt.Fprint(a.out, output.Columns(rows))
 		return nil
 	}
 	return cmd
