@@ -215,7 +215,12 @@ var anomalies = []Anomaly{
 	{
 		"Two election winners", "a client was told that it leads while another one did",
 		"The oldest candidate is the only leader, and only while its key exists.",
-		"election: two-leaders, won-too-early, won-without-key, proclaimed-without-key",
+		"election: two-leaders, won-too-early",
+	},
+	{
+		"Leader without a lease", "a client was told that it leads, although its lease had ended",
+		"The oldest candidate is the only leader, and only while its key exists.",
+		"election: won-without-key, proclaimed-without-key",
 	},
 	{
 		"Wrong leader reported", "a client was shown another leader than the election had",
