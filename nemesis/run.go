@@ -95,7 +95,12 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64) {
 	f := history.Fault{
 		ID: id, Step: planned.String(), Name: planned.Fault, Target: string(planned.Target), Shape: planned.Shape, Start: r.Now(), Beside: planned.Beside,
 	}
-	defer func() { r.Record(f) }()
+	skipped := false
+	defer func() {
+		if !skipped {
+			r.Record(f)
+		}
+	}()
 	step, fault, err := planned.withDefaults()
 	if err == nil {
 		err = fault.possible(r.c)
@@ -120,6 +125,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64) {
 	hit, err := r.choose(ctx, rng, step, &f)
 	if err != nil {
 		acting.Unlock()
+		skipped = ctx.Err() != nil // the run ended before anything was hit, as for the steps after this one
 		f.Error, f.End = fmt.Sprintf("choose %s: %v", step.Target, err), r.Now()
 		return
 	}

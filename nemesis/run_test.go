@@ -178,6 +178,19 @@ func TestWaitsForALeader(t *testing.T) {
 	})
 }
 
+// A step that is still waiting for a leader when the run ends never ran, like those after it. It isn't a fault without effect.
+func TestRunEndsWhileWaitingForALeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, c := newFake(3)
+		f.headless = true
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		defer cancel()
+		if got := newStage().run(ctx, c, "at 1s for 3s kill leader"); len(got) != 0 {
+			t.Errorf("recorded: %s", line(got[0]))
+		}
+	})
+}
+
 // If the run ends during a fault, the fault is healed at once, although the run's context has ended, and later steps
 // are skipped.
 func TestHealsWhenTheRunEnds(t *testing.T) {
