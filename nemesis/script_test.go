@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,7 +19,7 @@ import (
 type wire struct {
 	mu    sync.Mutex
 	each  func(*history.Message, int64) bool
-	count int64
+	count atomic.Int64
 	holds []string
 }
 
@@ -38,13 +39,13 @@ func (w *wire) Hold(from, to history.NodeID, after int64) error {
 	return nil
 }
 
-func (w *wire) Arrived(history.NodeID, history.NodeID) int64 { return w.count }
+func (w *wire) Arrived(history.NodeID, history.NodeID) int64 { return w.count.Load() }
 
 func (w *wire) send(kind string, from, to history.NodeID, term uint64, context string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.count++; w.each != nil {
-		w.each(&history.Message{Type: kind, From: from, To: to, Term: term, Context: context, Commit: uint64(w.count) * 1000}, w.count)
+	if n := w.count.Add(1); w.each != nil {
+		w.each(&history.Message{Type: kind, From: from, To: to, Term: term, Context: context, Commit: uint64(n) * 1000}, n)
 	}
 }
 
