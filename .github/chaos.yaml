@@ -1,5 +1,5 @@
 version: 1
-scenarios: [register-chaos, kv-chaos, append-chaos, watch-chaos, lease-chaos, lock-etcd-set, election-chaos]
+scenarios: [register-chaos, kv-chaos, append-chaos, watch-chaos, lease-chaos, lock-etcd-set, mixed-chaos]
 axes:
   target.nodes: [3, 5]
 seeds: 2
