@@ -7,8 +7,9 @@ check:
 lint:
 	go tool -modfile=tools/go.mod staticcheck ./...
 
+# The simulated runs of package harness take longer than go test allows by default.
 race:
-	go test -race ./...
+	go test -race -timeout 0 ./...
 
 # Every fuzz test for a while: make fuzz FUZZTIME=5m PACKAGES=./history.
 # Without a limit, Go spends up to a minute shrinking each new input.
