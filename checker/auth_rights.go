@@ -16,7 +16,7 @@ type realm struct {
 	settings map[fact][]setting
 	users    map[string][]fact // the facts about each user
 	roles    map[string][]fact
-	known    map[window]*rights
+	known    map[interval]*rights
 }
 
 // fact is what changes can set: a user's password, that a user has a role, or what a role may do with a range. The other fields are "".
@@ -35,14 +35,14 @@ type rights struct {
 	possible  []history.Permission
 }
 
-// window is a time in which some changes may have taken effect, and some certainly had before.
-type window struct {
+// interval is a time in which some changes may have taken effect, and some certainly had before.
+type interval struct {
 	user             string
 	called, returned int // how many changes
 }
 
 func realmOf(ops []history.Op) *realm {
-	r := &realm{settings: map[fact][]setting{}, users: map[string][]fact{}, roles: map[string][]fact{}, known: map[window]*rights{}}
+	r := &realm{settings: map[fact][]setting{}, users: map[string][]fact{}, roles: map[string][]fact{}, known: map[interval]*rights{}}
 	for i := range ops {
 		op := &ops[i]
 		// Only the superuser may make changes, so what another user asked for without an answer had no effect.
@@ -113,7 +113,7 @@ func (r *realm) values(f fact, from, to time.Duration) (values []string) {
 func (r *realm) during(user string, from, to time.Duration) *rights {
 	called, _ := slices.BinarySearchFunc(r.changes, to+1, func(op *history.Op, at time.Duration) int { return int(op.Call - at) })
 	returned, _ := slices.BinarySearch(r.returns, from)
-	at := window{user, called, returned}
+	at := interval{user, called, returned}
 	if r.known[at] == nil {
 		if len(r.known) > 1000 { // requests come in the order of time, so these are of no more use
 			clear(r.known)

@@ -50,10 +50,10 @@ func BenchmarkOthers(b *testing.B) {
 	for _, n := range sizes() {
 		h := mixed(n)
 		for _, name := range []string{"durable", "revisions", "serializable", "watch", "raft", "lease"} {
-			alone(b, name, h, n)
+			benchAlone(b, name, h, n)
 		}
-		alone(b, "set", elements(n), n)
-		alone(b, "lock", grants(n), n)
+		benchAlone(b, "set", elements(n), n)
+		benchAlone(b, "lock", grants(n), n)
 		if n <= 10_000 {
 			b.Run(fmt.Sprintf("porcupine-plain/%d", n), func(b *testing.B) {
 				measure(b, n, func() { b.ReportMetric(plain(h), "keys-decided") })
@@ -62,7 +62,7 @@ func BenchmarkOthers(b *testing.B) {
 	}
 }
 
-func alone(b *testing.B, name string, h *history.History, n int) {
+func benchAlone(b *testing.B, name string, h *history.History, n int) {
 	c, _ := Find(name)
 	b.Run(fmt.Sprintf("%s/%d", name, n), func(b *testing.B) {
 		measure(b, n, func() {

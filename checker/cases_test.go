@@ -11,7 +11,6 @@ import (
 )
 
 // checkFunc is a checker's function.
-type checkFunc func(context.Context, *history.History, Limits) Result
 
 // runCases judges every history of testdata/NAME.txt and compares what is said with the lines "=> …" after it. A case
 // begins with a line "== what it shows". WHITEWATER_GOLDEN=write rewrites the expectations: read the difference.
@@ -38,6 +37,9 @@ func runCases(t *testing.T, name string, check checkFunc) {
 		t.Run(title, func(t *testing.T) {
 			result := check(context.Background(), parse(t, strings.Join(lines, "\n")), Limits{})
 			got = said(result)
+			if _, builtIn := Find(name); builtIn {
+				sameInPieces(t, parse(t, strings.Join(lines, "\n")), []string{name}, Limits{}, 1)
+			}
 			for _, c := range result.Counterexample {
 				if _, builtIn := Find(name); builtIn && !hasTitle(name, c.Kind) {
 					t.Errorf("kind %q has no title in anomalies_list.go", c.Kind)

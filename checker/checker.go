@@ -12,7 +12,23 @@ import (
 type Checker struct {
 	Name, Doc string // Doc is what a PASS proves, in one line
 	Check     func(context.Context, *history.History, Limits) Result
+
+	follow func(*window) follower // starts the check of a history that comes in pieces; nil = it needs the whole history
+	// concerns reports whether a check that needs the whole history may find anything to judge in it; nil = it always may.
+	concerns func(*window) bool
 }
+
+// incremental is a checker that takes a history in pieces.
+func incremental(name, doc string, follow func(*window) follower) Checker {
+	return Checker{Name: name, Doc: doc, Check: alone(follow), follow: follow}
+}
+
+// whole is a checker that needs all of a history, if that concerns it.
+func whole(name, doc string, check checkFunc, concerns func(*window) bool) Checker {
+	return Checker{Name: name, Doc: doc, Check: check, concerns: concerns}
+}
+
+type checkFunc = func(context.Context, *history.History, Limits) Result
 
 // Overall is the verdict of all checks together: any Fail; else any Unknown, or nothing passed: Unknown; else Pass.
 func Overall(results []Result) Verdict {

@@ -15,11 +15,8 @@ import (
 // A check that passed needs no second look: the times of one generator are right among themselves, and no key has operations of two. Any other
 // result is only believed if the check comes to it again in the view of some generator, where the times of all others are uncertain.
 func byClocks(ctx context.Context, h *history.History, checkers []Checker, results []Result, lim Limits) {
-	if h.Meta.ClockError == 0 {
-		return
-	}
 	for i, r := range results {
-		if r.Verdict == Pass || r.Verdict == Skipped || verdict.OfMembers(r.Checker) || r.Bug != "" {
+		if !dependsOnClocks(r) {
 			continue
 		}
 		var worst Result
@@ -38,6 +35,10 @@ func byClocks(ctx context.Context, h *history.History, checkers []Checker, resul
 		}
 		results[i] = worst
 	}
+}
+
+func dependsOnClocks(r Result) bool {
+	return r.Verdict != Pass && r.Verdict != Skipped && !verdict.OfMembers(r.Checker) && r.Bug == ""
 }
 
 // badness orders verdicts.

@@ -12,6 +12,7 @@ import (
 // findings gathers what one check found on its way to a Result.
 type findings struct {
 	h        *history.History
+	ops      int // in the history
 	result   Result
 	byKind   map[string]int
 	failures int
@@ -20,7 +21,14 @@ type findings struct {
 }
 
 func newFindings(h *history.History) *findings {
-	return &findings{h: h, byKind: map[string]int{}}
+	return &findings{h: h, ops: len(h.Ops), byKind: map[string]int{}}
+}
+
+// findings returns those of a check that follows the window.
+func (w *window) findings() *findings {
+	f := newFindings(w.h)
+	f.ops = w.stream.Ops
+	return f
 }
 
 // setAsideKnown makes the unmistakable bugs of the tested release no violations of a check, unless the user wants them to be.
@@ -63,8 +71,11 @@ func (f *findings) fail(kind, why string, ops []history.Op, notes ...string) *Co
 	}
 	ops = verdict.InOrder(append([]history.Op(nil), ops...))
 	f.result.Counterexample = append(f.result.Counterexample, Counterexample{
-		Name: name, Kind: kind, Why: kind + ": " + why, Ops: ops, Notes: notes, Context: verdict.Around(f.h, ops), Of: len(f.h.Ops),
+		Name: name, Kind: kind, Why: kind + ": " + why, Ops: ops, Notes: notes, Of: f.ops,
 	})
+	if !slices.ContainsFunc(ops, isForgotten) {
+		f.result.Counterexample[len(f.result.Counterexample)-1].Context = verdict.Around(f.h, ops)
+	}
 	return &f.result.Counterexample[len(f.result.Counterexample)-1]
 }
 

@@ -19,13 +19,14 @@ import (
 // means all. A checker that panics is a bug of Whitewater: its verdict is Unknown, and Result.Bug says so. A name that no checker
 // has is answered by an Unknown result, so that a misspelt check is never a passed one.
 func Judge(ctx context.Context, h *history.History, names []string, lim Limits) []Result {
-	if lim.Timeout <= 0 {
-		lim.Timeout = DefaultTimeout
-	}
-	if lim.MemoryBytes == 0 {
-		lim.MemoryBytes = DefaultMemoryBytes
-	}
-	lim = lim.Sharing()
+	results, _ := JudgeFrom(ctx, h.Stream(), names, lim, nil) // nothing can go wrong in reading memory
+	return results
+}
+
+// JudgeFrom is Judge for a history that needn't fit in memory. Unless also is nil, it is called with every piece, once, which saves the
+// caller a pass of its own. An error is one of reading the stream, or the cause of ctx if that ended before the stream did.
+func JudgeFrom(ctx context.Context, s *history.Stream, names []string, lim Limits, also func(*history.Piece)) ([]Result, error) {
+	lim = lim.OrDefaults().Sharing()
 	checkers := All
 	if len(names) > 0 {
 		checkers = nil
@@ -34,32 +35,167 @@ func Judge(ctx context.Context, h *history.History, names []string, lim Limits) 
 		}
 	}
 	defer pace(verdict.HeapBytes())()
-	if wrong := history.Wellformed(h); len(wrong) > 0 {
-		results := make([]Result, len(checkers))
-		for i, c := range checkers {
+	j := &judging{stream: s, lim: lim, checkers: bind(checkers, s.Outline)}
+	results, err := j.run(ctx, also)
+	if err != nil || len(j.seen.malformed) > 0 {
+		return results, err
+	}
+	if err := j.excuse(ctx, results); err != nil {
+		return nil, err
+	}
+	for i := range results {
+		stricter(s.Outline, &results[i])
+		untimed(s.Outline, &results[i])
+	}
+	return results, nil
+}
+
+// judging is the work of all checks on one history.
+type judging struct {
+	stream   *history.Stream
+	lim      Limits
+	checkers []Checker
+	seen     seen
+	all      *history.History // the whole history, once it has been read
+	tooLarge string           // or why it can't be
+}
+
+// run returns what each check concludes. If a client program sent the load, the store is judged by what it was really asked.
+func (j *judging) run(ctx context.Context, also func(*history.Piece)) ([]Result, error) {
+	results := make([]Result, len(j.checkers))
+	var ofStore, recorded []int
+	for i, c := range j.checkers {
+		if j.stream.Outline.Meta.Client == "" || slices.Contains(ofClients, c.Name) {
+			recorded = append(recorded, i)
+		} else {
+			ofStore = append(ofStore, i)
+		}
+	}
+	seen, err := j.judge(ctx, j.stream, recorded, results, also)
+	if j.seen = seen; err != nil {
+		return nil, err
+	}
+	if wrong := seen.malformed; len(wrong) > 0 {
+		for i, c := range j.checkers {
 			results[i] = Result{Checker: c.Name, Why: "this is not a valid history: " + wrong[0], Details: verdict.Clip(wrong[1:])}
 		}
-		return results
+		return results, nil
 	}
-	bound := bind(checkers, h)
-	results := judgeAll(ctx, bound, asked(h, lim), lim)
-	byClocks(ctx, h, bound, results, lim)
-	answered := len(h.Ops) == 0 || slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Result.Outcome == history.OK })
-	for i := range results {
-		if results[i].Verdict == Pass && !answered {
-			results[i].Verdict, results[i].Why = Unknown, verdict.Unanswered(len(h.Ops), "operation")
+	if len(ofStore) == 0 {
+		return results, nil
+	}
+	h, err := j.whole(ctx)
+	switch {
+	case err != nil:
+		return nil, err
+	case h != nil:
+		_, err = j.judge(ctx, asked(h, j.lim).Stream(), ofStore, results, nil)
+	default:
+		_, err = j.judge(ctx, j.stream, ofStore, results, nil)
+		j.doubt(results, "the client program")
+	}
+	return results, err
+}
+
+// judge fills in the results of some checks: first of those that follow the stream, then of those that need all of it.
+func (j *judging) judge(ctx context.Context, s *history.Stream, which []int, results []Result, also func(*history.Piece)) (seen, error) {
+	var starts []func(*window) follower
+	var following, rest []int
+	for _, i := range which {
+		if c := j.checkers[i]; c.follow != nil {
+			starts, following = append(starts, c.follow), append(following, i)
+		} else {
+			rest = append(rest, i)
 		}
 	}
-	excuseLost(h, results)
-	if !lim.NoEvidence && verdict.Failed(results) {
+	lim := j.lim.Sharing()
+	followed, w, err := follow(ctx, s, starts, lim, reading{also: also, form: s == j.stream})
+	if err != nil || len(w.seen.malformed) > 0 {
+		return w.seen, err
+	}
+	for n, i := range following {
+		results[i] = followed[n]
+		results[i].Checker = j.checkers[i].Name
+	}
+	var concerned []Checker
+	var places []int
+	for _, i := range rest {
+		if c := j.checkers[i]; s.InMemory() || c.concerns == nil || c.concerns(w) {
+			concerned, places = append(concerned, c), append(places, i)
+		} else {
+			results[i] = judge(ctx, c, s.Outline, j.lim.Sharing())
+		}
+	}
+	saw, h := w.seen, s.Outline // the window's memory is free from here on
+	if len(concerned) > 0 && !s.InMemory() {
+		if h, err = j.whole(ctx); err != nil {
+			return saw, err
+		}
+	}
+	if h == nil {
+		for _, i := range places {
+			results[i] = Result{Checker: j.checkers[i].Name, Why: j.tooLarge}
+		}
+		return saw, nil
+	}
+	for n, r := range judgeAll(ctx, concerned, h, lim) {
+		results[places[n]] = r
+	}
+	return saw, nil
+}
+
+// whole reads all of the history into memory. It returns nil if there isn't enough.
+func (j *judging) whole(ctx context.Context) (*history.History, error) {
+	if j.all != nil || j.tooLarge != "" {
+		return j.all, nil
+	}
+	h, err := verdict.Whole(ctx, j.stream, j.lim)
+	if errors.Is(err, verdict.ErrMemory) {
+		j.tooLarge, err = "this check needs the whole history at once: "+err.Error(), nil
+	}
+	j.all = h
+	return h, err
+}
+
+// doubt takes back violations for which only the whole history could show whether something else than the store is to blame.
+func (j *judging) doubt(results []Result, suspect string) {
+	for i := range results {
+		if r := &results[i]; r.Verdict == Fail && !verdict.OfMembers(r.Checker) {
+			r.Excuse(fmt.Sprintf("a wrong answer was found, but %s may be the reason, and %s", suspect, j.tooLarge))
+		}
+	}
+}
+
+// excuse takes back the verdicts that the history can't support.
+func (j *judging) excuse(ctx context.Context, results []Result) error {
+	if j.stream.Outline.Meta.ClockError > 0 && slices.ContainsFunc(results, dependsOnClocks) {
+		h, err := j.whole(ctx)
+		if err != nil {
+			return err
+		}
+		if h == nil {
+			j.doubt(results, "the load generators' clocks")
+		} else {
+			byClocks(ctx, h, j.checkers, results, j.lim)
+		}
+	}
+	for i := range results {
+		if n := j.stream.Ops; results[i].Verdict == Pass && n > 0 && !j.seen.answered {
+			results[i].Verdict, results[i].Why = Unknown, verdict.Unanswered(n, "operation")
+		}
+	}
+	if err := excuseLost(ctx, j.stream, results); err != nil {
+		return err
+	}
+	if !j.lim.NoEvidence && verdict.Failed(results) {
+		h, err := j.stream.Whole(ctx)
+		if err != nil {
+			return err
+		}
 		verdict.FindOtherClients(h).Excuse(results)
 	}
 	blameClient(results)
-	for i := range results {
-		stricter(h, &results[i])
-		untimed(h, &results[i])
-	}
-	return results
+	return nil
 }
 
 // judgeAll runs the checkers on all processors. The memory limit is the whole process's, so a check that reaches it beside
@@ -122,7 +258,7 @@ func named(name string) Checker {
 	if c, ok := Find(name); ok {
 		return c
 	}
-	return Checker{Name: name, Check: func(context.Context, *history.History, Limits) Result {
+	return Checker{Name: name, concerns: never, Check: func(context.Context, *history.History, Limits) Result {
 		var have []string
 		for _, c := range All {
 			have = append(have, c.Name)
@@ -130,6 +266,8 @@ func named(name string) Checker {
 		return Result{Why: fmt.Sprintf("unknown check %q; allowed: %s", name, strings.Join(have, ", "))}
 	}}
 }
+
+func never(*window) bool { return false }
 
 func judge(ctx context.Context, c Checker, h *history.History, lim Limits) Result {
 	res, _ := judgeOnce(ctx, c, h, lim)

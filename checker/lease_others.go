@@ -21,7 +21,7 @@ func (t *tenancy) revoked(lease int64) string {
 				if e.Request == nil || e.Request.Kind != history.Revoke || e.Request.Lease != lease || e.Index > log.Commit {
 					continue
 				}
-				if node := follower(t.h, &e); node != "" {
+				if node := neverLed(t.h, &e); node != "" {
 					return fmt.Sprintf("entry %d of the log revokes it, which was requested through %s, and %s had never been the leader", e.Index, node, node)
 				}
 			}
@@ -34,8 +34,8 @@ func (t *tenancy) revoked(lease int64) string {
 	return *t.others
 }
 
-// follower is the member that proposed an entry if it had not led by then; "" = it had, or that is not known.
-func follower(h *history.History, e *history.Entry) (proposer history.NodeID) {
+// neverLed is the member that proposed an entry if it had not led by then; "" = it had, or that is not known.
+func neverLed(h *history.History, e *history.Entry) (proposer history.NodeID) {
 	leaderKnown := false
 	for i := range h.Evidence {
 		member := &h.Evidence[i]

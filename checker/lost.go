@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -11,16 +12,17 @@ import (
 
 // excuseLost takes back violations that may be due to what a lost load generator sent last, which isn't in the history. Each generator has
 // keys of its own, so a violation stands if it is proven by operations on those of others.
-func excuseLost(h *history.History, results []Result) {
-	if len(h.Meta.LostGenerators) == 0 {
-		return
+func excuseLost(ctx context.Context, s *history.Stream, results []Result) error {
+	h := s.Outline
+	if len(h.Meta.LostGenerators) == 0 || !verdict.Failed(results) {
+		return nil
 	}
 	safe := map[string]bool{} // keys of generators that weren't lost
-	for i := range h.Ops {
-		if op := &h.Ops[i]; stayed(h, op) {
+	err := s.EachOp(ctx, func(op *history.Op) {
+		if stayed(h, op) {
 			certificate.Named(&op.Request, func(key string) { safe[key] = true })
 		}
-	}
+	})
 	for i := range results {
 		r := &results[i]
 		if r.Verdict != Fail || verdict.OfMembers(r.Checker) || slices.ContainsFunc(r.Counterexample, func(c Counterexample) bool { return proven(h, c, safe) }) {
@@ -28,6 +30,7 @@ func excuseLost(h *history.History, results []Result) {
 		}
 		r.Excuse(fmt.Sprintf("load generator %d was lost, and what it sent last is missing, which may be the reason for what was found", h.Meta.LostGenerators[0]))
 	}
+	return err
 }
 
 // stayed reports whether the operation is one of a generator that wasn't lost.

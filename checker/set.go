@@ -13,6 +13,8 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
+var setPrefixes = []string{"set/", "lockset/", "locketcdset/"}
+
 // checkSet judges sets that are only added to: what was added, or was once seen, is in every later read; nothing is in a
 // set twice; and everything in it was added. It follows Jepsen's set-full, element by element.
 //
@@ -20,7 +22,7 @@ import (
 // (set/e/…). A serializable read may miss what was added, unless such reads are judged as linearizable.
 func checkSet(ctx context.Context, h *history.History, lim Limits) Result {
 	f := newFindings(h)
-	if rules := lim.Rules(h); !rules.Names("set/", "lockset/", "locketcdset/") {
+	if rules := lim.Rules(h); !rules.Names(setPrefixes...) {
 		return f.done(0, "", "no key of a set")
 	}
 	s := &sets{findings: f, byName: map[string]*set{}}

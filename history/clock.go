@@ -12,8 +12,12 @@ const farAway = time.Hour
 // Start is the moment from which readers count time: the start of the load; where that was not marked, the start of the
 // run. Histories from elsewhere may be timed by a clock that was already running; then it is their first operation.
 func (h *History) Start() time.Duration {
-	if h.Meta.LoadStart == 0 && len(h.Ops) > 0 && h.Ops[0].Call > farAway {
-		return h.Ops[0].Call
+	first := h.extent.firstCall
+	if len(h.Ops) > 0 {
+		first = h.Ops[0].Call
+	}
+	if h.Meta.LoadStart == 0 && first > farAway {
+		return first
 	}
 	return h.Meta.LoadStart
 }
@@ -24,18 +28,25 @@ func (h *History) End() time.Duration {
 	if h.Meta.LoadEnd > h.Meta.LoadStart {
 		return h.Meta.LoadEnd
 	}
-	end := time.Duration(0)
+	end := h.extent.loadEnd
 	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Stage != Load {
-			continue
-		}
-		end = max(end, op.Due+1)
-		if op.Result.Outcome == OK {
-			end = max(end, op.Return+1)
-		}
+		end = max(end, loadUntil(&h.Ops[i]))
 	}
 	return end
+}
+
+// extent is what Start and End need to know of a history's operations.
+type extent struct{ firstCall, loadEnd time.Duration }
+
+// loadUntil is how long the load lasted at least, by one operation.
+func loadUntil(op *Op) time.Duration {
+	switch {
+	case op.Stage != Load:
+		return 0
+	case op.Result.Outcome == OK:
+		return max(op.Due, op.Return) + 1
+	}
+	return op.Due + 1
 }
 
 // When is a moment as readers see it: "12.345 s", from Start on. What came before, in the warm-up, is negative. In a

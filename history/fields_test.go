@@ -37,7 +37,7 @@ func eachField(v reflect.Value, visit func(name string, v reflect.Value)) {
 	for i := range v.NumField() {
 		if v.Field(i).Type() == reflect.TypeFor[Header]() {
 			eachField(v.Field(i), visit)
-		} else {
+		} else if v.Type().Field(i).IsExported() {
 			visit(v.Type().Field(i).Name, v.Field(i))
 		}
 	}

@@ -71,6 +71,8 @@ type History struct {
 	Faults   []Fault  // ordered by Start
 	Statuses []Status // ordered by At
 	Evidence []Evidence
+
+	extent extent // of the operations that an outline lacks
 }
 
 // Meta describes the run as a whole.

@@ -2,12 +2,12 @@ package history
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 )
@@ -21,25 +21,40 @@ type block struct {
 	line    int // number of its first line
 	parsed  chan struct{}
 	records []Record
+	skimmed skimmed
 	err     error
 	shift   int // what to add to columns of the first line: a part of a long one
+	// Where in the journal its first line begins, and its last whole line ends.
+	offset, end int64
 }
 
 // ReadLines reads a journal of JSON lines and gives its records to each, in order, as a Decoder does, but parses as many
 // parts at once as there are processors. It ends with the first error, also one of each. torn says that the last line was
 // cut off. A member's long log comes in several records, so that memory needn't hold all of it.
 func ReadLines(r io.Reader, each func(Record) error) (torn bool, err error) {
-	return readBlocks(&cutter{r: r, split: true}, each, func() *parser { return &parser{} })
+	return readRecords(&cutter{r: r, split: true}, each, func() *parser { return &parser{} })
 }
 
 // ReadSettled is ReadLines for readers who want whole operations and logs, as a Journal does. It leaves out the call of an
 // operation that returned soon afterwards, because its return repeats everything. The records share memory: they should be
 // kept together or not at all.
 func ReadSettled(r io.Reader, each func(Record) error) (torn bool, err error) {
-	return readBlocks(&cutter{r: r}, each, func() *parser { return &parser{arena: &arena{}, calls: map[int]call{}} })
+	return readRecords(&cutter{r: r}, each, func() *parser { return &parser{arena: &arena{}, calls: map[int]call{}} })
 }
 
-func readBlocks(c *cutter, each func(Record) error, newParser func() *parser) (torn bool, err error) {
+func readRecords(c *cutter, each func(Record) error, newParser func() *parser) (torn bool, err error) {
+	return readBlocks(c, newParser, (*block).parse, func(b *block) error {
+		for _, record := range b.records {
+			if err := each(record); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// readBlocks parses blocks on all processors, and gives them to each in order. A block with a line that is wrong is the last one.
+func readBlocks(c *cutter, newParser func() *parser, parse func(*block, *parser), each func(*block) error) (torn bool, err error) {
 	parsers := runtime.GOMAXPROCS(0)
 	work, queue, quit := make(chan *block), make(chan *block, 2*parsers), make(chan struct{})
 	c.free = make(chan *block, cap(queue))
@@ -66,17 +81,15 @@ func readBlocks(c *cutter, each func(Record) error, newParser func() *parser) (t
 			p := newParser()
 			p.names = map[string]string{}
 			for b := range work {
-				b.parse(p)
+				parse(b, p)
 				b.parsed <- struct{}{}
 			}
 		})
 	}
 	for b := range queue {
 		<-b.parsed
-		for _, record := range b.records {
-			if err := each(record); err != nil {
-				return false, err
-			}
+		if err := each(b); err != nil {
+			return false, err
 		}
 		if errors.Is(b.err, ErrTorn) {
 			return true, nil
@@ -103,6 +116,14 @@ type cutter struct {
 	split bool // give the logs of members in parts
 	shift int  // of the line that is being read
 	free  chan *block
+	size  int      // of a block; 0 = blockBytes
+	from  position // at which r begins
+}
+
+// position is the beginning of a line in a journal.
+type position struct {
+	offset int64
+	before int // the number of lines before it
 }
 
 // block is one to be filled, with room for a text.
@@ -118,13 +139,13 @@ func (c *cutter) block(room int) *block {
 
 // cut gives the blocks to each, until that returns false.
 func (c *cutter) cut(each func(*block) bool) error {
-	line := 1
+	line, offset, read := c.from.before+1, c.from.offset, c.from.offset
 	var rest []byte // the beginning of a line that goes on
 	for {
-		b := c.block(len(rest) + max(len(rest), blockBytes))
+		b := c.block(len(rest) + max(len(rest), cmp.Or(c.size, blockBytes)))
 		text := append(b.text, rest...)
 		n, err := fill(c.r, text[len(rest):cap(text)])
-		text = text[:len(rest)+n]
+		text, read = text[:len(rest)+n], read+int64(n)
 		end := errors.Is(err, io.EOF)
 		if err != nil && !end {
 			return err
@@ -133,18 +154,18 @@ func (c *cutter) cut(each func(*block) bool) error {
 		if !end {
 			whole = bytes.LastIndexByte(text, '\n') + 1
 		}
-		b.line, b.shift = line, c.shift
+		b.line, b.shift, b.offset = line, c.shift, offset
 		if whole > 0 || end {
 			b.text, rest = text[:whole], append(rest[:0], text[whole:]...)
 			line += bytes.Count(b.text, []byte{'\n'})
-			c.shift = 0
+			c.shift, offset = 0, read-int64(len(rest))
 		} else if b.text, rest = c.splitLog(text); b.text == nil {
 			if len(rest) > longestLine {
 				return fmt.Errorf("line %d is longer than %d bytes", line, longestLine)
 			}
 			continue
 		}
-		if !each(b) || end {
+		if b.end = offset; !each(b) || end {
 			return nil
 		}
 	}
@@ -153,11 +174,10 @@ func (c *cutter) cut(each func(*block) bool) error {
 // splitLog makes two lines of the beginning of a long one, if that is a member's log: what has been read, up to the last whole
 // entry, and a line of type log that goes on. It finds the places as AppendRecord writes them; in a string, quotes are escaped.
 func (c *cutter) splitLog(text []byte) (first, rest []byte) {
-	evidence := bytes.HasPrefix(text, []byte(`{"type":"evidence",`)) || bytes.HasPrefix(text, []byte(`{"type":"log",`))
 	_, wal, _ := bytes.Cut(text, []byte(`"wal":{`))
 	numbers, entries, found := bytes.Cut(wal, []byte(`"States":`))
 	i := bytes.LastIndex(entries, []byte(`},{"index":`))
-	if !c.split || !evidence || !found || i < 0 || !bytes.Contains(entries[:i], []byte(`"Entries":[`)) {
+	if !c.split || !isLog(text) || !found || i < 0 || !bytes.Contains(entries[:i], []byte(`"Entries":[`)) {
 		return nil, text
 	}
 	// These come after the log, and have lists that look like its entries.
@@ -186,6 +206,8 @@ type parser struct {
 	names map[string]string // strings that come again and again
 	arena *arena
 	calls map[int]call // by operation: those that have not returned yet; nil = calls are records like all others
+	// wants reports whether a line may be one that the reader looks for; nil = all are.
+	wants func(line []byte) bool
 }
 
 // call is the line of an operation's call, not yet parsed.
@@ -200,7 +222,9 @@ func (b *block) parse(p *parser) {
 	line := b.line
 	for text := b.text; len(text) > 0; line++ {
 		one, rest, ended := bytes.Cut(text, []byte{'\n'})
-		text = rest
+		if text = rest; p.wants != nil && !p.wants(one) {
+			continue
+		}
 		if id, found := callOf(one); found && ended && p.calls != nil {
 			p.calls[id] = call{one, line, len(b.records)}
 			b.records = append(b.records, Record{})
@@ -208,10 +232,7 @@ func (b *block) parse(p *parser) {
 		}
 		record, ok, err := parseLine(one, line, ended, p)
 		if err != nil {
-			if wrong := (*ParseError)(nil); line == b.line && errors.As(err, &wrong) {
-				wrong.Column += b.shift
-			}
-			b.err = err
+			b.fail(line, err)
 			break
 		}
 		if ok {
@@ -224,6 +245,14 @@ func (b *block) parse(p *parser) {
 	if p.calls != nil {
 		b.settle(p)
 	}
+}
+
+// fail records the error of a line.
+func (b *block) fail(line int, err error) {
+	if wrong := (*ParseError)(nil); line == b.line && errors.As(err, &wrong) {
+		wrong.Column += b.shift
+	}
+	b.err = err
 }
 
 // settle parses the calls that have no return in the block, and removes the places of the others.
@@ -242,16 +271,23 @@ func (b *block) settle(p *parser) {
 
 // callOf is the operation whose call the line is, as AppendRecord writes it.
 func callOf(line []byte) (id int, found bool) {
-	rest, found := bytes.CutPrefix(line, []byte(`{"index":`))
-	if !found {
-		return 0, false
+	n, rest, found := cutNumber(line, `{"index":`)
+	return int(n), found && bytes.HasPrefix(rest, []byte(`,"type":"invoke"`))
+}
+
+// cutNumber reads a prefix and the digits after it. If the text doesn't begin like that, rest is the text.
+func cutNumber(text []byte, prefix string) (n int64, rest []byte, found bool) {
+	if len(text) <= len(prefix) || string(text[:len(prefix)]) != prefix {
+		return 0, text, false
 	}
-	digits, rest, _ := bytes.Cut(rest, []byte{','})
-	if !bytes.HasPrefix(rest, []byte(`"type":"invoke"`)) {
-		return 0, false
+	at := len(prefix)
+	for ; at < len(text) && text[at]-'0' < 10; at++ {
+		n = 10*n + int64(text[at]-'0')
 	}
-	id, err := strconv.Atoi(string(digits))
-	return id, err == nil
+	if digits := at - len(prefix); digits == 0 || digits > 18 {
+		return 0, text, false
+	}
+	return n, text[at:], true
 }
 
 // NewerRelease is the advice for a word in a history that this release doesn't know.

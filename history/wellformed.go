@@ -31,43 +31,92 @@ func (c *complaints) list() []string {
 
 // Wellformed says what makes the history not a history, a sentence for each: no checker can judge one with such a fault.
 func Wellformed(h *History) []string {
-	var c complaints
-	wellformedOps(&c, h.Ops)
-	wellformedWatches(&c, h.Watches)
-	wellformedFaults(&c, h.Faults)
-	return c.list()
+	f := NewForm()
+	repeatedIDs(&f.complaints, h.Ops)
+	for i := range h.Ops {
+		f.op(&h.Ops[i])
+	}
+	return f.Complaints(h)
 }
 
-func wellformedOps(c *complaints, ops []Op) {
-	repeatedIDs(c, ops)
-	last := map[Process]*Op{}
-	for i := range ops {
-		op := &ops[i]
-		if op.Return < op.Call {
-			c.add("operation %d returns before its call: %v", op.ID, *op)
-		}
-		if op.Call < 0 {
-			c.add("operation %d is called before the run's epoch: %v", op.ID, *op)
-		}
-		if i > 0 && op.Call < ops[i-1].Call {
-			c.add("operation %d is out of order: called before operation %d, which is listed before it: %v", op.ID, ops[i-1].ID, *op)
-		}
-		if op.Request.Kind >= kinds || op.Request.Kind == Pause {
-			c.add("operation %d asks for nothing (kind %d)", op.ID, op.Request.Kind)
-		}
-		if op.Result.Outcome > Fail {
-			c.add("operation %d has an outcome that does not exist (%d)", op.ID, op.Result.Outcome)
-		}
-		if prev := last[op.Process]; prev != nil {
-			switch {
-			case prev.Result.Outcome == Unknown:
-				c.add("operation %d is by process %d, which ended with the unknown outcome of operation %d", op.ID, op.Process, prev.ID)
-			case op.Call < prev.Return:
-				c.add("operation %d overlaps operation %d of the same process %d: called at %v, before the other returned at %v", op.ID, prev.ID, op.Process, op.Call, prev.Return)
-			}
-		}
-		last[op.Process] = op
+// Form is Wellformed for a history that comes in pieces.
+type Form struct {
+	complaints complaints
+	previous   *Op
+	last       map[Process]lastOp
+	heard      map[*Watch]heardUntil
+}
+
+// lastOp is what has to be known of a process's last operation.
+type lastOp struct {
+	id       int
+	returned time.Duration
+	unknown  bool
+}
+
+// heardUntil is the number of a watch's responses so far, and the time of the last one.
+type heardUntil struct {
+	responses int
+	at        time.Duration
+}
+
+// NewForm returns a form that has seen nothing.
+func NewForm() *Form { return &Form{last: map[Process]lastOp{}, heard: map[*Watch]heardUntil{}} }
+
+// Add takes the next piece, and reports whether all is well so far.
+func (f *Form) Add(p *Piece) bool {
+	for _, op := range p.Ops {
+		f.op(op)
 	}
+	for _, d := range p.Responses {
+		f.heard[d.Watch] = f.heard[d.Watch].next(&f.complaints, d.Watch, d.At)
+	}
+	return len(f.complaints.lines) == 0
+}
+
+// Complaints returns what is wrong with the pieces, and with their outline.
+func (f *Form) Complaints(outline *History) []string {
+	wellformedWatches(&f.complaints, outline.Watches)
+	wellformedFaults(&f.complaints, outline.Faults)
+	return f.complaints.list()
+}
+
+func (f *Form) op(op *Op) {
+	c := &f.complaints
+	if op.Return < op.Call {
+		c.add("operation %d returns before its call: %v", op.ID, *op)
+	}
+	if op.Call < 0 {
+		c.add("operation %d is called before the run's epoch: %v", op.ID, *op)
+	}
+	if f.previous != nil && op.Call < f.previous.Call {
+		c.add("operation %d is out of order: called before operation %d, which is listed before it: %v", op.ID, f.previous.ID, *op)
+	}
+	if op.Request.Kind >= kinds || op.Request.Kind == Pause {
+		c.add("operation %d asks for nothing (kind %d)", op.ID, op.Request.Kind)
+	}
+	if op.Result.Outcome > Fail {
+		c.add("operation %d has an outcome that does not exist (%d)", op.ID, op.Result.Outcome)
+	}
+	switch prev, known := f.last[op.Process]; {
+	case !known:
+	case prev.unknown:
+		c.add("operation %d is by process %d, which ended with the unknown outcome of operation %d", op.ID, op.Process, prev.id)
+	case op.Call < prev.returned:
+		c.add("operation %d overlaps operation %d of the same process %d: called at %v, before the other returned at %v", op.ID, prev.id, op.Process, op.Call, prev.returned)
+	}
+	f.previous, f.last[op.Process] = op, lastOp{op.ID, op.Return, op.Result.Outcome == Unknown}
+}
+
+// next takes the time of a watch's next response.
+func (h heardUntil) next(c *complaints, w *Watch, at time.Duration) heardUntil {
+	if h.responses == 0 {
+		h.at = w.Opened
+	}
+	if at < h.at {
+		c.add("watch %d: response %d at %v comes before what is listed before it, at %v", w.ID, h.responses, at, h.at)
+	}
+	return heardUntil{h.responses + 1, at}
 }
 
 // repeatedIDs finds operations with the same number. Numbers that only go up need no list.
@@ -99,12 +148,9 @@ func wellformedWatches(c *complaints, watches []Watch) {
 		if w.Closed < w.Opened {
 			c.add("watch %d closes at %v, before it opens at %v", w.ID, w.Closed, w.Opened)
 		}
-		at := w.Opened
-		for i, r := range w.Responses {
-			if r.At < at {
-				c.add("watch %d: response %d at %v comes before what is listed before it, at %v", w.ID, i, r.At, at)
-			}
-			at = r.At
+		var heard heardUntil
+		for i := range w.Responses {
+			heard = heard.next(c, &w, w.Responses[i].At)
 		}
 		if w.Resumes >= w.ID {
 			c.add("watch %d resumes watch %d, which does not come before it", w.ID, w.Resumes)

@@ -18,21 +18,41 @@ import (
 // frame is damage.
 func readFrames(in io.ReaderAt, size int64, read lineReader, each func(history.Record) error) (torn bool, err error) {
 	whole := wholeFrames(in, size)
-	frames, err := newUnpacker(io.NewSectionReader(in, 0, whole))
+	lines, err := unpackFrames(in, 0, whole, size)
 	if err != nil {
 		return false, err
 	}
-	defer frames.Close()
-	tail, err := newUnpacker(io.NewSectionReader(in, whole, size-whole))
-	if err != nil {
-		return false, err
-	}
-	defer tail.Close()
-	cut, err := readLines(io.MultiReader(frames, untilError{tail}), read, each)
+	defer lines.Close()
+	cut, err := readLines(lines, read, each)
 	if wrong := (*callerError)(nil); err != nil && !errors.As(err, &wrong) {
 		err = fmt.Errorf("damaged: %w", err)
 	}
 	return cut || whole < size || size == 0, err
+}
+
+// unpacking reads what is packed in frames.
+type unpacking struct {
+	io.Reader
+	frames, tail *zstd.Decoder
+}
+
+// unpackFrames reads the frames from one place up to where the last whole one ends, and as much as it can of the rest.
+func unpackFrames(in io.ReaderAt, from, whole, size int64) (*unpacking, error) {
+	frames, err := newUnpacker(bufio.NewReaderSize(io.NewSectionReader(in, from, whole-from), 1<<16))
+	if err != nil {
+		return nil, err
+	}
+	tail, err := newUnpacker(io.NewSectionReader(in, whole, size-whole))
+	if err != nil {
+		frames.Close()
+		return nil, err
+	}
+	return &unpacking{io.MultiReader(frames, untilError{tail}), frames, tail}, nil
+}
+
+func (u *unpacking) Close() {
+	u.frames.Close()
+	u.tail.Close()
 }
 
 func newUnpacker(in io.Reader) (*zstd.Decoder, error) {

@@ -32,6 +32,17 @@ const (
 	DefaultMemoryBytes = 4 << 30
 )
 
+// OrDefaults returns the limits with the defaults in place of those that are zero.
+func (lim Limits) OrDefaults() Limits {
+	if lim.Timeout <= 0 {
+		lim.Timeout = DefaultTimeout
+	}
+	if lim.MemoryBytes == 0 {
+		lim.MemoryBytes = DefaultMemoryBytes
+	}
+	return lim
+}
+
 // ErrMemory is the cause of a context that ended because of the memory limit.
 var ErrMemory = errors.New(MemoryLimit)
 
@@ -65,7 +76,7 @@ func WatchMemory(ctx context.Context, limitBytes uint64) (context.Context, func(
 			if HeapBytes() > limitBytes {
 				// If there is little garbage, the limit is nearly reached. Collecting again and again would only cost time.
 				if runtime.GC(); HeapBytes() > limitBytes-limitBytes/8 {
-					cancel(fmt.Errorf("%w of %v was reached", ErrMemory, units.Size(limitBytes)))
+					cancel(memoryReached(limitBytes))
 					return
 				}
 			}
@@ -77,6 +88,26 @@ func WatchMemory(ctx context.Context, limitBytes uint64) (context.Context, func(
 		}
 	}()
 	return ctx, func() { cancel(errors.New("the check is over")); <-done }
+}
+
+func memoryReached(limitBytes uint64) error {
+	return fmt.Errorf("%w of %v was reached", ErrMemory, units.Size(limitBytes))
+}
+
+// opBytes is the least memory that an operation takes while a whole history is read.
+const opBytes = 800
+
+// Whole reads all of a stream into memory. The error wraps ErrMemory if the limit doesn't allow that.
+func Whole(ctx context.Context, s *history.Stream, lim Limits) (*history.History, error) {
+	if s.InMemory() {
+		return s.Outline, nil
+	}
+	if uint64(s.Ops)*opBytes > lim.MemoryBytes {
+		return nil, memoryReached(lim.MemoryBytes)
+	}
+	ctx, stop := WatchMemory(ctx, lim.MemoryBytes)
+	defer stop()
+	return s.Whole(ctx)
 }
 
 // HeapBytes is the memory that objects on the heap take, garbage included.

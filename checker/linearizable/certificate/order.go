@@ -90,7 +90,7 @@ func newOrder(rules Rules) *Order {
 // NewStream returns an order of what is being recorded. It learns by itself what RulesOf finds in a whole history; serializable
 // means that reads of a member's own state are judged like all others.
 func NewStream(serializable bool) *Order {
-	o := newOrder(newRules(serializable))
+	o := newOrder(NewRules(serializable))
 	o.others, o.maybes.bounded = map[string]int64{}, true
 	return o
 }
@@ -122,9 +122,6 @@ func Certify(ctx context.Context, h *history.History, rules Rules) Outcome {
 	return out
 }
 
-// namedLimit is the most keys whose names a stream remembers. If there are more, it no longer recognizes other clients' keys.
-const namedLimit = 1 << 20
-
 // Named takes a request of a stream when it is called: keys that no request names are another client's.
 func (o *Order) Named(req *history.Request) {
 	o.rules.asked(req, func(req *history.Request) {
@@ -135,9 +132,7 @@ func (o *Order) Named(req *history.Request) {
 			}
 		}
 	})
-	if o.rules.Keys() > namedLimit {
-		o.rules.named.Single = nil
-	}
+	o.rules.bound()
 }
 
 // Add takes the next operation, in order of returns, and keeps it: it must not change any more. open is the earliest call of

@@ -9,7 +9,7 @@ import (
 )
 
 // Rules say what a store's answers contain and which keys belong to its clients. Requests and answers show it: those of a whole
-// history to RulesOf, and those of a stream one after another.
+// history to RulesOf, and those of a stream to Learn.
 type Rules struct {
 	Serializable bool // judge serializable reads like all others
 	*learned
@@ -19,7 +19,8 @@ type learned struct {
 	withPrev map[requestKind]bool // answers to such requests include what was replaced
 	prefixes []string             // of the keys that the store writes itself, for locks and elections
 	named    model.Keys           // that operations name, or delete in ranges; without single keys if there are too many
-	read     map[string]bool      // the first keys of ranges that operations of a whole history read
+	keys     int                  // how many single keys were named, as long as they were remembered
+	folders  map[string]bool      // of the named keys, and of the first keys of ranges that operations read
 }
 
 // requestKind is a kind of request, alone or inside a transaction.
@@ -28,22 +29,57 @@ type requestKind struct {
 	inner bool
 }
 
-func newRules(serializable bool) Rules {
-	return Rules{Serializable: serializable, learned: &learned{withPrev: map[requestKind]bool{}, named: model.NewKeys(), read: map[string]bool{}}}
+// NewRules returns rules that have learned nothing yet.
+func NewRules(serializable bool) Rules {
+	return Rules{Serializable: serializable, learned: &learned{withPrev: map[requestKind]bool{}, named: model.NewKeys(), folders: map[string]bool{}}}
 }
 
 // RulesOf learns from a whole history.
 func RulesOf(h *history.History) Rules {
-	rules := newRules(h.Meta.Judge == "linearizable")
+	rules := NewRules(h.Meta.Judge == "linearizable")
 	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Request.Kind == history.Range {
-			rules.read[op.Request.Key] = true
-		}
-		rules.asked(&op.Request, func(*history.Request) {})
-		rules.answered(&op.Request, &op.Result)
+		rules.learn(&h.Ops[i], func(*history.Request) {})
 	}
 	return rules
+}
+
+// Learn learns from the next operations of a history. It returns the requests in them that name a key, or delete a range, for the first time.
+func (l *learned) Learn(ops []*history.Op) (news []history.Request) {
+	l.bound()
+	for _, op := range ops {
+		l.learn(op, func(req *history.Request) {
+			news = append(news, history.Request{Kind: req.Kind, Key: req.Key, End: req.End})
+		})
+	}
+	return news
+}
+
+func (l *learned) learn(op *history.Op, news func(*history.Request)) {
+	if op.Request.Kind == history.Range {
+		l.folder(op.Request.Key)
+	}
+	l.asked(&op.Request, news)
+	l.answered(&op.Request, &op.Result)
+}
+
+// namedLimit is the most keys whose names are carried from one piece of a history to the next. If there are more, other clients' keys
+// are no longer recognized.
+const namedLimit = 1 << 19
+
+func (l *learned) bound() {
+	if len(l.named.Single) > namedLimit {
+		l.named.Single = nil
+	}
+}
+
+// foldersLimit is the most folders that are told apart.
+const foldersLimit = 1 << 12
+
+// folder records the beginning of a key, up to its first slash.
+func (l *learned) folder(key string) {
+	if folder := key[:strings.IndexByte(key, '/')+1]; len(l.folders) < foldersLimit && !l.folders[folder] {
+		l.folders[strings.Clone(folder)] = true
+	}
 }
 
 // asked learns from a request, and calls news for everything in it that names a key, or deletes a range, for the first time.
@@ -57,8 +93,12 @@ func (l *learned) asked(req *history.Request, news func(*history.Request)) {
 	eachNamed(req, func(req *history.Request) {
 		at := [2]string{req.Key, req.End}
 		switch {
-		case req.End == "" && l.named.Single != nil && !l.named.Single[req.Key]:
+		case req.End == "" && l.named.Single == nil:
+			l.folder(req.Key)
+		case req.End == "" && !l.named.Single[req.Key]:
 			l.named.Single[req.Key] = true
+			l.keys++
+			l.folder(req.Key)
 		case req.End != "" && req.Kind == history.Delete && !l.named.Ranges[at]:
 			l.named.Ranges[at] = true
 		default:
@@ -91,19 +131,12 @@ func (l *learned) Exempt(key string) bool {
 func (l *learned) Outside(key string) bool { return l.named.Single != nil && !l.named.Has(key) }
 
 // Keys is how many keys operations name.
-func (l *learned) Keys() int { return len(l.named.Single) }
+func (l *learned) Keys() int { return l.keys }
 
-// Names reports whether operations name keys, or read ranges, that begin with one of some prefixes. Otherwise, a check of such keys has
-// nothing to judge.
-func (l *learned) Names(prefixes ...string) bool {
-	for _, keys := range [2]map[string]bool{l.named.Single, l.read} {
-		for key := range keys {
-			if slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(key, p) }) {
-				return true
-			}
-		}
-	}
-	return false
+// Names reports whether operations may name keys, or read ranges, in one of some folders, such as "bank/". Otherwise, a check of such keys
+// has nothing to judge.
+func (l *learned) Names(folders ...string) bool {
+	return len(l.folders) == foldersLimit || slices.ContainsFunc(folders, func(folder string) bool { return l.folders[folder] })
 }
 
 // Judged reports whether the order has a place for the operation: it answered, or may have written, on keys.

@@ -1,0 +1,124 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"sort"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// shortHistory is the size of the lines up to which a history is simply read whole. It takes about three times as much memory.
+const shortHistory = 24 << 20
+
+// Stream opens the history to be read in pieces, so that it needn't fit in memory. It is the same history that History returns. One that is
+// short, or written as text, is read whole.
+func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
+	f, size, err := r.openHistory()
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	file := &journalFile{path: f.Name(), size: size, whole: size}
+	written, unpacked := form(f), size
+	if written == packed {
+		unpacked = file.index(f)
+	}
+	if written == text || unpacked <= shortHistory {
+		h, err := r.History()
+		if err != nil {
+			return nil, err
+		}
+		return h.Stream(), nil
+	}
+	s, err := history.OpenStream(ctx, file.open, file.failed)
+	if err != nil {
+		return nil, err
+	}
+	meta := &s.Outline.Meta
+	meta.Interrupted = meta.Interrupted || file.whole < size
+	if meta.Run == "" && !r.Bare() {
+		meta.Run = r.id
+	}
+	return s, nil
+}
+
+// journalFile is a history's file, as far as it was written when it was first opened.
+type journalFile struct {
+	path        string
+	size, whole int64        // whole is where the last whole frame ends
+	frames      []frameStart // nil = the lines aren't packed
+}
+
+// frameStart is where a frame begins in the file, and where its lines begin among all lines.
+type frameStart struct{ at, unpacked int64 }
+
+// index finds frames to start reading at, and returns the size of all lines.
+func (j *journalFile) index(f *os.File) (unpacked int64) {
+	j.whole, j.frames = wholeFrames(f, j.size), []frameStart{{}}
+	for at := int64(0); at < j.whole; {
+		if unpacked-j.frames[len(j.frames)-1].unpacked >= 1<<20 {
+			j.frames = append(j.frames, frameStart{at, unpacked})
+		}
+		n, content := frameLen(f, at, j.size)
+		if content == 0 { // the frame doesn't say
+			content = unpackedLen(io.NewSectionReader(f, at, n))
+		}
+		at, unpacked = at+n, unpacked+content
+	}
+	return unpacked
+}
+
+// unpackedLen is the size of what is packed in a frame, up to any damage, which the frame's reader will report.
+func unpackedLen(frame io.Reader) int64 {
+	unpacker, err := newUnpacker(frame)
+	if err != nil {
+		return 0
+	}
+	defer unpacker.Close()
+	n, _ := io.Copy(io.Discard, unpacker)
+	return n
+}
+
+// open returns the lines from an offset on.
+func (j *journalFile) open(offset int64) (io.ReadCloser, error) {
+	f, err := os.Open(j.path)
+	if err != nil {
+		return nil, err
+	}
+	if j.frames == nil {
+		return &unpacked{io.NewSectionReader(f, offset, j.size-offset), f}, nil
+	}
+	start := j.frames[sort.Search(len(j.frames), func(i int) bool { return j.frames[i].unpacked > offset })-1]
+	lines, err := unpackFrames(f, start.at, j.whole, j.size)
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	opened := &unpackedFrames{lines, f}
+	if _, err := io.CopyN(io.Discard, lines, offset-start.unpacked); err != nil {
+		return nil, errors.Join(err, opened.Close())
+	}
+	return opened, nil
+}
+
+// failed adds the file's name to an error of reading it.
+func (j *journalFile) failed(err error) error {
+	if j.frames != nil {
+		err = fmt.Errorf("damaged: %w", err)
+	}
+	return fmt.Errorf("read %s: %w", j.path, err)
+}
+
+// unpackedFrames reads the frames of a file, and closes it.
+type unpackedFrames struct {
+	*unpacking
+	file *os.File
+}
+
+func (u *unpackedFrames) Close() error {
+	u.unpacking.Close()
+	return u.file.Close()
+}
