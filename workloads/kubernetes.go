@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"math/rand/v2"
+	"strings"
 	"sync/atomic"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -129,6 +130,7 @@ func (g *apiServer) learn(last history.Op) {
 				g.page.Revision = last.Result.Header.Revision
 			}
 		}
+	case len(last.Request.If) > 0 && strings.HasPrefix(last.Request.If[0].Key, events): // an event is never written again
 	default:
 		g.cache.learn(last)
 	}

@@ -1,7 +1,9 @@
 package workloads
 
 import (
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -58,6 +60,21 @@ func (k *keys) take(rng *rand.Rand) int {
 	return k.live[i]
 }
 
+// dropReplaced removes what a worker knows of keys that are no longer in use, once they are the majority. number returns that of a key.
+func dropReplaced[K comparable, V any](k *keys, seen map[K]V, number func(K) int) {
+	if len(seen) <= 2*len(k.used) {
+		return
+	}
+	k.mu.Lock()
+	live := slices.Clone(k.live)
+	k.mu.Unlock()
+	slices.Sort(live)
+	maps.DeleteFunc(seen, func(key K, _ V) bool {
+		_, found := slices.BinarySearch(live, number(key))
+		return !found
+	})
+}
+
 type register struct {
 	keys         *keys
 	rng          *rand.Rand
@@ -72,6 +89,7 @@ type register struct {
 
 func (g *register) next(last history.Op) (history.Request, bool) {
 	g.learn(last)
+	dropReplaced(g.keys, g.seen, func(key int) int { return key })
 	g.key = g.keys.take(g.rng)
 	req := history.Request{Key: pad(strconv.AppendInt([]byte("r"), int64(g.key), 10), g.size)}
 	switch g.mix.pick(g.rng) {

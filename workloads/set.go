@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"maps"
 	"math/rand/v2"
 	"strconv"
 	"sync/atomic"
@@ -54,7 +55,11 @@ func (g *set) list() string {
 }
 
 func (g *set) next(last history.Op) (history.Request, bool) {
-	g.seen.learn(last)
+	if last.Request.Kind == history.Txn || last.Request.Kind == history.Get { // only the current list is needed again
+		g.seen.learn(last)
+		current := g.list()
+		maps.DeleteFunc(g.seen, func(key string, _ history.KV) bool { return key != current })
+	}
 	var req history.Request
 	switch g.mix.pick(g.rng) {
 	case "add":

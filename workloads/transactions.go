@@ -3,6 +3,8 @@ package workloads
 import (
 	"math/rand/v2"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -66,6 +68,7 @@ func newTransactions(p Params, worker int, shared any, rng *rand.Rand) *transact
 
 func (g *transactions) next(last history.Op) (history.Request, bool) {
 	g.seen.learn(last)
+	dropReplaced(g.keys, g.seen, g.number)
 	txn := history.Request{Kind: history.Txn}
 	var written []string
 	for range 1 + g.rng.IntN(g.longest) {
@@ -95,4 +98,10 @@ func (g *transactions) next(last history.Op) (history.Request, bool) {
 		}
 	}
 	return txn, true
+}
+
+// number returns the number in a key.
+func (g *transactions) number(key string) int {
+	n, _ := strconv.Atoi(strings.TrimPrefix(key, g.prefix)) // all of its keys have one
+	return n
 }
