@@ -69,7 +69,7 @@ func TestExampleHasEveryField(t *testing.T) {
 	}
 	walk(reflect.ValueOf(h))
 	for name, ok := range set {
-		if !ok {
+		if !ok && name != "WAL.Continued" { // only parts of a history have that
 			t.Errorf("the example in text_test.go never sets %s", name)
 		}
 	}

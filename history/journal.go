@@ -92,7 +92,7 @@ func (j *Journal) addLog(more *Evidence) {
 	}
 	e := &j.h.Evidence[len(j.h.Evidence)-1]
 	if e.WAL != nil {
-		e.WAL.Entries = append(e.WAL.Entries, more.WAL.Entries...)
+		e.WAL.Entries, e.WAL.Continued = append(e.WAL.Entries, more.WAL.Entries...), more.WAL.Continued
 	}
 	e.Exits, e.Notes, e.Snaps = append(e.Exits, more.Exits...), append(e.Notes, more.Notes...), append(e.Snaps, more.Snaps...)
 	e.Sent, e.Disk, e.Earlier = more.Sent, more.Disk, more.Earlier // the last part has them
@@ -126,6 +126,7 @@ func (j *Journal) End() *History {
 
 func (j *Journal) history(ops []*Op) *History {
 	h := j.h
+	h.Evidence = withoutCutLogs(h.Evidence)
 	for _, call := range j.open {
 		op := *call
 		op.Result, op.Return = Result{Error: StillOpen}, max(j.last, op.Call)

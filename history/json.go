@@ -31,7 +31,7 @@ func AppendRecord(b []byte, r Record) []byte {
 	case r.Evidence != nil:
 		b = appendValue(b, `{"type":"evidence","evidence":`, r.Evidence)
 	case r.Log != nil:
-		b = appendValue(b, `{"type":"log","evidence":`, r.Log)
+		b = appendLog(append(b, `{"type":"log","evidence":`...), r.Log)
 	case r.Meta != nil:
 		b = appendValue(b, `{"type":"meta","meta":`, r.Meta)
 	default:

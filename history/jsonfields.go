@@ -68,6 +68,10 @@ func appendOther(b []byte, prefix string, field any, always bool) []byte {
 		if *v != nil {
 			b = appendObject(append(b, prefix...), *v, optionFields)
 		}
+	case **Request:
+		if *v != nil {
+			b = append(appendRequest(append(append(b, prefix...), '{'), *v), '}')
+		}
 	case *[]string:
 		b = appendList(b, prefix, *v, func(b []byte, s *string) []byte { return appendText(b, "", *s) })
 	case *[]KV:
@@ -193,7 +197,10 @@ func (s *jsonScanner) elements(field any) {
 	case *[]Event:
 		*v = s.events()
 	case *[]HardState:
-		s.array(func() { readObject(s, grow(v), stateFields, "") })
+		s.array(func() {
+			readObject(s, grow(v), stateFields, "")
+			*v = thinned(*v)
+		})
 	case *[]Entry:
 		*v = s.entries(*v)
 	default:

@@ -3,7 +3,21 @@ package history
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
+	"reflect"
 )
+
+// appendLog appends a part of a member's evidence. Most parts have only entries, which are written without reflection.
+func appendLog(b []byte, e *Evidence) []byte {
+	w := e.WAL
+	if w == nil || len(w.States) > 0 || len(w.Entries) == 0 || !reflect.DeepEqual(*e, Evidence{Node: e.Node, WAL: w}) {
+		return appendValue(b, "", e)
+	}
+	b = appendText(b, `{"node":`, string(e.Node))
+	b = fmt.Appendf(b, `,"wal":{"first":%d,"commit":%d,"term":%d,"continued":%t,"States":null`, w.First, w.Commit, w.Term, w.Continued)
+	b = appendList(b, `,"Entries":`, w.Entries, func(b []byte, e *Entry) []byte { return appendObject(b, e, entryFields) })
+	return append(b, "}}"...)
+}
 
 // evidence reads what is known of a member. Its log has an entry for every write of a run, so it is read without reflection,
 // and the rest as encoding/json does.

@@ -10,21 +10,18 @@ import (
 // StillOpen is the reason of operations that had no answer when the history ended.
 const StillOpen = "no answer when the run ended"
 
-// chunk is how many operations a log makes room for at a time, so that none is ever moved.
-const chunk = 256
-
 // Log is one worker's record of its operations. Its mutex is only ever shared with Drain and held for nanoseconds, never
 // while an operation is in flight.
 type Log struct {
 	recorder *Recorder
-	process  Process // the last one used; -1 = none, or retired
+	process  Process // the last one used; -1 = none
+	retired  bool    // that process had an unknown outcome
 	open     bool    // an operation is in flight
 
 	mu       sync.Mutex
-	chunks   [][]Op // all full but the last
-	invoked  int    // operations
-	returned int
-	// What Drain has taken so far.
+	ops      []*Op // all that aren't forgotten
+	returned int   // of these
+	// What Drain has taken of them so far.
 	drainedCalls, drainedReturns int
 }
 
@@ -35,26 +32,22 @@ func (l *Log) Invoke(p Process, node NodeID, stage Stage, due time.Duration, req
 	if l.open {
 		panic(fmt.Sprintf("history: Invoke by process %d before Complete of process %d: a log has one operation at a time", p, l.process))
 	}
-	if p != l.process {
+	if p != l.process || l.retired {
 		l.recorder.claim(p, l)
-		l.process = p
+		l.process, l.retired = p, false
 	}
 	l.open = true
+	op := new(Op)
+	op.ID, op.Process, op.Node, op.Stage, op.Request = l.recorder.number(&l.recorder.id), p, node, stage, req
 	if !l.recorder.passing {
-		l.recorder.values.share(&req.Value)
-	}
-	id := l.recorder.number(&l.recorder.id)
-	call := l.recorder.Now()
-	if due < 0 {
-		due = call
+		l.recorder.values.share(&op.Request.Value)
 	}
 	l.mu.Lock()
-	if l.invoked == len(l.chunks)*chunk {
-		l.chunks = append(l.chunks, make([]Op, chunk))
+	op.Due, op.Call = due, l.recorder.Now()
+	if due < 0 {
+		op.Due = op.Call
 	}
-	op := l.at(l.invoked)
-	op.ID, op.Process, op.Node, op.Stage, op.Request, op.Due, op.Call = id, p, node, stage, req, due, call
-	l.invoked++
+	l.ops = append(l.ops, op)
 	l.mu.Unlock()
 }
 
@@ -67,20 +60,20 @@ func (l *Log) Complete(res Result) Op {
 	l.open = false
 	if !l.recorder.passing {
 		l.recorder.values.result(&res)
+	} else if len(res.KVs) >= manyPairs {
+		l.recorder.undrained.add(res.weight())
 	}
 	if res.Outcome == Unknown {
 		l.recorder.retire(l.process)
-		l.process = -1
+		l.retired = true
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	op := l.at(l.returned)
+	op := l.ops[l.returned]
 	op.Result, op.Return = res, now
 	l.returned++
 	return *op
 }
-
-func (l *Log) at(i int) *Op { return &l.chunks[i/chunk][i%chunk] }
 
 // drain adds the calls and returns since the last time, each return before the next call: they may be of the same moment.
 // A call's record is a copy, because its operation will change; a completed operation never does.
@@ -90,16 +83,17 @@ func (l *Log) drain(records []Record) []Record {
 	for {
 		switch {
 		case l.drainedReturns < l.drainedCalls && l.drainedReturns < l.returned:
-			records = append(records, Record{Return: l.at(l.drainedReturns)})
+			records = append(records, Record{Return: l.ops[l.drainedReturns]})
 			l.drainedReturns++
-		case l.drainedCalls < l.invoked:
-			call := *l.at(l.drainedCalls)
+		case l.drainedCalls < len(l.ops):
+			call := *l.ops[l.drainedCalls]
 			call.Result, call.Return = Result{}, 0
 			records = append(records, Record{Call: &call})
 			l.drainedCalls++
 		default:
-			if l.recorder.passing {
-				clear(l.chunks[:l.drainedReturns/chunk])
+			if done := l.drainedReturns; l.recorder.passing {
+				l.ops = slices.Delete(l.ops, 0, done)
+				l.returned, l.drainedCalls, l.drainedReturns = l.returned-done, l.drainedCalls-done, 0
 			}
 			return records
 		}
@@ -110,8 +104,8 @@ func (l *Log) drain(records []Record) []Record {
 func (l *Log) collect(ops []Op, now time.Duration) []Op {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for i := range l.invoked {
-		op := *l.at(i)
+	for i := range l.ops {
+		op := *l.ops[i]
 		if i >= l.returned {
 			op.Result, op.Return = Result{Error: StillOpen}, now
 		}
@@ -137,7 +131,11 @@ func (w *WatchLog) ID() int { return w.watch.ID }
 // Append records a response and stamps its time.
 func (w *WatchLog) Append(response WatchResponse) {
 	response.At = w.recorder.Now()
-	w.recorder.values.response(&response)
+	if w.recorder.passing {
+		w.recorder.undrained.add(response.weight())
+	} else {
+		w.recorder.values.response(&response)
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.watch.Responses = append(w.watch.Responses, response)
@@ -167,6 +165,9 @@ func (w *WatchLog) drain(records []Record) []Record {
 	}
 	for ; w.drained < len(w.watch.Responses); w.drained++ {
 		records = append(records, Record{Response: &w.watch.Responses[w.drained], WatchID: w.watch.ID})
+	}
+	if w.recorder.passing {
+		w.watch.Responses, w.drained = nil, 0
 	}
 	if w.closed && !w.logged.closed {
 		w.logged.closed = true

@@ -39,19 +39,26 @@ func (f *Received) Add(records []Record, through time.Duration) {
 			f.open[r.Call.ID] = r.Call
 			f.fresh = append(f.fresh, r)
 		case r.Return != nil:
-			f.recorder.values.request(&r.Return.Request)
-			f.recorder.values.result(&r.Return.Result)
+			f.keep(r.Return)
 			if f.open[r.Return.ID] == nil {
 				call := *r.Return
 				call.Result, call.Return = Result{}, 0
 				f.fresh = append(f.fresh, Record{Call: &call})
 			}
 			delete(f.open, r.Return.ID)
-			f.done = append(f.done, r.Return)
 			f.fresh = append(f.fresh, r)
 		}
 	}
 	f.through = max(f.through, through)
+}
+
+// keep keeps an operation that has returned for History, unless the recorder forgets.
+func (f *Received) keep(op *Op) {
+	if !f.recorder.passing {
+		f.recorder.values.request(&op.Request)
+		f.recorder.values.result(&op.Result)
+		f.done = append(f.done, op)
+	}
 }
 
 // End says that nothing more will come. What is still open has an unknown outcome, for this reason.
@@ -63,7 +70,7 @@ func (f *Received) End(reason string) {
 	for _, call := range f.open {
 		op := *call
 		op.Result, op.Return = Result{Error: reason}, max(now, op.Call)
-		f.done = append(f.done, &op)
+		f.keep(&op)
 		f.fresh = append(f.fresh, Record{Return: &op})
 	}
 	clear(f.open)

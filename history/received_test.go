@@ -69,7 +69,7 @@ func returns(records []Record) []Record {
 func TestPartRecorderForgets(t *testing.T) {
 	r := NewPartRecorder(time.Now(), 1, 2)
 	l := r.Log()
-	for i := range 3*chunk + 7 {
+	for i := range 775 {
 		l.Invoke(r.Process(), "n1", Load, -1, Request{Key: "k"})
 		if op := l.Complete(Result{Outcome: OK}); int(op.Process) != 2*i+1 {
 			t.Fatalf("operation %d is by process %d", i, op.Process)
@@ -78,10 +78,10 @@ func TestPartRecorderForgets(t *testing.T) {
 			r.Drain()
 		}
 	}
-	if got := len(r.Drain()); got != 2*(3*chunk+6)%200 {
+	if got := len(r.Drain()); got != 2*74 {
 		t.Errorf("%d records were left", got)
 	}
-	if l.chunks[0] != nil || l.chunks[2] != nil || l.chunks[3] == nil {
-		t.Error("drained operations are still kept, or others are not")
+	if len(l.ops) > 0 {
+		t.Error("drained operations are still kept")
 	}
 }

@@ -195,9 +195,12 @@ type Snapshot struct {
 
 // WAL is a member's write-ahead log, decoded.
 type WAL struct {
-	First   uint64      `json:"first"` // index of the first entry still there
-	Commit  uint64      `json:"commit"`
-	Term    uint64      `json:"term"`
+	First  uint64 `json:"first"` // index of the first entry still there
+	Commit uint64 `json:"commit"`
+	Term   uint64 `json:"term"`
+	// Continued says that a Log record with more of it follows. A whole history has no such log.
+	Continued bool `json:"continued,omitempty" text:"-"`
+	// States may leave out those in which only the commit index rose; see AddState.
 	States  []HardState `text:"-"`
 	Entries []Entry     `text:"-"`
 }

@@ -12,14 +12,15 @@ import (
 // Recorder keeps a run's only clock and everything that was recorded. Its methods may be called by any goroutine; a Log
 // and a WatchLog belong to one goroutine each.
 type Recorder struct {
-	start   time.Time // with Go's monotonic reading: the clock
-	process atomic.Int64
-	id      atomic.Int64
-	values  values
-	part    int      // of the run that this recorder has, from 0; see Divide
-	parts   int      // of all recorders
-	passing bool     // forget what was drained
-	held    []Record // not drained yet, because other processes' records of that time are missing
+	start     time.Time // with Go's monotonic reading: the clock
+	process   atomic.Int64
+	id        atomic.Int64
+	values    values
+	part      int       // of the run that this recorder has, from 0; see Divide
+	parts     int       // of all recorders
+	passing   bool      // forget what was drained
+	undrained undrained // of what can wait for a Drain
+	held      []Record  // not drained yet, because other processes' records of that time are missing
 
 	mu       sync.Mutex
 	meta     Meta
@@ -27,9 +28,10 @@ type Recorder struct {
 	received []*Received
 	owners   map[Process]*Log // whose each process is; nil = retired
 	watches  []*WatchLog
+	opened   int // watches
 	faults   []Fault
 	statuses []Status
-	evidence []Evidence
+	evidence []Record
 	pending  []Record // of meta, faults, statuses and evidence, since the last Drain
 }
 
@@ -41,6 +43,14 @@ func NewRecorder(meta Meta) *Recorder {
 	}
 	r := &Recorder{start: now, meta: meta, owners: map[Process]*Log{}, parts: 1}
 	r.pending = []Record{{Meta: r.metaCopy()}}
+	return r
+}
+
+// NewPassingRecorder is NewRecorder for a run of any length. It forgets what was drained, except for the run's description and faults, so
+// its History is not complete.
+func NewPassingRecorder(meta Meta) *Recorder {
+	r := NewRecorder(meta)
+	r.passing, r.undrained.full = true, make(chan struct{}, 1)
 	return r
 }
 
@@ -78,7 +88,8 @@ func (r *Recorder) Log() *Log {
 func (r *Recorder) OpenWatch(w Watch) *WatchLog {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	w.ID, w.Opened, w.Closed, w.Responses = len(r.watches), r.Now(), 0, nil
+	w.ID, w.Opened, w.Closed, w.Responses = r.opened, r.Now(), 0, nil
+	r.opened++
 	l := &WatchLog{recorder: r, watch: w}
 	r.watches = append(r.watches, l)
 	return l
@@ -109,16 +120,29 @@ func (r *Recorder) AddStatus(s Status) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.pending = append(r.pending, Record{Status: &s})
-	r.statuses = append(r.statuses, s)
+	if !r.passing {
+		r.statuses = append(r.statuses, s)
+	}
 }
 
 // AddEvidence records what was read from a member's files after the run.
-func (r *Recorder) AddEvidence(e Evidence) {
-	r.values.evidence(&e)
+func (r *Recorder) AddEvidence(e Evidence) { r.addEvidence(Record{Evidence: &e}, &e) }
+
+// AddLog records the next part of the last evidence; see Record.Log.
+func (r *Recorder) AddLog(more Evidence) { r.addEvidence(Record{Log: &more}, &more) }
+
+func (r *Recorder) addEvidence(record Record, e *Evidence) {
+	if r.passing {
+		r.undrained.add(e.weight())
+	} else {
+		r.values.evidence(e)
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.pending = append(r.pending, Record{Evidence: &e})
-	r.evidence = append(r.evidence, e)
+	r.pending = append(r.pending, record)
+	if !r.passing {
+		r.evidence = append(r.evidence, record)
+	}
 }
 
 // UpdateMeta changes the description of the run.
@@ -141,7 +165,7 @@ func (r *Recorder) claim(p Process, l *Log) {
 	defer r.mu.Unlock()
 	owner, used := r.owners[p]
 	switch {
-	case used && owner == nil:
+	case used && owner == nil, l.retired && p == l.process:
 		panic(fmt.Sprintf("history: process %d is used after an unknown outcome: its operation may still take effect, so it must be retired", p))
 	case used && owner != l:
 		panic(fmt.Sprintf("history: process %d is used by two logs: a process has one operation at a time", p))
@@ -152,13 +176,16 @@ func (r *Recorder) claim(p Process, l *Log) {
 func (r *Recorder) retire(p Process) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.owners[p] = nil
+	if r.owners[p] = nil; r.passing {
+		delete(r.owners, p) // its log still knows, until it has the next process
+	}
 }
 
 // Drain is everything new since the last Drain, in the order of time. Operations come twice: when they were called and
 // when they returned. It may be called while the run goes on, by one goroutine.
 func (r *Recorder) Drain() []Record {
 	through := r.Through()
+	defer r.undrained.clear()
 	r.mu.Lock()
 	records, logs, watches, received := r.pending, slices.Clone(r.logs), slices.Clone(r.watches), slices.Clone(r.received)
 	r.pending = nil
@@ -169,6 +196,11 @@ func (r *Recorder) Drain() []Record {
 	}
 	for _, w := range watches {
 		records = w.drain(records)
+	}
+	if r.passing {
+		r.mu.Lock()
+		r.watches = slices.DeleteFunc(r.watches, func(w *WatchLog) bool { return w.logged.closed })
+		r.mu.Unlock()
 	}
 	if len(received) == 0 {
 		return append(records[:settled:settled], inTime(records[settled:])...)
@@ -197,14 +229,35 @@ func inTime(records []Record) []Record {
 	return sorted
 }
 
+// End is called when the workers have ended, so that the next Drain completes the journal. Operations that are still open have an unknown
+// outcome and return now, and watches end now, as in History.
+func (r *Recorder) End() {
+	r.mu.Lock()
+	logs, watches, received := slices.Clone(r.logs), slices.Clone(r.watches), slices.Clone(r.received)
+	r.mu.Unlock()
+	for _, l := range logs {
+		if l.open {
+			l.Complete(Result{Error: StillOpen})
+		}
+	}
+	for _, w := range watches {
+		w.Close(0, "")
+	}
+	for _, f := range received {
+		f.End(StillOpen)
+	}
+}
+
 // History is everything recorded. It is called when the workers have ended: operations still open have an unknown
 // outcome and return now.
 func (r *Recorder) History() *History {
 	now := r.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	h := &History{Meta: *r.metaCopy(), Faults: slices.Clone(r.faults), Statuses: slices.Clone(r.statuses), Evidence: slices.Clone(r.evidence)}
-	h.Ops = make([]Op, 0, r.id.Load())
+	h := &History{Meta: *r.metaCopy(), Faults: slices.Clone(r.faults), Statuses: slices.Clone(r.statuses), Evidence: joined(r.evidence)}
+	if !r.passing {
+		h.Ops = make([]Op, 0, r.id.Load())
+	}
 	for _, l := range r.logs {
 		h.Ops = l.collect(h.Ops, now)
 	}

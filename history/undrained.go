@@ -1,0 +1,103 @@
+package history
+
+import (
+	"context"
+	"sync"
+	"unsafe"
+)
+
+// undrainedBytes is about how much memory undrained records may take before a passing recorder asks to be drained.
+const undrainedBytes = 4 << 20
+
+// undrained measures the events, log entries, and long answers that a passing recorder holds. They can come faster than they are
+// written, because everything that a member has is read at the end of a run.
+type undrained struct {
+	full chan struct{}
+
+	mu      sync.Mutex
+	bytes   int
+	drained chan struct{} // closed by the next Drain; nil = there is room
+}
+
+// Full gets a value when a passing recorder should be drained at once. For other recorders, it never does.
+func (r *Recorder) Full() <-chan struct{} { return r.undrained.full }
+
+// AwaitRoom waits for the next Drain if the recorder is full, or until ctx ends. It is for what isn't measured.
+func (r *Recorder) AwaitRoom(ctx context.Context) {
+	r.undrained.mu.Lock()
+	drained := r.undrained.drained
+	r.undrained.mu.Unlock()
+	if drained == nil {
+		return
+	}
+	select {
+	case <-drained:
+	case <-ctx.Done():
+	}
+}
+
+func (b *undrained) add(bytes int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.bytes += bytes; b.bytes < undrainedBytes || b.drained != nil {
+		return
+	}
+	b.drained = make(chan struct{})
+	select {
+	case b.full <- struct{}{}:
+	default: // the last signal is still there
+	}
+}
+
+func (b *undrained) clear() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.drained != nil {
+		close(b.drained)
+	}
+	b.bytes, b.drained = 0, nil
+}
+
+// weight is about the memory that the response takes.
+func (r *WatchResponse) weight() int {
+	bytes := int(unsafe.Sizeof(*r))
+	for i := range r.Events {
+		e := &r.Events[i]
+		bytes += int(unsafe.Sizeof(*e)) + len(e.KV.Key) + len(e.KV.Value)
+		if e.Prev != nil {
+			bytes += int(unsafe.Sizeof(*e.Prev)) + len(e.Prev.Key) + len(e.Prev.Value)
+		}
+	}
+	return bytes
+}
+
+// manyPairs is the number of pairs from which on an answer is measured.
+const manyPairs = 100
+
+// weight is about the memory that the answer's pairs take.
+func (r *Result) weight() (bytes int) {
+	for i := range r.KVs {
+		bytes += int(unsafe.Sizeof(r.KVs[i])) + len(r.KVs[i].Key) + len(r.KVs[i].Value)
+	}
+	return bytes
+}
+
+// weight is about the memory that the entries of the member's log take.
+func (e *Evidence) weight() (bytes int) {
+	for i := 0; e.WAL != nil && i < len(e.WAL.Entries); i++ {
+		if r := e.WAL.Entries[i].Request; r != nil {
+			bytes += r.weight()
+		}
+	}
+	return bytes
+}
+
+func (r *Request) weight() int {
+	bytes := int(unsafe.Sizeof(*r)) + len(r.Key) + len(r.Value) + len(r.Expect)
+	for _, side := range [2][]Request{r.Then, r.Else} {
+		for i := range side {
+			bytes += side[i].weight()
+		}
+	}
+	return bytes
+}
