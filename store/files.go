@@ -71,11 +71,15 @@ func (r *Run) Finish() error {
 		return nil
 	}
 	r.mu.Lock()
-	writing, lost, worked := r.journal != nil, len(r.unsaved), r.worked
+	writing, worked := r.journal != nil, r.worked
+	lost, dropped := len(r.unsaved), r.dropped
 	r.mu.Unlock()
 	err := r.close()
 	if lost > 0 {
 		err = errors.Join(err, fmt.Errorf("%d bytes of the history could not be written", lost))
+	}
+	if dropped > 0 {
+		err = errors.Join(err, fmt.Errorf("the last %d records of the history were dropped", dropped))
 	}
 	manifest, sumErr := r.manifest()
 	if sumErr == nil {

@@ -3,7 +3,7 @@
 //
 //	runs/latest -> register-chaos/20261122T061500Z-7f3a   the newest that finished; runs/current: the newest that began
 //	runs/register-chaos/20261122T061500Z-7f3a/
-//	  history.jsonl.zst   everything recorded: a zstd frame for each Record
+//	  history.jsonl.zst   everything recorded: in zstd frames of whole lines
 //	  faults.jsonl        its faults, and events.jsonl what members said of themselves, to be read by people
 //	  owned.json          what the run put on the machine, a line each, written before use
 //	  MANIFEST            the SHA-256 of every file, written by Finish: "sha256sum -c MANIFEST" checks it
@@ -48,8 +48,10 @@ type Run struct {
 	reserve *os.File // see FreeReserve; nil = there is none
 	whole   int64    // bytes of the journal that are whole frames
 	worked  bool     // an operation was recorded
-	// Lines that a full disk kept out of the journal, and out of what people read beside it.
+	lines   []byte   // of the next frame
+	// What a full disk kept out of the journal (frames), and out of what people read beside it (lines).
 	unsaved, faults, events []byte
+	dropped                 int // records that came after too much was unsaved
 }
 
 // Create makes the folder of a new run, root/scenario/ID, with its history begun, and points the links named current at
@@ -152,83 +154,6 @@ func (r *Run) Bare() bool { return r.bare != "" }
 
 // File is the path of a file in the run's folder.
 func (r *Run) File(name string) string { return filepath.Join(r.path, filepath.FromSlash(name)) }
-
-// Record appends to the history, as one whole zstd frame that the operating system has when Record returns: the death of
-// the harness loses nothing of it. What a full disk refuses is kept, and tried again with the next Record.
-func (r *Run) Record(records []history.Record) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.journal == nil {
-		return fmt.Errorf("record to run %s: not open for writing", r.path)
-	}
-	for _, record := range records {
-		start := len(r.unsaved)
-		r.unsaved = history.AppendRecord(r.unsaved, record)
-		line := r.unsaved[start:]
-		r.worked = r.worked || record.Return != nil
-		switch {
-		case record.Fault != nil:
-			r.faults = append(r.faults, line...)
-		case record.Status != nil, record.Meta != nil:
-			r.events = append(r.events, line...)
-		}
-	}
-	if len(r.unsaved) > 0 {
-		frame := r.encoder.EncodeAll(r.unsaved, nil)
-		if err := appendWhole(r.journal, r.whole, frame); err != nil {
-			return fmt.Errorf("record to run %s: %w", r.path, err)
-		}
-		r.whole += int64(len(frame))
-		r.unsaved = r.unsaved[:0]
-	}
-	return errors.Join(r.append(FaultsFile, &r.faults), r.append(EventsFile, &r.events))
-}
-
-// Flush writes the records that a full disk has refused so far, if there are any.
-func (r *Run) Flush() error {
-	if !r.behind() {
-		return nil
-	}
-	if err := r.Record(nil); r.behind() {
-		return err
-	}
-	return nil
-}
-
-// behind reports whether the history lacks records.
-func (r *Run) behind() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.unsaved) > 0
-}
-
-// append moves whole lines to the end of a file of the folder. They stay where they are if it does not take them.
-func (r *Run) append(name string, lines *[]byte) error {
-	if len(*lines) == 0 {
-		return nil
-	}
-	f, err := os.OpenFile(r.File(name), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
-	if err != nil {
-		return err
-	}
-	info, err := f.Stat()
-	if err == nil {
-		err = appendWhole(f, info.Size(), *lines)
-	}
-	if err == nil {
-		*lines = (*lines)[:0]
-	}
-	return errors.Join(err, f.Close())
-}
-
-// appendWhole writes all of the data behind the size that the file has, or nothing: a part of a frame or of a line in the
-// middle would spoil what follows.
-func appendWhole(f *os.File, size int64, data []byte) error {
-	if _, err := f.Write(data); err != nil {
-		return errors.Join(err, f.Truncate(size))
-	}
-	return nil
-}
 
 // close ends the writing of the history.
 func (r *Run) close() error {

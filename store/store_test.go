@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -344,5 +345,37 @@ func TestOwned(t *testing.T) {
 	}
 	if _, err := Owned(r.Path()); err == nil || !strings.Contains(err.Error(), "line 1") {
 		t.Errorf("nonsense: %v", err)
+	}
+}
+
+// What a disk refuses takes only so much memory. The history then ends, without a gap, and says so.
+func TestDiskRefusesForLong(t *testing.T) {
+	r := create(t, t.TempDir(), "2026-11-22T06:15:00Z")
+	disk := r.journal
+	r.journal, _ = os.Open(disk.Name()) // only for reading
+	defer r.journal.Close()
+	noise := make([]byte, 3<<20)
+	rand.NewChaCha8([32]byte{}).Read(noise)
+	put := func(id int) error {
+		return r.Record([]history.Record{{Return: &history.Op{ID: id, Request: history.Request{Kind: history.Put, Value: string(noise)}}}})
+	}
+	for id := range 15 {
+		if put(id) == nil || len(r.unsaved) > unsavedBytes+2*len(noise) {
+			t.Fatalf("record %d: %d bytes are kept", id, len(r.unsaved))
+		}
+	}
+	r.journal = disk
+	if err := put(15); err == nil || r.Flush() == nil || !strings.Contains(err.Error(), "records were dropped") {
+		t.Errorf("with room again: %v", err)
+	}
+	next := 0
+	_, err := r.Records(func(record history.Record) error {
+		if record.Return != nil && record.Return.ID == next {
+			next++
+		}
+		return nil
+	})
+	if err != nil || next+r.dropped != 16 || r.Finish() == nil {
+		t.Errorf("%d records are stored, and %d dropped: %v", next, r.dropped, err)
 	}
 }
