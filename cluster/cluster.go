@@ -55,6 +55,9 @@ type Cluster struct {
 	Watch func(ctx context.Context, w history.Watch, each func(history.WatchResponse)) error
 	// Collect reads the members' logs and files after the run, when everything is healed.
 	Collect func(context.Context) ([]history.Evidence, error)
+	// CollectParts is Collect for logs of any length, and is used in its place; nil = it isn't needed. It gives each member's Evidence
+	// to each, followed by Log records if the log is long. It ends with each's first error.
+	CollectParts func(ctx context.Context, each func(history.Record) error) error
 	// Lost returns why no member accepts a connection, or nil if one does. It is nil for a cluster that the driver
 	// launched, because the harness starts its members again.
 	Lost func(context.Context) error

@@ -9,46 +9,71 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// collect reads each member's log and files, and asks all members for their hash at one revision. Files that can't be
-// read are noted in the evidence, not returned as an error.
+// collect is collectParts with whole logs.
 func (s *system) collect(ctx context.Context) ([]history.Evidence, error) {
+	var j history.Journal
+	err := s.collectParts(ctx, func(r history.Record) error { j.Add(r); return nil })
+	return j.End().Evidence, err
+}
+
+// collectParts reads each member's log and files, and asks all members for their hash at one revision. Files that can't be
+// read are noted in the evidence, not returned as an error.
+func (s *system) collectParts(ctx context.Context, each func(history.Record) error) error {
 	var all []history.Evidence
 	for _, id := range s.order {
-		if err := ctx.Err(); err != nil {
-			return all, fmt.Errorf("collect evidence: %w", err)
-		}
-		n := s.nodes[id]
-		e := history.Evidence{Node: id, Member: n.member.Load()}
-		n.Record(s.epoch, &e)
-		if err := n.Machine.Fetch(ctx, n.Name); err != nil {
-			return all, fmt.Errorf("collect evidence: %w", err)
-		}
-		epoch, err := n.Machine.Time(ctx, s.epoch)
+		e, err := s.evidenceOf(ctx, s.nodes[id])
 		if err != nil {
-			return all, fmt.Errorf("collect evidence: %w", err)
-		}
-		readLog(filepath.Join(n.Dir, logName), epoch, append([]uint64{e.Member}, n.former...), &e)
-		e.Leads = s.sinceRestore(e.Leads)
-		files := member.Read(filepath.Join(n.Dir, dataName))
-		e.WAL, e.Snaps = files.WAL, files.Snaps
-		e.Earlier = n.earlier
-		e.Sent = s.sent.by(id)
-		e.Notes = append(e.Notes, files.Notes...)
-		if files.WAL != nil && (files.Member != e.Member || files.Cluster != s.id) {
-			e.Notes = append(e.Notes, fmt.Sprintf("its files are those of member %x in cluster %x", files.Member, files.Cluster))
+			return fmt.Errorf("collect evidence: %w", err)
 		}
 		all = append(all, e)
 	}
 	s.hash(ctx, all)
+	for _, e := range all {
+		if err := s.withFiles(e, each); err != nil {
+			return err
+		}
+	}
 	for _, id := range s.order {
 		if f := s.fronts[id]; f != nil {
 			e := history.Evidence{Node: f.id}
 			f.Record(s.epoch, &e)
 			readLog(filepath.Join(f.Dir, f.Log), s.epoch, nil, &e)
-			all = append(all, e)
+			if err := each(history.Record{Evidence: &e}); err != nil {
+				return err
+			}
 		}
 	}
-	return all, nil
+	return nil
+}
+
+// evidenceOf fetches a member's files, and returns what its process, its output, and its messages show.
+func (s *system) evidenceOf(ctx context.Context, n *node) (history.Evidence, error) {
+	e := history.Evidence{Node: n.id, Member: n.member.Load(), Earlier: n.earlier}
+	if err := ctx.Err(); err != nil {
+		return e, err
+	}
+	n.Record(s.epoch, &e)
+	if err := n.Machine.Fetch(ctx, n.Name); err != nil {
+		return e, err
+	}
+	epoch, err := n.Machine.Time(ctx, s.epoch)
+	if err != nil {
+		return e, err
+	}
+	readLog(filepath.Join(n.Dir, logName), epoch, append([]uint64{e.Member}, n.former...), &e)
+	e.Leads, e.Sent = s.sinceRestore(e.Leads), s.sent.by(n.id)
+	return e, nil
+}
+
+// withFiles adds a member's data directory to its evidence, and gives that to each.
+func (s *system) withFiles(e history.Evidence, each func(history.Record) error) error {
+	files := member.Open(filepath.Join(s.nodes[e.Node].Dir, dataName))
+	defer files.Close()
+	e.WAL, e.Snaps = files.WAL, files.Snaps
+	if files.WAL != nil && (files.Member != e.Member || files.Cluster != s.id) {
+		e.Notes = append(e.Notes, fmt.Sprintf("its files are those of member %x in cluster %x", files.Member, files.Cluster))
+	}
+	return history.InParts(e, files.Length(), files.Entries(), func() []string { return files.Notes }, each)
 }
 
 // hashAttempts limits how often the members are asked again because a compaction came between their answers.

@@ -247,7 +247,7 @@ func (s *system) configure(ctx context.Context) (err error) {
 	s.id = clusterID
 	for id, n := range s.nodes {
 		n.member.Store(ids[id])
-		if files := member.Read(filepath.Join(n.Dir, dataName)); files.Member != 0 { // it existed before
+		if files := member.Outline(filepath.Join(n.Dir, dataName)); files.Member != 0 { // it existed before
 			n.member.Store(files.Member)
 			s.id = files.Cluster
 		}
@@ -278,6 +278,7 @@ func (s *system) cluster() *cluster.Cluster {
 		Status:          s.status,
 		Watch:           s.watch,
 		Collect:         s.collect,
+		CollectParts:    s.collectParts,
 		Close:           s.close,
 		Admin:           admin{s},
 	}

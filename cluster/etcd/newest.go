@@ -33,24 +33,22 @@ func (s *system) standingOf(ctx context.Context, id history.NodeID) standing {
 // in the term of its last committed entry, and no other member may have seen a later term.
 func (s *system) newest(at standing) error {
 	n := s.nodes[at.node]
-	var term uint64
-	if log := n.log(); log != nil {
-		if i := slices.IndexFunc(log.Entries, func(e history.Entry) bool { return e.Index == at.commit }); i >= 0 {
-			term = log.Entries[i].Term
-		}
-	}
+	term := n.files().TermAt(at.commit)
 	// A leader without followers soon steps down, but its output still says that it led.
 	led := slices.ContainsFunc(s.leadsOf(n), func(l history.Lead) bool { return l.Term == term })
 	if term == 0 || at.leads != term && !led {
 		return fmt.Errorf("%s wasn't the leader that committed entry %d: %w", at.node, at.commit, cluster.ErrBehind)
 	}
 	for _, id := range s.others(at.node) {
-		if log := s.nodes[id].log(); log != nil && log.Term > term {
+		if log := s.nodes[id].files().WAL; log != nil && log.Term > term {
 			return fmt.Errorf("%s led in term %d, and %s is in term %d: %w", at.node, term, id, log.Term, cluster.ErrBehind)
 		}
 	}
 	return nil
 }
+
+// files reads the member's files, without the entries of its log.
+func (n *node) files() *member.Files { return member.Outline(filepath.Join(n.Dir, dataName)) }
 
 // log reads the member's write-ahead log; nil = it has none.
 func (n *node) log() *history.WAL { return member.Read(filepath.Join(n.Dir, dataName)).WAL }

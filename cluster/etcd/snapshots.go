@@ -189,7 +189,7 @@ func (x snapshots) restore(ctx context.Context, n *node, file string) error {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return &cluster.EnvironmentError{Doing: "restore a snapshot for " + string(n.id), Err: err, Tail: strings.Split(strings.TrimSpace(string(out)), "\n")}
 	}
-	if id := member.Read(data).Member; id != n.member.Load() {
+	if id := member.Outline(data).Member; id != n.member.Load() {
 		n.rename(id)
 	}
 	return nil

@@ -25,41 +25,67 @@ type Files struct {
 	WAL             *history.WAL // nil = nothing could be read
 	Snaps           []history.Snapshot
 	Notes           []string // files that could not be read, with the reason
+
+	segments []*os.File
+	kept     []stretch
 }
 
 // Read reads the data directory of a member of any etcd version since 3.0, even while the member runs. If a file can't
 // be read completely, the part before the error is returned, with a note.
 func Read(dataDir string) Files {
-	var f Files
+	f := Open(dataDir)
+	defer f.Close()
+	for part := range f.Entries() {
+		f.WAL.Entries = append(f.WAL.Entries, part...)
+	}
+	return *f
+}
+
+// Open is Read without the entries of the log, which Entries reads until Close is called.
+func Open(dataDir string) *Files {
+	f := &Files{}
 	f.readWAL(filepath.Join(dataDir, "member", "wal"))
 	f.readSnapshots(filepath.Join(dataDir, "member", "snap"))
 	return f
+}
+
+// Outline is Read without the entries of the log.
+func Outline(dataDir string) *Files {
+	f := Open(dataDir)
+	f.Close()
+	return f
+}
+
+// Close closes the files of the log.
+func (f *Files) Close() {
+	for _, file := range f.segments {
+		file.Close() // it was only read
+	}
+	f.segments = nil
 }
 
 func (f *Files) note(format string, args ...any) {
 	f.Notes = append(f.Notes, fmt.Sprintf(format, args...))
 }
 
-// readWAL reads all segments, ordered by name. Unlike etcd's reader, it doesn't start at a snapshot, and it keeps every
-// hard state.
+// readWAL reads all segments, ordered by name. Unlike etcd's reader, it doesn't start at a snapshot, and it keeps earlier
+// hard states. The segments stay open, because a running member may remove them.
 func (f *Files) readWAL(dir string) {
 	segments, err := list(dir, ".wal")
 	if err != nil || len(segments) == 0 {
 		f.note("%s: no write-ahead log", dir)
 		return
 	}
-	var readers []fileutil.FileReader
 	for _, segment := range segments {
 		file, err := os.Open(segment)
 		if err != nil {
 			f.note("%v", err)
 			return
 		}
-		defer file.Close()
-		readers = append(readers, fileutil.NewFileReader(file))
+		f.segments = append(f.segments, file)
 	}
 	log := &replay{wal: &history.WAL{}}
-	err = log.read(wal.NewDecoder(readers...))
+	err = f.eachRecord(log.record)
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		f.note("the write-ahead log ends in a torn record, as a crash may leave it: %v", err)
@@ -67,7 +93,34 @@ func (f *Files) readWAL(dir string) {
 		f.note("write-ahead log: %v", err)
 	}
 	f.Member, f.Cluster, f.WAL = log.member, log.cluster, log.finish()
-	f.Notes = append(f.Notes, log.notes...)
+	f.kept = log.kept
+}
+
+// eachRecord reads the log from its beginning, until its end or the first error.
+func (f *Files) eachRecord(each func(*walpb.Record) error) error {
+	var readers []fileutil.FileReader
+	for _, file := range f.segments {
+		if _, err := file.Seek(0, io.SeekStart); err != nil {
+			return err
+		}
+		readers = append(readers, fileutil.NewFileReader(file))
+	}
+	d := wal.NewDecoder(readers...)
+	var rec walpb.Record
+	for {
+		err := d.Decode(&rec)
+		switch {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err == nil && rec.GetType() == wal.CrcType:
+			err = continues(d, &rec)
+		case err == nil:
+			err = each(&rec)
+		}
+		if err != nil {
+			return err
+		}
+	}
 }
 
 // list returns the files of a folder with this ending, ordered by name.
@@ -81,34 +134,24 @@ func list(dir, end string) (paths []string, err error) {
 	return paths, err
 }
 
-// replay is a write-ahead log while it is read.
+// replay is a write-ahead log while it is read for the first time. That shows which of its entries are not overwritten later.
 type replay struct {
 	member, cluster uint64
 	wal             *history.WAL
 	commit          uint64
-	notes           []string
+	written         uint64 // entries, with those that were overwritten
+	kept            []stretch
 }
 
-func (r *replay) read(d wal.Decoder) error {
-	var rec walpb.Record
-	for {
-		err := d.Decode(&rec)
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if err := r.record(d, &rec); err != nil {
-			return err
-		}
-	}
+// stretch is entries of one term that follow each other, by their indexes and in the files.
+type stretch struct {
+	first, end uint64 // indexes; the end isn't a part of it
+	term       uint64
+	place      uint64 // of the first one, among all entries that were written
 }
 
-func (r *replay) record(d wal.Decoder, rec *walpb.Record) error {
+func (r *replay) record(rec *walpb.Record) error {
 	switch rec.GetType() {
-	case wal.CrcType:
-		return continues(d, rec)
 	case wal.MetadataType:
 		var meta pb.Metadata
 		if err := proto.Unmarshal(rec.GetData(), &meta); err != nil {
@@ -145,7 +188,7 @@ func continues(d wal.Decoder, rec *walpb.Record) error {
 // state adds a hard state, unless it repeats the last one, as the start of each segment does.
 func (r *replay) state(s history.HardState) {
 	if n := len(r.wal.States); n == 0 || r.wal.States[n-1] != s {
-		r.wal.States = append(r.wal.States, s)
+		r.wal.AddState(s)
 	}
 	r.commit = s.Commit
 }
@@ -156,42 +199,53 @@ func (r *replay) entry(rec *walpb.Record) error {
 	if err := proto.Unmarshal(rec.GetData(), &raw); err != nil {
 		return fmt.Errorf("entry: %w", err)
 	}
-	e, err := entry(&raw)
-	if err != nil {
-		r.notes = append(r.notes, err.Error())
+	index, term := raw.GetIndex(), raw.GetTerm()
+	r.removeFrom(index)
+	place := r.written
+	r.written++
+	if n := len(r.kept); n > 0 {
+		if last := &r.kept[n-1]; last.end == index && last.term == term && last.place+last.end-last.first == place {
+			last.end++
+			return nil
+		}
 	}
-	at, _ := r.find(e.Index)
-	r.wal.Entries = append(r.wal.Entries[:at], e)
+	r.kept = append(r.kept, stretch{first: index, end: index + 1, term: term, place: place})
 	return nil
 }
 
-func (r *replay) find(index uint64) (int, bool) {
-	return slices.BinarySearchFunc(r.wal.Entries, index, func(e history.Entry, i uint64) int {
-		switch {
-		case e.Index < i:
-			return -1
-		case e.Index > i:
-			return 1
+// removeFrom removes the entries from an index on.
+func (r *replay) removeFrom(index uint64) {
+	for n := len(r.kept); n > 0; n-- {
+		if last := &r.kept[n-1]; last.first < index {
+			last.end = min(last.end, index)
+			return
 		}
-		return 0
-	})
+		r.kept = r.kept[:n-1]
+	}
+}
+
+// termAt returns the term of the entry at an index, if there is one.
+func termAt(kept []stretch, index uint64) (term uint64, found bool) {
+	i := slices.IndexFunc(kept, func(s stretch) bool { return s.first <= index && index < s.end })
+	if i < 0 {
+		return 0, false
+	}
+	return kept[i].term, true
 }
 
 // snapshot removes entries that a snapshot from the leader replaced. A member's own snapshot ends at an entry of its
 // log. A received one doesn't, and then entries after the commit index no longer belong to the log.
 func (r *replay) snapshot(index, term uint64) {
-	at, found := r.find(index)
-	if index <= r.commit || found && r.wal.Entries[at].Term == term {
+	if own, found := termAt(r.kept, index); index <= r.commit || found && own == term {
 		return
 	}
-	keep, _ := r.find(r.commit + 1)
-	r.wal.Entries = r.wal.Entries[:keep]
+	r.removeFrom(r.commit + 1)
 }
 
 func (r *replay) finish() *history.WAL {
 	w := r.wal
-	if len(w.Entries) > 0 {
-		w.First = w.Entries[0].Index
+	if len(r.kept) > 0 {
+		w.First = r.kept[0].first
 	}
 	if n := len(w.States); n > 0 {
 		w.Commit, w.Term = w.States[n-1].Commit, w.States[n-1].Term

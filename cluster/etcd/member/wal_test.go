@@ -257,3 +257,30 @@ func TestReadSnapshots(t *testing.T) {
 		t.Errorf("%s, want %s; notes %q", got, want, f.Notes)
 	}
 }
+
+// A long log comes in parts, as it was when it was opened, without what was overwritten.
+func TestEntriesInParts(t *testing.T) {
+	span := func(first, last uint64) (indexes []uint64) {
+		for ; first <= last; first++ {
+			indexes = append(indexes, first)
+		}
+		return indexes
+	}
+	w := newWriter(t)
+	w.save(1, 1, span(1, 1800)...)
+	w.save(2, 1, span(1501, 2500)...)
+	f := Open(w.dir)
+	defer f.Close()
+	w.save(3, 1, 2400, 2401)
+	w.close()
+	var parts []string
+	for part := range f.Entries() {
+		parts = append(parts, part[0].Request.Value+" to "+part[len(part)-1].Request.Value)
+	}
+	if got, want := strings.Join(parts, ", "), "1/1 to 1000/1, 1001/1 to 2000/2, 2001/2 to 2500/2"; got != want || len(f.Notes) > 0 {
+		t.Errorf("%s, want %s; %q", got, want, f.Notes)
+	}
+	if f.Length() != 2500 || f.TermAt(1500) != 1 || f.TermAt(1501) != 2 || f.TermAt(2501) != 0 {
+		t.Errorf("%+v", f.kept)
+	}
+}
