@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,6 +28,9 @@ type drive struct {
 	stopped    atomic.Int64  // see interruption
 	background sync.WaitGroup
 	probes     *probes // nil until they are needed
+	written    writtenKeys
+	unsent     unsent
+	lags       lags
 }
 
 // Drive carries out a plan on a running cluster and records it: load and faults, healing, convergence, final reads,
@@ -94,7 +98,7 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 	}
 	measured()
 	d.rec.UpdateMeta(func(m *history.Meta) {
-		m.LoadEnd, m.Interrupted, m.Unsent = min(end, d.end), ctx.Err() != nil, unsent(workers)
+		m.LoadEnd, m.Interrupted, m.Unsent = min(end, d.end), ctx.Err() != nil, d.unsent.all()
 		if d.plan.generators != nil {
 			m.Unsent = d.plan.generators.unsent()
 		}
@@ -286,14 +290,25 @@ func (d *drive) begin(start time.Duration) {
 	d.end = d.loadStart + d.plan.Duration
 }
 
-// unsent adds up what workers left unsent.
-func unsent(groups []*loadWorkers) (all []int64) {
-	for _, group := range groups {
-		for _, w := range group.workers {
-			all = addUp(all, w.unsent)
-		}
+// unsent counts the operations that workers left unsent; see history.Meta.
+type unsent struct {
+	mu      sync.Mutex
+	seconds []int64
+}
+
+func (u *unsent) add(second int) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for len(u.seconds) <= second {
+		u.seconds = append(u.seconds, 0)
 	}
-	return all
+	u.seconds[second]++
+}
+
+func (u *unsent) all() []int64 {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return slices.Clone(u.seconds)
 }
 
 // addUp adds counts to others, second by second.

@@ -3,8 +3,8 @@ package harness
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -26,12 +26,34 @@ func (d *drive) finish(ctx context.Context) error {
 		}
 	}
 	d.rec.UpdateMeta(func(m *history.Meta) { m.FinalEnd = d.rec.Now() })
-	if !d.plan.Evidence || d.cluster.Collect == nil {
+	if !d.plan.Evidence {
+		return nil
+	}
+	if err := d.collect(ctx); err != nil {
+		return fmt.Errorf("collect evidence: %w", err)
+	}
+	return nil
+}
+
+// collect records what the members' files show. Long logs are read only as fast as they are written to the history.
+func (d *drive) collect(ctx context.Context) error {
+	if d.cluster.CollectParts != nil {
+		return d.cluster.CollectParts(ctx, func(r history.Record) error {
+			if r.Evidence != nil {
+				d.rec.AddEvidence(*r.Evidence)
+			} else {
+				d.rec.AddLog(*r.Log)
+			}
+			d.rec.AwaitRoom(ctx)
+			return context.Cause(ctx)
+		})
+	}
+	if d.cluster.Collect == nil {
 		return nil
 	}
 	evidence, err := d.cluster.Collect(ctx)
 	if err != nil {
-		return fmt.Errorf("collect evidence: %w", err)
+		return err
 	}
 	for _, e := range evidence {
 		d.rec.AddEvidence(e)
@@ -53,15 +75,11 @@ func (d *drive) heal(ctx context.Context) error {
 // finalReads reads every key that a client ever wrote, and the whole store, through every member. It returns the
 // revision of each, or 0 if it isn't known.
 func (d *drive) finalReads(ctx context.Context) (revisions []int64) {
-	ctx, cancel := context.WithTimeout(ctx, finalTimeout)
+	ctx, cancel := context.WithTimeout(ctx, d.afterLoad(finalTimeout))
 	defer cancel()
-	var keys []string
-	if d.plan.Observe {
-		keys = writtenKeys(d.rec.History().Ops)
-	}
-	if len(keys) > finalKeys && !d.plan.NoRanges {
-		d.log.Info("final reads: too many keys to read one by one, ranges alone", "keys", len(keys), "limit", finalKeys)
-		keys = nil
+	keys := d.written.all()
+	if d.written.tooMany.Load() {
+		d.log.Info("final reads: too many keys to read one by one, ranges alone", "limit", finalKeys)
 	}
 	var reading sync.WaitGroup
 	revisions = make([]int64, len(d.cluster.Nodes))
@@ -111,6 +129,7 @@ func (d *drive) finalRanges(ctx context.Context, w *worker) (revision int64) {
 		if op.Result.Outcome != history.OK {
 			return revision
 		}
+		d.rec.AwaitRoom(ctx)
 		revision = max(revision, op.Result.Header.Revision)
 		if !op.Result.More || len(op.Result.KVs) == 0 {
 			return revision
@@ -120,33 +139,7 @@ func (d *drive) finalRanges(ctx context.Context, w *worker) (revision int64) {
 	return revision
 }
 
-// writtenKeys are the keys that requests may have written, in order.
-func writtenKeys(ops []history.Op) []string {
-	seen := map[string]bool{}
-	var visit func(history.Request)
-	visit = func(r history.Request) {
-		switch r.Kind {
-		case history.Put, history.CAS, history.Append:
-			seen[r.Key] = true
-		case history.Delete:
-			seen[r.Key] = seen[r.Key] || r.End == ""
-		case history.Txn:
-			for _, side := range [][]history.Request{r.Then, r.Else} {
-				for _, op := range side {
-					visit(op)
-				}
-			}
-		}
-	}
-	for _, op := range ops {
-		visit(op.Request)
-	}
-	var keys []string
-	for key, is := range seen {
-		if is {
-			keys = append(keys, key)
-		}
-	}
-	slices.Sort(keys)
-	return keys
+// afterLoad is a time limit for reading what the load has written: as long as the load took, if that is longer than the least one.
+func (d *drive) afterLoad(least time.Duration) time.Duration {
+	return max(least, min(d.rec.Now(), d.end)-d.start)
 }

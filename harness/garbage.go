@@ -3,30 +3,70 @@ package harness
 import (
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 
 	"github.com/whitewater-kv/whitewater/internal/room"
 )
 
-// Garbage collections are rare while a load is measured: a recorded history only grows, so looking through it again and
-// again would find nothing, and take the processor from the members. But the memory must not fill up with garbage.
+// Garbage collections are rare while a load is measured, because they take the processor from the members. Garbage may fill the memory up to
+// a fixed size, so that a long run has the same peak as a short one.
 const (
-	gcPercent    = 400
-	garbageBytes = 1 << 30
+	gcPercent   = 1600
+	steadyBytes = 160 << 20
 )
 
-// gcPace is so many bytes of garbage in percent of a heap, within bounds.
-func gcPace(heapBytes, garbage uint64) int {
-	return int(min(gcPercent, max(50, 100*garbage/max(heapBytes, 1))))
+// heap has the settings of the garbage collector, which all runs of this process share.
+var heap heapSettings
+
+type heapSettings struct {
+	mu      sync.Mutex
+	runs    int
+	percent int   // before the first run
+	limit   int64 // the same; the user's limit is never raised
 }
 
-// paceGC is the observer that adapts the garbage collector to the size of the history.
-func paceGC(batch) error {
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	garbage := uint64(garbageBytes)
-	if m, known := room.MemoryNow(); known {
-		garbage = min(garbage, uint64(m.Free)/4)
+// steadyHeap sets the garbage collector up for a load, until end is called.
+func steadyHeap() (end func()) {
+	heap.mu.Lock()
+	if heap.runs++; heap.runs == 1 {
+		heap.percent, heap.limit = debug.SetGCPercent(gcPercent), debug.SetMemoryLimit(-1)
 	}
-	debug.SetGCPercent(gcPace(live[0].Value.Uint64(), garbage))
+	heap.mu.Unlock()
+	heap.adapt()
+	return func() {
+		heap.mu.Lock()
+		defer heap.mu.Unlock()
+		if heap.runs--; heap.runs == 0 {
+			debug.SetGCPercent(heap.percent)
+			debug.SetMemoryLimit(heap.limit)
+		}
+	}
+}
+
+// paceGC is the observer that adapts the garbage collector to the memory that is in use.
+func paceGC(batch) error {
+	heap.adapt()
 	return nil
+}
+
+func (h *heapSettings) adapt() {
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
+	metrics.Read(samples)
+	live := int64(samples[0].Value.Uint64() + samples[1].Value.Uint64())
+	m, _ := room.MemoryNow()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.runs > 0 {
+		debug.SetMemoryLimit(min(h.limit, memoryGoal(live, m.Used+m.Free)))
+	}
+}
+
+// memoryGoal is how much memory Go may use, with live bytes in use. Garbage takes at most a quarter of what is available (0 = not known),
+// but there is always enough room for it that the collector doesn't run all the time.
+func memoryGoal(live, available int64) int64 {
+	goal := max(steadyBytes, 2*live)
+	if available > 0 {
+		goal = min(goal, live+available/4)
+	}
+	return max(goal, live+live/2+steadyBytes/5)
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"runtime/debug"
 	"slices"
 	"sync"
 	"time"
@@ -31,7 +30,7 @@ func MaybeGenerate(drivers []cluster.Driver) bool {
 		return false
 	}
 	os.Unsetenv(generatorVariable)
-	debug.SetGCPercent(gcPercent)
+	defer steadyHeap()()
 	g := newGenerator(drivers)
 	defer g.end()
 	if err := dialog.Serve(os.Stdin, os.Stdout, g.answer); err != nil {
@@ -195,9 +194,10 @@ func (g *generator) report() news {
 	n := news{CPU: cpuTime() - g.before.cpu}
 	select {
 	case <-g.done:
-		n.Done, n.Unsent, n.Pause = true, unsent(g.groups), longestPause(g.before, takeGauge())
+		n.Done, n.Unsent, n.Pause = true, g.drive.unsent.all(), longestPause(g.before, takeGauge())
 	default:
 	}
+	heap.adapt()
 	n.Through = g.drive.rec.Now()
 	records := g.drive.rec.Drain()
 	returned := map[int]bool{}

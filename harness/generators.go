@@ -2,6 +2,7 @@ package harness
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -190,6 +191,11 @@ func (g *generators) follow(ctx context.Context, r *remote, d *drive) error {
 		records, err := recordsOf(n.Journal)
 		if err != nil {
 			return fmt.Errorf("its journal: %w", err)
+		}
+		for _, record := range records {
+			if op := cmp.Or(record.Call, record.Return); op != nil {
+				d.noteWrites(&op.Request)
+			}
 		}
 		r.received.Add(records, n.Through)
 		n.Journal = nil

@@ -123,7 +123,9 @@ func apart(t *testing.T, h *history.History) {
 		if generator == 0 {
 			t.Fatalf("sent by the harness: %v", op)
 		}
-		for _, key := range writtenKeys([]history.Op{op}) {
+		var written writtenKeys
+		written.add(&op.Request, true)
+		for _, key := range written.all() {
 			if other, used := owner[key]; used && other != generator {
 				t.Fatalf("%s was written by generators %d and %d", key, other, generator)
 			}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -33,24 +34,29 @@ type abort struct {
 
 func (a *abort) Error() string { return "the load ends early, because of " + a.because }
 
-// monitor empties the recorder once a second and hands the records to its observers. It is the only reader of the recorder during a
-// run, and never touches the measuring path.
+// monitor empties the recorder once a second, or when it is full, and hands the records to its observers. It is the only reader of the
+// recorder during a run, and never touches the measuring path.
 type monitor struct {
-	rec       *history.Recorder
-	progress  terminal.Progress
+	rec      *history.Recorder
+	progress terminal.Progress
+	// write gets all records at once; may be nil.
+	write func([]history.Record) error
+	// observers get them once a second, without those that repeat the whole run at its end: replays, and the members' logs.
 	observers []observer
 	news      <-chan struct{} // signals what shouldn't wait for the next batch; may be nil
 	onNews    observer        // gets a batch without records then
 
-	meta history.Meta
+	next      batch // what was written since the last batch
+	replays   map[int]bool
+	unwritten error // the first problem of write
 }
 
 // run observes until done is closed, and once more then. The first reason to stop becomes the cause with which the load's context
-// ends. run returns the first problem of each observer.
+// ends. run returns the first problem of writing, and of each observer.
 func (m *monitor) run(load context.Context, stop context.CancelCauseFunc, done <-chan struct{}) error {
 	end := func(reason error) {
-		if reason != nil && load.Err() == nil && m.meta.LoadEnd == 0 {
-			m.progress.Event(m.rec.Now()-m.meta.LoadStart, reason.Error())
+		if meta := &m.next.meta; reason != nil && load.Err() == nil && meta.LoadEnd == 0 {
+			m.progress.Event(m.rec.Now()-meta.LoadStart, reason.Error())
 			stop(reason)
 		}
 	}
@@ -60,26 +66,54 @@ func (m *monitor) run(load context.Context, stop context.CancelCauseFunc, done <
 	for {
 		select {
 		case <-tick.C:
-			end(m.drain(problems))
+			end(cmp.Or(m.drain(), m.observe(problems)))
+		case <-m.rec.Full():
+			end(m.drain())
 		case <-m.news:
-			end(m.onNews(batch{now: m.rec.Now(), meta: m.meta}))
+			end(m.onNews(batch{now: m.rec.Now(), meta: m.next.meta}))
 		case <-done:
-			_ = m.drain(problems) // there is no load left to stop
-			return errors.Join(problems...)
+			_, _ = m.drain(), m.observe(problems) // there is no load left to stop
+			return errors.Join(m.unwritten, errors.Join(problems...))
 		}
 	}
 }
 
-// drain hands the next batch to all observers, notes each one's first problem, and returns the first reason to stop.
-func (m *monitor) drain(problems []error) (reason error) {
-	b := batch{through: m.rec.Through()}
-	b.records = m.rec.Drain()
-	for _, r := range b.records {
+// drain writes what was recorded, and adds it to the next batch.
+func (m *monitor) drain() (err error) {
+	m.next.through = m.rec.Through()
+	records := m.rec.Drain()
+	if m.write != nil {
+		err = m.write(records)
+		m.unwritten = cmp.Or(m.unwritten, err)
+	}
+	m.next.records = slices.Grow(m.next.records, len(records))
+	for _, r := range records {
 		if r.Meta != nil {
-			m.meta = *r.Meta
+			m.next.meta = *r.Meta
+		}
+		if !m.repeats(r) {
+			m.next.records = append(m.next.records, r)
 		}
 	}
-	b.now, b.meta = m.rec.Now(), m.meta
+	return err
+}
+
+// repeats reports whether a record belongs to a replay or to a member's evidence.
+func (m *monitor) repeats(r history.Record) bool {
+	if r.Watch != nil && r.Watch.Purpose == "replay" {
+		if m.replays == nil {
+			m.replays = map[int]bool{}
+		}
+		m.replays[r.Watch.ID] = true
+		return true
+	}
+	return r.Evidence != nil || r.Log != nil || r.Response != nil && m.replays[r.WatchID]
+}
+
+// observe hands the next batch to all observers, notes each one's first problem, and returns the first reason to stop.
+func (m *monitor) observe(problems []error) (reason error) {
+	b := m.next
+	b.now, m.next.records = m.rec.Now(), nil
 	for i, observe := range m.observers {
 		err := observe(b)
 		reason = cmp.Or(reason, err)

@@ -24,7 +24,7 @@ func from(second time.Duration, reason error) observer {
 // The first reason ends the load, every problem is reported once, and observers get all records even so.
 func TestLoadEndsWithOneCause(t *testing.T) {
 	violation, full := &abort{because: "the violation"}, errors.New("the disk is full")
-	tooLarge := judgeable(room.Memory{Used: 4 * gib, Free: 3 * gib})
+	tooLarge := memoryOf(room.Memory{Used: 4 * gib, Free: 3 * gib}, true)
 	memory := watchRoom(func() error { return tooLarge })
 	for name, test := range map[string]struct {
 		observers      []observer

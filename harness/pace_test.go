@@ -2,15 +2,13 @@ package harness
 
 import "testing"
 
-// As much garbage as there may be, in percent of what is in use: a small history's may grow to several times of it, a large
-// one's to half.
-func TestGarbagePace(t *testing.T) {
-	for _, c := range []struct {
-		heapMiB uint64
-		percent int
-	}{{0, 400}, {10, 400}, {256, 400}, {512, 200}, {1 << 10, 100}, {2 << 10, 50}, {16 << 10, 50}} {
-		if got := gcPace(c.heapMiB<<20, garbageBytes); got != c.percent {
-			t.Errorf("%d MiB: %d %%, want %d %%", c.heapMiB, got, c.percent)
+// The goal is the same for all runs that keep little. It grows with what is kept, and is lower where memory is short.
+func TestMemoryGoal(t *testing.T) {
+	for _, c := range []struct{ live, available, goal int64 }{
+		{0, 0, 160}, {5, 8000, 160}, {70, 8000, 160}, {500, 8000, 1000}, {10, 200, 60}, {1000, 2000, 1532},
+	} {
+		if got := memoryGoal(c.live*mib, c.available*mib) / mib; got != c.goal {
+			t.Errorf("%+v: %d MiB", c, got)
 		}
 	}
 }

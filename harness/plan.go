@@ -87,8 +87,8 @@ func (p *Plan) compacts() bool {
 // Limits of a run's end. Each is reported when it is reached.
 const (
 	healTimeout   = 30 * time.Second
-	finalTimeout  = 2 * time.Minute        // of all final reads together: thousands, on machines that may be busy
-	replayTimeout = 30 * time.Second       // of all replay watches together
+	finalTimeout  = 2 * time.Minute        // of all final reads together: thousands, on machines that may be busy; see afterLoad
+	replayTimeout = 30 * time.Second       // of a replay watch without progress, and of all together; see afterLoad
 	silentTimeout = 10 * time.Second       // for the load's watches to catch up
 	glimpseEvery  = 200 * time.Millisecond // between two looks at the beginning of a member's history
 	glimpseWait   = 3 * time.Second        // for each of them: busy members that have just started take long to answer

@@ -18,34 +18,49 @@ func watchRoom(left func() error) observer {
 	}
 }
 
-// smallRun is the memory that a run needs whatever its length.
-const smallRun = 128 << 20
+// memoryReserve is what must stay free, so that the system kills neither this process nor a member.
+const memoryReserve = 128 << 20
 
-var errHistoryTooLarge = errors.New("the load ended early, because the history is too large for the memory")
+var (
+	errMemoryNearlyFull = errors.New("the load ended early, because the memory is nearly full")
+	errHistoryTooLarge  = errors.New("the load ended early, because the history is too large for the memory")
+)
 
-// memoryLeft returns an error if this process, which keeps the history until it is judged, uses so much memory that judging it would take
-// more than is left. That takes about as much again.
-func memoryLeft() error {
-	if m, known := room.MemoryNow(); known {
-		return judgeable(m)
-	}
-	return nil
-}
-
-func judgeable(m room.Memory) error {
-	if m.Used < smallRun || m.Used < m.Free {
+// memoryLeft returns a function that fails when the free memory falls below the reserve. If this process keeps the history, it also fails
+// when judging that would take more than is left, which is about as much again.
+func memoryLeft(now func() (room.Memory, bool), kept bool) func() error {
+	first, _ := now()
+	low := runningOut(first.Free, memoryReserve)
+	return func() error {
+		m, known := now()
+		whose := "the machine"
+		if m.Limited {
+			whose = "the container or control group"
+		}
+		switch {
+		case known && kept && m.Used > 2*steadyBytes && m.Used >= m.Free:
+			return fmt.Errorf("%w: it takes %s, and %s has only %s left to check it; use a lower rate, or several shorter runs (--repeat)",
+				errHistoryTooLarge, roughly(m.Used), whose, roughly(m.Free))
+		case known && low(m.Free, 0):
+			return fmt.Errorf("%w: %s has %s left, and Whitewater itself uses %s", errMemoryNearlyFull, whose, roughly(m.Free), roughly(m.Used))
+		}
 		return nil
 	}
-	whose := "the machine"
-	if m.Limited {
-		whose = "the container or control group"
+}
+
+// runningOut returns a function that reports whether free bytes are fewer than a reserve, with some more. It allows for what may be used
+// before its next call. A run that begins with little may use half of it.
+func runningOut(first, reserve int64) func(free, more int64) bool {
+	last := first
+	return func(free, more int64) bool {
+		expected := max(0, last-free) * 2
+		last = free
+		return free < min(reserve+more, first/2)+min(expected, reserve)
 	}
-	return fmt.Errorf("%w: it takes %s, and %s has only %s left to check it; use a lower rate, or several shorter runs (--repeat)",
-		errHistoryTooLarge, roughly(m.Used), whose, roughly(m.Free))
 }
 
 const (
-	// diskReserve is for what follows the load: the members' logs in the history, the reports, and etcd's next log file of 64 MB.
+	// diskReserve is for what follows even a short load: the reports, and etcd's next log file of 64 MB.
 	diskReserve = 96 << 20
 	// bytesPerOp is the least that an operation takes in a stored history. Most take two or three times as much, and the members' files
 	// come on top, so a run that is refused by this figure could never have finished.
@@ -71,15 +86,14 @@ func diskFor(plan Plan, dir string, free int64) error {
 
 var errDiskNearlyFull = errors.New("the load ended early, because the disk is nearly full")
 
-// diskLeft returns a function that fails when the free space falls below the reserve. It allows for what may be written before its next
-// call. A run that begins with little space may use half of it.
-func diskLeft(free func() (int64, bool)) func() error {
-	last, _ := free()
-	reserve := min(diskReserve, last/2)
+// diskLeft returns a function that fails when the free space falls below the reserve. That grows with the history, because the replays and
+// the members' logs, which come after the load, can double its size.
+func diskLeft(free func() (int64, bool), recorded func() int64) func() error {
+	first, _ := free()
+	low := runningOut(first, diskReserve)
 	return func() error {
 		now, known := free()
-		expected := max(0, last-now) * 2
-		if last = now; !known || now >= reserve+min(expected, diskReserve) {
+		if !known || !low(now, recorded()) {
 			return nil
 		}
 		return fmt.Errorf("%w: %s are left; free some space, or choose another folder with --store", errDiskNearlyFull, roughly(now))

@@ -12,15 +12,27 @@ import (
 
 const mib, gib = 1 << 20, 1 << 30
 
-func TestJudgeable(t *testing.T) {
-	for m, want := range map[room.Memory]string{
-		{Used: 100 * mib, Free: 10 * mib}:                 "", // no history of that size is the problem
-		{Used: 3 * gib, Free: 4 * gib}:                    "",
-		{Used: 4 * gib, Free: 3 * gib}:                    "it takes 4.0 GiB, and the machine has only 3.0 GiB left",
-		{Used: 200 * mib, Free: 150 * mib, Limited: true}: "the container or control group has only 150 MiB left",
+// memoryOf is memoryLeft for a run that began with plenty of it.
+func memoryOf(m room.Memory, kept bool) error {
+	now := room.Memory{Free: 8 * gib}
+	left := memoryLeft(func() (room.Memory, bool) { return now, true }, kept)
+	now = m
+	return left()
+}
+
+func TestMemoryLeft(t *testing.T) {
+	for _, test := range []struct {
+		room.Memory
+		kept bool
+		want string
+	}{
+		{room.Memory{Used: 3 * gib, Free: 4 * gib}, true, ""},
+		{room.Memory{Used: 4 * gib, Free: 3 * gib}, true, "it takes 4.0 GiB, and the machine has only 3.0 GiB left"},
+		{room.Memory{Used: 4 * gib, Free: 3 * gib}, false, ""},
+		{room.Memory{Used: 200 * mib, Free: 100 * mib, Limited: true}, false, "the container or control group has 100 MiB left"},
 	} {
-		if err := judgeable(m); errors.Is(err, errHistoryTooLarge) != (want != "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v", m, err)
+		if err := memoryOf(test.Memory, test.kept); (err != nil) != (test.want != "") || err != nil && !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%+v: %v", test, err)
 		}
 	}
 }
@@ -37,11 +49,11 @@ func TestDiskFor(t *testing.T) {
 	}
 }
 
-// The load stops before the disk is full, the sooner the faster it fills.
+// The load stops before the disk is full, the sooner the faster it fills and the longer the history is.
 func TestDiskLeft(t *testing.T) {
-	for _, test := range []struct{ free, step, stops int64 }{{1000, 1, 97}, {1000, 40, 160}, {100, 1, 51}} {
+	for _, test := range []struct{ free, step, recorded, stops int64 }{{1000, 1, 0, 97}, {1000, 40, 0, 160}, {100, 1, 0, 51}, {1000, 1, 200, 297}} {
 		free := test.free * mib
-		left := diskLeft(func() (int64, bool) { return free, true })
+		left := diskLeft(func() (int64, bool) { return free, true }, func() int64 { return test.recorded * mib })
 		for left() == nil {
 			free -= test.step * mib
 		}

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -48,7 +47,7 @@ type Config struct {
 	Progress   terminal.Progress // nil = not shown
 	// Began is called with the run's folder before anything is started in it.
 	Began func(*store.Run)
-	// Live is called once a second with a snapshot of the run; nil = not needed. An error ends the run.
+	// Live is called with the new records, at least once a second; nil = not needed. An error ends the run.
 	Live func([]history.Record) error
 }
 
@@ -114,14 +113,16 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		return nil, err
 	}
 	err = cfg.record(ctx, plan, rec, r)
+	rec.End()
 	if rest := rec.Drain(); len(rest) > 0 { // of a launch that failed
 		err = errors.Join(err, run.Record(rest))
 	}
 	r.History, r.warnings = rec.History(), shortenedLogs(run)
-	if early := ctx.Err() != nil && len(r.History.Ops) == 0; err != nil && !early { // a run that was interrupted before its load isn't a problem of the environment
+	empty := len(r.History.Ops) == 0
+	if early := ctx.Err() != nil && empty; err != nil && !early { // a run that was interrupted before its load isn't a problem of the environment
 		r.Environment = sentence(err)
 	}
-	if cfg.Scenario.Checker.PowerCuts && err == nil && len(r.History.Ops) > 0 {
+	if cfg.Scenario.Checker.PowerCuts && err == nil && !empty {
 		cfg.Progress.Event(rec.Now(), "repeating the members' file operations")
 		if err := r.PowerCuts(context.WithoutCancel(ctx), cfg.Scenario, cfg.Driver); err != nil {
 			r.Environment = sentence(err)
@@ -244,7 +245,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	if err != nil {
 		return err
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
+	defer steadyHeap()()
 	load, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	done := make(chan struct{})
@@ -275,8 +276,9 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 func (cfg Config) newMonitor(plan Plan, rec *history.Recorder, run *store.Run, certifying *online) (*monitor, error) {
 	early := newEarlyCheck(cfg.Scenario, cfg.Progress, certifying)
 	view := newProgressView(plan, cfg.Progress, &early.reported)
-	disk := diskLeft(func() (int64, bool) { return room.Disk(run.Path()) })
-	observers := []observer{cfg.journal(run), view.observe, early.observe, watchRoom(memoryLeft), watchRoom(disk), paceGC}
+	disk := diskLeft(func() (int64, bool) { return room.Disk(run.Path()) }, run.Recorded)
+	memory := memoryLeft(room.MemoryNow, true)
+	observers := []observer{view.observe, early.observe, watchRoom(memory), watchRoom(disk), paceGC}
 	if cfg.Scenario.Abort.Claims {
 		stated, err := ParseClaims(cfg.Scenario.Claims)
 		if err != nil {
@@ -284,17 +286,19 @@ func (cfg Config) newMonitor(plan Plan, rec *history.Recorder, run *store.Run, c
 		}
 		observers = append(observers, newClaimWatch(stated, plan.Timeout).observe)
 	}
-	return &monitor{rec: rec, progress: cfg.Progress, observers: observers, news: certifying.news(), onNews: early.review}, nil
+	return &monitor{
+		rec: rec, progress: cfg.Progress, write: cfg.journal(run), observers: observers, news: certifying.news(), onNews: early.review,
+	}, nil
 }
 
-// journal is the observer that writes records into the run's folder. After a failure it keeps trying: there may be room later.
-func (cfg Config) journal(run *store.Run) observer {
-	return func(b batch) error {
+// journal returns a function that writes records into the run's folder. After a failure it keeps trying: there may be room later.
+func (cfg Config) journal(run *store.Run) func([]history.Record) error {
+	return func(records []history.Record) error {
 		var shown error
 		if cfg.Live != nil {
-			shown = cfg.Live(b.records)
+			shown = cfg.Live(records)
 		}
-		if err := errors.Join(shown, run.Record(b.records)); err != nil {
+		if err := errors.Join(shown, run.Record(records)); err != nil {
 			return fmt.Errorf("write the history: %w", err)
 		}
 		return nil

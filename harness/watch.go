@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -24,11 +23,6 @@ func (d *drive) observe(ctx context.Context) {
 		if glimpsing {
 			d.background.Go(func() { d.glimpse(ctx, node) })
 		}
-		if d.plan.Observe {
-			w := everything(node, "observer")
-			w.Progress = true
-			d.background.Go(func() { d.follow(ctx, w) })
-		}
 		for j, load := range d.plan.Loads {
 			if load.Workload.Watches == nil {
 				continue
@@ -36,8 +30,14 @@ func (d *drive) observe(ctx context.Context) {
 			rng := d.plan.Seed.Stream("watches "+load.Workload.Name, j, i)
 			for _, w := range load.Workload.Watches(load.Params, node, rng) {
 				w.Node, w.Purpose, w.Resumes = node, "load", -1
-				d.background.Go(func() { d.follow(ctx, w) })
+				behind := d.lags.add(w)
+				d.background.Go(func() { d.follow(ctx, w, behind) })
 			}
+		}
+		if d.plan.Observe {
+			w := everything(node, "observer")
+			w.Progress = true
+			d.background.Go(func() { d.follow(ctx, w, &lag{}) })
 		}
 	}
 }
@@ -50,10 +50,11 @@ func everything(node history.NodeID, purpose string) history.Watch {
 }
 
 // follow keeps a watch open until ctx ends: a broken stream is resumed behind the last revision that it delivered
-// whole, a compacted one at the first revision that is left.
-func (d *drive) follow(ctx context.Context, w history.Watch) {
+// whole, a compacted one at the first revision that is left. It notes in behind how far the watch is.
+func (d *drive) follow(ctx context.Context, w history.Watch, behind *lag) {
 	for ctx.Err() == nil {
-		next, id := d.stream(ctx, w, nil)
+		next, id := d.stream(ctx, w, func(seen int64) { d.lags.set(behind, true, seen+1) })
+		d.lags.set(behind, false, next)
 		w.Start, w.Resumes = next, id
 		if d.until(ctx, d.rec.Now()+50*time.Millisecond) != nil {
 			return
@@ -62,12 +63,15 @@ func (d *drive) follow(ctx context.Context, w history.Watch) {
 }
 
 // stream opens a watch once and records it to its end. It returns where a resumed watch must start, and the watch's
-// id. seen, if not nil, is called with the revision up to which everything has been delivered.
+// id. seen is called with the revision up to which everything has been delivered.
 func (d *drive) stream(ctx context.Context, w history.Watch, seen func(int64)) (next int64, id int) {
 	log := d.rec.OpenWatch(w)
 	next = w.Start
 	err := d.cluster.Watch(ctx, w, func(r history.WatchResponse) {
 		log.Append(r)
+		if w.Purpose == "observer" {
+			d.lags.observe(w.Node, r.Events)
+		}
 		switch {
 		case r.Progress:
 			next = max(next, r.Header.Revision+1)
@@ -76,9 +80,7 @@ func (d *drive) stream(ctx context.Context, w history.Watch, seen func(int64)) (
 		case r.Created && next == 0:
 			next = r.Header.Revision + 1
 		}
-		if seen != nil {
-			seen(next - 1)
-		}
+		seen(next - 1)
 	})
 	compacted, reason := int64(0), ""
 	if gone, ok := errors.AsType[*cluster.Compacted](err); ok {
@@ -114,7 +116,7 @@ func (d *drive) awaitWatches(ctx context.Context) {
 	if !slices.ContainsFunc(d.plan.Loads, func(l Load) bool { return l.Workload.Watches != nil }) {
 		return
 	}
-	for deadline := d.rec.Now() + silentTimeout; d.rec.Now() < deadline && len(verdict.Lagging(d.rec.History())) > 0; {
+	for deadline := d.rec.Now() + silentTimeout; d.rec.Now() < deadline && d.lags.any(); {
 		if d.until(ctx, d.rec.Now()+statusEvery) != nil {
 			return
 		}
@@ -123,7 +125,7 @@ func (d *drive) awaitWatches(ctx context.Context) {
 
 // replay reads every member's whole history once more, from its first revision to its last. After a bug, the last ones differ.
 func (d *drive) replay(ctx context.Context, revisions []int64) {
-	ctx, cancel := context.WithTimeout(ctx, replayTimeout)
+	ctx, cancel := context.WithTimeout(ctx, d.afterLoad(replayTimeout))
 	defer cancel()
 	var replaying sync.WaitGroup
 	for i, node := range d.cluster.Nodes {
@@ -136,11 +138,17 @@ func (d *drive) replay(ctx context.Context, revisions []int64) {
 func (d *drive) replayNode(ctx context.Context, node history.NodeID, last int64) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	w := everything(node, "replay")
+	stalled := time.AfterFunc(replayTimeout, cancel)
+	defer stalled.Stop()
+	w, reached := everything(node, "replay"), int64(0)
 	for ctx.Err() == nil && w.Start <= last {
 		next, id := d.stream(ctx, w, func(seen int64) {
 			if seen >= last {
 				cancel()
+			}
+			if d.rec.AwaitRoom(ctx); seen > reached {
+				reached = seen
+				stalled.Reset(replayTimeout)
 			}
 		})
 		w.Start, w.Resumes = next, id

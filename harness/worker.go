@@ -19,7 +19,6 @@ type worker struct {
 	log     *history.Log
 	process history.Process
 	last    history.Op
-	unsent  []int64 // see history.Meta
 }
 
 // openLoop sends the first, first+stride, … operation of a load when it is due, or as soon afterwards as the worker
@@ -73,14 +72,9 @@ func (w *worker) sendAt(ctx context.Context, due time.Duration) bool {
 
 // leave counts an operation that was due and is not sent any more.
 func (w *worker) leave(due time.Duration) {
-	second := int((due - w.run.loadStart) / time.Second)
-	if due < w.run.loadStart {
-		return
+	if due >= w.run.loadStart {
+		w.run.unsent.add(int((due - w.run.loadStart) / time.Second))
 	}
-	for len(w.unsent) <= second {
-		w.unsent = append(w.unsent, 0)
-	}
-	w.unsent[second]++
 }
 
 // closedLoop sends the next operation when the last one has returned. take counts down a load's total.
@@ -135,6 +129,7 @@ func (w *worker) do(ctx context.Context, stage history.Stage, due time.Duration,
 	defer cancel()
 	w.log.Invoke(w.process, w.node, stage, due, req)
 	w.last = w.log.Complete(w.client.Do(ctx, req))
+	w.run.noteWrites(&req)
 	if w.last.Result.Outcome == history.Unknown {
 		w.process = w.run.rec.Process()
 	}
