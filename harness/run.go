@@ -49,12 +49,16 @@ type Config struct {
 	Began func(*store.Run)
 	// Live is called with the new records, at least once a second; nil = not needed. An error ends the run.
 	Live func([]history.Record) error
+	// Streamed keeps only what is in flight, so that the run may have any length. Recorded.Stream then reads the history from its file.
+	// A run that checks power cuts keeps its history anyway.
+	Streamed bool
 }
 
 // Recorded is a run that was carried out, ready to be judged.
 type Recorded struct {
 	Run      *store.Run
-	History  *history.History
+	History  *history.History // only the outline, if there is a Stream
+	Stream   *history.Stream  // nil = History is whole
 	Fidelity summary.Fidelity
 	Gauges   []summary.Gauge
 	Schedule nemesis.Schedule
@@ -97,7 +101,11 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		}
 		plan.Meta.Generators = cfg.Generators
 	}
+	cfg.Streamed = cfg.Streamed && !cfg.Scenario.Checker.PowerCuts
 	rec := history.NewRecorder(plan.Meta)
+	if cfg.Streamed {
+		rec = history.NewPassingRecorder(plan.Meta)
+	}
 	rec.Divide(0, plan.Meta.Generators+1)
 	run, err := store.Create(cfg.Store, cfg.Scenario.Name, rec.History().Meta)
 	if err != nil {
@@ -118,7 +126,12 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		err = errors.Join(err, run.Record(rest))
 	}
 	r.History, r.warnings = rec.History(), shortenedLogs(run)
-	empty := len(r.History.Ops) == 0
+	if cfg.Streamed {
+		if err := r.readBack(context.WithoutCancel(ctx)); err != nil {
+			return nil, err
+		}
+	}
+	empty := len(r.History.Ops) == 0 && (r.Stream == nil || r.Stream.Ops == 0)
 	if early := ctx.Err() != nil && empty; err != nil && !early { // a run that was interrupted before its load isn't a problem of the environment
 		r.Environment = sentence(err)
 	}
@@ -130,6 +143,19 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	}
 	r.persist()
 	return r, nil
+}
+
+// readBack opens the history of a new run as a stream, as far as it could be stored.
+func (r *Recorded) readBack(ctx context.Context) error {
+	if r.Run.Flush() != nil && r.Run.FreeReserve() {
+		_ = r.Run.Flush() // the monitor has reported the problem, and Judge tries again
+	}
+	stream, err := r.Run.Stream(ctx)
+	if err != nil {
+		return unreadable(r.Run, err)
+	}
+	r.Stream, r.History = stream, stream.Outline
+	return nil
 }
 
 // shortenedLogs returns a warning if members or client programs wrote so much that a part of it was left out.
@@ -277,7 +303,7 @@ func (cfg Config) newMonitor(plan Plan, rec *history.Recorder, run *store.Run, c
 	early := newEarlyCheck(cfg.Scenario, cfg.Progress, certifying)
 	view := newProgressView(plan, cfg.Progress, &early.reported)
 	disk := diskLeft(func() (int64, bool) { return room.Disk(run.Path()) }, run.Recorded)
-	memory := memoryLeft(room.MemoryNow, true)
+	memory := memoryLeft(room.MemoryNow, !cfg.Streamed)
 	observers := []observer{view.observe, early.observe, watchRoom(memory), watchRoom(disk), paceGC}
 	if cfg.Scenario.Abort.Claims {
 		stated, err := ParseClaims(cfg.Scenario.Claims)

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
@@ -175,4 +176,33 @@ func TestNoTimeForFaults(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A streamed run has its whole history in its file.
+func TestStreamedRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		live := 0
+		r, err := Run(t.Context(), Config{Scenario: small("watch", 1), Driver: memkv.Driver, Store: t.TempDir(), Streamed: true,
+			Live: func(records []history.Record) error {
+				for _, r := range records {
+					if r.Return != nil {
+						live++
+					}
+				}
+				return nil
+			}})
+		if err != nil || r.Environment != "" || r.Stream.Ops != live || r.History != r.Stream.Outline {
+			t.Fatalf("%v; %+v; %d operations were shown", err, r, live)
+		}
+		h, err := r.Stream.Whole(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		results := judge(h)
+		for _, name := range []string{"linearizable", "durable", "watch", "raft"} {
+			if results[name].Verdict != checker.Pass {
+				t.Errorf("%s: %s", name, results[name].Why)
+			}
+		}
+	})
 }
