@@ -52,6 +52,8 @@ type Config struct {
 	// Streamed keeps only what is in flight, so that the run may have any length. Recorded.Stream then reads the history from its file.
 	// A run that checks power cuts keeps its history anyway.
 	Streamed bool
+	// Simulated says that this is the harness inside a simulation. Its history doesn't name the run, so that it is the same in any folder.
+	Simulated bool
 }
 
 // Recorded is a run that was carried out, ready to be judged.
@@ -112,7 +114,9 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		return nil, err
 	}
 	plan.name(run.ID())
-	rec.UpdateMeta(func(m *history.Meta) { m.Run = run.ID() })
+	if !cfg.Simulated {
+		rec.UpdateMeta(func(m *history.Meta) { m.Run = run.ID() })
+	}
 	if cfg.Began != nil {
 		cfg.Began(run)
 	}
@@ -265,7 +269,10 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		return err
 	}
 	defer func() { err = errors.Join(err, plan.generators.close()) }()
-	certifying := startOnline(plan, cfg.Scenario, logs.own)
+	var certifying *online
+	if !cfg.Simulated || cfg.Scenario.Abort.On != "" { // a simulation ends too soon for early news to be worth their time
+		certifying = startOnline(plan, cfg.Scenario, logs.own)
+	}
 	defer func() { r.Online = certifying.finish() }()
 	m, err := cfg.newMonitor(plan, rec, r.Run, certifying)
 	if err != nil {
