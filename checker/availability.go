@@ -10,71 +10,96 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/moments"
 )
 
-// checkAvailability measures how long no operation succeeded around each fault. It never fails.
-func checkAvailability(_ context.Context, h *history.History, _ Limits) Result {
-	f := newFindings(h)
-	var all, writes []*history.Op // that succeeded, in the order of their calls
-	var returns []time.Duration
-	end := time.Duration(0)
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if len(h.Faults) == 0 || op.Stage == history.Final || op.Stage == history.Probe {
+// availability measures how long no operation succeeded around each fault. It never fails.
+type availability struct {
+	returns     moments.Sorter  // of operations that succeeded
+	recent      []time.Duration // those of the last step, after the last one before it
+	end         time.Duration
+	all, writes *moments.Firsts
+	longest     []time.Duration // by fault: between two successes
+}
+
+func followAvailability(w *window) follower {
+	var marks []time.Duration
+	for _, fault := range w.h.Faults {
+		marks = append(marks, verdict.FaultBegin(fault), fault.Heal)
+	}
+	return &availability{all: moments.NewFirsts(marks), writes: moments.NewFirsts(marks), longest: make([]time.Duration, len(w.h.Faults))}
+}
+
+func (a *availability) step(_ context.Context, w *window) {
+	if len(w.h.Faults) == 0 {
+		return
+	}
+	for _, op := range w.due {
+		if op.Stage == history.Final || op.Stage == history.Probe {
 			continue
 		}
-		end = max(end, op.Return)
+		a.end = max(a.end, op.Return)
 		if op.Result.Outcome != history.OK || op.Request.Local() { // a member answers these alone
 			continue
 		}
-		all, returns = append(all, op), append(returns, op.Return)
+		a.returns.Add(op.Return)
+		a.all.Add(op.Call, op.Return)
 		if !op.Request.ReadOnly() && op.Request.Kind != history.KeepAlive {
-			writes = append(writes, op)
+			a.writes.Add(op.Call, op.Return)
 		}
 	}
-	if len(all) == 0 {
+	a.measure(w.h.Faults, a.returns.Before(w.until))
+}
+
+// measure takes the next returns, in order.
+func (a *availability) measure(faults []history.Fault, returns []time.Duration) {
+	if len(returns) == 0 {
+		return
+	}
+	a.recent = append(slices.Delete(a.recent, 0, max(0, len(a.recent)-1)), returns...)
+	for i := 0; i < len(faults) && faults[i].Start < a.recent[len(a.recent)-1]; i++ {
+		if end := verdict.FaultEnd(faults[i]); end > a.recent[0] {
+			a.longest[i] = max(a.longest[i], longestGap(a.recent, faults[i].Start, end))
+		}
+	}
+}
+
+func (a *availability) result(_ context.Context, w *window) Result {
+	f, h := w.findings(), w.h
+	if len(a.recent) == 0 {
 		return f.done(0, "", "no fault, or no operation that succeeded")
 	}
-	returns = append(returns, end)
-	slices.Sort(returns)
-	worst := time.Duration(0)
+	a.measure(h.Faults, []time.Duration{a.end})
 	for i := range h.Faults {
 		fault := &h.Faults[i]
 		active := verdict.FaultBegin(*fault)
-		gap, _ := longestGap(returns, fault.Start, verdict.FaultEnd(*fault), nil)
-		worst = max(worst, gap)
 		line := fmt.Sprintf("%s %v at %s: longest time without success %s, first success %s after it began",
-			fault.Name, fault.Nodes, h.When(active), certificate.Ago(gap), firstAfter(all, active))
+			fault.Name, fault.Nodes, h.When(active), certificate.Ago(a.longest[i]), firstAfter(a.all, active))
 		if fault.Heal > 0 {
-			line += fmt.Sprintf(", %s after healing began", firstAfter(all, fault.Heal))
+			line += fmt.Sprintf(", %s after healing began", firstAfter(a.all, fault.Heal))
 		}
-		if write := firstAfter(writes, active); write != "never" {
+		if write := firstAfter(a.writes, active); write != "never" {
 			line += fmt.Sprintf("; first write %s after it began", write)
 		}
 		f.note("%s", line)
 	}
-	return f.done(len(h.Faults), fmt.Sprintf("%s; the longest time around one without a successful operation was %s", verdict.Count(len(h.Faults), "fault"), certificate.Ago(worst)), "")
+	worst := certificate.Ago(slices.Max(a.longest))
+	return f.done(len(h.Faults), fmt.Sprintf("%s; the longest time around one without a successful operation was %s", verdict.Count(len(h.Faults), "fault"), worst), "")
 }
 
 // firstAfter returns how long after a moment the first operation succeeded, of those called at that moment or later.
-func firstAfter(ops []*history.Op, at time.Duration) string {
-	first := verdict.Forever
-	for i := sort.Search(len(ops), func(i int) bool { return ops[i].Call >= at }); i < len(ops) && ops[i].Call < first; i++ {
-		first = min(first, ops[i].Return)
+func firstAfter(of *moments.Firsts, at time.Duration) string {
+	if first, ok := of.After(at); ok {
+		return certificate.Ago(first - at)
 	}
-	if first == verdict.Forever {
-		return "never"
-	}
-	return certificate.Ago(first - at)
+	return "never"
 }
 
-// longestGap is the longest time between two moments in a row, of those that overlap a span, and when it began. Excused periods don't count.
-func longestGap(moments []time.Duration, from, to time.Duration, excused []period) (longest, since time.Duration) {
-	at := sort.Search(len(moments), func(i int) bool { return moments[i] > from })
-	for i := max(at, 1); i < len(moments) && moments[i-1] < to; i++ {
-		if gap := moments[i] - moments[i-1] - overlap(excused, moments[i-1], moments[i]); gap > longest {
-			longest, since = gap, moments[i-1]
-		}
+// longestGap is the longest time between two moments in a row, of those that overlap a span.
+func longestGap(all []time.Duration, from, to time.Duration) (longest time.Duration) {
+	at := sort.Search(len(all), func(i int) bool { return all[i] > from })
+	for i := max(at, 1); i < len(all) && all[i-1] < to; i++ {
+		longest = max(longest, all[i]-all[i-1])
 	}
-	return longest, since
+	return longest
 }

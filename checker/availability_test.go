@@ -2,4 +2,4 @@ package checker
 
 import "testing"
 
-func TestAvailability(t *testing.T) { runCases(t, "availability", checkAvailability) }
+func TestAvailability(t *testing.T) { runCases(t, "availability", alone(followAvailability)) }

@@ -15,7 +15,7 @@ var All = []Checker{
 	whole("revisions", "revisions never decrease, none is used twice, and every answer matches the store's contents at its revision", checkRevisions, nil),
 	whole("leader-terms", "each term has at most one leader, and no member's term decreases", checkLeaderTerms, nil),
 	whole("crashes", "no member panicked, logged a fatal error, or exited on its own", checkCrashes, nil),
-	whole("activity", "enough operations succeeded for the other verdicts to be meaningful", checkActivity, nil),
+	incremental("activity", "enough operations succeeded for the other verdicts to be meaningful", followActivity),
 	whole("serializable", "every serializable read shows the store at one revision, and no client sees an older one later", checkSerializable, nil),
 	whole("watch", "every watch delivers all changes once, in order, and whole transactions together, also after it resumes", checkWatch, nil),
 	whole("raft", "each term has one leader, the members' logs match, and contain every committed or acknowledged write", checkRaft, nil),
@@ -31,7 +31,7 @@ var All = []Checker{
 	whole("auth", "users can do what they are permitted to do, and nothing else", checkAuth, hasUsers),
 	whole("objects", "counters, queues, banks, and watch logs in imported histories behave correctly", checkObjects, hasObjects),
 	whole(clientCheck, "the client program sent each write once, gave no wrong answers of its own, and kept to the protocol", checkClient, hasClientProgram),
-	whole("availability", "how long the store was unavailable around each fault; never affects the verdict", checkAvailability, nil),
+	incremental("availability", "how long the store was unavailable around each fault; never affects the verdict", followAvailability),
 }
 
 func namesKeys(prefixes ...string) func(*window) bool {

@@ -17,4 +17,4 @@ func TestCrashes(t *testing.T) { runCases(t, "crashes", checkCrashes) }
 
 func TestPowerCuts(t *testing.T) { runCases(t, "power-cuts", checkPowerCuts) }
 
-func TestActivity(t *testing.T) { runCases(t, "activity", checkActivity) }
+func TestActivity(t *testing.T) { runCases(t, "activity", alone(followActivity)) }

@@ -175,7 +175,7 @@ func TestGeneratedExports(t *testing.T) {
 			h.Ops[rng.IntN(len(h.Ops))].Result.KVs = h.Ops[rng.IntN(len(h.Ops))].Result.KVs
 		}
 		var edn, json bytes.Buffer
-		if err := exchange.WriteEDN(&edn, h); err != nil {
+		if err := exchange.WriteEDN(t.Context(), &edn, h.Stream()); err != nil {
 			t.Fatal(err)
 		}
 		back, notes, err := exchange.Read(edn.Bytes(), exchange.Differed)
@@ -191,7 +191,7 @@ func TestGeneratedExports(t *testing.T) {
 		if !o.Plain || o.Mix != nil && o.Mix[history.Append] == 0 {
 			continue
 		}
-		if err := exchange.WriteJSON(&json, h); err != nil {
+		if err := exchange.WriteJSON(t.Context(), &json, h.Stream()); err != nil {
 			t.Fatal(err)
 		}
 		back, _, err = exchange.Read(json.Bytes(), exchange.Differed)

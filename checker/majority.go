@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -11,9 +12,12 @@ import (
 // period is the time from one moment up to another.
 type period struct{ from, to time.Duration }
 
-// overlap returns how much of the time between two moments lies in the periods, which don't overlap each other.
+// overlap returns how much of the time between two moments lies in the periods, which are in order and don't overlap each other.
 func overlap(periods []period, from, to time.Duration) (all time.Duration) {
-	for _, p := range periods {
+	for _, p := range periods[sort.Search(len(periods), func(i int) bool { return periods[i].to > from }):] {
+		if p.from >= to {
+			break
+		}
 		all += max(0, min(p.to, to)-max(p.from, from))
 	}
 	return all
@@ -23,17 +27,22 @@ func overlap(periods []period, from, to time.Duration) (all time.Duration) {
 // with each other, or none of it that clients could reach: no client could be served then, and that was intended. Only faults
 // that saw their own effect count, and only in a history that says who the members are.
 func withoutMajority(h *history.History) (all []period) {
-	var moments []time.Duration
+	var changes []time.Duration
+	var later, active []*history.Fault
 	for i := range h.Faults {
 		if f := &h.Faults[i]; f.TookEffect && len(h.Meta.Nodes) > 0 {
-			moments = append(moments, f.Start, verdict.FaultEnd(*f))
+			later, changes = append(later, f), append(changes, f.Start, verdict.FaultEnd(*f))
 		}
 	}
-	slices.Sort(moments)
-	for i := 1; i < len(moments); i++ {
-		p, n := period{moments[i-1], moments[i]}, len(all)
+	slices.Sort(changes)
+	for i := 1; i < len(changes); i++ {
+		p, n := period{changes[i-1], changes[i]}, len(all)
+		for len(later) > 0 && later[0].Start <= p.from {
+			active, later = append(active, later[0]), later[1:]
+		}
+		active = slices.DeleteFunc(active, func(f *history.Fault) bool { return verdict.FaultEnd(*f) < p.to })
 		switch {
-		case p.from == p.to || served(h, p):
+		case p.from == p.to || served(h.Meta.Nodes, active):
 		case n > 0 && all[n-1].to == p.from:
 			all[n-1].to = p.to
 		default:
@@ -43,22 +52,18 @@ func withoutMajority(h *history.History) (all []period) {
 	return all
 }
 
-// served reports whether clients could be served in a period, in which no fault begins or ends.
-func served(h *history.History, p period) bool {
-	able, reached := slices.Clone(h.Meta.Nodes), slices.Clone(h.Meta.Nodes)
-	for i := range h.Faults {
-		f := &h.Faults[i]
-		if !f.TookEffect || f.Start > p.from || verdict.FaultEnd(*f) < p.to {
-			continue
-		}
+// served reports whether clients could be served while these faults were active.
+func served(members []history.NodeID, faults []*history.Fault) bool {
+	able, reached := members, members
+	for _, f := range faults {
 		if f.Does(history.Fills) {
 			return false
 		}
 		switch {
 		case f.Does(history.Kills, history.Freezes, history.StallsDisk, history.Isolates, history.Removes):
 			able = without(able, f.Nodes)
-		case f.Does(history.Splits) && len(f.Nodes) > len(h.Meta.Nodes)/2: // the smaller part can't work
-			able = without(able, without(h.Meta.Nodes, f.Nodes))
+		case f.Does(history.Splits) && len(f.Nodes) > len(members)/2: // the smaller part can't work
+			able = without(able, without(members, f.Nodes))
 		case f.Does(history.Splits):
 			able = without(able, f.Nodes)
 		}
@@ -66,7 +71,7 @@ func served(h *history.History, p period) bool {
 			reached = slices.DeleteFunc(without(reached, f.Nodes), func(n history.NodeID) bool { return slices.Contains(f.Nodes, history.ProxyOf(n)) })
 		}
 	}
-	return len(able) > len(h.Meta.Nodes)/2 && len(without(reached, without(reached, able))) > 0
+	return len(able) > len(members)/2 && len(without(reached, without(reached, able))) > 0
 }
 
 // without are the first nodes but for the second.

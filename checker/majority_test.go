@@ -139,7 +139,8 @@ func TestActivityWithoutMajority(t *testing.T) {
 			h.Ops = append(h.Ops, history.Op{Process: 2, Node: "n1", Stage: history.Load, Due: at, Call: at, Return: at + time.Second/10,
 				Request: history.Request{Kind: history.Get, Key: "y"}})
 		}
-		if got := said(checkActivity(context.Background(), h, Limits{}))[0]; !strings.HasPrefix(strings.TrimPrefix(got, "=> "), test.want) {
+		h.Sort()
+		if got := said(alone(followActivity)(context.Background(), h, Limits{}))[0]; !strings.HasPrefix(strings.TrimPrefix(got, "=> "), test.want) {
 			t.Errorf("%s: %s, want %s", test.name, got, test.want)
 		}
 	}
@@ -153,7 +154,7 @@ func TestActivityOfBacklog(t *testing.T) {
 	for i := range h.Ops {
 		h.Ops[i].Due = min(h.Ops[i].Due, 9*time.Second)
 	}
-	if got := said(checkActivity(context.Background(), h, Limits{}))[0]; !strings.HasPrefix(got, "=> pass") {
+	if got := said(alone(followActivity)(context.Background(), h, Limits{}))[0]; !strings.HasPrefix(got, "=> pass") {
 		t.Error(got)
 	}
 }

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -9,7 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// firstJudged is the length of load after which claims are judged for the first time during a run. Measuring a longer load
+// firstJudged is the length of load after which claims are judged for the first time during a run. Judging a longer load
 // takes longer, so each further time comes after a quarter more.
 const firstJudged = 10 * time.Second
 
@@ -17,8 +18,9 @@ const firstJudged = 10 * time.Second
 // claims about anything else.
 type claimWatch struct {
 	claims  []claims.Claim
-	timeout time.Duration // after which every operation has an answer or is given up
-	load    history.History
+	timeout time.Duration  // after which every operation has an answer or is given up
+	meter   *latency.Meter // nil until the start of the load is known
+	faults  []history.Fault
 	next    time.Duration
 }
 
@@ -34,12 +36,15 @@ func newClaimWatch(stated []claims.Claim, timeout time.Duration) *claimWatch {
 
 // observe stops the load when a claim is missed.
 func (w *claimWatch) observe(b batch) error {
-	if len(w.claims) == 0 || b.meta.LoadEnd > 0 {
+	if len(w.claims) == 0 || b.meta.LoadStart == 0 || b.meta.LoadEnd > 0 {
 		return nil
 	}
-	w.load.Meta = b.meta
-	w.add(b.records)
-	j := w.missed(b.now)
+	if w.meter == nil {
+		w.meter = latency.NewRunningMeter(b.meta, claims.Windows(w.claims)...)
+	}
+	w.add(b)
+	_, known := w.meter.Phases()
+	j := w.missed(min(b.now, known) - b.meta.LoadStart - w.timeout)
 	if j == nil {
 		return nil
 	}
@@ -47,57 +52,40 @@ func (w *claimWatch) observe(b batch) error {
 	return &abort{because: fmt.Sprintf("a missed claim: %s, measured: %s", j.Expr, j.ShowValue()), complete: true}
 }
 
-// add keeps the times of the operations that returned.
-func (w *claimWatch) add(records []history.Record) {
-	for _, r := range records {
+// add measures the operations that returned.
+func (w *claimWatch) add(b batch) {
+	piece := &history.Piece{Until: b.now - w.timeout}
+	for _, r := range b.records {
 		switch {
-		case r.Fault != nil && r.Fault.End > 0:
-			w.load.Faults = append(w.load.Faults, *r.Fault)
-		case r.Return != nil && (r.Return.Stage == history.Load || r.Return.Stage == history.Warmup):
-			op := r.Return
-			w.load.Ops = append(w.load.Ops, history.Op{
-				Process: op.Process, Node: op.Node, Stage: op.Stage, Due: op.Due, Call: op.Call, Return: op.Return,
-				Request: history.Request{Kind: op.Request.Kind}, Result: history.Result{Outcome: op.Result.Outcome},
-			})
+		case r.Fault != nil:
+			w.faults = append(slices.DeleteFunc(w.faults, func(f history.Fault) bool { return f.ID == r.Fault.ID }), *r.Fault)
+			w.meter.SetFaults(w.faults)
+		case r.Return != nil:
+			piece.Ops = append(piece.Ops, r.Return)
 		}
 	}
+	w.meter.Add(piece)
 }
 
-// missed returns a claim that the load until now has missed, or nil. A claim about a part of the load is judged when that part is
+// missed returns a claim that the load has missed until a time, or nil. A claim about a part of the load is judged when that part is
 // over.
-func (w *claimWatch) missed(now time.Duration) *claims.Judged {
-	if w.load.Meta.LoadStart == 0 {
-		return nil
-	}
-	until := now - w.load.Meta.LoadStart - w.timeout
-	whole := until >= w.next
-	if whole {
-		w.next += w.next / 4
-	}
-	part := func(from, to time.Duration) *latency.Recording {
-		h := w.load
-		h.Meta.LoadEnd = now
-		return latency.MeasurePart(&h, from, to)
-	}
+func (w *claimWatch) missed(until time.Duration) *claims.Judged {
 	var facts claims.Facts
-	var missed *claims.Judged
-	var later []claims.Claim
+	facts.Part = func(from, to time.Duration) *latency.Recording {
+		return w.meter.Recording(latency.Window{From: from, To: to})
+	}
+	if until >= w.next {
+		w.next += w.next / 4
+		facts.Recording = w.meter.SoFar(int(until / time.Second))
+	}
 	for _, c := range w.claims {
-		due := c.To > 0 && c.To <= until || c.To == 0 && whole
-		if !due || c.To == 0 {
-			later = append(later, c)
-		}
-		if !due || missed != nil {
+		if c.To > until || c.To == 0 && facts.Recording == nil {
 			continue
 		}
-		if facts.Recording == nil {
-			w.load.Sort()
-			facts = claims.Facts{Recording: part(0, until), Part: part}
-		}
 		if j := claims.Judge(c, facts, nil); j.Verdict == claims.Missed {
-			missed = &j
+			return &j
 		}
 	}
-	w.claims = later
-	return missed
+	w.claims = slices.DeleteFunc(w.claims, func(c claims.Claim) bool { return c.To > 0 && c.To <= until })
+	return nil
 }

@@ -64,10 +64,10 @@ func brief(workload string) *scenarios.Scenario {
 }
 
 // returned is what is read of what was written.
-func returned(t *testing.T, h *history.History, write func(io.Writer, *history.History) error) *history.History {
+func returned(t *testing.T, h *history.History, write func(context.Context, io.Writer, *history.Stream) error) *history.History {
 	t.Helper()
 	var b bytes.Buffer
-	if err := write(&b, h); err != nil {
+	if err := write(t.Context(), &b, h.Stream()); err != nil {
 		t.Fatal(err)
 	}
 	back, notes, err := exchange.Read(b.Bytes(), exchange.Differed)

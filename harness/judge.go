@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -26,33 +27,23 @@ const slowedByAssertions = "latencies are higher than users would see: the membe
 // A new run is judged by what a later check will find in its folder. A bare history has no folder: it is judged alone. The options' Claims, Expect, Fidelity, Gauges, Environment, Internal and
 // Report are set here, and Signal if it is 0.
 func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, opts reports.Options) (*reports.Summary, error) {
-	stated, err := ParseClaims(s.Claims)
+	if _, err := ParseClaims(s.Claims); err != nil {
+		return nil, err
+	}
+	if r.Run.Bare() {
+		return r.Summarise(ctx, s, opts)
+	}
+	r.Signal = cmp.Or(opts.Signal, r.Signal)
+	if !r.stored {
+		r.complete(ctx, s, keep)
+	}
+	tally, results, err := r.check(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	limits := LimitsOf(s)
-	r.Signal = cmp.Or(opts.Signal, r.Signal)
-	if !r.stored && !r.Run.Bare() {
-		r.complete(ctx, s, keep)
-	}
-	results := checker.Judge(ctx, r.History, s.Checks, limits)
-	if r.Online != nil {
-		r.Online.Agree(ctx, r.History, results, limits)
-	}
-	opts.Claims, opts.Expect, opts.Fidelity, opts.Gauges, opts.Environment = stated, s.Expect, r.Fidelity, r.Gauges, r.Environment
-	opts.Internal = bug(results)
-	opts.Signal, opts.Warnings = r.Signal, append(opts.Warnings, r.warnings...)
-	if s.Target.Assertions {
-		opts.Warnings = append(opts.Warnings, slowedByAssertions)
-	}
-	if way := r.History.Meta.Detour; way != "" {
-		opts.Warnings = append(opts.Warnings, "latencies are higher than those of the store: all requests passed "+way)
-	}
-	if r.Run.Bare() {
-		return reports.Summarise(r.History, results, opts), nil
-	}
+	opts = r.options(s, results, opts)
 	opts.Report = r.Run.File("report.html")
-	sum := reports.Summarise(r.History, results, opts)
+	sum := tally.Summarise(results, opts)
 	err = dropData(r.Run, keep, sum.Exit)
 	sum.Kept = keptData(r.Run)
 	r.Run.FreeReserve()
@@ -64,22 +55,71 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 	}
 	if r.stored {
 		opts.Warnings = append(opts.Warnings, fmt.Sprintf("the run's reports are not up to date: %v", err))
-		sum = reports.Summarise(r.History, results, opts)
+		sum = tally.Summarise(results, opts)
 		_ = r.Run.Finish() // the manifest takes in the reports that could be replaced, if any
 	} else {
 		// A full disk must not hide a violation, so the result is still reported.
 		r.Environment = joinErrors(r.Environment, err)
 		r.persist()
 		opts.Environment = r.Environment
-		sum = reports.Summarise(r.History, results, opts)
+		sum = tally.Summarise(results, opts)
 		retract(r.Run, sum)
 	}
 	sum.Unwritten = err
 	return sum, nil
 }
 
+// Summarise is Judge without any change to the run's folder.
+func (r *Recorded) Summarise(ctx context.Context, s *scenarios.Scenario, opts reports.Options) (*reports.Summary, error) {
+	tally, results, err := r.check(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return tally.Summarise(results, r.options(s, results, opts)), nil
+}
+
+// check takes the checks and the tally for the reports through the history together.
+func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.Tally, []checker.Result, error) {
+	stated, err := ParseClaims(s.Claims)
+	if err != nil {
+		return nil, nil, err
+	}
+	stream := cmp.Or(r.Stream, r.History.Stream())
+	tally, read := summary.NewTally(stream, stated), 0
+	results, err := checker.JudgeFrom(ctx, stream, s.Checks, LimitsOf(s), func(p *history.Piece) {
+		tally.Add(p)
+		if read += len(p.Ops); r.Checking != nil {
+			r.Checking(read, stream.Ops)
+		}
+	})
+	if err == nil {
+		err = tally.Finish(ctx)
+	}
+	if err != nil {
+		return nil, nil, unreadable(r.Run, err)
+	}
+	if r.Online != nil {
+		r.Online.Agree(ctx, r.History, results, LimitsOf(s))
+	}
+	return tally, results, nil
+}
+
+// options adds what the run and its checks say to a caller's options.
+func (r *Recorded) options(s *scenarios.Scenario, results []checker.Result, opts reports.Options) reports.Options {
+	opts.Expect, opts.Internal, opts.Signal = s.Expect, bug(results), cmp.Or(opts.Signal, r.Signal)
+	opts.Fidelity, opts.Gauges, opts.Environment = r.Fidelity, r.Gauges, r.Environment
+	opts.Warnings = append(opts.Warnings, r.warnings...)
+	if s.Target.Assertions {
+		opts.Warnings = append(opts.Warnings, slowedByAssertions)
+	}
+	if way := r.History.Meta.Detour; way != "" {
+		opts.Warnings = append(opts.Warnings, "latencies are higher than those of the store: all requests passed "+way)
+	}
+	return opts
+}
+
 // complete stores what a new run has only in memory so far. A history comes before the members' data. If the disk has no room for all of it
-// even so, the run is judged by the part that was stored, and a violation in the rest becomes a warning.
+// even so, the run is judged by the part that was stored, and a violation in the rest, if that is in memory, becomes a warning.
 func (r *Recorded) complete(ctx context.Context, s *scenarios.Scenario, keep Keep) {
 	defer r.persist()
 	err := r.Run.Flush()
@@ -90,10 +130,16 @@ func (r *Recorded) complete(ctx context.Context, s *scenarios.Scenario, keep Kee
 	if err != nil && keep != KeepAlways && dropData(r.Run, KeepNever, 0) == nil {
 		err = r.Run.Flush()
 	}
+	if r.partial {
+		err = cmp.Or(r.readBack(ctx), err)
+	}
 	if err == nil {
 		return
 	}
 	r.Environment = cmp.Or(r.Environment, err.Error())
+	if r.Stream != nil { // it has only what was stored
+		return
+	}
 	part, err := r.Run.History()
 	if err != nil {
 		return // a later check can't read it either, and says so

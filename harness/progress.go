@@ -20,7 +20,7 @@ type progressView struct {
 	snap      terminal.Snapshot
 	states    map[history.NodeID]history.Status
 	leadless  time.Duration  // since when there has been no leader; 0 = there is one
-	faults    map[int]string // descriptions by ID; "" = healed
+	faults    map[int]string // descriptions of the active ones, by ID
 }
 
 func newProgressView(plan Plan, p terminal.Progress, certified *checker.Certified) *progressView {
@@ -97,7 +97,7 @@ func (v *progressView) fault(f history.Fault, loadStart time.Duration) {
 	_, known := v.faults[f.ID]
 	switch name := fmt.Sprintf("%s %s", f.Name, nodeList(f.Nodes)); {
 	case f.End > 0:
-		v.faults[f.ID] = ""
+		delete(v.faults, f.ID)
 		what := "healed " + name
 		if !f.TookEffect {
 			what += ", which took no effect: " + f.Error
@@ -111,9 +111,7 @@ func (v *progressView) fault(f history.Fault, loadStart time.Duration) {
 	}
 	v.snap.Fault = ""
 	for _, active := range v.faults {
-		if active != "" {
-			v.snap.Fault = active
-		}
+		v.snap.Fault = active
 	}
 }
 

@@ -70,8 +70,11 @@ type Recorded struct {
 	Online *checker.Certified
 	// Signal is the exit code of the signal that ended a stored run; 0 = none did.
 	Signal int
+	// Checking is told, while the run is judged, how many of its operations have been read; nil = not needed.
+	Checking func(ops, of int)
 
 	stored   bool     // it was judged before, and its folder may be read-only by now
+	partial  bool     // Stream lacks records for which the disk had no room
 	warnings []string // about the run itself, whatever is checked
 }
 
@@ -151,8 +154,9 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 
 // readBack opens the history of a new run as a stream, as far as it could be stored.
 func (r *Recorded) readBack(ctx context.Context) error {
-	if r.Run.Flush() != nil && r.Run.FreeReserve() {
-		_ = r.Run.Flush() // the monitor has reported the problem, and Judge tries again
+	if r.Run.Flush() != nil {
+		r.Run.FreeReserve()
+		r.partial = r.Run.Flush() != nil // the monitor has reported the problem, and Judge tries again
 	}
 	stream, err := r.Run.Stream(ctx)
 	if err != nil {

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -77,7 +78,24 @@ func Stored(run *store.Run) (*Recorded, error) {
 	if err != nil {
 		return nil, unreadable(run, err)
 	}
-	r := &Recorded{Run: run, History: h, stored: true}
+	return (&Recorded{Run: run, History: h, stored: true}).withFiles()
+}
+
+// Open is Stored for a history that needn't fit in memory: History is only the outline of Stream.
+func Open(ctx context.Context, run *store.Run) (*Recorded, error) {
+	if err := run.Intact(); err != nil {
+		return nil, err
+	}
+	s, err := run.Stream(ctx)
+	if err != nil {
+		return nil, unreadable(run, err)
+	}
+	return (&Recorded{Run: run, History: s.Outline, Stream: s, stored: true}).withFiles()
+}
+
+// withFiles adds what a stored run has beside its history.
+func (r *Recorded) withFiles() (_ *Recorded, err error) {
+	run := r.Run
 	if run.Bare() {
 		return r, nil
 	}
@@ -88,7 +106,7 @@ func Stored(run *store.Run) (*Recorded, error) {
 		return nil, err
 	}
 	if killed(run) {
-		h.Meta.Interrupted = true
+		r.History.Meta.Interrupted = true
 		return r, nil
 	}
 	r.Schedule, err = storedSchedule(run)
@@ -97,9 +115,6 @@ func Stored(run *store.Run) (*Recorded, error) {
 
 // load reads what persist has stored.
 func (r *Recorded) load() error {
-	if r.Run.Bare() {
-		return nil
-	}
 	var a around
 	if !killed(r.Run) {
 		data, err := r.Run.Read(aroundFile)

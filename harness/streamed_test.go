@@ -4,6 +4,7 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"os"
 	"runtime/debug"
@@ -51,7 +52,7 @@ func stored(t *testing.T, n, spoilt int, meta history.Meta) *store.Run {
 		flush(4000)
 	})
 	flush(0)
-	if err := run.Write(aroundFile, []byte("{}")); err != nil {
+	if err := errors.Join(run.Write(aroundFile, []byte("{}")), run.Write(ScheduleFile, nil)); err != nil {
 		t.Fatal(err)
 	}
 	if err := run.Finish(); err != nil {
@@ -72,8 +73,11 @@ func TestJudgeStreamMemory(t *testing.T) {
 	s.Checks, s.Checker.Memory = []string{"linearizable"}, 200<<20
 	began := time.Now()
 	sum, err := JudgeStream(context.Background(), run, s, reports.Options{})
-	if err != nil || sum.Exit != reports.ExitPass || sum.Total < n*9/10 {
-		t.Fatalf("exit %d, %s, %d operations (%v)", sum.Exit, sum.Reason, sum.Total, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if sum.Exit != reports.ExitPass || sum.Total < n*9/10 {
+		t.Fatalf("exit %d, %s, %d operations", sum.Exit, sum.Reason, sum.Total)
 	}
 	var usage syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
@@ -84,37 +88,20 @@ func TestJudgeStreamMemory(t *testing.T) {
 		time.Since(began).Round(time.Millisecond), time.Duration(usage.Utime.Nano()+usage.Stime.Nano()).Round(time.Millisecond), sum.Checks[0].Why, sum.Checks[0].Details, usage.Maxrss>>10, err)
 }
 
-// One wrong answer among many is found, with the operations that show it; other checks that were asked for are unknown.
+// One wrong answer among many is found, with the operations that show it.
 func TestJudgeStreamFinds(t *testing.T) {
 	s := scenarios.Default()
-	s.Checks = []string{"linearizable", "durable"}
+	s.Checks = []string{"linearizable", "revisions"}
 	sum, err := JudgeStream(context.Background(), stored(t, 20_000, 10_000, history.Meta{}), s, reports.Options{})
-	if err != nil || sum.Exit != reports.ExitViolation || len(sum.Checks) != 3 {
+	if err != nil || sum.Exit != reports.ExitViolation || len(sum.Checks) != 2 {
 		t.Fatalf("exit %d, %s, %+v (%v)", sum.Exit, sum.Reason, sum.Checks, err)
 	}
-	for i, want := range []string{"linearizable fail", "revisions fail", "durable unknown"} {
+	for i, want := range []string{"linearizable fail", "revisions fail"} {
 		if got := sum.Checks[i].Checker + " " + sum.Checks[i].Verdict.String(); got != want {
 			t.Errorf("%s, want %s: %s", got, want, sum.Checks[i].Why)
 		}
 	}
 	if c := sum.Checks[0].Counterexample; len(c) != 1 || len(c[0].Ops) > 3 || !strings.Contains(c[0].Why, "saw nobody wrote this, which was never written") || c[0].Files["porcupine.html"] == nil {
 		t.Errorf("%d counterexamples: %s", len(c), sum.Checks[0].Why)
-	}
-}
-
-// If another client sent the load, or load generators that were lost or had clocks of their own, a wrong answer may not be the store's, which a
-// stream can't tell.
-func TestJudgeStreamInDoubt(t *testing.T) {
-	s := scenarios.Default()
-	s.Checks = []string{"linearizable"}
-	for want, meta := range map[string]history.Meta{
-		"or the client (python3 x.py): check the whole history":        {Client: "python3 x.py"},
-		"load generator 2, which was lost, is the reason: check":       {Generators: 3, LostGenerators: []int64{2}},
-		"the clocks of the load generators' machines are the reason: ": {Generators: 3, ClockError: time.Millisecond},
-	} {
-		sum, err := JudgeStream(context.Background(), stored(t, 5_000, 2_000, meta), s, reports.Options{})
-		if err != nil || sum.Exit != reports.ExitUnknown || !strings.Contains(sum.Reason, want) {
-			t.Errorf("exit %d, %s (%v), want %s", sum.Exit, sum.Reason, err, want)
-		}
 	}
 }

@@ -13,7 +13,7 @@ package history
 //	entry n1 index=5 term=2 digest=77 put x 1
 //
 // A line "restored n1 [8s] member=7" says that the member's leads, messages, and log above it are those of an earlier cluster.
-func evidenceLines(e Evidence, line func(func(*text))) {
+func evidenceLines(e Evidence, line func(func(*text)), entries eachEntries) {
 	of := func(word string, rest func(*text)) {
 		line(func(t *text) {
 			t.bare(word)
@@ -26,7 +26,7 @@ func evidenceLines(e Evidence, line func(func(*text))) {
 		leadLines(era.Leads, of)
 		writeSent(era.Sent, of)
 		if era.WAL != nil {
-			walLines(era.WAL, of)
+			walLines(era.WAL, of, entries)
 		}
 		of("restored", func(t *text) { t.times(era.Until); writeOptions(t, &era, eraFields) })
 	}
@@ -42,7 +42,7 @@ func evidenceLines(e Evidence, line func(func(*text))) {
 	}
 	writeSent(e.Sent, of)
 	if e.WAL != nil {
-		walLines(e.WAL, of)
+		walLines(e.WAL, of, entries)
 	}
 	if e.Disk != nil {
 		diskLines(e.Disk, of)
@@ -55,19 +55,24 @@ func leadLines(leads []Lead, of func(word string, rest func(*text))) {
 	}
 }
 
-func walLines(w *WAL, of func(word string, rest func(*text))) {
+// eachEntries gives the entries of a log to each, some at a time.
+type eachEntries func(log *WAL, each func([]Entry))
+
+func walLines(w *WAL, of func(word string, rest func(*text)), entries eachEntries) {
 	of("wal", func(t *text) { writeOptions(t, w, walFields) })
 	for _, s := range w.States {
 		of("state", func(t *text) { writeOptions(t, &s, stateFields) })
 	}
-	for _, entry := range w.Entries {
-		of("entry", func(t *text) {
-			writeOptions(t, &entry, entryFields)
-			if entry.Request != nil {
-				t.request(*entry.Request)
-			}
-		})
-	}
+	entries(w, func(part []Entry) {
+		for _, entry := range part {
+			of("entry", func(t *text) {
+				writeOptions(t, &entry, entryFields)
+				if entry.Request != nil {
+					t.request(*entry.Request)
+				}
+			})
+		}
+	})
 }
 
 func (s *scanner) evidence(h *History) {

@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"runtime"
 	"slices"
@@ -138,34 +139,10 @@ func (s *scanner) otherRecord(h *History) bool {
 // String is the history in the text form that ParseHistory reads.
 func (h *History) String() string {
 	var b strings.Builder
-	line := func(write func(*text)) {
-		t := &text{}
-		write(t)
-		b.Write(t.b)
-		b.WriteByte('\n')
-	}
-	meta := &text{}
-	if writeOptions(meta, &h.Meta, metaFields); len(meta.b) > 0 {
-		b.WriteString("meta " + string(meta.b) + "\n")
-	}
-	for _, op := range h.Ops {
-		b.WriteString(op.String() + "\n")
-	}
-	for _, w := range h.Watches {
-		line(func(t *text) { t.watch(w) })
-		for _, r := range w.Responses {
-			line(func(t *text) { t.response(w.ID, r) })
-		}
-	}
-	for _, f := range h.Faults {
-		line(func(t *text) { t.fault(f) })
-	}
-	for _, st := range h.Statuses {
-		line(func(t *text) { t.status(st) })
-	}
-	for _, e := range h.Evidence {
-		evidenceLines(e, line)
-	}
+	_ = h.Stream().Text(context.Background(), true, func(line []byte) error { // it is all in memory
+		b.Write(line)
+		return nil
+	})
 	return b.String()
 }
 

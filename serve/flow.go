@@ -71,6 +71,9 @@ func (f *flow) add(records []history.Record) {
 		}
 	}
 	f.settle(int(f.now/time.Second) - openSeconds)
+	maps.DeleteFunc(f.faults, func(_ int, fault history.Fault) bool {
+		return fault.End > 0 && fault.End < f.now-secondsKept*time.Second
+	})
 }
 
 func (f *flow) op(op *history.Op) {

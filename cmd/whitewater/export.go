@@ -2,11 +2,13 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,28 +21,25 @@ import (
 // histories are the forms in which a history can be exported.
 var histories = []struct {
 	name, doc string
-	write     func(io.Writer, *history.History) error
+	write     func(context.Context, io.Writer, *history.Stream) error
 }{
 	{"jsonl", "one event per line, as runs store it", writeJSONL},
-	{"text", "one operation per line, for reading", func(w io.Writer, h *history.History) error {
-		_, err := io.WriteString(w, h.String())
-		return err
-	}},
+	{"text", "one operation per line, for reading", writeText},
 	{"edn", "Jepsen's history.edn, for Jepsen, Knossos, and elle-cli; whitewater reads it back without loss", exchange.WriteEDN},
 	{"elle", "JSON for elle-cli, without fields of whitewater's own", exchange.WriteJSON},
 	{"jepsen", "Jepsen's history.txt", exchange.WriteText},
 	{"csv", "one row per operation", exchange.WriteCSV},
 }
 
-func writeJSONL(w io.Writer, h *history.History) error {
-	var line []byte
-	for _, r := range h.Records() {
-		line = append(history.AppendRecord(line[:0], r), '\n')
-		if _, err := w.Write(line); err != nil {
-			return err
-		}
-	}
-	return nil
+func writeJSONL(ctx context.Context, w io.Writer, s *history.Stream) error {
+	return s.WriteJSONL(ctx, w)
+}
+
+func writeText(ctx context.Context, w io.Writer, s *history.Stream) error {
+	return s.Text(ctx, true, func(line []byte) error {
+		_, err := w.Write(line)
+		return err
+	})
 }
 
 func exportCommand(a *app) *cobra.Command {
@@ -61,8 +60,8 @@ func exportCommand(a *app) *cobra.Command {
 	format := wordFlag(cmd, "format", "f", "format to write", forms...)
 	file := cmd.Flags().String("file", "", "write to this file instead of stdout")
 	foreign := addForeignFlags(cmd)
-	cmd.RunE = func(_ *cobra.Command, args []string) (err error) {
-		h, err := a.history(*root, args, foreign)
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		s, err := a.history(cmd.Context(), *root, args, foreign)
 		if err != nil {
 			return err
 		}
@@ -80,8 +79,8 @@ func exportCommand(a *app) *cobra.Command {
 				continue
 			}
 			buffered := bufio.NewWriter(out)
-			if err := f.write(buffered, h); err != nil {
-				return err
+			if err := f.write(cmd.Context(), buffered, s); err != nil {
+				return environment(err)
 			}
 			return buffered.Flush()
 		}
@@ -91,22 +90,30 @@ func exportCommand(a *app) *cobra.Command {
 }
 
 // history is a run's, or that of a file of Whitewater's or another tool's.
-func (a *app) history(root string, args []string, foreign *foreignFlags) (*history.History, error) {
+func (a *app) history(ctx context.Context, root string, args []string, foreign *foreignFlags) (*history.Stream, error) {
 	if len(args) == 1 {
-		if h, ok, err := a.foreign(args[0], foreign); ok || err != nil {
-			return h, err
+		h, ok, err := a.foreign(args[0], foreign)
+		if err != nil {
+			return nil, err
+		}
+		if ok {
+			return h.Stream(), nil
 		}
 	}
 	run, err := a.open(root, args)
 	if err != nil {
 		return nil, err
 	}
-	stored, err := harness.Stored(run)
+	stored, err := harness.Open(ctx, run)
 	if err != nil {
 		return nil, unreadable(run, err)
 	}
-	if cut := summary.CutOff(stored.History); cut != "" {
-		a.notes([]string{cut})
+	if stored.History.Meta.Cut() {
+		var last time.Duration
+		if err := stored.Stream.EachOp(ctx, func(op *history.Op) { last = max(last, op.Return) }); err != nil {
+			return nil, unreadable(run, err)
+		}
+		a.notes([]string{summary.CutOff(stored.History, last)})
 	}
-	return stored.History, nil
+	return stored.Stream, nil
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -28,10 +28,7 @@ func checkCommand(a *app) *cobra.Command {
 			"RUN is a path, an ID, latest, or -1, -2, … for the newest, the one before it, and so on. HISTORY is a history file, also\n" +
 			"from another tool: Jepsen's history.edn or history.txt, elle-cli's JSON, Porcupine's logs, or the report folder of etcd's\n" +
 			"robustness tests.\n\n" +
-			"With --stream the history is read record by record, so memory use doesn't grow with its length. Only the linearizable\n" +
-			"check runs then, using the store's revisions, and the reports stay as they are. A history that is too large for\n" +
-			"--checker-memory is read in the same way, and the other checks are unknown. Without that flag, a run is read whole if the\n" +
-			"machine has enough memory.",
+			"A run's history is read as a stream, so it may be larger than memory. Text and other tools' histories are read whole.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -39,15 +36,15 @@ func checkCommand(a *app) *cobra.Command {
 	root := storeFlag(cmd)
 	noClaims := cmd.Flags().Bool("no-claims", false, "ignore the scenario's claims; claims given with --claim still count")
 	foreign := addForeignFlags(cmd)
-	stream := cmd.Flags().Bool("stream", false, "run only the linearizable check, reading the history as a stream; for histories larger than memory")
+	stream := cmd.Flags().Bool("stream", false, "a quick check: leave the reports as they are, and run only linearizable unless --checks names others")
 	out := addOutputs(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := out.check(); err != nil {
 			return err
 		}
-		how := streaming{asked: *stream, refused: cmd.Flags().Changed("stream") && !*stream, checks: cmd.Flags().Changed("checks"),
-			powerCuts: cmd.Flags().Changed("power-cuts"), limited: cmd.Flags().Changed("checker-memory")}
-		sum, err := a.check(cmd.Context(), *root, args, flags, *noClaims, *out.allow, foreign, how)
+		how := checking{allow: *out.allow, noClaims: *noClaims, quick: *stream, powerCuts: cmd.Flags().Changed("power-cuts")}
+		how.onlyLinearizable = *stream && !cmd.Flags().Changed("checks")
+		sum, err := a.check(cmd.Context(), *root, args, flags, foreign, how)
 		if err != nil {
 			return err
 		}
@@ -59,82 +56,50 @@ func checkCommand(a *app) *cobra.Command {
 	return cmd
 }
 
+// checking is what a call says about how to check, beside the scenario.
+type checking struct {
+	allow            []string
+	noClaims         bool
+	onlyLinearizable bool
+	quick            bool // leave the reports as they are
+	powerCuts        bool // repeat the members' file operations, which were recorded beside the history
+}
+
 // check judges a stored run, or a history that another tool recorded.
-func (a *app) check(ctx context.Context, root string, args []string, flags *overrides, noClaims bool, allow []string,
-	foreign *foreignFlags, how streaming) (*reports.Summary, error) {
+func (a *app) check(ctx context.Context, root string, args []string, flags *overrides, foreign *foreignFlags, how checking) (*reports.Summary, error) {
 	if len(args) == 1 {
 		h, ok, err := a.foreign(args[0], foreign)
 		if err != nil {
 			return nil, err
-		}
-		if ok && how.asked {
-			return nil, usagef("%s is another tool's history: check it without --stream", args[0])
 		}
 		if ok {
 			s := scenarios.Default()
 			if err := flags.apply(s); err != nil {
 				return nil, err
 			}
+			how.choose(s)
 			commands := checkCommands(quoted(args[0]), scenarios.Default(), s)
 			commands.Check = append(commands.Check, foreign.given()...)
-			return a.checkForeign(ctx, h, s, allow, commands)
+			return a.checkForeign(ctx, h, s, how.allow, commands)
 		}
 	}
 	run, err := a.open(root, args)
 	if err != nil {
 		return nil, err
 	}
-	s, err := flags.again(run, noClaims)
+	s, err := flags.again(run, how.noClaims)
 	if err != nil {
 		return nil, err
 	}
-	if how.asked {
-		return a.checkStream(ctx, run, s, allow, how)
-	}
-	large, size, err := harness.TooLarge(run, s)
-	if large && !how.limited && !run.Bare() && harness.Fits(size) { // the run itself judged it whole, with the same limit
-		large = false
-	}
-	if err == nil && large && !how.refused { // reading it reports the error
-		fmt.Fprintf(a.err, "whitewater: the history is too large for --checker-memory or the free memory (%.1f MB uncompressed, limit %v): running only the linearizable check, as with --stream\n",
-			float64(size)/1e6, s.Checker.Memory)
-		return a.checkStream(ctx, run, s, allow, how)
-	}
-	if how.powerCuts && s.Checker.PowerCuts {
-		return a.checkPowerCuts(ctx, run, s, allow)
-	}
-	return recheck(ctx, run, s, allow)
+	how.choose(s)
+	return a.recheck(ctx, run, s, how)
 }
 
-// streaming is what a call says about how to read the history.
-type streaming struct {
-	asked, refused bool
-	checks         bool // which checks it names
-	limited        bool // it sets a memory limit of its own
-	powerCuts      bool // repeat the members' file operations, which were recorded beside the history
-}
-
-// checkStream judges a stored history as a stream. A call that asks for that asks for what a stream can judge, unless it
-// names checks itself.
-func (a *app) checkStream(ctx context.Context, run *store.Run, s *scenarios.Scenario, allow []string, how streaming) (*reports.Summary, error) {
-	if store.Running(run.Path()) {
-		return nil, usagef("run %s is still being written", run.ID())
-	}
-	again := summary.Reproduce{Commands: readMachine(run).commands(run, s)}
-	if how.asked && !how.checks {
+// choose sets a scenario's checks.
+func (c checking) choose(s *scenarios.Scenario) {
+	if c.onlyLinearizable {
 		s.Checks = []string{"linearizable"}
 	}
-	if len(s.Checks) > 0 && !slices.Contains(s.Checks, "linearizable") {
-		return nil, usagef("--checks %s: a history that is read as a stream allows only linearizable", strings.Join(s.Checks, ","))
-	}
-	sum, err := harness.JudgeStream(ctx, run, s, reports.Options{Program: program(), Allow: allow, Reproduce: again})
-	if errors.Is(err, store.ErrText) {
-		return nil, usage(err)
-	}
-	if err != nil {
-		return nil, unreadable(run, err)
-	}
-	return sum, nil
 }
 
 // unreadable is the error of a history that cannot be read: a file that was named is a wrong argument; a run
@@ -207,59 +172,53 @@ func scenarioOf(run *store.Run, known scenarios.Names) (*scenarios.Scenario, err
 	return nil, usage(err) // another version wrote it
 }
 
-// recheck judges a stored run.
-func recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario, allow []string) (*reports.Summary, error) {
-	r, err := readStored(run)
-	if err != nil {
-		return nil, err
-	}
-	return judgeAgainAs(ctx, r, s, allow)
-}
-
-// checkPowerCuts judges a stored run after looking again at what power cuts would have left.
-func (a *app) checkPowerCuts(ctx context.Context, run *store.Run, s *scenarios.Scenario, allow []string) (*reports.Summary, error) {
-	r, err := readStored(run)
-	if err != nil {
-		return nil, err
-	}
-	described, err := storeOf(s)
-	if err != nil {
-		return nil, err
-	}
-	d, err := driver(s, described)
-	if err != nil {
-		return nil, err
-	}
-	if err := a.provide(ctx, s, false); err != nil {
-		return nil, err
-	}
-	if err := r.PowerCuts(ctx, s, d); errors.Is(err, harness.ErrNoFileLog) || errors.Is(err, harness.ErrNoPowerCuts) {
-		return nil, usage(err)
-	} else if err != nil {
-		return nil, environment(err)
-	}
-	return judgeAgainAs(ctx, r, s, allow)
-}
-
-// readStored reads a run that has ended.
-func readStored(run *store.Run) (*harness.Recorded, error) {
+// recheck judges a stored run that has ended.
+func (a *app) recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario, how checking) (*reports.Summary, error) {
 	if store.Running(run.Path()) {
 		return nil, usagef("run %s is still being written", run.ID())
 	}
-	r, err := harness.Stored(run)
+	progress := terminal.NewChecking(a.err, terminal.Detect(a.err, "never", a.getenv))
+	defer progress.Close()
+	r, err := harness.Open(ctx, run)
 	if err != nil {
 		return nil, unreadable(run, err)
 	}
-	return r, nil
-}
-
-func judgeAgainAs(ctx context.Context, r *harness.Recorded, s *scenarios.Scenario, allow []string) (*reports.Summary, error) {
-	run := r.Run
-	sum, err := harness.Judge(ctx, r, s, harness.KeepAlways, reports.Options{
-		Program: program(), Allow: allow, Reproduce: readMachine(run).reproduce(run, s, r.Schedule.String()),
-	})
+	if how.powerCuts && s.Checker.PowerCuts {
+		if err := a.repeatPowerCuts(ctx, r, s); err != nil {
+			return nil, err
+		}
+	}
+	r.Checking = progress.Show
+	opts := reports.Options{Program: program(), Allow: how.allow, Reproduce: readMachine(run).reproduce(run, s, r.Schedule.String())}
+	var sum *reports.Summary
+	if how.quick {
+		sum, err = r.Summarise(ctx, s, opts)
+	} else {
+		sum, err = harness.Judge(ctx, r, s, harness.KeepAlways, opts)
+	}
 	if err != nil {
-		return nil, environment(err)
+		return nil, unreadable(run, err)
 	}
 	return sum, nil
+}
+
+// repeatPowerCuts looks again at what power cuts would have left of a stored run.
+func (a *app) repeatPowerCuts(ctx context.Context, r *harness.Recorded, s *scenarios.Scenario) error {
+	described, err := storeOf(s)
+	if err != nil {
+		return err
+	}
+	d, err := driver(s, described)
+	if err != nil {
+		return err
+	}
+	if err := a.provide(ctx, s, false); err != nil {
+		return err
+	}
+	if err := r.PowerCuts(ctx, s, d); errors.Is(err, harness.ErrNoFileLog) || errors.Is(err, harness.ErrNoPowerCuts) {
+		return usage(err)
+	} else if err != nil {
+		return environment(err)
+	}
+	return nil
 }

@@ -44,7 +44,7 @@ func replayCommand(a *app) *cobra.Command {
 		if *r.noClaims {
 			s.Claims = nil
 		}
-		stored, err := harness.Stored(run)
+		stored, err := harness.Open(cmd.Context(), run)
 		if err != nil {
 			return environment(err)
 		}

@@ -42,7 +42,7 @@ func reportCommand(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			sum, err := recheck(cmd.Context(), run, s, nil)
+			sum, err := a.recheck(cmd.Context(), run, s, checking{})
 			if err != nil {
 				return err
 			}

@@ -159,7 +159,7 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	recorded, err := harness.Run(ctx, harness.Config{
 		Scenario: s, Driver: d, Client: client, Generators: r.loadGenerators(), Store: *r.root, Schedule: job.Schedule, Progress: progress,
 		Began: func(run *store.Run) { i.owns(run.Path()) },
-		Live:  r.records,
+		Live:  r.records, Streamed: true,
 	})
 	progress.Close()
 	if errors.Is(err, harness.ErrNoPowerCuts) || errors.Is(err, harness.ErrOtherFiles) {
@@ -167,6 +167,12 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	}
 	if err != nil {
 		return nil, environment(err)
+	}
+	if !silent {
+		style.TTY = mode == "tty" || style.TTY && mode != "plain"
+		checking := terminal.NewChecking(a.err, style)
+		defer checking.Close()
+		recorded.Checking = checking.Show
 	}
 	return r.conclude(ctx, recorded, s, i)
 }

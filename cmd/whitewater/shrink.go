@@ -41,7 +41,7 @@ func shrinkCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		sum, err := recheck(cmd.Context(), run, s, nil)
+		sum, err := a.recheck(cmd.Context(), run, s, checking{})
 		if err != nil {
 			return err
 		}
@@ -58,7 +58,7 @@ func shrinkCommand(a *app) *cobra.Command {
 		if err := ownCluster(run); err != nil {
 			return err
 		}
-		stored, err := harness.Stored(run)
+		stored, err := harness.Open(cmd.Context(), run)
 		if err != nil {
 			return environment(err)
 		}

@@ -1,6 +1,8 @@
 package exchange
 
 import (
+	"cmp"
+	"context"
 	"encoding/csv"
 	"io"
 	"strconv"
@@ -23,34 +25,39 @@ func cell(text string) string {
 }
 
 // WriteCSV writes a row for each operation, with its columns named in the first. A history without times has empty ones.
-func WriteCSV(w io.Writer, h *history.History) error {
+func WriteCSV(ctx context.Context, w io.Writer, s *history.Stream) error {
 	out := csv.NewWriter(w)
 	if err := out.Write(columns); err != nil {
 		return err
 	}
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		read, mod := "", ""
-		if len(op.Result.KVs) > 0 {
-			read, mod = op.Result.KVs[0].Value, strconv.FormatInt(op.Result.KVs[0].Mod, 10)
-		}
-		row := []string{strconv.Itoa(op.ID), strconv.Itoa(int(op.Process)), cell(string(op.Node)), op.Stage.String(), functionOf(&op.Request), cell(op.Request.Key),
-			cell(op.Request.Value), cell(op.Request.Expect), op.Result.Outcome.String(), strconv.FormatBool(op.Result.Succeeded), cell(op.Result.Error), cell(read), mod,
-			strconv.FormatInt(op.Result.Header.Revision, 10), strconv.FormatUint(op.Result.Header.Term, 10),
-		}
-		for _, at := range []time.Duration{op.Due, op.Call, op.Return} {
-			if h.Meta.Untimed {
-				row = append(row, "")
-				continue
+	err := s.Read(ctx, func(p *history.Piece) error {
+		for _, op := range p.Ops {
+			if err := out.Write(rowOf(op, s.Outline.Meta.Untimed)); err != nil {
+				return err
 			}
-			row = append(row, strconv.FormatInt(int64(at), 10))
 		}
-		if err := out.Write(row); err != nil {
-			return err
-		}
-	}
+		return nil
+	})
 	out.Flush()
-	return out.Error()
+	return cmp.Or(err, out.Error())
+}
+
+func rowOf(op *history.Op, untimed bool) []string {
+	read, mod := "", ""
+	if len(op.Result.KVs) > 0 {
+		read, mod = op.Result.KVs[0].Value, strconv.FormatInt(op.Result.KVs[0].Mod, 10)
+	}
+	row := []string{strconv.Itoa(op.ID), strconv.Itoa(int(op.Process)), cell(string(op.Node)), op.Stage.String(), functionOf(&op.Request), cell(op.Request.Key),
+		cell(op.Request.Value), cell(op.Request.Expect), op.Result.Outcome.String(), strconv.FormatBool(op.Result.Succeeded), cell(op.Result.Error), cell(read), mod,
+		strconv.FormatInt(op.Result.Header.Revision, 10), strconv.FormatUint(op.Result.Header.Term, 10),
+	}
+	if untimed {
+		return append(row, "", "", "")
+	}
+	for _, at := range []time.Duration{op.Due, op.Call, op.Return} {
+		row = append(row, strconv.FormatInt(int64(at), 10))
+	}
+	return row
 }
 
 // functionOf is a request's name in a row.

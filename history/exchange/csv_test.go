@@ -17,7 +17,7 @@ func TestCSVCells(t *testing.T) {
 		h.Ops = append(h.Ops, history.Op{ID: i, Request: history.Request{Kind: history.Put, Key: text, Value: text}, Result: history.Result{Error: text}})
 	}
 	var out bytes.Buffer
-	if err := WriteCSV(&out, h); err != nil {
+	if err := WriteCSV(t.Context(), &out, h.Stream()); err != nil {
 		t.Fatal(err)
 	}
 	rows, err := csv.NewReader(&out).ReadAll()
@@ -34,7 +34,7 @@ func TestCSVCells(t *testing.T) {
 	}
 	h.Meta.Untimed = true
 	out.Reset()
-	if err := WriteCSV(&out, h); err != nil || !strings.HasSuffix(out.String(), ",,,\n") {
+	if err := WriteCSV(t.Context(), &out, h.Stream()); err != nil || !strings.HasSuffix(out.String(), ",,,\n") {
 		t.Errorf("%v: times of a history that has none:\n%s", err, out.String())
 	}
 }

@@ -2,6 +2,7 @@ package exchange
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"os"
 	"os/exec"
@@ -98,7 +99,7 @@ func TestWriteEDN(t *testing.T) {
 		t.Fatal(err)
 	}
 	var edn, text, csv bytes.Buffer
-	for _, err := range []error{WriteEDN(&edn, h), WriteText(&text, h), WriteCSV(&csv, h)} {
+	for _, err := range []error{WriteEDN(t.Context(), &edn, h.Stream()), WriteText(t.Context(), &text, h.Stream()), WriteCSV(t.Context(), &csv, h.Stream())} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -131,8 +132,8 @@ p1 n1 [10ms 11ms] delete y -> fail connection refused
 		t.Fatal(err)
 	}
 	for name, write := range map[string]func(*bytes.Buffer) error{
-		"history.edn": func(b *bytes.Buffer) error { return WriteEDN(b, h) },
-		"history.txt": func(b *bytes.Buffer) error { return WriteText(b, h) },
+		"history.edn": func(b *bytes.Buffer) error { return WriteEDN(t.Context(), b, h.Stream()) },
+		"history.txt": func(b *bytes.Buffer) error { return WriteText(t.Context(), b, h.Stream()) },
 	} {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {
@@ -224,9 +225,9 @@ func FuzzRead(f *testing.F) {
 		if wrong := history.Wellformed(h); len(wrong) > 0 && h.Meta.Target == "import" {
 			t.Fatalf("%s\nin\n%s", wrong[0], h)
 		}
-		for name, write := range map[string]func(io.Writer, *history.History) error{"EDN": WriteEDN, "JSON": WriteJSON, "text": WriteText} {
+		for name, write := range map[string]func(context.Context, io.Writer, *history.Stream) error{"EDN": WriteEDN, "JSON": WriteJSON, "text": WriteText} {
 			var b bytes.Buffer
-			if err := write(&b, h); err != nil {
+			if err := write(t.Context(), &b, h.Stream()); err != nil {
 				t.Fatal(err)
 			}
 			back, _, err := Read(b.Bytes(), Differed)

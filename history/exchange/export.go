@@ -3,10 +3,12 @@ package exchange
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"io"
+	"maps"
 	"slices"
+	"sort"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -22,57 +24,60 @@ const effectsKey = "effects"
 // jepsen.independent has them, transactions as Elle has them, faults as the nemesis's lines. Our members, revisions and
 // times due are additional keys. So is :whitewater, our own form of the operation, or of what is no operation at all: by
 // it ReadEDN reads the same history again.
-func WriteEDN(w io.Writer, h *history.History) error {
+func WriteEDN(ctx context.Context, w io.Writer, s *history.Stream) error {
 	out := bufio.NewWriter(w)
 	var b []byte
 	index := 0
-	write := func(n node) {
+	write := func(n node) error {
 		n.items = append([]node{keyword("index"), number(int64(index))}, n.items...)
 		index++
 		b = append(n.edn(b[:0]), '\n')
-		out.Write(b) // the error sticks
+		_, err := out.Write(b)
+		return err
 	}
-	rest := *h
-	rest.Ops = nil
-	for line := range strings.Lines(rest.String()) {
+	err := s.Text(ctx, false, func(line []byte) error {
 		n := nemesisLine("record", 0, nothing)
-		n.items = append(n.items, keyword(ownRecord), quoted(strings.TrimSuffix(line, "\n")))
-		write(n)
+		n.items = append(n.items, keyword(ownRecord), quoted(string(line[:len(line)-1])))
+		return write(n)
+	})
+	if err != nil {
+		return err
 	}
-	for _, e := range exported(h) {
+	err = exported(ctx, s, func(e *half) error {
 		n := e.node()
 		if e.op != nil && e.kind == "invoke" {
 			n.items = append(n.items, keyword(ownRecord), vector(number(int64(e.op.ID)), quoted(e.op.String())))
 		}
-		write(n)
-	}
-	return out.Flush()
+		return write(n)
+	})
+	return cmp.Or(err, out.Flush())
 }
 
 // WriteJSON writes the history as elle-cli's JSON: the operation maps of history.edn in one list, without our own form.
-func WriteJSON(w io.Writer, h *history.History) error {
+func WriteJSON(ctx context.Context, w io.Writer, s *history.Stream) error {
 	out := bufio.NewWriter(w)
 	var b []byte
-	for i, e := range exported(h) {
+	index, separator := 0, "\n"
+	out.WriteByte('[') // an error sticks
+	err := exported(ctx, s, func(e *half) error {
 		n := e.node()
-		n.items = append([]node{keyword("index"), number(int64(i))}, n.items...)
-		b = append(b[:0], "[\n"...)
-		if i > 0 {
-			b = append(b[:0], ",\n"...)
-		}
-		out.Write(n.json(b)) // the error sticks
-	}
-	if len(h.Ops)+len(h.Faults) == 0 {
-		out.WriteByte('[')
+		n.items = append([]node{keyword("index"), number(int64(index))}, n.items...)
+		b = n.json(append(b[:0], separator...))
+		index, separator = index+1, ",\n"
+		_, err := out.Write(b)
+		return err
+	})
+	if err != nil {
+		return err
 	}
 	out.WriteString("]\n")
 	return out.Flush()
 }
 
 // WriteText writes the history as Jepsen's history.txt: process, type, function and value with tabs between them.
-func WriteText(w io.Writer, h *history.History) error {
+func WriteText(ctx context.Context, w io.Writer, s *history.Stream) error {
 	out := bufio.NewWriter(w)
-	for _, e := range exported(h) {
+	err := exported(ctx, s, func(e *half) error {
 		process := ":" + nemesis
 		if e.op != nil {
 			process = strconv.Itoa(int(e.op.Process))
@@ -81,9 +86,9 @@ func WriteText(w io.Writer, h *history.History) error {
 		if e.op != nil && e.kind != "invoke" && e.op.Result.Error != "" {
 			out.WriteString("\t" + string(literal(e.op.Result.Error).edn(nil)))
 		}
-		out.WriteByte('\n')
-	}
-	return out.Flush()
+		return out.WriteByte('\n') // an error sticks
+	})
+	return cmp.Or(err, out.Flush())
 }
 
 // half is an operation's invocation or completion, or, without an operation, a line of the nemesis.
@@ -134,33 +139,65 @@ func nemesisLine(f string, at time.Duration, value node) node {
 		keyword("f"), keyword(f), keyword("value"), value, keyword("time"), number(int64(at))}}
 }
 
-// exported are the halves of all operations, and the faults, in the order of time. What happened in the same moment counts
+// exported gives the halves of all operations, and the faults, to each in the order of time. What happened in the same moment counts
 // as concurrent, so that invocations come first; but a process's own stay in their order.
-func exported(h *history.History) []half {
-	halves := make([]half, 0, 2*len(h.Ops)+4*len(h.Faults))
-	for i := range h.Faults {
-		halves = append(halves, faultLines(&h.Faults[i])...)
+func exported(ctx context.Context, s *history.Stream, each func(*half) error) error {
+	x, err := newNatives(ctx, s)
+	if err != nil {
+		return err
 	}
-	last, x := map[history.Process]half{}, newNatives(h)
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		n := x.of(op)
-		call := half{op: op, f: n.f, kind: "invoke", value: n.asked, at: op.Call}
-		if before, ok := last[op.Process]; ok && before.at == call.at {
-			call.rank = before.rank + 1
+	var faults, halves []*half
+	for i := range s.Outline.Faults {
+		for _, line := range faultLines(&s.Outline.Faults[i]) {
+			faults = append(faults, &line)
 		}
-		end := half{op: op, f: n.f, kind: completion(op, &n), value: n.asked, at: op.Return, rank: 1}
-		if end.kind == "ok" {
-			end.value = n.seen
-		}
-		if end.at == call.at {
-			end.rank = call.rank + 1
-		}
-		last[op.Process] = end
-		halves = append(halves, call, end)
 	}
-	slices.SortStableFunc(halves, func(a, b half) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.rank, b.rank)) })
-	return halves
+	slices.SortStableFunc(faults, compareHalves)
+	last := map[history.Process]*half{}
+	return s.Read(ctx, func(p *history.Piece) error {
+		for _, op := range p.Ops {
+			call, end := x.halves(op, last[op.Process])
+			halves, last[op.Process] = append(halves, call, end), end
+		}
+		maps.DeleteFunc(last, func(_ history.Process, end *half) bool { return end.at < p.Until })
+		due := before(faults, p.Until)
+		halves, faults = slices.Insert(halves, 0, faults[:due]...), faults[due:]
+		slices.SortStableFunc(halves, compareHalves)
+		due = before(halves, p.Until)
+		for _, e := range halves[:due] {
+			if err := each(e); err != nil {
+				return err
+			}
+		}
+		halves = slices.Delete(halves, 0, due)
+		return nil
+	})
+}
+
+func compareHalves(a, b *half) int {
+	return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.rank, b.rank))
+}
+
+// before is how many of the sorted halves come before a moment.
+func before(halves []*half, until time.Duration) int {
+	return sort.Search(len(halves), func(i int) bool { return halves[i].at >= until && until != history.Forever })
+}
+
+// halves returns an operation's invocation and completion. last is the completion before them in the same process, or nil.
+func (x *natives) halves(op *history.Op, last *half) (call, end *half) {
+	n := x.of(op)
+	call = &half{op: op, f: n.f, kind: "invoke", value: n.asked, at: op.Call}
+	if last != nil && last.at == call.at {
+		call.rank = last.rank + 1
+	}
+	end = &half{op: op, f: n.f, kind: completion(op, &n), value: n.asked, at: op.Return, rank: 1}
+	if end.kind == "ok" {
+		end.value = n.seen
+	}
+	if end.at == call.at {
+		end.rank = call.rank + 1
+	}
+	return call, end
 }
 
 // completion is Jepsen's type of the answer. A compare that did not hold is a :fail, as Jepsen's etcd clients have it.

@@ -2,7 +2,10 @@ package exchange
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -68,7 +71,10 @@ func TestNatives(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		halves := exported(h)
+		var halves []*half
+		if err := exported(t.Context(), h.Stream(), func(e *half) error { halves = append(halves, e); return nil }); err != nil {
+			t.Fatal(err)
+		}
 		asked, returned := halves[len(halves)-2], halves[len(halves)-1]
 		got := fmt.Sprintf("%s %s => :%s %s", keyword(asked.f).edn(nil), asked.value.edn(nil), returned.kind, returned.value.edn(nil))
 		if got != c.want {
@@ -95,7 +101,7 @@ func TestWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	var b bytes.Buffer
-	if err := WriteEDN(&b, h); err != nil {
+	if err := WriteEDN(t.Context(), &b, h.Stream()); err != nil {
 		t.Fatal(err)
 	}
 	back, notes, err := Read(b.Bytes(), Dropped)
@@ -151,7 +157,7 @@ func TestWriteJSON(t *testing.T) {
 			t.Fatal(err)
 		}
 		var b bytes.Buffer
-		if err := WriteJSON(&b, h); err != nil || b.String() != want {
+		if err := WriteJSON(t.Context(), &b, h.Stream()); err != nil || b.String() != want {
 			t.Errorf("%v\ngot\n%s\nwant\n%s", err, b.String(), want)
 		}
 	}
@@ -174,5 +180,33 @@ func TestJSONErrors(t *testing.T) {
 	}
 	if h, _, err := Read([]byte("[ ]"), Dropped); err != nil || len(h.Ops) != 0 {
 		t.Errorf("an empty list: %v", err)
+	}
+}
+
+// A history that is read in pieces is exported like the whole one: the same lines, or in our own forms lines that mean the same.
+func TestExportPieces(t *testing.T) {
+	h, err := history.ParseHistory("meta workload=register nodes=(n1 n2) seed=7\n" + everything + `sent n1 messages=4
+		wal n1 first=1 commit=2 term=2
+		entry n1 index=1 term=2 digest=77 put x 1
+		watch 1 n1 [11s 12s] replay end="\x00" start=1
+		response 1 [11s] rev=7 put (x 1 create=7 mod=7 version=1)`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, write := range map[string]func(context.Context, io.Writer, *history.Stream) error{"JSON": WriteJSON, "text": WriteText, "CSV": WriteCSV} {
+		var want, got bytes.Buffer
+		if err := errors.Join(write(t.Context(), &want, h.Stream()), write(t.Context(), &got, h.Pieces(1))); err != nil || got.String() != want.String() {
+			t.Errorf("%s (%v):\n%s\nwant:\n%s", name, err, &got, &want)
+		}
+	}
+	var edn, lines bytes.Buffer
+	if err := errors.Join(WriteEDN(t.Context(), &edn, h.Pieces(1)), h.Pieces(1).WriteJSONL(t.Context(), &lines)); err != nil {
+		t.Fatal(err)
+	}
+	if back, _, err := Load(edn.Bytes(), Options{}); err != nil || back.String() != h.String() {
+		t.Errorf("EDN (%v):\n%v\nwant:\n%v", err, back, h)
+	}
+	if back, err := history.ReadJSONL(&lines); err != nil || back.String() != h.String() {
+		t.Errorf("JSON lines (%v):\n%v\nwant:\n%v", err, back, h)
 	}
 }

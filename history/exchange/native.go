@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -23,21 +24,25 @@ type natives struct {
 	alone map[string]bool // keys that are read or written outside transactions
 }
 
-func newNatives(h *history.History) *natives {
-	x := &natives{stale: h.Meta.Judge != "linearizable", bare: map[string]bool{}, own: map[string]bool{}, alone: map[string]bool{}}
-	for i := range h.Ops {
-		switch req := &h.Ops[i].Request; req.Kind {
+// newNatives reads a history once, for how its keys are used.
+func newNatives(ctx context.Context, s *history.Stream) (*natives, error) {
+	x := &natives{stale: s.Outline.Meta.Judge != "linearizable", bare: map[string]bool{}, own: map[string]bool{}, alone: map[string]bool{}}
+	return x, s.EachOp(ctx, func(op *history.Op) {
+		switch req := &op.Request; req.Kind {
 		case history.Campaign, history.Leader:
 			x.own[req.Key] = true
 		case history.Lock:
 			x.own[req.Key] = true
-			x.bare[h.Ops[i].Result.Key] = req.Lease == 0
+			if req.Lease == 0 {
+				x.bare[op.Result.Key] = true
+			} else {
+				delete(x.bare, op.Result.Key)
+			}
 		case history.Txn:
 		default:
 			x.alone[req.Key] = true
 		}
-	}
-	return x
+	})
 }
 
 // weaker are in what ways a read says less than one of the newest values; with it as its function's end, other tools

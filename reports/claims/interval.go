@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -79,61 +80,46 @@ func spread(parts []float64, value float64, scale func(float64) float64) float64
 	return likeness * student[len(parts)-1] * math.Sqrt(squares/(k-1)/k)
 }
 
-// second is one second of a phase: how many latencies of each distinct value, and what else is counted.
+// second is one second of a phase: its latencies, and what else is counted.
 type second struct {
-	buckets []bucket
-	total   int64
-	part    int64 // of total: the failed, the unknown, …
+	measured []*latency.Slice
+	others   []wait
+	total    int64
+	part     int64 // of total: the failed, the unknown, …
 }
 
-type bucket struct {
-	index int // into the sample's values
+// wait is a latency that wasn't measured, and how many operations had it.
+type wait struct {
+	ns    float64
 	count int64
 }
 
 // sample is a phase's seconds, ready to be weighed.
-type sample struct {
-	seconds []second
-	values  []float64 // distinct latencies, rising
-}
+type sample struct{ seconds []second }
 
 // latencies gathers a phase's latencies second by second. An operation without an answer took as long as its client
 // waited, and one that was refused is left out; or, at the most, both took for ever.
 func latencies(r *latency.Recording, f latency.Filter, atMost bool) sample {
 	at := places(r, f.Phase)
 	s := sample{seconds: make([]second, len(at))}
-	distinct := map[float64]int{}
-	each := func(visit func(sec *second, ns float64, count int64)) {
-		f.Outcomes = latency.Every
-		for i := range r.Slices {
-			slice := &r.Slices[i]
-			switch sec := at[slice.Second]; {
-			case !f.Match(slice) || slice.Outcome == history.Fail && !atMost:
-			case slice.Outcome != history.OK && atMost:
-				visit(&s.seconds[sec], math.Inf(1), slice.Count)
-			default:
-				slice.Buckets(latency.Due, func(ns, count int64) { visit(&s.seconds[sec], float64(ns), count) })
-			}
+	f.Outcomes = latency.Every
+	for i := range r.Slices {
+		slice := &r.Slices[i]
+		if !f.Match(slice) || slice.Outcome == history.Fail && !atMost {
+			continue
 		}
-		r.EachUnsent(f, func(of int, waited time.Duration, count int64) {
-			ns := float64(waited)
-			if atMost {
-				ns = math.Inf(1)
-			}
-			visit(&s.seconds[at[of]], ns, count)
-		})
+		if sec := &s.seconds[at[slice.Second]]; slice.Outcome != history.OK && atMost {
+			sec.others = append(sec.others, wait{math.Inf(1), slice.Count})
+		} else {
+			sec.measured = append(sec.measured, slice)
+		}
 	}
-	each(func(_ *second, ns float64, _ int64) { distinct[ns] = 0 })
-	for ns := range distinct {
-		s.values = append(s.values, ns)
-	}
-	slices.Sort(s.values)
-	for i, ns := range s.values {
-		distinct[ns] = i
-	}
-	each(func(sec *second, ns float64, count int64) {
-		sec.buckets = append(sec.buckets, bucket{distinct[ns], count})
-		sec.total += count
+	r.EachUnsent(f, func(of int, waited time.Duration, count int64) {
+		ns, sec := float64(waited), &s.seconds[at[of]]
+		if atMost {
+			ns = math.Inf(1)
+		}
+		sec.others = append(sec.others, wait{ns, count})
 	})
 	return s
 }
@@ -173,22 +159,24 @@ func places(r *latency.Recording, phase string) map[int]int {
 
 // quantile is the q-quantile of the seconds, each taken as often as its weight says; NaN if there is none.
 func (s sample) quantile(q float64) func(weights []int64) float64 {
-	count := make([]int64, len(s.values))
 	return func(weights []int64) float64 {
-		clear(count)
-		var total int64
+		var measured []*latency.Slice
+		var waits []wait
 		for i, w := range weights {
-			if w > 0 {
-				total += w * s.seconds[i].total
-				for _, b := range s.seconds[i].buckets {
-					count[b.index] += w * b.count
-				}
+			for range w {
+				measured, waits = append(measured, s.seconds[i].measured...), append(waits, s.seconds[i].others...)
 			}
 		}
+		latency.Buckets(measured, latency.Due, func(ns, count int64) { waits = append(waits, wait{float64(ns), count}) })
+		slices.SortFunc(waits, func(a, b wait) int { return cmp.Compare(a.ns, b.ns) })
+		var total int64
+		for _, w := range waits {
+			total += w.count
+		}
 		rank := max(1, int64(math.Ceil(q*float64(total))))
-		for i, n := range count {
-			if rank -= n; rank <= 0 && n > 0 {
-				return s.values[i]
+		for _, w := range waits {
+			if rank -= w.count; rank <= 0 {
+				return w.ns
 			}
 		}
 		return math.NaN()

@@ -105,6 +105,16 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	return j
 }
 
+// Windows returns the parts of the load that claims are about.
+func Windows(all []Claim) (windows []latency.Window) {
+	for _, c := range all {
+		if c.To > 0 {
+			windows = append(windows, latency.Window{From: c.From, To: c.To})
+		}
+	}
+	return windows
+}
+
 // place says which part of the load the claim is about.
 func (c Claim) place() string {
 	if c.To == 0 {

@@ -11,9 +11,6 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// columns is the most points that a chart has along time: a longer run is merged, so that the page stays small.
-const columns = 600
-
 // charts is the data of the page's charts. Numbers are rounded to what can be seen.
 type charts struct {
 	Step   int               `json:"step"` // seconds in a column
@@ -53,19 +50,15 @@ type curves map[string][]*float64
 
 func chartData(s *summary.Summary) charts {
 	r := s.Latency
-	c := charts{Step: max(1, (len(r.Ended)+columns-1)/columns), Length: round(r.Length.Seconds()), Faces: map[string]face{}, Ops: map[string]curves{}, Order: r.Ops,
+	c := charts{Step: plots.Step(r), Length: round(r.Length.Seconds()), Faces: map[string]face{}, Ops: map[string]curves{}, Order: r.Ops,
 		Points: [][3]float64{}, Bands: []band{}}
-	ok, fail, info := make([]float64, len(r.Ended)), make([]float64, len(r.Ended)), make([]float64, len(r.Ended))
-	for i, e := range r.Ended {
-		ok[i], fail[i], info[i] = float64(e.OK), float64(e.Fail), float64(e.Unknown)
-	}
-	c.OK, c.Fail, c.Info = averages(ok, c.Step), averages(fail, c.Step), averages(info, c.Step)
-	c.Due = nullable(averages(plots.Offered(r), c.Step))
+	ok, fail, info := plots.Ended(r, c.Step)
+	c.OK, c.Fail, c.Info = rounded(ok), rounded(fail), rounded(info)
+	c.Due = nullable(plots.Averages(plots.Offered(r), c.Step))
 	for _, f := range latency.Faces {
-		c.Faces[f.String()] = face{
-			P50: nullable(peaks(plots.PerSecond(r, f, .5), c.Step)), P99: nullable(peaks(plots.PerSecond(r, f, .99), c.Step)),
-			Max: nullable(peaks(plots.PerSecond(r, f, 1), c.Step)), Heat: heat(r, f, c.Step),
-		}
+		lines := plots.PerSecond(r, f, .5, .99, 1)
+		peaks := func(line int) []*float64 { return nullable(plots.Peaks(lines[line], c.Step)) }
+		c.Faces[f.String()] = face{P50: peaks(0), P99: peaks(1), Max: peaks(2), Heat: heat(r, f, c.Step)}
 	}
 	for _, p := range s.Points {
 		outcome := map[string]float64{"ok": 0, "fail": 1, "info": 2}[summary.OutcomeWord(p.Outcome)]
@@ -99,7 +92,7 @@ func (c *charts) mark(s *summary.Summary, check checker.Result) {
 	end := -1.0
 	for _, span := range check.Spans {
 		from, to := s.Since(span.From).Seconds(), s.Since(span.To).Seconds()
-		if end >= 0 && from <= end+c.Length/columns {
+		if end >= 0 && from <= end+c.Length/plots.Columns {
 			end = max(end, to)
 			c.Bands[len(c.Bands)-1].To = round(end)
 			continue
@@ -141,7 +134,7 @@ func heat(r *latency.Recording, f latency.Face, step int) []string {
 	out := make([]string, (len(r.Ended)+step-1)/step)
 	rows := make([][]byte, len(out))
 	base := make([]int, len(out))
-	for _, cell := range plots.Heat(r, f, len(out)) {
+	for _, cell := range plots.Heat(r, f, step) {
 		if cell.Column >= len(out) {
 			continue
 		}
@@ -162,40 +155,17 @@ func heat(r *latency.Recording, f latency.Face, step int) []string {
 	return out
 }
 
-func averages(values []float64, step int) []float64 {
-	return merge(values, step, func(part []float64) float64 {
-		sum := 0.0
-		for _, v := range part {
-			sum += v
-		}
-		return sum / float64(len(part))
-	})
-}
-
-// peaks keeps the worst of each column: a merged chart must not hide what a full one shows.
-func peaks(values []float64, step int) []float64 {
-	return merge(values, step, func(part []float64) float64 {
-		worst := math.NaN()
-		for _, v := range part {
-			if !(v <= worst) && !math.IsNaN(v) {
-				worst = v
-			}
-		}
-		return worst
-	})
-}
-
-func merge(values []float64, step int, of func([]float64) float64) []float64 {
-	out := make([]float64, 0, len(values)/step+1)
-	for i := 0; i < len(values); i += step {
-		out = append(out, round(of(values[i:min(i+step, len(values))])))
+// rounded rounds the values in place.
+func rounded(values []float64) []float64 {
+	for i, v := range values {
+		values[i] = round(v)
 	}
-	return out
+	return values
 }
 
 func nullable(values []float64) []*float64 {
 	out := make([]*float64, len(values))
-	for i, v := range values {
+	for i, v := range rounded(values) {
 		if !math.IsNaN(v) {
 			out[i] = &values[i]
 		}

@@ -12,10 +12,10 @@ package latency
 
 import (
 	"cmp"
+	"iter"
 	"slices"
+	"sort"
 	"time"
-
-	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -61,7 +61,8 @@ const (
 const Grace = 100 * time.Millisecond
 
 // Slice is what fell due in one second of the load, of one phase, operation and outcome. The sum of all slices is the
-// run, so every total is a sum of slices and agrees with every other.
+// run, so every total is a sum of slices and agrees with every other. Where a recording's Step is more than a second, the
+// first slice of its kind in each step has the latencies of the whole step.
 type Slice struct {
 	Second  int // since the load's start
 	Phase   string
@@ -70,9 +71,9 @@ type Slice struct {
 	Full    bool // the whole second belongs to the phase, and so does all that was due in it
 	Whole   bool // the whole second belongs to the load
 	Count   int64
-	Held    int64                            // of Count: OK, and answered by the second's end plus Grace
-	Clipped int64                            // latencies beyond the histogram's range, recorded at its limit
-	faces   [2]*hdrhistogram.PackedHistogram // nil: nothing was measured
+	Held    int64 // of Count: OK, and answered by the second's end plus Grace
+	Clipped int64 // latencies beyond the histogram's range, recorded at its limit
+	faces   [2]packed
 }
 
 // Recording is a run's load, measured. Warm-up, final reads and the nemesis's own probes are not in it.
@@ -85,16 +86,20 @@ type Recording struct {
 	Slices  []Slice // ordered by second, phase, operation and outcome
 	Ended   []Ended // by second of return
 	Untimed bool    // the history has an order of events and no times: operations are counted, and nothing is measured
+	// Sparse says that the load lasted for days and has fewer operations than seconds. It has no series: all is in second 0.
+	Sparse  bool
+	Step    int // seconds that share their latencies: 1, unless the run is both long and large
 	Slips   *Histogram
 	Queued  *Histogram // how long operations waited for their own client to be free
 	Ops     []string   // the operations seen, in order of frequency
 	Offered float64    // operations due per second of the load
 	Unsent  []int64    // by second: due, and still waiting for their client when the load ended
 
-	crossed map[int]bool       // seconds of one phase in which an operation of another was due: it waited while a fault began
-	answers map[string]answers // by operation
-	unsent  []unsent           // ordered by second
-	inTime  int64              // operations of the load that ended before it did
+	totals  []Slice             // the sums over all seconds
+	crossed map[int]bool        // seconds of one phase in which an operation of another was due: it waited while a fault began
+	answers map[string]*answers // by operation
+	unsent  []unsent            // ordered by second
+	inTime  int64               // operations of the load that ended before it did
 }
 
 // Ended counts the operations that ended in one second of the load, whatever second they were due in. Those that were
@@ -103,8 +108,8 @@ type Ended struct{ OK, Fail, Unknown int64 }
 
 // answers counts how an operation ended, by when it did.
 type answers struct {
-	seconds []int64                              // OK ones, by second of the load
-	phases  map[string]map[history.Outcome]int64 // by phase
+	seconds []int64 // OK ones, by second of the load
+	phases  [len(phaseNames)][history.Fail + 1]int64
 }
 
 // unsent are operations that were due in a second and still waited for their client when the load ended.
@@ -145,12 +150,25 @@ func (f Filter) Match(s *Slice) bool {
 // Total is the histogram of everything that a filter chooses, read from one face.
 func (r *Recording) Total(f Filter, face Face) *Histogram {
 	total := NewHistogram()
-	for i := range r.Slices {
-		if s := &r.Slices[i]; f.Match(s) {
-			total.MergeSlice(s, face)
-		}
+	for s := range r.chosen(f) {
+		total.MergeSlice(s, face)
 	}
 	return total
+}
+
+// chosen are slices that add up to what a filter chooses.
+func (r *Recording) chosen(f Filter) iter.Seq[*Slice] {
+	all := r.totals
+	if f.FullOnly {
+		all = r.Slices
+	}
+	return func(yield func(*Slice) bool) {
+		for i := range all {
+			if f.Match(&all[i]) && !yield(&all[i]) {
+				return
+			}
+		}
+	}
 }
 
 // Latency is how long users waited for an operation in a phase, either of which may be All: answered operations, those
@@ -181,7 +199,7 @@ func (r *Recording) Ends(op, phase string, outcomes ...history.Outcome) (sum int
 			continue
 		}
 		for of, n := range a.phases {
-			if phase == "" || phase == All || phase == of {
+			if phase == "" || phase == All || phase == phaseNames[of] {
 				for _, o := range outcomes {
 					sum += n[o]
 				}
@@ -203,10 +221,8 @@ func (r *Recording) Answered(op string, second int) (sum int64) {
 
 // Count is the number of operations that a filter chooses.
 func (r *Recording) Count(f Filter) (n int64) {
-	for i := range r.Slices {
-		if f.Match(&r.Slices[i]) {
-			n += r.Slices[i].Count
-		}
+	for s := range r.chosen(f) {
+		n += s.Count
 	}
 	return n
 }
@@ -228,7 +244,7 @@ func (r *Recording) Seconds(phase string, full bool) []int {
 func (r *Recording) full(phase string, second int) bool {
 	from, to := r.span(second)
 	all := phase == "" || phase == All
-	return to-from == time.Second && (all || r.covered(phase, from, to) == time.Second && !r.crossed[second])
+	return !r.Sparse && to-from == time.Second && (all || r.covered(phase, from, to) == time.Second && !r.crossed[second])
 }
 
 // EachUnsent calls each for the operations that a filter chooses and that were never sent: the second in which they were
@@ -244,11 +260,15 @@ func (r *Recording) EachUnsent(f Filter, each func(second int, waited time.Durat
 // Left is how many operations of a kind were due in a second and left unsent. Which kinds they would have been was never
 // decided: they are divided by the load's mix.
 func (r *Recording) Left(op string, second int) (left float64) {
-	r.EachUnsent(Filter{Op: op}, func(of int, _ time.Duration, count int64) {
-		if of == second {
-			left += float64(count)
+	first := sort.Search(len(r.unsent), func(i int) bool { return r.unsent[i].second >= second })
+	for _, u := range r.unsent[first:] {
+		if u.second > second {
+			break
 		}
-	})
+		if op == "" || op == All || op == u.op {
+			left += float64(u.count)
+		}
+	}
 	return left
 }
 
@@ -283,7 +303,16 @@ func (r *Recording) Span(phase string) time.Duration {
 	return r.covered(phase, r.Start, r.Start+r.Length)
 }
 
-func (r *Recording) seconds() int { return int((r.Length + time.Second - 1) / time.Second) }
+// seconds is the length of the series.
+func (r *Recording) seconds() int {
+	if r.Sparse {
+		return 0
+	}
+	return secondsIn(r.Length)
+}
+
+// secondsIn counts a second that has begun.
+func secondsIn(d time.Duration) int { return int(d/time.Second + min(1, d%time.Second)) }
 
 // span is a second's place on the run's clock, cut at the load's end.
 func (r *Recording) span(second int) (from, to time.Duration) {
@@ -296,7 +325,10 @@ func (r *Recording) covered(phase string, from, to time.Duration) (inside time.D
 	if phase == "" || phase == All {
 		return max(0, to-from)
 	}
-	for _, p := range r.Phases {
+	for _, p := range history.PhasesFrom(r.Phases, from) {
+		if p.From >= to {
+			break
+		}
 		if p.Name == phase {
 			inside += max(0, min(to, p.To)-max(from, p.From))
 		}
@@ -304,15 +336,17 @@ func (r *Recording) covered(phase string, from, to time.Duration) (inside time.D
 	return inside
 }
 
-// Buckets calls each for every filled bucket of a slice, in order of value.
-func (s *Slice) Buckets(face Face, each func(ns, count int64)) {
-	if s.faces[face] == nil {
-		return
+// Buckets calls each for every bucket that any of the slices has filled, in order of value.
+func Buckets(of []*Slice, face Face, each func(ns, count int64)) {
+	sum := packers.Get().(*packer)
+	for _, s := range of {
+		sum.merge(s.faces[face])
 	}
-	s.faces[face].ForEachBucket(func(value, count int64) bool {
-		each(value, count)
-		return true
-	})
+	all := sum.take()
+	packers.Put(sum)
+	for bucket, count := range all.all {
+		each(bucket.value(), count)
+	}
 }
 
 func compareSlices(a, b Slice) int {
@@ -322,14 +356,14 @@ func compareSlices(a, b Slice) int {
 
 // MergeSlice adds a slice's durations, read from one face.
 func (h *Histogram) MergeSlice(s *Slice, face Face) {
-	if s.faces[face] == nil {
+	if s.faces[face] == "" {
 		return
 	}
 	if s.Outcome == history.Unknown {
 		h.separate()
 	} else if h.answered != nil {
-		s.faces[face].MergeInto(h.answered)
+		s.faces[face].addTo(h.answered)
 	}
-	s.faces[face].MergeInto(h.dense)
+	s.faces[face].addTo(h.dense)
 	h.Clipped += s.Clipped
 }

@@ -172,6 +172,9 @@ func TestSlipAndQueue(t *testing.T) {
 		{Process: 1, Due: ms(100), Call: ms(503), Return: ms(504)}, // waited 400 ms for its client, then 3 ms for us
 		{Process: 1, Due: ms(600), Call: ms(601), Return: ms(602)}, // 1 ms for us alone
 	}}
+	for i := range h.Ops {
+		h.Ops[i].Result.Outcome = history.OK
+	}
 	r := latency.Measure(h)
 	if r.Slips.Count() != 2 || near(r.Slips.Max(), ms(3)) || near(r.Slips.Quantile(.01), ms(1)) {
 		t.Errorf("slips %d: %v … %v", r.Slips.Count(), r.Slips.Quantile(.01), r.Slips.Max())

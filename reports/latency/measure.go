@@ -1,18 +1,16 @@
 package latency
 
 import (
-	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
 
 // names are the operations' names in reports, files and claims.
-var names = map[history.Kind]string{
+var names = [256]string{
 	history.Get: "read", history.Put: "write", history.CAS: "cas", history.Delete: "delete", history.Range: "range",
 	history.Txn: "txn", history.Compact: "compact", history.Grant: "grant", history.Revoke: "revoke",
 	history.KeepAlive: "keepalive", history.TimeToLive: "ttl", history.Lock: "lock", history.Unlock: "unlock",
@@ -24,281 +22,130 @@ var names = map[history.Kind]string{
 func OpName(k history.Kind) string { return names[k] }
 
 // OpNames are all of them, sorted.
-func OpNames() []string { return slices.Sorted(maps.Values(names)) }
+func OpNames() []string {
+	return slices.DeleteFunc(slices.Sorted(slices.Values(names[:])), func(name string) bool { return name == "" })
+}
 
 // Measure reads the latencies of a history's load. Of a history without times it counts the operations, no more.
-func Measure(h *history.History) *Recording { return measure(h, history.Phases(h)) }
+func Measure(h *history.History) *Recording { return measure(h).Recording(Window{}) }
 
-// MeasurePart measures the load between two times, counted from its start, as if it had lasted only then. What was due earlier
-// counts like the warm-up.
+// MeasurePart measures the load between two times, counted from its start, as if it had lasted only then.
 func MeasurePart(h *history.History, from, to time.Duration) *Recording {
-	part := history.History{Meta: h.Meta}
-	start, end := h.Start()+from, min(h.Start()+to, h.End())
-	if start >= end {
-		return measure(&part, nil)
-	}
-	part.Meta.LoadStart, part.Meta.LoadEnd, part.Meta.Unsent = start, end, nil
-	for second, n := range h.Meta.Unsent {
-		if at := time.Duration(second) * time.Second; at >= from && at < to {
-			part.Meta.Unsent = append(part.Meta.Unsent, n)
-		}
-	}
-	for _, op := range h.Ops {
-		switch {
-		case op.Stage != history.Load && op.Stage != history.Warmup || op.Due >= end:
-			continue
-		case op.Due < start:
-			op.Stage = history.Warmup
-		}
-		part.Ops = append(part.Ops, op)
-	}
-	return measure(&part, history.Phases(h))
+	return measure(h, Window{from, to}).Recording(Window{from, to})
 }
 
-func measure(h *history.History, phases []history.Phase) *Recording {
-	load, ended := make([]*history.Op, 0, len(h.Ops)), make([]*history.Op, 0, len(h.Ops))
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Stage == history.Load {
-			load = append(load, op)
-		}
-		if op.Stage == history.Load || op.Stage == history.Warmup && op.Return >= h.Start() {
-			ended = append(ended, op)
-		}
-	}
-	if h.Meta.Untimed {
-		return countOnly(load)
-	}
-	r := &Recording{Open: h.Meta.Open, Phases: phases}
-	r.Start = h.Start()
-	r.Length = max(0, h.End()-r.Start)
-	r.Epoch = h.Meta.Epoch.Add(r.Start)
-	r.Slices = r.cut(load)
-	r.Ended, r.answers = r.countEnded(ended)
-	r.Slips, r.Queued = waits(load)
-	r.Ops = byFrequency(r.Slices)
-	due := int64(len(load))
-	for _, op := range load {
-		if op.Return < r.Start+r.Length {
-			r.inTime++
-		}
-	}
-	for _, n := range h.Meta.Unsent[:min(r.seconds(), len(h.Meta.Unsent))] {
-		r.Unsent = append(r.Unsent, n)
-		due += n
-	}
-	r.divideUnsent(ended)
-	if r.Length > 0 {
-		r.Offered = float64(due) / r.planned(load, h.Meta.Rate).Seconds()
-	}
-	return r
-}
-
-// planned is the part of the load in which operations fell due. That is all of it, unless an open loop with a fixed number of operations
-// lasted longer because it waited for the last answers.
-func (r *Recording) planned(load []*history.Op, rate float64) time.Duration {
-	if !r.Open || rate <= 0 || r.LeftCount() > 0 {
-		return r.Length
-	}
-	var due, answered time.Duration // the last ones, since the start
-	for _, op := range load {
-		due, answered = max(due, op.Due-r.Start), max(answered, op.Return-r.Start)
-	}
-	due += time.Duration(float64(time.Second) / rate)
-	const slack = 100 * time.Millisecond
-	if due > 0 && due < r.Length-slack && answered <= r.Length && answered > r.Length-slack {
-		return due
-	}
-	return r.Length
-}
-
-// countOnly has a slice for each operation and outcome, without a latency.
-func countOnly(load []*history.Op) *Recording {
-	r := &Recording{Untimed: true, Slips: NewHistogram(), Queued: NewHistogram()}
-	counts := map[cell]int64{}
-	for _, op := range load {
-		counts[cell{op: OpName(op.Request.Kind), outcome: op.Result.Outcome}]++
-	}
-	for at, n := range counts {
-		r.Slices = append(r.Slices, Slice{Op: at.op, Outcome: at.outcome, Count: n})
-	}
-	slices.SortFunc(r.Slices, compareSlices)
-	r.Ops = byFrequency(r.Slices)
-	return r
-}
-
-// divideUnsent says which operations those that were never sent would have been: they are divided by the mix of those
-// that were. What does not divide goes to the most frequent.
-func (r *Recording) divideUnsent(ended []*history.Op) {
-	if r.LeftShare() == 0 || len(ended) == 0 {
-		return
-	}
-	mix := map[string]int64{}
-	for _, op := range ended {
-		mix[OpName(op.Request.Kind)]++
-	}
-	ops := slices.SortedFunc(maps.Keys(mix), func(a, b string) int { return cmp.Or(cmp.Compare(mix[b], mix[a]), cmp.Compare(a, b)) })
-	end := r.Start + r.Length
-	for second, n := range r.Unsent {
-		from, to := r.span(second)
-		phase := history.PhaseOf(r.Phases, &history.Op{Due: from, Return: end})
-		rest := n
-		for i := len(ops) - 1; i >= 0; i-- {
-			part := n * mix[ops[i]] / int64(len(ended))
-			if i == 0 {
-				part = rest
-			}
-			if rest -= part; part > 0 {
-				r.unsent = append(r.unsent, unsent{second: second, phase: phase, op: ops[i], count: part, waited: end - to})
-			}
-		}
-	}
-	for _, op := range ops {
-		if !slices.Contains(r.Ops, op) {
-			r.Ops = append(r.Ops, op)
-		}
-	}
-}
-
-// cell is where an operation belongs.
-type cell struct {
-	second  int
-	phase   string
-	op      string
-	outcome history.Outcome
-}
-
-// cut sorts operations into slices. Each second is recorded densely, then kept packed: recording into a packed
-// histogram costs thirty times as much.
-func (r *Recording) cut(load []*history.Op) []Slice {
-	cells := map[cell][]*history.Op{}
-	r.crossed = map[int]bool{}
-	for _, op := range load {
-		inside := history.Op{Due: max(r.Start, min(op.Due, r.Start+r.Length-1)), Return: op.Return} // what lies outside belongs to the ends
-		at := cell{second: r.second(inside.Due), phase: history.PhaseOf(r.Phases, &inside), op: OpName(op.Request.Kind), outcome: op.Result.Outcome}
-		cells[at] = append(cells[at], op)
-		if at.phase != history.PhaseAt(r.Phases, inside.Due) {
-			r.crossed[at.second] = true
-		}
-	}
-	pack := newPacker()
-	out := make([]Slice, 0, len(cells))
-	for at, ops := range cells {
-		_, to := r.span(at.second)
-		s := Slice{
-			Second: at.second, Phase: at.phase, Op: at.op, Outcome: at.outcome, Count: int64(len(ops)),
-			Full: r.full(at.phase, at.second), Whole: r.full(All, at.second),
-		}
-		for _, op := range ops {
-			if at.outcome == history.OK && op.Return <= to+Grace {
-				s.Held++
-			}
-		}
-		s.faces, s.Clipped = pack.pack(ops)
-		out = append(out, s)
-	}
-	slices.SortFunc(out, compareSlices)
-	return out
-}
-
-// second is the second of the load in which a moment of it lies.
-func (r *Recording) second(at time.Duration) int { return int((at - r.Start) / time.Second) }
-
-// packer turns operations into packed histograms by way of two dense ones that it uses again and again. They reach only
-// as far as usual latencies do, because sweeping them is most of the work.
-type packer [2]*hdrhistogram.Histogram
-
-const usual = int64(5 * time.Minute)
-
-func newPacker() packer {
-	return packer{hdrhistogram.New(lowest, usual, digits), hdrhistogram.New(lowest, usual, digits)}
-}
-
-// fewOps is the number of operations up to which it costs less to record them one by one than to sweep a dense
-// histogram.
-const fewOps = 40
-
-func (p packer) pack(ops []*history.Op) (faces [2]*hdrhistogram.PackedHistogram, clipped int64) {
-	for _, face := range Faces {
-		faces[face] = hdrhistogram.NewPacked(lowest, highest, digits)
-		if len(ops) > fewOps {
-			p[face].Reset()
-		}
-		for _, op := range ops {
-			from := op.Due
-			if face == Send {
-				from = op.Call
-			}
-			ns, over := inRange(op.Return - from)
-			if over && face == Due {
-				clipped++
-			}
-			if len(ops) <= fewOps || ns > usual {
-				_ = faces[face].RecordValue(ns) // in range
-			} else {
-				_ = p[face].RecordValue(ns)
-			}
-		}
-		if len(ops) > fewOps {
-			faces[face].MergeFrom(p[face])
-		}
-	}
-	return faces, clipped
-}
-
-// countEnded counts operations by when they ended.
-func (r *Recording) countEnded(ops []*history.Op) ([]Ended, map[string]answers) {
-	ended, byOp := make([]Ended, r.seconds()), map[string]answers{}
-	for _, op := range ops {
-		if op.Return < r.Start || op.Return >= r.Start+r.Length {
-			continue
-		}
-		second, name, phase := r.second(op.Return), OpName(op.Request.Kind), history.PhaseAt(r.Phases, op.Return)
-		if _, ok := byOp[name]; !ok {
-			byOp[name] = answers{make([]int64, len(ended)), map[string]map[history.Outcome]int64{}}
-		}
-		of := byOp[name]
-		if of.phases[phase] == nil {
-			of.phases[phase] = map[history.Outcome]int64{}
-		}
-		of.phases[phase][op.Result.Outcome]++
-		switch op.Result.Outcome {
-		case history.OK:
-			ended[second].OK++
-			of.seconds[second]++
-		case history.Fail:
-			ended[second].Fail++
-		default:
-			ended[second].Unknown++
-		}
-	}
-	return ended, byOp
-}
-
-// waits tells apart the two reasons for which an operation is sent after it was due: its client was still busy with
-// the one before (the cluster's doing), or the generator was late (ours: the slip). The first operation of a process
-// says nothing, because the one before it may have been a retired process's.
-func waits(load []*history.Op) (slips, queued *Histogram) {
-	slips, queued = NewHistogram(), NewHistogram()
-	free := map[history.Process]time.Duration{}
-	for _, op := range load {
-		if before, ok := free[op.Process]; ok {
-			queued.Record(before - op.Due)
-			slips.Record(op.Call - max(op.Due, before))
-		}
-		free[op.Process] = op.Return
-	}
-	return slips, queued
-}
-
-func byFrequency(all []Slice) []string {
-	count := map[string]int64{}
-	for _, s := range all {
-		count[s.Op] += s.Count
-	}
-	ops := slices.Collect(maps.Keys(count))
-	slices.SortFunc(ops, func(a, b string) int {
-		return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a, b))
+func measure(h *history.History, windows ...Window) *Meter {
+	s := h.Stream()
+	m := NewMeter(s, windows...)
+	_ = s.Read(context.Background(), func(p *history.Piece) error { // it is in memory
+		m.Add(p)
+		return nil
 	})
-	return ops
+	return m
+}
+
+// Window is a part of the load, counted from its start. It is measured as if the load had lasted only then: what was due earlier counts
+// like the warm-up. The zero value is the whole load.
+type Window struct{ From, To time.Duration }
+
+// Meter measures a load while its operations pass, in memory that grows with its seconds and not with its operations.
+type Meter struct {
+	phaser  *history.Phaser
+	parts   map[Window]*part
+	all     []*part  // the same
+	waiting []timing // operations whose phases aren't known yet
+	packer  *packer
+	start   time.Duration
+	running bool // the end of the load isn't known
+}
+
+// timing is what a measurement needs of an operation.
+type timing struct {
+	due, call, ret time.Duration
+	kind           history.Kind
+	outcome        history.Outcome
+	stage          history.Stage
+}
+
+// NewMeter returns a meter for a history's whole load, and for some parts of it.
+func NewMeter(s *history.Stream, windows ...Window) *Meter {
+	h := s.Outline
+	return newMeter(h, h.End(), windows, func(p *part) { p.fit(s.Ops) })
+}
+
+// NewRunningMeter returns a meter for a load that has begun and still goes on. It is told of faults by SetFaults, and read by SoFar.
+func NewRunningMeter(meta history.Meta, windows ...Window) *Meter {
+	m := newMeter(&history.History{Meta: meta}, meta.LoadStart+time.Duration(highest), windows, func(*part) {})
+	m.running = true
+	return m
+}
+
+func newMeter(h *history.History, end time.Duration, windows []Window, prepare func(*part)) *Meter {
+	m := &Meter{phaser: history.NewPhaser(h.Faults, h.Meta.LoadStart, end), parts: map[Window]*part{}, packer: new(packer), start: h.Start()}
+	for _, w := range append([]Window{{}}, windows...) {
+		if m.parts[w] == nil {
+			m.parts[w] = newPart(&h.Meta, m.start, end, w, m.packer)
+			prepare(m.parts[w])
+		}
+	}
+	m.all = slices.Collect(maps.Values(m.parts))
+	return m
+}
+
+// SetFaults gives a running meter all faults so far. Call it before adding the operations that returned after they changed.
+func (m *Meter) SetFaults(faults []history.Fault) { m.phaser.SetFaults(faults) }
+
+// Add measures the next piece. The order of its operations only matters within each process.
+func (m *Meter) Add(piece *history.Piece) {
+	before := m.phaser.Known()
+	for _, op := range piece.Ops {
+		m.phaser.Add(op)
+	}
+	m.phaser.Reach(piece.Until)
+	if m.phaser.Known() != before {
+		m.waiting = slices.DeleteFunc(m.waiting, m.place)
+	}
+	for _, op := range piece.Ops {
+		if op.Stage != history.Load && op.Stage != history.Warmup {
+			continue
+		}
+		t := timing{due: op.Due, call: op.Call, ret: op.Return, kind: op.Request.Kind, outcome: op.Result.Outcome, stage: op.Stage}
+		for _, p := range m.all {
+			p.pace(t, op.Process)
+		}
+		if !m.place(t) {
+			m.waiting = append(m.waiting, t)
+		}
+	}
+	if m.running {
+		m.parts[Window{}].fitSoFar(piece.Until)
+	}
+}
+
+// place counts an operation, and reports whether it could: its phases must be known.
+func (m *Meter) place(t timing) bool {
+	if known := m.phaser.Known(); max(t.ret, t.due) >= known && known != history.Forever {
+		return false
+	}
+	for _, p := range m.all {
+		p.add(t, m.phaser.Phases())
+	}
+	return true
+}
+
+// Phases returns the phases that are known so far, and the moment before which they are. The list is valid until the next call of Add.
+func (m *Meter) Phases() (phases []history.Phase, known time.Duration) {
+	return m.phaser.Phases(), m.phaser.Known()
+}
+
+// Recording returns one of the meter's windows, after all that was due in it has been added.
+func (m *Meter) Recording(w Window) *Recording {
+	p := m.parts[w]
+	return p.recording(p.end, m.phaser.Phases())
+}
+
+// SoFar returns the first seconds of a load that still goes on. How late operations were sent, and how many ended in each phase, is of all
+// that were added.
+func (m *Meter) SoFar(seconds int) *Recording {
+	return m.parts[Window{}].recording(m.start+time.Duration(seconds)*time.Second, m.phaser.Phases())
 }

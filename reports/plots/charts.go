@@ -15,14 +15,10 @@ import (
 // Rate draws the operations that ended in each second, by outcome, against what was due.
 func Rate(s *summary.Summary) string {
 	c := newCanvas("Throughput", s.Story, s)
-	ok, fail, info := make([]float64, len(s.Latency.Ended)), make([]float64, len(s.Latency.Ended)), make([]float64, len(s.Latency.Ended))
+	ok, fail, info := Ended(s.Latency, c.step)
+	due := Averages(Offered(s.Latency), c.step)
 	c.top = 1
-	for i, e := range s.Latency.Ended {
-		ok[i], fail[i], info[i] = float64(e.OK), float64(e.Fail), float64(e.Unknown)
-		c.top = max(c.top, ok[i]*1.05)
-	}
-	due := Offered(s.Latency)
-	for _, v := range due {
+	for _, v := range slices.Concat(ok, due) {
 		if !math.IsNaN(v) {
 			c.top = max(c.top, v*1.05)
 		}
@@ -63,9 +59,9 @@ func Raw(s *summary.Summary) string {
 	c.low, c.top, c.log = 1e-4, ceiling(s), true
 	c.faults(s)
 	c.axes(showSeconds)
-	wide := max(.5, float64(width-left-right)/c.length)
-	for _, cell := range Heat(s.Latency, latency.Due, int(math.Ceil(c.length))) {
-		fmt.Fprintf(c, `<rect x="%.1f" y="%.1f" width="%.1f" height="%.1f" fill="%s" fill-opacity="%.2f"/>`, c.x(float64(cell.Column)),
+	wide := max(.5, float64(c.step*(width-left-right))/c.length)
+	for _, cell := range Heat(s.Latency, latency.Due, c.step) {
+		fmt.Fprintf(c, `<rect x="%.1f" y="%.1f" width="%.1f" height="%.1f" fill="%s" fill-opacity="%.2f"/>`, c.x(float64(cell.Column*c.step)),
 			c.y(cell.High.Seconds()), wide, max(1, c.y(cell.Low.Seconds())-c.y(cell.High.Seconds())), okColour, .12+.88*cell.Share)
 	}
 	for _, p := range s.Points {
@@ -94,37 +90,30 @@ func Quantiles(s *summary.Summary) string {
 	c.low, c.top, c.log = 1e-4, ceiling(s), true
 	c.faults(s)
 	c.axes(showSeconds)
-	shown := []struct {
-		name, colour, dash string
-		q                  float64
-	}{{"p50", "#2F7FC4", "", .5}, {"p95", "#3A9A5C", "6 2", .95}, {"p99", "#C2410C", "", .99}, {"max", "#8250DF", "2 2", 1}}
+	shown := []struct{ name, colour, dash string }{{"p50", "#2F7FC4", ""}, {"p95", "#3A9A5C", "6 2"}, {"p99", "#C2410C", ""}, {"max", "#8250DF", "2 2"}}
 	var entries [][3]string
-	for _, q := range shown {
-		c.line(PerSecond(s.Latency, latency.Due, q.q), q.colour, q.dash)
+	lines := PerSecond(s.Latency, latency.Due, .5, .95, .99, 1)
+	for i, q := range shown {
+		c.line(Peaks(lines[i], c.step), q.colour, q.dash)
 		entries = append(entries, [3]string{q.name, q.colour, q.dash})
 	}
 	c.legend(entries...)
 	return c.end()
 }
 
-// PerSecond is a quantile of each second's operations that were answered or given up, in seconds; NaN where there were none.
-func PerSecond(r *latency.Recording, face latency.Face, q float64) []float64 {
-	out := make([]float64, len(r.Ended))
-	for i := range out {
-		out[i] = math.NaN()
-	}
-	for i := 0; i < len(r.Slices); {
-		second, h := r.Slices[i].Second, latency.NewHistogram()
-		for ; i < len(r.Slices) && r.Slices[i].Second == second; i++ {
-			if r.Slices[i].Outcome != history.Fail {
-				h.MergeSlice(&r.Slices[i], face)
+// PerSecond has a line for each quantile: its value for each second's operations that were answered or given up, in seconds; NaN where
+// there were none.
+func PerSecond(r *latency.Recording, face latency.Face, quantiles ...float64) (lines [][]float64) {
+	for _, values := range r.Quantiles(face, quantiles...) {
+		line := make([]float64, len(values))
+		for i, v := range values {
+			if line[i] = v.Seconds(); v < 0 {
+				line[i] = math.NaN()
 			}
 		}
-		if h.Count() > 0 && second < len(out) {
-			out[second] = h.Quantile(q).Seconds()
-		}
+		lines = append(lines, line)
 	}
-	return out
+	return lines
 }
 
 // Cell is a rectangle of a heat map: so large a share of the fullest cell's operations took between Low and High.
@@ -141,33 +130,30 @@ const rowsPerDecade = 10
 
 const heatLow = 100 * time.Microsecond
 
-// Heat sorts the operations that were answered or given up into cells, of a second or (where there are more seconds than columns) of several.
-func Heat(r *latency.Recording, face latency.Face, columns int) []Cell {
-	per := max(1, (len(r.Ended)+columns-1)/max(1, columns))
-	counts := map[[2]int]int64{}
-	for i := range r.Slices {
-		if s := &r.Slices[i]; s.Outcome != history.Fail {
-			s.Buckets(face, func(ns, count int64) {
-				row := int(math.Floor(rowsPerDecade * math.Log10(float64(ns)/float64(heatLow))))
-				counts[[2]int{s.Second / per, max(0, row)}] += count
-			})
-		}
-	}
+// Heat sorts the operations that were answered or given up into cells that are step seconds wide, ordered by column and row.
+func Heat(r *latency.Recording, face latency.Face, step int) (cells []Cell) {
 	var most int64 = 1
-	cells := make([]Cell, 0, len(counts))
-	for at, n := range counts {
-		most = max(most, n)
-		cells = append(cells, Cell{Column: at[0], Row: at[1], Low: edge(at[1]), High: edge(at[1] + 1), Count: n})
+	for rest := r.Slices; len(rest) > 0 && len(r.Ended) > 0; {
+		column := rest[0].Second / step
+		var waited []*latency.Slice
+		for ; len(rest) > 0 && rest[0].Second/step == column; rest = rest[1:] {
+			if rest[0].Outcome != history.Fail {
+				waited = append(waited, &rest[0])
+			}
+		}
+		latency.Buckets(waited, face, func(ns, count int64) {
+			row := int(max(0, math.Floor(rowsPerDecade*math.Log10(float64(ns)/float64(heatLow)))))
+			if n := len(cells); n == 0 || cells[n-1].Column != column || cells[n-1].Row != row {
+				cells = append(cells, Cell{Column: column, Row: row, Low: edge(row), High: edge(row + 1)})
+			}
+			last := &cells[len(cells)-1]
+			last.Count += count
+			most = max(most, last.Count)
+		})
 	}
 	for i := range cells {
 		cells[i].Share = math.Sqrt(float64(cells[i].Count) / float64(most))
 	}
-	slices.SortFunc(cells, func(a, b Cell) int {
-		if a.Column != b.Column {
-			return a.Column - b.Column
-		}
-		return a.Row - b.Row
-	})
 	return cells
 }
 

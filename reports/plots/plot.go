@@ -53,12 +53,13 @@ const Alarm = failColour
 type canvas struct {
 	strings.Builder
 	length   float64 // seconds
+	step     int     // seconds in a column
 	low, top float64
 	log      bool
 }
 
 func newCanvas(title, about string, s *summary.Summary) *canvas {
-	c := &canvas{length: max(1, s.Latency.Length.Seconds())}
+	c := &canvas{length: max(1, s.Latency.Length.Seconds()), step: Step(s.Latency)}
 	fmt.Fprintf(c, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%d" height="%d" role="img" font-family="system-ui, -apple-system, Segoe UI, sans-serif" font-size="12">`,
 		width, height, width, height)
 	fmt.Fprintf(c, `<title>%s</title><desc>%s</desc><rect width="%d" height="%d" fill="#fff"/>`, escape.XML(title), escape.XML(about), width, height)
@@ -132,7 +133,7 @@ func niceStep(rough float64) float64 {
 	return 10 * power
 }
 
-// line draws values at the middles of their seconds; NaN breaks it.
+// line draws values at the middles of their columns; NaN breaks it.
 func (c *canvas) line(values []float64, colour, dash string) {
 	var path strings.Builder
 	pen := "M"
@@ -141,7 +142,7 @@ func (c *canvas) line(values []float64, colour, dash string) {
 			pen = "M"
 			continue
 		}
-		fmt.Fprintf(&path, "%s%.1f %.1f", pen, c.x(float64(i)+.5), c.y(v))
+		fmt.Fprintf(&path, "%s%.1f %.1f", pen, c.x((float64(i)+.5)*float64(c.step)), c.y(v))
 		pen = "L"
 	}
 	if path.Len() > 0 {

@@ -44,12 +44,12 @@ func TestPlots(t *testing.T) {
 	}
 }
 
-// The heat map has every operation that was answered or given up in one cell, and never more columns than asked for.
+// The heat map has every operation that was answered or given up in one cell, and the columns are as wide as asked for.
 func TestHeat(t *testing.T) {
 	r := latency.Measure(example.Run(example.Options{Seed: 1, Faults: true}))
-	for _, columns := range []int{60, 600, 7, 1} {
+	for step, columns := range map[int]int{1: 60, 9: 7, 60: 1} {
 		var sum int64
-		for _, c := range plots.Heat(r, latency.Due, columns) {
+		for _, c := range plots.Heat(r, latency.Due, step) {
 			sum += c.Count
 			if c.Column >= columns || c.Share <= 0 || c.Share > 1 || c.Low >= c.High {
 				t.Errorf("%d columns: %+v", columns, c)
@@ -63,7 +63,8 @@ func TestHeat(t *testing.T) {
 
 func TestPerSecond(t *testing.T) {
 	r := latency.Measure(example.Run(example.Options{Seed: 1, Faults: true}))
-	p50, top := plots.PerSecond(r, latency.Due, .5), plots.PerSecond(r, latency.Due, 1)
+	lines := plots.PerSecond(r, latency.Due, .5, 1)
+	p50, top := lines[0], lines[1]
 	for i := range p50 {
 		if !math.IsNaN(p50[i]) && (p50[i] > top[i] || p50[i] <= 0) {
 			t.Errorf("second %d: p50 %v, max %v", i, p50[i], top[i])

@@ -54,6 +54,8 @@ type Member struct {
 func (s *Summary) watchLeaders(h *history.History) {
 	latest := map[history.NodeID]history.Status{}
 	var none time.Duration = -1
+	var active []*history.Fault
+	later := h.Faults
 	clusters, earlier := h.Clusters(), 0 // the leaders of clusters before a restore, after which terms begin again
 	for _, status := range h.Statuses {
 		for status.At > clusters[0].Until {
@@ -64,7 +66,11 @@ func (s *Summary) watchLeaders(h *history.History) {
 		}
 		latest[status.Node] = status
 		leader, ok := agreed(latest, len(h.Meta.Nodes))
-		ok = ok && !cutOff(h, leader.Node, status.At)
+		for len(later) > 0 && later[0].Start <= status.At {
+			active, later = append(active, &later[0]), later[1:]
+		}
+		active = slices.DeleteFunc(active, func(f *history.Fault) bool { return f.End != 0 && f.End <= status.At })
+		ok = ok && !cutOff(active, len(h.Meta.Nodes), leader.Node, status.At)
 		switch {
 		case !ok && none < 0 && len(latest) == len(h.Meta.Nodes):
 			none = status.At
@@ -101,11 +107,11 @@ func agreed(latest map[history.NodeID]history.Status, nodes int) (Leader, bool) 
 	return Leader{}, false
 }
 
-// cutOff reports whether a member was kept from the majority at that time.
-func cutOff(h *history.History, node history.NodeID, at time.Duration) bool {
-	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		alone := f.Does(history.Isolates) || f.Does(history.Splits) && len(f.Nodes) <= len(h.Meta.Nodes)/2
-		return alone && f.TookEffect && slices.Contains(f.Nodes, node) && at >= f.Active && (at < f.End || f.End == 0)
+// cutOff reports whether one of the faults that aren't over kept a member from the majority at that time.
+func cutOff(faults []*history.Fault, members int, node history.NodeID, at time.Duration) bool {
+	return slices.ContainsFunc(faults, func(f *history.Fault) bool {
+		alone := f.Does(history.Isolates) || f.Does(history.Splits) && len(f.Nodes) <= members/2
+		return alone && f.TookEffect && slices.Contains(f.Nodes, node) && at >= f.Active
 	})
 }
 
@@ -209,34 +215,6 @@ func members(h *history.History) []Member {
 	return out
 }
 
-// unavailable finds the longest time without an answer, within a phase.
-func unavailable(h *history.History, r *latency.Recording) func(string) (time.Duration, bool) {
-	gaps, any := silences(h, r)
-	return func(phase string) (time.Duration, bool) { return longestIn(gaps, r, phase), any && r.Span(phase) > 0 }
-}
-
-// silences are the spans between one answer and the next, from the load's start to its end.
-func silences(h *history.History, r *latency.Recording) (gaps []Span, any bool) {
-	var answers []time.Duration
-	end := r.Start + r.Length
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Stage == history.Load {
-			any = true
-			if op.Result.Outcome == history.OK && op.Return <= end {
-				answers = append(answers, op.Return)
-			}
-		}
-	}
-	slices.Sort(answers)
-	at := r.Start
-	for _, answer := range append(answers, end) {
-		gaps = append(gaps, Span{at, answer})
-		at = answer
-	}
-	return gaps, any
-}
-
 // longestIn is the longest of the spans' parts in a phase.
 func longestIn(spans []Span, r *latency.Recording, phase string) (longest time.Duration) {
 	for _, s := range spans {
@@ -244,40 +222,16 @@ func longestIn(spans []Span, r *latency.Recording, phase string) (longest time.D
 			longest = max(longest, s.Length())
 			continue
 		}
-		for _, p := range r.Phases {
+		for _, p := range history.PhasesFrom(r.Phases, s.From) {
+			if p.From >= s.To {
+				break
+			}
 			if p.Name == phase {
 				longest = max(longest, min(s.To, p.To)-max(s.From, p.From))
 			}
 		}
 	}
 	return longest
-}
-
-// watchLag measures from a write's sending to its event at each watcher, matched by revision.
-func watchLag(h *history.History) *latency.Histogram {
-	sent := map[int64]time.Duration{}
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Stage == history.Load && op.Result.Outcome == history.OK && !op.Request.ReadOnly() && op.Result.Header.Revision > 0 {
-			if before, ok := sent[op.Result.Header.Revision]; !ok || op.Call < before {
-				sent[op.Result.Header.Revision] = op.Call
-			}
-		}
-	}
-	lag := latency.NewHistogram()
-	for _, w := range h.Watches {
-		if w.Purpose == "replay" || w.Purpose == "glimpse" {
-			continue // it is about the past
-		}
-		for _, response := range w.Responses {
-			for _, e := range response.Events {
-				if call, ok := sent[e.KV.Mod]; ok && response.At >= call {
-					lag.Record(response.At - call)
-				}
-			}
-		}
-	}
-	return lag
 }
 
 // sortedNodes are the members of a set in order of name.

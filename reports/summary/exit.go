@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
@@ -125,7 +126,6 @@ func Word(code int) string {
 
 // conclude sets the verdict, the exit code and the reason.
 func (s *Summary) conclude(h *history.History, opts Options) {
-	s.cut = CutOff(h)
 	if shortage := checker.Shortage(h); shortage != "" { // it comes first, because it explains what else went wrong
 		opts.Environment = strings.TrimSuffix(shortage+"\n"+opts.Environment, "\n")
 	}
@@ -151,7 +151,10 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if behind := s.Backlog(); behind != "" {
 		s.Warnings = append(s.Warnings, behind)
 	}
-	s.Warnings = append(s.Warnings, s.aboutKnown(h)...)
+	if s.Latency.Sparse {
+		s.Warnings = append(s.Warnings, "there are no figures for each second: the history spans days and has fewer operations than seconds")
+	}
+	s.Warnings = append(s.Warnings, s.aboutKnown()...)
 	for _, r := range s.Checks {
 		s.Warnings = append(s.Warnings, r.Explained...)
 	}
@@ -160,15 +163,13 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 
 // CutOff says where the history of a run ends that did not come to its end; "" if it did. What would have happened later is
 // not known, so such a run can show a violation, but never passes.
-func CutOff(h *history.History) string {
+func CutOff(h *history.History, lastReturn time.Duration) string {
 	if !h.Meta.Cut() {
 		return ""
 	}
 	end := h.Meta.LoadEnd
 	if h.Meta.FinalEnd == 0 { // it was killed: its last answer is the end
-		for i := range h.Ops {
-			end = max(end, h.Ops[i].Return)
-		}
+		end = max(end, lastReturn)
 	}
 	return fmt.Sprintf("the run was cut off at %s; the verdict covers only the part before that", claims.ShowDuration(max(0, end-h.Start())))
 }

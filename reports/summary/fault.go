@@ -10,7 +10,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // Fault is a fault as carried out, and what it took to recover from it. Times count from its start; a negative one was
@@ -64,8 +63,8 @@ func beside(h *history.History) (all []string) {
 			continue
 		}
 		c.done++
-		for _, f := range h.Faults {
-			if !f.Beside && f.TookEffect && f.Start < work.Active && work.Start < f.End {
+		for i := range h.Faults {
+			if f := &h.Faults[i]; !f.Beside && f.TookEffect && f.Start < work.Active && work.Start < f.End {
 				c.during[f.Name]++
 			}
 		}
@@ -81,106 +80,19 @@ func beside(h *history.History) (all []string) {
 	return all
 }
 
-func faults(h *history.History, r *latency.Recording, leaderless []Span) []Fault {
-	all := slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Beside })
-	out := make([]Fault, 0, len(all))
-	end := r.Start + r.Length
-	for i, f := range all {
+func (t *faultTally) list(end time.Duration, leaderless []Span) []Fault {
+	out := make([]Fault, 0, len(t.faults))
+	for i, f := range t.faults {
 		until := end
-		if i+1 < len(all) {
-			until = max(f.End, all[i+1].Start)
+		if i+1 < len(t.faults) {
+			until = max(f.End, t.faults[i+1].Start)
 		}
 		out = append(out, Fault{
-			Fault: f, FirstOK: firstWrite(h, f), Back: backToRate(h, r, f),
+			Fault: *f, FirstOK: t.firstOK(f), Back: t.comebacks[i].back(f.Start),
 			LeaderGap: longestBetween(leaderless, f.Start, until),
 		})
 	}
 	return out
-}
-
-// firstWrite is the time from a fault's start to the first acknowledgement of a write that was sent while it was
-// active or later; of any operation, where the load has no writes.
-func firstWrite(h *history.History, f history.Fault) time.Duration {
-	write, any := Never, Never
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Call < verdict.FaultBegin(f) || op.Result.Outcome != history.OK || op.Stage != history.Load {
-			continue
-		}
-		took := op.Return - f.Start
-		if any < 0 || took < any {
-			any = took
-		}
-		if !op.Request.ReadOnly() && (write < 0 || took < write) {
-			write = took
-		}
-	}
-	if write < 0 && !writes(h) {
-		return any
-	}
-	return write
-}
-
-func writes(h *history.History) bool {
-	return slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Stage == history.Load && !op.Request.ReadOnly() })
-}
-
-// backToRate is the time until the first second-long window, moved by a tenth, in which as many operations were
-// answered as 90 % of the rate before. A tenth counts for one and a half times its share at most: the burst in which a
-// backlog is answered does not make up for the silence before it.
-func backToRate(h *history.History, r *latency.Recording, f history.Fault) time.Duration {
-	const tenth = 100 * time.Millisecond
-	before := rateBefore(r, f)
-	if before == 0 {
-		return Never
-	}
-	end := r.Start + r.Length
-	bins := make([]int, max(0, int((end-verdict.FaultBegin(f))/tenth)))
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Stage == history.Load && op.Result.Outcome == history.OK && op.Return >= verdict.FaultBegin(f) {
-			if at := int((op.Return - verdict.FaultBegin(f)) / tenth); at < len(bins) {
-				bins[at]++
-			}
-		}
-	}
-	window, most := 0.0, 1.5*before/10
-	for i, n := range bins {
-		window += min(float64(n), most)
-		if i >= 10 {
-			window -= min(float64(bins[i-10]), most)
-		}
-		if i >= 9 && window >= .9*before {
-			if i == 9 {
-				return 0
-			}
-			return verdict.FaultBegin(f) - f.Start + time.Duration(i-9)*tenth
-		}
-	}
-	return Never
-}
-
-// rateBefore is the rate of answers in the last quiet seconds before a fault, five at most; in all quiet ones, where
-// none came before it.
-func rateBefore(r *latency.Recording, f history.Fault) float64 {
-	quiet := r.Seconds(latency.Quiet, true)
-	earlier := slices.DeleteFunc(slices.Clone(quiet), func(n int) bool {
-		return r.Start+time.Duration(n+1)*time.Second > f.Start
-	})
-	if len(earlier) > 5 {
-		earlier = earlier[len(earlier)-5:]
-	}
-	if len(earlier) == 0 {
-		earlier = quiet
-	}
-	var sum int64
-	for _, n := range earlier {
-		sum += r.Ended[n].OK
-	}
-	if len(earlier) == 0 {
-		return 0
-	}
-	return float64(sum) / float64(len(earlier))
 }
 
 func longestBetween(spans []Span, from, to time.Duration) (longest time.Duration) {
@@ -193,7 +105,7 @@ func longestBetween(spans []Span, from, to time.Duration) (longest time.Duration
 }
 
 // story says in a sentence what the throughput did: what the chart shows, for those who cannot see it.
-func story(h *history.History, s *Summary) string {
+func story(s *Summary, worst Span) string {
 	if s.Latency.Untimed {
 		return "the history has no times"
 	}
@@ -201,8 +113,6 @@ func story(h *history.History, s *Summary) string {
 		return "no operation was answered"
 	}
 	text := PerSecond(s.Throughput()) + " over the whole load"
-	gaps, _ := silences(h, s.Latency)
-	worst := slices.MaxFunc(gaps, func(a, b Span) int { return int(a.Length() - b.Length()) })
 	if worst.Length() < 500*time.Millisecond {
 		return text + ", with no gap of half a second or more"
 	}

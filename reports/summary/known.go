@@ -8,7 +8,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
-	"github.com/whitewater-kv/whitewater/history"
 )
 
 // knownBugs are those that the checks set aside, each once.
@@ -28,8 +27,8 @@ func knownBugs(results []checker.Result) (all []verdict.KnownBug) {
 }
 
 // aboutKnown says which known bugs were set aside, and, in one line, which ones a violation may be.
-func (s *Summary) aboutKnown(h *history.History) (lines []string) {
-	suspects := known.Suspects(h, s.Checks)
+func (s *Summary) aboutKnown() (lines []string) {
+	suspects := s.suspects
 	for _, bug := range s.Known {
 		if !slices.ContainsFunc(suspects, func(b *known.Bug) bool { return b.Name() == bug.Bug }) {
 			lines = append(lines, fmt.Sprintf("known bug %s: %s (%s). It is %s, and doesn't count as a violation here, except with --strict.",

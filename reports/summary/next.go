@@ -92,8 +92,6 @@ func (s *Summary) deciding() (steps []Step) {
 	switch {
 	case s.cut != "":
 		return []Step{{c.Replay, "repeats the run from its start"}}
-	case s.Counted && unknown(func(*checker.Result) bool { return true }):
-		return []Step{{c.check("--stream=false", memory), "checks the whole history, with a higher memory limit"}}
 	case unknown(func(r *checker.Result) bool { return r.Reached(verdict.MemoryLimit) }):
 		return []Step{{c.check(memory), "checks the same history again, with a higher memory limit"}}
 	case unknown(func(r *checker.Result) bool { return r.Reached(verdict.TimeLimit) }):

@@ -32,30 +32,43 @@ func OutcomeWord(o history.Outcome) string {
 	return "info"
 }
 
-func (s *Summary) outcomes(h *history.History) []Outcome {
-	type key struct {
-		op      string
-		outcome history.Outcome
-		class   string
-	}
-	rows := map[key]*Outcome{}
-	last := map[key]*history.Op{}
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Stage != history.Load {
-			continue
+// outcomeTally counts how the operations of the load ended.
+type outcomeTally struct {
+	rows map[outcomeKey]*outcomeRow
+	last *outcomeRow
+}
+
+type outcomeKey struct {
+	kind    history.Kind
+	outcome history.Outcome
+	class   string
+}
+
+type outcomeRow struct {
+	outcomeKey
+	count       int64
+	first, last *history.Op
+}
+
+func (t *outcomeTally) add(op *history.Op) {
+	k := outcomeKey{op.Request.Kind, op.Result.Outcome, op.Result.Error}
+	if t.last == nil || t.last.outcomeKey != k {
+		if t.last = t.rows[k]; t.last == nil {
+			t.last = &outcomeRow{outcomeKey: k, first: op}
+			t.rows[k] = t.last
 		}
-		k := key{latency.OpName(op.Request.Kind), op.Result.Outcome, op.Result.Error}
-		if rows[k] == nil {
-			rows[k] = &Outcome{Op: k.op, Outcome: k.outcome, Class: k.class, First: Clip(s.Line(*op), 160)}
-		}
-		rows[k].Count++
-		last[k] = op
 	}
-	out := make([]Outcome, 0, len(rows))
-	for k, row := range rows {
-		row.Last = Clip(s.Line(*last[k]), 160)
-		out = append(out, *row)
+	t.last.count++
+	t.last.last = op
+}
+
+func (s *Summary) outcomes(t *outcomeTally) []Outcome {
+	out := make([]Outcome, 0, len(t.rows))
+	for _, row := range t.rows {
+		out = append(out, Outcome{
+			Op: latency.OpName(row.kind), Outcome: row.outcome, Class: row.class, Count: row.count,
+			First: Clip(s.Line(*row.first), 160), Last: Clip(s.Line(*row.last), 160),
+		})
 	}
 	rank := map[history.Outcome]int{history.OK: 0, history.Fail: 1, history.Unknown: 2}
 	slices.SortFunc(out, func(a, b Outcome) int {

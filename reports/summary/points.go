@@ -18,26 +18,65 @@ type Point struct {
 	Outcome history.Outcome
 }
 
-// points picks them. Of the failed and unknown ones that exceed the limit, every so-manieth is kept.
-func points(h *history.History) []Point {
-	if h.Meta.Untimed {
-		return nil
-	}
-	var byOutcome [3][]Point
-	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Stage == history.Load {
-			o := min(op.Result.Outcome, history.Fail)
-			byOutcome[o] = append(byOutcome[o], Point{op.Due, op.Return - op.Due, o})
+// pointTally picks them. Of failed and unknown ones that exceed the limit, it keeps an even sample.
+type pointTally struct {
+	slowest         []Point
+	slow            time.Duration // what isn't slower can't be among them
+	full            bool
+	failed, unknown evenSample
+}
+
+// add takes an operation of the load.
+func (t *pointTally) add(op *history.Op) {
+	switch p := (Point{op.Due, op.Return - op.Due, min(op.Result.Outcome, history.Fail)}); {
+	case p.Outcome == history.Fail:
+		t.failed.add(p)
+	case p.Outcome == history.Unknown:
+		t.unknown.add(p)
+	case p.Latency > t.slow || !t.full:
+		if t.slowest = append(t.slowest, p); len(t.slowest) == 4*PointLimit {
+			t.trim()
+			t.slow, t.full = t.slowest[PointLimit-1].Latency, true
 		}
 	}
-	slices.SortFunc(byOutcome[history.OK], func(a, b Point) int { return cmp.Compare(b.Latency, a.Latency) })
-	out := byOutcome[history.OK][:min(PointLimit, len(byOutcome[history.OK]))]
-	for _, o := range []history.Outcome{history.Fail, history.Unknown} {
-		all := byOutcome[o]
+}
+
+func (t *pointTally) trim() {
+	slices.SortFunc(t.slowest, func(a, b Point) int { return cmp.Or(cmp.Compare(b.Latency, a.Latency), cmp.Compare(a.At, b.At)) })
+	t.slowest = t.slowest[:min(PointLimit, len(t.slowest))]
+}
+
+func (t *pointTally) points() []Point {
+	t.trim()
+	out := slices.Clone(t.slowest)
+	for _, all := range [][]Point{t.failed.kept, t.unknown.kept} {
 		for i := range min(PointLimit, len(all)) {
 			out = append(out, all[i*len(all)/min(PointLimit, len(all))])
 		}
 	}
 	slices.SortFunc(out, func(a, b Point) int { return cmp.Compare(a.At, b.At) })
 	return slices.Clip(out)
+}
+
+// evenSample keeps every point, then every second one, and so on, so that it has fewer than sampleLimit.
+type evenSample struct {
+	kept     []Point
+	seen     int
+	halvings int
+}
+
+const sampleLimit = 64 * PointLimit
+
+func (s *evenSample) add(p Point) {
+	if s.seen%(1<<s.halvings) == 0 {
+		s.kept = append(s.kept, p)
+	}
+	if s.seen++; len(s.kept) < sampleLimit {
+		return
+	}
+	for i := range sampleLimit / 2 {
+		s.kept[i] = s.kept[2*i]
+	}
+	s.kept = s.kept[:sampleLimit/2]
+	s.halvings++
 }

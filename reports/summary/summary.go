@@ -3,12 +3,14 @@ package summary
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"regexp"
 	"strconv"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -37,7 +39,7 @@ type Summary struct {
 
 	Latency    *latency.Recording
 	Total      int  // operations of every stage
-	Counted    bool // of a history that was read as a stream: its operations were counted and not kept, so none was measured
+	Counted    bool // see Options.Counted
 	Faults     []Fault
 	Beside     []string // routine work beside the faults
 	Lanes      []Lane
@@ -61,8 +63,9 @@ type Summary struct {
 	Kept       int64 // bytes of the members' data in the run's folder
 	Unwritten  error // why the run's folder does not have these reports; nil = it has them, or there is no folder
 
-	cut      string   // see CutOff
-	findings Findings // what Exit is made of
+	cut      string       // see CutOff
+	suspects []*known.Bug // what a violation may be
+	findings Findings     // what Exit is made of
 }
 
 // Options are what a summary needs beside the history and the checks. The zero value will do.
@@ -83,7 +86,7 @@ type Options struct {
 	Forbidden   []string // faults that were asked for and that this machine does not allow, with the reason
 	Report      string   // the report's path, as the terminal shows it
 	Files       []File
-	Counted     int // operations of a history that was read as a stream: they are not in it any more
+	Counted     int // operations that the caller counted and left out of the history, so that none is measured
 }
 
 // Fidelity is what the harness measured of itself and of the machine.
@@ -145,43 +148,54 @@ type Counterexample struct {
 
 // Summarise builds the summary of a run. The same history and options give the same summary.
 func Summarise(h *history.History, results []checker.Result, opts Options) *Summary {
+	t := NewTally(h.Stream(), opts.Claims)
+	_ = t.Read(context.Background()) // it is in memory
+	return t.Summarise(results, opts)
+}
+
+// Summarise builds the summary of a finished tally. It judges the tally's claims, and not those of the options.
+func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
+	h := t.stream.Outline
 	s := &Summary{
-		Program: opts.Program, Meta: h.Meta, Expect: opts.Expect, Checks: results, Latency: latency.Measure(h), Total: cmp.Or(opts.Counted, recorded(h)), Counted: opts.Counted > 0,
+		Program: opts.Program, Meta: h.Meta, Expect: cmp.Or(opts.Expect, "pass"), Checks: results, Latency: t.recording,
+		Total: cmp.Or(opts.Counted, t.recorded), Counted: opts.Counted > 0,
 		Fidelity: opts.Fidelity, Gauges: opts.Gauges, Reproduce: opts.Reproduce, Compared: opts.Compared,
 		Baseline: opts.Baseline, Forbidden: opts.Forbidden, Report: opts.Report, Files: opts.Files,
-	}
-	if s.Expect == "" {
-		s.Expect = "pass"
 	}
 	s.watchLeaders(h)
 	s.Elections = elections(h)
 	s.Lanes = lanes(h)
-	s.Faults, s.Beside = faults(h, s.Latency, s.Leaderless), beside(h)
-	s.Outcomes = s.outcomes(h)
-	s.Points = points(h)
+	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless), beside(h)
+	s.Outcomes = s.outcomes(&t.outcomes)
+	if !h.Meta.Untimed {
+		s.Points = t.points.points()
+	}
 	s.Cluster = members(h)
 	s.Trust = trust(s.Latency, opts.Fidelity)
-	s.Story = story(h, s)
+	s.Story = story(s, t.silences.longest)
 	s.Counterexamples = counterexamples(results)
 	s.Known = knownBugs(results)
-	s.judgeClaims(h, opts.Claims)
+	s.judgeClaims(t)
+	s.cut = CutOff(h, t.lastReturn)
+	s.suspects = known.Suspects(t.requests.In(h), results)
 	s.conclude(h, opts)
 	return s
 }
 
-// recorded counts the operations of the run. Initial values, which package exchange puts before them, return at 0.
-func recorded(h *history.History) int {
-	first := 0
-	for first < len(h.Ops) && h.Ops[first].Stage == history.Warmup && h.Ops[first].Return == 0 {
-		first++
-	}
-	return len(h.Ops) - first
-}
-
-func (s *Summary) judgeClaims(h *history.History, all []claims.Claim) {
+func (s *Summary) judgeClaims(t *Tally) {
+	h := t.stream.Outline
 	facts := claims.Facts{
-		Recording: s.Latency, Part: func(from, to time.Duration) *latency.Recording { return latency.MeasurePart(h, from, to) }, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
-		Unavailable: unavailable(h, s.Latency), Untrusted: untrusted(s.Trust), Busy: s.Busy(), WatchLag: watchLag(h),
+		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
+		Untrusted: untrusted(s.Trust), Busy: s.Busy(),
+	}
+	facts.Part = func(from, to time.Duration) *latency.Recording {
+		return t.meter.Recording(latency.Window{From: from, To: to})
+	}
+	facts.Unavailable = func(phase string) (time.Duration, bool) {
+		return t.silences.in(phase), len(s.Outcomes) > 0 && s.Latency.Span(phase) > 0
+	}
+	if t.lag != nil {
+		facts.WatchLag = t.lag.lag
 	}
 	if len(h.Statuses) > 0 {
 		facts.LeaderGap = func(phase string) (time.Duration, bool) {
@@ -191,7 +205,7 @@ func (s *Summary) judgeClaims(h *history.History, all []claims.Claim) {
 	for _, f := range s.Faults {
 		facts.Recoveries = append(facts.Recoveries, claims.Recovery{Fault: s.Describe(f.Fault), FirstOK: f.FirstOK, LeaderGap: f.LeaderGap})
 	}
-	for _, c := range all {
+	for _, c := range t.claims {
 		s.Claims = append(s.Claims, claims.Judge(c, facts, nil))
 	}
 }

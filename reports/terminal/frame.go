@@ -36,10 +36,6 @@ func Frame(s Snapshot, style Style) []string {
 }
 
 func runLine(s Snapshot, style Style) string {
-	width := 30
-	if style.narrow() {
-		width = 15
-	}
 	if s.Stage != "load" {
 		return fmt.Sprintf("%s   %s ops", s.Stage, claims.Thousands(s.Ops))
 	}
@@ -47,9 +43,17 @@ func runLine(s Snapshot, style Style) string {
 	if s.Length > 0 {
 		share = min(1, max(0, float64(s.At)/float64(s.Length)))
 	}
-	full := int(share * float64(width))
-	bar := style.paint(strings.Repeat("█", full), cyan) + style.paint(strings.Repeat("░", width-full), dim)
-	return fmt.Sprintf("%.0f s / %.0f s  %s   %s ops", min(s.At, s.Length).Truncate(time.Second).Seconds(), s.Length.Seconds(), bar, claims.Thousands(s.Ops))
+	return fmt.Sprintf("%.0f s / %.0f s  %s   %s ops", min(s.At, s.Length).Truncate(time.Second).Seconds(), s.Length.Seconds(), bar(share, style), claims.Thousands(s.Ops))
+}
+
+// bar draws a share from 0 to 1.
+func bar(share float64, style Style) string {
+	width := 30
+	if style.narrow() {
+		width = 15
+	}
+	full := int(min(1, share) * float64(width))
+	return style.paint(strings.Repeat("█", full), cyan) + style.paint(strings.Repeat("░", width-full), dim)
 }
 
 func opsLine(s Snapshot, style Style) string {

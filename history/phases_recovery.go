@@ -1,0 +1,103 @@
+package history
+
+import "time"
+
+// recoveryLimit bounds a recovery: what is slow for longer is not the fault's doing alone, and counts as quiet.
+const recoveryLimit = 10 * time.Second
+
+// second is the window in which a cluster shows that it has recovered, and step how finely its place is found.
+const (
+	second = time.Second
+	step   = 100 * time.Millisecond
+)
+
+// backlog counts, for every step after a healing, the operations that were due, called or returned in it.
+type backlog struct {
+	healed  time.Duration
+	due, ok [steps]int
+	// Changes since the step before in the number of operations that were due before the step and not returned a second after its
+	// start, and of those that were due more than a step before the step and not returned at its start.
+	waiting, queued [steps + 1]int
+	calls           map[NodeID]*[steps]answers
+	returned        time.Duration // the last of the operations
+}
+
+// watched is for how long after a healing operations are counted.
+const (
+	watched = recoveryLimit + second
+	steps   = int(watched / step)
+)
+
+type answers struct{ calls, ok int }
+
+// place is the step in which the time falls: -1 for before the healing, steps for after the last.
+func (b *backlog) place(at time.Duration) int {
+	return int(min(max(at-b.healed+step, 0)/step-1, time.Duration(steps)))
+}
+
+func (b *backlog) add(op *Op) {
+	within := func(i int) bool { return i >= 0 && i < steps }
+	b.returned = max(b.returned, op.Return)
+	due, call, end := b.place(op.Due), b.place(op.Call), b.place(op.Return)
+	if within(due) {
+		b.due[due]++
+	}
+	if within(end) && op.Result.Outcome == OK {
+		b.ok[end]++
+	}
+	if within(call) {
+		if b.calls[op.Node] == nil {
+			b.calls[op.Node] = &[steps]answers{}
+		}
+		count := &b.calls[op.Node][call]
+		if count.calls++; op.Result.Outcome == OK {
+			count.ok++
+		}
+	}
+	if last := b.place(op.Return - second); due < last {
+		b.waiting[min(due+1, steps)]++
+		b.waiting[min(last+1, steps)]--
+	}
+	if first, last := max(0, b.place(op.Due+step)+1), b.place(op.Return-1); first <= last {
+		b.queued[min(first, steps)]++
+		b.queued[min(last+1, steps)]--
+	}
+}
+
+// recovered is the time from which a healed cluster serves as before.
+func (b *backlog) recovered() time.Duration {
+	for i := range int(recoveryLimit / step) {
+		if end := i + int(second/step); b.good(i, end) {
+			for i < end && total(b.queued[:i+1]) > 0 {
+				i++
+			}
+			return b.healed + time.Duration(i)*step
+		}
+	}
+	return b.healed + recoveryLimit
+}
+
+// good reports whether the steps from first up to end show a cluster that serves.
+func (b *backlog) good(first, end int) bool {
+	due, ok := total(b.due[first:end]), total(b.ok[first:end])
+	if total(b.waiting[:first+1]) > 0 || 10*ok < 9*due {
+		return false
+	}
+	for _, calls := range b.calls {
+		var sum answers
+		for i := first; i < end; i++ {
+			sum.calls, sum.ok = sum.calls+calls[i].calls, sum.ok+calls[i].ok
+		}
+		if sum.calls > 0 && sum.ok == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+func total(counts []int) (sum int) {
+	for _, n := range counts {
+		sum += n
+	}
+	return sum
+}

@@ -1,0 +1,263 @@
+package latency
+
+import (
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// Latencies take some kilobytes for each second. So in a run with more than manyOps operations, seconds share them in at most mostSteps
+// steps. A load of more than sparseAfter with fewer operations than seconds has no series at all: its times are probably of different clocks.
+const (
+	manyOps     = 5_000_000
+	mostSteps   = 1200
+	sparseAfter = 3 * 24 * time.Hour
+)
+
+// packAfter is the number of operations after which their latencies are packed.
+const packAfter = 1 << 16
+
+// part measures one window of the load.
+type part struct {
+	meta       *history.Meta
+	windowed   bool
+	start, end time.Duration
+	unsent     []int64
+	step       int
+	sparse     bool
+
+	counts    map[cell]*count
+	latencies map[cell]*latencies // by the first second of their step
+	fresh     []*latencies        // that have something to pack
+	packer    *packer
+	crossed   map[int]bool
+	ended     []Ended
+	answers   [len(names)]*answers
+	mix       [len(names)]int64 // of what was under way during the load
+
+	ops, inTime         int64
+	lastDue, lastReturn time.Duration // since the start
+	slips, queued       *Histogram
+	free                map[history.Process]time.Duration // when each client had its last answer
+}
+
+// cell is where an operation belongs.
+type cell struct {
+	second  int32
+	phase   uint16 // one of phaseNames
+	kind    history.Kind
+	outcome history.Outcome
+}
+
+var phaseNames = [...]string{Quiet, Faulty, Recovery, ""}
+
+func phaseNumber(name string) uint16 { return uint16(slices.Index(phaseNames[:], name)) }
+
+type count struct{ all, held int64 }
+
+type latencies struct {
+	faces   [2]packed
+	fresh   [][2]bucket
+	clipped int64
+}
+
+func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packer) *part {
+	p := &part{
+		meta: meta, windowed: w != Window{}, start: start, end: max(start, end), unsent: meta.Unsent, step: 1, packer: pack,
+		counts: map[cell]*count{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{},
+		slips: NewHistogram(), queued: NewHistogram(), free: map[history.Process]time.Duration{},
+	}
+	if p.windowed {
+		length := p.end - start
+		p.start, p.end = start+min(w.From, length), start+min(w.To, length)
+		p.unsent = p.unsent[min(len(p.unsent), secondsIn(w.From)):min(len(p.unsent), secondsIn(w.To))]
+	}
+	return p
+}
+
+// fit chooses how finely the load of a history with this number of operations is divided.
+func (p *part) fit(ops int) {
+	seconds := secondsIn(p.end - p.start)
+	if p.sparse = p.end-p.start > sparseAfter && ops < seconds; p.sparse {
+		p.step = seconds
+	}
+	for ops > manyOps && seconds > mostSteps*p.step {
+		p.step *= 2
+	}
+}
+
+// fitSoFar doubles the step of a load that still goes on, if it has grown too long for it.
+func (p *part) fitSoFar(now time.Duration) {
+	if p.ops <= manyOps || secondsIn(now-p.start) <= mostSteps*p.step {
+		return
+	}
+	p.pack()
+	p.step *= 2
+	for at, from := range p.latencies {
+		if int(at.second)%p.step == 0 {
+			continue
+		}
+		delete(p.latencies, at)
+		into := p.latenciesOf(at)
+		into.clipped += from.clipped
+		for _, face := range Faces {
+			p.packer.merge(into.faces[face])
+			p.packer.merge(from.faces[face])
+			into.faces[face] = p.packer.take()
+		}
+	}
+}
+
+// measures reports whether an operation is one of the part's load.
+func (p *part) measures(t timing) bool {
+	return t.stage == history.Load && (!p.windowed || t.due >= p.start && t.due < p.end)
+}
+
+// pace tells apart the two reasons for which an operation is sent after it was due: its client was still busy with
+// the one before (the cluster's doing), or the generator was late (ours: the slip). The first operation of a process
+// says nothing, because the one before it may have been a retired process's.
+func (p *part) pace(t timing, process history.Process) {
+	if !p.measures(t) || p.meta.Untimed {
+		return
+	}
+	if before, ok := p.free[process]; ok {
+		p.queued.Record(before - t.due)
+		p.slips.Record(t.call - max(t.due, before))
+	}
+	if t.outcome == history.Unknown {
+		delete(p.free, process)
+	} else {
+		p.free[process] = t.ret
+	}
+}
+
+// add counts an operation of the load or the warm-up. The phases must reach beyond its return.
+func (p *part) add(t timing, phases []history.Phase) {
+	measured := p.measures(t)
+	switch {
+	case p.meta.Untimed && measured:
+		p.countOf(cell{phase: phaseNumber(""), kind: t.kind, outcome: t.outcome}).all++
+	case p.meta.Untimed:
+	case measured:
+		p.addDue(t, phases)
+		p.addEnded(t, phases)
+	case t.ret >= p.start && (!p.windowed || t.due < p.end && p.start < p.end):
+		p.addEnded(t, phases)
+	}
+}
+
+// addDue counts an operation by when it was due. What lies outside the load belongs to its ends.
+func (p *part) addDue(t timing, phases []history.Phase) {
+	due := max(p.start, min(t.due, p.end-1))
+	phase := history.PhaseAt(phases, due)
+	if phase != Faulty && history.Disturbed(phases, due, t.ret) {
+		phase, p.crossed[p.second(due)] = Faulty, true
+	}
+	at := cell{second: int32(p.second(due)), phase: phaseNumber(phase), kind: t.kind, outcome: t.outcome}
+	c := p.countOf(at)
+	c.all++
+	if t.outcome == history.OK && t.ret <= min(p.start+time.Duration(at.second+1)*time.Second, p.end)+Grace {
+		c.held++
+	}
+	l := p.latenciesOf(at)
+	if len(l.fresh) == 0 {
+		p.fresh = append(p.fresh, l)
+	}
+	fromDue, over := bucketOf(t.ret - t.due)
+	fromSend, _ := bucketOf(t.ret - t.call)
+	l.fresh = append(l.fresh, [2]bucket{Due: fromDue, Send: fromSend})
+	if over {
+		l.clipped++
+	}
+	if t.ret < p.end {
+		p.inTime++
+	}
+	p.lastDue, p.lastReturn = max(p.lastDue, t.due-p.start), max(p.lastReturn, t.ret-p.start)
+	if p.ops++; p.ops%packAfter == 0 {
+		p.pack()
+	}
+}
+
+// addEnded counts an operation by when it ended.
+func (p *part) addEnded(t timing, phases []history.Phase) {
+	p.mix[t.kind]++
+	if t.ret < p.start || t.ret >= p.end {
+		return
+	}
+	if p.answers[t.kind] == nil {
+		p.answers[t.kind] = &answers{}
+	}
+	of, second := p.answers[t.kind], p.second(t.ret)
+	of.phases[phaseNumber(history.PhaseAt(phases, t.ret))][min(t.outcome, history.Fail)]++
+	p.ended = atLeast(p.ended, second+1)
+	switch t.outcome {
+	case history.OK:
+		p.ended[second].OK++
+		of.seconds = atLeast(of.seconds, second+1)
+		of.seconds[second]++
+	case history.Fail:
+		p.ended[second].Fail++
+	default:
+		p.ended[second].Unknown++
+	}
+}
+
+// second is the second of the load in which a moment of it lies.
+func (p *part) second(at time.Duration) int {
+	if p.sparse {
+		return 0
+	}
+	return int((at - p.start) / time.Second)
+}
+
+func (p *part) countOf(at cell) *count {
+	c := p.counts[at]
+	if c == nil {
+		c = &count{}
+		p.counts[at] = c
+	}
+	return c
+}
+
+// stepOf returns the cell at the beginning of a cell's step.
+func (p *part) stepOf(at cell) cell {
+	at.second -= int32(int(at.second) % p.step)
+	return at
+}
+
+func (p *part) latenciesOf(at cell) *latencies {
+	at = p.stepOf(at)
+	l := p.latencies[at]
+	if l == nil {
+		l = &latencies{}
+		p.latencies[at] = l
+	}
+	return l
+}
+
+// pack packs the fresh latencies. More may follow for any second, because a store can be far behind its load.
+func (p *part) pack() {
+	for _, l := range p.fresh {
+		for _, face := range Faces {
+			p.packer.merge(l.faces[face])
+			for _, of := range l.fresh {
+				p.packer.add(of[face], 1)
+			}
+			l.faces[face] = p.packer.take()
+		}
+		if l.faces[Send] == l.faces[Due] { // as in a closed loop; keep them once
+			l.faces[Send] = l.faces[Due]
+		}
+		l.fresh = nil
+	}
+	p.fresh = p.fresh[:0]
+}
+
+// atLeast appends zeros to a list that is shorter than n.
+func atLeast[T any](list []T, n int) []T {
+	if len(list) >= n {
+		return list
+	}
+	return append(list, make([]T, n-len(list))...)
+}

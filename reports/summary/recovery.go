@@ -1,0 +1,201 @@
+package summary
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/moments"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// faultTally finds out what it took to recover from each fault.
+type faultTally struct {
+	faults      []*history.Fault // without routine work
+	any, writes *moments.Firsts  // that succeeded
+	hasWrites   bool
+	comebacks   []comeback
+}
+
+// Answers are counted in tenths of a second from the beginning of a fault until usualComeback after its end, and for mostTenths at most.
+const (
+	tenth         = 100 * time.Millisecond
+	usualComeback = 15 * time.Second
+	mostTenths    = 6000
+)
+
+func newFaultTally(h *history.History) *faultTally {
+	t := &faultTally{}
+	var begins []time.Duration
+	for i := range h.Faults {
+		if f := &h.Faults[i]; !f.Beside {
+			begin := verdict.FaultBegin(*f)
+			t.faults, begins = append(t.faults, f), append(begins, begin)
+			t.comebacks = append(t.comebacks, comeback{begin: begin, tenths: min(mostTenths, int((max(0, f.End-begin)+usualComeback)/tenth))})
+		}
+	}
+	t.any, t.writes = moments.NewFirsts(begins), moments.NewFirsts(begins)
+	return t
+}
+
+// add takes an operation of the load.
+func (t *faultTally) add(op *history.Op) {
+	if len(t.faults) == 0 {
+		return
+	}
+	write := !op.Request.ReadOnly()
+	t.hasWrites = t.hasWrites || write
+	if op.Result.Outcome != history.OK {
+		return
+	}
+	if t.any.Add(op.Call, op.Return); write {
+		t.writes.Add(op.Call, op.Return)
+	}
+}
+
+// addAnswers takes the next times at which operations succeeded, in order.
+func (t *faultTally) addAnswers(answers []time.Duration) {
+	for i := range t.comebacks {
+		t.comebacks[i].count(answers)
+	}
+}
+
+var errEnough = errors.New("the rest of the history isn't needed")
+
+// finish finds when the rate was back. Only now is it known what the rate has to reach. Where that took longer than usual, it reads the
+// history again.
+func (t *faultTally) finish(ctx context.Context, of *Tally) error {
+	r := of.recording
+	quiet := r.Seconds(latency.Quiet, true)
+	var slow []*comeback
+	for i := range t.comebacks {
+		c := &t.comebacks[i]
+		c.before = rateBefore(r, quiet, t.faults[i])
+		if all := int((of.end - c.begin) / tenth); c.before > 0 && !c.search(min(c.tenths, all)) && c.tenths < all {
+			*c = comeback{begin: c.begin, tenths: all, before: c.before}
+			slow = append(slow, c)
+		}
+	}
+	if len(slow) == 0 {
+		return nil
+	}
+	var sorter moments.Sorter
+	err := of.stream.Read(ctx, func(p *history.Piece) error {
+		for _, op := range p.Ops {
+			if of.answered(op) {
+				sorter.Add(op.Return)
+			}
+		}
+		answers := sorter.Before(p.Until)
+		slow = slices.DeleteFunc(slow, func(c *comeback) bool {
+			c.count(answers)
+			return p.Until > c.begin && c.search(min(c.tenths, int((p.Until-c.begin)/tenth)))
+		})
+		if len(slow) == 0 {
+			return errEnough
+		}
+		return nil
+	})
+	if errors.Is(err, errEnough) {
+		return nil
+	}
+	return err
+}
+
+// firstOK is the time from a fault's start to the first acknowledgement of a write that was sent while it was
+// active or later; of any operation, where the load has no writes.
+func (t *faultTally) firstOK(f *history.Fault) time.Duration {
+	of := t.any
+	if t.hasWrites {
+		of = t.writes
+	}
+	if at, ok := of.After(verdict.FaultBegin(*f)); ok {
+		return at - f.Start
+	}
+	return Never
+}
+
+// comeback looks for the first second-long window after a fault began, moved by a tenth, in which as many operations were
+// answered as 90 % of the rate before. A tenth counts for one and a half times its share at most: the burst in which a
+// backlog is answered does not make up for the silence before it.
+type comeback struct {
+	begin  time.Duration
+	tenths int     // that are counted
+	before float64 // the rate
+
+	counts   []int32 // of answers, in the tenths that weren't searched yet
+	searched int
+	last     *[10]float64 // what the tenths of the window count for
+	window   float64
+	found    bool // the window ends with the last tenth that was searched
+}
+
+// count takes the next answers, in order.
+func (c *comeback) count(answers []time.Duration) {
+	if len(answers) == 0 || answers[len(answers)-1] < c.begin {
+		return
+	}
+	first, _ := slices.BinarySearch(answers, c.begin)
+	for answers = answers[first:]; len(answers) > 0; {
+		at := int((answers[0] - c.begin) / tenth)
+		if at >= c.tenths {
+			return
+		}
+		n := sort.Search(len(answers), func(i int) bool { return int((answers[i]-c.begin)/tenth) > at })
+		if at -= c.searched; at >= len(c.counts) {
+			c.counts = append(c.counts, make([]int32, at+1-len(c.counts))...)
+		}
+		if at >= 0 { // unless an operation returned before its call
+			c.counts[at] += int32(n)
+		}
+		answers = answers[n:]
+	}
+}
+
+// search goes on up to a tenth, and reports whether it has found the window.
+func (c *comeback) search(until int) bool {
+	if c.last == nil {
+		c.last = new([10]float64)
+	}
+	for ; c.searched < until && !c.found; c.searched++ {
+		n := 0.0
+		if len(c.counts) > 0 {
+			n, c.counts = min(float64(c.counts[0]), 1.5*c.before/10), c.counts[1:]
+		}
+		oldest := &c.last[c.searched%10]
+		c.window, *oldest = c.window+n-*oldest, n
+		c.found = c.searched >= 9 && c.window >= .9*c.before
+	}
+	if c.found || len(c.counts) == 0 {
+		c.counts = nil
+	}
+	return c.found
+}
+
+// back is the time from a fault's start until the window; 0 if it is the first one.
+func (c *comeback) back(start time.Duration) time.Duration {
+	switch {
+	case !c.found:
+		return Never
+	case c.searched == 10:
+		return 0
+	}
+	return c.begin - start + time.Duration(c.searched-10)*tenth
+}
+
+// rateBefore is the rate of answers in the last of the quiet seconds before a fault, five at most; in all of them, where
+// none came before it.
+func rateBefore(r *latency.Recording, quiet []int, f *history.Fault) float64 {
+	if n := sort.Search(len(quiet), func(i int) bool { return r.Start+time.Duration(quiet[i]+1)*time.Second > f.Start }); n > 0 {
+		quiet = quiet[max(0, n-5):n]
+	}
+	var sum int64
+	for _, n := range quiet {
+		sum += r.Ended[n].OK
+	}
+	return float64(sum) / float64(max(1, len(quiet)))
+}

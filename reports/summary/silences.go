@@ -1,0 +1,56 @@
+package summary
+
+import (
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// silences follows the spans between one answer and the next, from the load's start to its end.
+type silences struct {
+	at      time.Duration   // of the last answer
+	waiting []time.Duration // answers whose phases aren't known yet
+	longest Span
+	inPhase map[string]time.Duration // the longest part of one
+	least   time.Duration            // no span up to this length is the longest of anything before the next phase begins
+	until   time.Duration            // when that is
+}
+
+// add takes the next answers, in order, and the phases before a moment.
+func (s *silences) add(answers []time.Duration, phases []history.Phase, known time.Duration) {
+	s.waiting = append(s.waiting, answers...)
+	n, _ := slices.BinarySearch(s.waiting, known)
+	for _, answer := range s.waiting[:n] {
+		if gap := (Span{s.at, answer}); gap.Length() > s.least || gap.To > s.until {
+			s.measure(gap, phases)
+		}
+		s.at = answer
+	}
+	s.waiting = slices.Delete(s.waiting, 0, n)
+}
+
+func (s *silences) measure(gap Span, phases []history.Phase) {
+	if s.inPhase == nil {
+		s.inPhase = map[string]time.Duration{}
+	}
+	if gap.Length() > s.longest.Length() {
+		s.longest = gap
+	}
+	for _, p := range history.PhasesFrom(phases, gap.From) {
+		if p.From > gap.To {
+			break
+		}
+		s.inPhase[p.Name] = max(s.inPhase[p.Name], min(gap.To, p.To)-max(gap.From, p.From))
+		s.least, s.until = s.inPhase[p.Name], p.To
+	}
+}
+
+// in is the longest time without an answer within a phase.
+func (s *silences) in(phase string) time.Duration {
+	if phase == latency.All || phase == "" {
+		return s.longest.Length()
+	}
+	return s.inPhase[phase]
+}

@@ -1,0 +1,104 @@
+package summary
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/moments"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// Tally gathers what a summary needs from a history's operations and events while they pass. Give it every piece with Add, then call
+// Finish. Its memory grows with the seconds and faults of the load, and not with the number of operations.
+type Tally struct {
+	stream *history.Stream
+	claims []claims.Claim
+	meter  *latency.Meter
+	end    time.Duration // of the load
+
+	recorded   int // without the initial values that package exchange puts before the operations
+	lastReturn time.Duration
+	outcomes   outcomeTally
+	points     pointTally
+	answers    moments.Sorter
+	silences   silences
+	faults     *faultTally
+	lag        *lagTally // nil = no claim asks for it
+	requests   known.Requests
+
+	recording *latency.Recording // after Finish
+}
+
+// NewTally returns a tally for a history, and for the claims that it will be judged by.
+func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
+	h := s.Outline
+	t := &Tally{stream: s, claims: stated, meter: latency.NewMeter(s, claims.Windows(stated)...), faults: newFaultTally(h)}
+	t.outcomes.rows = map[outcomeKey]*outcomeRow{}
+	if !h.Meta.Untimed {
+		t.silences.at = h.Start()
+		t.end = max(h.Start(), h.End())
+	}
+	if slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == "watch.lag.p99" }) {
+		t.lag = newLagTally(recentRevisions)
+	}
+	return t
+}
+
+// Read gives the tally its whole history and finishes it, for callers that have no other use for the pieces.
+func (t *Tally) Read(ctx context.Context) error {
+	err := t.stream.Read(ctx, func(p *history.Piece) error {
+		t.Add(p)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return t.Finish(ctx)
+}
+
+// Add takes the next piece.
+func (t *Tally) Add(p *history.Piece) {
+	t.meter.Add(p)
+	for _, op := range p.Ops {
+		if t.recorded > 0 || op.Stage != history.Warmup || op.Return != 0 {
+			t.recorded++
+		}
+		t.lastReturn = max(t.lastReturn, op.Return)
+		t.requests.Add(op)
+		if op.Stage != history.Load {
+			continue
+		}
+		t.outcomes.add(op)
+		t.points.add(op)
+		t.faults.add(op)
+		if t.answered(op) {
+			t.answers.Add(op.Return)
+		}
+	}
+	answers := t.answers.Before(p.Until)
+	t.faults.addAnswers(answers)
+	phases, until := t.meter.Phases()
+	t.silences.add(answers, phases, until)
+	if t.lag != nil {
+		t.lag.add(p)
+	}
+}
+
+// answered reports whether an operation of the load succeeded before the load ended.
+func (t *Tally) answered(op *history.Op) bool {
+	return op.Stage == history.Load && op.Result.Outcome == history.OK && op.Return <= t.end
+}
+
+// Finish completes the tally. It reads the history again if the rate took long to come back after a fault, or if a watch was far behind.
+func (t *Tally) Finish(ctx context.Context) error {
+	t.recording = t.meter.Recording(latency.Window{})
+	t.silences.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
+	if err := t.faults.finish(ctx, t); err != nil || t.lag == nil {
+		return err
+	}
+	return t.lag.finish(ctx, t.stream)
+}
