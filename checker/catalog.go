@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
-	"github.com/whitewater-kv/whitewater/checker/txn"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -13,15 +12,15 @@ var All = []Checker{
 	whole("linearizable", "every operation takes effect at one moment between its call and its return", linearizable.Check, nil),
 	whole("durable", "no acknowledged write is missing at the end, on any member", checkDurable, nil),
 	whole("revisions", "revisions never decrease, none is used twice, and every answer matches the store's contents at its revision", checkRevisions, nil),
-	whole("leader-terms", "each term has at most one leader, and no member's term decreases", checkLeaderTerms, nil),
+	incremental("leader-terms", "each term has at most one leader, and no member's term decreases", followLeaderTerms),
 	whole("crashes", "no member panicked, logged a fatal error, or exited on its own", checkCrashes, nil),
 	incremental("activity", "enough operations succeeded for the other verdicts to be meaningful", followActivity),
 	whole("serializable", "every serializable read shows the store at one revision, and no client sees an older one later", checkSerializable, nil),
 	whole("watch", "every watch delivers all changes once, in order, and whole transactions together, also after it resumes", checkWatch, nil),
-	whole("raft", "each term has one leader, the members' logs match, and contain every committed or acknowledged write", checkRaft, nil),
-	whole("hashes", "all members have the same hash of the store at the same revision", checkHashes, nil),
+	incremental("raft", "each term has one leader, the members' logs match, and contain every committed or acknowledged write", followRaft),
+	incremental("hashes", "all members have the same hash of the store at the same revision", followHashes),
 	whole("power-cuts", "no power cut at any moment loses an acknowledged write, or leaves disks from which members can't start", checkPowerCuts, hasDisks),
-	whole("transactions", "transactions are strictly serializable: their dependencies and real-time order have no cycle", checkTransactions, namesKeys(txn.Lists, txn.Registers)),
+	incremental("transactions", "transactions are strictly serializable: their dependencies and real-time order have no cycle", followTransactions),
 	whole("bank", "the total of all accounts never changes, and no balance is negative", checkBank, namesKeys(bankPrefix)),
 	whole("set", "sets contain every element that was added, once, and no others; reads aren't stale", checkSet, namesKeys(setPrefixes...)),
 	whole("lease", "no key disappears before its lease expires, and none remains after its lease has ended", checkLease, nil),

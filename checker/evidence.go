@@ -73,12 +73,12 @@ func statusesOf(h *history.History, node history.NodeID, at time.Duration) func(
 }
 
 // entriesAt shows what the members' logs have at an index.
-func entriesAt(logs []raftLog, index uint64) func() Table {
+func entriesAt(logs []*raftLog, index uint64) func() Table {
 	return table(fmt.Sprintf("entry %d in the members' logs", index), []string{"member", "committed up to", "entry"}, func(t *Table) {
 		for _, l := range logs {
 			text := "none"
-			if e := l.at(index); e != nil {
-				text = verdict.Text(entryText(e))
+			if e := l.at(index); e.exists() {
+				text = verdict.Text(entryText(e.whole()))
 			} else if index < l.first {
 				text = "removed, because a snapshot includes it"
 			}

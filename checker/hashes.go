@@ -10,28 +10,45 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkHashes compares the members' hashes of their stores. Hashes of one revision are comparable if the members had
+// hashes compares the members' hashes of their stores. Hashes of one revision are comparable if the members had
 // compacted up to the same revision, because a hash covers what compaction left.
-func checkHashes(_ context.Context, h *history.History, lim Limits) Result {
-	f := newFindings(h)
-	if lim.NoEvidence {
-		return f.done(0, "", "the members' hashes are not used")
-	}
-	var asked, members []history.Evidence
-	for i := range h.Ops {
-		if hash, ok := h.Ops[i].Hash(); ok {
-			asked = append(asked, history.Evidence{Node: h.Ops[i].Node, Hash: &hash})
+type hashes struct {
+	*findings
+	asked []memberHash // by clients; any revision may be asked for again
+	// differs is the first revision that the members' watches delivered differently, and excerpt what the history shows of it.
+	differs int64
+	excerpt *history.History // nil until they are needed
+}
+
+type memberHash struct {
+	Node history.NodeID
+	Hash history.HashKV
+}
+
+func followHashes(w *window) follower { return &hashes{findings: w.findings()} }
+
+func (f *hashes) step(_ context.Context, w *window) {
+	for _, op := range w.due {
+		if hash, ok := op.Hash(); ok {
+			f.asked = append(f.asked, memberHash{op.Node, hash})
 		}
 	}
-	for _, e := range h.Evidence {
+}
+
+func (f *hashes) result(ctx context.Context, w *window) Result {
+	if w.lim.NoEvidence {
+		return f.done(0, "", "the members' hashes are not used")
+	}
+	var members []memberHash
+	for _, e := range w.h.Evidence {
 		if e.Hash == nil {
 			f.note("%s: no hash", e.Node)
 			continue
 		}
-		members = append(members, e)
+		members = append(members, memberHash{e.Node, *e.Hash})
 	}
-	during := f.sameHashes(lim, asked, false)
-	compared := f.sameHashes(lim, members, len(members) > 1)
+	during := f.sameHashes(ctx, w, f.asked, false)
+	compared := f.sameHashes(ctx, w, members, len(members) > 1)
 	switch {
 	case compared == 0:
 		return f.done(during, fmt.Sprintf("%d hashes that clients asked for are equal", during), "fewer than two members gave a hash")
@@ -43,8 +60,8 @@ func checkHashes(_ context.Context, h *history.History, lim Limits) Result {
 
 // sameHashes reports a violation for each revision at which members have different hashes, and returns how many hashes could be compared. With
 // all, it is a doubt if one can't.
-func (f *findings) sameHashes(lim Limits, hashes []history.Evidence, all bool) (compared int) {
-	slices.SortStableFunc(hashes, func(a, b history.Evidence) int {
+func (f *hashes) sameHashes(ctx context.Context, w *window, hashes []memberHash, all bool) (compared int) {
+	slices.SortStableFunc(hashes, func(a, b memberHash) int {
 		return cmp.Or(cmp.Compare(a.Hash.Revision, b.Hash.Revision), cmp.Compare(a.Hash.Compact, b.Hash.Compact), cmp.Compare(a.Node, b.Node))
 	})
 	for from, to := 0, 0; from < len(hashes); from = to {
@@ -57,8 +74,8 @@ func (f *findings) sameHashes(lim Limits, hashes []history.Evidence, all bool) (
 			f.doubt("%s's hash is of revision %d, compacted at %d, and no other member's is", first.Node, first.Hash.Revision, first.Hash.Compact)
 		case len(same) > 1:
 			compared += len(same)
-			if slices.ContainsFunc(same, func(e history.Evidence) bool { return e.Hash.Hash != first.Hash.Hash }) {
-				f.differentHashes(lim, same)
+			if slices.ContainsFunc(same, func(e memberHash) bool { return e.Hash.Hash != first.Hash.Hash }) {
+				f.differentHashes(ctx, w, same)
 			}
 		}
 	}
@@ -66,8 +83,8 @@ func (f *findings) sameHashes(lim Limits, hashes []history.Evidence, all bool) (
 }
 
 // differentHashes reports a violation with the first revision that the members' watches delivered differently.
-func (f *findings) differentHashes(lim Limits, members []history.Evidence) {
-	members = slices.CompactFunc(members, func(a, b history.Evidence) bool { return a.Node == b.Node && *a.Hash == *b.Hash }) // asked twice
+func (f *hashes) differentHashes(ctx context.Context, w *window, members []memberHash) {
+	members = slices.Compact(members) // asked twice
 	table := Table{Title: "the members' hashes", Columns: []string{"member", "hash"}}
 	var words []string
 	for _, e := range members {
@@ -76,13 +93,29 @@ func (f *findings) differentHashes(lim Limits, members []history.Evidence) {
 		words = append(words, string(e.Node)+" "+hash)
 	}
 	f.explainDamage(members)
-	differs := firstDifference(f.h)
-	f.fail("hash-mismatch", fmt.Sprintf("members have different hashes at revision %d (compacted at %d): %s", members[0].Hash.Revision, members[0].Hash.Compact, strings.Join(words, ", ")),
-		writerAt(lim, f.h, differs)).Show(func() Table { return table }, deliveries(f.h, "", differs))
+	if f.excerpt == nil {
+		w.fail(ctx, f.locate(ctx, w.stream))
+	}
+	why := fmt.Sprintf("members have different hashes at revision %d (compacted at %d): %s",
+		members[0].Hash.Revision, members[0].Hash.Compact, strings.Join(words, ", "))
+	f.fail("hash-mismatch", why, f.excerpt.Ops).Show(func() Table { return table }, deliveries(f.excerpt, "", f.differs))
+}
+
+// locate finds where the members' histories differ. After an error, the excerpt is empty.
+func (f *hashes) locate(ctx context.Context, s *history.Stream) (err error) {
+	f.excerpt = &history.History{}
+	if f.differs, err = firstDifference(ctx, s); err != nil {
+		return err
+	}
+	excerpt, err := excerptAt(ctx, s, f.differs)
+	if err == nil {
+		f.excerpt = excerpt
+	}
+	return err
 }
 
 // explainDamage says which members have another hash than most, because a fault damaged their data and they didn't notice.
-func (f *findings) explainDamage(members []history.Evidence) {
+func (f *hashes) explainDamage(members []memberHash) {
 	count := map[uint32]int{}
 	for _, e := range members {
 		count[e.Hash.Hash]++
@@ -101,39 +134,7 @@ func (f *findings) explainDamage(members []history.Evidence) {
 					text += ": " + what
 				}
 			}
-			f.result.Explained = append(f.result.Explained, text)
+			f.findings.result.Explained = append(f.findings.result.Explained, text)
 		}
 	}
-}
-
-// firstDifference is the first revision that members' replays of their histories show differently: not all that cover it have all of its
-// events. It is 0 if there is none.
-func firstDifference(h *history.History) (first int64) {
-	var replays []span
-	times := map[history.Event]int{}
-	for i := range h.Watches {
-		w := &h.Watches[i]
-		if w.Purpose != "replay" || !w.All() {
-			continue
-		}
-		from, to := delivered(w)
-		replays = append(replays, span{max(from, w.Compacted), to})
-		for j := range w.Responses {
-			for _, ev := range w.Responses[j].Events {
-				ev.Prev = nil
-				times[ev]++
-			}
-		}
-	}
-	for ev, n := range times {
-		for _, r := range replays {
-			if r.first <= ev.KV.Mod && ev.KV.Mod <= r.last {
-				n--
-			}
-		}
-		if n < 0 && (first == 0 || ev.KV.Mod < first) {
-			first = ev.KV.Mod
-		}
-	}
-	return first
 }

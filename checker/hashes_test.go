@@ -36,8 +36,10 @@ func TestFirstDifference(t *testing.T) {
 			replay.Responses[i].Events = slices.Clone(replay.Responses[i].Events)
 		}
 		c.change()
-		if got := firstDifference(h); got != c.want {
-			t.Errorf("%s: %d, want %d", c.name, got, c.want)
+		for _, s := range []*history.Stream{h.Stream(), h.Pieces(3)} {
+			if got, err := firstDifference(t.Context(), s); got != c.want || err != nil {
+				t.Errorf("%s: %d, want %d: %v", c.name, got, c.want, err)
+			}
 		}
 	}
 }

@@ -188,11 +188,9 @@ func (j *judging) excuse(ctx context.Context, results []Result) error {
 		return err
 	}
 	if !j.lim.NoEvidence && verdict.Failed(results) {
-		h, err := j.stream.Whole(ctx)
-		if err != nil {
+		if err := verdict.ExcuseOtherClients(ctx, j.stream, results); err != nil {
 			return err
 		}
-		verdict.FindOtherClients(h).Excuse(results)
 	}
 	blameClient(results)
 	return nil

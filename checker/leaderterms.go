@@ -10,15 +10,22 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkLeaderTerms judges that no term has two leaders and that no member's term goes back. Where the members' messages could be read, it
+// leaderTerms judges that no term has two leaders and that no member's term goes back. Where the members' messages could be read, it
 // also judges votes and commits.
 //
 // Leaders come from the members' own logs ("became leader at term") and messages: a status can show a new leader beside the old term
 // for a moment, so that two statuses which disagree prove nothing.
-func checkLeaderTerms(_ context.Context, h *history.History, lim Limits) Result {
-	f := newFindings(h)
+type leaderTerms struct{}
+
+func followLeaderTerms(*window) follower { return &leaderTerms{} }
+
+// step has nothing to do, because all of that is in the outline.
+func (*leaderTerms) step(context.Context, *window) {}
+
+func (*leaderTerms) result(_ context.Context, w *window) Result {
+	f := w.findings()
 	leaders, statuses := 0, f.termsNeverBack()
-	if !lim.NoEvidence {
+	if !w.lim.NoEvidence {
 		f.eachCluster(func(history.Cluster) {
 			leads := f.oneLeaderPerTerm("two leaders")
 			leaders += len(leads)

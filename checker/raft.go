@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -21,111 +20,28 @@ import (
 type raft struct {
 	*findings
 	cluster history.Cluster
-	putters putters
-	logs    []raftLog
-	logged  []*history.Entry // by operation: an entry that only this operation can have asked for
-}
-
-func checkRaft(ctx context.Context, h *history.History, lim Limits) Result {
-	f := newFindings(h)
-	if lim.NoEvidence {
-		return f.done(0, "", "the members' files are not used")
-	}
-	var entries, logs, leads int
-	var unread []history.Cluster
-	by, logged := puttersOf(lim, h), make([]*history.Entry, len(h.Ops))
-	f.eachCluster(func(c history.Cluster) {
-		if why := verdict.Stopped(ctx); why != "" {
-			f.doubt("%s", why)
-			return
-		}
-		clear(logged)
-		r := &raft{findings: f, cluster: c, putters: by, logs: raftLogs(c.History), logged: logged}
-		leads += len(r.oneLeaderPerTerm("election-safety"))
-		logs += len(r.logs)
-		judged := r.judgeLogs()
-		if entries += judged; judged == 0 {
-			unread = append(unread, c)
-		}
-	})
-	if entries > 0 {
-		for _, c := range unread {
-			f.doubt("no member's log was read; %s", whichCluster(c))
-		}
-	}
-	pass := fmt.Sprintf("%d entries in %s, %s: one leader per term, logs match, nothing committed is missing", entries, verdict.Count(logs, "log"),
-		verdict.Count(leads, "election"))
-	return f.done(entries, pass, "no member's log was read")
+	logs    []*raftLog
+	writes
 }
 
 // judgeLogs judges the logs of one cluster, and returns the number of their entries.
-func (r *raft) judgeLogs() (entries int) {
-	for i := range r.logs {
-		entries += len(r.logs[i].entries)
-		r.hardStates(&r.logs[i])
-		r.termsInOrder(&r.logs[i])
-		r.compare(i)
+func (r *raft) judgeLogs(w *window) (entries int) {
+	agains := r.agains()
+	for i, l := range r.logs {
+		entries += int(l.length)
+		r.hardStates(l)
+		r.termsInOrder(w, l)
+		r.compare(w, l, r.logs[:i], agains)
 	}
-	r.onMajority()
-	r.leaderCompleteness()
-	r.acknowledged()
+	r.onMajority(w)
+	r.leaderCompleteness(w)
+	r.acknowledged(w)
 	for _, e := range r.h.Evidence {
 		if e.WAL == nil && (r.h.Meta.Front == "" || slices.Contains(r.h.Meta.Nodes, e.Node)) {
 			r.note("%s: no log to judge", e.Node)
 		}
 	}
 	return entries
-}
-
-// raftLog is one member's log.
-type raftLog struct {
-	*history.Evidence
-	first   uint64          // the index of the first entry; a snapshot includes those before it
-	entries []history.Entry // by index, without holes
-}
-
-// raftLogs are the members' logs that can be judged. A snapshot from the leader replaces what was before it, and leaves a gap in the indexes.
-func raftLogs(h *history.History) (logs []raftLog) {
-	for i := range h.Evidence {
-		e := &h.Evidence[i]
-		if e.WAL == nil {
-			continue
-		}
-		l := raftLog{e, e.WAL.First, e.WAL.Entries}
-		for i := len(l.entries) - 1; i > 0; i-- {
-			if l.entries[i].Index != l.entries[i-1].Index+1 {
-				l.entries = l.entries[i:]
-				break
-			}
-		}
-		if len(l.entries) > 0 {
-			l.first = l.entries[0].Index
-		}
-		logs = append(logs, l)
-	}
-	return logs
-}
-
-// at is the entry of an index; nil if the log doesn't have it, or no longer.
-func (l *raftLog) at(index uint64) *history.Entry {
-	if index < l.first || index-l.first >= uint64(len(l.entries)) {
-		return nil
-	}
-	return &l.entries[index-l.first]
-}
-
-// committed is the last entry up to an index that the member knew to be committed; nil if the log has none.
-func (l *raftLog) committed(upTo uint64) *history.Entry {
-	return l.at(min(upTo, l.WAL.Commit, l.first+uint64(len(l.entries))-1))
-}
-
-// has reports whether the log has an entry, or had it before a snapshot.
-func (l *raftLog) has(e *history.Entry) bool {
-	return e.Index < l.first || sameEntry(l.at(e.Index), e)
-}
-
-func sameEntry(a, b *history.Entry) bool {
-	return a != nil && b != nil && a.Index == b.Index && a.Term == b.Term && a.Digest == b.Digest
 }
 
 // hardStates: a member's term and commit index never go back, and it votes for one candidate in a term.
@@ -148,56 +64,53 @@ func (r *raft) hardStates(l *raftLog) {
 }
 
 // termsInOrder: an entry's term is never lower than that of the entry before it.
-func (r *raft) termsInOrder(l *raftLog) {
-	all := l.WAL.Entries // also those before a snapshot from the leader
-	for i := 1; i < len(all); i++ {
-		if a, b := &all[i-1], &all[i]; b.Index == a.Index+1 && b.Term < a.Term {
-			why := fmt.Sprintf("%s has entry %d of term %d after entry %d of term %d", l.Node, b.Index, b.Term, a.Index, a.Term)
-			r.fail("term-went-back", why, r.askedFor(a, b)).Show(entriesAt(r.logs, a.Index), entriesAt(r.logs, b.Index))
-			return
-		}
+func (r *raft) termsInOrder(w *window, l *raftLog) {
+	if l.back == nil {
+		return
 	}
+	a, b := l.back[0], l.back[1]
+	why := fmt.Sprintf("%s has entry %d of term %d after entry %d of term %d", l.Node, b.Index, b.Term, a.Index, a.Term)
+	r.fail("term-went-back", why, r.askedFor(w, a, b)).Show(entriesAt(r.logs, a.Index), entriesAt(r.logs, b.Index))
 }
 
-// compare compares a log with those before it, and finds the operations that its entries carry out.
-func (r *raft) compare(log int) {
-	l := &r.logs[log]
-	for i := range l.entries {
-		e, known := &l.entries[i], false
-		for j := range r.logs[:log] {
-			if other := r.logs[j].at(e.Index); sameEntry(e, other) {
-				known = true
-			} else if other != nil {
-				r.differ(&r.logs[j], l, e.Index)
+// compare compares a log with those before it, and finds the operations that it carries out again.
+func (r *raft) compare(w *window, l *raftLog, others []*raftLog, agains map[logEntry][]again) {
+	for i := range l.length {
+		e := l.at(l.first + i)
+		for _, other := range others {
+			if x := other.at(e.index); x.exists() && !sameEntry(x, e) {
+				r.differ(w, x, e)
 			}
 		}
-		if known {
+		if len(agains) == 0 {
 			continue
 		}
-		for _, op := range r.putters.writersOf(*e) {
-			before := r.logged[op]
-			if r.logged[op] = e; before != nil && r.isCommitted(before) && r.isCommitted(e) {
-				r.fail("twice-in-log", fmt.Sprintf("op %d was asked for once and is in the log as entry %d and as entry %d", r.h.Ops[op].ID, before.Index, e.Index),
-					r.h.Ops[op:op+1]).Show(entriesAt(r.logs, before.Index), entriesAt(r.logs, e.Index))
-			}
+		for _, twice := range agains[e] {
+			op := w.opAt(twice.place)
+			why := fmt.Sprintf("op %d was asked for once and is in the log as entry %d and as entry %d", op.ID, twice.before.index, e.index)
+			r.fail("twice-in-log", why, []history.Op{op}).Show(entriesAt(r.logs, twice.before.index), entriesAt(r.logs, e.index))
 		}
 	}
 }
 
-// differ judges two logs that have different entries at an index. That is right only if one of them was never committed.
-func (r *raft) differ(a, b *raftLog, index uint64) {
-	x, y := a.at(index), b.at(index)
+// differ judges different entries of two logs at an index. That is right only if one of them was never committed.
+func (r *raft) differ(w *window, x, y logEntry) {
+	a, b, index := x.log, y.log, x.index
 	kind, more := "log-matching", ""
 	switch {
 	case index <= min(a.WAL.Commit, b.WAL.Commit):
 		kind, more = "state-machine-safety", ", and both had committed it"
 	case sameEntry(a.at(index+1), b.at(index+1)):
 		more = fmt.Sprintf(", though both have the same entry %d", index+1)
-	case x.Term != y.Term:
+	case x.term != y.term:
 		return
 	}
-	r.fail(kind, fmt.Sprintf("entry %d is %s on %s and %s on %s%s", index, entryText(x), a.Node, entryText(y), b.Node, more), r.askedFor(x, y)).
-		Show(entriesAt(r.logs, index))
+	if r.enough(kind) && len(r.result.Details) > verdict.Lines { // it is only counted, so its entries needn't be read
+		r.fail(kind, "", nil)
+		return
+	}
+	why := fmt.Sprintf("entry %d is %s on %s and %s on %s%s", index, entryText(x.whole()), a.Node, entryText(y.whole()), b.Node, more)
+	r.fail(kind, why, r.askedFor(w, x.whole(), y.whole())).Show(entriesAt(r.logs, index))
 }
 
 func entryText(e *history.Entry) string {
@@ -208,21 +121,21 @@ func entryText(e *history.Entry) string {
 }
 
 // lastCommitted is the last entry up to an index that any member knew to be committed.
-func (r *raft) lastCommitted(upTo uint64) (last *history.Entry) {
+func (r *raft) lastCommitted(upTo uint64) (last logEntry) {
 	for i := range r.logs {
-		if e := r.logs[i].committed(upTo); e != nil && (last == nil || e.Index > last.Index) {
+		if e := r.logs[i].committed(upTo); e.exists() && (!last.exists() || e.index > last.index) {
 			last = e
 		}
 	}
 	return last
 }
 
-func (r *raft) isCommitted(e *history.Entry) bool { return sameEntry(r.lastCommitted(e.Index), e) }
+func (r *raft) isCommitted(e logEntry) bool { return sameEntry(r.lastCommitted(e.index), e) }
 
 // onMajority: committed entries are in the logs of a majority. Files are read one after another, while leases run out and
 // other clients may write, so entries that were committed in that time are left out: only what a member said before the end of
 // the final reads to have applied counts, if any said so.
-func (r *raft) onMajority() {
+func (r *raft) onMajority(w *window) {
 	said := uint64(0)
 	for _, s := range r.h.Statuses {
 		if end := r.h.Meta.FinalEnd; end == 0 || s.At <= end {
@@ -238,20 +151,19 @@ func (r *raft) onMajority() {
 	}
 	last, without := r.lastCommitted(said), []history.NodeID(nil)
 	for i := range r.logs {
-		if last != nil && !r.logs[i].has(last) {
+		if last.exists() && !r.logs[i].has(last) {
 			without = append(without, r.logs[i].Node)
 		}
 	}
-	if last != nil && members-len(without) <= members/2 {
-		r.fail("not-on-majority", fmt.Sprintf("entry %d, %s, was committed but is missing on %s, %d of %d members", last.Index, entryText(last),
-			verdict.NodeList(without), len(without), members), r.askedFor(last)).Show(entriesAt(r.logs, last.Index))
+	if last.exists() && members-len(without) <= members/2 {
+		r.fail("not-on-majority", fmt.Sprintf("entry %d, %s, was committed but is missing on %s, %d of %d members", last.index, entryText(last.whole()),
+			verdict.NodeList(without), len(without), members), r.askedFor(w, last.whole())).Show(entriesAt(r.logs, last.index))
 	}
 }
 
 // leaderCompleteness: what was committed in a term is in the log of every leader of a later term.
-func (r *raft) leaderCompleteness() {
-	for i := range r.logs {
-		l := &r.logs[i]
+func (r *raft) leaderCompleteness(w *window) {
+	for _, l := range r.logs {
 		for _, lead := range l.Leads {
 			upTo := uint64(0) // the highest commit index that a member saved in an earlier term
 			for _, other := range r.logs {
@@ -261,20 +173,11 @@ func (r *raft) leaderCompleteness() {
 					}
 				}
 			}
-			if e := r.lastCommitted(upTo); e != nil && !l.has(e) {
+			if last := r.lastCommitted(upTo); last.exists() && !l.has(last) {
+				e := last.whole()
 				r.fail("leader-completeness", fmt.Sprintf("%s led term %d without entry %d, %s, committed in an earlier term", l.Node, lead.Term, e.Index, entryText(e)),
-					r.askedFor(e)).Show(entriesAt(r.logs, e.Index), termOf(r.h, lead.Term))
+					r.askedFor(w, e)).Show(entriesAt(r.logs, e.Index), termOf(r.h, lead.Term))
 			}
 		}
 	}
-}
-
-// askedFor are the operations that alone asked for what entries write.
-func (r *raft) askedFor(entries ...*history.Entry) (ops []history.Op) {
-	for _, e := range entries {
-		for _, i := range r.putters.writersOf(*e) {
-			ops = append(ops, r.h.Ops[i])
-		}
-	}
-	return slices.CompactFunc(ops, func(a, b history.Op) bool { return a.ID == b.ID })
 }

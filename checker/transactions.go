@@ -9,19 +9,29 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkTransactions judges list-append and register transactions by their dependency graph, as package txn says,
+// transactions judges list-append and register transactions by their dependency graph, as package txn says,
 // without looking at revisions: a second opinion for a store that has them.
-func checkTransactions(ctx context.Context, h *history.History, lim Limits) Result {
-	f := newFindings(h)
+type transactions struct{}
+
+func followTransactions(*window) follower { return &transactions{} }
+
+// step does nothing. A cycle can span the whole history, so the graph is made afterwards, when its memory can't stop other checks.
+func (*transactions) step(context.Context, *window) {}
+
+func (*transactions) result(ctx context.Context, w *window) Result {
+	f := w.findings()
 	nothing := fmt.Sprintf("no transaction on keys that begin with %q or %q", txn.Lists, txn.Registers)
-	if rules := lim.Rules(h); !rules.Names(txn.Lists, txn.Registers) {
+	if !w.rules.Names(txn.Lists, txn.Registers) {
 		return f.done(0, "", nothing)
 	}
-	r := txn.Check(ctx, h)
+	r, err := txn.CheckStream(ctx, w.stream, w.lim.Timeout)
+	if err != nil {
+		return unread(ctx, w, err)
+	}
 	for _, a := range r.Anomalies {
 		var ops []history.Op
 		for _, i := range a.Ops {
-			ops = append(ops, h.Ops[i])
+			ops = append(ops, w.opAt(i))
 		}
 		if c := f.fail(a.Name, a.Why, ops, a.Steps...); c != nil && a.SVG != nil {
 			c.Files = map[string][]byte{"cycle.svg": a.SVG}

@@ -1,7 +1,11 @@
 package txn
 
 import (
+	"cmp"
+	"context"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
 	"github.com/whitewater-kv/whitewater/checker/model"
@@ -14,9 +18,11 @@ const (
 	Registers = "wr/"
 )
 
-// check is the state of checking one history. A transaction's number is its operation's place in the history.
+// check is the state of checking one history. Transactions are numbered in the order of their calls.
 type check struct {
-	h        *history.History
+	h        *history.History // the outline
+	txns     []transaction
+	touched  bool // the operation that is being decoded has used a key that is judged
 	appends  component.Appends
 	deleted  model.Keys       // at some time, so that absence isn't their first version
 	unclear  map[string]bool  // lists whose order of appends isn't known
@@ -24,8 +30,17 @@ type check struct {
 	keys     []key
 	versions []version
 	micros   []micro
-	open     []bool // transactions of unknown outcome without any effect that was seen
 	report   Report
+}
+
+// transaction is what is kept of an operation.
+type transaction struct {
+	place, id  int // in the history
+	process    history.Process
+	node       history.NodeID
+	call, back time.Duration
+	unknown    bool // its outcome
+	open       bool // its outcome is unknown, and no effect of it was seen
 }
 
 type key struct {
@@ -64,26 +79,79 @@ const (
 	several int32 = -2
 )
 
-// decode turns operations into versions, and reads and writes of them.
-func (c *check) decode() {
-	for i := range c.h.Ops {
-		for req := range model.Requests(&c.h.Ops[i].Request) {
-			c.survey(req)
+// read decodes all operations. That takes one pass, unless keys that are judged are deleted or appended to, which must be known in advance.
+func read(ctx context.Context, s *history.Stream) (*check, error) {
+	c, appended := newCheck(s, nil), false
+	err := each(ctx, s, func(place int, op *history.Op) {
+		for req := range model.Requests(&op.Request) {
+			appended = appended || req.Kind == history.Append && judged(req.Key)
+		}
+		c.surveyAll(place, op)
+		c.decode(place, op)
+	})
+	if err != nil || !appended && !slices.ContainsFunc(c.keys, func(k key) bool { return c.deleted.Has(k.name) }) {
+		return c, err
+	}
+	own := &history.History{}
+	if appended {
+		err = s.EachOp(ctx, func(op *history.Op) {
+			if mayShowAppends(op) {
+				own.Ops = append(own.Ops, *op)
+			}
+		})
+	}
+	c = newCheck(s, component.ReadAppends(own))
+	return c, cmp.Or(err, each(ctx, s, c.surveyAll), each(ctx, s, c.decode))
+}
+
+func newCheck(s *history.Stream, appends component.Appends) *check {
+	return &check{h: s.Outline, appends: appends, deleted: model.NewKeys(), unclear: map[string]bool{}, names: map[string]int32{},
+		report: Report{Counts: map[string]int{}}}
+}
+
+// each calls do for every operation, with its place.
+func each(ctx context.Context, s *history.Stream, do func(int, *history.Op)) error {
+	place := 0
+	return s.EachOp(ctx, func(op *history.Op) {
+		do(place, op)
+		place++
+	})
+}
+
+// mayShowAppends reports whether an operation may write, read, or compare a key that is judged.
+func mayShowAppends(op *history.Op) bool {
+	for req := range model.Requests(&op.Request) {
+		if judged(req.Key) || req.End != "" || len(req.If) > 0 {
+			return true
 		}
 	}
-	for i := range c.h.Ops {
-		op := &c.h.Ops[i]
-		switch {
-		case op.Result.Outcome == history.Fail:
-			c.refuse(int32(i), &op.Request)
-		case op.Result.Outcome == history.Unknown:
-			c.open[i] = true
-			c.attempt(int32(i), &op.Request)
-		case !op.Request.Local() || c.h.Meta.Judge == "linearizable":
-			for req, res := range model.Answers(&op.Request, &op.Result) {
-				c.answered(int32(i), req, res)
-			}
+	return false
+}
+
+// decode turns an operation into versions, and reads and writes of them. It is forgotten if it has none.
+func (c *check) decode(place int, op *history.Op) {
+	txn, unknown := int32(len(c.txns)), op.Result.Outcome == history.Unknown
+	c.txns, c.touched = append(c.txns, transaction{
+		place: place, id: op.ID, process: op.Process, node: op.Node, call: op.Call, back: op.Return, unknown: unknown, open: unknown,
+	}), false
+	switch {
+	case op.Result.Outcome == history.Fail:
+		c.refuse(txn, &op.Request)
+	case unknown:
+		c.attempt(txn, &op.Request)
+	case !op.Request.Local() || c.h.Meta.Judge == "linearizable":
+		for req, res := range model.Answers(&op.Request, &op.Result) {
+			c.answered(txn, req, res)
 		}
+	}
+	if !c.touched {
+		c.txns = c.txns[:txn]
+	}
+}
+
+func (c *check) surveyAll(_ int, op *history.Op) {
+	for req := range model.Requests(&op.Request) {
+		c.survey(req)
 	}
 }
 
@@ -97,6 +165,9 @@ func (c *check) survey(req *history.Request) {
 			c.deleted.Single[req.Key] = true
 		}
 	case history.Append:
+		if !judged(req.Key) {
+			return
+		}
 		if _, left := c.appends.Of(req.Key, req.Value); !left.Known || !strings.HasPrefix(req.Key, Lists) || !strings.HasSuffix(req.Value, " ") {
 			c.unclear[req.Key] = true
 		}
@@ -194,6 +265,7 @@ func (c *check) key(name string) int32 {
 	if !judged(name) {
 		return none
 	}
+	c.touched = true
 	id, known := c.names[name]
 	if known {
 		return id

@@ -49,9 +49,9 @@ func (c *check) explain(a *Anomaly, steps []step) {
 	var boxes []box
 	for i, s := range steps {
 		txns = append(txns, s.from)
-		op := &c.h.Ops[s.from]
-		a.Steps = append(a.Steps, fmt.Sprintf("T%d is op %d", i+1, op.ID))
-		b := box{title: fmt.Sprintf("T%d: op %d, client %d on %s, %s to %s", i+1, op.ID, op.Process, op.Node, c.h.When(op.Call), c.h.When(op.Return)), arrow: s.kind}
+		op := &c.txns[s.from]
+		a.Steps = append(a.Steps, fmt.Sprintf("T%d is op %d", i+1, op.id))
+		b := box{title: fmt.Sprintf("T%d: op %d, client %d on %s, %s to %s", i+1, op.id, op.process, op.node, c.h.When(op.call), c.h.When(op.back)), arrow: s.kind}
 		for _, m := range c.of(s.from) {
 			b.lines = append(b.lines, m.verb()+" "+c.show(m.version))
 		}
@@ -85,14 +85,14 @@ func names(n int) string {
 }
 
 // because is the reason for a step from transaction a to b, as half a sentence. If it rests on the times of other operations, it also returns
-// these, in words and as places in the history.
+// these, in words and by their numbers.
 func (c *check) because(s step, a, b string) (why, times string, witnesses []int32) {
-	x, y := &c.h.Ops[s.from], &c.h.Ops[s.to]
+	x, y := &c.txns[s.from], &c.txns[s.to]
 	switch s.kind {
 	case process:
-		return fmt.Sprintf("client %d ran %s before %s", x.Process, a, b), "", nil
+		return fmt.Sprintf("client %d ran %s before %s", x.process, a, b), "", nil
 	case real:
-		return fmt.Sprintf("%s returned at %s, before %s was called at %s", a, c.h.When(x.Return), b, c.h.When(y.Call)), "", nil
+		return fmt.Sprintf("%s returned at %s, before %s was called at %s", a, c.h.When(x.back), b, c.h.When(y.call)), "", nil
 	case wr:
 		return fmt.Sprintf("%s wrote %s, which %s read", a, c.show(s.version), b), "", nil
 	}
@@ -107,7 +107,7 @@ func (c *check) because(s step, a, b string) (why, times string, witnesses []int
 	why = fmt.Sprintf("%s %s %s, which is older than %s that %s wrote", a, did, c.show(old), c.show(s.version), b)
 	if there, asked := c.zone(old), c.zone(s.version); there.first != none && c.versions[old].value != "" {
 		times = fmt.Sprintf(" (op %d saw the one and returned at %s, op %d was called at %s and saw the other)",
-			c.h.Ops[there.first].ID, c.h.When(there.there), c.h.Ops[asked.last].ID, c.h.When(asked.asked))
+			c.txns[there.first].id, c.h.When(there.there), c.txns[asked.last].id, c.h.When(asked.asked))
 		witnesses = []int32{there.first, asked.last}
 	}
 	return why, times, witnesses

@@ -15,7 +15,7 @@ import (
 
 // graph makes the graph of all that is known of the transactions' order, except that real time orders them.
 func (c *check) graph() *graph {
-	g := &graph{first: slices.Repeat([]int32{none}, len(c.h.Ops)), edges: make([]edge, 0, 3*len(c.micros))}
+	g := &graph{first: slices.Repeat([]int32{none}, len(c.txns)), edges: make([]edge, 0, 3*len(c.micros))}
 	for i := range c.versions {
 		v, x := int32(i), &c.versions[i]
 		if x.writer < 0 {
@@ -31,8 +31,8 @@ func (c *check) graph() *graph {
 	c.registers(g)
 	last := map[history.Process]int32{}
 	for _, m := range c.micros {
-		p := c.h.Ops[m.txn].Process
-		if before, ok := last[p]; ok && c.returned(before) <= c.h.Ops[m.txn].Call {
+		p := c.txns[m.txn].process
+		if before, ok := last[p]; ok && c.returned(before) <= c.txns[m.txn].call {
 			g.add(step{from: before, to: m.txn, kind: process, version: none})
 		}
 		last[p] = m.txn
@@ -55,7 +55,12 @@ func (c *check) replaced(g *graph, old, later int32, timed bool) {
 }
 
 // returned is when the transaction was over for certain: never, if no answer came.
-func (c *check) returned(txn int32) time.Duration { return verdict.Over(&c.h.Ops[txn]) }
+func (c *check) returned(txn int32) time.Duration {
+	if c.txns[txn].unknown {
+		return verdict.Forever
+	}
+	return c.txns[txn].back
+}
 
 // zone is what the operations that saw a version say of its time (Gibbons and Korach, "Testing Shared Memories", 1997).
 type zone struct {
@@ -71,7 +76,7 @@ func (c *check) zone(v int32) zone {
 		if back := c.returned(txn); back < z.there {
 			z.there, z.first = back, txn
 		}
-		if call := c.h.Ops[txn].Call; call > z.asked {
+		if call := c.txns[txn].call; call > z.asked {
 			z.asked, z.last = call, txn
 		}
 	}
@@ -121,7 +126,7 @@ func (c *check) registers(g *graph) {
 
 // cycles finds transactions that no order explains.
 func (c *check) cycles(ctx context.Context, g *graph) {
-	due := make([]time.Duration, len(c.h.Ops)) // when a transaction, or one that comes after it, had returned first
+	due := make([]time.Duration, len(c.txns)) // when a transaction, or one that comes after it, had returned first
 	g.components(func(group []int32) {
 		for _, t := range group {
 			due[t] = c.returned(t)
@@ -134,7 +139,7 @@ func (c *check) cycles(ctx context.Context, g *graph) {
 			return
 		}
 		t := group[0]
-		soonest, call := due[t], c.h.Ops[t].Call
+		soonest, call := due[t], c.txns[t].call
 		for i := g.first[t]; i != none; i = g.edges[i].next {
 			soonest = min(soonest, due[g.edges[i].to])
 		}

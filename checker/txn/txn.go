@@ -12,9 +12,9 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
-	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -63,9 +63,19 @@ func level(name string) int {
 // Check judges the transactions of a history: every operation on keys that begin with "append/" (lists: elements with
 // spaces between them, put as a whole or appended) or "wr/" (registers).
 func Check(ctx context.Context, h *history.History) Report {
-	c := &check{h: h, appends: component.ReadAppends(h), deleted: model.NewKeys(), unclear: map[string]bool{}, names: map[string]int32{},
-		open: make([]bool, len(h.Ops)), report: Report{Counts: map[string]int{}}}
-	c.decode()
+	r, _ := CheckStream(ctx, h.Stream(), verdict.Forever) // memory can always be read
+	return r
+}
+
+// CheckStream is Check for a history that needn't fit in memory. It keeps the values of the keys that are judged, and a few numbers for each
+// of their transactions, reads, and writes. The time limit doesn't include reading.
+func CheckStream(ctx context.Context, s *history.Stream, limit time.Duration) (Report, error) {
+	c, err := read(ctx, s)
+	if err != nil {
+		return Report{}, err
+	}
+	ctx, cancel := verdict.WatchTime(ctx, limit)
+	defer cancel()
 	c.settle()
 	c.direct()
 	g := c.graph()
@@ -79,7 +89,7 @@ func Check(ctx context.Context, h *history.History) Report {
 	}
 	c.report.Keys, c.report.Edges, c.report.Level = len(c.keys), len(g.edges), Levels[worst]
 	slices.SortStableFunc(c.report.Anomalies, func(a, b Anomaly) int { return level(b.Name) - level(a.Name) })
-	return c.report
+	return c.report, nil
 }
 
 // limit says once that something was left out.
@@ -93,6 +103,9 @@ func (c *check) limit(why string) {
 func (c *check) found(a Anomaly) {
 	c.report.Counts[a.Name]++
 	if c.report.Counts[a.Name] <= PerName {
+		for i, txn := range a.Ops {
+			a.Ops[i] = c.txns[txn].place
+		}
 		c.report.Anomalies = append(c.report.Anomalies, a)
 	}
 }

@@ -98,12 +98,12 @@ func unread(list string) bool { return strings.HasPrefix(list, "…") }
 // settle finds out which transactions of unknown outcome committed: those whose writes a committed one saw.
 func (c *check) settle() {
 	for _, m := range c.micros {
-		if !c.open[m.txn] {
+		if !c.txns[m.txn].open {
 			c.see(m.version)
 		}
 	}
 	for v := range c.versions {
-		if x := &c.versions[v]; x.writer >= 0 && c.open[x.writer] {
+		if x := &c.versions[v]; x.writer >= 0 && c.txns[x.writer].open {
 			x.writer = none
 		}
 	}
@@ -114,8 +114,8 @@ func (c *check) see(v int32) {
 	for v != none && !c.versions[v].seen {
 		x := &c.versions[v]
 		x.seen = true
-		if x.writer >= 0 && c.open[x.writer] {
-			c.open[x.writer] = false
+		if x.writer >= 0 && c.txns[x.writer].open {
+			c.txns[x.writer].open = false
 			for _, m := range c.of(x.writer) {
 				c.see(m.version)
 			}
@@ -169,7 +169,7 @@ func (c *check) reader(v int32) int32 {
 	return none
 }
 
-// places are transactions' places in the history, each once.
+// places are transactions, each once. When their anomaly is recorded, they become places in the history.
 func places(txns ...int32) (ops []int) {
 	for _, t := range txns {
 		if t >= 0 && !slices.Contains(ops, int(t)) {

@@ -24,20 +24,6 @@ type OtherClients struct {
 	ranges  map[Pair]bool      // deletes of more than one key; true = an operation writes a key in the range by name
 }
 
-// FindOtherClients looks for them in a whole history.
-func FindOtherClients(h *history.History) *OtherClients {
-	s := NewOtherClients()
-	for i := range h.Evidence {
-		for _, log := range h.Evidence[i].Logs() {
-			s.Log(log)
-		}
-	}
-	for i := range h.Ops {
-		s.Asked(&h.Ops[i].Request)
-	}
-	return s
-}
-
 // NewOtherClients is for a history that comes record by record: first the members' logs, then the operations.
 func NewOtherClients() *OtherClients {
 	return &OtherClients{seen: map[[3]uint64]bool{}, puts: map[Pair]bool{}, deletes: map[Pair]bool{}, keys: map[string]bool{}, ranges: map[Pair]bool{}}

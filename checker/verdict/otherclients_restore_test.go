@@ -18,7 +18,7 @@ entry n1 index=1 term=2 digest=2 put x 8`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if writes := FindOtherClients(h).writes(); len(writes) != 2 {
-		t.Errorf("found %d writes of other clients, want 2", len(writes))
+	if n, _, err := otherWrites(t.Context(), h.Pieces(1)); n != 2 || err != nil {
+		t.Errorf("found %d writes of other clients, want 2: %v", n, err)
 	}
 }

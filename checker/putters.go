@@ -1,0 +1,63 @@
+package checker
+
+import (
+	"hash/maphash"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// putters say which operations ask for a put, by their places in the history. The keys are hashes, which take a third of the memory
+// and time; that two of a history's puts share one of 64 bits is less likely than a fault of the machine.
+type putters map[uint64]putter
+
+type putter struct {
+	first int32
+	more  bool // other operations ask for the same
+}
+
+var putSeed = maphash.MakeSeed()
+
+// puttersOf finds who asks for each put of the history.
+func puttersOf(lim Limits, h *history.History) putters {
+	return verdict.Share(lim, "putters", func() (putters, bool) {
+		by := putters{}
+		for i := range h.Ops {
+			verdict.EachPut(&h.Ops[i].Request, func(p verdict.Pair) {
+				at := maphash.Comparable(putSeed, p)
+				if w, known := by[at]; !known {
+					by[at] = putter{first: int32(i)}
+				} else if !w.more && int(w.first) != i {
+					by[at] = putter{w.first, true}
+				}
+			})
+		}
+		return by, true
+	})
+}
+
+// of returns who asks for a put.
+func (by putters) of(p verdict.Pair) (w putter, ok bool) {
+	w, ok = by[maphash.Comparable(putSeed, p)]
+	return w, ok
+}
+
+// only returns the operation that asks for a put, if no other does. Empty values are too common to tell operations apart.
+func (by putters) only(p verdict.Pair) (op int, ok bool) {
+	w, ok := by.of(p)
+	return int(w.first), ok && !w.more && p.Value != ""
+}
+
+// writersOf are the operations whose own values the entry writes.
+func (by putters) writersOf(e history.Entry) (ops []int) {
+	if e.Request == nil {
+		return nil
+	}
+	verdict.EachPut(e.Request, func(p verdict.Pair) {
+		if i, ok := by.only(p); ok && !slices.Contains(ops, i) {
+			ops = append(ops, i)
+		}
+	})
+	return ops
+}
