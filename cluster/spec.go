@@ -61,6 +61,8 @@ type Spec struct {
 	// Front puts one of the driver's proxies in front of each member, which clients then use: "grpc-proxy"; "" = none.
 	Front         string
 	UnsafeNoFsync bool
+	// NoQuota lets the store grow as far as its disk allows, unless Args set a limit.
+	NoQuota bool
 	// Assertions makes members check their own invariants, if the server supports it. They are slower then.
 	Assertions bool
 	// Direct connects clients and members without proxies, for benchmarks. The cluster then has no Network lever.

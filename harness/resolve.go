@@ -142,7 +142,7 @@ func SpecOf(s *scenarios.Scenario) cluster.Spec {
 		SnapshotCount: s.Target.SnapshotCount, TLS: s.Target.TLS, UnsafeNoFsync: s.Target.UnsafeNoFsync,
 		Assertions: s.Target.Assertions, Direct: s.Target.Direct, Net: s.Target.Net,
 	}
-	spec.AuthToken = s.Target.AuthToken
+	spec.AuthToken, spec.NoQuota = s.Target.AuthToken, s.Load.Duration > time.Minute
 	if spec.AuthToken == "" && slices.Contains(s.Load.Workloads, workloads.Auth.Name) {
 		spec.AuthToken = "simple"
 	}

@@ -66,6 +66,9 @@ func (s *system) common(ctx context.Context, b *binary) (*flags, error) {
 		f.varied = slices.Clone(f.args[timing:])
 	}
 	f.add(b.first("--logger"), "zap")
+	if spec.NoQuota {
+		f.add("--quota-backend-bytes", -1) // etcd's usual 2 GiB are full after minutes of puts, and compactions would disturb a measurement
+	}
 	if spec.UnsafeNoFsync {
 		if !b.has("--unsafe-no-fsync") && !b.accepts(ctx, "--unsafe-no-fsync") {
 			return nil, &cluster.EnvironmentError{Doing: "launch", Err: fmt.Errorf("etcd %s has no --unsafe-no-fsync", b.version)}
