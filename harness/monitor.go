@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -43,8 +42,10 @@ type monitor struct {
 	write func([]history.Record) error
 	// observers get them once a second, without those that repeat the whole run at its end: replays, and the members' logs.
 	observers []observer
-	news      <-chan struct{} // signals what shouldn't wait for the next batch; may be nil
-	onNews    observer        // gets a batch without records then
+	// count gets the operations at once, and observers don't, so that they needn't be kept; nil = observers get them.
+	count  func([]history.Record)
+	news   <-chan struct{} // signals what shouldn't wait for the next batch; may be nil
+	onNews observer        // gets a batch without records then
 
 	next      batch // what was written since the last batch
 	replays   map[int]bool
@@ -86,12 +87,14 @@ func (m *monitor) drain() (err error) {
 		err = m.write(records)
 		m.unwritten = cmp.Or(m.unwritten, err)
 	}
-	m.next.records = slices.Grow(m.next.records, len(records))
+	if m.count != nil {
+		m.count(records)
+	}
 	for _, r := range records {
 		if r.Meta != nil {
 			m.next.meta = *r.Meta
 		}
-		if !m.repeats(r) {
+		if counted := m.count != nil && (r.Call != nil || r.Return != nil); !counted && !m.repeats(r) {
 			m.next.records = append(m.next.records, r)
 		}
 	}

@@ -19,8 +19,10 @@ type progressView struct {
 	certified *checker.Certified // how far the early check is
 	snap      terminal.Snapshot
 	states    map[history.NodeID]history.Status
-	leadless  time.Duration  // since when there has been no leader; 0 = there is one
-	faults    map[int]string // descriptions of the active ones, by ID
+	outcomes  [3]int64        // since the last snapshot
+	latencies []time.Duration // the same
+	leadless  time.Duration   // since when there has been no leader; 0 = there is one
+	faults    map[int]string  // descriptions of the active ones, by ID
 }
 
 func newProgressView(plan Plan, p terminal.Progress, certified *checker.Certified) *progressView {
@@ -34,22 +36,19 @@ func newProgressView(plan Plan, p terminal.Progress, certified *checker.Certifie
 
 // observe shows the next snapshot.
 func (v *progressView) observe(b batch) error {
-	var latencies []time.Duration
-	v.snap.OK, v.snap.Fail, v.snap.Unknown = 0, 0, 0
+	v.count(b.records)
+	v.snap.OK, v.snap.Fail, v.snap.Unknown = v.outcomes[history.OK], v.outcomes[history.Fail], v.outcomes[history.Unknown]
 	for _, r := range b.records {
 		switch {
-		case r.Return != nil:
-			if r.Return.Result.Outcome != history.Fail { // a refusal is not a fast answer
-				latencies = append(latencies, r.Return.Return-r.Return.Due)
-			}
-			v.count(r.Return.Result.Outcome)
 		case r.Status != nil:
 			v.states[r.Status.Node] = *r.Status
 		case r.Fault != nil:
 			v.fault(*r.Fault, b.meta.LoadStart)
 		}
 	}
-	v.snap.P50, v.snap.P99 = quantile(latencies, .5), quantile(latencies, .99)
+	slices.Sort(v.latencies)
+	v.snap.P50, v.snap.P99 = quantile(v.latencies, .5), quantile(v.latencies, .99)
+	v.outcomes, v.latencies = [3]int64{}, v.latencies[:0]
 	v.snap.Recent = append(v.snap.Recent, v.snap.OK)
 	v.snap.Recent = v.snap.Recent[max(0, len(v.snap.Recent)-recentSeconds):]
 	v.snap.At, v.snap.Stage = b.now-b.meta.LoadStart, stageAt(b.now, b.meta)
@@ -63,15 +62,18 @@ func (v *progressView) observe(b batch) error {
 	return nil
 }
 
-func (v *progressView) count(outcome history.Outcome) {
-	v.snap.Ops++
-	switch outcome {
-	case history.OK:
-		v.snap.OK++
-	case history.Fail:
-		v.snap.Fail++
-	default:
-		v.snap.Unknown++
+// count adds the operations that have returned to the next snapshot.
+func (v *progressView) count(records []history.Record) {
+	for i := range records {
+		op := records[i].Return
+		if op == nil {
+			continue
+		}
+		v.snap.Ops++
+		v.outcomes[min(op.Result.Outcome, history.Fail)]++
+		if op.Result.Outcome != history.Fail { // a refusal is not a fast answer
+			v.latencies = append(v.latencies, op.Return-op.Due)
+		}
 	}
 }
 

@@ -323,9 +323,11 @@ func (cfg Config) newMonitor(plan Plan, rec *history.Recorder, run *store.Run, c
 		}
 		observers = append(observers, newClaimWatch(stated, plan.Timeout).observe)
 	}
-	return &monitor{
-		rec: rec, progress: cfg.Progress, write: cfg.journal(run), observers: observers, news: certifying.news(), onNews: early.review,
-	}, nil
+	m := &monitor{rec: rec, progress: cfg.Progress, write: cfg.journal(run), observers: observers, news: certifying.news(), onNews: early.review}
+	if certifying == nil && !cfg.Scenario.Abort.Claims {
+		m.count = view.count
+	}
+	return m, nil
 }
 
 // journal returns a function that writes records into the run's folder. After a failure it keeps trying: there may be room later.

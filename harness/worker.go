@@ -19,12 +19,15 @@ type worker struct {
 	log     *history.Log
 	process history.Process
 	last    history.Op
+	limits  *timeouts // of the load's requests
 }
 
 // openLoop sends the first, first+stride, … operation of a load when it is due, or as soon afterwards as the worker
 // is free: the wait counts, because latency counts from the due time. What is still waiting when the load ends is counted,
 // not sent. Operations that fall due while the member's gate is shut are not part of the load; earlier ones wait until it opens.
 func (w *worker) openLoop(ctx context.Context, pace workloads.Pace, first, stride, total int) {
+	w.limits = &timeouts{parent: ctx, limit: w.run.plan.Timeout}
+	defer w.limits.close()
 	n := first
 	for ; total == 0 || n < total; n += stride {
 		due := w.run.start + pace(n)
@@ -65,7 +68,7 @@ func (w *worker) sendAt(ctx context.Context, due time.Duration) bool {
 		if !ok {
 			return false
 		}
-		w.do(ctx, w.run.stage(due), due, req)
+		w.load(due, &req)
 	}
 	return true
 }
@@ -79,6 +82,8 @@ func (w *worker) leave(due time.Duration) {
 
 // closedLoop sends the next operation when the last one has returned. take counts down a load's total.
 func (w *worker) closedLoop(ctx context.Context, take func() bool) {
+	w.limits = &timeouts{parent: ctx, limit: w.run.plan.Timeout}
+	defer w.limits.close()
 	for ctx.Err() == nil && w.run.rec.Now() < w.run.end {
 		if _, shut := w.run.gates.since(w.node); shut {
 			if w.run.until(ctx, w.run.rec.Now()+gateLook) != nil {
@@ -94,8 +99,8 @@ func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 		if due >= w.run.end || !take() {
 			return
 		}
-		op := w.do(ctx, w.run.stage(due), due, req)
-		if op.Result.Outcome == history.Fail && w.run.until(ctx, op.Return+refusedWait) != nil {
+		w.load(due, &req)
+		if w.last.Result.Outcome == history.Fail && w.run.until(ctx, w.last.Return+refusedWait) != nil {
 			return
 		}
 	}
@@ -122,21 +127,27 @@ func (w *worker) request(ctx context.Context) (history.Request, bool) {
 	}
 }
 
-// do carries out one operation: exactly one attempt. After an Unknown outcome the process may still be waiting
-// somewhere for its effect, so its number is retired and the worker goes on as a new process.
-func (w *worker) do(ctx context.Context, stage history.Stage, due time.Duration, req history.Request) history.Op {
-	ctx, cancel := context.WithTimeout(ctx, w.run.plan.Timeout)
-	defer cancel()
-	w.log.Invoke(w.process, w.node, stage, due, req)
-	w.last = w.log.Complete(w.client.Do(ctx, req))
-	w.run.noteWrites(&req)
-	if w.last.Result.Outcome == history.Unknown {
-		w.process = w.run.rec.Process()
-	}
-	return w.last
+// load sends an operation of the load.
+func (w *worker) load(due time.Duration, req *history.Request) {
+	w.do(w.limits.begin(), w.run.stage(due), due, req)
+	w.limits.done()
 }
 
 // now sends an operation that is due now.
 func (w *worker) now(ctx context.Context, stage history.Stage, req history.Request) history.Op {
-	return w.do(ctx, stage, w.run.rec.Now(), req)
+	ctx, cancel := context.WithTimeout(ctx, w.run.plan.Timeout)
+	defer cancel()
+	w.do(ctx, stage, w.run.rec.Now(), &req)
+	return w.last
+}
+
+// do carries out one operation: exactly one attempt. After an Unknown outcome the process may still be waiting
+// somewhere for its effect, so its number is retired and the worker goes on as a new process.
+func (w *worker) do(ctx context.Context, stage history.Stage, due time.Duration, req *history.Request) {
+	w.log.Invoke(w.process, w.node, stage, due, *req)
+	w.last = w.log.Complete(w.client.Do(ctx, *req))
+	w.run.noteWrites(req)
+	if w.last.Result.Outcome == history.Unknown {
+		w.process = w.run.rec.Process()
+	}
 }

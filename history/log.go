@@ -60,8 +60,6 @@ func (l *Log) Complete(res Result) Op {
 	l.open = false
 	if !l.recorder.passing {
 		l.recorder.values.result(&res)
-	} else if len(res.KVs) >= manyPairs {
-		l.recorder.undrained.add(res.weight())
 	}
 	if res.Outcome == Unknown {
 		l.recorder.retire(l.process)
@@ -72,6 +70,9 @@ func (l *Log) Complete(res Result) Op {
 	op := l.ops[l.returned]
 	op.Result, op.Return = res, now
 	l.returned++
+	if l.recorder.passing {
+		l.recorder.undrained.count(op)
+	}
 	return *op
 }
 

@@ -58,7 +58,9 @@ func (f *Received) keep(op *Op) {
 		f.recorder.values.request(&op.Request)
 		f.recorder.values.result(&op.Result)
 		f.done = append(f.done, op)
+		return
 	}
+	f.recorder.undrained.count(op)
 }
 
 // End says that nothing more will come. What is still open has an unknown outcome, for this reason.

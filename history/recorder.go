@@ -191,6 +191,7 @@ func (r *Recorder) Drain() []Record {
 	r.pending = nil
 	r.mu.Unlock()
 	settled := len(records)
+	records = slices.Grow(records, 2*(int(r.undrained.ops.Load())+len(logs)))
 	for _, l := range logs {
 		records = l.drain(records)
 	}
@@ -203,30 +204,41 @@ func (r *Recorder) Drain() []Record {
 		r.mu.Unlock()
 	}
 	if len(received) == 0 {
-		return append(records[:settled:settled], inTime(records[settled:])...)
+		inTime(records[settled:])
+		return records
 	}
 	for _, f := range received {
 		records = f.drain(records)
 	}
-	return append(records[:settled:settled], r.hold(inTime(append(r.held, records[settled:]...)), through)...)
+	timed := inTime(append(r.held, records[settled:]...))
+	return append(records[:settled:settled], r.hold(timed, through)...)
 }
 
-// inTime is the records in the order of time, those of one moment as they came.
+// inTime puts the records in the order of time, those of one moment as they came, and returns the same list.
 func inTime(records []Record) []Record {
 	type place struct {
-		at time.Duration
-		i  int
+		at   time.Duration
+		from int
 	}
 	places := make([]place, len(records))
-	for i, r := range records {
-		places[i] = place{r.at(), i}
+	for i := range records {
+		places[i] = place{records[i].at(), i}
 	}
-	slices.SortFunc(places, func(a, b place) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.i, b.i)) })
-	sorted := make([]Record, len(records))
-	for i, p := range places {
-		sorted[i] = records[p.i]
+	slices.SortFunc(places, func(a, b place) int {
+		if a.at != b.at {
+			return cmp.Compare(a.at, b.at)
+		}
+		return a.from - b.from
+	})
+	for i := range places {
+		first, at := records[i], i
+		for places[at].from != i {
+			records[at] = records[places[at].from]
+			at, places[at].from = places[at].from, at
+		}
+		records[at], places[at].from = first, at
 	}
-	return sorted
+	return records
 }
 
 // End is called when the workers have ended, so that the next Drain completes the journal. Operations that are still open have an unknown

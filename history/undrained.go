@@ -3,16 +3,18 @@ package history
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"unsafe"
 )
 
 // undrainedBytes is about how much memory undrained records may take before a passing recorder asks to be drained.
 const undrainedBytes = 4 << 20
 
-// undrained measures the events, log entries, and long answers that a passing recorder holds. They can come faster than they are
+// undrained measures what a passing recorder holds. Events, log entries, and long answers can come faster than they are
 // written, because everything that a member has is read at the end of a run.
 type undrained struct {
 	full chan struct{}
+	ops  atomic.Int64
 
 	mu      sync.Mutex
 	bytes   int
@@ -43,6 +45,27 @@ func (b *undrained) add(bytes int) {
 		return
 	}
 	b.drained = make(chan struct{})
+	b.signal()
+}
+
+// undrainedOps is after how many operations a passing recorder asks to be drained. Then they are still in the processor's cache, and the
+// garbage collector has little to look through.
+const undrainedOps = 1024
+
+// smallOp is the weight up to which an operation is only counted.
+const smallOp = undrainedBytes / undrainedOps
+
+// count counts an operation that has returned. Those of the load never wait for a Drain.
+func (b *undrained) count(op *Op) {
+	if bytes := op.Request.weight() + op.Result.weight(); bytes > smallOp {
+		b.add(bytes)
+	}
+	if b.ops.Add(1) == undrainedOps {
+		b.signal()
+	}
+}
+
+func (b *undrained) signal() {
 	select {
 	case b.full <- struct{}{}:
 	default: // the last signal is still there
@@ -56,6 +79,7 @@ func (b *undrained) clear() {
 		close(b.drained)
 	}
 	b.bytes, b.drained = 0, nil
+	b.ops.Store(0)
 }
 
 // weight is about the memory that the response takes.
@@ -71,13 +95,15 @@ func (r *WatchResponse) weight() int {
 	return bytes
 }
 
-// manyPairs is the number of pairs from which on an answer is measured.
-const manyPairs = 100
-
 // weight is about the memory that the answer's pairs take.
 func (r *Result) weight() (bytes int) {
-	for i := range r.KVs {
-		bytes += int(unsafe.Sizeof(r.KVs[i])) + len(r.KVs[i].Key) + len(r.KVs[i].Value)
+	for _, list := range [2][]KV{r.KVs, r.Prev} {
+		for i := range list {
+			bytes += int(unsafe.Sizeof(list[i])) + len(list[i].Key) + len(list[i].Value)
+		}
+	}
+	for i := range r.Responses {
+		bytes += int(unsafe.Sizeof(*r)) + r.Responses[i].weight()
 	}
 	return bytes
 }

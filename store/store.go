@@ -124,7 +124,9 @@ func (r *Run) begin(root string, meta history.Meta) error {
 		}
 	}
 	var err error
-	if r.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest)); err != nil {
+	// Lines resemble those just before them, so a small window is as good as a large one, and fits in the processor's cache.
+	r.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(128<<10))
+	if err != nil {
 		return err
 	}
 	if r.journal, err = os.OpenFile(r.File(HistoryFile), os.O_CREATE|os.O_EXCL|os.O_WRONLY|os.O_APPEND, 0o644); err != nil {

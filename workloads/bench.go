@@ -101,7 +101,7 @@ type benchmark struct {
 
 // benchKey returns the name of the n-th key. All names have the same number of digits, so that keys sort by number.
 func (p Params) benchKey(n int) string {
-	last := strconv.Itoa(p.KeySpace + int(p.RangeLimit))
+	last := strconv.AppendInt(make([]byte, 0, 20), int64(p.KeySpace)+p.RangeLimit, 10)
 	return numbered(benchPrefix, n, max(p.KeySize-len(benchPrefix), len(last)))
 }
 

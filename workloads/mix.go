@@ -58,8 +58,7 @@ func (p Params) writer(worker int) writer {
 
 func (w *writer) next() string {
 	w.seq++
-	b := make([]byte, 0, max(w.size, len(w.run)+16))
-	b = append(append(b, w.run...), '.')
+	b := append(append(make([]byte, 0, 64), w.run...), '.')
 	b = append(strconv.AppendInt(b, int64(w.worker), 10), '.')
 	return pad(strconv.AppendInt(b, int64(w.seq), 10), w.size)
 }
@@ -72,14 +71,27 @@ func (w *writer) number() string {
 
 // pad extends a name to size bytes. The separator keeps it different from all others.
 func pad(name []byte, size int) string {
-	for mark := byte('-'); len(name) < size; mark = 'x' {
-		name = append(name, mark)
+	if len(name) >= size {
+		return string(name)
 	}
-	return string(name)
+	var b strings.Builder
+	b.Grow(size)
+	b.Write(name)
+	b.WriteByte('-')
+	for b.Len() < size {
+		b.WriteString(padding[:min(len(padding), size-b.Len())])
+	}
+	return b.String()
 }
+
+var padding = strings.Repeat("x", 1024)
 
 // numbered returns the n-th key of a prefix, with leading zeros, so that keys sort by number.
 func numbered(prefix string, n, digits int) string {
-	text := strconv.Itoa(n)
-	return prefix + strings.Repeat("0", max(0, digits-len(text))) + text
+	text := strconv.AppendInt(make([]byte, 0, 20), int64(n), 10)
+	b := append(make([]byte, 0, 64), prefix...)
+	for range digits - len(text) {
+		b = append(b, '0')
+	}
+	return string(append(b, text...))
 }
