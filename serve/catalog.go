@@ -180,7 +180,7 @@ func newRun(e store.Entry, got details) Run {
 	d := got.document
 	r := Run{
 		Scenario: e.Scenario, ID: e.ID, Path: e.Path, URL: address(e.Scenario, e.ID), Time: e.Time, State: "finished", Verdict: e.Verdict,
-		ExitCode: e.ExitCode, Title: d.Title, Reason: d.Reason, Seed: d.Seed, Seconds: d.Seconds, Faults: len(d.Faults), Bytes: got.bytes,
+		ExitCode: e.ExitCode, Title: d.Title, Reason: d.Reason, Seed: d.Seed, Seconds: d.Seconds, Faults: d.FaultCount(), Bytes: got.bytes,
 	}
 	if e.Schema != "" && e.Schema != summary.VerdictSchema {
 		r.Verdict, r.ExitCode, r.Reason = "", 0, "its verdict was written by another version of whitewater ("+e.Schema+")"

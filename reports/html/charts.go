@@ -64,7 +64,7 @@ func chartData(s *summary.Summary) charts {
 		outcome := map[string]float64{"ok": 0, "fail": 1, "info": 2}[summary.OutcomeWord(p.Outcome)]
 		c.Points = append(c.Points, [3]float64{round(s.Since(p.At).Seconds()), round(p.Latency.Seconds()), outcome})
 	}
-	for _, f := range s.Faults {
+	for _, f := range s.Notable() {
 		c.Bands = append(c.Bands, band{From: round(s.Since(f.Begin()).Seconds()), To: round(s.Since(f.End).Seconds()),
 			Name: f.Name, Label: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault)})
 	}

@@ -26,8 +26,10 @@ type page struct {
 	Findings     []finding
 	MoreExamples int // that have folders alone
 	Lanes        []lane
+	Merged       bool // some lanes are
 	TimeAxis     []tick
 	Faults       []faultRow
+	SomeFaults   string // says that these aren't all
 	Percentiles  []percentileRow
 	Omission     string
 	Outcomes     []outcomeRow
@@ -96,7 +98,11 @@ func newPage(s *summary.Summary, folder string) *page {
 		p.MoreExamples = 0
 	}
 	p.Lanes, p.TimeAxis = lanes(s), timeAxis(s)
-	p.Faults = faultRows(s)
+	p.Merged = slices.ContainsFunc(s.Lanes, crowded)
+	if p.Faults = faultRows(s); len(p.Faults) < len(s.Faults) {
+		p.SomeFaults = fmt.Sprintf("The charts and the table show %d of %d faults: those that had no effect or took longest to recover from. faults.jsonl has all.",
+			len(p.Faults), len(s.Faults))
+	}
 	p.Percentiles = percentileRows(s)
 	p.Outcomes = outcomeRows(s)
 	p.Members = memberRows(s)
@@ -227,81 +233,6 @@ func claimBar(c claims.Judged) *bar {
 		Text: fmt.Sprintf("%s, limit %s", strings.TrimSpace(c.ShowValue()+" "+c.Interval()), c.Show(c.Limit))}
 }
 
-// lane is a member's course as bars, in seconds since the load's start; the page's script moves them when it zooms.
-type lane struct {
-	Node  string
-	Spans []laneSpan
-	Cut   []laneSpan
-	Aria  string
-}
-
-type laneSpan struct {
-	From, To     float64
-	Left, Width  string // per cent
-	State, Label string
-	Short        bool // a small screen has no room for the label
-	Title        string
-}
-
-func lanes(s *summary.Summary) (out []lane) {
-	for _, l := range s.Lanes {
-		row := lane{Node: string(l.Node)}
-		var words []string
-		for _, span := range l.Spans {
-			bar, ok := place(s, span.Span)
-			if !ok {
-				continue
-			}
-			bar.State = strings.ReplaceAll(span.State, " ", "-")
-			bar.Title = fmt.Sprintf("%s: %s, term %d, %.1f – %.1f s", l.Node, span.State, span.Term, bar.From, bar.To)
-			if share := (bar.To - bar.From) / s.Latency.Length.Seconds(); share > .06 {
-				bar.Label, bar.Short = laneLabel(span), share < .2
-			}
-			words = append(words, fmt.Sprintf("%s since %.1f s", span.State, bar.From))
-			row.Spans = append(row.Spans, bar)
-		}
-		for _, span := range l.Cut {
-			if bar, ok := place(s, span); ok {
-				bar.State, bar.Title = "cut", fmt.Sprintf("%s: cut off, %.1f – %.1f s", l.Node, bar.From, bar.To)
-				words = append(words, fmt.Sprintf("cut off since %.1f s", bar.From))
-				row.Cut = append(row.Cut, bar)
-			}
-		}
-		row.Aria = string(l.Node) + ": " + summary.Clip(strings.Join(words, ", "), 400)
-		out = append(out, row)
-	}
-	return out
-}
-
-func laneLabel(s summary.Stretch) string {
-	switch s.State {
-	case "leader":
-		return fmt.Sprintf("leader · %d", s.Term)
-	case "follower":
-		return ""
-	}
-	return s.State
-}
-
-func place(s *summary.Summary, span summary.Span) (laneSpan, bool) {
-	length := s.Latency.Length.Seconds()
-	from, to := max(0, s.Since(span.From).Seconds()), min(length, s.Since(span.To).Seconds())
-	if from >= to || length <= 0 {
-		return laneSpan{}, false
-	}
-	return laneSpan{From: round(from), To: round(to), Left: percent(from / length), Width: percent((to - from) / length)}, true
-}
-
-func percent(share float64) string { return fmt.Sprintf("%.2f%%", 100*share) }
-
-func timeAxis(s *summary.Summary) (ticks []tick) {
-	length := s.Latency.Length.Seconds()
-	for i, anchor := range []string{"start", "middle", "middle", "middle", "end"} {
-		ticks = append(ticks, tick{fmt.Sprintf("%d%%", 25*i), fmt.Sprintf("%.3g s", length*float64(i)/4), anchor})
-	}
-	return ticks
-}
-
 func aria(s *summary.Summary) map[string]string {
 	all := s.Latency.Latency(latency.All, latency.All, latency.Due)
 	return map[string]string{
@@ -322,7 +253,7 @@ const electionsShown = 100
 
 func electionRows(s *summary.Summary) (rows []electionRow) {
 	for _, e := range s.Elections[:min(len(s.Elections), electionsShown)] {
-		row := electionRow{Term: e.Term, Candidate: string(e.Candidate), At: claims.ShowDuration(s.Since(e.At))}
+		row := electionRow{Term: e.Term, Candidate: string(e.Candidate), At: s.Moment(e.At)}
 		var votes []string
 		for _, v := range e.Votes {
 			votes = append(votes, fmt.Sprintf("%s +%s", v.Voter, claims.ShowDuration(v.After)))

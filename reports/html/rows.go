@@ -16,8 +16,8 @@ type faultRow struct {
 }
 
 func faultRows(s *summary.Summary) (rows []faultRow) {
-	for _, f := range s.Faults {
-		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: claims.ShowDuration(s.Since(f.Begin())), For: claims.ShowDuration(max(0, f.End-f.Begin())), Effect: "no",
+	for _, f := range s.Notable() {
+		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: s.Moment(f.Begin()), For: claims.ShowDuration(max(0, f.End-f.Begin())), Effect: "no",
 			Evidence: summary.Clip(strings.Join(f.Evidence, "; "), 200), Leaderless: claims.ShowDuration(f.LeaderGap), FirstOK: reached(f.FirstOK), Back: reached(f.Back)}
 		if f.TookEffect {
 			row.Effect = "yes"
@@ -98,7 +98,7 @@ func memberRows(s *summary.Summary) (rows []memberRow) {
 			row.Troubles = append(row.Troubles, fmt.Sprintf("%s at line %d: %s", c.Class, c.No, summary.Clip(c.Line, 200)))
 		}
 		for _, e := range m.Exits {
-			row.Troubles = append(row.Troubles, fmt.Sprintf("ended by itself at %s: %s", claims.ShowDuration(s.Since(e.At)), e.Status))
+			row.Troubles = append(row.Troubles, fmt.Sprintf("ended by itself at %s: %s", s.Moment(e.At), e.Status))
 		}
 		row.Troubles = append(row.Troubles, m.Notes...)
 		rows = append(rows, row)

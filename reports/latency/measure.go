@@ -69,23 +69,25 @@ type timing struct {
 
 // NewMeter returns a meter for a history's whole load, and for some parts of it.
 func NewMeter(s *history.Stream, windows ...Window) *Meter {
-	h := s.Outline
-	return newMeter(h, h.End(), windows, func(p *part) { p.fit(s.Ops) })
+	m := newMeter(s.Outline, s.Outline.End(), windows)
+	for _, p := range m.all {
+		p.fit(s.Ops)
+	}
+	return m
 }
 
 // NewRunningMeter returns a meter for a load that has begun and still goes on. It is told of faults by SetFaults, and read by SoFar.
 func NewRunningMeter(meta history.Meta, windows ...Window) *Meter {
-	m := newMeter(&history.History{Meta: meta}, meta.LoadStart+time.Duration(highest), windows, func(*part) {})
+	m := newMeter(&history.History{Meta: meta}, meta.LoadStart+time.Duration(highest), windows)
 	m.running = true
 	return m
 }
 
-func newMeter(h *history.History, end time.Duration, windows []Window, prepare func(*part)) *Meter {
+func newMeter(h *history.History, end time.Duration, windows []Window) *Meter {
 	m := &Meter{phaser: history.NewPhaser(h.Faults, h.Meta.LoadStart, end), parts: map[Window]*part{}, packer: new(packer), start: h.Start()}
 	for _, w := range append([]Window{{}}, windows...) {
 		if m.parts[w] == nil {
 			m.parts[w] = newPart(&h.Meta, m.start, end, w, m.packer)
-			prepare(m.parts[w])
 		}
 	}
 	m.all = slices.Collect(maps.Values(m.parts))
@@ -117,8 +119,8 @@ func (m *Meter) Add(piece *history.Piece) {
 			m.waiting = append(m.waiting, t)
 		}
 	}
-	if m.running {
-		m.parts[Window{}].fitSoFar(piece.Until)
+	for i := 0; m.running && i < len(m.all); i++ {
+		m.all[i].fitSoFar(piece.Until)
 	}
 }
 
@@ -138,10 +140,14 @@ func (m *Meter) Phases() (phases []history.Phase, known time.Duration) {
 	return m.phaser.Phases(), m.phaser.Known()
 }
 
-// Recording returns one of the meter's windows, after all that was due in it has been added.
+// Recording returns one of the meter's windows, after all that was due in it has been added. It ends that measurement.
 func (m *Meter) Recording(w Window) *Recording {
 	p := m.parts[w]
-	return p.recording(p.end, m.phaser.Phases())
+	if p.done == nil {
+		*p = part{done: p.recording(p.end, m.phaser.Phases())}
+		m.all = slices.DeleteFunc(m.all, func(other *part) bool { return other == p })
+	}
+	return p.done
 }
 
 // SoFar returns the first seconds of a load that still goes on. How late operations were sent, and how many ended in each phase, is of all

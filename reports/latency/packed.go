@@ -5,6 +5,8 @@ import (
 	"math/bits"
 	"sync"
 	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
 // bucket is the number of one of a Histogram's buckets. The first 2048 are 512 ns wide, and after each further 1024 the width doubles.
@@ -61,10 +63,25 @@ func (p packed) next() (n uint64, rest packed) {
 	}
 }
 
-func (p packed) addTo(h interface{ RecordValues(ns, count int64) error }) {
+func (p packed) addTo(h *hdrhistogram.Histogram) {
 	for b, count := range p.all {
 		_ = h.RecordValues(b.value(), count) // the range is the same
 	}
+}
+
+// quantiles returns what Histogram.Quantile would, for rising quantiles. It must not be empty.
+func (p packed) quantiles(qs ...float64) []time.Duration {
+	var total, seen int64
+	for _, count := range p.all {
+		total += count
+	}
+	out := make([]time.Duration, 0, len(qs))
+	for b, count := range p.all {
+		for seen += count; len(out) < len(qs) && seen >= min(total, int64(100*qs[len(out)]/100*float64(total)+.5)); {
+			out = append(out, time.Duration((b+1).value()-1))
+		}
+	}
+	return out
 }
 
 // packer adds up counts, and packs them.

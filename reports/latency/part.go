@@ -7,9 +7,11 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Latencies take some kilobytes for each second. So in a run with more than manyOps operations, seconds share them in at most mostSteps
-// steps. A load of more than sparseAfter with fewer operations than seconds has no series at all: its times are probably of different clocks.
+// Latencies take some kilobytes for each second. So in a load of more than longLoad, or with more than manyOps operations, seconds share them
+// in at most mostSteps steps. A load of more than sparseAfter with fewer operations than seconds has no series at all: its times are probably
+// of different clocks.
 const (
+	longLoad    = time.Hour + time.Minute
 	manyOps     = 5_000_000
 	mostSteps   = 1200
 	sparseAfter = 3 * 24 * time.Hour
@@ -26,6 +28,7 @@ type part struct {
 	unsent     []int64
 	step       int
 	sparse     bool
+	done       *Recording // once it is there, the rest is forgotten
 
 	counts    map[cell]*count
 	latencies map[cell]*latencies // by the first second of their step
@@ -82,14 +85,19 @@ func (p *part) fit(ops int) {
 	if p.sparse = p.end-p.start > sparseAfter && ops < seconds; p.sparse {
 		p.step = seconds
 	}
-	for ops > manyOps && seconds > mostSteps*p.step {
+	for p.tooFine(p.end-p.start, int64(ops)) {
 		p.step *= 2
 	}
 }
 
+// tooFine reports whether a load needs a longer step.
+func (p *part) tooFine(length time.Duration, ops int64) bool {
+	return (length > longLoad || ops > manyOps) && secondsIn(length) > mostSteps*p.step
+}
+
 // fitSoFar doubles the step of a load that still goes on, if it has grown too long for it.
 func (p *part) fitSoFar(now time.Duration) {
-	if p.ops <= manyOps || secondsIn(now-p.start) <= mostSteps*p.step {
+	if !p.tooFine(min(now, p.end)-p.start, p.ops) {
 		return
 	}
 	p.pack()

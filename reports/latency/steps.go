@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -34,12 +32,12 @@ type countRow struct {
 
 type latencyRow struct {
 	series
-	faces [2]*hdrhistogram.PackedHistogram // of all that has a latency
+	faces [2]packed // of all that has a latency
 }
 
 // steps gives those that aren't empty, in order; none, if the recording has no times.
 func (r *Recording) steps(yield func(step) bool) {
-	sent, left := r.Slices, r.unsent
+	sent, left, sum := r.Slices, r.unsent, new(packer)
 	for !r.Untimed && len(sent)+len(left) > 0 {
 		first := math.MaxInt
 		if len(sent) > 0 {
@@ -56,7 +54,7 @@ func (r *Recording) steps(yield func(step) bool) {
 		for m < len(left) && left[m].second < first+r.Step {
 			m++
 		}
-		if !yield(step{first, countRows(sent[:n], left[:m]), latencyRows(sent[:n], left[:m])}) {
+		if !yield(step{first, countRows(sent[:n], left[:m]), latencyRows(sent[:n], left[:m], sum)}) {
 			return
 		}
 		sent, left = sent[n:], left[m:]
@@ -88,40 +86,44 @@ func countRows(sent []Slice, left []unsent) []*countRow {
 	return slices.SortedFunc(maps.Values(rows), func(a, b *countRow) int { return cmp.Or(cmp.Compare(a.second, b.second), a.compare(b.series)) })
 }
 
-func latencyRows(sent []Slice, left []unsent) []*latencyRow {
-	rows := map[series]*latencyRow{}
-	at := func(of series) *latencyRow {
-		if rows[of] == nil {
-			rows[of] = &latencyRow{series: of}
-			for _, face := range Faces {
-				rows[of].faces[face] = hdrhistogram.NewPacked(lowest, highest, digits)
-			}
-		}
-		return rows[of]
-	}
+func latencyRows(sent []Slice, left []unsent, sum *packer) (rows []*latencyRow) {
+	var all []series
 	for _, s := range sent {
-		row := at(series{s.Phase, s.Op})
-		if s.Outcome == history.Fail {
-			continue
-		}
-		for _, face := range Faces {
-			s.faces[face].addTo(row.faces[face])
-		}
+		all = append(all, series{s.Phase, s.Op})
 	}
 	for _, u := range left {
-		_ = at(series{u.phase, u.op}).faces[Due].RecordValues(int64(u.waited), u.count) // no longer than the load
+		all = append(all, series{u.phase, u.op})
 	}
-	return slices.SortedFunc(maps.Values(rows), func(a, b *latencyRow) int { return a.compare(b.series) })
+	slices.SortFunc(all, series.compare)
+	for _, of := range slices.Compact(all) {
+		row := &latencyRow{series: of}
+		for _, u := range left {
+			if of == (series{u.phase, u.op}) {
+				b, _ := bucketOf(u.waited)
+				sum.add(b, u.count)
+			}
+		}
+		for _, face := range Faces { // Due is the first, and has what was never sent
+			for i := range sent {
+				if s := &sent[i]; s.faces[face] != "" && s.Outcome != history.Fail && of == (series{s.Phase, s.Op}) {
+					sum.merge(s.faces[face])
+				}
+			}
+			row.faces[face] = sum.take()
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }
 
-// Quantiles returns, for each of the quantiles, its value in each second of the load: of the operations of the second's step that were
+// Quantiles returns, for each of some rising quantiles, its value in each second of the load: of the operations of the second's step that were
 // answered or given up. It is negative where there were none.
 func (r *Recording) Quantiles(face Face, quantiles ...float64) [][]time.Duration {
 	out := make([][]time.Duration, len(quantiles))
 	for i := range out {
 		out[i] = slices.Repeat([]time.Duration{-1}, len(r.Ended))
 	}
-	sum, h := new(packer), hdrhistogram.NewPacked(lowest, highest, digits)
+	sum := new(packer)
 	for i := 0; i < len(r.Slices) && len(r.Ended) > 0; {
 		first := r.Slices[i].Second - r.Slices[i].Second%r.Step
 		for ; i < len(r.Slices) && r.Slices[i].Second < first+r.Step; i++ {
@@ -129,12 +131,11 @@ func (r *Recording) Quantiles(face Face, quantiles ...float64) [][]time.Duration
 				sum.merge(r.Slices[i].faces[face])
 			}
 		}
-		h.Reset()
-		if sum.take().addTo(h); h.TotalCount() == 0 {
+		h := sum.take()
+		if h == "" {
 			continue
 		}
-		for n, q := range quantiles {
-			value := time.Duration(min(h.ValueAtPercentile(100*q), h.Max()))
+		for n, value := range h.quantiles(quantiles...) {
 			for second := first; second < min(first+r.Step, len(r.Ended)); second++ {
 				out[n][second] = value
 			}

@@ -82,7 +82,7 @@ func (c *canvas) y(v float64) float64 {
 // faults shades when they were active, each in a lane of colour with its name above.
 func (c *canvas) faults(s *summary.Summary) {
 	room := -1.0
-	for _, f := range s.Faults {
+	for _, f := range s.Notable() {
 		from, to := c.x(s.Since(f.Begin()).Seconds()), c.x(s.Since(f.End).Seconds())
 		fmt.Fprintf(c, `<rect x="%.1f" y="%d" width="%.1f" height="%d" fill="%s" fill-opacity=".45"/>`, from, top, max(1, to-from), height-top-bottom, Colour(&f.Fault))
 		if from > room {

@@ -253,7 +253,7 @@ func (s *Summary) undecided(h *history.History) string {
 	}
 	for _, f := range s.Faults {
 		if !f.TookEffect && h.Meta.Target != "import" { // other tools' histories don't say
-			return fmt.Sprintf("a fault took no effect: %s at %s", s.Describe(f.Fault), claims.ShowDuration(s.Since(f.Begin())))
+			return fmt.Sprintf("a fault took no effect: %s at %s", s.Describe(f.Fault), s.Moment(f.Begin()))
 		}
 	}
 	if missing := h.Meta.Planned - len(s.Faults); missing > 0 {

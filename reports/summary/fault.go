@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,6 +27,44 @@ func (f Fault) Begin() time.Duration { return verdict.FaultBegin(f.Fault) }
 
 // Never marks a time that was not reached.
 const Never = time.Duration(-1)
+
+// FaultsShown is the most faults that charts and tables show.
+const FaultsShown = 200
+
+// Notable returns the faults that charts and tables show, in order. Of a run with too many, these are the ones that had no effect, and
+// then those that took longest to recover from.
+func (s *Summary) Notable() []Fault {
+	if len(s.Faults) <= FaultsShown {
+		return s.Faults
+	}
+	weight := func(f *Fault) time.Duration {
+		switch {
+		case !f.TookEffect || f.Error != "":
+			return history.Forever
+		case f.FirstOK == Never:
+			return history.Forever - 1
+		}
+		return max(f.FirstOK, f.LeaderGap)
+	}
+	order := make([]int, len(s.Faults))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(weight(&s.Faults[b]), weight(&s.Faults[a])) })
+	var notable []Fault
+	for _, i := range slices.Sorted(slices.Values(order[:FaultsShown])) {
+		notable = append(notable, s.Faults[i])
+	}
+	return notable
+}
+
+// Moment writes a moment in a table: to three digits, and to the second in a run of hours.
+func (s *Summary) Moment(at time.Duration) string {
+	if since := s.Since(at); since >= 1000*time.Second {
+		return fmt.Sprintf("%.0f s", since.Seconds())
+	}
+	return claims.ShowDuration(s.Since(at))
+}
 
 // Describe names a fault, whom it hit and in which role: "kill n1 (leader)".
 func (s *Summary) Describe(f history.Fault) string {
@@ -116,11 +155,11 @@ func story(s *Summary, worst Span) string {
 	if worst.Length() < 500*time.Millisecond {
 		return text + ", with no gap of half a second or more"
 	}
-	text += fmt.Sprintf(", with no answer for %s from %s on", claims.ShowDuration(worst.Length()), claims.ShowDuration(s.Since(worst.From)))
+	text += fmt.Sprintf(", with no answer for %s from %s on", claims.ShowDuration(worst.Length()), s.Moment(worst.From))
 	for i := len(s.Faults) - 1; i >= 0; i-- {
 		f := s.Faults[i]
 		if f.Start <= worst.From+500*time.Millisecond && f.End > worst.From-2*time.Second {
-			return text + fmt.Sprintf(", after %s at %s", s.Describe(f.Fault), claims.ShowDuration(s.Since(f.Begin())))
+			return text + fmt.Sprintf(", after %s at %s", s.Describe(f.Fault), s.Moment(f.Begin()))
 		}
 	}
 	return text

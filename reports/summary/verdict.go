@@ -313,6 +313,17 @@ func (d Document) JSON() ([]byte, error) {
 	}
 }
 
+// FaultCount is the number of the run's faults, also of those that JSON has left out.
+func (d *Document) FaultCount() int {
+	for _, what := range d.Omitted {
+		var n int
+		if _, err := fmt.Sscanf(what, "%d faults", &n); err == nil {
+			return len(d.Faults) + n
+		}
+	}
+	return len(d.Faults)
+}
+
 func (d *Document) dropDetails() {
 	d.Env, d.Details = nil, nil
 	checks, claims := make([]CheckLine, len(d.Checks)), make([]ClaimLine, len(d.Claims))
