@@ -3,6 +3,7 @@ package checker
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -140,8 +141,24 @@ func TestActivityWithoutMajority(t *testing.T) {
 				Request: history.Request{Kind: history.Get, Key: "y"}})
 		}
 		h.Sort()
+		sameSentences(t, h)
 		if got := said(alone(followActivity)(context.Background(), h, Limits{}))[0]; !strings.HasPrefix(strings.TrimPrefix(got, "=> "), test.want) {
 			t.Errorf("%s: %s, want %s", test.name, got, test.want)
+		}
+	}
+}
+
+// sameSentences checks that activity and availability say exactly the same of a history that comes in pieces.
+func sameSentences(t *testing.T, h *history.History) {
+	t.Helper()
+	starts := []func(*window) follower{followActivity, followAvailability}
+	got, _, err := follow(t.Context(), h.Pieces(3), starts, Limits{}.OrDefaults(), reading{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, start := range starts {
+		if want := alone(start)(t.Context(), h, Limits{}); got[i].Why != want.Why || !slices.Equal(got[i].Details, want.Details) {
+			t.Errorf("in pieces: %s %q\nwhole: %s %q", got[i].Why, got[i].Details, want.Why, want.Details)
 		}
 	}
 }

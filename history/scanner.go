@@ -24,10 +24,11 @@ func (e *ParseError) Error() string {
 // scanner reads one line of the text form. The first error sticks: after it nothing matches and all values are zero, so
 // that parsers need not check each step.
 type scanner struct {
-	line  string
-	at    int
-	depth int
-	err   *ParseError
+	line              string
+	at                int
+	depth             int
+	err               *ParseError
+	peeked, peekedEnd int // the last word that peek found: parsers look at a word several times, and values are long
 }
 
 // deepest bounds how far requests nest, so that no input exhausts the stack.
@@ -93,7 +94,10 @@ func (s *scanner) peek() string {
 	if s.err != nil {
 		return ""
 	}
-	return s.line[s.at : s.at+wordLen(s.line[s.at:])]
+	if s.at != s.peeked || s.at == s.peekedEnd {
+		s.peeked, s.peekedEnd = s.at, s.at+wordLen(s.line[s.at:])
+	}
+	return s.line[s.at:s.peekedEnd]
 }
 
 // keyword consumes the bare word if it comes next, and is no option's name.
@@ -187,14 +191,14 @@ func (s *scanner) duration(what string) time.Duration {
 // wordLen is the length of the bare word that text begins with. Words end at spaces and at the marks of the language.
 func wordLen(text string) int {
 	for i := range len(text) {
-		switch text[i] {
-		case ' ', '\t', '\r', '\n', '"', '(', ')', '[', ']', '{', '}', ';', '=', '<', '>':
+		if mayEndWord[text[i]] && (text[i] != '-' || strings.HasPrefix(text[i:], "->")) {
 			return i
-		case '-':
-			if strings.HasPrefix(text[i:], "->") {
-				return i
-			}
 		}
 	}
 	return len(text)
+}
+
+var mayEndWord = [256]bool{
+	' ': true, '\t': true, '\r': true, '\n': true, '"': true, '(': true, ')': true, '[': true, ']': true, '{': true, '}': true,
+	';': true, '=': true, '<': true, '>': true, '-': true,
 }

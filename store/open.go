@@ -1,14 +1,15 @@
 package store
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"unsafe"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -131,7 +132,7 @@ func (r *Run) History() (*history.History, error) {
 
 // text is the history if it is written as text; nil otherwise.
 func (r *Run) text() (*history.History, error) {
-	f, _, err := r.openHistory()
+	f, size, err := r.openHistory()
 	if err != nil {
 		return nil, err
 	}
@@ -139,14 +140,15 @@ func (r *Run) text() (*history.History, error) {
 	if form(f) != text {
 		return nil, nil
 	}
-	all, err := io.ReadAll(f)
-	if err != nil {
+	read := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+	if _, err := read.ReadFrom(f); err != nil {
 		return nil, err
 	}
-	if all, err = history.PlainText(all); err != nil {
+	all, err := history.PlainText(read.Bytes())
+	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", f.Name(), err)
 	}
-	h, err := history.ParseHistory(string(all))
+	h, err := history.ParseHistory(unsafe.String(unsafe.SliceData(all), len(all))) // without a copy: nothing else has these bytes
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", f.Name(), err)
 	}
