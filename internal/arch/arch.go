@@ -63,7 +63,7 @@ func read(tree fs.FS) (sources []*source, err error) {
 			return err
 		}
 		if entry.IsDir() {
-			if hidden := strings.HasPrefix(entry.Name(), ".") && name != "."; hidden || slices.Contains([]string{"testdata", "tools", "runs"}, entry.Name()) {
+			if hidden := strings.IndexAny(entry.Name(), "._") == 0 && name != "."; hidden || slices.Contains([]string{"testdata", "tools", "runs"}, entry.Name()) {
 				return fs.SkipDir
 			}
 			return nil

@@ -11,10 +11,11 @@ import (
 var layers = map[string][]string{
 	"history":             {},
 	"history/exchange":    {"history", "internal/spelling"},
-	"cluster":             {"history", "internal/writelog"},
+	"cluster":             {"history", "internal/writelog", "internal/links"},
 	"cluster/levers":      {},
 	"cluster/machine":     {"cluster/levers", "history", "internal/writelog"},
 	"cluster/local":       {"cluster", "history", "internal/procs", "internal/links", "internal/disk", "internal/writelog", "internal/clocks"},
+	"cluster/simulated":   {"cluster", "internal/procs", "internal/disk", "internal/writelog", "internal/seed", "internal/overlay/wire"},
 	"cluster/sites":       {"cluster"},
 	"cluster/memkv":       {"cluster", "history", "internal/seed"},
 	"cluster/etcd":        {"cluster", "history", "internal/procs", "internal/links"},
@@ -35,11 +36,13 @@ var layers = map[string][]string{
 	"examples":            {"cluster", "history"},
 	"harness": {"harness", "cluster", "history", "workloads", "nemesis", "checker", "reports", "scenarios", "store",
 		"internal"},
+	"harness/simulation": {"harness", "cluster", "history", "nemesis", "reports", "scenarios", "store", "internal"},
 	"harness/campaign": {"harness", "cluster/etcd/releases", "cluster/memkv", "history", "nemesis", "checker", "reports", "scenarios",
 		"store", "internal"},
 	".":                 {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "harness"},
 	"serve":             {"history", "store", "reports", "checker", "internal"},
 	"internal/room":     {},
+	"internal/overlay":  {},
 	"internal/seed":     {},
 	"internal/units":    {},
 	"internal/procs":    {"cluster/levers"},
@@ -60,7 +63,7 @@ var layers = map[string][]string{
 	"internal/ddmin":    {"nemesis"},
 	"internal/output":   {},
 	"cmd/whitewater": {"cluster", "history", "workloads", "nemesis", "checker", "reports", "scenarios", "store",
-		"harness", "internal", "serve", "examples", "cmd/whitewater"},
+		"harness", "internal", "serve", "examples", "cmd/whitewater", "."},
 }
 
 // notFor has exceptions from layers.
@@ -74,7 +77,7 @@ var notFor = map[string][]string{
 }
 
 // kindsOfMachines are the packages that a driver can't import, so that it can't ask where its members run.
-var kindsOfMachines = []string{"cluster/local", "cluster/hosts", "cluster/kube", "cluster/sites"}
+var kindsOfMachines = []string{"cluster/local", "cluster/hosts", "cluster/kube", "cluster/sites", "cluster/simulated"}
 
 // doors lists the only packages that may import each dependency, so that replacing a dependency changes only one
 // folder. The longest matching name applies.
@@ -119,6 +122,9 @@ func imports(s *source) (found []string) {
 		name, err := strconv.Unquote(imp.Path.Value)
 		if err != nil {
 			continue
+		}
+		if name+"/" == Module {
+			name = Module + "."
 		}
 		if ours, ok := strings.CutPrefix(name, Module); ok {
 			within := below(ours, layer)

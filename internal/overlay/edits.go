@@ -1,0 +1,58 @@
+package overlay
+
+// GoRelease is the release of Go that the edits are made for. docs/SIMULATION.md says how to move them to another one.
+const GoRelease = "go1.26"
+
+// edit changes one declaration of the standard library. What it calls is in the files below _std.
+type edit struct {
+	file string
+	name string // of a function, a method ("Mutex.Lock"), or a constant
+	code string // comes first in the function, or is the constant's value
+}
+
+var edits = []edit{
+	// There is one thread.
+	{"runtime/proc.go", "haveSysmon", "false"},
+	{"runtime/proc.go", "LockOSThread", "return"},
+	{"runtime/proc.go", "UnlockOSThread", "return"},
+	{"runtime/proc.go", "lockOSThread", "return"},
+	{"runtime/proc.go", "unlockOSThread", "return"},
+	{"runtime/os_linux.go", "getCPUCount", "return 1"},
+	{"runtime/debug.go", "GOMAXPROCS", "return 1"},
+	{"runtime/lock_futex.go", "notetsleepg", "if n == &sig.note { return simAwaitSignal() }"},
+
+	// The seed decides everything random, and the order of goroutines.
+	{"runtime/rand.go", "randinit", "simBegin()"},
+	{"runtime/vgetrandom_linux.go", "vgetrandom", "return 0, false"},
+	{"runtime/proc.go", "runqget", "simShuffle(pp)"},
+	{"runtime/chan.go", "chansend1", "SimPlace()"},
+	{"runtime/select.go", "selectgo", "SimPlace()"},
+	{"sync/mutex.go", "Mutex.Lock", "simPlace()"},
+	{"sync/rwmutex.go", "RWMutex.Lock", "simPlace()"},
+	{"sync/rwmutex.go", "RWMutex.RLock", "simPlace()"},
+
+	// Time is virtual. The build tag faketime replaces the clock by a variable, and would add a header to all output.
+	{"runtime/time_fake.go", "nanotime", "faketime += simLookNanos"},
+	{"runtime/time_fake.go", "time_now", "return simDate()"},
+	{"runtime/time_fake.go", "write", "return write1(fd, p, n)"},
+	{"syscall/time_fake.go", "faketime", "false"},
+	{"runtime/proc.go", "findRunnable", "if gp := simFirst(); gp != nil { return gp, false, false }"},
+	{"runtime/lock_futex.go", "beforeIdle", "return simIdle()"},
+
+	// System calls pass a filter, and sockets are simulated.
+	{"syscall/syscall_linux.go", "RawSyscall6", "if !simForking() { return simFilter(trap, a1, a2, a3, a4, a5, a6) }"},
+	{"syscall/syscall_linux.go", "Syscall", "return RawSyscall6(trap, a1, a2, a3, 0, 0, 0)"},
+	{"syscall/syscall_linux.go", "Syscall6", "return RawSyscall6(trap, a1, a2, a3, a4, a5, a6)"},
+	{"syscall/zsyscall_linux_amd64.go", "Getpid", "return simPID"},
+	{"runtime/netpoll_epoll.go", "netpollopen", "return simPoll(fd, pd)"},
+	{"runtime/netpoll_epoll.go", "netpollclose", "return simUnpoll(fd)"},
+	{"runtime/netpoll_epoll.go", "netpoll", "return gList{}, 0"},
+
+	// Memory is cheaper than time.
+	{"runtime/mem_linux.go", "sysUsedOS", "simHugePages(v, n)"},
+	{"runtime/mgcscavenge.go", "scavengerState.wake", "return"},
+
+	// What a process has sent arrives, even if it ends right after.
+	{"runtime/proc.go", "runExitHooks", "simExit()"},
+	{"runtime/panic.go", "preprintpanics", "simExit()"},
+}

@@ -1,0 +1,128 @@
+// Package wire defines what a simulated process and its conductor tell each other.
+//
+// Both sides compile this very file, because package overlay adds it to the standard library. So it can only import unsafe.
+package wire
+
+import "unsafe"
+
+// The file descriptors that a simulated process starts with.
+const (
+	In   = 0 // has a Start, and then a Turn for each Report
+	Root = 3 // the folder that the process sees as "/"
+	Out  = 4 // takes Reports
+)
+
+// RootPath is where the kernel finds Root.
+const RootPath = "/proc/self/fd/3"
+
+// SettleCall is the number of a system call for the conductor. It returns when no other goroutine can run without time passing.
+const SettleCall = 10_000
+
+// Magic begins a Start.
+const Magic = 0x316d69732d7777
+
+// Start is the first thing that a process reads. Times are nanoseconds.
+type Start struct {
+	Magic uint64
+	Seed  uint64 // for everything random in the process
+	Now   int64  // since 1970
+	// Guest says that a conductor runs the process in turns. Otherwise it is the conductor: it owns the clock and the network.
+	Guest bool
+	// Streams says that standard input and output are the connection StreamsID.
+	Streams bool
+	// Disk says that the conductor carries out changes of files.
+	Disk      bool
+	FirstPort int64 // of those that the process chooses by itself
+
+	ShuffleOneIn uint64 // how often another goroutine than the next in line runs; 0 = never
+	SlowOneIn    uint64 // how many places in the program are slow; 0 = none
+	SlowSeed     uint64 // which ones are
+	SlowMean     int64  // how long a goroutine stops there
+	SyncMean     int64  // how long a sync takes
+}
+
+// Turn lets a guest run until its monotonic clock reaches End. Frames follow it.
+type Turn struct {
+	Now, End    int64
+	DateOffset  int64 // the date minus the monotonic clock
+	BrokenReads bool  // the conductor carries out reads of files, too
+	FrameBytes  int64
+}
+
+// Report is what a guest did in its turn. Frames follow it.
+type Report struct {
+	Next       int64 // when it has something to do again; 0 = only when something arrives
+	More       bool  // the turn isn't over
+	FrameBytes int64
+}
+
+// Frame is one message about a connection or a file. Its data follows it.
+type Frame struct {
+	Kind      Kind
+	DataBytes uint32
+	ID        int64 // of the socket or request: positive if the guest chose it, negative if the conductor did
+	A, B, C   int64
+}
+
+// Kind says what a frame means, and what its fields are.
+type Kind uint32
+
+// Frames about sockets.
+const (
+	Listen    Kind = iota + 1 // A: port
+	Incoming                  // A: the listener; B: the other side's port
+	Connect                   // A: port
+	Connected                 // A: 0, or the error number
+	Data
+	Ack   // A: bytes that were read
+	End   // no more data follows
+	Close // End, and no more is read
+	Reset
+)
+
+// Frames about files. Each request gets an Answer. Data is a path, or two with a zero byte between them, unless it is content.
+const (
+	Open     Kind = iota + 100 // A: flags; B: mode; the result is a handle
+	Release                    // A: handle; it gets no answer
+	Read                       // A: handle; B: offset; C: length
+	Write                      // A: handle; B: offset, or -1 for the end; the result is the offset after it
+	Resize                     // A: handle; B: size
+	Allocate                   // A: handle; B: offset; C: length
+	Sync                       // A: handle
+	Mkdir                      // B: mode
+	Unlink
+	Rmdir
+	Rename
+	Link
+	Answer // A: 0, the error number, or Elsewhere; B: the result
+)
+
+// Elsewhere answers a request about a path that isn't on the guest's own disk.
+const Elsewhere = -1
+
+// StreamsID is the connection for standard input and output.
+const StreamsID = -1
+
+const (
+	// WindowBytes is how much a connection takes before the other side has read it.
+	WindowBytes = 1 << 20
+	// AckBytes is how much is read before an Ack is sent.
+	AckBytes = WindowBytes / 4
+)
+
+// Bytes returns the memory of a value. Both sides run on the same machine, so that is its form on the wire.
+func Bytes[T Start | Turn | Report | Frame](value *T) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(value)), unsafe.Sizeof(*value))
+}
+
+// Append appends a frame and its data.
+func Append(frames []byte, f Frame, data []byte) []byte {
+	f.DataBytes = uint32(len(data))
+	return append(append(frames, Bytes(&f)...), data...)
+}
+
+// Next splits off the first frame.
+func Next(frames []byte) (f Frame, data, rest []byte) {
+	rest = frames[copy(Bytes(&f), frames):]
+	return f, rest[:f.DataBytes], rest[f.DataBytes:]
+}
