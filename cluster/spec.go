@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
@@ -52,6 +53,8 @@ type Spec struct {
 	// Site opens the machines for the members; nil = this one. sites.Driver chooses it from Hosts and Kube, as the drivers of package
 	// drivers do.
 	Site func(context.Context, Spec) (*Site, error)
+	// Tools finds and runs the store's programs on the harness's machine; nil = the driver builds releases, and runs ordinary processes.
+	Tools *Tools
 	// Vary has the driver choose other settings of the server at random, from this seed; 0 = the usual ones.
 	Vary uint64
 	TLS  bool
@@ -89,6 +92,14 @@ type Spec struct {
 	Own       func(kind, what string) error
 	Log       *slog.Logger // nil = discard
 	ClientLog io.Writer    // log of client libraries; nil = discard
+}
+
+// Tools provides a store's programs to a driver.
+type Tools struct {
+	// Find returns the path of one of a release's programs, such as "etcd".
+	Find func(ctx context.Context, release, program string) (string, error)
+	// Run runs a short command, and returns its output. Only Path, Args, and Env are used.
+	Run func(context.Context, machine.Command) (string, error)
 }
 
 // Complete returns the spec with a clock and a log, so that drivers need not check for them.

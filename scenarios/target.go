@@ -173,6 +173,10 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md", vetted{text{&s.Client}, n.Client}},
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
+		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's folder", object{
+			{"server", "replaces the first word of `command`", text{&s.Simulate.Server}},
+			{"client", "replaces `client`", text{&s.Simulate.Client}},
+		}},
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +18,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
@@ -34,6 +38,9 @@ type Program struct {
 	Level, Best string
 	// Supports is what the program offered when it was checked.
 	Supports []string
+	// Start starts the program on another machine than the usual one, and returns its input and output; nil = not needed. The command's
+	// Name is the folder of its Log.
+	Start func(machine.Command) (p machine.Process, in, out net.Conn, err error)
 }
 
 // Offer is a program's first line: what it supports.
@@ -72,9 +79,8 @@ const (
 
 // process is a running program with its pipes.
 type process struct {
-	*procs.Process
-	in  *os.File
-	out *os.File
+	running
+	in, out pipe
 	// lines reads from out.
 	lines *bufio.Scanner
 	offer Offer
@@ -82,8 +88,44 @@ type process struct {
 	ending sync.WaitGroup
 }
 
+// running is what is needed of a process on any machine.
+type running interface {
+	Kill(context.Context) error
+	Done() <-chan struct{}
+	Exit() (levers.Exit, bool)
+	Tail(lines int) []string
+}
+
+type pipe interface {
+	io.ReadWriteCloser
+	SetReadDeadline(time.Time) error
+	SetWriteDeadline(time.Time) error
+}
+
 // start starts the program and reads what it offers. The processes that it starts belong to the family; see procs.Family.
-func (p Program) start(ctx context.Context, name, log, family string, own func(kind, what string) error) (*process, error) {
+func (p Program) start(ctx context.Context, name, log, family string, own func(kind, what string) error) (c *process, err error) {
+	if p.Start != nil {
+		c = new(process)
+		command := machine.Command{Name: filepath.Dir(log), Path: p.Path, Args: p.Args, Env: p.Env, Log: filepath.Base(log)}
+		c.running, c.in, c.out, err = p.Start(command)
+	} else {
+		c, err = p.startHere(name, log, family, own)
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.lines = bufio.NewScanner(c.out)
+	c.lines.Buffer(nil, lineBytes)
+	if err := c.greet(ctx); err != nil {
+		c.end(false)
+		said := c.Tail(tailLines)
+		return nil, &cluster.EnvironmentError{Doing: "start client " + p.Name, Err: err, Tail: said,
+			Hint: "a client program must first write what it supports; docs/CLIENTS.md explains how"}
+	}
+	return c, nil
+}
+
+func (p Program) startHere(name, log, family string, own func(kind, what string) error) (*process, error) {
 	stdin, in, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -101,20 +143,13 @@ func (p Program) start(ctx context.Context, name, log, family string, own func(k
 	if err != nil {
 		return nil, errors.Join(err, in.Close(), out.Close())
 	}
-	c := &process{Process: proc, in: in, out: out, lines: bufio.NewScanner(out)}
-	c.lines.Buffer(nil, lineBytes)
+	c := &process{running: proc, in: in, out: out}
 	c.ending.Go(func() { // at once, because they may keep the program's output open
 		<-proc.Done()
 		ctx, cancel := context.WithTimeout(context.Background(), endTimeout)
 		defer cancel()
 		_, _ = procs.Cleanup(ctx, []procs.Owned{{Kind: procs.Family, What: branch}}) // SIGKILL can only come too late
 	})
-	if err := c.greet(ctx); err != nil {
-		c.end(false)
-		said := c.Tail(tailLines)
-		return nil, &cluster.EnvironmentError{Doing: "start client " + p.Name, Err: err, Tail: said,
-			Hint: "a client program must first write what it supports; docs/CLIENTS.md explains how"}
-	}
 	return c, nil
 }
 

@@ -1,7 +1,6 @@
 package etcd
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 )
 
 // binary is an etcd server program, with its version and flags. Flags come and go between versions, so the program is
@@ -24,14 +24,15 @@ type binary struct {
 	env     []string // makes this binary run as an etcd server
 	version string
 	help    string
+	tools   *cluster.Tools
 }
 
 // askTimeout limits one call of the program. Starting one can take seconds on a busy machine.
 const askTimeout = time.Minute
 
 // ask runs the program to get its version and flags. "" is the current binary.
-func ask(ctx context.Context, path string) (*binary, error) {
-	b := &binary{path: path}
+func ask(ctx context.Context, tools *cluster.Tools, path string) (*binary, error) {
+	b := &binary{path: path, tools: tools}
 	environment := func(err error, hint string) error {
 		return &cluster.EnvironmentError{Doing: "ask " + b.path + " for its version", Err: err, Hint: hint}
 	}
@@ -64,27 +65,15 @@ func ask(ctx context.Context, path string) (*binary, error) {
 	return b, nil
 }
 
-// run returns the program's output. It gets no input and has a time limit, because it may not be etcd.
+// run returns the program's output. It has a time limit, because it may not be etcd.
 func (b *binary) run(ctx context.Context, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, b.path, args...)
-	cmd.Env = b.env
-	cmd.Dir = os.TempDir()
-	cmd.WaitDelay = time.Second
-	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
-	err := cmd.Run()
-	if ctx.Err() != nil {
-		return "", ctx.Err()
+	out, err := b.tools.Run(ctx, machine.Command{Path: b.path, Args: args, Env: b.env})
+	if err != nil && ctx.Err() == nil {
+		err = errors.New(firstLine(err.Error()))
 	}
-	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
-		if said := firstLine(out.String()); said != "" {
-			err = fmt.Errorf("%w: %s", err, said)
-		}
-		return "", err
-	}
-	return out.String(), nil
+	return out, err
 }
 
 // has reports whether the help lists the flag.

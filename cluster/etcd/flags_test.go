@@ -123,7 +123,7 @@ func TestBinaryHas(t *testing.T) {
 
 // The built-in server reports its version and flags, and distinguishes hidden flags from unknown ones.
 func TestAsk(t *testing.T) {
-	b, err := ask(bounded(t), "")
+	b, err := ask(bounded(t), &cluster.Tools{Run: runHere}, "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -156,7 +156,7 @@ func (s *system) open(ctx context.Context) (err error) {
 		}
 	}
 	if s.spec.Snapshots && s.group.FilesInPlace() {
-		s.tool, err = restorer(ctx, s.programs[0].binary, func(step string) { s.spec.Log.Info(step) })
+		s.tool, err = restorer(ctx, s.programs[0].binary)
 	}
 	return err
 }

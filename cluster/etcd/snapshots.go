@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -18,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -28,12 +28,12 @@ type snapshots struct {
 }
 
 // restorer returns etcd's program that restores snapshots of this release, and builds it first if necessary.
-func restorer(ctx context.Context, b *binary, say func(string)) (string, error) {
+func restorer(ctx context.Context, b *binary) (string, error) {
 	program := releases.Etcdutl
 	if !b.atLeast(3, 5) {
 		program = releases.Etcdctl
 	}
-	return releases.Get(ctx, b.version, program, say)
+	return b.tools.Find(ctx, b.version, string(program))
 }
 
 // Restore implements cluster.Snapshots.
@@ -183,11 +183,12 @@ func (x snapshots) restore(ctx context.Context, n *node, file string) error {
 		return err
 	}
 	n.removed.Store(false)
-	cmd := exec.CommandContext(ctx, x.tool, "snapshot", "restore", file, "--name", string(n.id), "--data-dir", data,
-		"--initial-cluster", x.s.initialCluster(), "--initial-cluster-token", x.s.token, "--initial-advertise-peer-urls", x.s.peerURL(n.id))
-	cmd.Env = append(os.Environ(), "ETCDCTL_API=3")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return &cluster.EnvironmentError{Doing: "restore a snapshot for " + string(n.id), Err: err, Tail: strings.Split(strings.TrimSpace(string(out)), "\n")}
+	args := []string{"snapshot", "restore", file, "--name", string(n.id), "--data-dir", data,
+		"--initial-cluster", x.s.initialCluster(), "--initial-cluster-token", x.s.token, "--initial-advertise-peer-urls", x.s.peerURL(n.id)}
+	if _, err := x.s.programs[0].tools.Run(ctx, machine.Command{Path: x.tool, Args: args, Env: []string{"ETCDCTL_API=3"}}); err != nil {
+		reason, more, _ := strings.Cut(err.Error(), "\n")
+		tail := strings.FieldsFunc(more, func(r rune) bool { return r == '\n' })
+		return &cluster.EnvironmentError{Doing: "restore a snapshot for " + string(n.id), Err: errors.New(reason), Tail: tail}
 	}
 	if id := member.Outline(data).Member; id != n.member.Load() {
 		n.rename(id)

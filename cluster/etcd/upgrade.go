@@ -23,24 +23,24 @@ type server struct {
 
 // programs finds the program of the launch, and those of later upgrades.
 func programs(ctx context.Context, spec cluster.Spec) ([]server, error) {
-	say := func(step string) { spec.Log.Info(step) }
+	tools := toolsOf(spec)
 	path := spec.Binary
 	var err error
 	if spec.Release != "" {
-		if path, err = releases.Server(ctx, spec.Release, say); err != nil {
+		if path, err = tools.Find(ctx, spec.Release, string(releases.Etcd)); err != nil {
 			return nil, err
 		}
 	}
 	paths := []string{path}
 	for _, release := range spec.Upgrades {
-		if path, err = releases.Server(ctx, release, say); err != nil {
+		if path, err = tools.Find(ctx, release, string(releases.Etcd)); err != nil {
 			return nil, err
 		}
 		paths = append(paths, path)
 	}
 	var all []server
 	for _, path := range paths {
-		b, err := ask(ctx, path)
+		b, err := ask(ctx, tools, path)
 		if err != nil {
 			return nil, err
 		}

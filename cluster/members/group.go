@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/local"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/links"
 	"github.com/whitewater-kv/whitewater/internal/packets"
 )
 
@@ -26,10 +27,11 @@ const closeTimeout = time.Minute
 type Group struct {
 	Processes
 
-	spec  cluster.Spec
-	order []*Member      // without those that Attach added
-	here  *local.Machine // the harness's machine, where the links of clients start
-	site  *cluster.Site
+	spec   cluster.Spec
+	order  []*Member       // without those that Attach added
+	here   machine.Machine // the harness's machine
+	fabric *links.Fabric   // its links, where those of clients start
+	site   *cluster.Site
 
 	messages cluster.Messages // nil = they aren't read
 	packets  *packets.Network // nil = links need no packets
@@ -42,8 +44,9 @@ type Group struct {
 
 // Open opens the site of a spec that Prepared has returned, and gives each member its folder, its machine, and its disk.
 func Open(ctx context.Context, spec cluster.Spec, all []*Member) (*Group, error) {
-	g := &Group{Processes: Processes{}, spec: spec, order: all, here: local.New(spec.NodesDir(), spec.Log)}
-	g.here.Own = spec.Own
+	here := local.New(spec.NodesDir(), spec.Log)
+	here.Own = spec.Own
+	g := &Group{Processes: Processes{}, spec: spec, order: all, here: here, fabric: here.Fabric}
 	g.site = &cluster.Site{Machines: []machine.Machine{g.here}}
 	if err := g.open(ctx); err != nil {
 		return nil, errors.Join(err, g.Close())
@@ -66,6 +69,10 @@ func (g *Group) open(ctx context.Context) error {
 	}
 	if len(g.site.Machines) == 0 {
 		return errors.New("launch: the site has no machines")
+	}
+	if g.site.Shared != nil {
+		_ = g.here.Close() // nothing was started or opened there
+		g.here, g.fabric = g.site.Machines[0], g.site.Shared
 	}
 	for i, m := range g.order {
 		m.Machine = g.site.Machines[i%len(g.site.Machines)]

@@ -17,7 +17,7 @@ import (
 )
 
 // ClientLinks returns the links from this program to the members.
-func (g *Group) ClientLinks() *links.Fabric { return g.here.Fabric }
+func (g *Group) ClientLinks() *links.Fabric { return g.fabric }
 
 // Connections returns the lever of this name. Without links, it has no effect.
 func (g *Group) Connections() cluster.Connections { return networkLever{g} }
@@ -31,8 +31,8 @@ func (g *Group) oneFabric() bool {
 // be called before the first link is opened.
 func (g *Group) ReadMessages(protocol *links.Protocol) cluster.Messages {
 	if !g.spec.Direct && g.oneFabric() {
-		g.here.Fabric.Protocol = protocol
-		g.messages = g.here.Fabric
+		g.fabric.Protocol = protocol
+		g.messages = g.fabric
 	}
 	return g.messages
 }
@@ -53,7 +53,7 @@ func (g *Group) UsePackets(ctx context.Context) error {
 		return &cluster.EnvironmentError{Doing: "make a network of packets", Err: err, Hint: hint}
 	}
 	g.packets = network
-	g.here.Fabric.Dial = network.Dial
+	g.fabric.Dial = network.Dial
 	return nil
 }
 

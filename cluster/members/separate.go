@@ -34,7 +34,7 @@ func (g *Group) Separate(ctx context.Context) error {
 		m.network = space
 		g.networks = append(g.networks, space)
 	}
-	g.here.Fabric.Dial = func(ctx context.Context, _, to history.NodeID, _, address string) (net.Conn, error) {
+	g.fabric.Dial = func(ctx context.Context, _, to history.NodeID, _, address string) (net.Conn, error) {
 		return g.Processes[to].network.Dial(ctx, address)
 	}
 	for _, from := range g.order {
@@ -62,7 +62,7 @@ func (g *Group) connect(from, to *Member) error {
 		if err != nil {
 			return err
 		}
-		if err := g.here.Fabric.Carry(l, from.ID(), to.ID(), "tcp", port.Addr); err != nil {
+		if err := g.fabric.Carry(l, from.ID(), to.ID(), "tcp", port.Addr); err != nil {
 			return err
 		}
 	}

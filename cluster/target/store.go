@@ -28,7 +28,12 @@ type Store struct {
 	Client  string
 	Levels  []Level  // the first one is the strictest, and the default
 	Faults  []string // that the store is made for; empty = all that are possible
+	// Simulate says what a simulation builds in place of the first word of Command, and of Client.
+	Simulate Packages
 }
+
+// Packages are Go packages, as go build finds them in the Store's Folder.
+type Packages struct{ Server, Client string }
 
 // Peers is the list of members that each member gets, as {peers}.
 type Peers struct {

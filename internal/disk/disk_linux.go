@@ -37,7 +37,7 @@ type Disk struct {
 
 // New returns the disk for a folder.
 func New(o Options) *Disk {
-	return &Disk{Options: o, undo: undo{folder: o.Undo, files: map[uint64]*changed{}}, waiting: map[int]time.Time{},
+	return &Disk{Options: o, undo: undo{folder: o.Undo}, waiting: map[int]time.Time{},
 		changed: make(chan struct{}), dead: make(chan struct{}), dark: make(chan struct{})}
 }
 

@@ -16,8 +16,8 @@ import (
 // how many of them are lost, and the number of files with changed parts.
 func (u *undo) restore(rng *rand.Rand) (unsynced, lost, files int, err error) {
 	var errs []error
-	for _, inode := range slices.Sorted(maps.Keys(u.files)) { // so that a seed repeats the choice
-		changed, dropped, err := u.files[inode].restore(durable.NewTear(rng))
+	for _, file := range u.files {
+		changed, dropped, err := file.restore(durable.NewTear(rng))
 		errs = append(errs, err)
 		if changed > 0 {
 			files++

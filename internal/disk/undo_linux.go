@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/whitewater-kv/whitewater/internal/durable"
@@ -19,8 +20,8 @@ const pageBytes = durable.PageBytes
 
 // undo remembers how files and names were when they were last synced.
 type undo struct {
-	folder  string // for removed files, which may come back
-	files   map[uint64]*changed
+	folder  string     // for removed files, which may come back
+	files   []*changed // in the order of their first changes, so that a seed repeats what a power loss leaves
 	names   durable.Names[rename]
 	renamed bool // a name has changed since the last sync of anything
 	serial  int
@@ -28,6 +29,7 @@ type undo struct {
 
 // changed is a file with changes that aren't synced.
 type changed struct {
+	inode uint64
 	file  *os.File
 	size  int64            // when it was last synced
 	pages map[int64][]byte // how the changed pages were then; nil = beyond the end
@@ -46,15 +48,16 @@ func (u *undo) touch(fd int, offset, length int64) error {
 	if err := syscall.Fstat(fd, &info); err != nil {
 		return err
 	}
-	c := u.files[info.Ino]
-	if c == nil {
+	i := u.find(info.Ino)
+	if i < 0 {
 		file, err := os.OpenFile(fmt.Sprintf("/proc/self/fd/%d", fd), os.O_RDWR, 0) // fd may only allow to write
 		if err != nil {
 			return err
 		}
-		c = &changed{file: file, size: info.Size, pages: map[int64][]byte{}}
-		u.files[info.Ino] = c
+		i = len(u.files)
+		u.files = append(u.files, &changed{inode: info.Ino, file: file, size: info.Size, pages: map[int64][]byte{}})
 	}
+	c := u.files[i]
 	data := int64(-1) // where the next data begins; everything before it is zeros
 	for page := offset / pageBytes; page*pageBytes < offset+length; page++ {
 		if _, known := c.pages[page]; known {
@@ -162,17 +165,23 @@ func (u *undo) keep(saved []durable.Change[rename]) {
 
 // drop forgets the earlier content of a file.
 func (u *undo) drop(inode uint64) {
-	if c := u.files[inode]; c != nil {
-		c.file.Close()
-		delete(u.files, inode)
+	if i := u.find(inode); i >= 0 {
+		u.files[i].file.Close()
+		u.files = slices.Delete(u.files, i, i+1)
 	}
+}
+
+// find returns the place of a file among the changed ones, or -1.
+func (u *undo) find(inode uint64) int {
+	return slices.IndexFunc(u.files, func(c *changed) bool { return c.inode == inode })
 }
 
 // close forgets everything.
 func (u *undo) close() {
-	for inode := range u.files {
-		u.drop(inode)
+	for _, c := range u.files {
+		c.file.Close()
 	}
+	u.files = nil
 	u.names, u.renamed = durable.Names[rename]{}, false
 }
 

@@ -18,8 +18,8 @@ const (
 	logLook         = 200 * time.Millisecond // between two looks at a log's size
 )
 
-// logFile keeps a log from filling the disk. The process writes to the file itself and not to a pipe, so it never waits for the harness.
-type logFile struct {
+// Log keeps a log from filling the disk. The process writes to the file itself and not to a pipe, so it never waits for the harness.
+type Log struct {
 	path     string
 	limit    int64
 	done     chan struct{}
@@ -31,9 +31,9 @@ type logFile struct {
 // shortening is one lock for all logs, because processes may share one.
 var shortening sync.RWMutex
 
-// watchLog limits a log of this size until close is called.
-func watchLog(path string, size, limit int64) *logFile {
-	l := &logFile{path: path, limit: max(cmp.Or(limit, DefaultLogBytes), shortBytes), begun: size, done: make(chan struct{})}
+// WatchLog limits a log of this size until Close is called.
+func WatchLog(path string, size, limit int64) *Log {
+	l := &Log{path: path, limit: max(cmp.Or(limit, DefaultLogBytes), shortBytes), begun: size, done: make(chan struct{})}
 	l.watching.Go(func() {
 		tick := time.NewTicker(logLook)
 		defer tick.Stop()
@@ -49,8 +49,8 @@ func watchLog(path string, size, limit int64) *logFile {
 	return l
 }
 
-// close is called when the process has ended.
-func (l *logFile) close() {
+// Close is called when the process has ended.
+func (l *Log) Close() {
 	close(l.done)
 	l.watching.Wait()
 	if l.cut {
@@ -60,7 +60,7 @@ func (l *logFile) close() {
 }
 
 // shortenAbove shortens the log if it is larger than the limit. If that fails, the log stays as long as it is.
-func (l *logFile) shortenAbove(limit int64) {
+func (l *Log) shortenAbove(limit int64) {
 	if info, err := os.Stat(l.path); err != nil || info.Size() <= limit {
 		return
 	}
@@ -98,7 +98,8 @@ func shorten(path string) (removed int64, err error) {
 	return size - shortBytes, file.Truncate(to + n)
 }
 
-func (l *logFile) tail(lines int) []string {
+// Tail returns the last lines of the process, without those of earlier ones.
+func (l *Log) Tail(lines int) []string {
 	shortening.RLock()
 	defer shortening.RUnlock()
 	return tail(l.path, l.begun, lines)

@@ -39,9 +39,9 @@ func TestLogIsLimited(t *testing.T) {
 	if err := os.WriteFile(path, []byte(strings.Repeat("middle\n", 2_000_000)+"last\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	l := watchLog(path, 13_999_993, 1)
-	if l.close(); !Shortened(path) || !slices.Equal(l.tail(5), []string{"middle", "last"}) {
-		t.Errorf("the lines of the newest process: %q", l.tail(5))
+	l := WatchLog(path, 13_999_993, 1)
+	if l.Close(); !Shortened(path) || !slices.Equal(l.Tail(5), []string{"middle", "last"}) {
+		t.Errorf("the lines of the newest process: %q", l.Tail(5))
 	}
 	p := shell(t, flood, 0)
 	if <-p.Done(); Shortened(p.log.path) {

@@ -45,7 +45,7 @@ type Command struct {
 // Process is a child process. It is safe for concurrent use.
 type Process struct {
 	name   string
-	log    *logFile
+	log    *Log
 	group  int // also the pid
 	done   chan struct{}
 	killed func()
@@ -78,7 +78,7 @@ func Start(c Command) (*Process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", c.Name, err)
 	}
-	p := &Process{name: c.Name, log: watchLog(c.Log, info.Size(), c.LogBytes), hook: c.Own, group: cmd.Process.Pid, done: make(chan struct{}), killed: c.Killed}
+	p := &Process{name: c.Name, log: WatchLog(c.Log, info.Size(), c.LogBytes), hook: c.Own, group: cmd.Process.Pid, done: make(chan struct{}), killed: c.Killed}
 	go p.reap(cmd)
 	if c.Own == nil {
 		return p, nil
@@ -134,10 +134,10 @@ func (p *Process) reap(cmd *exec.Cmd) {
 		status = err.Error()
 	}
 	_ = p.Lift() // the process has ended, but its control group hasn't
-	p.log.close()
+	p.log.Close()
 	p.mu.Lock()
 	p.state = "exited"
-	if end := endOf(status); slices.Contains(p.asked, end) {
+	if end := EndOf(status); slices.Contains(p.asked, end) {
 		p.state = end
 	}
 	p.exit = Exit{At: time.Now(), Status: status, Asked: p.state != "exited"}
@@ -151,9 +151,9 @@ func (p *Process) reap(cmd *exec.Cmd) {
 	close(p.done)
 }
 
-// endOf returns the request that explains this end of a process, if there was one. A process may also crash just before
+// EndOf returns the request that explains this end of a process, if there was one. A process may also crash just before
 // the signal, or while it shuts down. One that was asked to stop and then killed may end in either way.
-func endOf(status string) string {
+func EndOf(status string) string {
 	switch status {
 	case "signal: killed":
 		return "killed"
@@ -218,7 +218,7 @@ func (p *Process) end(ctx context.Context, asked string, sig syscall.Signal) err
 	p.mu.Lock()
 	p.asked = append(p.asked, asked)
 	p.mu.Unlock()
-	if err := p.signal(sig); err != nil {
+	if err := p.Signal(sig); err != nil {
 		return err
 	}
 	if sig == syscall.SIGKILL && p.killed != nil {
@@ -261,7 +261,7 @@ func (p *Process) Still(ctx context.Context, do func() error) error {
 }
 
 func (p *Process) until(ctx context.Context, sig syscall.Signal, want string) error {
-	if err := p.signal(sig); err != nil {
+	if err := p.Signal(sig); err != nil {
 		return err
 	}
 	tick := time.NewTicker(time.Millisecond)
@@ -281,9 +281,22 @@ func (p *Process) until(ctx context.Context, sig syscall.Signal, want string) er
 	}
 }
 
-// signal sends a signal to the whole group. No other group can have the ID until the process is reaped. In the short
+// Interrupt sends SIGINT to the process alone, and not to those that it has started.
+func (p *Process) Interrupt() error {
+	leader, err := os.FindProcess(p.group)
+	if err != nil {
+		return err
+	}
+	defer leader.Release()
+	if _, ended := p.Exit(); ended {
+		return os.ErrProcessDone
+	}
+	return leader.Signal(os.Interrupt)
+}
+
+// Signal sends a signal to the whole group. No other group can have the ID until the process is reaped. In the short
 // time after that, the result is "no such process".
-func (p *Process) signal(sig syscall.Signal) error {
+func (p *Process) Signal(sig syscall.Signal) error {
 	if exit, ended := p.Exit(); ended {
 		return fmt.Errorf("%v to %s (pid %d): it has ended: %s", sig, p.name, p.group, exit.Status)
 	}
@@ -294,4 +307,4 @@ func (p *Process) signal(sig syscall.Signal) error {
 }
 
 // Tail returns the last lines that the process wrote to its log, without those of earlier processes.
-func (p *Process) Tail(lines int) []string { return p.log.tail(lines) }
+func (p *Process) Tail(lines int) []string { return p.log.Tail(lines) }

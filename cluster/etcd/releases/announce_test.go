@@ -11,7 +11,7 @@ import (
 func TestAnnounce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var lines []string
-		done := announce(func(line string) { lines = append(lines, line) }, "etcd: ", "compiling now")
+		done := Announce(func(line string) { lines = append(lines, line) }, "etcd: ", "compiling now")
 		time.Sleep(70 * time.Second)
 		done()
 		if got, want := strings.Join(lines, "; "), "etcd: compiling now; etcd: still compiling after 30s; etcd: still compiling after 1m0s"; got != want {

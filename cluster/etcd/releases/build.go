@@ -22,8 +22,7 @@ func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)
 	failed := func(err error) error {
 		return &cluster.EnvironmentError{Doing: fmt.Sprintf("build %s %s", p, v), Err: err}
 	}
-	pkg, modules, err := v.source(p)
-	if err != nil {
+	if _, _, err := v.source(p); err != nil {
 		return failed(err)
 	}
 	if err := os.MkdirAll(filepath.Dir(c.Path(v, p)), 0o755); err != nil {
@@ -36,22 +35,21 @@ func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)
 		return failed(err)
 	}
 	defer os.RemoveAll(scratch)
-	for _, step := range []struct {
-		say  string
-		args []string
-	}{
-		{"", []string{"mod", "init", "build"}},
-		{"downloading the source code", append([]string{"get"}, modules...)},
-		{"compiling (the first time takes minutes)", []string{"build", "-trimpath", "-buildvcs=false", "-o", string(p), pkg}},
-	} {
-		done := func() {}
-		if step.say != "" && say != nil {
-			done = announce(say, fmt.Sprintf("%s %s: ", p, v), step.say)
+	step := func(what string) (done func()) {
+		if say == nil {
+			return func() {}
 		}
-		_, err := goCommand(ctx, scratch, step.args...)
-		if done(); err != nil {
-			return failed(err)
-		}
+		return Announce(say, fmt.Sprintf("%s %s: ", p, v), what)
+	}
+	done := step("downloading the source code")
+	pkg, err := Download(ctx, v, p, scratch)
+	if done(); err != nil {
+		return failed(err)
+	}
+	done = step("compiling (the first time takes minutes)")
+	_, err = goCommand(ctx, scratch, "build", "-trimpath", "-buildvcs=false", "-o", string(p), pkg)
+	if done(); err != nil {
+		return failed(err)
 	}
 	if err := os.Rename(filepath.Join(scratch, string(p)), c.Path(v, p)); err != nil {
 		return failed(err)
@@ -59,11 +57,23 @@ func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)
 	return nil
 }
 
+// Download makes an empty folder a module in which a program of a release can be built, and returns the program's package.
+func Download(ctx context.Context, v Version, p Program, folder string) (pkg string, err error) {
+	pkg, modules, err := v.source(p)
+	if err == nil {
+		_, err = goCommand(ctx, folder, "mod", "init", "build")
+	}
+	if err == nil {
+		_, err = goCommand(ctx, folder, append([]string{"get"}, modules...)...)
+	}
+	return pkg, err
+}
+
 // stillEvery is how often a long step says that it goes on.
 const stillEvery = 30 * time.Second
 
-// announce says that a step begins, and then how long it has taken so far, until done is called.
-func announce(say func(string), prefix, step string) (done func()) {
+// Announce says that a step begins, and then how long it has taken so far, until done is called.
+func Announce(say func(string), prefix, step string) (done func()) {
 	say(prefix + step)
 	stop := make(chan struct{})
 	var saying sync.WaitGroup

@@ -1,0 +1,129 @@
+package simulated
+
+import (
+	"context"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/disk"
+	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/writelog"
+)
+
+// ownDisk implements machine.Disk, with the disk of real runs. Its requests come from the process and not from the kernel.
+type ownDisk struct {
+	disk.Direct
+	on      *Machine
+	serving sync.WaitGroup
+}
+
+// Disk implements machine.Machine.
+func (m *Machine) Disk(_ context.Context, member string, record func(writelog.Op)) (machine.Disk, error) {
+	dir, err := m.Path(member)
+	if err != nil {
+		return nil, err
+	}
+	options := disk.Options{Folder: filepath.Join(dir, machine.Data), Undo: filepath.Join(dir, "unsynced"), Record: record}
+	return &ownDisk{Direct: disk.Direct{Disk: disk.New(options)}, on: m}, nil
+}
+
+// Start implements machine.Disk.
+func (d *ownDisk) Start(c machine.Command) (machine.Process, error) {
+	if err := os.MkdirAll(d.Folder, 0o700); err != nil {
+		return nil, err
+	}
+	d.Attach()
+	return d.on.start(c, d, nil)
+}
+
+// serveFile begins to carry out a request about a file. The disk may hold it for a long time.
+func (p *Process) serveFile(f wire.Frame, data []byte) {
+	file := p.files[f.A]
+	if f.Kind == wire.Release {
+		file.Close()
+		delete(p.files, f.A)
+		return
+	}
+	p.disk.serving.Go(func() {
+		answer := wire.Frame{Kind: wire.Answer, ID: f.ID}
+		var opened *disk.File
+		var content []byte
+		switch f.Kind {
+		case wire.Read, wire.Write, wire.Resize, wire.Allocate, wire.Sync:
+			var errno syscall.Errno
+			answer.B, content, errno = serveContent(file, f, data)
+			answer.A = int64(errno)
+		default:
+			opened, answer.A = p.disk.serveName(f, string(data))
+		}
+		p.conductor.mu.Lock()
+		defer p.conductor.mu.Unlock()
+		if opened != nil {
+			answer.B = p.newID()
+			p.files[answer.B] = opened
+		}
+		p.post(now(), answer, content)
+	})
+}
+
+func serveContent(file *disk.File, f wire.Frame, data []byte) (result int64, content []byte, errno syscall.Errno) {
+	switch f.Kind {
+	case wire.Read:
+		content, errno = file.Read(f.B, int(f.C))
+	case wire.Write:
+		result, errno = file.Write(f.B, data)
+	case wire.Resize:
+		errno = file.Resize(f.B)
+	case wire.Allocate:
+		errno = file.Allocate(f.B, f.C)
+	default:
+		errno = file.Sync()
+	}
+	return result, content, errno
+}
+
+// serveName returns the file if one was opened, and the field A of the answer.
+func (d *ownDisk) serveName(f wire.Frame, paths string) (opened *disk.File, outcome int64) {
+	path, to, two := strings.Cut(paths, "\x00")
+	path, to = filepath.Clean(path), filepath.Clean(to)
+	var errno syscall.Errno
+	switch {
+	case two && d.has(path) != d.has(to):
+		errno = syscall.EXDEV
+	case !d.has(path):
+		return nil, wire.Elsewhere
+	case f.Kind == wire.Open:
+		opened, errno = d.Open(path, int(f.A), uint32(f.B))
+	case f.Kind == wire.Mkdir:
+		errno = d.Mkdir(path, uint32(f.B))
+	case f.Kind == wire.Unlink:
+		errno = d.Unlink(path)
+	case f.Kind == wire.Rmdir:
+		errno = d.Rmdir(path)
+	case f.Kind == wire.Rename:
+		errno = d.Rename(path, to)
+	default:
+		errno = d.Link(path, to)
+	}
+	return opened, int64(errno)
+}
+
+func (d *ownDisk) has(path string) bool { return strings.HasPrefix(path+"/", d.Folder+"/") }
+
+// releaseFiles refuses what an ended process still waits for, and closes its files.
+func (p *Process) releaseFiles() {
+	if p.disk == nil {
+		return
+	}
+	p.disk.Detach()
+	p.disk.serving.Wait()
+	for _, handle := range slices.Sorted(maps.Keys(p.files)) {
+		p.files[handle].Close()
+	}
+}

@@ -1,0 +1,14 @@
+// Package simulated is a machine whose processes run in virtual time, so that one seed is one run.
+//
+// It only works in a program that was built with package overlay, and so must its processes. This program is then their conductor. Its own
+// timers are the simulation's queue of events, and its own sockets are the network: each socket of a process has a stand-in here. So the
+// links and disks of real runs work unchanged.
+//
+// Time is divided into short turns. At the start of one, everything here runs until it waits. Then each process that has something to do
+// runs until the end of the turn, and what it sent arrives then. Processes can't affect each other within a turn, so it doesn't matter how
+// the kernel schedules them.
+package simulated
+
+// RuntimeEnv has the settings of Go's runtime that all simulated processes need, also the conductor. Garbage is collected while nothing
+// else runs, and rarely, because that saves time.
+var RuntimeEnv = []string{"GOMAXPROCS=1", "GOGC=400", "GODEBUG=gcstoptheworld=2,asyncpreemptoff=1,gcshrinkstackoff=1,adaptivestackstart=0"}

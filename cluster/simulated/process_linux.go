@@ -1,0 +1,165 @@
+package simulated
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/disk"
+	"github.com/whitewater-kv/whitewater/internal/procs"
+)
+
+// succeeded is the status of a process that ended with exit code 0.
+const succeeded = "exit status 0"
+
+// Process implements machine.Process.
+type Process struct {
+	name      string
+	machine   *Machine
+	conductor *Conductor
+	logPath   string
+	log       *procs.Log
+	done      chan struct{}
+	pid       int
+	to, from  int // the pipes for turns and reports
+	disk      *ownDisk
+
+	// Guarded by conductor.mu:
+	turns
+	clock     clock
+	sockets   map[int64]*connection
+	listeners map[int64]net.Listener
+	files     map[int64]*disk.File
+	lastID    int64 // of sockets and files that were named here
+	paused    bool
+	ended     bool
+	asked     []string // requested ends: "killed", "stopped"
+	state     string   // after the end
+	exit      levers.Exit
+}
+
+// Pause implements machine.Process: the process gets no turns.
+func (p *Process) Pause(context.Context) error { return p.change(func() { p.paused = true }) }
+
+// Resume implements machine.Process.
+func (p *Process) Resume(context.Context) error { return p.change(func() { p.paused = false }) }
+
+// change does something between two turns, unless the process has ended by then.
+func (p *Process) change(do func()) (err error) {
+	p.conductor.between(func() {
+		if p.ended {
+			err = fmt.Errorf("%s has ended: %s", p.name, p.exit.Status)
+			return
+		}
+		do()
+	})
+	return err
+}
+
+// Stop implements machine.Process. The signal is a real one, which the process notices in its next turn.
+func (p *Process) Stop(ctx context.Context) error {
+	_ = p.change(func() { // if it has ended, that is as good
+		p.asked, p.paused, p.next = append(p.asked, "stopped"), false, now()
+		_ = syscall.Kill(p.pid, syscall.SIGTERM) // it wasn't waited for, so it exists
+	})
+	select {
+	case <-p.done:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("%s did not end after %v: %w", p.name, syscall.SIGTERM, ctx.Err())
+	}
+}
+
+// Kill implements machine.Process.
+func (p *Process) Kill(context.Context) error {
+	_ = p.change(p.kill) // if it has ended, that is as good
+	<-p.done
+	return nil
+}
+
+func (p *Process) kill() {
+	p.asked = append(p.asked, "killed")
+	_ = syscall.Kill(p.pid, syscall.SIGKILL) // it wasn't waited for, so it exists
+	p.end()
+}
+
+// end waits for the real process, and releases what it had, as the kernel would.
+func (p *Process) end() {
+	var status syscall.WaitStatus
+	for {
+		if _, err := syscall.Wait4(p.pid, &status, 0, nil); err != syscall.EINTR {
+			break
+		}
+	}
+	syscall.Close(p.to)
+	syscall.Close(p.from)
+	p.ended, p.state = true, "exited"
+	p.exit = levers.Exit{At: time.Now(), Status: fmt.Sprintf("exit status %d", status.ExitStatus())}
+	if status.Signaled() {
+		p.exit.Status = "signal: " + status.Signal().String()
+	}
+	if end := procs.EndOf(p.exit.Status); slices.Contains(p.asked, end) {
+		p.state, p.exit.Asked = end, true
+	}
+	for _, id := range slices.Sorted(maps.Keys(p.listeners)) {
+		p.listeners[id].Close()
+	}
+	for _, id := range slices.Sorted(maps.Keys(p.sockets)) {
+		p.sockets[id].close(p.sockets[id].unread())
+	}
+	go func() {
+		p.releaseFiles()
+		p.log.Close()
+		close(p.done)
+	}()
+}
+
+// State implements machine.Process.
+func (p *Process) State() string {
+	_, ended := p.Exit()
+	p.conductor.mu.Lock()
+	defer p.conductor.mu.Unlock()
+	switch {
+	case ended:
+		return p.state
+	case p.paused:
+		return "paused"
+	}
+	return "running"
+}
+
+// Done implements machine.Process.
+func (p *Process) Done() <-chan struct{} { return p.done }
+
+// Exit implements machine.Process.
+func (p *Process) Exit() (levers.Exit, bool) {
+	select {
+	case <-p.done:
+		return p.exit, true
+	default:
+		return levers.Exit{}, false
+	}
+}
+
+// Tail implements machine.Process.
+func (p *Process) Tail(lines int) []string { return p.log.Tail(lines) }
+
+// Spent implements machine.Process: computing takes no time.
+func (*Process) Spent() time.Duration { return 0 }
+
+// Clock implements machine.Process.
+func (p *Process) Clock() machine.Clock { return processClock{p} }
+
+// Limits implements machine.Process: only the kernel has them.
+func (*Process) Limits() machine.Limits { return nil }
+
+func (p *Process) newID() int64 {
+	p.lastID--
+	return p.lastID
+}

@@ -1,0 +1,97 @@
+package simulated
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/disk"
+	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/procs"
+)
+
+// Ports that a process chooses by itself are in a range of its own.
+const (
+	firstOwnPort = 50_000
+	ownPorts     = 50
+	portRanges   = 300
+)
+
+func (m *Machine) start(c machine.Command, own *ownDisk, stdio duplex) (machine.Process, error) {
+	p, err := m.launch(c, own, stdio)
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// launch starts a process, which waits for its first turn. own is its disk, and stdio its standard streams; both may be nil.
+func (m *Machine) launch(c machine.Command, own *ownDisk, stdio duplex) (*Process, error) {
+	dir, err := m.Path(c.Name)
+	if err == nil {
+		err = os.MkdirAll(dir, 0o755)
+	}
+	if err != nil {
+		return nil, err
+	}
+	conductor := m.conductor
+	p := &Process{
+		name: c.Name, machine: m, conductor: conductor, logPath: filepath.Join(dir, filepath.Base(c.Log)), done: make(chan struct{}),
+		sockets: map[int64]*connection{}, listeners: map[int64]net.Listener{}, lastID: wire.StreamsID,
+		clock: newClock(), disk: own, files: map[int64]*disk.File{},
+	}
+	if err := p.fork(c, dir); err != nil {
+		return nil, fmt.Errorf("start %s: %w", c.Name, err)
+	}
+	number := conductor.number()
+	start := conductor.choices.start
+	start.Seed = conductor.seed.Stream("simulation process", number).Uint64()
+	start.Streams, start.Disk = stdio != nil, own != nil
+	start.FirstPort = int64(firstOwnPort + number%portRanges*ownPorts)
+
+	conductor.mu.Lock()
+	defer conductor.mu.Unlock()
+	p.start, p.next = &start, now()
+	if stdio != nil {
+		p.carry(wire.StreamsID, stdio)
+	}
+	conductor.processes = append(conductor.processes, p)
+	conductor.wakeAt(p.next.nextTurn())
+	return p, nil
+}
+
+// fork starts the program. The kernel needs the real paths for that.
+func (p *Process) fork(c machine.Command, dir string) (err error) {
+	log, err := os.OpenFile(p.logPath, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	info, err := log.Stat()
+	if err != nil {
+		return err
+	}
+	var in, out [2]int
+	if err := errors.Join(syscall.Pipe2(in[:], syscall.O_CLOEXEC), syscall.Pipe2(out[:], syscall.O_CLOEXEC)); err != nil {
+		return err
+	}
+	defer syscall.Close(in[0])
+	defer syscall.Close(out[1])
+	p.to, p.from = in[1], out[0]
+	p.pid, err = syscall.ForkExec(wire.RootPath+c.Path, append([]string{c.Path}, c.Args...), &syscall.ProcAttr{
+		Dir:   wire.RootPath + dir,
+		Env:   slices.Concat(RuntimeEnv, c.Env, []string{"HOME=/", "TMPDIR=/tmp"}), // the first value of a name counts
+		Files: []uintptr{wire.In: uintptr(in[0]), 1: log.Fd(), 2: log.Fd(), wire.Root: wire.Root, wire.Out: uintptr(out[1])},
+		Sys:   &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL},
+	})
+	if err != nil {
+		return errors.Join(err, syscall.Close(p.to), syscall.Close(p.from))
+	}
+	p.log = procs.WatchLog(p.logPath, info.Size(), 0)
+	return nil
+}
