@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -49,6 +50,9 @@ type Config struct {
 	Change func(*scenarios.Scenario)
 	// Dir is the folder that keeps all runs. "" = a temporary one, which is removed if the test passes.
 	Dir string
+	// Simulate is the number of runs in simulated time, each with the next seed; 0 = one run in real time. The target file's simulate names
+	// the Go packages of the server and the client; Build replaces that of the server. docs/SIMULATION.md explains it.
+	Simulate int
 }
 
 const (
@@ -63,6 +67,9 @@ const (
 // early enough for -timeout. The summary has all results.
 func Test(t *testing.T, c Config) *reports.Summary {
 	t.Helper()
+	if c.Simulate != 0 {
+		return c.simulate(t)
+	}
 	r, err := c.prepare(t)
 	if err != nil {
 		t.Fatalf("whitewater: %v", err)
@@ -80,6 +87,12 @@ func Test(t *testing.T, c Config) *reports.Summary {
 	if err != nil {
 		t.Fatalf("whitewater: %v", err)
 	}
+	return report(t, sum)
+}
+
+// report fails the test unless the run has passed.
+func report(t *testing.T, sum *reports.Summary) *reports.Summary {
+	t.Helper()
 	if sum.Exit == reports.ExitPass {
 		t.Logf("%s: %s", sum.Verdict, sum.Reason)
 		return sum
@@ -112,18 +125,9 @@ func (c Config) prepare(t *testing.T) (r harness.Config, err error) {
 	if err != nil {
 		return r, err
 	}
-	r = harness.Config{Scenario: s, Driver: c.Driver, Store: c.Dir}
-	if r.Store == "" {
-		if r.Store, err = os.MkdirTemp("", "whitewater-"); err != nil {
-			return r, err
-		}
-		t.Cleanup(func() {
-			if t.Failed() {
-				os.Remove(r.Store) // only if it's empty: there was no run
-				return
-			}
-			os.RemoveAll(r.Store)
-		})
+	r = harness.Config{Scenario: s, Driver: c.Driver}
+	if r.Store, err = c.folder(t); err != nil {
+		return r, err
 	}
 	if c.Driver.Launch == nil {
 		return r, c.load(t, &r)
@@ -139,37 +143,66 @@ func (c Config) prepare(t *testing.T) (r harness.Config, err error) {
 	return r, settle(t, s)
 }
 
-// load makes the run one of the target file's store.
-func (c Config) load(t *testing.T, r *harness.Config) error {
+// folder returns the folder for all runs.
+func (c Config) folder(t *testing.T) (string, error) {
+	if c.Dir != "" {
+		return c.Dir, nil
+	}
+	dir, err := os.MkdirTemp("", "whitewater-")
+	if err != nil {
+		return "", err
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			os.Remove(dir) // only if it's empty: there was no run
+			return
+		}
+		os.RemoveAll(dir)
+	})
+	return dir, nil
+}
+
+// retarget makes a scenario one for the target file's store, and returns that.
+func (c Config) retarget(t *testing.T, s *scenarios.Scenario) (*target.Store, error) {
 	t.Helper()
 	file := cmp.Or(c.Target, "target.yaml")
 	store, err := scenarios.LoadTarget(file, harness.Names())
 	if err != nil {
-		return err
+		return nil, err
 	}
-	left, err := harness.Retarget(r.Scenario, file, store)
+	left, err := harness.Retarget(s, file, store)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, line := range left {
 		t.Log(line)
 	}
 	if c.Change != nil {
-		c.Change(r.Scenario)
+		c.Change(s)
 	}
-	if r.Scenario.Target.Net {
-		return errors.New("target.net isn't possible in a Go test, only with `whitewater run --net`")
+	if s.Target.Net {
+		return nil, errors.New("target.net isn't possible in a Go test, only with `whitewater run --net`")
 	}
-	if err := harness.FollowLevel(r.Scenario, store); err != nil {
-		return err
-	}
-	if err := settle(t, r.Scenario); err != nil {
-		return err
+	if err := harness.FollowLevel(s, store); err != nil {
+		return nil, err
 	}
 	if store.Env = maps.Clone(store.Env); store.Env == nil {
 		store.Env = map[string]string{}
 	}
 	maps.Copy(store.Env, c.Env)
+	return store, nil
+}
+
+// load makes the run one of the target file's store.
+func (c Config) load(t *testing.T, r *harness.Config) error {
+	t.Helper()
+	store, err := c.retarget(t, r.Scenario)
+	if err == nil {
+		err = settle(t, r.Scenario)
+	}
+	if err != nil {
+		return err
+	}
 	if c.Build != "" {
 		if store.Command[0], err = build(t, c.Build); err != nil {
 			return err

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/bisection"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 )
@@ -37,6 +38,7 @@ func bisectCommand(a *app) *cobra.Command {
 		flags.add(cmd, slices.DeleteFunc(slices.Clone(group), fixed)...)
 	}
 	r := addRunning(cmd)
+	r.addSimulate(cmd)
 	single := []string{"open", "no-github", "allow"} // flags for the result of a single run
 	for _, c := range copyFlags {
 		single = append(single, c.flag)
@@ -74,7 +76,7 @@ func bisectCommand(a *app) *cobra.Command {
 		}
 		opts := bisection.Options{
 			Scenario: s, Good: ends[0], Bad: ends[1], Symptom: bisection.Symptom{Checks: *checks, Finding: *finding},
-			Error: *wrong, MaxRuns: *most, Store: *r.root, Fresh: *fresh,
+			Error: *wrong, MaxRuns: *most, Store: *r.root, Fresh: *fresh, Simulated: r.sim.on,
 		}
 		return a.bisect(cmd.Context(), r, opts, *budget)
 	}
@@ -97,7 +99,7 @@ func goodAndBad(good, bad string) (ends [2]releases.Version, err error) {
 	return ends, nil
 }
 
-// bisect carries out a search with real clusters.
+// bisect carries out a search with clusters of etcd.
 func (a *app) bisect(parent context.Context, r *running, opts bisection.Options, budget time.Duration) error {
 	if err := opts.Symptom.Complete(opts.Scenario, names().Checks); err != nil {
 		return usage(err)
@@ -125,9 +127,14 @@ func (a *app) bisect(parent context.Context, r *running, opts bisection.Options,
 
 // buildingFirst builds a job's release before it runs, so that a failure to build it can be told from others.
 func (a *app) buildingFirst(r *running, run campaign.Runner) campaign.Runner {
-	silent := *r.quiet || r.progress.value == "none" || r.progress.value == "json"
 	return func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
-		if err := a.provide(ctx, job.Scenario, silent); err != nil {
+		var err error
+		if r.sim.on {
+			err = r.sim.simulator.Build(ctx, simulation.Config{Scenario: job.Scenario, Store: *r.root})
+		} else {
+			err = a.provide(ctx, job.Scenario, r.silent())
+		}
+		if err != nil {
 			return nil, &bisection.Unbuilt{Err: err}
 		}
 		return run(ctx, job)

@@ -11,6 +11,12 @@ import (
 // campaign gives work a campaign that carries out runs as the flags say. While it works, signals end the context and live metrics are
 // served.
 func (a *app) campaign(parent context.Context, r *running, work func(context.Context, campaign.Campaign, *interrupts) error) error {
+	if err := r.checkSimulate(); err != nil {
+		return err
+	}
+	if !r.silent() {
+		r.sim.simulator.Building = a.building
+	}
 	ctx, i, stop := a.hearing(parent)
 	defer stop()
 	stopServing, err := r.serveMetrics(a)

@@ -104,7 +104,8 @@ func matrixRun(a *app) *cobra.Command {
 		Use:   "run FILE|SCENARIO...",
 		Short: "Run all cells of a matrix, and exit with the code of the worst",
 		Long: "Run all cells of a matrix, one after the other, so that they don't disturb each other's measurements. Scenarios whose\n" +
-			"last stored run did not pass come first. Cells that the budget doesn't reach are reported as unknown.\n\n" +
+			"last stored run did not pass come first. Cells that the budget doesn't reach are reported as unknown. With --simulate, each\n" +
+			"processor runs a cell.\n\n" +
 			"The result is a table, and an HTML page in the store with links to the report of each run.\n\n" +
 			"--etcd compares releases. It needs no file: without one, it runs the named scenarios (default: " + scenarios.DefaultName + ").",
 		Example: "  whitewater matrix run chaos.yaml\n" +
@@ -112,6 +113,7 @@ func matrixRun(a *app) *cobra.Command {
 		Args: matrixArgs,
 	}
 	r := addRunning(cmd)
+	r.addSimulate(cmd)
 	etcd := etcdAxis(cmd)
 	shard := cmd.Flags().String("shard", "", "run only a part of the cells: 2/6 = the second of six parts")
 	budget := durationFlag(cmd, "budget", 0, "start no new cell after this time; default: the file's budget")
@@ -137,7 +139,12 @@ func matrixRun(a *app) *cobra.Command {
 			name = strings.Join(args, " ")
 		}
 		page := &series.Page{Store: *r.root, File: name, Shard: *shard, Axes: m.Axes, Cells: all}
-		return a.series(cmd.Context(), r, series.Matrix(page, a.possible(cmd.Context(), all)), *budget)
+		if r.sim.on {
+			all = a.simulable(all)
+		} else {
+			all = a.possible(cmd.Context(), all)
+		}
+		return a.series(cmd.Context(), r, series.Matrix(page, all), *budget)
 	}
 	return cmd
 }

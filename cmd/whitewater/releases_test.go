@@ -34,6 +34,9 @@ func condition(name string) (bool, error) {
 	if name == "networks" {
 		return ownNetworks(context.Background())[0].State == fine, nil
 	}
+	if name == "simulations" { // they compile Go's standard library again
+		return os.Getenv("WHITEWATER_SIMULATIONS") != "", nil
+	}
 	if name == "fuse" {
 		f, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)
 		f.Close() // nil can be closed

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -15,13 +16,15 @@ func replayCommand(a *app) *cobra.Command {
 		Use:   "replay [RUN]",
 		Short: "Repeat a stored run with the same scenario, seed, and faults",
 		Long: "Repeat a stored run with the same scenario, the same seed (and so the same requests), and the same faults at the same\n" +
-			"times. Timing still differs between runs, so a violation may not appear again at once: use --repeat and --until-fail.",
+			"times. Timing still differs between runs, so a violation may not appear again at once: use --repeat and --until-fail.\n\n" +
+			"A simulated run is simulated again, and has the same history, byte for byte. --simulate=false repeats it in real time.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
 	r := addRunning(cmd)
 	r.addHosts(cmd)
 	r.addGenerators(cmd)
+	r.addSimulate(cmd)
 	rep := addRepeating(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := r.out.check(); err != nil {
@@ -52,6 +55,11 @@ func replayCommand(a *app) *cobra.Command {
 			return err
 		}
 		rep.schedule = stored.Schedule
+		if r.followStored(cmd, run); r.sim.on && simulation.Simulated(run) {
+			r.sim.original, r.sim.seed = run, s.Seed
+		} else if r.sim.on {
+			fmt.Fprintln(a.err, "whitewater: this replay can't be exact: the run wasn't simulated")
+		}
 		if entry, _ := store.EntryOf(run.Path()); entry.ExitCode == reports.ExitViolation {
 			rep.replays = run.ID()
 		}

@@ -42,6 +42,7 @@ func runCommand(a *app) *cobra.Command {
 	r := addRunning(cmd)
 	r.addHosts(cmd)
 	r.addGenerators(cmd)
+	r.addSimulate(cmd)
 	repeated := addRepeating(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name := scenarios.DefaultName
@@ -75,6 +76,7 @@ type running struct {
 	live        *serve.LiveMetrics
 	place       placement
 	generators  *int // nil = the command has no such flag
+	sim         simulating
 	// Set by commands, not by flags:
 	driver    *cluster.Driver // in place of the scenario's
 	elsewhere string          // the flags that reach its cluster, if that existed before; nothing secret
@@ -105,6 +107,9 @@ func (r *running) scenario(flags *overrides, name string) (*scenarios.Scenario, 
 	if err := sound(s); err != nil {
 		return s, err
 	}
+	if r.sim.on {
+		return s, canSimulate(s)
+	}
 	return s, r.divisible(s)
 }
 
@@ -126,13 +131,9 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	if err != nil {
 		return nil, err
 	}
-	d, err := r.target(s, described)
-	if err != nil {
-		return nil, err
-	}
 	style := terminal.Detect(a.err, r.out.color.value, a.getenv)
 	mode := r.progress.value
-	if *r.quiet {
+	if *r.quiet || r.sim.parallel {
 		mode = "none"
 	}
 	progress, err := terminal.NewProgress(mode, a.err, style)
@@ -144,9 +145,16 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 			return nil, usage(err)
 		}
 	}
-	silent := mode == "none" || mode == "json" // then, nothing else is written to stderr
+	silent := r.silent()
 	if !silent {
 		fmt.Fprintf(a.err, "%s · %s · %s · seed %d\n", program(), s.Name, r.targetName(s), s.Seed)
+	}
+	if r.sim.on {
+		return a.simulated(ctx, r, job, described, progress, i)
+	}
+	d, err := r.target(s, described)
+	if err != nil {
+		return nil, err
 	}
 	if err := a.provide(ctx, s, silent); err != nil {
 		return nil, err
@@ -175,6 +183,11 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 		recorded.Checking = checking.Show
 	}
 	return r.conclude(ctx, recorded, s, i)
+}
+
+// silent reports whether nothing but the progress that was asked for may be written to stderr.
+func (r *running) silent() bool {
+	return *r.quiet || r.progress.value == "none" || r.progress.value == "json"
 }
 
 // conclude judges what was recorded, also when the load was ended early.
@@ -234,6 +247,9 @@ func (r *running) targetName(s *scenarios.Scenario) string {
 	}
 	if r.elsewhere != "" {
 		return name + ", existing cluster"
+	}
+	if r.sim.on {
+		return fmt.Sprintf("%s × %d, simulated", name, s.Target.Nodes)
 	}
 	return fmt.Sprintf("%s × %d", name, s.Target.Nodes)
 }

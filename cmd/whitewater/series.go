@@ -22,6 +22,7 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 	}
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 		c.Budget, s.Again = budget, callWith(withoutFlag(a.args, "--budget"))
+		r.useAllProcessors(&c)
 		o, err := c.Conduct(ctx, s)
 		if err != nil {
 			return err

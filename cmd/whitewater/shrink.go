@@ -21,11 +21,14 @@ func shrinkCommand(a *app) *cobra.Command {
 		Long: "Check a stored run again and print, for each failed check, the smallest set of operations that shows the violation.\n\n" +
 			"With --schedule, also repeat the run with fewer and fewer faults, and with fewer lines of a script, as long as a\n" +
 			"violation is found. Timing differs between runs, so each smaller schedule gets several attempts. Exits 4 if there\n" +
-			"is no violation.",
+			"is no violation.\n\n" +
+			"With --simulate, or --schedule for a simulated run, the load is made smaller too. The result is a short run that shows the\n" +
+			"violation whenever it is replayed.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
 	r := addRunning(cmd)
+	r.addSimulate(cmd)
 	schedule := cmd.Flags().Bool("schedule", false, "also shrink the schedule of faults, by repeating the run with fewer faults")
 	attempts := cmd.Flags().Int("attempts", 3, "number of runs with a smaller schedule; if none of them shows the violation, the search goes back to the larger one")
 	budget := durationFlag(cmd, "budget", 0, "end the search after this time, and keep the smallest schedule so far")
@@ -49,7 +52,7 @@ func shrinkCommand(a *app) *cobra.Command {
 			return &ended{reports.ExitUnknown, fmt.Errorf("run %s shows no violation: there is nothing to shrink", run.ID())}
 		}
 		smallest(a.out, sum)
-		if !*schedule {
+		if !*schedule && !r.sim.on {
 			return nil
 		}
 		if run.Bare() {
@@ -62,9 +65,13 @@ func shrinkCommand(a *app) *cobra.Command {
 		if err != nil {
 			return environment(err)
 		}
+		var search campaign.Strategy = shrink.New(s, stored.Schedule, *attempts)
+		if r.followStored(cmd, run); r.sim.on {
+			search = shrink.NewSimulated(s, stored.Schedule, max(1, *attempts), sum)
+		}
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 			c.Timeout = *budget
-			return a.conduct(ctx, c, shrink.New(s, stored.Schedule, *attempts), r.out)
+			return a.conduct(ctx, c, search, r.out)
 		})
 	}
 	return cmd

@@ -64,11 +64,12 @@ func specimensRun(a *app) *cobra.Command {
 		Long: "Run a specimen's scenario on the release with the bug and on the fixed release in turn, each time with a new seed, until the\n" +
 			"bug is found or the budget is spent. The fixed release, if there is one, runs at least once.\n\n" +
 			"The time to find a bug is the time that the release with the bug was running. Each search is added to specimens.jsonl in the\n" +
-			"store, from which `specimens table` makes a table. Exit codes: 0 = all were found, 4 = some were not, 1 = a fixed release has\n" +
-			"the bug, too.",
+			"store (with --simulate: specimens-simulated.jsonl), from which `specimens table` makes a table. Exit codes: 0 = all were\n" +
+			"found, 4 = some were not, 1 = a fixed release has the bug, too.",
 		Args: cobra.MinimumNArgs(1),
 	}
 	r := addRunning(cmd)
+	r.addSimulate(cmd)
 	budget := durationFlag(cmd, "budget", 10*time.Minute, "give up a search after this time")
 	times := cmd.Flags().Int("repeat", 1, "number of searches for each bug")
 	seed := cmd.Flags().Uint64("seed", 0, "seed of the first run; it goes up by one with each; 0 = choose one")
@@ -82,7 +83,8 @@ func specimensRun(a *app) *cobra.Command {
 		}
 		searches, err := specimens.New(specimens.Options{
 			Bugs: bugs, Repeat: *times, Seed: *seed, Budget: *budget, Store: *r.root, Program: program(), Load: load,
-			Show: func(o campaign.Outcome) error { return a.presentOutcome(r.out, o) },
+			Simulated: r.sim.on,
+			Show:      func(o campaign.Outcome) error { return a.presentOutcome(r.out, o) },
 		})
 		if err != nil {
 			return err

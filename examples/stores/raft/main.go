@@ -9,6 +9,7 @@
 //	early-ack        a write is acknowledged before a majority has it
 //	forget           a member saves nothing, so it has forgotten its log and its vote after a restart
 //	no-folder-sync   a member renames a synced copy over its log and doesn't sync the folder, so a power loss can bring back the old log
+//	same-name        a race of a few nanoseconds gives two writes one name, so a client gets the answer to another one's write
 package main
 
 import (

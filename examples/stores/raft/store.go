@@ -222,6 +222,12 @@ func (s *store) put(ctx context.Context, c command) (done bool, err error) {
 	waiting := make(chan bool, 1)
 	s.mu.Lock()
 	c.Name = s.name()
+	if s.bug == "same-name" { // the name only counts as used when the write is registered, and the lock isn't held until then
+		s.next--
+		s.mu.Unlock()
+		s.mu.Lock()
+		s.next++
+	}
 	s.writes[c.Name] = waiting
 	s.mu.Unlock()
 	entry, err := json.Marshal(c)

@@ -25,6 +25,7 @@ type Options struct {
 	MaxRuns   int       // of one release
 	Store     string    // the folder of all runs
 	Fresh     bool      // ignore the runs of an earlier search
+	Simulated bool      // the runs are, so those of a search in real time don't count
 	Log       io.Writer // gets a line for each run
 }
 

@@ -63,6 +63,9 @@ func (b *Bisection) load() error {
 	if err != nil {
 		return err
 	}
+	if b.opts.Simulated {
+		asked = append(asked, "simulated"...)
+	}
 	key := sha256.Sum256(append(asked, s.YAML()...))
 	b.file = filepath.Join(b.opts.Store, fmt.Sprintf("bisect-%s-%s-%s-%x.json", s.Name, good, bad, key[:4]))
 	data, err := os.ReadFile(b.file)

@@ -49,7 +49,14 @@ func (s *Series) Next() (campaign.Job, bool) {
 
 // Record implements campaign.Strategy. A job that couldn't be carried out doesn't end the series.
 func (s *Series) Record(r campaign.Result) error {
-	s.results = append(s.results, r)
+	place := func(r campaign.Result) int {
+		return slices.IndexFunc(s.Jobs[:s.begun], func(job campaign.Job) bool { return job.Scenario == r.Scenario })
+	}
+	at := len(s.results)
+	for at > 0 && place(s.results[at-1]) > place(r) { // jobs that run at the same time may end in any order
+		at--
+	}
+	s.results = slices.Insert(s.results, at, r)
 	return nil
 }
 

@@ -88,6 +88,24 @@ func TestRepeatUntilFail(t *testing.T) {
 	}
 }
 
+// Jobs that run at the same time are reported in their order, whichever ends first.
+func TestResultsInOrder(t *testing.T) {
+	s := Repeat(campaign.Job{Scenario: &scenarios.Scenario{Name: "calm", Seed: 5}}, 3)
+	for range s.Jobs {
+		s.Next()
+	}
+	for _, i := range []int{2, 0, 1} {
+		if err := s.Record(campaign.Result{Job: s.Jobs[i]}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i, r := range s.results {
+		if r.Name != s.Jobs[i].Name {
+			t.Errorf("result %d is of %s", i, r.Name)
+		}
+	}
+}
+
 // A table in a step summary stays within its limit however many runs there were, and says what it left out.
 func TestMarkdown(t *testing.T) {
 	var results []campaign.Result

@@ -38,17 +38,19 @@ func (s *Search) Next() (campaign.Job, bool) {
 }
 
 // Record implements campaign.Strategy.
-func (s *Search) Record(r campaign.Result) error {
+func (s *Search) Record(r campaign.Result) error { return s.record(r, r.Violated()) }
+
+func (s *Search) record(r campaign.Result, violated bool) error {
 	switch {
-	case r.Interrupted && !r.Violated():
+	case r.Interrupted && !violated:
 	case r.Err != nil && s.steps.Done():
 		s.problem = r.Err // the schedule is still worth showing
 	case r.Err != nil:
 		return r.Err
 	case !s.steps.Done():
-		s.steps.Record(r.Violated())
+		s.steps.Record(violated)
 	default:
-		s.lines.Record(r.Violated())
+		s.lines.Record(violated)
 	}
 	return nil
 }
@@ -66,6 +68,16 @@ func (s *Search) Conclude(signal int) (campaign.Outcome, error) {
 		}
 	}
 	return campaign.Outcome{Exit: signal, Text: text, Problem: s.problem}, nil
+}
+
+// best returns the smallest run that is known to show the violation.
+func (s *Search) best() candidate {
+	c := candidate{*s.scenario, s.steps.Left}
+	c.scenario.Load.Duration = s.length(c.steps)
+	if s.scripted() {
+		c.scenario.Faults.Script = s.lines.Left
+	}
+	return c
 }
 
 // scripted reports whether there is a script, and a step left that can run it.

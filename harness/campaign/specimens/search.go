@@ -18,6 +18,9 @@ import (
 // File has a line for every search for a specimen. It is in the store.
 const File = "specimens.jsonl"
 
+// SimulatedFile has the searches in simulated time.
+const SimulatedFile = "specimens-simulated.jsonl"
+
 // Search is the result of a search for a bug.
 type Search struct {
 	Bug          int       `json:"bug"` // issue number

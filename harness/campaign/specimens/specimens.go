@@ -22,6 +22,8 @@ type Options struct {
 	Budget  time.Duration // of each search, which has at least one run
 	Store   string        // the folder of all runs
 	Program string        // its name and version
+	// Simulated says that the runs are. Their times can't be compared with real ones, so the searches go to SimulatedFile.
+	Simulated bool
 	// Load returns a built-in scenario.
 	Load func(name string) (*scenarios.Scenario, error)
 	// Show gets the outcome of each search as soon as it is stored.
@@ -49,6 +51,9 @@ func New(opts Options) (*Searches, error) {
 			return nil, err
 		}
 		aim(scenario, b)
+		if opts.Simulated {
+			scenario.Claims = nil // those about speed would be refused, and none shows a bug
+		}
 		scenario.Seed = seed
 		harness.DrawSeed(scenario)
 		seed = scenario.Seed
@@ -112,7 +117,11 @@ func (s *Searches) Record(r campaign.Result) error {
 	}
 	s.current, s.spent = nil, 0
 	s.exits = append(s.exits, f.exit())
-	if err := f.store(filepath.Join(s.opts.Store, File)); err != nil {
+	file := File
+	if s.opts.Simulated {
+		file = SimulatedFile
+	}
+	if err := f.store(filepath.Join(s.opts.Store, file)); err != nil {
 		return err
 	}
 	return s.opts.Show(campaign.Outcome{Exit: f.exit(), Text: f.text(), Document: f})

@@ -1,0 +1,17 @@
+// Command etcd is the harness inside a simulation of etcd. Package simulation builds and starts it.
+package main
+
+import (
+	"fmt"
+	"os"
+
+	"github.com/whitewater-kv/whitewater/cluster/etcd"
+	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+)
+
+func main() {
+	if err := inside.Run(os.Stdout, etcd.Driver); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}

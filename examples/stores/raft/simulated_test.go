@@ -1,0 +1,38 @@
+package main
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// In simulated time, the store keeps its promises, too.
+func TestSimulated(t *testing.T) {
+	whitewater.Test(t, whitewater.Config{Simulate: 2, Change: func(s *scenarios.Scenario) {
+		brief(t)(s)
+		s.Faults = scenarios.Faults{At: []scenarios.Step{
+			{T: time.Second, For: 2 * time.Second, Do: "partition", Target: "leader"},
+			{T: 5 * time.Second, For: time.Second, Do: "power-loss", Target: "all"},
+		}}
+	}})
+}
+
+// Two writes get the same name if one overtakes the other within a few nanoseconds. Real time hardly ever shows that, but some seeds make
+// that place slow.
+func TestSimulatedRace(t *testing.T) {
+	whitewater.Test(t, whitewater.Config{Simulate: 40, Env: map[string]string{"BUG": "same-name"}, Change: func(s *scenarios.Scenario) {
+		brief(t)(s)
+		s.Expect, s.Faults, s.Load.Duration = scenarios.Violation, scenarios.Faults{}, 3*time.Second
+	}})
+}
+
+// brief is a short load. The first simulation compiles Go's standard library again, so these tests only run on request.
+func brief(t *testing.T) func(*scenarios.Scenario) {
+	if os.Getenv("WHITEWATER_SIMULATIONS") == "" {
+		t.Skip("set WHITEWATER_SIMULATIONS=1 to build and run simulations")
+	}
+	return func(s *scenarios.Scenario) { s.Seed, s.Load.Clients.N, s.Load.Duration = 1, 3, 10*time.Second }
+}

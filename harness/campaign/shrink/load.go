@@ -1,0 +1,111 @@
+package shrink
+
+import (
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// candidate is a run that may show the violation.
+type candidate struct {
+	scenario scenarios.Scenario
+	steps    nemesis.Schedule
+}
+
+// reductions each make a candidate smaller in one way, and report whether they could. Those that save the most time come first.
+var reductions = []func(*candidate) bool{
+	func(c *candidate) bool { return c.cut(c.scenario.Load.Duration / 2) },
+	(*candidate).beginSooner,
+	func(c *candidate) bool { return halve(&c.scenario.Load.Rate, 10) },
+	func(c *candidate) bool {
+		l := &c.scenario.Load
+		l.Clients = units.Count{N: l.Clients.For(c.scenario.Target.Nodes)}
+		return halve(&l.Clients.N, max(2, len(l.Workloads)))
+	},
+	func(c *candidate) bool {
+		had := c.scenario.Load.Warmup > 0
+		c.scenario.Load.Warmup = 0
+		return had
+	},
+	func(c *candidate) bool { return c.cut(c.scenario.Load.Duration - time.Second) },
+}
+
+func halve[T ~int | ~float64](value *T, least T) bool {
+	half := max(least, T(int(*value/2)))
+	if half >= *value {
+		return false
+	}
+	*value = half
+	return true
+}
+
+// cut ends the load earlier, and with it the faults that last longer.
+func (c *candidate) cut(length time.Duration) bool {
+	length = length.Truncate(100 * time.Millisecond)
+	if length < time.Second || slices.ContainsFunc(c.steps, func(s nemesis.Step) bool { return s.At >= length }) {
+		return false
+	}
+	c.scenario.Load.Duration = length
+	for i := range c.steps {
+		c.steps[i].For = min(c.steps[i].For, length-c.steps[i].At)
+	}
+	return true
+}
+
+// beginSooner leaves out half of the time before the first fault.
+func (c *candidate) beginSooner() bool {
+	if len(c.steps) == 0 {
+		return false
+	}
+	saved := (c.steps.Sorted()[0].At / 2).Truncate(time.Second)
+	c.scenario.Load.Duration -= saved
+	for i := range c.steps {
+		c.steps[i].At -= saved
+	}
+	return saved > 0
+}
+
+// settled returns the candidate's scenario with its steps as the only faults, so that the file alone is the run.
+func (c *candidate) settled() *scenarios.Scenario {
+	s := c.scenario
+	s.Faults.Random, s.Faults.At = nil, nil
+	for _, step := range c.steps {
+		if !step.Beside && step.At+step.For <= s.Load.Duration {
+			s.Faults.At = append(s.Faults.At, scenarios.Step{T: step.At, For: step.For, Do: step.Fault, Target: string(step.Target), Shape: step.Shape})
+		}
+	}
+	return &s
+}
+
+// lighter is the search for a smaller load. It tries each reduction again and again, until the violation no longer shows.
+type lighter struct {
+	best      candidate
+	tries     int // of each candidate
+	reduction int
+	tried     int
+	runs      int
+}
+
+// next returns the candidate to try, or false if there is none. The answer is the same until record is called.
+func (l *lighter) next() (candidate, bool) {
+	for ; l.reduction < len(reductions); l.reduction, l.tried = l.reduction+1, 0 {
+		c := candidate{l.best.scenario, slices.Clone(l.best.steps)}
+		if l.tried < l.tries && reductions[l.reduction](&c) && c.settled().Validate(harness.Names()) == nil {
+			return c, true
+		}
+	}
+	return candidate{}, false
+}
+
+func (l *lighter) record(violated bool) {
+	c, _ := l.next()
+	l.runs++
+	l.tried++
+	if violated {
+		l.best, l.tried = c, 0
+	}
+}

@@ -1,0 +1,131 @@
+package simulation
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+)
+
+// program is a program that was built for simulations.
+type program struct {
+	Title string `json:"title"`
+	Sum   string `json:"sum"` // of everything that it was built from
+	path  string
+}
+
+// provide returns a program, and builds it first if it isn't in the cache.
+func (s *Simulator) provide(ctx context.Context, from source) (p program, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.tool == nil {
+		if s.tool, err = findToolchain(ctx); err != nil {
+			return p, err
+		}
+		s.built = map[source]program{}
+	}
+	if p, known := s.built[from]; known && touch(p.path) {
+		return p, nil
+	}
+	switch {
+	case from.own != "":
+		p, err = s.buildOwn(ctx, from)
+	case from.folder != "":
+		p, err = s.buildPackage(ctx, from)
+	default:
+		p, err = s.buildRelease(ctx, from)
+	}
+	if _, said := errors.AsType[*cluster.EnvironmentError](err); err != nil && !said {
+		err = &cluster.EnvironmentError{Doing: "build " + from.title + " for simulations", Err: err}
+	}
+	if err == nil {
+		p.Title, s.built[from] = from.title, program{from.title, p.Sum, p.path}
+	}
+	return p, err
+}
+
+// buildOwn builds a package of Whitewater.
+func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) {
+	sum := sha256.New()
+	err := fs.WalkDir(s.Source, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || !from.needs(name) {
+			return err
+		}
+		text, err := fs.ReadFile(s.Source, name)
+		fmt.Fprintf(sum, "%s %d\n", name, len(text))
+		sum.Write(text)
+		return err
+	})
+	if err != nil {
+		return program{}, err
+	}
+	return s.tool.cached(s.tool.sum(from.own, string(sum.Sum(nil))), func(scratch, out string) error {
+		module := filepath.Join(scratch, "module")
+		if err := os.CopyFS(module, s.Source); err != nil {
+			return err
+		}
+		defer s.announce(from)()
+		return s.tool.build(ctx, module, from.own, out, "GOWORK=off")
+	})
+}
+
+// needs reports whether a file of Whitewater's source may be part of one of its programs.
+func (from source) needs(file string) bool {
+	if from == builtInEtcd {
+		return file == "go.mod" || "./"+path.Dir(file) == from.own
+	}
+	return !strings.HasSuffix(file, "_test.go") && !strings.Contains(file, "/testdata/")
+}
+
+// buildPackage compiles a package to learn whether it has changed. Only then is it linked.
+func (s *Simulator) buildPackage(ctx context.Context, from source) (program, error) {
+	defer s.announce(from)()
+	compiled, err := s.tool.compile(ctx, from.folder, from.pkg)
+	if err != nil {
+		return program{}, err
+	}
+	return s.tool.cached(s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, from.folder, from.pkg, out) })
+}
+
+var requiredEtcd = regexp.MustCompile(`go\.etcd\.io/etcd/server/v3 v(\S+)`)
+
+func (s *Simulator) buildRelease(ctx context.Context, from source) (program, error) {
+	v := from.release
+	if v == builtIn {
+		module, err := fs.ReadFile(s.Source, "go.mod")
+		found := requiredEtcd.FindSubmatch(module)
+		if found == nil {
+			return program{}, errors.Join(errors.New("go.mod names no release of etcd"), err)
+		}
+		v = releases.Version(found[1])
+	}
+	return s.tool.cached(s.tool.sum(string(v), string(from.program)), func(scratch, out string) error {
+		defer s.announce(from)()
+		pkg, err := releases.Download(ctx, v, from.program, scratch)
+		if err != nil {
+			return err
+		}
+		return s.tool.build(ctx, scratch, pkg, out, "GOWORK=off", "GOFLAGS=-mod=mod")
+	})
+}
+
+// announce says that a build goes on, until done is called.
+func (s *Simulator) announce(from source) (done func()) {
+	if s.Building == nil {
+		return func() {}
+	}
+	return releases.Announce(s.Building, from.title+": ", "compiling for simulations (the first time takes minutes)")
+}
+
+// short writes a sum for people and for names of files.
+func short(sum [sha256.Size]byte) string { return hex.EncodeToString(sum[:10]) }

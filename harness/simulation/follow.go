@@ -1,0 +1,155 @@
+package simulation
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/simulated"
+	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/reports/terminal"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// LogFile has what the harness inside wrote to stderr. A run only has it if that is anything.
+const LogFile = "simulation.log"
+
+// epoch is when every simulation begins.
+var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// firstPort is the lowest port that the harness inside chooses by itself.
+const firstPort = 25_000
+
+// A simulation is stuck if one simulated second takes so much processor time, or so much real time.
+const (
+	stuckBusy = time.Minute
+	stuckIdle = 10 * time.Minute
+	lookEvery = 5 * time.Second
+)
+
+// follower runs the harness inside, and reads its news.
+type follower struct {
+	progress terminal.Progress // nil = not shown
+	heard    atomic.Int64      // how many lines
+	stored   string            // the run's folder, as the simulation sees it; "" = it has none
+	worked   bool              // an operation was recorded
+}
+
+// run returns when the simulation has ended. If ctx ends first, its load ends early.
+func (f *follower) run(ctx context.Context, p *prepared, stage string, run *store.Run) error {
+	start := wire.Start{Magic: wire.Magic, Seed: p.meta.Seed, Now: epoch.UnixNano(), FirstPort: firstPort}
+	proc, news, err := launch(procs.Command{
+		Name: "the simulation", Path: p.programs[harnessName].path, Dir: stage, Log: run.File(LogFile), Own: run.Own,
+		Env: slices.Concat(simulated.RuntimeEnv, []string{"TMPDIR=" + inside.Temp}),
+	}, wire.Bytes(&start))
+	if err != nil {
+		return err
+	}
+	defer news.Close()
+	var reading sync.WaitGroup
+	reading.Go(func() { f.read(news) })
+	err = f.await(ctx, proc)
+	reading.Wait()
+	said := proc.Tail(1 << 20)
+	if len(said) == 0 {
+		os.Remove(run.File(LogFile))
+	}
+	if exit, _ := proc.Exit(); err == nil && exit.Status != "exit status 0" && (ctx.Err() == nil || f.stored != "") {
+		err = fmt.Errorf("the simulation ended with %s: %s", exit.Status, strings.Join(said[:min(len(said), 3)], " | "))
+	}
+	return err
+}
+
+// launch starts a process with some input, and returns its output.
+func launch(c procs.Command, input []byte) (proc *procs.Process, output *os.File, err error) {
+	var in *os.File
+	if c.Stdin, in, err = os.Pipe(); err != nil {
+		return nil, nil, err
+	}
+	defer c.Stdin.Close()
+	_, err = in.Write(input) // it fits into the pipe
+	if err = errors.Join(err, in.Close()); err != nil {
+		return nil, nil, err
+	}
+	if output, c.Stdout, err = os.Pipe(); err != nil {
+		return nil, nil, err
+	}
+	defer c.Stdout.Close()
+	if proc, err = procs.Start(c); err != nil {
+		return nil, nil, errors.Join(err, output.Close())
+	}
+	return proc, output, nil
+}
+
+func (f *follower) read(from io.Reader) {
+	defer io.Copy(io.Discard, from) // the simulation must never wait for the display
+	for lines := json.NewDecoder(from); ; f.heard.Add(1) {
+		var news inside.News
+		if lines.Decode(&news) != nil {
+			return
+		}
+		f.worked = f.worked || news.Snapshot != nil && news.Snapshot.Ops > 0
+		switch {
+		case news.Stored != "":
+			f.stored = news.Stored
+		case f.progress == nil:
+		case news.Snapshot != nil:
+			f.progress.Show(*news.Snapshot)
+		case news.Event != "":
+			f.progress.Event(news.At, news.Event)
+		}
+	}
+}
+
+// await waits for the end of the process. It ends one that is stuck, with an error.
+func (f *follower) await(ctx context.Context, proc *procs.Process) error {
+	defer context.AfterFunc(ctx, func() { _ = proc.Interrupt() })() // it may have ended already
+	look := time.NewTicker(lookEvery)
+	defer look.Stop()
+	var heard int64
+	var silent, spentBefore time.Duration
+	for {
+		select {
+		case <-proc.Done():
+			return nil
+		case <-look.C:
+		}
+		if now := f.heard.Load(); now != heard {
+			heard, silent = now, 0
+			continue
+		}
+		usage, _ := procs.ReadUsage() // without it, only the real time counts
+		spent := usage.Spent(procs.Usage{}, proc.PID())
+		if silent == 0 {
+			spentBefore = spent
+		}
+		if silent += lookEvery; spent-spentBefore >= stuckBusy || silent >= stuckIdle {
+			dumpStacks(proc)
+			return fmt.Errorf("simulated time stood still for %v: a process computes without end, or waits for something outside of the "+
+				"simulation; the logs end with the stacks of all goroutines", silent)
+		}
+	}
+}
+
+// dumpStacks ends all processes of a simulation so that they write their stacks. The harness comes last, because the others die with it.
+func dumpStacks(proc *procs.Process) {
+	for _, signal := range []syscall.Signal{syscall.SIGQUIT, syscall.SIGABRT, syscall.SIGKILL} {
+		_ = proc.Signal(signal) // it may have ended already
+		select {
+		case <-proc.Done():
+		case <-time.After(time.Second):
+		}
+	}
+	<-proc.Done()
+}

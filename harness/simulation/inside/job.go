@@ -1,0 +1,43 @@
+// Package inside is the harness within a simulation: it carries out one job, and stores what happened.
+//
+// It sees one folder as "/", which package simulation has prepared. Everything in there is the same for each run of a job, because even the
+// length of a path could change where objects are in memory, and so the order of maps.
+package inside
+
+import (
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/reports/terminal"
+)
+
+// Paths in a simulation.
+const (
+	JobFile  = "/job.json"
+	Runs     = "/runs"     // the store, which gets one run
+	Programs = "/programs" // has Server, Client, the programs of upgrades as "etcd-3.6.8", and tools such as "etcdutl"
+	Here     = "/here"     // the folder of the target file
+	Temp     = "/tmp"
+)
+
+// Names in the folder Programs.
+const (
+	Server = "server"
+	Client = "client"
+)
+
+// Job is what to run.
+type Job struct {
+	Scenario string
+	Schedule string
+	Store    *target.Store `json:",omitempty"` // nil = the scenario names a driver
+}
+
+// News is a line that the harness writes for the progress display. It writes one at least every simulated second.
+type News struct {
+	Snapshot *terminal.Snapshot `json:",omitempty"`
+	Event    string             `json:",omitempty"`
+	At       time.Duration      `json:",omitempty"` // of the event
+	// Stored is the folder of the run, as soon as there is one.
+	Stored string `json:",omitempty"`
+}

@@ -1,0 +1,151 @@
+package inside
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"os"
+	"os/signal"
+	"path"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/cluster/simulated"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/terminal"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// Run carries out the job, with this driver unless the job has a store. It writes News to out. SIGINT ends the load early.
+func Run(out io.Writer, driver cluster.Driver) error {
+	job, cfg, err := readJob()
+	if err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGQUIT) // it asks the other processes for their stacks
+
+	conductor, news := simulated.NewConductor(seed.Seed(cfg.Scenario.Seed)), &reporter{to: json.NewEncoder(out)}
+	running, end := context.WithCancel(context.Background())
+	var beside sync.WaitGroup
+	defer beside.Wait()
+	defer end()
+	beside.Go(func() { conductor.Conduct(running) })
+	beside.Go(func() { news.keepAlive(running) })
+
+	tools := conductor.Machine("/", slog.New(slog.DiscardHandler))
+	if job.Store != nil {
+		driver = job.Store.Driver(cfg.Scenario.Load.Level)
+		if err := useClient(ctx, &cfg, job, tools); err != nil {
+			return err
+		}
+	}
+	cfg.Driver, cfg.Progress = simulate(driver, conductor, tools), news
+	cfg.Began = func(run *store.Run) { news.send(News{Stored: run.Path()}) }
+	recorded, err := harness.Run(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	return recorded.Run.Flush()
+}
+
+func readJob() (job Job, cfg harness.Config, err error) {
+	data, err := os.ReadFile(JobFile)
+	if err == nil {
+		err = json.Unmarshal(data, &job)
+	}
+	if err != nil {
+		return job, cfg, fmt.Errorf("read the job: %w", err)
+	}
+	cfg = harness.Config{Store: Runs, Simulated: true}
+	if cfg.Scenario, err = scenarios.Parse(harness.ScenarioFile, []byte(job.Scenario), scenarios.Names{}); err != nil {
+		return job, cfg, err
+	}
+	schedule, err := nemesis.ParseSchedule(job.Schedule)
+	cfg.Schedule = append(nemesis.Schedule{}, schedule...) // nil would mean the scenario's faults
+	return job, cfg, err
+}
+
+// simulate returns a driver whose programs all run in the simulation.
+func simulate(d cluster.Driver, conductor *simulated.Conductor, tools *simulated.Machine) cluster.Driver {
+	launch := d.Launch
+	d.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+		spec.Site, spec.Tools = conductor.OpenSite, &cluster.Tools{Find: findProgram, Run: tools.Run}
+		spec.KeepData = true // the verdict decides that later
+		return launch(ctx, spec)
+	}
+	return d
+}
+
+func findProgram(_ context.Context, release, program string) (string, error) {
+	for _, name := range []string{program + "-" + release, program} {
+		if _, err := os.Stat(path.Join(Programs, name)); err == nil {
+			return path.Join(Programs, name), nil
+		}
+	}
+	return "", fmt.Errorf("%s %s wasn't built for the simulation", program, release)
+}
+
+// useClient has the store's client program send the load.
+func useClient(ctx context.Context, cfg *harness.Config, job Job, on *simulated.Machine) error {
+	client, err := harness.ClientOf(cfg.Scenario, job.Store)
+	if err != nil {
+		return err
+	}
+	client.Path, client.Args = path.Join(Programs, Client), nil
+	client.Start = func(c machine.Command) (p machine.Process, in, out net.Conn, err error) {
+		c.Name = strings.TrimPrefix(c.Name, "/")
+		return on.StartWithStreams(c)
+	}
+	needs, err := harness.Needs(cfg.Scenario, history.Get, history.Put) // the faults' probes need these
+	if err == nil {
+		err = client.Check(ctx, needs)
+	}
+	if err != nil {
+		return fmt.Errorf("client %s: %w", client.Name, err)
+	}
+	cfg.Client = &client
+	return nil
+}
+
+// reporter implements terminal.Progress. It always writes the same, whatever is shown of it.
+type reporter struct {
+	mu sync.Mutex
+	to *json.Encoder
+}
+
+func (r *reporter) send(n News) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_ = r.to.Encode(n) // a run doesn't need its display
+}
+
+func (r *reporter) Show(s terminal.Snapshot)            { r.send(News{Snapshot: &s}) }
+func (r *reporter) Event(at time.Duration, text string) { r.send(News{Event: text, At: at}) }
+func (*reporter) Close()                                {}
+
+// keepAlive shows that simulated time passes.
+func (r *reporter) keepAlive(ctx context.Context) {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+			r.send(News{})
+		case <-ctx.Done():
+			return
+		}
+	}
+}

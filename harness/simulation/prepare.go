@@ -1,0 +1,118 @@
+package simulation
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"path"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// prepared is a run with its programs built.
+type prepared struct {
+	meta      history.Meta
+	schedule  nemesis.Schedule
+	job       []byte
+	goVersion string
+	programs  map[string]program // by their names in the simulation
+	here      string             // the folder of the target file; "" = there is none
+}
+
+// harnessName is the name of the harness among the programs.
+const harnessName = "harness"
+
+func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) {
+	if s.Source == nil || cfg.Scenario == nil || cfg.Store == "" {
+		return nil, errors.New("simulation: Simulator.Source, Config.Scenario, and Config.Store are required")
+	}
+	if err := Check(cfg.Scenario, cfg.Target); err != nil {
+		return nil, err
+	}
+	if err := cfg.Scenario.Validate(scenarios.Names{}); err != nil {
+		return nil, err
+	}
+	plan, err := harness.Resolve(cfg.Scenario, "")
+	if err != nil {
+		return nil, err
+	}
+	p := &prepared{meta: plan.Meta, schedule: plan.Schedule, programs: map[string]program{}}
+	if cfg.Schedule != nil {
+		p.schedule = cfg.Schedule
+	}
+	if err := p.checkSchedule(cfg.Scenario); err != nil {
+		return nil, err
+	}
+	if cfg.Target != nil {
+		p.here = cfg.Target.Folder
+	}
+	job := inside.Job{Scenario: string(essence(cfg.Scenario).YAML()), Schedule: p.schedule.String(), Store: simulatedStore(cfg.Target)}
+	if p.job, err = json.Marshal(job); err != nil {
+		return nil, err
+	}
+	sources, err := sourcesOf(cfg.Scenario, cfg.Target, p.schedule)
+	if err != nil {
+		return nil, err
+	}
+	for _, from := range sources {
+		if p.programs[from.as], err = s.provide(ctx, from.source); err != nil {
+			return nil, err
+		}
+	}
+	p.goVersion = s.tool.version
+	return p, nil
+}
+
+func (p *prepared) checkSchedule(s *scenarios.Scenario) error {
+	for _, step := range p.schedule {
+		if err := CheckFault(step.Fault); err != nil {
+			return err
+		}
+	}
+	switch {
+	case !s.Checker.PowerCuts:
+	case s.Target.Name != etcdName:
+		return harness.ErrNoPowerCuts
+	case p.schedule.Needs(nemesis.Disks, nemesis.Files, nemesis.Releases):
+		return harness.ErrOtherFiles
+	}
+	return nil
+}
+
+// essence returns a scenario without what has no effect on a run, and without paths. Scenarios that only differ in that give the same history.
+func essence(s *scenarios.Scenario) *scenarios.Scenario {
+	e := *s
+	e.Doc, e.Expect = "", scenarios.Pass
+	if e.Target.Name == etcdName {
+		e.Target.Binary, e.Target.Etcd = path.Join(inside.Programs, inside.Server), ""
+	}
+	if scenarios.IsTargetFile(e.Target.Name) {
+		e.Target.Name = target.SourceFile
+	}
+	if !e.Abort.Claims {
+		e.Claims = nil
+	}
+	return &e
+}
+
+// simulatedStore returns a store with the programs and paths of a simulation, or nil for nil.
+func simulatedStore(store *target.Store) *target.Store {
+	if store == nil {
+		return nil
+	}
+	s := *store
+	s.Doc, s.Source, s.Folder = "", nil, inside.Here
+	s.Client, s.Simulate = path.Base(s.Simulate.Client), target.Packages{}
+	for _, command := range []*[]string{&s.Command, &s.Ready.Command, &s.Leader.Command, &s.Setup} {
+		if len(*command) > 0 {
+			*command = slices.Concat([]string{path.Join(inside.Programs, inside.Server)}, (*command)[1:])
+		}
+	}
+	return &s
+}

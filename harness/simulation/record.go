@@ -1,0 +1,129 @@
+package simulation
+
+import (
+	"bufio"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// RecordFile is the file of a simulated run that names everything that its history depends on.
+const RecordFile = "simulation.json"
+
+// record is that file's content.
+type record struct {
+	Seed     uint64             `json:"seed"`
+	Go       string             `json:"go"`
+	Job      string             `json:"job"` // the sum of scenario, schedule, and target file
+	Programs map[string]program `json:"programs"`
+}
+
+func (p *prepared) record() record {
+	return record{Seed: p.meta.Seed, Go: p.goVersion, Job: short(sha256.Sum256(p.job)), Programs: p.programs}
+}
+
+// describe writes down what is about to happen.
+func (p *prepared) describe(run *store.Run, cfg Config) error {
+	data, err := json.MarshalIndent(p.record(), "", "  ")
+	if err != nil {
+		return err
+	}
+	files := map[string][]byte{RecordFile: append(data, '\n'), harness.ScenarioFile: cfg.Scenario.YAML(), harness.ScheduleFile: []byte(p.schedule.String())}
+	if cfg.Target != nil && len(cfg.Target.Source) > 0 {
+		files[target.SourceFile] = cfg.Target.Source
+	}
+	for name, content := range files {
+		if err := run.Write(name, content); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Simulated reports whether a stored run was simulated.
+func Simulated(run *store.Run) bool {
+	_, err := os.Stat(run.File(RecordFile))
+	return !run.Bare() && err == nil
+}
+
+// Changes returns the reasons why a run of cfg may have another history than a simulated run that is stored. If there are none, it must have
+// the same. It builds the programs first if necessary.
+func (s *Simulator) Changes(ctx context.Context, stored *store.Run, cfg Config) (reasons []string, err error) {
+	var was record
+	data, err := stored.Read(RecordFile)
+	if err == nil {
+		err = json.Unmarshal(data, &was)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", stored.File(RecordFile), err)
+	}
+	p, err := s.prepare(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	return was.changes(p.record()), nil
+}
+
+func (was record) changes(is record) (reasons []string) {
+	if was.Go != is.Go {
+		return []string{fmt.Sprintf("the run was built with %s, and this is %s (set GOTOOLCHAIN=%[1]s)", was.Go, is.Go)}
+	}
+	if was.Job != is.Job {
+		reasons = append(reasons, "the scenario, its seed, or the target file has changed")
+	}
+	for _, name := range slices.Sorted(maps.Keys(is.Programs)) {
+		switch {
+		case is.Programs[name].Sum == was.Programs[name].Sum:
+		case name == harnessName:
+			reasons = append(reasons, "another build of Whitewater made the run")
+		default:
+			reasons = append(reasons, is.Programs[name].Title+" has changed")
+		}
+	}
+	return reasons
+}
+
+// Difference is the first line in which two histories differ. A line is "" after the end of its history.
+type Difference struct {
+	Line    int
+	Was, Is string
+}
+
+// FirstDifference compares the histories of two runs. It returns nil if they are the same.
+func FirstDifference(was, is *store.Run) (*Difference, error) {
+	var lines [2]*bufio.Reader
+	for i, run := range []*store.Run{was, is} {
+		file, err := run.Unpack(store.HistoryFile)
+		if err != nil {
+			return nil, err
+		}
+		defer file.Close()
+		lines[i] = bufio.NewReader(file)
+	}
+	for d := (Difference{Line: 1}); ; d.Line++ {
+		var errs [2]error
+		d.Was, errs[0] = lines[0].ReadString('\n')
+		d.Is, errs[1] = lines[1].ReadString('\n')
+		for _, err := range errs {
+			if err != nil && !errors.Is(err, io.EOF) {
+				return nil, fmt.Errorf("compare the histories: %w", err)
+			}
+		}
+		if d.Was != d.Is {
+			return &d, nil
+		}
+		if d.Was == "" {
+			return nil, nil
+		}
+	}
+}

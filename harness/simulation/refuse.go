@@ -1,0 +1,108 @@
+package simulation
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// ErrImpossible marks the error of a scenario that can't be simulated.
+var ErrImpossible = errors.New("can't be simulated")
+
+func impossible(what, why string) error { return fmt.Errorf("%s %w: %s", what, ErrImpossible, why) }
+
+// Check returns why a scenario can't be simulated, or nil. store is that of its target file, or nil.
+func Check(s *scenarios.Scenario, store *target.Store) error {
+	if err := checkPlatform(runtime.GOOS, runtime.GOARCH); err != nil {
+		return err
+	}
+	faults := slices.Clone(s.Faults.Random)
+	for _, step := range s.Faults.At {
+		faults = append(faults, step.Do)
+	}
+	for _, name := range faults {
+		if err := CheckFault(name); err != nil {
+			return err
+		}
+	}
+	if err := checkClaims(s.Claims); err != nil {
+		return err
+	}
+	if store != nil {
+		return checkStore(s, store)
+	}
+	if client := s.Target.Client; client != "" && client != ownClient {
+		return impossible("client "+client, "only Whitewater's own client, and the Go client of a target file, run in simulated time")
+	}
+	if info, err := os.Stat(s.Target.Binary); s.Target.Name == etcdName && s.Target.Binary != "" && (err != nil || !info.IsDir()) {
+		return impossible("binary "+s.Target.Binary, "the server is built from source; give the folder of a checkout of etcd, or a release with --etcd")
+	}
+	return nil
+}
+
+// ownClient is the name of Whitewater's own client.
+const ownClient = "whitewater"
+
+func checkPlatform(system, processor string) error {
+	if system == "linux" && processor == "amd64" {
+		return nil
+	}
+	return &cluster.EnvironmentError{
+		Doing: "simulate", Err: fmt.Errorf("it needs linux/amd64, and this is %s/%s", system, processor),
+		Hint: "use a container or a virtual machine, or run in real time",
+	}
+}
+
+// CheckFault returns why a fault can't be simulated, or nil.
+func CheckFault(name string) error {
+	f, err := nemesis.Find(name)
+	switch {
+	case err != nil:
+		return err
+	case f.Needs(nemesis.Packets):
+		return impossible("the fault "+name, "only the kernel has IP packets; the faults lose, delay, and bandwidth come closest")
+	case f.Needs(nemesis.Limits):
+		return impossible("the fault "+name, "only the kernel limits memory, open files, and processors; the fault duty comes closest")
+	}
+	return nil
+}
+
+// timeless are the metrics that timeouts decide, and not the speed of the code.
+var timeless = []string{"checks", "unknown_rate", "fail_rate", "leader_changes", "leader_gap.max", "recovery.max", "unavailable.max"}
+
+func checkClaims(stated []scenarios.Claim) error {
+	all, err := harness.ParseClaims(stated)
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return !slices.Contains(timeless, c.Metric.Name) }); i >= 0 {
+		return impossible(fmt.Sprintf("the claim %q", all[i].Expr), "computing takes no simulated time, so speed can't be measured; leave it out (--no-claims)")
+	}
+	return nil
+}
+
+func checkStore(s *scenarios.Scenario, store *target.Store) error {
+	switch {
+	case store.Simulate.Server == "" || store.Simulate.Client == "":
+		return impossible(store.Name, "its target file must name the Go packages of the server and of the client, as simulate.server and simulate.client")
+	case s.Target.Net:
+		return impossible("target.net", "only the kernel has network namespaces; use {peer.link} in the target file")
+	case s.Target.Client != "":
+		return impossible("client "+s.Target.Client, "the client is the Go package that simulate.client names in the target file")
+	}
+	for _, command := range [][]string{store.Ready.Command, store.Leader.Command, store.Setup} {
+		if len(command) > 0 && command[0] != store.Command[0] {
+			return impossible("the command "+command[0], "ready, leader, and setup can only use HTTP, or the server's own program")
+		}
+	}
+	return nil
+}

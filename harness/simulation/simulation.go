@@ -1,0 +1,77 @@
+// Package simulation carries out runs in simulated time, where the same seed gives the same history, byte for byte.
+//
+// It builds the store's programs and the harness itself with package overlay, and starts that harness (package inside) as a process. What
+// comes back is an ordinary run, which harness.Judge judges. docs/SIMULATION.md says what that is worth.
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"sync"
+
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/terminal"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// Simulator builds and runs simulations. It is safe for concurrent use, and each run takes one processor. It builds each program once, so it
+// doesn't notice later changes of the source code.
+type Simulator struct {
+	// Source is whitewater.Source(). It is required.
+	Source fs.FS
+	// Building is called with each step of a build; nil = not needed.
+	Building func(step string)
+
+	mu    sync.Mutex // one build at a time
+	tool  *toolchain
+	built map[source]program
+}
+
+// Config is one run to be carried out. Scenario and Store are required.
+type Config struct {
+	Scenario *scenarios.Scenario // its seed is set
+	Target   *target.Store       // of the scenario's target file; nil = it has none
+	Store    string              // the folder of all runs
+	Schedule nemesis.Schedule    // in place of the scenario's faults; nil = the scenario's
+	Progress terminal.Progress   // nil = not shown
+	// Began is called with the run's folder before anything is started in it.
+	Began func(*store.Run)
+}
+
+// Run is harness.Run in simulated time. It builds the programs first if necessary. What a simulation can't do is refused with an error that
+// is ErrImpossible.
+func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, error) {
+	p, err := s.prepare(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	run, err := store.Create(cfg.Store, cfg.Scenario.Name, p.meta)
+	if err != nil {
+		return nil, err
+	}
+	if cfg.Began != nil {
+		cfg.Began(run)
+	}
+	if err := p.describe(run, cfg); err != nil {
+		return nil, err
+	}
+	problem := p.carryOut(ctx, run, cfg.Progress)
+	recorded, err := harness.Adopt(run, problem, warning)
+	if err != nil {
+		return nil, fmt.Errorf("read the simulated run: %w", err)
+	}
+	recorded.Schedule = p.schedule
+	return recorded, nil
+}
+
+// Build builds the programs that a run needs, so that Run needn't.
+func (s *Simulator) Build(ctx context.Context, cfg Config) error {
+	_, err := s.prepare(ctx, cfg)
+	return err
+}
+
+const warning = "time was simulated: rates and latencies say nothing about the store's speed"

@@ -1,0 +1,96 @@
+package simulation
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// source says where a program comes from. It is a package of Whitewater, a package as go build finds it in a folder, or a program of a
+// release of etcd.
+type source struct {
+	title   string // for messages
+	own     string
+	folder  string
+	pkg     string
+	release releases.Version // builtIn = that of the built-in etcd
+	program releases.Program
+}
+
+const (
+	etcdName = "etcd"
+	builtIn  = releases.Version("built-in")
+)
+
+var (
+	etcdHarness  = source{title: "the harness", own: "./cmd/whitewater/simulated/etcd"}
+	storeHarness = source{title: "the harness", own: "./cmd/whitewater/simulated/store"}
+	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server"}
+)
+
+// named is a source with the name that its program has in the simulation.
+type named struct {
+	as string
+	source
+}
+
+// sourcesOf returns the programs that a run needs.
+func sourcesOf(s *scenarios.Scenario, store *target.Store, schedule nemesis.Schedule) ([]named, error) {
+	if store != nil {
+		return []named{
+			{inside.Server, source{title: "the server", folder: store.Folder, pkg: store.Simulate.Server}},
+			{inside.Client, source{title: "the client", folder: store.Folder, pkg: store.Simulate.Client}},
+			{harnessName, storeHarness},
+		}, nil
+	}
+	if s.Target.Name != etcdName {
+		return []named{{harnessName, storeHarness}}, nil
+	}
+	server, restorer, err := etcdOf(s.Target)
+	if err != nil {
+		return nil, err
+	}
+	all := []named{{inside.Server, server}, {harnessName, etcdHarness}}
+	for _, upgrade := range s.Target.Upgrades {
+		v, err := releases.Parse(upgrade)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, named{etcdName + "-" + upgrade, ofRelease(v, releases.Etcd)})
+	}
+	if schedule.Needs(nemesis.Snapshots) {
+		all = append(all, named{string(restorer.program), restorer})
+	}
+	return all, nil
+}
+
+// etcdOf returns the server that members start with, and its program that restores snapshots.
+func etcdOf(t scenarios.Target) (server, restorer source, err error) {
+	switch {
+	case t.Etcd != "":
+		v, err := releases.Parse(t.Etcd)
+		if err != nil {
+			return server, restorer, err
+		}
+		programs := v.Programs()
+		return ofRelease(v, releases.Etcd), ofRelease(v, programs[len(programs)-1]), nil
+	case t.Binary == "":
+		return builtInEtcd, ofRelease(builtIn, releases.Etcdutl), nil
+	}
+	checkout, err := filepath.Abs(t.Binary)
+	server = source{title: "etcd in " + t.Binary, folder: checkout, pkg: "."}
+	tool := releases.Etcdctl
+	if _, missing := os.Stat(filepath.Join(checkout, "server", "go.mod")); missing == nil { // from 3.5 on
+		server.folder, tool = filepath.Join(checkout, "server"), releases.Etcdutl
+	}
+	return server, source{title: string(tool) + " in " + t.Binary, folder: filepath.Join(checkout, string(tool)), pkg: ".", program: tool}, err
+}
+
+func ofRelease(v releases.Version, p releases.Program) source {
+	return source{title: string(p) + " " + string(v), release: v, program: p}
+}

@@ -1,0 +1,58 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/reports/terminal"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// stageFolder is the folder of a run that its simulation sees as "/". It is removed afterwards.
+const stageFolder = "simulating"
+
+// hostsFile lets programs resolve the usual name of their machine.
+const hostsFile = "127.0.0.1 localhost simulated\n"
+
+// carryOut runs the simulation, and moves what it has stored into the run's folder. It returns what kept the simulation from its end.
+func (p *prepared) carryOut(ctx context.Context, run *store.Run, progress terminal.Progress) error {
+	stage, err := filepath.Abs(run.File(stageFolder))
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(stage)
+	if err := p.setUp(stage); err != nil {
+		return fmt.Errorf("prepare the simulation: %w", err)
+	}
+	f := &follower{progress: progress}
+	err = f.run(ctx, p, stage, run)
+	if f.stored == "" {
+		return err
+	}
+	stored := filepath.Join(stage, f.stored)
+	for _, name := range []string{harness.ScenarioFile, store.OwnedFile} { // the run has the real ones
+		os.Remove(filepath.Join(stored, name))
+	}
+	return errors.Join(err, run.Adopt(stored, f.worked))
+}
+
+// setUp makes the files that the simulation sees.
+func (p *prepared) setUp(stage string) error {
+	var errs []error
+	for _, folder := range []string{inside.Programs, inside.Temp, "/etc"} {
+		errs = append(errs, os.MkdirAll(stage+folder, 0o755))
+	}
+	errs = append(errs, os.WriteFile(stage+inside.JobFile, p.job, 0o644), os.WriteFile(stage+"/etc/hosts", []byte(hostsFile), 0o644))
+	for name, built := range p.programs {
+		errs = append(errs, os.Symlink(built.path, filepath.Join(stage, inside.Programs, name)))
+	}
+	if p.here != "" {
+		errs = append(errs, os.Symlink(p.here, stage+inside.Here))
+	}
+	return errors.Join(errs...)
+}

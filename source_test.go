@@ -1,0 +1,33 @@
+package whitewater
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// The source that the program carries has every file that simulations compile.
+func TestSourceIsComplete(t *testing.T) {
+	const module = "github.com/whitewater-kv/whitewater/"
+	const files = `{{$p := .ImportPath}}{{range .GoFiles}}{{$p}}/{{.}} {{end}}{{range .EmbedFiles}}{{$p}}/{{.}} {{end}}`
+	list := exec.Command("go", "list", "-deps", "-f", files, "./cmd/whitewater/simulated/...", "./cluster/etcd/member/server")
+	list.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64")
+	out, err := list.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	own := 0
+	for _, file := range strings.Fields(string(out)) {
+		if name, ok := strings.CutPrefix(file, module); ok {
+			own++
+			if _, err := fs.Stat(Source(), name); err != nil {
+				t.Errorf("add %s to source.go", name)
+			}
+		}
+	}
+	if own == 0 {
+		t.Error("go list named no file of this module")
+	}
+}
