@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -48,6 +49,9 @@ func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.C
 		c.Doctor = program + " doctor" + where
 	}
 	c.FindMax = program + " bench " + file + options + judged + " --find-max"
+	if simulation.Simulated(run) { // one replay shows everything, and the machine's speed doesn't matter
+		c.Longer, c.Several, c.UntilFail, c.FindMax, c.Doctor = c.Longer+" --simulate", "", "", "", ""
+	}
 	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate
 		c.Longer, c.FindMax = "", ""
 	}
