@@ -104,14 +104,15 @@ func BenchmarkCheckers(b *testing.B) {
 		for _, n := range sizes() {
 			h := generate.History(rand.New(rand.NewPCG(1, 9)), load.make(n))
 			rules := certificate.RulesOf(h)
-			var cert *certificate.Certificate
+			var steps []certificate.Step
 			ctx := context.Background()
 			engine := func(name string, do func(*testing.B)) {
 				b.Run(fmt.Sprintf("%s/%d/%s", load.name, n, name), func(b *testing.B) { measure(b, n, func() { do(b) }) })
 			}
 			engine("revisions", func(b *testing.B) {
-				out := certificate.Certify(ctx, h, rules)
-				if cert = out.Certificate; cert == nil {
+				order := certificate.NewOrder(rules, len(h.Watches) > 0)
+				steps = order.Take(ctx, h.Piece(), nil)
+				if out := order.Outcome(); !out.Certified() {
 					b.Fatal(out.Undecided, out.Findings)
 				}
 			})
@@ -123,8 +124,9 @@ func BenchmarkCheckers(b *testing.B) {
 				}
 			})
 			engine("verify", func(b *testing.B) {
-				if err := certificate.Verify(h, rules, cert); err != nil {
-					b.Fatal(err)
+				v := certificate.NewVerifier(rules)
+				if v.Take(h.Piece().Ops, steps, true); v.Err() != nil {
+					b.Fatal(v.Err())
 				}
 			})
 			if n <= 10_000 {

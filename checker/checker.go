@@ -14,7 +14,7 @@ type Checker struct {
 	Check     func(context.Context, *history.History, Limits) Result
 
 	follow func(*window) follower // starts the check of a history that comes in pieces; nil = it needs the whole history
-	// concerns reports whether a check that needs the whole history may find anything to judge in it; nil = it always may.
+	// concerns reports whether such a check needs more of this history than its outline; nil = it always does.
 	concerns func(*window) bool
 }
 
@@ -23,7 +23,7 @@ func incremental(name, doc string, follow func(*window) follower) Checker {
 	return Checker{Name: name, Doc: doc, Check: alone(follow), follow: follow}
 }
 
-// whole is a checker that needs all of a history, if that concerns it.
+// whole is a checker of a whole history, or of its outline if the rest doesn't concern it.
 func whole(name, doc string, check checkFunc, concerns func(*window) bool) Checker {
 	return Checker{Name: name, Doc: doc, Check: check, concerns: concerns}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -11,18 +12,39 @@ import (
 
 // chronicle is the store's history by key and revision, as clients saw it: in watches, in answers, and by what they wrote. No single source
 // is trusted. If sources differ about a change, most of them decide, and the difference is kept as a clash.
+//
+// It has every change after its floor. Of earlier ones, it has only each key's last.
 type chronicle struct {
-	h       *history.History
-	all     []change             // in no order
-	first   model.ByRevision     // where in all a revision's change is
-	others  map[spot]int         // the same for revisions that changed several keys: all keys but one
+	h       *history.History     // the outline, with the responses that are remembered
 	keys    []string             // sorted
 	changes map[string][]*change // by key, in the order of revisions
-	clashes []clash              // in the order of revisions
+	active  map[string]bool      // keys with changes after the floor
 	wipes   []wipe
-	covered []span           // revisions that an unfiltered watch of all keys delivered completely
-	writers model.ByRevision // acknowledged writes
-	unsure  []int            // transactions of unknown outcome that may have deleted keys
+	covered []span                // revisions that an unfiltered watch of all keys delivered completely
+	writers map[int64]*history.Op // acknowledged writes by revision; if several have the same, the one that was called first
+	unsure  []*history.Op         // transactions of unknown outcome that may have deleted keys
+	watches []*watched            // by ID: those that are open, or have responses after the floor
+	floor   int64
+
+	byID          map[int]*watched
+	unopened      []*history.Watch
+	collects      bool // the outline has no responses of its own
+	coveredBefore []span
+	mayWipe       map[wipe]bool // those without a revision
+	deleted       []spot        // keys that were deleted up to the floor, the first one first
+	keepDeleted   int
+	newKeys       []string
+	news          discoveries
+}
+
+// discoveries is what some records have added to a chronicle.
+type discoveries struct {
+	changes []*change
+	clashes []clash // in the order of revisions, once they are due
+}
+
+func (d *discoveries) add(more discoveries) {
+	d.changes, d.clashes = append(d.changes, more.changes...), append(d.clashes, more.clashes...)
 }
 
 // change is what happened to a key at a revision.
@@ -30,10 +52,15 @@ type change struct {
 	key string
 	rev int64
 	sighting
-	place   int     // in all
-	before  *change // the key's last change before this one; nil if none is known
-	votes   int32   // how many more sources saw this than something else
+	votes   int32 // how many more sources saw this than something else
 	clashed bool
+	got     *stream // that has delivered it; only the check of watches uses this
+
+	// A change up to the floor is old. It stands for what is forgotten about its key.
+	old     bool
+	twofold bool  // see chronicle.twofold
+	leased  bool  // an earlier put was under a lease
+	wiped   int64 // the first revision after it that may have deleted the key unseen; 0 = none
 }
 
 // sighting is what one source saw of a change.
@@ -44,12 +71,12 @@ type sighting struct {
 	hidden bool // kv's value is not known
 }
 
-// source is the operation or watch that saw a change: the operation's place in the history, or -1 minus the watch's.
-type source int32
-
-func watchSource(i int) source { return source(-1 - i) }
-
-func (s source) watch() (int, bool) { return int(-1 - s), s < 0 }
+// source is the operation or watch that saw a change.
+type source struct {
+	watch *history.Watch
+	op    *history.Op // nil if it is forgotten
+	id    int         // the operation's
+}
 
 // spot is a key at a revision.
 type spot struct {
@@ -69,48 +96,71 @@ type wipe struct {
 // span is revisions from first to last, both included.
 type span struct{ first, last int64 }
 
-// chronicleOf is the history by key and revision, which several checks share.
+func newChronicle(s *history.Stream) *chronicle {
+	h := s.Outline
+	if !s.InMemory() {
+		own := *h
+		own.Watches, h = slices.Clone(h.Watches), &own
+	}
+	return &chronicle{h: h, changes: map[string][]*change{}, active: map[string]bool{}, writers: map[int64]*history.Op{},
+		byID: map[int]*watched{}, unopened: unopened(h), collects: !s.InMemory(), mayWipe: map[wipe]bool{}, keepDeleted: 4 * s.PieceSize()}
+}
+
+// chronicleOf returns that of a whole history, which the checks that need one share.
 func chronicleOf(lim Limits, h *history.History) *chronicle {
-	return verdict.Share(lim, "chronicle", func() (*chronicle, bool) { return newChronicle(lim, h), true })
+	return verdict.Share(lim, "chronicle", func() (*chronicle, bool) {
+		c := newChronicle(h.Stream())
+		c.enter(h.Piece())
+		return c, true
+	})
 }
 
-func newChronicle(lim Limits, h *history.History) *chronicle {
-	c := &chronicle{h: h, all: make([]change, 0, len(h.Ops)/2), first: model.ByRevision{}, others: map[spot]int{},
-		changes: map[string][]*change{}, writers: writersOf(lim, h)}
-	for i := range h.Ops {
-		c.operation(i)
+// enter adds the next piece of the history, and returns what was new in it.
+func (c *chronicle) enter(p *history.Piece) discoveries {
+	for _, op := range p.Ops {
+		c.operation(op)
 	}
-	for i := range h.Watches {
-		c.watch(i)
+	c.open(p.Until)
+	for _, d := range p.Responses {
+		c.response(d)
 	}
-	c.sort()
-	return c
+	c.cover()
+	slices.Sort(c.newKeys)
+	c.keys, c.newKeys = merged(c.keys, c.newKeys), nil
+	news := c.news
+	c.news = discoveries{}
+	return news
 }
 
-// watch adds what a watch delivered.
-func (c *chronicle) watch(i int) {
-	w, by := &c.h.Watches[i], watchSource(i)
-	for j := range w.Responses {
-		for k := range w.Responses[j].Events {
-			ev := &w.Responses[j].Events[k]
-			if ev.Delete {
-				c.add(ev.KV.Key, ev.KV.Mod, sighting{by: by})
-			} else {
-				c.shown(&ev.KV, by, false)
-			}
-			if ev.Prev != nil {
-				c.shown(ev.Prev, by, false)
-			}
+// merged returns a sorted list with those of another one.
+func merged(list, more []string) []string {
+	old := len(list)
+	list = append(list, more...)
+	for n := len(more); n > 0; n-- {
+		at, _ := slices.BinarySearch(list[:old], more[n-1])
+		copy(list[at+n:], list[at:old])
+		list[at+n-1], old = more[n-1], at
+	}
+	return list
+}
+
+// makeDue prepares what is judged in the next step.
+func (c *chronicle) makeDue(heard []history.Delivery, news *discoveries) {
+	for _, d := range heard {
+		if w := c.byID[d.Watch.ID]; w != nil {
+			w.due++
 		}
 	}
-	if first, last := delivered(w); w.All() && first <= last {
-		c.covered = append(c.covered, span{first, last})
-	}
+	news.clashes = slices.DeleteFunc(news.clashes, func(x clash) bool { return (x.a.kv == nil) != (x.b.kv == nil) && c.twofold(x.a.key, x.a.rev) })
+	slices.SortFunc(news.clashes, func(a, b clash) int { return cmp.Or(cmp.Compare(a.a.rev, b.a.rev), cmp.Compare(a.a.key, b.a.key)) })
 }
 
 // operation adds what an answer shows, and what it says was done.
-func (c *chronicle) operation(i int) {
-	op, by := &c.h.Ops[i], source(i)
+func (c *chronicle) operation(op *history.Op) {
+	by, rev := source{op: op, id: op.ID}, op.Result.Header.Revision
+	if op.Result.Outcome == history.OK && rev > 0 && op.Request.Kind != history.Get && certificate.Wrote(&op.Request, &op.Result) && c.writers[rev] == nil {
+		c.writers[rev] = op
+	}
 	for req, res := range model.Answers(&op.Request, &op.Result) {
 		for _, kvs := range [2][]history.KV{res.KVs, res.Prev} {
 			for j := range kvs {
@@ -118,16 +168,30 @@ func (c *chronicle) operation(i int) {
 			}
 		}
 		if op.Result.Outcome == history.OK {
-			c.done(req, res, op.Result.Header.Revision, by)
+			c.done(req, res, rev, by)
 		}
 	}
-	if op.Result.Outcome == history.Unknown {
-		before := len(c.wipes)
-		verdict.EachDelete(&op.Request, func(key, end string) { c.wipes = append(c.wipes, wipe{key: key, end: end}) })
-		if op.Request.Kind == history.Txn && len(c.wipes) > before {
-			c.unsure = append(c.unsure, i)
-		}
+	if op.Result.Outcome != history.Unknown {
+		return
 	}
+	deletes := false
+	verdict.EachDelete(&op.Request, func(key, end string) {
+		deletes = true
+		c.wipe(wipe{key: key, end: end})
+	})
+	if op.Request.Kind == history.Txn && deletes {
+		c.unsure = append(c.unsure, op)
+	}
+}
+
+func (c *chronicle) wipe(w wipe) {
+	if w.rev == 0 {
+		if c.mayWipe[w] {
+			return
+		}
+		c.mayWipe[w] = true
+	}
+	c.wipes = append(c.wipes, w)
 }
 
 // done adds what an acknowledged request wrote.
@@ -144,7 +208,7 @@ func (c *chronicle) done(req *history.Request, res *history.Result, rev int64, b
 			c.add(res.Prev[j].Key, rev, sighting{by: by})
 		}
 	default:
-		c.wipes = append(c.wipes, wipe{req.Key, req.End, rev})
+		c.wipe(wipe{req.Key, req.End, rev})
 	}
 }
 
@@ -158,30 +222,48 @@ func (c *chronicle) add(key string, rev int64, seen sighting) {
 	if rev <= 0 {
 		return
 	}
-	x := c.find(key, rev)
-	if x == nil {
-		place := len(c.all)
-		c.all = append(c.all, change{key: key, rev: rev, sighting: seen, place: place, votes: 1})
-		if _, taken := c.first.At(rev); taken {
-			c.others[spot{rev, key}] = place
-		} else {
-			c.first.Set(rev, place)
-		}
+	changes := c.changes[key]
+	n := countUpTo(changes, rev)
+	if n == 0 || changes[n-1].rev != rev {
+		c.insert(changes, n, &change{key: key, rev: rev, sighting: seen, votes: 1})
 		return
 	}
+	x := changes[n-1]
 	if x.agrees(seen) {
 		if x.votes++; !seen.hidden && (x.hidden || seen.full && !x.full) {
-			x.sighting = seen // it says more
+			c.replace(x, seen) // it says more
 		}
 		return
 	}
 	if !x.clashed {
 		x.clashed = true
 		kept := *x // which may be replaced
-		c.clashes = append(c.clashes, clash{&kept, &change{key: key, rev: rev, sighting: seen}})
+		c.news.clashes = append(c.news.clashes, clash{&kept, &change{key: key, rev: rev, sighting: seen}})
 	}
 	if x.votes--; x.votes < 0 {
-		x.sighting, x.votes = seen, 1
+		x.votes = 1
+		c.replace(x, seen)
+	}
+}
+
+// insert adds a change at its place among those of its key.
+func (c *chronicle) insert(changes []*change, at int, x *change) {
+	if len(changes) == 0 {
+		c.newKeys = append(c.newKeys, x.key)
+	}
+	if len(changes) == 0 || changes[len(changes)-1].old {
+		c.active[x.key] = true
+	}
+	c.changes[x.key] = slices.Insert(changes, at, x)
+	c.news.changes = append(c.news.changes, x)
+}
+
+func (c *chronicle) replace(x *change, seen sighting) {
+	if x.sighting = seen; x.old {
+		twofold := x.twofold
+		x.old = false
+		c.age(x)
+		x.twofold = twofold
 	}
 }
 
@@ -201,22 +283,4 @@ func (a sighting) agrees(b sighting) bool {
 	}
 	// etcd answers a request for keys alone from its index, which does not know leases.
 	return a.kv.Create == b.kv.Create && a.kv.Version == b.kv.Version && (a.kv.Lease == b.kv.Lease || a.hidden || b.hidden)
-}
-
-// sort puts everything in order, once all is known.
-func (c *chronicle) sort() {
-	for i := range c.all {
-		x := &c.all[i]
-		c.changes[x.key] = append(c.changes[x.key], x)
-	}
-	c.keys = verdict.SortedKeys(c.changes)
-	for _, changes := range c.changes {
-		slices.SortFunc(changes, func(a, b *change) int { return cmp.Compare(a.rev, b.rev) })
-		for n := range changes[1:] {
-			changes[n+1].before = changes[n]
-		}
-	}
-	c.clashes = slices.DeleteFunc(c.clashes, func(x clash) bool { return (x.a.kv == nil) != (x.b.kv == nil) && c.twofold(x.a.key, x.a.rev) })
-	slices.SortFunc(c.clashes, func(a, b clash) int { return cmp.Or(cmp.Compare(a.a.rev, b.a.rev), cmp.Compare(a.a.key, b.a.key)) })
-	slices.SortFunc(c.covered, func(a, b span) int { return cmp.Compare(a.first, b.first) })
 }

@@ -10,28 +10,34 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// find returns a key's change at a revision; nil if none is known.
-func (c *chronicle) find(key string, rev int64) *change {
-	place, known := c.first.At(rev)
-	if known && c.all[place].key != key {
-		place, known = c.others[spot{rev, key}]
+// find returns a key's change at a revision, and its last change before that; nil if none is known.
+func (c *chronicle) find(key string, rev int64) (x, before *change) {
+	changes := c.changes[key]
+	n := countUpTo(changes, rev)
+	if n == 0 || changes[n-1].rev != rev {
+		return nil, nil
 	}
-	if !known {
-		return nil
+	if n > 1 {
+		before = changes[n-2]
 	}
-	return &c.all[place]
+	return changes[n-1], before
 }
 
-// upTo returns how many changes of the key happened up to a revision.
-func (c *chronicle) upTo(key string, rev int64) int {
-	changes := c.changes[key]
+// upTo returns how many of the key's changes happened up to a revision.
+func (c *chronicle) upTo(key string, rev int64) int { return countUpTo(c.changes[key], rev) }
+
+func countUpTo(changes []*change, rev int64) int {
+	if n := len(changes); n == 0 || changes[n-1].rev <= rev {
+		return n
+	}
 	return sort.Search(len(changes), func(i int) bool { return changes[i].rev > rev })
 }
 
 // last returns the last change of the key up to a revision; nil if there is none.
 func (c *chronicle) last(key string, rev int64) *change {
-	if n := c.upTo(key, rev); n > 0 {
-		return c.changes[key][n-1]
+	changes := c.changes[key]
+	if n := countUpTo(changes, rev); n > 0 {
+		return changes[n-1]
 	}
 	return nil
 }
@@ -40,22 +46,35 @@ func (c *chronicle) last(key string, rev int64) *change {
 // delete in a later nested one than the put, and not a delete of all keys from some key on. What clients see of the key at this revision then
 // depends on when and how they look, so checks that compare their views leave it out.
 func (c *chronicle) twofold(key string, rev int64) bool {
-	both := func(i int) bool {
+	if x := c.last(key, rev); x != nil && x.rev == rev && x.old {
+		return x.twofold
+	}
+	both := func(op *history.Op) bool {
 		puts, deletes := false, false
-		verdict.EachPut(&c.h.Ops[i].Request, func(p verdict.Pair) { puts = puts || p.Key == key })
-		verdict.EachDelete(&c.h.Ops[i].Request, func(from, end string) { deletes = deletes || history.InRange(key, from, end) })
+		verdict.EachPut(&op.Request, func(p verdict.Pair) { puts = puts || p.Key == key })
+		verdict.EachDelete(&op.Request, func(from, end string) { deletes = deletes || history.InRange(key, from, end) })
 		return puts && deletes
 	}
-	if i, known := c.writers.At(rev); known {
-		return both(i)
+	if op := c.writers[rev]; op != nil {
+		return op.Request.Kind == history.Txn && both(op)
 	}
 	return slices.ContainsFunc(c.unsure, both)
 }
 
+// writerAt returns the acknowledged write that made a revision, for a counterexample.
+func (c *chronicle) writerAt(rev int64) []history.Op {
+	if op := c.writers[rev]; op != nil {
+		return []history.Op{*op}
+	}
+	return nil
+}
+
 // leased reports whether the key was ever under a lease, which may have ended unseen.
 func (c *chronicle) leased(key string) bool {
-	return slices.ContainsFunc(c.changes[key], func(x *change) bool { return x.kv != nil && x.kv.Lease != 0 })
+	return slices.ContainsFunc(c.changes[key], (*change).underLease)
 }
+
+func (x *change) underLease() bool { return x.leased || x.kv != nil && x.kv.Lease != 0 }
 
 // certainUntil returns the last revision at which a key that existed at one revision still did for certain: up to there, a deletion would
 // have been seen.
@@ -63,6 +82,9 @@ func (c *chronicle) certainUntil(key string, from int64) int64 {
 	until := int64(math.MaxInt64)
 	if c.leased(key) {
 		until = from
+	}
+	if x := c.last(key, from); x != nil && x.wiped > 0 {
+		until = min(until, max(from, x.wiped-1))
 	}
 	for _, w := range c.wipes {
 		if (w.rev == 0 || w.rev > from) && history.InRange(key, w.key, w.end) {
@@ -84,18 +106,21 @@ func (c *chronicle) watchedUntil(from int64) int64 {
 
 // saw is half a sentence about the change and its source: "op 7 saw a put of …", "watch 2 on n1 saw a delete …".
 func (c *chronicle) saw(x *change) string {
-	if i, ok := x.by.watch(); ok {
-		return fmt.Sprintf("%s saw %s", verdict.WatchName(&c.h.Watches[i]), x)
+	if x.by.watch != nil {
+		return fmt.Sprintf("%s saw %s", verdict.WatchName(x.by.watch), x)
 	}
-	return fmt.Sprintf("op %d saw %s", c.h.Ops[x.by].ID, x)
+	return fmt.Sprintf("op %d saw %s", x.by.id, x)
 }
 
 // op is the operation that saw the change, if one did.
 func (c *chronicle) op(x *change) []history.Op {
-	if x.by < 0 {
+	switch {
+	case x.by.watch != nil:
 		return nil
+	case x.by.op == nil:
+		return []history.Op{forgotten(x.by.id)}
 	}
-	return c.h.Ops[x.by : x.by+1 : x.by+1] // appending to it must not write over the history
+	return []history.Op{*x.by.op}
 }
 
 // String is the change as in "a put of "3" at revision 9".
@@ -107,34 +132,4 @@ func (x *change) String() string {
 		return fmt.Sprintf("a put of %q at revision %d (create %d, version %d, lease %x)", x.kv.Value, x.rev, x.kv.Create, x.kv.Version, x.kv.Lease)
 	}
 	return fmt.Sprintf("a put of %q at revision %d", x.kv.Value, x.rev)
-}
-
-// delivered is the span of revisions that the stream has delivered completely, apart from its filter. It is empty if that isn't known.
-func delivered(w *history.Watch) (first, last int64) {
-	first = w.Start
-	for i := range w.Responses {
-		r := &w.Responses[i]
-		switch {
-		case first > 0:
-		case len(r.Events) > 0:
-			first = r.Events[0].KV.Mod
-		case r.Created || r.Progress:
-			first = r.Header.Revision + 1
-		}
-		last = max(last, through(r))
-	}
-	return first, last
-}
-
-// through returns up to which revision a response shows that everything was delivered; 0 if it doesn't.
-func through(r *history.WatchResponse) int64 {
-	switch n := len(r.Events); {
-	case n > 0 && r.Fragment:
-		return r.Events[n-1].KV.Mod - 1
-	case n > 0:
-		return r.Events[n-1].KV.Mod
-	case r.Progress:
-		return r.Header.Revision
-	}
-	return 0
 }

@@ -35,7 +35,8 @@ func TestMostWatchesAreRight(t *testing.T) {
 			}
 			h.Watches = append(h.Watches, w)
 		}
-		c := newChronicle(Limits{}, h)
+		c := newChronicle(h.Stream())
+		news := c.enter(h.Piece())
 		var values string
 		for _, x := range c.changes["x"] {
 			values += x.kv.Value
@@ -44,7 +45,7 @@ func TestMostWatchesAreRight(t *testing.T) {
 			t.Errorf("with watch %d lying: %s", lying, values)
 		}
 		sides := ""
-		for _, x := range c.clashes {
+		for _, x := range news.clashes {
 			sides += c.saw(x.a) + ", " + c.saw(x.b)
 		}
 		if want := fmt.Sprintf(`watch %d on n1 saw a put of "wrong" at revision 3 (create 2, version 2, lease 0)`, lying); !strings.Contains(sides, want) {

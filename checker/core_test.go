@@ -8,7 +8,7 @@ import (
 
 func TestLinearizable(t *testing.T) { runCases(t, "linearizable", linearizable.Check) }
 
-func TestRevisions(t *testing.T) { runCases(t, "revisions", checkRevisions) }
+func TestRevisions(t *testing.T) { runCases(t, "revisions", alone(followRevisions)) }
 
 func TestLeaderTerms(t *testing.T) { runCases(t, "leader-terms", checkLeaderTerms) }
 

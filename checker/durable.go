@@ -14,52 +14,97 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkDurable judges that what was acknowledged is still there at the end: every final read of a key, through every member, shows the last
+// durable judges that what was acknowledged is still there at the end: every final read of a key, through every member, shows the last
 // acknowledged write or a later one. The check "watch" covers writes that were overwritten since: it compares each member's replay of all
 // changes with them.
-func checkDurable(ctx context.Context, h *history.History, lim Limits) Result {
-	d := &durable{findings: newFindings(h), rules: lim.Rules(h), keys: map[string]*finalKey{}, wiped: model.NewKeys()}
-	for i := range h.Ops {
-		d.read(&h.Ops[i])
-	}
-	for i := range h.Ops {
-		d.write(&h.Ops[i])
-	}
-	names := verdict.SortedKeys(d.keys)
-	d.absences(names)
-	reads, unread := 0, map[history.NodeID]int{}
-	for _, name := range names {
-		if k := d.keys[name]; k.last != nil {
-			reads += d.judge(name, k, unread)
-		}
-	}
-	for _, node := range slices.Sorted(maps.Keys(unread)) { // it may have lost anything
-		d.doubt("%d of %d keys were not read at the end through %s", unread[node], len(names), node)
-	}
-	if why := verdict.Stopped(ctx); why != "" {
-		return Result{Why: why}
-	}
-	res := d.done(d.acked, fmt.Sprintf("%s accounted for: %s", verdict.Count(d.acked, "acknowledged write"), verdict.Count(reads, "final read")), "no write was acknowledged")
-	res.Keys = len(names)
-	return res
-}
-
+//
+// It looks at the final reads first. Then each write only has to be compared with what they showed of its key.
 type durable struct {
 	*findings
 	rules certificate.Rules
-	keys  map[string]*finalKey
-	lists []*history.Op // final reads that show all keys of a range
-	wiped model.Keys    // ranges that were deleted without a list of the keys in them
+	keys  map[string]*finalKey // nil before the first step
+	lists []*history.Op        // final reads that show all keys of a range
+	wiped model.Keys           // ranges that were deleted without a list of the keys in them
 	acked int
+
+	crowded      int // the number of keys at which those that are gone are judged and forgotten
+	named, reads int // keys that were judged, and their final reads
+	unread       map[history.NodeID]int
+}
+
+func followDurable(w *window) follower {
+	return &durable{findings: w.findings(), rules: w.rules, wiped: model.NewKeys(), unread: map[history.NodeID]int{}}
+}
+
+func (d *durable) step(ctx context.Context, w *window) {
+	if d.keys == nil {
+		finals, err := w.stream.Finals(ctx)
+		w.fail(ctx, err)
+		d.keys = map[string]*finalKey{}
+		for _, op := range finals {
+			d.read(op)
+		}
+	}
+	for _, op := range w.due {
+		if op.Request.Kind != history.Get {
+			d.write(op)
+		}
+	}
+	if len(d.keys) > d.crowded+w.stream.PieceSize() && !w.last {
+		d.judgeKeys(func(name string, k *finalKey) bool { return k.over < w.until && d.gone(name, k) })
+		d.crowded = 2 * len(d.keys)
+	}
+}
+
+// gone reports whether no final read shows a key, and none has to.
+func (d *durable) gone(name string, k *finalKey) bool {
+	return len(k.answers) == 1 && k.last != nil && (k.leased || k.last.kind == history.Delete || d.wiped.Has(name))
+}
+
+func (d *durable) result(context.Context, *window) Result {
+	d.judgeKeys(func(string, *finalKey) bool { return true })
+	for _, node := range slices.Sorted(maps.Keys(d.unread)) { // it may have lost anything
+		d.doubt("%d of %d keys were not read at the end through %s", d.unread[node], d.named, node)
+	}
+	res := d.done(d.acked, fmt.Sprintf("%s accounted for: %s", verdict.Count(d.acked, "acknowledged write"), verdict.Count(d.reads, "final read")), "no write was acknowledged")
+	res.Keys = d.named
+	return res
+}
+
+// judgeKeys judges some of the keys, and forgets them.
+func (d *durable) judgeKeys(which func(string, *finalKey) bool) {
+	var names []string
+	for name, k := range d.keys {
+		if which(name, k) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	d.absences(names)
+	for _, name := range names {
+		if k := d.keys[name]; k.last != nil {
+			d.reads += d.judge(name, k)
+		}
+		delete(d.keys, name)
+	}
+	d.named += len(names)
 }
 
 // finalKey is what is known of one key.
 type finalKey struct {
-	answers []answer         // what final reads may show; the first is that the key is absent
-	last    *history.Op      // the last acknowledged write
-	did     *history.Request // by that
-	over    time.Duration    // when all writes were over
-	leased  bool             // the end of a lease may have removed it
+	answers []answer      // what final reads may show; the first is that the key is absent
+	last    *lastWrite    // that was acknowledged
+	over    time.Duration // when all writes were over
+	leased  bool          // the end of a lease may have removed it
+}
+
+// lastWrite is what has to be known of the operation that wrote a key last, and of its request for that key.
+type lastWrite struct {
+	id             int
+	rev            int64
+	call, returned time.Duration
+	kind           history.Kind
+	value          string
 }
 
 // answer is something that final reads showed of a key.
@@ -137,8 +182,8 @@ func (d *durable) wrote(op *history.Op, req *history.Request, res *history.Resul
 	k, over := d.at(req.Key), verdict.Over(op)
 	if res == nil {
 		over = verdict.Forever
-	} else if d.acked++; k.last == nil || !later(k.last, op.Result.Header.Revision, op.Call) {
-		k.last, k.did = op, req
+	} else if d.acked++; k.last == nil || !k.last.later(op.Result.Header.Revision, op.Call) {
+		k.last = &lastWrite{id: op.ID, rev: op.Result.Header.Revision, call: op.Call, returned: op.Return, kind: req.Kind, value: req.Value}
 	}
 	k.over, k.leased = max(k.over, over), k.leased || req.MayLease()
 	for i := range k.answers {
@@ -164,35 +209,31 @@ func (a *answer) leftBy(req *history.Request) bool {
 }
 
 // later reports whether an acknowledged write came after another one: by revision, or else because it was called later.
-func later(op *history.Op, rev int64, at time.Duration) bool {
-	if op.Result.Header.Revision > 0 && rev > 0 {
-		return op.Result.Header.Revision > rev
+func (w *lastWrite) later(rev int64, at time.Duration) bool {
+	if w.rev > 0 && rev > 0 {
+		return w.rev > rev
 	}
-	return op.Call > at
+	return w.call > at
 }
 
 // absences records the keys that final reads didn't show.
 func (d *durable) absences(names []string) {
 	for _, op := range d.lists {
-		shown := map[string]bool{}
-		for _, kv := range op.Result.KVs {
-			shown[kv.Key] = true
-		}
 		from, _ := slices.BinarySearch(names, op.Request.Key)
 		for _, name := range names[from:] {
 			if !op.Request.Covers(name) {
 				break
 			}
-			if !shown[name] {
-				gone := &d.keys[name].answers[0]
-				gone.reads = append(gone.reads, op)
+			k := d.keys[name]
+			if !slices.ContainsFunc(k.answers[1:], func(a answer) bool { return slices.Contains(a.reads, op) }) {
+				k.answers[0].reads = append(k.answers[0].reads, op)
 			}
 		}
 	}
 }
 
 // judge judges the final reads of one key, and returns how many there were.
-func (d *durable) judge(name string, k *finalKey, unread map[history.NodeID]int) (reads int) {
+func (d *durable) judge(name string, k *finalKey) (reads int) {
 	var shown []*answer
 	var finals []*history.Op
 	for i := range k.answers {
@@ -202,23 +243,23 @@ func (d *durable) judge(name string, k *finalKey, unread map[history.NodeID]int)
 	}
 	for _, node := range d.h.Meta.Nodes {
 		if !slices.ContainsFunc(finals, func(op *history.Op) bool { return op.Node == node }) {
-			unread[node]++
+			d.unread[node]++
 		}
 	}
 	if len(d.h.Meta.Nodes) == 0 && len(finals) == 0 {
-		unread["any member"]++
+		d.unread["any member"]++
 	}
 	removed := k.leased || d.wiped.Has(name) // perhaps, without a trace
 	for _, a := range shown {
-		i := slices.IndexFunc(a.reads, func(op *history.Op) bool { return op.Call > k.last.Return })
+		i := slices.IndexFunc(a.reads, func(op *history.Op) bool { return op.Call > k.last.returned })
 		switch {
 		case a.absent && (removed || a.over == verdict.Forever):
 		case !a.absent && a.over < 0:
 			d.fail("never written", fmt.Sprintf("key %s: at the end op %d found %s at %s, which was never written", name, a.reads[0].ID, a, a.reads[0].Node), copied(finals))
 			return len(finals)
-		case i >= 0 && later(k.last, a.rev, a.over):
+		case i >= 0 && k.last.later(a.rev, a.over):
 			d.fail("lost", fmt.Sprintf("key %s: at the end op %d found %s at %s, but op %d had been acknowledged (%s)", name, a.reads[i].ID, a, a.reads[i].Node,
-				k.last.ID, k.written()), copied(append(finals, k.last)))
+				k.last.id, k.last), append(copied(finals), forgotten(k.last.id)))
 			return len(finals)
 		}
 	}
@@ -242,17 +283,17 @@ func (a *answer) String() string {
 	return value
 }
 
-// written says what the last acknowledged write did.
-func (k *finalKey) written() string {
-	did := "wrote " + verdict.ClipText(k.did.Value, verdict.ValueShown)
-	switch k.did.Kind {
+// String says what the write did.
+func (w *lastWrite) String() string {
+	did := "wrote " + verdict.ClipText(w.value, verdict.ValueShown)
+	switch w.kind {
 	case history.Delete:
 		did = "deleted"
 	case history.Append:
-		did = "wrote …" + verdict.ClipText(k.did.Value, verdict.ValueShown)
+		did = "wrote …" + verdict.ClipText(w.value, verdict.ValueShown)
 	}
-	if rev := k.last.Result.Header.Revision; rev > 0 {
-		did += fmt.Sprintf(", revision %d", rev)
+	if w.rev > 0 {
+		did += fmt.Sprintf(", revision %d", w.rev)
 	}
 	return did
 }

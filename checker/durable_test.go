@@ -9,7 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-func TestDurable(t *testing.T) { runCases(t, "durable", checkDurable) }
+func TestDurable(t *testing.T) { runCases(t, "durable", alone(followDurable)) }
 
 // Final reads that come while others still write raise no alarm.
 func TestDurableAtAnyTime(t *testing.T) {
@@ -22,7 +22,7 @@ func TestDurableAtAnyTime(t *testing.T) {
 				op.Stage = history.Final
 			}
 		}
-		res := checkDurable(context.Background(), h, Limits{})
+		res := alone(followDurable)(context.Background(), h, Limits{})
 		if verdicts[res.Verdict]++; res.Verdict == Fail {
 			t.Fatalf("seed %d: %s\n%s", seed, res.Why, h)
 		}

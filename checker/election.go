@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,64 +12,86 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkElection judges elections as etcd promises them: by revisions. Every candidate has a key under the election's
+// election judges elections as etcd promises them: by revisions. Every candidate has a key under the election's
 // name, and the one that was created first leads. A proclamation that was acknowledged at a revision proves that the
 // leader's key existed then and that no older candidate's did; a request for the leader returns the oldest candidate.
-func checkElection(_ context.Context, h *history.History, lim Limits) Result {
-	f := newFindings(h)
-	f.setAsideKnown("election", lim)
-	e := &election{findings: f, wins: wins(h)}
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Result.Outcome != history.OK {
-			continue
-		}
-		var judge func(*history.Op)
-		switch op.Request.Kind {
-		case history.Campaign:
-			judge = e.campaigned
-		case history.Proclaim:
-			judge = e.proclaimed
-		case history.Leader:
-			judge = e.observed
-		default:
-			continue
-		}
-		if e.count++; e.x == nil {
-			e.x, e.later = newContests(lim, h), currentAnswers(h)
-		}
-		judge(op)
-	}
-	if e.x != nil {
-		f.keptWaiting(e.x, "election", history.Campaign)
-	}
-	return f.done(e.count, fmt.Sprintf("%d campaigns, proclamations, and queries: one leader at each revision, the oldest candidate", e.count), "no election was held")
-}
-
 type election struct {
 	*findings
+	c       *chronicle
+	wins    map[string][]win // by election, in the order of winning
+	leading []*history.Op    // campaigns whose keys are still there
+	count   int
+
+	// Of one step:
 	x     *contests
-	wins  map[string][]win // by election, in the order of winning
-	later []*history.Op    // answers whose revisions were current, in order of call
-	count int
+	later []*history.Op // answers whose revisions were current, in order of call
+}
+
+// leadingLimit is the most campaigns that wait for the ends of their keys.
+const leadingLimit = 1 << 10
+
+func followElections(w *window) follower {
+	e := &election{findings: w.findings(), c: w.chronicle(), wins: map[string][]win{}}
+	e.setAsideKnown("election", w.lim)
+	return e
+}
+
+func (e *election) step(_ context.Context, w *window) {
+	if len(e.leading) == 0 && !slices.ContainsFunc(w.due, inElection) {
+		return
+	}
+	e.x = newContests(e.c, w)
+	e.later = currentAnswers(e.x.ops)
+	e.addWins(w.due)
+	leading := e.leading
+	e.leading = nil
+	for _, op := range leading {
+		e.campaigned(w, op)
+	}
+	for _, op := range w.due {
+		if op.Result.Outcome != history.OK || !inElection(op) {
+			continue
+		}
+		switch e.count++; {
+		case op.Request.Kind == history.Campaign:
+			e.campaigned(w, op)
+		case !w.past.has(e, op.Result.Header.Revision-1):
+		case op.Request.Kind == history.Proclaim:
+			e.proclaimed(op)
+		default:
+			e.observed(op)
+		}
+	}
+	if e.count > 0 {
+		e.keptWaiting(e.x, w, "election", history.Campaign)
+	}
+	e.forgetWins(w.until)
+	e.x, e.later = nil, nil
+}
+
+func inElection(op *history.Op) bool {
+	return op.Request.Kind == history.Campaign || op.Request.Kind == history.Proclaim || op.Request.Kind == history.Leader
+}
+
+func (e *election) result(context.Context, *window) Result {
+	return e.done(e.count, fmt.Sprintf("%d campaigns, proclamations, and queries: one leader at each revision, the oldest candidate", e.count), "no election was held")
 }
 
 // win is a campaign that was won: when its candidate got the answer, and the newest candidate that had won by then.
 type win struct {
 	at     time.Duration
 	newest int64
-	op     int // its campaign
+	op     *history.Op // its campaign
 }
 
-func wins(h *history.History) map[string][]win {
-	all := map[string][]win{}
-	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Request.Kind == history.Campaign && op.Result.Outcome == history.OK && op.Result.Leader != nil {
+func (e *election) addWins(ops []*history.Op) {
+	for _, op := range ops {
+		if op.Request.Kind == history.Campaign && op.Result.Outcome == history.OK && op.Result.Leader != nil {
 			name := contest(op.Result.Leader.Key)
-			all[name] = append(all[name], win{op.Return, op.Result.Leader.Rev, i})
+			e.wins[name] = append(e.wins[name], win{op.Return, op.Result.Leader.Rev, op})
 		}
 	}
-	for _, won := range all {
+	for _, won := range e.wins {
 		sort.SliceStable(won, func(i, j int) bool { return won[i].at < won[j].at })
 		for i := 1; i < len(won); i++ {
 			if won[i-1].newest > won[i].newest {
@@ -78,21 +99,27 @@ func wins(h *history.History) map[string][]win {
 			}
 		}
 	}
-	return all
+}
+
+// forgetWins keeps only the last of each election's wins before a moment.
+func (e *election) forgetWins(before time.Duration) {
+	for name, won := range e.wins {
+		n := sort.Search(len(won), func(i int) bool { return won[i].at >= before })
+		e.wins[name] = slices.Delete(won, 0, max(0, n-1))
+	}
 }
 
 // currentAnswers returns the answered proclamations, resignations, revocations, and requests for the leader, in order of call. The
 // revision of each is at least that of everything which had happened before it was called.
-func currentAnswers(h *history.History) (ops []*history.Op) {
-	for i := range h.Ops {
-		switch op := &h.Ops[i]; op.Request.Kind {
+func currentAnswers(all []*history.Op) (ops []*history.Op) {
+	for _, op := range all {
+		switch op.Request.Kind {
 		case history.Proclaim, history.Resign, history.Revoke, history.Leader:
 			if op.Result.Outcome == history.OK && op.Result.Header.Revision > 0 && !op.Request.Serializable {
 				ops = append(ops, op)
 			}
 		}
 	}
-	slices.SortStableFunc(ops, func(a, b *history.Op) int { return cmp.Compare(a.Call, b.Call) })
 	return ops
 }
 
@@ -103,14 +130,25 @@ func (e *election) stillThere(l life, after time.Duration) bool {
 }
 
 // campaigned checks that the answer names a key that was created at the revision it says, and that this key was the oldest at some
-// revision.
-func (e *election) campaigned(op *history.Op) {
+// revision. That takes the end of the key, so a campaign waits for it.
+func (e *election) campaigned(w *window, op *history.Op) {
 	key := op.Result.Leader
 	if key == nil {
 		return
 	}
-	for _, l := range e.x.c.lives(key.Key) {
-		if l.created > key.Rev && l.deleted == 0 && key.Rev > 0 {
+	lives := e.c.lives(key.Key)
+	mine := slices.IndexFunc(lives, func(l life) bool { return l.created == key.Rev })
+	if mine < 0 {
+		mine = len(lives) - 1
+	}
+	if !w.last && mine >= 0 && lives[mine].deleted == 0 {
+		if e.leading = append(e.leading, op); len(e.leading) > leadingLimit {
+			e.leading = e.leading[1:] // no watch shows the ends of keys
+		}
+		return
+	}
+	for _, l := range lives {
+		if w.last && l.created > key.Rev && l.deleted == 0 && key.Rev > 0 {
 			e.fail("wrong-leader-key", fmt.Sprintf("op %d won with %s of revision %d, but the key is %s", op.ID, key.Key, key.Rev, l), []history.Op{*op})
 		}
 		if l.created != key.Rev || l.deleted == 0 {
@@ -160,7 +198,7 @@ func (e *election) proclaimed(op *history.Op) {
 	won := e.wins[contest(key.Key)]
 	n := sort.Search(len(won), func(i int) bool { return won[i].at >= op.Call })
 	if n > 0 && won[n-1].newest > key.Rev && key.Rev > 0 {
-		other := e.h.Ops[won[n-1].op]
+		other := *won[n-1].op
 		e.fail("won-too-early", fmt.Sprintf("op %d won with %s of revision %d, but op %d proclaimed later with an older key, %s of revision %d",
 			other.ID, other.Result.Leader.Key, other.Result.Leader.Rev, op.ID, key.Key, key.Rev), []history.Op{other, *op})
 	}

@@ -16,6 +16,7 @@ type findings struct {
 	result   Result
 	byKind   map[string]int
 	failures int
+	unnoted  int                          // details that are only counted
 	doubts   []string                     // why a Pass would claim too much
 	known    map[string]*verdict.KnownBug // by the kind of finding: these explain it, and it is no violation
 }
@@ -86,6 +87,10 @@ func (f *findings) enough(kind string) bool {
 
 // note files something worth knowing that is not a violation.
 func (f *findings) note(format string, args ...any) {
+	if len(f.result.Details) > Lines {
+		f.unnoted++
+		return
+	}
 	f.result.Details = append(f.result.Details, fmt.Sprintf(format, args...))
 }
 
@@ -115,5 +120,6 @@ func (f *findings) done(judged int, pass, nothing string) Result {
 	default:
 		res.Verdict, res.Why = Pass, pass
 	}
+	res.Details = verdict.ClipCounting(res.Details, f.unnoted)
 	return res
 }

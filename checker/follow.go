@@ -1,12 +1,14 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"runtime"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -48,16 +50,20 @@ func follow(ctx context.Context, s *history.Stream, starts []func(*window) follo
 	var again []func(*window) follower
 	var places []int
 	for i, c := range first.checks {
-		if first.w.past.missed[c.follower] && results[i].Verdict != Fail && results[i].Bug == "" {
+		if c.missed && results[i].Verdict != Fail && results[i].Bug == "" {
 			again, places = append(again, starts[i]), append(places, i)
 		}
 	}
 	if len(again) > 0 {
-		better, err := newPass(s, again, lim, first.w.past.wanted).run(ctx, reading{})
+		second := newPass(s, again, lim, first.w.past.wanted)
+		better, err := second.run(ctx, reading{})
 		if err != nil {
 			return nil, first.w, err
 		}
 		for n, i := range places {
+			if second.checks[n].missed && better[n].Verdict == Pass {
+				better[n] = Result{Why: "the checker itself failed", Bug: "the second pass missed a revision, too"}
+			}
 			better[n].Took += results[i].Took
 			results[i] = better[n]
 		}
@@ -78,6 +84,7 @@ type following struct {
 	took    time.Duration
 	stopped string // why it took no more steps
 	bug     string
+	missed  bool // it needed a revision that was forgotten
 }
 
 func newPass(s *history.Stream, starts []func(*window) follower, lim Limits, wanted []int64) *pass {
@@ -108,6 +115,7 @@ func (p *pass) run(ctx context.Context, r reading) ([]Result, error) {
 		p.take(limited, piece)
 		return w.err()
 	})
+	w.replays.close()
 	stop()
 	if r.form {
 		w.seen.malformed = form.Complaints(w.h)
@@ -124,19 +132,25 @@ func (p *pass) take(ctx context.Context, piece *history.Piece) {
 	if p.over {
 		return
 	}
-	shared := following{}
-	shared.try(ctx, p.w.lim, func(ctx context.Context) { p.w.enter(ctx, piece) })
-	if shared.bug != "" || ctx.Err() != nil {
+	var bugs []string
+	p.w.enter(ctx, piece, func(tasks ...func(context.Context)) {
+		shared := make([]following, len(tasks))
+		sideBySide(len(tasks), func(i int) { shared[i].try(ctx, p.w.lim, tasks[i]) })
+		for _, task := range shared {
+			bugs = append(bugs, task.bug)
+		}
+	})
+	if bug := cmp.Or(bugs...); bug != "" || ctx.Err() != nil {
 		for _, c := range p.checks {
-			c.stopped, c.bug = verdict.Stopped(ctx), shared.bug
+			c.follower, c.stopped, c.bug = nil, verdict.Stopped(ctx), bug
 		}
 		p.over = true
-		p.w.release()
+		p.w.close()
 		return
 	}
-	if p.w.last || len(p.w.due)+len(p.w.heard) > 0 {
-		p.each(func(_ int, c *following) {
-			if c.stopped == "" && c.bug == "" {
+	if p.w.stepping() {
+		sideBySide(len(p.checks), func(i int) {
+			if c := p.checks[i]; c.stopped == "" && c.bug == "" {
 				c.try(ctx, p.w.lim, func(ctx context.Context) { c.step(ctx, p.w) })
 			}
 		})
@@ -144,15 +158,15 @@ func (p *pass) take(ctx context.Context, piece *history.Piece) {
 	p.w.leave()
 }
 
-// each calls do for every check, on all processors.
-func (p *pass) each(do func(int, *following)) {
-	free := make(chan struct{}, runtime.GOMAXPROCS(0))
+// sideBySide calls do for the numbers below n, on all processors.
+func sideBySide(n int, do func(int)) {
+	var next atomic.Int64
 	var running sync.WaitGroup
-	for i, c := range p.checks {
-		free <- struct{}{}
+	for range min(n, runtime.GOMAXPROCS(0)) {
 		running.Go(func() {
-			do(i, c)
-			<-free
+			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+				do(i)
+			}
 		})
 	}
 	running.Wait()
@@ -182,14 +196,16 @@ func (c *following) guard(work func()) {
 func (p *pass) results(ctx context.Context) []Result {
 	results := make([]Result, len(p.checks))
 	for i, c := range p.checks {
-		results[i] = c.conclude(ctx, p.w, p.over)
+		results[i] = c.conclude(ctx, p.w)
+		c.missed = p.w.past.missed[c.follower] || p.w.order != nil && p.w.past.missed[p.w.order] && usesOrder(c.follower)
+		c.follower = nil
 	}
 	return results
 }
 
 // conclude returns the check's result. One that didn't take all its steps can still have found a violation.
-func (c *following) conclude(ctx context.Context, w *window, released bool) (res Result) {
-	if c.bug == "" && !released {
+func (c *following) conclude(ctx context.Context, w *window) (res Result) {
+	if c.bug == "" && c.follower != nil {
 		ctx, stop := verdict.WatchMemory(ctx, w.lim.MemoryBytes)
 		c.guard(func() { res = c.result(ctx, w) })
 		if c.stopped == "" && res.Verdict == Unknown && errors.Is(context.Cause(ctx), verdict.ErrMemory) {

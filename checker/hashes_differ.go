@@ -13,14 +13,14 @@ import (
 // firstDifference is the first revision that members' replays of their histories show differently: not all that cover it have all of its
 // events. It is 0 if there is none.
 func firstDifference(ctx context.Context, s *history.Stream) (first int64, err error) {
-	var covered []reach
+	var covered []delivery
 	var replays []*replayReader
 	for i := range s.Outline.Watches {
 		w := &s.Outline.Watches[i]
 		if !w.Replays() || !w.All() {
 			continue
 		}
-		r := reach{first: w.Start}
+		r := delivery{first: w.Start}
 		for response, err := range s.Replay(ctx, w) {
 			if err != nil {
 				return 0, err
@@ -57,7 +57,7 @@ func firstDifference(ctx context.Context, s *history.Stream) (first int64, err e
 }
 
 // fewerThanDue reports whether an event of a revision came fewer times than there are watches that cover it.
-func fewerThanDue(times map[history.Event]int, covered []reach, rev int64) bool {
+func fewerThanDue(times map[history.Event]int, covered []delivery, rev int64) bool {
 	due := 0
 	for _, r := range covered {
 		if r.first <= rev && rev <= r.last {
@@ -70,21 +70,6 @@ func fewerThanDue(times map[history.Event]int, covered []reach, rev int64) bool 
 		}
 	}
 	return false
-}
-
-// reach is the revisions that a watch has delivered.
-type reach struct{ first, last int64 }
-
-// add takes the watch's next response.
-func (r *reach) add(response *history.WatchResponse) {
-	switch {
-	case r.first > 0:
-	case len(response.Events) > 0:
-		r.first = response.Events[0].KV.Mod
-	case response.Created || response.Progress:
-		r.first = response.Header.Revision + 1
-	}
-	r.last = max(r.last, through(response))
 }
 
 // replayReader is a replay while it is read.
@@ -113,13 +98,13 @@ func excerptAt(ctx context.Context, s *history.Stream, rev int64) (*history.Hist
 	h.Ops, h.Watches = nil, slices.Clone(h.Watches)
 	type excerpt struct {
 		watch    *history.Watch
-		reach    reach
+		reach    delivery
 		furthest *history.WatchResponse
 	}
 	all := map[*history.Watch]*excerpt{}
 	for i := range h.Watches {
 		h.Watches[i].Responses = nil
-		all[&s.Outline.Watches[i]] = &excerpt{watch: &h.Watches[i], reach: reach{first: h.Watches[i].Start}}
+		all[&s.Outline.Watches[i]] = &excerpt{watch: &h.Watches[i], reach: delivery{first: h.Watches[i].Start}}
 	}
 	take := func(w *history.Watch, r *history.WatchResponse) {
 		e := all[w]

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ import (
 
 const servicePrefix = "svc/"
 
-// checkLease judges leases by what etcd promises. A key under a lease is there for as long as the lease was promised:
+// leases judges leases by what etcd promises. A key under a lease is there for as long as the lease was promised:
 // from the call of a grant or keep-alive that was answered, for the time to live in the answer. No key is under a lease,
 // and none can be put under it, once its end was acknowledged.
 //
@@ -24,32 +25,42 @@ const servicePrefix = "svc/"
 // counted. A promise of a leader whose clock was changed by a fault is excused with an explanation, unless the limits say that
 // lifetimes count all the same. An early end is undecided where another client may have revoked the lease. A key that outlives its lease is not a
 // violation: a new leader restarts all leases, and expiry takes its time.
-func checkLease(_ context.Context, h *history.History, lim Limits) Result {
-	f := newFindings(h)
-	t := newTenancy(f, lim, func(key string) bool { return !strings.HasPrefix(key, servicePrefix) })
-	if t.count == 0 {
-		return f.done(0, "", "no lease was granted or kept alive")
+type leases struct{ *tenancy }
+
+func followLeases(w *window) follower {
+	l := &leases{}
+	l.tenancy = newTenancy(w, l, func(key string) bool { return !strings.HasPrefix(key, servicePrefix) })
+	return l
+}
+
+func (l *leases) result(context.Context, *window) Result {
+	if l.count == 0 {
+		return l.done(0, "", "no lease was granted or kept alive")
 	}
-	t.judge()
-	return f.done(t.count, fmt.Sprintf("%d grants and keep-alives, %d ends of keys: none before its lease's, and none under a lease that had ended", t.count, t.ends), "")
+	return l.done(l.count, fmt.Sprintf("%d grants and keep-alives, %d ends of keys: none before its lease's, and none under a lease that had ended", l.count, l.ends), "")
 }
 
 // tenancy follows leases and the keys under them.
 type tenancy struct {
 	*findings
-	lim       Limits
+	w         *window
+	check     follower // that it is a part of
 	c         *chronicle
-	keys      []string // that were ever under a lease, sorted
+	mine      func(key string) bool
+	keys      []string // of the chronicle, that were ever under a lease; sorted
 	leases    map[int64]*lease
-	deletable map[string]time.Duration // when a client first asked to delete a key under a lease
-	terms     []termSeen
-	count     int // grants and keep-alives
-	ends      int // ends of keys that were judged
-	doubtful  int
-	hurried   hurried
-	others    *string       // a sign of other clients; nil = not looked for yet
-	latest    time.Duration // the longest time that a key outlived its lease
-	lateKey   string
+	deletable deletable
+	gone      map[put]absence // the earliest proof that each put has ended
+	terms     terms
+	others    others
+	crowded   int // the number of leases at which old ones are forgotten
+
+	count    int // grants and keep-alives
+	ends     int // ends of keys that were judged
+	doubtful int
+	hurried  hurried
+	latest   time.Duration // the longest time that a key outlived its lease
+	lateKey  string
 }
 
 // lease is what operations say of a lease.
@@ -61,6 +72,8 @@ type lease struct {
 	ended     *history.Op   // the first revocation that was acknowledged
 	ending    bool          // a client may have revoked it
 	first     ending
+	used      time.Duration // when an operation was last about it
+	hurried   bool          // it ended early because of a clock
 }
 
 // promise is an answered grant or keep-alive: the lease lasts from its call for its time to live.
@@ -75,42 +88,68 @@ type ending struct {
 	rev, put int64
 }
 
-func newTenancy(f *findings, lim Limits, mine func(string) bool) *tenancy {
-	t := &tenancy{findings: f, lim: lim, leases: map[int64]*lease{}}
-	for i := range f.h.Ops {
-		op := &f.h.Ops[i]
-		ok := op.Result.Outcome == history.OK
-		switch {
-		case op.Result.Outcome == history.Fail:
-		case op.Request.Kind == history.Grant && ok:
-			l := t.lease(op.Result.Lease)
-			l.grant, l.again = op, l.grant != nil
-			t.promised(l, op)
-		case op.Request.Kind == history.KeepAlive:
-			l := t.lease(op.Request.Lease)
-			if l.attempted = max(l.attempted, op.Return); ok {
-				t.promised(l, op)
-			}
-		case op.Request.Kind == history.Revoke:
-			l := t.lease(op.Request.Lease)
-			if l.ending = true; ok && l.ended == nil {
-				l.ended = op
-			}
-		}
-	}
-	if t.count == 0 {
-		return t
-	}
-	t.c, t.terms = chronicleOf(lim, f.h), termsSeen(f.h)
-	for _, key := range t.c.keys {
-		if mine(key) && t.c.leased(key) {
-			t.keys = append(t.keys, key)
-		}
-	}
-	if len(t.keys) > 0 {
-		t.deletable = deletableFrom(f.h, t.keys)
-	}
+func newTenancy(w *window, check follower, mine func(string) bool) *tenancy {
+	t := &tenancy{findings: w.findings(), w: w, check: check, c: w.chronicle(), mine: mine, leases: map[int64]*lease{}, gone: map[put]absence{},
+		deletable: newDeletable(), terms: termsOf(w.h)}
+	t.h = t.c.h
 	return t
+}
+
+// step looks at every sight of a key under a lease, and at its end just before that is forgotten.
+func (t *tenancy) step(ctx context.Context, w *window) {
+	for _, op := range w.arrived {
+		t.learn(op)
+	}
+	if t.count > 0 {
+		t.keys = t.keys[:0]
+		for _, key := range t.c.keys {
+			if t.mine(key) && t.c.leased(key) {
+				t.keys = append(t.keys, key)
+			}
+		}
+		t.absences()
+		if w.last || w.past.forgetting() {
+			t.judgeEnds(ctx)
+		}
+		t.afterRevoke()
+		t.timesToLive()
+	}
+	if w.last {
+		t.conclude()
+	} else {
+		t.forget()
+	}
+}
+
+// learn takes an operation before it is due.
+func (t *tenancy) learn(op *history.Op) {
+	t.terms.saw(op.Result.Header.Term, op.Return)
+	t.others.count(op)
+	if op.Request.Kind == history.Get || op.Result.Outcome == history.Fail {
+		return
+	}
+	t.deletable.add(op)
+	ok := op.Result.Outcome == history.OK
+	var l *lease
+	switch {
+	case op.Request.Kind == history.Grant && ok:
+		l = t.lease(op.Result.Lease)
+		l.grant, l.again = op, l.grant != nil
+		t.promised(l, op)
+	case op.Request.Kind == history.KeepAlive:
+		l = t.lease(op.Request.Lease)
+		if l.attempted = max(l.attempted, op.Return); ok {
+			t.promised(l, op)
+		}
+	case op.Request.Kind == history.Revoke:
+		l = t.lease(op.Request.Lease)
+		if l.ending = true; ok && l.ended == nil {
+			l.ended = op
+		}
+	default:
+		return
+	}
+	l.used = op.Return
 }
 
 func (t *tenancy) lease(id int64) *lease {
@@ -128,25 +167,79 @@ func (t *tenancy) promised(l *lease, op *history.Op) {
 	}
 }
 
-// judge looks at every end of every key, and at every sight of one.
-func (t *tenancy) judge() {
-	gone := t.absences()
+// judgeEnds judges the ends of keys at the revisions that are about to be forgotten.
+func (t *tenancy) judgeEnds(ctx context.Context) {
+	upTo := t.w.past.forgets
+	if t.w.last {
+		upTo = math.MaxInt64
+		t.others.judgePostponed(ctx, t)
+	}
 	for _, key := range t.keys {
 		changes := t.c.changes[key]
 		for n, x := range changes {
 			if x.kv == nil || !x.full || x.kv.Lease == 0 || t.lease(x.kv.Lease).again {
 				continue
 			}
-			if n+1 < len(changes) && changes[n+1].kv == nil {
+			if n+1 < len(changes) && changes[n+1].kv == nil && !changes[n+1].old && changes[n+1].rev <= upTo {
 				t.together(key, x, changes[n+1].rev)
 			}
-			if seen, ok := gone[put{key, x.rev}]; ok {
-				t.end(key, x, seen)
+			at := put{key, x.rev}
+			if seen, ok := t.gone[at]; ok && !seen.judged && seen.rev <= upTo {
+				t.gone[at] = absence{judged: true}
+				if now, ok := t.ended(key, seen.rev); ok && now == at { // by all that is known now
+					t.end(ctx, key, x, seen)
+				}
 			}
 		}
 	}
-	t.afterRevoke()
-	t.timesToLive()
+}
+
+// forget drops what can no longer matter: promises that have run out, and leases without keys that were last used long ago.
+func (t *tenancy) forget() {
+	t.deletable.forget(t.c, t.w)
+	needed := t.w.until
+	maps.DeleteFunc(t.gone, func(at put, seen absence) bool {
+		x, _ := t.c.find(at.key, at.rev)
+		if x != nil && !seen.judged && seen.rev > t.w.past.forgets {
+			needed = min(needed, seen.at)
+		}
+		return x == nil
+	})
+	for _, op := range t.w.due {
+		if l := t.leases[op.Request.Lease]; op.Request.Kind == history.KeepAlive && l != nil {
+			for len(l.promises) > 1 && l.promises[0].until < needed {
+				l.promises[0], l.promises = promise{}, l.promises[1:]
+			}
+		}
+	}
+	if len(t.leases) <= t.crowded+t.w.stream.PieceSize() {
+		return
+	}
+	inUse := map[int64]bool{}
+	for _, key := range t.keys {
+		for _, x := range t.c.changes[key] {
+			if x.kv != nil {
+				inUse[x.kv.Lease] = true
+			}
+		}
+	}
+	maps.DeleteFunc(t.leases, func(id int64, l *lease) bool { return !inUse[id] && l.over() < needed-leaseMemory })
+	t.crowded = len(t.leases) + len(t.leases)/4
+}
+
+// leaseMemory is how long a lease without keys is remembered after it must have ended.
+const leaseMemory = 30 * time.Second
+
+// over is when a lease was last used, or promised to last until.
+func (l *lease) over() time.Duration {
+	if n := len(l.promises); n > 0 && l.ended == nil {
+		return max(l.used, l.promises[n-1].until)
+	}
+	return l.used
+}
+
+// conclude adds what is worth knowing of all leases.
+func (t *tenancy) conclude() {
 	if t.doubtful > 0 {
 		t.note("%d keys disappeared early, but the leader was uncertain when their leases were promised: not counted", t.doubtful)
 	}
@@ -172,7 +265,7 @@ func (t *tenancy) together(key string, x *change, deleted int64) {
 }
 
 // end judges one end of a key under a lease that no client asked for.
-func (t *tenancy) end(key string, x *change, seen absence) {
+func (t *tenancy) end(ctx context.Context, key string, x *change, seen absence) {
 	id, l := uint64(x.kv.Lease), t.lease(x.kv.Lease)
 	if l.ending || t.mayBeDeleted(key, seen.at) {
 		return
@@ -186,20 +279,16 @@ func (t *tenancy) end(key string, x *change, seen absence) {
 			t.doubtful++
 			return
 		}
-		if !t.lim.Lifetimes && t.early(l, seen) {
+		if !t.w.lim.Lifetimes && t.early(l, seen) {
 			return
 		}
 		why := fmt.Sprintf("%s had disappeared by %s (%s), but op %d was promised at %s that lease %x lasts at least until %s",
 			key, t.h.When(seen.at), seen, p.op.ID, t.h.When(p.op.Return), id, t.h.When(p.until))
-		if other := t.revoked(x.kv.Lease); other != "" {
-			t.doubt("another client may have revoked lease %x: %s. %s", id, other, why)
-			return
-		}
 		ops := append([]history.Op{*p.op}, t.c.op(x)...)
 		if seen.op != nil {
 			ops = append(ops, *seen.op)
 		}
-		t.fail("vanished", why, ops).Show(deliveries(t.h, key, seen.rev)).During(t.h, p.op.Call, seen.at)
+		t.others.judge(ctx, t, vanished{x.kv.Lease, why, ops, deliveries(t.h, key, seen.rev), p.op.Call, seen.at})
 		return
 	}
 	if n := len(l.promises); n > 0 {
@@ -215,11 +304,7 @@ func margin(d time.Duration) time.Duration { return d/100 + 10*time.Millisecond 
 
 // afterRevoke: once the end of a lease was acknowledged, no fresh read shows a key under it and no put under it succeeds.
 func (t *tenancy) afterRevoke() {
-	if !slices.ContainsFunc(slices.Collect(maps.Values(t.leases)), func(l *lease) bool { return l.ended != nil }) {
-		return
-	}
-	for i := range t.h.Ops {
-		op := &t.h.Ops[i]
+	for _, op := range t.w.due {
 		if op.Result.Outcome != history.OK {
 			continue
 		}
@@ -252,8 +337,7 @@ func (t *tenancy) over(id int64, key string, at time.Duration) *history.Op {
 
 // timesToLive: what a lease was granted with does not change.
 func (t *tenancy) timesToLive() {
-	for i := range t.h.Ops {
-		op := &t.h.Ops[i]
+	for _, op := range t.w.due {
 		if op.Request.Kind != history.TimeToLive || op.Result.Outcome != history.OK || op.Result.TTL < 0 || op.Result.Granted == 0 {
 			continue
 		}

@@ -17,32 +17,49 @@ type termSeen struct {
 	term uint64
 }
 
-// termsSeen are the moments at which a higher term than ever was seen.
-func termsSeen(h *history.History) (seen []termSeen) {
-	first := map[uint64]time.Duration{}
-	saw := func(term uint64, at time.Duration) {
-		if before, known := first[term]; term > 0 && (!known || at < before) {
-			first[term] = at
-		}
-	}
-	for i := range h.Ops {
-		saw(h.Ops[i].Result.Header.Term, h.Ops[i].Return)
-	}
+// terms is when each term was first seen.
+type terms struct {
+	first  map[uint64]time.Duration
+	last   termSeen   // that was asked about
+	rising []termSeen // nil = not made yet
+}
+
+// termsOf returns the terms in the members' statuses and logs.
+func termsOf(h *history.History) terms {
+	t := terms{first: map[uint64]time.Duration{}}
 	for i := range h.Statuses {
-		saw(h.Statuses[i].Term, h.Statuses[i].At)
+		t.saw(h.Statuses[i].Term, h.Statuses[i].At)
 	}
 	for i := range h.Evidence {
 		for _, lead := range h.Evidence[i].Leads {
-			saw(lead.Term, lead.At)
+			t.saw(lead.Term, lead.At)
 		}
 	}
-	for _, term := range slices.Sorted(maps.Keys(first)) {
-		for len(seen) > 0 && seen[len(seen)-1].at > first[term] { // a higher one had been seen before
-			seen = seen[:len(seen)-1]
-		}
-		seen = append(seen, termSeen{first[term], term})
+	return t
+}
+
+func (t *terms) saw(term uint64, at time.Duration) {
+	if term == 0 || term == t.last.term && at >= t.last.at {
+		return
 	}
-	return seen
+	if before, known := t.first[term]; !known || at < before {
+		t.first[term], t.rising = at, nil
+	}
+	t.last = termSeen{t.first[term], term}
+}
+
+// risen returns the moments at which a higher term than ever was seen.
+func (t *terms) risen() []termSeen {
+	if t.rising != nil {
+		return t.rising
+	}
+	for _, term := range slices.Sorted(maps.Keys(t.first)) {
+		for len(t.rising) > 0 && t.rising[len(t.rising)-1].at > t.first[term] { // a higher one had been seen before
+			t.rising = t.rising[:len(t.rising)-1]
+		}
+		t.rising = append(t.rising, termSeen{t.first[term], term})
+	}
+	return t.rising
 }
 
 // settling is how long a leader may have led before its term was first seen.
@@ -51,7 +68,7 @@ const settling = 2 * time.Second
 // inDoubt reports whether the promise may come from a member that no longer led. The term in an answer is that of the member that passed
 // it on, so a change of term around that time is enough for a doubt.
 func (t *tenancy) inDoubt(op *history.Op, seen absence) bool {
-	for i, s := range t.terms {
+	for i, s := range t.terms.risen() {
 		if s.at <= seen.at && (s.term > op.Result.Header.Term || i > 0 && s.at >= op.Call-settling-2*t.h.Meta.ElectionTimeout) {
 			return true
 		}
@@ -83,7 +100,7 @@ func (t *tenancy) mayLead(nodes []history.NodeID, term uint64, until time.Durati
 
 // hurried are leases that ended early because a fault had changed the leader's clock.
 type hurried struct {
-	leases  map[*lease]bool
+	leases  int
 	least   float64 // the smallest part of a lifetime that was left
 	example string
 }
@@ -102,10 +119,10 @@ func (t *tenancy) early(l *lease, seen absence) bool {
 	if at < 0 {
 		return false
 	}
-	if t.hurried.leases == nil {
-		t.hurried.leases = map[*lease]bool{}
+	if !l.hurried {
+		l.hurried = true
+		t.hurried.leases++
 	}
-	t.hurried.leases[l] = true
 	lasted, ttl := seen.at-last.op.Call, last.until-last.op.Call
 	if part := float64(lasted) / float64(ttl); t.hurried.example == "" || part < t.hurried.least {
 		fault := &t.h.Faults[at]
@@ -123,7 +140,7 @@ func (t *tenancy) excuseClocks() {
 	if text == "" {
 		return
 	}
-	if n := len(t.hurried.leases); n > 1 {
+	if n := t.hurried.leases; n > 1 {
 		text += fmt.Sprintf(" (%d leases ended early)", n)
 	}
 	t.result.Explained = append(t.result.Explained, text+": leases depend on the leader's clock, so this doesn't count as a violation")

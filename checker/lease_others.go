@@ -1,37 +1,126 @@
 package checker
 
 import (
+	"cmp"
+	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// revoked says why another client may have ended a lease; "" = nothing points to one. A member's log has the same entry whether a client
-// revokes a lease or the leader finds that its time is up. But only leaders end leases by themselves, so a request that came through a member
-// that had never led proves a client. A former leader doesn't count: one that was stuck may still end leases.
-func (t *tenancy) revoked(lease int64) string {
-	if !t.lim.NoEvidence {
-		for i := range t.h.Evidence {
-			log := t.h.Evidence[i].WAL
-			if log == nil {
-				continue
+// others is what points to other clients, which may have revoked a lease.
+type others struct {
+	postponed []vanished       // until the whole history has been seen
+	revoked   map[int64]string // by lease: why a client must have revoked it; nil = not looked for yet
+	sign      string           // of any other client
+
+	first, last int64 // the lowest and the highest revision in answers
+	most        int64 // how many revisions the load can have caused
+}
+
+// vanished is a key that was gone while its lease was promised to last.
+type vanished struct {
+	lease    int64
+	why      string
+	ops      []history.Op
+	table    func() Table
+	from, to time.Duration
+}
+
+// count takes an operation.
+func (o *others) count(op *history.Op) {
+	if rev := op.Result.Header.Revision; rev > 0 {
+		o.first, o.last = min(cmp.Or(o.first, rev), rev), max(o.last, rev)
+	}
+	switch {
+	case op.Request.Kind == history.Lock || op.Request.Kind == history.Campaign:
+		o.most += 2 // a key, and its deletion when the client gives up
+	case op.Request.Kind != history.Get && !op.Request.ReadOnly():
+		o.most++ // for a grant, the end of the lease
+	}
+}
+
+// judge reports a key that has vanished, unless another client may have ended its lease.
+func (o *others) judge(ctx context.Context, t *tenancy, v vanished) {
+	if !t.w.last {
+		o.postpone(t, v)
+		return
+	}
+	if o.revoked == nil {
+		t.w.fail(ctx, o.look(ctx, t))
+	}
+	if other := cmp.Or(o.revoked[v.lease], o.sign); other != "" {
+		t.doubt("another client may have revoked lease %x: %s. %s", uint64(v.lease), other, v.why)
+		return
+	}
+	t.fail("vanished", v.why, v.ops).Show(v.table).During(t.h, v.from, v.to)
+}
+
+// vanishedLimit is the most keys that wait for the last step.
+const vanishedLimit = 1 << 10
+
+func (o *others) postpone(t *tenancy, v vanished) {
+	if len(o.postponed) < vanishedLimit {
+		table := v.table()
+		v.table = func() Table { return table }
+		o.postponed = append(o.postponed, v)
+	} else {
+		t.note("vanished: %s", v.why)
+	}
+}
+
+func (o *others) judgePostponed(ctx context.Context, t *tenancy) {
+	for _, v := range o.postponed {
+		o.judge(ctx, t, v)
+	}
+}
+
+// look reads the members' logs. A log has the same entry whether a client revokes a lease or the leader finds that its time is up. But only
+// leaders end leases by themselves, so a request that came through a member that had never led proves a client. A former leader doesn't
+// count: one that was stuck may still end leases.
+//
+// Other signs of a client are a write to a key that no operation names, in a log or in a watch, and more revisions than the load can have made.
+func (o *others) look(ctx context.Context, t *tenancy) error {
+	o.revoked = map[int64]string{}
+	theirs := func(key string) bool { return t.w.rules.Outside(key) && !t.w.rules.Exempt(key) }
+	for i := 0; i < len(t.h.Evidence) && !t.w.lim.NoEvidence; i++ {
+		log := t.h.Evidence[i].WAL
+		for entries, err := range t.w.stream.Entries(ctx, log) {
+			if err != nil {
+				return err
 			}
-			for _, e := range log.Entries {
-				if e.Request == nil || e.Request.Kind != history.Revoke || e.Request.Lease != lease || e.Index > log.Commit {
-					continue
-				}
-				if node := neverLed(t.h, &e); node != "" {
-					return fmt.Sprintf("entry %d of the log revokes it, which was requested through %s, and %s had never been the leader", e.Index, node, node)
+			for j := range entries {
+				if e := &entries[j]; e.Request != nil && e.Index <= log.Commit {
+					o.entry(t.h, e, theirs)
 				}
 			}
 		}
 	}
-	if t.others == nil {
-		sign := t.otherClients()
-		t.others = &sign
+	if i := slices.IndexFunc(t.c.keys, theirs); o.sign == "" && i >= 0 {
+		key := t.c.keys[i]
+		o.sign = fmt.Sprintf("%s of %s, a key that the load does not use", t.c.saw(t.c.changes[key][0]), key)
 	}
-	return *t.others
+	if made := o.last - o.first; o.sign == "" && made > o.most {
+		o.sign = fmt.Sprintf("the store made %d revisions, and the load can have made %d at most", made, o.most)
+	}
+	return nil
+}
+
+// entry takes a committed entry of a log.
+func (o *others) entry(h *history.History, e *history.Entry, theirs func(key string) bool) {
+	if e.Request.Kind == history.Revoke && o.revoked[e.Request.Lease] == "" {
+		if node := neverLed(h, e); node != "" {
+			o.revoked[e.Request.Lease] = fmt.Sprintf("entry %d of the log revokes it, which was requested through %s, and %s had never been the leader", e.Index, node, node)
+		}
+	}
+	verdict.EachPut(e.Request, func(p verdict.Pair) {
+		if o.sign == "" && theirs(p.Key) {
+			o.sign = fmt.Sprintf("entry %d of the log is another client's: %s", e.Index, verdict.ClipText(e.Request.String(), 80))
+		}
+	})
 }
 
 // neverLed is the member that proposed an entry if it had not led by then; "" = it had, or that is not known.
@@ -52,50 +141,4 @@ func neverLed(h *history.History, e *history.Entry) (proposer history.NodeID) {
 		return ""
 	}
 	return proposer
-}
-
-// otherClients returns the first sign of another client: a write to a key that no operation names, in a member's log or in a watch, or
-// more revisions than the load can have made.
-func (t *tenancy) otherClients() (sign string) {
-	rules := t.lim.Rules(t.h)
-	theirs := func(key string) bool { return rules.Outside(key) && !rules.Exempt(key) }
-	eachCommitted(t.h, func(e history.Entry) {
-		if e.Request != nil && sign == "" && !t.lim.NoEvidence {
-			verdict.EachPut(e.Request, func(p verdict.Pair) {
-				if theirs(p.Key) {
-					sign = fmt.Sprintf("entry %d of the log is another client's: %s", e.Index, verdict.ClipText(e.Request.String(), 80))
-				}
-			})
-		}
-	})
-	for _, key := range t.c.keys {
-		if sign == "" && theirs(key) {
-			sign = fmt.Sprintf("%s of %s, a key that the load does not use", t.c.saw(t.c.changes[key][0]), key)
-		}
-	}
-	if made, most := revisionsMade(t.h); sign == "" && made > most {
-		sign = fmt.Sprintf("the store made %d revisions, and the load can have made %d at most", made, most)
-	}
-	return sign
-}
-
-// revisionsMade returns how many revisions the store made while the load ran, and how many the load can have caused.
-func revisionsMade(h *history.History) (made, most int64) {
-	first, last := int64(0), int64(0)
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if rev := op.Result.Header.Revision; rev > 0 {
-			last = max(last, rev)
-			if first == 0 || rev < first {
-				first = rev
-			}
-		}
-		switch {
-		case op.Request.Kind == history.Lock || op.Request.Kind == history.Campaign:
-			most += 2 // a key, and its deletion when the client gives up
-		case !op.Request.ReadOnly():
-			most++ // for a grant, the end of the lease
-		}
-	}
-	return last - first, most
 }

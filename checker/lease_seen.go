@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/model"
@@ -22,6 +23,8 @@ type absence struct {
 	term uint64
 	op   *history.Op    // the read
 	by   *history.Watch // or the watch
+
+	judged bool // and so the rest is forgotten
 }
 
 func (a absence) String() string {
@@ -31,41 +34,20 @@ func (a absence) String() string {
 	return verdict.WatchName(a.by)
 }
 
-// absences returns the earliest proof that each put of a key had ended. Absences after a client had asked to delete the key don't count.
-func (t *tenancy) absences() map[put]absence {
-	gone := map[put]absence{}
+// absences looks for proofs that puts of keys had ended. Absences after a client had asked to delete the key don't count.
+func (t *tenancy) absences() {
 	if len(t.keys) == 0 {
-		return gone
+		return
 	}
-	see := func(key string, seen absence) {
-		if t.mayBeDeleted(key, seen.at) {
-			return
-		}
-		changes, n := t.c.changes[key], t.c.upTo(key, seen.rev)
-		if n > 0 && changes[n-1].kv == nil {
-			n--
-		}
-		if n == 0 || n < len(changes) && changes[n].kv != nil { // it was never there, or replaced
-			return
-		}
-		at := put{key, changes[n-1].rev}
-		if first, known := gone[at]; !known || seen.at < first.at {
-			gone[at] = seen
-		}
-	}
-	for i := range t.h.Watches {
-		w := &t.h.Watches[i]
-		for j := range w.Responses {
-			r := &w.Responses[j]
-			for k := range r.Events {
-				if ev := &r.Events[k]; ev.Delete {
-					see(ev.KV.Key, absence{at: r.At, rev: ev.KV.Mod, term: r.Header.Term, by: w})
-				}
+	for _, d := range t.w.heard {
+		for k := range d.Events {
+			ev := &d.Events[k]
+			if ev.Delete && len(model.Within(t.keys, ev.KV.Key, "")) > 0 {
+				t.see(ev.KV.Key, absence{at: d.At, rev: ev.KV.Mod, term: d.Header.Term, by: d.Watch})
 			}
 		}
 	}
-	for i := range t.h.Ops {
-		op := &t.h.Ops[i]
+	for _, op := range t.w.due {
 		if op.Result.Outcome != history.OK || op.Result.Header.Revision == 0 {
 			continue
 		}
@@ -81,47 +63,101 @@ func (t *tenancy) absences() map[put]absence {
 			}
 			for _, key := range keys {
 				if !shown[key] {
-					see(key, seen)
+					t.see(key, seen)
 				}
 			}
 		})
 	}
-	return gone
 }
 
-// mayBeDeleted reports whether a client had asked for the key's deletion by a time. Keys that were never under a lease don't matter.
-func (t *tenancy) mayBeDeleted(key string, at time.Duration) bool { return t.deletable[key] <= at }
-
-// deletableFrom finds out when clients first asked to delete each of some keys.
-func deletableFrom(h *history.History, keys []string) map[string]time.Duration {
-	first := map[string]time.Duration{}
-	for _, key := range keys {
-		first[key] = verdict.Forever
+// see keeps a proof if it is the earliest.
+func (t *tenancy) see(key string, seen absence) {
+	if !t.w.past.has(t.check, seen.rev) {
+		return
 	}
-	for i := range h.Ops {
-		op := &h.Ops[i]
-		if op.Result.Outcome == history.Fail {
-			continue
+	at, ok := t.ended(key, seen.rev)
+	if first, known := t.gone[at]; ok && (!known || !first.judged && seen.at < first.at) && !t.mayBeDeleted(key, seen.at) {
+		t.gone[at] = seen
+	}
+}
+
+// ended returns the put that has ended if a key is absent at a revision; false if it was never there, or was replaced.
+func (t *tenancy) ended(key string, rev int64) (put, bool) {
+	changes := t.c.changes[key]
+	n := countUpTo(changes, rev)
+	if n > 0 && changes[n-1].kv == nil {
+		n--
+	}
+	if n == 0 || n < len(changes) && changes[n].kv != nil {
+		return put{}, false
+	}
+	return put{key, changes[n-1].rev}, true
+}
+
+// mayBeDeleted reports whether a client had asked for the key's deletion by a time.
+func (t *tenancy) mayBeDeleted(key string, at time.Duration) bool { return t.deletable.from(key) <= at }
+
+// deletable is when clients asked to delete keys.
+type deletable struct {
+	keys    map[string]deletions
+	ranges  map[[2]string]deletions
+	crowded int
+}
+
+// deletions is when the first of some deletions was called, and when all were over.
+type deletions struct{ first, over time.Duration }
+
+func newDeletable() deletable {
+	return deletable{keys: map[string]deletions{}, ranges: map[[2]string]deletions{}}
+}
+
+// add takes an operation that may have happened.
+func (d *deletable) add(op *history.Op) {
+	for sub := range model.Requests(&op.Request) {
+		switch {
+		case sub.Kind == history.Delete && sub.End != "":
+			addDeletion(d.ranges, [2]string{sub.Key, sub.End}, op)
+		case sub.Kind == history.Delete, sub.Kind == history.Unlock:
+			addDeletion(d.keys, sub.Key, op)
+		case sub.Kind == history.Resign && sub.Leader != nil:
+			addDeletion(d.keys, sub.Leader.Key, op)
+		case sub.Kind == history.Lock, sub.Kind == history.Campaign: // a client that gives up waiting deletes a key named after its lease
+			addDeletion(d.keys, contenderKey(sub), op)
 		}
-		may := func(key, end string) {
-			for _, key := range model.Within(keys, key, end) {
-				first[key] = min(first[key], op.Call)
-			}
-		}
-		for sub := range model.Requests(&op.Request) {
-			switch sub.Kind {
-			case history.Delete:
-				may(sub.Key, sub.End)
-			case history.Unlock:
-				may(sub.Key, "")
-			case history.Resign:
-				if sub.Leader != nil {
-					may(sub.Leader.Key, "")
-				}
-			case history.Lock, history.Campaign: // a client that gives up waiting deletes a key named after its lease
-				may(contenderKey(sub), "")
-			}
+	}
+}
+
+func addDeletion[K comparable](to map[K]deletions, what K, op *history.Op) {
+	had, known := to[what]
+	if !known {
+		had.first = op.Call
+	}
+	to[what] = deletions{min(had.first, op.Call), max(had.over, verdict.Over(op))}
+}
+
+// from returns when a client first asked to delete a key.
+func (d *deletable) from(key string) time.Duration {
+	first := verdict.Forever
+	if single, known := d.keys[key]; known {
+		first = single.first
+	}
+	for keys, all := range d.ranges {
+		if history.InRange(key, keys[0], keys[1]) {
+			first = min(first, all.first)
 		}
 	}
 	return first
+}
+
+// forget drops the deletions that are long over, of keys that the chronicle doesn't have.
+func (d *deletable) forget(c *chronicle, w *window) {
+	if len(d.keys)+len(d.ranges) <= d.crowded+w.stream.PieceSize() {
+		return
+	}
+	old := w.until - leaseMemory
+	maps.DeleteFunc(d.keys, func(key string, all deletions) bool { return all.over < old && c.changes[key] == nil })
+	maps.DeleteFunc(d.ranges, func(keys [2]string, all deletions) bool {
+		return all.over < old && len(model.Within(c.keys, keys[0], keys[1])) == 0
+	})
+	d.crowded = (len(d.keys) + len(d.ranges)) * 5 / 4
 }

@@ -66,20 +66,21 @@ func contenderKey(req *history.Request) string {
 // contests are all locks or elections. Each contender has a key under the contest's name, and the one that was created first holds it.
 type contests struct {
 	c     *chronicle
-	known map[string][]life // by name: the existences of the contenders' keys, the oldest first
-	held  map[string][]int  // by key: the answers which said that it holds its lock, or leads
+	known map[string][]life        // by name: the existences of the contenders' keys, the oldest first
+	ops   []*history.Op            // around those that are judged
+	held  map[string][]*history.Op // by key: the answers which said that it holds its lock, or leads
 }
 
-func newContests(lim Limits, h *history.History) *contests {
-	x := &contests{c: chronicleOf(lim, h), known: map[string][]life{}, held: map[string][]int{}}
-	for i := range h.Ops {
-		op := &h.Ops[i]
+// newContests returns what is known in one step.
+func newContests(c *chronicle, w *window) *contests {
+	x := &contests{c: c, known: map[string][]life{}, ops: w.recent(), held: map[string][]*history.Op{}}
+	for _, op := range x.ops {
 		switch {
 		case op.Result.Outcome != history.OK:
 		case op.Request.Kind == history.Lock:
-			x.held[op.Result.Key] = append(x.held[op.Result.Key], i)
+			x.held[op.Result.Key] = append(x.held[op.Result.Key], op)
 		case op.Request.Kind == history.Campaign && op.Result.Leader != nil:
-			x.held[op.Result.Leader.Key] = append(x.held[op.Result.Leader.Key], i)
+			x.held[op.Result.Leader.Key] = append(x.held[op.Result.Leader.Key], op)
 		}
 	}
 	return x
@@ -127,8 +128,8 @@ func (x *contests) olderContender(name string, than life, rev int64) (life, bool
 
 // with returns an operation, and those that were answered that a contender's key holds its lock, or leads.
 func (x *contests) with(holder life, op *history.Op) (ops []history.Op) {
-	for _, i := range x.held[holder.key] {
-		ops = append(ops, x.c.h.Ops[i])
+	for _, held := range x.held[holder.key] {
+		ops = append(ops, *held)
 	}
 	return append(ops, *op)
 }

@@ -2,6 +2,6 @@ package checker
 
 import "testing"
 
-func TestLock(t *testing.T) { runCases(t, "lock", checkLock) }
+func TestLock(t *testing.T) { runCases(t, "lock", alone(followLocks)) }
 
-func TestElection(t *testing.T) { runCases(t, "election", checkElection) }
+func TestElection(t *testing.T) { runCases(t, "election", alone(followElections)) }

@@ -1,11 +1,6 @@
 package checker
 
-import (
-	"context"
-
-	"github.com/whitewater-kv/whitewater/checker/linearizable"
-	"github.com/whitewater-kv/whitewater/checker/verdict"
-)
+import "github.com/whitewater-kv/whitewater/checker/verdict"
 
 // What a check concludes, and what it may spend.
 type (
@@ -31,14 +26,3 @@ const (
 	DefaultTimeout     = verdict.DefaultTimeout
 	DefaultMemoryBytes = verdict.DefaultMemoryBytes
 )
-
-// What judging a history as a stream takes and gives.
-type (
-	Source   = linearizable.Source
-	Streamed = linearizable.Streamed
-)
-
-// JudgeStream judges "linearizable" in memory that does not grow with the history.
-func JudgeStream(ctx context.Context, source Source, lim Limits) (*Streamed, error) {
-	return linearizable.JudgeStream(ctx, source, lim)
-}

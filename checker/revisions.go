@@ -7,73 +7,67 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkRevisions judges the store's own numbering, whatever the values say: revisions are a total order of the writes
+// revisions judges the store's own numbering, whatever the values say: revisions are a total order of the writes
 // that agrees with real time.
-func checkRevisions(ctx context.Context, h *history.History, lim Limits) Result {
-	f := &revisions{findings: newFindings(h), c: chronicleOf(lim, h), milestones: milestones(h)}
-	judged := 0
-	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Result.Outcome == history.OK && op.Result.Header.Revision != 0 {
-			judged++
-			f.operation(i, op)
+type revisions struct {
+	*findings
+	w          *window
+	c          *chronicle
+	order      *linearizable.Follower
+	milestones []milestone // from the last one on that was before the judged operation
+	judged     int
+	unasked    []*change // by the order's findings: what was seen of a change that no operation can have made
+}
+
+func followRevisions(w *window) follower {
+	return &revisions{findings: w.findings(), w: w, c: w.chronicle(), order: w.ordering()}
+}
+
+func (f *revisions) step(ctx context.Context, w *window) {
+	f.milestones = milestones(f.milestones, w.due, w.heard)
+	for i, op := range w.due {
+		if op.Result.Outcome == history.OK && op.Result.Header.Revision != 0 {
+			f.judged++
+			f.operation(op)
 		}
 		if i%4096 == 0 && ctx.Err() != nil {
-			return Result{Why: verdict.Stopped(ctx)}
+			return
 		}
 	}
-	for i := range f.c.all {
-		f.change(&f.c.all[i])
+	f.pass(w.until)
+	for _, x := range w.news.changes {
+		f.change(x)
 	}
-	for _, x := range f.c.clashes {
+	for _, x := range w.news.clashes {
 		f.fail("two values", fmt.Sprintf("key %s: %s, but %s", x.a.key, f.c.saw(x.a), f.c.saw(x.b)), slices.Concat(f.c.op(x.a), f.c.op(x.b)))
 	}
-	if f.failures == 0 {
-		f.replay(ctx, lim, judged)
+	found := f.order.Outcome().Findings
+	for _, x := range found[min(len(f.unasked), len(found)):] {
+		var seen *change
+		if x.Op == nil {
+			seen, _ = f.c.find(x.Changes[0].KV.Key, x.Rev)
+		}
+		f.unasked = append(f.unasked, seen)
 	}
-	return f.done(judged, fmt.Sprintf("the revisions of %s agree with each other and with real time", verdict.Count(judged, "answer")),
+}
+
+func (f *revisions) result(ctx context.Context, w *window) Result {
+	if f.failures == 0 {
+		f.replay(ctx)
+	}
+	return f.done(f.judged, fmt.Sprintf("the revisions of %s agree with each other and with real time", verdict.Count(f.judged, "answer")),
 		"no answer carries a revision")
 }
 
-type revisions struct {
-	*findings
-	c          *chronicle
-	milestones []milestone // from the last one on that was before the judged operation
-}
-
-// writersOf returns the acknowledged writes by their revisions; if several have the same, the one that was called first.
-func writersOf(lim Limits, h *history.History) model.ByRevision {
-	return verdict.Share(lim, "writers", func() (model.ByRevision, bool) {
-		writers := model.ByRevision{}
-		for i := range h.Ops {
-			op := &h.Ops[i]
-			rev := op.Result.Header.Revision
-			if op.Result.Outcome != history.OK || rev <= 0 || !certificate.Wrote(&op.Request, &op.Result) {
-				continue
-			}
-			if _, taken := writers.At(rev); !taken {
-				writers.Set(rev, i)
-			}
-		}
-		return writers, true
-	})
-}
-
-// writerAt returns the acknowledged write that made a revision, for a counterexample.
-func writerAt(lim Limits, h *history.History, rev int64) []history.Op {
-	if i, ok := writersOf(lim, h).At(rev); ok {
-		return h.Ops[i : i+1 : i+1]
-	}
-	return nil
-}
-
 // operation judges an answer that has a revision.
-func (f *revisions) operation(i int, op *history.Op) {
+func (f *revisions) operation(op *history.Op) {
 	rev := op.Result.Header.Revision
 	// Other answers carry whatever revision the member had reached when it wrote them.
 	exact := certificate.OnKeys(op.Request.Kind)
@@ -85,33 +79,41 @@ func (f *revisions) operation(i int, op *history.Op) {
 			f.fail("created late", fmt.Sprintf("op %d saw %s created at revision %d and last changed at revision %d", op.ID, kv.Key, kv.Create, kv.Mod), []history.Op{*op})
 		}
 	})
-	writer, taken := f.c.writers.At(rev)
-	wrote := taken && (writer == i || certificate.Wrote(&op.Request, &op.Result))
-	if wrote && writer != i {
-		f.fail("used twice", fmt.Sprintf("op %d and op %d were both acknowledged as revision %d", f.h.Ops[writer].ID, op.ID, rev), []history.Op{f.h.Ops[writer], *op})
+	wrote := op.Request.Kind != history.Get && rev > 0 && certificate.Wrote(&op.Request, &op.Result)
+	current := exact && (!op.Request.Local() || f.h.Meta.Judge == "linearizable")
+	known := !wrote && !current || f.w.past.has(f, rev)
+	if wrote && known && f.c.writers[rev] != op {
+		first := f.c.writers[rev]
+		f.fail("used twice", fmt.Sprintf("op %d and op %d were both acknowledged as revision %d", first.ID, op.ID, rev), []history.Op{*first, *op})
 	}
-	if exact && (!op.Request.Local() || f.h.Meta.Judge == "linearizable") {
+	if current {
 		f.realTime(op, wrote)
+	}
+	if current && known {
 		f.lastChange(op)
+	}
+}
+
+// pass drops the milestones that no longer matter to what is called from a moment on.
+func (f *revisions) pass(at time.Duration) {
+	for len(f.milestones) > 1 && f.milestones[1].at < at {
+		f.milestones = f.milestones[1:]
 	}
 }
 
 // realTime: whatever is asked after a revision was shown is answered at that revision or later; a write, later.
 func (f *revisions) realTime(op *history.Op, wrote bool) {
-	for len(f.milestones) > 1 && f.milestones[1].at < op.Call { // operations come in the order of their calls
-		f.milestones = f.milestones[1:]
-	}
+	f.pass(op.Call) // operations come in the order of their calls
 	rev := op.Result.Header.Revision
 	if len(f.milestones) == 0 || f.milestones[0].at >= op.Call || f.milestones[0].rev < rev || f.milestones[0].rev == rev && !wrote {
 		return
 	}
 	before := f.milestones[0]
 	ops, by := []history.Op{*op}, ""
-	if w, watched := before.by.watch(); watched {
-		by = fmt.Sprintf("%s had delivered revision %d", verdict.WatchName(&f.h.Watches[w]), before.rev)
+	if first := before.by.op; first == nil {
+		by = fmt.Sprintf("%s had delivered revision %d", verdict.WatchName(before.by.watch), before.rev)
 	} else {
-		first := f.h.Ops[before.by]
-		ops, by = append(ops, first), fmt.Sprintf("%s had returned at revision %d", first.Name(), before.rev)
+		ops, by = append(ops, *first), fmt.Sprintf("%s had returned at revision %d", first.Name(), before.rev)
 	}
 	why := fmt.Sprintf("%s was answered at revision %d, but %s %s before it was called", op.Name(), rev, by, certificate.Ago(op.Call-before.at))
 	if c := f.fail("went back", why, ops); c != nil && op.Request.ReadOnly() {
@@ -126,9 +128,10 @@ type milestone struct {
 	by  source
 }
 
-// milestones are those in answers and in events of watches, in the order of time, which is that of their revisions.
-func milestones(h *history.History) []milestone {
-	first, seen := model.ByRevision{}, make([]milestone, 0, len(h.Ops)/2)
+// milestones adds those in answers and in events of watches to earlier ones. They are in the order of time, which is that of their revisions.
+func milestones(earlier []milestone, ops []*history.Op, heard []history.Delivery) []milestone {
+	first := model.ByRevision{}
+	var seen []milestone
 	show := func(x milestone) {
 		if i, known := first.At(x.rev); !known {
 			first.Set(x.rev, len(seen))
@@ -137,17 +140,17 @@ func milestones(h *history.History) []milestone {
 			seen[i] = x
 		}
 	}
-	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Result.Outcome == history.OK && op.Result.Header.Revision > 0 {
-			show(milestone{op.Return, op.Result.Header.Revision, source(i)})
+	for _, x := range earlier {
+		show(x)
+	}
+	for _, op := range ops {
+		if op.Result.Outcome == history.OK && op.Result.Header.Revision > 0 {
+			show(milestone{op.Return, op.Result.Header.Revision, source{op: op}})
 		}
 	}
-	for i := range h.Watches {
-		for j := range h.Watches[i].Responses {
-			r := &h.Watches[i].Responses[j]
-			if n := len(r.Events); n > 0 && r.Events[n-1].KV.Mod > 0 {
-				show(milestone{r.At, r.Events[n-1].KV.Mod, watchSource(i)})
-			}
+	for _, d := range heard {
+		if n := len(d.Events); n > 0 && d.Events[n-1].KV.Mod > 0 {
+			show(milestone{d.At, d.Events[n-1].KV.Mod, source{watch: d.Watch}})
 		}
 	}
 	slices.SortFunc(seen, func(a, b milestone) int { return cmp.Compare(a.rev, b.rev) })
@@ -163,11 +166,11 @@ func milestones(h *history.History) []milestone {
 
 // change checks that the revision of an acknowledged write of one key changes no other key.
 func (f *revisions) change(x *change) {
-	i, known := f.c.writers.At(x.rev)
-	if !known {
+	op := f.c.writers[x.rev]
+	if op == nil {
 		return
 	}
-	switch op := &f.h.Ops[i]; op.Request.Kind {
+	switch op.Request.Kind {
 	case history.Put, history.Append, history.CAS:
 		if x.key != op.Request.Key {
 			f.fail("two keys", fmt.Sprintf("%s at key %s, but revision %d was op %d's, which wrote %s", f.c.saw(x), x.key, x.rev, op.ID, op.Request.Key),
@@ -193,26 +196,50 @@ func (f *revisions) lastChange(op *history.Op) {
 
 // replay carries the writes out in the order of their revisions: what was answered at a revision is what the store held
 // then. It says what none of the simpler rules does.
-func (f *revisions) replay(ctx context.Context, lim Limits, judged int) {
-	out := lim.Order(ctx, f.h)
-	for i := range out.Findings {
-		x := &out.Findings[i]
+func (f *revisions) replay(ctx context.Context) {
+	out := f.order.Outcome()
+	askers, err := firstAskers(ctx, f.w.stream, out.Findings)
+	f.w.fail(ctx, err)
+	for i, x := range out.Findings {
 		why, ops := x.String(), x.Ops()
 		if x.Op == nil { // no operation can have made this change: show one that saw it, and one that asked for it
-			kv := &x.Changes[0].KV
-			if seen := f.c.find(kv.Key, x.Rev); seen != nil {
-				why, ops = why+"; "+f.c.saw(seen), f.c.op(seen)
+			if i < len(f.unasked) && f.unasked[i] != nil {
+				why, ops = why+"; "+f.c.saw(f.unasked[i]), f.c.op(f.unasked[i])
 			}
-			if by, asked := puttersOf(lim, f.h).of(verdict.Pair{Key: kv.Key, Value: kv.Value}); asked {
-				ops = append(ops, f.h.Ops[by.first])
+			if by := askers[pairOf(x)]; by != nil {
+				ops = append(ops, *by)
 			}
 		}
 		f.fail("not as numbered", why, ops)
 	}
 	switch {
-	case out.Certificate != nil:
+	case out.Certified():
 		f.note("every answer is what the store held at its revision, from 1 to %d", out.Revision)
-	case out.Undecided != "" && judged > 0:
+	case out.Undecided != "" && f.judged > 0:
 		f.note("answers were not compared with a replay: %s", out.Undecided)
 	}
+}
+
+func pairOf(unasked certificate.Finding) verdict.Pair {
+	return verdict.Pair{Key: unasked.Changes[0].KV.Key, Value: unasked.Changes[0].KV.Value}
+}
+
+// firstAskers finds the first operation that asked for each change that no operation can have made.
+func firstAskers(ctx context.Context, s *history.Stream, found []certificate.Finding) (map[verdict.Pair]*history.Op, error) {
+	askers := map[verdict.Pair]*history.Op{}
+	for _, x := range found {
+		if x.Op == nil {
+			askers[pairOf(x)] = nil
+		}
+	}
+	if len(askers) == 0 {
+		return nil, nil
+	}
+	return askers, s.EachOp(ctx, func(op *history.Op) {
+		verdict.EachPut(&op.Request, func(p verdict.Pair) {
+			if first, wanted := askers[p]; wanted && first == nil {
+				askers[p] = op
+			}
+		})
+	})
 }

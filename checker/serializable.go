@@ -11,38 +11,50 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkSerializable judges reads of a past state: serializable reads, which a member answers from what it has, and reads
+// pastReads judges reads of a past state: serializable reads, which a member answers from what it has, and reads
 // at a given revision. Each shows the store as it was at one revision, the answer's own or the one asked for; and for
 // one client on one member that revision never goes back.
 //
 // If serializable reads are judged as linearizable, which shows that the checks find stale reads, they are left to that check. A missing
 // key is a violation only if it can't have been deleted without being noticed.
-func checkSerializable(ctx context.Context, h *history.History, lim Limits) Result {
-	f := newFindings(h)
-	p := &pastReads{findings: f, last: map[seat]*history.Op{}}
-	count := 0
-	for i := range h.Ops {
-		op := &h.Ops[i]
+type pastReads struct {
+	*findings
+	c      *chronicle
+	last   map[seat]*history.Op
+	count  int
+	cached int // reads that went back, as those from a proxy's cache may
+}
+
+func followSerializable(w *window) follower {
+	return &pastReads{findings: w.findings(), c: w.chronicle(), last: map[seat]*history.Op{}}
+}
+
+func (p *pastReads) step(ctx context.Context, w *window) {
+	for i, op := range w.due {
+		if op.Result.Outcome == history.Unknown {
+			delete(p.last, seat{op.Process, op.Node}) // the process has ended
+		}
 		if op.Result.Outcome == history.OK && p.past(&op.Request) && (op.Result.Header.Revision > 0 || op.Request.Revision > 0) {
-			if count++; p.c == nil {
-				p.c = chronicleOf(lim, h)
-			}
+			p.count++
 			for req, res := range model.Answers(&op.Request, &op.Result) {
-				if rev := cmp.Or(req.Revision, op.Result.Header.Revision); rev > 0 && (req.Kind == history.Get || req.Kind == history.Range) {
+				rev := cmp.Or(req.Revision, op.Result.Header.Revision)
+				if rev > 0 && (req.Kind == history.Get || req.Kind == history.Range) && w.past.has(p, rev) {
 					p.read(op, req, res, rev)
 				}
 			}
 			p.neverBack(op)
 		}
 		if i%4096 == 0 && ctx.Err() != nil {
-			f.doubt("%s", verdict.Stopped(ctx))
-			break
+			return
 		}
 	}
+}
+
+func (p *pastReads) result(context.Context, *window) Result {
 	if p.cached > 0 {
-		f.note("%s went back to an earlier revision: etcd's gRPC proxy answers serializable reads from its cache", verdict.Count(p.cached, "serializable read"))
+		p.note("%s went back to an earlier revision: etcd's gRPC proxy answers serializable reads from its cache", verdict.Count(p.cached, "serializable read"))
 	}
-	return f.done(count, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client's goes back", verdict.Count(count, "read")),
+	return p.done(p.count, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client's goes back", verdict.Count(p.count, "read")),
 		"no serializable read and none at a past revision")
 }
 
@@ -50,13 +62,6 @@ func checkSerializable(ctx context.Context, h *history.History, lim Limits) Resu
 type seat struct {
 	process history.Process
 	node    history.NodeID
-}
-
-type pastReads struct {
-	*findings
-	c      *chronicle // made when the first such read is met
-	last   map[seat]*history.Op
-	cached int // reads that went back, as those from a proxy's cache may
 }
 
 // past reports whether the request reads a past state that this check judges.
@@ -102,7 +107,10 @@ func (p *pastReads) shown(op *history.Op, kv *history.KV, keysOnly bool, rev int
 		p.fail("from-the-future", fmt.Sprintf("op %d read revision %d and was shown %q as changed at revision %d", op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
 		return
 	}
-	was := p.c.last(kv.Key, rev) // there is one: the read itself saw it
+	was := p.c.last(kv.Key, rev)
+	if was == nil {
+		return // the read itself saw a change, so this is a pair without a valid revision
+	}
 	saw := &change{key: kv.Key, rev: kv.Mod, sighting: sighting{kv: kv, full: kv.Version > 0, hidden: keysOnly}}
 	switch {
 	case was.rev > kv.Mod:

@@ -2,4 +2,4 @@ package checker
 
 import "testing"
 
-func TestSerializable(t *testing.T) { runCases(t, "serializable", checkSerializable) }
+func TestSerializable(t *testing.T) { runCases(t, "serializable", alone(followSerializable)) }

@@ -20,15 +20,14 @@ const noticeWithin = time.Second
 //
 // A slow machine or a fault must not look like this. So the client's own member must have shown the deletion, and must have answered
 // another request that was sent noticeWithin later, while an older contender was still there and no fault was active.
-func (f *findings) keptWaiting(x *contests, check string, kind history.Kind) {
+func (f *findings) keptWaiting(x *contests, w *window, check string, kind history.Kind) {
 	var answers map[history.NodeID]*answerLog
-	for i := range f.h.Ops {
-		op := &f.h.Ops[i]
+	for _, op := range w.due {
 		if op.Request.Kind != kind || op.Return-op.Call <= noticeWithin {
 			continue
 		}
 		if answers == nil {
-			answers = answerLogs(f.h)
+			answers = answerLogs(x.ops)
 		}
 		lives := x.c.lives(contenderKey(&op.Request))
 		// A session that asks again gets the same key. Only the end of the key's last life can be the end of the session.
@@ -37,7 +36,7 @@ func (f *findings) keptWaiting(x *contests, check string, kind history.Kind) {
 		}
 		mine := lives[len(lives)-1]
 		shown := answers[op.Node].firstAt(mine.deleted)
-		if shown == nil || shown.Return < op.Call {
+		if shown == nil || shown.Return < op.Call || mine.deleted <= x.c.floor {
 			continue
 		}
 		later := answers[op.Node].firstSentAfter(shown.Return + noticeWithin)
@@ -58,10 +57,9 @@ type answerLog struct {
 	highest []int64 // the highest revision up to each
 }
 
-func answerLogs(h *history.History) map[history.NodeID]*answerLog {
+func answerLogs(ops []*history.Op) map[history.NodeID]*answerLog {
 	logs := map[history.NodeID]*answerLog{}
-	for i := range h.Ops {
-		op := &h.Ops[i]
+	for _, op := range ops {
 		if logs[op.Node] == nil {
 			logs[op.Node] = &answerLog{}
 		}

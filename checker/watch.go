@@ -4,96 +4,133 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkWatch judges every watch stream by what etcd promises of watches: filtered, ordered, unique, reliable, atomic,
+// watchCheck judges every watch stream by what etcd promises of watches: filtered, ordered, unique, reliable, atomic,
 // resumable, bookmarkable; and by the key-value history that all clients together saw. It doesn't use the members' files:
 // a stream is compared with what other streams, acknowledged writers, and readers saw.
-func checkWatch(ctx context.Context, h *history.History, lim Limits) Result {
-	f := newFindings(h)
-	f.setAsideKnown("watch", lim)
-	if len(h.Watches) == 0 {
-		return f.done(0, "", "no watch was opened")
-	}
-	c := chronicleOf(lim, h)
-	w := &watchCheck{findings: f, lim: lim, c: c, unrecorded: verdict.UnrecordedCompactions(h), got: make([]source, len(c.all))}
-	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Request.Kind == history.Compact && op.Result.Outcome != history.Fail {
-			w.compacts = append(w.compacts, op)
-		}
-	}
-	for i := range h.Watches {
-		w.stream(i)
-		if why := verdict.Stopped(ctx); why != "" {
-			f.doubt("%s", why)
-			break
-		}
-	}
-	w.clashes()
-	w.silent()
-	if w.idle > 0 {
-		f.note("%s of watches as compacted, although bookmarks had been further: etcd does this to watches without new events when a member gets a snapshot", verdict.Count(w.idle, "end"))
-	}
-	if w.explained > 0 {
-		f.note("%s", w.unrecorded.Note(w.explained))
-	}
-	return f.done(w.events, fmt.Sprintf("%s of %s: ordered, unique, complete, atomic, and as in the store's history", verdict.Count(w.events, "event"), verdict.Count(len(h.Watches), "stream")),
-		"no watch delivered an event")
-}
-
 type watchCheck struct {
 	*findings
-	lim        Limits
-	c          *chronicle
-	got        []source           // by a change's place in the chronicle: the last watch that delivered it
-	compacts   []*history.Op      // operations that asked for a compaction
-	unrecorded verdict.Unrecorded // what else may have compacted
-	events     int
-	idle       int // streams that ended as compacted, though only bookmarks show that they were further
-	explained  int // streams that only a compaction from outside explains
+	window  *window
+	c       *chronicle
+	streams map[*watched]*stream
+	active  []string // the chronicle's keys with recent changes, sorted; nil = not looked up in this step
+	compactions
+	events int
+	idle   int // streams that ended as compacted, though only bookmarks show that they were further
 }
 
 // stream is the state of the walk along one stream.
 type stream struct {
 	*watchCheck
-	w        *history.Watch
-	by       source
-	rev      int64 // of the last event
-	bookmark int64
-	created  int64          // the header's revision when the stream was created
-	open     bool           // the last response goes on in the next
-	at       int            // the response that is judged
-	ev       *history.Event // the event that is judged; nil if it is the response itself
+	w         *history.Watch
+	delivered delivery
+	rev       int64 // of the last event
+	bookmark  int64
+	created   int64          // the header's revision when the stream was created
+	open      bool           // the last response goes on in the next
+	at        int            // the response that is judged
+	ev        *history.Event // the event that is judged; nil if it is the response itself
+
+	got      []*change // that it has delivered, after checked
+	checked  int64     // the revision up to which nothing that is missing goes unnoticed
+	owed     *change   // the first forgotten change that it hasn't come to yet
+	lossy    bool      // something was missing
+	finished bool
+	acked    int64 // of a replay: the revision of the last write that had been acknowledged when it was opened
 }
 
-// stream walks one stream in the order of its responses.
-func (w *watchCheck) stream(i int) {
-	s := &stream{watchCheck: w, w: &w.h.Watches[i], by: watchSource(i)}
-	for s.at = range s.w.Responses {
-		switch r := &s.w.Responses[s.at]; {
-		case r.Created:
-			s.created = max(s.created, r.Header.Revision)
-		case len(r.Events) > 0:
-			for k := range r.Events {
-				s.ev = &r.Events[k]
-				s.event(r, k == 0 && !s.open)
-			}
-			s.ev, s.open = nil, r.Fragment
-		case r.Progress:
-			s.progress(r.Header.Revision)
+func followWatches(w *window) follower {
+	check := &watchCheck{findings: w.findings(), window: w, c: w.chronicle(), streams: map[*watched]*stream{}}
+	check.h = check.c.h
+	check.setAsideKnown("watch", w.lim)
+	return check
+}
+
+func (w *watchCheck) step(ctx context.Context, win *window) {
+	if len(w.h.Watches) == 0 {
+		return
+	}
+	w.takeCompactions(ctx, win)
+	w.foretold(win.arrived)
+	streams := make(map[*watched]*stream, len(w.c.watches))
+	for _, x := range w.c.watches {
+		s := w.streams[x]
+		if s == nil {
+			s = &stream{watchCheck: w, w: x.Watch, delivered: delivery{first: x.Start}}
+		}
+		streams[x] = s
+		if s.step(x); ctx.Err() != nil {
+			return
 		}
 	}
-	first, last := delivered(s.w)
-	s.reliable(first, last)
-	s.ev, s.at = nil, len(s.w.Responses)
-	s.ended()
-	s.reached(last)
+	w.streams, w.active = streams, nil
+	w.clashes(win.news.clashes)
+	if win.last {
+		w.silent()
+	}
+}
+
+func (w *watchCheck) result(context.Context, *window) Result {
+	if len(w.h.Watches) == 0 {
+		return w.done(0, "", "no watch was opened")
+	}
+	if w.idle > 0 {
+		w.note("%s of watches as compacted, although bookmarks had been further: etcd does this to watches without new events when a member gets a snapshot", verdict.Count(w.idle, "end"))
+	}
+	if w.explained > 0 {
+		w.note("%s", w.unrecorded.Note(w.explained))
+	}
+	return w.done(w.events, fmt.Sprintf("%s of %s: ordered, unique, complete, atomic, and as in the store's history", verdict.Count(w.events, "event"), verdict.Count(len(w.h.Watches), "stream")),
+		"no watch delivered an event")
+}
+
+// step walks along the responses that are due. It looks for missing changes as late as it can: just before they are forgotten.
+func (s *stream) step(x *watched) {
+	win := s.window
+	looks := win.last || win.past.forgetting()
+	if x.judged < x.due || looks {
+		for _, change := range s.got {
+			change.got = s
+		}
+	}
+	for s.at = x.judged; s.at < x.due; s.at++ {
+		s.walk(&s.w.Responses[s.at])
+	}
+	switch {
+	case win.last:
+		s.reliable(math.MaxInt64)
+	case looks:
+		s.reliable(win.past.forgets)
+	}
+	s.followWrites(win.due)
+	if x.ends(win.until) && !s.finished {
+		s.ev, s.at, s.finished = nil, len(s.w.Responses), true
+		s.ended()
+		s.reached()
+	}
+}
+
+// walk judges the next response.
+func (s *stream) walk(r *history.WatchResponse) {
+	switch s.delivered.add(r); {
+	case r.Created:
+		s.created = max(s.created, r.Header.Revision)
+	case len(r.Events) > 0:
+		for k := range r.Events {
+			s.ev = &r.Events[k]
+			s.event(r, k == 0 && !s.open)
+		}
+		s.ev, s.open = nil, r.Fragment
+	case r.Progress:
+		s.progress(r.Header.Revision)
+	}
 }
 
 // progress judges a bookmark: it promises that everything up to its revision was delivered, so it never goes back.
@@ -107,9 +144,12 @@ func (s *stream) progress(rev int64) {
 // event judges an event. begins means that no earlier response may have events of its revision.
 func (s *stream) event(r *history.WatchResponse, begins bool) {
 	ev, rev, key := s.ev, s.ev.KV.Mod, s.ev.KV.Key
-	x := s.c.find(key, rev)
-	if x == nil {
-		return // it has no revision
+	if rev <= 0 {
+		return
+	}
+	x, was := s.c.find(key, rev)
+	if !s.window.past.has(s.watchCheck, rev) || x == nil {
+		x, was, s.owed, s.lossy = &change{}, nil, nil, true
 	}
 	s.events++
 	if !history.InRange(key, s.w.Key, s.w.End) || ev.Delete && s.w.NoDelete || !ev.Delete && s.w.NoPut {
@@ -118,7 +158,7 @@ func (s *stream) event(r *history.WatchResponse, begins bool) {
 	switch start := cmp.Or(s.w.Start, s.created); {
 	case rev < s.rev:
 		s.bad("unordered", nil, "delivered revision %d after revision %d", rev, s.rev)
-	case s.got[x.place] == s.by:
+	case x.got == s:
 		s.bad("duplicate", nil, "delivered revision %d of %q twice", rev, key)
 	case rev == s.rev && begins:
 		s.bad("not-atomic", nil, "delivered revision %d in two responses", rev)
@@ -130,12 +170,48 @@ func (s *stream) event(r *history.WatchResponse, begins bool) {
 	if r.Header.Revision > 0 && rev > r.Header.Revision {
 		s.bad("from-the-future", nil, "delivered revision %d in a response of revision %d", rev, r.Header.Revision)
 	}
-	if i, known := s.c.writers.At(rev); known && s.h.Ops[i].Call > r.At {
-		s.bad("from-the-future", s.h.Ops[i:i+1], "delivered revision %d at %s, before a client asked for it", rev, s.h.When(r.At))
+	if writer := s.c.writers[rev]; writer != nil && writer.Call > r.At {
+		s.tooEarly(writer, r)
 	}
-	s.version(x.before, &ev.KV)
-	s.previous(x.before, ev)
-	s.rev, s.got[x.place] = max(s.rev, rev), s.by
+	s.version(was, &ev.KV)
+	s.previous(was, ev)
+	s.rev, x.got, s.got = max(s.rev, rev), s, append(s.got, x)
+}
+
+func (s *stream) tooEarly(writer *history.Op, r *history.WatchResponse) {
+	s.bad("from-the-future", []history.Op{*writer}, "delivered revision %d at %s, before a client asked for it", s.ev.KV.Mod, s.h.When(r.At))
+}
+
+// foretold looks for writes whose events were judged in an earlier step, before the writes were called.
+func (w *watchCheck) foretold(arrived []*history.Op) {
+	furthest := int64(0)
+	for _, s := range w.streams {
+		if !s.w.Replays() {
+			furthest = max(furthest, s.rev)
+		}
+	}
+	for _, op := range arrived {
+		rev := op.Result.Header.Revision
+		if rev > furthest || w.c.writers[rev] != op || !w.window.past.has(w, rev) {
+			continue
+		}
+		for _, x := range w.c.watches {
+			s := &stream{watchCheck: w, w: x.Watch}
+			if s.at = s.response(rev); s.at >= x.judged || x.Responses[s.at].At >= op.Call {
+				continue
+			}
+			r := &x.Responses[s.at]
+			if i := slices.IndexFunc(r.Events, func(ev history.Event) bool { return ev.KV.Mod == rev }); i >= 0 {
+				s.ev = &r.Events[i]
+				s.tooEarly(op, r)
+			}
+		}
+	}
+}
+
+// had reports whether the stream has delivered a change that its filter doesn't exclude.
+func (s *stream) had(x *change) bool {
+	return x.got == s || x.old && !s.lossy && s.owed == nil && s.delivered.first <= x.rev && x.rev <= s.checked
 }
 
 // version: a stream that lost nothing shows every version of a key. was is the key's last known change before the event.
@@ -147,7 +223,7 @@ func (s *stream) version(was *change, kv *history.KV) {
 		s.bad("wrong-version", nil, "delivered %q at revision %d as version %d, created at %d", kv.Key, kv.Mod, kv.Version, kv.Create)
 		return
 	}
-	if was == nil || s.got[was.place] != s.by || s.w.NoPut || s.w.NoDelete || was.kv != nil && !was.full {
+	if was == nil || !s.had(was) || s.w.NoPut || s.w.NoDelete || was.kv != nil && !was.full {
 		return
 	}
 	create, version := kv.Mod, int64(1)
@@ -166,9 +242,8 @@ func (s *stream) previous(was *change, ev *history.Event) {
 	switch {
 	case prev == nil:
 		if s.w.PrevKV && (ev.Delete || kv.Version > 1) {
-			if gone, _ := s.compacted(kv.Mod, verdict.Forever); !gone {
-				s.bad("no-previous", nil, "delivered %q at revision %d without the pair before it, which is not compacted", kv.Key, kv.Mod)
-			}
+			s.unlessCompacted(kv.Mod, verdict.Forever, false, "no-previous",
+				fmt.Sprintf("delivered %q at revision %d without the pair before it, which is not compacted", kv.Key, kv.Mod))
 		}
 	case prev.Key != kv.Key || prev.Mod >= kv.Mod,
 		!ev.Delete && kv.Version > 0 && prev.Version > 0 && (prev.Version != kv.Version-1 || prev.Create != kv.Create):
@@ -178,31 +253,47 @@ func (s *stream) previous(was *change, ev *history.Event) {
 	}
 }
 
-// reliable: nothing that is known to have happened in the span of the stream is missing from it.
-func (s *stream) reliable(first, last int64) {
-	if first == 0 || last < first {
+// reliable: nothing that is known to have happened in the span of the stream is missing from it, up to a revision.
+func (s *stream) reliable(upTo int64) {
+	first, last := s.delivered.first, s.delivered.last
+	if first == 0 {
 		return
 	}
-	for _, key := range model.Within(s.c.keys, s.w.Key, s.w.End) {
-		for _, x := range s.c.changes[key][s.c.upTo(key, first-1):s.c.upTo(key, last)] {
-			if s.got[x.place] == s.by || x.kv == nil && s.w.NoDelete || x.kv != nil && s.w.NoPut {
-				continue
+	from := max(first, s.checked+1)
+	if from <= s.c.floor && (last < first || !s.window.past.has(s.watchCheck, from)) {
+		s.got, s.lossy = nil, true
+		return
+	}
+	if x := s.owed; x != nil && x.rev <= last {
+		s.owed = nil
+		s.missing(x)
+	}
+	if s.finished || s.window.last {
+		upTo = min(upTo, last)
+	}
+	if s.active == nil {
+		s.active = verdict.SortedKeys(s.c.active)
+	}
+	for _, key := range model.Within(s.active, s.w.Key, s.w.End) {
+		changes := s.c.changes[key]
+		for _, x := range changes[countUpTo(changes, from-1):countUpTo(changes, max(upTo, from-1))] {
+			switch {
+			case x.got == s || x.kv == nil && s.w.NoDelete || x.kv != nil && s.w.NoPut:
+			case x.rev <= last:
+				s.missing(x)
+			case s.owed == nil || x.rev < s.owed.rev:
+				s.owed = x
 			}
-			s.ev, s.at = &history.Event{KV: history.KV{Key: key, Mod: x.rev}}, s.response(x.rev)
-			s.bad("unreliable", s.c.op(x), "did not deliver revision %d of %q, though it had delivered everything else up to revision %d; %s", x.rev, key, last, s.c.saw(x))
 		}
 	}
+	s.checked = max(s.checked, upTo, s.window.past.forgets)
+	s.got = slices.DeleteFunc(s.got, func(x *change) bool { return x.rev <= s.checked })
 }
 
-// compacted reports whether the store may have been compacted up to a revision by some moment, and whether only others can have asked for
-// that.
-func (w *watchCheck) compacted(rev int64, by time.Duration) (may, byOthers bool) {
-	for _, op := range w.compacts {
-		if op.Request.Revision >= rev && op.Call <= by {
-			return true, false
-		}
-	}
-	return w.unrecorded.Reaches(rev), true
+func (s *stream) missing(x *change) {
+	s.ev, s.at, s.lossy = &history.Event{KV: history.KV{Key: x.key, Mod: x.rev}}, s.response(x.rev), true
+	s.bad("unreliable", s.c.op(x), "did not deliver revision %d of %q, though it had delivered everything else up to revision %d; %s", x.rev, x.key, s.delivered.last, s.c.saw(x))
+	s.ev = nil
 }
 
 // ended: a store may end a stream only if it was compacted that far, and the stream was behind.
@@ -211,30 +302,26 @@ func (s *stream) ended() {
 		return
 	}
 	if next := max(s.w.Start, s.rev+1, s.bookmark+1); next > s.w.Compacted {
-		if !s.lim.Strict && s.h.Meta.Target == "etcd" && max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted {
+		if !s.window.lim.Strict && s.h.Meta.Target == "etcd" && max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted {
 			s.idle++ // etcd forgets how far a watch without events is
 			return
 		}
 		s.bad("wrongly-compacted", nil, "was ended as compacted up to revision %d, yet revision %d was its next", s.w.Compacted, next)
 		return
 	}
-	switch may, byOthers := s.compacted(s.w.Compacted, s.w.Closed); {
-	case !may:
-		s.bad("wrongly-compacted", nil, "was ended as compacted up to revision %d, but no compaction that far had been requested", s.w.Compacted)
-	case byOthers:
-		s.explained++
-	}
+	s.unlessCompacted(s.w.Compacted, s.w.Closed, true, "wrongly-compacted",
+		fmt.Sprintf("was ended as compacted up to revision %d, but no compaction that far had been requested", s.w.Compacted))
 }
 
 // clashes reports changes that a watch showed differently from other sources.
-func (w *watchCheck) clashes() {
-	for _, x := range w.c.clashes {
+func (w *watchCheck) clashes(all []clash) {
+	for _, x := range all {
 		mine, other := x.b, x.a
-		if mine.by >= 0 {
+		if mine.by.watch == nil {
 			mine, other = x.a, x.b
 		}
-		if i, ok := mine.by.watch(); ok {
-			s := &stream{watchCheck: w, w: &w.h.Watches[i], ev: &history.Event{KV: history.KV{Key: x.a.key, Mod: x.a.rev}}}
+		if mine.by.watch != nil {
+			s := &stream{watchCheck: w, w: mine.by.watch, ev: &history.Event{KV: history.KV{Key: x.a.key, Mod: x.a.rev}}}
 			s.at = s.response(x.a.rev)
 			s.bad("contradiction", slices.Concat(w.c.op(mine), w.c.op(other)), "showed %q as %s, but %s", x.a.key, mine, w.c.saw(other))
 		}

@@ -20,7 +20,7 @@ func (s *stream) bad(kind string, ops []history.Op, format string, args ...any) 
 	}
 	if s.ev != nil {
 		if len(ops) == 0 {
-			c.Ops = writerAt(s.lim, s.h, s.ev.KV.Mod)
+			c.Ops = s.c.writerAt(s.ev.KV.Mod)
 		}
 		c.Show(deliveries(s.h, s.ev.KV.Key, s.ev.KV.Mod))
 	}

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
@@ -17,6 +18,11 @@ func (w *watchCheck) silent() {
 	if w.h.Meta.Healed == 0 {
 		return
 	}
+	for _, s := range w.streams {
+		if s.owed != nil && s.w.Purpose == "load" && s.w.Error == "" && s.w.Compacted == 0 {
+			w.window.past.has(w, s.owed.rev) // it may lack nothing else
+		}
+	}
 	for _, lag := range verdict.Lagging(w.h) {
 		open := lag.Watch.Closed - max(lag.At, w.h.Meta.Healed)
 		if open < silentFor {
@@ -28,19 +34,22 @@ func (w *watchCheck) silent() {
 	}
 }
 
-// reached: a replay shows the whole history only if it goes as far as the last write that had been acknowledged when it was opened.
-func (s *stream) reached(last int64) {
-	if s.w.Purpose != "replay" || s.w.Compacted != 0 {
+// followWrites finds the last write that had been acknowledged when a replay was opened.
+func (s *stream) followWrites(ops []*history.Op) {
+	if !s.w.Replays() {
 		return
 	}
-	for i := len(s.h.Ops) - 1; i >= 0; i-- {
-		op := &s.h.Ops[i]
-		if op.Return > s.w.Opened || op.Result.Outcome != history.OK || !certificate.Wrote(&op.Request, &op.Result) {
-			continue
+	for _, op := range slices.Backward(ops) {
+		if op.Return <= s.w.Opened && op.Result.Outcome == history.OK && certificate.Wrote(&op.Request, &op.Result) {
+			s.acked = op.Result.Header.Revision
+			return
 		}
-		if rev := op.Result.Header.Revision; rev > last {
-			s.doubt("%s ended at revision %d, before revision %d, acknowledged when it was opened", verdict.WatchName(s.w), last, rev)
-		}
-		return
+	}
+}
+
+// reached: a replay shows the whole history only if it goes as far as that write.
+func (s *stream) reached() {
+	if last := s.delivered.last; s.acked > last && s.w.Compacted == 0 {
+		s.doubt("%s ended at revision %d, before revision %d, acknowledged when it was opened", verdict.WatchName(s.w), last, s.acked)
 	}
 }

@@ -2,4 +2,4 @@ package checker
 
 import "testing"
 
-func TestWatch(t *testing.T) { runCases(t, "watch", checkWatch) }
+func TestWatch(t *testing.T) { runCases(t, "watch", alone(followWatches)) }

@@ -142,9 +142,10 @@ func (c *cutter) cut(each func(*block) bool) error {
 	line, offset, read := c.from.before+1, c.from.offset, c.from.offset
 	var rest []byte // the beginning of a line that goes on
 	for {
-		b := c.block(len(rest) + max(len(rest), cmp.Or(c.size, blockBytes)))
+		size := len(rest) + max(len(rest), cmp.Or(c.size, blockBytes)) // not the block's capacity: every reading must cut alike
+		b := c.block(size)
 		text := append(b.text, rest...)
-		n, err := fill(c.r, text[len(rest):cap(text)])
+		n, err := fill(c.r, text[len(rest):size])
 		text, read = text[:len(rest)+n], read+int64(n)
 		end := errors.Is(err, io.EOF)
 		if err != nil && !end {

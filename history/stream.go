@@ -99,18 +99,24 @@ func (s *Stream) Read(ctx context.Context, each func(*Piece) error) error {
 	if s.file != nil {
 		return s.file.read(ctx, everything, each)
 	}
-	h := s.Outline
+	p := s.Outline.Piece()
+	p.Responses = slices.DeleteFunc(p.Responses, func(d Delivery) bool { return d.Watch.Replays() })
+	return each(p)
+}
+
+// Piece returns all of a history as one piece, with the responses of replays.
+func (h *History) Piece() *Piece {
 	p := &Piece{Ops: make([]*Op, len(h.Ops)), Until: Forever}
 	for i := range h.Ops {
 		p.Ops[i] = &h.Ops[i]
 	}
 	for i := range h.Watches {
 		w := &h.Watches[i]
-		for j := 0; j < len(w.Responses) && !w.Replays(); j++ {
+		for j := range w.Responses {
 			p.Responses = append(p.Responses, Delivery{w, &w.Responses[j]})
 		}
 	}
-	return each(p)
+	return p
 }
 
 // EachOp gives every operation to each, in the order of their calls. It is quicker than Read.

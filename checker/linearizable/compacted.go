@@ -1,6 +1,7 @@
 package linearizable
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"sort"
@@ -21,9 +22,10 @@ const compactedWord = "compacted"
 // read that is not serializable, whatever revision it asks for, and the compaction is before that index. A serializable read
 // may be answered by a member that has not come so far.
 //
-// It sees the operations in the order of their calls or of their returns.
+// It sees the operations in the order of their calls.
 type compacting struct {
 	asked             []*history.Op // compactions
+	highest           []int64       // the furthest of those up to each that may have happened
 	ended             []ended       // that were answered, or seen by a refusal, by return
 	suspect           []*history.Op // refused, and by none of those seen so far
 	left              int           // suspects that were not kept
@@ -39,7 +41,7 @@ type ended struct {
 	by  *history.Op // the compaction, or what was refused because of one
 }
 
-// suspectLimit is the most refusals that are kept for being explained later.
+// suspectLimit is the most refusals that are kept for being explained later, and the most findings.
 const suspectLimit = 1 << 15
 
 // see takes the next operation, and keeps those that matter.
@@ -48,7 +50,11 @@ func (c *compacting) see(op *history.Op) {
 		return // a hash is the member's own, and is refused at the compacted revision, too
 	}
 	if op.Request.Kind == history.Compact {
-		c.asked = append(c.asked, op)
+		highest := c.furthest(history.Forever)
+		if op.Result.Outcome != history.Fail {
+			highest = max(highest, op.Request.Revision)
+		}
+		c.asked, c.highest = append(c.asked, op), append(c.highest, highest)
 	}
 	switch {
 	case op.Result.Outcome == history.Fail && op.Result.Error == compactedWord:
@@ -93,12 +99,10 @@ func (c *compacting) reached(op *history.Op, rev int64) {
 
 // furthest is the highest revision of the compactions that were called by some moment.
 func (c *compacting) furthest(by time.Duration) (rev int64) {
-	for _, op := range c.asked {
-		if op.Call <= by && op.Result.Outcome != history.Fail {
-			rev = max(rev, op.Request.Revision)
-		}
+	if n := sort.Search(len(c.asked), func(i int) bool { return c.asked[i].Call > by }); n > 0 {
+		return c.highest[n-1]
 	}
-	return rev
+	return 0
 }
 
 // early says what is wrong with a refusal if no operation had asked for a compaction that far; "" = one had.
@@ -138,6 +142,9 @@ func (c *compacting) late(op *history.Op, oldest int64) {
 }
 
 func (c *compacting) find(why string, ops ...*history.Op) {
+	if len(c.found) == suspectLimit {
+		return
+	}
 	found := verdict.Counterexample{Name: compactionName, Kind: "compaction", Why: why}
 	for _, op := range ops {
 		found.Ops = append(found.Ops, *op)
@@ -148,12 +155,19 @@ func (c *compacting) find(why string, ops ...*history.Op) {
 // compactionName names the folder of such a counterexample.
 const compactionName = "compaction"
 
-// end concludes, when all operations have been seen: h shows what else may have compacted, and how it is judged.
-func (c *compacting) end(h *history.History, ops int) []verdict.Counterexample {
+// end concludes, when all operations have been seen: the stream shows what else may have compacted, and how it is judged.
+func (c *compacting) end(ctx context.Context, s *history.Stream) (found []verdict.Counterexample, err error) {
+	h := s.Outline
 	if h.Meta.Judge == "serializable" {
 		c.found = nil
 	}
-	others, explained := verdict.UnrecordedCompactions(h), 0
+	var others verdict.Unrecorded
+	if len(c.suspect) > 0 {
+		if others, err = verdict.UnrecordedCompactions(ctx, s, c.asked); err != nil {
+			return nil, err
+		}
+	}
+	explained := 0
 	for _, op := range c.suspect {
 		switch why := c.early(op); {
 		case why == "":
@@ -167,9 +181,9 @@ func (c *compacting) end(h *history.History, ops int) []verdict.Counterexample {
 		c.explained = others.Note(explained)
 	}
 	for i := range c.found {
-		c.found[i].Of, c.found[i].Context = ops, verdict.Around(h, c.found[i].Ops)
+		c.found[i].Of, c.found[i].Context = s.Ops, verdict.Around(h, c.found[i].Ops)
 	}
-	return c.found
+	return c.found, nil
 }
 
 // note says how much was judged; "" if nothing was refused.
@@ -185,13 +199,13 @@ func (c *compacting) note() string {
 	return fmt.Sprintf("%s refused as compacted, and %s of the past answered, each as the compactions allow", verdict.Count(c.refused, "request"), verdict.Count(c.answered, "read"))
 }
 
-// compactions judges what compaction refused in a whole history.
-func (l *linear) compactions() {
-	var c compacting
-	for i := range l.h.Ops {
-		c.see(&l.h.Ops[i])
+// compactions adds what is wrong with the refusals because of compaction.
+func (l *linear) compactions(ctx context.Context, c *compacting) {
+	found, err := c.end(ctx, l.stream)
+	if !l.read(ctx, err) {
+		l.certified = false
 	}
-	l.refuted = append(l.refuted, c.end(l.h, len(l.h.Ops))...)
+	l.refuted = append(l.refuted, found...)
 	if note := c.note(); note != "" {
 		l.notes = append(l.notes, note)
 	}

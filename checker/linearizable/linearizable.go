@@ -7,6 +7,7 @@ package linearizable
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -15,38 +16,85 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Check judges a whole history. Evidence that doesn't hold when it is checked
-// again is a bug of Whitewater, and no verdict.
+// Check judges a whole history.
 func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.Result {
-	l := &linear{h: h, rules: lim.Rules(h)}
-	for i := range h.Ops {
-		if l.rules.Judged(&h.Ops[i]) {
-			l.ops++
+	p, rules := h.Piece(), certificate.NewRules(h.Meta.Judge == "linearizable")
+	f := Follow(h.Stream(), rules)
+	f.Take(ctx, p, rules.Learn(p.Ops))
+	res, _ := f.Result(ctx, lim.OrDefaults()) // memory can always be read
+	return res
+}
+
+// Follower takes a history piece by piece. It orders the operations by their revisions, and has other code check that order.
+type Follower struct {
+	stream    *history.Stream
+	rules     certificate.Rules
+	order     *certificate.Order
+	verifier  *certificate.Verifier
+	compacted compacting
+	ops       int // that are judged
+}
+
+// Follow begins to judge a stream. The caller lets the rules learn from each piece.
+func Follow(s *history.Stream, rules certificate.Rules) *Follower {
+	return &Follower{stream: s, rules: rules, order: certificate.NewOrder(rules, len(s.Outline.Watches) > 0), verifier: certificate.NewVerifier(rules)}
+}
+
+// Take takes the next piece, with the requests that were new to the rules. It returns the oldest revision that an operation has read
+// although it was forgotten; 0 if none has. Such reads aren't compared.
+func (f *Follower) Take(ctx context.Context, p *history.Piece, news []history.Request) (missed int64) {
+	for _, op := range p.Ops {
+		if f.compacted.see(op); f.rules.Judged(op) {
+			f.ops++
 		}
 	}
-	if l.ops == 0 {
-		return verdict.Result{Verdict: verdict.Skipped, Why: "no operation read or wrote a key"}
+	steps := f.order.Take(ctx, p, news)
+	if out := f.order.Outcome(); out.Undecided == "" || out.Revision > 1 || out.Total > 0 {
+		f.verifier.Take(p.Ops, steps, p.Until == history.Forever || out.Undecided != "")
 	}
-	if l.certify(ctx, lim); l.whole.Certificate == nil {
+	return f.order.Missed()
+}
+
+// Forget lets go of the revisions before one.
+func (f *Follower) Forget(before int64) {
+	f.order.Forget(before)
+	f.verifier.Forget(before)
+}
+
+// Outcome is what the revisions have shown so far.
+func (f *Follower) Outcome() certificate.Outcome { return f.order.Outcome() }
+
+// Result concludes after the last piece. Evidence that doesn't hold when it is checked again is a bug of Whitewater, and no verdict. An
+// error is one of reading the stream again, which the time limit doesn't bound.
+func (f *Follower) Result(ctx context.Context, lim verdict.Limits) (verdict.Result, error) {
+	if f.ops == 0 {
+		return verdict.Result{Verdict: verdict.Skipped, Why: "no operation read or wrote a key"}, nil
+	}
+	l := &linear{stream: f.stream, h: f.stream.Outline, lim: lim, rules: f.rules, whole: f.Outcome(), verifier: f.verifier, ops: f.ops}
+	if l.certify(); !l.certified {
 		l.findings(ctx)
 		if len(l.refuted) == 0 {
-			l.search(ctx)
+			l.searchAll(ctx)
 		}
 	}
-	l.compactions()
+	l.compactions(ctx, &f.compacted)
 	if len(l.refuted) > 0 {
-		if _, note := staleReads(h, l.rules); note != "" {
-			l.notes = append(l.notes, note)
-		}
+		l.countStale()
 	}
-	return l.result()
+	return l.result(), l.err
 }
 
 // linear is one judgement under way.
 type linear struct {
-	h         *history.History
+	stream    *history.Stream  // or the part of it that is being searched
+	h         *history.History // its outline
+	lim       verdict.Limits
 	rules     certificate.Rules
 	whole     certificate.Outcome
+	verifier  *certificate.Verifier
+	certified bool
+	excerpt   []history.Op // of a long history: the operations on the keys of findings
+
 	ops       int      // that are judged
 	inOrder   int      // how many groups of keys a search found in order
 	undecided []string // why others are not decided
@@ -54,28 +102,38 @@ type linear struct {
 	bugs      []string
 	notes     []string
 	refuted   []verdict.Counterexample // violations that are certain, in the order in which they were found
+	err       error                    // of reading the stream
 }
 
-// certify orders the whole store by its revisions, and has the order checked by other code.
-func (l *linear) certify(ctx context.Context, lim verdict.Limits) {
-	l.whole = lim.Order(ctx, l.h)
-	cert := l.whole.Certificate
-	if cert == nil {
+// certify accepts the order by revisions if it explains everything, and other code agrees.
+func (l *linear) certify() {
+	if !l.whole.Certified() {
 		return
 	}
-	if err := certificate.Verify(l.h, l.rules, cert); err != nil {
+	if err := l.verifier.Err(); err != nil {
 		l.bugs = append(l.bugs, "the certificate does not hold: "+err.Error())
-		l.whole.Certificate = nil
 		return
 	}
 	note := fmt.Sprintf("certificate: revision 1 to %d", l.whole.Revision)
 	if n := l.whole.Unknown; n > 0 {
 		note += fmt.Sprintf("; of %s of unknown outcome, %d happened", verdict.Count(n, "write"), l.whole.Attributed)
 	}
-	if len(cert.Foreign) > 0 {
-		note += fmt.Sprintf("; %s made by the store itself (ends of leases, lock keys) or by other clients", verdict.Count(len(cert.Foreign), "revision"))
+	if n := l.whole.Foreign; n > 0 {
+		note += fmt.Sprintf("; %s made by the store itself (ends of leases, lock keys) or by other clients", verdict.Count(n, "revision"))
 	}
-	l.notes = append(l.notes, note)
+	l.certified, l.notes = true, append(l.notes, note)
+}
+
+// read records an error of reading the stream again, and reports whether there was none. If a limit ended it, the verdict is undecided.
+func (l *linear) read(ctx context.Context, err error) bool {
+	switch {
+	case err == nil:
+	case ctx.Err() != nil || errors.Is(err, verdict.ErrMemory):
+		l.undecided = append(l.undecided, err.Error())
+	default:
+		l.err = err
+	}
+	return err == nil
 }
 
 // result is the verdict: any violation; else anything undecided; else a pass.
@@ -98,7 +156,7 @@ func (l *linear) result() verdict.Result {
 		res.Verdict, res.Bug, res.Why = verdict.Unknown, l.bugs[0], "evidence did not hold when it was checked again"
 	case len(l.refuted) > 0:
 		res.Verdict, res.Why = verdict.Fail, verdict.FirstOf(l.refuted[0].Why, len(l.refuted))
-	case l.whole.Certificate != nil:
+	case l.certified:
 		res.Why = what + ": the revisions give one order, which explains every answer and was checked again"
 	case len(l.undecided) > 0:
 		res.Verdict, res.Why = verdict.Unknown, fmt.Sprintf("undecided: by revisions, because %s; by values, %s", l.uncertified(), verdict.FirstOf(l.undecided[0], len(l.undecided)))

@@ -62,6 +62,9 @@ func (all suspicions) add(op *history.Op, key string, rules certificate.Rules) *
 
 // see takes the next operation of the history.
 func (all suspicions) see(op *history.Op) {
+	if op.Request.Kind == history.Get {
+		return
+	}
 	show := func(key string) {
 		for _, s := range all[key] {
 			s.See(op)
@@ -95,6 +98,11 @@ func (l *linear) stale(ctx context.Context, keys []string, ops ...*history.Op) *
 	for i := range l.h.Ops {
 		all.see(&l.h.Ops[i])
 	}
+	return l.firstProven(ctx, list)
+}
+
+// firstProven makes a counterexample of the first suspicion that is right, once they have seen the whole history.
+func (l *linear) firstProven(ctx context.Context, list []*component.Suspicion) *verdict.Counterexample {
 	for _, s := range list {
 		c, err := stale(ctx, l.h, s)
 		if l.bug([]string{s.Key}, err); c != nil {
@@ -112,7 +120,9 @@ func stale(ctx context.Context, h *history.History, s *component.Suspicion) (*ve
 		return nil, nil
 	}
 	// Three operations are confirmed in no time, even after a limit was reached.
-	c, err := proven(context.WithoutCancel(ctx), &history.History{Meta: h.Meta, Faults: h.Faults, Statuses: h.Statuses, Ops: ops}, p, why)
+	few := *h
+	few.Ops = ops
+	c, err := proven(context.WithoutCancel(ctx), &few, p, why)
 	if c != nil {
 		c.Kind = s.Kind()
 	}

@@ -3,13 +3,10 @@ package linearizable
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
-	"github.com/whitewater-kv/whitewater/history"
 )
 
 // search looks for an order that explains all values, for each group of keys that requests join: first where that is easy, and, unless
@@ -25,7 +22,7 @@ func (l *linear) search(ctx context.Context) {
 		}
 	}
 	if len(hard) > 0 && len(l.refuted) == 0 {
-		if worst, _ := staleReads(l.h, l.rules); worst != nil {
+		if worst, _ := staleReads(l.h.Ops, l.rules); worst != nil {
 			l.refute(l.stale(ctx, []string{worst.Request.Key}, worst))
 		}
 	}
@@ -108,69 +105,4 @@ func keysWord(keys []string) string {
 		return fmt.Sprintf("keys %s and %d more", strings.Join(keys[:3], ", "), n-3)
 	}
 	return "keys " + strings.Join(keys, ", ")
-}
-
-// findings looks at the answers that are not as the revisions say. If the values show a violation too, it is proved by them. An
-// answer about several keys is a claim about one state of the store, and is wrong by itself. Other wrong revisions beside right
-// values are a matter for the check "revisions".
-func (l *linear) findings(ctx context.Context) {
-	judged := map[string]bool{}
-	for _, early := range []bool{false, true} { // what only the clock contradicts comes last
-		for i := range l.whole.Findings {
-			if f := &l.whole.Findings[i]; (f.Kind == certificate.Early) == early && len(l.refuted) < verdict.Examples && ctx.Err() == nil {
-				l.refute(l.confirm(ctx, f, judged))
-			}
-		}
-	}
-	if n := l.whole.Total; n > 0 {
-		l.notes = append(l.notes, fmt.Sprintf("the revisions contradict %s, the first: %s", verdict.Count(n, "answer"), l.whole.Findings[0]))
-	}
-}
-
-// triedKeys is how many keys of a finding are judged by their values.
-const triedKeys = 8
-
-// confirm makes a counterexample of a finding, unless its keys have been judged before, or nothing confirms it.
-func (l *linear) confirm(ctx context.Context, f *certificate.Finding, judged map[string]bool) *verdict.Counterexample {
-	if f.Op == nil {
-		return nil
-	}
-	keys := append(slices.Clone(f.Keys), shownKeys(f.Op)...)
-	var fresh []string
-	for _, key := range keys[:min(len(keys), triedKeys)] {
-		if !judged[key] && !l.rules.Exempt(key) {
-			judged[key], fresh = true, append(fresh, key)
-		}
-	}
-	if len(fresh) == 0 && (len(keys) > 0 || f.Kind == certificate.Early) { // a wrong count may show no key
-		return nil
-	}
-	if c := l.stale(ctx, fresh, f.Op); c != nil {
-		return c
-	}
-	if f.Kind != certificate.Answer && f.Kind != certificate.Early || !wide(&f.Op.Request) {
-		return nil
-	}
-	if !certificate.Confirm(l.h, l.rules, &l.whole, f) {
-		l.bugs = append(l.bugs, "a finding does not hold: "+f.String())
-		return nil
-	}
-	c := counterexample(f, l.ops)
-	if len(f.Keys) > 0 {
-		c.Why = keysWord(f.Keys) + ": " + c.Why
-	}
-	c.Notes, c.Context = []string{"confirmed by carrying the order out again"}, verdict.Around(l.h, c.Ops)
-	return &c
-}
-
-// shownKeys are the single keys that an operation asked for, or was shown.
-func shownKeys(op *history.Op) (keys []string) {
-	certificate.Named(&op.Request, func(key string) { keys = append(keys, key) })
-	verdict.EachRead(&op.Result, func(kv *history.KV) { keys = append(keys, kv.Key) })
-	return keys
-}
-
-// wide reports whether a request is about more than the present value of one key.
-func wide(r *history.Request) bool {
-	return r.Kind == history.Range || r.Kind == history.Txn || r.Revision != 0 || r.End != ""
 }

@@ -22,13 +22,28 @@ type register struct {
 	unique bool                     // no value was written twice
 }
 
+// countStale adds a note on how many reads were stale. In a long history, it only looks at the keys of the findings.
+func (l *linear) countStale() {
+	ops := l.excerpt
+	if l.stream.InMemory() {
+		ops = l.h.Ops
+	}
+	_, note := staleReads(ops, l.rules)
+	if note == "" {
+		return
+	}
+	if l.notes = append(l.notes, note); !l.stream.InMemory() {
+		l.notes = append(l.notes, "only reads of the keys that are named above were counted")
+	}
+}
+
 // staleReads returns the worst of the stale reads of single keys, and says how many there were, by how much, and at which members. A read
 // is stale if it returned a value although a later one had certainly been written before it was called. Keys to which a value was written
 // twice are left out.
-func staleReads(h *history.History, rules certificate.Rules) (worst *history.Op, note string) {
+func staleReads(ops []history.Op, rules certificate.Rules) (worst *history.Op, note string) {
 	keys := map[string]*register{}
-	for i := range h.Ops {
-		op := &h.Ops[i]
+	for i := range ops {
+		op := &ops[i]
 		if op.Request.ReadOnly() && !rules.Judged(op) {
 			continue
 		}

@@ -54,7 +54,7 @@ func Meanwhile(h *history.History, from, to time.Duration) []string {
 		}
 		lines, last = append(lines, line), s
 	}
-	return clip(lines, meanwhileLines)
+	return clip(lines, meanwhileLines, 0)
 }
 
 // faultLine is a fault in one line: what, whom, when.

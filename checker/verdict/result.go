@@ -86,13 +86,16 @@ const (
 )
 
 // Clip keeps the first Lines lines; the last one counts what was left out.
-func Clip(lines []string) []string { return clip(lines, Lines) }
+func Clip(lines []string) []string { return clip(lines, Lines, 0) }
 
-func clip(lines []string, most int) []string {
+// ClipCounting is Clip for more than Lines lines, after which some others were left out already.
+func ClipCounting(lines []string, others int) []string { return clip(lines, Lines, others) }
+
+func clip(lines []string, most, others int) []string {
 	if len(lines) <= most {
 		return lines
 	}
-	return append(lines[:most-1:most-1], fmt.Sprintf("… and %d more", len(lines)-most+1))
+	return append(lines[:most-1:most-1], fmt.Sprintf("… and %d more", len(lines)-most+1+others))
 }
 
 // FirstOf is the sentence of the first finding, with the number of others.

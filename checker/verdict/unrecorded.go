@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -15,15 +16,13 @@ type Unrecorded struct {
 	upTo  int64  // the furthest that the members' files show
 }
 
-// UnrecordedCompactions reads the members' files, and the faults.
-func UnrecordedCompactions(h *history.History) (o Unrecorded) {
-	asked, furthest := map[int64]int{}, int64(0)
-	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Request.Kind == history.Compact {
-			asked[op.Request.Revision]++
-			if op.Result.Outcome != history.Fail {
-				furthest = max(furthest, op.Request.Revision)
-			}
+// UnrecordedCompactions reads the members' files, and the faults. compactions are the operations that asked for one.
+func UnrecordedCompactions(ctx context.Context, s *history.Stream, compactions []*history.Op) (o Unrecorded, err error) {
+	h, asked, furthest := s.Outline, map[int64]int{}, int64(0)
+	for _, op := range compactions {
+		asked[op.Request.Revision]++
+		if op.Result.Outcome != history.Fail {
+			furthest = max(furthest, op.Request.Revision)
 		}
 	}
 	for i := range h.Evidence {
@@ -34,8 +33,12 @@ func UnrecordedCompactions(h *history.History) (o Unrecorded) {
 				o.upTo = max(o.upTo, e.Hash.Compact)
 			}
 		}
-		if e.WAL != nil {
-			o.upTo = max(o.upTo, unasked(e.WAL.Entries, asked))
+		logged := map[int64]int{}
+		for entries, err := range s.Entries(ctx, e.WAL) {
+			if err != nil {
+				return o, err
+			}
+			o.upTo = max(o.upTo, unasked(entries, asked, logged))
 		}
 	}
 	for i := range h.Faults {
@@ -43,12 +46,11 @@ func UnrecordedCompactions(h *history.History) (o Unrecorded) {
 			o.fault = f.Name
 		}
 	}
-	return o
+	return o, nil
 }
 
-// unasked is the furthest compaction that is in a log more often than it was asked for.
-func unasked(entries []history.Entry, asked map[int64]int) (furthest int64) {
-	logged := map[int64]int{}
+// unasked is the furthest compaction that is in a log more often than it was asked for. logged counts those of the log so far.
+func unasked(entries []history.Entry, asked, logged map[int64]int) (furthest int64) {
 	for _, e := range entries {
 		if e.Request == nil || e.Request.Kind != history.Compact {
 			continue

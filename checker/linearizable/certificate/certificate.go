@@ -2,7 +2,7 @@
 //
 // A store that numbers its writes says with every answer where the operation stands in its history. That order needs
 // no search: it is replayed once, in O(n log n), and either explains every answer and agrees with real time, which makes
-// it a certificate of strict serializability that Verify checks again with other code; or one answer differs, which is
+// it a certificate of strict serializability that a Verifier checks again with other code; or one answer differs, which is
 // found with the operations that show it. Operations of unknown outcome are placed by what was seen of them.
 package certificate
 
@@ -14,40 +14,33 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Certificate is an order of the operations. Those of unknown outcome that aren't in it are held never to have happened.
-type Certificate struct {
-	Steps   []Step
-	Foreign []Foreign
-}
-
-// Step is one operation at its place, or, with Op < 0, the change Foreign[-1-Op] that no client made.
+// Step is an operation at its place in the order, or a revision that no client made: the end of a lease, a lock's key, or a key that no
+// operation of this history names. The steps of a history are its certificate. An operation of unknown outcome that has none is held never
+// to have happened.
 type Step struct {
-	Op       int32 // its place in the history
-	Revision int64 // the store's, after it
-}
+	Op       *history.Op    // nil = no client's
+	Revision int64          // the store's, after it
+	Changes  []model.Change // if there is no operation
 
-// Foreign is a revision that the store made by itself: the end of a lease, a lock's key, or a key that no operation of
-// this history ever names.
-type Foreign struct {
-	Revision int64
-	Changes  []model.Change
+	by *taken // if the operation's outcome is unknown: another one that asked for the same may take its place later
 }
 
 // Outcome is what ordering a history came to, so far.
 type Outcome struct {
-	Certificate *Certificate // nil if the order doesn't explain everything, and for a stream
-	Findings    []Finding    // the first of them
-	Total       int          // of findings
-	Undecided   string       // why the order had to end; "" = it did not
-	Revision    int64        // the last one that was replayed
-	Ops         int          // that have to be in the order
-	Replayed    int          // the answered ones of them that are
-	Unknown     int          // operations of unknown outcome
-	Attributed  int          // those of them that are seen to have happened
-	Foreign     int          // revisions of the store's own, or of other clients
-	NotPast     int          // reads of past revisions that were too far back to be compared
-	order       *Certificate // as far as it came
+	Findings   []Finding // the first of them
+	Total      int       // of findings
+	Undecided  string    // why the order had to end; "" = it did not
+	Revision   int64     // the last one that was replayed
+	Ops        int       // that have to be in the order
+	Replayed   int       // the answered ones of them that are
+	Unknown    int       // operations of unknown outcome
+	Attributed int       // those of them that are seen to have happened
+	Foreign    int       // revisions of the store's own, or of other clients
+	NotPast    int       // reads of past revisions that were too far back to be compared
 }
+
+// Certified reports whether the order explains everything so far.
+func (o *Outcome) Certified() bool { return o.Total == 0 && o.Undecided == "" }
 
 // Kind is the way in which an answer is wrong.
 type Kind string

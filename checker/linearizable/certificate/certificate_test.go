@@ -18,6 +18,25 @@ func rounds(n int) int {
 	return n
 }
 
+// ordered is an outcome with its steps.
+type ordered struct {
+	certificate.Outcome
+	steps []certificate.Step
+}
+
+// certify orders a history as a single piece.
+func certify(h *history.History) ordered {
+	o := certificate.NewOrder(rules(h), len(h.Watches) > 0)
+	steps := o.Take(context.Background(), h.Piece(), nil)
+	return ordered{o.Outcome(), steps}
+}
+
+func verify(h *history.History, steps []certificate.Step) error {
+	v := certificate.NewVerifier(rules(h))
+	v.Take(h.Piece().Ops, steps, true)
+	return v.Err()
+}
+
 func rules(h *history.History) certificate.Rules { return certificate.RulesOf(h) }
 
 // options are those of a valid history, small or not, of one kind or another.
@@ -41,11 +60,11 @@ func TestValidHistoriesAreCertified(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 5))
 		o := options(rng)
 		h := generate.History(rng, o)
-		out := certificate.Certify(context.Background(), h, rules(h))
+		out := certify(h)
 		for _, f := range out.Findings {
 			t.Fatalf("seed %d: a finding in a valid history: %+v\n%s", seed, f, h)
 		}
-		if out.Certificate == nil {
+		if !out.Certified() {
 			if o.Watches {
 				t.Fatalf("seed %d: undecided although watched: %s\n%s", seed, out.Undecided, h)
 			}
@@ -53,7 +72,7 @@ func TestValidHistoriesAreCertified(t *testing.T) {
 			continue
 		}
 		decided++
-		if err := certificate.Verify(h, rules(h), out.Certificate); err != nil {
+		if err := verify(h, out.steps); err != nil {
 			t.Fatalf("seed %d: the certificate does not hold: %v\n%s", seed, err, h)
 		}
 	}

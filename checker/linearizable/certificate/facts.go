@@ -43,7 +43,7 @@ func (o *Order) Watched(r *history.WatchResponse, all bool) {
 	if n := len(r.Events); n > 0 && !o.stuck && r.Events[n-1].KV.Mod > o.store.Revision {
 		o.responses = append(o.responses, response{r, all, r.Events[n-1].KV.Mod})
 	}
-	if len(o.responses) > responsesLimit {
+	if len(o.responses) > responsesLimit && !o.ending {
 		o.giveUp(fmt.Sprintf("%s, and watches have delivered %d later ones", o.nothingKnown(), len(o.responses)))
 	}
 }
@@ -77,26 +77,14 @@ func (o *Order) gather() {
 		f.add(ch)
 		f.complete = f.complete || complete
 	}
-	watched := func(r *history.WatchResponse, all bool) {
+	for _, r := range o.responses {
 		for i := range r.Events {
 			e := &r.Events[i]
 			ch := model.Change{KV: e.KV}
 			if e.Delete {
 				ch = model.Change{KV: history.KV{Key: e.KV.Key, Mod: e.KV.Mod}, Deleted: true}
 			}
-			see(ch, all && !r.Fragment)
-		}
-	}
-	for _, r := range o.responses {
-		watched(r.WatchResponse, r.all)
-	}
-	if o.whole != nil {
-		for i := range o.whole.Watches {
-			w := &o.whole.Watches[i]
-			all := w.All()
-			for j := range w.Responses {
-				watched(&w.Responses[j], all)
-			}
+			see(ch, r.all && !r.Fragment)
 		}
 	}
 	for i := range o.waiting {

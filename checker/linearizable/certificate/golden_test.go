@@ -1,25 +1,23 @@
 package certificate_test
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
 // order is an outcome as lines.
-func order(h *history.History, out certificate.Outcome) []string {
+func order(out ordered) []string {
 	var lines []string
-	if c := out.Certificate; c != nil {
-		for _, s := range c.Steps {
-			if s.Op < 0 {
+	if out.Certified() {
+		for _, s := range out.steps {
+			if s.Operation() == nil {
 				lines = append(lines, fmt.Sprintf("=> %d: the store's own", s.Revision))
 			} else {
-				lines = append(lines, fmt.Sprintf("=> %d: op %d", s.Revision, h.Ops[s.Op].ID))
+				lines = append(lines, fmt.Sprintf("=> %d: op %d", s.Revision, s.Operation().ID))
 			}
 		}
 	}
@@ -57,13 +55,13 @@ func TestOrders(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", title, err)
 		}
-		out := certificate.Certify(context.Background(), h, rules(h))
-		if c := out.Certificate; c != nil {
-			if err := certificate.Verify(h, rules(h), c); err != nil {
+		out := certify(h)
+		if out.Certified() {
+			if err := verify(h, out.steps); err != nil {
 				t.Errorf("%s: %v", title, err)
 			}
 		}
-		said := strings.TrimRight(strings.Join(lines, "\n"), "\n") + "\n" + strings.Join(order(h, out), "\n")
+		said := strings.TrimRight(strings.Join(lines, "\n"), "\n") + "\n" + strings.Join(order(out), "\n")
 		all += "== " + title + "\n" + said + "\n\n"
 		if want := strings.TrimRight(body, "\n"); said != want && os.Getenv("WHITEWATER_GOLDEN") == "" {
 			t.Errorf("%s\ngot:\n%s\nwant:\n%s", title, said, want)

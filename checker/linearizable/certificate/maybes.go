@@ -26,7 +26,6 @@ type effect struct {
 // candidate is an operation of unknown outcome.
 type candidate struct {
 	op      *history.Op
-	place   int32  // in a whole history
 	floor   mark   // what the store had reached before it was called
 	held    *taken // the revision that it made so far, and may leave for another
 	settled bool   // it made its revision for good

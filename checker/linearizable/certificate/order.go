@@ -14,14 +14,13 @@ import (
 )
 
 // Order brings operations into the order of the store's revisions, and replays them. All that etcd's revisions mean is decided here. It
-// takes operations in the order of their returns, of a whole history (Certify) or while they are recorded (Feed).
+// takes a history piece by piece (Take), or operations while they are recorded (Feed).
 //
 // An operation that is called later can't have a revision that had been answered before the earliest call in flight. So revisions up to
 // there are complete: they can be replayed and forgotten. What is kept is what is in flight, the store's present content with the way
 // back to its latest revisions, the keys that were named, and writes of unknown outcome that have not been seen.
 type Order struct {
 	rules  Rules
-	whole  *history.History // nil for a stream
 	store  *model.Store
 	shows  model.ShowsPrev // by rules
 	eval   model.Evaluator
@@ -29,28 +28,30 @@ type Order struct {
 	maybes maybes
 	past   past
 
+	flying    []*history.Op // of pieces: not added yet, because operations of later pieces may have returned earlier
 	waiting   []item
-	batch     int // the number of waiting operations at which a stream is replayed
+	batch     int // the number of waiting operations at which those of a Feed are replayed
 	responses []response
-	watchers  int             // watches of all keys that are open: they may show what is not known yet
+	watchers  int             // watches that may still show what is not known yet
 	facts     map[int64]*fact // of revisions that no answer claims; nil = not gathered
 	marks     []mark          // the highest revisions answered so far, each with the first answer that showed it
 	open      time.Duration   // the earliest call in flight
 	ending    bool            // nothing more will come
 	stuck     bool            // the order ends here: later revisions aren't replayed
+	void      bool            // there is no order at all
 
-	claims []claim
-	others map[string]int64 // by a stream: keys that no operation had named, with the revision that changed them
+	steps  []Step           // that weren't handed on yet
+	missed int64            // the oldest revision that was read and couldn't be compared, since it was last asked for; 0 = none
+	others map[string]int64 // keys that no operation had named, with the revision that changed them
 	out    Outcome
 }
 
 // item is an answered operation that waits for its revision, or a read of a past revision that waits for that.
 type item struct {
-	rev   int64
-	op    *history.Op
-	past  *pastRead
-	place int32 // of the operation in a whole history
-	turn  turn
+	rev  int64
+	op   *history.Op
+	past *pastRead
+	turn turn
 }
 
 // turn is the order within a revision.
@@ -69,105 +70,137 @@ type mark struct {
 	op  *history.Op
 }
 
-// claim is the step of a revision that an operation of unknown outcome made.
-type claim struct {
-	step int
-	by   *taken
-}
-
 // Limits of what is kept. Reaching one is reported.
 const (
-	waitingLimit   = 1 << 20 // operations of a stream that wait for a revision of which nothing is known
+	waitingLimit   = 1 << 18 // operations that wait for a revision of which nothing is known
+	patience       = 1 << 16 // operations that wait for a watch to show the rest of a revision
 	responsesLimit = 1 << 20 // of watches, about revisions to come
 	leastBatch     = 1 << 10
 	findingsKept   = 200
 )
 
-func newOrder(rules Rules) *Order {
-	return &Order{rules: rules, shows: rules.ShowsPrev, store: model.NewStore(), batch: leastBatch, out: Outcome{order: &Certificate{}}}
-}
-
-// NewStream returns an order of what is being recorded. It learns by itself what RulesOf finds in a whole history; serializable
-// means that reads of a member's own state are judged like all others.
-func NewStream(serializable bool) *Order {
-	o := newOrder(NewRules(serializable))
-	o.others, o.maybes.bounded = map[string]int64{}, true
+// NewOrder returns an order that has seen nothing. watched says that the history has watches.
+func NewOrder(rules Rules, watched bool) *Order {
+	o := &Order{rules: rules, shows: rules.ShowsPrev, store: model.NewStore(), batch: leastBatch, others: map[string]int64{}}
+	if o.maybes.bounded = true; watched {
+		o.watchers = 1
+	}
 	return o
 }
 
-// Certify orders a whole history.
-func Certify(ctx context.Context, h *history.History, rules Rules) Outcome {
-	o := newOrder(rules)
-	o.whole, o.waiting, o.out.order.Steps = h, make([]item, 0, len(h.Ops)), make([]Step, 0, len(h.Ops))
-	order := make([]int32, len(h.Ops))
-	for i := range order {
-		order[i] = int32(i)
+// NewStream returns an order of what is being recorded, which learns its rules by itself; serializable means that reads of a member's own
+// state are judged like all others.
+func NewStream(serializable bool) *Order { return NewOrder(NewRules(serializable), false) }
+
+// Take orders the next piece of a history as far as that is certain, and returns the new steps. The rules must have learned from the piece,
+// and news is what they returned.
+func (o *Order) Take(ctx context.Context, p *history.Piece, news []history.Request) []Step {
+	if o.ending = p.Until == history.Forever; o.void {
+		return nil
 	}
-	slices.SortStableFunc(order, func(a, b int32) int { return cmp.Compare(h.Ops[a].Return, h.Ops[b].Return) })
-	for _, i := range order {
-		if o.add(&h.Ops[i], i); o.stuck { // a store without revisions
-			return Outcome{Undecided: o.out.Undecided}
+	o.maybes.bounded = !o.ending
+	for i := range news {
+		o.firstNamed(&news[i])
+	}
+	for _, d := range p.Responses {
+		o.Watched(d.WatchResponse, d.Watch.All())
+	}
+	o.flying = append(o.flying, p.Ops...)
+	slices.SortStableFunc(o.flying, func(a, b *history.Op) int { return cmp.Compare(a.Return, b.Return) })
+	n := sort.Search(len(o.flying), func(i int) bool { return o.flying[i].Return >= p.Until && !o.ending })
+	for _, op := range o.flying[:n] {
+		if o.add(op); o.void {
+			o.abandon(noRevision(op))
+			return nil
 		}
 	}
-	out := o.finish(ctx)
-	if ctx.Err() != nil {
-		return Outcome{Undecided: context.Cause(ctx).Error()}
+	o.flying = slices.Delete(o.flying, 0, n)
+	open := p.Until
+	for _, op := range o.flying {
+		open = min(open, op.Call)
 	}
-	for _, c := range o.claims {
-		out.order.Steps[c.step].Op = c.by.maker().place
+	o.opened(open)
+	if o.advance(ctx); ctx.Err() != nil {
+		o.abandon(context.Cause(ctx).Error())
 	}
-	if out.Total == 0 && out.Undecided == "" {
-		out.Certificate = out.order
-	}
-	return out
+	steps := o.steps
+	o.steps = nil
+	return steps
 }
 
-// Named takes a request of a stream when it is called: keys that no request names are another client's.
-func (o *Order) Named(req *history.Request) {
-	o.rules.asked(req, func(req *history.Request) {
-		for key, rev := range o.others {
-			if req.Covers(key) && !o.rules.Exempt(key) {
-				delete(o.others, key)
-				o.giveUp(fmt.Sprintf("revision %d changed %s, which no operation had named, and which was named later", rev, key))
-			}
-		}
-	})
-	o.rules.bound()
+// abandon ends the order without any finding.
+func (o *Order) abandon(why string) {
+	o.giveUp(why)
+	o.void, o.flying, o.steps, o.store = true, nil, nil, model.NewStore()
+	o.out = Outcome{Undecided: why}
 }
 
-// Add takes the next operation, in order of returns, and keeps it: it must not change any more. open is the earliest call of
-// what has not returned yet: every operation called before it has been added, and named before.
-func (o *Order) Add(op *history.Op, open time.Duration) {
-	o.add(op, 0)
-	o.open = open
-	if at := sort.Search(len(o.marks), func(i int) bool { return o.marks[i].ret >= open }); at > 1 {
-		o.marks = o.marks[at-1:] // the last one before open is still asked for
-	}
-	if len(o.waiting) >= o.batch {
-		o.advance(context.Background())
-		o.batch = 2*len(o.waiting) + leastBatch
-	}
-	if len(o.waiting) > waitingLimit {
-		o.giveUp(fmt.Sprintf("%s, and %d operations wait for it", o.nothingKnown(), len(o.waiting)))
-	}
+// Forget says that no later piece will read a revision before this one.
+func (o *Order) Forget(before int64) { o.past.forget(before) }
+
+// Missed returns the oldest revision that was read after it had been forgotten, since the last call; 0 if there is none.
+func (o *Order) Missed() (oldest int64) {
+	oldest, o.missed = o.missed, 0
+	return oldest
 }
 
-// Finish orders what is left, and returns the outcome.
-func (o *Order) Finish() Outcome { return o.finish(context.Background()) }
-
-func (o *Order) finish(ctx context.Context) Outcome {
-	o.ending = true
-	o.advance(ctx)
-	o.out.Revision = o.store.Revision
-	return o.out
-}
-
-// Now orders what is certain by now, and returns the outcome so far.
-func (o *Order) Now() Outcome {
-	o.advance(context.Background())
+// Outcome is what the order has come to so far.
+func (o *Order) Outcome() Outcome {
 	out := o.out
 	out.Revision, out.Findings = o.store.Revision, slices.Clone(out.Findings)
 	return out
+}
+
+// Named takes a request of a Feed when it is called: keys that no request names are another client's.
+func (o *Order) Named(req *history.Request) {
+	o.rules.asked(req, o.firstNamed)
+	o.rules.bound()
+}
+
+// firstNamed takes a request that names keys for the first time.
+func (o *Order) firstNamed(req *history.Request) {
+	for key, rev := range o.others {
+		if req.Covers(key) && !o.rules.Exempt(key) {
+			delete(o.others, key)
+			o.giveUp(fmt.Sprintf("revision %d changed %s, which no operation had named, and which was named later", rev, key))
+		}
+	}
+}
+
+// Add takes the next operation of a Feed, in order of returns, and keeps it: it must not change any more. open is the earliest call of
+// what has not returned yet: every operation called before it has been added, and named before.
+func (o *Order) Add(op *history.Op, open time.Duration) {
+	if op.Result.Outcome == history.OK {
+		o.rules.answered(&op.Request, &op.Result)
+	}
+	o.add(op)
+	if o.opened(open); len(o.waiting) >= o.batch {
+		o.Now()
+		o.batch = 2*len(o.waiting) + leastBatch
+	}
+}
+
+// opened takes the earliest call of what hasn't been added.
+func (o *Order) opened(open time.Duration) {
+	o.open = open
+	if at := sort.Search(len(o.marks), func(i int) bool { return o.marks[i].ret >= open }); at > 1 {
+		clear(o.marks[:at-1])
+		o.marks = o.marks[at-1:] // the last one before open is still asked for
+	}
+}
+
+// Finish orders what is left of a Feed, and returns the outcome.
+func (o *Order) Finish() Outcome {
+	o.ending = true
+	return o.Now()
+}
+
+// Now orders what is certain of a Feed by now, and returns the outcome so far.
+func (o *Order) Now() Outcome {
+	o.advance(context.Background())
+	o.past.bound()
+	o.steps = slices.Delete(o.steps, 0, len(o.steps))
+	return o.Outcome()
 }
 
 // Through is the moment up to which everything that has returned is in order, if everything that had returned before horizon was added.
@@ -182,7 +215,7 @@ func (o *Order) nothingKnown() string {
 	return fmt.Sprintf("nothing is known of revision %d", o.store.Revision+1)
 }
 
-func (o *Order) add(op *history.Op, place int32) {
+func (o *Order) add(op *history.Op) {
 	if !o.rules.Judged(op) {
 		return
 	}
@@ -192,15 +225,16 @@ func (o *Order) add(op *history.Op, place int32) {
 		if o.out.Unknown++; o.stuck {
 			return
 		}
-		o.maybes.add(&candidate{op: op, place: place, floor: floor})
+		o.maybes.add(&candidate{op: op, floor: floor})
 		return
 	}
-	x := item{rev: op.Result.Header.Revision, op: op, place: place, turn: reads}
+	x := item{rev: op.Result.Header.Revision, op: op, turn: reads}
 	if Wrote(&op.Request, &op.Result) {
 		x.turn = writes
 	}
 	if x.rev == 0 {
-		o.giveUp(fmt.Sprintf("the answer to operation %d carries no revision", op.ID))
+		o.giveUp(noRevision(op))
+		o.void = true
 		return
 	}
 	if x.rev < floor.rev || x.turn == writes && x.rev == floor.rev {
@@ -209,13 +243,14 @@ func (o *Order) add(op *history.Op, place int32) {
 	if n := len(o.marks); n == 0 || o.marks[n-1].rev < x.rev {
 		o.marks = append(o.marks, mark{op.Return, x.rev, op})
 	}
-	if o.whole == nil {
-		o.rules.answered(&op.Request, &op.Result)
-	}
 	eachPast(op, o.pastRead)
 	if x.rev >= o.store.Revision && !o.stuck { // otherwise it is too early, which was found
 		o.waiting = append(o.waiting, x)
 	}
+}
+
+func noRevision(op *history.Op) string {
+	return fmt.Sprintf("the answer to operation %d carries no revision", op.ID)
 }
 
 // floor returns the answer with the highest revision that had returned before a moment.

@@ -18,7 +18,7 @@ type undo struct {
 	before model.Change
 }
 
-// Limits of the past that is kept: changes, and bytes of their keys and values. Reads of what is further back are not
+// Limits of the past that is kept during a run: changes, and bytes of their keys and values. Reads of what is further back are not
 // compared, and counted.
 const (
 	pastChanges = 1 << 15
@@ -35,7 +35,18 @@ func (p *past) remember(store *model.Store, rev int64, changes []model.Change) {
 		p.undo = append(p.undo, undo{rev, model.Change{KV: kv, Deleted: !was}})
 		p.bytes += len(kv.Key) + len(kv.Value)
 	}
+}
+
+// bound forgets what is beyond the limits.
+func (p *past) bound() {
 	for len(p.undo) > pastChanges || p.bytes > pastBytes {
+		p.forget(p.undo[0].rev)
+	}
+}
+
+// forget drops the way back to the revisions before one.
+func (p *past) forget(before int64) {
+	for len(p.undo) > 0 && p.undo[0].rev <= before {
 		first := &p.undo[0]
 		p.base = first.rev
 		p.bytes -= len(first.before.KV.Key) + len(first.before.KV.Value)

@@ -1,6 +1,7 @@
 package certificate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -29,9 +30,7 @@ func (o *Order) replay(x *item) {
 		want := want // only this one is allocated
 		o.find(Finding{Kind: Answer, Op: op, Rev: x.rev, Keys: differing(&op.Request, &op.Result, &want), Why: fmt.Sprintf("was answered at revision %d, but %s", x.rev, why)})
 	}
-	if o.whole != nil {
-		o.out.order.Steps = append(o.out.order.Steps, Step{x.place, x.rev})
-	}
+	o.steps = append(o.steps, Step{Op: op, Revision: x.rev})
 	if write {
 		o.apply(x.rev, changes)
 		o.maker = op
@@ -39,7 +38,7 @@ func (o *Order) replay(x *item) {
 }
 
 func (o *Order) apply(rev int64, changes []model.Change) {
-	if o.whole == nil {
+	if !o.ending {
 		o.past.remember(o.store, rev, changes)
 	}
 	o.store.Apply(rev, changes)
@@ -48,15 +47,10 @@ func (o *Order) apply(rev int64, changes []model.Change) {
 // foreign takes a revision that the store itself or another client made.
 func (o *Order) foreign(rev int64, changes []model.Change) {
 	o.out.Foreign++
-	if o.whole != nil {
-		order := o.out.order
-		order.Foreign = append(order.Foreign, Foreign{rev, changes})
-		order.Steps = append(order.Steps, Step{int32(-len(order.Foreign)), rev})
-	} else {
-		for i := range changes {
-			if key := changes[i].KV.Key; o.rules.Outside(key) && !o.rules.Exempt(key) {
-				o.others[key] = rev
-			}
+	o.steps = append(o.steps, Step{Revision: rev, Changes: changes})
+	for i := range changes {
+		if key := changes[i].KV.Key; !o.ending && o.rules.Outside(key) && !o.rules.Exempt(key) {
+			o.others[key] = rev
 		}
 	}
 	o.apply(rev, changes)
@@ -68,10 +62,7 @@ func (o *Order) attributed(rev int64, by *taken, changes []model.Change) {
 	if c := by.maker(); c.floor.rev >= rev {
 		o.find(tooEarly("made", c.op, rev, c.floor))
 	}
-	if o.whole != nil {
-		o.claims = append(o.claims, claim{len(o.out.order.Steps), by})
-		o.out.order.Steps = append(o.out.order.Steps, Step{Revision: rev})
-	}
+	o.steps = append(o.steps, Step{Revision: rev, by: by})
 	o.apply(rev, changes)
 }
 
@@ -107,6 +98,7 @@ func (o *Order) pastRead(p pastRead) {
 			o.comparePast(p, then)
 		} else {
 			o.out.NotPast++
+			o.missed = min(cmp.Or(o.missed, rev), rev)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package certificate_test
 
 import (
 	"cmp"
-	"context"
 	"math/rand/v2"
 	"os"
 	"runtime"
@@ -87,7 +86,7 @@ func TestStreamAgrees(t *testing.T) {
 		if len(history.Wellformed(h)) > 0 {
 			continue // the lie about an interval took an operation out of order
 		}
-		whole := certificate.Certify(context.Background(), h, rules(h))
+		whole := certify(h)
 		got := stream(h, journal(rng, h))
 		for i := range h.Ops {
 			if h.Ops[i].Request.Revision != 0 && h.Ops[i].Result.Outcome == history.OK {
@@ -96,16 +95,16 @@ func TestStreamAgrees(t *testing.T) {
 		}
 		switch {
 		case got.Total > 0:
-			if failed++; whole.Certificate != nil {
+			if failed++; whole.Certified() {
 				t.Fatalf("seed %d: certified as a whole, and not as a stream: %v\n%s", seed, got.Findings, h)
 			}
 		case got.Undecided != "":
-			if open++; whole.Certificate != nil || whole.Total > 0 {
+			if open++; whole.Certified() || whole.Total > 0 {
 				alone++
 			}
 		default:
 			notPast += got.NotPast
-			if passed++; whole.Total > 0 || whole.Certificate == nil {
+			if passed++; whole.Total > 0 || !whole.Certified() {
 				t.Fatalf("seed %d: %+v %s, which the stream did not see\n%s", seed, whole.Findings, whole.Undecided, h)
 			}
 		}

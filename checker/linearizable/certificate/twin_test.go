@@ -1,7 +1,6 @@
 package certificate_test
 
 import (
-	"context"
 	"math/rand/v2"
 	"testing"
 
@@ -126,16 +125,16 @@ func TestAgreesWithEveryOrder(t *testing.T) {
 			lie(rng, h)
 		}
 		r := rules(h)
-		out := certificate.Certify(context.Background(), h, r)
+		out := certify(h)
 		can := possible(h, r)
 		switch {
-		case out.Certificate != nil && !can:
+		case out.Certified() && !can:
 			t.Fatalf("seed %d: certified, and impossible\n%s", seed, h)
 		case out.Total > 0 && can:
 			t.Fatalf("seed %d: possible, and yet %+v\n%s", seed, out.Findings, h)
-		case out.Certificate != nil:
+		case out.Certified():
 			certified++
-			if err := certificate.Verify(h, r, out.Certificate); err != nil {
+			if err := verify(h, out.steps); err != nil {
 				t.Fatalf("seed %d: %v\n%s", seed, err, h)
 			}
 		case out.Total > 0:

@@ -13,7 +13,10 @@ import (
 func (o *Order) unclaimed(rev int64) bool {
 	f := o.fact(rev)
 	switch {
-	case !o.ending && (f == nil || !f.complete && o.watchers > 0):
+	case !o.ending && f == nil && len(o.waiting) > waitingLimit:
+		o.giveUp(fmt.Sprintf("%s, and %d operations wait for it", o.nothingKnown(), len(o.waiting)))
+		return false
+	case !o.ending && (f == nil || !f.complete && o.watchers > 0 && len(o.waiting) < patience):
 		return false
 	case f == nil:
 		o.giveUp(o.nothingKnown())

@@ -3,127 +3,190 @@ package certificate
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Verify checks a certificate against the history: every operation that was answered is in the order once, one of unknown
+// Verifier checks a certificate against the history: every operation that was answered is in the order once, one of unknown
 // outcome at most once; the order agrees with real time; and carrying it out on an empty store gives every answer. Changes
 // that no client made are accepted only where a store makes such itself. Of the code that made the certificate, it uses
-// only what recognises such changes, and what finds keys and reads of the past in requests.
-func Verify(h *history.History, rules Rules, cert *Certificate) error {
-	return verify(h, rules, cert).err
-}
-
-// Confirm checks a finding in the same way: its operation, or the one that proves it, has no place in the order, or was answered
-// something else there.
-func Confirm(h *history.History, rules Rules, out *Outcome, f *Finding) bool {
-	wrong := verify(h, rules, out.order).wrong
-	return wrong[f.Op] || f.With != nil && wrong[f.With]
-}
-
-func verify(h *history.History, rules Rules, cert *Certificate) *verification {
-	v := &verification{h: h, rules: rules, cert: cert, shows: rules.ShowsPrev, store: model.NewStore(), wrong: map[*history.Op]bool{}}
-	v.places()
-	v.answers()
-	return v
-}
-
-type verification struct {
-	h     *history.History
+// only what recognises such changes, what finds keys and reads of the past in requests, and the way back to past revisions.
+type Verifier struct {
 	rules Rules
-	cert  *Certificate
 	store *model.Store
 	eval  model.Evaluator
 	shows model.ShowsPrev // by rules
-	past  []pastRead      // in the order of their revisions
-	err   error           // the first mistake
-	wrong map[*history.Op]bool
+	back  past
+
+	expected  map[*history.Op]bool // answered, and not in the order yet
+	unknown   map[int]bool         // operations of unknown outcome that are in it, by number
+	tentative []*taken             // revisions that may still get another operation of unknown outcome
+	past      []pastRead           // of revisions to come, in their order
+	last      bool                 // no more steps are taken
+	highest   int                  // the number of the last operation that was looked at
+
+	err   error        // the first mistake
+	wrong map[int]bool // by number
 }
 
-func (v *verification) fail(op *history.Op, format string, args ...any) {
-	if v.wrong[op] = true; v.err == nil {
-		v.err = fmt.Errorf(format, args...)
-	}
+// enoughWrong is the number of wrong operations at which no more steps are taken. Findings are among the first.
+const enoughWrong = 1 << 16
+
+// NewVerifier returns a verifier that has seen nothing.
+func NewVerifier(rules Rules) *Verifier {
+	return &Verifier{rules: rules, shows: rules.ShowsPrev, store: model.NewStore(), expected: map[*history.Op]bool{}, unknown: map[int]bool{},
+		wrong: map[int]bool{}}
 }
 
-// places checks which operations are in the order, and that none comes before one that had returned when it was called.
-func (v *verification) places() {
-	placed := make([]bool, len(v.h.Ops))
-	latest := time.Duration(math.MaxInt64)
-	for i := len(v.cert.Steps) - 1; i >= 0; i-- {
-		at := v.cert.Steps[i].Op
-		if at < 0 {
-			continue
-		}
-		op := &v.h.Ops[at]
-		switch {
-		case placed[at]:
-			v.fail(op, "operation %d is in the order twice", op.ID)
-		case op.Result.Outcome == history.Fail:
-			v.fail(op, "operation %d failed, but is in the order", op.ID)
-		case op.Call > latest:
-			v.fail(op, "operation %d comes before one that had returned when it was called", op.ID)
-		}
-		placed[at] = true
-		if op.Result.Outcome == history.OK && op.Return < latest {
-			latest = op.Return
-		}
+// Take checks the next steps. ops are the operations that the order has been given since the last time, and last says that no steps follow.
+func (v *Verifier) Take(ops []*history.Op, steps []Step, last bool) {
+	if v.last {
+		return
 	}
-	for i := range v.h.Ops {
-		op := &v.h.Ops[i]
-		if op.Result.Outcome != history.OK || !v.rules.Judged(op) {
-			continue
+	v.last = last || len(v.wrong) > enoughWrong
+	for _, op := range ops {
+		v.highest = max(v.highest, op.ID)
+		if op.Result.Outcome == history.OK && v.rules.Judged(op) {
+			v.expected[op] = true
+			eachPast(op, func(p pastRead) { v.past = append(v.past, p) })
 		}
-		if !placed[i] {
-			v.fail(op, "operation %d has no place in the order", op.ID)
-		}
-		eachPast(op, func(p pastRead) { v.past = append(v.past, p) })
 	}
 	slices.SortStableFunc(v.past, func(a, b pastRead) int { return cmp.Compare(a.req.Revision, b.req.Revision) })
-}
-
-// answers carries the order out.
-func (v *verification) answers() {
+	v.places(steps)
+	v.realTime(steps)
 	v.pastReads()
-	for _, s := range v.cert.Steps {
+	for _, s := range steps {
 		v.step(s)
 		v.pastReads()
 	}
-	for _, p := range v.past {
+	for op := range v.expected {
+		if v.last || op.Result.Header.Revision < v.store.Revision {
+			v.fail(op, "operation %d has no place in the order", op.ID)
+			delete(v.expected, op)
+		}
+	}
+	for ; v.last && len(v.past) > 0; v.past = v.past[1:] {
+		p := &v.past[0]
 		v.fail(p.op, "operation %d read revision %d, which was never there", p.op.ID, p.req.Revision)
 	}
 }
 
-// pastReads compares the reads of the revision that was reached.
-func (v *verification) pastReads() {
+// Forget says that no later operation will read a revision before this one.
+func (v *Verifier) Forget(before int64) { v.back.forget(before) }
+
+// Err is the first mistake in the certificate; nil if it holds.
+func (v *Verifier) Err() error { return v.err }
+
+// Confirms checks a finding: its operation, or the one that proves it, has no place in the order, or was answered something else there.
+func (v *Verifier) Confirms(f *Finding) bool {
+	return v.wrong[f.Op.ID] || f.Op.ID > v.highest || f.With != nil && v.wrong[f.With.ID]
+}
+
+func (v *Verifier) fail(op *history.Op, format string, args ...any) {
+	if op != nil {
+		v.wrong[op.ID] = true
+	}
+	if v.err == nil {
+		v.err = fmt.Errorf(format, args...)
+	}
+}
+
+// Operation is the step's, as far as is known now; nil if no client made it.
+func (s *Step) Operation() *history.Op {
+	if s.by != nil {
+		return s.by.maker().op
+	}
+	return s.Op
+}
+
+// places checks which operations are in the order.
+func (v *Verifier) places(steps []Step) {
+	for _, s := range steps {
+		if s.by != nil {
+			v.tentative = append(v.tentative, s.by)
+		} else if s.Op != nil {
+			v.place(s.Op)
+		}
+	}
+	v.tentative = slices.DeleteFunc(v.tentative, func(t *taken) bool {
+		certain := v.last || t.settled != nil
+		if certain {
+			v.place(t.maker().op)
+		}
+		return certain
+	})
+}
+
+func (v *Verifier) place(op *history.Op) {
+	first := false
+	switch op.Result.Outcome {
+	case history.Fail:
+		v.fail(op, "operation %d failed, but is in the order", op.ID)
+		return
+	case history.Unknown:
+		first, v.unknown[op.ID] = !v.unknown[op.ID], true
+	default:
+		first = v.expected[op]
+		delete(v.expected, op)
+	}
+	if !first {
+		v.fail(op, "operation %d is in the order twice", op.ID)
+	}
+}
+
+// realTime checks that no operation comes before one that had returned when it was called. Those that are still expected come later.
+func (v *Verifier) realTime(steps []Step) {
+	latest := history.Forever
+	for op := range v.expected {
+		if !v.last && op.Result.Header.Revision >= v.store.Revision {
+			latest = min(latest, op.Return)
+		}
+	}
+	for _, s := range slices.Backward(steps) {
+		op := s.Operation()
+		if op == nil {
+			continue
+		}
+		if op.Call > latest {
+			v.fail(op, "operation %d comes before one that had returned when it was called", op.ID)
+		}
+		if op.Result.Outcome == history.OK {
+			latest = min(latest, op.Return)
+		}
+	}
+}
+
+// pastReads compares the reads of the revisions that were reached.
+func (v *Verifier) pastReads() {
 	for ; len(v.past) > 0 && v.past[0].req.Revision <= v.store.Revision; v.past = v.past[1:] {
-		p, want := &v.past[0], history.Result{}
-		model.Read(v.store, p.req, &want)
+		p, want := v.past[0], history.Result{}
+		v.past[0] = pastRead{}
+		then, remembered := v.back.at(v.store, p.req)
+		if !remembered {
+			continue // the order has missed it, too, and says so
+		}
+		model.Read(then, p.req, &want)
 		if d := model.ReadDiffers(p.req, p.res, &want); d != "" {
 			v.fail(p.op, "operation %d read revision %d: %s", p.op.ID, p.req.Revision, d)
 		}
 	}
 }
 
-func (v *verification) step(s Step) {
+func (v *Verifier) step(s Step) {
 	makes := s.Revision > v.store.Revision // a revision
 	if s.Revision < v.store.Revision || s.Revision > v.store.Revision+1 {
 		v.fail(nil, "revision %d follows revision %d", s.Revision, v.store.Revision)
 	}
-	if s.Op < 0 {
-		changes := v.cert.Foreign[-1-s.Op].Changes
-		if !Own(v.store, changes, v.rules) {
+	op, before := s.Operation(), s.Revision
+	if op == nil {
+		if !Own(v.store, s.Changes, v.rules) {
 			v.fail(nil, "revision %d was made by no operation", s.Revision)
 		}
-		v.store.Apply(s.Revision, changes)
+		v.apply(s.Revision, s.Changes)
 		return
 	}
-	op, before := &v.h.Ops[s.Op], s.Revision
 	if makes {
 		before--
 	}
@@ -140,6 +203,13 @@ func (v *verification) step(s Step) {
 		}
 	}
 	if makes {
-		v.store.Apply(s.Revision, changes)
+		v.apply(s.Revision, changes)
 	}
+}
+
+func (v *Verifier) apply(rev int64, changes []model.Change) {
+	if !v.last {
+		v.back.remember(v.store, rev, changes)
+	}
+	v.store.Apply(rev, changes)
 }

@@ -1,8 +1,8 @@
 package certificate_test
 
 import (
-	"context"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,16 +11,16 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-func certified(t *testing.T, o generate.Options) (*history.History, *certificate.Certificate) {
+func certified(t *testing.T, o generate.Options) (*history.History, []certificate.Step) {
 	t.Helper()
 	for seed := range uint64(100) {
 		h := generate.History(rand.New(rand.NewPCG(seed, 11)), o)
-		out := certificate.Certify(context.Background(), h, rules(h))
-		if out.Certificate == nil {
+		out := certify(h)
+		if !out.Certified() {
 			t.Fatal(out.Undecided, out.Findings)
 		}
-		if o.Leases == 0 || len(out.Certificate.Foreign) > 0 {
-			return h, out.Certificate
+		if o.Leases == 0 || out.Foreign > 0 {
+			return h, out.steps
 		}
 	}
 	t.Fatal("no lease ended")
@@ -30,30 +30,29 @@ func certified(t *testing.T, o generate.Options) (*history.History, *certificate
 // A certificate that was tampered with does not hold, whatever was done to it.
 func TestTamperedCertificates(t *testing.T) {
 	h, cert := certified(t, generate.Options{Ops: 200, Clients: 4, Keys: 3, Unknown: 0.1, Leases: 2, Mix: generate.Everything(), Watches: true})
-	tamper := func(name, want string, change func(c *certificate.Certificate)) {
-		c := *cert
-		c.Steps = append([]certificate.Step(nil), cert.Steps...)
-		c.Foreign = append([]certificate.Foreign(nil), cert.Foreign...)
-		change(&c)
-		err := certificate.Verify(h, rules(h), &c)
-		if err == nil || !strings.Contains(err.Error(), want) {
+	tamper := func(name, want string, change func([]certificate.Step) []certificate.Step) {
+		if err := verify(h, change(slices.Clone(cert))); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", name, err, want)
 		}
 	}
-	last := len(cert.Steps) - 1
-	tamper("twice", "is in the order twice", func(c *certificate.Certificate) { c.Steps[last] = c.Steps[last-1] })
-	tamper("missing", "has no place", func(c *certificate.Certificate) { c.Steps = c.Steps[:last] })
-	tamper("early", "had returned when it was called", func(c *certificate.Certificate) {
-		c.Steps[0], c.Steps[last] = c.Steps[last], c.Steps[0]
+	last := len(cert) - 1
+	tamper("twice", "is in the order twice", func(c []certificate.Step) []certificate.Step { return append(c[:last], c[last-1]) })
+	tamper("missing", "has no place", func(c []certificate.Step) []certificate.Step { return c[:last] })
+	tamper("early", "had returned when it was called", func(c []certificate.Step) []certificate.Step {
+		c[0], c[last] = c[last], c[0]
+		return c
 	})
-	tamper("a revision left out", "revision", func(c *certificate.Certificate) {
-		for i := range c.Steps {
-			c.Steps[i].Revision++
+	tamper("a revision left out", "revision", func(c []certificate.Step) []certificate.Step {
+		for i := range c {
+			c[i].Revision++
 		}
+		return c
 	})
-	tamper("nobody's", "was made by no operation", func(c *certificate.Certificate) {
-		c.Foreign[0].Changes = append(c.Foreign[0].Changes, c.Foreign[0].Changes[0])
-		c.Foreign[0].Changes[0].Deleted = false
+	tamper("nobody's", "was made by no operation", func(c []certificate.Step) []certificate.Step {
+		own := &c[slices.IndexFunc(c, func(s certificate.Step) bool { return s.Operation() == nil })]
+		own.Changes = append(slices.Clone(own.Changes), own.Changes[0])
+		own.Changes[0].Deleted = false
+		return c
 	})
 }
 
@@ -69,7 +68,7 @@ func TestEveryAnswerIsChecked(t *testing.T) {
 		was := op.Result.KVs
 		op.Result.KVs = append([]history.KV(nil), was...)
 		op.Result.KVs[len(was)-1].Value = "another"
-		if certificate.Verify(h, rules(h), cert) == nil {
+		if verify(h, cert) == nil {
 			t.Errorf("%v: not noticed", op)
 		}
 		op.Result.KVs = was

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -83,11 +82,6 @@ func (s *Suspicion) See(op *history.Op) {
 			s.left.Value = "…" + last.Value
 		}
 	}
-}
-
-// Near reports whether a moment is near the operation's.
-func (s *Suspicion) Near(at time.Duration) bool {
-	return at > s.op.Call-5*time.Second && at < s.op.Return+time.Second
 }
 
 // writes adds the writes of the key that a request may have carried out, in their order, and reports whether it certainly carried out

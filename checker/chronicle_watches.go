@@ -1,0 +1,133 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// watched is a watch with the responses that a chronicle remembers.
+type watched struct {
+	*history.Watch
+	delivery        // by all that have entered
+	judged, due int // its responses up to the first were judged in earlier steps, and those up to the second are due
+}
+
+// ends reports whether the watch was closed before a moment. A replay lasts until the last step.
+func (w *watched) ends(until time.Duration) bool {
+	return until == history.Forever || w.Closed < until && !w.Replays() && w.due == len(w.Responses) && (w.Purpose != "load" || w.Error != "" || w.Compacted != 0)
+}
+
+// delivery is the span of revisions that a stream has delivered completely, apart from its filter. It is empty if that isn't known.
+type delivery span
+
+func (d *delivery) add(r *history.WatchResponse) {
+	switch {
+	case d.first > 0:
+	case len(r.Events) > 0:
+		d.first = r.Events[0].KV.Mod
+	case r.Created || r.Progress:
+		d.first = r.Header.Revision + 1
+	}
+	d.last = max(d.last, through(r))
+}
+
+// delivered is the delivery of a watch with its responses.
+func delivered(w *history.Watch) (first, last int64) {
+	d := delivery{first: w.Start}
+	for i := range w.Responses {
+		d.add(&w.Responses[i])
+	}
+	return d.first, d.last
+}
+
+// through returns up to which revision a response shows that everything was delivered; 0 if it doesn't.
+func through(r *history.WatchResponse) int64 {
+	switch n := len(r.Events); {
+	case n > 0 && r.Fragment:
+		return r.Events[n-1].KV.Mod - 1
+	case n > 0:
+		return r.Events[n-1].KV.Mod
+	case r.Progress:
+		return r.Header.Revision
+	}
+	return 0
+}
+
+// unopened returns a history's watches in the order in which a chronicle begins to follow them: replays first.
+func unopened(h *history.History) (all []*history.Watch) {
+	for i := range h.Watches {
+		all = append(all, &h.Watches[i])
+	}
+	slices.SortStableFunc(all, func(a, b *history.Watch) int { return cmp.Compare(followedFrom(a), followedFrom(b)) })
+	return all
+}
+
+func followedFrom(w *history.Watch) time.Duration {
+	if w.Replays() {
+		return -history.Forever
+	}
+	return w.Opened
+}
+
+// open begins to follow the watches that were opened before a moment.
+func (c *chronicle) open(until time.Duration) {
+	n := len(c.watches)
+	for ; len(c.unopened) > 0 && (followedFrom(c.unopened[0]) < until || until == history.Forever); c.unopened = c.unopened[1:] {
+		w := &watched{Watch: c.unopened[0], delivery: delivery{first: c.unopened[0].Start}}
+		c.watches, c.byID[w.ID] = append(c.watches, w), w
+	}
+	if len(c.watches) > n {
+		slices.SortStableFunc(c.watches, func(a, b *watched) int { return cmp.Compare(a.ID, b.ID) })
+	}
+}
+
+// response adds what a watch delivered.
+func (c *chronicle) response(d history.Delivery) {
+	w := c.byID[d.Watch.ID]
+	if w == nil {
+		return // it is listed after the watch's end
+	}
+	if w.add(d.WatchResponse); c.collects {
+		w.Responses = append(w.Responses, *d.WatchResponse)
+	}
+	by := source{watch: w.Watch}
+	for k := range d.Events {
+		ev := &d.Events[k]
+		if ev.Delete {
+			c.add(ev.KV.Key, ev.KV.Mod, sighting{by: by})
+		} else {
+			c.shown(&ev.KV, by, false)
+		}
+		if ev.Prev != nil {
+			c.shown(ev.Prev, by, false)
+		}
+	}
+}
+
+// cover finds the revisions that an unfiltered watch of all keys delivered completely.
+func (c *chronicle) cover() {
+	c.covered = append(c.covered[:0], c.coveredBefore...)
+	for _, w := range c.watches {
+		if w.All() && w.first <= w.last {
+			c.covered = append(c.covered, span{w.first, w.last})
+		}
+	}
+	c.covered = joined(c.covered)
+}
+
+// joined sorts spans, and makes one of those that overlap or touch.
+func joined(spans []span) []span {
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.first, b.first) })
+	all := spans[:0]
+	for _, s := range spans {
+		if n := len(all); n > 0 && s.first-1 <= all[n-1].last {
+			all[n-1].last = max(all[n-1].last, s.last)
+		} else {
+			all = append(all, s)
+		}
+	}
+	return all
+}
