@@ -33,6 +33,7 @@ type chronicle struct {
 	mayWipe       map[wipe]bool // those without a revision
 	deleted       []spot        // keys that were deleted up to the floor, the first one first
 	keepDeleted   int
+	dropped       int64 // keys that were deleted up to this revision may be gone altogether
 	newKeys       []string
 	news          discoveries
 }
@@ -225,7 +226,10 @@ func (c *chronicle) add(key string, rev int64, seen sighting) {
 	changes := c.changes[key]
 	n := countUpTo(changes, rev)
 	if n == 0 || changes[n-1].rev != rev {
-		c.insert(changes, n, &change{key: key, rev: rev, sighting: seen, votes: 1})
+		// Among forgotten revisions, a change would lack those around it. It only counts if it is the key's last one there.
+		if rev > c.floor || n == countUpTo(changes, c.floor) && (n > 0 || rev > c.dropped) {
+			c.insert(changes, n, &change{key: key, rev: rev, sighting: seen, votes: 1})
+		}
 		return
 	}
 	x := changes[n-1]

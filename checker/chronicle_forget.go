@@ -16,10 +16,10 @@ func (c *chronicle) leave(floor int64, until time.Duration) {
 	if floor <= c.floor {
 		return
 	}
-	c.floor = floor
 	for key := range c.active {
-		c.forgetKey(key)
+		c.forgetKey(key, floor)
 	}
+	c.floor = floor
 	c.forgetWipes()
 	c.forgetDeleted()
 	c.forgetWatches(until)
@@ -30,9 +30,9 @@ func (c *chronicle) leave(floor int64, until time.Duration) {
 	}
 }
 
-// forgetKey keeps a key's last change up to the floor. If that is a deletion, it also keeps the put before it.
-func (c *chronicle) forgetKey(key string) {
-	changes, n := c.changes[key], c.upTo(key, c.floor)
+// forgetKey keeps a key's last change up to a revision. If that is a deletion, it also keeps the put before it.
+func (c *chronicle) forgetKey(key string, floor int64) {
+	changes, n := c.changes[key], c.upTo(key, floor)
 	if n == len(changes) {
 		delete(c.active, key)
 	}
@@ -91,6 +91,7 @@ func (c *chronicle) forgetDeleted() {
 	for _, at := range oldest {
 		if changes := c.changes[at.key]; len(changes) > 0 && changes[len(changes)-1].rev == at.rev {
 			delete(c.changes, at.key)
+			c.dropped = max(c.dropped, at.rev)
 		}
 	}
 	c.deleted = slices.Clone(c.deleted[len(oldest):])

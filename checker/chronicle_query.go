@@ -49,6 +49,9 @@ func (c *chronicle) twofold(key string, rev int64) bool {
 	if x := c.last(key, rev); x != nil && x.rev == rev && x.old {
 		return x.twofold
 	}
+	if rev <= c.floor {
+		return true // its transaction is forgotten
+	}
 	both := func(op *history.Op) bool {
 		puts, deletes := false, false
 		verdict.EachPut(&op.Request, func(p verdict.Pair) { puts = puts || p.Key == key })

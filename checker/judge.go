@@ -92,7 +92,7 @@ func (j *judging) run(ctx context.Context, also func(*history.Piece)) ([]Result,
 		_, err = j.judge(ctx, asked(h, j.lim).Stream(), ofStore, results, nil)
 	default:
 		_, err = j.judge(ctx, j.stream, ofStore, results, nil)
-		j.doubt(results, "the client program")
+		j.doubt(results)
 	}
 	return results, err
 }
@@ -151,17 +151,17 @@ func (j *judging) whole(ctx context.Context) (*history.History, error) {
 	}
 	h, err := verdict.Whole(ctx, j.stream, j.lim)
 	if errors.Is(err, verdict.ErrMemory) {
-		j.tooLarge, err = "this check needs the whole history at once: "+err.Error(), nil
+		j.tooLarge, err = fmt.Sprintf("the whole history is needed at once, and %v", err), nil
 	}
 	j.all = h
 	return h, err
 }
 
 // doubt takes back violations for which only the whole history could show whether something else than the store is to blame.
-func (j *judging) doubt(results []Result, suspect string) {
+func (j *judging) doubt(results []Result) {
 	for i := range results {
 		if r := &results[i]; r.Verdict == Fail && !verdict.OfMembers(r.Checker) {
-			r.Excuse(fmt.Sprintf("a wrong answer was found, but %s may be the reason, and %s", suspect, j.tooLarge))
+			r.Excuse(fmt.Sprintf("the client program or the load generators' clocks may be the reason for what was found: %s", j.tooLarge))
 		}
 	}
 }
@@ -174,7 +174,7 @@ func (j *judging) excuse(ctx context.Context, results []Result) error {
 			return err
 		}
 		if h == nil {
-			j.doubt(results, "the load generators' clocks")
+			j.doubt(results)
 		} else {
 			byClocks(ctx, h, j.checkers, results, j.lim)
 		}

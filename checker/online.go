@@ -14,11 +14,11 @@ import (
 )
 
 // Online certifies a run while it goes on, behind what is in flight, in memory that does not grow with the run. It decides
-// nothing: the checks of the whole history do. It is for one goroutine.
+// nothing: the checks after the run do. It is for one goroutine.
 type Online struct {
 	feed  *certificate.Feed
-	asked map[uint64]struct{} // hashes of what operations asked to put
-	end   *Certified          // another client may have written to the load's keys: nothing is certified from there on
+	asked [2]map[uint64]struct{} // hashes of what the latest operations asked to put, and those before them
+	end   *Certified             // another client may have written to the load's keys: nothing is certified from there on
 }
 
 // Certified is how far a run is certified by its store's revisions, and what was found until there.
@@ -37,14 +37,21 @@ func NewOnline(meta history.Meta, checks []string) *Online {
 	if len(checks) > 0 && !slices.Contains(checks, "linearizable") {
 		return nil
 	}
-	return &Online{feed: certificate.NewFeed(meta.Judge == "linearizable"), asked: map[uint64]struct{}{}}
+	return &Online{feed: certificate.NewFeed(meta.Judge == "linearizable"), asked: [2]map[uint64]struct{}{{}, {}}}
 }
+
+// askedKept is how many puts are remembered at least. A change that an older one asked for ends the certification without a finding.
+const askedKept = 1 << 15
 
 // Add takes what was recorded since the last time, until a moment.
 func (o *Online) Add(records []history.Record, until time.Duration) Certified {
+	if len(o.asked[0]) > askedKept {
+		clear(o.asked[1])
+		o.asked[0], o.asked[1] = o.asked[1], o.asked[0]
+	}
 	for _, r := range records {
 		if r.Call != nil {
-			verdict.EachPut(&r.Call.Request, func(p verdict.Pair) { o.asked[maphash.Comparable(putSeed, p)] = struct{}{} })
+			verdict.EachPut(&r.Call.Request, func(p verdict.Pair) { o.asked[0][maphash.Comparable(putSeed, p)] = struct{}{} })
 		}
 		o.feed.Add(r)
 	}
@@ -75,15 +82,25 @@ func (o *Online) certified(r certificate.Outcome) Certified {
 
 // strange reports whether no operation is known to have asked for such a change. A deletion doesn't show which request it was.
 func (o *Online) strange(ch model.Change) bool {
-	_, asked := o.asked[maphash.Comparable(putSeed, verdict.Pair{Key: ch.KV.Key, Value: ch.KV.Value})]
-	return ch.Deleted || !asked
+	hash := maphash.Comparable(putSeed, verdict.Pair{Key: ch.KV.Key, Value: ch.KV.Value})
+	_, lately := o.asked[0][hash]
+	_, earlier := o.asked[1][hash]
+	return ch.Deleted || !lately && !earlier
 }
 
 // Agree compares what was found during a run with the results for its whole history. If both checks of the order pass although there were
 // findings, that is a bug of Whitewater, which Agree adds to the result. Results that are Unknown don't contradict the findings.
 func (c *Certified) Agree(ctx context.Context, h *history.History, results []Result, lim Limits) {
+	c.AgreeWith(ctx, h.Stream(), results, lim)
+}
+
+// AgreeWith is Agree for a history that needn't fit in memory.
+func (c *Certified) AgreeWith(ctx context.Context, s *history.Stream, results []Result, lim Limits) {
 	i := slices.IndexFunc(results, func(r Result) bool { return r.Checker == "linearizable" && r.Verdict == Pass })
-	if c.Findings == 0 || i < 0 || Judge(ctx, h, []string{"revisions"}, lim)[0].Verdict != Pass {
+	if c.Findings == 0 || i < 0 {
+		return
+	}
+	if again, err := JudgeFrom(ctx, s, []string{"revisions"}, lim, nil); err != nil || again[0].Verdict != Pass {
 		return
 	}
 	results[i].Verdict, results[i].Why = Unknown, "what was found while the run went on was not found afterwards"

@@ -1,9 +1,11 @@
 package checker
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
@@ -36,6 +38,25 @@ func TestMutationsInPieces(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// A watch may look back at a transaction that put a key and deleted it, long after that was forgotten.
+func TestLateLookAtPutAndDelete(t *testing.T) {
+	h := parse(t, "p0 n1 [1ms 2ms] put x 1 -> ok rev=2")
+	both := history.Request{Kind: history.Txn, Then: []history.Request{{Kind: history.Put, Key: "x", Value: "1"}, {Kind: history.Delete, Key: "x", End: "\x00"}}}
+	h.Ops[0].Request, h.Ops[0].Result.Succeeded, h.Ops[0].Result.Responses = both, true, []history.Result{{}, {Deleted: 1}}
+	for i := range 100 {
+		op := history.Op{ID: i + 1, Node: "n1", Call: time.Duration(i+1) * time.Second, Request: history.Request{Kind: history.Put, Key: "x", Value: fmt.Sprint("v", i)}}
+		op.Due, op.Return, op.Result = op.Call, op.Call+1, history.Result{Outcome: history.OK, Header: history.Header{Revision: int64(i + 3)}}
+		h.Ops = append(h.Ops, op)
+	}
+	events := []history.Event{{KV: history.KV{Key: "x", Value: "1", Create: 2, Mod: 2, Version: 1}}, {Delete: true, KV: history.KV{Key: "x", Mod: 2}}}
+	h.Watches = []history.Watch{{Node: "n1", End: "\x00", Start: 1, Resumes: -1, Opened: time.Hour, Closed: 2 * time.Hour,
+		Responses: []history.WatchResponse{{At: time.Hour, Events: events}}}}
+	got, _ := inPieces(t, h, []string{"revisions", "watch"}, Limits{}, 1)
+	if Overall(got) != Pass {
+		t.Errorf("%v\n%v", said(got[0]), said(got[1]))
 	}
 }
 

@@ -53,7 +53,7 @@ func fetch(ctx context.Context, s *history.Stream, ids ...int) (map[int]*history
 	for _, id := range ids {
 		ops[id] = nil
 	}
-	missing, errAll := len(ops), errors.New("all were found")
+	missing, errAll := len(ops), errors.New("done")
 	if missing == 0 {
 		return nil, nil
 	}

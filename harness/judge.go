@@ -99,7 +99,7 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 		return nil, nil, unreadable(r.Run, err)
 	}
 	if r.Online != nil {
-		r.Online.Agree(ctx, r.History, results, LimitsOf(s))
+		r.Online.AgreeWith(ctx, stream, results, LimitsOf(s))
 	}
 	return tally, results, nil
 }

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// overlapping is the journal of clients whose operations overlap, with two watches and a log that is too long for one block.
+// overlapping is the journal of clients whose operations overlap, with two watches and logs that are too long for one block.
 func overlapping(seed uint64) []byte {
 	rng := rand.New(rand.NewPCG(seed, 25))
 	records := []Record{{Meta: &Meta{LoadStart: 1}}, {Watch: &Watch{ID: 0, Purpose: "observer", Resumes: -1}}, {Watch: &Watch{ID: 1, Purpose: "replay", Resumes: -1}}}
@@ -34,8 +34,12 @@ func overlapping(seed uint64) []byte {
 	for i := range uint64(500) {
 		log.Entries = append(log.Entries, Entry{Index: i + 1, Term: 1, Digest: i})
 	}
+	var logs []Record
+	for _, n := range []int{0, 500, 3, 200} {
+		logs = append(logs, Record{Evidence: &Evidence{Node: NodeID(fmt.Sprint("n", n)), WAL: &WAL{Commit: 7, Entries: append([]Entry(nil), log.Entries[:n]...)}}})
+	}
 	var lines []byte
-	for _, r := range slices.Concat(records, inTime(timed), []Record{{Evidence: &Evidence{Node: "n1", WAL: &WAL{}}}, {Evidence: &Evidence{Node: "n2", WAL: log}}}) {
+	for _, r := range slices.Concat(records, inTime(timed), logs) {
 		lines = AppendRecord(lines, r)
 	}
 	return lines

@@ -78,18 +78,22 @@ type outlining struct {
 	journal            Journal // without the operations that returned, responses, and entries
 	ops                int
 	firstCall, loadEnd time.Duration
+	offset             int64 // of the last block
+	evidence           int   // records of it since that offset
 }
 
 func (o *outlining) add(b *block) error {
 	f, s, here := o.file, &b.skimmed, lineRange{position{b.offset, b.line - 1}, b.end}
-	evidence := 0
+	if b.offset != o.offset { // the parts of a long line all begin where it does
+		o.offset, o.evidence = b.offset, 0
+	}
 	for _, r := range b.records {
 		switch {
 		case r.Evidence != nil:
 			if log := r.Evidence.WAL; log != nil {
-				log.Entries, f.logs[log] = nil, logPlace{here.position, evidence}
+				log.Entries, f.logs[log] = nil, logPlace{here.position, o.evidence}
 			}
-			evidence++
+			o.evidence++
 		case r.Log != nil && r.Log.WAL != nil:
 			r.Log.WAL.Entries = nil
 		}
