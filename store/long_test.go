@@ -1,0 +1,111 @@
+//go:build linux
+
+package store_test
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// BenchmarkLongHistory stores WHITEWATER_BENCH_OPS operations on registers, with a stale read and a lost write among the first thousand,
+// and has all checks find them. Run it alone: the peak memory is that of the process.
+func BenchmarkLongHistory(b *testing.B) {
+	ops, err := strconv.Atoi(os.Getenv("WHITEWATER_BENCH_OPS"))
+	if err != nil {
+		ops = 200_000
+	}
+	run, err := store.Create(b.TempDir(), "long", history.Meta{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	(&registers{b: b, run: run, store: model.NewStore()}).write(ops)
+	for b.Loop() {
+		s, err := run.Stream(b.Context())
+		if err != nil {
+			b.Fatal(err)
+		}
+		results, err := checker.JudgeFrom(b.Context(), s, nil, checker.Limits{}, nil)
+		if err != nil {
+			b.Fatal(err)
+		}
+		var found []string
+		for _, c := range slices.Concat(results[0].Counterexample, results[1].Counterexample) {
+			found = append(found, fmt.Sprintf("%s by %d operations", c.Kind, len(c.Ops)))
+		}
+		if want := []string{"lost by 3 operations", "stale by 3 operations", "lost by 2 operations"}; !slices.Equal(found, want) {
+			b.Errorf("linearizable and durable found %q, want %q", found, want)
+		}
+	}
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		b.Fatal(err)
+	}
+	b.ReportMetric(float64(usage.Maxrss)/1024, "peak-MiB")
+}
+
+// registers writes a history of ten live keys at a time, each with 400 operations.
+type registers struct {
+	b       *testing.B
+	run     *store.Run
+	store   *model.Store
+	records []history.Record
+	n       int
+}
+
+func (r *registers) write(ops int) {
+	get := func(key string) history.Request { return history.Request{Kind: history.Get, Key: key} }
+	put := func(key string) history.Request {
+		return history.Request{Kind: history.Put, Key: key, Value: strconv.Itoa(r.n)}
+	}
+	r.do(put("lost"))
+	r.do(put("stale"))
+	lost, stale := r.do(get("lost")).Result, r.do(get("stale")).Result
+	r.do(put("lost"))
+	r.do(put("stale"))
+	r.do(get("stale")).Result = stale
+	for r.n < ops {
+		if key := fmt.Sprintf("r%07d", r.n/4000*10+r.n/2%10); r.n%2 == 0 {
+			r.do(put(key))
+		} else {
+			r.do(get(key))
+		}
+	}
+	for next := "m"; next != ""; {
+		page := r.do(history.Request{Kind: history.Range, Key: next, End: "\x00", Limit: 1000})
+		if page.Stage, next = history.Final, ""; page.Result.More {
+			next = page.Result.KVs[999].Key + "\x00"
+		}
+	}
+	final := r.do(get("lost"))
+	final.Stage, final.Result.KVs = history.Final, lost.KVs
+	r.flush()
+}
+
+// do carries out a request. Its record can be changed until the next one.
+func (r *registers) do(req history.Request) *history.Op {
+	if len(r.records) == 4096 {
+		r.flush()
+	}
+	at := time.Duration(r.n) * 100 * time.Microsecond
+	op := &history.Op{ID: r.n, Process: history.Process(r.n % 20), Node: "n1", Request: req, Result: r.store.Do(&req), Due: at, Call: at, Return: at + 50*time.Microsecond}
+	op.Result.Outcome, op.Result.Header.Revision = history.OK, r.store.Revision
+	r.records, r.n = append(r.records, history.Record{Return: op}), r.n+1
+	return op
+}
+
+func (r *registers) flush() {
+	if err := r.run.Record(r.records); err != nil {
+		r.b.Fatal(err)
+	}
+	r.records = r.records[:0]
+}
