@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -86,7 +87,11 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 	}
 	stream := cmp.Or(r.Stream, r.History.Stream())
 	tally, read := summary.NewTally(stream, stated), 0
-	results, err := checker.JudgeFrom(ctx, stream, s.Checks, LimitsOf(s), func(p *history.Piece) {
+	limits := LimitsOf(s)
+	if m, known := room.MemoryNow(); known && !stream.InMemory() {
+		limits = withinMemory(limits, m)
+	}
+	results, err := checker.JudgeFrom(ctx, stream, s.Checks, limits, func(p *history.Piece) {
 		tally.Add(p)
 		if read += len(p.Ops); r.Checking != nil {
 			r.Checking(read, stream.Ops)
@@ -99,7 +104,7 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 		return nil, nil, unreadable(r.Run, err)
 	}
 	if r.Online != nil {
-		r.Online.AgreeWith(ctx, stream, results, LimitsOf(s))
+		r.Online.AgreeWith(ctx, stream, results, limits)
 	}
 	return tally, results, nil
 }
@@ -157,6 +162,13 @@ func (r *Recorded) complete(ctx context.Context, s *scenarios.Scenario, keep Kee
 func LimitsOf(s *scenarios.Scenario) checker.Limits {
 	return checker.Limits{Timeout: s.Checker.Timeout, MemoryBytes: uint64(s.Checker.Memory), NoEvidence: !s.Checker.Evidence,
 		Strict: s.Checker.Strict, Lifetimes: s.Checker.Lifetimes}
+}
+
+// withinMemory lowers the checks' memory limit to what the machine or container has, so that a check is unknown before the process is
+// killed. A third is left for garbage and for what isn't on the heap.
+func withinMemory(lim checker.Limits, m room.Memory) checker.Limits {
+	lim.MemoryBytes = min(lim.OrDefaults().MemoryBytes, uint64(max(1, (m.Used+m.Free)>>20*2/3))<<20)
+	return lim
 }
 
 // bug is what a checker found to be wrong with itself, the last one; "" = nothing.
