@@ -34,7 +34,7 @@ func argsOf(t *testing.T, version string, spec cluster.Spec) string {
 			n.peer = address{"tcp", "127.0.0.1:2"}
 		}
 	}
-	b := &binary{path: "/bin/true", version: version + ".0", help: helps[version]}
+	b := &binary{path: "/bin/true", version: version + ".0", help: helps[version], tools: toolsOf(spec)}
 	common, err := s.common(context.Background(), b)
 	if err != nil {
 		t.Fatal(err)

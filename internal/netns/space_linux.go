@@ -228,5 +228,6 @@ func (s *Space) Enter(program string, args []string) (string, []string) {
 func (s *Space) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
-	return errors.Join(s.harness.Close(), s.keeper.Kill(ctx))
+	err := s.keeper.Kill(ctx) // first, because it ends by itself when its connection does
+	return errors.Join(err, s.harness.Close())
 }
