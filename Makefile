@@ -1,5 +1,5 @@
 # make check is exactly what continuous integration runs.
-.PHONY: check lint race fuzz golden bench bench-checker soak soak-tests
+.PHONY: check lint race fuzz golden bench bench-checker simulations soak soak-tests
 
 check:
 	.ci/run
@@ -38,6 +38,10 @@ OPS ?= 1000000
 bench-checker:
 	{ WHITEWATER_BENCH_OPS=$(OPS) go test -run '^$$' -bench 'Checkers|Others|Judge' -benchtime 1x -timeout 0 ./checker; \
 	go test -run '^$$' -bench Check -benchtime 1x -timeout 0 ./checker/txn; } | tee /dev/stderr | awk -f checker/testdata/rows.awk
+
+# All tests of simulated time, with etcd.
+simulations:
+	WHITEWATER_SIMULATIONS=1 go test -timeout 0 ./cmd/whitewater ./examples/stores/raft -run 'TestStories/^simulate|TestSimulated'
 
 # Every workload with every kind of fault on the newest release of each etcd branch. It takes hours; call it again to go on
 # where docs/soak.tsv ends: make soak HOURS=2
