@@ -19,7 +19,7 @@ func TestVary(t *testing.T) {
 		}
 		s := newSystem(spec)
 		defer s.close()
-		common, err := s.common(t.Context(), &binary{path: "/bin/true", version: "3.7.0", help: help})
+		common, err := s.common(t.Context(), &binary{path: "/bin/true", version: "3.7.0", help: help, tools: toolsOf(spec)})
 		if err != nil {
 			t.Fatal(err)
 		}
