@@ -34,17 +34,36 @@ func (f *fact) add(ch model.Change) {
 // response is a watch's, about revisions to come.
 type response struct {
 	*history.WatchResponse
-	all  bool  // the watch is one of all keys and all changes
-	last int64 // revision in it
+	all   bool  // the watch is one of all keys and all changes
+	last  int64 // revision in it
+	cut   bool  // more events of that revision may follow
+	watch int
 }
 
 // Watched takes a response of a watch. all says that the watch is one of all keys and all changes.
-func (o *Order) Watched(r *history.WatchResponse, all bool) {
+func (o *Order) Watched(watch int, r *history.WatchResponse, all bool) {
+	if len(r.Events) > 0 && o.fragments[watch] {
+		delete(o.fragments, watch)
+		o.continued(watch, r)
+	}
 	if n := len(r.Events); n > 0 && !o.stuck && r.Events[n-1].KV.Mod > o.store.Revision {
-		o.responses = append(o.responses, response{r, all, r.Events[n-1].KV.Mod})
+		o.responses = append(o.responses, response{WatchResponse: r, all: all, last: r.Events[n-1].KV.Mod, cut: r.Fragment, watch: watch})
+		if r.Fragment {
+			o.fragments[watch] = true
+		}
 	}
 	if len(o.responses) > responsesLimit && !o.ending {
 		o.giveUp(fmt.Sprintf("%s, and watches have delivered %d later ones", o.nothingKnown(), len(o.responses)))
+	}
+}
+
+// continued notes that the last revision of a watch's last fragment is complete, if the next response goes beyond it.
+func (o *Order) continued(watch int, next *history.WatchResponse) {
+	for i := len(o.responses) - 1; i >= 0; i-- {
+		if r := &o.responses[i]; r.watch == watch {
+			r.cut = r.cut && next.Events[len(next.Events)-1].KV.Mod <= r.last
+			return
+		}
 	}
 }
 
@@ -84,7 +103,7 @@ func (o *Order) gather() {
 			if e.Delete {
 				ch = model.Change{KV: history.KV{Key: e.KV.Key, Mod: e.KV.Mod}, Deleted: true}
 			}
-			see(ch, r.all && !r.Fragment)
+			see(ch, r.all && (!r.cut || e.KV.Mod < r.last))
 		}
 	}
 	for i := range o.waiting {

@@ -64,7 +64,7 @@ func (f *Feed) Add(r history.Record) {
 		f.watch(r.Watch)
 	case r.Response != nil:
 		f.last = max(f.last, r.Response.At)
-		f.order.Watched(r.Response, f.watches[r.WatchID].all)
+		f.order.Watched(r.WatchID, r.Response, f.watches[r.WatchID].all)
 	}
 	if f.latest-f.horizon > slack+slack/16 { // now and then, and not for every record
 		f.handOn(f.latest - slack)

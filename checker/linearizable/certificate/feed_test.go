@@ -1,6 +1,7 @@
 package certificate_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -127,6 +128,25 @@ func TestStreamForgets(t *testing.T) {
 	read(30_000, 1)      // wrong
 	if r := s.Finish(); r.NotPast != 1 || r.Total != 1 || !strings.Contains(r.Findings[0].Why, "read revision 30000, but") {
 		t.Errorf("%+v", r)
+	}
+}
+
+// Revisions that a watch delivered in fragments are complete once it has gone on, so nothing has to wait for another watch.
+func TestFragmentsDoNotHoldUpTheOrder(t *testing.T) {
+	f := certificate.NewFeed(false)
+	f.Add(history.Record{Watch: &history.Watch{End: "\x00"}})
+	for i := range 4 {
+		at, key, rev := time.Duration(i+1)*time.Second, fmt.Sprint("k", i), int64(i+2)
+		op := &history.Op{ID: i, Process: history.Process(i), Request: history.Request{Kind: history.Put, Key: key, Value: "v"}, Call: at, Return: at + 1}
+		if i == 3 {
+			op.Result = history.Result{Outcome: history.OK, Header: history.Header{Revision: rev}}
+		}
+		f.Add(history.Record{Return: op})
+		event := history.Event{KV: history.KV{Key: key, Value: "v", Create: rev, Mod: rev, Version: 1}}
+		f.Add(history.Record{Response: &history.WatchResponse{At: at + 2, Fragment: i < 3, Events: []history.Event{event}}})
+	}
+	if out := f.Now(time.Minute); out.Revision != 5 || !out.Certified() {
+		t.Errorf("%+v", out)
 	}
 }
 

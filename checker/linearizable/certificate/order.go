@@ -32,6 +32,7 @@ type Order struct {
 	waiting   []item
 	batch     int // the number of waiting operations at which those of a Feed are replayed
 	responses []response
+	fragments map[int]bool    // watches whose last response there is a fragment
 	watchers  int             // watches that may still show what is not known yet
 	facts     map[int64]*fact // of revisions that no answer claims; nil = not gathered
 	marks     []mark          // the highest revisions answered so far, each with the first answer that showed it
@@ -81,7 +82,8 @@ const (
 
 // NewOrder returns an order that has seen nothing. watched says that the history has watches.
 func NewOrder(rules Rules, watched bool) *Order {
-	o := &Order{rules: rules, shows: rules.ShowsPrev, store: model.NewStore(), batch: leastBatch, others: map[string]int64{}}
+	o := &Order{rules: rules, shows: rules.ShowsPrev, store: model.NewStore(), batch: leastBatch, others: map[string]int64{},
+		fragments: map[int]bool{}}
 	if o.maybes.bounded = true; watched {
 		o.watchers = 1
 	}
@@ -103,7 +105,7 @@ func (o *Order) Take(ctx context.Context, p *history.Piece, news []history.Reque
 		o.firstNamed(&news[i])
 	}
 	for _, d := range p.Responses {
-		o.Watched(d.WatchResponse, d.Watch.All())
+		o.Watched(d.Watch.ID, d.WatchResponse, d.Watch.All())
 	}
 	o.flying = append(o.flying, p.Ops...)
 	slices.SortStableFunc(o.flying, func(a, b *history.Op) int { return cmp.Compare(a.Return, b.Return) })
