@@ -145,3 +145,9 @@ func draw(rng *rand.Rand, kind string, o PlanOptions) choice {
 	}
 	return possible[0]
 }
+
+// Draw returns a step of a fault with a target and a shape as random schedules have them, and the usual time that its healing takes.
+func (f *Fault) Draw(rng *rand.Rand, nodes int) (step Step, healing time.Duration) {
+	c := draw(rng, f.Name, PlanOptions{Nodes: nodes})
+	return Step{Fault: f.Name, Target: c.target, Shape: c.shape}, f.heals
+}

@@ -28,8 +28,9 @@ const (
 // Moment is a point in the course of a fault at which probes run.
 type Moment string
 
-// The moments, in order. BeforeInject and AfterHeal come for every fault whose target was found, even if it failed. Active
-// comes only if the effect was seen, and BeforeHeal only if the run hasn't ended. The fault lasts until its probes return.
+// The moments, in order. BeforeInject and AfterHeal come for every fault whose target was found, even if it failed, but
+// BeforeInject not for one that waits for a message. Active comes only if the effect was seen, and BeforeHeal only if the run hasn't ended.
+// The fault lasts until its probes return.
 const (
 	BeforeInject Moment = "before-inject"
 	Active       Moment = "active"
@@ -53,21 +54,27 @@ type Deps struct {
 // skips the rest. Steps that don't overlap in the schedule never overlap in time, even if one takes longer than planned.
 func Run(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) {
 	r := &run{c: c, Deps: deps, last: len(s) - 1}
-	ended := make([]chan struct{}, len(s))
+	healed, ended := make([]chan struct{}, len(s)), make([]chan struct{}, len(s))
 	var wg sync.WaitGroup
 	for i, step := range s {
-		ended[i] = make(chan struct{})
+		healed[i], ended[i] = make(chan struct{}), make(chan struct{})
+		awaited := ended
+		if step.On != "" { // the message may come while the probes after an earlier fault still run
+			awaited = healed
+		}
 		var before []chan struct{}
 		for j, earlier := range s[:i] {
 			if earlier.At+earlier.For <= step.At && !earlier.Beside && !step.Beside {
-				before = append(before, ended[j])
+				before = append(before, awaited[j])
 			}
 		}
 		seed := deps.Rand.Uint64()
 		wg.Go(func() {
 			defer close(ended[i])
+			isHealed := sync.OnceFunc(func() { close(healed[i]) })
+			defer isHealed()
 			if r.wait(ctx, step.At, before) {
-				r.step(ctx, i, step, seed)
+				r.step(ctx, i, step, seed, isHealed)
 			}
 		})
 	}
@@ -91,7 +98,7 @@ func (r *run) wait(ctx context.Context, at time.Duration, before []chan struct{}
 }
 
 // step carries out one step, from choosing its nodes to healing.
-func (r *run) step(ctx context.Context, id int, planned Step, seed uint64) {
+func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, healed func()) {
 	f := history.Fault{
 		ID: id, Step: planned.String(), Name: planned.Fault, Target: string(planned.Target), Shape: planned.Shape, Start: r.Now(), Beside: planned.Beside,
 	}
@@ -122,7 +129,11 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64) {
 		patience, acting = routinePatience, new(sync.Mutex)
 	}
 	acting.Lock()
-	hit, err := r.choose(ctx, rng, step, &f)
+	choose := r.choose
+	if step.On != "" {
+		choose = r.chooseAtEvent
+	}
+	hit, err := choose(ctx, rng, step, &f)
 	if err != nil {
 		acting.Unlock()
 		skipped = ctx.Err() != nil // the run ended before anything was hit, as for the steps after this one
@@ -134,7 +145,9 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64) {
 	}
 	hit.Effects, hit.notes = f.Effects, &notes{}
 	f.Nodes, f.Start = hit.Nodes, r.Now()
-	r.probe(ctx, BeforeInject, hit)
+	if step.On == "" { // the moment would be over after a probe
+		r.probe(ctx, BeforeInject, hit)
+	}
 	r.Record(f)
 	heal, err := r.inject(ctx, patience, fault, hit)
 	acting.Unlock()
@@ -155,6 +168,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64) {
 		}
 	}
 	f.End, f.Evidence = r.Now(), append(f.Evidence, hit.notes.lines...)
+	healed()
 	r.probe(ctx, AfterHeal, hit)
 }
 
@@ -209,7 +223,11 @@ func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration,
 // choose resolves the step's target to nodes. If it needs a leader, it waits for one.
 func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.Fault) (Hit, error) {
 	for deadline := r.Now() + leaderPatience; ; {
-		leader, term := findLeader(ctx, r.c)
+		var leader history.NodeID
+		var term uint64
+		if step.On == "" || !named(step.Target) { // a member that is starting answers late, and the message wouldn't wait for that
+			leader, term = findLeader(ctx, r.c)
+		}
 		among := r.c.Nodes
 		if step.Target.proxied() {
 			among = r.c.Proxies

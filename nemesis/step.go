@@ -21,6 +21,8 @@ type Step struct {
 	Shape   string // "" = the fault's first shape
 	// Beside marks routine work that goes on while other faults are active, and may fail because of them.
 	Beside bool
+	// On is the type of a Raft message, or several with "|" between them. The fault waits for one from or to a target; "" = it doesn't wait.
+	On string
 }
 
 // String returns the step as a line: "at 8s for 2s partition leader one-way". ParseStep is its inverse.
@@ -30,6 +32,9 @@ func (s Step) String() string {
 		if word != "" {
 			text += " " + word
 		}
+	}
+	if s.On != "" {
+		text += " " + onMessage + " " + s.On
 	}
 	if s.Beside {
 		text += " " + besideWord
@@ -47,6 +52,10 @@ func ParseStep(text string) (Step, error) {
 	if beside {
 		words = words[:len(words)-1]
 	}
+	on := ""
+	if n := len(words); n > 6 && words[n-2] == onMessage {
+		on, words = words[n-1], words[:n-2]
+	}
 	if len(words) < 5 || len(words) > 7 || words[0] != "at" || words[2] != "for" {
 		return Step{}, fmt.Errorf("step %q: expected \"at TIME for TIME FAULT [TARGET] [SHAPE]\"", text)
 	}
@@ -54,7 +63,7 @@ func ParseStep(text string) (Step, error) {
 	if err != nil {
 		return Step{}, fmt.Errorf("step %q: %w", text, err)
 	}
-	s.Beside = beside
+	s.Beside, s.On = beside, on
 	return s, s.check()
 }
 
@@ -120,6 +129,9 @@ func (s Step) check() error {
 	}
 	if s.Shape != "" && !slices.Contains(f.Shapes, s.Shape) {
 		return fmt.Errorf("%s has no shape %q%s; allowed: %s", s.Fault, s.Shape, spelling.Meant(s.Shape, f.Shapes), strings.Join(f.Shapes, ", "))
+	}
+	if err := s.checkEvent(); err != nil {
+		return err
 	}
 	if s.Target == "" {
 		return nil
