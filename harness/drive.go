@@ -150,6 +150,7 @@ func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int)
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+	load.Params.Elapsed = func() time.Duration { return d.rec.Now() - d.loadStart }
 	var shared any
 	if load.Workload.Share != nil {
 		shared = load.Workload.Share(load.Params)

@@ -36,3 +36,8 @@ func DrawSeed(s *scenarios.Scenario) {
 		s.Seed = 1 + rand.New(rand.NewPCG(clock, uint64(os.Getpid()))).Uint64N(999_999)
 	}
 }
+
+// StepOf returns a step of a schedule as a scenario has it.
+func StepOf(s nemesis.Step) scenarios.Step {
+	return scenarios.Step{T: s.At, For: s.For, Do: s.Fault, Target: string(s.Target), Shape: s.Shape, On: s.On}
+}

@@ -80,7 +80,7 @@ func (l Load) pace(warmup time.Duration, rng *rand.Rand) workloads.Pace {
 
 // compacts reports whether the load or the faults compact the store.
 func (p *Plan) compacts() bool {
-	return slices.ContainsFunc(p.Loads, func(l Load) bool { return l.Params.Mix["compact"] > 0 }) ||
+	return slices.ContainsFunc(p.Loads, func(l Load) bool { return l.Params.Uses("compact") }) ||
 		slices.ContainsFunc(p.Schedule, func(s nemesis.Step) bool { return s.Does(history.Compacts) })
 }
 

@@ -78,13 +78,13 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := w.CheckMix(s.Load.Mix); err != nil {
-			return nil, err
-		}
 		if !w.Closed {
 			open++
 		}
 		loads = append(loads, Load{Workload: w})
+	}
+	if err := checkMixes(s.Load, loads); err != nil {
+		return nil, err
 	}
 	clients := max(s.Load.Clients.For(s.Target.Nodes)/len(loads), 1)
 	if clients > workloads.MaxWorkers {
@@ -100,10 +100,10 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 		}
 		l.Params = l.Workload.Defaults(workloads.Params{
 			Run: run, Workers: clients, Nodes: s.Target.Nodes, Keys: s.Load.Keys.Live, OpsPerKey: s.Load.Keys.OpsPerKey,
-			KeySize: int(s.Load.Keys.KeySize), ValSize: int(s.Load.Keys.ValSize), Mix: s.Load.Mix,
+			KeySize: int(s.Load.Keys.KeySize), ValSize: int(s.Load.Keys.ValSize), Mix: l.Workload.PartOf(s.Load.Mix),
 			Serializable: s.Load.Consistency == "s", TTL: int64(s.Load.TTL / time.Second), Hold: s.Load.Hold,
 			RangeLimit: int64(s.Load.Limit), Sequential: s.Load.Keys.Sequential, KeySpace: s.Load.Keys.KeySpace,
-			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps,
+			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps, Changes: changesOf(s.Load, l.Workload),
 		})
 	}
 	if s.Load.Keys.Prefix != "" {
@@ -116,7 +116,7 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 func scheduleOf(s *scenarios.Scenario) (nemesis.Schedule, error) {
 	var exact nemesis.Schedule
 	for _, at := range s.Faults.At {
-		exact = append(exact, nemesis.Step{At: at.T, For: at.For, Fault: at.Do, Target: nemesis.Target(at.Target), Shape: at.Shape})
+		exact = append(exact, nemesis.Step{At: at.T, For: at.For, Fault: at.Do, Target: nemesis.Target(at.Target), Shape: at.Shape, On: at.On})
 	}
 	schedule, random := exact, s.Faults.Random
 	if len(s.Faults.Script) > 0 {

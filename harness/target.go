@@ -80,7 +80,10 @@ func Needs(s *scenarios.Scenario, more ...history.Kind) ([]history.Kind, error) 
 		if err != nil {
 			return nil, err
 		}
-		more = append(more, w.Sends(s.Load.Mix)...)
+		more = append(more, w.Sends(w.PartOf(s.Load.Mix))...)
+		for _, change := range changesOf(s.Load, w) {
+			more = append(more, w.Sends(change.Mix)...)
+		}
 	}
 	slices.Sort(more)
 	return slices.Compact(more), nil

@@ -85,6 +85,11 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	if staged > s.Load.Duration {
 		say("load.stages", "they take %s, and the load lasts only %s (load.duration)", units.FormatDuration(staged), units.FormatDuration(s.Load.Duration))
 	}
+	for i, change := range s.Load.Mixes {
+		if i > 0 && change.T <= s.Load.Mixes[i-1].T {
+			say("load.mixes", "the change at %s must be later than the one before it", units.FormatDuration(change.T))
+		}
+	}
 	if s.Load.Timeout <= 0 {
 		say("load.timeout", "must be above 0")
 	}

@@ -70,6 +70,7 @@ func steps(to *[]Step, faults []string) rows[Step] {
 			{"do", "name of the fault", choice{&s.Do, faults}},
 			{"target", "members to hit: " + targetDoc + "; default: the fault's own", text{&s.Target}},
 			{"shape", "variant of the fault, if it has any", text{&s.Shape}},
+			{"on", "Raft message from or to a target that the fault waits for, such as Snap (docs/FAULTS.md#faults-at-events)", text{&s.On}},
 			{"for", "how long the fault lasts", duration(&s.For)},
 		}
 	}, []string{"do", "for"}}
@@ -83,6 +84,16 @@ func stages(to *[]Stage) rows[Stage] {
 			{"rate", "rate at the end of the stage", rate(&s.Rate)},
 		}
 	}, []string{"rate"}}
+}
+
+// mixes is the list of changes of the load's mix.
+func mixes(to *[]MixChange) rows[MixChange] {
+	return rows[MixChange]{to, "list of mixes", "{ t: 10s, mix: { write: 1 } }", func(c *MixChange) object {
+		return object{
+			{"t", "when the mix changes, counted from the start of the load", duration(&c.T)},
+			{"mix", "relative weights of the operation types from then on", weights{&c.Mix}},
+		}
+	}, []string{"t", "mix"}}
 }
 
 // claims is the list of claims, each with its place in the file.

@@ -66,6 +66,7 @@ const noFront = "none"
 type Load struct {
 	Workloads   []string
 	Mix         map[string]int // weights of the operation types; empty = the workload's default
+	Mixes       []MixChange    // changes of the mix during the measured load
 	Rate        units.Rate     // planned operations per second of all clients; 0 = closed loop
 	Stages      []Stage        // changes of the rate during the measured load
 	Arrival     string         // "poisson" or "constant"
@@ -84,6 +85,12 @@ type Load struct {
 	Limit       int           // maximum number of pairs that a range returns; 0 = the workload's default
 	RWRatio     float64       // reads per write in benchmarks that mix them; 0 = the workload's default
 	TxnOps      int           // operations per transaction in a benchmark; 0 = the workload's default
+}
+
+// MixChange replaces the mix at a time after the start of the load.
+type MixChange struct {
+	T   time.Duration
+	Mix map[string]int
 }
 
 // Stage is a part of the load in which the rate changes evenly to Rate. If it takes no time, the rate jumps.
@@ -120,6 +127,7 @@ type Step struct {
 	Do     string
 	Target string // "" = the fault's default
 	Shape  string // "" = the fault's default
+	On     string // the Raft message from or to a target that the fault waits for; "" = none
 }
 
 // String returns the step in the form of the --fault flag: "partition:leader:isolate@20s+4s".

@@ -57,6 +57,7 @@ func loadTable(l *Load, n Names) object {
 	return object{
 		{"workload", "one or more workloads; they run at the same time, each with its own keys", wordList{&l.Workloads, "workload", n.Workloads}},
 		{"mix", "relative weights of the operation types, such as { read: 60, write: 30, cas: 10 }", weights{&l.Mix}},
+		{"mixes", "changes of the mix during the measured load, in order of time", mixes(&l.Mixes)},
 		{"rate", "total rate of operations of all clients, such as 2000/s (open loop); 0 = each client sends again as soon as it has an answer (closed loop)", rate(&l.Rate)},
 		{"stages", "changes of the rate, one after the other, from the start of the measured load; in each, it changes evenly", stages(&l.Stages)},
 		{"arrival", "intervals between the operations of an open loop: random (poisson) or equal (constant)", choice{&l.Arrival, []string{"poisson", "constant"}}},

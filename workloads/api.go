@@ -17,7 +17,7 @@ var API = Workload{
 	}},
 	Share: func(Params) any { return &apiShared{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
-		g := &api{Params: p, apiShared: shared.(*apiShared), rng: rng, mix: choose(p.Mix), values: p.writer(worker), seen: view{}}
+		g := &api{Params: p, apiShared: shared.(*apiShared), rng: rng, mix: p.chooser(), values: p.writer(worker), seen: view{}}
 		return g.next
 	},
 }

@@ -22,7 +22,7 @@ var Auth = Workload{
 	Share: func(Params) any { return newRealm() },
 	Setup: func(p Params) []history.Request { return slices.Concat(watcher, (&administrator{}).found()) },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
-		g := &guest{Params: p, realm: shared.(*realm), rng: rng, mix: choose(p.Mix), values: p.writer(worker)}
+		g := &guest{Params: p, realm: shared.(*realm), rng: rng, mix: p.chooser(), values: p.writer(worker)}
 		if worker == 0 {
 			a := &administrator{guest: g}
 			a.found()

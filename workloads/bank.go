@@ -18,7 +18,7 @@ var Bank = Workload{
 	Prefix: "bank/",
 	Params: Params{Keys: 8, Mix: map[string]int{"transfer": 60, "read": 40}},
 	New: func(p Params, _ int, _ any, rng *rand.Rand) Generator {
-		g := &bank{accounts: max(p.Keys, 2), rng: rng, mix: choose(p.Mix), serializable: p.Serializable, seen: view{}}
+		g := &bank{accounts: max(p.Keys, 2), rng: rng, mix: p.chooser(), serializable: p.Serializable, seen: view{}}
 		return g.next
 	},
 }

@@ -17,7 +17,7 @@ var Election = Workload{
 	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"resign": 70, "revoke": 30, "outlast": 0}},
 	Closed: true,
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
-		g := &candidate{course: newCourse(p, worker, rng), mix: choose(p.Mix), name: fmt.Sprintf("election/%d", group(worker, 4))}
+		g := &candidate{course: newCourse(p, worker, rng), mix: p.chooser(), name: fmt.Sprintf("election/%d", group(worker, 4))}
 		g.state = g.start
 		if worker%4 == 3 {
 			g.state = g.observe

@@ -19,7 +19,7 @@ var Kubernetes = Workload{
 	}},
 	Share: func(Params) any { return &apiServers{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
-		g := &apiServer{Params: p, apiServers: shared.(*apiServers), rng: rng, mix: choose(p.Mix), values: p.writer(worker), cache: view{}}
+		g := &apiServer{Params: p, apiServers: shared.(*apiServers), rng: rng, mix: p.chooser(), values: p.writer(worker), cache: view{}}
 		return g.next
 	},
 	Watches: func(Params, history.NodeID, *rand.Rand) []history.Watch {

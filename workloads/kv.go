@@ -18,7 +18,7 @@ var KV = Workload{
 	}},
 	Share: func(Params) any { return &newest{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
-		g := &kv{Params: p, newest: shared.(*newest), rng: rng, mix: choose(p.Mix), values: p.writer(worker), seen: view{},
+		g := &kv{Params: p, newest: shared.(*newest), rng: rng, mix: p.chooser(), values: p.writer(worker), seen: view{},
 			prefix: "kv/", seeds: p.Mix["put"]+p.Mix["put-lease"]+p.Mix["txn"] == 0}
 		if p.Parts > 0 {
 			g.Keys, g.prefix = p.keysOfPart(), numbered("kv/", p.Part, 1)+"/"

@@ -71,7 +71,7 @@ type owner struct {
 }
 
 func newOwner(p Params, worker int, rng *rand.Rand) *owner {
-	t := &owner{course: newCourse(p, worker, rng), mix: choose(p.Mix)}
+	t := &owner{course: newCourse(p, worker, rng), mix: p.chooser()}
 	t.state = t.start
 	return t
 }

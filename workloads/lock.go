@@ -19,9 +19,9 @@ var Lock = Workload{
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := newLocker(p, worker, rng)
 		g.name = fmt.Sprintf("lock/%d", group(worker, 3))
-		mix := choose(p.Mix)
+		mix := p.chooser()
 		g.inside = func(history.Op) history.Request {
-			if p.Mix["outlast"] > 0 && mix.pick(rng) == "outlast" {
+			if p.Uses("outlast") && mix.pick(rng) == "outlast" {
 				return g.outlast(g.unlock)
 			}
 			return g.pause(g.Hold, g.unlock)
@@ -55,7 +55,7 @@ var LockEtcdSet = Workload{
 	Closed: true,
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := newLockedSet(p, worker, rng, "locketcdset/")
-		g.guarded, g.mix = true, choose(p.Mix)
+		g.guarded, g.mix = true, p.chooser()
 		return g.next
 	},
 }

@@ -12,6 +12,8 @@ type chooser struct {
 	names   []string
 	weights []int
 	total   int
+	// later returns the chooser that has replaced this one by now, or nil. It is nil if the mix never changes.
+	later func() *chooser
 }
 
 // choose returns a chooser for a mix. It sorts the names, so that a seed gives the same choices whatever the map's order.
@@ -31,6 +33,11 @@ func choose(mix map[string]int) chooser {
 }
 
 func (c chooser) pick(rng *rand.Rand) string {
+	if c.later != nil {
+		if now := c.later(); now != nil {
+			c = *now
+		}
+	}
 	if c.total == 0 {
 		return ""
 	}

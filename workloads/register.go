@@ -20,7 +20,7 @@ var Register = Workload{
 	Share:   func(p Params) any { return newKeys(p) },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &register{
-			keys: shared.(*keys), rng: rng, mix: choose(p.Mix), serializable: p.Serializable,
+			keys: shared.(*keys), rng: rng, mix: p.chooser(), serializable: p.Serializable,
 			values: p.writer(worker), size: p.KeySize, seen: map[int]string{}, seeds: p.Mix["write"] == 0,
 		}
 		return g.next

@@ -22,7 +22,7 @@ var Set = Workload{
 	Params: Params{Mix: map[string]int{"add": 30, "read": 10, "add-element": 40, "read-elements": 20}},
 	Share:  func(Params) any { return &sets{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
-		g := &set{sets: shared.(*sets), rng: rng, mix: choose(p.Mix), serializable: p.Serializable, seen: view{},
+		g := &set{sets: shared.(*sets), rng: rng, mix: p.chooser(), serializable: p.Serializable, seen: view{},
 			numbers: p.writer(worker)}
 		return g.next
 	},

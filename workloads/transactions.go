@@ -61,7 +61,7 @@ type transactions struct {
 
 func newTransactions(p Params, worker int, shared any, rng *rand.Rand) *transactions {
 	return &transactions{
-		keys: shared.(*keys), rng: rng, mix: choose(p.Mix), longest: p.TxnOps, serializable: p.Serializable,
+		keys: shared.(*keys), rng: rng, mix: p.chooser(), longest: p.TxnOps, serializable: p.Serializable,
 		values: p.writer(worker), seen: view{},
 	}
 }

@@ -14,7 +14,7 @@ var Watch = Workload{
 	Params: Params{Keys: 12, Mix: map[string]int{"put": 60, "delete": 15, "delete-range": 3, "txn": 20, "compact": 2}},
 	Share:  func(Params) any { return &newest{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
-		g := &watched{keys: p.Keys, newest: shared.(*newest), rng: rng, mix: choose(p.Mix), values: p.writer(worker)}
+		g := &watched{keys: p.Keys, newest: shared.(*newest), rng: rng, mix: p.chooser(), values: p.writer(worker)}
 		return g.next
 	},
 	Watches: watchShapes,

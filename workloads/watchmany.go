@@ -14,7 +14,7 @@ var WatchMany = Workload{
 	Params: Params{Keys: 200, ValSize: 200, Mix: map[string]int{"put": 90, "delete": 9, "compact": 1}},
 	Share:  func(Params) any { return &newest{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
-		newest, mix, values := shared.(*newest), choose(p.Mix), p.writer(worker)
+		newest, mix, values := shared.(*newest), p.chooser(), p.writer(worker)
 		return func(last history.Op) (history.Request, bool) {
 			newest.raise(last.Result.Header.Revision)
 			key := numbered("many/", rng.IntN(p.Keys), 4)

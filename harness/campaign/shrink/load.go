@@ -75,7 +75,7 @@ func (c *candidate) settled() *scenarios.Scenario {
 	s.Faults.Random, s.Faults.At = nil, nil
 	for _, step := range c.steps {
 		if !step.Beside && step.At+step.For <= s.Load.Duration {
-			s.Faults.At = append(s.Faults.At, scenarios.Step{T: step.At, For: step.For, Do: step.Fault, Target: string(step.Target), Shape: step.Shape})
+			s.Faults.At = append(s.Faults.At, harness.StepOf(step))
 		}
 	}
 	return &s
