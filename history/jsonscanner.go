@@ -22,6 +22,7 @@ type jsonScanner struct {
 	err   *ParseError
 	names map[string]string // strings that come again and again
 	arena *arena
+	large *largeValues
 }
 
 func (s *jsonScanner) fail(format string, args ...any) {
@@ -183,10 +184,14 @@ func (s *jsonScanner) text() string {
 	switch s.next() {
 	case '"':
 		b := s.bytes()
+		if known := s.large.find(b); known != "" {
+			return known
+		}
 		if !utf8.Valid(b) {
 			s.fail("a string that is not UTF-8")
+			return ""
 		}
-		return s.arena.string(b)
+		return s.large.add(s.arena.string(b))
 	case '{':
 		return string(s.binary())
 	}

@@ -18,7 +18,8 @@ const blockBytes = 1 << 18
 // block is a part of a journal, whole lines of it, on its way through a parser. Blocks are used again, with their memory.
 type block struct {
 	text    []byte
-	line    int // number of its first line
+	own     []byte // its usual memory, while text has that of a long line
+	line    int    // number of its first line
 	parsed  chan struct{}
 	records []Record
 	skimmed skimmed
@@ -55,9 +56,12 @@ func readRecords(c *cutter, each func(Record) error, newParser func() *parser) (
 
 // readBlocks parses blocks on all processors, and gives them to each in order. A block with a line that is wrong is the last one.
 func readBlocks(c *cutter, newParser func() *parser, parse func(*block, *parser), each func(*block) error) (torn bool, err error) {
-	parsers := runtime.GOMAXPROCS(0)
+	parsers := cmp.Or(c.parsers, runtime.GOMAXPROCS(0))
 	work, queue, quit := make(chan *block), make(chan *block, 2*parsers), make(chan struct{})
-	c.free = make(chan *block, cap(queue))
+	c.free, c.long, c.quit = make(chan *block, cap(queue)), make(chan []byte, parsers), quit
+	for range parsers {
+		c.long <- nil
+	}
 	var all sync.WaitGroup
 	defer all.Wait()
 	defer close(quit)
@@ -97,115 +101,16 @@ func readBlocks(c *cutter, newParser func() *parser, parse func(*block, *parser)
 		if b.err != nil {
 			return false, b.err
 		}
-		clear(b.records)
-		b.records = b.records[:0]
-		if cap(b.text) > 4*blockBytes {
-			continue // the memory of a long line isn't kept for short ones
-		}
-		select {
-		case c.free <- b:
-		default:
-		}
+		c.recycle(b)
 	}
 	return false, readErr
-}
-
-// cutter cuts a journal into blocks of whole lines.
-type cutter struct {
-	r     io.Reader
-	split bool // give the logs of members in parts
-	shift int  // of the line that is being read
-	free  chan *block
-	size  int      // of a block; 0 = blockBytes
-	from  position // at which r begins
-}
-
-// position is the beginning of a line in a journal.
-type position struct {
-	offset int64
-	before int // the number of lines before it
-}
-
-// block is one to be filled, with room for a text.
-func (c *cutter) block(room int) *block {
-	b := &block{parsed: make(chan struct{}, 1)}
-	select {
-	case b = <-c.free:
-	default:
-	}
-	b.text = slices.Grow(b.text[:0], room)
-	return b
-}
-
-// cut gives the blocks to each, until that returns false.
-func (c *cutter) cut(each func(*block) bool) error {
-	line, offset, read := c.from.before+1, c.from.offset, c.from.offset
-	var rest []byte // the beginning of a line that goes on
-	for {
-		size := len(rest) + max(len(rest), cmp.Or(c.size, blockBytes)) // not the block's capacity: every reading must cut alike
-		b := c.block(size)
-		text := append(b.text, rest...)
-		n, err := fill(c.r, text[len(rest):size])
-		text, read = text[:len(rest)+n], read+int64(n)
-		end := errors.Is(err, io.EOF)
-		if err != nil && !end {
-			return err
-		}
-		whole := len(text)
-		if !end {
-			whole = bytes.LastIndexByte(text, '\n') + 1
-		}
-		b.line, b.shift, b.offset = line, c.shift, offset
-		if whole > 0 || end {
-			b.text, rest = text[:whole], append(rest[:0], text[whole:]...)
-			line += bytes.Count(b.text, []byte{'\n'})
-			c.shift, offset = 0, read-int64(len(rest))
-		} else if b.text, rest = c.splitLog(text); b.text == nil {
-			if len(rest) > longestLine {
-				return fmt.Errorf("line %d is longer than %d bytes", line, longestLine)
-			}
-			continue
-		}
-		if b.end = offset; !each(b) || end {
-			return nil
-		}
-	}
-}
-
-// splitLog makes two lines of the beginning of a long one, if that is a member's log: what has been read, up to the last whole
-// entry, and a line of type log that goes on. It finds the places as AppendRecord writes them; in a string, quotes are escaped.
-func (c *cutter) splitLog(text []byte) (first, rest []byte) {
-	_, wal, _ := bytes.Cut(text, []byte(`"wal":{`))
-	numbers, entries, found := bytes.Cut(wal, []byte(`"States":`))
-	i := bytes.LastIndex(entries, []byte(`},{"index":`))
-	if !c.split || !isLog(text) || !found || i < 0 || !bytes.Contains(entries[:i], []byte(`"Entries":[`)) {
-		return nil, text
-	}
-	// These come after the log, and have lists that look like its entries.
-	if bytes.Contains(text, []byte(`"snapshots":[`)) || bytes.Contains(text, []byte(`"earlier":[`)) {
-		return nil, text
-	}
-	i += len(text) - len(entries) + len("},")
-	rest = fmt.Appendf(nil, `{"type":"log","evidence":{"wal":{%s"States":null,"Entries":[`, numbers)
-	c.shift += i - len(rest)
-	return append(bytes.Clone(text[:i-1]), "]}}}\n"...), append(rest, text[i:]...)
-}
-
-// fill reads until there is no more room. The error is the reader's own: io.EOF at the end alone, because an unexpected one
-// is damage.
-func fill(r io.Reader, room []byte) (n int, err error) {
-	for n < len(room) && err == nil {
-		var more int
-		more, err = r.Read(room[n:])
-		n += more
-	}
-	return n, err
 }
 
 // parser is what lines are parsed with.
 type parser struct {
 	names map[string]string // strings that come again and again
 	arena *arena
+	large *largeValues
 	calls map[int]call // by operation: those that have not returned yet; nil = calls are records like all others
 	// wants reports whether a line may be one that the reader looks for; nil = all are.
 	wants func(line []byte) bool
@@ -296,7 +201,7 @@ const NewerRelease = "if the history was written by a newer release of Whitewate
 
 // parseLine reads one line; ok is false if it is empty or a comment. One that is wrong and has no newline was cut off.
 func parseLine(text []byte, line int, ended bool, p *parser) (r Record, ok bool, err error) {
-	s := &jsonScanner{b: text, names: p.names, arena: p.arena}
+	s := &jsonScanner{b: text, names: p.names, arena: p.arena, large: p.large}
 	if first := s.next(); first == 0 && ended || first != '{' && IsComment(text) {
 		return r, false, nil
 	}

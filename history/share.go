@@ -150,3 +150,40 @@ func (w *WAL) request(e *Entry) *Request {
 	}
 	return w.Entries[i].Request
 }
+
+// largeValues has the last few very large values that the readers of a file have parsed. Each comes again a dozen times: in the events of
+// every watch and replay, and in the answer to its replacement. A nil one keeps nothing.
+type largeValues struct {
+	mu   sync.Mutex
+	last [8]string
+	next int
+}
+
+// largeBytes is the length from which on a value counts as very large.
+const largeBytes = 64 << 10
+
+// find returns the value with this text; "" if there is none.
+func (l *largeValues) find(text []byte) string {
+	if l == nil || len(text) < largeBytes {
+		return ""
+	}
+	l.mu.Lock()
+	last := l.last
+	l.mu.Unlock()
+	for _, value := range last {
+		if value == string(text) {
+			return value
+		}
+	}
+	return ""
+}
+
+// add keeps a value if it is very large, and returns it.
+func (l *largeValues) add(value string) string {
+	if l != nil && len(value) >= largeBytes {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.last[l.next], l.next = value, (l.next+1)%len(l.last)
+	}
+	return value
+}

@@ -62,7 +62,7 @@ func (f *streamFile) cutPieces(ctx context.Context, want selection, each func(*P
 	}
 	if len(sections) > 0 {
 		lines := lineRange{sections[0].position, min(f.end, sections[len(sections)-1].end)}
-		_, err := f.blocks(ctx, lines, wanting(f.filter(want)), (*block).parse, func(b *block) error {
+		_, err := f.blocks(ctx, lines, 0, f.wanting(f.filter(want)), (*block).parse, func(b *block) error {
 			for _, r := range b.records {
 				switch w := f.watches[r.WatchID]; {
 				case r.Return != nil && r.Return.Call >= want.since:
@@ -168,7 +168,8 @@ func (f *streamFile) responses(ctx context.Context, watch int) iter.Seq2[*WatchR
 		return found && id == watch || !found && !bytes.HasPrefix(line, []byte(`{"index":`)) && !isLog(line)
 	}
 	return func(yield func(*WatchResponse, error) bool) {
-		_, err := f.blocks(ctx, lines, wanting(wants), (*block).parse, func(b *block) error {
+		// One parser is enough, because the replays of all members are read at once.
+		_, err := f.blocks(ctx, lines, 1, f.wanting(wants), (*block).parse, func(b *block) error {
 			for _, r := range b.records {
 				if r.Response != nil && r.WatchID == watch && !yield(r.Response, nil) {
 					return errEnough
@@ -186,7 +187,7 @@ func (f *streamFile) responses(ctx context.Context, watch int) iter.Seq2[*WatchR
 func (f *streamFile) entries(ctx context.Context, at logPlace) iter.Seq2[[]Entry, error] {
 	return func(yield func([]Entry, error) bool) {
 		begun := 0 // members' evidence
-		_, err := f.blocks(ctx, lineRange{at.position, f.end}, wanting(nil), (*block).parse, func(b *block) error {
+		_, err := f.blocks(ctx, lineRange{at.position, f.end}, 0, f.wanting(nil), (*block).parse, func(b *block) error {
 			for _, r := range b.records {
 				e := r.Log
 				if r.Evidence != nil {
@@ -210,7 +211,7 @@ func (f *streamFile) entries(ctx context.Context, at logPlace) iter.Seq2[[]Entry
 func (f *streamFile) whole(ctx context.Context) (*History, error) {
 	var j Journal
 	settled := func() *parser { return &parser{arena: &arena{}, calls: map[int]call{}} }
-	_, err := f.blocks(ctx, lineRange{end: f.end}, settled, (*block).parse, func(b *block) error {
+	_, err := f.blocks(ctx, lineRange{end: f.end}, 0, settled, (*block).parse, func(b *block) error {
 		for _, r := range b.records {
 			j.Add(r)
 		}
@@ -222,19 +223,20 @@ func (f *streamFile) whole(ctx context.Context) (*History, error) {
 	return j.End(), nil
 }
 
-func wanting(wants func([]byte) bool) func() *parser {
-	return func() *parser { return &parser{wants: wants} }
+func (f *streamFile) wanting(wants func([]byte) bool) func() *parser {
+	return func() *parser { return &parser{wants: wants, large: &f.large} }
 }
 
-// blocks is readBlocks for some lines of the file. It ends when ctx does.
-func (f *streamFile) blocks(ctx context.Context, lines lineRange, newParser func() *parser, parse func(*block, *parser), each func(*block) error) (torn bool, err error) {
+// blocks is readBlocks for some lines of the file, with so many parsers (0 = one for each processor). It ends when ctx does.
+func (f *streamFile) blocks(ctx context.Context, lines lineRange, parsers int, newParser func() *parser, parse func(*block, *parser),
+	each func(*block) error) (torn bool, err error) {
 	r, err := f.open(lines.offset)
 	if err != nil {
 		return false, f.failed(err)
 	}
 	defer r.Close()
 	var ended error
-	c := &cutter{r: io.LimitReader(r, lines.end-lines.offset), split: true, size: f.blockSize, from: lines.position}
+	c := &cutter{r: io.LimitReader(r, lines.end-lines.offset), split: true, size: f.blockSize, from: lines.position, parsers: parsers}
 	torn, err = readBlocks(c, newParser, parse, func(b *block) error {
 		if ended = context.Cause(ctx); ended == nil {
 			ended = each(b)

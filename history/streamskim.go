@@ -13,6 +13,7 @@ type streamFile struct {
 	failed    func(error) error
 	pieceSize int
 	blockSize int // 0 = the usual one
+	large     largeValues
 
 	sections   []section // that have operations, or responses other than those of replays
 	end        int64     // of the last whole line
@@ -63,7 +64,7 @@ func (f *streamFile) skim(ctx context.Context) (*Stream, error) {
 	f.firstFinal, f.delivered, f.logs = Forever, map[int]lineRange{}, map[*WAL]logPlace{}
 	o := &outlining{file: f, firstCall: Forever}
 	all := lineRange{end: 1<<63 - 1}
-	torn, err := f.blocks(ctx, all, func() *parser { return &parser{calls: map[int]call{}} }, (*block).skim, o.add)
+	torn, err := f.blocks(ctx, all, 0, func() *parser { return &parser{calls: map[int]call{}, large: &f.large} }, (*block).skim, o.add)
 	if err != nil {
 		return nil, err
 	}
