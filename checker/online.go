@@ -3,7 +3,6 @@ package checker
 import (
 	"context"
 	"fmt"
-	"hash/maphash"
 	"slices"
 	"time"
 
@@ -51,7 +50,7 @@ func (o *Online) Add(records []history.Record, until time.Duration) Certified {
 	}
 	for _, r := range records {
 		if r.Call != nil {
-			verdict.EachPut(&r.Call.Request, func(p verdict.Pair) { o.asked[0][maphash.Comparable(putSeed, p)] = struct{}{} })
+			verdict.EachPut(&r.Call.Request, func(p verdict.Pair) { o.asked[0][pairHash(p)] = struct{}{} })
 		}
 		o.feed.Add(r)
 	}
@@ -82,7 +81,7 @@ func (o *Online) certified(r certificate.Outcome) Certified {
 
 // strange reports whether no operation is known to have asked for such a change. A deletion doesn't show which request it was.
 func (o *Online) strange(ch model.Change) bool {
-	hash := maphash.Comparable(putSeed, verdict.Pair{Key: ch.KV.Key, Value: ch.KV.Value})
+	hash := pairHash(verdict.Pair{Key: ch.KV.Key, Value: ch.KV.Value})
 	_, lately := o.asked[0][hash]
 	_, earlier := o.asked[1][hash]
 	return ch.Deleted || !lately && !earlier

@@ -19,13 +19,15 @@ type putter struct {
 
 var putSeed = maphash.MakeSeed()
 
+func pairHash(p verdict.Pair) uint64 { return maphash.Comparable(putSeed, p) }
+
 // puttersOf finds who asks for each put of the history.
 func puttersOf(lim Limits, h *history.History) putters {
 	return verdict.Share(lim, "putters", func() (putters, bool) {
 		by := putters{}
 		for i := range h.Ops {
 			verdict.EachPut(&h.Ops[i].Request, func(p verdict.Pair) {
-				at := maphash.Comparable(putSeed, p)
+				at := pairHash(p)
 				if w, known := by[at]; !known {
 					by[at] = putter{first: int32(i)}
 				} else if !w.more && int(w.first) != i {
@@ -39,7 +41,7 @@ func puttersOf(lim Limits, h *history.History) putters {
 
 // of returns who asks for a put.
 func (by putters) of(p verdict.Pair) (w putter, ok bool) {
-	w, ok = by[maphash.Comparable(putSeed, p)]
+	w, ok = by[pairHash(p)]
 	return w, ok
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"hash/maphash"
 	"math"
 	"slices"
 
@@ -60,7 +59,7 @@ type loggedPut struct {
 
 // putHash returns the hash of a put, and whether it may be an operation's own. Empty values are too common to tell operations apart.
 func putHash(p verdict.Pair) (hash uint64, own bool) {
-	return maphash.Comparable(putSeed, p), p.Value != ""
+	return pairHash(p), p.Value != ""
 }
 
 // eachOwnPut calls do with the hash of every put of a request that may be its own.

@@ -152,7 +152,7 @@ func (s *stream) event(r *history.WatchResponse, begins bool) {
 		x, was, s.owed, s.lossy = &change{}, nil, nil, true
 	}
 	s.events++
-	if !history.InRange(key, s.w.Key, s.w.End) || ev.Delete && s.w.NoDelete || !ev.Delete && s.w.NoPut {
+	if !s.w.Wants(ev) {
 		s.bad("filter", nil, "delivered an event of %q that its filter excludes", key)
 	}
 	switch start := cmp.Or(s.w.Start, s.created); {

@@ -88,8 +88,11 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 	stream := cmp.Or(r.Stream, r.History.Stream())
 	tally, read := summary.NewTally(stream, stated), 0
 	limits := LimitsOf(s)
-	if m, known := room.MemoryNow(); known && !stream.InMemory() {
-		limits = withinMemory(limits, m)
+	if !stream.InMemory() {
+		defer steadyChecks()()
+		if m, known := room.MemoryNow(); known {
+			limits = withinMemory(limits, m)
+		}
 	}
 	results, err := checker.JudgeFrom(ctx, stream, s.Checks, limits, func(p *history.Piece) {
 		tally.Add(p)

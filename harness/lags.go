@@ -43,8 +43,7 @@ func (l *lags) observe(node history.NodeID, events []history.Event) {
 	for _, one := range l.all {
 		w := &one.watch
 		for i := 0; w.Node == node && i < len(events); i++ {
-			e := &events[i]
-			if history.InRange(e.KV.Key, w.Key, w.End) && !(e.Delete && w.NoDelete) && !(!e.Delete && w.NoPut) {
+			if e := &events[i]; w.Wants(e) {
 				one.owed = max(one.owed, e.KV.Mod)
 			}
 		}

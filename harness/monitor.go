@@ -103,7 +103,7 @@ func (m *monitor) drain() (err error) {
 
 // repeats reports whether a record belongs to a replay or to a member's evidence.
 func (m *monitor) repeats(r history.Record) bool {
-	if r.Watch != nil && r.Watch.Purpose == "replay" {
+	if r.Watch != nil && r.Watch.Replays() {
 		if m.replays == nil {
 			m.replays = map[int]bool{}
 		}

@@ -95,7 +95,7 @@ func (c *cutter) fill(b *block, rest []byte) ([]byte, error) {
 	for {
 		had := len(b.text)
 		if cap(b.text)-had < size {
-			b.text = slices.Grow(b.text, max(size, had))
+			b.text = slices.Grow(b.text, max(size+size/16, had)) // the next block begins with another rest
 		}
 		n, err := readFully(c.r, b.text[had:had+size])
 		b.text, c.read = b.text[:had+n], c.read+int64(n)

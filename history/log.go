@@ -77,7 +77,8 @@ func (l *Log) Complete(res Result) Op {
 }
 
 // drain adds the calls and returns since the last time, each return before the next call: they may be of the same moment.
-// A call's record is a copy, because its operation will change; a completed operation never does.
+// A call's record is a copy, because its operation will change; a completed operation never does. A passing recorder saves that copy if the
+// operation has returned, so there a call's record may show the result.
 func (l *Log) drain(records []Record) []Record {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -86,6 +87,9 @@ func (l *Log) drain(records []Record) []Record {
 		case l.drainedReturns < l.drainedCalls && l.drainedReturns < l.returned:
 			records = append(records, Record{Return: l.ops[l.drainedReturns]})
 			l.drainedReturns++
+		case l.drainedCalls < l.returned && l.recorder.passing:
+			records = append(records, Record{Call: l.ops[l.drainedCalls]})
+			l.drainedCalls++
 		case l.drainedCalls < len(l.ops):
 			call := *l.ops[l.drainedCalls]
 			call.Result, call.Return = Result{}, 0

@@ -30,6 +30,14 @@ func (w *Watch) All() bool {
 	return (w.Key == "" || w.Key == "\x00") && w.End == "\x00" && !w.NoPut && !w.NoDelete
 }
 
+// Replays reports whether the watch was opened after the load, to deliver all changes again.
+func (w *Watch) Replays() bool { return w.Purpose == "replay" }
+
+// Wants reports whether an event is one that the watch has asked for.
+func (w *Watch) Wants(e *Event) bool {
+	return InRange(e.KV.Key, w.Key, w.End) && !(e.Delete && w.NoDelete || !e.Delete && w.NoPut)
+}
+
 // WatchResponse is one message of a watch stream.
 type WatchResponse struct {
 	At       time.Duration

@@ -38,9 +38,6 @@ type Delivery struct {
 	*WatchResponse
 }
 
-// Replays reports whether the watch was opened after the load, to deliver all changes again.
-func (w *Watch) Replays() bool { return w.Purpose == "replay" }
-
 // Stream returns the history as a stream of a single piece.
 func (h *History) Stream() *Stream { return &Stream{Outline: h, Ops: len(h.Ops)} }
 

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -53,9 +54,43 @@ func BenchmarkLongHistory(b *testing.B) {
 	b.ReportMetric(float64(usage.Maxrss)/1024, "peak-MiB")
 }
 
+// Checks that keep much are unknown at the memory limit, and the others still find what there is to find.
+func TestMemoryLimitLeavesOtherChecks(t *testing.T) {
+	run, err := store.Create(t.TempDir(), "large", history.Meta{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := &registers{b: t, run: run, store: model.NewStore()}
+	r.do(history.Request{Kind: history.Get, Key: "bank/0"})
+	padding := strings.Repeat("x", 64<<10)
+	for range 2500 {
+		r.do(history.Request{Kind: history.Put, Key: "wr/0", Value: strconv.Itoa(r.n) + padding, Options: &history.Options{NoPrev: true}})
+		r.flush()
+	}
+	r.write(0)
+	var read int64
+	run.Reading = func(bytes, of int64) { read = 100 * bytes / of }
+	s, err := run.Stream(t.Context())
+	if err != nil || read != 100 {
+		t.Fatalf("read %d %%: %v", read, err)
+	}
+	results, err := checker.JudgeFrom(t.Context(), s, []string{"linearizable", "transactions", "bank"}, checker.Limits{MemoryBytes: 128 << 20}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := results[0]; got.Verdict != checker.Fail {
+		t.Errorf("linearizable is %v: %s", got.Verdict, got.Why)
+	}
+	for _, got := range results[1:] {
+		if got.Verdict != checker.Unknown || !strings.Contains(got.Why, "the memory limit of 128MiB") {
+			t.Errorf("%s is %v: %s", got.Checker, got.Verdict, got.Why)
+		}
+	}
+}
+
 // registers writes a history of ten live keys at a time, each with 400 operations.
 type registers struct {
-	b       *testing.B
+	b       testing.TB
 	run     *store.Run
 	store   *model.Store
 	records []history.Record

@@ -38,6 +38,9 @@ const (
 
 // Run is one run's folder, or a bare history file. Its methods may be called by any goroutine.
 type Run struct {
+	// Reading is told how many bytes of a long history's lines Stream has read; nil = not needed.
+	Reading func(bytes, of int64)
+
 	path string
 	id   string
 	bare string // the file, if the run is nothing else

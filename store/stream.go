@@ -34,7 +34,15 @@ func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
 		}
 		return h.Stream(), nil
 	}
-	s, err := history.OpenStream(ctx, file.open, file.failed)
+	show := r.Reading
+	s, err := history.OpenStream(ctx, func(offset int64) (io.ReadCloser, error) {
+		lines, err := file.open(offset)
+		if err != nil || show == nil {
+			return lines, err
+		}
+		return &shownReader{ReadCloser: lines, show: show, of: unpacked}, nil
+	}, file.failed)
+	show = nil // later readings are those of the stream's users
 	if err != nil {
 		return nil, err
 	}
@@ -44,6 +52,20 @@ func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
 		meta.Run = r.id
 	}
 	return s, nil
+}
+
+// shownReader tells how far it has been read.
+type shownReader struct {
+	io.ReadCloser
+	show     func(bytes, of int64)
+	read, of int64
+}
+
+func (r *shownReader) Read(p []byte) (int, error) {
+	n, err := r.ReadCloser.Read(p)
+	r.read += int64(n)
+	r.show(r.read, r.of)
+	return n, err
 }
 
 // journalFile is a history's file, as far as it was written when it was first opened.

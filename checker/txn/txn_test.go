@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -188,9 +190,25 @@ func BenchmarkCheck(b *testing.B) {
 				}
 				b.ReportMetric((cpu()-began).Seconds()/float64(b.N), "cpu-s/op")
 				b.ReportMetric(float64(n)*float64(b.N)/b.Elapsed().Seconds(), "txns/s")
+				b.ReportMetric(float64(kept(b, h))/float64(n), "kept-B/txn")
 			})
 		}
 	}
+}
+
+// kept is the memory of a history's transactions and their graph, without the values.
+func kept(b *testing.B, h *history.History) int {
+	runtime.GC()
+	before := verdict.HeapBytes()
+	c, err := read(b.Context(), h.Stream())
+	if err != nil {
+		b.Fatal(err)
+	}
+	c.settle()
+	g := c.graph()
+	runtime.GC()
+	defer runtime.KeepAlive([]any{c, g, h})
+	return int(verdict.HeapBytes() - before)
 }
 
 // cpu is the process's own time: the figure that a shared machine does not spoil.

@@ -83,7 +83,7 @@ func NodeList(nodes []history.NodeID) string {
 }
 
 // Forever stands for a time that has not come.
-const Forever = time.Duration(1<<63 - 1)
+const Forever = history.Forever
 
 // FaultBegin is when the fault took effect, which is the time that readers see.
 func FaultBegin(fault history.Fault) time.Duration { return max(fault.Start, fault.Active) }

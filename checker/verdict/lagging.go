@@ -31,8 +31,7 @@ func Lagging(h *history.History) (all []Lag) {
 		changes := seen[w.Node]
 		first, _ := slices.BinarySearchFunc(changes, next, func(c Lag, rev int64) int { return cmp.Compare(c.Event.KV.Mod, rev) })
 		for _, c := range changes[first:] {
-			kv := &c.Event.KV
-			if c.At >= from && history.InRange(kv.Key, w.Key, w.End) && !(c.Event.Delete && w.NoDelete) && !(!c.Event.Delete && w.NoPut) {
+			if c.At >= from && w.Wants(c.Event) {
 				c.Watch = w
 				all = append(all, c)
 				break

@@ -8,6 +8,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // Leftover describes what a run wrote to an existing cluster, so that another process can remove it later.
@@ -48,7 +50,7 @@ func Remove(ctx context.Context, access Access, l Leftover) (removed, others int
 }
 
 func (c *client) remove(ctx context.Context, prefix string, l Leftover) (removed, others int64, err error) {
-	from, end := []byte(prefix), after(prefix)
+	from, end := []byte(prefix), []byte(history.PrefixEnd(prefix))
 	answer, err := c.removeIf(ctx, l.Mark, from, end)
 	if err != nil {
 		return 0, 0, err
@@ -93,18 +95,11 @@ func (c *client) removeIf(ctx context.Context, mark string, key, end []byte) (*p
 		return &pb.Compare{Key: key, RangeEnd: end, Target: pb.Compare_VALUE, Result: result, TargetUnion: &pb.Compare_Value{Value: []byte(than)}}
 	}
 	answer, err := c.kv.Txn(ctx, &pb.TxnRequest{
-		Compare: []*pb.Compare{value(pb.Compare_GREATER, mark), value(pb.Compare_LESS, string(after(mark)))},
+		Compare: []*pb.Compare{value(pb.Compare_GREATER, mark), value(pb.Compare_LESS, history.PrefixEnd(mark))},
 		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestDeleteRange{RequestDeleteRange: &pb.DeleteRangeRequest{Key: key, RangeEnd: end}}}},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("remove the keys from %s on: %w", key, err)
 	}
 	return answer, nil
-}
-
-// after returns the end of the range of keys with this prefix. The prefix must not end with the highest byte.
-func after(prefix string) []byte {
-	end := []byte(prefix)
-	end[len(end)-1]++
-	return end
 }

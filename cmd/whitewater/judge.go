@@ -179,6 +179,7 @@ func (a *app) recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario
 	}
 	progress := terminal.NewChecking(a.err, terminal.Detect(a.err, "never", a.getenv))
 	defer progress.Close()
+	run.Reading = progress.Reading
 	r, err := harness.Open(ctx, run)
 	if err != nil {
 		return nil, unreadable(run, err)

@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"runtime"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -164,24 +166,30 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 		return nil, err
 	}
 	r.borrowed = i.borrows
+	style.TTY = mode == "tty" || style.TTY && mode != "plain"
+	checking := sync.OnceValue(func() *terminal.Checking { // takes over from the load's progress
+		progress.Close()
+		if silent {
+			return terminal.NewChecking(io.Discard, style)
+		}
+		return terminal.NewChecking(a.err, style)
+	})
+	began := func(run *store.Run) {
+		i.owns(run.Path())
+		run.Reading = func(bytes, of int64) { checking().Reading(bytes, of) }
+	}
 	recorded, err := harness.Run(ctx, harness.Config{
 		Scenario: s, Driver: d, Client: client, Generators: r.loadGenerators(), Store: *r.root, Schedule: job.Schedule, Progress: progress,
-		Began: func(run *store.Run) { i.owns(run.Path()) },
-		Live:  r.records, Streamed: true,
+		Began: began, Live: r.records, Streamed: true,
 	})
-	progress.Close()
+	defer checking().Close()
 	if errors.Is(err, harness.ErrNoPowerCuts) || errors.Is(err, harness.ErrOtherFiles) {
 		return nil, usage(err)
 	}
 	if err != nil {
 		return nil, environment(err)
 	}
-	if !silent {
-		style.TTY = mode == "tty" || style.TTY && mode != "plain"
-		checking := terminal.NewChecking(a.err, style)
-		defer checking.Close()
-		recorded.Checking = checking.Show
-	}
+	recorded.Checking = checking().Show
 	return r.conclude(ctx, recorded, s, i)
 }
 

@@ -32,22 +32,31 @@ func NewChecking(w io.Writer, style Style) *Checking {
 	return c
 }
 
-// Show says that some of the operations have been read.
+// Reading says that some of the history has been read, which comes before the checks.
+func (c *Checking) Reading(bytes, of int64) {
+	c.show("reading", bytes, of, "the history")
+}
+
+// Show says that some of the operations have been checked.
 func (c *Checking) Show(ops, of int) {
+	c.show("checking", int64(ops), int64(of), claims.Thousands(int64(of))+" operations")
+}
+
+func (c *Checking) show(verb string, done, of int64, what string) {
 	now := time.Now()
-	if ops >= of && !c.drawn || ops < of && now.Before(c.next) {
+	if done >= of && !c.drawn || done < of && now.Before(c.next) {
 		return
 	}
-	share := float64(ops) / float64(of)
+	share := min(1, float64(done)/float64(of))
 	if !c.style.TTY {
 		c.next = now.Add(lineEvery)
-		fmt.Fprintf(c.w, "checking: %d%% of %s operations\n", int(100*share), claims.Thousands(int64(of)))
+		fmt.Fprintf(c.w, "%s: %d%% of %s\n", verb, int(100*share), what)
 		return
 	}
 	c.next, c.drawn = now.Add(barEvery), true
-	line := fmt.Sprintf("checking  %s  %d%%", bar(share, c.style), int(100*share))
+	line := fmt.Sprintf("%-8s  %s  %d%%", verb, bar(share, c.style), int(100*share))
 	if !c.style.narrow() {
-		line += fmt.Sprintf(" of %s operations", claims.Thousands(int64(of)))
+		line += " of " + what
 	}
 	fmt.Fprint(c.w, clearLine+line)
 }
