@@ -43,6 +43,7 @@ type Plan struct {
 	Settle time.Duration
 
 	generators  *generators // send the load in place of this process; nil = it does so itself
+	simulated   bool        // the run is in simulated time
 	others      *others     // measures other programs during the load; nil = not needed
 	part, parts int         // in a generator: which part of the load it sends, from 0, and of how many; parts 0 = all of it
 }

@@ -133,7 +133,17 @@ func (p *probes) writeLast(ctx context.Context, node history.NodeID) {
 	defer cancel()
 	p.count++
 	p.workers[node][0].now(ctx, history.Probe, history.Request{Kind: history.Put, Key: p.key + "-last",
-		Value: fmt.Sprintf("probe.%d-%s", p.count, strings.Repeat("x", probeLarge))})
+		Value: fmt.Sprintf("probe.%d-%s", p.count, strings.Repeat("x", p.lastBytes()))})
+}
+
+// lastBytes returns the size of a last write. In simulated time, size doesn't make a write slow, but each watch that delivers the value costs
+// processor time. So most values only cover a few blocks of a disk there.
+func (p *probes) lastBytes() int {
+	const few, largeOneIn = 20 << 10, 16
+	if p.d.plan.simulated && p.rng.IntN(largeOneIn) != 0 {
+		return few
+	}
+	return probeLarge
 }
 
 // read sends reads to the victims while they are still broken; they wait there on open connections.

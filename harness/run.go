@@ -117,7 +117,7 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		return nil, err
 	}
 	plan.name(run.ID())
-	if !cfg.Simulated {
+	if plan.simulated = cfg.Simulated; !cfg.Simulated {
 		rec.UpdateMeta(func(m *history.Meta) { m.Run = run.ID() })
 	}
 	if cfg.Began != nil {
