@@ -105,10 +105,7 @@ func (h *Histogram) Unanswered() int64 { return h.Count() - h.onlyAnswered().Tot
 func (h *Histogram) Quantile(q float64) time.Duration { return quantile(h.dense, q) }
 
 func quantile(of *hdrhistogram.Histogram, q float64) time.Duration {
-	if of.TotalCount() == 0 {
-		return 0
-	}
-	return time.Duration(min(of.ValueAtPercentile(100*q), of.Max()))
+	return time.Duration(of.ValueAtPercentile(100 * q))
 }
 
 // exactTo is how far a quantile may rise, had the unanswered operations waited for ever, and still count as exact.
