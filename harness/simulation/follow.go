@@ -40,10 +40,11 @@ const (
 
 // follower runs the harness inside, and reads its news.
 type follower struct {
-	progress terminal.Progress // nil = not shown
-	heard    atomic.Int64      // how many lines
-	stored   string            // the run's folder, as the simulation sees it; "" = it has none
-	worked   bool              // an operation was recorded
+	progress  terminal.Progress // nil = not shown
+	processor int               // on which it runs, or anyProcessor
+	heard     atomic.Int64      // how many lines
+	stored    string            // the run's folder, as the simulation sees it; "" = it has none
+	worked    bool              // an operation was recorded
 }
 
 // run returns when the simulation has ended. If ctx ends first, its load ends early.
@@ -57,6 +58,9 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 		return err
 	}
 	defer news.Close()
+	if f.processor != anyProcessor {
+		_ = proc.Pin(f.processor) // that only makes it faster
+	}
 	var reading sync.WaitGroup
 	reading.Go(func() { f.read(news) })
 	err = f.await(ctx, proc)

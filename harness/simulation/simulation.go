@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -29,6 +30,8 @@ type Simulator struct {
 	mu    sync.Mutex // one build at a time
 	tool  *toolchain
 	built map[source]program
+
+	processors processors
 }
 
 // Config is one run to be carried out. Scenario and Store are required.
@@ -59,7 +62,9 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	if err := p.describe(run, cfg); err != nil {
 		return nil, err
 	}
-	problem := p.carryOut(ctx, run, cfg.Progress)
+	processor, release := s.processors.take(procs.Processors())
+	problem := p.carryOut(ctx, run, &follower{progress: cfg.Progress, processor: processor})
+	release()
 	recorded, err := harness.Adopt(run, problem, warning)
 	if err != nil {
 		return nil, fmt.Errorf("read the simulated run: %w", err)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -20,7 +19,7 @@ const stageFolder = "simulating"
 const hostsFile = "127.0.0.1 localhost simulated\n"
 
 // carryOut runs the simulation, and moves what it has stored into the run's folder. It returns what kept the simulation from its end.
-func (p *prepared) carryOut(ctx context.Context, run *store.Run, progress terminal.Progress) error {
+func (p *prepared) carryOut(ctx context.Context, run *store.Run, f *follower) error {
 	stage, err := filepath.Abs(run.File(stageFolder))
 	if err != nil {
 		return err
@@ -29,7 +28,6 @@ func (p *prepared) carryOut(ctx context.Context, run *store.Run, progress termin
 	if err := p.setUp(stage); err != nil {
 		return fmt.Errorf("prepare the simulation: %w", err)
 	}
-	f := &follower{progress: progress}
 	err = f.run(ctx, p, stage, run)
 	if f.stored == "" {
 		return err

@@ -1,0 +1,11 @@
+//go:build !linux
+
+package procs
+
+import "errors"
+
+// Processors returns nil, because this system doesn't name them.
+func Processors() []int { return nil }
+
+// Pin fails, because only Linux can keep a process on one processor.
+func (*Process) Pin(int) error { return errors.ErrUnsupported }
