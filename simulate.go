@@ -110,8 +110,8 @@ func fromAnywhere(pkg string) (string, error) {
 
 // reproduceSeed has the command that runs one seed of a test again.
 func reproduceSeed(test string, seed uint64) summary.Reproduce {
-	command := fmt.Sprintf("%s=%d %s", seedVariable, seed, reproduce(test).Command)
-	return summary.Reproduce{Command: command, Commands: summary.Commands{Replay: command}}
+	with := func(seed uint64) string { return fmt.Sprintf("%s=%d %s", seedVariable, seed, reproduce(test).Command) }
+	return summary.Reproduce{Command: with(seed), Commands: summary.Commands{Replay: with(seed), OtherSeed: with(seed + 1)}}
 }
 
 // seeds is the strategy of a simulated test.

@@ -50,6 +50,7 @@ func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.C
 	}
 	c.FindMax = program + " bench " + file + options + judged + " --find-max"
 	if simulation.Simulated(run) { // one replay shows everything, and the machine's speed doesn't matter
+		c.OtherSeed = fmt.Sprintf("%s --simulate --seed %d", c.Longer, s.Seed+1)
 		c.Longer, c.Several, c.UntilFail, c.FindMax, c.Doctor = c.Longer+" --simulate", "", "", "", ""
 	}
 	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate

@@ -24,6 +24,7 @@ type Commands struct {
 	Replay    string   // repeats the run once
 	Several   string   // repeats it a few times
 	UntilFail string   // repeats it until it doesn't pass
+	OtherSeed string   // runs it with the next seed; only if it was simulated, so that a replay would end in the same way
 	Shrink    string   // repeats it with fewer faults
 	Longer    string   // repeats it, and takes --duration
 	FindMax   string   // repeats it at other rates
@@ -63,7 +64,7 @@ func (s *Summary) steps() []Step {
 		}
 		return []Step{again, report}
 	case ExitUnknown:
-		return append(s.deciding(), Step{c.Replay, "tries again, with the same requests and faults"}, report)
+		return append(s.deciding(), c.again("tries again, with the same requests and faults"), report)
 	case ExitEnvironment:
 		return []Step{{c.Doctor, "shows what this machine lacks"}, {c.Replay, "tries again, once the problem above is fixed"}, report}
 	case ExitInternal:
@@ -100,7 +101,7 @@ func (s *Summary) deciding() (steps []Step) {
 	case s.Expect == "violation" && s.findings.Safety != checker.Fail:
 		return []Step{{c.Several, "tries several times; timing differs between runs"}}
 	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect }):
-		return []Step{{c.Replay, "tries the same faults again; on a busy machine, a fault may come too late or have no effect"}}
+		return []Step{c.again("tries the same faults again; on a busy machine, a fault may come too late or have no effect")}
 	case unknown(func(r *checker.Result) bool { return strings.Contains(r.Why, checker.TooFewOperations) }):
 		return []Step{{c.lasting(max(5*s.Latency.Length, 10*time.Second)), "runs longer, so that there are enough operations"}}
 	case s.count(checker.Skipped) == len(s.Checks) && s.Meta.Incomplete == "":
@@ -108,7 +109,7 @@ func (s *Summary) deciding() (steps []Step) {
 	case s.findings.Safety != checker.Pass:
 		return nil
 	case s.Untrusted() != "" || s.Busy() != "":
-		return []Step{{c.Replay, "measures again; stop other programs on this machine first"}}
+		return []Step{c.again("measures again; stop other programs on this machine first")}
 	}
 	var more time.Duration
 	for _, claim := range s.Claims {
@@ -118,6 +119,14 @@ func (s *Summary) deciding() (steps []Step) {
 	}
 	length := s.Latency.Length + max(more, s.Latency.Length)
 	return []Step{{c.lasting(length), "runs longer, so that there are enough samples to decide the claims"}}
+}
+
+// again is the step that repeats an undecided run for this purpose.
+func (c Commands) again(purpose string) Step {
+	if c.OtherSeed != "" {
+		return Step{c.OtherSeed, "tries the next seed; a replay of a simulation has the same result"}
+	}
+	return Step{c.Replay, purpose}
 }
 
 // check is the command that checks the history again, with these flags in place of those with the same names.

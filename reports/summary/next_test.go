@@ -74,3 +74,14 @@ func TestNext(t *testing.T) {
 		}
 	}
 }
+
+// A replay of an undecided simulation would be undecided too, however idle the machine is.
+func TestNextAfterSimulation(t *testing.T) {
+	h := example.Run(example.Options{Seed: 1, Faults: true})
+	h.Meta.Planned = len(h.Faults) + 1
+	opts := summary.Options{Reproduce: summary.Reproduce{Commands: summary.Commands{Replay: "replay", OtherSeed: "run --seed 2"}}}
+	step := summary.Summarise(h, example.Passed(h), opts).Next()
+	if step == nil || step.Command != "run --seed 2" || strings.Contains(step.Purpose, "busy") {
+		t.Errorf("got %+v, want the next seed", step)
+	}
+}
