@@ -12,9 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/bisection"
-	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/escape"
-	"github.com/whitewater-kv/whitewater/reports"
 )
 
 func bisectCommand(a *app) *cobra.Command {
@@ -120,23 +118,13 @@ func (a *app) bisect(parent context.Context, r *running, opts bisection.Options,
 			fmt.Fprintf(a.err, "whitewater: %v\nwhitewater: only releases that have already been built are tested\n", err)
 		}
 		b.Begin(available)
-		c.Run, c.Budget = a.buildingFirst(r, c.Run), budget
+		c.Budget = budget
+		c.Prepare = func(ctx context.Context, job campaign.Job) error {
+			if err := a.buildRelease(ctx, r, job); err != nil {
+				return &bisection.Unbuilt{Err: err}
+			}
+			return nil
+		}
 		return a.conduct(ctx, c, b, r.out)
 	})
-}
-
-// buildingFirst builds a job's release before it runs, so that a failure to build it can be told from others.
-func (a *app) buildingFirst(r *running, run campaign.Runner) campaign.Runner {
-	return func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
-		var err error
-		if r.sim.on {
-			err = r.sim.simulator.Build(ctx, simulation.Config{Scenario: job.Scenario, Store: *r.root})
-		} else {
-			err = a.provide(ctx, job.Scenario, r.silent())
-		}
-		if err != nil {
-			return nil, &bisection.Unbuilt{Err: err}
-		}
-		return run(ctx, job)
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -32,6 +33,14 @@ func (a *app) campaign(parent context.Context, r *running, work func(context.Con
 		return sum, nil
 	}
 	return work(ctx, campaign.Campaign{Run: run, Signal: i.signal}, i)
+}
+
+// buildRelease builds the release of etcd that a job names, for real or for simulated time.
+func (a *app) buildRelease(ctx context.Context, r *running, job campaign.Job) error {
+	if r.sim.on {
+		return simulationError(ctx, r.sim.simulator.Build(ctx, simulation.Config{Scenario: job.Scenario, Store: *r.root}))
+	}
+	return a.provide(ctx, job.Scenario, r.silent())
 }
 
 // follow is a whole command for a strategy that needs nothing special of its campaign.

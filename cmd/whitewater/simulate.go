@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -105,19 +108,33 @@ func (a *app) simulated(ctx context.Context, r *running, job campaign.Job, descr
 		recorded, err = r.sim.simulator.Run(ctx, cfg)
 	}
 	progress.Close()
-	switch {
-	case err != nil && ctx.Err() != nil:
-		return nil, exit(reports.ExitInterrupt)
-	case errors.Is(err, simulation.ErrImpossible), errors.Is(err, harness.ErrNoPowerCuts), errors.Is(err, harness.ErrOtherFiles):
-		return nil, usage(err)
-	case err != nil:
-		return nil, environment(err)
+	if err != nil {
+		return nil, simulationError(ctx, err)
 	}
 	sum, err := r.conclude(ctx, recorded, job.Scenario, i)
 	if err != nil || !exact || ctx.Err() != nil || sum.Exit == reports.ExitEnvironment {
 		return sum, err
 	}
 	return sum, a.compareReplay(r, recorded.Run)
+}
+
+// simulationError gives an error of the simulator its exit code.
+func simulationError(ctx context.Context, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return exit(reports.ExitInterrupt)
+	case errors.Is(err, simulation.ErrImpossible), errors.Is(err, harness.ErrNoPowerCuts), errors.Is(err, harness.ErrOtherFiles):
+		return usage(err)
+	}
+	return environment(err)
+}
+
+// processorTime is what this program and its simulations have used so far.
+func processorTime() time.Duration {
+	usage, _ := procs.ReadUsage() // Linux has it, and simulations need Linux
+	return usage.Spent(procs.Usage{}, os.Getpid())
 }
 
 // exactReplay reports whether a run must have the history of the original one. If it repeats that and can't be exact, it says why.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -64,8 +65,8 @@ func specimensRun(a *app) *cobra.Command {
 		Long: "Run a specimen's scenario on the release with the bug and on the fixed release in turn, each time with a new seed, until the\n" +
 			"bug is found or the budget is spent. The fixed release, if there is one, runs at least once.\n\n" +
 			"The time to find a bug is the time that the release with the bug was running. Each search is added to specimens.jsonl in the\n" +
-			"store (with --simulate: specimens-simulated.jsonl), from which `specimens table` makes a table. Exit codes: 0 = all were\n" +
-			"found, 4 = some were not, 1 = a fixed release has the bug, too.",
+			"store, from which `specimens table` makes a table. With --simulate, times and the budget are processor time, and the file is\n" +
+			"specimens-simulated.jsonl. Exit codes: 0 = all were found, 4 = some were not, 1 = a fixed release has the bug, too.",
 		Args: cobra.MinimumNArgs(1),
 	}
 	r := addRunning(cmd)
@@ -89,7 +90,13 @@ func specimensRun(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.follow(cmd.Context(), r, searches)
+		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
+			c.Prepare = func(ctx context.Context, job campaign.Job) error { return a.buildRelease(ctx, r, job) }
+			if r.sim.on {
+				c.Clock = processorTime
+			}
+			return a.conduct(ctx, c, searches, r.out)
+		})
 	}
 	return cmd
 }

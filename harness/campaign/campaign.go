@@ -60,6 +60,11 @@ type Campaign struct {
 	Timeout  time.Duration // the same, but running jobs are interrupted, too
 	Parallel int           // how many jobs may run at the same time; 0 = one, as measurements need
 	Signal   func() int    // returns the exit code of the signal that ended the context, or 0
+
+	// Prepare builds what a job needs, so that Took doesn't include that. If it fails, the job isn't run. nil = not needed.
+	Prepare func(context.Context, Job) error
+	// Clock measures Took; nil = real time does.
+	Clock func() time.Duration
 }
 
 // Conduct runs the jobs of a strategy until it has no more, the time is spent, or ctx ends. No job is running when it returns.
@@ -112,9 +117,24 @@ func (c Campaign) carryOut(ctx context.Context, job Job) (r Result) {
 	if job.Run != nil {
 		run = job.Run
 	}
-	start := time.Now()
+	if c.Prepare != nil {
+		if err := c.Prepare(ctx, job); err != nil {
+			return Result{Job: job, Err: err, Interrupted: ctx.Err() != nil}
+		}
+	}
+	took := c.stopwatch()
 	sum, err := run(ctx, job)
-	return Result{Job: job, Summary: sum, Err: err, Took: time.Since(start), Interrupted: ctx.Err() != nil}
+	return Result{Job: job, Summary: sum, Err: err, Took: took(), Interrupted: ctx.Err() != nil}
+}
+
+// stopwatch returns a function that says how much time has passed since.
+func (c Campaign) stopwatch() func() time.Duration {
+	if c.Clock == nil {
+		start := time.Now()
+		return func() time.Duration { return time.Since(start) }
+	}
+	start := c.Clock()
+	return func() time.Duration { return c.Clock() - start }
 }
 
 func (c Campaign) signal() int {

@@ -106,3 +106,26 @@ func TestOutcomeCannotSteerATerminal(t *testing.T) {
 		t.Errorf("%q, %v", got.String(), err)
 	}
 }
+
+// A job's time doesn't include its preparation, and a job that can't be prepared isn't run.
+func TestPrepare(t *testing.T) {
+	var spent time.Duration
+	unbuilt := errors.New("unbuilt")
+	c := Campaign{
+		Clock: func() time.Duration { return spent },
+		Prepare: func(_ context.Context, job Job) error {
+			spent += time.Hour
+			return map[string]error{"broken": unbuilt}[job.Name]
+		},
+		Run: func(context.Context, Job) (*reports.Summary, error) {
+			spent += time.Second
+			return &reports.Summary{}, nil
+		},
+	}
+	if r := c.carryOut(t.Context(), Job{}); r.Took != time.Second || r.Summary == nil {
+		t.Errorf("got %+v, want a run of a second", r)
+	}
+	if r := c.carryOut(t.Context(), Job{Name: "broken"}); r.Err != unbuilt || r.Summary != nil {
+		t.Errorf("got %+v, want no run", r)
+	}
+}
