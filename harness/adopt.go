@@ -1,6 +1,9 @@
 package harness
 
 import (
+	"fmt"
+
+	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -18,4 +21,17 @@ func Adopt(run *store.Run, problem error, warning string) (*Recorded, error) {
 	r.stored, r.Fidelity, r.warnings = false, summary.Fidelity{}, append(r.warnings, warning)
 	r.persist()
 	return r, nil
+}
+
+// RoomLeft returns a function that fails when the memory or the disk of a run is nearly full. A simulation needs that from outside,
+// because it only gets fixed answers about its machine.
+func RoomLeft(run *store.Run) func() error {
+	memory := memoryLeft(room.MemoryNow, false)
+	disk := diskLeft(func() (int64, bool) { return room.Disk(run.Path()) }, func() int64 { return 0 })
+	return func() error {
+		if memory() != nil {
+			return fmt.Errorf("%w: a simulation keeps its whole history; use a lower --rate, or several shorter runs (--repeat)", errMemoryNearlyFull)
+		}
+		return disk()
+	}
 }

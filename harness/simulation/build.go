@@ -45,13 +45,12 @@ func (s *Simulator) provide(ctx context.Context, from source) (p program, err er
 	default:
 		p, err = s.buildRelease(ctx, from)
 	}
-	if _, said := errors.AsType[*cluster.EnvironmentError](err); err != nil && !said {
-		err = &cluster.EnvironmentError{Doing: "build " + from.title + " for simulations", Err: err}
+	if err != nil {
+		return p, &cluster.EnvironmentError{Doing: "build " + from.title + " for simulations", Err: err}
 	}
-	if err == nil {
-		p.Title, s.built[from] = from.title, program{from.title, p.Sum, p.path}
-	}
-	return p, err
+	p.Title = from.title
+	s.built[from] = p
+	return p, nil
 }
 
 // buildOwn builds a package of Whitewater.

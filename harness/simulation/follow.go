@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/procs"
@@ -31,11 +32,11 @@ var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 // firstPort is the lowest port that the harness inside chooses by itself.
 const firstPort = 25_000
 
-// A simulation is stuck if one simulated second takes so much processor time, or so much real time.
+// A simulation is stuck if one simulated second takes this much processor time, or this much real time.
 const (
 	stuckBusy = time.Minute
 	stuckIdle = 10 * time.Minute
-	lookEvery = 5 * time.Second
+	lookEvery = time.Second
 )
 
 // follower runs the harness inside, and reads its news.
@@ -63,7 +64,7 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 	}
 	var reading sync.WaitGroup
 	reading.Go(func() { f.read(news) })
-	err = f.await(ctx, proc)
+	err = f.await(ctx, proc, harness.RoomLeft(run))
 	reading.Wait()
 	said := proc.Tail(1 << 20)
 	if len(said) == 0 {
@@ -116,34 +117,56 @@ func (f *follower) read(from io.Reader) {
 	}
 }
 
-// await waits for the end of the process. It ends one that is stuck, with an error.
-func (f *follower) await(ctx context.Context, proc *procs.Process) error {
-	defer context.AfterFunc(ctx, func() { _ = proc.Interrupt() })() // it may have ended already
+// await waits for the end of the process. The load ends early if ctx ends, or with an error if roomLeft returns one. A process that is stuck
+// is ended, also with an error.
+func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func() error) (problem error) {
+	interrupt := func() { _ = proc.Interrupt() } // it may have ended already
+	defer context.AfterFunc(ctx, interrupt)()
 	look := time.NewTicker(lookEvery)
 	defer look.Stop()
-	var heard int64
-	var silent, spentBefore time.Duration
+	spent := func() time.Duration {
+		usage, _ := procs.ReadUsage() // without it, only the real time counts
+		return usage.Spent(procs.Usage{}, proc.PID())
+	}
+	var quiet silence
 	for {
 		select {
 		case <-proc.Done():
-			return nil
+			return problem
 		case <-look.C:
 		}
-		if now := f.heard.Load(); now != heard {
-			heard, silent = now, 0
-			continue
+		if problem == nil {
+			if problem = roomLeft(); problem != nil {
+				interrupt()
+			}
 		}
-		usage, _ := procs.ReadUsage() // without it, only the real time counts
-		spent := usage.Spent(procs.Usage{}, proc.PID())
-		if silent == 0 {
-			spentBefore = spent
-		}
-		if silent += lookEvery; spent-spentBefore >= stuckBusy || silent >= stuckIdle {
+		if quiet.stuck(f.heard.Load(), spent) {
 			dumpStacks(proc)
 			return fmt.Errorf("simulated time stood still for %v: a process computes without end, or waits for something outside of the "+
-				"simulation; the logs end with the stacks of all goroutines", silent)
+				"simulation; the logs end with the stacks of all goroutines", quiet.length)
 		}
 	}
+}
+
+// silence is the time since a simulation's last line of news.
+type silence struct {
+	heard  int64         // how many lines came before
+	length time.Duration // in real time
+	spent  time.Duration // the simulation's processor time when it began
+}
+
+// stuck is called every lookEvery, with the number of lines so far. It reports whether the silence has lasted too long.
+func (s *silence) stuck(heard int64, spent func() time.Duration) bool {
+	if heard != s.heard {
+		*s = silence{heard: heard}
+		return false
+	}
+	now := spent()
+	if s.length == 0 {
+		s.spent = now
+	}
+	s.length += lookEvery
+	return now-s.spent >= stuckBusy || s.length >= stuckIdle
 }
 
 // dumpStacks ends all processes of a simulation so that they write their stacks. The harness comes last, because the others die with it.
