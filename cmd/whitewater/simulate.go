@@ -115,7 +115,7 @@ func (a *app) simulated(ctx context.Context, r *running, job campaign.Job, descr
 	if err != nil || !exact || ctx.Err() != nil || sum.Exit == reports.ExitEnvironment {
 		return sum, err
 	}
-	return sum, a.compareReplay(r, recorded.Run)
+	return sum, a.compareReplay(r, recorded.Run, described != nil)
 }
 
 // simulationError gives an error of the simulator its exit code.
@@ -152,8 +152,9 @@ func (a *app) exactReplay(ctx context.Context, sim *simulating, cfg simulation.C
 	return len(reasons) == 0, err
 }
 
-// compareReplay returns an error with the first difference if a replay's history isn't the original one.
-func (a *app) compareReplay(r *running, replay *store.Run) error {
+// compareReplay returns an error with the first difference if a replay's history isn't the original one. The store of a target file can
+// read files that the run's record doesn't cover.
+func (a *app) compareReplay(r *running, replay *store.Run, targetFile bool) error {
 	d, err := simulation.FirstDifference(r.sim.original, replay)
 	if err != nil {
 		return environment(err)
@@ -168,6 +169,10 @@ func (a *app) compareReplay(r *running, replay *store.Run) error {
 	line := func(text string) string {
 		return summary.Clip(cmp.Or(strings.TrimSpace(text), "(the history has ended)"), shown)
 	}
-	return &ended{reports.ExitInternal, fmt.Errorf("the replay differs from line %d of the history on; please report that as a bug of the simulation\n   %s\n      %s\n   %s\n      %s",
-		d.Line, r.sim.original.Path(), line(d.Was), replay.Path(), line(d.Is))}
+	advice := "please report that as a bug of the simulation"
+	if targetFile {
+		advice = "unless the server reads a file below {here} that has changed, " + advice
+	}
+	return &ended{reports.ExitInternal, fmt.Errorf("the replay differs from line %d of the history on; %s\n   %s\n      %s\n   %s\n      %s",
+		d.Line, advice, r.sim.original.Path(), line(d.Was), replay.Path(), line(d.Is))}
 }
