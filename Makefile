@@ -1,5 +1,5 @@
 # make check is exactly what continuous integration runs.
-.PHONY: check lint race fuzz golden bench bench-checker simulations soak soak-tests
+.PHONY: check lint race fuzz golden bench bench-checker simulations simulation-figures soak soak-tests
 
 check:
 	.ci/run
@@ -42,6 +42,10 @@ bench-checker:
 # All tests of simulated time, with etcd.
 simulations:
 	WHITEWATER_SIMULATIONS=1 go test -timeout 0 ./cmd/whitewater ./examples/stores/raft -run 'TestStories/^simulate|TestSimulated'
+
+# The figures of docs/SIMULATION.md. They take hours; call it again to go on.
+simulation-figures:
+	tools/simulations.sh
 
 # Every workload with every kind of fault on the newest release of each etcd branch. It takes hours; call it again to go on
 # where docs/soak.tsv ends: make soak HOURS=2
