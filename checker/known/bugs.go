@@ -81,6 +81,15 @@ var All = []Bug{
 		Specimen: Specimen{Scenario: "compact-crash", Bad: "3.5.17", Good: "3.5.18"},
 	},
 	{
+		Issue: 19557, Title: "members that were promoted are still learners in the database, so after two replaced members, 3.6 doesn't start",
+		Affected: []Branch{{"3.5", 1, 20}},
+		Findings: []Finding{{"crashes", ""}},
+		Needs:    crashedWith("too many learner members"),
+		Certain:  true,
+		Repair:   "3.5.36",
+		Specimen: Specimen{Scenario: "upgrade-after-repairs", Bad: "3.5.19", Good: "3.5.20"},
+	},
+	{
 		Issue: 20418, Title: "a leader that resumes takes an old acknowledgement for a new one, and answers a stale read",
 		Affected: []Branch{{"3.4", 20, 42}, {"3.5", 0, 28}, {"3.6", 0, 9}},
 		Findings: []Finding{{"linearizable", ""}},

@@ -29,6 +29,8 @@ type Bug struct {
 	Certain bool
 	// Harmless are further findings of the bug that break no safety promise. They don't count as violations.
 	Harmless []Finding
+	// Repair is a release that repairs the members' data, so that an upgrade succeeds if it comes first; "" = the bug isn't one of upgrades.
+	Repair   string
 	Specimen Specimen
 }
 
@@ -192,7 +194,7 @@ func Unmistakable(m *history.Meta, check string) map[string]*verdict.KnownBug {
 // Causing returns the bug of the tested release that certainly causes a kind of finding; nil if there is none.
 func Causing(m *history.Meta, check, kind string) *Bug {
 	for _, b := range Of(m) {
-		if (b.Certain || b.Unmistakable) && b.fits(check, kind) || slices.Contains(b.Harmless, Finding{check, kind}) {
+		if (b.Certain || b.Unmistakable) && b.Needs == nil && b.fits(check, kind) || slices.Contains(b.Harmless, Finding{check, kind}) {
 			return b
 		}
 	}

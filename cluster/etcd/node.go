@@ -60,6 +60,8 @@ func died(m *members.Member) error {
 	switch text := strings.Join(e.Tail, "\n"); {
 	case strings.Contains(text, "address already in use"):
 		e.Hint, e.Err = "another program has its port", errors.Join(e.Err, errPortTaken)
+	case strings.Contains(text, "too many learner members"):
+		e.Hint = "etcd 19557: the newest release of 3.5 repairs data of 3.5.1 to 3.5.19"
 	case noSpace.MatchString(text):
 		e.Hint = "the disk is full"
 	case strings.Contains(text, "permission denied"), strings.Contains(text, "read-only file system"):

@@ -53,6 +53,7 @@ func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.C
 		c.OtherSeed = fmt.Sprintf("%s --simulate --seed %d", c.Longer, s.Seed+1)
 		c.Longer, c.Several, c.UntilFail, c.FindMax, c.Doctor = c.Longer+" --simulate", "", "", "", ""
 	}
+	c.Changed, c.Upgrades = c.Longer, s.Target.Upgrades
 	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate
 		c.Longer, c.FindMax = "", ""
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/netns"
@@ -32,6 +33,7 @@ var targetFlags = []override{
 	{flag: "target", path: "target.name"},
 	{flag: "binary", path: "target.binary"},
 	{flag: "etcd", path: "target.etcd"},
+	{flag: "upgrades", path: "target.upgrades", doc: "etcd releases to upgrade to, separated by commas; the scenario's upgrades are adapted to them"},
 	{flag: "nodes", path: "target.nodes"},
 	{flag: "tls", path: "target.tls"},
 	{flag: "auth-token", path: "target.auth-token"},
@@ -126,6 +128,9 @@ func (o *overrides) add(cmd *cobra.Command, list ...override) {
 		if f.path == "abort.on" {
 			form = "true or false" // the one word that the field may be is the flag's name
 		}
+		if f.path == "target.upgrades" {
+			form = "releases"
+		}
 		v := &overrideValue{o: o, path: f.path, form: form}
 		flag := cmd.Flags().VarPF(v, f.flag, f.short, doc)
 		if form == "true or false" {
@@ -163,11 +168,14 @@ func (o *overrides) scenario(name string, noClaims bool) (*scenarios.Scenario, e
 	if noClaims {
 		s.Claims = nil
 	}
-	planned := slices.Clone(s.Faults.At)
+	planned, upgrades := slices.Clone(s.Faults.At), s.Target.Upgrades
 	if err := o.apply(s); err != nil {
 		return nil, err
 	}
 	o.dropLate(s, planned)
+	if !slices.Equal(upgrades, s.Target.Upgrades) {
+		o.fitUpgrades(s)
+	}
 	if err := errors.Join(s.Validate(o.names), checkNames(s)); err != nil {
 		return nil, usage(err)
 	}
@@ -189,6 +197,17 @@ func (o *overrides) dropLate(s *scenarios.Scenario, planned []scenarios.Step) {
 	if o.late = nil; len(late) > 0 && len(kept) > 0 {
 		s.Faults.At = kept
 		o.late = []string{fmt.Sprintf("left out, because the load ends after %s: %s", units.FormatDuration(s.Load.Duration), strings.Join(late, ", "))}
+	}
+}
+
+// fitUpgrades adapts the scenario's upgrades and downgrades to other releases than its own.
+func (o *overrides) fitUpgrades(s *scenarios.Scenario) {
+	var left []string
+	for _, step := range s.FitUpgrades() {
+		left = append(left, step.String())
+	}
+	if len(left) > 0 {
+		o.late = append(o.late, "left out, because there is no release to go to: "+strings.Join(left, ", "))
 	}
 }
 
@@ -277,6 +296,14 @@ func (v *overrideValue) apply(s *scenarios.Scenario, text string) error {
 			s.Target.Args = map[string]string{}
 		}
 		s.Target.Args[name] = value
+		return nil
+	case "target.upgrades":
+		s.Target.Upgrades = strings.Split(text, ",")
+		for _, release := range s.Target.Upgrades {
+			if _, err := releases.Parse(release); err != nil {
+				return err
+			}
+		}
 		return nil
 	case "load.mix":
 		return setMix(s, text)

@@ -28,6 +28,8 @@ type Commands struct {
 	Shrink    string   // repeats it with fewer faults
 	Longer    string   // repeats it, and takes --duration
 	FindMax   string   // repeats it at other rates
+	Changed   string   // repeats it, and takes flags that change the scenario
+	Upgrades  []string // the scenario's releases after the first one
 	Doctor    string   // examines the machine, if the store is the built-in one on this machine
 	Check     []string // checks the history again: the command, then each flag with its value
 	// Limits are those with which the history was checked.
@@ -53,6 +55,9 @@ func (s *Summary) steps() []Step {
 		return nil
 	case ExitViolation:
 		again := Step{c.UntilFail, "tries to make the violation happen again; timing differs between runs"}
+		if repair := s.repair(); repair.Command != "" {
+			return []Step{repair}
+		}
 		if len(s.Faults) > 1 {
 			return []Step{{c.Shrink, "finds the fewest faults that still cause the violation"}, again, report}
 		}
@@ -71,6 +76,21 @@ func (s *Summary) steps() []Step {
 		return []Step{{c.program("version"), "prints the versions for a bug report: this is a bug of Whitewater, not of the store"}, report}
 	}
 	return []Step{{c.Replay, "repeats the run from its start"}, {c.check(), "checks the history again"}}
+}
+
+// repair is the step that gets around a known bug of upgrades, if the violation is one.
+func (s *Summary) repair() Step {
+	c := s.Reproduce.Commands
+	if len(s.suspects) != 1 || s.suspects[0].Repair == "" || c.Changed == "" {
+		return Step{}
+	}
+	first := s.suspects[0].Repair
+	branch := first[:strings.LastIndexByte(first, '.')+1]
+	later := slices.DeleteFunc(slices.Clone(c.Upgrades), func(release string) bool { return strings.HasPrefix(release, branch) })
+	return Step{
+		Command: c.Changed + " --upgrades " + strings.Join(append([]string{first}, later...), ","),
+		Purpose: "upgrades to " + first + " first, which repairs the members' data",
+	}
 }
 
 // dependsOnRate reports whether a lower rate may meet the claims: a latency was missed in an open loop without faults, and no claim asks
