@@ -50,6 +50,8 @@ type Cluster struct {
 	// Status asks one member for its status. The request bypasses the links, so it works while the member is cut off.
 	// If the member doesn't answer, Up is false.
 	Status func(context.Context, history.NodeID) history.Status
+	// Usage returns what a member has used since the last call, without the times. Calls for one member don't overlap. nil = not known.
+	Usage func(context.Context, history.NodeID) history.Usage
 	// Watch opens w's stream and calls each for every response, until ctx ends (nil), the store cancels it
 	// (*Compacted), or it breaks (any other error). each isn't called after that. nil = there are no watches.
 	Watch func(ctx context.Context, w history.Watch, each func(history.WatchResponse)) error

@@ -27,7 +27,7 @@ type claimWatch struct {
 func newClaimWatch(stated []claims.Claim, timeout time.Duration) *claimWatch {
 	w := &claimWatch{timeout: timeout, next: firstJudged}
 	for _, c := range stated {
-		if c.Metric.PerOp {
+		if c.Metric.PerOp && c.Unit != claims.Ratio { // the phase that a ratio is relative to may still be to come
 			w.claims = append(w.claims, c)
 		}
 	}

@@ -18,19 +18,20 @@ import (
 
 // drive is a plan being carried out on a running cluster.
 type drive struct {
-	plan       Plan
-	cluster    *cluster.Cluster
-	rec        *history.Recorder
-	log        *slog.Logger
-	gates      gates
-	start, end time.Duration // of the load, warm-up included
-	loadStart  time.Duration // of its measured part
-	stopped    atomic.Int64  // see interruption
-	background sync.WaitGroup
-	probes     *probes // nil until they are needed
-	written    writtenKeys
-	unsent     unsent
-	lags       lags
+	plan         Plan
+	cluster      *cluster.Cluster
+	rec          *history.Recorder
+	log          *slog.Logger
+	gates        gates
+	start, end   time.Duration // of the load, warm-up included
+	loadStart    time.Duration // of its measured part
+	stopped      atomic.Int64  // see interruption
+	measuredFrom atomic.Int64  // loadStart, for what runs since before the load
+	background   sync.WaitGroup
+	probes       *probes // nil until they are needed
+	written      writtenKeys
+	unsent       unsent
+	lags         lags
 }
 
 // Drive carries out a plan on a running cluster and records it: load and faults, healing, convergence, final reads,
@@ -289,6 +290,7 @@ func (d *drive) begin(start time.Duration) {
 	d.start = start
 	d.loadStart = d.start + d.plan.Warmup
 	d.end = d.loadStart + d.plan.Duration
+	d.measuredFrom.Store(int64(d.loadStart))
 }
 
 // unsent counts the operations that workers left unsent; see history.Meta.
@@ -360,10 +362,11 @@ func (d *drive) injectFaults(ctx context.Context) {
 				ended.Add(1)
 			}
 		},
-		Rand:   d.plan.Seed.Stream("nemesis targets"),
-		Probe:  d.probes.hook,
-		Script: d.plan.Script,
-		Ask:    d.probes.ask,
+		Rand:    d.plan.Seed.Stream("nemesis targets"),
+		Probe:   d.probes.hook,
+		Script:  d.plan.Script,
+		Ask:     d.probes.ask,
+		Execute: d.plan.execute,
 	})
 	// Faults never begin if earlier ones took too long. Of random ones, nine in ten test as much.
 	planned := d.plan.Schedule.Faults()

@@ -39,5 +39,5 @@ func DrawSeed(s *scenarios.Scenario) {
 
 // StepOf returns a step of a schedule as a scenario has it.
 func StepOf(s nemesis.Step) scenarios.Step {
-	return scenarios.Step{T: s.At, For: s.For, Do: s.Fault, Target: string(s.Target), Shape: s.Shape, On: s.On}
+	return scenarios.Step{T: s.At, For: s.For, Do: s.Fault, Target: string(s.Target), Shape: s.Shape, On: s.On, Command: s.Command}
 }

@@ -42,10 +42,11 @@ type Plan struct {
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 
-	generators  *generators // send the load in place of this process; nil = it does so itself
-	simulated   bool        // the run is in simulated time
-	others      *others     // measures other programs during the load; nil = not needed
-	part, parts int         // in a generator: which part of the load it sends, from 0, and of how many; parts 0 = all of it
+	generators  *generators     // send the load in place of this process; nil = it does so itself
+	simulated   bool            // the run is in simulated time
+	execute     nemesis.Execute // runs the commands of faults; nil = not possible
+	others      *others         // measures other programs during the load; nil = not needed
+	part, parts int             // in a generator: which part of the load it sends, from 0, and of how many; parts 0 = all of it
 }
 
 // Load is one workload of a run and how hard it is driven.

@@ -265,6 +265,10 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		m.Lossy, m.Front, m.Detour = c.Lossy, spec.Front, cfg.detour(c)
 	})
 	plan.Meta.Nodes, plan.others = c.Nodes, othersBeside(c)
+	plan.execute = commands{cluster: c, run: r.Run}.execute
+	if cfg.Simulated {
+		c.Usage = nil // computing takes no simulated time
+	}
 	cfg.Progress.Event(0, fmt.Sprintf("%s × %d: up after %.1f s", strings.TrimSpace(c.Driver+" "+c.Version), len(c.Nodes), rec.Now().Seconds()))
 	logs.own.Info("launched", "version", c.Version, "nodes", c.Nodes, "schedule", plan.Schedule.String())
 

@@ -15,8 +15,12 @@ func (d *drive) pollStatuses(ctx context.Context) {
 	var polling sync.WaitGroup
 	for _, node := range d.cluster.Nodes {
 		polling.Go(func() {
+			var meter usageMeter
 			for {
-				d.rec.AddStatus(d.status(ctx, node))
+				used := meter.due(ctx, d, node)
+				status := d.status(ctx, node)
+				status.Usage = used
+				d.rec.AddStatus(status)
 				if d.until(ctx, d.rec.Now()+statusEvery) != nil {
 					return
 				}

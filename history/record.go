@@ -77,6 +77,7 @@ type Fault struct {
 	TookEffect   bool     `json:"took_effect"`
 	Evidence     []string `json:"evidence,omitempty"`
 	Error        string   `json:"error,omitempty"`
+	Output       []string `json:"output,omitempty"` // the last lines that its command wrote
 	Beside       bool     `json:"beside,omitempty"` // routine work that may fail because of other faults
 	LeaderBefore NodeID   `json:"leader_before,omitempty"`
 	TermBefore   uint64   `json:"term_before,omitempty"`
@@ -97,6 +98,7 @@ type Status struct {
 	Revision int64         `json:"rev,omitempty"`
 	DBBytes  int64         `json:"db_bytes,omitempty" text:"db"`
 	Errors   []string      `json:"errors,omitempty"` // alarms
+	Usage    *Usage        `json:"usage,omitempty"`  // once in each second of the load
 }
 
 // Message is a Raft message that one member sent to another.

@@ -114,7 +114,7 @@ func (h Hit) Scripted() bool { return h.course != nil }
 
 // Find returns the fault with this name.
 func Find(name string) (Fault, error) {
-	for _, f := range append(slices.Clip(All), script) {
+	for _, f := range append(slices.Clip(All), script, userCommand) {
 		if f.Name == name {
 			return f, nil
 		}

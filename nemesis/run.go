@@ -40,14 +40,15 @@ const (
 
 // Deps are what Run needs from the harness.
 type Deps struct {
-	Now    func() time.Duration                              // the run's clock
-	Until  func(ctx context.Context, at time.Duration) error // waits until this time
-	Start  time.Duration                                     // time zero of the schedule
-	Record func(history.Fault)                               // called whenever the fault's record changes; the last call counts
-	Rand   *rand.Rand                                        // for choosing nodes; not used after Run returns
-	Probe  func(ctx context.Context, moment Moment, hit Hit) // nil = no probes
-	Script Script                                            // what the fault "script" does
-	Ask    Ask                                               // sends a script's requests
+	Now     func() time.Duration                              // the run's clock
+	Until   func(ctx context.Context, at time.Duration) error // waits until this time
+	Start   time.Duration                                     // time zero of the schedule
+	Record  func(history.Fault)                               // called whenever the fault's record changes; the last call counts
+	Rand    *rand.Rand                                        // for choosing nodes; not used after Run returns
+	Probe   func(ctx context.Context, moment Moment, hit Hit) // nil = no probes
+	Script  Script                                            // what the fault "script" does
+	Ask     Ask                                               // sends a script's requests
+	Execute Execute                                           // runs the commands of steps; nil = not possible
 }
 
 // Run carries out the schedule and returns when every fault is healed. When ctx ends, it heals active faults at once and
@@ -152,9 +153,12 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	heal, err := r.inject(ctx, patience, fault, hit)
 	acting.Unlock()
 	f.Active = r.Now()
-	if err != nil {
+	switch {
+	case err != nil:
 		f.Error = "inject: " + err.Error()
-	} else {
+	case step.Command != "":
+		r.execute(ctx, step, hit, &f)
+	default:
 		length := step.For
 		if id < r.last { // on a busy machine, faults take longer than planned; later ones should still be complete before the run ends
 			length -= min(max(f.Start-r.Start-step.At, 0), step.For/3)

@@ -1,8 +1,10 @@
 package nemesis
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,6 +25,8 @@ type Step struct {
 	Beside bool
 	// On is the type of a Raft message, or several with "|" between them. The fault waits for one from or to a target; "" = it doesn't wait.
 	On string
+	// Command is what the fault "run" has the shell run. For is its time limit.
+	Command string
 }
 
 // String returns the step as a line: "at 8s for 2s partition leader one-way". ParseStep is its inverse.
@@ -39,6 +43,9 @@ func (s Step) String() string {
 	if s.Beside {
 		text += " " + besideWord
 	}
+	if s.Command != "" {
+		text += " " + strings.ReplaceAll(strconv.Quote(s.Command), "#", `\x23`) // in a schedule, # begins a comment
+	}
 	return text
 }
 
@@ -47,7 +54,15 @@ const besideWord = "beside"
 
 // ParseStep reads a line as String writes it.
 func ParseStep(text string) (Step, error) {
-	words := strings.Fields(text)
+	head, command := text, ""
+	if at := strings.IndexByte(text, '"'); at >= 0 {
+		var err error
+		if command, err = strconv.Unquote(strings.TrimSpace(text[at:])); err != nil {
+			return Step{}, fmt.Errorf("step %q: a command must come last, in double quotes", text)
+		}
+		head = text[:at]
+	}
+	words := strings.Fields(head)
 	beside := len(words) > 5 && words[len(words)-1] == besideWord
 	if beside {
 		words = words[:len(words)-1]
@@ -59,7 +74,7 @@ func ParseStep(text string) (Step, error) {
 	if len(words) < 5 || len(words) > 7 || words[0] != "at" || words[2] != "for" {
 		return Step{}, fmt.Errorf("step %q: expected \"at TIME for TIME FAULT [TARGET] [SHAPE]\"", text)
 	}
-	s, err := step(words[1], words[3], words[4], words[5:])
+	s, err := step(words[1], words[3], words[4], words[5:], command)
 	if err != nil {
 		return Step{}, fmt.Errorf("step %q: %w", text, err)
 	}
@@ -68,26 +83,27 @@ func ParseStep(text string) (Step, error) {
 }
 
 // ParseFaultFlag reads the form used by flags, FAULT[:TARGET][:SHAPE]@TIME[+TIME]: "kill:leader@20s+4s",
-// "partition:majority-minority@20s+4s".
+// "partition:majority-minority@20s+4s". A command follows an equals sign: "run:leader@20s+1m=etcdctl defrag".
 func ParseFaultFlag(text string) (Step, error) {
 	what, when, ok := strings.Cut(text, "@")
 	words := strings.Split(what, ":")
 	if !ok || len(words) > 3 {
 		return Step{}, fmt.Errorf("fault %q: expected FAULT[:TARGET][:SHAPE]@TIME[+TIME], such as kill:leader@20s+4s", text)
 	}
+	when, command, _ := strings.Cut(when, "=")
 	from, length, ok := strings.Cut(when, "+")
 	if !ok {
 		length = DefaultHold.String()
 	}
-	s, err := step(from, length, words[0], words[1:])
+	s, err := step(from, length, words[0], words[1:], command)
 	if err != nil {
 		return Step{}, fmt.Errorf("fault %q: %w", text, err)
 	}
 	return s, nil
 }
 
-func step(at, length, fault string, words []string) (Step, error) {
-	var s Step
+func step(at, length, fault string, words []string, command string) (Step, error) {
+	s := Step{Command: command}
 	var err error
 	if s.At, err = time.ParseDuration(at); err != nil || s.At < 0 {
 		return s, fmt.Errorf("%q is not a time since the start, such as 20s", at)
@@ -123,6 +139,15 @@ func (s Step) check() error {
 	}
 	if s.Beside && !f.Routine() {
 		return fmt.Errorf("%s can't be done beside other faults; allowed: %s", s.Fault, strings.Join(RoutineNames(), ", "))
+	}
+	if s.Fault == CommandFault && strings.TrimSpace(s.Command) == "" {
+		return errors.New("run needs a command: `command:` in a file, or run@20s+1m=COMMAND in a flag")
+	}
+	if s.Fault != CommandFault && s.Command != "" {
+		return fmt.Errorf("%s takes no command; only run does", s.Fault)
+	}
+	if s.Fault == CommandFault && s.Target.proxied() {
+		return fmt.Errorf("run can't hit %s: commands get the addresses of members", s.Target)
 	}
 	if s.At < 0 || s.For <= 0 {
 		return fmt.Errorf("%s at %v for %v: the time must not be negative, and the length must be above 0", s.Fault, s.At, s.For)

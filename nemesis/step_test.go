@@ -3,6 +3,7 @@ package nemesis_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
@@ -143,5 +144,13 @@ func TestScheduleOverlaps(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v; want %q", err, want)
 		}
+	}
+}
+
+// A command may contain anything, also what begins a comment in a schedule.
+func TestCommandInSchedule(t *testing.T) {
+	want := nemesis.Schedule{{At: time.Second, For: time.Minute, Fault: nemesis.CommandFault, Target: "leader", Command: "echo \"a\" # b\nexit 1"}}
+	if got, err := nemesis.ParseSchedule(want.String() + "# a comment\n"); err != nil || len(got) != 1 || got[0] != want[0] {
+		t.Errorf("%s: got %v, %v", want, got, err)
 	}
 }

@@ -33,7 +33,7 @@ func (s *Scenario) Validate(names Names) error {
 		{"load.workload", s.Load.Workloads, names.Workloads},
 		{"faults.random", s.Faults.Random, names.Faults},
 		{"faults.beside", s.Faults.Beside, names.Routine},
-		{"faults.at", doing(s.Faults.At), names.Faults},
+		{"faults.at", doing(s.Faults.At), withCommand(names.Faults)},
 		{"checks", s.Checks, names.Checks},
 	} {
 		for _, word := range list.words {

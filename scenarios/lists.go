@@ -71,7 +71,8 @@ func steps(to *[]Step, faults []string) rows[Step] {
 			{"target", "members to hit: " + targetDoc + "; default: the fault's own", text{&s.Target}},
 			{"shape", "variant of the fault, if it has any", text{&s.Shape}},
 			{"on", "Raft message from or to a target that the fault waits for, such as Snap (docs/FAULTS.md#faults-at-events)", text{&s.On}},
-			{"for", "how long the fault lasts", duration(&s.For)},
+			{"for", "how long the fault lasts; for run, the time limit of its command", duration(&s.For)},
+			{"command", "what the shell runs for the fault run (docs/REHEARSALS.md#your-own-commands)", text{&s.Command}},
 		}
 	}, []string{"do", "for"}}
 }

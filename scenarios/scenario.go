@@ -3,6 +3,7 @@
 package scenarios
 
 import (
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/units"
@@ -128,6 +129,19 @@ type Step struct {
 	Target string // "" = the fault's default
 	Shape  string // "" = the fault's default
 	On     string // the Raft message from or to a target that the fault waits for; "" = none
+	// Command is what the shell runs for the fault "run"; For is its time limit.
+	Command string
+}
+
+// commandFault can only be done at fixed times, so it isn't among Names.Faults.
+const commandFault = "run"
+
+// withCommand returns the faults that steps can do.
+func withCommand(faults []string) []string {
+	if len(faults) == 0 { // any
+		return nil
+	}
+	return append(slices.Clip(faults), commandFault)
 }
 
 // String returns the step in the form of the --fault flag: "partition:leader:isolate@20s+4s".
@@ -138,7 +152,11 @@ func (s Step) String() string {
 			text += ":" + word
 		}
 	}
-	return text + "@" + units.FormatDuration(s.T) + "+" + units.FormatDuration(s.For)
+	text += "@" + units.FormatDuration(s.T) + "+" + units.FormatDuration(s.For)
+	if s.Command != "" {
+		text += "=" + s.Command
+	}
+	return text
 }
 
 // Limits are limits and inputs of the checks. A check that reaches a limit is unknown, never passed.

@@ -94,7 +94,7 @@ func faultsTable(f *Faults, n Names) object {
 		{"interval", "average time from the start of one random fault to the start of the next", duration(&f.Interval)},
 		{"hold", "how long a random fault lasts: 3s, or 2s..4s; 0s = 50 to 76 % of the interval", span(&f.Hold)},
 		{"gap", "minimum time from the end of a random fault to the start of the next; 0 = 24 to 36 % of the interval", duration(&f.Gap)},
-		{"at", "faults at fixed times, in addition to the random ones", steps(&f.At, n.Faults)},
+		{"at", "faults at fixed times, in addition to the random ones", steps(&f.At, withCommand(n.Faults))},
 		{"script", "a fault that waits for Raft messages between members, step by step (docs/FAULTS.md#scripts); it is repeated like a random fault", textList{&f.Script}},
 	}
 }

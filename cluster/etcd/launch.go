@@ -301,6 +301,7 @@ func (s *system) cluster() *cluster.Cluster {
 		c.TLS = clientFiles(s.certs.dir)
 	}
 	s.group.AddLevers(c)
+	c.Usage = s.usage
 	s.group.AddPost(c, s.generatorAccess)
 	return c
 }

@@ -24,8 +24,9 @@ type node struct {
 	peer     address
 	toClient address // by which this machine reaches it
 	toPeer   address
-	endpoint string // address for clients: a link, or the member itself
-	proxy    string // for its requests to other members; "" = none
+	endpoint string  // address for clients: a link, or the member itself
+	proxy    string  // for its requests to other members; "" = none
+	metrics  metrics // at the last look
 }
 
 // address is the address that a member listens on.

@@ -109,3 +109,8 @@ func (p *process) Spent() time.Duration {
 	spent, _ := callBriefly[time.Duration](p.host, "Spent", p.number) // then it isn't known
 	return spent
 }
+
+func (p *process) Totals() levers.Totals {
+	totals, _ := callBriefly[levers.Totals](p.host, "Totals", p.number) // then they aren't known
+	return totals
+}

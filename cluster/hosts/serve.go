@@ -111,6 +111,15 @@ func (a *Agent) Spent(number int, spent *time.Duration) error {
 	return err
 }
 
+// Totals returns what a process has used.
+func (a *Agent) Totals(number int, totals *levers.Totals) error {
+	p, err := a.process(number)
+	if err == nil {
+		*totals = p.Totals()
+	}
+	return err
+}
+
 // Wait returns when a process has ended.
 func (a *Agent) Wait(number int, e *Ending) error {
 	p, err := a.process(number)

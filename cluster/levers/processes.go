@@ -28,6 +28,14 @@ type Share struct {
 	Processors  int // of its machine
 }
 
+// Totals is what a process and its descendants have used; zeros = not known.
+type Totals struct {
+	Memory  int64 // most resident bytes since the last look
+	Heap    int64 // resident bytes without those of files
+	CPU     time.Duration
+	Written int64 // bytes, to disks
+}
+
 // Exit is the end of a process.
 type Exit struct {
 	At     time.Time

@@ -80,6 +80,8 @@ type Process interface {
 	Tail(lines int) []string
 	// Spent returns the processor time that it and its descendants have used; 0 = not known.
 	Spent() time.Duration
+	// Totals returns all that they have used. It is cheap enough to be called every second.
+	Totals() levers.Totals
 
 	Clock() Clock   // nil = it can't be changed
 	Limits() Limits // nil = there are none

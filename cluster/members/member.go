@@ -33,6 +33,7 @@ type Member struct {
 
 	ports   []machine.Port
 	network *netns.Space // its own; nil = the machine's
+	meter   meter
 
 	mu     sync.Mutex
 	proc   machine.Process

@@ -153,6 +153,9 @@ func (p *Process) Tail(lines int) []string { return p.log.Tail(lines) }
 // Spent implements machine.Process: computing takes no time.
 func (*Process) Spent() time.Duration { return 0 }
 
+// Totals implements machine.Process. What a simulated process uses says nothing about a real one.
+func (*Process) Totals() levers.Totals { return levers.Totals{} }
+
 // Clock implements machine.Process.
 func (p *Process) Clock() machine.Clock { return processClock{p} }
 

@@ -82,7 +82,7 @@ var faultFlags = []override{
 	{flag: "nemesis", path: "faults.random", doc: "faults to choose from at random, separated by commas; or none, or all"},
 	{flag: "nemesis-interval", path: "faults.interval"},
 	{flag: "nemesis-hold", path: "faults.hold"},
-	{flag: "fault", path: "faults.at", doc: "fault at a fixed time: kill:leader@20s+4s kills the leader after 20 s, for 4 s; may be repeated"},
+	{flag: "fault", path: "faults.at", doc: "fault at a fixed time: kill:leader@20s+4s kills the leader after 20 s, for 4 s; run@20s+1m=COMMAND runs a command; may be repeated"},
 }
 
 // abortFlags say what ends the load early.
@@ -316,9 +316,7 @@ func (v *overrideValue) apply(s *scenarios.Scenario, text string) error {
 		return nil
 	case "faults.at":
 		step, err := nemesis.ParseFaultFlag(text)
-		s.Faults.At = append(slices.Clone(s.Faults.At), scenarios.Step{
-			T: step.At, For: step.For, Do: step.Fault, Target: string(step.Target), Shape: step.Shape,
-		})
+		s.Faults.At = append(slices.Clone(s.Faults.At), harness.StepOf(step))
 		return err
 	case "load.stages":
 		stage, err := parseStage(text)

@@ -68,6 +68,8 @@ func CheckFault(name string) error {
 	switch {
 	case err != nil:
 		return err
+	case name == nemesis.CommandFault:
+		return impossible("the fault "+name, "its command would run in real time")
 	case f.Needs(nemesis.Packets):
 		return impossible("the fault "+name, "only the kernel has IP packets; the faults lose, delay, and bandwidth come closest")
 	case f.Needs(nemesis.Limits):

@@ -2,5 +2,10 @@
 
 package procs
 
+import "github.com/whitewater-kv/whitewater/cluster/levers"
+
 // ReadUsage returns false, because this system doesn't provide the usage.
 func ReadUsage() (Usage, bool) { return Usage{}, false }
+
+// Totals returns zeros, for the same reason.
+func (*Process) Totals() levers.Totals { return levers.Totals{} }

@@ -27,6 +27,7 @@ type Claim struct {
 	Sign   string        // "<", "<=", ">", ">=", "=="; "" for checks
 	Limit  float64
 	Unit   Unit
+	Base   string // the phase that a Ratio is relative to
 }
 
 // Unit is what a claim's numbers count.
@@ -40,15 +41,18 @@ const (
 	Share                 // 0.5%
 	Number                // 3
 	Truth                 // a check: it passes or it does not
+	Bytes                 // 2GB
+	Ratio                 // 80% of quiet, 3x quiet
 )
 
 // Metric is something that can be claimed.
 type Metric struct {
-	Name     string // "p99", "sustained", "recovery.max"
-	Doc      string
-	Unit     Unit
-	PerOp    bool    // an operation's name stands before it
-	Quantile float64 // of the percentiles
+	Name      string // "p99", "sustained", "recovery.max"
+	Doc       string
+	Unit      Unit
+	PerOp     bool    // an operation's name stands before it
+	Quantile  float64 // of the percentiles
+	OfMembers bool    // it is about what the members use
 }
 
 // Metrics are all of them. The percentiles p50 to p99.99 stand for any percentile.
@@ -65,6 +69,14 @@ var Metrics = []Metric{
 	{Name: "unavailable.max", Unit: Duration, Doc: "longest time in which no operation was answered"},
 	{Name: "watch.lag.p99", Unit: Duration, Quantile: .99, Doc: "from a write's sending to its event at a watcher"},
 	{Name: "slip.p99", Unit: Duration, Quantile: .99, Doc: "how late the load generator sent operations although a client was free"},
+	{Name: "members.memory.max", Unit: Bytes, OfMembers: true, Doc: "most resident memory of any member, with mapped files such as etcd's database"},
+	{Name: "members.heap.max", Unit: Bytes, OfMembers: true, Doc: "the same without mapped files, looked at once a second"},
+	{Name: "members.cpu_per_op", Unit: Duration, OfMembers: true, Doc: "processor time of all members for each answered operation"},
+	{Name: "members.written_per_op", Unit: Bytes, OfMembers: true, Doc: "bytes that all members wrote to their disks for each answered operation"},
+	{Name: "members.fsync.mean", Unit: Duration, OfMembers: true, Doc: "average time of a sync of etcd's log, by its /metrics"},
+	{Name: "members.fsync.p99", Unit: Duration, OfMembers: true, Quantile: .99, Doc: "the slowest member's 99th percentile of the same"},
+	{Name: "members.commit.mean", Unit: Duration, OfMembers: true, Doc: "average time of a commit of etcd's database, by its /metrics"},
+	{Name: "members.commit.p99", Unit: Duration, OfMembers: true, Quantile: .99, Doc: "the slowest member's 99th percentile of the same"},
 	{Name: "checks", Unit: Truth, Doc: "every check passes; checks.NAME: that one"},
 }
 
@@ -212,7 +224,7 @@ func (p *parser) window(text string, at int) *Error {
 		return &Error{At: at, Len: len(text), Problem: fmt.Sprintf("%q is not a time window", text), Allowed: "two times from the start of the measured load, such as 10s..20s"}
 	case p.noWindow:
 		return &Error{At: at, Len: len(text), Problem: "a difference between runs can't be limited to a time", Allowed: "quiet, faulty, recovery, all"}
-	case !p.claim.Metric.PerOp:
+	case !p.claim.Metric.PerOp && !p.claim.Metric.OfMembers:
 		return &Error{At: at, Len: len(text), Problem: p.claim.Metric.Name + " is measured over the whole load", Allowed: "a time window for metrics of operations, such as read.p99{10s..20s}"}
 	}
 	p.claim.From, p.claim.To = from, to
@@ -247,8 +259,19 @@ func (p *parser) limit() *Error {
 		return nil
 	}
 	text, at := p.word("")
+	if isRatio, err := p.ratio(text, at); isRatio {
+		return err
+	}
 	wrong := &Error{At: at, Len: len(text)}
 	switch p.claim.Unit {
+	case Bytes:
+		size, err := units.ParseSize(text)
+		if err != nil {
+			wrong.Problem, wrong.Allowed = fmt.Sprintf("%q is not a size", text), "2GB, 512MiB, 40kB"
+			return wrong
+		}
+		p.claim.Limit = float64(size)
+		return nil
 	case Duration:
 		wrong.Problem, wrong.Allowed = fmt.Sprintf("%q is not a duration", text), "25ms, 1.5s, 2m"
 		if count, ok := strings.CutSuffix(text, "elections"); ok && p.claim.Metric.Name == "leader_gap.max" {

@@ -13,7 +13,7 @@ import (
 // Its error is an *Error.
 func ParseDifference(expr string) (Claim, error) {
 	p := parser{expr: expr, claim: Claim{Expr: strings.TrimSpace(expr), Phase: latency.All}}
-	for _, step := range []func() *Error{p.comparable, p.phase, p.sign, p.change} {
+	for _, step := range []func() *Error{p.comparable, p.phase, p.whole, p.sign, p.change} {
 		if err := step(); err != nil {
 			err.Expr = expr
 			return Claim{}, err
@@ -27,14 +27,24 @@ func (p *parser) comparable() *Error {
 	if err := p.metric(); err != nil {
 		return err
 	}
-	if m := p.claim.Metric; m.Quantile == 0 && m.Name != "rate" || !m.PerOp {
+	if m := p.claim.Metric; !m.OfMembers && (m.Quantile == 0 && m.Name != "rate" || !m.PerOp) {
 		text := strings.TrimSpace(p.expr[:p.at])
 		return &Error{At: len(p.expr[:p.at]) - len(strings.TrimLeft(p.expr[:p.at], " ")), Len: len(text),
-			Problem: fmt.Sprintf("%q cannot be used in a claim about a difference", text), Allowed: "an operation and a percentile or rate: read.p99, all.rate"}
+			Problem: fmt.Sprintf("%q cannot be used in a claim about a difference", text),
+			Allowed: "an operation and a percentile or rate, or a metric of the members: read.p99, all.rate, members.memory.max"}
 	}
 	p.claim.Unit = Share
 	p.noWindow = true
 	return nil
+}
+
+// whole refuses a phase for a metric of the members, of which runs only keep the value for the whole load.
+func (p *parser) whole() *Error {
+	if !p.claim.Metric.OfMembers || p.claim.Phase == latency.All {
+		return nil
+	}
+	at := strings.IndexByte(p.expr, '{')
+	return &Error{At: at, Len: p.at - at, Problem: "what members use is compared over the whole load; remove the phase"}
 }
 
 func (p *parser) change() *Error {

@@ -58,6 +58,7 @@ type Facts struct {
 	WatchLag        *latency.Histogram
 	ElectionTimeout time.Duration
 	Checks          []checker.Result
+	Statuses        []history.Status // with what the members used
 	// Untrusted says why the latencies of this run cannot be trusted: the generator was late, the machine was busy.
 	Untrusted string
 	// Busy says what took processor time from the store. A claim about speed may then be met, but isn't missed.
@@ -67,6 +68,7 @@ type Facts struct {
 // Judge judges a claim. The same facts give the same verdict; the stream of randomness is not read.
 func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	j := Judged{Claim: c, Value: math.NaN(), Lo: math.NaN(), Hi: math.NaN(), Confidence: Confidence, part: 1}
+	whole := f
 	if c.To > 0 && f.Part != nil {
 		f.Recording = f.Part(c.From, c.To)
 	}
@@ -78,6 +80,10 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		j.checks(f.Checks)
 	case f.Recording.Untimed:
 		j.inconclusive("the history has no times")
+	case c.Unit == Ratio:
+		j.ratio(whole)
+	case c.Metric.OfMembers:
+		j.ofMembers(f)
 	case c.Metric.Name == "sustained":
 		j.sustained(f)
 	case c.Metric.Name == "rate":
@@ -131,6 +137,8 @@ func (j *Judged) tooSlow(r *latency.Recording) bool {
 	switch j.Unit {
 	case Duration, Elections:
 		return j.Holds(0)
+	case Ratio: // other programs may have disturbed only one of the two phases
+		return j.Metric.Unit != Bytes
 	case Rate:
 		if span := r.Span(j.Phase).Seconds(); r.Open && span > 0 {
 			return !j.Holds(0) && j.Holds(float64(j.due(r))/span*(1+paceTolerance))

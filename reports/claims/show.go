@@ -21,6 +21,10 @@ func (c Claim) Show(v float64) string {
 		return strconv.FormatFloat(v, 'f', 2, 64) + " elections"
 	case Rate:
 		return Thousands(int64(math.Round(v))) + "/s"
+	case Bytes:
+		return ShowBytes(v)
+	case Ratio:
+		return strconv.FormatFloat(100*v, 'f', 0, 64) + " %"
 	case Share:
 		return strconv.FormatFloat(100*v, 'g', 2, 64) + " %"
 	}
@@ -98,6 +102,15 @@ func ShowDuration(d time.Duration) string {
 		return "0"
 	}
 	return fmt.Sprintf("%d ns", d.Nanoseconds())
+}
+
+// ShowBytes writes a size with three significant digits: "45.1 MB".
+func ShowBytes(bytes float64) string {
+	unit := 0
+	for ; bytes >= 999.5 && unit < 4; unit++ {
+		bytes /= 1000
+	}
+	return strconv.FormatFloat(bytes, 'g', 3, 64) + " " + []string{"B", "kB", "MB", "GB", "TB"}[unit]
 }
 
 func round(v float64) int64 { return int64(math.Round(v)) }

@@ -65,6 +65,9 @@ func (c *Comparison) judge(claim claims.Claim, i int) Judged {
 
 // measured is what a run says of a claim's metric: a percentile in milliseconds, or a rate per second.
 func (r Run) measured(c claims.Claim) (float64, bool) {
+	if c.Metric.OfMembers {
+		return memberMetric(c.Metric).value(r)
+	}
 	if c.Metric.Name == "rate" {
 		return r.rate(c.Op, c.Phase)
 	}

@@ -41,7 +41,7 @@ type Comparison struct {
 // Row compares one metric.
 type Row struct {
 	Metric   string // "read p99"
-	Unit     string // "ms", "/s", "runs"
+	Unit     string // "ms", "/s", "bytes", "runs"
 	Higher   bool   // more is better
 	Base     []float64
 	New      []float64
@@ -50,6 +50,8 @@ type Row struct {
 	Lo, Hi   float64 // the change's 95 % interval
 	P        float64 // Mann-Whitney
 	Verdict  string  // "same", "better", "worse", "undecided", "too few runs"
+	// OfMembers marks what members use. It is shown, but only a claim about it decides a comparison.
+	OfMembers bool
 }
 
 // Compare compares new runs with base runs. A metric is worse only if the rank test says that the sets differ, and the
@@ -59,9 +61,11 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 	c := &Comparison{Base: base, New: other, Tolerance: tolerance, Warnings: warnings(base, other)}
 	rng := seed.Seed(len(base)).Stream("compare", len(other))
 	for _, m := range metricsOf(append(slices.Clone(base), other...)) {
-		row := Row{Metric: m.name, Unit: m.unit, Higher: m.higher, Base: m.values(base), New: m.values(other)}
+		row := Row{Metric: m.name, Unit: m.unit, Higher: m.higher, Base: m.values(base), New: m.values(other), OfMembers: m.ofMembers}
 		if len(row.Base) == 0 || len(row.New) == 0 {
-			c.Warnings = append(c.Warnings, fmt.Sprintf("%s was measured on one side only", m.name))
+			if !m.ofMembers {
+				c.Warnings = append(c.Warnings, fmt.Sprintf("%s was measured on one side only", m.name))
+			}
 			continue
 		}
 		row.compare(tolerance, rng)
@@ -171,13 +175,17 @@ func (c *Comparison) conclude() {
 		c.Reason = fmt.Sprintf("undecided: %s may be worse by more than %.3g %%, or not: more runs would narrow the intervals", list(undecided), 100*c.Tolerance)
 	default:
 		c.Exit, c.Reason = summary.ExitPass, fmt.Sprintf("no metric is worse by more than %.3g %%", 100*c.Tolerance)
+		if i := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Verdict == "worse" }); i >= 0 {
+			c.Reason = fmt.Sprintf("no rate or latency is worse by more than %.3g %%; what members use only counts with a claim, such as '%s < +10%%'",
+				100*c.Tolerance, c.Rows[i].Metric)
+		}
 	}
 }
 
-// named are the metrics with a verdict.
+// named are the metrics with a verdict, of those that decide.
 func (c *Comparison) named(verdict string) (names []string) {
 	for _, r := range c.Rows {
-		if r.Verdict == verdict {
+		if r.Verdict == verdict && !r.OfMembers {
 			names = append(names, r.Metric)
 		}
 	}
@@ -217,6 +225,8 @@ func (r Row) Show(v float64) string {
 	switch r.Unit {
 	case "ms":
 		return claims.ShowDuration(millis(v))
+	case "bytes":
+		return claims.ShowBytes(v)
 	case "/s":
 		return claims.Thousands(int64(math.Round(v))) + "/s"
 	}

@@ -111,6 +111,7 @@ func ReadBaseline(r io.Reader) (runs []Run, err error) {
 type metric struct {
 	name, unit string
 	higher     bool
+	ofMembers  bool
 	value      func(Run) (float64, bool)
 }
 
@@ -146,7 +147,24 @@ func metricsOf(runs []Run) (all []metric) {
 			metric{name: op + " rate", unit: "/s", higher: true, value: of("rate", func(s summary.LatencySet) float64 { return s.PerSecond })},
 		)
 	}
+	for _, m := range claims.Metrics {
+		if m.OfMembers {
+			all = append(all, memberMetric(m))
+		}
+	}
 	return all
+}
+
+// memberMetric is something that members use, in milliseconds or bytes.
+func memberMetric(m claims.Metric) metric {
+	unit, scale := "bytes", 1.0
+	if m.Unit == claims.Duration {
+		unit, scale = "ms", 1000
+	}
+	return metric{name: m.Name, unit: unit, ofMembers: true, value: func(r Run) (float64, bool) {
+		value := r.Document.Members[m.Name]
+		return value * scale, value > 0
+	}}
 }
 
 func lowerBound(set summary.LatencySet, figure string) bool {

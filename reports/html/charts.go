@@ -25,6 +25,7 @@ type charts struct {
 	Ops    map[string]curves `json:"ops"`
 	Order  []string          `json:"order"`
 	Axis   []float64         `json:"axis"` // 1/(1-q) of the curves' points
+	Usage  []usageChart      `json:"usage,omitempty"`
 	// Violation is when the first violation's operation returned; nil = there is none within the load.
 	Violation *float64 `json:"violation,omitempty"`
 }
@@ -71,7 +72,7 @@ func chartData(s *summary.Summary) charts {
 	for _, check := range s.Checks {
 		c.mark(s, check)
 	}
-	c.Violation = violationTime(s)
+	c.Violation, c.Usage = violationTime(s), usageCharts(s)
 	c.curves(r)
 	return c
 }

@@ -34,6 +34,7 @@ type page struct {
 	Omission     string
 	Outcomes     []outcomeRow
 	Members      []memberRow
+	UsageCharts  []usageChart
 	Leaders      string
 	Elections    []electionRow
 	Doubt        string
@@ -105,7 +106,7 @@ func newPage(s *summary.Summary, folder string) *page {
 	}
 	p.Percentiles = percentileRows(s)
 	p.Outcomes = outcomeRows(s)
-	p.Members = memberRows(s)
+	p.Members, p.UsageCharts = memberRows(s), usageCharts(s)
 	p.Leaders, p.Elections = leaders(s), electionRows(s)
 	p.Aria, p.Marked = aria(s), violationTime(s) != nil
 	for _, v := range s.Reproduce.Versions {

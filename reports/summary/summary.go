@@ -53,6 +53,8 @@ type Summary struct {
 	Fidelity   Fidelity
 	Trust      []Trust
 	Cluster    []Member
+	Uses       []Use         // of the members, over the whole load
+	Used       []claims.Used // second by second
 	Gauges     []Gauge
 	Reproduce  Reproduce
 	Compared   []Difference
@@ -186,7 +188,10 @@ func (s *Summary) judgeClaims(t *Tally) {
 	h := t.stream.Outline
 	facts := claims.Facts{
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
-		Untrusted: untrusted(s.Trust), Busy: s.Busy(),
+		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses,
+	}
+	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
+		s.Uses = usesOf(facts)
 	}
 	facts.Part = func(from, to time.Duration) *latency.Recording {
 		return t.meter.Recording(latency.Window{From: from, To: to})

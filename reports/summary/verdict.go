@@ -44,6 +44,7 @@ type Document struct {
 	Claims   []ClaimLine           `json:"claims"`
 	Ops      map[string]OpLine     `json:"ops"`
 	Latency  map[string]LatencySet `json:"latency_ms"`
+	Members  map[string]float64    `json:"members,omitempty"` // what they used, by the metric's name, in seconds or bytes
 	Faults   []FaultLine           `json:"faults"`
 	Fidelity FidelityLine          `json:"fidelity"`
 	Target   TargetLine            `json:"target"`
@@ -161,7 +162,7 @@ func (s *Summary) Document() Document {
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
-		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
+		Members: s.usageLine(), Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes)},
 	}
 	for _, r := range s.Checks {

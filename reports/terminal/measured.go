@@ -23,6 +23,7 @@ func (b *block) measured() {
 	b.checked()
 	b.latency()
 	b.recovery()
+	b.usage()
 	b.line("")
 }
 
@@ -233,4 +234,35 @@ func (b *block) recovery() {
 		return
 	}
 	b.row("recovery", "longest time from a fault to the next successful write: %s, after %s", claims.ShowDuration(worst.FirstOK), escape.Terminal(what))
+}
+
+// usage is the most important of what the members used.
+func (b *block) usage() {
+	forms := map[string]string{
+		"members.memory.max": "memory up to %s", "members.cpu_per_op": "%s of processor time per operation",
+		"members.fsync.mean": "fsync %s", "members.commit.mean": "commit %s",
+	}
+	var parts []string
+	for _, use := range b.s.Uses {
+		if form, shown := forms[use.Name]; shown {
+			parts = append(parts, fmt.Sprintf(form, use))
+		}
+	}
+	if len(parts) > 0 {
+		b.row("members", "%s", strings.Join(parts, " · "))
+	}
+}
+
+// commands shows the end of what the faults' commands wrote, if they failed.
+func (b *block) commands() {
+	const lines = 5
+	for _, f := range b.s.Faults {
+		if f.TookEffect || len(f.Output) == 0 {
+			continue
+		}
+		b.row("command", "%s", escape.Terminal(f.Step))
+		for _, line := range f.Output[max(0, len(f.Output)-lines):] {
+			b.row("", "| %s", escape.Terminal(line))
+		}
+	}
 }

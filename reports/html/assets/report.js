@@ -190,6 +190,23 @@
     return u;
   }
 
+  // What the members used: a chart for each kind, and a line for each member.
+  const bytes = (v) => v == null ? "–" : v >= 1e9 ? +(v / 1e9).toPrecision(3) + " GB" : v >= 1e6 ? +(v / 1e6).toPrecision(3) + " MB" : +(v / 1e3).toPrecision(3) + " kB";
+  const formats = { bytes, seconds: duration, cores: (v) => v == null ? "–" : String(+v.toFixed(3)) };
+  function usage(chart) {
+    const e = $("used-" + chart.title), format = (v) => v === 0 ? "0" : formats[chart.unit](v);
+    const colors = ["ok", "fail", "fg"], dashes = [[], [6, 2], [2, 2]];
+    const u = new uPlot({
+      ...base(e, 160, format), axes: axes(format, left() + 6, { space: 28 }),
+      scales: { x: { time: false, range: (_, a, b) => [a === times[0] ? 0 : a, b === times[times.length - 1] ? data.length : b] }, y: { range: (_, a, b) => [0, b > 0 ? b * 1.06 : 1] } },
+      series: [{ label: language.word("time"), value: (_, v) => seconds(v) },
+        ...chart.nodes.map((node, i) => line(node, colors[i % 3], format, { dash: dashes[(i + Math.floor(i / 3)) % 3] }))],
+      hooks: { drawClear: [bands], setScale: [(u, key) => { if (key === "x") zoomed(u); }] },
+    }, [times, ...chart.lines], e);
+    u.shared = true;
+    return u;
+  }
+
   // The percentile curve: the horizontal axis is 1/(1-p), so that 99.9 % is as far from 99 % as 99 % from 90 %.
   let op = data.order[0];
   const named = { due: "from the planned start", send: "from sending", quiet: "without faults", faulty: "during faults" };
@@ -220,7 +237,7 @@
   let percentiles = null;
   function draw() {
     for (const u of charts.splice(0)) u.destroy();
-    charts.push(rate(), latencies());
+    charts.push(rate(), latencies(), ...($("usage") && data.usage || []).map(usage));
     if (percentiles) percentiles.destroy();
     percentiles = data.order.length ? curve() : null;
     lanes(0, data.length);

@@ -1,0 +1,48 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// CommandFault is the name of the fault that runs a step's Command. It isn't in All, because it can't be chosen at random.
+const CommandFault = "run"
+
+var userCommand = Fault{
+	Name:    CommandFault,
+	Target:  at("all"),
+	Effects: does(history.Slows, history.Compacts, history.MovesLeader),
+	Inject:  func(context.Context, *cluster.Cluster, Hit) (Heal, error) { return nothing, nil }, // see execute
+}
+
+// Execute runs the command of a step with this number until it ends, or ctx does. When it returns, nothing that the command started is left.
+// It returns the end of the command's output, and an error unless the exit code was 0.
+type Execute func(ctx context.Context, step int, command string, hit Hit) (output []string, err error)
+
+// execute runs a step's command. The fault lasts as long as the command does, and the step's length is its time limit.
+func (r *run) execute(ctx context.Context, step Step, hit Hit, f *history.Fault) {
+	if r.Execute == nil {
+		f.Error = "commands can't be run here"
+		return
+	}
+	limited, cancel := context.WithTimeout(ctx, step.For)
+	defer cancel()
+	var err error
+	f.Output, err = r.Execute(limited, f.ID, step.Command, hit)
+	switch {
+	case err == nil:
+		f.TookEffect = true
+		f.Evidence = append(f.Evidence, fmt.Sprintf("the command ended with exit code 0 after %v", (r.Now()-f.Active).Round(time.Millisecond)))
+	case ctx.Err() != nil:
+		f.Error = "the command was still running when the load ended, and was killed"
+	case errors.Is(limited.Err(), context.DeadlineExceeded):
+		f.Error = fmt.Sprintf("the command didn't end within %v, and was killed", step.For)
+	default:
+		f.Error = "the command failed: " + err.Error()
+	}
+}
