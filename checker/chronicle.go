@@ -53,9 +53,10 @@ type change struct {
 	key string
 	rev int64
 	sighting
-	votes   int32 // how many more sources saw this than something else
-	clashed bool
-	got     *stream // that has delivered it; only the check of watches uses this
+	votes    int32 // how many more sources saw this than something else
+	clashed  bool
+	answered bool    // an operation saw the same, and not only watches
+	got      *stream // that has delivered it; only the check of watches uses this
 
 	// A change up to the floor is old. It stands for what is forgotten about its key.
 	old     bool
@@ -228,12 +229,13 @@ func (c *chronicle) add(key string, rev int64, seen sighting) {
 	if n == 0 || changes[n-1].rev != rev {
 		// Among forgotten revisions, a change would lack those around it. It only counts if it is the key's last one there.
 		if rev > c.floor || n == countUpTo(changes, c.floor) && (n > 0 || rev > c.dropped) {
-			c.insert(changes, n, &change{key: key, rev: rev, sighting: seen, votes: 1})
+			c.insert(changes, n, &change{key: key, rev: rev, sighting: seen, votes: 1, answered: seen.by.watch == nil})
 		}
 		return
 	}
 	x := changes[n-1]
 	if x.agrees(seen) {
+		x.answered = x.answered || seen.by.watch == nil
 		if x.votes++; !seen.hidden && (x.hidden || seen.full && !x.full) {
 			c.replace(x, seen) // it says more
 		}
@@ -245,7 +247,7 @@ func (c *chronicle) add(key string, rev int64, seen sighting) {
 		c.news.clashes = append(c.news.clashes, clash{&kept, &change{key: key, rev: rev, sighting: seen}})
 	}
 	if x.votes--; x.votes < 0 {
-		x.votes = 1
+		x.votes, x.answered = 1, seen.by.watch == nil
 		c.replace(x, seen)
 	}
 }

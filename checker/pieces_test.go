@@ -60,6 +60,21 @@ func TestLateLookAtPutAndDelete(t *testing.T) {
 	}
 }
 
+// A wrong answer that comes long after a change is no fault of the watch that delivered the change.
+func TestLateWrongAnswerSparesWatch(t *testing.T) {
+	text := "p0 n1 [1ms 2ms] put x 1 -> ok rev=2\n"
+	for i := range 20 {
+		text += fmt.Sprintf("p0 n1 [%ds %d.5s] get y -> nil rev=2\n", i+1, i+1)
+	}
+	h := parse(t, text+"p0 n1 [30s 31s] get x -> 2 create=2 mod=2 version=1 rev=2")
+	events := []history.Event{{KV: history.KV{Key: "x", Value: "1", Create: 2, Mod: 2, Version: 1}}}
+	h.Watches = []history.Watch{{Node: "n1", End: "\x00", Start: 1, Resumes: -1, Closed: time.Minute,
+		Responses: []history.WatchResponse{{At: 3 * time.Millisecond, Events: events}}}}
+	if got, _ := inPieces(t, h, []string{"revisions", "watch"}, Limits{}, 1); got[0].Verdict != Fail || got[1].Verdict != Pass {
+		t.Errorf("%v\n%v", said(got[0]), said(got[1]))
+	}
+}
+
 // sameInPieces checks that a history gets the same verdicts and kinds of finding when it is read in pieces of about n records.
 func sameInPieces(t *testing.T, h *history.History, names []string, lim Limits, n int) {
 	t.Helper()

@@ -317,7 +317,7 @@ func (s *stream) ended() {
 func (w *watchCheck) clashes(all []clash) {
 	for _, x := range all {
 		mine, other := x.b, x.a
-		if mine.by.watch == nil {
+		if mine.by.watch == nil && !other.answered { // if two operations differ, a watch that agrees with one isn't to blame
 			mine, other = x.a, x.b
 		}
 		if mine.by.watch != nil {
