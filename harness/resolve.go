@@ -103,7 +103,7 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 			KeySize: int(s.Load.Keys.KeySize), ValSize: int(s.Load.Keys.ValSize), Mix: l.Workload.PartOf(s.Load.Mix),
 			Serializable: s.Load.Consistency == "s", TTL: int64(s.Load.TTL / time.Second), Hold: s.Load.Hold,
 			RangeLimit: int64(s.Load.Limit), Sequential: s.Load.Keys.Sequential, KeySpace: s.Load.Keys.KeySpace,
-			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps, Changes: changesOf(s.Load, l.Workload),
+			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps, Changes: changesOf(s.Load, l.Workload), Shared: len(loads) > 1,
 		})
 	}
 	if s.Load.Keys.Prefix != "" {

@@ -279,10 +279,14 @@ func (g *api) twofold(depth int) []history.Request {
 	return []history.Request{put, remove}
 }
 
-// last returns a put of one of the last keys, and a delete of everything from this key on.
+// last returns a put of one of the last keys, and a delete of everything from this key on that isn't another workload's.
 func (g *api) last() (put, remove history.Request) {
 	key := numbered("api/", g.Keys-1-g.rng.IntN(min(2, g.Keys)), 1)
-	return g.put(key), g.brief(history.Request{Kind: history.Delete, Key: key, End: "\x00"})
+	end := "\x00"
+	if g.Shared {
+		end = history.PrefixEnd("api/")
+	}
+	return g.put(key), g.brief(history.Request{Kind: history.Delete, Key: key, End: end})
 }
 
 // replace returns a transaction that deletes a key before it puts it, and sometimes again after that. If the store is compacted up to this

@@ -78,6 +78,8 @@ type Params struct {
 	// Part is the number of a load generator, from 0, if Parts of them share the load. Each uses keys of its own, so Keys and KeySpace are
 	// divided among them. Workers are numbered through all parts: those of a part are Part, Part+Parts, … . Parts 0 = the whole load.
 	Part, Parts int
+	// Shared says that other workloads use the store at the same time.
+	Shared bool
 	// Changes replace Mix during the load, in order. They need Elapsed, which returns the time since the start of the measured load.
 	Changes []MixChange
 	Elapsed func() time.Duration
