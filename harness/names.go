@@ -41,3 +41,8 @@ func DrawSeed(s *scenarios.Scenario) {
 func StepOf(s nemesis.Step) scenarios.Step {
 	return scenarios.Step{T: s.At, For: s.For, Do: s.Fault, Target: string(s.Target), Shape: s.Shape, On: s.On, Command: s.Command}
 }
+
+// ScheduledAs is the inverse of StepOf.
+func ScheduledAs(s scenarios.Step) nemesis.Step {
+	return nemesis.Step{At: s.T, For: s.For, Fault: s.Do, Target: nemesis.Target(s.Target), Shape: s.Shape, On: s.On, Command: s.Command}
+}

@@ -116,7 +116,7 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 func scheduleOf(s *scenarios.Scenario) (nemesis.Schedule, error) {
 	var exact nemesis.Schedule
 	for _, at := range s.Faults.At {
-		exact = append(exact, nemesis.Step{At: at.T, For: at.For, Fault: at.Do, Target: nemesis.Target(at.Target), Shape: at.Shape, On: at.On, Command: at.Command})
+		exact = append(exact, ScheduledAs(at))
 	}
 	schedule, random := exact, s.Faults.Random
 	if len(s.Faults.Script) > 0 {

@@ -38,7 +38,7 @@ var layers = map[string][]string{
 		"internal"},
 	"harness/simulation": {"harness", "cluster", "history", "nemesis", "reports", "scenarios", "store", "internal"},
 	"harness/campaign": {"harness", "cluster/etcd/releases", "cluster/memkv", "history", "nemesis", "checker", "reports", "scenarios",
-		"store", "internal"},
+		"workloads", "store", "internal"},
 	".":                 {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "harness"},
 	"serve":             {"history", "store", "reports", "checker", "internal"},
 	"internal/room":     {},

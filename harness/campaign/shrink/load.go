@@ -16,8 +16,16 @@ type candidate struct {
 	steps    nemesis.Schedule
 }
 
-// reductions each make a candidate smaller in one way, and report whether they could. Those that save the most time come first.
-var reductions = []func(*candidate) bool{
+// reduction makes a candidate smaller in one way, and reports whether it could.
+type reduction func(*candidate) bool
+
+// reductionsOf returns those of a load. The ones that save the most time come first.
+func reductionsOf(l scenarios.Load) []reduction {
+	return slices.Concat(withoutWorkloads(l), ofSize, withoutOperations(l))
+}
+
+var ofSize = []reduction{
+	(*candidate).steady,
 	func(c *candidate) bool { return c.cut(c.scenario.Load.Duration / 2) },
 	(*candidate).beginSooner,
 	func(c *candidate) bool { return halve(&c.scenario.Load.Rate, 10) },
@@ -72,7 +80,7 @@ func (c *candidate) beginSooner() bool {
 // settled returns the candidate's scenario with its steps as the only faults, so that the file alone is the run.
 func (c *candidate) settled() *scenarios.Scenario {
 	s := c.scenario
-	s.Faults.Random, s.Faults.At = nil, nil
+	s.Load, s.Faults.Random, s.Faults.At = within(s.Load), nil, nil
 	for _, step := range c.steps {
 		if !step.Beside && step.At+step.For <= s.Load.Duration {
 			s.Faults.At = append(s.Faults.At, harness.StepOf(step))
@@ -83,18 +91,19 @@ func (c *candidate) settled() *scenarios.Scenario {
 
 // lighter is the search for a smaller load. It tries each reduction again and again, until the violation no longer shows.
 type lighter struct {
-	best      candidate
-	tries     int // of each candidate
-	reduction int
-	tried     int
-	runs      int
+	best       candidate
+	tries      int // of each candidate
+	reductions []reduction
+	reduction  int
+	tried      int
+	runs       int
 }
 
 // next returns the candidate to try, or false if there is none. The answer is the same until record is called.
 func (l *lighter) next() (candidate, bool) {
-	for ; l.reduction < len(reductions); l.reduction, l.tried = l.reduction+1, 0 {
+	for ; l.reduction < len(l.reductions); l.reduction, l.tried = l.reduction+1, 0 {
 		c := candidate{l.best.scenario, slices.Clone(l.best.steps)}
-		if l.tried < l.tries && reductions[l.reduction](&c) && c.settled().Validate(harness.Names()) == nil {
+		if l.tried < l.tries && l.reductions[l.reduction](&c) && c.settled().Validate(harness.Names()) == nil {
 			return c, true
 		}
 	}

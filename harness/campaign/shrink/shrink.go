@@ -13,11 +13,12 @@ import (
 
 // Search leaves out steps of the schedule first, and then lines of the script. All runs have the same seed.
 type Search struct {
-	scenario *scenarios.Scenario
-	schedule nemesis.Schedule // of the original run
-	steps    *ddmin.Search[nemesis.Step]
-	lines    *ddmin.Search[string]
-	problem  error // that ended the search in the script
+	scenario  *scenarios.Scenario
+	schedule  nemesis.Schedule // of the original run
+	steps     *ddmin.Search[nemesis.Step]
+	lines     *ddmin.Search[string]
+	problem   error // that ended the search in the script
+	wholeLoad bool  // the load doesn't end soon after the last fault
 }
 
 // New returns a search that starts from a run with a violation. Timing differs between runs, so each candidate gets several attempts.
@@ -84,6 +85,9 @@ func (s *Search) best() candidate {
 func (s *Search) scripted() bool { return len(s.scenario.Faults.Script) > 0 && len(s.steps.Left) > 0 }
 
 func (s *Search) length(steps nemesis.Schedule) time.Duration {
+	if s.wholeLoad {
+		return s.scenario.Load.Duration
+	}
 	return ddmin.Length(steps, s.schedule, s.scenario.Load.Duration)
 }
 

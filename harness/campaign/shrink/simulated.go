@@ -19,6 +19,7 @@ type Simulated struct {
 	load     *lighter // nil until the faults are done
 	original *reports.Summary
 	attempts int
+	calm     int // attempts without any fault that are still to come
 	misses   int // since the last run with the violation
 	seed     uint64
 	smallest campaign.Result // the last run with the violation
@@ -29,36 +30,70 @@ func NewSimulated(s *scenarios.Scenario, schedule nemesis.Schedule, attempts int
 	return &Simulated{faults: New(s, schedule, attempts), original: original, attempts: attempts, seed: s.Seed}
 }
 
+// NewOfScenario returns a search for a caller that decides what counts as the violation, and uses RecordShown. It finds out which faults are
+// needed: it begins without any, and leaves the load as it is until that is known.
+func NewOfScenario(s *scenarios.Scenario, schedule nemesis.Schedule, attempts int) *Simulated {
+	search := NewSimulated(s, schedule, attempts, nil)
+	search.faults.wholeLoad = true
+	if len(schedule) > 1 { // a single one is left out first anyway
+		search.calm = attempts
+	}
+	return search
+}
+
 // Next implements campaign.Strategy.
 func (s *Simulated) Next() (campaign.Job, bool) {
 	job, ok := s.faults.Next()
 	c := candidate{*job.Scenario, job.Schedule}
+	if s.calm > 0 {
+		c.steps = nil
+	}
 	if !ok && s.load == nil {
-		s.load = &lighter{best: s.faults.best(), tries: s.attempts}
+		s.load = &lighter{best: s.faults.best(), tries: s.attempts, reductions: reductionsOf(c.scenario.Load)}
 	}
 	if !ok {
 		c, ok = s.load.next()
 	}
-	c.scenario.Seed = s.seed + uint64(s.misses%s.attempts)
+	c.scenario.Seed = s.nextSeed()
 	return campaign.Job{Scenario: c.settled(), Schedule: append(nemesis.Schedule{}, c.steps...)}, ok
 }
+
+func (s *Simulated) nextSeed() uint64 { return s.seed + uint64(s.misses%s.attempts) }
 
 // Record implements campaign.Strategy.
 func (s *Simulated) Record(r campaign.Result) error {
 	shown := r.Summary != nil && slices.ContainsFunc(r.Summary.Checks, s.again)
-	if s.misses++; shown {
-		s.smallest, s.seed, s.misses = r, r.Scenario.Seed, 0
+	switch {
+	case shown:
+		s.smallest = r
+	case r.Interrupted:
+		return nil
+	case r.Err != nil && s.load == nil:
+		return s.faults.record(r, false)
+	case r.Err != nil:
+		return r.Err
+	}
+	s.RecordShown(shown)
+	return nil
+}
+
+// RecordShown takes whether the job that Next returned showed the violation.
+func (s *Simulated) RecordShown(shown bool) {
+	if shown {
+		s.seed, s.misses = s.nextSeed(), 0
+	} else {
+		s.misses++
 	}
 	switch {
+	case s.calm > 0 && shown:
+		s.calm, s.faults.steps.Left = 0, nil
+	case s.calm > 0:
+		s.calm--
 	case s.load == nil:
-		return s.faults.record(r, shown)
-	case r.Err == nil && (shown || !r.Interrupted):
+		_ = s.faults.record(campaign.Result{}, shown) // only a result with an error gives one
+	default:
 		s.load.record(shown)
 	}
-	if r.Interrupted {
-		return nil
-	}
-	return r.Err
 }
 
 // again reports whether a check fails that failed in the original run.
