@@ -29,6 +29,7 @@ var All = []Bug{
 		Affected: []Branch{{"3.5", 6, 7}},
 		Findings: []Finding{{"crashes", "panic"}},
 		Needs:    crashedWith("nil pointer dereference"),
+		Logged:   "warnOfExpensiveReadOnlyTxnRequest",
 		Specimen: Specimen{Scenario: "tight-deadlines", Bad: "3.5.6", Good: "3.5.7"},
 	},
 	{
@@ -100,6 +101,7 @@ var All = []Bug{
 		Issue: 22340, Title: "a member that loses power just after it got a snapshot doesn't start again",
 		Affected: []Branch{{"3.5", 0, 35}, {"3.6", 0, 15}, {"3.7", 0, 2}},
 		Findings: []Finding{{"power-cuts", "no-start"}},
+		Logged:   "failed to find database snapshot file",
 		Needs:    leftBehind,
 		Specimen: Specimen{Scenario: "watch-snapshot", Checks: []string{"power-cuts"}, PowerCuts: true, Bad: "3.7.1", Good: "3.7.2"},
 	},
@@ -165,6 +167,7 @@ var All = []Bug{
 		Since:    "3.5",
 		Findings: []Finding{{"crashes", ""}, {"linearizable", ""}, {"durable", ""}, {"revisions", ""}, {"hashes", "hash-mismatch"}},
 		Needs:    all(compaction, transactionThatReplaces),
+		Logged:   "range failed to find revision pair",
 		Specimen: Specimen{Scenario: "txn-past", Mix: map[string]int{"put": 20, "range": 30, "txn-replace": 30, "compact": 20}, Bad: "3.7.4"},
 	},
 }

@@ -27,6 +27,8 @@ type Bug struct {
 	Unmistakable bool
 	// Certain means the same, but the findings stay violations, because only a scenario that aims at the bug runs into it.
 	Certain bool
+	// Logged is a part of what a member logs when it crashes because of the bug; "" = it doesn't crash.
+	Logged string
 	// Harmless are further findings of the bug that break no safety promise. They don't count as violations.
 	Harmless []Finding
 	// Repair is a release that repairs the members' data, so that an upgrade succeeds if it comes first; "" = the bug isn't one of upgrades.

@@ -19,7 +19,7 @@ type group struct {
 }
 
 var commandGroups = []group{
-	{"Test and measure", "run bench claims matrix replay check"},
+	{"Test and measure", "run hunt bench claims matrix replay check"},
 	{"Look at results", "ls show serve report compare export prune"},
 	{"Set up", "doctor list scenario cluster cleanup completion version help"},
 	{"For developers of stores", "target etcd bisect shrink specimens selftest"},
@@ -28,6 +28,7 @@ var commandGroups = []group{
 // firstFlags are the flags that people need first, by command.
 var firstFlags = map[string]string{
 	"run":   "duration rate nodes workload nemesis fault seed etcd target repeat",
+	"hunt":  "budget runs etcd binary target workload nemesis nodes seed simulate",
 	"bench": "rate duration claim find-max clients nodes etcd endpoints target repeat",
 }
 
@@ -41,7 +42,7 @@ var flagGroups = []group{
 	{"An existing cluster", "endpoints prefix allow-writes cacert cert key insecure-skip-tls-verify user password password-file"},
 	{"Checks", "checks claim no-claims find-max expect judge strict lifetimes evidence checker-timeout checker-memory stream " +
 		"stop-on-violation stop-grace stop-on-missed-claim allow"},
-	{"Several runs", "seed repeat until-fail budget"},
+	{"Several runs", "seed repeat runs until-fail budget"},
 	{"Output", "store keep open quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
 }
 

@@ -1,13 +1,19 @@
 package main
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -17,7 +23,8 @@ func replayCommand(a *app) *cobra.Command {
 		Short: "Repeat a stored run with the same scenario, seed, and faults",
 		Long: "Repeat a stored run with the same scenario, the same seed (and so the same requests), and the same faults at the same\n" +
 			"times. Timing still differs between runs, so a violation may not appear again at once: use --repeat and --until-fail.\n\n" +
-			"A simulated run is simulated again, and has the same history, byte for byte. --simulate=false repeats it in real time.",
+			"A simulated run is simulated again, and has the same history, byte for byte. --simulate=false repeats it in real time.\n\n" +
+			"A finding of a hunt is tried with one seed after the other if the store has changed, until it shows or is unlikely to be there.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -26,6 +33,9 @@ func replayCommand(a *app) *cobra.Command {
 	r.addGenerators(cmd)
 	r.addSimulate(cmd)
 	rep := addRepeating(cmd)
+	build := newOverrides(names())
+	build.add(cmd, override{flag: "etcd", path: "target.etcd", doc: "etcd release to test in place of the run's server"},
+		override{flag: "binary", path: "target.binary", doc: "server program, or checkout for a simulation, to test in place of the run's server"})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := r.out.check(); err != nil {
 			return err
@@ -43,6 +53,12 @@ func replayCommand(a *app) *cobra.Command {
 		s, err := scenarioOf(run, names())
 		if err != nil {
 			return err
+		}
+		if cmd.Flags().Changed("etcd") || cmd.Flags().Changed("binary") {
+			s.Target.Etcd, s.Target.Binary, s.Target.Version = "", "", ""
+			if err := cmp.Or(build.apply(s), checkBuild(s)); err != nil {
+				return err
+			}
 		}
 		if *r.noClaims {
 			s.Claims = nil
@@ -66,9 +82,54 @@ func replayCommand(a *app) *cobra.Command {
 		if was, is := readMachine(run).Build.Etcd, builds().Etcd; was != "" && was != is && s.Target.Binary == "" && s.Target.Etcd == "" {
 			fmt.Fprintf(a.err, "whitewater: the run used etcd %s; this program has etcd %s built in\n", was, is)
 		}
-		return a.repeat(cmd.Context(), r, rep, s)
+		return a.replay(cmd, r, rep, run, s)
 	}
 	return cmd
+}
+
+// checkBuild returns an error if flags have given a scenario a server that it can't have.
+func checkBuild(s *scenarios.Scenario) error {
+	if err := errors.Join(s.Validate(names()), checkNames(s)); err != nil {
+		return usage(err)
+	}
+	return nil
+}
+
+// replay repeats a run. If it shows a finding of a hunt and can't be repeated exactly, it tries as many seeds as it takes to be sure.
+func (a *app) replay(cmd *cobra.Command, r *running, rep *repeating, run *store.Run, s *scenarios.Scenario) error {
+	retest, err := huntStore(*r.root).Retest(run)
+	if err != nil {
+		return err
+	}
+	if retest == nil || a.repeatsExactly(cmd.Context(), r, s) {
+		return a.repeat(cmd.Context(), r, rep, s)
+	}
+	if cmd.Flags().Changed("repeat") {
+		retest.Seeds = *rep.times
+	}
+	if err := checkRepeat(*rep.times); err != nil {
+		return err
+	}
+	r.sim.original, retest.Scenario = nil, s
+	retest.Trial.Target, retest.Trial.At = huntTarget(s), time.Now()
+	return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
+		c.Budget = *rep.budget
+		r.useAllProcessors(&c)
+		return a.conduct(ctx, c, retest, r.out)
+	})
+}
+
+// repeatsExactly reports whether a replay must have the history of the original run. If it can't be built, the replay says why.
+func (a *app) repeatsExactly(ctx context.Context, r *running, s *scenarios.Scenario) bool {
+	described, err := storeOf(s)
+	if err != nil || r.sim.original == nil {
+		return false
+	}
+	if !r.silent() {
+		r.sim.simulator.Building = a.building
+	}
+	changes, err := r.sim.simulator.Changes(ctx, r.sim.original, simulation.Config{Scenario: s, Target: described, Store: *r.root})
+	return err != nil || len(changes) == 0
 }
 
 // ownCluster is the error of a run on a cluster that was not launched by us: only there can it be done again.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -35,8 +36,14 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 	})
 }
 
+// several is the result of several runs, for reports.
+type several interface {
+	Export(w io.Writer, format, folder string) error
+	Runs() []*reports.Summary
+}
+
 // copySeries writes the files that the flags ask for.
-func (o *outputs) copySeries(s *series.Series) (all error) {
+func (o *outputs) copySeries(s several) (all error) {
 	for _, c := range copyFlags {
 		path := *o.copies[c.format]
 		if path == "" {
@@ -49,7 +56,7 @@ func (o *outputs) copySeries(s *series.Series) (all error) {
 	return all
 }
 
-func exportSeries(s *series.Series, format, path string) error {
+func exportSeries(s several, format, path string) error {
 	if err := makeFolder(filepath.Dir(path)); err != nil {
 		return err
 	}
@@ -61,7 +68,7 @@ func exportSeries(s *series.Series, format, path string) error {
 }
 
 // githubSeries writes a GitHub workflow's step summary, outputs, and annotations.
-func (a *app) githubSeries(flags *outputs, s *series.Series, o campaign.Outcome) (all error) {
+func (a *app) githubSeries(flags *outputs, s several, o campaign.Outcome) (all error) {
 	if a.getenv("GITHUB_ACTIONS") != "true" || *flags.noGitHub {
 		return nil
 	}

@@ -1,0 +1,232 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/whitewater-kv/whitewater/cluster/etcd"
+	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// huntFlags choose the store, and narrow down what a hunt draws.
+var huntFlags = []override{
+	{flag: "target", path: "target.name"},
+	{flag: "binary", path: "target.binary"},
+	{flag: "etcd", path: "target.etcd"},
+	{flag: "net", path: "target.net"},
+	{flag: "level", path: "load.level"},
+	{flag: "node-arg", path: "target.args", doc: "extra server flag, NAME=VALUE; may be repeated"},
+	{flag: "nodes", path: "target.nodes", doc: "number of members; default: drawn for each run"},
+	{flag: "workload", short: "w", path: "load.workload", doc: "workloads to draw from, separated by commas; default: all that the store can take"},
+	{flag: "nemesis", path: "faults.random", doc: "faults to draw from, separated by commas, or none; default: all that are possible"},
+	{flag: "checks", path: "checks", doc: "checks to run, separated by commas; default: all"},
+	{flag: "seed", path: "seed", doc: "seed of the hunt; a stored hunt with this seed is continued"},
+}
+
+func huntCommand(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "hunt",
+		Short: "Search for unknown bugs with scenarios that are made up at random",
+		Long: "Make up short scenarios from a seed and run them: simulated on every processor where that is possible, and in real time\n" +
+			"otherwise. Violations with one cause become one finding, which is shrunk and saved as a scenario file. Only the runs of\n" +
+			"findings are kept, and findings.html in the store lists those of all hunts.\n\n" +
+			"After Ctrl-C, the same command continues the hunt. docs/HUNT.md has the details.",
+		Example: "  whitewater hunt --etcd 3.5.12 --budget 8h\n  whitewater hunt --target target.yaml",
+		Args:    cobra.NoArgs,
+	}
+	flags := newOverrides(names())
+	flags.add(cmd, huntFlags...)
+	r := addRunning(cmd)
+	r.addSimulate(cmd)
+	cmd.Flags().Lookup(simulateFlag).Usage = "run in simulated time; default: where that is possible"
+	for _, name := range []string{"no-claims", "bench", "metrics-file"} {
+		must(cmd.Flags().MarkHidden(name))
+	}
+	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time; 0 = no limit")
+	runs := cmd.Flags().Int("runs", 0, "end after this many scenarios, when their findings are shrunk; 0 = no limit")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *runs < 0 {
+			return usagef("--runs %d: must not be negative", *runs)
+		}
+		if *r.out.copies["bench"] != "" || *r.out.copies["metrics"] != "" {
+			return usagef("--bench and --metrics-file can't be used with hunt, which measures nothing")
+		}
+		base, err := r.scenario(flags, "")
+		if err != nil {
+			return err
+		}
+		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
+			space, err := a.spaceOf(ctx, cmd, r, base)
+			if err != nil {
+				return cmp.Or(exit(c.Signal()), err)
+			}
+			display := a.huntDisplay(r)
+			h, err := hunt.Open(hunt.Options{
+				Space: space, Store: huntStore(*r.root), Target: huntTarget(base), Simulated: r.sim.on, Seed: base.Seed, Runs: *runs,
+				Again: callWith(withoutFlag(a.args, "--seed")), Now: time.Now(), Spent: processorTime, Show: display.show,
+			})
+			if err != nil {
+				return err
+			}
+			display.begin(huntTarget(base), h.Progress())
+			c.Budget = *budget
+			o, err := r.quietly(c).Conduct(ctx, h)
+			display.end()
+			if err != nil {
+				return err
+			}
+			err = errors.Join(a.presentOutcome(r.out, o), r.out.copySeries(h), a.githubSeries(r.out, h, o), a.browse(r.out, huntStore(*r.root).Page()))
+			return finish(o.Exit, err)
+		})
+	}
+	return cmd
+}
+
+// quietly returns a campaign whose runs show no progress of their own, with one simulation on each processor.
+func (r *running) quietly(c campaign.Campaign) campaign.Campaign {
+	*r.quiet = true
+	if r.sim.on {
+		c.Parallel = runtime.GOMAXPROCS(0)
+	}
+	return c
+}
+
+func huntStore(root string) hunt.Store {
+	return hunt.Store{Root: root, Program: invocation(), Option: storeOption(root)}
+}
+
+// huntTarget names the store of a scenario, and its build.
+func huntTarget(s *scenarios.Scenario) string {
+	switch build := cmp.Or(s.Target.Etcd, s.Target.Binary); {
+	case build != "":
+		return s.Target.Name + " " + build
+	case s.Target.Name == etcd.Driver.Name:
+		return s.Target.Name + " " + builds().Etcd
+	}
+	return s.Target.Name
+}
+
+// spaceOf returns what a hunt can draw for a store. It decides whether the hunt is simulated, and builds its programs.
+func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base *scenarios.Scenario) (*hunt.Space, error) {
+	described, err := storeOf(base)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.prepareHunt(ctx, r, base, described, cmd.Flags().Changed(simulateFlag)); err != nil {
+		return nil, err
+	}
+	space := &hunt.Space{Base: base, Etcd: base.Target.Name == etcd.Driver.Name}
+	if cmd.Flags().Changed("nodes") || described != nil && described.Nodes > 0 {
+		space.Nodes = base.Target.Nodes
+	}
+	if space.Workloads, err = sendable(ctx, base, described); err != nil {
+		return nil, err
+	}
+	space.Faults = r.possibleFaults(ctx, base, described)
+	if cmd.Flags().Changed("workload") {
+		space.Workloads, err = narrow("--workload", space.Workloads, base.Load.Workloads, func(w workloads.Workload) string { return w.Name })
+	}
+	if err == nil && cmd.Flags().Changed("nemesis") && len(base.Faults.Random) < len(space.Faults) { // "all" also names impossible ones
+		space.Faults, err = narrow("--nemesis", space.Faults, base.Faults.Random, func(f nemesis.Fault) string { return f.Name })
+	}
+	return space, err
+}
+
+// prepareHunt builds the server. Unless the user has chosen, the hunt is simulated if that is possible.
+func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scenario, described *target.Store, chosen bool) error {
+	calm := *base
+	calm.Faults.Random = nil
+	build := func() error {
+		return r.sim.simulator.Build(ctx, simulation.Config{Scenario: &calm, Target: described, Store: *r.root})
+	}
+	switch {
+	case r.sim.on:
+		return simulationError(ctx, build())
+	case !chosen && *r.metricsAddr == "":
+		why := build()
+		if r.sim.on = why == nil; r.sim.on || ctx.Err() != nil {
+			return why
+		}
+		if !r.silent() {
+			fmt.Fprintf(a.err, "whitewater: hunting in real time: %v\n", shown(why))
+		}
+	}
+	return cmp.Or(runnable(), a.provide(ctx, base, r.silent()))
+}
+
+// sendable returns the workloads for a hunt, with the operations that the store's client can send.
+func sendable(ctx context.Context, base *scenarios.Scenario, described *target.Store) ([]workloads.Workload, error) {
+	all := hunt.Workloads()
+	if described == nil {
+		return all, nil
+	}
+	client, err := harness.ClientOf(base, described)
+	if err != nil {
+		return nil, usage(err)
+	}
+	if err := client.Check(ctx, []history.Kind{history.Get, history.Put}); err != nil {
+		return nil, environment(fmt.Errorf("client %s: %w", client.Name, err))
+	}
+	unsupported := func(k history.Kind) bool { return !slices.Contains(client.Supports, k.Function()) }
+	return slices.DeleteFunc(all, func(w workloads.Workload) bool {
+		maps.DeleteFunc(w.Params.Mix, func(operation string, _ int) bool {
+			return slices.ContainsFunc(w.Sends(map[string]int{operation: 1}), unsupported)
+		})
+		return len(w.Params.Mix) == 0 || w.Watches != nil
+	}), nil
+}
+
+// inMemoryLevers are those of the store in memory.
+var inMemoryLevers = []nemesis.Lever{nemesis.Processes, nemesis.Links, nemesis.Edges, nemesis.Admin}
+
+// possibleFaults returns the faults for a hunt that the store and this machine allow.
+func (r *running) possibleFaults(ctx context.Context, base *scenarios.Scenario, described *target.Store) []nemesis.Fault {
+	inMemory := base.Target.Name == memkv.Driver.Name
+	disks := r.sim.on || !inMemory && members.TryDisk(ctx) == nil
+	return slices.DeleteFunc(hunt.Faults(), func(f nemesis.Fault) bool {
+		switch {
+		case inMemory:
+			return slices.ContainsFunc(f.Levers, func(l nemesis.Lever) bool { return !slices.Contains(inMemoryLevers, l) })
+		case described != nil && (harness.Impossible(described, f.Name, base.Target.Net) != nil || f.Needs(nemesis.Messages, nemesis.Upkeep, nemesis.Packets)):
+			return true
+		case r.sim.on:
+			return simulation.CheckFault(f.Name) != nil
+		}
+		return impossible(f.Name) != nil || f.Needs(nemesis.Disks) && !disks
+	})
+}
+
+// narrow returns the items that a flag names.
+func narrow[T any](flag string, all []T, chosen []string, name func(T) string) (left []T, err error) {
+	var allowed []string
+	for _, item := range all {
+		if allowed = append(allowed, name(item)); slices.Contains(chosen, name(item)) {
+			left = append(left, item)
+		}
+	}
+	for _, word := range chosen {
+		if !slices.Contains(allowed, word) {
+			return nil, usagef("%s %s: not possible in this hunt; allowed: %s", flag, word, strings.Join(allowed, ", "))
+		}
+	}
+	return left, nil
+}

@@ -1,0 +1,105 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// The messages at which faults strike: those of a cluster at work, and those of a member that comes back.
+var (
+	steadyEvents   = []string{"App", "AppResp", "Heartbeat", "HeartbeatResp", "ReadIndex", "ReadIndexResp", "Prop"}
+	recoveryEvents = []string{"App", "AppResp", "Snap", "Snap", "Vote|PreVote", "VoteResp|PreVoteResp"}
+)
+
+// faults draws a schedule from a few kinds of faults. A fault comes after a pause, during the one before it, or while that one's member
+// recovers.
+func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (steps []scenarios.Step) {
+	possible := slices.DeleteFunc(slices.Clone(sp.Faults), func(f nemesis.Fault) bool { return f.Least > nodes })
+	kinds := some(d, possible, oneOf(d, 0, 1, 1, 2, 2, 2, 3, 3, 4))
+	if len(kinds) == 0 {
+		return nil
+	}
+	p := planner{dice: d, nodes: nodes, events: sp.Etcd && nodes > 1, free: d.span(300*time.Millisecond, length/4)}
+	for end := length - 500*time.Millisecond; p.free < end; {
+		fault := oneOf(d, kinds...)
+		step, healing := fault.Draw(d.Rand, nodes)
+		step.At, step.For = p.free, p.hold(election, length)
+		p.add(step, healing, end)
+	}
+	for _, step := range p.steps.Sorted() {
+		steps = append(steps, harness.StepOf(step))
+	}
+	return steps
+}
+
+// planner adds one step after the other to a schedule.
+type planner struct {
+	dice
+	nodes  int
+	events bool // steps can wait for messages
+	steps  nemesis.Schedule
+	free   time.Duration // when all steps so far are healed
+	slow   bool          // the last one changes the members or fills the store, and needs the cluster for itself
+}
+
+// hold draws the length of a fault: too short to be noticed, long enough for an election, or a large part of the load.
+func (p *planner) hold(election, length time.Duration) time.Duration {
+	switch p.IntN(5) {
+	case 0, 1:
+		return p.span(50*time.Millisecond, election/2)
+	case 2, 3:
+		return p.span(3*election/2, 4*election)
+	}
+	return p.span(length/3, 3*length/4)
+}
+
+// add places a step, so that it is over by the end. It leaves out one that would interfere with others.
+func (p *planner) add(step nemesis.Step, healing, end time.Duration) {
+	steps := slices.Clone(p.steps)
+	var last *nemesis.Step
+	if len(steps) > 0 && !p.slow && healing == 0 {
+		last = &steps[len(steps)-1]
+	}
+	switch way := p.IntN(10); {
+	case last != nil && way < 4 && p.single(last.Target) && p.single(step.Target):
+		p.strikeAgain(last, &step)
+	case last != nil && way < 6:
+		step.At = p.span(last.At, last.At+last.For)
+	default:
+		if len(steps) > 0 {
+			step.At += p.span(200*time.Millisecond, 1500*time.Millisecond)
+		}
+		if p.events && p.chance(.2) {
+			step.On = oneOf(p.dice, steadyEvents...)
+		}
+	}
+	step.For = min(step.For, end-step.At)
+	if steps = append(steps, step); steps.Sorted().Check() != nil {
+		p.free += 100 * time.Millisecond
+		return
+	}
+	p.steps, p.free, p.slow = steps, max(p.free, step.At+step.For+healing), healing > 0
+}
+
+// strikeAgain aims two steps at the same member, the second while it recovers from the first.
+func (p *planner) strikeAgain(first, second *nemesis.Step) {
+	if slices.Contains(nemesis.Targets, first.Target) {
+		first.Target = nemesis.Target(fmt.Sprint("n", 1+p.IntN(p.nodes)))
+	}
+	second.Target = first.Target
+	if p.events && p.chance(.5) {
+		second.On = oneOf(p.dice, recoveryEvents...)
+	} else {
+		second.At += p.span(0, 300*time.Millisecond)
+	}
+}
+
+// single reports whether a target is one member.
+func (p *planner) single(t nemesis.Target) bool {
+	return p.nodes == 1 || t != "all" && t != "majority" && (t != "minority" || p.nodes == 3)
+}

@@ -1,0 +1,241 @@
+// Package hunt is the strategy that makes up short scenarios, and reduces their violations to a list of distinct findings.
+package hunt
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// Options say what to hunt in, and where to keep the results. Space and Store are required.
+type Options struct {
+	Space     *Space
+	Store     Store
+	Target    string // names the store under test and its build: "etcd 3.5.1"
+	Simulated bool
+	// Seed chooses the hunt. One that was begun with it goes on. 0 = the last one of the target if it was interrupted, or else a new one.
+	Seed  uint64
+	Runs  int    // scenarios to try in this call; 0 = no limit
+	Again string // the command of this call, without a seed
+	Now   time.Time
+	// Spent returns the processor time that the program and its processes have used; nil = not known.
+	Spent func() time.Duration
+	// Show is called after each run, with a sentence if there is news; nil = not needed.
+	Show func(p Progress, news string)
+}
+
+// Hunt tries one new scenario after the other. Up to half of its time goes to shrinking what it has found.
+type Hunt struct {
+	opts        Options
+	state       *State
+	reductions  map[*Finding]*reduction
+	running     map[*scenarios.Scenario]*Finding // jobs that reduce a finding
+	begun       int                              // scenarios in this call
+	spentBefore time.Duration                    // at the last result
+	troubles    int                              // runs in a row that couldn't be carried out
+	signal      int                              // that ended the call
+}
+
+// Open begins a hunt, or continues a stored one.
+func Open(opts Options) (*Hunt, error) {
+	state, err := opts.Store.choose(opts)
+	if err != nil {
+		return nil, err
+	}
+	h := &Hunt{opts: opts, state: state, reductions: map[*Finding]*reduction{}, running: map[*scenarios.Scenario]*Finding{}}
+	h.countTime()
+	h.state.Interrupted = false
+	for _, f := range state.Findings {
+		if err := h.reduce(f); err != nil {
+			return nil, fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
+		}
+	}
+	return h, nil
+}
+
+// Progress returns how far the hunt has come.
+func (h *Hunt) Progress() Progress { return h.state.progress() }
+
+// Next implements campaign.Strategy.
+func (h *Hunt) Next() (campaign.Job, bool) {
+	more := h.opts.Runs == 0 || h.begun < h.opts.Runs
+	if !more || h.state.Shrinking <= h.state.Searching {
+		for _, f := range h.state.Findings {
+			if r := h.reductions[f]; r != nil && !r.busy {
+				job := r.next(f)
+				h.running[job.Scenario] = f
+				return job, true
+			}
+		}
+	}
+	if !more {
+		return campaign.Job{}, false
+	}
+	h.begun++
+	h.state.Begun++
+	return campaign.Job{Scenario: h.opts.Space.Scenario(h.state.Seed, h.state.Begun)}, true
+}
+
+// mostTroubles is how many runs in a row may fail for reasons of the environment before the hunt gives up.
+const mostTroubles = 5
+
+// Record implements campaign.Strategy.
+func (h *Hunt) Record(r campaign.Result) error {
+	h.countTime()
+	kept := h.state.kept()
+	seen, err := h.opts.Store.observe(r)
+	if err != nil {
+		return err
+	}
+	news := ""
+	if f := h.running[r.Scenario]; f != nil {
+		delete(h.running, r.Scenario)
+		h.state.Shrinking += r.Took.Seconds()
+		news = h.recordSmaller(f, r, seen)
+	} else if !r.Interrupted || r.Violated() {
+		h.state.Searching += r.Took.Seconds()
+		news, err = h.recordNew(r, seen)
+	}
+	if r.Summary != nil {
+		kept = append(kept, r.Summary.Meta.Run)
+	}
+	err = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.removeRuns(kept, h.state.kept()))
+	if news != "" && err == nil {
+		err = h.opts.Store.Publish()
+	}
+	if h.opts.Show != nil {
+		h.opts.Show(h.Progress(), news)
+	}
+	return err
+}
+
+func (h *Hunt) countTime() {
+	if h.opts.Spent == nil {
+		return
+	}
+	now := h.opts.Spent()
+	if h.spentBefore > 0 {
+		h.state.Processor += (now - h.spentBefore).Seconds()
+	}
+	h.spentBefore = now
+}
+
+// recordNew takes the run of a new scenario.
+func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news string, err error) {
+	s := h.state
+	s.Runs++
+	if sum := r.Summary; sum != nil {
+		s.Store, s.Version = cmp.Or(s.Store, sum.Meta.Target), cmp.Or(s.Version, sum.Meta.Version)
+		s.Tested += max(0, sum.Meta.FinalEnd).Seconds()
+		s.reach(situationsOf(r))
+	}
+	if !r.Violated() {
+		if err := h.recordUndecided(r); err != nil {
+			return "", err
+		}
+	}
+	for _, o := range seen {
+		if f := h.match(o); f != nil {
+			f.Runs++
+			continue
+		}
+		s.Numbered++
+		f := &Finding{Number: s.Numbered, Runs: 1, FoundIn: s.Runs, FoundAt: s.Processor}
+		f.adopt(o)
+		s.Findings, news = append(s.Findings, f), fmt.Sprintf("finding %d: %s", f.Number, f.Title)
+		err = errors.Join(err, h.reduce(f))
+	}
+	return news, err
+}
+
+// recordUndecided counts a run without a verdict, and keeps the first one for each reason. A fault that had no effect, or a load with few
+// answers, is to be expected of random scenarios and doesn't count.
+func (h *Hunt) recordUndecided(r campaign.Result) error {
+	exit, reason := r.Exit(), r.Reason()
+	kind := reports.Word(exit)
+	if exit == reports.ExitPass || exit == reports.ExitUnknown {
+		h.troubles = 0
+		i := slices.IndexFunc(r.Summary.Checks, func(c checker.Result) bool { return c.Verdict == checker.Unknown && c.Checker != "activity" })
+		if i < 0 {
+			return nil
+		}
+		c := r.Summary.Checks[i]
+		exit, kind, reason = reports.ExitUnknown, c.Checker, c.Checker+": "+c.Why
+	} else if h.troubles++; h.troubles >= mostTroubles || exit == reports.ExitUsage {
+		return &campaign.Error{Exit: exit, Err: fmt.Errorf("the hunt's runs can't be carried out: %s", reason)}
+	}
+	u := h.state.Undecided[kind]
+	if u.Runs++; u.Runs == 1 {
+		u.Exit, u.Reason = exit, summary.Clip(reason, 300)
+		if r.Summary != nil {
+			u.Run = r.Summary.Meta.Run
+		}
+	}
+	h.state.Undecided[kind] = u
+	return nil
+}
+
+// match returns the finding that fits an observation best, or nil.
+func (h *Hunt) match(o observation) (best *Finding) {
+	most, needs := 0, needsOf(o.result.Scenario)
+	for _, f := range h.state.Findings {
+		if likeness := f.likeness(needs, o.result.Scenario.Load.Workloads); f.Title == o.Title && likeness > most {
+			best, most = f, likeness
+		}
+	}
+	return best
+}
+
+// observe returns the symptoms of a run.
+func (s Store) observe(r campaign.Result) (seen []observation, err error) {
+	if r.Summary == nil || !r.Violated() && len(r.Summary.Known) == 0 {
+		return nil, nil
+	}
+	var h *history.History
+	run, err := store.Open(s.Root, r.Summary.Meta.Run)
+	if err == nil {
+		h, err = run.History()
+	}
+	if err != nil {
+		return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("read a run of the hunt: %w", err)}
+	}
+	for _, symptom := range symptomsOf(r.Summary, h) {
+		seen = append(seen, observation{symptom, r, h})
+	}
+	return seen, nil
+}
+
+// Conclude implements campaign.Strategy.
+func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
+	h.signal, h.state.Interrupted = signal, signal != 0
+	o := h.outcome()
+	o.Problem = errors.Join(h.opts.Store.save(h.state), h.opts.Store.Publish())
+	return o, nil
+}
+
+// exit is the exit code of the hunt so far. A few runs without a verdict don't keep it from passing.
+func (s *State) exit(signal int) int {
+	codes, undecided := []int{signal}, 0
+	for _, u := range s.Undecided {
+		if undecided += u.Runs; u.Exit == reports.ExitInternal {
+			codes = append(codes, u.Exit)
+		}
+	}
+	if 2*undecided >= s.Runs {
+		codes = append(codes, reports.ExitUnknown)
+	}
+	if slices.ContainsFunc(s.Findings, func(f *Finding) bool { return !f.SetAside }) {
+		codes = append(codes, reports.ExitViolation)
+	}
+	return summary.Worst(codes...)
+}

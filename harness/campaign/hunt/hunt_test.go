@@ -1,0 +1,256 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// bugs says what the checks find in a run of a scenario.
+type bugs func(*scenarios.Scenario) []checker.Result
+
+func has(s *scenarios.Scenario, fault string) bool {
+	return slices.ContainsFunc(s.Faults.At, func(step scenarios.Step) bool { return step.Do == fault })
+}
+
+// twoBugs have the same symptom: one needs a kill, and the other a partition.
+func twoBugs(s *scenarios.Scenario) []checker.Result {
+	if has(s, "kill") && s.Load.Mix["delete"] > 0 && slices.Contains(s.Load.Workloads, "watch") || has(s, "partition") && s.Load.Mix["transfer"] > 0 {
+		return []checker.Result{failed("watch", "unreliable", 1)}
+	}
+	return noBugs(s)
+}
+
+func noBugs(*scenarios.Scenario) []checker.Result {
+	return []checker.Result{{Checker: "watch", Verdict: checker.Pass}}
+}
+
+// runner stores runs without operations, and judges them by the bugs.
+func runner(root, version string, found bugs) campaign.Runner {
+	return func(_ context.Context, job campaign.Job) (*reports.Summary, error) {
+		s := job.Scenario
+		if _, err := harness.Resolve(s, ""); errors.Join(err, s.Validate(harness.Names())) != nil {
+			panic(fmt.Sprintf("an invalid scenario: %v\n%s", err, s.YAML()))
+		}
+		h := &history.History{Meta: history.Meta{Target: "etcd", Version: version}}
+		run, err := store.Create(root, s.Name, h.Meta)
+		if err != nil {
+			return nil, err
+		}
+		h.Meta.Run = run.ID()
+		return reports.Summarise(h, found(s), reports.Options{}), run.Finish()
+	}
+}
+
+// hunting carries out hunts in one store, an hour after each other.
+type hunting struct {
+	t     *testing.T
+	store Store
+	now   time.Time
+}
+
+func newHunting(t *testing.T) *hunting {
+	return &hunting{t, Store{Root: t.TempDir(), Program: "whitewater"}, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
+}
+
+func (x *hunting) open(seed uint64, runs int) *Hunt {
+	x.t.Helper()
+	sp := wholeSpace()
+	sp.Workloads = []workloads.Workload{workloads.Watch, workloads.Bank}
+	sp.Faults = slices.DeleteFunc(sp.Faults, func(f nemesis.Fault) bool { return !slices.Contains([]string{"kill", "partition", "pause"}, f.Name) })
+	x.now = x.now.Add(time.Hour)
+	h, err := Open(Options{Space: sp, Store: x.store, Target: "etcd", Simulated: true, Seed: seed, Runs: runs, Now: x.now, Again: "whitewater hunt"})
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	return h
+}
+
+func (x *hunting) conduct(s campaign.Strategy, version string, found bugs) campaign.Outcome {
+	x.t.Helper()
+	o, err := campaign.Campaign{Run: runner(x.store.Root, version, found)}.Conduct(x.t.Context(), s)
+	if err != nil || o.Problem != nil {
+		x.t.Fatal(err, o.Problem)
+	}
+	return o
+}
+
+func (x *hunting) statuses() (all []string) {
+	x.t.Helper()
+	entries, _, err := x.store.ledger()
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	for _, e := range entries {
+		all = append(all, e.status)
+	}
+	return all
+}
+
+func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
+	x := newHunting(t)
+	h := x.open(1, 30)
+	o := x.conduct(h, "3.7.0", twoBugs)
+	var got []string
+	for _, f := range h.state.Findings {
+		text, _ := os.ReadFile(x.store.path(h.state, f, ".yaml"))
+		s, err := scenarios.Parse("finding.yaml", text, harness.Names())
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, fmt.Sprint(f.Needs, len(s.Faults.At), s.Load.Workloads, len(s.Load.Mix), f.Shown, f.Runs > 1))
+	}
+	slices.Sort(got)
+	if want := "[[crash] 1 [watch] 1 6 true [partition] 1 [bank] 1 6 true]"; fmt.Sprint(got) != want || o.Exit != reports.ExitViolation {
+		t.Fatalf("exit %d, findings %v, want %s\n%s", o.Exit, got, want, o.Text)
+	}
+	if runs, err := store.List(x.store.Root); len(runs) != 2 {
+		t.Errorf("%d runs are kept, %v", len(runs), err)
+	}
+	issue, err := os.ReadFile(x.store.path(h.state, h.state.Findings[0], ".md"))
+	if !strings.Contains(string(issue), "whitewater run finding.yaml --simulate") || !strings.Contains(string(issue), "\nseed: ") {
+		t.Errorf("%s, %v", issue, err)
+	}
+
+	// Later hunts see one of them again, and it takes some runs to be sure about the other.
+	if got := fmt.Sprint(x.statuses()); got != "[new new]" {
+		t.Error(got)
+	}
+	x.conduct(x.open(2, 1), "3.7.1", noBugs)
+	if got := fmt.Sprint(x.statuses()); got != "[not seen again not seen again]" {
+		t.Error(got)
+	}
+	x.conduct(x.open(3, 60), "3.7.1", func(s *scenarios.Scenario) []checker.Result {
+		if has(s, "kill") && slices.Contains(s.Load.Workloads, "watch") {
+			return []checker.Result{failed("watch", "unreliable", 1)}
+		}
+		return noBugs(s)
+	})
+	if got := fmt.Sprint(x.statuses()); got != "[still there gone]" {
+		t.Error(got)
+	}
+}
+
+func TestAnInterruptedHuntGoesOn(t *testing.T) {
+	x := newHunting(t)
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	h := x.open(5, 0)
+	h.opts.Show = func(p Progress, _ string) {
+		if p.Findings > 0 {
+			interrupt()
+		}
+	}
+	o, err := campaign.Campaign{Run: runner(x.store.Root, "3.7.0", twoBugs), Signal: func() int { return reports.ExitInterrupt }}.Conduct(ctx, h)
+	if err != nil || !strings.Contains(o.Text, "not shrunk") || !strings.Contains(o.Text, "whitewater hunt --seed 5") {
+		t.Fatal(o.Text, err)
+	}
+	again := x.open(0, 1)
+	x.conduct(again, "3.7.0", twoBugs)
+	if s := again.state; s.Seed != 5 || s.Runs != h.state.Runs+1 || !s.Findings[0].Shrunk {
+		t.Errorf("%+v", s)
+	}
+	if next := x.open(0, 1); next.state.Runs > 0 {
+		t.Error("a hunt that has come to its end is continued")
+	}
+}
+
+func TestHuntsWithoutFindings(t *testing.T) {
+	unknown := func(check string) bugs {
+		return func(*scenarios.Scenario) []checker.Result {
+			return []checker.Result{{Checker: check, Why: "too little"}}
+		}
+	}
+	for name, c := range map[string]struct {
+		found      bugs
+		exit, kept int
+	}{
+		"all pass":                {noBugs, reports.ExitPass, 0},
+		"faults without effect":   {unknown("activity"), reports.ExitPass, 0},
+		"a check never concludes": {unknown("durable"), reports.ExitUnknown, 1},
+	} {
+		x := newHunting(t)
+		o := x.conduct(x.open(1, 4), "3.7.0", c.found)
+		if runs, err := store.List(x.store.Root); o.Exit != c.exit || len(runs) != c.kept {
+			t.Errorf("%s: exit %d, %d runs, %v\n%s", name, o.Exit, len(runs), err, o.Text)
+		}
+	}
+}
+
+func TestAHuntGivesUpIfNothingRuns(t *testing.T) {
+	broken := func(context.Context, campaign.Job) (*reports.Summary, error) {
+		return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: errors.New("no port")}
+	}
+	_, err := campaign.Campaign{Run: broken}.Conduct(t.Context(), newHunting(t).open(1, 0))
+	if e, ok := errors.AsType[*campaign.Error](err); !ok || e.Exit != reports.ExitEnvironment || !strings.HasSuffix(e.Error(), "no port") {
+		t.Error(err)
+	}
+}
+
+func TestADamagedHuntIsNamed(t *testing.T) {
+	for _, text := range []string{"{", "{}", `{"schema": "whitewater/hunt/1", "findings": [null]}`} {
+		s := Store{Root: t.TempDir()}
+		path := filepath.Join(s.Root, huntsFolder, "old", stateFile)
+		if err := campaign.Save(path, []byte(text)); err != nil {
+			t.Fatal(err)
+		}
+		if err := s.Publish(); err == nil || !strings.Contains(err.Error(), path) {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}
+
+// A missed event may be either of two known bugs. It is only named when replays have left one.
+func TestRetests(t *testing.T) {
+	x := newHunting(t)
+	h := x.open(1, 1)
+	always := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
+	x.conduct(h, "3.5.12", always)
+	f := h.state.Findings[0]
+	f.Suspects = []string{"17529", "18089"}
+	if err := x.store.save(h.state); err != nil || f.Known != nil {
+		t.Fatal(err, f.Known)
+	}
+	run, err := store.Open(x.store.Root, f.Run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		version      string
+		found        bugs
+		seeds, exit  int
+		status, text string
+	}{
+		{"3.5.16", noBugs, 1, reports.ExitUnknown, statusUnsure, "with 1 seed; if it were still there, the chance of that would be 12 %"},
+		{"3.5.16", noBugs, 0, reports.ExitPass, statusGone, "with 3 seeds; if it were still there, the chance of that would be 0.83 %"},
+		{"3.5.13", always, 0, reports.ExitViolation, statusThere, "it is etcd 18089, fixed in 3.5.16: the same scenario passes on that release"},
+	} {
+		retest, err := x.store.Retest(run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		x.now = x.now.Add(time.Hour)
+		retest.Scenario, _ = f.scenario()
+		retest.Seeds, retest.Trial.Target, retest.Trial.At = c.seeds, "etcd "+c.version, x.now
+		o := x.conduct(retest, c.version, c.found)
+		if o.Exit != c.exit || x.statuses()[0] != c.status || !strings.Contains(o.Text, c.text) || strings.Contains(o.Text, "it is") != (c.version == "3.5.13") {
+			t.Errorf("%s: exit %d, %s\n%s", c.version, o.Exit, x.statuses(), o.Text)
+		}
+	}
+}

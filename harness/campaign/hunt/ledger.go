@@ -1,0 +1,127 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+)
+
+// What has become of a finding.
+const (
+	statusNew    = "new"
+	statusThere  = "still there"
+	statusUnsure = "not seen again"
+	statusGone   = "gone"
+)
+
+var statusOrder = []string{statusNew, statusThere, statusUnsure, statusGone}
+
+// goneBelow is the highest chance of having missed a finding at which it counts as gone.
+const goneBelow = .05
+
+// entry is a finding across hunts. Its Finding is that of the last hunt that showed it.
+type entry struct {
+	Finding
+	hunt        *State
+	hunts       int // that showed it
+	shown, runs int // of these hunts
+	trials      []Trial
+	status, why string
+}
+
+// ledger returns the findings of all hunts, those that need attention first.
+func (s Store) ledger() (entries []*entry, hunts []*State, err error) {
+	if hunts, err = s.hunts(); err != nil {
+		return nil, nil, err
+	}
+	for _, h := range hunts {
+		trials, err := s.trials(h)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, f := range h.Findings {
+			i := slices.IndexFunc(entries, func(e *entry) bool { return e.hunt != h && e.hunt.Store == h.Store && e.same(f) })
+			if i < 0 {
+				i, entries = len(entries), append(entries, &entry{})
+			}
+			e := entries[i]
+			e.Finding, e.hunt, e.hunts, e.shown, e.runs = *f, h, e.hunts+1, e.shown+f.Runs, e.runs+h.Runs
+			e.trials = append(e.trials, trialsOf(f, trials)...)
+			e.nameByReleases(h.Version, trialsOf(f, trials))
+		}
+	}
+	for _, e := range entries {
+		e.judge(hunts[slices.Index(hunts, e.hunt)+1:])
+	}
+	slices.SortStableFunc(entries, func(a, b *entry) int {
+		return slices.Index(statusOrder, a.status) - slices.Index(statusOrder, b.status)
+	})
+	return entries, hunts, nil
+}
+
+// judge sets the status by the newest that is known: a replay, or the hunts after the last one that showed the finding.
+func (e *entry) judge(later []*State) {
+	slices.SortStableFunc(e.trials, func(a, b Trial) int { return a.At.Compare(b.At) })
+	if n := len(e.trials); n > 0 && e.trials[n-1].At.After(e.hunt.Began) {
+		t := e.trials[n-1]
+		e.status, e.why = t.status(), t.String()
+		return
+	}
+	missed := 0
+	for _, h := range later {
+		if h.Store == e.hunt.Store && h.Space == e.hunt.Space { // others may not have tried what it needs
+			missed += h.Runs
+		}
+	}
+	switch chance := chanceOfMissing(e.shown, e.runs, missed); {
+	case missed > 0:
+		e.status, e.why = statusUnsure, fmt.Sprintf("none of %d runs of later hunts showed it; %s", missed, doubt(chance))
+		if chance <= goneBelow {
+			e.status = statusGone
+		}
+	case e.hunts > 1:
+		e.status = statusThere
+	default:
+		e.status = statusNew
+	}
+}
+
+// chanceOfMissing returns the probability that none of some tries shows a bug that is still there, if it showed in so many of the earlier
+// runs. The true rate isn't known, so this is the mean over all rates, weighted by how well they fit (Laplace's rule of succession).
+func chanceOfMissing(shown, runs, tries int) float64 {
+	chance := 1.0
+	for i := range tries {
+		chance *= float64(max(0, runs-shown)+1+i) / float64(runs+2+i)
+	}
+	return chance
+}
+
+func doubt(chance float64) string {
+	return fmt.Sprintf("if it were still there, the chance of that would be %.2g %%", max(100*chance, .01))
+}
+
+// nameByReleases names the known bug that replays on other releases point to: the only suspect that all releases with the finding have,
+// and that those without it have fixed.
+func (f *Finding) nameByReleases(found string, trials []Trial) {
+	with, without := []string{found}, []string(nil)
+	for _, t := range trials {
+		switch t.status() {
+		case statusThere:
+			with = append(with, t.Version)
+		case statusGone:
+			without = append(without, t.Version)
+		}
+	}
+	var fitting []verdict.KnownBug
+	for _, id := range f.Suspects {
+		bug, ok := known.Find(id)
+		if ok && !slices.ContainsFunc(without, bug.Affects) && !slices.ContainsFunc(with, func(v string) bool { return !bug.Affects(v) }) {
+			fitting = append(fitting, bug.For(found))
+		}
+	}
+	if f.Known == nil && len(fitting) == 1 && slices.Contains(without, fitting[0].FixedIn) {
+		f.Known, f.Evidence = &fitting[0], "the same scenario passes on that release"
+	}
+}

@@ -1,0 +1,105 @@
+package hunt
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/reports/html"
+)
+
+// Publish writes the page with the findings of all hunts, and for each finding a text for an issue tracker.
+func (s Store) Publish() error {
+	var page bytes.Buffer
+	if err := s.writePage(&page, s.Root); err != nil {
+		return err
+	}
+	entries, _, err := s.ledger()
+	for _, e := range entries {
+		err = errors.Join(err, campaign.Save(s.path(e.hunt, &e.Finding, ".md"), []byte(e.issue())))
+	}
+	return errors.Join(err, campaign.Save(s.Page(), page.Bytes()))
+}
+
+// writePage writes the page for a folder, from which its links lead to the store.
+func (s Store) writePage(w io.Writer, folder string) error {
+	entries, hunts, err := s.ledger()
+	if err != nil {
+		return err
+	}
+	var page html.Findings
+	for _, e := range entries {
+		f := html.Finding{
+			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.Target, First: e.First, Consequences: e.Consequences,
+			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
+			Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
+			Command: s.replay(&e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(),
+		}
+		report := filepath.Join(s.Root, scenarioName, e.Run, "report.html")
+		if _, err := os.Stat(report); err == nil {
+			f.Report = report
+		} else { // the run was pruned, or is on another machine
+			f.Command = s.Program + " run " + f.Scenario + e.hunt.options()
+		}
+		page.Findings = append(page.Findings, f)
+	}
+	for _, h := range hunts {
+		page.Hunts = append(page.Hunts, html.Hunt{
+			Target: h.Target, Began: h.Began, Seed: h.Seed, Runs: h.Runs, Tested: seconds(h.Tested), Situations: len(h.Situations), Findings: len(h.Findings),
+		})
+	}
+	return html.WriteFindings(w, page, folder)
+}
+
+// options are the flags with which the command run repeats a scenario of the hunt.
+func (s *State) options() string {
+	if s.Simulated {
+		return " --simulate"
+	}
+	return " --repeat 20 --until-fail"
+}
+
+// issue returns a bug report in Markdown. It needs nothing from the store, so that others can follow it.
+func (e *entry) issue() string {
+	var b strings.Builder
+	fence := func(language string, lines []string) {
+		b.WriteString("\n```" + language + "\n")
+		for _, line := range lines {
+			b.WriteString(escape.Fenced(strings.ReplaceAll(line, "\t", "    ")) + "\n")
+		}
+		b.WriteString("```\n")
+	}
+	tested := escape.Markdown(strings.TrimSpace(e.hunt.Store + " " + e.hunt.Version))
+	fmt.Fprintf(&b, "# %s\n\n## What happened\n\nWhitewater's check %s found this in %s:\n", escape.Markdown(e.Title), escape.Code(e.Check), tested)
+	fence("", []string{e.First})
+	if len(e.Consequences) > 0 {
+		fmt.Fprintf(&b, "\nThe same run also showed: %s.\n", escape.Markdown(strings.Join(e.Consequences, ", ")))
+	}
+	if e.Known != nil {
+		fmt.Fprintf(&b, "\nThis is [%s](%s), %s: %s.\n", escape.Markdown(e.Known.Bug), e.Known.URL, e.Known.Status(), escape.Markdown(e.Evidence))
+	}
+	if len(e.Log) > 0 {
+		b.WriteString("\nThe end of the member's log:\n")
+		fence("", e.Log)
+	}
+	if e.Rule != "" {
+		fmt.Fprintf(&b, "\n## What should happen\n\n%s\n", escape.Markdown(e.Rule))
+	}
+	fmt.Fprintf(&b, "\n## How to reproduce it\n\nIt takes %s.", e.size())
+	if e.hunt.Simulated {
+		b.WriteString(" With the same builds, the simulation shows it every time.")
+	}
+	if e.Seeds > 0 {
+		fmt.Fprintf(&b, " Of %d other seeds, %d showed it.", e.Seeds, e.Shown)
+	}
+	b.WriteString(" Save the scenario as `finding.yaml`:\n")
+	fence("sh", []string{"whitewater run finding.yaml" + e.hunt.options()})
+	fence("yaml", strings.Split(strings.TrimSpace(e.Scenario), "\n"))
+	return b.String()
+}

@@ -1,0 +1,201 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/output"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/ci"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// Progress is how far a hunt has come, in all calls together.
+type Progress struct {
+	Seed       uint64  `json:"seed"`
+	Runs       int     `json:"runs"`
+	Tested     float64 `json:"tested_seconds"` // that clusters were under test
+	Simulated  bool    `json:"simulated"`
+	Situations int     `json:"situations"`
+	Findings   int     `json:"findings"`
+}
+
+func (s *State) progress() Progress {
+	return Progress{s.Seed, s.Runs, s.Tested, s.Simulated, len(s.Situations), len(s.Findings)}
+}
+
+// String returns the progress on one line.
+func (p Progress) String() string {
+	how := "tested"
+	if p.Simulated {
+		how = "simulated"
+	}
+	return fmt.Sprintf("%s, %v %s, %s, %s", verdict.Count(p.Runs, "run"), seconds(p.Tested), how,
+		verdict.Count(p.Situations, "situation"), verdict.Count(p.Findings, "finding"))
+}
+
+func seconds(s float64) time.Duration { return time.Duration(s) * time.Second }
+
+// document is a hunt for programs.
+type document struct {
+	*State
+	Verdict   string   `json:"verdict"`
+	ExitCode  int      `json:"exit_code"`
+	Unreached []string `json:"never_reached"`
+	Page      string   `json:"page"`
+}
+
+// Page returns the path of the page with the findings of all hunts.
+func (s Store) Page() string { return filepath.Join(s.Root, pageFile) }
+
+func (h *Hunt) outcome() campaign.Outcome {
+	s, exit := h.state, h.state.exit(h.signal)
+	doc := document{s, strings.ToLower(reports.Word(exit)), exit, h.opts.Space.unreached(s.Situations), h.opts.Store.Page()}
+	return campaign.Outcome{Exit: exit, Text: h.text(doc), Markdown: h.markdown(doc), Document: doc}
+}
+
+func (h *Hunt) text(doc document) string {
+	var b strings.Builder
+	s, store := h.state, h.opts.Store
+	for _, f := range s.Findings {
+		mark := campaign.Tick(false)
+		if f.SetAside {
+			mark = "!"
+		}
+		fmt.Fprintf(&b, "\n%s %d  %s\n", mark, f.Number, f.Title)
+		rows := append(f.facts(s), []string{"scenario", store.path(s, f, ".yaml")}, []string{"repeat", store.replay(f)})
+		for line := range strings.Lines(output.Columns(rows)) {
+			b.WriteString("     " + line)
+		}
+	}
+	fmt.Fprintf(&b, "\n%s  hunt in %s, seed %d: %s\n", reports.Word(doc.ExitCode), s.Target, s.Seed, s.progress())
+	b.WriteString(output.Columns(append(h.notes(doc), []string{"page", doc.Page})))
+	return b.String()
+}
+
+// notes says what the hunt has left open.
+func (h *Hunt) notes(doc document) (rows [][]string) {
+	s := h.state
+	for _, kind := range slices.Sorted(maps.Keys(s.Undecided)) {
+		u := s.Undecided[kind]
+		rows = append(rows, []string{"no verdict", strings.TrimSpace(verdict.Count(u.Runs, "run")+", such as "+u.Run) + ": " + u.Reason})
+	}
+	if len(doc.Unreached) > 0 {
+		rows = append(rows, []string{"not reached", strings.Join(doc.Unreached, ", ")})
+	}
+	if s.Interrupted || len(h.reductions) > 0 {
+		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
+	}
+	return rows
+}
+
+// facts describes a finding, a label and a sentence each.
+func (f *Finding) facts(in *State) [][]string {
+	rows := [][]string{{"first", summary.Clip(f.First, 400)}}
+	if len(f.Consequences) > 0 {
+		rows = append(rows, []string{"then", strings.Join(f.Consequences, ", ")})
+	}
+	if f.Known != nil {
+		rows = append(rows, []string{"known", f.known()})
+	}
+	shown := fmt.Sprintf("in %d of %s", f.Runs, verdict.Count(in.Runs, "run"))
+	if f.FoundAt > 0 {
+		shown += fmt.Sprintf(", first after %v of processor time", seconds(f.FoundAt))
+	}
+	size := []string{"not shrunk", f.size()}
+	if f.Shrunk {
+		size[0] = "shrunk to"
+	}
+	if f.Seeds > 0 {
+		size[1] += fmt.Sprintf("; %d of %d other seeds show it, too", f.Shown, f.Seeds)
+	}
+	return append(rows, []string{"shown", shown}, size)
+}
+
+func (f *Finding) known() string {
+	text := fmt.Sprintf("%s, %s: %s", f.Known.Bug, f.Known.Status(), f.Evidence)
+	if f.SetAside {
+		text += "; it doesn't count as a violation"
+	}
+	return text
+}
+
+func (f *Finding) size() string {
+	text := verdict.Count(f.Ops, "operation") + " and " + verdict.Count(len(f.Faults), "fault")
+	if len(f.Needs) > 0 {
+		text += " (" + strings.Join(f.Needs, ", ") + ")"
+	}
+	return text
+}
+
+// replay is the command that shows a finding.
+func (s Store) replay(f *Finding) string { return s.Program + " replay " + f.Run + s.Option }
+
+// findingsInMarkdown limits a table, which must fit into the summary of a CI step.
+const findingsInMarkdown = 100
+
+func (h *Hunt) markdown(doc document) string {
+	var b strings.Builder
+	s := h.state
+	fmt.Fprintf(&b, "### %s hunt in %s, seed %d\n\n%s\n", campaign.Mark(doc.ExitCode), escape.Markdown(s.Target), s.Seed, s.progress())
+	if len(s.Findings) > 0 {
+		b.WriteString("\n| finding | first | runs | known | repeat |\n|---|---|--:|---|---|\n")
+	}
+	for _, f := range s.Findings[:min(len(s.Findings), findingsInMarkdown)] {
+		bug := ""
+		if f.Known != nil {
+			bug = f.Known.Bug
+		}
+		fmt.Fprintf(&b, "| %s | %s | %d | %s | %s |\n",
+			escape.Markdown(f.Title), escape.Markdown(summary.Clip(f.First, 300)), f.Runs, escape.Markdown(bug), escape.Code(h.opts.Store.replay(f)))
+	}
+	if more := len(s.Findings) - findingsInMarkdown; more > 0 {
+		fmt.Fprintf(&b, "\n… and %d more\n", more)
+	}
+	for _, note := range h.notes(doc) {
+		fmt.Fprintf(&b, "\n%s: %s\n", note[0], escape.Markdown(note[1]))
+	}
+	return b.String()
+}
+
+// Runs returns the hunt as one run with a check for each finding, for reports that are made for runs.
+func (h *Hunt) Runs() []*summary.Summary {
+	s := h.state
+	exit := s.exit(h.signal)
+	search := checker.Result{Checker: "search", Verdict: checker.Pass, Why: s.progress().String()}
+	if exit != reports.ExitPass && exit != reports.ExitViolation {
+		search.Verdict = checker.Unknown
+	}
+	checks := []checker.Result{search}
+	for _, f := range s.Findings {
+		c := checker.Result{Checker: f.Title, Verdict: checker.Fail, Why: f.First, Details: []string{h.opts.Store.replay(f)}}
+		if f.SetAside && f.Known != nil {
+			c.Verdict, c.Why = checker.Skipped, f.known()
+		}
+		checks = append(checks, c)
+	}
+	meta := history.Meta{Scenario: scenarioName, Target: cmp.Or(s.Store, s.Target), Version: s.Version, Seed: s.Seed}
+	return []*summary.Summary{reports.Summarise(&history.History{Meta: meta}, checks, reports.Options{Signal: h.signal})}
+}
+
+// Export writes the concluded hunt as "junit", "json", "markdown", or "html". Links lead from the given folder to the store.
+func (h *Hunt) Export(w io.Writer, format, folder string) error {
+	switch format {
+	case "junit":
+		return ci.WriteJUnit(w, h.Runs()...)
+	case "html":
+		return h.opts.Store.writePage(w, folder)
+	}
+	return h.outcome().Write(w, format)
+}

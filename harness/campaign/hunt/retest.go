@@ -1,0 +1,194 @@
+package hunt
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// Retest is the strategy that finds out whether another build of the store still has a finding. With other code, a seed is another run, so
+// one pass proves little: it tries seed after seed, until the finding shows or is unlikely to be there.
+type Retest struct {
+	// Scenario is the finding's, with the build to test. It is required.
+	Scenario *scenarios.Scenario
+	Seeds    int // to try at most; 0 = as many as it takes to be sure
+	Trial    Trial
+
+	store    Store
+	hunt     *State
+	finding  *Finding
+	begun    int
+	unjudged []campaign.Result // that say nothing about the finding
+	violated *campaign.Result  // the first with another violation
+}
+
+// Trial is the result of a retest. The caller sets Target and At.
+type Trial struct {
+	Finding int       `json:"finding"`
+	Target  string    `json:"target"`
+	Version string    `json:"version"`
+	At      time.Time `json:"at"`
+	Seeds   int       `json:"seeds"`         // that were tried and judged
+	Run     string    `json:"run,omitempty"` // that showed the finding; "" = none did
+	Chance  float64   `json:"chance"`        // that so many seeds miss the finding if it is still there
+}
+
+const (
+	trialsFile = "replays.jsonl"
+	// A retest goes on until the chance of having missed the finding is sureBelow, but for mostSeeds at most.
+	sureBelow = .01
+	mostSeeds = 100
+)
+
+// Retest returns a retest of the finding that a run shows, or nil if the run isn't that of a finding.
+func (s Store) Retest(run *store.Run) (*Retest, error) {
+	if filepath.Base(filepath.Dir(run.Path())) != scenarioName {
+		return nil, nil
+	}
+	hunts, err := s.hunts()
+	for _, h := range hunts {
+		if i := slices.IndexFunc(h.Findings, func(f *Finding) bool { return f.Run == run.ID() }); i >= 0 {
+			return &Retest{store: s, hunt: h, finding: h.Findings[i], Trial: Trial{Finding: h.Findings[i].Number, Chance: 1}}, nil
+		}
+	}
+	return nil, err
+}
+
+// Next implements campaign.Strategy.
+func (t *Retest) Next() (campaign.Job, bool) {
+	f, pending := t.finding, t.begun-t.Trial.Seeds-len(t.unjudged)
+	enough := t.Seeds == 0 && chanceOfMissing(f.Shown, f.Seeds, t.Trial.Seeds+pending) <= sureBelow
+	if enough || t.Trial.Run != "" || t.begun >= cmp.Or(t.Seeds, mostSeeds) || t.Trial.Seeds == 0 && len(t.unjudged) >= mostTroubles {
+		return campaign.Job{}, false
+	}
+	t.begun++
+	return campaign.Job{Scenario: campaign.Nth(t.Scenario, t.begun-1)}, true
+}
+
+// Record implements campaign.Strategy.
+func (t *Retest) Record(r campaign.Result) error {
+	if r.Summary == nil && r.Interrupted {
+		return nil
+	}
+	seen, err := t.store.observe(r)
+	if err = errors.Join(r.Err, err); err != nil {
+		return err
+	}
+	sum := r.Summary
+	t.Trial.Version = cmp.Or(t.Trial.Version, sum.Meta.Version)
+	passed := slices.ContainsFunc(sum.Checks, func(c checker.Result) bool { return c.Checker == t.finding.Check && c.Verdict == checker.Pass })
+	shown, keep := slices.ContainsFunc(seen, func(o observation) bool { return o.Title == t.finding.Title }), false
+	switch {
+	case shown:
+		t.Trial.Seeds++
+		t.Trial.Run = cmp.Or(t.Trial.Run, sum.Meta.Run)
+	case passed && !r.Interrupted && r.Exit() != reports.ExitEnvironment:
+		t.Trial.Seeds++
+	default:
+		t.unjudged = append(t.unjudged, r)
+		keep = len(t.unjudged) == 1
+	}
+	if r.Violated() && !shown && t.violated == nil {
+		t.violated, keep = &r, true
+	}
+	if keep {
+		return nil
+	}
+	return t.store.removeRuns([]string{sum.Meta.Run}, []string{t.Trial.Run})
+}
+
+// Conclude implements campaign.Strategy.
+func (t *Retest) Conclude(signal int) (campaign.Outcome, error) {
+	f, trial := *t.finding, &t.Trial
+	trial.Chance = chanceOfMissing(f.Shown, f.Seeds, trial.Seeds)
+	exit := map[string]int{statusThere: reports.ExitViolation, statusUnsure: reports.ExitUnknown}[trial.status()]
+	text := fmt.Sprintf("%s: %s\n%s\n", strings.ToUpper(trial.status()), f.Title, trial)
+	if trial.Run != "" {
+		text += "run " + trial.Run + " shows it\n"
+	} else {
+		text += fmt.Sprintf("on %s, %d of %d other seeds showed it\n", t.hunt.Target, f.Shown, f.Seeds)
+	}
+	if len(t.unjudged) > 0 {
+		r := t.unjudged[0]
+		text += fmt.Sprintf("%s had no verdict on it, such as run %s: %s\n", verdict.Count(len(t.unjudged), "seed"), r.Summary.Meta.Run, r.Reason())
+	}
+	if r := t.violated; r != nil {
+		exit, text = reports.ExitViolation, text+fmt.Sprintf("run %s has another violation: %s\n", r.Summary.Meta.Run, r.Reason())
+	}
+	trials, problem := t.save()
+	if f.nameByReleases(t.hunt.Version, trialsOf(&f, trials)); f.Known != nil {
+		text += "it is " + f.known() + "\n"
+	}
+	return campaign.Outcome{Exit: summary.Worst(exit, signal), Text: text, Document: trial, Problem: problem}, nil
+}
+
+// save adds the trial to those of the hunt, and returns all.
+func (t *Retest) save() ([]Trial, error) {
+	if t.Trial.Seeds == 0 {
+		return nil, nil
+	}
+	line, err := json.Marshal(t.Trial)
+	if err == nil {
+		err = campaign.Append(filepath.Join(t.store.folder(t.hunt), trialsFile), append(line, '\n'))
+	}
+	if err = errors.Join(err, t.store.Publish()); err != nil {
+		return nil, err
+	}
+	return t.store.trials(t.hunt)
+}
+
+func (t Trial) status() string {
+	switch {
+	case t.Run != "":
+		return statusThere
+	case t.Chance <= goneBelow:
+		return statusGone
+	}
+	return statusUnsure
+}
+
+// String says what the trial has shown.
+func (t Trial) String() string {
+	if t.Run != "" {
+		return fmt.Sprintf("a replay on %s showed it within %s", t.Target, verdict.Count(t.Seeds, "seed"))
+	}
+	return fmt.Sprintf("a replay on %s didn't show it with %s; %s", t.Target, verdict.Count(t.Seeds, "seed"), doubt(t.Chance))
+}
+
+// trials returns those of a hunt's findings.
+func (s Store) trials(h *State) (all []Trial, err error) {
+	path := filepath.Join(s.folder(h), trialsFile)
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for lines := json.NewDecoder(bytes.NewReader(data)); err == nil && lines.More(); {
+		var t Trial
+		err = lines.Decode(&t)
+		all = append(all, t)
+	}
+	if err != nil {
+		return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("read %s: %w", path, err)}
+	}
+	return all, nil
+}
+
+func trialsOf(f *Finding, all []Trial) []Trial {
+	return slices.DeleteFunc(slices.Clone(all), func(t Trial) bool { return t.Finding != f.Number })
+}

@@ -1,0 +1,179 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// Space is what the scenarios of a hunt are made of. Each scenario uses only a few of its parts, because a feature that is always there
+// can keep another one's bug from showing (Groce et al., "Swarm Testing").
+type Space struct {
+	// Base has what all scenarios share: the store, its client, and the checks.
+	Base *scenarios.Scenario
+	// Workloads have only the operations that may be sent, as their default mix. There is at least one.
+	Workloads []workloads.Workload
+	Faults    []nemesis.Fault
+	Nodes     int // 0 = drawn
+	// Etcd says that the store has etcd's settings, and shows its Raft messages.
+	Etcd bool
+}
+
+// scenarioName is the name of every scenario of a hunt, and so of the folder with its runs.
+const scenarioName = "hunt"
+
+// Workloads returns those that a correct store passes, with every operation that is safe. Benchmarks are left out.
+func Workloads() (all []workloads.Workload) {
+	for _, w := range workloads.All {
+		if w.Prefix == workloads.Puts.Prefix || w.Name == workloads.Mixed.Name || w.Name == workloads.LockSet.Name {
+			continue
+		}
+		w.Params.Mix = maps.Clone(w.Params.Mix)
+		if w.Name == workloads.LockEtcdSet.Name {
+			delete(w.Params.Mix, "exists") // unsafe by design, like lock-set
+		}
+		all = append(all, w)
+	}
+	return all
+}
+
+// Faults returns those that a correct store survives, and that need no program but the server.
+func Faults() []nemesis.Fault {
+	return slices.DeleteFunc(slices.Clone(nemesis.All), func(f nemesis.Fault) bool {
+		return f.Name == "damage" || f.Needs(nemesis.Releases, nemesis.Snapshots)
+	})
+}
+
+// names lists what the space has. Hunts with the same names are equally likely to find a bug.
+func (sp *Space) names() string {
+	names := fmt.Sprint(sp.Nodes, sp.Base.Checks)
+	for _, w := range sp.Workloads {
+		names += " " + w.Name
+	}
+	for _, f := range sp.Faults {
+		names += " " + f.Name
+	}
+	return names
+}
+
+// Scenario returns the nth scenario of a hunt. It has a seed, and all of its faults at fixed times, so the file alone is the run.
+func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
+	d := dice{seed.Seed(hunt).Stream("hunt", n)}
+	s := *sp.Base
+	s.Name, s.Seed = scenarioName, 1+d.Uint64N(999_999_999)
+	s.Target.Nodes = cmp.Or(sp.Nodes, oneOf(d, 1, 3, 3, 3, 3, 3, 3, 5))
+	election := time.Second
+	if sp.Etcd {
+		election = oneOf(d, 300*time.Millisecond, 500*time.Millisecond, 500*time.Millisecond, time.Second)
+		s.Target.Heartbeat, s.Target.Election = election/10, election
+		s.Target.SnapshotCount = oneOf(d, 5, 20, 100, 10_000)
+		s.Target.Vary, s.Target.Assertions = d.chance(.8), d.chance(.1)
+	}
+	s.Load = sp.load(d, s.Target.Nodes)
+	if slices.Contains(s.Load.Workloads, workloads.Auth.Name) && s.Target.AuthToken == "" {
+		s.Target.AuthToken = oneOf(d, "", "", "jwt")
+	}
+	s.Faults = scenarios.Default().Faults
+	s.Faults.At = sp.faults(d, s.Target.Nodes, election, s.Load.Duration)
+	return &s
+}
+
+// load draws what the clients do. Most loads are small, because processor time goes with the number of operations. A few are large enough
+// for the limits that a store doesn't let anyone lower.
+func (sp *Space) load(d dice, nodes int) scenarios.Load {
+	l := sp.Base.Load
+	l.Duration, l.Warmup = d.span(5*time.Second, 11*time.Second), 0
+	operations := d.scale(300, 2000)
+	if d.chance(.03) {
+		l.Duration, operations = d.span(12*time.Second, 20*time.Second), d.scale(6000, 15_000)
+	}
+	l.Rate = units.Rate(math.Round(operations / l.Duration.Seconds()))
+	if d.chance(.3) {
+		l.Stages = stages(d, l.Rate, l.Duration)
+	}
+	chosen := some(d, sp.Workloads, oneOf(d, 1, 1, 2, 2, 3))
+	l.Workloads = nil
+	for _, w := range chosen {
+		l.Workloads = append(l.Workloads, w.Name)
+	}
+	l.Mix = mix(d, chosen)
+	if d.chance(.5) {
+		l.Mixes = changes(d, l.Mix, l.Duration)
+	}
+	l.Clients = units.Count{N: len(chosen) * max(4, nodes*oneOf(d, 1, 2, 2, 4))}
+	l.Timeout = oneOf(d, 100*time.Millisecond, time.Second, time.Second, 2*time.Second, 2*time.Second)
+	l.Keys.Live, l.Keys.ValSize = oneOf(d, 0, 0, 0, 3, 8, 40), oneOf[units.Size](d, 0, 0, 0, 0, 300, 2<<10)
+	l.TTL, l.Hold = oneOf(d, 0, 2*time.Second, 2*time.Second), oneOf(d, 0, 200*time.Millisecond, 700*time.Millisecond)
+	l.TxnOps = oneOf(d, 0, 0, 16)
+	return l
+}
+
+// stages draws bursts, and times without requests.
+func stages(d dice, usual units.Rate, length time.Duration) (all []scenarios.Stage) {
+	rate := usual
+	for range 3 {
+		all = append(all, scenarios.Stage{For: d.span(length/8, length/3), Rate: rate})
+		rate = units.Rate(math.Round(float64(usual) * oneOf(d, 0, .3, 1, 3)))
+		all = append(all, scenarios.Stage{Rate: rate})
+	}
+	return all
+}
+
+// mix draws some operations of each workload, with weights near their usual ones. Those that are usually off are like any other.
+func mix(d dice, of []workloads.Workload) map[string]int {
+	const usual = 10
+	weights := map[string]int{}
+	for _, w := range of {
+		names := slices.Sorted(maps.Keys(w.Params.Mix))
+		for _, name := range some(d, names, len(names)-d.IntN((len(names)+1)/2)) {
+			weights[name] = cmp.Or(w.Params.Mix[name], usual) * oneOf(d, 1, 1, 1, 4)
+		}
+	}
+	return weights
+}
+
+// changes draws later mixes from the operations of the first one, down to a single operation.
+func changes(d dice, first map[string]int, length time.Duration) (all []scenarios.MixChange) {
+	names := slices.Sorted(maps.Keys(first))
+	for at := d.span(length/5, length/2); at < length; at += d.span(length/5, length/2) {
+		change := scenarios.MixChange{T: at, Mix: map[string]int{}}
+		for _, name := range some(d, names, oneOf(d, 1, 1+d.IntN(len(names)), len(names))) {
+			change.Mix[name] = first[name] * oneOf(d, 1, 1, 4)
+		}
+		all = append(all, change)
+	}
+	return all
+}
+
+// dice draws the parts of a scenario.
+type dice struct{ *rand.Rand }
+
+func (d dice) chance(p float64) bool { return d.Float64() < p }
+
+// scale draws a number so that every order of magnitude is equally likely.
+func (d dice) scale(low, high float64) float64 { return low * math.Pow(high/low, d.Float64()) }
+
+// span draws a time in hundredths of a second.
+func (d dice) span(low, high time.Duration) time.Duration {
+	return (low + time.Duration(d.Int64N(int64(high-low)+1))).Truncate(10 * time.Millisecond)
+}
+
+func oneOf[T any](d dice, from ...T) T { return from[d.IntN(len(from))] }
+
+// some draws n different items, or all if there are fewer.
+func some[T any](d dice, from []T, n int) (picked []T) {
+	for _, i := range d.Perm(len(from))[:min(n, len(from))] {
+		picked = append(picked, from[i])
+	}
+	return picked
+}

@@ -1,0 +1,70 @@
+package hunt
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+func wholeSpace() *Space {
+	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: Faults(), Etcd: true}
+}
+
+// Every scenario can be run from its file, and none blames a store for what is unsafe by design.
+func TestScenariosAreValid(t *testing.T) {
+	sp := wholeSpace()
+	for n := range 400 {
+		text := sp.Scenario(7, n).YAML()
+		s, err := scenarios.Parse("hunt.yaml", text, harness.Names())
+		if err == nil {
+			_, err = harness.Resolve(s, "")
+		}
+		if err != nil || !bytes.Equal(text, sp.Scenario(7, n).YAML()) {
+			t.Fatalf("scenario %d is invalid, or differs the second time: %v\n%s", n, err, text)
+		}
+		for _, unsafe := range []string{"lying-syncs", "flipped-bits", "damage", `"exists"`, "lock-set"} {
+			if bytes.Contains(text, []byte(unsafe)) {
+				t.Fatalf("scenario %d has %s:\n%s", n, unsafe, text)
+			}
+		}
+	}
+}
+
+func TestScenariosVary(t *testing.T) {
+	sp, seen := wholeSpace(), map[string]bool{}
+	note := func(name string, is bool) { seen[name] = seen[name] || is }
+	var parts []string
+	for n := range 600 {
+		s := sp.Scenario(7, n)
+		l, steps := s.Load, s.Faults.At
+		note("one member", s.Target.Nodes == 1)
+		note("five members", s.Target.Nodes == 5)
+		note("no fault", len(steps) == 0)
+		note("a time without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.Rate == 0 }))
+		note("a time with one operation", len(l.Mix) > 1 && slices.ContainsFunc(l.Mixes, func(c scenarios.MixChange) bool { return len(c.Mix) == 1 }))
+		note("an operation that is usually off", l.Mix["outlast"] > 0)
+		for i, step := range steps {
+			parts = append(parts, step.Do, anyFaultOn+step.On)
+			if i > 0 {
+				before := steps[i-1]
+				note("a fault during another", step.T < before.T+before.For)
+				note("a fault during a recovery", step.T == before.T+before.For && step.Target == before.Target && strings.HasPrefix(step.Target, "n"))
+			}
+		}
+		for _, name := range l.Workloads {
+			parts = append(parts, "workload "+name)
+		}
+	}
+	for name, is := range seen {
+		if !is {
+			t.Error("no scenario has", name)
+		}
+	}
+	if missing := sp.unreached(parts); len(missing) > 0 {
+		t.Error("no scenario has", missing)
+	}
+}

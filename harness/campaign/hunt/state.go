@@ -1,0 +1,173 @@
+package hunt
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// Store is the folder of all runs. Each hunt has a folder in its folder "hunts", and writes nowhere else but to the page of findings. So
+// hunts can go on at the same time, and those of other machines can be copied in.
+type Store struct {
+	Root string
+	// Program is how the user calls Whitewater, and Option the flag that leads to Root, with a space before it. Commands are made of them.
+	Program, Option string
+}
+
+const (
+	schema      = "whitewater/hunt/1"
+	huntsFolder = "hunts"
+	stateFile   = "hunt.json"
+	pageFile    = "findings.html"
+)
+
+// State is all that a hunt knows. It is saved after every run. Times are in seconds.
+type State struct {
+	Schema      string    `json:"schema"`
+	Target      string    `json:"target"`
+	Store       string    `json:"store"`   // as runs name it: "etcd"
+	Version     string    `json:"version"` // as its members report it
+	Space       string    `json:"space"`   // what its scenarios are drawn from
+	Seed        uint64    `json:"seed"`
+	Simulated   bool      `json:"simulated"`
+	Began       time.Time `json:"began"`
+	Interrupted bool      `json:"interrupted"`
+
+	Begun     int     `json:"begun"` // scenarios
+	Runs      int     `json:"runs"`  // of them that came to an end
+	Tested    float64 `json:"tested_seconds"`
+	Processor float64 `json:"processor_seconds"`
+	Searching float64 `json:"searching_seconds"`
+	Shrinking float64 `json:"shrinking_seconds"`
+
+	Findings   []*Finding           `json:"findings"`
+	Numbered   int                  `json:"numbered"`  // findings, with those that turned out to be others
+	Undecided  map[string]Undecided `json:"undecided"` // by check or verdict
+	Situations []string             `json:"situations"`
+
+	name string // of its folder
+}
+
+// Undecided counts the runs that have no verdict for one reason, and describes the first.
+type Undecided struct {
+	Runs   int    `json:"runs"`
+	Exit   int    `json:"exit_code"`
+	Reason string `json:"reason"`
+	Run    string `json:"run,omitempty"`
+}
+
+// kept returns the runs that matter.
+func (s *State) kept() (runs []string) {
+	for _, f := range s.Findings {
+		runs = append(runs, f.Run)
+	}
+	for _, u := range s.Undecided {
+		runs = append(runs, u.Run)
+	}
+	return runs
+}
+
+// choose returns the hunt that a call means.
+func (s Store) choose(opts Options) (*State, error) {
+	all, err := s.hunts()
+	if err != nil {
+		return nil, err
+	}
+	all = slices.DeleteFunc(all, func(h *State) bool {
+		return h.Target != opts.Target || h.Space != opts.Space.names() || h.Simulated != opts.Simulated
+	})
+	for i, h := range all {
+		if h.Seed == opts.Seed || opts.Seed == 0 && i == len(all)-1 && h.Interrupted {
+			return h, nil
+		}
+	}
+	seeded := scenarios.Scenario{Seed: opts.Seed}
+	harness.DrawSeed(&seeded)
+	h := &State{
+		Schema: schema, Target: opts.Target, Space: opts.Space.names(), Seed: seeded.Seed, Simulated: opts.Simulated, Began: opts.Now.UTC(),
+		Findings: []*Finding{}, Undecided: map[string]Undecided{},
+	}
+	h.name = fmt.Sprint(h.Began.Format("20060102T150405Z"), "-", h.Seed)
+	return h, nil
+}
+
+// hunts returns the stored hunts, the oldest first.
+func (s Store) hunts() (all []*State, err error) {
+	folders, err := os.ReadDir(filepath.Join(s.Root, huntsFolder))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("list the hunts: %w", err)}
+	}
+	for _, folder := range folders {
+		h := &State{name: folder.Name(), Undecided: map[string]Undecided{}}
+		path := filepath.Join(s.folder(h), stateFile)
+		data, err := os.ReadFile(path)
+		if !folder.IsDir() || errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err == nil {
+			err = json.Unmarshal(data, h)
+		}
+		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.Findings, nil)) {
+			err = fmt.Errorf("expected a hunt in the format %s", schema)
+		}
+		if err != nil {
+			return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("read %s: %w; remove its folder to go on without it", path, err)}
+		}
+		all = append(all, h)
+	}
+	slices.SortStableFunc(all, func(a, b *State) int { return cmp.Or(a.Began.Compare(b.Began), strings.Compare(a.name, b.name)) })
+	return all, nil
+}
+
+func (s Store) folder(h *State) string { return filepath.Join(s.Root, huntsFolder, h.name) }
+
+// path is that of a finding's scenario (".yaml") or text (".md").
+func (s Store) path(h *State, f *Finding, extension string) string {
+	return filepath.Join(s.folder(h), f.file()+extension)
+}
+
+// save writes a hunt's state, and the scenarios of its findings.
+func (s Store) save(h *State) error {
+	data, err := json.MarshalIndent(h, "", "  ")
+	if err != nil {
+		return err
+	}
+	errs := []error{campaign.Save(filepath.Join(s.folder(h), stateFile), append(data, '\n'))}
+	for _, f := range h.Findings {
+		errs = append(errs, campaign.Save(s.path(h, f, ".yaml"), []byte(f.Scenario)))
+	}
+	return errors.Join(errs...)
+}
+
+// removeFiles removes those of a finding that has turned out to be another one.
+func (s Store) removeFiles(h *State, f *Finding) {
+	for _, extension := range []string{".yaml", ".md"} {
+		_ = os.Remove(s.path(h, f, extension)) // it may not have been written yet
+	}
+}
+
+// removeRuns removes runs of hunts, except some.
+func (s Store) removeRuns(ids, except []string) error {
+	for _, id := range ids {
+		if id == "" || slices.Contains(except, id) {
+			continue
+		}
+		if err := store.Remove(filepath.Join(s.Root, scenarioName, filepath.Base(id))); err != nil {
+			return &campaign.Error{Exit: reports.ExitEnvironment, Err: err}
+		}
+	}
+	return nil
+}

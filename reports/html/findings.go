@@ -1,0 +1,88 @@
+package html
+
+import (
+	"io"
+	"strconv"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+)
+
+// Findings is what hunts have found, for their page.
+type Findings struct {
+	Findings []Finding
+	Hunts    []Hunt
+}
+
+// Finding is a bug across hunts.
+type Finding struct {
+	Title        string
+	Status       string // "new", "still there", "not seen again", or "gone"
+	Why          string // it has this status; "" = the status says it all
+	Target       string // that showed it last
+	First        string
+	Consequences []string
+	Known        *verdict.KnownBug
+	Evidence     string // for Known
+	SetAside     bool   // it doesn't count as a violation
+
+	Shown, Runs       int // of the hunts that found it
+	Ops               int // of its scenario
+	Faults            []string
+	Shrunk            bool
+	SeedsShown, Seeds int // of its scenario's other seeds
+
+	Command          string
+	Scenario, Report string // paths; "" = there is no such file
+	Issue            string // a bug report in Markdown
+}
+
+// Hunt is a row of the table of hunts.
+type Hunt struct {
+	Target                     string
+	Began                      time.Time
+	Seed                       uint64
+	Tested                     time.Duration
+	Runs, Situations, Findings int
+}
+
+// findingsPage is the page as its template sees it.
+type findingsPage struct {
+	Rows   []findingRow
+	Hunts  []Hunt
+	Counts []fact // by status
+	Tone   string
+}
+
+type findingRow struct {
+	Finding
+	Number int
+	Result string // its sign and color
+}
+
+// WriteFindings writes the page of findings that is kept in a folder: from there it leads to their files.
+func WriteFindings(w io.Writer, all Findings, folder string) error {
+	page := findingsPage{Hunts: all.Hunts, Tone: "good"}
+	counts := map[string]int{}
+	for i, f := range all.Findings {
+		row := findingRow{Finding: f, Number: i + 1, Result: "fail"}
+		row.Scenario, row.Report = address(folder, f.Scenario), address(folder, f.Report)
+		switch {
+		case f.Status == "gone":
+			row.Result = "pass"
+		case f.Status == "not seen again" || f.SetAside:
+			row.Result = "unknown"
+			if page.Tone == "good" {
+				page.Tone = "open"
+			}
+		default:
+			page.Tone = "bad"
+		}
+		counts[f.Status]++
+		page.Rows = append(page.Rows, row)
+	}
+	for _, status := range []string{"new", "still there", "not seen again", "gone"} {
+		page.Counts = append(page.Counts, fact{Key: status, Value: strconv.Itoa(counts[status])})
+	}
+	return write(w, "findings.gohtml", "", page, []byte("null"))
+}
