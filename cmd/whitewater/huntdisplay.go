@@ -51,7 +51,7 @@ func (d *huntDisplay) begin(target string, p hunt.Progress) {
 	d.shown = time.Now()
 }
 
-func (d *huntDisplay) show(p hunt.Progress, news string) {
+func (d *huntDisplay) show(p hunt.Progress, news []string) {
 	elapsed := time.Since(d.began).Round(time.Second)
 	switch d.mode {
 	case "none":
@@ -59,13 +59,13 @@ func (d *huntDisplay) show(p hunt.Progress, news string) {
 	case "json":
 		_ = json.NewEncoder(d.to).Encode(struct { // a hunt doesn't need its display
 			hunt.Progress
-			News string `json:"news,omitempty"`
+			News []string `json:"news,omitempty"`
 		}{p, news})
 		return
 	}
 	d.end()
-	if news != "" {
-		fmt.Fprintf(d.to, "%8v  %s\n", elapsed, escape.Terminal(news))
+	for _, line := range news {
+		fmt.Fprintf(d.to, "%8v  %s\n", elapsed, escape.Terminal(line))
 	}
 	if d.mode == "tty" {
 		fmt.Fprintf(d.to, "%8v  %s", elapsed, p)

@@ -30,8 +30,8 @@ type Options struct {
 	Now   time.Time
 	// Spent returns the processor time that the program and its processes have used; nil = not known.
 	Spent func() time.Duration
-	// Show is called after each run, with a sentence if there is news; nil = not needed.
-	Show func(p Progress, news string)
+	// Show is called after each run, with a sentence for each piece of news; nil = not needed.
+	Show func(p Progress, news []string)
 }
 
 // Hunt tries one new scenario after the other. Up to half of its time goes to shrinking what it has found.
@@ -70,7 +70,7 @@ func (h *Hunt) Progress() Progress { return h.state.progress() }
 func (h *Hunt) Next() (campaign.Job, bool) {
 	more := h.opts.Runs == 0 || h.begun < h.opts.Runs
 	if !more || h.state.Shrinking <= h.state.Searching {
-		for _, f := range h.state.Findings {
+		for _, f := range h.state.byUrgency() {
 			if r := h.reductions[f]; r != nil && !r.busy {
 				job := r.next(f)
 				h.running[job.Scenario] = f
@@ -86,6 +86,19 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 	return campaign.Job{Scenario: h.opts.Space.Scenario(h.state.Seed, h.state.Begun)}, true
 }
 
+// byUrgency returns the findings, with known bugs after the others.
+func (s *State) byUrgency() []*Finding {
+	var unknown, known []*Finding
+	for _, f := range s.Findings {
+		if f.Known == nil {
+			unknown = append(unknown, f)
+		} else {
+			known = append(known, f)
+		}
+	}
+	return append(unknown, known...)
+}
+
 // mostTroubles is how many runs in a row may fail for reasons of the environment before the hunt gives up.
 const mostTroubles = 5
 
@@ -97,7 +110,7 @@ func (h *Hunt) Record(r campaign.Result) error {
 	if err != nil {
 		return err
 	}
-	news := ""
+	var news []string
 	if f := h.running[r.Scenario]; f != nil {
 		delete(h.running, r.Scenario)
 		h.state.Shrinking += r.Took.Seconds()
@@ -110,7 +123,7 @@ func (h *Hunt) Record(r campaign.Result) error {
 		kept = append(kept, r.Summary.Meta.Run)
 	}
 	err = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.removeRuns(kept, h.state.kept()))
-	if news != "" && err == nil {
+	if len(news) > 0 && err == nil {
 		err = h.opts.Store.Publish()
 	}
 	if h.opts.Show != nil {
@@ -131,7 +144,7 @@ func (h *Hunt) countTime() {
 }
 
 // recordNew takes the run of a new scenario.
-func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news string, err error) {
+func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news []string, err error) {
 	s := h.state
 	s.Runs++
 	if sum := r.Summary; sum != nil {
@@ -141,7 +154,7 @@ func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news string, er
 	}
 	if !r.Violated() {
 		if err := h.recordUndecided(r); err != nil {
-			return "", err
+			return nil, err
 		}
 	}
 	for _, o := range seen {
@@ -152,7 +165,8 @@ func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news string, er
 		s.Numbered++
 		f := &Finding{Number: s.Numbered, Runs: 1, FoundIn: s.Runs, FoundAt: s.Processor}
 		f.adopt(o)
-		s.Findings, news = append(s.Findings, f), fmt.Sprintf("finding %d: %s", f.Number, f.Title)
+		s.Findings = append(s.Findings, f)
+		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
 		err = errors.Join(err, h.reduce(f))
 	}
 	return news, err

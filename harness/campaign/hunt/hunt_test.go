@@ -152,7 +152,7 @@ func TestAnInterruptedHuntGoesOn(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	h := x.open(5, 0)
-	h.opts.Show = func(p Progress, _ string) {
+	h.opts.Show = func(p Progress, _ []string) {
 		if p.Findings > 0 {
 			interrupt()
 		}

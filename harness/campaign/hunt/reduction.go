@@ -61,7 +61,7 @@ func (r *reduction) next(f *Finding) campaign.Job {
 }
 
 // recordSmaller takes a run of a finding's reduction.
-func (h *Hunt) recordSmaller(f *Finding, result campaign.Result, seen []observation) (news string) {
+func (h *Hunt) recordSmaller(f *Finding, result campaign.Result, seen []observation) (news []string) {
 	r := h.reductions[f]
 	r.busy = false
 	i := slices.IndexFunc(seen, func(o observation) bool { return o.Title == f.Title })
@@ -81,10 +81,10 @@ func (h *Hunt) recordSmaller(f *Finding, result campaign.Result, seen []observat
 			r.shrunk = result.Scenario
 		}
 		if f.Shrunk = r.done(); f.Shrunk {
-			return h.merge(f)
+			return []string{h.merge(f)}
 		}
 	}
-	return ""
+	return nil
 }
 
 // merge makes one of two findings that shrinking has shown to be the same. The one that was shrunk first stays.

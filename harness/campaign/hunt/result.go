@@ -68,7 +68,7 @@ func (h *Hunt) outcome() campaign.Outcome {
 func (h *Hunt) text(doc document) string {
 	var b strings.Builder
 	s, store := h.state, h.opts.Store
-	for _, f := range s.Findings {
+	for _, f := range s.byUrgency() {
 		mark := campaign.Tick(false)
 		if f.SetAside {
 			mark = "!"
