@@ -110,6 +110,11 @@ var anomalies = []Anomaly{
 		"crashes: panic, fatal, runtime, exit",
 	},
 	{
+		"No recovery", "a member was still stuck long after all faults were healed",
+		"With all members running and connected, the cluster must elect a leader, and every member must answer and catch up.",
+		"recovery: no-answer, no-leader, behind",
+	},
+	{
 		"Data race", "the race detector reported a data race in a member",
 		"Two threads used the same memory without synchronization, so the result is undefined.",
 		"crashes: race",

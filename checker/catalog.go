@@ -29,6 +29,7 @@ var All = []Checker{
 	whole("auth", "users can do what they are permitted to do, and nothing else", checkAuth, hasUsers),
 	whole("objects", "counters, queues, banks, and watch logs in imported histories behave correctly", checkObjects, hasObjects),
 	whole(clientCheck, "the client program sent each write once, gave no wrong answers of its own, and kept to the protocol", checkClient, hasClientProgram),
+	whole("recovery", "once all faults are healed, every member answers, has a leader, and catches up within 30 s", checkRecovery, never),
 	incremental("availability", "how long the store was unavailable around each fault; never affects the verdict", followAvailability),
 }
 

@@ -39,6 +39,10 @@ var raftBugs = []Bug{
 		Workload: "register", Caught: []string{"leader-terms"}, hooks: hooks{status: termBack},
 	},
 	{
+		Name: "stays-behind", Doc: "a follower that was started again reports that it has applied only one entry, for good",
+		Workload: "register", Caught: []string{"recovery"}, every: 1, hooks: hooks{status: stayBehind},
+	},
+	{
 		Name: "log-mismatch", Doc: "two members' logs differ at one index",
 		Workload: "register", Caught: []string{"raft"}, every: 1, hooks: hooks{forge: mismatch},
 	},
@@ -79,6 +83,12 @@ func twoLeaders(s *sim, all []history.Evidence) {
 func termBack(s *sim, st *history.Status) {
 	if st.Up && s.strikes() {
 		st.Term += 2
+	}
+}
+
+func stayBehind(s *sim, st *history.Status) {
+	if n := s.node(st.Node); n.restarts > 0 && n != s.leader && s.strikes() {
+		st.Applied = 1
 	}
 }
 

@@ -1,0 +1,125 @@
+package checker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+const (
+	// recoveryLimit is how long members have after the last fault. The harness waits as long for them.
+	recoveryLimit = 30 * time.Second
+	// A member is stuck if all of its statuses in the last stuckFor of that time show the same problem, and there are stuckStatuses of them.
+	stuckFor      = 20 * time.Second
+	stuckStatuses = 10
+	// A store that is larger, or was under load for longer, may rightly need more time to start or to catch up.
+	smallStoreBytes = 64 << 20
+	shortLoad       = 5 * time.Minute
+)
+
+// checkRecovery judges that all members answer, agree on a leader, and catch up once every fault is healed. A member that is only slow
+// makes it unknown: a violation needs one that runs and makes no progress at all.
+func checkRecovery(_ context.Context, h *history.History, _ Limits) Result {
+	f, m := newFindings(h), &h.Meta
+	if m.Healed == 0 || m.FinalStart == 0 || len(h.Statuses) == 0 {
+		return f.done(0, "", "the members were not watched after healing")
+	}
+	if m.Converged > 0 {
+		return f.done(len(h.Statuses), "the members recovered "+certificate.Ago(m.Converged-m.Healed)+" after healing", "")
+	}
+	if excuse := excuseOfRecovery(h); excuse != "" {
+		f.doubt("the members didn't recover, but %s", excuse)
+		return f.done(len(h.Statuses), "", "")
+	}
+	last := map[history.NodeID][]history.Status{}
+	for _, s := range h.Statuses {
+		if s.At >= m.FinalStart-stuckFor && s.At <= m.FinalStart {
+			last[s.Node] = append(last[s.Node], s)
+		}
+	}
+	for _, node := range m.Nodes {
+		if kind, what := stuck(h, last, node); kind != "" {
+			f.fail(kind, fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(m.FinalStart-m.Healed), what), nil).
+				Show(lastStatuses(h, last, node)).During(h, m.Healed, m.FinalStart)
+		}
+	}
+	f.doubt("the members didn't recover in time, but none is clearly stuck")
+	return f.done(len(h.Statuses), "", "")
+}
+
+// excuseOfRecovery returns why no member can be blamed, or "".
+func excuseOfRecovery(h *history.History) string {
+	m := &h.Meta
+	unhealed := func(f history.Fault) bool {
+		return f.End == 0 || strings.Contains(f.Error, "heal: ") || f.Error != "" && len(f.Nodes) > 0 && f.MayDo(history.Removes, history.Replaces, history.Fills)
+	}
+	large := func(s history.Status) bool { return s.DBBytes > smallStoreBytes }
+	switch {
+	case m.FinalStart-m.Healed < recoveryLimit:
+		return "the run ended before their time was up"
+	case slices.ContainsFunc(h.Faults, unhealed):
+		return "a fault could not be healed"
+	case m.Lossy:
+		return "the store doesn't claim to keep its data"
+	case Shortage(h) != "":
+		return "the machine ran out of something"
+	case slices.ContainsFunc(h.Statuses, large) || m.LoadEnd-m.LoadStart > shortLoad:
+		return "the store may be too large for the time that they had"
+	case 2*m.LoadStart > recoveryLimit:
+		return "they were slow to start at the beginning, too"
+	}
+	return ""
+}
+
+// stuck returns how a member is stuck, or "". One that has ended is left to the check of crashes.
+func stuck(h *history.History, last map[history.NodeID][]history.Status, node history.NodeID) (kind, what string) {
+	always := func(node history.NodeID, is func(history.Status) bool) bool {
+		return len(last[node]) >= stuckStatuses && !slices.ContainsFunc(last[node], func(s history.Status) bool { return !is(s) })
+	}
+	damaged := func(node history.NodeID) bool {
+		return slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayDo(history.BreaksDisk) && slices.Contains(f.Nodes, node) })
+	}
+	if len(last[node]) == 0 || damaged(node) {
+		return "", ""
+	}
+	applied := last[node][0].Applied
+	var answering []history.NodeID // they show that the machine isn't just too busy
+	ahead, led, intact := false, false, 0
+	for _, other := range h.Meta.Nodes {
+		if !always(other, func(s history.Status) bool { return s.Up }) {
+			continue
+		}
+		if answering = append(answering, other); !damaged(other) {
+			intact++
+		}
+		leads := always(other, func(s history.Status) bool { return s.Leader == other })
+		ahead = ahead || leads && last[other][0].Applied > applied
+		led = led || slices.ContainsFunc(last[other], func(s history.Status) bool { return s.Leader != "" })
+	}
+	switch {
+	case !led && intact == len(h.Meta.Nodes) && node == answering[0]:
+		return "no-leader", "all members answer, but none has a leader"
+	case !led || 2*len(answering) <= len(h.Meta.Nodes): // without a working majority, a member may wait for the others
+	case always(node, func(s history.Status) bool { return !s.Up && s.State == "running" }):
+		return "no-answer", fmt.Sprintf("%s runs, but doesn't answer", node)
+	case ahead && applied > 0 && always(node, func(s history.Status) bool { return s.Up && s.Applied == applied }):
+		return "behind", fmt.Sprintf("%s is behind the leader, and stays at entry %d", node, applied)
+	}
+	return "", ""
+}
+
+func lastStatuses(h *history.History, last map[history.NodeID][]history.Status, bad history.NodeID) func() Table {
+	return table("the members' last statuses", []string{"member", "at", "process", "leader", "term", "applied"}, func(t *Table) {
+		for _, node := range h.Meta.Nodes {
+			if n := len(last[node]); n > 0 {
+				s := last[node][n-1]
+				t.Add(node == bad, string(node), h.When(s.At), s.State, string(s.Leader), fmt.Sprint(s.Term), fmt.Sprint(s.Applied))
+			}
+		}
+	})
+}

@@ -1,0 +1,72 @@
+package checker
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// unrecovered is a run whose members were watched for 30 s after healing. They are level, until change makes them otherwise.
+func unrecovered(change func(*history.Status)) *history.History {
+	h := &history.History{Meta: history.Meta{
+		Nodes: []history.NodeID{"n1", "n2", "n3"}, LoadStart: time.Second, LoadEnd: 10 * time.Second, Healed: 10 * time.Second, FinalStart: 40 * time.Second,
+	}}
+	for at := h.Meta.Healed; at < h.Meta.FinalStart; at += time.Second {
+		for _, node := range h.Meta.Nodes {
+			s := history.Status{At: at, Node: node, Up: true, State: "running", Leader: "n1", Term: 2, Applied: 100}
+			change(&s)
+			h.Statuses = append(h.Statuses, s)
+		}
+	}
+	return h
+}
+
+func TestRecovery(t *testing.T) {
+	ofN3 := func(change func(*history.Status)) func(*history.Status) {
+		return func(s *history.Status) {
+			if s.Node == "n3" {
+				change(s)
+			}
+		}
+	}
+	silent := func(s *history.Status) { s.Up, s.Leader, s.Applied = false, "", 0 }
+	behind := ofN3(func(s *history.Status) { s.Applied = 7 })
+	fault := func(node history.NodeID, effect history.Effect, problem string) func(*history.History) {
+		return func(h *history.History) {
+			h.Faults = []history.Fault{{Nodes: []history.NodeID{node}, Effects: []history.Effect{effect}, End: 9 * time.Second, Error: problem}}
+		}
+	}
+	const unclear = "unknown: the members didn't recover in time, but none is clearly stuck"
+	for _, c := range []struct {
+		story   string
+		members func(*history.Status)
+		run     func(*history.History)
+		want    string
+	}{
+		{"all is well", func(*history.Status) {}, func(h *history.History) { h.Meta.Converged = 12 * time.Second }, "pass: the members recovered 2"},
+		{"a member hangs", ofN3(silent), nil, "healed, n3 runs, but doesn't answer"},
+		{"a member stays behind", behind, nil, "healed, n3 is behind the leader, and stays at entry 7"},
+		{"no election ends", func(s *history.Status) { s.Leader = "" }, nil, "healed, all members answer, but none has a leader"},
+		{"another member's disk is no excuse", behind, fault("n2", history.BreaksDisk, ""), "fail: behind"},
+
+		{"a member catches up slowly", ofN3(func(s *history.Status) { s.Applied = uint64(s.At.Seconds()) }), nil, unclear},
+		{"the whole machine may be too busy", silent, nil, unclear},
+		{"a crash is for another check", ofN3(func(s *history.Status) { s.Up, s.State = false, "exited" }), nil, unclear},
+		{"its own disk was broken", behind, fault("n3", history.BreaksDisk, ""), unclear},
+		{"a link may still be cut", behind, fault("n2", history.CutsLinks, "heal: no answer"), "unknown: the members didn't recover, but a fault"},
+		{"it may have been removed", behind, fault("n3", history.Removes, "inject: no answer"), "unknown: the members didn't recover, but a fault"},
+		{"a large store", func(s *history.Status) { behind(s); s.DBBytes = 1 << 30 }, nil, "unknown: the members didn't recover, but the store"},
+		{"too little time", behind, func(h *history.History) { h.Meta.FinalStart = 35 * time.Second }, "unknown: the members didn't recover, but the run"},
+	} {
+		h := unrecovered(c.members)
+		if c.run != nil {
+			c.run(h)
+		}
+		r := checkRecovery(t.Context(), h, Limits{})
+		if got := said(r)[0]; !strings.Contains(got, c.want) || r.Verdict == Fail && (len(r.Counterexample) != 1 || !hasTitle("recovery", r.Counterexample[0].Kind)) {
+			t.Errorf("%s: %s, want %s", c.story, got, c.want)
+		}
+	}
+}
