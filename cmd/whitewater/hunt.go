@@ -58,7 +58,7 @@ func huntCommand(a *app) *cobra.Command {
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
 	cmd.Flags().Lookup(simulateFlag).Usage = "run in simulated time; default: where that is possible"
-	for _, name := range []string{"no-claims", "bench", "metrics-file"} {
+	for _, name := range []string{"no-claims", "allow", "bench", "metrics-file"} {
 		must(cmd.Flags().MarkHidden(name))
 	}
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time; 0 = no limit")
@@ -67,8 +67,8 @@ func huntCommand(a *app) *cobra.Command {
 		if *runs < 0 {
 			return usagef("--runs %d: must not be negative", *runs)
 		}
-		if *r.out.copies["bench"] != "" || *r.out.copies["metrics"] != "" {
-			return usagef("--bench and --metrics-file can't be used with hunt, which measures nothing")
+		if *r.out.copies["bench"] != "" || *r.out.copies["metrics"] != "" || len(*r.out.allow) > 0 {
+			return usagef("--allow, --bench, and --metrics-file can't be used with hunt")
 		}
 		base, err := r.scenario(flags, "")
 		if err != nil {
@@ -170,7 +170,10 @@ func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scena
 			fmt.Fprintf(a.err, "whitewater: hunting in real time: %v\n", shown(why))
 		}
 	}
-	return cmp.Or(runnable(), a.provide(ctx, base, r.silent()))
+	if err := runnable(); err != nil {
+		return err
+	}
+	return a.provide(ctx, base, r.silent())
 }
 
 // sendable returns the workloads for a hunt, with the operations that the store's client can send.

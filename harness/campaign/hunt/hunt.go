@@ -152,10 +152,10 @@ func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news []string, 
 		s.Tested += max(0, sum.Meta.FinalEnd).Seconds()
 		s.reach(situationsOf(r))
 	}
-	if !r.Violated() {
-		if err := h.recordUndecided(r); err != nil {
-			return nil, err
-		}
+	if r.Violated() {
+		h.troubles = 0
+	} else if err := h.recordUndecided(r); err != nil {
+		return nil, err
 	}
 	for _, o := range seen {
 		if f := h.match(o); f != nil {
