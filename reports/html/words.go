@@ -41,7 +41,6 @@ var words = []struct{ Key, English, Chinese string }{
 	{"hunts", "Hunts", "搜寻"},
 	{"all hunts", "All hunts in this store", "此目录中的全部搜寻"},
 	{"hunt runs", "runs", "运行次数"},
-	{"new", "new", "新发现"},
 	{"still there", "still there", "仍然存在"},
 	{"not seen again", "not seen again", "未再出现"},
 	{"gone", "gone", "已消失"},

@@ -69,15 +69,15 @@ func (e *entry) judge(later []*State) {
 		e.status, e.why = t.status(), t.String()
 		return
 	}
-	missed := 0
+	missed, last := 0, ""
 	for _, h := range later {
 		if h.Store == e.hunt.Store && h.Space == e.hunt.Space { // others may not have tried what it needs
-			missed += h.Runs
+			missed, last = missed+h.Runs, h.Target
 		}
 	}
 	switch chance := chanceOfMissing(e.shown, e.runs, missed); {
 	case missed > 0:
-		e.status, e.why = statusUnsure, fmt.Sprintf("none of %d runs of later hunts showed it; %s", missed, doubt(chance))
+		e.status, e.why = statusUnsure, fmt.Sprintf("none of %d runs of later hunts showed it, the last on %s; %s", missed, last, doubt(chance))
 		if chance <= goneBelow {
 			e.status = statusGone
 		}

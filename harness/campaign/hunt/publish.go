@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/html"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // Publish writes the page with the findings of all hunts, and for each finding a text for an issue tracker.
@@ -36,7 +37,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	var page html.Findings
 	for _, e := range entries {
 		f := html.Finding{
-			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.Target, First: e.First, Consequences: e.Consequences,
+			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.Target, First: summary.Clip(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
 			Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
 			Command: s.replay(&e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(),
