@@ -167,7 +167,7 @@ func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scena
 			return why
 		}
 		if !r.silent() {
-			fmt.Fprintf(a.err, "whitewater: hunting in real time: %v\n", shown(why))
+			fmt.Fprintf(a.err, "whitewater: hunting in real time: %s\n", strings.TrimPrefix(shown(why), "whitewater: "))
 		}
 	}
 	if err := runnable(); err != nil {
