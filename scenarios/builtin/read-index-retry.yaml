@@ -20,12 +20,12 @@ faults:
     - read F1
     # The leader answers, but F1 doesn't learn that, and asks again.
     - on ReadIndex F1>L context=a then hold F2>L
-    - on Heartbeat L>F1 context=h then hold L>F1
+    - on Heartbeat L>F1 context=h term=old then hold L>F1
     - on HeartbeatResp F1>L context=h then hold F1>L
     - on ReadIndexResp L>F1
     - on ReadIndex F1>L then pause L
     # Another leader is elected, and acknowledges a new value.
-    - on App|Heartbeat N>* term=new
+    - on App|Heartbeat N>* term>old
     - write N
     # The old leader needs a new acknowledgement for this read, and gets F1's second question and F2's old acknowledgement.
     - read L
