@@ -36,7 +36,9 @@ const firstPort = 25_000
 const (
 	stuckBusy = time.Minute
 	stuckIdle = 10 * time.Minute
-	lookEvery = time.Second
+
+	lookEvery  = time.Second
+	spentEvery = 10 * time.Second // of a silence; reading the processor time of all processes takes milliseconds
 )
 
 // follower runs the harness inside, and reads its news.
@@ -152,7 +154,7 @@ func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func
 type silence struct {
 	heard  int64         // how many lines came before
 	length time.Duration // in real time
-	spent  time.Duration // the simulation's processor time when it began
+	spent  time.Duration // the simulation's processor time after the first spentEvery
 }
 
 // stuck is called every lookEvery, with the number of lines so far. It reports whether the silence has lasted too long.
@@ -161,11 +163,13 @@ func (s *silence) stuck(heard int64, spent func() time.Duration) bool {
 		*s = silence{heard: heard}
 		return false
 	}
+	if s.length += lookEvery; s.length%spentEvery != 0 {
+		return false
+	}
 	now := spent()
-	if s.length == 0 {
+	if s.length == spentEvery {
 		s.spent = now
 	}
-	s.length += lookEvery
 	return now-s.spent >= stuckBusy || s.length >= stuckIdle
 }
 

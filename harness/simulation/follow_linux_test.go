@@ -17,7 +17,7 @@ func TestSilence(t *testing.T) {
 		news  int64   // lines between two looks
 		want  time.Duration
 	}{
-		{name: "computing without end", share: 1, want: stuckBusy + lookEvery},
+		{name: "computing without end", share: 1, want: stuckBusy + spentEvery},
 		{name: "waiting", share: 0.01, want: stuckIdle},
 		{name: "going on", share: 1, news: 1},
 	} {
