@@ -170,6 +170,9 @@ func (c Config) retarget(t *testing.T, s *scenarios.Scenario) (*target.Store, er
 	if err != nil {
 		return nil, err
 	}
+	if store.API != "" { // its client would bring all of etcd into every test that imports this package
+		return nil, errors.New("a target file with api isn't possible in a Go test, only with `whitewater run --target`")
+	}
 	left, err := harness.Retarget(s, file, store)
 	if err != nil {
 		return nil, err

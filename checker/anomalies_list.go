@@ -115,6 +115,11 @@ var anomalies = []Anomaly{
 		"recovery: no-answer, no-leader, behind",
 	},
 	{
+		"Data lost", "a member no longer has all the data that the run started from",
+		"Every key, revision, and lease that a cluster starts with must survive, except what a compaction removes.",
+		"survival: data-lost",
+	},
+	{
 		"Data race", "the race detector reported a data race in a member",
 		"Two threads used the same memory without synchronization, so the result is undefined.",
 		"crashes: race",

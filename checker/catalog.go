@@ -18,6 +18,7 @@ var All = []Checker{
 	incremental("watch", "every watch delivers all changes once, in order, and whole transactions together, also after it resumes", followWatches),
 	incremental("raft", "each term has one leader, the members' logs match, and contain every committed or acknowledged write", followRaft),
 	incremental("hashes", "all members have the same hash of the store at the same revision", followHashes),
+	whole("survival", "every key, revision, and lease that the run started from is still there, on every member", checkSurvival, never),
 	whole("power-cuts", "no power cut at any moment loses an acknowledged write, or leaves disks from which members can't start", checkPowerCuts, hasDisks),
 	incremental("transactions", "transactions are strictly serializable: their dependencies and real-time order have no cycle", followTransactions),
 	whole("bank", "the total of all accounts never changes, and no balance is negative", checkBank, namesKeys(bankPrefix)),

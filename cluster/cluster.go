@@ -25,6 +25,10 @@ type Cluster struct {
 	Post func(ctx context.Context, number int, env []string) (Partner, map[history.NodeID]Way, error)
 	// Prefix is the only key prefix that may be used, if the cluster was already running; "" = all keys.
 	Prefix string
+	// Data is what the store held before the run; nil = nothing.
+	Data *Data
+	// API says how a server that speaks etcd's API differs from etcd; nil = it is etcd, or speaks another one.
+	API *API
 	// Settings are the server's settings that the driver has chosen at random, because of Spec.Vary.
 	Settings []string
 	// ElectionTimeout is the members' setting. Times without a leader are compared with it.
@@ -80,6 +84,14 @@ type Cluster struct {
 	Upkeep      Upkeep
 	Snapshots   Snapshots // only if Spec.Snapshots asked for it
 	Limits      Limits
+}
+
+// API is the result of trying the features of etcd's API on another server.
+type API struct {
+	Tried       int
+	Differences []string // a feature each: "delete: refused"
+	// Adapt returns a request without the parts that the server would ignore, or false if it needs a feature that the server lacks.
+	Adapt func(history.Request) (history.Request, bool)
 }
 
 // Client sends requests to one member, each exactly once. It may be used by several goroutines.

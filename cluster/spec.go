@@ -50,6 +50,11 @@ type Spec struct {
 	Heartbeat     time.Duration
 	Election      time.Duration
 	SnapshotCount int // log entries between snapshots
+	// From is a snapshot, or the data folders of all members, of which members get copies. Without Reveal, nothing that may show its keys or
+	// values is kept, whatever KeepData says.
+	From   []string
+	Reveal bool
+	Fill   Fill // what members start with otherwise
 	// Site opens the machines for the members; nil = this one. sites.Driver chooses it from Hosts and Kube, as the drivers of package
 	// drivers do.
 	Site func(context.Context, Spec) (*Site, error)
@@ -88,6 +93,8 @@ type Spec struct {
 	Since func() time.Duration
 	// Waiting is called with a sentence that says what a slow launch is waiting for; nil = not needed.
 	Waiting func(what string)
+	// Preparing is told how far a long step before the launch is, possibly by several goroutines; nil = not needed.
+	Preparing func(what string, done, of int64)
 	// Own is called with everything that may outlive a killed harness, before it is used. nil = not needed.
 	Own       func(kind, what string) error
 	Log       *slog.Logger // nil = discard

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/dialog"
@@ -74,6 +75,7 @@ type task struct {
 	Loads                     []Load
 	Warmup, Duration, Timeout time.Duration
 	Seed                      uint64
+	View                      view.View
 }
 
 // news is a generator's answer.
@@ -161,7 +163,7 @@ func (g *generator) prepare(t *task) error {
 		}
 	}
 	plan := Plan{Loads: t.Loads, Warmup: t.Warmup, Duration: t.Duration, Timeout: t.Timeout, Seed: seed.Seed(t.Seed), part: t.Part, parts: t.Parts}
-	d := &drive{plan: plan, cluster: &cluster.Cluster{Nodes: t.Nodes, Dial: dial}, log: slog.New(slog.DiscardHandler),
+	d := &drive{plan: plan, cluster: &cluster.Cluster{Nodes: t.Nodes, Dial: t.View.Dial(dial)}, log: slog.New(slog.DiscardHandler),
 		rec: history.NewPartRecorder(g.began.Add(t.Epoch), t.Part+1, t.Parts+1)}
 	ctx, cancel := context.WithTimeout(context.Background(), prepareTimeout)
 	defer cancel()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -42,6 +43,7 @@ type Plan struct {
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 
+	view        view.View       // hides the data that the store started with
 	generators  *generators     // send the load in place of this process; nil = it does so itself
 	simulated   bool            // the run is in simulated time
 	execute     nemesis.Execute // runs the commands of faults; nil = not possible

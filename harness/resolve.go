@@ -142,6 +142,16 @@ func SpecOf(s *scenarios.Scenario) cluster.Spec {
 		SnapshotCount: s.Target.SnapshotCount, TLS: s.Target.TLS, UnsafeNoFsync: s.Target.UnsafeNoFsync,
 		Assertions: s.Target.Assertions, Direct: s.Target.Direct, Net: s.Target.Net,
 	}
+	spec.From, spec.Reveal = s.Target.From, s.Target.Reveal
+	if s.Load.Fill > 0 {
+		spec.Fill = cluster.Fill{Bytes: int64(s.Load.Fill), Versions: max(1, s.Load.FillVersions)}
+		for _, size := range s.Load.FillSizes {
+			spec.Fill.Sizes = append(spec.Fill.Sizes, int64(size))
+		}
+		if len(spec.Fill.Sizes) == 0 {
+			spec.Fill.Sizes = []int64{int64(scenarios.DefaultObjectSize)}
+		}
+	}
 	spec.AuthToken, spec.NoQuota = s.Target.AuthToken, s.Load.Duration > time.Minute
 	if spec.AuthToken == "" && slices.Contains(s.Load.Workloads, workloads.Auth.Name) {
 		spec.AuthToken = "simple"

@@ -49,6 +49,8 @@ type Config struct {
 	Began func(*store.Run)
 	// Live is called with the new records, at least once a second; nil = not needed. An error ends the run.
 	Live func([]history.Record) error
+	// Preparing is told how far a long step before the launch is, possibly by several goroutines; nil = not needed.
+	Preparing func(what string, done, of int64)
 	// Streamed keeps only what is in flight, so that the run may have any length. Recorded.Stream then reads the history from its file.
 	// A run that checks power cuts keeps its history anyway.
 	Streamed bool
@@ -253,19 +255,24 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	spec := SpecOf(cfg.Scenario)
 	spec.Dir, spec.Own, spec.Since = r.Run.Path(), r.Run.Own, rec.Now
 	spec.Log, spec.ClientLog, spec.Written = logs.own, logs.clients, logs.written
+	spec.Preparing = cfg.Preparing
 	spec.Waiting = func(what string) { cfg.Progress.Event(0, summary.Clip(what, 300)) }
 	c, err := cfg.Driver.Launch(ctx, withLevers(spec, plan.Schedule))
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
+	if err := cfg.hideData(c, &plan, rec); err != nil {
+		return err
+	}
+	plan.followAPI(c.API, rec)
 	rec.UpdateMeta(func(m *history.Meta) {
 		m.Target, m.Version, m.Nodes = c.Driver, c.Version, c.Nodes
 		m.ElectionTimeout, m.Settings = c.ElectionTimeout, c.Settings
 		m.Lossy, m.Front, m.Detour = c.Lossy, spec.Front, cfg.detour(c)
 	})
 	plan.Meta.Nodes, plan.others = c.Nodes, othersBeside(c)
-	plan.execute = commands{cluster: c, run: r.Run}.execute
+	plan.execute = commands{cluster: c, run: r.Run, discard: c.Data != nil && c.Data.Private}.execute
 	if cfg.Simulated {
 		c.Usage = nil // computing takes no simulated time
 	}
@@ -368,7 +375,7 @@ func (cfg Config) chooseSender(ctx context.Context, plan *Plan, c *cluster.Clust
 
 // useClientProgram has a client program send the load, and everything else, too, if the cluster has no clients of its own.
 func (p *Plan) useClientProgram(programs *clients.Pool, c *cluster.Cluster) {
-	p.Dial = programs.Dial
+	p.Dial = p.view.Dial(programs.Dial)
 	if c.Dial != nil {
 		c.Dial = programs.Program.Restrain(c.Dial)
 		return

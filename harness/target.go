@@ -60,7 +60,7 @@ func ShellClient(command string) clients.Program {
 func ClientOf(s *scenarios.Scenario, store *target.Store) (clients.Program, error) {
 	for _, name := range s.Load.Workloads {
 		if w, err := workloads.Find(name); err == nil && w.Watches != nil {
-			return clients.Program{}, fmt.Errorf("workload %s needs watches, which only etcd has", name)
+			return clients.Program{}, fmt.Errorf("workload %s needs watches, which only etcd and servers with its API have (api: etcd)", name)
 		}
 	}
 	command, err := store.ClientCommand()

@@ -29,6 +29,7 @@ const (
 	Fills       Effect = "fills"
 	Replaces    Effect = "replaces"
 	ResetsTerms Effect = "resets-terms"
+	Writes      Effect = "writes"
 )
 
 // Effects lists all effects.
@@ -73,6 +74,8 @@ var Effects = []struct {
 		"a node's answers before and after it may name different members"},
 	{ResetsTerms, "the store goes on in a new cluster, whose terms and log indexes begin again",
 		"`raft` and `leader-terms` judge the clusters before and after it separately"},
+	{Writes, "a command of the user's may change any key",
+		"`survival` is unknown, and not violated, if the data that the run started from has changed"},
 }
 
 // implied has effects that these faults have always had, but didn't declare in older histories.

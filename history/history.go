@@ -117,6 +117,15 @@ type Meta struct {
 	Lossy bool `json:"lossy,omitempty"`
 	// ExistingKeys is the prefix of the keys that the load read, if it wrote none itself. The history has stand-ins for them, without values.
 	ExistingKeys string `json:"existing_keys,omitempty"`
+	// Data describes what the store held before the run. The history then shows it as if it had been empty: in the store, keys begin with
+	// KeyPrefix, and revisions are higher by RevisionOffset. Rehearsal says that the data is the user's.
+	Data           string `json:"data,omitempty"`
+	KeyPrefix      string `json:"key_prefix,omitempty"`
+	RevisionOffset int64  `json:"revision_offset,omitempty"`
+	Rehearsal      bool   `json:"rehearsal,omitempty"`
+	// Features is how many parts of etcd's API were tried on another server that speaks it, and Differences are those that it lacks.
+	Features    int      `json:"features,omitempty"`
+	Differences []string `json:"differences,omitempty"`
 	// Untimed says that the history's source recorded an order of events and no times. Call and Return then keep that
 	// order and mean nothing else: they yield no latency, no rate and no duration.
 	Untimed bool `json:"untimed,omitempty"`

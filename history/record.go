@@ -122,6 +122,7 @@ type Evidence struct {
 	Crashes  []LogLine  `json:"crashes,omitempty" text:"-"` // panics, fatal errors, Go runtime errors, data races
 	Leads    []Lead     `json:"leads,omitempty" text:"-"`   // "became leader at term" in its log
 	Hash     *HashKV    `json:"hash,omitempty"`
+	Survival *Survival  `json:"survival,omitempty"` // nil = the run didn't start from the user's data, or it couldn't be read
 	WAL      *WAL       `json:"wal,omitempty" text:"-"`
 	Exits    []Exit     `json:"exits,omitempty" text:"-"` // ends of its process that were not requested
 	Notes    []string   `json:"notes,omitempty"`          // what could not be read, and why

@@ -9,7 +9,7 @@ import (
 )
 
 // Every line here is the canonical form of what it says: parsed and written again, it is the same.
-const golden = `meta run=r1 scenario=calm workload=register target=etcd version=3.7.3 nodes=(n1 n2 n3) seed=7 epoch=2026-11-22T06:15:00Z consistency=l judge=linearizable rate=2000 open clients=30 interrupted client=etcdctl client-faults=("it ended") client-notes=(slow) client-cpu=2s generators=2 lost-generators=(1) clock-error=1ms front=gateway detour=ssh settings=(a) lossy existing-keys=app/ untimed incomplete="a gap" load-start=1s load-end=9s healed=10s converged=11s final-start=12s final-end=13s unsent=(0 3) planned=2 election-timeout=1s
+const golden = `meta run=r1 scenario=calm workload=register target=etcd version=3.7.3 nodes=(n1 n2 n3) seed=7 epoch=2026-11-22T06:15:00Z consistency=l judge=linearizable rate=2000 open clients=30 interrupted client=etcdctl client-faults=("it ended") client-notes=(slow) client-cpu=2s generators=2 lost-generators=(1) clock-error=1ms front=gateway detour=ssh settings=(a) lossy existing-keys=app/ data="3 keys" key-prefix=/run/ revision-offset=40 rehearsal features=2 differences=("put: refused") untimed incomplete="a gap" load-start=1s load-end=9s healed=10s converged=11s final-start=12s final-end=13s unsent=(0 3) planned=2 election-timeout=1s
 p1 n1 [1ms 2ms] get x -> 3 mod=5 rev=7
 p1 n1 [3ms 4ms] get x -> absent rev=7
 p1 n1 [5ms 6ms due=2ms] get x serializable -> 3 create=2 mod=5 version=3 lease=9 rev=7 member=81 cluster=9 term=2
@@ -58,7 +58,7 @@ fault 0 [8s 8.1s 10s 10.3s] kill leader nodes=(n2) took-effect evidence=("pid 41
 fault 1 [9s 9s 9s 9s] compact one nodes=(n1) shape=plain effects=(compacts) error="no leader" output=("it failed") beside
 status n1 [3s] up running member=81 leader=n2 term=3 index=40 applied=39 rev=8 db=20480 errors=(NOSPACE) usage=(2s 3s 4096 1024 20ms 512 (3 1) 4ms (1) 1ms)
 status n2 [4s] down killed
-evidence n1 member=81 restarts=1 hash=(9 4 123) notes=("no snapshot")
+evidence n1 member=81 restarts=1 hash=(9 4 123) survival=(1 2 3 4 5 6 7 8 9 10 11) notes=("no snapshot")
 lead n1 [1s] term=5
 sent n1 messages=3
 wal n1 first=1 commit=2 term=5

@@ -16,7 +16,7 @@ const CommandFault = "run"
 var userCommand = Fault{
 	Name:    CommandFault,
 	Target:  at("all"),
-	Effects: does(history.Slows, history.Compacts, history.MovesLeader),
+	Effects: does(history.Slows, history.Compacts, history.MovesLeader, history.Writes),
 	Inject:  func(context.Context, *cluster.Cluster, Hit) (Heal, error) { return nothing, nil }, // see execute
 }
 

@@ -177,14 +177,14 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 }
 
 func (r *run) inject(ctx context.Context, patience time.Duration, fault Fault, hit Hit) (Heal, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, patience+r.c.Data.Patience())
 	defer cancel()
 	return fault.Inject(ctx, r.c, hit)
 }
 
 // heal has its own time limit and doesn't end with the run.
 func (r *run) heal(ctx context.Context, limit time.Duration, heal Heal) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit+r.c.Data.Patience())
 	defer cancel()
 	return heal(ctx)
 }

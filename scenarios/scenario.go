@@ -41,6 +41,8 @@ type Target struct {
 	Upgrades      []string // releases that the fault "upgrade" installs, one after the other
 	Etcd          string   // etcd release to build and run, such as 3.4.3; "" = Binary
 	Version       string   // version that the members must report; "" = any; "3.6" = any 3.6 release
+	From          []string // a snapshot, or the data folders of all members, that members start from
+	Reveal        bool     // keys and values of that data may appear in the run's folder
 	Nodes         int
 	Args          map[string]string // extra server flags, without dashes
 	Heartbeat     time.Duration     // 0 = the server's default
@@ -65,27 +67,30 @@ const noFront = "none"
 
 // Load describes what the clients do.
 type Load struct {
-	Workloads   []string
-	Mix         map[string]int // weights of the operation types; empty = the workload's default
-	Mixes       []MixChange    // changes of the mix during the measured load
-	Rate        units.Rate     // planned operations per second of all clients; 0 = closed loop
-	Stages      []Stage        // changes of the rate during the measured load
-	Arrival     string         // "poisson" or "constant"
-	Clients     units.Count
-	Conns       int // number of connections, spread over the members and shared by the clients; 0 = one per client
-	Duration    time.Duration
-	Warmup      time.Duration
-	Total       int           // maximum number of operations; 0 = no limit
-	Timeout     time.Duration // how long a client waits for an answer
-	Consistency string        // "l": linearizable reads; "s": serializable
-	Judge       string        // consistency to check reads against: "linearizable" or "serializable"; "" = the one that they were sent with
-	Level       string        // one of the levels of a target file; "" = its default
-	Keys        Keys
-	TTL         time.Duration // time to live of leases
-	Hold        time.Duration // average time for which a lock or leadership is held
-	Limit       int           // maximum number of pairs that a range returns; 0 = the workload's default
-	RWRatio     float64       // reads per write in benchmarks that mix them; 0 = the workload's default
-	TxnOps      int           // operations per transaction in a benchmark; 0 = the workload's default
+	Workloads    []string
+	Mix          map[string]int // weights of the operation types; empty = the workload's default
+	Mixes        []MixChange    // changes of the mix during the measured load
+	Rate         units.Rate     // planned operations per second of all clients; 0 = closed loop
+	Stages       []Stage        // changes of the rate during the measured load
+	Arrival      string         // "poisson" or "constant"
+	Clients      units.Count
+	Conns        int // number of connections, spread over the members and shared by the clients; 0 = one per client
+	Duration     time.Duration
+	Warmup       time.Duration
+	Total        int           // maximum number of operations; 0 = no limit
+	Timeout      time.Duration // how long a client waits for an answer
+	Consistency  string        // "l": linearizable reads; "s": serializable
+	Judge        string        // consistency to check reads against: "linearizable" or "serializable"; "" = the one that they were sent with
+	Level        string        // one of the levels of a target file; "" = its default
+	Keys         Keys
+	Fill         units.Size    // of all values that the store has before the load; 0 = none
+	FillSizes    []units.Size  // of its objects, in turn; none = DefaultObjectSize
+	FillVersions int           // how often each was written; 0 = once
+	TTL          time.Duration // time to live of leases
+	Hold         time.Duration // average time for which a lock or leadership is held
+	Limit        int           // maximum number of pairs that a range returns; 0 = the workload's default
+	RWRatio      float64       // reads per write in benchmarks that mix them; 0 = the workload's default
+	TxnOps       int           // operations per transaction in a benchmark; 0 = the workload's default
 }
 
 // MixChange replaces the mix at a time after the start of the load.

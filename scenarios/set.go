@@ -36,6 +36,9 @@ func (s *Scenario) Set(path, text string, names Names) error {
 
 // node returns the YAML form of a value given as text.
 func node(v value, text string) (*yaml.Node, error) {
+	if o, ok := v.(optional); ok {
+		v = o.value
+	}
 	if _, ok := v.(wordList); ok {
 		list := &yaml.Node{Kind: yaml.SequenceNode}
 		for word := range strings.SplitSeq(text, ",") {

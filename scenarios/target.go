@@ -133,11 +133,14 @@ func ParseTarget(file string, data []byte, names Names) (*target.Store, error) {
 	}{
 		{formatVersion, version == 0, fmt.Sprintf("begin the file with %s: %d", formatVersion, Version)},
 		{"command", len(s.Command) == 0, "it starts a member"},
-		{"client", s.Client == "", "it sends the operations (docs/CLIENTS.md)"},
+		{"client", s.Client == "" && s.API == "", "it sends the operations (docs/CLIENTS.md)"},
 	} {
 		if required.missing && p.nodes[required.name] == nil && root.Kind == yaml.MappingNode {
 			p.problem(root, fmt.Sprintf("missing %s: %s", required.name, required.why))
 		}
+	}
+	if s.API != "" && s.Client != "" {
+		p.problem(p.closest("client", root), "client: can't be combined with api, for which the built-in client sends the operations")
 	}
 	if len(p.problems) == 0 {
 		for _, wrong := range s.Check() {
@@ -171,6 +174,7 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"leader", "what only the leader answers; default: members don't say which one leads, and faults of the leader hit any member", probeTable(&s.Leader)},
 		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, as one of the first member, and again until it ends with exit code 0", wordsOf{&s.Setup}},
 		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md", vetted{text{&s.Client}, n.Client}},
+		{"api", "the API that the first port serves, in place of `client`: the built-in client then sends the operations", choice{&s.API, []string{target.EtcdAPI}}},
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
 		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's folder", object{

@@ -38,10 +38,14 @@ func (a admin) do(ctx context.Context, id history.NodeID, what string, f func(*g
 const compactPatience = time.Second
 
 // Compact removes the history before the revision, on all members. If the member needs longer than compactPatience to delete
-// it, it continues in the background.
+// it, it continues in the background, unless the store started with data: then the deletion is what takes time.
 func (a admin) Compact(ctx context.Context, id history.NodeID, revision int64) error {
 	return a.do(ctx, id, "compact through", func(conn *grpc.ClientConn) error {
 		kv := clientv3.NewKVFromKVClient(pb.NewKVClient(conn), nil)
+		if a.s.source != nil {
+			_, err := kv.Compact(ctx, revision, clientv3.WithCompactPhysical())
+			return err
+		}
 		waiting, stop := context.WithTimeout(ctx, compactPatience)
 		defer stop()
 		_, err := kv.Compact(waiting, revision, clientv3.WithCompactPhysical())

@@ -60,6 +60,16 @@ func (s *system) evidenceOf(ctx context.Context, n *node) (history.Evidence, err
 	if err != nil {
 		return e, err
 	}
+	if err := n.publishLog(); err != nil {
+		return e, err
+	}
+	if s.before != nil {
+		if survival, err := s.survival(ctx, n.id); err != nil {
+			e.Notes = append(e.Notes, err.Error())
+		} else {
+			e.Survival = survival
+		}
+	}
 	readLog(filepath.Join(n.Dir, logName), epoch, append([]uint64{e.Member}, n.former...), &e)
 	e.Leads, e.Sent = s.sinceRestore(e.Leads), s.sent.by(n.id)
 	return e, nil

@@ -59,7 +59,9 @@ func (f fileLever) Damage(id history.NodeID, d cluster.Damage) (what string, err
 		current := filepath.Join(data, "member")
 		what, err = "all its files are replaced by an older copy", errors.Join(os.RemoveAll(current), os.Rename(filepath.Join(data, savedName), current))
 	case cluster.Value:
-		what, err = member.ChangeValue(data)
+		if what, err = member.ChangeValue(data); f.s.private() {
+			what = "a key"
+		}
 		what = "a bit of the value of " + what + " in its database is flipped"
 	default:
 		what, err = damageFile(data, d)

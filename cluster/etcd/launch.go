@@ -59,6 +59,9 @@ type system struct {
 	shared   sharedStreams
 	tool     string                     // restores snapshots; "" = not needed
 	restored time.Duration              // when a snapshot was restored; what came before belongs to another cluster
+	source   *Source                    // what members start from; nil = nothing
+	data     *cluster.Data              // the same for the harness
+	before   *member.Contents           // of the user's data; nil = not known
 	probes   map[history.NodeID]*client // bypass the links, for Status and Admin
 }
 
@@ -74,9 +77,13 @@ func Launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	source, err := sourceOf(ctx, spec, all[0].version)
+	if err != nil {
+		return nil, err
+	}
 	for attempt := 1; ; attempt++ {
 		s := newSystem(spec)
-		s.programs = slices.Clone(all)
+		s.programs, s.source = slices.Clone(all), source
 		err := s.launch(ctx)
 		if err == nil {
 			return s.cluster(), nil
@@ -111,6 +118,12 @@ func defaults(spec cluster.Spec) (cluster.Spec, error) {
 	}
 	if spec.Election < 5*spec.Heartbeat || spec.Heartbeat < time.Millisecond {
 		return spec, fmt.Errorf("launch: election timeout %v is too short: etcd needs at least five heartbeats of %v", spec.Election, spec.Heartbeat)
+	}
+	if spec.Preparing == nil {
+		spec.Preparing = func(string, int64, int64) {}
+	}
+	if spec.Waiting == nil {
+		spec.Waiting = func(string) {}
 	}
 	return members.Prepared(spec)
 }
@@ -162,12 +175,19 @@ func (s *system) open(ctx context.Context) (err error) {
 }
 
 func (s *system) launch(ctx context.Context) error {
-	b := s.programs[0].binary
-	s.version = b.version
+	s.version = s.programs[0].version
+	if err := s.expectData(); err != nil {
+		return err
+	}
 	if err := s.open(ctx); err != nil {
 		return err
 	}
-	ctx, cancel := members.Launching(ctx)
+	if s.source != nil { // building the tool may take longer than launching members
+		if err := s.findRestorer(ctx); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := members.Launching(ctx, s.data.Patience())
 	defer cancel()
 	if s.spec.TLS {
 		var err error
@@ -196,6 +216,16 @@ func (s *system) launch(ctx context.Context) error {
 	if err := s.sendSecrets(ctx); err != nil {
 		return err
 	}
+	return s.start(ctx)
+}
+
+// start starts the members that launch has prepared, and waits until they can be used.
+func (s *system) start(ctx context.Context) error {
+	if s.source != nil {
+		if err := s.seed(ctx); err != nil {
+			return err
+		}
+	}
 	for _, id := range s.order {
 		probe, err := s.dials.open(s.nodes[id].toClient, s.expect(id))
 		if err != nil {
@@ -209,6 +239,11 @@ func (s *system) launch(ctx context.Context) error {
 	if err := s.await(ctx, func() string { return s.disagreement(ctx) }); err != nil {
 		return err
 	}
+	if s.source != nil {
+		if err := s.begin(ctx); err != nil {
+			return err
+		}
+	}
 	if s.spec.AuthToken != "" {
 		if err := s.lock(ctx); err != nil {
 			return err
@@ -217,7 +252,7 @@ func (s *system) launch(ctx context.Context) error {
 	if s.spec.Front == "" {
 		return nil
 	}
-	return s.startFronts(ctx, b)
+	return s.startFronts(ctx, s.programs[0].binary)
 }
 
 // configure sets each member's arguments and the IDs that it must answer with.
@@ -269,6 +304,7 @@ func (s *system) cluster() *cluster.Cluster {
 	c := &cluster.Cluster{
 		Driver:          "etcd",
 		Version:         s.version,
+		Data:            s.data,
 		Nodes:           slices.Clone(s.order),
 		Endpoints:       make(map[history.NodeID]string),
 		Settings:        s.programs[0].flags.varied,
@@ -288,7 +324,7 @@ func (s *system) cluster() *cluster.Cluster {
 	if s.spec.Written == nil && s.group.FilesInPlace() { // with Written, the record of what members write would be incomplete
 		c.Files, c.Upkeep = fileLever{s}, upkeep{s}
 	}
-	if s.tool != "" {
+	if s.spec.Snapshots && s.group.FilesInPlace() {
 		c.Snapshots = snapshots{s, s.tool}
 	}
 	if len(s.programs) > 1 {
@@ -316,6 +352,11 @@ func (s *system) close() error {
 		return errors.Join(errs...)
 	}
 	errs = append(errs, s.group.Close())
+	if s.private() {
+		for _, n := range s.nodes {
+			errs = append(errs, n.publishLog(), os.RemoveAll(filepath.Join(n.Dir, privateLogName)))
+		}
+	}
 	if s.spec.KeepData {
 		for _, n := range s.nodes {
 			errs = append(errs, trimWAL(filepath.Join(n.Dir, dataName, "member", "wal")))

@@ -24,6 +24,9 @@ func (s *system) startAll(ctx context.Context) error {
 		if err := n.Start(); err != nil {
 			return err
 		}
+		if s.source != nil { // members with data don't ask, and each may take long to read it
+			continue
+		}
 		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, n.toPeer.network, n.toPeer.addr)
 		}
@@ -101,6 +104,9 @@ func (s *system) tails() []string {
 	var lines []string
 	for _, id := range s.order {
 		for _, line := range s.nodes[id].Tail(3) {
+			if s.private() {
+				line = censor(line)
+			}
 			lines = append(lines, string(id)+": "+line)
 		}
 	}

@@ -56,6 +56,20 @@ func (s *sent) restart() {
 	s.changed = true
 }
 
+// continueAt forgets the commits so far, of members that started with logs: nothing was seen of the entries that those already had. The entry at
+// the index is committed.
+func (s *sent) continueAt(index uint64) {
+	if s == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.committed = max(s.committed, index)
+	for _, from := range s.members {
+		from.Commits, from.Weakest = 0, nil
+	}
+}
+
 // of returns what the member has sent until now. Callers hold mu.
 func (s *sent) of(id history.NodeID) *history.Sent {
 	if s.members[id] == nil {

@@ -27,6 +27,9 @@ type snapshots struct {
 	tool string
 }
 
+// snapshotName is the file for a snapshot while it is used, in the folder of all members.
+const snapshotName = "snapshot.db"
+
 // restorer returns etcd's program that restores snapshots of this release, and builds it first if necessary.
 func restorer(ctx context.Context, b *binary) (string, error) {
 	program := releases.Etcdutl
@@ -38,7 +41,7 @@ func restorer(ctx context.Context, b *binary) (string, error) {
 
 // Restore implements cluster.Snapshots.
 func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {
-	file := filepath.Join(x.s.spec.Dir, "nodes", "snapshot.db")
+	file := filepath.Join(x.s.spec.NodesDir(), snapshotName)
 	defer os.Remove(file)
 	if err := x.saveAll(ctx, leader, file); err != nil {
 		for _, id := range x.s.others(leader) {
@@ -97,7 +100,7 @@ func (x snapshots) saveAll(ctx context.Context, leader history.NodeID, file stri
 // replaceAll ends all members, keeps the evidence of their cluster, and gives them the snapshot's data. It isn't interrupted,
 // because members with old and new files would make one cluster of two histories.
 func (x snapshots) replaceAll(ctx context.Context, file string) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreTimeout+x.s.data.Patience())
 	defer cancel()
 	if err := x.each(func(_ int, n *node) error { return x.s.group.Kill(ctx, n.id) }); err != nil {
 		return err
@@ -158,7 +161,7 @@ func (x snapshots) save(ctx context.Context, id history.NodeID, path string) err
 		if err != nil {
 			return err
 		}
-		file, err := os.Create(path)
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 		if err != nil {
 			return err
 		}
@@ -176,7 +179,7 @@ func (x snapshots) save(ctx context.Context, id history.NodeID, path string) err
 }
 
 // restore replaces a member's files. The cluster keeps its ID and those of its first members, which depend on the token and the URLs.
-func (x snapshots) restore(ctx context.Context, n *node, file string) error {
+func (x snapshots) restore(ctx context.Context, n *node, file string, flags ...string) error {
 	n.settle()
 	data := filepath.Join(n.Dir, dataName)
 	if err := os.RemoveAll(data); err != nil {
@@ -185,9 +188,12 @@ func (x snapshots) restore(ctx context.Context, n *node, file string) error {
 	n.removed.Store(false)
 	args := []string{"snapshot", "restore", file, "--name", string(n.id), "--data-dir", data,
 		"--initial-cluster", x.s.initialCluster(), "--initial-cluster-token", x.s.token, "--initial-advertise-peer-urls", x.s.peerURL(n.id)}
-	if _, err := x.s.programs[0].tools.Run(ctx, machine.Command{Path: x.tool, Args: args, Env: []string{"ETCDCTL_API=3"}}); err != nil {
+	if _, err := x.s.programs[0].tools.Run(ctx, machine.Command{Path: x.tool, Args: append(args, flags...), Env: []string{"ETCDCTL_API=3"}}); err != nil {
 		reason, more, _ := strings.Cut(err.Error(), "\n")
 		tail := strings.FieldsFunc(more, func(r rune) bool { return r == '\n' })
+		if x.s.private() {
+			reason, tail = censor(reason), censorAll(tail)
+		}
 		return &cluster.EnvironmentError{Doing: "restore a snapshot for " + string(n.id), Err: errors.New(reason), Tail: tail}
 	}
 	if id := member.Outline(data).Member; id != n.member.Load() {

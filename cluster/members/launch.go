@@ -13,12 +13,12 @@ import (
 // launchTimeout limits the time until all members are ready, if the context has no deadline.
 const launchTimeout = 2 * time.Minute
 
-// Launching returns a context for the launch of a cluster.
-func Launching(ctx context.Context) (context.Context, context.CancelFunc) {
+// Launching returns a context for the launch of a cluster, which may take some more time than usual.
+func Launching(ctx context.Context, more time.Duration) (context.Context, context.CancelFunc) {
 	if _, bounded := ctx.Deadline(); bounded {
 		return context.WithCancel(ctx)
 	}
-	return context.WithTimeout(ctx, launchTimeout)
+	return context.WithTimeout(ctx, launchTimeout+more)
 }
 
 // Prepared returns the spec for members that run as processes: complete, and with the full path of their folder.

@@ -96,7 +96,7 @@ func (r *system) start(ctx context.Context, all []*members.Member) error {
 			return err
 		}
 	}
-	ctx, cancel := members.Launching(ctx)
+	ctx, cancel := members.Launching(ctx, 0)
 	defer cancel()
 	for _, m := range all {
 		if err := m.Start(); err != nil {

@@ -26,11 +26,15 @@ type Store struct {
 	Leader  Probe    // succeeds at the member that leads; the zero value means that members don't say that
 	Setup   []string // program that prepares the cluster for clients, run when all members are ready; empty = nothing to do
 	Client  string
+	API     string   // EtcdAPI has the built-in client send the operations; "" = Client does
 	Levels  []Level  // the first one is the strictest, and the default
 	Faults  []string // that the store is made for; empty = all that are possible
 	// Simulate says what a simulation builds in place of the first word of Command, and of Client.
 	Simulate Packages
 }
+
+// EtcdAPI is the Store.API of a server that speaks etcd's API.
+const EtcdAPI = "etcd"
 
 // Packages are Go packages, as go build finds them in the Store's Folder.
 type Packages struct{ Server, Client string }

@@ -83,7 +83,8 @@ func sweep(ctx context.Context, path string) ([]string, error) {
 	removed, err := removeSockets(filepath.Join(path, "nodes"))
 	pods, podsErr := removeElsewhere(ctx, path, kube.Created, kube.Removed, kube.Remove)
 	folders, foldersErr := removeElsewhere(ctx, path, hosts.Created, hosts.Removed, hosts.Remove)
-	return slices.Concat(ended, removed, pods, folders), errors.Join(err, podsErr, foldersErr)
+	copies, copiesErr := removePrivate(path, things)
+	return slices.Concat(ended, removed, pods, folders, copies), errors.Join(err, podsErr, foldersErr, copiesErr)
 }
 
 // removeElsewhere removes what a run left on other machines: what it noted as created, and not as gone.

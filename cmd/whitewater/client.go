@@ -24,6 +24,9 @@ const ownClient = "whitewater"
 // clientOf returns the client program that a scenario names, or nil for Whitewater's own client. It starts the program once, to
 // refuse one that can't send what the load needs.
 func (a *app) clientOf(ctx context.Context, s *scenarios.Scenario, store *target.Store, quiet bool) (*clients.Program, error) {
+	if store != nil && store.API != "" {
+		return nil, nil
+	}
 	if store != nil {
 		return clientOfStore(ctx, s, store)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/drivers"
+	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -10,6 +11,9 @@ import (
 
 // driver finds the driver of a scenario's target. store is what storeOf returned for it.
 func driver(s *scenarios.Scenario, store *target.Store) (cluster.Driver, error) {
+	if store != nil && store.API == target.EtcdAPI {
+		return etcd.Compatible(store.Driver(s.Load.Level)), nil
+	}
 	if store != nil {
 		return store.Driver(s.Load.Level), nil
 	}

@@ -34,6 +34,8 @@ var targetFlags = []override{
 	{flag: "binary", path: "target.binary"},
 	{flag: "etcd", path: "target.etcd"},
 	{flag: "upgrades", path: "target.upgrades", doc: "etcd releases to upgrade to, separated by commas; the scenario's upgrades are adapted to them"},
+	{flag: "from", path: "target.from", doc: "start from a snapshot, or from copies of the data folders of all members; the originals are only read"},
+	{flag: "reveal", path: "target.reveal", doc: "allow keys and values of --from in the run's folder: whole logs, the output of commands, and the members' data"},
 	{flag: "nodes", path: "target.nodes"},
 	{flag: "tls", path: "target.tls"},
 	{flag: "auth-token", path: "target.auth-token"},
@@ -72,6 +74,9 @@ var loadFlags = []override{
 	{flag: "val-size", path: "load.keys.val-size"},
 	{flag: "key-space-size", path: "load.keys.key-space"},
 	{flag: "sequential-keys", path: "load.keys.sequential"},
+	{flag: "fill", path: "load.fill"},
+	{flag: "fill-sizes", path: "load.fill-sizes"},
+	{flag: "fill-versions", path: "load.fill-versions"},
 	{flag: "ttl", path: "load.ttl"},
 	{flag: "hold", path: "load.hold"},
 	{flag: "limit", path: "load.limit"},
@@ -112,6 +117,7 @@ type overrides struct {
 	// A target file is applied first, but after target.net, which decides what is possible with it. random comes before the others,
 	// wherever they stood: "none" leaves out the file's faults, never a flag's.
 	target, random, set []func(*scenarios.Scenario) error
+	from                []string // the paths of --from
 	left                []string // what a target file left out of the scenario
 	late                []string // what a shorter load did
 }
@@ -128,8 +134,8 @@ func (o *overrides) add(cmd *cobra.Command, list ...override) {
 		if f.path == "abort.on" {
 			form = "true or false" // the one word that the field may be is the flag's name
 		}
-		if f.path == "target.upgrades" {
-			form = "releases"
+		if list, ok := map[string]string{"target.upgrades": "releases", "target.from": "path"}[f.path]; ok {
+			form = list
 		}
 		v := &overrideValue{o: o, path: f.path, form: form}
 		flag := cmd.Flags().VarPF(v, f.flag, f.short, doc)
@@ -168,12 +174,15 @@ func (o *overrides) scenario(name string, noClaims bool) (*scenarios.Scenario, e
 	if noClaims {
 		s.Claims = nil
 	}
-	planned, upgrades := slices.Clone(s.Faults.At), s.Target.Upgrades
+	planned, own := slices.Clone(s.Faults.At), s.Target
 	if err := o.apply(s); err != nil {
 		return nil, err
 	}
 	o.dropLate(s, planned)
-	if !slices.Equal(upgrades, s.Target.Upgrades) {
+	if err := o.followData(s, own); err != nil {
+		return nil, err
+	}
+	if !slices.Equal(own.Upgrades, s.Target.Upgrades) {
 		o.fitUpgrades(s)
 	}
 	if err := errors.Join(s.Validate(o.names), checkNames(s)); err != nil {
@@ -249,6 +258,12 @@ func (v *overrideValue) Type() string {
 func (v *overrideValue) Set(text string) error {
 	if text == "" && v.path == "checks" { // as from an empty variable: it must not silently mean all of them
 		return errors.New("empty: expected names of checks; without the flag, all checks run")
+	}
+	if v.path == "target.from" {
+		if v.o.from = append(v.o.from, text); text == "" {
+			return errors.New("empty: expected a snapshot or a data folder")
+		}
+		return nil
 	}
 	if v.seconds {
 		var s units.Seconds

@@ -33,7 +33,10 @@ func runCommand(a *app) *cobra.Command {
 			"same data, check every answer that clients got, and write a report. SCENARIO is a built-in name or a file.\n\n" +
 			"Press Ctrl-C once to end the load early: the cluster is still healed, and the recorded part is checked and reported.\n" +
 			"Press it twice to stop at once.",
-		Args:              cobra.MaximumNArgs(1),
+		Args: func(cmd *cobra.Command, args []string) error {
+			_, args = flags.splitFolders(args)
+			return cobra.MaximumNArgs(1)(cmd, args)
+		},
 		ValidArgsFunction: completeScenarios,
 	}
 	flags.add(cmd, targetFlags...)
@@ -47,6 +50,8 @@ func runCommand(a *app) *cobra.Command {
 	r.addSimulate(cmd)
 	repeated := addRepeating(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		folders, args := flags.splitFolders(args)
+		flags.from = append(flags.from, folders...)
 		name := scenarios.DefaultName
 		if len(args) > 0 {
 			name = args[0]
@@ -133,6 +138,9 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	if err != nil {
 		return nil, err
 	}
+	if err := r.spareData(s); err != nil {
+		return nil, err
+	}
 	style := terminal.Detect(a.err, r.out.color.value, a.getenv)
 	mode := r.progress.value
 	if *r.quiet || r.sim.parallel {
@@ -167,6 +175,10 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	}
 	r.borrowed = i.borrows
 	style.TTY = mode == "tty" || style.TTY && mode != "plain"
+	var preparing func(string, int64, int64)
+	if !silent {
+		preparing = (&terminal.Preparing{W: a.err, Style: style}).Show
+	}
 	checking := sync.OnceValue(func() *terminal.Checking { // takes over from the load's progress
 		progress.Close()
 		if silent {
@@ -180,7 +192,7 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	}
 	recorded, err := harness.Run(ctx, harness.Config{
 		Scenario: s, Driver: d, Client: client, Generators: r.loadGenerators(), Store: *r.root, Schedule: job.Schedule, Progress: progress,
-		Began: began, Live: r.records, Streamed: true,
+		Began: began, Live: r.records, Streamed: true, Preparing: preparing,
 	})
 	defer checking().Close()
 	if errors.Is(err, harness.ErrNoPowerCuts) || errors.Is(err, harness.ErrOtherFiles) {

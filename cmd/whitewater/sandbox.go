@@ -54,6 +54,9 @@ func clusterUp(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if err := outsideData(s, *store); err != nil {
+			return err
+		}
 		ctx, stop := signal.NotifyContext(cmd.Context(), endings()...)
 		defer stop()
 		if err := a.provide(ctx, s, false); err != nil {

@@ -92,11 +92,14 @@ func storeOf(s *scenarios.Scenario) (*target.Store, error) {
 	if err := storeClient(s.Target.Client); err != nil {
 		return nil, usagef("target.client: %w", err)
 	}
+	if store.API != "" && s.Target.Client != "" {
+		return nil, usagef("target.client: %s has api: %s, so the built-in client sends the operations", store.Name, store.API)
+	}
 	level, err := store.Level(s.Load.Level)
 	if err != nil {
 		return nil, usagef("load.level: %w", err)
 	}
-	if s.Load.Consistency == "s" && level.Reads != target.Stale {
+	if s.Load.Consistency == "s" && level.Reads != target.Stale && store.API == "" {
 		return nil, usagef("load.consistency: reads of %s are linearizable; load.level chooses another of its levels, if it has any", store.Name)
 	}
 	if n := store.Nodes; n > 0 && n != s.Target.Nodes {

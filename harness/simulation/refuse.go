@@ -25,6 +25,9 @@ func Check(s *scenarios.Scenario, store *target.Store) error {
 	if err := checkPlatform(runtime.GOOS, runtime.GOARCH); err != nil {
 		return err
 	}
+	if s.Seeded() {
+		return impossible("data from target.from or load.fill", "simulated disks start empty")
+	}
 	faults := slices.Clone(s.Faults.Random)
 	for _, step := range s.Faults.At {
 		faults = append(faults, step.Do)
@@ -79,7 +82,7 @@ func CheckFault(name string) error {
 }
 
 // timeless are the metrics that timeouts decide, and not the speed of the code.
-var timeless = []string{"checks", "unknown_rate", "fail_rate", "leader_changes", "leader_gap.max", "recovery.max", "unavailable.max"}
+var timeless = []string{"checks", "unknown_rate", "fail_rate", "leader_changes", "leader_gap.max", "recovery.max", "unavailable.max", "write_gap.max"}
 
 func checkClaims(stated []scenarios.Claim) error {
 	all, err := harness.ParseClaims(stated)
@@ -94,6 +97,8 @@ func checkClaims(stated []scenarios.Claim) error {
 
 func checkStore(s *scenarios.Scenario, store *target.Store) error {
 	switch {
+	case store.API != "":
+		return impossible(store.Name, "a target file with api has no client program to build")
 	case store.Simulate.Server == "" || store.Simulate.Client == "":
 		return impossible(store.Name, "its target file must name the Go packages of the server and of the client, as simulate.server and simulate.client")
 	case s.Target.Net:

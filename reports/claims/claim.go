@@ -67,6 +67,7 @@ var Metrics = []Metric{
 	{Name: "leader_gap.max", Unit: Duration, Doc: "longest time without a leader that a majority agrees on; also in elections"},
 	{Name: "leader_changes", Unit: Number, Doc: "how often the leader changed"},
 	{Name: "unavailable.max", Unit: Duration, Doc: "longest time in which no operation was answered"},
+	{Name: "write_gap.max", Unit: Duration, Doc: "longest time in which no write was acknowledged"},
 	{Name: "watch.lag.p99", Unit: Duration, Quantile: .99, Doc: "from a write's sending to its event at a watcher"},
 	{Name: "slip.p99", Unit: Duration, Quantile: .99, Doc: "how late the load generator sent operations although a client was free"},
 	{Name: "members.memory.max", Unit: Bytes, OfMembers: true, Doc: "most resident memory of any member, with mapped files such as etcd's database"},

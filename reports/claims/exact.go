@@ -112,6 +112,8 @@ func (j *Judged) ofRun(f Facts) {
 		}
 	case "unavailable.max":
 		j.span(f.Unavailable, "no operation was sent")
+	case "write_gap.max":
+		j.span(f.WriteGap, "no write was sent")
 	case "leader_changes":
 		if f.LeaderChanges < 0 {
 			j.inconclusive("the leaders were not observed")

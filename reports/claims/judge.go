@@ -55,6 +55,7 @@ type Facts struct {
 	LeaderChanges   int // negative: leaders were not observed
 	LeaderGap       func(phase string) (longest time.Duration, ok bool)
 	Unavailable     func(phase string) (longest time.Duration, ok bool)
+	WriteGap        func(phase string) (longest time.Duration, ok bool)
 	WatchLag        *latency.Histogram
 	ElectionTimeout time.Duration
 	Checks          []checker.Result

@@ -181,6 +181,15 @@ func facts(s *summary.Summary) (all []fact) {
 	if !s.Meta.Epoch.IsZero() {
 		all = append(all, fact{"started", s.Meta.Epoch.UTC().Format("2006-01-02 15:04:05 UTC")})
 	}
+	if s.Meta.Data != "" {
+		all = append(all, fact{"data", s.Meta.Data})
+	}
+	if gap := s.WriteGap.Length(); gap > 0 {
+		all = append(all, fact{"write gap", claims.ShowDuration(gap)})
+	}
+	if s.Meta.KeyPrefix != "" {
+		all = append(all, fact{"key prefix", s.Meta.KeyPrefix}, fact{"revision offset", fmt.Sprintf("+%d", s.Meta.RevisionOffset)})
+	}
 	if len(s.Meta.Settings) > 0 {
 		all = append(all, fact{"settings", strings.Join(s.Meta.Settings, " ")})
 	}

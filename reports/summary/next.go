@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
@@ -120,7 +121,7 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.check("--checker-timeout " + limit), "checks the same history again, with a higher time limit"}}
 	case s.Expect == "violation" && s.findings.Safety != checker.Fail:
 		return []Step{{c.Several, "tries several times; timing differs between runs"}}
-	case slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Name == "run" && !f.TookEffect }):
+	case slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Does(history.Writes) && !f.TookEffect }):
 		return []Step{{c.Replay, "tries again, once the command works"}}
 	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect }):
 		return []Step{c.again("tries the same faults again; on a busy machine, a fault may come too late or have no effect")}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/moments"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -53,4 +54,20 @@ func (s *silences) in(phase string) time.Duration {
 		return s.longest.Length()
 	}
 	return s.inPhase[phase]
+}
+
+// writeTally follows the spans between one acknowledged write and the next.
+type writeTally struct {
+	silences
+	answers moments.Sorter
+	sent    bool
+}
+
+func (w *writeTally) addOp(op *history.Op, answered bool) {
+	if op.Request.ReadOnly() {
+		return
+	}
+	if w.sent = true; answered {
+		w.answers.Add(op.Return)
+	}
 }

@@ -46,6 +46,7 @@ type Summary struct {
 	Leaders    []Leader
 	Elections  []Election // by the members' messages
 	Leaderless []Span
+	WriteGap   Span          // the longest time without an acknowledged write; zero = not measured
 	LeaderPoll time.Duration // how far apart the looks at the leader were: the error of leaderless times
 	Outcomes   []Outcome
 	Points     []Point
@@ -198,6 +199,10 @@ func (s *Summary) judgeClaims(t *Tally) {
 	}
 	facts.Unavailable = func(phase string) (time.Duration, bool) {
 		return t.silences.in(phase), len(s.Outcomes) > 0 && s.Latency.Span(phase) > 0
+	}
+	if t.writes != nil && t.writes.sent {
+		s.WriteGap = t.writes.longest
+		facts.WriteGap = func(phase string) (time.Duration, bool) { return t.writes.in(phase), s.Latency.Span(phase) > 0 }
 	}
 	if t.lag != nil {
 		facts.WatchLag = t.lag.lag

@@ -27,7 +27,8 @@ type Tally struct {
 	answers    moments.Sorter
 	silences   silences
 	faults     *faultTally
-	lag        *lagTally // nil = no claim asks for it
+	lag        *lagTally   // nil = no claim asks for it
+	writes     *writeTally // nil = neither a claim nor a rehearsal does
 	requests   known.Requests
 
 	recording *latency.Recording // after Finish
@@ -44,6 +45,9 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	}
 	if slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == "watch.lag.p99" }) {
 		t.lag = newLagTally(recentRevisions)
+	}
+	if h.Meta.Rehearsal || slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == "write_gap.max" }) {
+		t.writes = &writeTally{silences: silences{at: t.silences.at}}
 	}
 	return t
 }
@@ -78,11 +82,17 @@ func (t *Tally) Add(p *history.Piece) {
 		if t.answered(op) {
 			t.answers.Add(op.Return)
 		}
+		if t.writes != nil {
+			t.writes.addOp(op, t.answered(op))
+		}
 	}
 	answers := t.answers.Before(p.Until)
 	t.faults.addAnswers(answers)
 	phases, until := t.meter.Phases()
 	t.silences.add(answers, phases, until)
+	if t.writes != nil {
+		t.writes.add(t.writes.answers.Before(p.Until), phases, until)
+	}
 	if t.lag != nil {
 		t.lag.add(p)
 	}
@@ -97,6 +107,9 @@ func (t *Tally) answered(op *history.Op) bool {
 func (t *Tally) Finish(ctx context.Context) error {
 	t.recording = t.meter.Recording(latency.Window{})
 	t.silences.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
+	if t.writes != nil {
+		t.writes.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
+	}
 	if err := t.faults.finish(ctx, t); err != nil || t.lag == nil {
 		return err
 	}

@@ -35,9 +35,11 @@ type Document struct {
 	Warnings   []string `json:"warnings,omitempty"` // what a reader needs to know beside the verdict
 	Loop       string   `json:"loop"`               // "open" or "closed"
 	Seconds    float64  `json:"seconds"`
-	Operations int      `json:"operations"`           // of the load
-	Throughput *float64 `json:"throughput,omitempty"` // successful answers per second of the load; missing if it wasn't measured
-	Untimed    bool     `json:"untimed,omitempty"`    // the history has no times: nothing was measured
+	Operations int      `json:"operations"`            // of the load
+	Throughput *float64 `json:"throughput,omitempty"`  // successful answers per second of the load; missing if it wasn't measured
+	Data       string   `json:"data,omitempty"`        // what the store held before the run
+	WriteGap   float64  `json:"write_gap_s,omitempty"` // longest time without an acknowledged write, in a rehearsal
+	Untimed    bool     `json:"untimed,omitempty"`     // the history has no times: nothing was measured
 
 	Checks   []CheckLine           `json:"checks"`
 	Known    []verdict.KnownBug    `json:"known,omitempty"` // known bugs of the tested release; they don't count as violations
@@ -141,6 +143,8 @@ type TargetLine struct {
 	Version string `json:"version"`
 	SHA256  string `json:"sha256,omitempty"`
 	Nodes   int    `json:"nodes"`
+	// Differences are the parts of etcd's API that another server lacks.
+	Differences []string `json:"differences,omitempty"`
 }
 
 // VerdictWord is a check's verdict in small letters, as files have it.
@@ -162,8 +166,9 @@ func (s *Summary) Document() Document {
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
-		Members: s.usageLine(), Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
-		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes)},
+		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(),
+		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
+		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}
 	for _, r := range s.Checks {
 		line := CheckLine{Name: r.Checker, Result: VerdictWord(r.Verdict), Ops: r.Ops,

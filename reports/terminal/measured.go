@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -24,6 +25,8 @@ func (b *block) measured() {
 	b.latency()
 	b.recovery()
 	b.usage()
+	b.data()
+	b.differences()
 	b.line("")
 }
 
@@ -250,6 +253,34 @@ func (b *block) usage() {
 	}
 	if len(parts) > 0 {
 		b.row("members", "%s", strings.Join(parts, " · "))
+	}
+}
+
+// data says what the store started with, what became of it, and how long writes stood still.
+func (b *block) data() {
+	if b.s.Meta.Data == "" {
+		return
+	}
+	b.row("data", "started with %s", escape.Terminal(b.s.Meta.Data))
+	for _, r := range b.s.Checks {
+		if r.Checker == "survival" && r.Verdict == checker.Pass {
+			b.row("", "%s", r.Why)
+		}
+	}
+	if gap := b.s.WriteGap; gap.Length() > 0 {
+		b.row("", "writes stood still for at most %s, from %s on", claims.ShowDuration(gap.Length()), b.s.Moment(gap.From))
+	}
+}
+
+// differences says which parts of etcd's API another server lacks.
+func (b *block) differences() {
+	m := &b.s.Meta
+	if m.Features == 0 {
+		return
+	}
+	b.row("etcd API", "%d of %d features work as in etcd", m.Features-len(m.Differences), m.Features)
+	for _, difference := range m.Differences {
+		b.row("", "%s %s", b.mark(checker.Skipped), escape.Terminal(difference))
 	}
 }
 

@@ -8,7 +8,7 @@ load:
   workload: register
   rate: 200/s
   clients: 3n
-  duration: 35s
+  duration: 45s
   warmup: 1s
 faults:
   at:

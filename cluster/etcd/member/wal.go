@@ -113,7 +113,9 @@ func (f *Files) eachRecord(each func(*walpb.Record) error) error {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err == nil && rec.GetType() == wal.CrcType:
-			err = continues(d, &rec)
+			if err = continues(d, &rec); err == nil {
+				err = each(&rec)
+			}
 		case err == nil:
 			err = each(&rec)
 		}

@@ -1,0 +1,5 @@
+package checker
+
+import "testing"
+
+func TestSurvival(t *testing.T) { runCases(t, "survival", checkSurvival) }
