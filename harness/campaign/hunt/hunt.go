@@ -146,7 +146,9 @@ func (h *Hunt) countTime() {
 // recordNew takes the run of a new scenario.
 func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news []string, err error) {
 	s := h.state
-	s.Runs++
+	if s.Runs++; r.Exit() == reports.ExitPass {
+		s.Passed++
+	}
 	if sum := r.Summary; sum != nil {
 		s.Store, s.Version = cmp.Or(s.Store, sum.Meta.Target), cmp.Or(s.Version, sum.Meta.Version)
 		s.Tested += max(0, sum.Meta.FinalEnd).Seconds()
@@ -237,7 +239,7 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	return o, nil
 }
 
-// exit is the exit code of the hunt so far. A few runs without a verdict don't keep it from passing.
+// exit is the exit code of the hunt so far. A few runs without a verdict don't keep it from passing, but one at least must show that enough happened.
 func (s *State) exit(signal int) int {
 	codes, undecided := []int{signal}, 0
 	for _, u := range s.Undecided {
@@ -245,7 +247,7 @@ func (s *State) exit(signal int) int {
 			codes = append(codes, u.Exit)
 		}
 	}
-	if 2*undecided >= s.Runs {
+	if 2*undecided >= s.Runs || s.Passed == 0 {
 		codes = append(codes, reports.ExitUnknown)
 	}
 	if slices.ContainsFunc(s.Findings, func(f *Finding) bool { return !f.SetAside }) {

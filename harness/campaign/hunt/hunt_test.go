@@ -177,12 +177,20 @@ func TestHuntsWithoutFindings(t *testing.T) {
 			return []checker.Result{{Checker: check, Why: "too little"}}
 		}
 	}
+	runs := 0
+	mostlyIdle := func(s *scenarios.Scenario) []checker.Result {
+		if runs++; runs == 2 {
+			return noBugs(s)
+		}
+		return unknown("activity")(s)
+	}
 	for name, c := range map[string]struct {
 		found      bugs
 		exit, kept int
 	}{
 		"all pass":                {noBugs, reports.ExitPass, 0},
-		"faults without effect":   {unknown("activity"), reports.ExitPass, 0},
+		"faults without effect":   {mostlyIdle, reports.ExitPass, 0},
+		"nothing ever happens":    {unknown("activity"), reports.ExitUnknown, 0},
 		"a check never concludes": {unknown("durable"), reports.ExitUnknown, 1},
 	} {
 		x := newHunting(t)

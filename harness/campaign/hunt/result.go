@@ -91,6 +91,9 @@ func (h *Hunt) notes(doc document) (rows [][]string) {
 		u := s.Undecided[kind]
 		rows = append(rows, []string{"no verdict", strings.TrimSpace(verdict.Count(u.Runs, "run")+", such as "+u.Run) + ": " + u.Reason})
 	}
+	if s.exit(0) == reports.ExitUnknown && s.Runs > 0 && s.Passed == 0 && len(s.Undecided) == 0 {
+		rows = append(rows, []string{"no verdict", "too little happened in every run"})
+	}
 	if len(doc.Unreached) > 0 {
 		rows = append(rows, []string{"not reached", strings.Join(doc.Unreached, ", ")})
 	}

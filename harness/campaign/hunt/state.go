@@ -46,8 +46,9 @@ type State struct {
 	Began       time.Time `json:"began"`
 	Interrupted bool      `json:"interrupted"`
 
-	Begun     int     `json:"begun"` // scenarios
-	Runs      int     `json:"runs"`  // of them that came to an end
+	Begun     int     `json:"begun"`  // scenarios
+	Runs      int     `json:"runs"`   // of them that came to an end
+	Passed    int     `json:"passed"` // of those
 	Tested    float64 `json:"tested_seconds"`
 	Processor float64 `json:"processor_seconds"`
 	Searching float64 `json:"searching_seconds"`
