@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// upgradeTime is the part of the load that an added upgrade gets.
-const upgradeTime = 10 * time.Second
+// upgradeTime is the part of the load that an added upgrade gets. Each member may take five seconds to shut down.
+const upgradeTime = 20 * time.Second
 
 // FitUpgrades makes the faults of `at` match Target.Upgrades after the releases have changed. Releases that no step would reach get steps
 // after the last upgrade, for which the load becomes longer. It returns the steps that it left out, because they have no release to go to.

@@ -13,7 +13,7 @@ func TestFitUpgrades(t *testing.T) {
 		"3.5.19 3.6.4":               "1m40s [upgrade@5s+1s downgrade@35s+1s], without [upgrade@15s+1s upgrade@25s+1s downgrade@1m+1s]",
 		"3.5.19 3.5.36 3.6.4":        "1m40s [upgrade@5s+1s upgrade@15s+1s downgrade@35s+1s], without [upgrade@25s+1s downgrade@1m+1s]",
 		"3.4.25 3.5.36":              "1m40s [upgrade@5s+1s], without [upgrade@15s+1s upgrade@25s+1s downgrade@35s+1s downgrade@1m+1s]",
-		"3.4.25 3.5.1 3.5.36 3.6.17 3.7.4": "1m50s [upgrade@5s+1s upgrade@15s+1s upgrade@25s+1s upgrade@35s+1s downgrade@45s+1s downgrade@1m10s+1s], " +
+		"3.4.25 3.5.1 3.5.36 3.6.17 3.7.4": "2m0s [upgrade@5s+1s upgrade@15s+1s upgrade@25s+1s upgrade@45s+1s downgrade@55s+1s downgrade@1m20s+1s], " +
 			"without []",
 	} {
 		s, err := Find("upgrades", Names{})
