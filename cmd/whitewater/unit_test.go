@@ -104,6 +104,8 @@ func TestOverrides(t *testing.T) {
 		"faults.at": "kill:leader@20s+4s", "seed": "42", "expect": "violation", "checks": "durable",
 		"checker.timeout": "9s", "checker.memory": "2GiB", "checker.evidence": "false", "checker.strict": "true", "checker.lifetimes": "true", "checker.power-cuts": "true", "claims": "read.p99 < 5ms",
 		"abort.on": "true", "abort.grace": "3s", "abort.claims": "true",
+		"target.upgrades": "3.6.4", "target.reveal": "true",
+		"load.fill": "2GB", "load.fill-sizes": "512,4KiB", "load.fill-versions": "2",
 	}
 	named := func() *scenarios.Scenario {
 		s := scenarios.Default()
@@ -113,6 +115,9 @@ func TestOverrides(t *testing.T) {
 	plain := string(named().YAML())
 	for _, list := range [][]override{targetFlags, loadFlags, benchFlags, faultFlags, judgeFlags, abortFlags} {
 		for _, f := range list {
+			if f.path == "target.from" {
+				continue // it needs real data: see the story etcd-from
+			}
 			text, ok := values[f.path]
 			if !ok {
 				t.Errorf("no value to try --%s with", f.flag)
@@ -131,8 +136,15 @@ func TestOverrides(t *testing.T) {
 			if string(s.YAML()) == plain {
 				t.Errorf("--%s %s changed nothing", f.flag, text)
 			}
-			if f.path == "target.net" {
-				s.Target.Name = "store.yaml" // only stores of target files have it
+			switch f.path { // some fields need another one
+			case "target.net":
+				s.Target.Name = "store.yaml"
+			case "target.upgrades":
+				s.Target.Etcd = "3.5.19"
+			case "target.reveal":
+				s.Target.From = []string{"backup.db"}
+			case "load.fill-sizes", "load.fill-versions":
+				s.Load.Fill = 1 << 30
 			}
 			if again, err := scenarios.Parse("x.yaml", s.YAML(), names()); err != nil || string(again.YAML()) != string(s.YAML()) {
 				t.Errorf("--%s %s: %v", f.flag, text, err)
