@@ -61,6 +61,8 @@ func TestDamageAndReplace(t *testing.T) {
 func TestDamagedFiles(t *testing.T) {
 	c, ctx := launch(t, cluster.Spec{Nodes: 1, SnapshotCount: 5}), bounded(t)
 	client := dial(t, c, "n1")
+	// One value fills most of the log, so that the flipped bit is in it, and not in padding, which no checksum covers.
+	client.Do(ctx, history.Request{Kind: history.Put, Key: "large", Value: strings.Repeat("x", 64<<10)})
 	for range 20 {
 		client.Do(ctx, history.Request{Kind: history.Put, Key: "k", Value: "1"})
 	}

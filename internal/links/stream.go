@@ -136,6 +136,7 @@ func (s *stream) pass(c chunk) {
 	if s.broken.Load() {
 		return
 	}
+	s.edge.passed.Add(n) // first, so that whoever sees an answer to these bytes sees them counted
 	if s.count != nil {
 		s.count.Add(n)
 	}
@@ -144,9 +145,7 @@ func (s *stream) pass(c chunk) {
 		// the end from the other direction, in order.
 		s.broken.Store(true)
 		_ = s.dst.SetReadDeadline(time.Now().Add(lastWords))
-		return
 	}
-	s.edge.passed.Add(n)
 }
 
 // finish passes on the end of the source. If the source is gone, or accepts no more bytes either, the connection has
