@@ -167,14 +167,11 @@ func both(t *testing.T, addr, script string) (fast, slow history.Result) {
 	}
 	defer c.Close()
 	put := history.Request{Kind: history.Put, Key: "x", Value: script}
-	fast, ok := c.doFast(bounded(t), put)
-	if !ok {
+	if !c.doFast(bounded(t), &put, &fast) {
 		t.Fatalf("%s: not a request for the fast path", script)
 	}
-	a := &attempt{Context: bounded(t)}
-	slow, header, err := c.send(a, put)
-	slow.Header = headerOf(header)
-	return fast, c.judge(put, slow, err, a.sent.Load() > 0)
+	c.doSlow(bounded(t), &put, &slow)
+	return fast, slow
 }
 
 // The outcome of a put for every invalid answer. gRPC must give the same outcome, but may have another message.

@@ -41,34 +41,40 @@ type client struct {
 var errWrongMember = errors.New("another member answers")
 
 // Do sends the request once and classifies the result.
-func (c *client) Do(ctx context.Context, r history.Request) history.Result {
+func (c *client) Do(ctx context.Context, r history.Request) (result history.Result) {
 	ctx, ok := c.as(ctx, r.User)
 	if !ok {
 		return history.Result{Outcome: history.Fail, Error: "not sent: the cluster has no users"}
 	}
-	if result, ok := c.doFast(ctx, r); ok {
-		return result
+	if !c.doFast(ctx, &r, &result) {
+		c.doSlow(ctx, &r, &result)
 	}
-	a := &attempt{Context: ctx}
-	result, header, err := c.send(a, r)
-	result.Header = headerOf(header)
-	return c.judge(r, result, err, a.sent.Load() > 0)
+	return result
 }
 
-// judge returns the result with its outcome.
-func (c *client) judge(r history.Request, result history.Result, err error, sent bool) history.Result {
+// doSlow sends a request with gRPC.
+func (c *client) doSlow(ctx context.Context, r *history.Request, result *history.Result) {
+	a := &attempt{Context: ctx}
+	answer, header, err := c.send(a, *r)
+	answer.Header = headerOf(header)
+	*result = answer
+	c.judge(r, result, err, a.sent.Load() > 0)
+}
+
+// judge gives a result its outcome.
+func (c *client) judge(r *history.Request, result *history.Result, err error, sent bool) {
 	if err == nil && c.expect.check(result.Header) != nil {
 		err = errWrongMember
 	}
-	if err == nil {
+	switch {
+	case err == nil:
 		result.Outcome = history.OK
-		return result
+	case r.Kind == history.Leader && status.Code(err) == codes.Unknown && status.Convert(err).Message() == "election: no leader":
+		*result = history.Result{Outcome: history.OK} // etcd returns this answer as an error
+	default:
+		outcome, class := classify(*r, err, sent)
+		*result = history.Result{Outcome: outcome, Error: class}
 	}
-	if r.Kind == history.Leader && status.Code(err) == codes.Unknown && status.Convert(err).Message() == "election: no leader" {
-		return history.Result{Outcome: history.OK} // etcd returns this answer as an error
-	}
-	outcome, class := classify(r, err, sent)
-	return history.Result{Outcome: outcome, Error: class}
 }
 
 // Close closes the connections and cancels open requests.
@@ -78,7 +84,7 @@ func (c *client) Close() error {
 }
 
 func (c *client) send(ctx context.Context, r history.Request) (history.Result, *pb.ResponseHeader, error) {
-	switch kindOf(r) {
+	switch kindOf(&r) {
 	case history.Get, history.Range:
 		if r.Option().Stream {
 			response, err := c.rangeStream(ctx, rangeRequest(r))

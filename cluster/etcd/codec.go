@@ -30,7 +30,7 @@ func appendFlag(b []byte, number protowire.Number, flag bool) []byte {
 }
 
 // appendRange encodes a RangeRequest.
-func appendRange(b []byte, r history.Request) []byte {
+func appendRange(b []byte, r *history.Request) []byte {
 	key, end := r.Key, r.End
 	if key == "" && end == "\x00" {
 		key = "\x00" // every key
@@ -57,7 +57,7 @@ func appendRange(b []byte, r history.Request) []byte {
 }
 
 // appendPut encodes a PutRequest.
-func appendPut(b []byte, r history.Request) []byte {
+func appendPut(b []byte, r *history.Request) []byte {
 	b = appendText(b, 1, r.Key)
 	b = appendText(b, 2, r.Value)
 	b = appendNumber(b, 3, r.Lease)
@@ -67,9 +67,8 @@ func appendPut(b []byte, r history.Request) []byte {
 }
 
 // decodeRange decodes a RangeResponse.
-func decodeRange(r history.Request, message []byte) (history.Result, error) {
-	var result history.Result
-	err := fields(message, func(tag uint64, value uint64, text []byte) error {
+func decodeRange(r *history.Request, result *history.Result, message []byte) error {
+	return fields(message, func(tag uint64, value uint64, text []byte) error {
 		switch tag {
 		case 1<<3 | texts:
 			return decodeHeader(&result.Header, text)
@@ -86,13 +85,11 @@ func decodeRange(r history.Request, message []byte) (history.Result, error) {
 		}
 		return nil
 	})
-	return result, err
 }
 
 // decodePut decodes a PutResponse.
-func decodePut(r history.Request, message []byte) (history.Result, error) {
-	var result history.Result
-	err := fields(message, func(tag uint64, _ uint64, text []byte) error {
+func decodePut(r *history.Request, result *history.Result, message []byte) error {
+	return fields(message, func(tag uint64, _ uint64, text []byte) error {
 		switch tag {
 		case 1<<3 | texts:
 			return decodeHeader(&result.Header, text)
@@ -103,7 +100,6 @@ func decodePut(r history.Request, message []byte) (history.Result, error) {
 		}
 		return nil
 	})
-	return result, err
 }
 
 func decodeHeader(h *history.Header, message []byte) error {

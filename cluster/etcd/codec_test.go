@@ -26,7 +26,7 @@ func TestCodecRequests(t *testing.T) {
 		{Kind: history.Range, Key: "a", End: "b", Limit: 1, Options: &history.Options{Sort: "mod", NoOrder: true}},
 	} {
 		got := new(pb.RangeRequest)
-		if err := proto.Unmarshal(appendRange(nil, r), got); err != nil || !proto.Equal(got, rangeRequest(r)) {
+		if err := proto.Unmarshal(appendRange(nil, &r), got); err != nil || !proto.Equal(got, rangeRequest(r)) {
 			t.Errorf("%v: %v %v", r, got, err)
 		}
 	}
@@ -35,7 +35,7 @@ func TestCodecRequests(t *testing.T) {
 		{Kind: history.Append, Key: "x", Options: &history.Options{KeepLease: true}},
 	} {
 		got := new(pb.PutRequest)
-		if err := proto.Unmarshal(appendPut(nil, r), got); err != nil || !proto.Equal(got, putRequest(r)) {
+		if err := proto.Unmarshal(appendPut(nil, &r), got); err != nil || !proto.Equal(got, putRequest(r)) {
 			t.Errorf("%v: %v %v", r, got, err)
 		}
 	}
@@ -49,7 +49,8 @@ func TestCodecAnswers(t *testing.T) {
 		for _, kind := range []history.Kind{history.Get, history.Range} {
 			want := rangeResult(kind, response)
 			want.Header = headerOf(response.GetHeader())
-			got, err := decodeRange(history.Request{Kind: kind, Key: "x"}, marshal(t, response))
+			var got history.Result
+			err := decodeRange(&history.Request{Kind: kind, Key: "x"}, &got, marshal(t, response))
 			if err != nil || !reflect.DeepEqual(got, want) {
 				t.Errorf("%v: %+v %v, want %+v", response, got, err, want)
 			}
@@ -58,7 +59,8 @@ func TestCodecAnswers(t *testing.T) {
 	for _, response := range []*pb.PutResponse{{}, {Header: header}, {Header: header, PrevKv: kvs[0]}} {
 		want := putResult(response)
 		want.Header = headerOf(response.GetHeader())
-		got, err := decodePut(history.Request{Kind: history.Put, Key: "x"}, marshal(t, response))
+		var got history.Result
+		err := decodePut(&history.Request{Kind: history.Put, Key: "x"}, &got, marshal(t, response))
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%v: %+v %v, want %+v", response, got, err, want)
 		}
@@ -84,7 +86,8 @@ func FuzzCodec(f *testing.F) {
 	f.Add([]byte{0x22, 0x01, 0x30, 0x12, 0x02, 0x10, 0x05})
 	f.Fuzz(func(t *testing.T, message []byte) {
 		asked := history.Request{Kind: history.Range, Key: "x"}
-		got, err := decodeRange(asked, message)
+		var got history.Result
+		err := decodeRange(&asked, &got, message)
 		response := new(pb.RangeResponse)
 		if proto.Unmarshal(message, response) == nil && err == nil {
 			want := rangeResult(asked.Kind, response)
@@ -93,7 +96,8 @@ func FuzzCodec(f *testing.F) {
 				t.Errorf("%x: %+v, protobuf reads %+v", message, got, want)
 			}
 		}
-		got, err = decodePut(history.Request{Kind: history.Put, Key: "x"}, message)
+		got = history.Result{}
+		err = decodePut(&history.Request{Kind: history.Put, Key: "x"}, &got, message)
 		put := new(pb.PutResponse)
 		if proto.Unmarshal(message, put) == nil && err == nil && len(got.Prev) != len(kvsOf(put.GetPrevKv())) {
 			t.Errorf("%x: %+v, protobuf reads %+v", message, got, put)
@@ -106,7 +110,7 @@ func BenchmarkDecodeGet(b *testing.B) {
 		Kvs: []*mvccpb.KeyValue{{Key: []byte("b/000000"), CreateRevision: 100, ModRevision: 200, Version: 3, Value: make([]byte, 256)}}, Count: 1})
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := decodeRange(history.Request{Kind: history.Get, Key: "b/000000"}, message); err != nil {
+		if err := decodeRange(&history.Request{Kind: history.Get, Key: "b/000000"}, &history.Result{}, message); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -32,7 +32,7 @@ func Compatible(d cluster.Driver) cluster.Driver {
 func speak(ctx context.Context, c *cluster.Cluster) error {
 	name := "/whitewater-" + strings.ToLower(rand.Text()[:10])
 	s := &system{foreign: true, nodes: map[history.NodeID]*node{}, dials: Access{}.dialler(false)}
-	s.dials.proof = appendRange(nil, history.Request{Kind: history.Get, Key: name}) // it may have no status
+	s.dials.proof = appendRange(nil, &history.Request{Kind: history.Get, Key: name}) // it may have no status
 	for _, id := range c.Nodes {
 		way, err := c.Reach(id)
 		if err != nil {

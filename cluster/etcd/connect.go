@@ -53,7 +53,7 @@ func (a Access) dialler(secure bool) *dialler {
 	}
 	d := newDialler(certs)
 	if a.Prefix != "" {
-		d.proof = appendRange(nil, history.Request{Kind: history.Get, Key: a.Prefix, Serializable: true, CountOnly: true})
+		d.proof = appendRange(nil, &history.Request{Kind: history.Get, Key: a.Prefix, Serializable: true, CountOnly: true})
 	}
 	d.keys = &keyring{name: a.User, password: a.Password}
 	return d

@@ -21,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/unary"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/sockets"
 )
 
 // dialler opens connections to members. It doesn't use etcd's client, which retries, balances, and resumes
@@ -97,8 +98,11 @@ func (d *dialler) connect(a address) func(context.Context) (net.Conn, error) {
 	}
 	return func(ctx context.Context) (net.Conn, error) {
 		conn, err := new(net.Dialer).DialContext(ctx, a.network, a.addr)
-		if err != nil || config == nil {
-			return conn, err
+		if err != nil {
+			return nil, err
+		}
+		if conn = sockets.Direct(conn); config == nil {
+			return conn, nil
 		}
 		secure := tls.Client(conn, config)
 		if err := secure.HandshakeContext(ctx); err != nil {

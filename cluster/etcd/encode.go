@@ -85,7 +85,7 @@ func steps(requests []history.Request) ([]*pb.RequestOp, error) {
 	var ops []*pb.RequestOp
 	for _, r := range requests {
 		op := new(pb.RequestOp)
-		switch kindOf(r) {
+		switch kindOf(&r) {
 		case history.Get, history.Range:
 			op.Request = &pb.RequestOp_RequestRange{RequestRange: rangeRequest(r)}
 		case history.Put:
@@ -107,7 +107,7 @@ func steps(requests []history.Request) ([]*pb.RequestOp, error) {
 }
 
 // kindOf returns the kind of request that etcd gets. It can only append nothing.
-func kindOf(r history.Request) history.Kind {
+func kindOf(r *history.Request) history.Kind {
 	if r.Kind == history.Append && r.Value == "" {
 		return history.Put
 	}

@@ -27,10 +27,10 @@ func newMethods(encrypted bool) *methods {
 var calls = sync.Pool{New: func() any { return new(unary.Call) }}
 
 // doFast sends a request over the fast path and returns true. If the fast path doesn't support the request, it returns
-// false and sends nothing.
-func (c *client) doFast(ctx context.Context, r history.Request) (history.Result, bool) {
+// false and sends nothing. Requests and results are large, so the fast path doesn't copy them.
+func (c *client) doFast(ctx context.Context, r *history.Request, result *history.Result) bool {
 	if r.Option().Stream {
-		return history.Result{}, false
+		return false
 	}
 	var err error
 	call := calls.Get().(*unary.Call)
@@ -41,45 +41,50 @@ func (c *client) doFast(ctx context.Context, r history.Request) (history.Result,
 	case history.Put:
 		call.Method, call.Request = c.methods.put, appendPut(call.Request[:0], r)
 	case history.CAS, history.Txn:
-		request, malformed := txnRequest(r)
+		request, malformed := txnRequest(*r)
 		if malformed != nil {
-			return history.Result{}, false
+			return false
 		}
 		call.Method = c.methods.txn
 		if call.Request, err = (proto.MarshalOptions{}).MarshalAppend(call.Request[:0], request); err != nil {
-			return history.Result{}, false
+			return false
 		}
 	default:
-		return history.Result{}, false
+		return false
 	}
 	if len(call.Request) > unary.MaxRequest {
-		return history.Result{}, false
+		return false
 	}
 	if call.Token, err = c.token(ctx); err != nil {
-		return c.judge(r, history.Result{}, err, false), true
+		c.judge(r, result, err, false)
+		return true
 	}
-	var result history.Result
 	if err = c.fast.Do(ctx, call); err == nil {
-		result, err = decodeAnswer(r, call.Response)
+		err = decodeAnswer(r, result, call.Response)
 	}
 	c.who(ctx).refused(call.Token, err)
-	return c.judge(r, result, statusOf(err), call.Sent), true
+	c.judge(r, result, statusOf(err), call.Sent)
+	return true
 }
 
-func decodeAnswer(r history.Request, message []byte) (result history.Result, err error) {
+func decodeAnswer(r *history.Request, result *history.Result, message []byte) error {
 	switch kindOf(r) {
 	case history.Get, history.Range:
-		return decodeRange(r, message)
+		return decodeRange(r, result, message)
 	case history.Put:
-		return decodePut(r, message)
+		return decodePut(r, result, message)
 	}
+	return decodeTxn(r, result, message)
+}
+
+func decodeTxn(r *history.Request, result *history.Result, message []byte) error {
 	response := new(pb.TxnResponse)
 	if err := proto.Unmarshal(message, response); err != nil {
-		return history.Result{}, err
+		return err
 	}
-	result = txnResult(r, response)
+	*result = txnResult(*r, response)
 	result.Header = headerOf(response.GetHeader())
-	return result, nil
+	return nil
 }
 
 // statusOf converts an error of the fast path to gRPC's form.
@@ -140,7 +145,8 @@ func (c *client) askIdentity(ctx context.Context) (header history.Header, sent b
 		return header, call.Sent, statusOf(err)
 	}
 	if c.proof != nil {
-		result, err := decodeRange(history.Request{Kind: history.Get}, call.Response)
+		var result history.Result
+		err := decodeRange(&history.Request{Kind: history.Get}, &result, call.Response)
 		return result.Header, true, err
 	}
 	response := new(pb.StatusResponse)

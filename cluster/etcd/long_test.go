@@ -78,11 +78,9 @@ func TestBothWays(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		fast, ok := both.doFast(bounded(t), r)
-		a := &attempt{Context: bounded(t)}
-		slow, header, err := both.send(a, r)
-		slow.Header = headerOf(header)
-		slow = both.judge(r, slow, err, a.sent.Load() > 0)
+		var fast, slow history.Result
+		ok := both.doFast(bounded(t), &r, &fast)
+		both.doSlow(bounded(t), &r, &slow)
 		if fast.Error == "timed out at server" || slow.Error == "timed out at server" {
 			t.Skip("the machine is too busy for etcd to answer")
 		}

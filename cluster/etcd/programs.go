@@ -83,7 +83,8 @@ func (c *otherClient) Do(ctx context.Context, r history.Request) history.Result 
 	result, header, err := c.send(ctx, r)
 	result.Header = headerOf(header)
 	var refused *net.OpError
-	return c.judge(r, result, err, !errors.As(err, &refused) || refused.Op != "dial")
+	c.judge(&r, &result, err, !errors.As(err, &refused) || refused.Op != "dial")
+	return result
 }
 
 func (c *otherClient) Close() error { return c.close() }

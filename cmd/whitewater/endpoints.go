@@ -250,7 +250,7 @@ func (e *endpoints) borrow(ctx context.Context, access etcd.Access, spec cluster
 		if err != nil {
 			return nil, err
 		}
-		return tenant{client, l}, nil
+		return &tenant{client, l}, nil
 	}
 	c.Close = func() error {
 		ctx, cancel := context.WithTimeout(context.Background(), repayTimeout)

@@ -55,8 +55,8 @@ type tenant struct {
 	loan *loan
 }
 
-func (t tenant) Do(ctx context.Context, r history.Request) history.Result {
-	result := t.Client.Do(ctx, r)
+func (t *tenant) Do(ctx context.Context, r history.Request) (result history.Result) {
+	result = t.Client.Do(ctx, r)
 	if r.Kind == history.Grant && result.Outcome == history.OK {
 		t.loan.mu.Lock()
 		t.loan.leases = append(t.loan.leases, result.Lease)

@@ -18,7 +18,7 @@ var layers = map[string][]string{
 	"cluster/simulated":   {"cluster", "internal/procs", "internal/disk", "internal/writelog", "internal/seed", "internal/overlay/wire"},
 	"cluster/sites":       {"cluster"},
 	"cluster/memkv":       {"cluster", "history", "internal/seed"},
-	"cluster/etcd":        {"cluster", "history", "internal/procs", "internal/links", "internal/room"},
+	"cluster/etcd":        {"cluster", "history", "internal/procs", "internal/links", "internal/room", "internal/sockets"},
 	"cluster/view":        {"cluster", "history"},
 	"cluster/etcd/member": {"history", "internal/links", "internal/images", "internal/writelog"},
 	"cluster/drivers":     {"cluster", "history"},

@@ -1,4 +1,5 @@
-// Package sockets reads what the kernel knows about the packets of TCP connections. It needs no special rights.
+// Package sockets works with TCP connections below package net: it reads what the kernel knows about their packets, and saves processor time
+// on reads and writes. It needs no special rights.
 package sockets
 
 // Connection has the counters of one TCP connection, in the direction of the other side.

@@ -4,8 +4,12 @@ package sockets
 
 import (
 	"errors"
+	"net"
 	"net/netip"
 )
+
+// Direct returns the connection as it is.
+func Direct(conn net.Conn) net.Conn { return conn }
 
 // To returns the connections to an address.
 func To(netip.Addr) ([]Connection, error) {

@@ -37,6 +37,7 @@ type conn struct {
 
 	mu      sync.Mutex
 	out     []byte
+	pongs   []byte // answers to pings that aren't due yet
 	writing bool
 	streams map[uint32]*Call
 	next    uint32        // number of the next stream

@@ -8,6 +8,7 @@ import (
 	"math"
 	"net/url"
 	"strconv"
+	"time"
 
 	"golang.org/x/net/http2"
 )
@@ -86,8 +87,7 @@ func (c *conn) handle(h head, payload []byte) error {
 		return c.settings(h, payload)
 	case http2.FramePing:
 		if !h.flags.Has(http2.FlagPingAck) {
-			c.out = append(appendFrame(c.out, http2.FramePing, http2.FlagPingAck, 0, 8), payload[:8]...)
-			c.flush()
+			c.ping(payload[:8])
 		}
 	case http2.FrameWindowUpdate:
 		if h.stream == 0 { // the window of a stream is large enough for any request
@@ -124,6 +124,23 @@ func unpad(h head, payload []byte) ([]byte, error) {
 		return nil, fmt.Errorf("%v is shorter than its padding", h.kind)
 	}
 	return payload[before : len(payload)-after], nil
+}
+
+// pingWait is how long the answer to a ping waits. A gRPC server measures the bandwidth with a ping whenever it gets a request and its last
+// ping is answered. Prompt answers would be a third of all writes.
+const pingWait = 50 * time.Millisecond
+
+// ping answers a ping after pingWait. The lock must be held.
+func (c *conn) ping(data []byte) {
+	if len(c.pongs) == 0 {
+		time.AfterFunc(pingWait, func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.out, c.pongs = append(c.out, c.pongs...), c.pongs[:0]
+			c.flush()
+		})
+	}
+	c.pongs = append(appendFrame(c.pongs, http2.FramePing, http2.FlagPingAck, 0, 8), data...)
 }
 
 func (c *conn) settings(h head, payload []byte) error {

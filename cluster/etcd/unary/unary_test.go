@@ -124,6 +124,36 @@ func TestAnswer(t *testing.T) {
 	}
 }
 
+// Pings are answered in their order, also when there is nothing else to send.
+func TestPings(t *testing.T) {
+	answered := make(chan byte, 3)
+	c := start(t, func(_ int, s *server) {
+		s.greet()
+		stream, _, _ := s.take()
+		s.answer(stream, "")
+		for n := range byte(3) {
+			s.WritePing(false, [8]byte{n})
+		}
+		for {
+			frame, err := s.ReadFrame()
+			if err != nil {
+				return
+			}
+			if ping, ok := frame.(*http2.PingFrame); ok && ping.IsAck() {
+				answered <- ping.Data[0]
+			}
+		}
+	})
+	if err := c.Do(within(t), &Call{Method: echo}); err != nil {
+		t.Fatal(err)
+	}
+	for want := range byte(3) {
+		if got := <-answered; got != want {
+			t.Errorf("the answer to ping %d came in place of that to ping %d", got, want)
+		}
+	}
+}
+
 // However a peer ends a call, the caller gets the status, and the request isn't sent again on any connection.
 func TestFailures(t *testing.T) {
 	for _, test := range []struct {
