@@ -131,6 +131,25 @@ func TestStreamForgets(t *testing.T) {
 	}
 }
 
+// Operations don't pile up behind the revisions that a store had before the run. They do wait for a write of unknown outcome.
+func TestStoreThatWasNotEmpty(t *testing.T) {
+	for _, unknown := range []bool{false, true} {
+		s := certificate.NewStream(false)
+		for i := range 5000 {
+			at := time.Duration(2 * i)
+			op := &history.Op{Request: history.Request{Kind: history.Put, Key: "x", Value: fmt.Sprint(i)}, Call: at, Return: at + 1}
+			if i > 0 || !unknown {
+				op.Result = history.Result{Outcome: history.OK, Header: history.Header{Revision: int64(100 + i)}}
+			}
+			s.Named(&op.Request)
+			s.Add(op, op.Return+1)
+		}
+		if why := s.Now().Undecided; strings.HasPrefix(why, "nothing is known of revision 2") == unknown {
+			t.Errorf("with a write of unknown outcome: %v; undecided: %q", unknown, why)
+		}
+	}
+}
+
 // Revisions that a watch delivered in fragments are complete once it has gone on, so nothing has to wait for another watch.
 func TestFragmentsDoNotHoldUpTheOrder(t *testing.T) {
 	f := certificate.NewFeed(false)

@@ -13,7 +13,7 @@ import (
 func (o *Order) unclaimed(rev int64) bool {
 	f := o.fact(rev)
 	switch {
-	case !o.ending && f == nil && len(o.waiting) > waitingLimit:
+	case !o.ending && f == nil && len(o.waiting) > o.mayWait():
 		o.giveUp(fmt.Sprintf("%s, and %d operations wait for it", o.nothingKnown(), len(o.waiting)))
 		return false
 	case !o.ending && (f == nil || !f.complete && o.watchers > 0 && len(o.waiting) < patience):
@@ -30,6 +30,18 @@ func (o *Order) unclaimed(rev int64) bool {
 		return true
 	}
 	return o.byClient(rev, f)
+}
+
+// mayWait is how many operations may wait for a revision of which nothing is known. If it is the first one, and no operation can have made
+// it, the store wasn't empty. Waiting for long would then only fill the memory.
+func (o *Order) mayWait() int {
+	switch {
+	case o.store.Revision > 1 || len(o.maybes.by) > 0:
+		return waitingLimit
+	case o.watchers > 0 || len(o.rules.prefixes) > 0:
+		return patience
+	}
+	return leastBatch
 }
 
 // Own reports whether a store makes such changes by itself: the end of one lease, or keys that are not the clients'.
