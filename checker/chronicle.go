@@ -18,7 +18,7 @@ type chronicle struct {
 	h       *history.History     // the outline, with the responses that are remembered
 	keys    []string             // sorted
 	changes map[string][]*change // by key, in the order of revisions
-	active  map[string]bool      // keys with changes after the floor
+	active  map[string]int64     // keys with changes after the floor, and the revision of the first
 	wipes   []wipe
 	covered []span                // revisions that an unfiltered watch of all keys delivered completely
 	writers map[int64]*history.Op // acknowledged writes by revision; if several have the same, the one that was called first
@@ -104,7 +104,7 @@ func newChronicle(s *history.Stream) *chronicle {
 		own := *h
 		own.Watches, h = slices.Clone(h.Watches), &own
 	}
-	return &chronicle{h: h, changes: map[string][]*change{}, active: map[string]bool{}, writers: map[int64]*history.Op{},
+	return &chronicle{h: h, changes: map[string][]*change{}, active: map[string]int64{}, writers: map[int64]*history.Op{},
 		byID: map[int]*watched{}, unopened: unopened(h), collects: !s.InMemory(), mayWipe: map[wipe]bool{}, keepDeleted: 4 * s.PieceSize()}
 }
 
@@ -257,8 +257,8 @@ func (c *chronicle) insert(changes []*change, at int, x *change) {
 	if len(changes) == 0 {
 		c.newKeys = append(c.newKeys, x.key)
 	}
-	if len(changes) == 0 || changes[len(changes)-1].old {
-		c.active[x.key] = true
+	if at == 0 || changes[at-1].old {
+		c.active[x.key] = x.rev
 	}
 	c.changes[x.key] = slices.Insert(changes, at, x)
 	c.news.changes = append(c.news.changes, x)

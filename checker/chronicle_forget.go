@@ -16,8 +16,10 @@ func (c *chronicle) leave(floor int64, until time.Duration) {
 	if floor <= c.floor {
 		return
 	}
-	for key := range c.active {
-		c.forgetKey(key, floor)
+	for key, first := range c.active {
+		if first <= floor {
+			c.forgetKey(key, floor)
+		}
 	}
 	c.floor = floor
 	c.forgetWipes()
@@ -32,9 +34,12 @@ func (c *chronicle) leave(floor int64, until time.Duration) {
 
 // forgetKey keeps a key's last change up to a revision. If that is a deletion, it also keeps the put before it.
 func (c *chronicle) forgetKey(key string, floor int64) {
-	changes, n := c.changes[key], c.upTo(key, floor)
+	changes := c.changes[key]
+	n := countUpTo(changes, floor)
 	if n == len(changes) {
 		delete(c.active, key)
+	} else {
+		c.active[key] = changes[n].rev
 	}
 	if n == 0 {
 		return
@@ -49,8 +54,12 @@ func (c *chronicle) forgetKey(key string, floor int64) {
 	for _, x := range changes[from:n] {
 		c.age(x)
 	}
-	if from > 0 {
-		c.changes[key] = slices.Clone(changes[from:])
+	switch {
+	case from == 0:
+	case cap(changes) <= 4:
+		c.changes[key] = slices.Delete(changes, 0, from)
+	default:
+		c.changes[key] = slices.Clone(changes[from:]) // a key that was busy doesn't keep its memory
 	}
 }
 

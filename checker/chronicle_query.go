@@ -23,9 +23,7 @@ func (c *chronicle) find(key string, rev int64) (x, before *change) {
 	return changes[n-1], before
 }
 
-// upTo returns how many of the key's changes happened up to a revision.
-func (c *chronicle) upTo(key string, rev int64) int { return countUpTo(c.changes[key], rev) }
-
+// countUpTo returns how many of a key's changes there are up to a revision.
 func countUpTo(changes []*change, rev int64) int {
 	if n := len(changes); n == 0 || changes[n-1].rev <= rev {
 		return n

@@ -38,6 +38,9 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 	if !r.stored {
 		r.complete(ctx, s, keep)
 	}
+	if r.Stream != nil && !r.Stream.InMemory() {
+		defer steadyHeap()() // for the reports, too
+	}
 	tally, results, err := r.check(ctx, s)
 	if err != nil {
 		return nil, err

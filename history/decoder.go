@@ -24,7 +24,7 @@ type Decoder struct {
 
 // NewDecoder is a decoder of what r holds.
 func NewDecoder(r io.Reader) *Decoder {
-	return &Decoder{r: bufio.NewReaderSize(r, 1<<16), parser: parser{names: map[string]string{}}}
+	return &Decoder{r: bufio.NewReaderSize(r, 1<<16), parser: parser{names: &names{}}}
 }
 
 // Next is the next record, io.EOF at the end, or ErrTorn for a last line that was cut off. Any other error names its

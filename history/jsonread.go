@@ -41,6 +41,9 @@ func (s *jsonScanner) record() Record {
 
 // kind is the line's type, wherever it stands; "nemesis" for a fault.
 func (s *jsonScanner) kind() string {
+	if _, rest, found := cutNumber(s.b[s.at:], `{"index":`); found && bytes.HasPrefix(rest, []byte(`,"type":"ok",`)) {
+		return "ok" // most lines
+	}
 	kind, start := "", s.at
 	s.object(func(name []byte) {
 		switch string(name) {

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"hash/maphash"
 	"math"
 	"math/bits"
 	"strconv"
@@ -20,7 +21,7 @@ type jsonScanner struct {
 	depth int
 	stop  bool // leave the list that is being read
 	err   *ParseError
-	names map[string]string // strings that come again and again
+	names *names
 	arena *arena
 	large *largeValues
 }
@@ -217,23 +218,36 @@ func (s *jsonScanner) binary() []byte {
 	return data
 }
 
-// name is a string that is likely to come again: it is kept once.
+// name is a string that is likely to come again.
 func (s *jsonScanner) name() string {
 	if s.next() != '"' {
 		return s.text()
 	}
 	b := s.bytes()
-	if name, known := s.names[string(b)]; known {
-		return name
+	known := s.names.place(b)
+	if *known == string(b) {
+		return *known
 	}
 	if !utf8.Valid(b) {
 		s.fail("a string that is not UTF-8")
+		return ""
 	}
-	name := string(b)
-	if s.names != nil && len(s.names) < 1<<16 {
-		s.names[name] = name
+	*known = string(b)
+	return *known
+}
+
+// names has short strings that come again and again. One replaces another with the same hash: a map of all keys would be too large for the
+// processor's cache, and slower than making the string anew.
+type names [2048]string
+
+var nameSeed = maphash.MakeSeed()
+
+// place is where a name is, or should be kept. Nil keeps none.
+func (n *names) place(name []byte) *string {
+	if n == nil || len(name) > 256 {
+		return new(string)
 	}
-	return name
+	return &n[maphash.Bytes(nameSeed, name)%uint64(len(n))]
 }
 
 // literal is a number, true, false or null.

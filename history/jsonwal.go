@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -17,6 +18,12 @@ func appendLog(b []byte, e *Evidence) []byte {
 	b = fmt.Appendf(b, `,"wal":{"first":%d,"commit":%d,"term":%d,"continued":%t,"States":null`, w.First, w.Commit, w.Term, w.Continued)
 	b = appendList(b, `,"Entries":`, w.Entries, func(b []byte, e *Entry) []byte { return appendObject(b, e, entryFields) })
 	return append(b, "}}"...)
+}
+
+// onlyEntries reports whether a line is one that appendLog wrote for the middle of a log.
+func onlyEntries(line []byte) bool {
+	return bytes.HasPrefix(line, []byte(`{"type":"log","evidence":{"node":`)) && bytes.HasSuffix(line, []byte(`}]}}}`)) &&
+		bytes.Contains(line[:min(len(line), 256)], []byte(`,"continued":true,"States":null,"Entries":[`))
 }
 
 // evidence reads what is known of a member. Its log has an entry for every write of a run, so it is read without reflection,
@@ -49,7 +56,7 @@ func (s *jsonScanner) evidence() *Evidence {
 
 // UnmarshalJSON reads a member's log.
 func (w *WAL) UnmarshalJSON(data []byte) error {
-	s := &jsonScanner{b: data, names: map[string]string{}}
+	s := &jsonScanner{b: data, names: &names{}}
 	if one := s.wal(); s.err == nil {
 		*w = *one
 		return nil

@@ -83,7 +83,7 @@ func readBlocks(c *cutter, newParser func() *parser, parse func(*block, *parser)
 	for range parsers {
 		all.Go(func() {
 			p := newParser()
-			p.names = map[string]string{}
+			p.names = &names{}
 			for b := range work {
 				parse(b, p)
 				b.parsed <- struct{}{}
@@ -108,7 +108,7 @@ func readBlocks(c *cutter, newParser func() *parser, parse func(*block, *parser)
 
 // parser is what lines are parsed with.
 type parser struct {
-	names map[string]string // strings that come again and again
+	names *names
 	arena *arena
 	large *largeValues
 	calls map[int]call // by operation: those that have not returned yet; nil = calls are records like all others

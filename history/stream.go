@@ -84,7 +84,12 @@ func (h *History) Pieces(n int) *Stream {
 // OpenStream reads a journal of JSON lines once, quickly, for its outline. open returns the lines from an offset on, and failed adds their
 // name to an error of reading them. A torn last line is not an error: the outline says that the run was interrupted.
 func OpenStream(ctx context.Context, open func(offset int64) (io.ReadCloser, error), failed func(error) error) (*Stream, error) {
-	return (&streamFile{open: open, failed: failed, pieceSize: pieceRecords}).skim(ctx)
+	return new(Notes).OpenStream(ctx, open, failed)
+}
+
+// OpenStream is quicker than the function of that name. The notes must cover the journal, or be empty.
+func (n *Notes) OpenStream(ctx context.Context, open func(offset int64) (io.ReadCloser, error), failed func(error) error) (*Stream, error) {
+	return (&streamFile{open: open, failed: failed, pieceSize: pieceRecords}).skim(ctx, n.passages...)
 }
 
 // pieceRecords is the usual number of operations and events in a piece.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -21,11 +22,11 @@ type selection struct {
 
 var everything = selection{since: math.MinInt64, responses: true}
 
-// read gives the pieces to each, and prepares the next one in that time.
+// read gives the pieces to each, and prepares the next two in that time.
 func (f *streamFile) read(ctx context.Context, want selection, each func(*Piece) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	pieces := make(chan *Piece)
+	pieces := make(chan *Piece, 1)
 	var reading sync.WaitGroup
 	var readErr, eachErr error
 	reading.Go(func() {
@@ -237,6 +238,9 @@ func (f *streamFile) blocks(ctx context.Context, lines lineRange, parsers int, n
 	defer r.Close()
 	var ended error
 	c := &cutter{r: io.LimitReader(r, lines.end-lines.offset), split: true, size: f.blockSize, from: lines.position, parsers: parsers}
+	if length := lines.end - lines.offset; length < int64(cmp.Or(c.size, blockBytes)) {
+		c.size, c.parsers = int(length)+1, 1 // a single block
+	}
 	torn, err = readBlocks(c, newParser, parse, func(b *block) error {
 		if ended = context.Cause(ctx); ended == nil {
 			ended = each(b)

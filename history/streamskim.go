@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"math"
 	"time"
 )
 
@@ -59,14 +60,30 @@ type firstResponse struct {
 	at    time.Duration
 }
 
-// skim reads the whole journal, and returns it as a stream.
-func (f *streamFile) skim(ctx context.Context) (*Stream, error) {
+// skim reads the whole journal, except for the passages of its notes, and returns it as a stream.
+func (f *streamFile) skim(ctx context.Context, known ...passage) (*Stream, error) {
 	f.firstFinal, f.delivered, f.logs = Forever, map[int]lineRange{}, map[*WAL]logPlace{}
 	o := &outlining{file: f, firstCall: Forever}
-	all := lineRange{end: 1<<63 - 1}
-	torn, err := f.blocks(ctx, all, 0, func() *parser { return &parser{calls: map[int]call{}, large: &f.large} }, (*block).skim, o.add)
+	var at position
+	readTo := func(end int64) (torn bool, err error) {
+		newParser := func() *parser { return &parser{calls: map[int]call{}, large: &f.large} }
+		return f.blocks(ctx, lineRange{at, end}, 0, newParser, (*block).skim, func(b *block) error { o.add(b); return nil })
+	}
+	for _, p := range known {
+		if at.offset < p.offset {
+			if _, err := readTo(p.offset); err != nil {
+				return nil, err
+			}
+		}
+		o.add(&block{line: p.before + 1, skimmed: p.skimmed, offset: p.offset, end: p.end})
+		at = position{p.end, p.before + p.lines}
+	}
+	torn, err := readTo(math.MaxInt64)
 	if err != nil {
 		return nil, err
+	}
+	if len(known) > 0 {
+		clear(o.journal.open) // their returns are in passages
 	}
 	s := o.finish()
 	s.Outline.Meta.Interrupted = s.Outline.Meta.Interrupted || torn
@@ -83,7 +100,7 @@ type outlining struct {
 	evidence           int   // records of it since that offset
 }
 
-func (o *outlining) add(b *block) error {
+func (o *outlining) add(b *block) {
 	f, s, here := o.file, &b.skimmed, lineRange{position{b.offset, b.line - 1}, b.end}
 	if b.offset != o.offset { // the parts of a long line all begin where it does
 		o.offset, o.evidence = b.offset, 0
@@ -122,7 +139,6 @@ func (o *outlining) add(b *block) error {
 	if earliest < Forever {
 		f.sections = append(f.sections, section{here, earliest, s.latest})
 	}
-	return nil
 }
 
 func (o *outlining) finish() *Stream {
@@ -151,7 +167,7 @@ func (o *outlining) finish() *Stream {
 	return s
 }
 
-// skim is parse for an outline. It takes only numbers and times from the lines of operations and responses.
+// skim is parse for an outline. It takes only numbers and times from the lines of operations and responses, and passes over entries of logs.
 func (b *block) skim(p *parser) {
 	s := &b.skimmed
 	*s = skimmed{earliest: Forever, firstFinal: Forever, ended: s.ended[:0], responses: s.responses[:0]}
@@ -172,6 +188,10 @@ func (b *block) skim(p *parser) {
 			s.response(watch, at)
 			continue
 		}
+		if ended && onlyEntries(one) {
+			b.records = append(b.records, Record{Log: &Evidence{WAL: &WAL{Continued: true}}})
+			continue
+		}
 		r, ok, err := parseLine(one, line, ended, p)
 		switch {
 		case err != nil:
@@ -190,15 +210,20 @@ func (b *block) skim(p *parser) {
 
 func (b *block) returned(p *parser, op *Op) {
 	s := &b.skimmed
+	s.count(op)
+	open := len(p.calls)
+	if delete(p.calls, op.ID); len(p.calls) == open {
+		s.ended = append(s.ended, op.ID)
+	}
+}
+
+// count adds an operation that has returned.
+func (s *skimmed) count(op *Op) {
 	s.ops++
 	s.earliest, s.latest = min(s.earliest, op.Call), max(s.latest, op.Call)
 	s.loadEnd, s.last = max(s.loadEnd, loadUntil(op)), max(s.last, op.Call, op.Return)
 	if op.Stage == Final {
 		s.firstFinal = min(s.firstFinal, op.Call)
-	}
-	open := len(p.calls)
-	if delete(p.calls, op.ID); len(p.calls) == open {
-		s.ended = append(s.ended, op.ID)
 	}
 }
 

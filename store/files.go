@@ -105,7 +105,7 @@ func (r *Run) manifest() ([]byte, error) {
 		if err != nil || name == ManifestFile {
 			return err
 		}
-		sum, err := hash(path)
+		sum, err := r.hash(path)
 		fmt.Fprintf(&b, "%s  %s\n", sum, filepath.ToSlash(name))
 		return err
 	})

@@ -29,7 +29,7 @@ func (r *Run) Intact(further ...string) error {
 	}
 	manifest := strings.Split(string(data), "\n")
 	for _, name := range slices.Concat(sources, further) {
-		sum, err := hash(r.File(name))
+		sum, err := r.hash(r.File(name))
 		missing := errors.Is(err, fs.ErrNotExist)
 		if err != nil && !missing {
 			return err
@@ -43,14 +43,31 @@ func (r *Run) Intact(further ...string) error {
 	return nil
 }
 
-// hash is a file's SHA-256, in hexadecimal.
-func hash(path string) (string, error) {
+// hashed is a file's SHA-256, with what the file was like then.
+type hashed struct {
+	sum  string
+	file fs.FileInfo
+}
+
+// hash is a file's SHA-256, in hexadecimal. A long history is only read again if it has changed.
+func (r *Run) hash(path string) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return "", err
 	}
 	defer f.Close()
-	sum := sha256.New()
-	_, err = io.Copy(sum, f)
-	return fmt.Sprintf("%x", sum.Sum(nil)), err
+	now, err := f.Stat()
+	if err != nil {
+		return "", err
+	}
+	if was := r.hashed.Load(); was != nil && os.SameFile(was.file, now) && was.file.Size() == now.Size() && was.file.ModTime().Equal(now.ModTime()) {
+		return was.sum, nil
+	}
+	digest := sha256.New()
+	n, err := io.Copy(digest, f)
+	sum := fmt.Sprintf("%x", digest.Sum(nil))
+	if err == nil && n > 1<<20 && path == r.File(HistoryFile) {
+		r.hashed.Store(&hashed{sum, now})
+	}
+	return sum, err
 }

@@ -46,6 +46,7 @@ func (r *Run) add(record history.Record) {
 	start := len(r.lines)
 	r.lines = history.AppendRecord(r.lines, record)
 	line := r.lines[start:]
+	r.notes.Add(record, len(line))
 	r.worked = r.worked || record.Return != nil
 	switch {
 	case record.Fault != nil:

@@ -19,6 +19,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -45,6 +46,8 @@ type Run struct {
 	id   string
 	bare string // the file, if the run is nothing else
 
+	hashed atomic.Pointer[hashed] // of the history
+
 	mu      sync.Mutex
 	encoder *zstd.Encoder
 	journal *os.File // open, and locked, while the run is being written; nil otherwise
@@ -52,6 +55,7 @@ type Run struct {
 	whole   int64    // bytes of the journal that are whole frames
 	worked  bool     // an operation was recorded
 	lines   []byte   // of the next frame
+	notes   history.Notes
 	// What a full disk kept out of the journal (frames), and out of what people read beside it (lines).
 	unsaved, faults, events []byte
 	dropped                 int // records that came after too much was unsaved

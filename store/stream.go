@@ -35,12 +35,12 @@ func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
 		return h.Stream(), nil
 	}
 	show := r.Reading
-	s, err := history.OpenStream(ctx, func(offset int64) (io.ReadCloser, error) {
+	s, err := r.notesFor(unpacked).OpenStream(ctx, func(offset int64) (io.ReadCloser, error) {
 		lines, err := file.open(offset)
 		if err != nil || show == nil {
 			return lines, err
 		}
-		return &shownReader{ReadCloser: lines, show: show, of: unpacked}, nil
+		return &shownReader{ReadCloser: lines, show: show, read: offset, of: unpacked}, nil
 	}, file.failed)
 	show = nil // later readings are those of the stream's users
 	if err != nil {
@@ -52,6 +52,16 @@ func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
 		meta.Run = r.id
 	}
 	return s, nil
+}
+
+// notesFor returns the notes that were taken while the history was written, or empty ones if they don't cover its lines.
+func (r *Run) notesFor(lines int64) *history.Notes {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if notes := r.notes; notes.Cover(lines) {
+		return &notes
+	}
+	return &history.Notes{}
 }
 
 // shownReader tells how far it has been read.
@@ -78,11 +88,11 @@ type journalFile struct {
 // frameStart is where a frame begins in the file, and where its lines begin among all lines.
 type frameStart struct{ at, unpacked int64 }
 
-// index finds frames to start reading at, and returns the size of all lines.
+// index finds where the frames begin, and returns the size of all lines.
 func (j *journalFile) index(f *os.File) (unpacked int64) {
 	j.whole, j.frames = wholeFrames(f, j.size), []frameStart{{}}
 	for at := int64(0); at < j.whole; {
-		if unpacked-j.frames[len(j.frames)-1].unpacked >= 1<<20 {
+		if unpacked > j.frames[len(j.frames)-1].unpacked {
 			j.frames = append(j.frames, frameStart{at, unpacked})
 		}
 		n, content := frameLen(f, at, j.size)

@@ -45,7 +45,8 @@ func TestResults(t *testing.T) {
 func stillEnglish() (pairs []string) {
 	for text, translation := range read() {
 		if !strings.ContainsFunc(translation, wide) && severalWords.MatchString(text) {
-			for _, part := range valueNames.Split(translation, -1) {
+			parts, _ := splitChinese(translation)
+			for _, part := range parts {
 				if severalWords.MatchString(part) {
 					pairs = append(pairs, part, "")
 				}

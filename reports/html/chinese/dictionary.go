@@ -36,10 +36,28 @@ type sentence struct {
 // rest stands for the rest of a sentence.
 const rest = "…"
 
-var (
-	valueKinds = regexp.MustCompile(`%[dxqstw]|` + rest)
-	valueNames = regexp.MustCompile(`\$[1-9]|` + rest)
-)
+// split cuts a text at its values, which are rest, or a sign and one of some letters. There is one more text than there are values. A
+// regular expression would take three times as long, for each report.
+func split(text string, sign byte, letters string) (texts, values []string) {
+	from := 0
+	for at := 0; at < len(text)-1; at++ {
+		size := 2
+		if text[at] == rest[0] && strings.HasPrefix(text[at:], rest) {
+			size = len(rest)
+		} else if text[at] != sign || strings.IndexByte(letters, text[at+1]) < 0 {
+			continue
+		}
+		texts, values = append(texts, text[from:at]), append(values, text[at:at+size])
+		from, at = at+size, at+size-1
+	}
+	return append(texts, text[from:]), values
+}
+
+// splitEnglish cuts a sentence at its values, and returns their kinds.
+func splitEnglish(text string) (texts, kinds []string) { return split(text, '%', "dxqstw") }
+
+// splitChinese cuts a translation at its values, and returns their names.
+func splitChinese(text string) (texts, names []string) { return split(text, '$', "123456789") }
 
 // forms are the regular expressions of the kinds of values.
 var forms = map[string]string{
@@ -51,9 +69,9 @@ var load = sync.OnceValue(func() *dictionary {
 	d := &dictionary{words: map[string]string{}, fixed: map[string]string{}, byWord: map[string][]*sentence{}}
 	var all []*sentence
 	for english, chinese := range read() {
-		switch {
-		case valueKinds.MatchString(english):
-			all = append(all, newSentence(english, chinese))
+		switch texts, kinds := splitEnglish(english); {
+		case len(kinds) > 0:
+			all = append(all, newSentence(texts, kinds, chinese))
 		case strings.Contains(english, " "):
 			d.fixed[english] = chinese
 		default:
@@ -64,14 +82,16 @@ var load = sync.OnceValue(func() *dictionary {
 		return cmp.Or(a.turn()-b.turn(), b.size-a.size, slices.Compare(a.texts, b.texts), slices.Compare(a.kinds, b.kinds))
 	})
 	count := map[string]int{}
-	for _, s := range all {
-		for _, word := range s.words() {
+	wordsOf := make([][]string, len(all))
+	for i, s := range all {
+		wordsOf[i] = s.words()
+		for _, word := range wordsOf[i] {
 			count[word]++
 		}
 	}
 	for i, s := range all {
 		s.rank = i
-		if some := s.words(); len(some) > 0 {
+		if some := wordsOf[i]; len(some) > 0 {
 			s.word = slices.MinFunc(some, func(a, b string) int { return cmp.Or(count[a]-count[b], len(b)-len(a)) })
 		}
 		d.byWord[s.word] = append(d.byWord[s.word], s)
@@ -124,8 +144,8 @@ func variants(english string) []string {
 	return all
 }
 
-func newSentence(english, chinese string) *sentence {
-	s := &sentence{texts: valueKinds.Split(english, -1), kinds: valueKinds.FindAllString(english, -1)}
+func newSentence(texts, kinds []string, chinese string) *sentence {
+	s := &sentence{texts: texts, kinds: kinds}
 	s.size = len(strings.Join(s.texts, ""))
 	number := 0
 	for _, kind := range s.kinds {
@@ -136,12 +156,11 @@ func newSentence(english, chinese string) *sentence {
 		number++
 		s.names = append(s.names, fmt.Sprintf("$%d", number))
 	}
-	from := 0
-	for _, at := range valueNames.FindAllStringIndex(chinese, -1) {
-		s.chinese = append(s.chinese, chinese[from:at[0]], chinese[at[0]:at[1]])
-		from = at[1]
+	between, names := splitChinese(chinese)
+	for i, name := range names {
+		s.chinese = append(s.chinese, between[i], name)
 	}
-	s.chinese = append(s.chinese, chinese[from:])
+	s.chinese = append(s.chinese, between[len(names)])
 	s.form = sync.OnceValue(func() *regexp.Regexp {
 		form := "(?s)^" + regexp.QuoteMeta(s.texts[0])
 		for i, kind := range s.kinds {
