@@ -1,7 +1,7 @@
 #!/bin/bash
 # Takes the figures of docs/SIMULATION.md. All parts together take about two hours of processor time.
 #
-#   tools/simulations.sh                        all parts; it goes on where the last call ended
+#   tools/simulations.sh                        all parts; it goes on where the last call ended, and shares the work with other calls
 #   tools/simulations.sh scenarios [NAME...]    each built-in scenario with the seeds $SEEDS (default: 1 2 3)
 #   tools/simulations.sh exact [NAME...]        seed 1 ten times, and the seeds 2 to 10; "upgrade" and "store" are names, too
 #   tools/simulations.sh bugs [ID...]           a search for each known bug, and five replays of the run that shows it
@@ -19,10 +19,13 @@ touch "$results"
 program=${WHITEWATER:-$store/whitewater}
 [ -n "${WHITEWATER:-}" ] || go build -o "$program" ./cmd/whitewater
 
-# record PART NAME ATTEMPT ARGUMENT... calls the program, unless that has a result already. Only runs that didn't pass are kept.
+# record PART NAME ATTEMPT ARGUMENT... calls the program, unless that has a result already, or another call is at it. Runs that pass are
+# removed.
 record() {
 	local key="$1	$2	$3" folder="$store/$1-$2-$3" code=0 sum=- TIMEFORMAT='%U %S'
 	shift 3
+	exec 9>"$folder.lock"
+	flock -n 9 || return 0
 	! grep -q "^$key	" "$results" || return 0
 	rm -rf "$folder"
 	mkdir "$folder"
@@ -39,13 +42,15 @@ scenarios() {
 	local names=${*:-$("$program" list scenarios | cut -d' ' -f1)}
 	for seed in ${SEEDS:-1 2 3}; do
 		for name in $names; do
-			record scenario "$name" "$seed" run "$name" --simulate --no-claims --seed "$seed"
+			local rate=()
+			[ "$name" != crash-load ] || rate=(--rate 300/s) # without one, it has half a million operations
+			record scenario "$name" "$seed" run "$name" --simulate --no-claims --seed "$seed" "${rate[@]}"
 		done
 	done
 }
 
 exact() {
-	cat >"$store/upgrade.yaml" <<-END
+	[ -s "$store/upgrade.yaml" ] || cat >"$store/upgrade.yaml" <<-END
 		version: 1
 		target: { etcd: 3.5.12, upgrades: [3.6.8] }
 		load: { rate: 100/s, clients: 3n, duration: 15s, warmup: 1s }
@@ -55,7 +60,7 @@ exact() {
 		local what=("$name")
 		[ "$name" != upgrade ] || what=("$store/upgrade.yaml")
 		[ "$name" != store ] || what=(--target examples/stores/raft/target.yaml --rate 100/s)
-		for n in 1 2 3 4 5 6 7 8 9 10; do
+		for n in ${SEEDS:-1 2 3 4 5 6 7 8 9 10}; do
 			record scenario "$name" "$n" run "${what[@]}" --simulate --no-claims --seed "$n"
 			[ "$n" = 1 ] || record again "$name" "$n" run "${what[@]}" --simulate --no-claims --seed 1
 		done
@@ -66,7 +71,7 @@ bugs() {
 	for id in ${*:-$("$program" specimens list | awk 'NR > 1 { print $1 }')}; do
 		record bug "$id" 1 specimens run "$id" --simulate --seed 1 --budget "${BUDGET:-3m}"
 		local run
-		run=$(awk '$1 == "run" { print $2 }' "$store/bug-$id-1/output")
+		run=$(awk '$1 == "run" { print $2 }' "$store/bug-$id-1/output" 2>/dev/null || true)
 		for n in ${run:+1 2 3 4 5}; do
 			record replay "$id" "$n" replay "$store/bug-$id-1"/*/"$run"
 		done

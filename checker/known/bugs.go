@@ -8,7 +8,7 @@ var All = []Bug{
 		Affected: []Branch{{"3.5", 0, 3}},
 		Findings: []Finding{{"linearizable", ""}, {"hashes", "hash-mismatch"}, {"durable", ""}, {"revisions", ""}},
 		Needs:    crash,
-		Specimen: Specimen{Scenario: "crash-load", Bad: "3.5.2", Good: "3.5.3"},
+		Specimen: Specimen{Scenario: "crash-load", SimulatedRate: 300, Bad: "3.5.2", Good: "3.5.3"},
 	},
 	{
 		Issue: 14370, Title: "a single-member cluster answers before the write is in its log",

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -53,6 +54,9 @@ func New(opts Options) (*Searches, error) {
 		aim(scenario, b)
 		if opts.Simulated {
 			scenario.Claims = nil // those about speed would be refused, and none shows a bug
+			if rate := b.Specimen.SimulatedRate; rate > 0 {
+				scenario.Load.Rate = units.Rate(rate)
+			}
 		}
 		scenario.Seed = seed
 		harness.DrawSeed(scenario)
