@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -44,8 +45,11 @@ func checkRecovery(_ context.Context, h *history.History, _ Limits) Result {
 	}
 	for _, node := range m.Nodes {
 		if kind, what := stuck(h, last, node); kind != "" {
-			f.fail(kind, fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(m.FinalStart-m.Healed), what), nil).
+			c := f.fail(kind, fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(m.FinalStart-m.Healed), what), nil).
 				Show(lastStatuses(h, last, node)).During(h, m.Healed, m.FinalStart)
+			if stacks := h.Stacks(node); len(stacks) > 0 {
+				c.Show(lines("the goroutines of "+string(node)+", whose log ends with their whole stacks", stacks[:min(len(stacks), verdict.TableRows)]))
+			}
 		}
 	}
 	f.doubt("the members didn't recover in time, but none is clearly stuck")

@@ -84,6 +84,7 @@ type Cluster struct {
 	Upkeep      Upkeep
 	Snapshots   Snapshots // only if Spec.Snapshots asked for it
 	Limits      Limits
+	Logs        Logs
 }
 
 // API is the result of trying the features of etcd's API on another server.
@@ -180,6 +181,14 @@ type Messages interface {
 	Hold(from, to history.NodeID, after int64) error
 	// Arrived is the place of the last chunk that has arrived at a link.
 	Arrived(from, to history.NodeID) int64
+}
+
+// Logs shows what members write about themselves.
+type Logs interface {
+	// Tail returns the last lines of the member's newest process.
+	Tail(node history.NodeID, lines int) []string
+	// Stacks has a running member log the stacks of its threads (SIGQUIT), which may end it. It returns a summary of those of a Go program.
+	Stacks(context.Context, history.NodeID) ([]string, error)
 }
 
 // Admin has the maintenance operations of the cluster.

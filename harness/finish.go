@@ -32,7 +32,25 @@ func (d *drive) finish(ctx context.Context) error {
 	if err := d.collect(ctx); err != nil {
 		return fmt.Errorf("collect evidence: %w", err)
 	}
+	if !converged && ctx.Err() == nil && d.cluster.Logs != nil {
+		d.recordStacks(ctx)
+	}
 	return nil
+}
+
+// recordStacks records what the members are doing. That may end them, so it comes last.
+func (d *drive) recordStacks(ctx context.Context) {
+	for _, s := range d.statuses(ctx) {
+		if s.State != "running" {
+			continue
+		}
+		var err error
+		if s.Stacks, err = d.cluster.Logs.Stacks(ctx, s.Node); err != nil {
+			d.log.Warn("ask for stacks", "node", s.Node, "err", err)
+		}
+		s.At = d.rec.Now()
+		d.rec.AddStatus(s)
+	}
 }
 
 // collect records what the members' files show. Long logs are read only as fast as they are written to the history.

@@ -1,6 +1,9 @@
 package history
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Watch is one watch stream on one member, from its opening to its end.
 type Watch struct {
@@ -99,6 +102,17 @@ type Status struct {
 	DBBytes  int64         `json:"db_bytes,omitempty" text:"db"`
 	Errors   []string      `json:"errors,omitempty"` // alarms
 	Usage    *Usage        `json:"usage,omitempty"`  // once in each second of the load
+	Stacks   []string      `json:"stacks,omitempty"` // what its goroutines do; only at the end of a run whose members didn't recover
+}
+
+// Stacks returns what a member's goroutines did at the end, if that was recorded.
+func (h *History) Stacks(node NodeID) []string {
+	for _, s := range slices.Backward(h.Statuses) {
+		if s.Node == node && len(s.Stacks) > 0 {
+			return s.Stacks
+		}
+	}
+	return nil
 }
 
 // Message is a Raft message that one member sent to another.

@@ -6,25 +6,29 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// eventPatience is how long a step waits for its message. An election takes up to two timeouts, and etcd's are 1 s.
+// eventPatience is how long a step waits for its event. An election takes up to two timeouts, and etcd's are 1 s.
 const eventPatience = 3 * time.Second
 
 // Events lists the types of messages that a step can wait for.
 func Events() []string { return slices.Clone(messageTypes) }
 
-// checkEvent returns what is wrong with the message that a step waits for.
+// checkEvent returns what is wrong with the event that a step waits for.
 func (s Step) checkEvent() error {
 	switch {
 	case s.On == "":
 		return nil
 	case s.Beside:
-		return errors.New("routine work can't wait for a message")
+		return errors.New("routine work can't wait for an event")
+	case strings.HasPrefix(s.On, OnLog):
+		_, err := parseLogEvent(s.On)
+		return err
 	case s.Target.proxied():
 		return fmt.Errorf("%s can't wait for a message of %s: only members send Raft messages", s.Fault, s.Target)
 	}

@@ -45,11 +45,46 @@ func TestAFaultWaitsForItsMessage(t *testing.T) {
 	})
 }
 
+// talking has logs in which n2 has mentioned a snapshot before, and does so again at 1.4 s.
+type talking struct {
+	cluster.Logs
+	now func() time.Duration
+}
+
+func (l talking) Tail(node history.NodeID, lines int) []string {
+	all := []string{"0.1 saved a snapshot"}
+	if l.now() >= 1200*time.Millisecond {
+		all = append(all, "1.2 elected")
+	}
+	if l.now() >= 1400*time.Millisecond && node == "n2" {
+		all = append(all, "1.4 Applying Snapshot", "1.4 done")
+	}
+	return all[max(0, len(all)-lines):]
+}
+
+func TestAFaultWaitsForANewLine(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, c := newFake(3)
+		s := newStage()
+		c.Logs = talking{now: s.now}
+		faults := s.run(t.Context(), c, "at 1s for 1s kill n2 on log:snapshot", "at 5s for 1s kill n2 on log:snapshot")
+		if f := faults[0]; f.Start != 1400*time.Millisecond || !f.TookEffect || f.Evidence[0] != `after n2 logged "1.4 Applying Snapshot"` {
+			t.Error(line(f))
+		}
+		if f := faults[1]; f.TookEffect || !strings.Contains(f.Error, "n2 logged no line with snapshot within 3s") {
+			t.Error(line(f))
+		}
+	})
+}
+
 func TestStepsWithMessages(t *testing.T) {
 	for text, want := range map[string]string{
 		"at 1s for 2s partition leader one-way on App": "at 1s for 2s partition leader one-way on App",
 		"at 1s for 2s kill on Snapshot":                `unknown message "Snapshot"; allowed: Prop`,
 		"at 1s for 2s kill proxy on App":               "only members send Raft messages",
+		"at 1s for 2s kill on log:a.b|c":               "at 1s for 2s kill on log:a.b|c",
+		"at 1s for 2s kill on log:":                    "expected a regular expression",
+		"at 1s for 2s kill on log:(a":                  "missing closing ): `(a`",
 		"at 1s for 2s compact on App beside":           "routine work can't wait",
 	} {
 		step, err := nemesis.ParseStep(text)

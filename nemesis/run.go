@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -131,7 +132,9 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	}
 	acting.Lock()
 	choose := r.choose
-	if step.On != "" {
+	if strings.HasPrefix(step.On, OnLog) {
+		choose = r.chooseAtLine
+	} else if step.On != "" {
 		choose = r.chooseAtEvent
 	}
 	hit, err := choose(ctx, rng, step, &f)

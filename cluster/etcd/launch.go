@@ -337,7 +337,9 @@ func (s *system) cluster() *cluster.Cluster {
 		c.TLS = clientFiles(s.certs.dir)
 	}
 	s.group.AddLevers(c)
-	c.Usage = s.usage
+	if c.Usage = s.usage; s.private() {
+		c.Logs = nil // they may have the user's keys
+	}
 	s.group.AddPost(c, s.generatorAccess)
 	return c
 }

@@ -58,6 +58,8 @@ func (p *process) Pause(ctx context.Context) error { return p.signal(ctx, "pause
 
 func (p *process) Resume(ctx context.Context) error { return p.signal(ctx, "resume") }
 
+func (p *process) Quit(ctx context.Context) error { return p.signal(ctx, "quit") }
+
 func (p *process) Stop(ctx context.Context) error { return p.end(ctx, "stop") }
 
 func (p *process) Kill(ctx context.Context) error { return p.end(ctx, "kill") }

@@ -87,6 +87,8 @@ func (a *Agent) Signal(s Signal, _ *None) error {
 		return p.Resume(ctx)
 	case "stop":
 		return p.Stop(ctx)
+	case "quit":
+		return p.Quit(ctx)
 	case "kill":
 		return p.Kill(ctx)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
@@ -24,6 +25,9 @@ func (p *Process) Spent() time.Duration {
 	usage, _ := procs.ReadUsage() // only Linux has it
 	return usage.Spent(procs.Usage{}, p.PID())
 }
+
+// Quit implements machine.Process.
+func (p *Process) Quit(context.Context) error { return p.Signal(syscall.SIGQUIT) }
 
 // Limits implements machine.Process.
 func (p *Process) Limits() machine.Limits { return p.Process }

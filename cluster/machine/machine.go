@@ -71,6 +71,8 @@ type Process interface {
 	Resume(context.Context) error
 	Stop(context.Context) error
 	Kill(context.Context) error
+	// Quit sends SIGQUIT, and doesn't wait for what the process does then.
+	Quit(context.Context) error
 	// State is as cluster.Process defines it.
 	State() string
 	// Done is closed when the process has ended. From then on, Exit says how.

@@ -132,7 +132,7 @@ func (g *Group) FilesInPlace() bool {
 
 // AddLevers gives a cluster all levers that the machines and their site have. The members must have been started.
 func (g *Group) AddLevers(c *cluster.Cluster) {
-	c.Process, c.Usage = g.Processes, g.Usage
+	c.Process, c.Usage, c.Logs = g.Processes, g.Usage, logLever{g.Processes}
 	if g.allHave(func(p machine.Process) bool { return p.Clock() != nil }) {
 		c.Clock = clockLever{g.Processes}
 	}

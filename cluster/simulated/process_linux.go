@@ -76,6 +76,14 @@ func (p *Process) Stop(ctx context.Context) error {
 	}
 }
 
+// Quit implements machine.Process.
+func (p *Process) Quit(context.Context) error {
+	return p.change(func() {
+		p.paused, p.next = false, now()
+		_ = syscall.Kill(p.pid, syscall.SIGQUIT) // it wasn't waited for, so it exists
+	})
+}
+
 // Kill implements machine.Process.
 func (p *Process) Kill(context.Context) error {
 	_ = p.change(p.kill) // if it has ended, that is as good

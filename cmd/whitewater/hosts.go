@@ -20,11 +20,14 @@ type placement struct {
 	Image     string `json:"image,omitempty"`
 }
 
-func (r *running) addHosts(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&r.place.Hosts, "hosts", "", "file with machines to run the members on, which SSH reaches (docs/HOSTS.md)")
-	cmd.Flags().StringVar(&r.place.Kube, "kube", "", "run the members as pods in Kubernetes: a context of your kubeconfig, or "+kube.InCluster+" (docs/KUBERNETES.md)")
-	cmd.Flags().StringVar(&r.place.Namespace, "namespace", "", "namespace for --kube (default: the context's)")
-	cmd.Flags().StringVar(&r.place.Image, "image", "", "image for --kube, with a shell (default: "+kube.Image+")")
+func (r *running) addHosts(cmd *cobra.Command) { r.place.add(cmd, "run the members") }
+
+// add adds the flags. what says what the machines do.
+func (p *placement) add(cmd *cobra.Command, what string) {
+	cmd.Flags().StringVar(&p.Hosts, "hosts", "", "file with machines to "+what+" on, which SSH reaches (docs/HOSTS.md)")
+	cmd.Flags().StringVar(&p.Kube, "kube", "", what+" in pods of Kubernetes: a context of your kubeconfig, or "+kube.InCluster+" (docs/KUBERNETES.md)")
+	cmd.Flags().StringVar(&p.Namespace, "namespace", "", "namespace for --kube (default: the context's)")
+	cmd.Flags().StringVar(&p.Image, "image", "", "image for --kube, with a shell (default: "+kube.Image+")")
 }
 
 // stored is the placement as a run keeps it, for calls from other folders.

@@ -50,7 +50,7 @@ func huntCommand(a *app) *cobra.Command {
 			"otherwise. Violations with one cause become one finding, which is shrunk and saved as a scenario file. Only the runs of\n" +
 			"findings are kept, and findings.html in the store lists those of all hunts.\n\n" +
 			"After Ctrl-C, the same command continues the hunt. docs/HUNT.md has the details.",
-		Example: "  whitewater hunt --etcd 3.5.12 --budget 8h\n  whitewater hunt --target target.yaml",
+		Example: "  whitewater hunt --etcd 3.5.12 --budget 8h\n  whitewater hunt --target target.yaml\n  whitewater hunt --hosts hosts.yaml",
 		Args:    cobra.NoArgs,
 	}
 	flags := newOverrides(names())
@@ -61,6 +61,7 @@ func huntCommand(a *app) *cobra.Command {
 	for _, name := range []string{"no-claims", "allow", "bench", "metrics-file"} {
 		must(cmd.Flags().MarkHidden(name))
 	}
+	spread := addSpreading(cmd)
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time; 0 = no limit")
 	runs := cmd.Flags().Int("runs", 0, "end after this many scenarios, when their findings are shrunk; 0 = no limit")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -70,7 +71,15 @@ func huntCommand(a *app) *cobra.Command {
 		if *r.out.copies["bench"] != "" || *r.out.copies["metrics"] != "" || len(*r.out.allow) > 0 {
 			return usagef("--allow, --bench, and --metrics-file can't be used with hunt")
 		}
+		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
+			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
+		}
+		r.sim.on = r.sim.on || spread.on()
 		base, err := r.scenario(flags, "")
+		if err != nil {
+			return err
+		}
+		machines, err := spread.spec(cmd, base.Target.Name)
 		if err != nil {
 			return err
 		}
@@ -79,10 +88,21 @@ func huntCommand(a *app) *cobra.Command {
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
+			if spread.on() {
+				end, err := a.startWorkers(ctx, r, machines)
+				if err != nil {
+					return cmp.Or(exit(c.Signal()), environment(err))
+				}
+				defer func() {
+					if err := end(); err != nil {
+						fmt.Fprintf(a.err, "whitewater: end the workers: %v\n", err)
+					}
+				}()
+			}
 			display := a.huntDisplay(r)
 			h, err := hunt.Open(hunt.Options{
 				Space: space, Store: huntStore(*r.root), Target: huntTarget(base), Simulated: r.sim.on, Seed: base.Seed, Runs: *runs,
-				Again: callWith(withoutFlag(a.args, "--seed")), Now: time.Now(), Spent: processorTime, Show: display.show,
+				Again: callWith(withoutFlag(a.args, "--seed")), Now: time.Now(), Spent: r.sim.simulator.Spent, Show: display.show,
 			})
 			if err != nil {
 				return err
@@ -104,7 +124,9 @@ func huntCommand(a *app) *cobra.Command {
 // quietly returns a campaign whose runs show no progress of their own, with one simulation on each processor.
 func (r *running) quietly(c campaign.Campaign) campaign.Campaign {
 	*r.quiet = true
-	if r.sim.on {
+	if workers := r.sim.simulator.Workers; workers != nil {
+		c.Parallel = workers.Count() + runtime.GOMAXPROCS(0) // runs are judged here, while workers carry out the next ones
+	} else if r.sim.on {
 		c.Parallel = runtime.GOMAXPROCS(0)
 	}
 	return c
@@ -134,7 +156,7 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 	if err := a.prepareHunt(ctx, r, base, described, cmd.Flags().Changed(simulateFlag)); err != nil {
 		return nil, err
 	}
-	space := &hunt.Space{Base: base, Etcd: base.Target.Name == etcd.Driver.Name}
+	space := &hunt.Space{Base: base, Etcd: base.Target.Name == etcd.Driver.Name, Logs: base.Target.Name != memkv.Driver.Name}
 	if cmd.Flags().Changed("nodes") || described != nil && described.Nodes > 0 {
 		space.Nodes = base.Target.Nodes
 	}

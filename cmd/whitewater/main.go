@@ -11,12 +11,14 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 )
 
 func main() {
-	if members.MaybeEnter() || harness.MaybeGenerate(drivers.All) || hosts.MaybeServe() || member.MaybeMain() || netns.MaybeKeep() || clocks.MaybeTick() {
+	if members.MaybeEnter() || harness.MaybeGenerate(drivers.All) || simulation.MaybeWork() || hosts.MaybeServe() ||
+		member.MaybeMain() || netns.MaybeKeep() || clocks.MaybeTick() {
 		return
 	}
 	if ran, err := etcd.MaybeClient(); err != nil {

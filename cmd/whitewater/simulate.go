@@ -5,11 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"runtime"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -18,7 +16,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
-	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -129,12 +126,6 @@ func simulationError(ctx context.Context, err error) error {
 		return usage(err)
 	}
 	return environment(err)
-}
-
-// processorTime is what this program and its simulations have used so far.
-func processorTime() time.Duration {
-	usage, _ := procs.ReadUsage() // Linux has it, and simulations need Linux
-	return usage.Spent(procs.Usage{}, os.Getpid())
 }
 
 // exactReplay reports whether a run must have the history of the original one. If it repeats that and can't be exact, it says why.

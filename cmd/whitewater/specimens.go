@@ -93,7 +93,7 @@ func specimensRun(a *app) *cobra.Command {
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 			c.Prepare = func(ctx context.Context, job campaign.Job) error { return a.buildRelease(ctx, r, job) }
 			if r.sim.on {
-				c.Clock = processorTime
+				c.Clock = r.sim.simulator.Spent
 			}
 			return a.conduct(ctx, c, searches, r.out)
 		})

@@ -26,6 +26,8 @@ type Simulator struct {
 	Source fs.FS
 	// Building is called with each step of a build; nil = not needed.
 	Building func(step string)
+	// Workers carry out the runs, without showing their progress; nil = this machine does.
+	Workers *Workers
 
 	mu    sync.Mutex // one build at a time
 	tool  *toolchain
@@ -52,6 +54,18 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	if err != nil {
 		return nil, err
 	}
+	carryOut := func(run *store.Run) error {
+		processor, release := s.processors.take(procs.Processors())
+		defer release()
+		return p.carryOut(ctx, run, &follower{progress: cfg.Progress, processor: processor})
+	}
+	if s.Workers != nil {
+		delivered, err := s.Workers.carryOut(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		carryOut = delivered.store
+	}
 	run, err := store.Create(cfg.Store, cfg.Scenario.Name, p.meta)
 	if err != nil {
 		return nil, err
@@ -62,10 +76,7 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	if err := p.describe(run, cfg); err != nil {
 		return nil, err
 	}
-	processor, release := s.processors.take(procs.Processors())
-	problem := p.carryOut(ctx, run, &follower{progress: cfg.Progress, processor: processor})
-	release()
-	recorded, err := harness.Adopt(run, problem, warning)
+	recorded, err := harness.Adopt(run, carryOut(run), warning)
 	if err != nil {
 		return nil, fmt.Errorf("read the simulated run: %w", err)
 	}

@@ -17,19 +17,31 @@ func tail(path string, from int64, lines int) []string {
 		return nil
 	}
 	defer f.Close()
-	if size, err := f.Seek(0, io.SeekEnd); err == nil {
-		from = max(from, size-tailBytes)
-	}
-	f.Seek(from, io.SeekStart)
-	data, err := io.ReadAll(f)
+	size, err := f.Seek(0, io.SeekEnd)
 	if err != nil {
 		return nil
 	}
-	var found []string
-	for line := range strings.Lines(string(data)) {
+	from = max(from, size-tailBytes)
+	if near := size - int64(lines+1)*usualLine; near > from { // a few lines are asked for often
+		if found := linesOf(f, near, size); len(found) > lines {
+			return found[len(found)-lines:]
+		}
+	}
+	found := linesOf(f, from, size)
+	return found[max(0, len(found)-lines):]
+}
+
+// usualLine is more bytes than most lines have.
+const usualLine = 1 << 10
+
+// linesOf returns the lines of a part of a file, without empty ones.
+func linesOf(f *os.File, from, to int64) (found []string) {
+	data := make([]byte, max(0, to-from))
+	n, _ := f.ReadAt(data, from) // the log may have been shortened
+	for line := range strings.Lines(string(data[:n])) {
 		if line = strings.TrimRight(line, "\r\n"); line != "" {
 			found = append(found, line)
 		}
 	}
-	return found[max(0, len(found)-lines):]
+	return found
 }

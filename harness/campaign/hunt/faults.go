@@ -10,11 +10,31 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// The messages at which faults strike: those of a cluster at work, and those of a member that comes back.
+// events are those at which faults strike: the ones of a cluster at work, and the ones of a member that comes back.
+type events struct{ steady, recovery []string }
+
 var (
-	steadyEvents   = []string{"App", "AppResp", "Heartbeat", "HeartbeatResp", "ReadIndex", "ReadIndexResp", "Prop"}
-	recoveryEvents = []string{"App", "AppResp", "Snap", "Snap", "Vote|PreVote", "VoteResp|PreVoteResp"}
+	raftEvents = events{
+		steady:   []string{"App", "AppResp", "Heartbeat", "HeartbeatResp", "ReadIndex", "ReadIndexResp", "Prop"},
+		recovery: []string{"App", "AppResp", "Snap", "Snap", "Vote|PreVote", "VoteResp|PreVoteResp"},
+	}
+	// Any line, or one with a word that most stores use for their rare steps.
+	logEvents = events{
+		steady:   []string{nemesis.OnLog + ".", nemesis.OnLog + "snapshot", nemesis.OnLog + "compact"},
+		recovery: []string{nemesis.OnLog + "recover|restor|replay", nemesis.OnLog + "snapshot", nemesis.OnLog + "leader"},
+	}
 )
+
+// events returns those that a cluster of the space shows; nodes is 0 for any size.
+func (sp *Space) events(nodes int) (all events) {
+	if sp.Etcd && nodes != 1 {
+		all = raftEvents
+	}
+	if sp.Logs {
+		all = events{slices.Concat(all.steady, logEvents.steady), slices.Concat(all.recovery, logEvents.recovery)}
+	}
+	return all
+}
 
 // faults draws a schedule from a few kinds of faults. A fault comes after a pause, during the one before it, or while that one's member
 // recovers.
@@ -24,7 +44,7 @@ func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (step
 	if len(kinds) == 0 {
 		return nil
 	}
-	p := planner{dice: d, nodes: nodes, events: sp.Etcd && nodes > 1, free: d.span(300*time.Millisecond, length/4)}
+	p := planner{dice: d, nodes: nodes, events: sp.events(nodes), free: d.span(300*time.Millisecond, length/4)}
 	for end := length - 500*time.Millisecond; p.free < end; {
 		fault := oneOf(d, kinds...)
 		step, healing := fault.Draw(d.Rand, nodes)
@@ -41,7 +61,7 @@ func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (step
 type planner struct {
 	dice
 	nodes  int
-	events bool // steps can wait for messages
+	events events
 	steps  nemesis.Schedule
 	free   time.Duration // when all steps so far are healed
 	slow   bool          // the last one changes the members or fills the store, and needs the cluster for itself
@@ -74,8 +94,8 @@ func (p *planner) add(step nemesis.Step, healing, end time.Duration) {
 		if len(steps) > 0 {
 			step.At += p.span(200*time.Millisecond, 1500*time.Millisecond)
 		}
-		if p.events && p.chance(.2) {
-			step.On = oneOf(p.dice, steadyEvents...)
+		if p.events.steady != nil && p.chance(.2) {
+			step.On = oneOf(p.dice, p.events.steady...)
 		}
 	}
 	step.For = min(step.For, end-step.At)
@@ -92,8 +112,8 @@ func (p *planner) strikeAgain(first, second *nemesis.Step) {
 		first.Target = nemesis.Target(fmt.Sprint("n", 1+p.IntN(p.nodes)))
 	}
 	second.Target = first.Target
-	if p.events && p.chance(.5) {
-		second.On = oneOf(p.dice, recoveryEvents...)
+	if p.events.recovery != nil && p.chance(.5) {
+		second.On = oneOf(p.dice, p.events.recovery...)
 	} else {
 		second.At += p.span(0, 300*time.Millisecond)
 	}

@@ -86,7 +86,7 @@ func (e *entry) issue() string {
 		fmt.Fprintf(&b, "\nThis is [%s](%s), %s: %s.\n", escape.Markdown(e.Known.Bug), e.Known.URL, e.Known.Status(), escape.Markdown(e.Evidence))
 	}
 	if len(e.Log) > 0 {
-		b.WriteString("\nThe end of the member's log:\n")
+		b.WriteString("\nFrom the end of the member's log:\n")
 		fence("", e.Log)
 	}
 	if e.Rule != "" {

@@ -57,8 +57,8 @@ func (sp *Space) unreached(reached []string) (missing []string) {
 			missing = append(missing, f.Name)
 		}
 	}
-	if sp.Etcd && sp.Nodes != 1 && len(sp.Faults) > 0 {
-		for _, event := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(steadyEvents, recoveryEvents)))) {
+	if events := sp.events(sp.Nodes); len(sp.Faults) > 0 {
+		for _, event := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(events.steady, events.recovery)))) {
 			missing = append(missing, anyFaultOn+event)
 		}
 	}

@@ -27,6 +27,7 @@ type Space struct {
 	Nodes     int // 0 = drawn
 	// Etcd says that the store has etcd's settings, and shows its Raft messages.
 	Etcd bool
+	Logs bool // members have logs
 }
 
 // scenarioName is the name of every scenario of a hunt, and so of the folder with its runs.

@@ -24,7 +24,7 @@ type Symptom struct {
 	First        string   `json:"first"`                  // the check's sentence
 	Rule         string   `json:"rule,omitempty"`         // that the store broke
 	Consequences []string `json:"consequences,omitempty"` // titles of the other anomalies
-	Log          []string `json:"log,omitempty"`          // the last lines of a member that crashed
+	Log          []string `json:"log,omitempty"`          // the last lines of a member that crashed, or the goroutines of one that is stuck
 	// SetAside says that this is a known bug that doesn't count as a violation.
 	SetAside bool `json:"set_aside,omitempty"`
 
@@ -122,6 +122,10 @@ func sighting(c summary.Counterexample, sum *reports.Summary, h *history.History
 	switch {
 	case c.Check == crashes:
 		s.describeCrash(h)
+	case c.Check == "recovery":
+		if found := stuckMember.FindStringSubmatch(c.Why); found != nil {
+			s.Log = h.Stacks(history.NodeID(found[1]))
+		}
 	case features[c.Check] != "":
 		s.Title += " (" + c.Kind + ")"
 	}
@@ -148,8 +152,9 @@ func timeOf(c summary.Counterexample) (at time.Duration) {
 }
 
 var (
-	crashed = regexp.MustCompile(`(\S+) (?:logged|ended unexpectedly) at (−?[\d.]+) s(?:, line \d+)?: (.*)`)
-	message = regexp.MustCompile(`"msg":"((?:[^"\\]|\\.)*)"`)
+	crashed     = regexp.MustCompile(`(\S+) (?:logged|ended unexpectedly) at (−?[\d.]+) s(?:, line \d+)?: (.*)`)
+	stuckMember = regexp.MustCompile(`healed, (\S+) `)
+	message     = regexp.MustCompile(`"msg":"((?:[^"\\]|\\.)*)"`)
 	// varying matches what differs between two crashes of one kind: numbers, IDs, addresses, and quoted data.
 	varying = regexp.MustCompile(`\b(0x)?[0-9a-f]*[0-9][0-9a-f]*\b|\\?"[^"]*"`)
 	frame   = regexp.MustCompile(`^(?:\S+/)?([\w-]+\.\S+)\(.*\)$`)

@@ -1,0 +1,129 @@
+package simulation
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"runtime"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/dialog"
+	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// workerVariable is set in the environment of a process that should carry out simulations for another machine.
+const workerVariable = "WHITEWATER_SIMULATION_WORKER"
+
+// order is a simulation for a worker, with the paths of its machine. One without a Job only asks for the number of processors.
+type order struct {
+	Job      []byte
+	Seed     uint64
+	Programs map[string]string
+	Here     string
+	Place    int // of the worker among those of its machine
+}
+
+// delivery is a worker's answer.
+type delivery struct {
+	Processors int
+	Failure    string // why the machine can't carry out simulations
+
+	Files   map[string][]byte // of the run, without the members' data
+	Worked  bool              // an operation was recorded
+	Problem string            // what kept the simulation from its end
+	Spent   time.Duration     // processor time
+}
+
+// MaybeWork carries out simulations, if Workers have started this process for that, and reports whether they have. Programs that use
+// Workers call it first in main.
+func MaybeWork() bool {
+	if os.Getenv(workerVariable) == "" {
+		return false
+	}
+	os.Unsetenv(workerVariable)
+	if err := dialog.Serve(os.Stdin, os.Stdout, answer); err != nil {
+		fmt.Fprintln(os.Stderr, "whitewater's worker:", err)
+	}
+	return true
+}
+
+func answer(question []byte) []byte {
+	var o order
+	d := delivery{Processors: runtime.GOMAXPROCS(0)}
+	err := decode(question, &o)
+	if err == nil && o.Job != nil {
+		before := spentHere()
+		err = o.carryOut(&d)
+		d.Spent = spentHere() - before
+	}
+	if err != nil {
+		d = delivery{Failure: err.Error()}
+	}
+	return encode(d)
+}
+
+func (o *order) carryOut(d *delivery) error {
+	const runs = "runs" // in the worker's own folder
+	defer os.RemoveAll(runs)
+	p := &prepared{meta: history.Meta{Seed: o.Seed}, job: o.Job, programs: map[string]program{}, here: o.Here}
+	for name, path := range o.Programs {
+		p.programs[name] = program{path: path}
+	}
+	run, err := store.Create(runs, "simulated", p.meta)
+	if err != nil {
+		return err
+	}
+	defer run.Finish()
+	f := &follower{processor: anyProcessor}
+	if allowed := procs.Processors(); len(allowed) == d.Processors && o.Place < len(allowed) { // otherwise, it shares them with other containers
+		f.processor = allowed[o.Place]
+	}
+	problem := p.carryOut(context.Background(), run, f)
+	if problem != nil && f.stored == "" {
+		return problem
+	}
+	if d.Worked = f.worked; problem != nil {
+		d.Problem = problem.Error()
+	}
+	d.Files, err = recordedFiles(os.DirFS(run.Path()))
+	return err
+}
+
+// recordedFiles reads the files of a run. The members' data is left out, because it is large, and a replay makes it again.
+func recordedFiles(folder fs.FS) (map[string][]byte, error) {
+	files := map[string][]byte{}
+	return files, fs.WalkDir(folder, ".", func(name string, entry fs.DirEntry, err error) error {
+		if data, _ := path.Match("nodes/*/"+machine.Data, name); data {
+			return fs.SkipDir
+		}
+		if err == nil && entry.Type().IsRegular() && name != store.OwnedFile {
+			files[name], err = fs.ReadFile(folder, name)
+		}
+		return err
+	})
+}
+
+// spentHere is the processor time that this process and its simulations have used so far.
+func spentHere() time.Duration {
+	usage, _ := procs.ReadUsage() // Linux has it, and simulations need Linux
+	return usage.Spent(procs.Usage{}, os.Getpid())
+}
+
+func encode[T order | delivery](message T) []byte {
+	var b bytes.Buffer
+	if err := gob.NewEncoder(&b).Encode(message); err != nil {
+		panic(fmt.Sprintf("simulation: %T can always be encoded: %v", message, err))
+	}
+	return b.Bytes()
+}
+
+func decode[T order | delivery](data []byte, message *T) error {
+	return gob.NewDecoder(bytes.NewReader(data)).Decode(message)
+}
