@@ -27,6 +27,7 @@ type probes struct {
 	workers map[history.NodeID][]*worker
 	key     string
 	pending sync.WaitGroup
+	reading sync.Map // the workers whose read is pending
 	count   int
 }
 
@@ -151,12 +152,19 @@ func (p *probes) read(ctx context.Context, hit nemesis.Hit) {
 	for _, node := range hit.Nodes {
 		for i, w := range p.workers[node] {
 			if i > 0 {
-				p.pending.Go(func() {
-					w.now(ctx, history.Probe, p.get())
-				})
+				p.pending.Go(func() { p.readWith(ctx, w) })
 			}
 		}
 	}
+}
+
+// readWith sends a read and reports whether it was answered, unless the worker still waits for one of an earlier fault.
+func (p *probes) readWith(ctx context.Context, w *worker) bool {
+	if _, busy := p.reading.LoadOrStore(w, true); busy {
+		return false
+	}
+	defer p.reading.Delete(w)
+	return w.now(ctx, history.Probe, p.get()).Result.Outcome == history.OK
 }
 
 // get is a read of the probes' key, in the way in which the load reads.
@@ -171,7 +179,7 @@ func (p *probes) ask(ctx context.Context, node history.NodeID, write bool) bool 
 		return false
 	}
 	if !write {
-		return workers[len(workers)-1].now(ctx, history.Probe, p.get()).Result.Outcome == history.OK
+		return p.readWith(ctx, workers[len(workers)-1])
 	}
 	p.count++
 	ctx, cancel := context.WithTimeout(ctx, probeWrite/2)
