@@ -52,12 +52,12 @@ var unsent = map[string]string{
 	"Cluster/MemberAdd":                      "faults that replace a member call it",
 	"Cluster/MemberRemove":                   "faults that replace a member call it",
 	"Cluster/MemberUpdate":                   "for operators",
-	"Cluster/MemberPromote":                  "for operators: learners",
-	"Maintenance/Alarm":                      "for operators",
+	"Cluster/MemberPromote":                  "faults that replace a member call it",
+	"Maintenance/Alarm":                      "the fault that fills the store calls it",
 	"Maintenance/Status":                     "Whitewater calls it every second",
 	"Maintenance/Defragment":                 "the fault `defrag` calls it",
 	"Maintenance/Hash":                       "only for etcd's own tests: `HashKV` is compared instead",
-	"Maintenance/Snapshot":                   "for operators: backups",
+	"Maintenance/Snapshot":                   "the fault `restore` calls it",
 	"Maintenance/MoveLeader":                 "the fault `move-leader` calls it",
 	"Maintenance/Downgrade":                  "the fault `downgrade` calls it",
 }
@@ -93,7 +93,8 @@ func TestAPICoverage(t *testing.T) {
 		c.Close()
 	}
 	const file = "../../docs/API.md"
-	got := "# etcd's API\n\nFor every field of every request: the workloads that send it with another value than the default, or why none does.\n" + w.table(t)
+	got := "# etcd's API\n\nFor every field of every request: the workloads that send it with another value than the default, or why none does. " +
+		"[For answers](#answers):\nthe checks that judge it, or why none does.\n" + w.table(t) + answersTable(t)
 	if os.Getenv("WHITEWATER_UPDATE") != "" {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)

@@ -1,0 +1,96 @@
+package etcd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+)
+
+// answerFields say what checks the fields of etcd's answers, or why nothing does. A message's name stands for those of its fields that
+// have no line of their own.
+var answerFields = []struct{ fields, checked string }{
+	{"ResponseHeader.cluster_id ResponseHeader.member_id", "the client: an answer from another member has an unknown outcome"},
+	{"ResponseHeader.revision", "`revisions`, `linearizable`, `serializable`, `watch`"},
+	{"ResponseHeader.raft_term", "none: it only tells `lease` whose promise a keep-alive was. `leader-terms` uses statuses, logs, and messages"},
+	{"KeyValue RangeResponse RangeStreamResponse PutResponse DeleteRangeResponse TxnResponse ResponseOp", "`linearizable`, `revisions`"},
+	{"LeaseGrantResponse LeaseKeepAliveResponse.TTL LeaseTimeToLiveResponse.grantedTTL", "`lease`"},
+	{"LeaseKeepAliveResponse.ID LeaseTimeToLiveResponse.ID", "none: each call is about one lease"},
+	{"LeaseTimeToLiveResponse.TTL", "none: a new leader may raise it, and the answer isn't ordered with revocations"},
+	{"LeaseTimeToLiveResponse.keys", "`auth`. They aren't compared with the store, because the answer isn't of one revision"},
+	{"LeaseLeasesResponse LeaseStatus", "none: it is one member's view, and isn't of one revision"},
+	{"WatchResponse Event", "`watch`"},
+	{"WatchResponse.watch_id", "the client, which finds the watch by it"},
+	{"WatchResponse.cancel_reason", "none: it is text for people"},
+	{"LockResponse", "`lock`"},
+	{"CampaignResponse LeaderKey.key LeaderKey.rev LeaderResponse", "`election`"},
+	{"LeaderKey.name LeaderKey.lease", "none: they repeat the request, and are sent back with the next one"},
+	{"AuthenticateResponse", "`auth`, by what the token permits"},
+	{"AuthStatusResponse AuthUserGetResponse AuthUserListResponse AuthRoleGetResponse AuthRoleListResponse Permission", "none: the request isn't sent"},
+	{"MemberUpdateResponse HashResponse", "none: the request isn't sent"},
+	{"MemberAddResponse MemberRemoveResponse MemberListResponse MemberPromoteResponse Member",
+		"none: faults only take a new member's ID from them. `recovery` shows whether it has joined"},
+	{"AlarmResponse AlarmMember StatusResponse.errors", "none: they are the evidence that a fault has filled the store"},
+	{"StatusResponse.leader StatusResponse.raftTerm", "`leader-terms`, `recovery`"},
+	{"StatusResponse.raftAppliedIndex", "`recovery`"},
+	{"StatusResponse DowngradeInfo DowngradeResponse", "none: they describe the member, and promise nothing to clients"},
+	{"HashKVResponse.hash HashKVResponse.compact_revision", "`hashes`"},
+	{"HashKVResponse.hash_revision", "none: it repeats the request, and older releases don't have it"},
+	{"SnapshotResponse.blob", "all checks, after the fault `restore`"},
+	{"SnapshotResponse", "none: they only describe the download"},
+}
+
+// answersTable returns the part of docs/API.md about answers. It reports fields that are missing, and names that aren't needed.
+func answersTable(t *testing.T) string {
+	var b strings.Builder
+	b.WriteString("\n## Answers\n\nA message's name stands for those of its fields that have no line of their own.\n\n| field | checked by |\n|---|---|\n")
+	used := map[string]bool{}
+	for _, row := range answerFields {
+		names := strings.Fields(row.fields)
+		for _, name := range names {
+			used[name] = false
+		}
+		fmt.Fprintf(&b, "| `%s` | %s |\n", strings.Join(names, "`, `"), row.checked)
+	}
+	var seen []protoreflect.FullName
+	var walk func(protoreflect.MessageDescriptor)
+	walk = func(message protoreflect.MessageDescriptor) {
+		if message == nil || slices.Contains(seen, message.FullName()) {
+			return
+		}
+		seen = append(seen, message.FullName())
+		for i := range message.Fields().Len() {
+			field := message.Fields().Get(i)
+			if walk(field.Message()); field.Name() == "header" {
+				continue
+			}
+			name := fmt.Sprint(message.Name(), ".", field.Name())
+			if _, own := used[name]; !own {
+				name = string(message.Name())
+			}
+			if _, listed := used[name]; !listed {
+				t.Errorf("%s is in no line of answerFields: check it, or give a reason", field.FullName())
+			}
+			used[name] = true
+		}
+	}
+	for _, service := range services {
+		found, err := protoregistry.GlobalFiles.FindDescriptorByName(service)
+		if err != nil {
+			t.Fatal(err)
+		}
+		methods := found.(protoreflect.ServiceDescriptor).Methods()
+		for i := range methods.Len() {
+			walk(methods.Get(i).Output())
+		}
+	}
+	for name, needed := range used {
+		if !needed {
+			t.Errorf("answerFields has %s, which stands for no field", name)
+		}
+	}
+	return b.String()
+}
