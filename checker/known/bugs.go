@@ -30,7 +30,7 @@ var All = []Bug{
 		Findings: []Finding{{"crashes", "panic"}},
 		Needs:    crashedWith("nil pointer dereference"),
 		Logged:   "warnOfExpensiveReadOnlyTxnRequest",
-		Specimen: Specimen{Scenario: "tight-deadlines", Bad: "3.5.6", Good: "3.5.7"},
+		Specimen: Specimen{Scenario: "tight-deadlines", SimulatedRate: 60, Bad: "3.5.6", Good: "3.5.7"},
 	},
 	{
 		Issue: 15220, Title: "a bookmark that the client requested overtakes events",

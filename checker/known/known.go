@@ -52,7 +52,7 @@ type Specimen struct {
 	Checks    []string       // checks to run; none = all
 	Mix       map[string]int // of the workload; nil = the scenario's
 	PowerCuts bool           // the bug shows only in what a power cut would have left
-	// SimulatedRate is the operations per second in simulated time, for a scenario that sends as many as the processor allows.
+	// SimulatedRate is the operations per second in simulated time, for a scenario that overloads the members. Simulated ones are never busy.
 	SimulatedRate int
 	Bad, Good     string // Good is "" if the bug is still open
 }

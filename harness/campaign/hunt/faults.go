@@ -10,18 +10,20 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// events are those at which faults strike: the ones of a cluster at work, and the ones of a member that comes back.
-type events struct{ steady, recovery []string }
+// events are those at which faults strike: the ones of a cluster at work, of one that reacts to a fault, and of a member that comes back.
+type events struct{ steady, reaction, recovery []string }
 
 var (
 	raftEvents = events{
 		steady:   []string{"App", "AppResp", "Heartbeat", "HeartbeatResp", "ReadIndex", "ReadIndexResp", "Prop"},
-		recovery: []string{"App", "AppResp", "Snap", "Snap", "Vote|PreVote", "VoteResp|PreVoteResp"},
+		reaction: []string{"Vote|PreVote", "VoteResp|PreVoteResp"},
+		recovery: []string{"App", "AppResp", "Snap", "Snap"},
 	}
 	// Any line, or one with a word that most stores use for their rare steps.
 	logEvents = events{
 		steady:   []string{nemesis.OnLog + ".", nemesis.OnLog + "snapshot", nemesis.OnLog + "compact"},
-		recovery: []string{nemesis.OnLog + "recover|restor|replay", nemesis.OnLog + "snapshot", nemesis.OnLog + "leader"},
+		reaction: []string{nemesis.OnLog + "leader"},
+		recovery: []string{nemesis.OnLog + "recover|restor|replay", nemesis.OnLog + "snapshot"},
 	}
 )
 
@@ -31,7 +33,8 @@ func (sp *Space) events(nodes int) (all events) {
 		all = raftEvents
 	}
 	if sp.Logs {
-		all = events{slices.Concat(all.steady, logEvents.steady), slices.Concat(all.recovery, logEvents.recovery)}
+		all = events{slices.Concat(all.steady, logEvents.steady), slices.Concat(all.reaction, logEvents.reaction),
+			slices.Concat(all.recovery, logEvents.recovery)}
 	}
 	return all
 }
@@ -90,6 +93,9 @@ func (p *planner) add(step nemesis.Step, healing, end time.Duration) {
 		p.strikeAgain(last, &step)
 	case last != nil && way < 6:
 		step.At = p.span(last.At, last.At+last.For)
+		if p.events.reaction != nil && p.chance(.5) {
+			step.At, step.On = last.At+10*time.Millisecond, oneOf(p.dice, p.events.reaction...)
+		}
 	default:
 		if len(steps) > 0 {
 			step.At += p.span(200*time.Millisecond, 1500*time.Millisecond)

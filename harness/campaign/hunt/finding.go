@@ -118,7 +118,9 @@ func (f *Finding) same(other *Finding) bool {
 }
 
 // bySymptomAlone reports whether the symptom names its cause.
-func (f *Finding) bySymptomAlone() bool { return f.Check == crashes || f.Known != nil }
+func (f *Finding) bySymptomAlone() bool {
+	return f.Check == crashes || f.Known != nil || strings.HasSuffix(f.Title, onlyDeletion)
+}
 
 func inCommon[T comparable](a, b []T) (n int) {
 	for _, item := range a {

@@ -35,6 +35,9 @@ type Symptom struct {
 
 const (
 	crashes = "crashes"
+	// onlyDeletion ends the title of a missed event that is a deletion. Stores keep those in another way than values, and so lose them for
+	// other reasons.
+	onlyDeletion = " (a deletion)"
 	// atTheEnd is the time of what only shows when members are compared after the load.
 	atTheEnd = time.Duration(math.MaxInt64)
 )
@@ -126,6 +129,8 @@ func sighting(c summary.Counterexample, sum *reports.Summary, h *history.History
 		if found := stuckMember.FindStringSubmatch(c.Why); found != nil {
 			s.Log = h.Stacks(history.NodeID(found[1]))
 		}
+	case c.Kind == "unreliable" && strings.Contains(c.Why, " saw a delete at "):
+		s.Title += onlyDeletion
 	case features[c.Check] != "":
 		s.Title += " (" + c.Kind + ")"
 	}

@@ -29,6 +29,8 @@ func crash(line string) checker.Result {
 
 func TestSymptoms(t *testing.T) {
 	bookmarks := checker.Result{Checker: "watch", Verdict: checker.Pass, Known: []verdict.KnownBug{{Bug: "etcd 15220"}}}
+	missedDeletion := failed("watch", "unreliable", 1)
+	missedDeletion.Counterexample[0].Why = "watch 9 on n2 did not deliver revision 18; op 17 saw a delete at revision 18"
 	for _, c := range []struct {
 		story  string
 		checks []checker.Result
@@ -48,6 +50,11 @@ func TestSymptoms(t *testing.T) {
 			"a watch can't cause a wrong permission",
 			[]checker.Result{failed("watch", "unreliable", 1), failed("watch", "duplicate", 2), failed("auth", "refused", 3)},
 			"Missed watch event (unreliable): unreliable happened [Duplicate watch event]; Access wrongly denied (refused): refused happened []",
+		},
+		{
+			"a missed deletion is another finding than a missed put",
+			[]checker.Result{missedDeletion},
+			"Missed watch event (a deletion): ",
 		},
 		{
 			"a known bug with a symptom of its own hides nothing, and nothing hides it",
