@@ -133,7 +133,7 @@ type Step struct {
 	Do     string
 	Target string // "" = the fault's default
 	Shape  string // "" = the fault's default
-	On     string // the Raft message from or to a target that the fault waits for; "" = none
+	On     string // the Raft message or the line of a log that the fault waits for; "" = none
 	// Command is what the shell runs for the fault "run"; For is its time limit.
 	Command string
 }
