@@ -3,10 +3,11 @@
 # turns, so that whatever else the machine does falls on both. Prints a table in Markdown. See docs/BENCH.md.
 #
 # ROUNDS (5), TOTAL (operations of a turn, 40000), CLIENTS (64), CONNS (for each member, 2) and NODES ("1 3") change the
-# load; BENCHMARK names a benchmark that is already built.
+# load; KINDS ("puts reads serializable-reads") chooses rows; BENCHMARK names a benchmark that is already built.
 set -euo pipefail
 
 rounds=${ROUNDS:-5} total=${TOTAL:-40000} clients=${CLIENTS:-64} conns=${CONNS:-2} nodes=${NODES:-1 3}
+kinds=${KINDS:-puts reads serializable-reads}
 version=v3.6.8 valsize=256
 root=$(cd "$(dirname "$0")/.." && pwd)
 temp=$(mktemp -d)
@@ -95,7 +96,7 @@ for n in $nodes; do
 	endpoints=$(grep -oE '127\.0\.0\.1:[0-9]+' "$temp/up" | head -n "$n" | paste -sd,)
 	value=$(head -c $valsize /dev/zero | tr '\0' x | base64 -w0)
 	curl -sf "http://${endpoints%%,*}/v3/kv/put" -d "{\"key\":\"$(printf read0000 | base64)\",\"value\":\"$value\"}" >"$temp/put"
-	for kind in puts reads serializable-reads; do
+	for kind in $kinds; do
 		rm -f "$temp/row"
 		for _ in $(seq "$rounds"); do turn "$kind" "$endpoints" "$n" "$temp/row"; done
 		row "$kind" "$n" "$temp/row"
