@@ -82,12 +82,13 @@ func (a *activity) meet() {
 	a.unmet = a.unmet[1:]
 }
 
-// heldUntil is when a fault's healing began.
+// heldUntil is when a fault's healing began. A command can end between two requests, and nothing undoes it, so it counts for longer.
 func heldUntil(f *history.Fault) time.Duration {
-	if f.Heal != 0 {
-		return f.Heal
+	until := cmp.Or(f.Heal, verdict.FaultEnd(*f))
+	if f.Does(history.Writes) {
+		return max(until, verdict.FaultBegin(*f)+lasting)
 	}
-	return verdict.FaultEnd(*f)
+	return until
 }
 
 func (a *activity) result(_ context.Context, w *window) Result {
