@@ -72,7 +72,7 @@ func (c *chronicle) age(x *change) {
 		kv := *x.kv
 		x.kv = &kv
 	}
-	x.twofold = c.twofold(x.key, x.rev)
+	x.twofold = c.askedTwofold(x.key, x.rev)
 	x.old, x.by.op, x.got = true, nil, nil
 }
 

@@ -47,6 +47,11 @@ func (c *chronicle) twofold(key string, rev int64) bool {
 	if x := c.last(key, rev); x != nil && x.rev == rev && x.old {
 		return x.twofold
 	}
+	return c.askedTwofold(key, rev)
+}
+
+// askedTwofold is twofold for a change that isn't old.
+func (c *chronicle) askedTwofold(key string, rev int64) bool {
 	if rev <= c.floor {
 		return true // its transaction is forgotten
 	}

@@ -30,6 +30,7 @@ type window struct {
 	arrived []*history.Op      // that have entered since the last step
 	until   time.Duration      // what was called or delivered before this moment is due now, or was earlier
 	last    bool               // this is the last step
+	left    bool               // a step has ended; the chronicle leaves it while the order takes the next piece
 
 	before []*history.Op // that were due in the last step
 	ahead  []entered
@@ -100,10 +101,15 @@ func (w *window) enter(ctx context.Context, p *history.Piece, run func(...func(c
 		e.Responses = w.withReplays(ctx, &e)
 	}
 	run(func(ctx context.Context) { w.enterOrder(ctx, &e.Piece) }, func(context.Context) {
-		if w.c != nil {
-			e.news = w.c.enter(&e.Piece)
+		if w.c == nil {
+			return
 		}
+		if w.left {
+			w.c.leave(w.past.floor, w.until)
+		}
+		e.news = w.c.enter(&e.Piece)
 	})
+	w.left = false
 	w.ahead = append(w.ahead, e)
 	for len(w.ahead) > 0 && (w.last || w.ahead[0].over < p.Until) {
 		next := w.ahead[0]
@@ -179,9 +185,7 @@ func (w *window) leave() {
 	if w.order != nil {
 		w.order.Forget(w.past.forgets)
 	}
-	if w.c != nil {
-		w.c.leave(w.past.forgets, w.until)
-	}
+	w.left = true
 }
 
 // close ends the reading of replays, and frees the window's memory.

@@ -62,9 +62,6 @@ func (d *drive) collect(ctx context.Context) error {
 			} else {
 				d.rec.AddLog(*r.Log)
 			}
-			if d.plan.simulated { // no time passes here, so the monitor can't raise the limit before the collector runs all the time
-				heap.adapt()
-			}
 			d.rec.AwaitRoom(ctx)
 			return context.Cause(ctx)
 		})

@@ -293,7 +293,9 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	if err != nil {
 		return err
 	}
-	defer steadyHeap()()
+	if !cfg.Simulated { // there, no time passes while the collector runs, so the monitor couldn't raise a limit that is too low
+		defer steadyHeap()()
+	}
 	load, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	done := make(chan struct{})

@@ -1,5 +1,10 @@
 package history
 
+import (
+	"encoding/binary"
+	"time"
+)
+
 // Notes are taken while a journal is written. They have what an outline needs of its operations, so that those needn't be read for it.
 type Notes struct {
 	end      position
@@ -43,3 +48,43 @@ func (n *Notes) Add(r Record, size int) {
 
 // Cover reports whether the notes are those of a whole journal of this size, in which every call has its return.
 func (n *Notes) Cover(size int64) bool { return n.end.offset == size && n.open == 0 }
+
+// Size is that of the lines so far.
+func (n *Notes) Size() int64 { return n.end.offset }
+
+// savedPassage is a passage as Bytes writes it.
+type savedPassage struct {
+	Offset, End, Before, Lines, Ops             int64
+	Earliest, Latest, FirstFinal, LoadEnd, Last time.Duration
+}
+
+// Bytes returns the notes of a whole journal for ParseNotes: its passages, and an empty one at its end.
+func (n *Notes) Bytes() []byte {
+	var all []savedPassage
+	for _, p := range n.passages {
+		all = append(all, savedPassage{p.offset, p.end, int64(p.before), int64(p.lines), int64(p.ops),
+			p.earliest, p.latest, p.firstFinal, p.loadEnd, p.last})
+	}
+	all = append(all, savedPassage{Offset: n.end.offset, End: n.end.offset, Before: int64(n.end.before)})
+	data, _ := binary.Append(nil, binary.LittleEndian, all) // all fields have a fixed size
+	return data
+}
+
+// ParseNotes returns empty notes if the data isn't from Bytes.
+func ParseNotes(data []byte) (n Notes) {
+	all := make([]savedPassage, len(data)/binary.Size(savedPassage{}))
+	if read, err := binary.Decode(data, binary.LittleEndian, all); err != nil || read < len(data) {
+		return Notes{}
+	}
+	for _, s := range all {
+		if s.Offset < n.end.offset || s.End < s.Offset {
+			return Notes{}
+		}
+		n.end = position{s.End, int(s.Before + s.Lines)}
+		if s.Lines > 0 {
+			n.passages = append(n.passages, passage{lineRange{position{s.Offset, int(s.Before)}, s.End}, int(s.Lines), skimmed{
+				ops: int(s.Ops), earliest: s.Earliest, latest: s.Latest, firstFinal: s.FirstFinal, loadEnd: s.LoadEnd, last: s.Last}})
+		}
+	}
+	return n
+}

@@ -81,6 +81,9 @@ func (r *Run) Finish() error {
 	if dropped > 0 {
 		err = errors.Join(err, fmt.Errorf("the last %d records of the history were dropped", dropped))
 	}
+	if writing && err == nil {
+		r.saveIndex()
+	}
 	manifest, sumErr := r.manifest()
 	if sumErr == nil {
 		sumErr = r.Write(ManifestFile, manifest)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -36,22 +37,30 @@ type unpacking struct {
 	frames, tail *zstd.Decoder
 }
 
+// unpackers are used again, because each needs megabytes, and a long history is opened at many places.
+var unpackers sync.Pool
+
 // unpackFrames reads the frames from one place up to where the last whole one ends, and as much as it can of the rest.
-func unpackFrames(in io.ReaderAt, from, whole, size int64) (*unpacking, error) {
-	frames, err := newUnpacker(bufio.NewReaderSize(io.NewSectionReader(in, from, whole-from), 1<<16))
+func unpackFrames(in io.ReaderAt, from, whole, size int64) (_ *unpacking, err error) {
+	frames, _ := unpackers.Get().(*zstd.Decoder)
+	if packed := bufio.NewReaderSize(io.NewSectionReader(in, from, whole-from), 1<<16); frames == nil {
+		frames, err = newUnpacker(packed)
+	} else {
+		err = frames.Reset(packed)
+	}
 	if err != nil {
 		return nil, err
 	}
 	tail, err := newUnpacker(io.NewSectionReader(in, whole, size-whole))
 	if err != nil {
-		frames.Close()
 		return nil, err
 	}
 	return &unpacking{io.MultiReader(frames, untilError{tail}), frames, tail}, nil
 }
 
+// Close must be called only once.
 func (u *unpacking) Close() {
-	u.frames.Close()
+	unpackers.Put(u.frames)
 	u.tail.Close()
 }
 

@@ -61,7 +61,7 @@ func linesSize(t *testing.T, run *Run) int64 {
 	return (&journalFile{size: size}).index(f)
 }
 
-// A run that was just recorded leaves out most lines when it makes its outline. The stream is the same as if it had read them.
+// A run that was just recorded, or has an index, leaves out most lines when it makes its outline. The stream is the same as if it had read them.
 func TestNotes(t *testing.T) {
 	for _, unanswered := range []bool{false, true} {
 		run := recordLong(t, unanswered)
@@ -90,6 +90,19 @@ func TestNotes(t *testing.T) {
 		}
 		got, gotRecords := read(run)
 		run.notes = history.Notes{}
+		if saved := run.savedNotes(); saved.Cover(linesSize(t, run)) == unanswered {
+			t.Errorf("a call has no return: %v; so there should be an index: %v", unanswered, !unanswered)
+		}
+		if indexed, records := read(run); !reflect.DeepEqual(indexed.Outline, got.Outline) || !reflect.DeepEqual(records, gotRecords) {
+			t.Error("the stream differs with the index")
+		}
+		index, _ := run.Read(indexFile)
+		if err := run.Write(indexFile, append(index, make([]byte, 80)...)); err != nil {
+			t.Fatal(err)
+		}
+		if saved := run.savedNotes(); saved.Size() > 0 {
+			t.Error("a changed index is used")
+		}
 		want, wantRecords := read(run)
 		if !reflect.DeepEqual(got.Outline, want.Outline) {
 			t.Errorf("the outline is\n%+v, want\n%+v", got.Outline, want.Outline)

@@ -17,8 +17,10 @@ func reserve(folder string) *os.File {
 	if err != nil {
 		return nil
 	}
-	if err = os.Remove(file.Name()); err == nil {
-		_, err = file.Write(make([]byte, reserveBytes))
+	zeros := make([]byte, 64<<10)
+	err = os.Remove(file.Name())
+	for n := 0; n < reserveBytes && err == nil; n += len(zeros) {
+		_, err = file.Write(zeros)
 	}
 	if err != nil {
 		file.Close()

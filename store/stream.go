@@ -54,16 +54,6 @@ func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
 	return s, nil
 }
 
-// notesFor returns the notes that were taken while the history was written, or empty ones if they don't cover its lines.
-func (r *Run) notesFor(lines int64) *history.Notes {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if notes := r.notes; notes.Cover(lines) {
-		return &notes
-	}
-	return &history.Notes{}
-}
-
 // shownReader tells how far it has been read.
 type shownReader struct {
 	io.ReadCloser

@@ -94,13 +94,13 @@ func NewOrder(rules Rules, watched bool) *Order {
 // state are judged like all others.
 func NewStream(serializable bool) *Order { return NewOrder(NewRules(serializable), false) }
 
-// Take orders the next piece of a history as far as that is certain, and returns the new steps. The rules must have learned from the piece,
-// and news is what they returned.
+// Take orders the next piece of a history as far as that is certain, and returns the new steps, which are valid until the next call. The
+// rules must have learned from the piece, and news is what they returned.
 func (o *Order) Take(ctx context.Context, p *history.Piece, news []history.Request) []Step {
 	if o.ending = p.Until == history.Forever; o.void {
 		return nil
 	}
-	o.maybes.bounded = !o.ending
+	o.maybes.bounded, o.steps = !o.ending, slices.Delete(o.steps, 0, len(o.steps))
 	for i := range news {
 		o.firstNamed(&news[i])
 	}
@@ -125,9 +125,7 @@ func (o *Order) Take(ctx context.Context, p *history.Piece, news []history.Reque
 	if o.advance(ctx); ctx.Err() != nil {
 		o.abandon(context.Cause(ctx).Error())
 	}
-	steps := o.steps
-	o.steps = nil
-	return steps
+	return o.steps
 }
 
 // abandon ends the order without any finding.

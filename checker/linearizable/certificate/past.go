@@ -8,6 +8,7 @@ import (
 // past is the way back from a store's present content to that of its latest revisions.
 type past struct {
 	undo  []undo // in the order of revisions
+	room  []undo // the whole array of which undo is a part
 	bytes int    // of the keys and values in it
 	base  int64  // the first revision that can be read; those before it are forgotten
 }
@@ -32,9 +33,22 @@ func (p *past) remember(store *model.Store, rev int64, changes []model.Change) {
 		if !was {
 			kv = history.KV{Key: changes[i].KV.Key}
 		}
+		if len(p.undo) == cap(p.undo) {
+			p.makeRoom()
+		}
 		p.undo = append(p.undo, undo{rev, model.Change{KV: kv, Deleted: !was}})
 		p.bytes += len(kv.Key) + len(kv.Value)
 	}
+}
+
+// makeRoom moves what is kept to the front of its array, or to a larger one if it fills more than two thirds.
+func (p *past) makeRoom() {
+	if 3*len(p.undo) >= 2*len(p.room) {
+		p.room = make([]undo, 2*len(p.undo)+16)
+	}
+	n := copy(p.room, p.undo)
+	clear(p.room[n:])
+	p.undo = p.room[:n]
 }
 
 // bound forgets what is beyond the limits.
