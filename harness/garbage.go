@@ -1,16 +1,17 @@
 package harness
 
 import (
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"sync"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/room"
 )
 
 // Garbage collections are rare while a load is measured, because they take the processor from the members. Garbage may fill the memory up to
-// a fixed size, also while the run is checked, so that a long run has the same peak as a short one.
+// a fixed size, also while the run is checked, so that the peak doesn't depend on the run's length. That size is reached step by step, with
+// each collection: in a run of a few seconds, touching fresh memory would cost more than collecting, above all in a virtual machine.
 const (
 	gcPercent   = 1600
 	steadyBytes = 160 << 20
@@ -22,21 +23,20 @@ var heap heapSettings
 type heapSettings struct {
 	mu      sync.Mutex
 	runs    int
-	percent int    // before the first run
-	limit   int64  // the same; the user's limit is never raised
-	adapted bool   // for these runs
-	cycles  uint64 // of the collector by then
+	percent int   // before the first run
+	limit   int64 // the same; the user's limit is never raised
+	steps   int64 // collections during runs
+	waiting bool  // for the next one
 }
 
-// steadyHeap sets the garbage collector up for a load, until end is called.
+// steadyHeap sets the garbage collector up for a load or its checks, until end is called.
 func steadyHeap() (end func()) {
 	heap.mu.Lock()
+	defer heap.mu.Unlock()
 	if heap.runs++; heap.runs == 1 {
 		heap.percent, heap.limit = debug.SetGCPercent(gcPercent), debug.SetMemoryLimit(-1)
-		heap.adapted = false
+		heap.adapt()
 	}
-	heap.mu.Unlock()
-	heap.adapt()
 	return func() {
 		heap.mu.Lock()
 		defer heap.mu.Unlock()
@@ -47,54 +47,32 @@ func steadyHeap() (end func()) {
 	}
 }
 
-// steadyChecks is steadyHeap for checks, whose memory can grow much faster than that of a load.
-func steadyChecks() (end func()) {
-	endHeap, done := steadyHeap(), make(chan struct{})
-	var adapting sync.WaitGroup
-	adapting.Go(func() {
-		tick := time.NewTicker(50 * time.Millisecond)
-		defer tick.Stop()
-		for {
-			select {
-			case <-tick.C:
-				heap.adapt()
-			case <-done:
-				return
-			}
-		}
-	})
-	return func() {
-		close(done)
-		adapting.Wait()
-		endHeap()
+// adapt sets the limit by the memory that is in use, now and after the next collection. The lock must be held.
+func (h *heapSettings) adapt() {
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
+	metrics.Read(samples)
+	live := int64(samples[0].Value.Uint64() + samples[1].Value.Uint64())
+	m, _ := room.MemoryNow()
+	debug.SetMemoryLimit(min(h.limit, memoryGoal(live, m.Used+m.Free, h.steps)))
+	if !h.waiting {
+		h.waiting = true
+		runtime.AddCleanup(new(*int), (*heapSettings).collected, h) // an object without pointers could share its fate with others
 	}
 }
 
-// paceGC is the observer that adapts the garbage collector to the memory that is in use.
-func paceGC(batch) error {
-	heap.adapt()
-	return nil
-}
-
-// adapt sets the limit anew if there has been a collection since the last time.
-func (h *heapSettings) adapt() {
-	samples := []metrics.Sample{{Name: "/gc/cycles/total:gc-cycles"}, {Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
-	metrics.Read(samples)
-	cycles, live := samples[0].Value.Uint64(), int64(samples[1].Value.Uint64()+samples[2].Value.Uint64())
+func (h *heapSettings) collected() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.runs == 0 || h.adapted && cycles == h.cycles {
-		return
+	if h.waiting = false; h.runs > 0 {
+		h.steps++
+		h.adapt()
 	}
-	m, _ := room.MemoryNow()
-	debug.SetMemoryLimit(min(h.limit, memoryGoal(live, m.Used+m.Free)))
-	h.adapted, h.cycles = true, cycles
 }
 
 // memoryGoal is how much memory Go may use, with live bytes in use. Garbage takes at most a quarter of what is available (0 = not known),
 // but there is always enough room for it that the collector doesn't run all the time.
-func memoryGoal(live, available int64) int64 {
-	goal := max(steadyBytes, 2*live)
+func memoryGoal(live, available, steps int64) int64 {
+	goal := max(min(steadyBytes, max(steadyBytes/4+steps*steps<<20, 3*live)), 2*live)
 	if available > 0 {
 		goal = min(goal, live+available/4)
 	}

@@ -199,7 +199,6 @@ func (g *generator) report() news {
 		n.Done, n.Unsent, n.Pause = true, g.drive.unsent.all(), longestPause(g.before, takeGauge())
 	default:
 	}
-	heap.adapt()
 	n.Through = g.drive.rec.Now()
 	records := g.drive.rec.Drain()
 	returned := map[int]bool{}

@@ -92,7 +92,7 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 	tally, read := summary.NewTally(stream, stated), 0
 	limits := LimitsOf(s)
 	if !stream.InMemory() {
-		defer steadyChecks()()
+		defer steadyHeap()()
 		if m, known := room.MemoryNow(); known {
 			limits = withinMemory(limits, m)
 		}

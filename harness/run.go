@@ -293,7 +293,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	if err != nil {
 		return err
 	}
-	if !cfg.Simulated { // there, no time passes while the collector runs, so the monitor couldn't raise a limit that is too low
+	if !cfg.Simulated { // simulations don't measure, and the memory of the real machine must not change them
 		defer steadyHeap()()
 	}
 	load, stop := context.WithCancelCause(ctx)
@@ -328,7 +328,7 @@ func (cfg Config) newMonitor(plan Plan, rec *history.Recorder, run *store.Run, c
 	view := newProgressView(plan, cfg.Progress, &early.reported)
 	disk := diskLeft(func() (int64, bool) { return room.Disk(run.Path()) }, run.Recorded)
 	memory := memoryLeft(room.MemoryNow, !cfg.Streamed)
-	observers := []observer{view.observe, early.observe, watchRoom(memory), watchRoom(disk), paceGC}
+	observers := []observer{view.observe, early.observe, watchRoom(memory), watchRoom(disk)}
 	if cfg.Scenario.Abort.Claims {
 		stated, err := ParseClaims(cfg.Scenario.Claims)
 		if err != nil {

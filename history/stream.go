@@ -89,10 +89,14 @@ func OpenStream(ctx context.Context, open func(offset int64) (io.ReadCloser, err
 
 // OpenStream is quicker than the function of that name. The notes must cover the journal, or be empty.
 func (n *Notes) OpenStream(ctx context.Context, open func(offset int64) (io.ReadCloser, error), failed func(error) error) (*Stream, error) {
-	return (&streamFile{open: open, failed: failed, pieceSize: pieceRecords}).skim(ctx, n.passages...)
+	s, err := (&streamFile{open: open, failed: failed}).skim(ctx, n.passages...)
+	if err == nil {
+		s.file.pieceSize = min(max(s.Ops/32, pieceRecords/4), pieceRecords)
+	}
+	return s, err
 }
 
-// pieceRecords is the usual number of operations and events in a piece.
+// pieceRecords is the usual number of operations and events in a piece. A short history has smaller pieces, which take less fresh memory.
 const pieceRecords = 1 << 12
 
 // Read gives the history to each, piece by piece, and ends with the first error. There is at least one piece. The responses of replays
