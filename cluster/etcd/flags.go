@@ -15,9 +15,10 @@ import (
 
 // flags collects a member's arguments. A flag that the caller gives replaces the default one.
 type flags struct {
-	args   []string
-	given  map[string]bool
-	varied []string // what Spec.Vary chose
+	args    []string
+	given   map[string]bool
+	varied  []string // what Spec.Vary chose
+	catchUp string   // the one of these for which the program has no flag; see configured
 }
 
 func newFlags(given []string) *flags {
@@ -62,8 +63,11 @@ func (s *system) common(ctx context.Context, b *binary) (*flags, error) {
 		f.given["snapshot-count"] = true
 	}
 	if spec.Vary != 0 {
-		f.vary(b, spec.Vary)
+		catchUp := f.vary(b, spec.Vary)
 		f.varied = slices.Clone(f.args[timing:])
+		if catchUp != "" && len(spec.Args) == 0 && !spec.TLS { // other flags can't be translated for a file
+			f.catchUp, f.varied = catchUp, append(f.varied, "SnapshotCatchUpEntries="+catchUp)
+		}
 	}
 	f.add(b.first("--logger"), "zap")
 	if spec.NoQuota {

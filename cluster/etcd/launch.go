@@ -295,8 +295,10 @@ func (s *system) equip(ctx context.Context, n *node, p server) (err error) {
 	if n.Path, err = n.Machine.Install(ctx, p.path); err != nil {
 		return members.Environment("prepare "+n.Name, err)
 	}
-	n.Args = s.own(n, p.flags)
-	n.Env = s.environ(p.binary, n)
+	n.Env, n.catchUp = s.environ(p.binary, n), p.flags.catchUp
+	if n.Args, err = n.configured(ctx, configName, s.own(n, p.flags)); err != nil {
+		return err
+	}
 	return n.WriteFile(ctx, "args", n.Script())
 }
 

@@ -26,6 +26,7 @@ type node struct {
 	toPeer   address
 	endpoint string  // address for clients: a link, or the member itself
 	proxy    string  // for its requests to other members; "" = none
+	catchUp  string  // the setting that needs a configuration file; "" = none
 	metrics  metrics // at the last look
 }
 
@@ -37,6 +38,7 @@ const (
 	peerSocket   = "p:1"
 	clientSocket = "c:1"
 	logName      = "etcd.log"
+	configName   = "etcd.json"
 	dataName     = machine.Data
 )
 

@@ -11,12 +11,14 @@ import (
 // releases use for it, and the values to choose from.
 var settings = []struct{ names, values []string }{
 	{[]string{"--snapshot-count"}, []string{"50", "200", "1000", "10000"}},
-	{[]string{"--snapshot-catchup-entries", "--experimental-snapshot-catchup-entries"}, []string{"10", "100", "1000", "5000"}},
+	{[]string{catchUpFlag, "--experimental-snapshot-catchup-entries"}, []string{"10", "30", "100", "5000"}},
 	{[]string{"--compaction-batch-limit", "--experimental-compaction-batch-limit"}, []string{"10", "100", "1000"}},
 	{[]string{"--compaction-sleep-interval", "--experimental-compaction-sleep-interval"}, []string{"1ms", "10ms", "100ms"}},
 	{[]string{"--auto-compaction-retention"}, []string{"0", "2s", "10s"}},
 	{[]string{"--pre-vote"}, []string{"true", "true", "false"}},
 }
+
+const catchUpFlag = "--snapshot-catchup-entries"
 
 // paces are times between heartbeats, and without them until an election.
 var paces = []struct{ heartbeat, election time.Duration }{
@@ -34,10 +36,14 @@ func vary(spec cluster.Spec) cluster.Spec {
 	return spec
 }
 
-// vary adds random settings, the same for every release.
-func (f *flags) vary(b *binary, seed uint64) {
+// vary adds random settings, the same for every release. It returns the value for catchUpFlag if the program has no such flag.
+func (f *flags) vary(b *binary, seed uint64) (catchUp string) {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	for _, s := range settings {
-		f.add(b.first(s.names...), s.values[rng.IntN(len(s.values))])
+		flag, value := b.first(s.names...), s.values[rng.IntN(len(s.values))]
+		if f.add(flag, value); flag == "" && s.names[0] == catchUpFlag {
+			catchUp = value
+		}
 	}
+	return catchUp
 }

@@ -1,9 +1,14 @@
 package etcd
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"go.etcd.io/etcd/server/v3/embed"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 )
@@ -39,5 +44,27 @@ func TestVary(t *testing.T) {
 	got := choose(7, help, cluster.Spec{SnapshotCount: 77, Election: 3 * time.Second, Args: []string{"--pre-vote=false"}})
 	if !strings.Contains(got, "--snapshot-count=77") || strings.Count(got, "--snapshot-count") != 1 || !strings.Contains(got, "--election-timeout=3000") || strings.Contains(got, "pre-vote") {
 		t.Errorf("the caller's settings: %s", got)
+	}
+}
+
+// etcd reads from a configuration file what it would have read from the flags.
+func TestConfigFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), configName)
+	args := []string{"--name=n1", "--data-dir=data", "--heartbeat-interval=30", "--election-timeout=300", "--pre-vote=false", "--force-new-cluster",
+		"--auto-compaction-retention=0", "--watch-progress-notify-interval=500ms", "--quota-backend-bytes=-1", "--listen-peer-urls=unix://p:1"}
+	if err := os.WriteFile(path, []byte(configOf(args, "30")), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	c, err := embed.ConfigFromFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := fmt.Sprintln(c.Name, c.Dir, c.TickMs, c.ElectionMs, c.PreVote, c.ForceNewCluster, c.AutoCompactionRetention, c.WatchProgressNotifyInterval,
+		c.QuotaBackendBytes, &c.ListenPeerUrls[0], c.EnableGRPCGateway)
+	if want := "n1 data 30 300 false true 0 500ms -1 unix://p:1 true\n"; got != want {
+		t.Errorf("got %swant %s", got, want)
+	}
+	if text := configOf(nil, "30"); !strings.Contains(text, `"SnapshotCatchUpEntries": 30`) {
+		t.Errorf("the setting of older releases is missing: %s", text)
 	}
 }

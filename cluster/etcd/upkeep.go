@@ -85,6 +85,11 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 	}
 	n.replaceArg("--initial-cluster-state", "existing")
 	n.replaceArg("--initial-cluster", u.s.initialCluster())
+	args, err := n.configured(ctx, configName, n.Args)
+	if err != nil {
+		return err
+	}
+	n.Args = args
 	if err := n.Start(); err != nil {
 		return err
 	}
@@ -167,7 +172,11 @@ func (u upkeep) Rescue(ctx context.Context, id history.NodeID) error {
 		u.s.sent.away(other, func(a *history.Away) { a.Leaves, a.Left = u.s.spec.Since(), u.s.spec.Since() })
 	}
 	args := n.Args
-	n.Args = append(slices.Clone(args), "--force-new-cluster")
+	forcing, err := n.configured(ctx, "new-cluster.json", append(slices.Clone(args), "--force-new-cluster"))
+	if err != nil {
+		return err
+	}
+	n.Args = forcing
 	defer func() { n.Args = args }() // from the next start on
 	return n.Start()
 }
