@@ -82,7 +82,8 @@ func (c *client) authenticate(ctx context.Context, a *account) (string, error) {
 
 // stale reports whether the error means that the token has expired.
 func stale(err error) bool {
-	return err != nil && slices.ContainsFunc([]string{rpctypes.ErrorDesc(rpctypes.ErrGRPCInvalidAuthToken), rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthOldRevision), oldRevision},
+	const invalid = ": invalid auth token" // after "etcdserver", or after "auth" in old releases
+	return err != nil && slices.ContainsFunc([]string{invalid, rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthOldRevision), oldRevision},
 		func(text string) bool { return strings.Contains(err.Error(), text) })
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -247,6 +248,17 @@ func TestSignedToken(t *testing.T) {
 	for _, kind := range []history.Kind{history.Put, history.Delete} {
 		if result := client.Do(bounded(t), history.Request{Kind: kind, Key: "b/x", Value: "1"}); result.Outcome != history.OK {
 			t.Errorf("%v: %+v", kind, result)
+		}
+	}
+}
+
+// Old releases pass on the error of their package auth for some requests, such as those for hashes.
+func TestStaleTokens(t *testing.T) {
+	for text, want := range map[string]bool{
+		"etcdserver: invalid auth token": true, "rpc error: code = Unknown desc = auth: invalid auth token": true, "etcdserver: permission denied": false,
+	} {
+		if stale(errors.New(text)) != want {
+			t.Errorf("%s: want %v", text, want)
 		}
 	}
 }

@@ -2,8 +2,11 @@ package etcd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/history"
@@ -108,7 +111,7 @@ func (s *system) hash(ctx context.Context, all []history.Evidence) {
 }
 
 // hashes asks once, for the highest revision that all members have. It returns notes on members without a hash, and
-// whether all were compacted to the same revision.
+// whether all were compacted to the same revision, and none has refused an old token.
 func (s *system) hashes(ctx context.Context, all []history.Evidence) (notes []string, same bool) {
 	var common int64
 	statuses := make([]history.Status, len(all))
@@ -119,7 +122,7 @@ func (s *system) hashes(ctx context.Context, all []history.Evidence) (notes []st
 		}
 	}
 	notes = make([]string, len(all))
-	compacted := map[int64]bool{}
+	compacted, expired := map[int64]bool{}, false
 	for i := range all {
 		all[i].Hash = nil
 		if !statuses[i].Up {
@@ -127,12 +130,15 @@ func (s *system) hashes(ctx context.Context, all []history.Evidence) (notes []st
 			continue
 		}
 		hash, err := admin{s}.HashKV(ctx, all[i].Node, common)
+		if errors.Is(err, rpctypes.ErrCompacted) && statuses[i].Revision == common {
+			hash, err = admin{s}.HashKV(ctx, all[i].Node, 0) // old releases only hash the compacted revision as the current one
+		}
 		if err != nil {
-			notes[i] = err.Error()
+			notes[i], expired = err.Error(), expired || stale(err)
 			continue
 		}
 		all[i].Hash = &hash
 		compacted[hash.Compact] = true
 	}
-	return notes, len(compacted) <= 1
+	return notes, len(compacted) <= 1 && !expired
 }

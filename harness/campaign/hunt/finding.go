@@ -16,12 +16,12 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// Finding is one bug, as far as runs can tell bugs apart: a symptom, and the kinds of faults that it needs.
+// Finding is one bug, as far as runs can tell bugs apart: a symptom, and what it needs.
 type Finding struct {
 	Number int `json:"number"` // within its hunt, from 1
 	Symptom
-	Needs []string `json:"needs,omitempty"` // what the faults of its scenario do: "crash", "partition"
-	// Workloads are those with which it has shown. They tell findings apart that need no fault.
+	Needs []string `json:"needs,omitempty"` // kinds of faults, and unusual operations: "crash", "outlast"
+	// Workloads are those with which it has shown. They tell findings apart that need nothing else.
 	Workloads []string `json:"workloads"`
 	Runs      int      `json:"runs"`        // of the search that showed it
 	FoundIn   int      `json:"found_in"`    // the first of them, from 1
@@ -54,7 +54,7 @@ type observation struct {
 func (f *Finding) adopt(o observation) {
 	s, sum := *o.result.Scenario, o.result.Summary
 	f.Symptom, f.Run, f.Ops = o.Symptom, sum.Meta.Run, sum.Total
-	f.Needs, f.Workloads, f.Faults = needsOf(&s), slices.Clone(s.Load.Workloads), nil
+	f.Needs, f.Workloads, f.Faults = o.needs(), slices.Clone(s.Load.Workloads), nil
 	for _, step := range scheduleOf(&s) {
 		f.Faults = append(f.Faults, step.String())
 	}
@@ -94,7 +94,7 @@ func (f *Finding) recognize(o observation) {
 	}
 }
 
-// likeness says how well a run with the finding's symptom, these kinds of faults, and these workloads fits the finding; 0 = it doesn't.
+// likeness says how well a run with the finding's symptom, these needs, and these workloads fits the finding; 0 = it doesn't.
 // Shrinking may leave a fault that isn't needed, so one kind in common is enough.
 func (f *Finding) likeness(needs, workloads []string) int {
 	switch shared := inCommon(f.Needs, needs); {
@@ -119,7 +119,7 @@ func (f *Finding) same(other *Finding) bool {
 
 // bySymptomAlone reports whether the symptom names its cause.
 func (f *Finding) bySymptomAlone() bool {
-	return f.Check == crashes || f.Known != nil || strings.HasSuffix(f.Title, onlyDeletion)
+	return f.Check == crashes || f.Known != nil || strings.HasSuffix(f.Title, onlyDeletion) || strings.HasSuffix(f.Title, onlyBookmark)
 }
 
 func inCommon[T comparable](a, b []T) (n int) {
@@ -129,34 +129,6 @@ func inCommon[T comparable](a, b []T) (n int) {
 		}
 	}
 	return n
-}
-
-// kinds names what faults do. Compactions are left out, because loads and settings compact, too.
-var kinds = []struct {
-	name    string
-	effects []history.Effect
-}{
-	{"crash", []history.Effect{history.Kills, history.Starves}},
-	{"pause", []history.Effect{history.Freezes, history.StallsDisk}},
-	{"slowness", []history.Effect{history.Slows}},
-	{"partition", []history.Effect{history.CutsLinks}},
-	{"disturbed clients", []history.Effect{history.Hides}},
-	{"new leader", []history.Effect{history.MovesLeader}},
-	{"wrong time", []history.Effect{history.ShiftsClock, history.ShiftsDate}},
-	{"disk errors", []history.Effect{history.BreaksDisk}},
-	{"new members", []history.Effect{history.Removes, history.Replaces}},
-	{"full store", []history.Effect{history.Fills}},
-}
-
-// needsOf returns the kinds of a scenario's faults.
-func needsOf(s *scenarios.Scenario) (needs []string) {
-	steps := scheduleOf(s)
-	for _, kind := range kinds {
-		if slices.ContainsFunc(steps, func(step nemesis.Step) bool { return step.Does(kind.effects...) }) {
-			needs = append(needs, kind.name)
-		}
-	}
-	return needs
 }
 
 // scheduleOf returns the faults of a hunt's scenario, which has no random ones.

@@ -83,7 +83,11 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 	}
 	h.begun++
 	h.state.Begun++
-	return campaign.Job{Scenario: h.opts.Space.Scenario(h.state.Seed, h.state.Begun)}, true
+	space := h.opts.Space
+	if h.state.Begun%10 > 0 { // a tenth of the scenarios may have anything
+		space = space.past(h.state.Findings)
+	}
+	return campaign.Job{Scenario: space.Scenario(h.state.Seed, h.state.Begun)}, true
 }
 
 // byUrgency returns the findings, with known bugs after the others.
@@ -203,7 +207,7 @@ func (h *Hunt) recordUndecided(r campaign.Result) error {
 
 // match returns the finding that fits an observation best, or nil.
 func (h *Hunt) match(o observation) (best *Finding) {
-	most, needs := 0, needsOf(o.result.Scenario)
+	most, needs := 0, o.needs()
 	for _, f := range h.state.Findings {
 		if likeness := f.likeness(needs, o.result.Scenario.Load.Workloads); f.Title == o.Title && likeness > most {
 			best, most = f, likeness

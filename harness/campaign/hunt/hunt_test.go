@@ -53,8 +53,11 @@ func runner(root, version string, found bugs) campaign.Runner {
 		if err != nil {
 			return nil, err
 		}
+		for i, step := range s.Faults.At {
+			err = errors.Join(err, run.Record([]history.Record{{Fault: &history.Fault{ID: i, Name: step.Do, Nodes: []history.NodeID{"n1"}}}}))
+		}
 		h.Meta.Run = run.ID()
-		return reports.Summarise(h, found(s), reports.Options{}), run.Finish()
+		return reports.Summarise(h, found(s), reports.Options{}), errors.Join(err, run.Finish())
 	}
 }
 

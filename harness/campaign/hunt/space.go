@@ -96,7 +96,7 @@ func (sp *Space) load(d dice, nodes int) scenarios.Load {
 	l.Duration, l.Warmup = d.span(5*time.Second, 11*time.Second), 0
 	operations := d.scale(300, 2000)
 	if d.chance(.03) {
-		l.Duration, operations = d.span(12*time.Second, 20*time.Second), d.scale(6000, 15_000)
+		l.Duration, operations = d.span(12*time.Second, 20*time.Second), d.scale(3000, 7000)
 	}
 	l.Rate = units.Rate(math.Round(operations / l.Duration.Seconds()))
 	if d.chance(.3) {

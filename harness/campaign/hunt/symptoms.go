@@ -38,6 +38,8 @@ const (
 	// onlyDeletion ends the title of a missed event that is a deletion. Stores keep those in another way than values, and so lose them for
 	// other reasons.
 	onlyDeletion = " (a deletion)"
+	// onlyBookmark ends that of an event that the watch may still have delivered, if it hadn't ended just after a bookmark.
+	onlyBookmark = " (only a bookmark came)"
 	// atTheEnd is the time of what only shows when members are compared after the load.
 	atTheEnd = time.Duration(math.MaxInt64)
 )
@@ -129,12 +131,26 @@ func sighting(c summary.Counterexample, sum *reports.Summary, h *history.History
 		if found := stuckMember.FindStringSubmatch(c.Why); found != nil {
 			s.Log = h.Stacks(history.NodeID(found[1]))
 		}
+	case c.Kind == "unreliable" && endedAtBookmark(h, c.Why):
+		s.Title += onlyBookmark
 	case c.Kind == "unreliable" && strings.Contains(c.Why, " saw a delete at "):
 		s.Title += onlyDeletion
 	case features[c.Check] != "":
 		s.Title += " (" + c.Kind + ")"
 	}
 	return s
+}
+
+// endedAtBookmark reports whether the watch of a sentence was ended within a second after a bookmark, and before any further event.
+func endedAtBookmark(h *history.History, why string) bool {
+	found := watchNumber.FindStringSubmatch(why)
+	return found != nil && slices.ContainsFunc(h.Watches, func(w history.Watch) bool {
+		if strconv.Itoa(w.ID) != found[1] || len(w.Responses) == 0 || w.Compacted == 0 && w.Error == "" {
+			return false
+		}
+		last := w.Responses[len(w.Responses)-1]
+		return last.Progress && w.Closed-last.At < time.Second
+	})
 }
 
 func ofBug(s Symptom, bug *known.Bug) Symptom {
@@ -158,6 +174,7 @@ func timeOf(c summary.Counterexample) (at time.Duration) {
 
 var (
 	crashed     = regexp.MustCompile(`(\S+) (?:logged|ended unexpectedly) at (−?[\d.]+) s(?:, line \d+)?: (.*)`)
+	watchNumber = regexp.MustCompile(`\bwatch (\d+) on `)
 	stuckMember = regexp.MustCompile(`healed, (\S+) `)
 	message     = regexp.MustCompile(`"msg":"((?:[^"\\]|\\.)*)"`)
 	// varying matches what differs between two crashes of one kind: numbers, IDs, addresses, and quoted data.

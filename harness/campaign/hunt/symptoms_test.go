@@ -31,6 +31,8 @@ func TestSymptoms(t *testing.T) {
 	bookmarks := checker.Result{Checker: "watch", Verdict: checker.Pass, Known: []verdict.KnownBug{{Bug: "etcd 15220"}}}
 	missedDeletion := failed("watch", "unreliable", 1)
 	missedDeletion.Counterexample[0].Why = "watch 9 on n2 did not deliver revision 18; op 17 saw a delete at revision 18"
+	overtaken := failed("watch", "unreliable", 1)
+	overtaken.Counterexample[0].Why = "watch 4 on n2 did not deliver revision 18; op 17 saw a delete at revision 18"
 	for _, c := range []struct {
 		story  string
 		checks []checker.Result
@@ -57,6 +59,11 @@ func TestSymptoms(t *testing.T) {
 			"Missed watch event (a deletion): ",
 		},
 		{
+			"so is an event that a bookmark has overtaken, just before the watch ended",
+			[]checker.Result{overtaken},
+			"Missed watch event (only a bookmark came): ",
+		},
+		{
 			"a known bug with a symptom of its own hides nothing, and nothing hides it",
 			[]checker.Result{bookmarks, failed("linearizable", "stale", 5)},
 			"Stale read: stale happened []; A bookmark that the client requested overtakes events: a bookmark",
@@ -76,6 +83,7 @@ func TestSymptoms(t *testing.T) {
 		h.Evidence = []history.Evidence{{Node: "n2", Exits: []history.Exit{{At: 4 * time.Second, Tail: []string{
 			"goroutine 7 [running]:", "runtime.goPanicIndex(0x3)", "\t/go/panic.go:1 +0x1", "go.etcd.io/etcd/mvcc.(*store).get(0xc0, {0x1})",
 		}}}}}
+		h.Watches = []history.Watch{{ID: 4, Compacted: 20, Responses: []history.WatchResponse{{Progress: true}}}}
 		var got []string
 		for _, s := range symptomsOf(reports.Summarise(h, c.checks, reports.Options{}), h) {
 			got = append(got, fmt.Sprint(s.Title, ": ", s.First, " ", s.Consequences))

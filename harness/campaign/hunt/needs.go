@@ -1,0 +1,82 @@
+package hunt
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// kinds names what faults do. Compactions are left out, because loads and settings compact, too.
+var kinds = []struct {
+	name    string
+	effects []history.Effect
+}{
+	{"crash", []history.Effect{history.Kills, history.Starves}},
+	{"pause", []history.Effect{history.Freezes, history.StallsDisk}},
+	{"partition", []history.Effect{history.CutsLinks}},
+	{"disturbed clients", []history.Effect{history.Hides}},
+	{"new leader", []history.Effect{history.MovesLeader}},
+	{"wrong time", []history.Effect{history.ShiftsClock, history.ShiftsDate}},
+	{"disk errors", []history.Effect{history.BreaksDisk}},
+	{"new members", []history.Effect{history.Removes, history.Replaces}},
+	{"full store", []history.Effect{history.Fills}},
+}
+
+// ownKinds are those of faults that strike in a rare step of the store. Other crashes hardly ever meet the code that these do.
+var ownKinds = map[string]string{"kill-defrag": "crash in a defragmentation", "kill-compact": "crash in a compaction"}
+
+// needs returns what may have caused a symptom: the kinds of the faults that struck before it, and the operations that are usually off.
+func (o observation) needs() (needs []string) {
+	for _, f := range o.history.Faults {
+		if len(f.Nodes) == 0 || f.Start > o.at {
+			continue
+		}
+		needs = append(needs, kindsOf(f)...)
+	}
+	load := o.result.Scenario.Load
+	for _, w := range workloads.All {
+		for operation, usual := range w.Params.Mix {
+			if usual == 0 && load.Mix[operation] > 0 && slices.Contains(load.Workloads, w.Name) {
+				needs = append(needs, operation)
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(needs)))
+}
+
+func kindsOf(f history.Fault) (all []string) {
+	if own, has := ownKinds[f.Name]; has {
+		return []string{own}
+	}
+	for _, kind := range kinds {
+		if f.Does(kind.effects...) {
+			all = append(all, kind.name)
+		}
+	}
+	if all == nil && f.Does(history.Slows) { // many faults do that, too
+		return []string{"slowness"}
+	}
+	return all
+}
+
+// past returns the space without the operations that show findings all by themselves. Their violations would hide those of other bugs.
+func (sp *Space) past(findings []*Finding) *Space {
+	var known []string
+	for _, f := range findings {
+		if f.Shrunk && len(f.Needs) == 1 {
+			known = append(known, f.Needs[0])
+		}
+	}
+	rest := *sp
+	rest.Workloads = slices.Clone(sp.Workloads)
+	for i := range rest.Workloads {
+		mix := &rest.Workloads[i].Params.Mix
+		left := maps.Clone(*mix)
+		if maps.DeleteFunc(left, func(operation string, usual int) bool { return usual == 0 && slices.Contains(known, operation) }); len(left) > 0 {
+			*mix = left
+		}
+	}
+	return &rest
+}

@@ -1,0 +1,50 @@
+package hunt
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Faults that hit nobody, or came after the symptom, haven't caused it.
+func TestNeeds(t *testing.T) {
+	n1 := []history.NodeID{"n1"}
+	o := observation{
+		Symptom: Symptom{at: 5 * time.Second},
+		result:  campaign.Result{Job: campaign.Job{Scenario: scenarios.Default()}},
+		history: &history.History{Faults: []history.Fault{
+			{Name: "kill-defrag", Nodes: n1, Start: time.Second},
+			{Name: "partition", Start: 2 * time.Second},
+			{Name: "pause", Nodes: n1, Start: 3 * time.Second},
+			{Name: "kill", Nodes: n1, Start: 6 * time.Second},
+		}},
+	}
+	load := &o.result.Scenario.Load
+	load.Workloads, load.Mix = []string{"api"}, map[string]int{"put": 1, "delete": 1, "txn-past": 1}
+	if got := fmt.Sprintf("%q", o.needs()); got != `["crash in a defragmentation" "pause" "txn-past"]` {
+		t.Error(got)
+	}
+}
+
+func TestAHuntGoesPastItsFindings(t *testing.T) {
+	whole := wholeSpace()
+	rest := whole.past([]*Finding{
+		{Shrunk: true, Needs: []string{"txn-past"}}, {Needs: []string{"divide"}}, {Shrunk: true, Needs: []string{"crash", "outlast"}},
+	})
+	sent := func(sp *Space) map[string]bool {
+		all := map[string]bool{}
+		for n := range 200 {
+			for operation := range sp.Scenario(1, n).Load.Mix {
+				all[operation] = true
+			}
+		}
+		return all
+	}
+	if left := sent(rest); left["txn-past"] || !left["divide"] || !left["outlast"] || !sent(whole)["txn-past"] {
+		t.Error(left)
+	}
+}
