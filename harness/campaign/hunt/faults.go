@@ -6,24 +6,28 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// events are those at which faults strike: the ones of a cluster at work, of one that reacts to a fault, and of a member that comes back.
-type events struct{ steady, reaction, recovery []string }
+// events are those at which faults strike: the ones of a cluster at work, of one that has lost its leader, of a member that starts again, and
+// of one that was away for long.
+type events struct{ steady, election, restart, catchUp []string }
 
 var (
 	raftEvents = events{
 		steady:   []string{"App", "AppResp", "Heartbeat", "HeartbeatResp", "ReadIndex", "ReadIndexResp", "Prop"},
-		reaction: []string{"Vote|PreVote", "VoteResp|PreVoteResp"},
-		recovery: []string{"App", "AppResp", "Snap", "Snap"},
+		election: []string{"Vote|PreVote", "VoteResp|PreVoteResp"},
+		restart:  []string{"App", "AppResp"},
+		catchUp:  []string{"App", "Snap", "Snap"},
 	}
 	// Any line, or one with a word that most stores use for their rare steps.
 	logEvents = events{
 		steady:   []string{nemesis.OnLog + ".", nemesis.OnLog + "snapshot", nemesis.OnLog + "compact"},
-		reaction: []string{nemesis.OnLog + "leader"},
-		recovery: []string{nemesis.OnLog + "recover|restor|replay", nemesis.OnLog + "snapshot"},
+		election: []string{nemesis.OnLog + "leader"},
+		restart:  []string{nemesis.OnLog + "recover|restor|replay"},
+		catchUp:  []string{nemesis.OnLog + "snapshot"},
 	}
 )
 
@@ -33,8 +37,8 @@ func (sp *Space) events(nodes int) (all events) {
 		all = raftEvents
 	}
 	if sp.Logs {
-		all = events{slices.Concat(all.steady, logEvents.steady), slices.Concat(all.reaction, logEvents.reaction),
-			slices.Concat(all.recovery, logEvents.recovery)}
+		all = events{slices.Concat(all.steady, logEvents.steady), slices.Concat(all.election, logEvents.election),
+			slices.Concat(all.restart, logEvents.restart), slices.Concat(all.catchUp, logEvents.catchUp)}
 	}
 	return all
 }
@@ -47,11 +51,11 @@ func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (step
 	if len(kinds) == 0 {
 		return nil
 	}
-	p := planner{dice: d, nodes: nodes, events: sp.events(nodes), free: d.span(300*time.Millisecond, length/4)}
+	p := planner{dice: d, nodes: nodes, election: election, events: sp.events(nodes), free: d.span(300*time.Millisecond, length/4)}
 	for end := length - 500*time.Millisecond; p.free < end; {
 		fault := oneOf(d, kinds...)
 		step, healing := fault.Draw(d.Rand, nodes)
-		step.At, step.For = p.free, p.hold(election, length)
+		step.At, step.For = p.free, p.hold(length)
 		p.add(step, healing, end)
 	}
 	for _, step := range p.steps.Sorted() {
@@ -63,20 +67,21 @@ func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (step
 // planner adds one step after the other to a schedule.
 type planner struct {
 	dice
-	nodes  int
-	events events
-	steps  nemesis.Schedule
-	free   time.Duration // when all steps so far are healed
-	slow   bool          // the last one changes the members or fills the store, and needs the cluster for itself
+	nodes    int
+	election time.Duration // the timeout
+	events   events
+	steps    nemesis.Schedule
+	free     time.Duration // when all steps so far are healed
+	slow     bool          // the last one changes the members or fills the store, and needs the cluster for itself
 }
 
 // hold draws the length of a fault: too short to be noticed, long enough for an election, or a large part of the load.
-func (p *planner) hold(election, length time.Duration) time.Duration {
+func (p *planner) hold(length time.Duration) time.Duration {
 	switch p.IntN(5) {
 	case 0, 1:
-		return p.span(50*time.Millisecond, election/2)
+		return p.span(50*time.Millisecond, p.election/2)
 	case 2, 3:
-		return p.span(3*election/2, 4*election)
+		return p.span(3*p.election/2, 4*p.election)
 	}
 	return p.span(length/3, 3*length/4)
 }
@@ -89,13 +94,15 @@ func (p *planner) add(step nemesis.Step, healing, end time.Duration) {
 		last = &steps[len(steps)-1]
 	}
 	switch way := p.IntN(10); {
+	case last != nil && way < 3 && last.Target == "leader" && p.away(last) && p.events.election != nil:
+		step.At, step.On = last.At+10*time.Millisecond, oneOf(p.dice, p.events.election...)
+		if step.Target == "leader" || step.Target == "follower" { // these are only known after the election
+			step.Target = "one"
+		}
 	case last != nil && way < 4 && p.single(last.Target) && p.single(step.Target):
 		p.strikeAgain(last, &step)
 	case last != nil && way < 6:
 		step.At = p.span(last.At, last.At+last.For)
-		if p.events.reaction != nil && p.chance(.5) {
-			step.At, step.On = last.At+10*time.Millisecond, oneOf(p.dice, p.events.reaction...)
-		}
 	default:
 		if len(steps) > 0 {
 			step.At += p.span(200*time.Millisecond, 1500*time.Millisecond)
@@ -118,11 +125,23 @@ func (p *planner) strikeAgain(first, second *nemesis.Step) {
 		first.Target = nemesis.Target(fmt.Sprint("n", 1+p.IntN(p.nodes)))
 	}
 	second.Target = first.Target
-	if p.events.recovery != nil && p.chance(.5) {
-		second.On = oneOf(p.dice, p.events.recovery...)
+	var expected []string // waiting for an event that doesn't come would hold up the later faults
+	if first.Does(history.Kills) {
+		expected = p.events.restart
+	}
+	if p.away(first) {
+		expected = slices.Concat(expected, p.events.catchUp)
+	}
+	if len(expected) > 0 && p.chance(.6) {
+		second.On = oneOf(p.dice, expected...)
 	} else {
 		second.At += p.span(0, 300*time.Millisecond)
 	}
+}
+
+// away reports whether a step keeps its target from the others for so long that they go on without it.
+func (p *planner) away(s *nemesis.Step) bool {
+	return p.nodes > 1 && s.For > p.election && s.Does(history.Kills, history.Freezes, history.Isolates, history.StallsDisk)
 }
 
 // single reports whether a target is one member.

@@ -58,7 +58,7 @@ func (sp *Space) unreached(reached []string) (missing []string) {
 		}
 	}
 	if events := sp.events(sp.Nodes); len(sp.Faults) > 0 {
-		for _, event := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(events.steady, events.reaction, events.recovery)))) {
+		for _, event := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(events.steady, events.election, events.restart, events.catchUp)))) {
 			missing = append(missing, anyFaultOn+event)
 		}
 	}
