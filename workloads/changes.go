@@ -26,6 +26,18 @@ func (w Workload) PartOf(mix map[string]int) map[string]int {
 	return part
 }
 
+// Unusual returns the operations of a mix that one of the named workloads has, but doesn't send by default. They are sorted.
+func Unusual(names []string, mix map[string]int) (operations []string) {
+	for _, w := range All {
+		for operation, usual := range w.Params.Mix {
+			if usual == 0 && mix[operation] > 0 && slices.Contains(names, w.Name) {
+				operations = append(operations, operation)
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(operations)))
+}
+
 // Uses reports whether an operation has a weight at any time of the load.
 func (p Params) Uses(operation string) bool {
 	return p.Mix[operation] > 0 || slices.ContainsFunc(p.Changes, func(c MixChange) bool { return c.Mix[operation] > 0 })

@@ -94,7 +94,7 @@ func (p *planner) add(step nemesis.Step, healing, end time.Duration) {
 		last = &steps[len(steps)-1]
 	}
 	switch way := p.IntN(10); {
-	case last != nil && way < 3 && last.Target == "leader" && p.away(last) && p.events.election != nil:
+	case last != nil && way < 6 && last.Target == "leader" && p.away(last) && p.events.election != nil:
 		step.At, step.On = last.At+10*time.Millisecond, oneOf(p.dice, p.events.election...)
 		if step.Target == "leader" || step.Target == "follower" { // these are only known after the election
 			step.Target = "one"

@@ -36,13 +36,7 @@ func (o observation) needs() (needs []string) {
 		needs = append(needs, kindsOf(f)...)
 	}
 	load := o.result.Scenario.Load
-	for _, w := range workloads.All {
-		for operation, usual := range w.Params.Mix {
-			if usual == 0 && load.Mix[operation] > 0 && slices.Contains(load.Workloads, w.Name) {
-				needs = append(needs, operation)
-			}
-		}
-	}
+	needs = append(needs, workloads.Unusual(load.Workloads, load.Mix)...)
 	return slices.Compact(slices.Sorted(slices.Values(needs)))
 }
 

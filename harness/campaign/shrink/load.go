@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // candidate is a run that may show the violation.
@@ -19,9 +21,12 @@ type candidate struct {
 // reduction makes a candidate smaller in one way, and reports whether it could.
 type reduction func(*candidate) bool
 
-// reductionsOf returns those of a load. The ones that save the most time come first.
+// reductionsOf returns those of a load. The ones that save the most time come first, after those that say the most about the cause:
+// a small load may miss the violation by chance.
 func reductionsOf(l scenarios.Load) []reduction {
-	return slices.Concat(withoutWorkloads(l), ofSize, withoutOperations(l))
+	unusual := workloads.Unusual(l.Workloads, l.Mix)
+	usual := slices.DeleteFunc(slices.Sorted(maps.Keys(l.Mix)), func(name string) bool { return slices.Contains(unusual, name) })
+	return slices.Concat(withoutWorkloads(l), withoutOperations(unusual), ofSize, withoutOperations(usual))
 }
 
 var ofSize = []reduction{

@@ -30,9 +30,9 @@ func withoutWorkloads(l scenarios.Load) (all []reduction) {
 	return all
 }
 
-// withoutOperations returns a reduction for each operation of a load's mix. Every workload keeps one, or it would send its default mix.
-func withoutOperations(l scenarios.Load) (all []reduction) {
-	for _, name := range slices.Sorted(maps.Keys(l.Mix)) {
+// withoutOperations returns a reduction for each of some operations. Every workload keeps one, or it would send its default mix.
+func withoutOperations(names []string) (all []reduction) {
+	for _, name := range names {
 		all = append(all, func(c *candidate) bool {
 			l := &c.scenario.Load
 			had := l.Mix[name] > 0
