@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -46,7 +47,7 @@ func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 		}
 		for _, x := range e.Exits {
 			switch lacked := ranOutOf(h, e.Node, x.At, x.Tail...); {
-			case byFault(x.At):
+			case byFault(x.At) || leftOut(h, e.Node, x):
 				excused++
 			case lacked != nil:
 				f.doubt("%s", lacked.lackedBy(h, e.Node, x.At))
@@ -70,4 +71,11 @@ func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 		logs = fmt.Sprintf("%d members and their proxies", len(h.Meta.Nodes))
 	}
 	return f.done(len(h.Evidence), "no crashes in the logs of "+logs, "no member's log was read")
+}
+
+// leftOut reports whether a member ended without an error after a fault had failed to add it to the cluster again. Removed members do that.
+func leftOut(h *history.History, node history.NodeID, x history.Exit) bool {
+	return x.Status == "exit status 0" && slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		return f.Does(history.Replaces) && strings.Contains(f.Error, "heal: ") && slices.Contains(f.Nodes, node) && x.At >= f.Start
+	})
 }

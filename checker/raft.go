@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -82,7 +83,7 @@ func (r *raft) compare(w *window, l *raftLog, others []*raftLog, agains map[logE
 				r.differ(w, x, e)
 			}
 		}
-		if len(agains) == 0 {
+		if len(agains) == 0 || proposesAgain(w) {
 			continue
 		}
 		for _, twice := range agains[e] {
@@ -91,6 +92,12 @@ func (r *raft) compare(w *window, l *raftLog, others []*raftLog, agains map[logE
 			r.fail("twice-in-log", why, []history.Op{op}).Show(entriesAt(r.logs, twice.before.index), entriesAt(r.logs, e.index))
 		}
 	}
+}
+
+// proposesAgain reports whether members may put a request into the log twice. Early releases of etcd 3.4 do, if they refuse it because
+// permissions have changed in the meantime. The other checks still notice if both entries take effect.
+func proposesAgain(w *window) bool {
+	return w.seen.users && w.h.Meta.Target == "etcd" && strings.HasPrefix(w.h.Meta.Version, "3.4.")
 }
 
 // differ judges different entries of two logs at an index. That is right only if one of them was never committed.

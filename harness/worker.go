@@ -133,9 +133,16 @@ func (w *worker) load(due time.Duration, req *history.Request) {
 	w.limits.done()
 }
 
+// finalPatience is the least time that a final read gets, however impatient the clients of the load are.
+const finalPatience = 2 * time.Second
+
 // now sends an operation that is due now.
 func (w *worker) now(ctx context.Context, stage history.Stage, req history.Request) history.Op {
-	ctx, cancel := context.WithTimeout(ctx, w.run.plan.Timeout)
+	limit := w.run.plan.Timeout
+	if stage == history.Final {
+		limit = max(limit, finalPatience)
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	w.do(ctx, stage, w.run.rec.Now(), &req)
 	return w.last

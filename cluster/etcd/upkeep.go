@@ -57,6 +57,10 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 		return err
 	}
 	n.settle()
+	left := slices.DeleteFunc(u.s.others(id), func(other history.NodeID) bool { return u.s.nodes[other].removed.Load() })
+	if len(left) == 1 && !u.s.programs[0].atLeast(3, 4, 5) {
+		learner = false // a single member would never promote it (etcd 11640)
+	}
 	u.s.sent.away(id, func(a *history.Away) { a.Joins = u.s.spec.Since() })
 	removed := n.member.Load()
 	if err := u.ask(ctx, id, "add", func(ctx context.Context, c pb.ClusterClient) error {
