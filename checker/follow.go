@@ -132,28 +132,26 @@ func (p *pass) take(ctx context.Context, piece *history.Piece) {
 	if p.over {
 		return
 	}
-	var bugs []string
-	p.w.enter(ctx, piece, func(tasks ...func(context.Context)) {
-		shared := make([]following, len(tasks))
-		sideBySide(len(tasks), func(i int) { shared[i].try(ctx, p.w.lim, tasks[i]) })
-		for _, task := range shared {
-			bugs = append(bugs, task.bug)
-		}
+	var entering, ordering following
+	entering.guard(func() {
+		p.w.enter(ctx, piece, func(order func(context.Context)) { ordering.try(ctx, p.w.lim, order) })
 	})
-	if bug := cmp.Or(bugs...); bug != "" || ctx.Err() != nil {
-		for _, c := range p.checks {
-			c.follower, c.stopped, c.bug = nil, verdict.Stopped(ctx), bug
-		}
-		p.over = true
-		p.w.close()
-		return
-	}
-	if p.w.stepping() {
+	entered := entering.bug == "" && ctx.Err() == nil
+	if entered && p.w.stepping() {
 		sideBySide(len(p.checks), func(i int) {
 			if c := p.checks[i]; c.stopped == "" && c.bug == "" {
 				c.try(ctx, p.w.lim, func(ctx context.Context) { c.step(ctx, p.w) })
 			}
 		})
+	}
+	p.w.beside.Wait()
+	if !entered || ordering.bug != "" {
+		for _, c := range p.checks {
+			c.follower, c.stopped, c.bug = nil, verdict.Stopped(ctx), cmp.Or(entering.bug, ordering.bug)
+		}
+		p.over = true
+		p.w.close()
+		return
 	}
 	p.w.leave()
 }

@@ -48,6 +48,7 @@ func (f *revisions) step(ctx context.Context, w *window) {
 	for _, x := range w.news.clashes {
 		f.fail("two values", fmt.Sprintf("key %s: %s, but %s", x.a.key, f.c.saw(x.a), f.c.saw(x.b)), slices.Concat(f.c.op(x.a), f.c.op(x.b)))
 	}
+	w.beside.Wait()
 	found := f.order.Outcome().Findings
 	for _, x := range found[min(len(f.unasked), len(found)):] {
 		var seen *change

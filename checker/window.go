@@ -42,6 +42,7 @@ type window struct {
 	replays *replays
 
 	past      lookback
+	beside    sync.WaitGroup // the order's work on the last piece; a step must wait for it before it uses the order
 	orderTook time.Duration
 
 	mu     sync.Mutex
@@ -93,22 +94,20 @@ func (w *window) notice(p *history.Piece) {
 	w.named = w.rules.Learn(p.Ops)
 }
 
-// enter takes the next piece, and makes those due that can be. run is for work that may be done side by side.
-func (w *window) enter(ctx context.Context, p *history.Piece, run func(...func(context.Context))) {
+// enter takes the next piece, and makes those due that can be. The order takes the piece beside the step, through guard.
+func (w *window) enter(ctx context.Context, p *history.Piece, guard func(func(context.Context))) {
 	w.last, w.arrived = p.Until == history.Forever, append(w.arrived, p.Ops...)
 	e := measured(p)
 	if w.c != nil || w.order != nil {
 		e.Responses = w.withReplays(ctx, &e)
 	}
-	run(func(ctx context.Context) { w.enterOrder(ctx, &e.Piece) }, func(context.Context) {
-		if w.c == nil {
-			return
-		}
+	w.beside.Go(func() { guard(func(ctx context.Context) { w.enterOrder(ctx, &e.Piece) }) })
+	if w.c != nil {
 		if w.left {
 			w.c.leave(w.past.floor, w.until)
 		}
 		e.news = w.c.enter(&e.Piece)
-	})
+	}
 	w.left = false
 	w.ahead = append(w.ahead, e)
 	for len(w.ahead) > 0 && (w.last || w.ahead[0].over < p.Until) {
