@@ -43,7 +43,9 @@ func (c *cutter) cut(each func(*block) bool) error {
 		b := c.block(rest)
 		b.line, b.shift, b.offset = line, c.shift, offset
 		var err error
+		began := c.within
 		rest, err = c.fill(b, rest[:0])
+		b.onlyEntries = began && c.within && err == nil
 		end := errors.Is(err, io.EOF)
 		switch {
 		case errors.Is(err, errEnough):
@@ -145,10 +147,24 @@ func (c *cutter) splitLog(text []byte) (at int, start []byte) {
 		return 0, nil
 	}
 	// These come after the log, and have lists that look like its entries.
-	if bytes.Contains(text, []byte(`"snapshots":[`)) || bytes.Contains(text, []byte(`"earlier":[`)) {
+	if hasList(text, `"snapshots":`, `"earlier":`) {
 		return 0, nil
 	}
 	return i + len(text) - len(entries) + len("},"), fmt.Appendf(nil, `{"type":"log","evidence":{"wal":{%s"States":null,"Entries":[`, numbers)
+}
+
+// hasList reports whether a list follows one of some names. Brackets are much rarer in a log than the quotes that names begin with.
+func hasList(text []byte, names ...string) bool {
+	for {
+		before, after, found := bytes.Cut(text, []byte{'['})
+		if !found {
+			return false
+		}
+		if slices.ContainsFunc(names, func(name string) bool { return bytes.HasSuffix(before, []byte(name)) }) {
+			return true
+		}
+		text = after
+	}
 }
 
 // readFully reads until there is no more room. The error is the reader's own: io.EOF at the end alone, because an unexpected one

@@ -27,6 +27,8 @@ type block struct {
 	shift   int // what to add to columns of the first line: a part of a long one
 	// Where in the journal its first line begins, and its last whole line ends.
 	offset, end int64
+
+	onlyEntries bool // it is a part from the middle of a member's log; see splitLog
 }
 
 // ReadLines reads a journal of JSON lines and gives its records to each, in order, as a Decoder does, but parses as many

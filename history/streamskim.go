@@ -188,7 +188,7 @@ func (b *block) skim(p *parser) {
 			s.response(watch, at)
 			continue
 		}
-		if ended && onlyEntries(one) {
+		if ended && (b.onlyEntries || onlyEntries(one)) {
 			b.records = append(b.records, Record{Log: &Evidence{WAL: &WAL{Continued: true}}})
 			continue
 		}

@@ -19,7 +19,7 @@ import (
 // frame is damage.
 func readFrames(in io.ReaderAt, size int64, read lineReader, each func(history.Record) error) (torn bool, err error) {
 	whole := wholeFrames(in, size)
-	lines, err := unpackFrames(in, 0, whole, size)
+	lines, err := unpackFrames(in, 0, whole, size, new(sync.Pool))
 	if err != nil {
 		return false, err
 	}
@@ -35,14 +35,13 @@ func readFrames(in io.ReaderAt, size int64, read lineReader, each func(history.R
 type unpacking struct {
 	io.Reader
 	frames, tail *zstd.Decoder
+	spare        *sync.Pool
 }
 
-// unpackers are used again, because each needs megabytes, and a long history is opened at many places.
-var unpackers sync.Pool
-
-// unpackFrames reads the frames from one place up to where the last whole one ends, and as much as it can of the rest.
-func unpackFrames(in io.ReaderAt, from, whole, size int64) (_ *unpacking, err error) {
-	frames, _ := unpackers.Get().(*zstd.Decoder)
+// unpackFrames reads the frames from one place up to where the last whole one ends, and as much as it can of the rest. Its decoder comes from
+// spare and goes back there, because each needs megabytes, and a long history is opened at many places.
+func unpackFrames(in io.ReaderAt, from, whole, size int64, spare *sync.Pool) (_ *unpacking, err error) {
+	frames, _ := spare.Get().(*zstd.Decoder)
 	if packed := bufio.NewReaderSize(io.NewSectionReader(in, from, whole-from), 1<<16); frames == nil {
 		frames, err = newUnpacker(packed)
 	} else {
@@ -55,12 +54,12 @@ func unpackFrames(in io.ReaderAt, from, whole, size int64) (_ *unpacking, err er
 	if err != nil {
 		return nil, err
 	}
-	return &unpacking{io.MultiReader(frames, untilError{tail}), frames, tail}, nil
+	return &unpacking{io.MultiReader(frames, untilError{tail}), frames, tail, spare}, nil
 }
 
 // Close must be called only once.
 func (u *unpacking) Close() {
-	unpackers.Put(u.frames)
+	u.spare.Put(u.frames)
 	u.tail.Close()
 }
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"sort"
+	"sync"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -73,6 +74,7 @@ type journalFile struct {
 	path        string
 	size, whole int64        // whole is where the last whole frame ends
 	frames      []frameStart // nil = the lines aren't packed
+	decoders    sync.Pool
 }
 
 // frameStart is where a frame begins in the file, and where its lines begin among all lines.
@@ -115,7 +117,7 @@ func (j *journalFile) open(offset int64) (io.ReadCloser, error) {
 		return &unpacked{io.NewSectionReader(f, offset, j.size-offset), f}, nil
 	}
 	start := j.frames[sort.Search(len(j.frames), func(i int) bool { return j.frames[i].unpacked > offset })-1]
-	lines, err := unpackFrames(f, start.at, j.whole, j.size)
+	lines, err := unpackFrames(f, start.at, j.whole, j.size, &j.decoders)
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}

@@ -30,10 +30,10 @@ var ownKinds = map[string]string{"kill-defrag": "crash in a defragmentation", "k
 // needs returns what may have caused a symptom: the kinds of the faults that struck before it, and the operations that are usually off.
 func (o observation) needs() (needs []string) {
 	for _, f := range o.history.Faults {
-		if len(f.Nodes) == 0 || f.Start > o.at {
-			continue
+		// The time of a watch's symptom is that of a change, which the watch may have got wrong much later.
+		if len(f.Nodes) > 0 && (f.Start <= o.at || o.Check == "watch") {
+			needs = append(needs, kindsOf(f)...)
 		}
-		needs = append(needs, kindsOf(f)...)
 	}
 	load := o.result.Scenario.Load
 	needs = append(needs, workloads.Unusual(load.Workloads, load.Mix)...)
