@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -76,6 +75,6 @@ func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 // leftOut reports whether a member ended without an error after a fault had failed to add it to the cluster again. Removed members do that.
 func leftOut(h *history.History, node history.NodeID, x history.Exit) bool {
 	return x.Status == "exit status 0" && slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		return f.Does(history.Replaces) && strings.Contains(f.Error, "heal: ") && slices.Contains(f.Nodes, node) && x.At >= f.Start
+		return f.Does(history.Replaces) && healFailed(f) && slices.Contains(f.Nodes, node) && x.At >= f.Start
 	})
 }

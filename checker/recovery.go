@@ -60,7 +60,7 @@ func checkRecovery(_ context.Context, h *history.History, _ Limits) Result {
 func excuseOfRecovery(h *history.History) string {
 	m := &h.Meta
 	unhealed := func(f history.Fault) bool {
-		return f.End == 0 || strings.Contains(f.Error, "heal: ") || f.Error != "" && len(f.Nodes) > 0 && f.MayDo(history.Removes, history.Replaces, history.Fills)
+		return f.End == 0 || healFailed(f) || f.Error != "" && len(f.Nodes) > 0 && f.MayDo(history.Removes, history.Replaces, history.Fills)
 	}
 	large := func(s history.Status) bool { return s.DBBytes > smallStoreBytes }
 	switch {
@@ -79,6 +79,9 @@ func excuseOfRecovery(h *history.History) string {
 	}
 	return ""
 }
+
+// healFailed reports whether healing a fault ended with an error.
+func healFailed(f history.Fault) bool { return strings.Contains(f.Error, "heal: ") }
 
 // stuck returns how a member is stuck, or "". One that has ended is left to the check of crashes.
 func stuck(h *history.History, last map[history.NodeID][]history.Status, node history.NodeID) (kind, what string) {
