@@ -18,8 +18,9 @@ type edge struct {
 	limit         int64         // the last chunk that may pass
 	raised        chan struct{} // closed when the limit is raised
 	delay, jitter time.Duration
-	rate          int       // bytes per second; 0 = no limit
-	free          time.Time // when everything that has arrived will have passed at this rate
+	rate          int           // bytes per second; 0 = no limit
+	free          time.Time     // when everything that has arrived will have passed at this rate
+	lifted        chan struct{} // closed when this rate no longer holds
 	rng           *rand.Rand
 
 	clear   atomic.Bool // neither cut nor delayed: streams without a queue may pass at once
@@ -61,7 +62,13 @@ func (e *edge) setDelay(delay, jitter time.Duration) {
 func (e *edge) setRate(bytesPerSecond int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.rate, e.free = bytesPerSecond, time.Time{}
+	if e.lifted != nil {
+		close(e.lifted)
+	}
+	e.rate, e.free, e.lifted = bytesPerSecond, time.Time{}, nil
+	if e.rate > 0 {
+		e.lifted = make(chan struct{})
+	}
 	e.changed()
 }
 
@@ -89,9 +96,9 @@ func (e *edge) await(chunk int64, over <-chan struct{}) {
 	}
 }
 
-// due returns when a chunk of so many bytes that arrives now may leave. It is never before the previous chunk, because jitter must not
-// reorder a stream.
-func (e *edge) due(bytes int, now, last time.Time) time.Time {
+// due returns when a chunk of so many bytes that arrives now may leave. It may leave at once when lifted is closed: a large message could
+// otherwise block a link for minutes after its limit has ended.
+func (e *edge) due(bytes int, now time.Time) (at time.Time, lifted <-chan struct{}) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.rate > 0 {
@@ -105,8 +112,5 @@ func (e *edge) due(bytes int, now, last time.Time) time.Time {
 	if e.jitter > 0 {
 		d += time.Duration(e.rng.Int64N(2*int64(e.jitter)+1)) - e.jitter
 	}
-	if at := now.Add(max(d, 0)); at.After(last) {
-		return at
-	}
-	return last
+	return now.Add(max(d, 0)), e.lifted
 }

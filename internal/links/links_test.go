@@ -436,9 +436,11 @@ func TestLimit(t *testing.T) {
 	if took := time.Since(begun); took < 100*time.Millisecond {
 		t.Errorf("1000 bytes took %v at 10,000 a second", took)
 	}
-	f.Limit("n1", "n2", 100)
-	send(t, a, "slow")
-	held(t, f, "n1", "n2", 4)
+	f.Limit("n1", "n2", 1)
+	slow := strings.Repeat("x", 3600) // an hour's worth, which must not wait once the limit is lifted
+	send(t, a, slow)
+	held(t, f, "n1", "n2", 3600)
 	must(t, f.MendAll())
-	expect(t, b, "slow")
+	send(t, a, "next")
+	expect(t, b, slow+"next")
 }

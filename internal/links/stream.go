@@ -27,6 +27,7 @@ type chunk struct {
 	end     error            // io.EOF: the source has finished; other errors: the source is gone
 	number  int64            // in the order of arrival at the edge
 	due     time.Time
+	lifted  <-chan struct{} // see edge.due
 }
 
 // stream carries the bytes of one direction of a connection, in order.
@@ -39,7 +40,6 @@ type stream struct {
 
 	queue  chan chunk
 	queued atomic.Int64  // chunks in the queue, including the one that is being delivered
-	last   time.Time     // when the last chunk of the queue is due
 	broken atomic.Bool   // dst accepts no more bytes: further ones are dropped, as by a closed socket
 	peer   *stream       // the other direction
 	count  *atomic.Int64 // of the bytes that are about to be delivered; nil = nobody asks
@@ -96,8 +96,7 @@ func (s *stream) arrive(c chunk) {
 		return
 	}
 	c.data = bytes.Clone(c.data)
-	s.last = s.edge.due(len(c.data), time.Now(), s.last)
-	c.due = s.last
+	c.due, c.lifted = s.edge.due(len(c.data), time.Now())
 	s.queued.Add(1)
 	select {
 	case s.queue <- c:
@@ -113,9 +112,10 @@ func (s *stream) deliver(c chunk) {
 		timer := time.NewTimer(wait)
 		select {
 		case <-timer.C:
+		case <-c.lifted:
 		case <-s.conn.over:
-			timer.Stop()
 		}
+		timer.Stop()
 	}
 	s.edge.await(c.number, s.conn.over)
 	s.pass(c)
