@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+
+	"golang.org/x/sys/unix"
 )
 
 // trimWAL frees the unused space that a stopped member reserved for its log: 64 MiB for the current segment and as much
@@ -43,7 +45,7 @@ func trimZeros(path string) error {
 	if err != nil {
 		return errors.Join(err, f.Close())
 	}
-	end, buffer, zeros := size, make([]byte, block), make([]byte, block)
+	end, buffer, zeros := endOfData(f, size), make([]byte, block), make([]byte, block)
 	for end > 0 {
 		from := max(0, end-block)
 		part := buffer[:end-from]
@@ -56,4 +58,17 @@ func trimZeros(path string) error {
 		end = from
 	}
 	return errors.Join(f.Truncate(min(size, end+block)), f.Close())
+}
+
+// endOfData leaves out the blocks at the end of a file that were never written, as far as the file system knows them. Reading them would take
+// a good part of a short run.
+func endOfData(f *os.File, size int64) int64 {
+	hole, err := f.Seek(0, unix.SEEK_HOLE)
+	if err != nil {
+		return size
+	}
+	if _, err := f.Seek(hole, unix.SEEK_DATA); !errors.Is(err, unix.ENXIO) {
+		return size
+	}
+	return size - (size-hole)/block*block
 }

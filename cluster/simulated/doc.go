@@ -12,3 +12,6 @@ package simulated
 // RuntimeEnv has the settings of Go's runtime that all simulated processes need, also the conductor. Garbage is collected while nothing
 // else runs, and rarely, because that saves time.
 var RuntimeEnv = []string{"GOMAXPROCS=1", "GOGC=400", "GODEBUG=gcstoptheworld=2,asyncpreemptoff=1,gcshrinkstackoff=1,adaptivestackstart=0"}
+
+// CountersSuffix is added to the path of a program to name the file with the coverage counters of all its processes.
+const CountersSuffix = ".counters"

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/disk"
+	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
@@ -93,7 +94,11 @@ func (p *Process) Kill(context.Context) error {
 
 func (p *Process) kill() {
 	p.asked = append(p.asked, "killed")
-	_ = syscall.Kill(p.pid, syscall.SIGKILL) // it wasn't waited for, so it exists
+	if p.start == nil && !p.gone {
+		p.write(wire.Bytes(&wire.Turn{Killed: true}))
+	} else {
+		_ = syscall.Kill(p.pid, syscall.SIGKILL) // it wasn't waited for, so it exists
+	}
 	p.end()
 }
 

@@ -76,6 +76,11 @@ func (p *Process) fork(c machine.Command, dir string) (err error) {
 	if err != nil {
 		return err
 	}
+	counters, err := os.OpenFile(c.Path+CountersSuffix, os.O_CREATE|os.O_RDWR, 0o644)
+	if err != nil {
+		return err
+	}
+	defer counters.Close()
 	var in, out [2]int
 	if err := errors.Join(syscall.Pipe2(in[:], syscall.O_CLOEXEC), syscall.Pipe2(out[:], syscall.O_CLOEXEC)); err != nil {
 		return err
@@ -86,7 +91,7 @@ func (p *Process) fork(c machine.Command, dir string) (err error) {
 	p.pid, err = syscall.ForkExec(wire.RootPath+c.Path, append([]string{c.Path}, c.Args...), &syscall.ProcAttr{
 		Dir:   wire.RootPath + dir,
 		Env:   slices.Concat(RuntimeEnv, c.Env, []string{"HOME=/", "TMPDIR=/tmp"}), // the first value of a name counts
-		Files: []uintptr{wire.In: uintptr(in[0]), 1: log.Fd(), 2: log.Fd(), wire.Root: wire.Root, wire.Out: uintptr(out[1])},
+		Files: []uintptr{wire.In: uintptr(in[0]), 1: log.Fd(), 2: log.Fd(), wire.Root: wire.Root, wire.Out: uintptr(out[1]), wire.Counters: counters.Fd()},
 		Sys:   &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL},
 	})
 	if err != nil {

@@ -74,7 +74,7 @@ func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) 
 			return err
 		}
 		defer s.announce(from)()
-		return s.tool.build(ctx, module, from.own, out, "GOWORK=off")
+		return s.tool.build(ctx, from, module, from.own, out, "GOWORK=off")
 	})
 }
 
@@ -89,11 +89,11 @@ func (from source) needs(file string) bool {
 // buildPackage compiles a package to learn whether it has changed. Only then is it linked.
 func (s *Simulator) buildPackage(ctx context.Context, from source) (program, error) {
 	defer s.announce(from)()
-	compiled, err := s.tool.compile(ctx, from.folder, from.pkg)
+	compiled, err := s.tool.compile(ctx, from)
 	if err != nil {
 		return program{}, err
 	}
-	return s.tool.cached(s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, from.folder, from.pkg, out) })
+	return s.tool.cached(s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, from, from.folder, from.pkg, out) })
 }
 
 var requiredEtcd = regexp.MustCompile(`go\.etcd\.io/etcd/server/v3 v(\S+)`)
@@ -114,7 +114,7 @@ func (s *Simulator) buildRelease(ctx context.Context, from source) (program, err
 		if err != nil {
 			return err
 		}
-		return s.tool.build(ctx, scratch, pkg, out, "GOWORK=off", "GOFLAGS=-mod=mod")
+		return s.tool.build(ctx, from, scratch, pkg, out, "GOWORK=off", "GOFLAGS=-mod=mod")
 	})
 }
 

@@ -20,6 +20,7 @@ type source struct {
 	pkg     string
 	release releases.Version // builtIn = that of the built-in etcd
 	program releases.Program
+	server  bool // it gets coverage counters
 }
 
 const (
@@ -30,7 +31,7 @@ const (
 var (
 	etcdHarness  = source{title: "the harness", own: "./cmd/whitewater/simulated/etcd"}
 	storeHarness = source{title: "the harness", own: "./cmd/whitewater/simulated/store"}
-	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server"}
+	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server", server: true}
 )
 
 // named is a source with the name that its program has in the simulation.
@@ -43,7 +44,7 @@ type named struct {
 func sourcesOf(s *scenarios.Scenario, store *target.Store, schedule nemesis.Schedule) ([]named, error) {
 	if store != nil {
 		return []named{
-			{inside.Server, source{title: "the server", folder: store.Folder, pkg: store.Simulate.Server}},
+			{inside.Server, source{title: "the server", folder: store.Folder, pkg: store.Simulate.Server, server: true}},
 			{inside.Client, source{title: "the client", folder: store.Folder, pkg: store.Simulate.Client}},
 			{harnessName, storeHarness},
 		}, nil
@@ -83,7 +84,7 @@ func etcdOf(t scenarios.Target) (server, restorer source, err error) {
 		return builtInEtcd, ofRelease(builtIn, releases.Etcdutl), nil
 	}
 	checkout, err := filepath.Abs(t.Binary)
-	server = source{title: "etcd in " + t.Binary, folder: checkout, pkg: "."}
+	server = source{title: "etcd in " + t.Binary, folder: checkout, pkg: ".", server: true}
 	tool := releases.Etcdctl
 	if _, missing := os.Stat(filepath.Join(checkout, "server", "go.mod")); missing == nil { // from 3.5 on
 		server.folder, tool = filepath.Join(checkout, "server"), releases.Etcdutl
@@ -92,5 +93,5 @@ func etcdOf(t scenarios.Target) (server, restorer source, err error) {
 }
 
 func ofRelease(v releases.Version, p releases.Program) source {
-	return source{title: string(p) + " " + string(v), release: v, program: p}
+	return source{title: string(p) + " " + string(v), release: v, program: p, server: p == releases.Etcd}
 }

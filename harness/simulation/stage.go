@@ -36,6 +36,7 @@ func (p *prepared) carryOut(ctx context.Context, run *store.Run, f *follower) er
 	for _, name := range []string{harness.ScenarioFile, store.OwnedFile} { // the run has the real ones
 		os.Remove(filepath.Join(stored, name))
 	}
+	_ = os.Rename(filepath.Join(stage, inside.Programs, CountersFile), filepath.Join(stored, CountersFile)) // a store in memory has none
 	return errors.Join(err, run.Adopt(stored, f.worked))
 }
 

@@ -52,7 +52,7 @@ func findToolchain(ctx context.Context) (*toolchain, error) {
 	if t.files, err = overlay.Apply(os.DirFS(filepath.Join(t.root, "src"))); err != nil {
 		return nil, failed(err, "use an unmodified Go from https://go.dev/dl")
 	}
-	t.key = fmt.Sprintln(t.version, settings.GOEXPERIMENT, buildFlags, t.files.Sum())
+	t.key = fmt.Sprintln(t.version, settings.GOEXPERIMENT, buildFlags, coverFlags, t.files.Sum())
 	if err := t.openCache(settings.GOMODCACHE); err != nil {
 		return nil, failed(err, "")
 	}
@@ -89,17 +89,29 @@ func (t *toolchain) sum(from ...string) string {
 // buildFlags leave out paths, so that a program is the same everywhere, and what only debuggers need.
 var buildFlags = []string{"-tags=" + overlay.Tag, "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-w"}
 
+// coverFlags give counters to a server's own code: that of its module, and of etcd's with Raft and bbolt.
+var coverFlags = []string{"-cover", "-coverpkg=work,go.etcd.io/..."}
+
+// flags returns those of the go command that only this program needs.
+func (from source) flags() []string {
+	if from.server {
+		return coverFlags
+	}
+	return nil
+}
+
 // build builds a package as go build finds it in a folder.
-func (t *toolchain) build(ctx context.Context, folder, pkg, out string, env ...string) error {
-	_, err := t.run(ctx, folder, env, "build", "-o", out, "--", pkg)
+func (t *toolchain) build(ctx context.Context, from source, folder, pkg, out string, env ...string) error {
+	_, err := t.run(ctx, folder, env, "build", append(from.flags(), "-o", out, "--", pkg)...)
 	return err
 }
 
 // compile compiles a program without linking it, and returns a text that changes whenever the program does.
-func (t *toolchain) compile(ctx context.Context, folder, pkg string) (string, error) {
-	out, err := t.run(ctx, folder, nil, "list", "-deps", "-export", "-f", "{{.BuildID}}{{if not .DepOnly}} {{.Name}}{{end}}", "--", pkg)
+func (t *toolchain) compile(ctx context.Context, from source) (string, error) {
+	args := append(from.flags(), "-deps", "-export", "-f", "{{.BuildID}}{{if not .DepOnly}} {{.Name}}{{end}}", "--", from.pkg)
+	out, err := t.run(ctx, from.folder, nil, "list", args...)
 	if err == nil && (bytes.Count(out, []byte(" ")) != 1 || !bytes.HasSuffix(out, []byte(" main\n"))) {
-		err = fmt.Errorf("%s is not one package main", pkg)
+		err = fmt.Errorf("%s is not one package main", from.pkg)
 	}
 	return string(out), err
 }

@@ -44,6 +44,7 @@ var layers = map[string][]string{
 	"serve":             {"history", "store", "reports", "checker", "internal"},
 	"internal/room":     {},
 	"internal/overlay":  {},
+	"internal/coverage": {},
 	"internal/seed":     {},
 	"internal/units":    {},
 	"internal/procs":    {"cluster/levers"},

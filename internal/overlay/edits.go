@@ -55,4 +55,7 @@ var edits = []edit{
 	// What a process has sent arrives, even if it ends right after.
 	{"runtime/proc.go", "runExitHooks", "simExit()"},
 	{"runtime/panic.go", "preprintpanics", "simExit()"},
+
+	// Coverage counters are saved however a process ends, so Go's own files for them aren't written.
+	{"internal/coverage/cfile/hooks.go", "InitHook", "simDescribe(); return"},
 }

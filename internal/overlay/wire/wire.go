@@ -10,6 +10,8 @@ const (
 	In   = 0 // has a Start, and then a Turn for each Report
 	Root = 3 // the folder that the process sees as "/"
 	Out  = 4 // takes Reports
+	// Counters is the file to which a guest adds its coverage counters when it ends.
+	Counters = 5
 )
 
 // RootPath is where the kernel finds Root.
@@ -31,7 +33,9 @@ type Start struct {
 	// Streams says that standard input and output are the connection StreamsID.
 	Streams bool
 	// Disk says that the conductor carries out changes of files.
-	Disk      bool
+	Disk bool
+	// Describe says that the program only lists the functions that have coverage counters.
+	Describe  bool
 	FirstPort int64 // of those that the process chooses by itself
 
 	ShuffleOneIn uint64 // how often another goroutine than the next in line runs; 0 = never
@@ -46,6 +50,7 @@ type Turn struct {
 	Now, End    int64
 	DateOffset  int64 // the date minus the monotonic clock
 	BrokenReads bool  // the conductor carries out reads of files, too
+	Killed      bool  // the guest only saves its counters, and dies
 	FrameBytes  int64
 }
 

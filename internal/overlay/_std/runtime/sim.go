@@ -173,6 +173,7 @@ func simHugePages(from unsafe.Pointer, bytes uintptr) {
 }
 
 func simExit() {
+	simSaveCounters()
 	if SimBeforeExit != nil {
 		SimBeforeExit()
 	}

@@ -34,6 +34,9 @@ func simTakeTurns() {
 	for {
 		var frames []byte
 		in, frames = simAwaitTurn(in)
+		if simTurn.Killed {
+			runtime.SimDie()
+		}
 		runtime.SimSetClock(simTurn.Now, simTurn.DateOffset)
 		simMu.Lock()
 		for len(frames) > 0 {
