@@ -112,7 +112,7 @@ var anomalies = []Anomaly{
 	{
 		"No recovery", "a member was still stuck long after all faults were healed",
 		"With all members running and connected, the cluster must elect a leader, and every member must answer and catch up.",
-		"recovery: no-answer, no-leader, behind",
+		"recovery: no-answer, no-leader, behind, no-service",
 	},
 	{
 		"Data lost", "a member no longer has all the data that the run started from",
@@ -195,7 +195,7 @@ var anomalies = []Anomaly{
 	{
 		"Lease expired early", "a key disappeared while its lease was still valid",
 		"A grant or renewal promises that the lease's keys stay for its time to live.",
-		"lease: vanished; discovery: vanished",
+		"lease: vanished, vanished-by-old-leader; discovery: vanished, vanished-by-old-leader",
 	},
 	{
 		"Key outlived its lease", "a key was still there after its lease had ended",
@@ -247,6 +247,11 @@ var anomalies = []Anomaly{
 		"Access wrongly denied", "a user was refused something that they have the right to",
 		"A permission or password is valid from the moment at which its change was acknowledged.",
 		"auth: refused, login-refused",
+	},
+	{
+		"Wrong list of users or roles", "an administrator was shown users, roles, or permissions that aren't the real ones",
+		"What the store says of users and roles must follow from the changes that it has acknowledged.",
+		"auth: wrong-list",
 	},
 	// Client programs.
 	{

@@ -56,6 +56,8 @@ func (a *access) judge(op *history.Op) {
 	if user == "" {
 		if denied {
 			a.fail("refused", fmt.Sprintf("op %d was refused to the superuser", op.ID), []history.Op{*op})
+		} else if ok && op.Request.Kind == history.Inspect {
+			a.judgeList(op)
 		}
 		return
 	}

@@ -19,8 +19,12 @@ type realm struct {
 	known    map[interval]*rights
 }
 
-// fact is what changes can set: a user's password, that a user has a role, or what a role may do with a range. The other fields are "".
+// fact is what changes can set: a user's password, that a role exists or that a user has it, or what a role may do with a range. The other
+// fields are "".
 type fact struct{ user, role, key, end string }
+
+// exists is the value of a fact that has no other.
+const exists = "yes"
 
 // setting is a change of a fact. The value is "" for a user or permission that was removed.
 type setting struct {
@@ -57,8 +61,10 @@ func realmOf(ops []history.Op) *realm {
 		switch c.Do {
 		case "add-user", "password":
 			r.set(op, fact{user: c.User}, c.Password)
+		case "add-role":
+			r.set(op, fact{role: c.Role}, exists)
 		case "grant-role":
-			r.set(op, fact{user: c.User, role: c.Role}, "yes")
+			r.set(op, fact{user: c.User, role: c.Role}, exists)
 		case "revoke-role":
 			r.set(op, fact{user: c.User, role: c.Role}, "")
 		case "grant", "revoke":
@@ -131,7 +137,7 @@ func (r *realm) rights(user string, from, to time.Duration) *rights {
 			can.passwords = values
 			continue
 		}
-		if !slices.Contains(values, "yes") {
+		if !slices.Contains(values, exists) {
 			continue
 		}
 		certain, possible := r.permissions(f.role, from, to)
@@ -150,16 +156,12 @@ func (r *realm) permissions(role string, from, to time.Duration) (certain, possi
 		return all, all
 	}
 	for _, f := range r.roles[role] {
-		if f.user != "" {
+		if f.key == "" {
 			continue
-		}
-		since := from
-		if slices.ContainsFunc(r.roles[role], func(other fact) bool { return other.user == "" && other.key == f.key && other.end != f.end }) {
-			since = 0 // etcd doesn't always replace a permission if the role has others with the same first key
 		}
 		always := history.Permission{Key: f.key, End: f.end, Read: true, Write: true}
 		ever := history.Permission{Key: f.key, End: f.end}
-		for _, value := range r.values(f, since, to) {
+		for _, value := range r.values(f, r.replacedFrom(f, from), to) {
 			read, write := strings.Contains(value, "read"), strings.Contains(value, "write")
 			always.Read, always.Write = always.Read && read, always.Write && write
 			ever.Read, ever.Write = ever.Read || read, ever.Write || write
@@ -167,6 +169,15 @@ func (r *realm) permissions(role string, from, to time.Duration) (certain, possi
 		certain, possible = append(certain, always), append(possible, ever)
 	}
 	return certain, possible
+}
+
+// replacedFrom returns a moment, or 0 if older values of a fact may have lasted beyond it: etcd doesn't always replace a permission if the role
+// has others with the same first key.
+func (r *realm) replacedFrom(f fact, from time.Duration) time.Duration {
+	if slices.ContainsFunc(r.roles[f.role], func(other fact) bool { return other.key == f.key && other.end != f.end }) {
+		return 0
+	}
+	return from
 }
 
 // since returns an operation with the last change before it of what its user could do.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -33,7 +34,7 @@ func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 		}
 		for _, c := range e.Crashes {
 			switch lacked := crashedFor(h, &e, c); {
-			case byFault(c.At):
+			case causedByFault(h, &e, c):
 				excused++
 			case lacked != nil:
 				f.doubt("%s", lacked.lackedBy(h, e.Node, c.At))
@@ -70,6 +71,22 @@ func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 		logs = fmt.Sprintf("%d members and their proxies", len(h.Meta.Nodes))
 	}
 	return f.done(len(h.Evidence), "no crashes in the logs of "+logs, "no member's log was read")
+}
+
+// causedByFault reports whether a fault is the reason for a crash in a member's log. A limit or a removal doesn't explain a mistake such as a
+// nil pointer; wrong data from a disk does.
+func causedByFault(h *history.History, e *history.Evidence, c history.LogLine) bool {
+	mistake := c.Class == "race" || strings.Contains(c.Line, "runtime error: ")
+	// With a wrong date, the line doesn't say when it was logged. The ends of the process are judged by their real times.
+	misdated := slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		return f.Does(history.ShiftsDate, history.ShiftsClock) && slices.Contains(f.Nodes, e.Node)
+	})
+	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		if mistake && !f.Does(history.BreaksDisk) {
+			return false
+		}
+		return f.Ends(e.Node, c.At) || misdated && slices.ContainsFunc(e.Exits, func(x history.Exit) bool { return f.Ends(e.Node, x.At) })
+	})
 }
 
 // leftOut reports whether a member ended without an error after a fault had failed to add it to the cluster again. Removed members do that.

@@ -20,8 +20,8 @@ const servicePrefix = "svc/"
 // from the call of a grant or keep-alive that was answered, for the time to live in the answer. No key is under a lease,
 // and none can be put under it, once its end was acknowledged.
 //
-// A promise counts only if nothing casts doubt on who gave it, because a leader that was held up may still answer as it
-// wakes: no higher term was seen before the key's end was, and no fault that stops time overlapped. Doubtful ones are
+// A promise counts only if nothing casts doubt on who gave it, because a leader that was held up may still answer as it wakes: no higher
+// term was seen before the key's end was, and no fault that stops time overlapped; or the log shows that an older leader broke it. Others are
 // counted. A promise of a leader whose clock was changed by a fault is excused with an explanation, unless the limits say that
 // lifetimes count all the same. An early end is undecided where another client may have revoked the lease. A key that outlives its lease is not a
 // violation: a new leader restarts all leases, and expiry takes its time.
@@ -70,7 +70,7 @@ type lease struct {
 	promises  []promise
 	attempted time.Duration // the last moment at which a keep-alive may have been carried out
 	ended     *history.Op   // the first revocation that was acknowledged
-	ending    bool          // a client may have revoked it
+	ending    *history.Op   // the first one that may have taken effect
 	first     ending
 	used      time.Duration // when an operation was last about it
 	hurried   bool          // it ended early because of a clock
@@ -143,7 +143,10 @@ func (t *tenancy) learn(op *history.Op) {
 		}
 	case op.Request.Kind == history.Revoke:
 		l = t.lease(op.Request.Lease)
-		if l.ending = true; ok && l.ended == nil {
+		if l.ending == nil || op.Call < l.ending.Call {
+			l.ending = op
+		}
+		if ok && l.ended == nil {
 			l.ended = op
 		}
 	default:
@@ -267,19 +270,12 @@ func (t *tenancy) together(key string, x *change, deleted int64) {
 // end judges one end of a key under a lease that no client asked for.
 func (t *tenancy) end(ctx context.Context, key string, x *change, seen absence) {
 	id, l := uint64(x.kv.Lease), t.lease(x.kv.Lease)
-	if l.ending || t.mayBeDeleted(key, seen.at) {
+	if l.ending != nil && l.ending.Call <= seen.at || t.mayBeDeleted(key, seen.at) {
 		return
 	}
 	t.ends++
-	for _, p := range l.promises {
-		if p.op.Return > seen.at || seen.at >= p.until-margin(p.until-p.op.Call) {
-			continue
-		}
-		if t.inDoubt(p.op, seen) {
-			t.doubtful++
-			return
-		}
-		if !t.w.lim.Lifetimes && t.early(l, seen) {
+	if p, doubtful := t.broken(l, seen); p != nil {
+		if !doubtful && !t.w.lim.Lifetimes && t.early(l, seen) {
 			return
 		}
 		why := fmt.Sprintf("%s had disappeared by %s (%s), but op %d was promised at %s that lease %x lasts at least until %s",
@@ -288,7 +284,7 @@ func (t *tenancy) end(ctx context.Context, key string, x *change, seen absence) 
 		if seen.op != nil {
 			ops = append(ops, *seen.op)
 		}
-		t.others.judge(ctx, t, vanished{x.kv.Lease, why, ops, deliveries(t.h, key, seen.rev), p.op.Call, seen.at})
+		t.others.judge(ctx, t, vanished{x.kv.Lease, why, ops, deliveries(t.h, key, seen.rev), p.op, seen.at, doubtful})
 		return
 	}
 	if n := len(l.promises); n > 0 {
@@ -297,6 +293,18 @@ func (t *tenancy) end(ctx context.Context, key string, x *change, seen absence) 
 			t.latest, t.lateKey = late, key
 		}
 	}
+}
+
+// broken returns a promise that the end of a key has broken, or nil: the first one that is beyond doubt, or else the last one.
+func (t *tenancy) broken(l *lease, seen absence) (last *promise, doubtful bool) {
+	for i := range l.promises {
+		if p := &l.promises[i]; p.op.Return <= seen.at && seen.at < p.until-margin(p.until-p.op.Call) {
+			if last = p; !t.inDoubt(p.op, seen) {
+				return p, false
+			}
+		}
+	}
+	return last, true
 }
 
 // margin is what two clocks of one machine may differ by over a time.

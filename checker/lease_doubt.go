@@ -78,8 +78,8 @@ func (t *tenancy) inDoubt(op *history.Op, seen absence) bool {
 	}
 	return slices.ContainsFunc(t.h.Faults, func(fault history.Fault) bool {
 		// A member that was delayed may still answer as the leader that it no longer is.
-		return fault.Start <= seen.at && verdict.FaultEnd(fault) >= op.Call && (op.Result.Header.Term == 0 || fault.MayDo(history.Freezes, history.Slows) ||
-			fault.Does(history.StallsDisk) && t.mayLead(fault.Nodes, op.Result.Header.Term, seen.at))
+		return fault.Start <= seen.at && verdict.FaultEnd(fault) >= op.Call && (op.Result.Header.Term == 0 ||
+			(fault.MayDo(history.Freezes, history.Slows) || fault.Does(history.StallsDisk)) && t.mayLead(fault.Nodes, op.Result.Header.Term, seen.at))
 	})
 }
 

@@ -16,6 +16,7 @@ type others struct {
 	postponed []vanished       // until the whole history has been seen
 	revoked   map[int64]string // by lease: why a client must have revoked it; nil = not looked for yet
 	sign      string           // of any other client
+	ends      map[int64]ender  // by lease
 
 	first, last int64 // the lowest and the highest revision in answers
 	most        int64 // how many revisions the load can have caused
@@ -27,7 +28,15 @@ type vanished struct {
 	why      string
 	ops      []history.Op
 	table    func() Table
-	from, to time.Duration
+	promise  *history.Op
+	at       time.Duration
+	doubtful bool // the promise may have come from a member that no longer led
+}
+
+// ender is the first entry of the log that revokes a lease.
+type ender struct {
+	index, term uint64
+	oldLeader   history.NodeID // that proposed it; "" = the leader of its term did, a member that never led, or that isn't known
 }
 
 // count takes an operation.
@@ -52,22 +61,34 @@ func (o *others) judge(ctx context.Context, t *tenancy, v vanished) {
 	if o.revoked == nil {
 		t.w.fail(ctx, o.look(ctx, t))
 	}
-	if other := cmp.Or(o.revoked[v.lease], o.sign); other != "" {
+	// A keep-alive's answer has a term from before it was passed on, so the promise is of this term's leader, or of a later one.
+	end := o.ends[v.lease]
+	overruled := end.oldLeader != "" && end.term == v.promise.Result.Header.Term
+	switch other := cmp.Or(o.revoked[v.lease], o.sign); {
+	case v.doubtful && (!overruled || other != ""):
+		t.doubtful++
+	case other != "":
 		t.doubt("another client may have revoked lease %x: %s. %s", uint64(v.lease), other, v.why)
-		return
+	case overruled:
+		note := fmt.Sprintf("entry %d of the log revokes the lease in term %d, at the request of %s, which had led before", end.index, end.term, end.oldLeader)
+		t.fail("vanished-by-old-leader", v.why, v.ops, note).Show(v.table).During(t.h, v.promise.Call, v.at)
+	default:
+		t.fail("vanished", v.why, v.ops).Show(v.table).During(t.h, v.promise.Call, v.at)
 	}
-	t.fail("vanished", v.why, v.ops).Show(v.table).During(t.h, v.from, v.to)
 }
 
 // vanishedLimit is the most keys that wait for the last step.
 const vanishedLimit = 1 << 10
 
 func (o *others) postpone(t *tenancy, v vanished) {
-	if len(o.postponed) < vanishedLimit {
+	switch {
+	case v.doubtful && len(o.postponed) >= vanishedLimit/2:
+		t.doubtful++
+	case len(o.postponed) < vanishedLimit:
 		table := v.table()
 		v.table = func() Table { return table }
 		o.postponed = append(o.postponed, v)
-	} else {
+	default:
 		t.note("vanished: %s", v.why)
 	}
 }
@@ -84,7 +105,7 @@ func (o *others) judgePostponed(ctx context.Context, t *tenancy) {
 //
 // Other signs of a client are a write to a key that no operation names, in a log or in a watch, and more revisions than the load can have made.
 func (o *others) look(ctx context.Context, t *tenancy) error {
-	o.revoked = map[int64]string{}
+	o.revoked, o.ends = map[int64]string{}, map[int64]ender{}
 	theirs := func(key string) bool { return t.w.rules.Outside(key) && !t.w.rules.Exempt(key) }
 	for i := 0; i < len(t.h.Evidence) && !t.w.lim.NoEvidence; i++ {
 		log := t.h.Evidence[i].WAL
@@ -111,9 +132,16 @@ func (o *others) look(ctx context.Context, t *tenancy) error {
 
 // entry takes a committed entry of a log.
 func (o *others) entry(h *history.History, e *history.Entry, theirs func(key string) bool) {
-	if e.Request.Kind == history.Revoke && o.revoked[e.Request.Lease] == "" {
-		if node := neverLed(h, e); node != "" {
-			o.revoked[e.Request.Lease] = fmt.Sprintf("entry %d of the log revokes it, which was requested through %s, and %s had never been the leader", e.Index, node, node)
+	if lease := e.Request.Lease; e.Request.Kind == history.Revoke {
+		node, led := proposerOf(h, e)
+		if node != "" && led == 0 && o.revoked[lease] == "" {
+			o.revoked[lease] = fmt.Sprintf("entry %d of the log revokes it, which was requested through %s, and %s had never been the leader", e.Index, node, node)
+		}
+		if led == 0 || led == e.Term {
+			node = ""
+		}
+		if first, seen := o.ends[lease]; !seen || e.Index < first.index {
+			o.ends[lease] = ender{e.Index, e.Term, node}
 		}
 	}
 	verdict.EachPut(e.Request, func(p verdict.Pair) {
@@ -123,22 +151,24 @@ func (o *others) entry(h *history.History, e *history.Entry, theirs func(key str
 	})
 }
 
-// neverLed is the member that proposed an entry if it had not led by then; "" = it had, or that is not known.
-func neverLed(h *history.History, e *history.Entry) (proposer history.NodeID) {
+// proposerOf returns the member that proposed an entry, and the last term in which it had led by then, or 0. The member is "" if it isn't
+// known, or if the leader of the entry's term isn't.
+func proposerOf(h *history.History, e *history.Entry) (proposer history.NodeID, led uint64) {
 	leaderKnown := false
 	for i := range h.Evidence {
 		member := &h.Evidence[i]
-		led := false
+		var last uint64
 		for _, lead := range member.Leads {
-			led = led || lead.Term <= e.Term
-			leaderKnown = leaderKnown || lead.Term == e.Term
+			if lead.Term <= e.Term {
+				last = max(last, lead.Term)
+			}
 		}
-		if e.Proposer != 0 && member.Member&0xffff == e.Proposer && !led {
-			proposer = member.Node
+		if leaderKnown = leaderKnown || last == e.Term; e.Proposer != 0 && member.Member&0xffff == e.Proposer {
+			proposer, led = member.Node, last
 		}
 	}
 	if !leaderKnown {
-		return ""
+		return "", 0
 	}
-	return proposer
+	return proposer, led
 }

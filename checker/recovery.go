@@ -3,6 +3,7 @@ package checker
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -23,7 +24,7 @@ const (
 	shortLoad       = 5 * time.Minute
 )
 
-// checkRecovery judges that all members answer, agree on a leader, and catch up once every fault is healed. A member that is only slow
+// checkRecovery judges that all members answer, agree on a leader, catch up, and serve once every fault is healed. A member that is only slow
 // makes it unknown: a violation needs one that runs and makes no progress at all.
 func checkRecovery(_ context.Context, h *history.History, _ Limits) Result {
 	f, m := newFindings(h), &h.Meta
@@ -31,9 +32,10 @@ func checkRecovery(_ context.Context, h *history.History, _ Limits) Result {
 		return f.done(0, "", "the members were not watched after healing")
 	}
 	if m.Converged > 0 {
+		checkService(f)
 		return f.done(len(h.Statuses), "the members recovered "+certificate.Ago(m.Converged-m.Healed)+" after healing", "")
 	}
-	if excuse := excuseOfRecovery(h); excuse != "" {
+	if excuse := excuseOfRecovery(h, m.FinalStart); excuse != "" {
 		f.doubt("the members didn't recover, but %s", excuse)
 		return f.done(len(h.Statuses), "", "")
 	}
@@ -45,26 +47,53 @@ func checkRecovery(_ context.Context, h *history.History, _ Limits) Result {
 	}
 	for _, node := range m.Nodes {
 		if kind, what := stuck(h, last, node); kind != "" {
-			c := f.fail(kind, fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(m.FinalStart-m.Healed), what), nil).
-				Show(lastStatuses(h, last, node)).During(h, m.Healed, m.FinalStart)
-			if stacks := h.Stacks(node); len(stacks) > 0 {
-				c.Show(lines("the goroutines of "+string(node)+", whose log ends with their whole stacks", stacks[:min(len(stacks), verdict.TableRows)]))
-			}
+			failStuck(f, kind, what, node, last, m.FinalStart)
 		}
 	}
 	f.doubt("the members didn't recover in time, but none is clearly stuck")
 	return f.done(len(h.Statuses), "", "")
 }
 
-// excuseOfRecovery returns why no member can be blamed, or "".
-func excuseOfRecovery(h *history.History) string {
+// checkService judges members that have caught up, and still serve no reads. The others must serve, or the cause may be the client's.
+func checkService(f *findings) {
+	h, unserved := f.h, map[history.NodeID][]history.Status{}
+	for _, s := range h.Statuses {
+		if s.Unserved != "" {
+			unserved[s.Node] = append(unserved[s.Node], s)
+		}
+	}
+	maps.DeleteFunc(unserved, func(_ history.NodeID, tries []history.Status) bool {
+		return tries[len(tries)-1].At < h.Meta.FinalStart+recoveryLimit || !tries[len(tries)-1].Up
+	})
+	for _, node := range slices.Sorted(maps.Keys(unserved)) {
+		last := unserved[node][len(unserved[node])-1]
+		what := fmt.Sprintf("%s has caught up, but serves no reads (%s)", node, last.Unserved)
+		if excuseOfRecovery(h, last.At) != "" || damaged(h, node) || 2*len(unserved) >= len(h.Meta.Nodes) {
+			f.doubt("%s", what)
+		} else {
+			failStuck(f, "no-service", what, node, unserved, last.At)
+		}
+	}
+}
+
+func failStuck(f *findings, kind, what string, node history.NodeID, last map[history.NodeID][]history.Status, at time.Duration) {
+	h := f.h
+	c := f.fail(kind, fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(at-h.Meta.Healed), what), nil).
+		Show(lastStatuses(h, last, node)).During(h, h.Meta.Healed, at)
+	if stacks := h.Stacks(node); len(stacks) > 0 {
+		c.Show(lines("the goroutines of "+string(node)+", whose log ends with their whole stacks", stacks[:min(len(stacks), verdict.TableRows)]))
+	}
+}
+
+// excuseOfRecovery returns why no member can be blamed at some time, or "".
+func excuseOfRecovery(h *history.History, at time.Duration) string {
 	m := &h.Meta
 	unhealed := func(f history.Fault) bool {
 		return f.End == 0 || healFailed(f) || f.Error != "" && len(f.Nodes) > 0 && f.MayDo(history.Removes, history.Replaces, history.Fills)
 	}
 	large := func(s history.Status) bool { return s.DBBytes > smallStoreBytes }
 	switch {
-	case m.FinalStart-m.Healed < recoveryLimit:
+	case at-m.Healed < recoveryLimit:
 		return "the run ended before their time was up"
 	case slices.ContainsFunc(h.Faults, unhealed):
 		return "a fault could not be healed"
@@ -83,15 +112,17 @@ func excuseOfRecovery(h *history.History) string {
 // healFailed reports whether healing a fault ended with an error.
 func healFailed(f history.Fault) bool { return strings.Contains(f.Error, "heal: ") }
 
+// damaged reports whether a fault has broken a member's disk.
+func damaged(h *history.History, node history.NodeID) bool {
+	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayDo(history.BreaksDisk) && slices.Contains(f.Nodes, node) })
+}
+
 // stuck returns how a member is stuck, or "". One that has ended is left to the check of crashes.
 func stuck(h *history.History, last map[history.NodeID][]history.Status, node history.NodeID) (kind, what string) {
 	always := func(node history.NodeID, is func(history.Status) bool) bool {
 		return len(last[node]) >= stuckStatuses && !slices.ContainsFunc(last[node], func(s history.Status) bool { return !is(s) })
 	}
-	damaged := func(node history.NodeID) bool {
-		return slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayDo(history.BreaksDisk) && slices.Contains(f.Nodes, node) })
-	}
-	if len(last[node]) == 0 || damaged(node) {
+	if len(last[node]) == 0 || damaged(h, node) {
 		return "", ""
 	}
 	applied := last[node][0].Applied
@@ -101,7 +132,7 @@ func stuck(h *history.History, last map[history.NodeID][]history.Status, node hi
 		if !always(other, func(s history.Status) bool { return s.Up }) {
 			continue
 		}
-		if answering = append(answering, other); !damaged(other) {
+		if answering = append(answering, other); !damaged(h, other) {
 			intact++
 		}
 		leads := always(other, func(s history.Status) bool { return s.Leader == other })

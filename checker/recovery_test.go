@@ -38,6 +38,15 @@ func TestRecovery(t *testing.T) {
 			h.Faults = []history.Fault{{Nodes: []history.NodeID{node}, Effects: []history.Effect{effect}, End: 9 * time.Second, Error: problem}}
 		}
 	}
+	unserved := func(seconds int, nodes ...history.NodeID) func(*history.History) {
+		return func(h *history.History) {
+			h.Meta.Converged, h.Meta.FinalStart = 12*time.Second, 12*time.Second
+			for _, node := range nodes {
+				at := h.Meta.FinalStart + time.Duration(seconds)*time.Second
+				h.Statuses = append(h.Statuses, history.Status{At: at, Node: node, Up: true, Unserved: "read: refused"})
+			}
+		}
+	}
 	const unclear = "unknown: the members didn't recover in time, but none is clearly stuck"
 	for _, c := range []struct {
 		story   string
@@ -50,7 +59,10 @@ func TestRecovery(t *testing.T) {
 		{"a member stays behind", behind, nil, "healed, n3 is behind the leader, and stays at entry 7"},
 		{"no election ends", func(s *history.Status) { s.Leader = "" }, nil, "healed, all members answer, but none has a leader"},
 		{"another member's disk is no excuse", behind, fault("n2", history.BreaksDisk, ""), "fail: behind"},
+		{"a member serves nothing", func(*history.Status) {}, unserved(30, "n3"), "healed, n3 has caught up, but serves no reads (read: refused)"},
 
+		{"a member serves after a while", func(*history.Status) {}, unserved(20, "n3"), "pass: "},
+		{"our client may be wrong", func(*history.Status) {}, unserved(30, "n2", "n3"), "unknown: n2 has caught up, but"},
 		{"a member catches up slowly", ofN3(func(s *history.Status) { s.Applied = uint64(s.At.Seconds()) }), nil, unclear},
 		{"the whole machine may be too busy", silent, nil, unclear},
 		{"a crash is for another check", ofN3(func(s *history.Status) { s.Up, s.State = false, "exited" }), nil, unclear},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -16,10 +17,11 @@ func (d *drive) finish(ctx context.Context) error {
 	if err := d.heal(ctx); err != nil {
 		return err
 	}
-	converged := d.converge(ctx)
+	recovered := d.converge(ctx)
 	d.rec.UpdateMeta(func(m *history.Meta) { m.FinalStart = d.rec.Now() })
-	if converged {
-		revisions := d.finalReads(ctx)
+	if recovered {
+		var revisions []int64
+		revisions, recovered = d.finalReads(ctx)
 		if d.plan.Observe && d.cluster.Watch != nil {
 			d.replay(ctx, revisions)
 			d.awaitWatches(ctx)
@@ -32,7 +34,7 @@ func (d *drive) finish(ctx context.Context) error {
 	if err := d.collect(ctx); err != nil {
 		return fmt.Errorf("collect evidence: %w", err)
 	}
-	if !converged && ctx.Err() == nil && d.cluster.Logs != nil {
+	if !recovered && ctx.Err() == nil && d.cluster.Logs != nil {
 		d.recordStacks(ctx)
 	}
 	return nil
@@ -91,8 +93,8 @@ func (d *drive) heal(ctx context.Context) error {
 }
 
 // finalReads reads every key that a client ever wrote, and the whole store, through every member. It returns the
-// revision of each, or 0 if it isn't known.
-func (d *drive) finalReads(ctx context.Context) (revisions []int64) {
+// revision of each, or 0 if it isn't known, and whether all of them serve.
+func (d *drive) finalReads(ctx context.Context) (revisions []int64, served bool) {
 	ctx, cancel := context.WithTimeout(ctx, d.afterLoad(finalTimeout))
 	defer cancel()
 	keys := d.written.all()
@@ -100,16 +102,19 @@ func (d *drive) finalReads(ctx context.Context) (revisions []int64) {
 		d.log.Info("final reads: too many keys to read one by one, ranges alone", "limit", finalKeys)
 	}
 	var reading sync.WaitGroup
+	var failed atomic.Bool
 	revisions = make([]int64, len(d.cluster.Nodes))
 	for i, node := range d.cluster.Nodes {
 		reading.Go(func() {
-			if err := d.finalReadsAt(ctx, node, keys, &revisions[i]); err != nil {
+			if len(keys) > 0 && !d.awaitService(ctx, node, keys[0]) {
+				failed.Store(true)
+			} else if err := d.finalReadsAt(ctx, node, keys, &revisions[i]); err != nil {
 				d.log.Warn("final reads", "node", node, "err", err)
 			}
 		})
 	}
 	reading.Wait()
-	return revisions
+	return revisions, !failed.Load()
 }
 
 func (d *drive) finalReadsAt(ctx context.Context, node history.NodeID, keys []string, revision *int64) error {

@@ -24,6 +24,7 @@ var authChanges = map[string][]string{
 	"revoke-role": {"user", "role"},
 	"grant":       {"role", "permission"},
 	"revoke":      {"role"},
+	"disable":     {}, // authentication
 }
 
 // AuthChange returns the change that a request of kind Auth asks for, or false if it isn't a valid one.

@@ -15,7 +15,7 @@ type Options struct {
 	MaxMod    int64  `json:"max_mod,omitempty"`    //
 	MinCreate int64  `json:"min_create,omitempty"` //
 	MaxCreate int64  `json:"max_create,omitempty"` //
-	Stream    bool   `json:"stream,omitempty"`     // Range: send the answer in parts
+	Stream    bool   `json:"stream,omitempty"`     // Range: send the answer in parts; Leader: observe the election until it has one
 	KeepLease bool   `json:"keep_lease,omitempty"` // Put, Append: the key must exist, and keeps its lease
 	NoPrev    bool   `json:"no_prev,omitempty"`    // Put, Append, Delete: the answer leaves out what was replaced
 	Physical  bool   `json:"physical,omitempty"`   // Compact: answer when the old revisions have been removed

@@ -102,7 +102,9 @@ type Status struct {
 	DBBytes  int64         `json:"db_bytes,omitempty" text:"db"`
 	Errors   []string      `json:"errors,omitempty"` // alarms
 	Usage    *Usage        `json:"usage,omitempty"`  // once in each second of the load
-	Stacks   []string      `json:"stacks,omitempty"` // what its goroutines do; only at the end of a run whose members didn't recover
+	// Unserved says why it couldn't serve a read, after the members had recovered.
+	Unserved string   `json:"unserved,omitempty"`
+	Stacks   []string `json:"stacks,omitempty"` // what its goroutines do; only at the end of a run whose members didn't recover
 }
 
 // Stacks returns what a member's goroutines did at the end, if that was recorded.
@@ -133,6 +135,7 @@ type Evidence struct {
 	Node     NodeID     `json:"node" text:"-"`
 	Member   uint64     `json:"member,omitempty"`
 	Restarts int        `json:"restarts,omitempty"`
+	Received int        `json:"received,omitempty"`         // snapshots, because it was too far behind the leader
 	Crashes  []LogLine  `json:"crashes,omitempty" text:"-"` // panics, fatal errors, Go runtime errors, data races
 	Leads    []Lead     `json:"leads,omitempty" text:"-"`   // "became leader at term" in its log
 	Hash     *HashKV    `json:"hash,omitempty"`

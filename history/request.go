@@ -26,7 +26,7 @@ const (
 	Pause                  // no request: the worker waits for Wait; never recorded
 	Apply                  // Key (an object such as "counter/x") Value ("add 3") -> KVs; only in histories of other tools
 	Auth                   // Value (see AuthChange) [Key End]: changes users, roles, and permissions
-	Inspect                // Value: "leases", "members", or "hash" (with a Revision) -> Keys: the IDs, or what Hash reads
+	Inspect                // Value: what to ask a member for, such as "leases" (see docs/HISTORY.md) [Revision] -> Keys
 	kinds                  // the number of kinds
 )
 

@@ -17,7 +17,7 @@ var Auth = Workload{
 	Doc:    "users read and write inside and outside of what they may do, while an administrator changes permissions, roles, and passwords",
 	Prefix: "auth/",
 	Params: Params{Keys: 4, Mix: map[string]int{
-		"get": 20, "range": 15, "put": 25, "delete": 6, "txn": 16, "serializable": 6, "lease": 6, "change": 4, "divide": 0,
+		"get": 20, "range": 15, "put": 25, "delete": 6, "txn": 16, "serializable": 6, "lease": 6, "change": 4, "list": 5, "divide": 0,
 	}},
 	Share: func(Params) any { return newRealm() },
 	Setup: func(p Params) []history.Request { return slices.Concat(watcher, (&administrator{}).found()) },
@@ -119,7 +119,7 @@ func (g *guest) next(last history.Op) (history.Request, bool) {
 	}
 	req := g.request()
 	switch req.Kind {
-	case history.Grant:
+	case history.Grant, history.Inspect:
 	case history.Auth:
 		req.User = g.someone() // the superuser may do this
 	default:
@@ -155,8 +155,15 @@ func (g *guest) request() history.Request {
 	case "lease":
 		return g.leased(key)
 	case "change":
+		if g.rng.IntN(8) == 0 {
+			return change("", "", "disable")
+		}
 		name, _ := history.Login(g.someone())
 		return change("", "", "grant-role %s root", name)
+	case "list":
+		name, _ := history.Login(g.someone())
+		role := "role r" + name[1:] // the one with the user's number
+		return history.Request{Kind: history.Inspect, Value: []string{"auth", "users", "roles", "user " + name, role, role}[g.rng.IntN(6)]}
 	}
 	return get(key)
 }

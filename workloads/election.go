@@ -9,12 +9,13 @@ import (
 )
 
 // Election has candidates that campaign, proclaim values while they lead, and resign or revoke their lease. With outlast,
-// a leader stays until the leases of the waiting candidates have ended. One worker in four only asks who leads.
+// a leader stays until the leases of the waiting candidates have ended. With observe, it resigns and waits for the next one. One worker
+// in four only asks who leads.
 var Election = Workload{
 	Name:   "election",
 	Doc:    "candidates campaign, proclaim and resign; observers ask who leads",
 	Prefix: "election/",
-	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"resign": 70, "revoke": 30, "outlast": 0}},
+	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"resign": 70, "revoke": 30, "outlast": 0, "observe": 0}},
 	Closed: true,
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := &candidate{course: newCourse(p, worker, rng), mix: p.chooser(), name: fmt.Sprintf("election/%d", group(worker, 4))}
@@ -62,6 +63,9 @@ func (g *candidate) govern(history.Op) history.Request {
 	switch g.mix.pick(g.rng) {
 	case "revoke":
 		return g.end(g.start)
+	case "observe":
+		g.state = g.awaitNext
+		return history.Request{Kind: history.Resign, Leader: g.leader}
 	case "outlast":
 		return g.outlast(g.resign)
 	}
@@ -79,6 +83,12 @@ func (g *candidate) proclaimed(last history.Op) history.Request {
 		return g.end(g.start)
 	}
 	return g.pause(g.Hold, g.govern)
+}
+
+// awaitNext waits until another candidate leads.
+func (g *candidate) awaitNext(history.Op) history.Request {
+	g.state = g.resigned
+	return history.Request{Kind: history.Leader, Key: g.name, Options: &history.Options{Stream: true}}
 }
 
 func (g *candidate) resigned(history.Op) history.Request { return g.end(g.start) }

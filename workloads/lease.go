@@ -85,6 +85,9 @@ func (t *owner) settle(last history.Op) history.Request {
 	}
 	t.lives++
 	t.lease, t.beats = last.Result.Lease, 1+t.rng.IntN(4)
+	if t.rng.IntN(4) == 0 { // some leases outlive a fault
+		t.beats *= 5
+	}
 	t.key = fmt.Sprintf("%s.%d", t.place, t.lives)
 	t.state = t.live
 	return t.register()

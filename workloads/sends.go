@@ -71,6 +71,7 @@ var sends = map[string]map[string][]history.Kind{
 	"election": {
 		"":        {history.Grant, history.Campaign, history.Proclaim, history.Leader, history.Revoke},
 		"resign":  {history.Resign},
+		"observe": {history.Resign},
 		"outlast": {history.KeepAlive, history.Resign},
 	},
 	"kubernetes": {
@@ -79,11 +80,11 @@ var sends = map[string]map[string][]history.Kind{
 	},
 	"auth": {
 		"": {history.Auth, history.Get}, "range": {history.Range}, "put": {history.Put}, "delete": {history.Delete}, "txn": {history.Txn}, "divide": {history.Txn},
-		"serializable": {history.Range}, "lease": {history.Grant, history.Put, history.Revoke, history.TimeToLive},
+		"serializable": {history.Range}, "lease": {history.Grant, history.Put, history.Revoke, history.TimeToLive}, "list": {history.Inspect},
 	},
 	"api": {
 		"put": {history.Put}, "keep": {history.Put, history.Append}, "delete": {history.Delete}, "range": {history.Range}, "txn": {history.Txn}, "txn-past": {history.Txn}, "txn-replace": {history.Txn},
-		"lease": {history.Grant, history.KeepAlive, history.TimeToLive, history.Revoke}, "compact": {history.Compact}, "inspect": {history.Inspect},
+		"lease": {history.Grant, history.KeepAlive, history.TimeToLive, history.Revoke}, "compact": {history.Compact}, "inspect": {history.Inspect}, "operate": {history.Inspect},
 	},
 	"reads":              {"": {history.Get}},
 	"serializable-reads": {"": {history.Get}},

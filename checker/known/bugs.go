@@ -49,8 +49,8 @@ var All = []Bug{
 	{
 		Issue: 15247, Title: "a leader whose disk stalled ends leases that the next leader has renewed",
 		Affected: []Branch{{"3.4", 0, 31}, {"3.5", 0, 13}},
-		Findings: []Finding{{"lease", "vanished"}, {"discovery", "vanished"}},
-		Needs:    slowMember,
+		Findings: []Finding{{"lease", "vanished-by-old-leader"}, {"discovery", "vanished-by-old-leader"}},
+		Certain:  true,
 		Specimen: Specimen{Scenario: "stalled-leader", Bad: "3.5.12", Good: "3.5.13"},
 	},
 	{

@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
@@ -38,25 +40,16 @@ var unsent = map[string]string{
 	"KV/RangeStream.max_mod_revision":        "refused",
 	"KV/RangeStream.min_create_revision":     "refused",
 	"KV/RangeStream.max_create_revision":     "refused",
-	"Election/Observe":                       "like `Leader`, with a watch in the server",
 	"Auth/UserAdd.hashedPassword":            "etcd's client hashes no passwords, either",
 	"Auth/UserAdd.options.no_password":       "such users log in with certificates",
 	"Auth/UserChangePassword.hashedPassword": "etcd's client hashes no passwords, either",
-	"Auth/AuthDisable":                       "authentication stays on for a whole run",
 	"Auth/AuthEnable":                        "Whitewater calls it before the load",
-	"Auth/AuthStatus":                        "for operators",
-	"Auth/UserGet":                           "for operators",
-	"Auth/UserList":                          "for operators",
-	"Auth/RoleGet":                           "for operators",
-	"Auth/RoleList":                          "for operators",
 	"Cluster/MemberAdd":                      "faults that replace a member call it",
 	"Cluster/MemberRemove":                   "faults that replace a member call it",
-	"Cluster/MemberUpdate":                   "for operators",
 	"Cluster/MemberPromote":                  "faults that replace a member call it",
 	"Maintenance/Alarm":                      "the fault that fills the store calls it",
 	"Maintenance/Status":                     "Whitewater calls it every second",
 	"Maintenance/Defragment":                 "the fault `defrag` calls it",
-	"Maintenance/Hash":                       "only for etcd's own tests: `HashKV` is compared instead",
 	"Maintenance/Snapshot":                   "the fault `restore` calls it",
 	"Maintenance/MoveLeader":                 "the fault `move-leader` calls it",
 	"Maintenance/Downgrade":                  "the fault `downgrade` calls it",
@@ -118,7 +111,7 @@ func asked(t *testing.T, load workloads.Workload) (all []history.Request) {
 		defer c.Close()
 		p := workloads.Params{Workers: 4, Mix: maps.Clone(load.Params.Mix)}
 		for name := range p.Mix {
-			p.Mix[name] = max(p.Mix[name], 1)
+			p.Mix[name] = cmp.Or(p.Mix[name], 10)
 		}
 		p = load.Defaults(p)
 		var shared any
@@ -179,6 +172,9 @@ func (w *wire) serve(t *testing.T) (addr string) {
 				if f := method.Output().Fields().ByName(field); f != nil {
 					answer.Set(f, protoreflect.ValueOf(value))
 				}
+			}
+			if method.Name() == "MemberList" {
+				return stream.SendMsg(&pb.MemberListResponse{Header: &pb.ResponseHeader{MemberId: 1}, Members: []*pb.Member{{ID: 1, PeerURLs: []string{"peer"}}}})
 			}
 			if err := stream.SendMsg(answer); err != nil || !method.IsStreamingClient() {
 				return err

@@ -181,6 +181,19 @@ func (c *client) keepAlive(ctx context.Context, lease int64) (*pb.LeaseKeepAlive
 	return response, err
 }
 
+// observe returns the first leader that an election's stream names.
+func (c *client) observe(ctx context.Context, r *member.LeaderRequest, _ ...grpc.CallOption) (*member.LeaderResponse, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream, err := c.election.Observe(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	response, err := stream.Recv()
+	c.who(ctx).ended(err)
+	return response, err
+}
+
 // sendRecipe sends requests for locks and elections, which etcd offers as separate services.
 func (c *client) sendRecipe(ctx context.Context, r history.Request) (history.Result, *pb.ResponseHeader, error) {
 	switch r.Kind {
@@ -200,7 +213,11 @@ func (c *client) sendRecipe(ctx context.Context, r history.Request) (history.Res
 		response, err := c.election.Resign(ctx, &member.ResignRequest{Leader: leaderKey(r.Leader)})
 		return history.Result{}, response.GetHeader(), err
 	case history.Leader:
-		response, err := c.election.Leader(ctx, &member.LeaderRequest{Name: []byte(r.Key)})
+		ask := c.election.Leader
+		if r.Option().Stream {
+			ask = c.observe
+		}
+		response, err := ask(ctx, &member.LeaderRequest{Name: []byte(r.Key)})
 		return history.Result{KVs: kvsOf(response.GetKv())}, response.GetHeader(), err
 	}
 	return history.Result{}, nil, malformed(fmt.Errorf("etcd does not support %v", r.Kind))

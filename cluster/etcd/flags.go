@@ -63,7 +63,7 @@ func (s *system) common(ctx context.Context, b *binary) (*flags, error) {
 		f.given["snapshot-count"] = true
 	}
 	if spec.Vary != 0 {
-		catchUp := f.vary(b, spec.Vary)
+		catchUp := f.vary(b, spec)
 		f.varied = slices.Clone(f.args[timing:])
 		if catchUp != "" && len(spec.Args) == 0 && !spec.TLS { // other flags can't be translated for a file
 			f.catchUp, f.varied = catchUp, append(f.varied, "SnapshotCatchUpEntries="+catchUp)

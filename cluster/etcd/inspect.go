@@ -3,16 +3,20 @@ package etcd
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// inspect asks a member for its leases, the members that it knows, or the hash of its store at a revision.
+// inspect asks a member for something other than keys.
 func (c *client) inspect(ctx context.Context, r history.Request) (history.Result, *pb.ResponseHeader, error) {
 	var ids []uint64
-	switch r.Value {
+	switch what, name, _ := strings.Cut(r.Value, " "); what {
+	case "auth", "users", "user", "roles", "role":
+		keys, header, err := c.list(ctx, what, name)
+		return history.Result{Keys: keys}, header, err
 	case "leases":
 		response, err := c.lease.LeaseLeases(ctx, &pb.LeaseLeasesRequest{})
 		for _, l := range response.GetLeases() {
@@ -28,6 +32,30 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 	case "hash":
 		response, err := pb.NewMaintenanceClient(c.conn).HashKV(ctx, &pb.HashKVRequest{Revision: r.Revision})
 		return history.Result{Keys: history.HashKV{Hash: response.GetHash(), Compact: response.GetCompactRevision()}.Keys()}, response.GetHeader(), err
+	case "database":
+		response, err := pb.NewMaintenanceClient(c.conn).Hash(ctx, &pb.HashRequest{})
+		return history.Result{Keys: history.IDs([]uint64{uint64(response.GetHash())})}, response.GetHeader(), err
+	case "addresses":
+		header, err := c.confirmAddresses(ctx)
+		return history.Result{}, header, err
 	}
-	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: leases, members, hash", r.Value))
+	const allowed = "leases, members, addresses, hash, database, auth, users, user NAME, roles, role NAME"
+	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: %s", r.Value, allowed))
+}
+
+// confirmAddresses sets the member's addresses for other members to those that it has.
+func (c *client) confirmAddresses(ctx context.Context) (*pb.ResponseHeader, error) {
+	members := pb.NewClusterClient(c.conn)
+	list, err := members.MemberList(context.WithValue(ctx, attemptKey{}, nil), &pb.MemberListRequest{}) // the update is the one attempt
+	if err != nil {
+		return nil, err
+	}
+	update := &pb.MemberUpdateRequest{ID: list.GetHeader().GetMemberId()}
+	for _, m := range list.GetMembers() {
+		if m.GetID() == update.ID {
+			update.PeerURLs = m.GetPeerURLs()
+		}
+	}
+	response, err := members.MemberUpdate(ctx, update)
+	return response.GetHeader(), err
 }

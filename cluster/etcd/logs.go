@@ -58,7 +58,7 @@ func classOf(line string) string {
 	return ""
 }
 
-// readLog collects the crashes in a member's log, and when the member, which had these IDs, became leader.
+// readLog collects the crashes in a member's log, the snapshots that it got, and when the member, which had these IDs, became leader.
 func readLog(path string, epoch time.Time, ids []uint64, e *history.Evidence) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -79,6 +79,9 @@ func readLog(path string, epoch time.Time, ids []uint64, e *history.Evidence) {
 		}
 		if term, ok := becameLeader(line, ids); ok {
 			e.Leads = append(e.Leads, history.Lead{At: at, Term: term})
+		}
+		if strings.Contains(line, " restored snapshot [index: ") && !strings.Contains(line, "lastindex") { // Raft logs it twice
+			e.Received++
 		}
 		if class := classOf(line); class != "" {
 			if len(e.Crashes) < crashLines {

@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"math/rand/v2"
+	"strconv"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -37,10 +38,13 @@ func vary(spec cluster.Spec) cluster.Spec {
 }
 
 // vary adds random settings, the same for every release. It returns the value for catchUpFlag if the program has no such flag.
-func (f *flags) vary(b *binary, seed uint64) (catchUp string) {
-	rng := rand.New(rand.NewPCG(seed, 1))
+func (f *flags) vary(b *binary, spec cluster.Spec) (catchUp string) {
+	rng := rand.New(rand.NewPCG(spec.Vary, 1))
 	for _, s := range settings {
 		flag, value := b.first(s.names...), s.values[rng.IntN(len(s.values))]
+		if entries, _ := strconv.Atoi(value); s.names[0] == catchUpFlag && spec.SnapshotCount > 0 { // frequent snapshots are meant to be sent
+			value = strconv.Itoa(min(entries, spec.SnapshotCount))
+		}
 		if f.add(flag, value); flag == "" && s.names[0] == catchUpFlag {
 			catchUp = value
 		}

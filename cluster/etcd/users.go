@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/authpb"
@@ -97,6 +98,8 @@ func (c *client) sendAuth(ctx context.Context, r history.Request) (history.Resul
 		answer, err = auth.UserDelete(ctx, &pb.AuthUserDeleteRequest{Name: change.User})
 	case "password":
 		answer, err = auth.UserChangePassword(ctx, &pb.AuthUserChangePasswordRequest{Name: change.User, Password: change.Password})
+	case "disable":
+		answer, err = auth.AuthDisable(ctx, &pb.AuthDisableRequest{})
 	case "add-role":
 		answer, err = auth.RoleAdd(ctx, &pb.AuthRoleAddRequest{Name: change.Role})
 	case "delete-role":
@@ -112,6 +115,30 @@ func (c *client) sendAuth(ctx context.Context, r history.Request) (history.Resul
 		answer, err = auth.RoleRevokePermission(ctx, &pb.AuthRoleRevokePermissionRequest{Role: change.Role, Key: key, RangeEnd: end})
 	}
 	return history.Result{}, answer.GetHeader(), err
+}
+
+// list asks whether authentication is on, for all users or roles, or for what one of them has.
+func (c *client) list(ctx context.Context, what, name string) (keys []string, header *pb.ResponseHeader, err error) {
+	auth := pb.NewAuthClient(c.conn)
+	switch what {
+	case "auth":
+		answer, err := auth.AuthStatus(ctx, &pb.AuthStatusRequest{})
+		return []string{map[bool]string{false: "off", true: "on"}[answer.GetEnabled()]}, answer.GetHeader(), err
+	case "users":
+		answer, err := auth.UserList(ctx, &pb.AuthUserListRequest{})
+		return answer.GetUsers(), answer.GetHeader(), err
+	case "roles":
+		answer, err := auth.RoleList(ctx, &pb.AuthRoleListRequest{})
+		return answer.GetRoles(), answer.GetHeader(), err
+	case "user":
+		answer, err := auth.UserGet(ctx, &pb.AuthUserGetRequest{Name: name})
+		return answer.GetRoles(), answer.GetHeader(), err
+	}
+	answer, err := auth.RoleGet(ctx, &pb.AuthRoleGetRequest{Role: name})
+	for _, p := range answer.GetPerm() {
+		keys = append(keys, strings.ToLower(p.GetPermType().String()), string(p.GetKey()), string(p.GetRangeEnd()))
+	}
+	return keys, answer.GetHeader(), err
 }
 
 var permissions = map[string]authpb.Permission_Type{"read": authpb.Permission_READ, "write": authpb.Permission_WRITE, "readwrite": authpb.Permission_READWRITE}

@@ -1,6 +1,7 @@
 package memkv
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -114,6 +115,26 @@ func (s *sim) barred(n *node, req history.Request) string {
 	return errDenied
 }
 
+// list answers a question about users and roles.
+func (s *sim) list(ctx context.Context, n *node, what, name string) (history.Result, error) {
+	if err := s.readIndex(ctx, n); err != nil {
+		return history.Result{}, err
+	}
+	r := s.realm
+	if s.bug.listsOld && s.former != nil && s.strikes() {
+		r = s.former
+	}
+	keys := map[string][]string{
+		"auth": {"on"}, "users": slices.Sorted(maps.Keys(r.passwords)), "roles": slices.Sorted(maps.Keys(r.granted)), "user": r.roles[name],
+	}[what]
+	if what == "role" {
+		for _, p := range r.granted[name] {
+			keys = append(keys, map[bool]string{true: "read"}[p.Read]+map[bool]string{true: "write"}[p.Write], p.Key, p.End)
+		}
+	}
+	return history.Result{Outcome: history.OK, Header: s.header(n), Keys: keys}, nil
+}
+
 // alter applies a change of users and roles.
 func (s *sim) alter(req history.Request) history.Result {
 	before := &realm{maps.Clone(s.realm.passwords), maps.Clone(s.realm.roles), maps.Clone(s.realm.granted)}
@@ -132,5 +153,9 @@ var authBugs = []Bug{
 	{
 		Name: "permission-forgotten", Doc: "a member refuses reads that are permitted",
 		Workload: "auth", Caught: []string{"auth"}, hooks: hooks{forgets: func(s *sim, _ *node) bool { return s.strikes() }},
+	},
+	{
+		Name: "old-list", Doc: "users, roles, and permissions are listed as they were before the last change",
+		Workload: "auth", Caught: []string{"auth"}, every: 1, hooks: hooks{listsOld: true},
 	},
 }

@@ -33,6 +33,7 @@ type hooks struct {
 	match     func(*sim, *stream, history.Event) bool                              // ignore a watch's filter
 	deliver   func(*sim, *stream, []history.WatchResponse) []history.WatchResponse // change a watch's responses
 	forge     func(*sim, []history.Evidence)                                       // change the members' files
+	listsOld  bool                                                                 // lists of users and roles lack the last change
 	lingers   time.Duration                                                        // how long a revoked permission still works
 	forgets   func(*sim, *node) bool                                               // refuse a read that is permitted
 	status    func(*sim, *history.Status)                                          // change a member's status

@@ -1,6 +1,7 @@
 package memkv
 
 import (
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -41,6 +42,10 @@ var raftBugs = []Bug{
 	{
 		Name: "stays-behind", Doc: "a follower that was started again reports that it has applied only one entry, for good",
 		Workload: "register", Caught: []string{"recovery"}, every: 1, hooks: hooks{status: stayBehind},
+	},
+	{
+		Name: "never-serves", Doc: "the first member that was started again catches up, but refuses all requests",
+		Workload: "register", Caught: []string{"recovery"}, every: 1, hooks: hooks{intercept: neverServe},
 	},
 	{
 		Name: "log-mismatch", Doc: "two members' logs differ at one index",
@@ -90,6 +95,11 @@ func stayBehind(s *sim, st *history.Status) {
 	if n := s.node(st.Node); n.restarts > 0 && n != s.leader && s.strikes() {
 		st.Applied = 1
 	}
+}
+
+func neverServe(s *sim, n *node, _ history.Request) (history.Result, bool) {
+	first := slices.IndexFunc(s.nodes, func(other *node) bool { return other.restarts > 0 })
+	return refuse(errRefused), first >= 0 && s.nodes[first] == n && s.strikes()
 }
 
 // middle returns the last write in the first half of a log.

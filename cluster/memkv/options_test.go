@@ -24,7 +24,7 @@ func TestBugs(t *testing.T) {
 		h := b.hooks
 		if h.intercept == nil && h.write == nil && h.reply == nil && h.readAt == nil && h.report == nil && h.compact == nil &&
 			h.skips == nil && h.early == nil && h.outlive == nil && h.jump == nil && h.open == nil && h.match == nil &&
-			h.deliver == nil && h.forge == nil && h.status == nil && h.lingers == 0 && h.forgets == nil {
+			h.deliver == nil && h.forge == nil && h.status == nil && h.lingers == 0 && h.forgets == nil && !h.listsOld {
 			t.Errorf("bug %q does nothing", b.Name)
 		}
 	}

@@ -3,6 +3,8 @@ package memkv
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -100,6 +102,9 @@ func (s *sim) handle(ctx, life, client context.Context, n *node, req history.Req
 	case history.KeepAlive, history.TimeToLive:
 		return s.lessor(ctx, n, req)
 	case history.Inspect:
+		if what, name, _ := strings.Cut(req.Value, " "); slices.Contains([]string{"auth", "users", "user", "roles", "role"}, what) {
+			return s.list(ctx, n, what, name)
+		}
 		return s.inspect(n, req), nil
 	case history.Grant:
 		if req.Lease == 0 {
@@ -130,10 +135,12 @@ func (s *sim) inspect(n *node, req history.Request) history.Result {
 		for id := range s.store.leases {
 			ids = append(ids, uint64(id))
 		}
-	case "members":
+	case "members", "addresses":
 		for _, other := range s.nodes {
 			ids = append(ids, other.member)
 		}
+	case "database":
+		ids = []uint64{uint64(s.hash(n, n.revision).Hash)}
 	case "hash":
 		if reason := s.store.checkRevision(req.Revision, n.revision, n.compact); reason != "" {
 			return refuse(reason)

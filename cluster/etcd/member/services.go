@@ -13,6 +13,7 @@ type (
 	ProclaimRequest = v3electionpb.ProclaimRequest
 	ResignRequest   = v3electionpb.ResignRequest
 	LeaderRequest   = v3electionpb.LeaderRequest
+	LeaderResponse  = v3electionpb.LeaderResponse
 	LeaderKey       = v3electionpb.LeaderKey
 	LockClient      = v3lockpb.LockClient
 	ElectionClient  = v3electionpb.ElectionClient
