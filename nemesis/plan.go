@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -150,4 +151,20 @@ func draw(rng *rand.Rand, kind string, o PlanOptions) choice {
 func (f *Fault) Draw(rng *rand.Rand, nodes int) (step Step, healing time.Duration) {
 	c := draw(rng, f.Name, PlanOptions{Nodes: nodes})
 	return Step{Fault: f.Name, Target: c.target, Shape: c.shape}, f.heals
+}
+
+// Variants divides a fault by what its shapes do. Draw gives each variant only shapes with the same effects.
+func (f *Fault) Variants() (all []Fault) {
+	if len(f.draws) == 0 {
+		return []Fault{*f}
+	}
+	for _, c := range f.draws {
+		i := slices.IndexFunc(all, func(v Fault) bool { return slices.Equal(f.Effects(v.draws[0].shape), f.Effects(c.shape)) })
+		if i < 0 {
+			i, all = len(all), append(all, *f)
+			all[i].draws, all[i].Least = nil, c.least
+		}
+		all[i].draws, all[i].Least = append(all[i].draws, c), max(f.Least, min(all[i].Least, c.least))
+	}
+	return all
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -99,9 +100,13 @@ func huntCommand(a *app) *cobra.Command {
 					}
 				}()
 			}
+			code, err := r.codeOf(ctx, base)
+			if err != nil {
+				return cmp.Or(exit(c.Signal()), err)
+			}
 			display := a.huntDisplay(r)
 			h, err := hunt.Open(hunt.Options{
-				Space: space, Store: huntStore(*r.root), Target: huntTarget(base), Simulated: r.sim.on, Seed: base.Seed, Runs: *runs,
+				Space: space, Store: huntStore(*r.root), Target: huntTarget(base), Simulated: r.sim.on, Code: code, Seed: base.Seed, Runs: *runs,
 				Again: callWith(withoutFlag(a.args, "--seed")), Now: time.Now(), Spent: r.sim.simulator.Spent, Show: display.show,
 			})
 			if err != nil {
@@ -164,6 +169,7 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 		return nil, err
 	}
 	space.Faults = r.possibleFaults(ctx, base, described)
+	space.PowerCuts = space.Etcd && slices.ContainsFunc(space.Faults, func(f nemesis.Fault) bool { return f.Needs(nemesis.Disks) })
 	if cmd.Flags().Changed("workload") {
 		space.Workloads, err = narrow("--workload", space.Workloads, base.Load.Workloads, func(w workloads.Workload) string { return w.Name })
 	}
@@ -175,11 +181,7 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 
 // prepareHunt builds the server. Unless the user has chosen, the hunt is simulated if that is possible.
 func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scenario, described *target.Store, chosen bool) error {
-	calm := *base
-	calm.Faults.Random = nil
-	build := func() error {
-		return r.sim.simulator.Build(ctx, simulation.Config{Scenario: &calm, Target: described, Store: *r.root})
-	}
+	build := func() error { return r.sim.simulator.Build(ctx, r.calm(base, described)) }
 	switch {
 	case r.sim.on:
 		return simulationError(ctx, build())
@@ -196,6 +198,23 @@ func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scena
 		return err
 	}
 	return a.provide(ctx, base, r.silent())
+}
+
+// calm returns a simulation that has the programs of a hunt.
+func (r *running) calm(base *scenarios.Scenario, described *target.Store) simulation.Config {
+	calm := *base
+	calm.Faults.Random = nil
+	return simulation.Config{Scenario: &calm, Target: described, Store: *r.root}
+}
+
+// codeOf returns the code of a hunt's server, or nil if it has no coverage counters.
+func (r *running) codeOf(ctx context.Context, base *scenarios.Scenario) (*coverage.Code, error) {
+	described, err := storeOf(base)
+	if err != nil || !r.sim.on {
+		return nil, err
+	}
+	code, err := r.sim.simulator.Code(ctx, r.calm(base, described))
+	return code, simulationError(ctx, err)
 }
 
 // sendable returns the workloads for a hunt, with the operations that the store's client can send.

@@ -46,7 +46,10 @@ func (sp *Space) events(nodes int) (all events) {
 // faults draws a schedule from a few kinds of faults. A fault comes after a pause, during the one before it, or while that one's member
 // recovers.
 func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (steps []scenarios.Step) {
-	possible := slices.DeleteFunc(slices.Clone(sp.Faults), func(f nemesis.Fault) bool { return f.Least > nodes })
+	var possible []nemesis.Fault
+	for _, f := range sp.Faults {
+		possible = append(possible, slices.DeleteFunc(f.Variants(), func(v nemesis.Fault) bool { return v.Least > nodes })...)
+	}
 	kinds := some(d, possible, oneOf(d, 0, 1, 1, 2, 2, 2, 3, 3, 4))
 	if len(kinds) == 0 {
 		return nil

@@ -114,12 +114,15 @@ func (f *Finding) same(other *Finding) bool {
 	if f.Title != other.Title {
 		return false
 	}
-	return f.bySymptomAlone() || len(f.Needs)+len(other.Needs) == 0 || inCommon(f.Needs, other.Needs) > 0
+	return f.bySymptomAlone() || other.bySymptomAlone() || len(f.Needs)+len(other.Needs) == 0 || inCommon(f.Needs, other.Needs) > 0
 }
 
-// bySymptomAlone reports whether the symptom names its cause.
+// bySymptomAlone reports whether the symptom names its cause. That of a feature does if it needs nothing, or is too rare to learn what it needs.
 func (f *Finding) bySymptomAlone() bool {
-	return f.Check == crashes || f.Known != nil || strings.HasSuffix(f.Title, onlyDeletion) || strings.HasSuffix(f.Title, onlyBookmark)
+	if features[f.Check] != "" && (len(f.Needs) == 0 || f.Seeds >= otherSeeds && f.Shown == 0) {
+		return true
+	}
+	return f.Check == crashes || f.Check == powerCuts || f.Known != nil || strings.HasSuffix(f.Title, onlyDeletion) || f.Title == onlyBookmark
 }
 
 func inCommon[T comparable](a, b []T) (n int) {

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -23,6 +24,7 @@ type Options struct {
 	Store     Store
 	Target    string // names the store under test and its build: "etcd 3.5.1"
 	Simulated bool
+	Code      *coverage.Code // of the server; nil = it has no coverage counters
 	// Seed chooses the hunt. One that was begun with it goes on. 0 = the last one of the target if it was interrupted, or else a new one.
 	Seed  uint64
 	Runs  int    // scenarios to try in this call; 0 = no limit
@@ -38,11 +40,14 @@ type Options struct {
 type Hunt struct {
 	opts        Options
 	state       *State
+	tally       *coverage.Tally // nil = there is no Code
+	code        *Code           // what it says at the end
 	reductions  map[*Finding]*reduction
 	running     map[*scenarios.Scenario]*Finding // jobs that reduce a finding
 	begun       int                              // scenarios in this call
 	spentBefore time.Duration                    // at the last result
 	troubles    int                              // runs in a row that couldn't be carried out
+	unstarted   map[int]int                      // by the number of members: how many clusters didn't start, or -1 if one did
 	signal      int                              // that ended the call
 }
 
@@ -52,13 +57,17 @@ func Open(opts Options) (*Hunt, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &Hunt{opts: opts, state: state, reductions: map[*Finding]*reduction{}, running: map[*scenarios.Scenario]*Finding{}}
+	h := &Hunt{opts: opts, state: state, reductions: map[*Finding]*reduction{}, running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}}
 	h.countTime()
 	h.state.Interrupted = false
+	if opts.Code != nil {
+		h.tally, err = opts.Store.tally(state, opts.Code)
+	}
 	for _, f := range state.Findings {
-		if err := h.reduce(f); err != nil {
-			return nil, fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
-		}
+		err = cmp.Or(err, h.reduce(f))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
 	}
 	return h, nil
 }
@@ -82,12 +91,20 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 		return campaign.Job{}, false
 	}
 	h.begun++
-	h.state.Begun++
+	s := h.draw()
+	for tries := 0; tries < 10 && h.unstarted[s.Target.Nodes] >= 2; tries++ {
+		s = h.draw()
+	}
+	return campaign.Job{Scenario: s}, true
+}
+
+// draw returns the next scenario.
+func (h *Hunt) draw() *scenarios.Scenario {
 	space := h.opts.Space
-	if h.state.Begun%10 > 0 { // a tenth of the scenarios may have anything
+	if h.state.Begun++; h.state.Begun%10 > 0 { // a tenth of the scenarios may have anything
 		space = space.past(h.state.Findings)
 	}
-	return campaign.Job{Scenario: space.Scenario(h.state.Seed, h.state.Begun)}, true
+	return space.Scenario(h.state.Seed, h.state.Begun)
 }
 
 // byUrgency returns the findings, with known bugs after the others.
@@ -157,6 +174,14 @@ func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news []string, 
 		s.Store, s.Version = cmp.Or(s.Store, sum.Meta.Target), cmp.Or(s.Version, sum.Meta.Version)
 		s.Tested += max(0, sum.Meta.FinalEnd).Seconds()
 		s.reach(situationsOf(r))
+	}
+	if nodes := r.Scenario.Target.Nodes; r.Exit() != reports.ExitEnvironment {
+		h.unstarted[nodes] = -1
+	} else if h.unstarted[nodes] >= 0 {
+		h.unstarted[nodes]++
+	}
+	if err := h.countCode(r); err != nil {
+		return nil, err
 	}
 	if r.Violated() {
 		h.troubles = 0
@@ -238,8 +263,10 @@ func (s Store) observe(r campaign.Result) (seen []observation, err error) {
 // Conclude implements campaign.Strategy.
 func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	h.signal, h.state.Interrupted = signal, signal != 0
+	var err error
+	h.code, err = h.saveCode()
 	o := h.outcome()
-	o.Problem = errors.Join(h.opts.Store.save(h.state), h.opts.Store.Publish())
+	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())
 	return o, nil
 }
 

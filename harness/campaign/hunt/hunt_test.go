@@ -14,7 +14,9 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -262,6 +264,48 @@ func TestRetests(t *testing.T) {
 		o := x.conduct(retest, c.version, c.found)
 		if o.Exit != c.exit || x.statuses()[0] != c.status || !strings.Contains(o.Text, c.text) || strings.Contains(o.Text, "it is") != (c.version == "3.5.13") {
 			t.Errorf("%s: exit %d, %s\n%s", c.version, o.Exit, x.statuses(), o.Text)
+		}
+	}
+}
+
+func TestAHuntStopsDrawingClustersThatDontStart(t *testing.T) {
+	x, single := newHunting(t), 0
+	run := runner(x.store.Root, "3.7.0", noBugs)
+	_, err := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
+		if job.Scenario.Target.Nodes == 1 {
+			single++
+			return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: errors.New("it needs other members")}
+		}
+		return run(ctx, job)
+	}}.Conduct(t.Context(), x.open(1, 50))
+	if err != nil || single != 2 {
+		t.Errorf("%d runs with a single member, %v", single, err)
+	}
+}
+
+func TestAHuntSaysWhichCodeItNeverReached(t *testing.T) {
+	code, err := coverage.Parse(strings.NewReader(`{"package":1,"file":"kv.go","name":"Put","blocks":[[1,1,2,2,3],[3,1,4,2,1]]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	x := newHunting(t)
+	run := runner(x.store.Root, "3.7.0", noBugs)
+	for block, want := range []string{"3 of 4 statements", "4 of 4 statements"} { // the second call continues the hunt
+		opts := x.open(1, 1).opts
+		opts.Code = code
+		h, err := Open(opts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o, err := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
+			counters := make([]byte, 20)
+			counters[0], counters[4], counters[12+4*block] = 2, 1, 1
+			sum, err := run(ctx, job)
+			return sum, errors.Join(err, os.WriteFile(filepath.Join(x.store.Root, scenarioName, sum.Meta.Run, simulation.CountersFile), counters, 0o644))
+		}}.Conduct(t.Context(), h)
+		list, _ := os.ReadFile(h.code.Unreached)
+		if err != nil || !strings.Contains(o.Text, want) || strings.Contains(string(list), "lines 3") != (block == 0) {
+			t.Errorf("%v, want %s\n%s%s", err, want, o.Text, list)
 		}
 	}
 }

@@ -27,13 +27,17 @@ var kinds = []struct {
 // ownKinds are those of faults that strike in a rare step of the store. Other crashes hardly ever meet the code that these do.
 var ownKinds = map[string]string{"kill-defrag": "crash in a defragmentation", "kill-compact": "crash in a compaction"}
 
-// needs returns what may have caused a symptom: the kinds of the faults that struck before it, and the operations that are usually off.
+// needs returns what may have caused a symptom: the kinds of the faults that struck before it, a snapshot that a member got, and the
+// operations that are usually off.
 func (o observation) needs() (needs []string) {
 	for _, f := range o.history.Faults {
 		// The time of a watch's symptom is that of a change, which the watch may have got wrong much later.
 		if len(f.Nodes) > 0 && (f.Start <= o.at || o.Check == "watch") {
 			needs = append(needs, kindsOf(f)...)
 		}
+	}
+	if slices.ContainsFunc(o.history.Evidence, func(e history.Evidence) bool { return e.Received > 0 }) { // many kinds of faults lead to that
+		needs = append(needs, "snapshot")
 	}
 	load := o.result.Scenario.Load
 	needs = append(needs, workloads.Unusual(load.Workloads, load.Mix)...)

@@ -28,6 +28,9 @@ func TestNeeds(t *testing.T) {
 	if got := fmt.Sprintf("%q", o.needs()); got != `["crash in a defragmentation" "pause" "txn-past"]` {
 		t.Error(got)
 	}
+	if o.history.Evidence = []history.Evidence{{Received: 1}}; o.needs()[2] != "snapshot" {
+		t.Error("a member got a snapshot:", o.needs())
+	}
 	if o.Check = "watch"; o.needs()[0] != "crash" {
 		t.Error("a watch can go wrong after the change that it is about:", o.needs())
 	}

@@ -14,6 +14,8 @@ const (
 	attempts = 2
 	// mostShrinkRuns ends the shrinking of one finding in one call.
 	mostShrinkRuns = 60
+	// mostMisses ends it earlier. After so many runs in a row without the finding, further ones would only find it by luck.
+	mostMisses = 20
 	// otherSeeds is how many further seeds of a shrunk scenario are tried. Their rate says what a run without the finding is worth later.
 	otherSeeds = 6
 )
@@ -23,6 +25,7 @@ type reduction struct {
 	search *shrink.Simulated
 	shrunk *scenarios.Scenario // the smallest so far
 	runs   int
+	misses int // in a row
 	busy   bool
 }
 
@@ -48,7 +51,7 @@ func (f *Finding) scenario() (*scenarios.Scenario, error) {
 // done reports whether there is no smaller scenario left to try.
 func (r *reduction) done() bool {
 	_, more := r.search.Next()
-	return !more || r.runs >= mostShrinkRuns
+	return !more || r.runs >= mostShrinkRuns || r.misses >= mostMisses
 }
 
 func (r *reduction) next(f *Finding) campaign.Job {
@@ -73,25 +76,26 @@ func (h *Hunt) recordSmaller(f *Finding, result campaign.Result, seen []observat
 		}
 		if f.Seeds >= otherSeeds {
 			delete(h.reductions, f)
+			return h.merge(f)
 		}
 	default:
-		r.runs++
+		r.runs, r.misses = r.runs+1, r.misses+1
 		if r.search.RecordShown(i >= 0); i >= 0 {
 			f.adopt(seen[i])
-			r.shrunk = result.Scenario
+			r.shrunk, r.misses = result.Scenario, 0
 		}
 		if f.Shrunk = r.done(); f.Shrunk {
-			return []string{h.merge(f)}
+			return append([]string{fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size())}, h.merge(f)...)
 		}
 	}
 	return nil
 }
 
 // merge makes one of two findings that shrinking has shown to be the same. The one that was shrunk first stays.
-func (h *Hunt) merge(f *Finding) (news string) {
+func (h *Hunt) merge(f *Finding) (news []string) {
 	i := slices.IndexFunc(h.state.Findings, func(other *Finding) bool { return other != f && other.Shrunk && other.same(f) })
 	if i < 0 {
-		return fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size())
+		return nil
 	}
 	first := h.state.Findings[i]
 	first.Runs += f.Runs
@@ -100,5 +104,5 @@ func (h *Hunt) merge(f *Finding) (news string) {
 	h.state.Findings = slices.DeleteFunc(h.state.Findings, func(other *Finding) bool { return other == f })
 	delete(h.reductions, f)
 	h.opts.Store.removeFiles(h.state, f)
-	return fmt.Sprintf("finding %d is the same as finding %d", f.Number, first.Number)
+	return []string{fmt.Sprintf("finding %d is the same as finding %d", f.Number, first.Number)}
 }

@@ -53,6 +53,7 @@ type document struct {
 	Verdict   string   `json:"verdict"`
 	ExitCode  int      `json:"exit_code"`
 	Unreached []string `json:"never_reached"`
+	Code      *Code    `json:"code,omitempty"`
 	Page      string   `json:"page"`
 }
 
@@ -61,7 +62,7 @@ func (s Store) Page() string { return filepath.Join(s.Root, pageFile) }
 
 func (h *Hunt) outcome() campaign.Outcome {
 	s, exit := h.state, h.state.exit(h.signal)
-	doc := document{s, strings.ToLower(reports.Word(exit)), exit, h.opts.Space.unreached(s.Situations), h.opts.Store.Page()}
+	doc := document{s, strings.ToLower(reports.Word(exit)), exit, h.opts.Space.unreached(s.Situations), h.code, h.opts.Store.Page()}
 	return campaign.Outcome{Exit: exit, Text: h.text(doc), Markdown: h.markdown(doc), Document: doc}
 }
 
@@ -96,6 +97,9 @@ func (h *Hunt) notes(doc document) (rows [][]string) {
 	}
 	if len(doc.Unreached) > 0 {
 		rows = append(rows, []string{"not reached", strings.Join(doc.Unreached, ", ")})
+	}
+	if doc.Code != nil {
+		rows = append(rows, []string{"code", doc.Code.String()})
 	}
 	if s.Interrupted || len(h.reductions) > 0 {
 		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})

@@ -28,6 +28,8 @@ type Space struct {
 	// Etcd says that the store has etcd's settings, and shows its Raft messages.
 	Etcd bool
 	Logs bool // members have logs
+	// PowerCuts says that file operations can be recorded, to check what a power cut at any moment would have left.
+	PowerCuts bool
 }
 
 // scenarioName is the name of every scenario of a hunt, and so of the folder with its runs.
@@ -86,6 +88,7 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	}
 	s.Faults = scenarios.Default().Faults
 	s.Faults.At = sp.faults(d, s.Target.Nodes, election, s.Load.Duration)
+	s.Checker.PowerCuts = sp.PowerCuts && d.chance(.1) && !scheduleOf(&s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
 	return &s
 }
 

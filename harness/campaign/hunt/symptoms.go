@@ -31,15 +31,17 @@ type Symptom struct {
 	anomaly string
 	at      time.Duration
 	bug     *known.Bug // that certainly causes it
+	divides bool       // it is a wrong decision about a permission, after which the data went wrong
 }
 
 const (
-	crashes = "crashes"
+	crashes   = "crashes"
+	powerCuts = "power-cuts"
 	// onlyDeletion ends the title of a missed event that is a deletion. Stores keep those in another way than values, and so lose them for
 	// other reasons.
 	onlyDeletion = " (a deletion)"
-	// onlyBookmark ends that of an event that the watch may still have delivered, if it hadn't ended just after a bookmark.
-	onlyBookmark = " (only a bookmark came)"
+	// onlyBookmark is the title for a watch that ended just after a bookmark. It may still have delivered what it lacks, or was behind with.
+	onlyBookmark = "Missed watch event (only a bookmark came)"
 	// atTheEnd is the time of what only shows when members are compared after the load.
 	atTheEnd = time.Duration(math.MaxInt64)
 )
@@ -47,18 +49,22 @@ const (
 // features has the checks of things that can go wrong while the store's data stays right, by the feature that they are about.
 var features = map[string]string{
 	"watch": "watches", "auth": "permissions", "lease": "leases", "discovery": "leases", "lock": "leases", "election": "leases",
+	powerCuts: "disks", // nothing has gone wrong in the run itself
 }
 
 // lasting are the anomalies that name a finding if a run has them, the worse one first. Clients notice them in many ways.
 var lasting = []string{"Members disagree", "Lost write"}
 
 // symptomsOf returns what went wrong in a run, once for each cause as far as one run can show that. Wrong data or a crash can cause
-// anything, so all others are its consequences. Otherwise, each feature has its own first symptom. A known bug with a symptom of its own stands
+// anything, so all others are its consequences; only a wrong decision about a permission can cause those in turn. Otherwise, each feature has its own first symptom. A known bug with a symptom of its own stands
 // apart, so that it hides nothing.
 func symptomsOf(sum *reports.Summary, h *history.History) (causes []Symptom) {
 	all := sightings(sum, h)
 	core := slices.IndexFunc(all, func(s Symptom) bool { return features[s.Check] == "" })
 	if core >= 0 {
+		if i := slices.IndexFunc(all[:core], func(s Symptom) bool { return s.Check == "auth" && s.bug == nil }); i >= 0 {
+			core, all[i].divides = i, true
+		}
 		causes = append(causes, all[core])
 	}
 	for _, s := range all {
@@ -70,7 +76,7 @@ func symptomsOf(sum *reports.Summary, h *history.History) (causes []Symptom) {
 			causes[i].Consequences = append(causes[i].Consequences, s.anomaly)
 		}
 	}
-	if core >= 0 && causes[0].Check != crashes {
+	if core >= 0 && causes[0].Check != crashes && !causes[0].divides {
 		causes[0].nameByLasting()
 	}
 	return causes
@@ -84,7 +90,7 @@ func (s Symptom) explains(later Symptom) bool {
 	case s.bug != nil:
 		return s.bug.Certain && !s.SetAside && later.Check == s.Check
 	}
-	return features[s.Check] == "" || features[s.Check] == features[later.Check]
+	return s.divides || features[s.Check] == "" || features[s.Check] == features[later.Check]
 }
 
 func (s *Symptom) nameByLasting() {
@@ -131,8 +137,8 @@ func sighting(c summary.Counterexample, sum *reports.Summary, h *history.History
 		if found := stuckMember.FindStringSubmatch(c.Why); found != nil {
 			s.Log = h.Stacks(history.NodeID(found[1]))
 		}
-	case c.Kind == "unreliable" && endedAtBookmark(h, c.Why):
-		s.Title += onlyBookmark
+	case (c.Kind == "unreliable" || c.Kind == "wrongly-compacted") && endedAtBookmark(h, c.Why):
+		s.Title = onlyBookmark
 	case c.Kind == "unreliable" && strings.Contains(c.Why, " saw a delete at "):
 		s.Title += onlyDeletion
 	case features[c.Check] != "":

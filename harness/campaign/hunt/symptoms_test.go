@@ -54,6 +54,11 @@ func TestSymptoms(t *testing.T) {
 			"Missed watch event (unreliable): unreliable happened [Duplicate watch event]; Access wrongly denied (refused): refused happened []",
 		},
 		{
+			"a wrong permission can make members differ",
+			[]checker.Result{failed("auth", "allowed", 1), failed("hashes", "hash-mismatch", 0)},
+			"Permission bypassed (allowed): allowed happened [Members disagree]",
+		},
+		{
 			"a missed deletion is another finding than a missed put",
 			[]checker.Result{missedDeletion},
 			"Missed watch event (a deletion): ",
