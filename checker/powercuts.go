@@ -78,13 +78,26 @@ func newPowerCuts(h *history.History, lim Limits) *powerCuts {
 	by := puttersOf(lim, h)
 	eachCommitted(h, func(entry history.Entry) {
 		for _, i := range by.writersOf(entry) {
-			if op := &h.Ops[i]; op.Result.Outcome == history.OK && op.Return <= ends && certificate.Wrote(&op.Request, &op.Result) {
+			if op := &h.Ops[i]; op.Result.Outcome == history.OK && op.Return <= ends && lastingPut(op).Key != "" {
 				p.writes = append(p.writes, loggedWrite{op, entry.Index, entry.Term})
 			}
 		}
 	})
 	slices.SortFunc(p.writes, func(a, b loggedWrite) int { return cmp.Compare(a.index, b.index) })
 	return p
+}
+
+// lastingPut returns a pair that an operation has put and can't have deleted again, so that a member can be asked for it; its key is "" if there is
+// none.
+func lastingPut(op *history.Op) (lasting verdict.Pair) {
+	verdict.EachDone(&op.Request, &op.Result, func(p verdict.Pair) {
+		deleted := false
+		verdict.EachDelete(&op.Request, func(key, end string) { deleted = deleted || history.InRange(p.Key, key, end) })
+		if !deleted {
+			lasting = p
+		}
+	})
+	return lasting
 }
 
 // risk is a time in which a power cut would lose an acknowledged write.
@@ -168,7 +181,7 @@ func howLong(from, to time.Duration) string {
 type PowerCut struct {
 	At         time.Duration
 	Op         *history.Op
-	Key, Value string
+	Key, Value string // of an append, only the end of the value
 }
 
 // powerCutTries is the number of risks to try of each kind. One is enough to confirm the others.
@@ -187,9 +200,8 @@ func PowerCuts(h *history.History) (all []PowerCut) {
 	}
 	for _, r := range append(risks, p.firstDamage()...) {
 		if tried[r.kind]++; tried[r.kind] <= powerCutTries {
-			cut := PowerCut{At: r.from, Op: r.write.op}
-			verdict.EachDone(&cut.Op.Request, &cut.Op.Result, func(p verdict.Pair) { cut.Key, cut.Value = p.Key, p.Value })
-			all = append(all, cut)
+			put := lastingPut(r.write.op)
+			all = append(all, PowerCut{r.from, r.write.op, put.Key, put.Value})
 		}
 	}
 	return all

@@ -187,7 +187,7 @@ func ask(ctx context.Context, c *cluster.Cluster, node history.NodeID, cut check
 			return history.DiskStart{Error: answer.Error}
 		}
 	}
-	start.Kept = len(then.KVs) == 1 && then.KVs[0].Value == cut.Value && then.KVs[0].Mod == written
+	start.Kept = len(then.KVs) == 1 && strings.HasSuffix(then.KVs[0].Value, cut.Value) && then.KVs[0].Mod == written
 	return start
 }
 

@@ -48,10 +48,11 @@ func Connect(ctx context.Context, used, spare int, dial func(context.Context, in
 		site.Machines = append(site.Machines, all[i].machine)
 	}
 	site.Outpost = func(ctx context.Context, number int) (cluster.Outpost, error) {
-		i := number % used
-		if spare > 0 {
-			i = used + number%spare
+		first, count := used, spare
+		if spare == 0 {
+			first, count = 0, used
 		}
+		i := first + number%count
 		return all[i].open(ctx, i, dial)
 	}
 	return site, nil

@@ -97,10 +97,12 @@ func (p *Pods) start(ctx context.Context, image string, generators int) error {
 	p.renewing.Go(func() { p.renew(began) })
 	id, _ := created["metadata"].(map[string]any)["uid"].(string)
 	p.Owner = object{"apiVersion": "batch/v1", "kind": "Job", "name": p.Name, "uid": id}
-	if err := p.Create(ctx, members(p.Name, image, p.members, p.Owner)); err != nil {
-		return err
+	if p.members > 0 { // workers of a hunt need none
+		if err = p.Create(ctx, members(p.Name, image, p.members, p.Owner)); err == nil {
+			err = p.await(ctx, p.members)
+		}
 	}
-	if err := p.await(ctx, p.members); err != nil || generators == 0 {
+	if err != nil || generators == 0 {
 		return err
 	}
 	// Only now, so that members get nodes of their own first.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -65,5 +66,29 @@ func TestStoreInPods(t *testing.T) {
 	}
 	if left, err := os.ReadDir(s.volume); err != nil || len(left) > 0 || len(s.objects) > 0 {
 		t.Errorf("left: %v, %v, %v", left, s.objects, err)
+	}
+}
+
+// Workers of a hunt need only the pods of the Indexed Job.
+func TestSiteWithoutMembers(t *testing.T) {
+	s := &server{volume: t.TempDir()}
+	s.onExec = s.exec
+	connect(t, s)
+	spec := cluster.Spec{Dir: t.TempDir(), Kube: &cluster.Kube{Context: "here", Generators: 2}}
+	if err := os.Mkdir(spec.NodesDir(), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	site, err := OpenSite(t.Context(), spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range 2 {
+		pod, err := site.Outpost(t.Context(), i)
+		if err != nil || !strings.Contains(pod.Describe().Name, fmt.Sprintf("-%d-x7k2p", i)) {
+			t.Errorf("outpost %d isn't that pod of the Job: %v", i, err)
+		}
+	}
+	if err := site.Close(); err != nil || slices.Contains(s.used, "create apps/statefulsets") || len(s.objects) > 0 {
+		t.Errorf("%v; used: %v; left: %v", err, s.used, s.objects)
 	}
 }

@@ -41,7 +41,7 @@ func (s *spreading) spec(cmd *cobra.Command, driver string) (spec cluster.Spec, 
 	}
 	err = s.apply(driver, &spec)
 	if spec.Nodes = len(spec.Hosts); spec.Kube != nil {
-		spec.Nodes = s.pods
+		spec.Kube.Generators = s.pods // the pods of the Indexed Job
 	}
 	return spec, err
 }
@@ -66,6 +66,9 @@ func (a *app) startWorkers(ctx context.Context, r *running, spec cluster.Spec) (
 		site, err = sites.Choose(spec).Site(ctx, spec)
 	}
 	machines := make([]cluster.Outpost, spec.Nodes)
+	if spec.Kube != nil {
+		machines = make([]cluster.Outpost, spec.Kube.Generators)
+	}
 	for i := 0; i < len(machines) && err == nil; i++ {
 		machines[i], err = site.Outpost(ctx, i)
 	}

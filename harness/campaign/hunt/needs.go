@@ -31,8 +31,7 @@ var ownKinds = map[string]string{"kill-defrag": "crash in a defragmentation", "k
 // operations that are usually off.
 func (o observation) needs() (needs []string) {
 	for _, f := range o.history.Faults {
-		// The time of a watch's symptom is that of a change, which the watch may have got wrong much later.
-		if len(f.Nodes) > 0 && (f.Start <= o.at || o.Check == "watch") {
+		if len(f.Nodes) > 0 && (f.Start <= o.at || o.later) {
 			needs = append(needs, kindsOf(f)...)
 		}
 	}

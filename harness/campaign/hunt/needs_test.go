@@ -31,7 +31,7 @@ func TestNeeds(t *testing.T) {
 	if o.history.Evidence = []history.Evidence{{Received: 1}}; o.needs()[2] != "snapshot" {
 		t.Error("a member got a snapshot:", o.needs())
 	}
-	if o.Check = "watch"; o.needs()[0] != "crash" {
+	if o.later = true; o.needs()[0] != "crash" {
 		t.Error("a watch can go wrong after the change that it is about:", o.needs())
 	}
 }

@@ -30,6 +30,7 @@ type Symptom struct {
 
 	anomaly string
 	at      time.Duration
+	later   bool       // at is only the time of what the symptom is about, such as a change that a watch got wrong long afterwards
 	bug     *known.Bug // that certainly causes it
 	divides bool       // it is a wrong decision about a permission, after which the data went wrong
 }
@@ -127,6 +128,7 @@ func sightings(sum *reports.Summary, h *history.History) (all []Symptom) {
 
 func sighting(c summary.Counterexample, sum *reports.Summary, h *history.History) Symptom {
 	s := Symptom{Title: c.Title, Check: c.Check, First: c.Why, Rule: c.Rule, anomaly: c.Title, at: timeOf(c)}
+	s.later = c.Check == "watch" || c.Check != crashes && !slices.ContainsFunc(c.Ops, c.Accused)
 	if bug := known.Causing(&sum.Meta, c.Check, c.Kind); bug != nil {
 		return ofBug(s, bug)
 	}
