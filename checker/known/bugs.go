@@ -47,7 +47,7 @@ var All = []Bug{
 		Specimen: Specimen{Scenario: "watch-snapshot", Bad: "3.5.7", Good: "3.5.8"},
 	},
 	{
-		Issue: 15247, Title: "a leader whose disk stalled ends leases that the next leader has renewed",
+		Issue: 15247, Title: "a leader that was stuck ends leases that the next leader has renewed",
 		Affected: []Branch{{"3.4", 0, 31}, {"3.5", 0, 13}},
 		Findings: []Finding{{"lease", "vanished-by-old-leader"}, {"discovery", "vanished-by-old-leader"}},
 		Certain:  true,
