@@ -153,7 +153,7 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 	return history.Result{Error: "cancelled"}
 }
 
-// write writes one line. A program that has only read a part of it can't be used any more.
+// write writes one line. A program that waits for a slow store may not read it in time. If it has got a part, the rest comes before the next line.
 func (c *client) write(ctx context.Context, proc *process, line []byte) (written int, err error) {
 	c.writing.Lock()
 	defer c.writing.Unlock()
@@ -164,12 +164,18 @@ func (c *client) write(ctx context.Context, proc *process, line []byte) (written
 	if err := proc.in.SetWriteDeadline(deadline); err != nil {
 		return 0, err
 	}
-	written, err = proc.in.Write(line)
-	if errors.Is(err, os.ErrDeadlineExceeded) {
-		c.pool.fault(c.name, "did not read its requests")
-		if written > 0 {
-			proc.in.Close()
+	if len(proc.unwritten) > 0 {
+		var n int
+		n, err = proc.in.Write(proc.unwritten)
+		proc.unwritten = proc.unwritten[n:]
+	}
+	if err == nil {
+		if written, err = proc.in.Write(line); written > 0 {
+			proc.unwritten = line[written:]
 		}
+	}
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		c.pool.note(c.name, "did not read a request in time")
 	}
 	return written, err
 }

@@ -3,6 +3,7 @@ package clients
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"sync"
@@ -23,13 +24,28 @@ func TestMain(m *testing.M) {
 		fmt.Println("Hello!")
 		return
 	}
-	err := Serve(os.Stdin, os.Stdout, []history.Kind{history.Get, history.Put}, false, func(t Target) (cluster.Client, error) {
+	var requests io.Reader = os.Stdin
+	if manner == "behind" {
+		requests = behind{}
+	}
+	err := Serve(requests, os.Stdout, []history.Kind{history.Get, history.Put}, false, func(t Target) (cluster.Client, error) {
 		return &odd{manner: manner, values: map[string]string{}}, nil
 	})
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+}
+
+// behind stops reading for a while when a request is for the key "busy".
+type behind struct{}
+
+func (behind) Read(p []byte) (int, error) {
+	n, err := os.Stdin.Read(p)
+	if strings.Contains(string(p[:n]), "busy") {
+		<-time.After(1500 * time.Millisecond)
+	}
+	return n, err
 }
 
 // odd keeps its own values, and does something odd when asked for the key of that name.
@@ -72,9 +88,11 @@ func self(manner string) Program {
 }
 
 // pool has a client at a member that has sent nothing so far.
-func pool(t *testing.T) (*Pool, cluster.Client) {
+func pool(t *testing.T) (*Pool, cluster.Client) { return poolOf(t, "odd") }
+
+func poolOf(t *testing.T, manner string) (*Pool, cluster.Client) {
 	began := time.Now()
-	c := &Pool{Program: self("odd"), Dir: t.TempDir(), Timeout: time.Second, Now: func() time.Duration { return time.Since(began) },
+	c := &Pool{Program: self(manner), Dir: t.TempDir(), Timeout: time.Second, Now: func() time.Duration { return time.Since(began) },
 		Reach: func(history.NodeID) (cluster.Way, error) {
 			return cluster.Way{Endpoint: "127.0.0.1:1", Traffic: func() (sent, heard int64) { return 0, 0 }}, nil
 		}}
@@ -95,6 +113,25 @@ func do(t *testing.T, c cluster.Client, text string) string {
 	defer cancel()
 	res := c.Do(ctx, r)
 	return strings.TrimSpace(fmt.Sprint(res.Outcome, " ", res.Error))
+}
+
+// A client that is behind with its requests hasn't violated the protocol, and still gets whole lines.
+func TestBehind(t *testing.T) {
+	t.Parallel()
+	pool, client := poolOf(t, "behind")
+	if got := do(t, client, "put busy "+strings.Repeat("x", 300_000)); got != "unknown deadline exceeded" {
+		t.Errorf("a request that doesn't fit into the pipe: %s", got)
+	}
+	for tries := 0; do(t, client, "get busier") != "ok"; tries++ {
+		if tries == 30 {
+			t.Fatal("the client doesn't answer any more")
+		}
+	}
+	client.Close()
+	var m history.Meta
+	pool.Describe(&m)
+	expect(t, "fault", "", m.ClientFaults)
+	expect(t, "note", "did not read a request in time", m.ClientNotes)
 }
 
 // A client that violates the protocol costs the operations concerned, never the run, and is reported with its reason.

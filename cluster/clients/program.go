@@ -84,6 +84,8 @@ type process struct {
 	// lines reads from out.
 	lines *bufio.Scanner
 	offer Offer
+	// unwritten is the rest of a line for which in had no room. client.writing guards it.
+	unwritten []byte
 	// ending ends the processes that the program has started, after its own end.
 	ending sync.WaitGroup
 }

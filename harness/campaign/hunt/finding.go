@@ -20,7 +20,9 @@ import (
 type Finding struct {
 	Number int `json:"number"` // within its hunt, from 1
 	Symptom
-	Needs []string `json:"needs,omitempty"` // kinds of faults, and unusual operations: "crash", "outlast"
+	// OtherTitles are those of findings that have turned out to be this one.
+	OtherTitles []string `json:"other_titles,omitempty"`
+	Needs       []string `json:"needs,omitempty"` // kinds of faults, and unusual operations: "crash", "outlast"
 	// Workloads are those with which it has shown. They tell findings apart that need nothing else.
 	Workloads []string `json:"workloads"`
 	Runs      int      `json:"runs"`        // of the search that showed it
@@ -109,12 +111,21 @@ func (f *Finding) likeness(needs, workloads []string) int {
 	}
 }
 
-// same reports whether two shrunk findings are one.
+// titled reports whether a symptom is the finding's.
+func (f *Finding) titled(title string) bool {
+	return title == f.Title || slices.Contains(f.OtherTitles, title)
+}
+
+// same reports whether two shrunk findings are one. Wrong data shows in many ways, so its titles may differ if both need the same rare thing.
 func (f *Finding) same(other *Finding) bool {
-	if f.Title != other.Title {
-		return false
+	if !f.titled(other.Title) {
+		return f.aboutData() && other.aboutData() && len(f.Needs) == 1 && slices.Equal(f.Needs, other.Needs) && rare(f.Needs[0])
 	}
 	return f.bySymptomAlone() || other.bySymptomAlone() || len(f.Needs)+len(other.Needs) == 0 || inCommon(f.Needs, other.Needs) > 0
+}
+
+func (f *Finding) aboutData() bool {
+	return features[f.Check] == "" && f.Check != "recovery" && !f.bySymptomAlone()
 }
 
 // bySymptomAlone reports whether the symptom names its cause. That of a feature does if it needs nothing, or is too rare to learn what it needs.

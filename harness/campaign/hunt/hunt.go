@@ -234,7 +234,7 @@ func (h *Hunt) recordUndecided(r campaign.Result) error {
 func (h *Hunt) match(o observation) (best *Finding) {
 	most, needs := 0, o.needs()
 	for _, f := range h.state.Findings {
-		if likeness := f.likeness(needs, o.result.Scenario.Load.Workloads); f.Title == o.Title && likeness > most {
+		if likeness := f.likeness(needs, o.result.Scenario.Load.Workloads); f.titled(o.Title) && likeness > most {
 			best, most = f, likeness
 		}
 	}

@@ -43,6 +43,14 @@ func (o observation) needs() (needs []string) {
 	return slices.Compact(slices.Sorted(slices.Values(needs)))
 }
 
+// rare reports whether a need is a fault in a rare step of the store, or an unusual operation.
+func rare(need string) bool {
+	return slices.Contains(slices.Collect(maps.Values(ownKinds)), need) || slices.ContainsFunc(workloads.All, func(w workloads.Workload) bool {
+		usual, has := w.Params.Mix[need]
+		return has && usual == 0
+	})
+}
+
 func kindsOf(f history.Fault) (all []string) {
 	if own, has := ownKinds[f.Name]; has {
 		return []string{own}

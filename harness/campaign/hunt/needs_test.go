@@ -54,3 +54,26 @@ func TestAHuntGoesPastItsFindings(t *testing.T) {
 		t.Error(left)
 	}
 }
+
+func TestSameFindings(t *testing.T) {
+	finding := func(title, check string, shown int, needs ...string) *Finding {
+		return &Finding{Symptom: Symptom{Title: title, Check: check}, Needs: needs, Seeds: otherSeeds, Shown: shown}
+	}
+	const defrag = "crash in a defragmentation"
+	for _, c := range []struct {
+		story string
+		a, b  *Finding
+		same  bool
+	}{
+		{"wrong data after the same rare fault", finding("A", "hashes", 3, defrag), finding("B", "revisions", 3, defrag), true},
+		{"after the same unusual operation", finding("A", "hashes", 3, "txn-past"), finding("B", "durable", 3, "txn-past"), true},
+		{"after any crash", finding("A", "hashes", 3, "crash"), finding("B", "durable", 3, "crash"), false},
+		{"a watch isn't data", finding("A", "hashes", 3, defrag), finding("B", "watch", 3, defrag), false},
+		{"a watch with different needs", finding("A", "watch", 3, "pause"), finding("A", "watch", 3, "crash"), false},
+		{"too rare to know its needs", finding("A", "watch", 0, "pause"), finding("A", "watch", 3, "crash"), true},
+	} {
+		if c.a.same(c.b) != c.same || c.b.same(c.a) != c.same {
+			t.Errorf("%s: want %v", c.story, c.same)
+		}
+	}
+}

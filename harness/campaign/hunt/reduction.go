@@ -99,6 +99,9 @@ func (h *Hunt) merge(f *Finding) (news []string) {
 	}
 	first := h.state.Findings[i]
 	first.Runs += f.Runs
+	if !first.titled(f.Title) {
+		first.OtherTitles = append(first.OtherTitles, f.Title)
+	}
 	first.FoundIn, first.FoundAt = min(first.FoundIn, f.FoundIn), min(first.FoundAt, f.FoundAt)
 	first.Workloads = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Workloads, f.Workloads))))
 	h.state.Findings = slices.DeleteFunc(h.state.Findings, func(other *Finding) bool { return other == f })

@@ -93,7 +93,7 @@ func (t *Retest) Record(r campaign.Result) error {
 	sum := r.Summary
 	t.Trial.Version = cmp.Or(t.Trial.Version, sum.Meta.Version)
 	passed := slices.ContainsFunc(sum.Checks, func(c checker.Result) bool { return c.Checker == t.finding.Check && c.Verdict == checker.Pass })
-	shown, keep := slices.ContainsFunc(seen, func(o observation) bool { return o.Title == t.finding.Title }), false
+	shown, keep := slices.ContainsFunc(seen, func(o observation) bool { return t.finding.titled(o.Title) }), false
 	switch {
 	case shown:
 		t.Trial.Seeds++
