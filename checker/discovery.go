@@ -24,6 +24,7 @@ func isService(key string) bool { return strings.HasPrefix(key, servicePrefix) }
 func followDiscovery(w *window) follower {
 	d := &discovery{left: map[string]*history.Op{}}
 	d.tenancy = newTenancy(w, d, isService)
+	d.setAsideKnown("discovery", w.lim)
 	return d
 }
 

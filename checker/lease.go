@@ -30,6 +30,7 @@ type leases struct{ *tenancy }
 func followLeases(w *window) follower {
 	l := &leases{}
 	l.tenancy = newTenancy(w, l, func(key string) bool { return !strings.HasPrefix(key, servicePrefix) })
+	l.setAsideKnown("lease", w.lim)
 	return l
 }
 

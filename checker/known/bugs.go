@@ -163,6 +163,13 @@ var All = []Bug{
 		Specimen: Specimen{Scenario: "election-chaos", Checks: []string{"election"}, Bad: "3.7.4"},
 	},
 	{
+		Issue: 12528, Title: "a leader that resumes after a pause ends leases that the next leader has renewed",
+		Since: "3.6", Affected: []Branch{{"3.4", 34, 0}, {"3.5", 16, 0}},
+		Findings:     []Finding{{"lease", "vanished-by-old-leader"}, {"discovery", "vanished-by-old-leader"}},
+		Unmistakable: true,
+		Specimen:     Specimen{Scenario: "paused-leader", Bad: "3.7.3"},
+	},
+	{
 		Issue: 22376, Title: "a compaction removes a key that a transaction deleted and put at the compacted revision",
 		Since:    "3.5",
 		Findings: []Finding{{"crashes", ""}, {"linearizable", ""}, {"durable", ""}, {"revisions", ""}, {"hashes", "hash-mismatch"}},

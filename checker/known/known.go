@@ -17,7 +17,8 @@ type Bug struct {
 	Advisory string // name of a security advisory: "GHSA-rfx7-8w68-q57q"
 	Title    string // what goes wrong, in one sentence without a period
 	Affected []Branch
-	// Since is set instead of Affected for a bug that no release has fixed yet: the first branch that has it, such as "3.5".
+	// Since is set for a bug that no release has fixed yet: the first branch that has it from its start, such as "3.5". Affected has older
+	// branches that got it later.
 	Since    string
 	Findings []Finding // what shows the bug; any one of them is enough
 	// Needs reports whether a run had what it takes for the bug to happen; nil = nothing special.
@@ -41,6 +42,12 @@ type Branch struct {
 	Minor string // "3.5"
 	First int    // the first affected patch release
 	Fixed int    // the first patch release with the fix; 0 = only the next branch has it
+}
+
+// patch returns the patch number of a version, and whether that is a release of the branch from First on.
+func (at Branch) patch(version string) (int, bool) {
+	patch, err := strconv.Atoi(strings.TrimPrefix(version, at.Minor+"."))
+	return patch, err == nil && patch >= at.First
 }
 
 // Finding describes a violation: the check that reports it, and how its text begins.
@@ -80,9 +87,8 @@ func (b *Bug) URL() string {
 // branch.
 func (b *Bug) FixedFor(version string) string {
 	for _, at := range b.Affected {
-		patch, err := strconv.Atoi(strings.TrimPrefix(version, at.Minor+"."))
-		switch {
-		case err != nil || patch < at.First:
+		switch patch, ok := at.patch(version); {
+		case !ok:
 		case at.Fixed == 0:
 			return b.Specimen.Good
 		case patch < at.Fixed:
@@ -100,7 +106,10 @@ func (b *Bug) Affects(version string) bool {
 	if !b.Open() {
 		return b.FixedFor(version) != ""
 	}
-	return branch(version) == 0 || branch(version) >= branch(b.Since)
+	return branch(version) == 0 || branch(version) >= branch(b.Since) || slices.ContainsFunc(b.Affected, func(at Branch) bool {
+		_, has := at.patch(version)
+		return has
+	})
 }
 
 // branch numbers the branch of a version so that later ones are greater; 0 = not a version.

@@ -121,3 +121,16 @@ func TestSuspects(t *testing.T) {
 		}
 	}
 }
+
+// A bug that was fixed can come back.
+func TestLeasesOfOldLeaders(t *testing.T) {
+	for version, want := range map[string]int{"3.5.12": 15247, "3.5.15": 0, "3.5.16": 12528, "3.4.33": 0, "3.7.4": 12528} {
+		got := 0
+		if b := Causing(&history.Meta{Target: "etcd", Version: version}, "lease", "vanished-by-old-leader"); b != nil {
+			got = b.Issue
+		}
+		if got != want {
+			t.Errorf("%s: %d, want %d", version, got, want)
+		}
+	}
+}
