@@ -20,11 +20,11 @@ const servicePrefix = "svc/"
 // from the call of a grant or keep-alive that was answered, for the time to live in the answer. No key is under a lease,
 // and none can be put under it, once its end was acknowledged.
 //
-// A promise counts only if nothing casts doubt on who gave it, because a leader that was held up may still answer as it wakes: no higher
-// term was seen before the key's end was, and no fault that stops time overlapped; or the log shows that an older leader broke it. Others are
-// counted. A promise of a leader whose clock was changed by a fault is excused with an explanation, unless the limits say that
-// lifetimes count all the same. An early end is undecided where another client may have revoked the lease. A key that outlives its lease is not a
-// violation: a new leader restarts all leases, and expiry takes its time.
+// A leader that was held up may still answer as it wakes. So a promise counts only if no higher term was seen before the key's end was, and no
+// fault held up its leader, or if the log shows that an older leader broke it. The others are counted. A promise of a leader whose clock was
+// changed by a fault is excused with an explanation, unless the limits say that lifetimes count all the same. An early end is undecided where
+// another client may have revoked the lease. A key that outlives its lease is not a violation: a new leader restarts all leases, and expiry
+// takes its time.
 type leases struct{ *tenancy }
 
 func followLeases(w *window) follower {

@@ -9,8 +9,8 @@ import (
 )
 
 // Election has candidates that campaign, proclaim values while they lead, and resign or revoke their lease. With outlast,
-// a leader stays until the leases of the waiting candidates have ended. With observe, it resigns and waits for the next one. One worker
-// in four only asks who leads.
+// a leader stays until the leases of the waiting candidates have ended. With observe, it resigns and waits for the next one.
+// One worker in four only asks who leads.
 var Election = Workload{
 	Name:   "election",
 	Doc:    "candidates campaign, proclaim and resign; observers ask who leads",

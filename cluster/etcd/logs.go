@@ -80,7 +80,7 @@ func readLog(path string, epoch time.Time, ids []uint64, e *history.Evidence) {
 		if term, ok := becameLeader(line, ids); ok {
 			e.Leads = append(e.Leads, history.Lead{At: at, Term: term})
 		}
-		if strings.Contains(line, " restored snapshot [index: ") && !strings.Contains(line, "lastindex") { // Raft logs it twice
+		if gotSnapshot(line) {
 			e.Received++
 		}
 		if class := classOf(line); class != "" {
@@ -100,6 +100,11 @@ func readLog(path string, epoch time.Time, ids []uint64, e *history.Evidence) {
 	if dropped > 0 {
 		e.Notes = append(e.Notes, fmt.Sprintf("log: %d more crash lines are left out", dropped))
 	}
+}
+
+// gotSnapshot reports whether a line is the second of the two that Raft logs for a snapshot from the leader.
+func gotSnapshot(line string) bool {
+	return strings.Contains(line, " restored snapshot [index: ") && !strings.Contains(line, "lastindex")
 }
 
 var leaderLine = regexp.MustCompile(`([0-9a-f]+) became leader at term (\d+)`)

@@ -37,6 +37,9 @@ func TestVary(t *testing.T) {
 			t.Errorf("seed %d gives other settings the second time", seed)
 		}
 		seen[chosen] = true
+		if got := choose(seed, help+catchUpFlag+" ", cluster.Spec{SnapshotCount: 5}); !strings.Contains(got+" ", catchUpFlag+"=5 ") {
+			t.Errorf("seed %d keeps more entries than there are between snapshots: %s", seed, got)
+		}
 	}
 	if len(seen) < 10 {
 		t.Errorf("20 seeds gave only %d different settings", len(seen))

@@ -57,8 +57,8 @@ var features = map[string]string{
 var lasting = []string{"Members disagree", "Lost write"}
 
 // symptomsOf returns what went wrong in a run, once for each cause as far as one run can show that. Wrong data or a crash can cause
-// anything, so all others are its consequences; only a wrong decision about a permission can cause those in turn. Otherwise, each feature has its own first symptom. A known bug with a symptom of its own stands
-// apart, so that it hides nothing.
+// anything, so all others are its consequences; only a wrong decision about a permission can cause those in turn. Otherwise, each feature has
+// its own first symptom. A known bug with a symptom of its own stands apart, so that it hides nothing.
 func symptomsOf(sum *reports.Summary, h *history.History) (causes []Symptom) {
 	all := sightings(sum, h)
 	core := slices.IndexFunc(all, func(s Symptom) bool { return features[s.Check] == "" })
