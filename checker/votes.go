@@ -28,13 +28,17 @@ func (f *findings) elections() {
 		for _, l := range e.Sent.Leads {
 			leaders++
 			have, size := 1, len(members)
+			elected := l.At // a member that is alone sends its first message when another one joins
+			if i := slices.IndexFunc(e.Leads, func(logged history.Lead) bool { return logged.Term == l.Term }); i >= 0 {
+				elected = e.Leads[i].At
+			}
 			for _, voter := range members {
 				if voter.Node != e.Node && slices.ContainsFunc(voter.Sent.Votes, func(v history.Vote) bool {
 					return v.Term == l.Term && v.For == e.Node && !removed(voter.Sent, v.At)
 				}) {
 					have++
 				}
-				if voter.Node != e.Node && mayBeAway(voter.Sent, l.At) {
+				if voter.Node != e.Node && (mayBeAway(voter.Sent, l.At) || mayBeAway(voter.Sent, elected)) {
 					size--
 				}
 			}
