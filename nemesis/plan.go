@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // PlanOptions describe a random schedule. Zeros mean defaults.
@@ -153,18 +155,17 @@ func (f *Fault) Draw(rng *rand.Rand, nodes int) (step Step, healing time.Duratio
 	return Step{Fault: f.Name, Target: c.target, Shape: c.shape}, f.heals
 }
 
-// Variants divides a fault by what its shapes do. Draw gives each variant only shapes with the same effects.
-func (f *Fault) Variants() (all []Fault) {
-	if len(f.draws) == 0 {
-		return []Fault{*f}
+// Variety returns how many different sets of effects the steps have that Draw returns for so many nodes; 0 = the fault needs more.
+func (f *Fault) Variety(nodes int) int {
+	if f.Least > nodes {
+		return 0
 	}
+	var sets [][]history.Effect
 	for _, c := range f.draws {
-		i := slices.IndexFunc(all, func(v Fault) bool { return slices.Equal(f.Effects(v.draws[0].shape), f.Effects(c.shape)) })
-		if i < 0 {
-			i, all = len(all), append(all, *f)
-			all[i].draws, all[i].Least = nil, c.least
+		effects := f.Effects(c.shape)
+		if c.least <= nodes && !slices.ContainsFunc(sets, func(set []history.Effect) bool { return slices.Equal(set, effects) }) {
+			sets = append(sets, effects)
 		}
-		all[i].draws, all[i].Least = append(all[i].draws, c), max(f.Least, min(all[i].Least, c.least))
 	}
-	return all
+	return max(1, len(sets))
 }

@@ -150,20 +150,13 @@ func TestPlanAround(t *testing.T) {
 	}
 }
 
-func TestVariantsHaveShapesWithTheSameEffects(t *testing.T) {
-	rng := rng(1)
-	for _, f := range nemesis.All {
-		for _, v := range f.Variants() {
-			first, _ := v.Draw(rng, v.Least)
-			for range 20 {
-				if step, _ := v.Draw(rng, 5); !slices.Equal(f.Effects(step.Shape), f.Effects(first.Shape)) {
-					t.Errorf("%s and %s are of one variant", first, step)
-				}
-			}
+func TestVariety(t *testing.T) {
+	for _, c := range []struct {
+		fault       string
+		nodes, want int
+	}{{"disk", 3, 3}, {"kill", 3, 1}, {"partition", 1, 0}} { // a disk is slow, stalls, or fails
+		if f, _ := nemesis.Find(c.fault); f.Variety(c.nodes) != c.want {
+			t.Errorf("%s on %d nodes: %d, want %d", c.fault, c.nodes, f.Variety(c.nodes), c.want)
 		}
-	}
-	disk, _ := nemesis.Find("disk")
-	if n := len(disk.Variants()); n != 3 {
-		t.Errorf("a disk is slow, stalls, or fails, but has %d variants", n)
 	}
 }

@@ -47,8 +47,8 @@ func (sp *Space) events(nodes int) (all events) {
 // recovers.
 func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (steps []scenarios.Step) {
 	var possible []nemesis.Fault
-	for _, f := range sp.Faults {
-		possible = append(possible, slices.DeleteFunc(f.Variants(), func(v nemesis.Fault) bool { return v.Least > nodes })...)
+	for _, f := range sp.Faults { // one that can do several things is drawn as often as that many others
+		possible = append(possible, slices.Repeat([]nemesis.Fault{f}, f.Variety(nodes))...)
 	}
 	kinds := some(d, possible, oneOf(d, 0, 1, 1, 2, 2, 2, 3, 3, 4))
 	if len(kinds) == 0 {
