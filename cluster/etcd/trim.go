@@ -6,8 +6,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-
-	"golang.org/x/sys/unix"
+	"runtime"
+	"syscall"
 )
 
 // trimWAL frees the unused space that a stopped member reserved for its log: 64 MiB for the current segment and as much
@@ -63,11 +63,12 @@ func trimZeros(path string) error {
 // endOfData leaves out the blocks at the end of a file that were never written, as far as the file system knows them. Reading them would take
 // a good part of a short run.
 func endOfData(f *os.File, size int64) int64 {
-	hole, err := f.Seek(0, unix.SEEK_HOLE)
-	if err != nil {
+	const seekData, seekHole = 3, 4 // on Linux
+	hole, err := f.Seek(0, seekHole)
+	if err != nil || runtime.GOOS != "linux" {
 		return size
 	}
-	if _, err := f.Seek(hole, unix.SEEK_DATA); !errors.Is(err, unix.ENXIO) {
+	if _, err := f.Seek(hole, seekData); !errors.Is(err, syscall.ENXIO) {
 		return size
 	}
 	return size - (size-hole)/block*block
