@@ -73,8 +73,8 @@ func checkCrashes(_ context.Context, h *history.History, lim Limits) Result {
 	return f.done(len(h.Evidence), "no crashes in the logs of "+logs, "no member's log was read")
 }
 
-// causedByFault reports whether a fault is the reason for a crash in a member's log. A limit or a removal doesn't explain a mistake such as a
-// nil pointer; wrong data from a disk does.
+// causedByFault reports whether a fault is the reason for a crash in a member's log. Only wrong data from a disk explains a mistake such as a
+// nil pointer.
 func causedByFault(h *history.History, e *history.Evidence, c history.LogLine) bool {
 	mistake := c.Class == "race" || strings.Contains(c.Line, "runtime error: ")
 	// With a wrong date, the line doesn't say when it was logged. The ends of the process are judged by their real times.
@@ -82,7 +82,7 @@ func causedByFault(h *history.History, e *history.Evidence, c history.LogLine) b
 		return f.Does(history.ShiftsDate, history.ShiftsClock) && slices.Contains(f.Nodes, e.Node)
 	})
 	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		if mistake && !f.Does(history.BreaksDisk) {
+		if mistake && !f.MayDamage(e.Node) {
 			return false
 		}
 		return f.Ends(e.Node, c.At) || misdated && slices.ContainsFunc(e.Exits, func(x history.Exit) bool { return f.Ends(e.Node, x.At) })

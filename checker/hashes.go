@@ -125,7 +125,7 @@ func (f *hashes) explainDamage(members []memberHash) {
 			continue
 		}
 		for _, fault := range f.h.Faults {
-			if !fault.TookEffect || !fault.Does(history.BreaksDisk) || !slices.Contains(fault.Nodes, e.Node) {
+			if !fault.TookEffect || !fault.Does(history.BreaksDisk) || !fault.MayDamage(e.Node) {
 				continue
 			}
 			text := fmt.Sprintf("%s's data was damaged at %s, and %s did not notice", e.Node, f.h.When(fault.Active), e.Node)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -94,10 +93,10 @@ func (r *raft) compare(w *window, l *raftLog, others []*raftLog, agains map[logE
 	}
 }
 
-// proposesAgain reports whether members may put a request into the log twice. Early releases of etcd 3.4 do, if they refuse it because
-// permissions have changed in the meantime. The other checks still notice if both entries take effect.
+// proposesAgain reports whether members may put a request into the log twice. etcd 3.4.0 to 3.4.3 do, if they refuse it because
+// permissions have changed in the meantime (etcd 10468). The other checks still notice if both entries take effect.
 func proposesAgain(w *window) bool {
-	return w.seen.users && w.h.Meta.Target == "etcd" && strings.HasPrefix(w.h.Meta.Version, "3.4.")
+	return w.seen.users && w.h.Meta.Target == "etcd" && slices.Contains([]string{"3.4.0", "3.4.1", "3.4.2", "3.4.3"}, w.h.Meta.Version)
 }
 
 // differ judges different entries of two logs at an index. That is right only if one of them was never committed.

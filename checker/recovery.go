@@ -14,9 +14,7 @@ import (
 )
 
 const (
-	// recoveryLimit is how long members have after the last fault. The harness waits as long for them.
-	recoveryLimit = 30 * time.Second
-	// A member is stuck if all of its statuses in the last stuckFor of that time show the same problem, and there are stuckStatuses of them.
+	// A member is stuck if all of its statuses in the last stuckFor of history.TimeToRecover show the same problem, and there are stuckStatuses of them.
 	stuckFor      = 20 * time.Second
 	stuckStatuses = 10
 	// A store that is larger, or was under load for longer, may rightly need more time to start or to catch up.
@@ -63,7 +61,7 @@ func checkService(f *findings) {
 		}
 	}
 	maps.DeleteFunc(unserved, func(_ history.NodeID, tries []history.Status) bool {
-		return tries[len(tries)-1].At < h.Meta.FinalStart+recoveryLimit || !tries[len(tries)-1].Up
+		return tries[len(tries)-1].At < h.Meta.FinalStart+history.TimeToRecover || !tries[len(tries)-1].Up
 	})
 	for _, node := range slices.Sorted(maps.Keys(unserved)) {
 		last := unserved[node][len(unserved[node])-1]
@@ -93,7 +91,7 @@ func excuseOfRecovery(h *history.History, at time.Duration) string {
 	}
 	large := func(s history.Status) bool { return s.DBBytes > smallStoreBytes }
 	switch {
-	case at-m.Healed < recoveryLimit:
+	case at-m.Healed < history.TimeToRecover:
 		return "the run ended before their time was up"
 	case slices.ContainsFunc(h.Faults, unhealed):
 		return "a fault could not be healed"
@@ -103,7 +101,7 @@ func excuseOfRecovery(h *history.History, at time.Duration) string {
 		return "the machine ran out of something"
 	case slices.ContainsFunc(h.Statuses, large) || m.LoadEnd-m.LoadStart > shortLoad:
 		return "the store may be too large for the time that they had"
-	case 2*m.LoadStart > recoveryLimit:
+	case 2*m.LoadStart > history.TimeToRecover:
 		return "they were slow to start at the beginning, too"
 	}
 	return ""
@@ -112,9 +110,21 @@ func excuseOfRecovery(h *history.History, at time.Duration) string {
 // healFailed reports whether healing a fault ended with an error.
 func healFailed(f history.Fault) bool { return strings.Contains(f.Error, "heal: ") }
 
-// damaged reports whether a fault has broken a member's disk.
+// damaged reports whether a fault of its disk may keep a member from working. If the disk only refused, that ends with the process that saw it.
 func damaged(h *history.History, node history.NodeID) bool {
-	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayDo(history.BreaksDisk) && slices.Contains(f.Nodes, node) })
+	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		return f.MayDamage(node) || f.Does(history.BreaksDisk) && slices.Contains(f.Nodes, node) && !gaveUp(h, f, node)
+	})
+}
+
+// gaveUp reports whether a member ended because of a fault, and no other fault can have started it again before that one was healed.
+func gaveUp(h *history.History, f history.Fault, node history.NodeID) bool {
+	starts := func(other history.Fault) bool {
+		return other.ID != f.ID && other.Does(history.Kills) && slices.Contains(other.Nodes, node) && other.Start <= f.End && other.End >= f.Start
+	}
+	return !slices.ContainsFunc(h.Faults, starts) && slices.ContainsFunc(h.Evidence, func(e history.Evidence) bool {
+		return e.Node == node && slices.ContainsFunc(e.Exits, func(x history.Exit) bool { return f.Ends(node, x.At) })
+	})
 }
 
 // stuck returns how a member is stuck, or "". One that has ended is left to the check of crashes.

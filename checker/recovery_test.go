@@ -38,6 +38,13 @@ func TestRecovery(t *testing.T) {
 			h.Faults = []history.Fault{{Nodes: []history.NodeID{node}, Effects: []history.Effect{effect}, End: 9 * time.Second, Error: problem}}
 		}
 	}
+	refused := func(exits ...history.Exit) func(*history.History) {
+		return func(h *history.History) {
+			fault("n3", history.BreaksDisk, "")(h)
+			h.Faults[0].Effects = append(h.Faults[0].Effects, history.SparesData)
+			h.Evidence = []history.Evidence{{Node: "n3", Exits: exits}}
+		}
+	}
 	unserved := func(seconds int, nodes ...history.NodeID) func(*history.History) {
 		return func(h *history.History) {
 			h.Meta.Converged, h.Meta.FinalStart = 12*time.Second, 12*time.Second
@@ -66,6 +73,8 @@ func TestRecovery(t *testing.T) {
 		{"a member catches up slowly", ofN3(func(s *history.Status) { s.Applied = uint64(s.At.Seconds()) }), nil, unclear},
 		{"the whole machine may be too busy", silent, nil, unclear},
 		{"a crash is for another check", ofN3(func(s *history.Status) { s.Up, s.State = false, "exited" }), nil, unclear},
+		{"its process has seen its disk refuse", behind, refused(), unclear},
+		{"it was started again after that", behind, refused(history.Exit{At: 5 * time.Second}), "fail: behind"},
 		{"its own disk was broken", behind, fault("n3", history.BreaksDisk, ""), unclear},
 		{"a link may still be cut", behind, fault("n2", history.CutsLinks, "heal: no answer"), "unknown: the members didn't recover, but a fault"},
 		{"it may have been removed", behind, fault("n3", history.Removes, "inject: no answer"), "unknown: the members didn't recover, but a fault"},

@@ -12,20 +12,25 @@ import (
 // what it calls committed is in the logs of a majority. Without the messages of all members, votes and acknowledgements may be missing.
 func (f *findings) elections() {
 	members := slices.DeleteFunc(slices.Clone(f.h.Evidence), func(e history.Evidence) bool { return e.Member == 0 }) // without proxies
-	if slices.ContainsFunc(members, func(e history.Evidence) bool { return e.Sent == nil }) ||
-		slices.ContainsFunc(f.h.Faults, func(x history.Fault) bool { return x.MayDo(history.BreaksDisk) }) { // it may have lost what it had promised
+	if slices.ContainsFunc(members, func(e history.Evidence) bool { return e.Sent == nil }) {
 		return
 	}
 	leaders, commits := 0, 0
 	for _, e := range members {
+		forgot := func(at time.Duration) bool { // what it had promised, or who the members are
+			return slices.ContainsFunc(f.h.Faults, func(x history.Fault) bool { return x.MayDamage(e.Node) && x.Start <= at })
+		}
 		for i := 1; i < len(e.Sent.Votes); i++ {
 			// A member that was removed and added again is another one for the rest, and votes again.
-			if a, b := e.Sent.Votes[i-1], e.Sent.Votes[i]; a.Term == b.Term && a.For != b.For && len(e.Sent.Away) == 0 {
+			if a, b := e.Sent.Votes[i-1], e.Sent.Votes[i]; a.Term == b.Term && a.For != b.For && len(e.Sent.Away) == 0 && !forgot(b.At) {
 				f.fail("two votes", fmt.Sprintf("%s voted for %s in term %d, and for %s at %s", e.Node, a.For, a.Term, b.For, f.h.When(b.At)), nil).
 					Show(termOf(f.h, a.Term)).During(f.h, b.At, b.At)
 			}
 		}
 		for _, l := range e.Sent.Leads {
+			if forgot(l.At) {
+				continue
+			}
 			leaders++
 			have, size := 1, len(members)
 			elected := l.At // a member that is alone sends its first message when another one joins
@@ -48,7 +53,7 @@ func (f *findings) elections() {
 			}
 		}
 		commits += e.Sent.Commits
-		if c := e.Sent.Weakest; c != nil && c.Members <= len(members)/2 {
+		if c := e.Sent.Weakest; c != nil && c.Members <= len(members)/2 && !forgot(c.At) {
 			f.fail("committed too early", fmt.Sprintf("%s, as leader of term %d, called entry %d committed at %s, when %d of %d members had it", e.Node,
 				c.Term, c.Index, f.h.When(c.At), c.Members, len(members)), nil).Show(termOf(f.h, c.Term)).During(f.h, c.At, c.At)
 		}

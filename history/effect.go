@@ -23,6 +23,7 @@ const (
 	ShiftsClock Effect = "shifts-clock"
 	StallsDisk  Effect = "stalls-disk"
 	BreaksDisk  Effect = "breaks-disk"
+	SparesData  Effect = "spares-data"
 	ShiftsDate  Effect = "shifts-date"
 	Starves     Effect = "starves"
 	Removes     Effect = "removes"
@@ -62,6 +63,8 @@ var Effects = []struct {
 		"without a majority, no request can succeed, so `activity` doesn't count that time. `lease` ignores the lifetimes that a target promised then"},
 	{BreaksDisk, "the targets' disks refuse to read or write, or damage what they read",
 		"`crashes` accepts that a target reports this and ends by itself, until the fault is healed"},
+	{SparesData, "the targets' broken disks only refuse: what is read from them is right",
+		"the disks excuse no runtime error and no broken promise of Raft, and `recovery` judges a target that has been started again since"},
 	{ShiftsDate, "the targets' date is wrong, or changes too fast; timers and timeouts are right",
 		"no effect on verdicts: only what people see should depend on the date"},
 	{Starves, "the targets can't get more memory, or open more files",
@@ -140,6 +143,11 @@ func (f *Fault) Does(any ...Effect) bool {
 func (f *Fault) MayDo(any ...Effect) bool {
 	effects := f.declared()
 	return len(effects) == 0 || f.Does(any...) || slices.ContainsFunc(effects, func(e Effect) bool { return !e.known() })
+}
+
+// MayDamage reports whether a node may have read wrong data, or lost some, because of the fault.
+func (f *Fault) MayDamage(node NodeID) bool {
+	return slices.Contains(f.Nodes, node) && f.MayDo(BreaksDisk) && !f.Does(SparesData)
 }
 
 // MayHave reports whether a fault may have had the effect on a node between two moments. A fault that failed may still have it later.

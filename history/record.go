@@ -87,6 +87,9 @@ type Fault struct {
 	Step         string   `json:"step"` // the schedule's line: "at 8s for 2s kill leader"
 }
 
+// TimeToRecover is how long members have to catch up once all faults are healed, and then again to serve a read.
+const TimeToRecover = 30 * time.Second
+
 // Status is what a member said of itself at one moment, or that it said nothing.
 type Status struct {
 	At       time.Duration `json:"at" text:"-"`

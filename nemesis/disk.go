@@ -25,6 +25,9 @@ const heldLong = 100 * time.Millisecond
 // syncDelay is how much longer each sync of a slow disk takes.
 const syncDelay = 100 * time.Millisecond
 
+// refusing are the effects of a disk whose operations fail.
+var refusing = []history.Effect{history.Kills, history.BreaksDisk, history.SparesData}
+
 // diskFaults are the shapes' faults. Reads are only seen at the start of a process, because the kernel keeps what was read.
 var diskFaults = map[string]struct {
 	fault   cluster.DiskFault
@@ -33,9 +36,9 @@ var diskFaults = map[string]struct {
 }{
 	"slow":      {fault: cluster.DiskFault{SyncDelay: syncDelay}, effects: []history.Effect{history.Slows}},
 	stalled:     {fault: cluster.DiskFault{Stall: true}, effects: []history.Effect{history.StallsDisk}},
-	writeErrors: {fault: cluster.DiskFault{FailWrites: true}, effects: []history.Effect{history.Kills, history.BreaksDisk}},
-	readErrors:  {fault: cluster.DiskFault{FailReads: true}, restart: true, effects: []history.Effect{history.Kills, history.BreaksDisk}},
-	full:        {fault: cluster.DiskFault{Full: true}, effects: []history.Effect{history.Kills, history.BreaksDisk}},
+	writeErrors: {fault: cluster.DiskFault{FailWrites: true}, effects: refusing},
+	readErrors:  {fault: cluster.DiskFault{FailReads: true}, restart: true, effects: refusing},
+	full:        {fault: cluster.DiskFault{Full: true}, effects: refusing},
 	flippedBits: {fault: cluster.DiskFault{FlipBits: true}, restart: true, effects: []history.Effect{history.Kills, history.BreaksDisk}},
 }
 
