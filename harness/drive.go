@@ -27,6 +27,7 @@ type drive struct {
 	loadStart    time.Duration // of its measured part
 	stopped      atomic.Int64  // see interruption
 	measuredFrom atomic.Int64  // loadStart, for what runs since before the load
+	finishedAt   atomic.Int64  // when the load had really ended; 0 = it hasn't
 	background   sync.WaitGroup
 	probes       *probes // nil until they are needed
 	written      writtenKeys
@@ -104,6 +105,7 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 			m.Unsent = d.plan.generators.unsent()
 		}
 	})
+	d.finishedAt.Store(int64(end))
 	return d.finish(ending)
 }
 

@@ -2,11 +2,13 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
@@ -106,9 +108,9 @@ func (d *drive) finalReads(ctx context.Context) (revisions []int64, served bool)
 	revisions = make([]int64, len(d.cluster.Nodes))
 	for i, node := range d.cluster.Nodes {
 		reading.Go(func() {
-			if len(keys) > 0 && !d.awaitService(ctx, node, keys[0]) {
+			if err := d.finalReadsAt(ctx, node, keys, &revisions[i]); errors.Is(err, errUnserved) {
 				failed.Store(true)
-			} else if err := d.finalReadsAt(ctx, node, keys, &revisions[i]); err != nil {
+			} else if err != nil {
 				d.log.Warn("final reads", "node", node, "err", err)
 			}
 		})
@@ -117,8 +119,13 @@ func (d *drive) finalReads(ctx context.Context) (revisions []int64, served bool)
 	return revisions, !failed.Load()
 }
 
-func (d *drive) finalReadsAt(ctx context.Context, node history.NodeID, keys []string, revision *int64) error {
-	client, err := d.cluster.Dial(ctx, node)
+func (d *drive) finalReadsAt(ctx context.Context, node history.NodeID, keys []string, revision *int64) (err error) {
+	var client cluster.Client
+	if len(keys) > 0 {
+		client, err = d.awaitService(ctx, node, keys[0])
+	} else {
+		client, err = d.cluster.Dial(ctx, node)
+	}
 	if err != nil {
 		return err
 	}

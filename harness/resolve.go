@@ -16,9 +16,6 @@ import (
 // faultMargin is left without faults at both ends of the load, so that every run has quiet seconds to measure.
 const faultMargin = 2 * time.Second
 
-// settleLimit bounds the wait for convergence.
-const settleLimit = 30 * time.Second
-
 // Resolve makes every choice that a scenario leaves to its seed. run tells this run's values from any other's.
 func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	schedule, err := scheduleOf(s)
@@ -35,7 +32,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	}
 	plan := Plan{
 		Loads: loads, Warmup: s.Load.Warmup, Duration: s.Load.Duration, Timeout: s.Load.Timeout, Schedule: schedule, Script: script,
-		Seed: seed.Seed(s.Seed), Serializable: s.Load.Consistency == "s", Settle: settleLimit,
+		Seed: seed.Seed(s.Seed), Serializable: s.Load.Consistency == "s", Settle: history.TimeToRecover,
 		Observe: !s.Target.Direct, Evidence: s.Checker.Evidence, Random: len(s.Faults.At)+len(s.Faults.Script) == 0,
 		Meta: history.Meta{
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,

@@ -2,44 +2,50 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// serviceTimeout is how long a member that has caught up may fail to serve.
-const serviceTimeout = 30 * time.Second
-
-// awaitService tries to read a key through a member until that works, and reports whether it has. These reads aren't operations of the
-// history: a status says why each one failed.
-func (d *drive) awaitService(ctx context.Context, node history.NodeID, key string) bool {
-	for end := d.rec.Now() + serviceTimeout; ; {
-		why := d.tryRead(ctx, node, key)
-		if why == "" || ctx.Err() != nil {
-			return true
+// awaitService tries to read a key through a member until that works, and returns the client with which it did. After
+// history.TimeToRecover, the error is errUnserved. A member that is down is left to the final reads, and to the check of crashes.
+//
+// These reads aren't operations of the history: a status says why each one failed.
+func (d *drive) awaitService(ctx context.Context, node history.NodeID, key string) (cluster.Client, error) {
+	for end := d.rec.Now() + history.TimeToRecover; ; {
+		client, why := d.tryRead(ctx, node, key)
+		if client != nil {
+			return client, nil
+		}
+		if err := ctx.Err(); err != nil {
+			return nil, err
 		}
 		s := d.status(ctx, node)
 		s.Unserved = why
 		if d.rec.AddStatus(s); !s.Up {
-			return true // it is left to the final reads, and to the check of crashes
+			return d.cluster.Dial(ctx, node)
 		}
 		if s.At >= end || d.until(ctx, s.At+time.Second) != nil {
-			return false
+			return nil, errUnserved
 		}
 	}
 }
 
-// tryRead returns why a new client can't read a key, or "".
-func (d *drive) tryRead(ctx context.Context, node history.NodeID, key string) string {
-	ctx, cancel := context.WithTimeout(ctx, max(d.plan.Timeout, finalPatience))
+var errUnserved = errors.New("the member serves no reads")
+
+// tryRead returns a new client that has read a key, or why there is none.
+func (d *drive) tryRead(ctx context.Context, node history.NodeID, key string) (client cluster.Client, why string) {
+	ctx, cancel := context.WithTimeout(ctx, d.plan.patience(history.Final))
 	defer cancel()
 	client, err := d.cluster.Dial(ctx, node)
 	if err != nil {
-		return err.Error()
+		return nil, err.Error()
 	}
-	defer client.Close()
 	if result := client.Do(ctx, history.Request{Kind: history.Get, Key: key}); result.Outcome != history.OK {
-		return "read: " + result.Error
+		client.Close()
+		return nil, "read: " + result.Error
 	}
-	return ""
+	return client, ""
 }

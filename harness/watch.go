@@ -56,10 +56,18 @@ func (d *drive) follow(ctx context.Context, w history.Watch, behind *lag) {
 		next, id := d.stream(ctx, w, func(seen int64) { d.lags.set(behind, true, seen+1) })
 		d.lags.set(behind, false, next)
 		w.Start, w.Resumes = next, id
-		if d.until(ctx, d.rec.Now()+50*time.Millisecond) != nil {
-			return
-		}
+		d.rest(ctx, resumeAfter)
 	}
+}
+
+// rest waits before a watch is opened again. After the load, the wait grows to a second: a member that refuses all watches by then may
+// be waited for half a minute, and each attempt can cost it a login.
+func (d *drive) rest(ctx context.Context, least time.Duration) {
+	now := d.rec.Now()
+	if end := time.Duration(d.finishedAt.Load()); end > 0 {
+		least = max(least, min((now-end)/5, time.Second))
+	}
+	_ = d.until(ctx, now+least) // the caller's loop ends with ctx
 }
 
 // stream opens a watch once and records it to its end. It returns where a resumed watch must start, and the watch's
@@ -107,7 +115,7 @@ func (d *drive) glimpse(ctx context.Context, node history.NodeID) {
 			})
 			done()
 		}
-		_ = d.until(ctx, d.rec.Now()+glimpseEvery)
+		d.rest(ctx, glimpseEvery)
 	}
 }
 
@@ -151,6 +159,9 @@ func (d *drive) replayNode(ctx context.Context, node history.NodeID, last int64)
 				stalled.Reset(replayTimeout)
 			}
 		})
+		if next == w.Start {
+			d.rest(ctx, resumeAfter)
+		}
 		w.Start, w.Resumes = next, id
 	}
 }

@@ -136,13 +136,17 @@ func (w *worker) load(due time.Duration, req *history.Request) {
 // finalPatience is the least time that a final read gets, however impatient the clients of the load are.
 const finalPatience = 2 * time.Second
 
+// patience is how long an operation of a stage may take.
+func (p *Plan) patience(stage history.Stage) time.Duration {
+	if stage == history.Final {
+		return max(p.Timeout, finalPatience)
+	}
+	return p.Timeout
+}
+
 // now sends an operation that is due now.
 func (w *worker) now(ctx context.Context, stage history.Stage, req history.Request) history.Op {
-	limit := w.run.plan.Timeout
-	if stage == history.Final {
-		limit = max(limit, finalPatience)
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, w.run.plan.patience(stage))
 	defer cancel()
 	w.do(ctx, stage, w.run.rec.Now(), &req)
 	return w.last
