@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -84,6 +85,7 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 		return err
 	}
 	n.removed.Store(false)
+	u.awaitListed(ctx, n.member.Load(), left)
 	if err := os.RemoveAll(filepath.Join(n.Dir, dataName)); err != nil {
 		return err
 	}
@@ -107,6 +109,33 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 	}
 	u.s.sent.away(id, func(a *history.Away) { a.Votes = u.s.spec.Since() })
 	return nil
+}
+
+// awaitListed waits a while for members to apply the addition of another one. A new member asks any of them for the list, and ends if it
+// isn't in it. Those that don't answer can't mislead it.
+func (u upkeep) awaitListed(ctx context.Context, member uint64, by []history.NodeID) {
+	ctx, cancel := context.WithTimeout(ctx, askPatience)
+	defer cancel()
+	var asking sync.WaitGroup
+	for _, id := range by {
+		asking.Go(func() {
+			for u.lacks(ctx, id, member) {
+				_ = sleep(ctx, askAgain/10) // once ctx has ended, there is no answer
+			}
+		})
+	}
+	asking.Wait()
+}
+
+// lacks reports whether a member answers, within a second, with a list of members that doesn't have the given one.
+func (u upkeep) lacks(ctx context.Context, id history.NodeID, member uint64) (lacking bool) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	return admin(u).do(ctx, id, "list the members of", func(conn *grpc.ClientConn) error {
+		all, err := pb.NewClusterClient(conn).MemberList(ctx, &pb.MemberListRequest{})
+		lacking = !slices.ContainsFunc(all.GetMembers(), func(m *pb.Member) bool { return m.GetID() == member })
+		return err
+	}) == nil && lacking
 }
 
 func ignore(err error, text string) error {

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -170,5 +171,25 @@ func TestWatchNeedsLeader(t *testing.T) {
 	err := c.Watch(ctx, history.Watch{Node: "n1", Key: "k", NeedsLeader: true}, func(history.WatchResponse) {})
 	if err == nil || !strings.Contains(err.Error(), "no leader") {
 		t.Errorf("the watch ended with %v", err)
+	}
+}
+
+// A new member ends if the member that it asks hasn't applied its addition yet.
+func TestNewMemberWaitsUntilAllListIt(t *testing.T) {
+	c, ctx := launch(t, cluster.Spec{Nodes: 5, Heartbeat: 100 * time.Millisecond, Election: time.Second}), bounded(t)
+	if err := c.Upkeep.Remove(ctx, "n5"); err != nil {
+		t.Fatal(err)
+	}
+	leader := c.Status(ctx, "n1").Leader
+	late := map[bool]history.NodeID{false: "n4", true: "n3"}[leader == "n4"]
+	if err := c.Network.Delay(leader, late, 400*time.Millisecond, 0); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.Upkeep.Add(ctx, "n5", false); err != nil {
+		t.Fatal(err)
+	}
+	u := c.Upkeep.(upkeep)
+	if u.lacks(ctx, late, u.s.nodes["n5"].member.Load()) || !u.lacks(ctx, late, 1) {
+		t.Errorf("%s doesn't list the new member, or lists one that doesn't exist", late)
 	}
 }
