@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -29,7 +30,9 @@ func rehearse(t *testing.T, s *scenarios.Scenario, bug string) *history.History 
 			t.Fatal(err)
 		}
 		defer c.Close()
-		rec.UpdateMeta(func(m *history.Meta) { m.Nodes, m.ElectionTimeout = c.Nodes, c.ElectionTimeout })
+		rec.UpdateMeta(func(m *history.Meta) {
+			m.Target, m.Nodes, m.ElectionTimeout = memkv.Driver.Name, c.Nodes, c.ElectionTimeout // etcd's known bugs aren't set aside
+		})
 		if err := Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
 			t.Fatal(err)
 		}
@@ -89,6 +92,19 @@ func TestPlantedBugsFail(t *testing.T) {
 					}
 				}
 			})
+		}
+	}
+}
+
+// The log tells a lease that a former leader has ended from one that the leader has.
+func TestWhoEndedALeaseEarly(t *testing.T) {
+	schedule := []scenarios.Step{{T: time.Second, Do: "kill", Target: "leader", For: 3 * time.Second}}
+	for bug, want := range map[string]bool{"old-leader-ends-leases": true, "lease-expires-early": false} {
+		s := small("lease", 1)
+		s.Faults.Random, s.Faults.At = nil, schedule
+		r := judge(rehearse(t, s, bug))["lease"]
+		if r.Verdict != checker.Fail || strings.HasPrefix(r.Why, "vanished-by-old-leader") != want {
+			t.Errorf("%s: %s: %s", bug, r.Verdict, r.Why)
 		}
 	}
 }

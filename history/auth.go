@@ -44,6 +44,9 @@ func (r *Request) AuthChange() (c AuthChange, ok bool) {
 	return c, c.Permission == "" || slices.Contains([]string{"read", "write", "readwrite"}, c.Permission)
 }
 
+// AuthLists are what a request of kind Inspect may ask about authentication: whether it is on, all users or roles, or what one of them has.
+var AuthLists = []string{"auth", "users", "user", "roles", "role"}
+
 // Login separates the name and the password of a request's user: "u1:secret". Both are "" for the superuser.
 func Login(user string) (name, password string) {
 	name, password, _ = strings.Cut(user, ":")

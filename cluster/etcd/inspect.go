@@ -3,6 +3,7 @@ package etcd
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -12,11 +13,13 @@ import (
 
 // inspect asks a member for something other than keys.
 func (c *client) inspect(ctx context.Context, r history.Request) (history.Result, *pb.ResponseHeader, error) {
-	var ids []uint64
-	switch what, name, _ := strings.Cut(r.Value, " "); what {
-	case "auth", "users", "user", "roles", "role":
+	what, name, _ := strings.Cut(r.Value, " ")
+	if slices.Contains(history.AuthLists, what) {
 		keys, header, err := c.list(ctx, what, name)
 		return history.Result{Keys: keys}, header, err
+	}
+	var ids []uint64
+	switch what {
 	case "leases":
 		response, err := c.lease.LeaseLeases(ctx, &pb.LeaseLeasesRequest{})
 		for _, l := range response.GetLeases() {

@@ -27,6 +27,7 @@ type hooks struct {
 	compact   func(*sim)                                                           // run at a compaction
 	skips     func(*sim, *node, entry) bool                                        // skip an entry on one member
 	early     func(*sim, *lease) time.Duration                                     // end a lease early, by this time
+	ender     func(*sim) *node                                                     // end leases in place of the leader
 	outlive   func(*sim) bool                                                      // keep the keys of a revoked lease
 	jump      func(*sim, history.Kind) bool                                        // skip the queue of a lock or an election
 	open      func(*sim, *stream)                                                  // change the start of a watch

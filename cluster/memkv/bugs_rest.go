@@ -13,6 +13,10 @@ var leaseBugs = []Bug{
 		Workload: "lease", Caught: []string{"lease"}, every: 1, hooks: hooks{early: halfTime},
 	},
 	{
+		Name: "old-leader-ends-leases", Doc: "a former leader ends leases after half their time to live",
+		Workload: "lease", Caught: []string{"lease"}, every: 1, hooks: hooks{early: halfTimeOfOldLeader, ender: oldLeader},
+	},
+	{
 		Name: "key-outlives-lease", Doc: "the keys of a lease remain after its end",
 		Workload: "lease", Caught: []string{"lease"}, every: 2, hooks: hooks{outlive: (*sim).strikes},
 	},
@@ -62,6 +66,21 @@ var raftBugs = []Bug{
 }
 
 func halfTime(_ *sim, l *lease) time.Duration { return time.Duration(l.ttl) * time.Second / 2 }
+
+// oldLeader returns a member that has led and no longer does, or else the leader.
+func oldLeader(s *sim) *node {
+	if i := slices.IndexFunc(s.nodes, func(n *node) bool { return n != s.leader && len(n.leads) > 0 }); i >= 0 {
+		return s.nodes[i]
+	}
+	return s.leader
+}
+
+func halfTimeOfOldLeader(s *sim, l *lease) time.Duration {
+	if oldLeader(s) == s.leader {
+		return 0
+	}
+	return halfTime(s, l)
+}
 
 func jumpLock(s *sim, kind history.Kind) bool { return kind == history.Lock && s.strikes() }
 

@@ -46,7 +46,7 @@ func vote(n *node) uint64 {
 
 // walEntry returns an entry in the form of etcd's log, where a compare-and-swap is a transaction.
 func walEntry(index uint64, e entry) history.Entry {
-	out := history.Entry{Index: index, Term: e.term}
+	out := history.Entry{Index: index, Term: e.term, Proposer: e.proposer}
 	sum := fnv.New64a()
 	if e.request != nil {
 		r := *e.request

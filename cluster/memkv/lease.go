@@ -74,6 +74,9 @@ func (s *sim) expire() {
 	slices.Sort(over)
 	for _, id := range over {
 		s.commit(s.leader, history.Request{Kind: history.Revoke, Lease: id})
+		if s.bug.ender != nil {
+			s.log[len(s.log)-1].proposer = s.bug.ender(s).member
+		}
 	}
 	if len(over) > 0 {
 		s.catchUp(s.leader, len(s.log))

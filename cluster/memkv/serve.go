@@ -102,7 +102,7 @@ func (s *sim) handle(ctx, life, client context.Context, n *node, req history.Req
 	case history.KeepAlive, history.TimeToLive:
 		return s.lessor(ctx, n, req)
 	case history.Inspect:
-		if what, name, _ := strings.Cut(req.Value, " "); slices.Contains([]string{"auth", "users", "user", "roles", "role"}, what) {
+		if what, name, _ := strings.Cut(req.Value, " "); slices.Contains(history.AuthLists, what) {
 			return s.list(ctx, n, what, name)
 		}
 		return s.inspect(n, req), nil

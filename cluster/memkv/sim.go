@@ -50,6 +50,7 @@ type entry struct {
 	request  *history.Request
 	revision int64 // of the store, once applied
 	at       time.Duration
+	proposer uint64 // the member that asked for it; 0 = not known
 }
 
 // node is one member.
