@@ -191,14 +191,14 @@ func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news []string, 
 	for _, o := range seen {
 		if f := h.match(o); f != nil {
 			f.Runs++
+			err = errors.Join(err, h.preferQuicker(f, o))
 			continue
 		}
 		s.Numbered++
 		f := &Finding{Number: s.Numbered, Runs: 1, FoundIn: s.Runs, FoundAt: s.Processor}
-		f.adopt(o)
 		s.Findings = append(s.Findings, f)
+		err = errors.Join(err, h.beginWith(f, o))
 		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
-		err = errors.Join(err, h.reduce(f))
 	}
 	return news, err
 }

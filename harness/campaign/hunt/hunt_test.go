@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
@@ -307,5 +308,20 @@ func TestAHuntSaysWhichCodeItNeverReached(t *testing.T) {
 		if err != nil || !strings.Contains(o.Text, want) || strings.Contains(string(list), "lines 3") != (block == 0) {
 			t.Errorf("%v, want %s\n%s%s", err, want, o.Text, list)
 		}
+	}
+}
+
+func TestKnownBugKeepsItsQuickestRunUntilItIsShrunk(t *testing.T) {
+	h := newHunting(t).open(1, 0)
+	bug, _ := known.Find("15656")
+	seen := func(run string, took time.Duration) observation {
+		sum := &reports.Summary{Meta: history.Meta{Run: run, Version: "3.5.1"}}
+		return observation{ofBug(Symptom{}, bug), campaign.Result{Job: campaign.Job{Scenario: h.draw()}, Summary: sum, Took: took}, &history.History{}}
+	}
+	f := &Finding{}
+	err := errors.Join(h.beginWith(f, seen("slow", 9*time.Second)), h.preferQuicker(f, seen("quick", time.Second)), h.preferQuicker(f, seen("later", 2*time.Second)))
+	h.reductions[f].next(f)
+	if err = errors.Join(err, h.preferQuicker(f, seen("too late", time.Millisecond))); f.Run != "quick" || err != nil {
+		t.Errorf("it has the run %q, %v", f.Run, err)
 	}
 }

@@ -3,6 +3,7 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
@@ -27,6 +28,7 @@ type reduction struct {
 	runs   int
 	misses int // in a row
 	busy   bool
+	took   time.Duration // the run from which it starts; 0 = not known
 }
 
 // reduce plans what is left to do for a finding.
@@ -36,12 +38,33 @@ func (h *Hunt) reduce(f *Finding) error {
 	case err != nil:
 		return err
 	case !f.Shrunk:
-		r := &reduction{search: shrink.NewOfScenario(s, scheduleOf(s), attempts), shrunk: s}
+		smaller := *s
+		smaller.Checker.PowerCuts = s.Checker.PowerCuts && f.Check == powerCuts // it takes longer than the run
+		r := &reduction{search: shrink.NewOfScenario(&smaller, scheduleOf(s), attempts), shrunk: s}
 		h.reductions[f], f.Shrunk = r, r.done()
 	case f.Seeds < otherSeeds:
 		h.reductions[f] = &reduction{shrunk: s}
 	}
 	return nil
+}
+
+// beginWith makes a run the one from which a finding is shrunk.
+func (h *Hunt) beginWith(f *Finding, o observation) error {
+	f.adopt(o)
+	err := h.reduce(f)
+	if err == nil {
+		h.reductions[f].took = o.result.Took
+	}
+	return err
+}
+
+// preferQuicker takes another run of a known bug. Those are shrunk last, so until then they keep the quickest run that names them.
+func (h *Hunt) preferQuicker(f *Finding, o observation) error {
+	r := h.reductions[f]
+	if o.bug == nil || f.Shrunk || r.busy || r.runs > 0 || r.took > 0 && r.took <= o.result.Took {
+		return nil
+	}
+	return h.beginWith(f, o)
 }
 
 func (f *Finding) scenario() (*scenarios.Scenario, error) {

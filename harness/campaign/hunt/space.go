@@ -88,7 +88,8 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	}
 	s.Faults = scenarios.Default().Faults
 	s.Faults.At = sp.faults(d, s.Target.Nodes, election, s.Load.Duration)
-	s.Checker.PowerCuts = sp.PowerCuts && d.chance(.1) && !scheduleOf(&s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
+	s.Checker.PowerCuts = sp.PowerCuts && d.chance(.15) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
+		!scheduleOf(&s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
 	return &s
 }
 
@@ -105,6 +106,12 @@ func (sp *Space) load(d dice, nodes int) scenarios.Load {
 	if d.chance(.3) {
 		l.Stages = stages(d, l.Rate, l.Duration)
 	}
+	if part := units.Rate(mostWork / work(l, nodes)); part < 1 {
+		l.Rate = units.Rate(math.Floor(float64(l.Rate * part)))
+		for i := range l.Stages {
+			l.Stages[i].Rate = units.Rate(math.Floor(float64(l.Stages[i].Rate * part)))
+		}
+	}
 	chosen := some(d, sp.Workloads, oneOf(d, 1, 1, 2, 2, 3))
 	l.Workloads = nil
 	for _, w := range chosen {
@@ -120,6 +127,21 @@ func (sp *Space) load(d dice, nodes int) scenarios.Load {
 	l.TTL, l.Hold = oneOf(d, 0, 2*time.Second, 2*time.Second), oneOf(d, 0, 200*time.Millisecond, 700*time.Millisecond)
 	l.TxnOps = oneOf(d, 0, 0, 16)
 	return l
+}
+
+// These limits of work keep every finding quick to replay, even one that is too rare to be shrunk.
+const (
+	mostWork              = 18_000
+	mostWorkWithPowerCuts = 4_000
+)
+
+// work is how many operations the members of a cluster carry out together, if all are writes.
+func work(l scenarios.Load, nodes int) float64 {
+	operations, rate, left := 0.0, l.Rate, l.Duration
+	for _, stage := range l.Stages {
+		operations, rate, left = operations+float64(stage.Rate)*stage.For.Seconds(), stage.Rate, left-stage.For
+	}
+	return (operations + float64(rate)*left.Seconds()) * float64(nodes)
 }
 
 // stages draws bursts, and times without requests.

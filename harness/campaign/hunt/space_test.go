@@ -17,6 +17,7 @@ func wholeSpace() *Space {
 // Every scenario can be run from its file, and none blames a store for what is unsafe by design.
 func TestScenariosAreValid(t *testing.T) {
 	sp := wholeSpace()
+	sp.PowerCuts = true
 	for n := range 400 {
 		text := sp.Scenario(7, n).YAML()
 		s, err := scenarios.Parse("hunt.yaml", text, harness.Names())
@@ -25,6 +26,9 @@ func TestScenariosAreValid(t *testing.T) {
 		}
 		if err != nil || !bytes.Equal(text, sp.Scenario(7, n).YAML()) {
 			t.Fatalf("scenario %d is invalid, or differs the second time: %v\n%s", n, err, text)
+		}
+		if w := work(s.Load, s.Target.Nodes); w > mostWork || s.Checker.PowerCuts && w > mostWorkWithPowerCuts {
+			t.Fatalf("scenario %d is too much work (%.0f):\n%s", n, w, text)
 		}
 		for _, unsafe := range []string{"lying-syncs", "flipped-bits", "damage", `"exists"`, "lock-set"} {
 			if bytes.Contains(text, []byte(unsafe)) {
