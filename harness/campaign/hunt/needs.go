@@ -3,6 +3,7 @@ package hunt
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -27,11 +28,19 @@ var kinds = []struct {
 // ownKinds are those of faults that strike in a rare step of the store. Other crashes hardly ever meet the code that these do.
 var ownKinds = map[string]string{"kill-defrag": "crash in a defragmentation", "kill-compact": "crash in a compaction"}
 
-// needs returns what may have caused a symptom: the kinds of the faults that struck before it, a snapshot that a member got, and the
-// operations that are usually off.
-func (o observation) needs() (needs []string) {
+// needs returns what may have caused a symptom. An answer can seem wrong only because of what happened after it, so if nothing before the
+// symptom can have caused it, later faults count, too.
+func (o observation) needs() []string {
+	if needs := o.needsUntil(o.at); len(needs) > 0 && !o.later {
+		return needs
+	}
+	return o.needsUntil(atTheEnd)
+}
+
+// needsUntil returns the kinds of the faults that struck until some time, a snapshot that a member got, and the operations that are usually off.
+func (o observation) needsUntil(at time.Duration) (needs []string) {
 	for _, f := range o.history.Faults {
-		if len(f.Nodes) > 0 && (f.Start <= o.at || o.later) {
+		if len(f.Nodes) > 0 && f.Start <= at {
 			needs = append(needs, kindsOf(f)...)
 		}
 	}

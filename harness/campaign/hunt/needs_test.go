@@ -34,6 +34,10 @@ func TestNeeds(t *testing.T) {
 	if o.later = true; o.needs()[0] != "crash" {
 		t.Error("a watch can go wrong after the change that it is about:", o.needs())
 	}
+	o.later, o.at, o.history.Evidence, load.Mix = false, 0, nil, nil
+	if got := o.needs(); len(got) != 3 {
+		t.Error("nothing came before the symptom:", got)
+	}
 }
 
 func TestAHuntGoesPastItsFindings(t *testing.T) {
