@@ -33,6 +33,7 @@ type drive struct {
 	written      writtenKeys
 	unsent       unsent
 	lags         lags
+	openings     openings
 }
 
 // Drive carries out a plan on a running cluster and records it: load and faults, healing, convergence, final reads,

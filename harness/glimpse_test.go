@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"testing"
 	"testing/synctest"
@@ -59,32 +58,4 @@ func TestClosedLoopWaitsWhenRefused(t *testing.T) {
 			t.Errorf("asked %d times in two seconds; want %d", client.asked, want)
 		}
 	})
-}
-
-// Watches that a member refuses are opened again at once during the load, and less and less often afterwards.
-func TestRefusedWatchesRestAfterTheLoad(t *testing.T) {
-	for name, watch := range map[string]func(*drive, context.Context){
-		"load":    func(d *drive, ctx context.Context) { d.follow(ctx, everything("n1", "observer"), &lag{}) },
-		"replay":  func(d *drive, ctx context.Context) { d.replayNode(ctx, "n1", 9) },
-		"glimpse": func(d *drive, ctx context.Context) { d.glimpse(ctx, "n1") },
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			d := &drive{rec: history.NewRecorder(history.Meta{}), cluster: &cluster.Cluster{}}
-			var during, after int
-			d.cluster.Watch = func(context.Context, history.Watch, func(history.WatchResponse)) error {
-				if d.finishedAt.Load() == 0 {
-					during++
-				} else {
-					after++
-				}
-				return errors.New("invalid token")
-			}
-			time.AfterFunc(2*time.Second, func() { d.finishedAt.Store(int64(d.rec.Now())) })
-			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-			defer cancel()
-			if watch(d, ctx); during < 20 || after < 28 || after > 90 {
-				t.Errorf("%s: %d watches in 2 s of load, and %d in 28 s after it", name, during, after)
-			}
-		})
-	}
 }

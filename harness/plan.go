@@ -94,7 +94,6 @@ const (
 	finalTimeout  = 2 * time.Minute        // of all final reads together: thousands, on machines that may be busy; see afterLoad
 	replayTimeout = 30 * time.Second       // of a replay watch without progress, and of all together; see afterLoad
 	silentTimeout = 10 * time.Second       // for the load's watches to catch up
-	resumeAfter   = 50 * time.Millisecond  // from the end of a watch until it is opened again; see rest
 	glimpseEvery  = 200 * time.Millisecond // between two looks at the beginning of a member's history
 	glimpseWait   = 3 * time.Second        // for each of them: busy members that have just started take long to answer
 	statusEvery   = 200 * time.Millisecond

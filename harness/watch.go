@@ -52,22 +52,23 @@ func everything(node history.NodeID, purpose string) history.Watch {
 // follow keeps a watch open until ctx ends: a broken stream is resumed behind the last revision that it delivered
 // whole, a compacted one at the first revision that is left. It notes in behind how far the watch is.
 func (d *drive) follow(ctx context.Context, w history.Watch, behind *lag) {
-	for ctx.Err() == nil {
-		next, id := d.stream(ctx, w, func(seen int64) { d.lags.set(behind, true, seen+1) })
+	for refusals := 0; ctx.Err() == nil; {
+		accepted, answered := d.openings.await(w.Node), false
+		next, id := d.stream(ctx, w, func(seen int64) {
+			if d.lags.set(behind, true, seen+1); !answered {
+				answered, refusals = true, 0
+				d.openings.accepted(w.Node)
+			}
+		})
 		d.lags.set(behind, false, next)
 		w.Start, w.Resumes = next, id
-		d.rest(ctx, resumeAfter)
+		if answered || w.Purpose != "load" {
+			d.rest(ctx, resumeAfter)
+		} else {
+			d.backOff(ctx, refusals, accepted)
+			refusals++
+		}
 	}
-}
-
-// rest waits before a watch is opened again. After the load, the wait grows to a second: a member that refuses all watches by then may
-// be waited for half a minute, and each attempt can cost it a login.
-func (d *drive) rest(ctx context.Context, least time.Duration) {
-	now := d.rec.Now()
-	if end := time.Duration(d.finishedAt.Load()); end > 0 {
-		least = max(least, min((now-end)/5, time.Second))
-	}
-	_ = d.until(ctx, now+least) // the caller's loop ends with ctx
 }
 
 // stream opens a watch once and records it to its end. It returns where a resumed watch must start, and the watch's
