@@ -146,7 +146,7 @@ func stuck(h *history.History, last map[history.NodeID][]history.Status, node hi
 			intact++
 		}
 		leads := always(other, func(s history.Status) bool { return s.Leader == other })
-		ahead = ahead || leads && last[other][0].Applied > applied
+		ahead = ahead || leads && !last[node][0].Has(last[other][0])
 		led = led || slices.ContainsFunc(last[other], func(s history.Status) bool { return s.Leader != "" })
 	}
 	switch {

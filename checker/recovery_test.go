@@ -64,6 +64,7 @@ func TestRecovery(t *testing.T) {
 		{"all is well", func(*history.Status) {}, func(h *history.History) { h.Meta.Converged = 12 * time.Second }, "pass: the members recovered 2"},
 		{"a member hangs", ofN3(silent), nil, "healed, n3 runs, but doesn't answer"},
 		{"a member stays behind", behind, nil, "healed, n3 is behind the leader, and stays at entry 7"},
+		{"it only doesn't count a snapshot as applied", func(s *history.Status) { s.Index, s.Revision = 100, 50; behind(s) }, nil, unclear},
 		{"no election ends", func(s *history.Status) { s.Leader = "" }, nil, "healed, all members answer, but none has a leader"},
 		{"another member's disk is no excuse", behind, fault("n2", history.BreaksDisk, ""), "fail: behind"},
 		{"a member serves nothing", func(*history.Status) {}, unserved(30, "n3"), "healed, n3 has caught up, but serves no reads (read: refused)"},

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -126,11 +127,11 @@ const restless = 5 * time.Second
 
 // caughtUp reports whether every member has applied what any of them had at the look before.
 func caughtUp(before, now []history.Status) bool {
-	var reached uint64
-	for _, s := range before {
-		reached = max(reached, s.Applied)
+	if !agree(before) {
+		return false
 	}
-	return agree(before) && reached > 0 && !slices.ContainsFunc(now, func(s history.Status) bool { return s.Applied < reached })
+	first := slices.MaxFunc(before, func(a, b history.Status) int { return cmp.Compare(a.Applied, b.Applied) })
+	return first.Applied > 0 && !slices.ContainsFunc(now, func(s history.Status) bool { return !s.Has(first) })
 }
 
 // lostAfter is for how long no member of a borrowed cluster may accept a connection before the run gives it up.

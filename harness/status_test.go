@@ -17,6 +17,13 @@ func TestCaughtUp(t *testing.T) {
 	}
 	silent := look(7, 7, 7)
 	silent[1] = history.Status{}
+	committed := func(revisionOfLast int64) []history.Status {
+		all := look(9, 9, 4)
+		for i, revision := range []int64{5, 5, revisionOfLast} {
+			all[i].Index, all[i].Revision = 9, revision
+		}
+		return all
+	}
 	for _, tt := range []struct {
 		name        string
 		before, now []history.Status
@@ -25,6 +32,8 @@ func TestCaughtUp(t *testing.T) {
 		{"nobody writes", look(7, 7, 7), look(7, 7, 7), true, true},
 		{"somebody writes", look(7, 8, 9), look(12, 11, 9), false, true},
 		{"one member lags behind", look(7, 8, 9), look(12, 11, 8), false, false},
+		{"one has got a snapshot, and doesn't count it as applied", committed(5), committed(5), false, true},
+		{"one doesn't apply what is committed", committed(3), committed(3), false, false},
 		{"the first look", nil, look(12, 11, 9), false, false},
 		{"one did not answer before", silent, look(8, 9, 9), false, false},
 		{"the store does not say what it has applied", look(0, 0, 0), look(0, 0, 0), true, false},

@@ -110,6 +110,12 @@ type Status struct {
 	Stacks   []string `json:"stacks,omitempty"` // what its goroutines do; only at the end of a run whose members didn't recover
 }
 
+// Has reports whether a member has all that another one had applied. An etcd member that has caught up with a snapshot reports its old
+// applied index until the next entry comes, so the committed index counts, too, if the revisions are the same.
+func (s Status) Has(other Status) bool {
+	return s.Applied >= other.Applied || s.Index >= other.Applied && s.Revision > 0 && s.Revision == other.Revision
+}
+
 // Stacks returns what a member's goroutines did at the end, if that was recorded.
 func (h *History) Stacks(node NodeID) []string {
 	for _, s := range slices.Backward(h.Statuses) {

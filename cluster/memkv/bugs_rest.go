@@ -112,7 +112,7 @@ func termBack(s *sim, st *history.Status) {
 
 func stayBehind(s *sim, st *history.Status) {
 	if n := s.node(st.Node); n.restarts > 0 && n != s.leader && s.strikes() {
-		st.Applied = 1
+		st.Index, st.Applied = 1, 1
 	}
 }
 
