@@ -36,7 +36,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		Observe: !s.Target.Direct, Evidence: s.Checker.Evidence, Random: len(s.Faults.At)+len(s.Faults.Script) == 0,
 		Meta: history.Meta{
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,
-			Consistency: s.Load.Consistency, Judge: s.Load.Judge, Rate: meanRate(s.Load),
+			Consistency: s.Load.Consistency, Judge: s.Load.Judge, Rate: MeanRate(s.Load),
 			Open: slices.ContainsFunc(loads, Load.open), Planned: schedule.Faults(), ExistingKeys: s.Load.Keys.Prefix,
 		},
 	}
@@ -50,8 +50,8 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	return plan, nil
 }
 
-// meanRate is the average planned rate of the measured load.
-func meanRate(l scenarios.Load) float64 {
+// MeanRate is the average planned rate of the measured load.
+func MeanRate(l scenarios.Load) float64 {
 	if len(l.Stages) == 0 {
 		return float64(l.Rate)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -137,11 +138,7 @@ const (
 
 // work is how many operations the members of a cluster carry out together, if all are writes.
 func work(l scenarios.Load, nodes int) float64 {
-	operations, rate, left := 0.0, l.Rate, l.Duration
-	for _, stage := range l.Stages {
-		operations, rate, left = operations+float64(stage.Rate)*stage.For.Seconds(), stage.Rate, left-stage.For
-	}
-	return (operations + float64(rate)*left.Seconds()) * float64(nodes)
+	return harness.MeanRate(l) * l.Duration.Seconds() * float64(nodes)
 }
 
 // stages draws bursts, and times without requests.
