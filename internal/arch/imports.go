@@ -11,6 +11,7 @@ import (
 var layers = map[string][]string{
 	"history":             {},
 	"history/exchange":    {"history", "internal/spelling"},
+	"history/lastwords":   {},
 	"cluster":             {"history", "internal/writelog", "internal/links"},
 	"cluster/levers":      {},
 	"cluster/machine":     {"cluster/levers", "history", "internal/writelog"},

@@ -1,0 +1,90 @@
+package lastwords
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// The classes of lines that report a crash. They are the values of history.LogLine.Class.
+const (
+	Panic   = "panic"
+	Fatal   = "fatal"   // a message after which the logger exits
+	Runtime = "runtime" // a fatal error of the Go runtime, or a signal
+	Race    = "race"
+)
+
+var (
+	runtimeError = regexp.MustCompile(`^(fatal error: |SIG(SEGV|BUS|FPE|ILL|ABRT|TRAP|SYS|QUIT): |unexpected fault address )`)
+	rustPanic    = regexp.MustCompile(`^thread '.*?'(?: \(\d+\))? panicked at (?:'(.*)', \S+|.*)$`)
+	javaUncaught = regexp.MustCompile(`^Exception in thread ".*?" (.*)`)
+	recovered    = regexp.MustCompile(` \[recovered(, repanicked)?\]$`)
+)
+
+const dataRace = "WARNING: DATA RACE"
+
+// Class returns the class of the crash whose report begins in a line, or "". Exceptions of Java and Python have no class, because
+// healthy servers print them too, for example when a client disconnects.
+func Class(line string) string {
+	line = clean(line)
+	switch {
+	case strings.HasPrefix(line, "panic: "), isRustPanic(line):
+		return Panic
+	case runtimeError.MatchString(line):
+		return Runtime
+	case line == dataRace:
+		return Race
+	}
+	if !mayBeFatal(line) {
+		return ""
+	}
+	if level := parse(line).level; level == Panic || level == Fatal {
+		return level
+	}
+	return ""
+}
+
+// mayBeFatal is a quick test that saves parsing nearly all lines of a long log.
+func mayBeFatal(line string) bool {
+	has := func(level string) bool { return strings.Contains(line, level) }
+	return strings.HasPrefix(line, "F") || slices.ContainsFunc(fatalLevels, has)
+}
+
+var fatalLevels = []string{"panic", "PANI", "PNC", "fatal", "FATA", "FTL", " C | "}
+
+// endsProcess reports whether a line begins the report of an error that a process doesn't survive.
+func endsProcess(line string) bool { return Class(line) != "" && !endsThread(line) }
+
+// endsThread reports whether a line begins the report of an error that a process may survive.
+func endsThread(line string) bool {
+	return line == dataRace || isRustPanic(line) || javaUncaught.MatchString(line) || isTraceback(line)
+}
+
+func isRustPanic(line string) bool {
+	return strings.HasPrefix(line, "thread '") && rustPanic.MatchString(line)
+}
+
+// message returns the message of the crash that begins in the first line.
+func message(crash []string) string {
+	line := crash[0]
+	if text, ok := strings.CutPrefix(line, "panic: "); ok {
+		return recovered.ReplaceAllString(text, "")
+	}
+	if text, ok := strings.CutPrefix(line, "fatal error: "); ok {
+		return text
+	}
+	if m := javaUncaught.FindStringSubmatch(line); m != nil {
+		return m[1]
+	}
+	if m := rustPanic.FindStringSubmatch(line); m != nil {
+		if m[1] == "" && len(crash) > 1 { // since Rust 1.73, the message has a line of its own
+			return crash[1]
+		}
+		return cmp.Or(m[1], line)
+	}
+	if line == dataRace {
+		return "data race"
+	}
+	return parse(line).text()
+}
