@@ -134,6 +134,8 @@ type EnvironmentError struct {
 	Err   error    // the reason
 	Hint  string   // what to do about it; may be empty
 	Tail  []string // the last lines of the member's log; may be empty
+	// Node is the member whose process ended, if Err is ErrEnded.
+	Node history.NodeID
 }
 
 func (e *EnvironmentError) Error() string {

@@ -150,12 +150,17 @@ func (c *powerCuts) try(ctx context.Context, cut checker.PowerCut) error {
 
 // failed records that the members didn't start. The error names the first one that ended by itself, if that was the reason.
 func (c *powerCuts) failed(cut checker.PowerCut, err error) {
-	culprit := history.NodeID("")
+	culprit, tail := history.NodeID(""), ""
 	if e, ok := errors.AsType[*cluster.EnvironmentError](err); ok && e.Hint == "" && errors.Is(err, cluster.ErrEnded) {
-		culprit = history.NodeID(strings.TrimPrefix(e.Doing, "launch "))
+		culprit, tail = e.Node, strings.Join(e.Tail, "\n")
+		err = &cluster.EnvironmentError{Doing: e.Doing, Err: e.Err}
 	}
 	for _, e := range c.run.History.Evidence {
-		c.add(cut, e.Node, history.DiskStart{Error: sentence(err), Ended: e.Node == culprit})
+		start := history.DiskStart{Error: sentence(err)}
+		if e.Node == culprit {
+			start.Ended, start.Tail = true, tail
+		}
+		c.add(cut, e.Node, start)
 	}
 }
 

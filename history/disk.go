@@ -45,6 +45,8 @@ type DiskStart struct {
 	Kept  bool          `json:"kept"`            // the member has it
 	Error string        `json:"error,omitempty"` // why there is no answer
 	Ended bool          `json:"ended,omitempty"` // the member's process ended by itself
+	// Tail is like Exit.Tail, with newlines between the lines. It is set if the process ended.
+	Tail string `json:"tail,omitempty"`
 }
 
 // diskLines writes them, a line for each moment:

@@ -202,6 +202,10 @@ type LogLine struct {
 	Class string        `json:"class" text:"-"` // "panic", "fatal", "runtime", "race"
 	Line  string        `json:"line" text:"-"`
 	No    int           `json:"no"` // line number in the log
+	// Undated is set if the line has no timestamp. It was logged at At, which is the last timestamp before it, or later.
+	Undated bool `json:"undated,omitempty"`
+	// Stack has the lines that follow it, up to the top frames of its stack trace, separated by newlines.
+	Stack string `json:"stack,omitempty"`
 }
 
 // Lead is a member's own word that it became leader.
@@ -214,7 +218,7 @@ type Lead struct {
 type Exit struct {
 	At     time.Duration `json:"at" text:"-"`
 	Status string        `json:"status" text:"-"`
-	Tail   []string      `json:"tail"` // the last lines of its log
+	Tail   []string      `json:"tail"` // the crash in its log with the top frames, or else the last lines
 }
 
 // HashKV is the hash of a member's store at one revision.

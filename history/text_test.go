@@ -64,7 +64,7 @@ sent n1 messages=3
 wal n1 first=1 commit=2 term=5
 restored n1 [2s] member=80
 lead n1 [3s] term=2
-crash n1 [4s] panic "panic: boom" no=12
+crash n1 [4s] panic "panic: boom" no=12 undated stack="main.f()\n\tmain.go:3"
 exit n1 [5s] "exit status 2" tail=("panic: boom" "goroutine 1")
 snapshot n1 index=100 term=2
 sent n1 messages=412 commits=80
@@ -80,7 +80,7 @@ disk n1 moments=900 images=40 ends=9s took=1s
 saved-log n1 [3s] index=5 term=2
 saved-db n1 [3s] index=4 rev=3
 damage n1 [3s] "the log can't be read"
-started n1 [3s] op=7 kept error=timeout ended
+started n1 [3s] op=7 kept error=timeout ended tail="panic: boom"
 `
 
 func TestTextRoundTrip(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
+	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -40,7 +41,7 @@ func (s *system) collectParts(ctx context.Context, each func(history.Record) err
 		if f := s.fronts[id]; f != nil {
 			e := history.Evidence{Node: f.id}
 			f.Record(s.epoch, &e)
-			readLog(filepath.Join(f.Dir, f.Log), s.epoch, nil, &e)
+			f.ReadLog(members.Reading{Name: f.Log, Epoch: s.epoch, Ignore: isBenign}, &e)
 			if err := each(history.Record{Evidence: &e}); err != nil {
 				return err
 			}
@@ -73,7 +74,7 @@ func (s *system) evidenceOf(ctx context.Context, n *node) (history.Evidence, err
 			e.Survival = survival
 		}
 	}
-	readLog(filepath.Join(n.Dir, logName), epoch, append([]uint64{e.Member}, n.former...), &e)
+	n.readLog(s.epoch, epoch.Sub(s.epoch), &e)
 	e.Leads, e.Sent = s.sinceRestore(e.Leads), s.sent.by(n.id)
 	return e, nil
 }

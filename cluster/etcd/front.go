@@ -48,7 +48,6 @@ func (s *system) startFronts(ctx context.Context, b *binary) error {
 func (s *system) newFront(ctx context.Context, id history.NodeID, b *binary) (*front, error) {
 	f := &front{id: history.ProxyOf(id)}
 	f.Command = machine.Command{Name: string(f.id), Path: b.path, Env: s.environ(b, nil), Log: "proxy.log"}
-	f.Reason = exitReason
 	if err := s.group.Attach(&f.Member); err != nil {
 		return nil, err
 	}

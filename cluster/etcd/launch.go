@@ -138,7 +138,6 @@ func newSystem(spec cluster.Spec) *system {
 		s.order = append(s.order, id)
 		n := &node{id: id}
 		n.Command = machine.Command{Name: string(id), Log: logName}
-		n.Reason = exitReason
 		s.nodes[id] = n
 	}
 	return s

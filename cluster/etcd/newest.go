@@ -56,7 +56,7 @@ func (n *node) log() *history.WAL { return member.Read(filepath.Join(n.Dir, data
 // leadsOf returns when a member on this machine became the leader of the current cluster.
 func (s *system) leadsOf(n *node) []history.Lead {
 	var e history.Evidence
-	readLog(filepath.Join(n.Dir, logName), s.epoch, append([]uint64{n.member.Load()}, n.former...), &e)
+	n.readLog(s.epoch, 0, &e)
 	return s.sinceRestore(e.Leads)
 }
 

@@ -73,16 +73,6 @@ func died(m *members.Member) error {
 	return e
 }
 
-// exitReason returns the log from the line with the reason of a crash on, or the last lines.
-func exitReason(tail []string) []string {
-	for i, line := range tail {
-		if classOf(line) != "" {
-			return tail[i:min(len(tail), i+3)]
-		}
-	}
-	return tail[max(0, len(tail)-members.TailLines):]
-}
-
 // noSpace matches errors of a full disk: as text, or as the number that bbolt logs.
 var noSpace = regexp.MustCompile(`no space left on device|fs\.PathError=&\{write \S+ 28\}`)
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
 )
 
 // etcd logs keys, for example those of slow requests. Members with the user's data therefore write to a log that isn't kept, and the one that
@@ -27,7 +28,7 @@ func (s *system) keepPrivate() (err error) {
 	s.spec.KeepData = false
 	for _, n := range s.nodes {
 		n.Log = privateLogName
-		n.Reason = func(tail []string) []string { return censorAll(exitReason(tail)) }
+		n.Reason = func(tail []string) []string { return censorAll(lastwords.Excerpt(tail)) }
 	}
 	if s.spec.Own == nil {
 		return nil

@@ -95,7 +95,12 @@ func (p Processes) State(id history.NodeID) string {
 type clockLever struct{ members Processes }
 
 func (c clockLever) Shift(ctx context.Context, id history.NodeID, kind cluster.ClockKind, jump time.Duration, rate float64) error {
-	return c.members.do(id, func(p machine.Process) error { return p.Clock().Shift(ctx, kind, jump, rate) })
+	return c.members.do(id, func(p machine.Process) error {
+		if kind == cluster.Date {
+			c.members[id].date.shift(p, jump, rate)
+		}
+		return p.Clock().Shift(ctx, kind, jump, rate)
+	})
 }
 
 func (c clockLever) Read(id history.NodeID, kind cluster.ClockKind) (shown, right time.Duration, err error) {
@@ -107,7 +112,10 @@ func (c clockLever) Read(id history.NodeID, kind cluster.ClockKind) (shown, righ
 }
 
 func (c clockLever) Restore(ctx context.Context, id history.NodeID) error {
-	return c.members.do(id, func(p machine.Process) error { return p.Clock().Restore(ctx) })
+	return c.members.do(id, func(p machine.Process) error {
+		c.members[id].date.restore(p)
+		return p.Clock().Restore(ctx)
+	})
 }
 
 // limitLever implements cluster.Limits.

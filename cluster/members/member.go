@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -18,13 +17,14 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 )
 
 // Member is a member's process, which may end and be started again. Drivers set Command and Reason, and a Group sets the other fields.
 type Member struct {
 	machine.Command
-	// Reason chooses the lines that say why a process ended, from the last ones of its log; nil = those from a panic on, or the last few.
+	// Reason chooses the lines that say why a process ended, from the last ones of its log; nil = lastwords.Excerpt.
 	Reason func(tail []string) []string
 
 	Machine machine.Machine
@@ -34,6 +34,7 @@ type Member struct {
 	ports   []machine.Port
 	network *netns.Space // its own; nil = the machine's
 	meter   meter
+	date    dateChanges
 
 	mu     sync.Mutex
 	proc   machine.Process
@@ -46,7 +47,7 @@ type Member struct {
 }
 
 const (
-	// TailLines is the number of log lines that an error or a report shows.
+	// TailLines is the number of log lines that an error or a report shows if they have no crash.
 	TailLines = 10
 	// reasonLines is the number of log lines to search for the reason of a crash. The stacks of all goroutines may follow it.
 	reasonLines = 10_000
@@ -75,7 +76,8 @@ func (m *Member) Start() error {
 		if _, ended := m.proc.Exit(); !ended {
 			return fmt.Errorf("start %s: already %s", m.Name, m.proc.State())
 		}
-		<-m.noted // soon: the end of the log must still belong to the old process
+		<-m.noted              // soon: the end of the log must still belong to the old process
+		m.date.restore(m.proc) // the next process has the machine's date
 	}
 	start := m.Machine.Start
 	if m.Disk != nil {
@@ -125,21 +127,10 @@ func (m *Member) recordExit(proc machine.Process, noted chan<- struct{}) {
 func (m *Member) reason(proc machine.Process) []string {
 	choose := m.Reason
 	if choose == nil {
-		choose = fromPanic
+		choose = lastwords.Excerpt
 	}
 	exit, _ := proc.Exit()
 	return exit.Reason(choose(proc.Tail(reasonLines)))
-}
-
-// fromPanic returns the lines from the last panic of a Go program on, because its stacks follow the reason. Otherwise it returns the last lines.
-func fromPanic(tail []string) []string {
-	from := max(0, len(tail)-TailLines)
-	for i, line := range tail[:from] {
-		if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
-			from = i
-		}
-	}
-	return slices.Clone(tail[from:min(len(tail), from+TailLines)])
 }
 
 // Process returns the newest process.
@@ -180,7 +171,8 @@ func (m *Member) Died() *cluster.EnvironmentError {
 	if !ended {
 		return nil
 	}
-	return &cluster.EnvironmentError{Doing: "launch " + m.Name, Err: fmt.Errorf("%w: %s", cluster.ErrEnded, exit.Status), Tail: m.reason(proc)}
+	return &cluster.EnvironmentError{Doing: "launch " + m.Name, Err: fmt.Errorf("%w: %s", cluster.ErrEnded, exit.Status), Tail: m.reason(proc),
+		Node: m.ID()}
 }
 
 // awaitNote waits until the end of the newest process is recorded, if it has ended.

@@ -3,9 +3,12 @@ package target
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/links"
 )
 
@@ -103,12 +106,25 @@ func (r *system) status(ctx context.Context, id history.NodeID) history.Status {
 	return report
 }
 
-// collect returns what is known of the members' processes. Their files can't be read.
-func (r *system) collect(context.Context) (all []history.Evidence, err error) {
+// collect returns what is known of the members' processes, and the crashes in their logs. Their data files can't be read.
+func (r *system) collect(ctx context.Context) (all []history.Evidence, err error) {
 	for _, p := range r.addresses.all {
-		e := history.Evidence{Node: p.id}
-		r.group.Processes[p.id].Record(r.epoch, &e)
+		m, e := r.group.Processes[p.id], history.Evidence{Node: p.id}
+		m.Record(r.epoch, &e)
+		epoch, err := m.Machine.Time(ctx, r.epoch)
+		if err == nil {
+			err = m.Machine.Fetch(ctx, filepath.Join(m.Name, m.Log))
+		}
+		if err != nil {
+			e.Notes = append(e.Notes, fmt.Sprintf("log: %v", err))
+		} else {
+			m.ReadLog(members.Reading{Name: m.Log, Epoch: r.epoch, Skew: epoch.Sub(r.epoch), Ignore: isFatal}, &e)
+		}
 		all = append(all, e)
 	}
 	return all, nil
 }
+
+// isFatal reports whether a line is a fatal message and not a panic. Some stores log one whenever they are asked to stop. If a member
+// exits unexpectedly, the record of that exit has the message.
+func isFatal(c history.LogLine) bool { return c.Class == lastwords.Fatal }

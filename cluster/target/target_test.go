@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
@@ -44,6 +46,10 @@ func TestMain(m *testing.M) {
 	mux.HandleFunc("/ask", func(w http.ResponseWriter, _ *http.Request) {
 		answer, err := ask(context.Background(), peers[0], "/")
 		fmt.Fprint(w, answer, err)
+	})
+	mux.HandleFunc("/panic", func(http.ResponseWriter, *http.Request) {
+		fmt.Println("level=fatal msg=ignored")
+		go func() { panic("lost entry 7") }()
 	})
 	fmt.Println(http.ListenAndServe(address, mux))
 }
@@ -147,6 +153,27 @@ func TestLaunch(t *testing.T) {
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, SourceFile)); string(text) != "version: 1" {
 		t.Errorf("the target file's copy: %q, %v", text, err)
+	}
+}
+
+// A member's panic is found in its log, and its exit keeps the message and the top of the stack.
+func TestPanicIsCollected(t *testing.T) {
+	s := store()
+	s.Env["GOTRACEBACK"] = "system"
+	c, _ := launch(t, s, cluster.Spec{Nodes: 2})
+	_, _ = ask(t.Context(), c.Endpoints["n1"], "/panic") // it may die before it answers
+	for c.Process.State("n1") == "running" {
+		time.Sleep(time.Millisecond)
+	}
+	e, err := c.Collect(t.Context())
+	if err != nil || len(e[0].Crashes) != 1 || len(e[0].Exits) != 1 || len(e[1].Crashes) != 0 {
+		t.Fatalf("evidence: %+v, %v", e, err)
+	}
+	if w := lastwords.Of([]string{e[0].Crashes[0].Line, e[0].Crashes[0].Stack}); w.Signature() != "lost entry … in target.TestMain" {
+		t.Errorf("logged: %q", w)
+	}
+	if w := lastwords.Of(e[0].Exits[0].Tail); len(w.Frames) != 1 || !slices.Contains(e[0].Exits[0].Tail, "panic: lost entry 7") {
+		t.Errorf("exit: %q", e[0].Exits[0].Tail)
 	}
 }
 

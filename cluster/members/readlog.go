@@ -1,0 +1,116 @@
+package members
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
+)
+
+// Reading says how a driver reads a member's log.
+type Reading struct {
+	Name  string    // of the file in the member's directory on this machine
+	Epoch time.Time // the start of the run
+	// Skew is how far the clock of the member's machine is ahead of this machine's.
+	Skew time.Duration
+	// Ignore reports whether a line only looks like a crash; nil = none does.
+	Ignore func(history.LogLine) bool
+	// Each is called for every line, with the time of the last timestamp so far. It may be nil.
+	Each func(at time.Duration, line string)
+}
+
+const (
+	// maxCrashes limits the number of crash lines kept of a member's log, and lineBytes the length of each line.
+	maxCrashes = 200
+	lineBytes  = 2000
+	// traceLines is the number of lines after a crash that are searched for its top frames.
+	traceLines = 60
+)
+
+// ReadLog adds the crashes in the member's log to the evidence, and a note if the log can't be read. It corrects the timestamps from
+// times in which a fault had changed the member's date.
+func (m *Member) ReadLog(r Reading, e *history.Evidence) {
+	file, err := os.Open(filepath.Join(m.Dir, r.Name))
+	if err != nil {
+		e.Notes = append(e.Notes, fmt.Sprintf("log: %v", err))
+		return
+	}
+	defer file.Close()
+	var (
+		lines   = bufio.NewReader(file)
+		dates   = m.date.corrector(r.Epoch)
+		crashes crashList
+		at      time.Duration
+	)
+	for no := 1; err == nil; no++ {
+		var line string
+		if line, err = lines.ReadString('\n'); err != nil && !errors.Is(err, io.EOF) {
+			e.Notes = append(e.Notes, fmt.Sprintf("log: line %d: %v", no, err))
+		}
+		line = strings.TrimRight(line, "\r\n")
+		stamp, dated := timestamp(line)
+		if dated {
+			at = dates.correct(stamp, stamp.Sub(r.Epoch)-r.Skew)
+		}
+		if r.Each != nil {
+			r.Each(at, line)
+		}
+		c := history.LogLine{At: at, Class: lastwords.Class(line), Line: line[:min(len(line), lineBytes)], No: no, Undated: !dated}
+		if c.Class != "" && (r.Ignore == nil || !r.Ignore(c)) {
+			crashes.begin(c)
+		} else {
+			crashes.follow(c)
+		}
+	}
+	crashes.finish()
+	e.Crashes = append(e.Crashes, crashes.kept...)
+	if crashes.dropped > 0 {
+		e.Notes = append(e.Notes, fmt.Sprintf("log: %d more crash lines are left out", crashes.dropped))
+	}
+}
+
+// crashList collects the crash lines of a log with their stack traces.
+type crashList struct {
+	kept    []history.LogLine
+	dropped int
+	trace   []string // the last crash line and those after it; nil = its stack has been read
+}
+
+func (l *crashList) begin(c history.LogLine) {
+	l.finish()
+	if len(l.kept) == maxCrashes {
+		l.dropped++
+		return
+	}
+	l.kept, l.trace = append(l.kept, c), []string{c.Line}
+}
+
+// follow takes a line that doesn't begin a crash.
+func (l *crashList) follow(c history.LogLine) {
+	switch {
+	case c.Class != "", len(l.trace) > traceLines:
+		l.finish()
+	case l.trace != nil && c.Line != "":
+		l.trace = append(l.trace, c.Line)
+	}
+}
+
+// finish gives the last crash its stack, if it has one.
+func (l *crashList) finish() {
+	if len(l.trace) > 1 {
+		excerpt := lastwords.Excerpt(l.trace)
+		alone, whole := lastwords.Of(l.trace[:1]), lastwords.Of(excerpt)
+		if excerpt[0] == l.trace[0] && (whole.Message != alone.Message || !slices.Equal(whole.Frames, alone.Frames)) {
+			l.kept[len(l.kept)-1].Stack = strings.Join(excerpt[1:], "\n")
+		}
+	}
+	l.trace = nil
+}
