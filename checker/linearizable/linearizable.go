@@ -160,6 +160,10 @@ func (l *linear) result() verdict.Result {
 		res.Why = what + ": the revisions give one order, which explains every answer and was checked again"
 	case len(l.undecided) > 0:
 		res.Verdict, res.Why = verdict.Unknown, fmt.Sprintf("undecided: by revisions, because %s; by values, %s", l.uncertified(), verdict.FirstOf(l.undecided[0], len(l.undecided)))
+		// A server that speaks etcd's API may have other users, and the history shows only the keys of the run.
+		if res.OtherWriters = l.whole.Gap && l.whole.Total == 0 && l.h.Meta.Features > 0; res.OtherWriters {
+			res.Why = "other clients probably write to this store; " + res.Why
+		}
 	default:
 		res.Why = what + ": one order explains every value"
 	}

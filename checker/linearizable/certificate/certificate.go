@@ -30,6 +30,7 @@ type Outcome struct {
 	Findings   []Finding // the first of them
 	Total      int       // of findings
 	Undecided  string    // why the order had to end; "" = it did not
+	Gap        bool      // it ended at a revision that no answer and no watch has shown
 	Revision   int64     // the last one that was replayed
 	Ops        int       // that have to be in the order
 	Replayed   int       // the answered ones of them that are

@@ -53,7 +53,7 @@ func (o *Order) Watched(watch int, r *history.WatchResponse, all bool) {
 		}
 	}
 	if len(o.responses) > responsesLimit && !o.ending {
-		o.giveUp(fmt.Sprintf("%s, and watches have delivered %d later ones", o.nothingKnown(), len(o.responses)))
+		o.giveUpAtGap(fmt.Sprintf(", and watches have delivered %d later ones", len(o.responses)))
 	}
 }
 

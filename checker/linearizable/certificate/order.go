@@ -211,8 +211,10 @@ func (o *Order) Through(horizon time.Duration) time.Duration {
 	return horizon
 }
 
-func (o *Order) nothingKnown() string {
-	return fmt.Sprintf("nothing is known of revision %d", o.store.Revision+1)
+// giveUpAtGap ends the order because nothing has shown its next revision. more continues the sentence.
+func (o *Order) giveUpAtGap(more string) {
+	o.out.Gap = o.out.Gap || o.out.Undecided == ""
+	o.giveUp(fmt.Sprintf("nothing is known of revision %d%s", o.store.Revision+1, more))
 }
 
 func (o *Order) add(op *history.Op) {

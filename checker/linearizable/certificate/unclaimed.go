@@ -14,12 +14,12 @@ func (o *Order) unclaimed(rev int64) bool {
 	f := o.fact(rev)
 	switch {
 	case !o.ending && f == nil && len(o.waiting) > o.mayWait():
-		o.giveUp(fmt.Sprintf("%s, and %d operations wait for it", o.nothingKnown(), len(o.waiting)))
+		o.giveUpAtGap(fmt.Sprintf(", and %d operations wait for it", len(o.waiting)))
 		return false
 	case !o.ending && (f == nil || !f.complete && o.watchers > 0 && len(o.waiting) < patience):
 		return false
 	case f == nil:
-		o.giveUp(o.nothingKnown())
+		o.giveUpAtGap("")
 		return false
 	case f.differ:
 		return o.doubtful(rev, "answers and watches show it differently")
