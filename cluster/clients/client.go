@@ -1,10 +1,12 @@
 package clients
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
 // client is one process of the program, and after its end the next one.
@@ -32,6 +35,7 @@ type client struct {
 	next    int      // index of the next request
 	pending map[int]*call
 	late    map[int]bool // requests that were given up
+	long    map[int]int  // lengths of the long lines that the current process hasn't answered, by index
 }
 
 // call is a request that has no answer yet.
@@ -47,6 +51,9 @@ const (
 	restartPause = 100 * time.Millisecond
 	restartLimit = 5 * time.Second
 )
+
+// longLineBytes is the most that common line readers accept by default, such as Go's bufio.Scanner and Python's asyncio streams.
+const longLineBytes = 64 << 10
 
 // open starts the first process, and a goroutine that reads its answers and replaces it when it ends.
 func (c *client) open(ctx context.Context) error {
@@ -84,7 +91,7 @@ func (c *client) launch(ctx context.Context) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.proc = proc
+	c.proc, c.long = proc, map[int]int{}
 	return nil
 }
 
@@ -127,9 +134,16 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 	}
 	c.pending[id] = waiting
 	c.mu.Unlock()
-	if written, err := c.write(ctx, proc, history.AppendRequest(nil, id, r)); err != nil && written == 0 {
+	line := history.AppendRequest(nil, id, r)
+	if len(line) > longLineBytes {
+		c.mu.Lock()
+		c.long[id] = len(line)
+		c.mu.Unlock()
+	}
+	if written, err := c.write(ctx, proc, line); err != nil && written == 0 {
 		c.mu.Lock()
 		delete(c.pending, id)
+		delete(c.long, id)
 		c.mu.Unlock()
 		return history.Result{Outcome: history.Fail, Error: "not sent: the client program does not read"}
 	}
@@ -200,23 +214,27 @@ func (c *client) read(life context.Context, proc *process) {
 	err := proc.lines.Err()
 	c.mu.Lock()
 	c.proc = nil
+	hint := c.longLineHint()
 	c.mu.Unlock()
 	hangs := errors.Is(err, os.ErrDeadlineExceeded)
 	if !proc.end(!hangs) {
 		hangs = true
 	}
 	exit, _ := proc.Exit()
+	closed := life.Err() != nil // before the callers get their results, and may close the client
 	unanswered := c.abandon()
 	c.pool.spent(exit.CPU)
 	why := ""
 	switch {
-	case life.Err() != nil && hangs:
+	case closed && hangs:
 		why = "did not end when its input ended, and was killed"
-	case life.Err() != nil:
+	case closed:
 		if exit.Status != "exit status 0" {
 			c.pool.note(c.name, "ended badly: "+exit.Status+wrote(proc.Tail(tailLines)))
 		}
 		return
+	case errors.Is(err, bufio.ErrTooLong):
+		why = "wrote a line of more than " + units.Approximate(lineBytes)
 	case hangs:
 		why = "closed its output and did not end"
 	case err != nil:
@@ -227,7 +245,16 @@ func (c *client) read(life context.Context, proc *process) {
 	if unanswered > 0 {
 		why += ", with requests unanswered"
 	}
-	c.pool.fault(c.name, why+wrote(exit.Reason(proc.Tail(tailLines))))
+	c.pool.fault(c.name, why+hint+wrote(exit.Reason(proc.Tail(tailLines))))
+}
+
+// longLineHint names the likely cause of a program's failure if it has left a long line unanswered. The caller holds mu.
+func (c *client) longLineHint() string {
+	if len(c.long) == 0 {
+		return ""
+	}
+	longest := slices.Max(slices.Collect(maps.Values(c.long)))
+	return fmt.Sprintf("; it didn't answer a request line of %s, which may be too long for its input buffer (see docs/CLIENTS.md)", units.Approximate(int64(longest)))
 }
 
 // abandon ends all open calls, and returns how many there were.
@@ -254,9 +281,12 @@ func (c *client) answer(line []byte) {
 		return waiting.request, true
 	})
 	waiting := c.pending[id]
+	if err == nil {
+		delete(c.long, id)
+	}
 	switch {
 	case err != nil:
-		c.pool.fault(c.name, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line))))
+		c.pool.fault(c.name, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line)))+c.longLineHint())
 	case waiting != nil:
 		if c.way.Traffic != nil && result.Outcome == history.OK {
 			sent, heard := c.way.Traffic()

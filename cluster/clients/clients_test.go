@@ -1,6 +1,7 @@
 package clients
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -22,6 +23,12 @@ func TestMain(m *testing.M) {
 	}
 	if manner == "rude" {
 		fmt.Println("Hello!")
+		return
+	}
+	if manner == "small buffer" {
+		fmt.Println(`{"type":"ready","version":1,"supports":["write"]}`)
+		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		}
 		return
 	}
 	var requests io.Reader = os.Stdin
@@ -132,6 +139,20 @@ func TestBehind(t *testing.T) {
 	pool.Describe(&m)
 	expect(t, "fault", "", m.ClientFaults)
 	expect(t, "note", "did not read a request in time", m.ClientNotes)
+}
+
+// A program that reads with a default bufio.Scanner exits at the first long line. The report names that line.
+func TestLongLine(t *testing.T) {
+	t.Parallel()
+	pool, client := poolOf(t, "small buffer")
+	res := client.Do(t.Context(), history.Request{Kind: history.Put, Key: "x", Value: strings.Repeat("x", 1400<<10)})
+	if res.Error != "the client program ended" {
+		t.Errorf("got %+v", res)
+	}
+	client.Close()
+	var m history.Meta
+	pool.Describe(&m)
+	expect(t, "fault", "request line of 1.4 MiB, which may be too long", m.ClientFaults)
 }
 
 // A client that violates the protocol costs the operations concerned, never the run, and is reported with its reason.

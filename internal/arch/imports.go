@@ -27,7 +27,7 @@ var layers = map[string][]string{
 	"cluster/hosts":       {"cluster", "history", "internal/procs", "internal/sockets", "internal/dialog", "internal/writelog"},
 	"cluster/kube/chaos":  {"cluster", "history"},
 	"cluster/kube":        {"cluster", "history", "internal/writelog"},
-	"cluster/clients":     {"cluster", "history", "internal/procs"},
+	"cluster/clients":     {"cluster", "history", "internal/procs", "internal/units"},
 	"cluster/target":      {"cluster", "history", "internal/links"},
 	"workloads":           {"history", "internal/seed"},
 	"nemesis":             {"cluster", "history", "internal/seed", "internal/spelling"},

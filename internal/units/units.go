@@ -56,6 +56,20 @@ func (s Size) String() string {
 	return strconv.FormatUint(uint64(s), 10)
 }
 
+// Approximate writes a number of bytes for a message: "812 B", "1.4 MiB".
+func Approximate(bytes int64) string {
+	value, unit := float64(bytes), ""
+	for _, larger := range []string{"KiB", "MiB", "GiB", "TiB"} {
+		if value >= 1024 {
+			value, unit = value/1024, larger
+		}
+	}
+	if unit == "" {
+		return fmt.Sprintf("%d B", bytes)
+	}
+	return fmt.Sprintf("%.1f %s", value, unit)
+}
+
 // Set implements pflag.Value.
 func (s *Size) Set(text string) (err error) { *s, err = ParseSize(text); return err }
 

@@ -146,3 +146,11 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestApproximate(t *testing.T) {
+	for bytes, want := range map[int64]string{0: "0 B", 1023: "1023 B", 1024: "1.0 KiB", 1400 << 10: "1.4 MiB", 2 << 30: "2.0 GiB"} {
+		if got := Approximate(bytes); got != want {
+			t.Errorf("%d: %s, want %s", bytes, got, want)
+		}
+	}
+}
