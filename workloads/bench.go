@@ -202,7 +202,8 @@ func (g *benchmark) stm() history.Request {
 
 // populate writes every key once, in transactions small enough for any store.
 func populate(p Params) (all []history.Request) {
-	const each = 100
+	const mostPuts, mostBytes = 100, 1 << 20
+	each := min(mostPuts, max(1, mostBytes/max(1, p.KeySize+p.ValSize)))
 	values := writer{run: p.Run + "-setup", size: p.ValSize}
 	for n := range p.KeySpace {
 		if n%each == 0 {

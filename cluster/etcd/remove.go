@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc/codes"
@@ -19,8 +20,11 @@ type Leftover struct {
 	Leases  []int64 // the run's leases
 }
 
-// removedAtOnce is the number of keys to look at in one request if there are also keys of other clients.
-const removedAtOnce = 100
+// Limits of one removal. A member loads all values of a transaction into memory to compare them, and applies no other write in that time.
+const (
+	removedKeys  = 20_000
+	removedBytes = 16 << 20
+)
 
 // Remove removes the run's leases, and its keys that begin with the access's prefix, through the first member that
 // answers. It keeps all other keys and returns their number as others.
@@ -50,35 +54,28 @@ func Remove(ctx context.Context, access Access, l Leftover) (removed, others int
 }
 
 func (c *client) remove(ctx context.Context, prefix string, l Leftover) (removed, others int64, err error) {
-	from, end := []byte(prefix), []byte(history.PrefixEnd(prefix))
-	answer, err := c.removeIf(ctx, l.Mark, from, end)
-	if err != nil {
-		return 0, 0, err
-	}
-	if err := c.expect.check(headerOf(answer.GetHeader())); err != nil {
-		return 0, 0, err
-	}
-	if answer.Succeeded {
-		removed = answer.Responses[0].GetResponseDeleteRange().GetDeleted()
-	}
-	for more := !answer.Succeeded; more; {
-		page, err := c.kv.Range(ctx, &pb.RangeRequest{Key: from, RangeEnd: end, Limit: removedAtOnce, KeysOnly: true})
+	// The first page is one key with its value, which shows how many keys the later pages may have.
+	list := &pb.RangeRequest{Key: []byte(prefix), RangeEnd: []byte(history.PrefixEnd(prefix)), Limit: 1}
+	for {
+		page, err := c.kv.Range(ctx, list)
 		if err != nil {
 			return removed, others, fmt.Errorf("list the keys that begin with %s: %w", prefix, err)
 		}
-		for _, kv := range page.Kvs {
-			answer, err := c.removeIf(ctx, l.Mark, kv.Key, nil)
-			if err != nil {
-				return removed, others, err
-			}
-			if answer.Succeeded {
-				removed++
-			} else {
-				others++
-			}
-			from = append(kv.Key, 0)
+		if err := c.expect.check(headerOf(page.GetHeader())); err != nil {
+			return removed, others, err
 		}
-		more = page.More
+		n, err := c.removePage(ctx, l.Mark, page)
+		if removed += n; err != nil {
+			return removed, others, err
+		}
+		others += max(0, int64(len(page.Kvs))-n)
+		if !page.More || len(page.Kvs) == 0 {
+			break
+		}
+		last := page.Kvs[len(page.Kvs)-1]
+		if list.Key = append(last.Key, 0); !list.KeysOnly {
+			list.KeysOnly, list.Limit = true, min(removedKeys, 1+removedBytes/int64(len(last.Key)+len(last.Value)))
+		}
 	}
 	for _, lease := range l.Leases {
 		if _, err := c.lease.LeaseRevoke(ctx, &pb.LeaseRevokeRequest{ID: lease}); err != nil && status.Code(err) != codes.NotFound {
@@ -86,6 +83,29 @@ func (c *client) remove(ctx context.Context, prefix string, l Leftover) (removed
 		}
 	}
 	return removed, others, nil
+}
+
+// removePage removes the keys of a page whose values begin with the mark: at once, or one by one if there are others among them.
+func (c *client) removePage(ctx context.Context, mark string, page *pb.RangeResponse) (removed int64, err error) {
+	if len(page.Kvs) == 0 {
+		return 0, nil
+	}
+	answer, err := c.removeIf(ctx, mark, page.Kvs[0].Key, slices.Concat(page.Kvs[len(page.Kvs)-1].Key, []byte{0}))
+	if err != nil {
+		return 0, err
+	}
+	if answer.Succeeded {
+		return answer.Responses[0].GetResponseDeleteRange().GetDeleted(), nil
+	}
+	for _, kv := range page.Kvs {
+		if answer, err = c.removeIf(ctx, mark, kv.Key, nil); err != nil {
+			return removed, err
+		}
+		if answer.Succeeded {
+			removed++
+		}
+	}
+	return removed, nil
 }
 
 // removeIf removes the keys in one transaction if all of their values begin with the mark. Without any keys, it doesn't
