@@ -67,6 +67,12 @@ type Cluster struct {
 	// Lost returns why no member accepts a connection, or nil if one does. It is nil for a cluster that the driver
 	// launched, because the harness starts its members again.
 	Lost func(context.Context) error
+	// Capacity measures how close a member is to its limits, after it has applied all writes that were answered before the call. It is nil
+	// for a cluster that the driver launched, which a run may fill.
+	Capacity func(context.Context, history.NodeID) (Capacity, error)
+	// CleanUp removes what the run wrote to an existing cluster, so that the cluster can be measured afterwards. Close does the same if
+	// CleanUp wasn't called, and reports any error of it. nil = not needed.
+	CleanUp func()
 	// Close ends every process and removes what the cluster left on the machine.
 	Close func() error
 

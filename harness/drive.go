@@ -250,6 +250,9 @@ func (d *drive) prepare(ctx context.Context, groups []*loadWorkers) error {
 			w.client = client
 		}
 		for _, req := range load.Workload.Setup(load.Params) {
+			if !d.plan.allowance.admit(&req) {
+				return fmt.Errorf("prepare workload %s: the database has no room for its keys", load.Workload.Name)
+			}
 			if op := w.now(ctx, history.Warmup, req); op.Result.Outcome != history.OK {
 				return fmt.Errorf("prepare workload %s: %s at %s: %s", load.Workload.Name, req.Kind, w.node, op.Result.Error)
 			}

@@ -153,6 +153,7 @@ func (d *drive) finalRanges(ctx context.Context, w *worker) (revision int64) {
 	req := history.Request{Kind: history.Range, Key: "\x00", End: "\x00", Limit: rangePage}
 	if prefix := d.cluster.Prefix; prefix != "" {
 		req.Key, req.End = prefix, prefix[:len(prefix)-1]+string(rune(prefix[len(prefix)-1]+1))
+		req.Limit = min(rangePage, 1+existingPageBytes/max(1, largestPair(d.plan.Loads)))
 	}
 	for ctx.Err() == nil {
 		op := w.now(ctx, history.Final, req)

@@ -63,6 +63,7 @@ type order struct {
 	Clock   bool
 	Shut    map[history.NodeID]time.Duration
 	Stop    bool
+	Limit   int64 // of the generator's allowance
 }
 
 // task is a generator's part of the load. Workloads lose their functions on the way and are found by name.
@@ -76,6 +77,7 @@ type task struct {
 	Warmup, Duration, Timeout time.Duration
 	Seed                      uint64
 	View                      view.View
+	Limited                   bool // the generator has an allowance
 }
 
 // news is a generator's answer.
@@ -89,6 +91,7 @@ type news struct {
 	Unsent  []int64       // see history.Meta
 	CPU     time.Duration // spent for the load
 	Pause   time.Duration // the longest one for garbage collection; only when done
+	Spent   spending
 }
 
 // answer is for one caller at a time.
@@ -131,12 +134,14 @@ func (g *generator) obey(o order) (n news, err error) {
 	case o.Clock:
 		return news{Now: g.drive.rec.Now()}, nil
 	case o.Start > 0:
+		g.drive.plan.allowance.set(o.Limit)
 		g.start(o.Start)
 		return n, nil
 	case g.done == nil:
 		return n, errors.New("the load hasn't been started")
 	}
 	g.drive.gates.set(o.Shut)
+	g.drive.plan.allowance.set(o.Limit)
 	if o.Stop {
 		g.stop()
 	}
@@ -163,6 +168,9 @@ func (g *generator) prepare(t *task) error {
 		}
 	}
 	plan := Plan{Loads: t.Loads, Warmup: t.Warmup, Duration: t.Duration, Timeout: t.Timeout, Seed: seed.Seed(t.Seed), part: t.Part, parts: t.Parts}
+	if t.Limited {
+		plan.allowance = newAllowance(t.Loads, func() { g.stop() })
+	}
 	d := &drive{plan: plan, cluster: &cluster.Cluster{Nodes: t.Nodes, Dial: t.View.Dial(dial)}, log: slog.New(slog.DiscardHandler),
 		rec: history.NewPartRecorder(g.began.Add(t.Epoch), t.Part+1, t.Parts+1)}
 	ctx, cancel := context.WithTimeout(context.Background(), prepareTimeout)
@@ -199,7 +207,7 @@ func (g *generator) report() news {
 		n.Done, n.Unsent, n.Pause = true, g.drive.unsent.all(), longestPause(g.before, takeGauge())
 	default:
 	}
-	n.Through = g.drive.rec.Now()
+	n.Through, n.Spent = g.drive.rec.Now(), g.drive.plan.allowance.spending()
 	records := g.drive.rec.Drain()
 	returned := map[int]bool{}
 	for _, r := range records {

@@ -107,7 +107,7 @@ func (g *generators) prepare(ctx context.Context, plan *Plan, c *cluster.Cluster
 	var preparing sync.WaitGroup
 	for i, r := range g.all {
 		t := task{Part: i, Parts: len(g.all), Driver: c.Driver, Nodes: c.Nodes, Ways: r.ways, Loads: plan.Loads,
-			Warmup: plan.Warmup, Duration: plan.Duration, Timeout: plan.Timeout, Seed: uint64(plan.Seed), View: plan.view}
+			Warmup: plan.Warmup, Duration: plan.Duration, Timeout: plan.Timeout, Seed: uint64(plan.Seed), View: plan.view, Limited: plan.allowance != nil}
 		preparing.Go(func() {
 			epoch, err := r.epoch(ctx, g.rec)
 			if err == nil {
@@ -167,8 +167,8 @@ func (g *generators) run(ctx context.Context, d *drive) {
 
 // follow starts a generator and receives what it records until its load ends.
 func (g *generators) follow(ctx context.Context, r *remote, d *drive) error {
-	outlive := context.WithoutCancel(ctx)
-	if _, err := r.limited(outlive, order{Start: d.start}); err != nil {
+	outlive, allowance := context.WithoutCancel(ctx), d.plan.allowance
+	if _, err := r.limited(outlive, order{Start: d.start, Limit: allowance.share(len(g.all))}); err != nil {
 		return err
 	}
 	tick := time.NewTicker(newsEvery)
@@ -184,7 +184,7 @@ func (g *generators) follow(ctx context.Context, r *remote, d *drive) error {
 		if err := r.compare(outlive, g.rec); err != nil {
 			return err
 		}
-		n, err := r.limited(outlive, order{Shut: d.gates.all(), Stop: ctx.Err() != nil})
+		n, err := r.limited(outlive, order{Shut: d.gates.all(), Stop: ctx.Err() != nil, Limit: allowance.share(len(g.all))})
 		if err != nil {
 			return err
 		}
@@ -198,6 +198,7 @@ func (g *generators) follow(ctx context.Context, r *remote, d *drive) error {
 			}
 		}
 		r.received.Add(records, n.Through)
+		allowance.add(r.last.Spent, n.Spent)
 		n.Journal = nil
 		r.last = n
 		if n.Done {

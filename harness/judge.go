@@ -118,7 +118,7 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 // options adds what the run and its checks say to a caller's options.
 func (r *Recorded) options(s *scenarios.Scenario, results []checker.Result, opts reports.Options) reports.Options {
 	opts.Expect, opts.Internal, opts.Signal = s.Expect, bug(results), cmp.Or(opts.Signal, r.Signal)
-	opts.Fidelity, opts.Gauges, opts.Environment = r.Fidelity, r.Gauges, r.Environment
+	opts.Fidelity, opts.Gauges, opts.Environment, opts.Space = r.Fidelity, r.Gauges, r.Environment, r.Space
 	opts.Warnings = append(opts.Warnings, r.warnings...)
 	if s.Target.Assertions {
 		opts.Warnings = append(opts.Warnings, slowedByAssertions)

@@ -45,6 +45,7 @@ type Plan struct {
 
 	view        view.View       // hides the data that the store started with
 	generators  *generators     // send the load in place of this process; nil = it does so itself
+	allowance   *allowance      // limits the writes to an existing cluster; nil = no limit
 	simulated   bool            // the run is in simulated time
 	execute     nemesis.Execute // runs the commands of faults; nil = not possible
 	others      *others         // measures other programs during the load; nil = not needed
@@ -82,6 +83,14 @@ func (l Load) pace(warmup time.Duration, rng *rand.Rand) workloads.Pace {
 	return workloads.Ramp{Rate: l.Rate, Steady: warmup, Stages: l.Stages}.Pace(pace)
 }
 
+// largestPair is the size of the largest key and value that the loads write, in bytes.
+func largestPair(loads []Load) (bytes int64) {
+	for _, l := range loads {
+		bytes = max(bytes, int64(l.Params.KeySize+l.Params.ValSize))
+	}
+	return bytes
+}
+
 // compacts reports whether the load or the faults compact the store.
 func (p *Plan) compacts() bool {
 	return slices.ContainsFunc(p.Loads, func(l Load) bool { return l.Params.Uses("compact") }) ||
@@ -101,4 +110,6 @@ const (
 	finalReaders  = 16    // for each member
 	finalKeys     = 5_000 // read one by one; beyond, keys are read by ranges alone
 	rangePage     = 1_000 // pairs in one final range read
+	// existingPageBytes limits such a read on an existing cluster, whose members hold the whole answer in memory.
+	existingPageBytes = 16 << 20
 )

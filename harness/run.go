@@ -56,6 +56,8 @@ type Config struct {
 	Streamed bool
 	// Simulated says that this is the harness inside a simulation. Its history doesn't name the run, so that it is the same in any folder.
 	Simulated bool
+	// Quota helps to keep the load from filling an existing cluster.
+	Quota Quota
 }
 
 // Recorded is a run that was carried out, ready to be judged.
@@ -66,6 +68,8 @@ type Recorded struct {
 	Fidelity summary.Fidelity
 	Gauges   []summary.Gauge
 	Schedule nemesis.Schedule
+	// Space is what the run did to the database of an existing cluster; nil = the cluster was the run's own, or was only read.
+	Space *summary.Space
 	// Environment says why the run could not be carried out, or not to its end; "" = it was.
 	Environment string
 	// Online is how far the run was certified while it went on; nil = it was not.
@@ -279,6 +283,13 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	cfg.Progress.Event(0, fmt.Sprintf("%s × %d: up after %.1f s", strings.TrimSpace(c.Driver+" "+c.Version), len(c.Nodes), rec.Now().Seconds()))
 	logs.own.Info("launched", "version", c.Version, "nodes", c.Nodes, "schedule", plan.Schedule.String())
 
+	load, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	guard, err := cfg.guard(ctx, c, &plan, func() { stop(nil) })
+	defer func() { r.Space = guard.space() }()
+	if err != nil {
+		return err
+	}
 	programs, err := cfg.chooseSender(ctx, &plan, c, rec, r.Run)
 	if err != nil {
 		return err
@@ -296,13 +307,12 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	if !cfg.Simulated { // simulations don't measure, and the memory of the real machine must not change them
 		defer steadyHeap()()
 	}
-	load, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
 	done := make(chan struct{})
 	var observing sync.WaitGroup
 	var problems error
 	observing.Go(func() { problems = m.run(load, stop, done) })
 
+	finishGuard := guard.watch(context.WithoutCancel(ctx))
 	before := takeGauge()
 	err = Drive(load, c, plan, rec, logs.own)
 	after := takeGauge()
@@ -319,7 +329,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	}
 	close(done)
 	observing.Wait()
-	return errors.Join(err, problems)
+	return errors.Join(finishGuard(), err, problems)
 }
 
 // newMonitor puts the observers of a run together.

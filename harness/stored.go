@@ -27,8 +27,9 @@ type around struct {
 	// Online is how far the run was certified while it went on.
 	Online *checker.Certified `json:"online,omitempty"`
 	// Signal is the exit code of the signal that ended the run.
-	Signal   int      `json:"signal,omitempty"`
-	Warnings []string `json:"warnings,omitempty"`
+	Signal   int            `json:"signal,omitempty"`
+	Warnings []string       `json:"warnings,omitempty"`
+	Space    *summary.Space `json:"space,omitempty"`
 }
 
 // unsavedFile is an empty file that says that aroundFile couldn't be written. A full disk usually has room for it.
@@ -52,7 +53,7 @@ func (r *Recorded) persist() {
 
 // save keeps what is not in the history, so that the run can be judged and reported again.
 func (r *Recorded) save() error {
-	a := around{Fidelity: r.Fidelity, Gauges: r.Gauges, Environment: r.Environment, Online: r.Online, Signal: r.Signal, Warnings: r.warnings}
+	a := around{Fidelity: r.Fidelity, Gauges: r.Gauges, Environment: r.Environment, Online: r.Online, Signal: r.Signal, Warnings: r.warnings, Space: r.Space}
 	data, err := json.MarshalIndent(a, "", "  ")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", aroundFile, err)
@@ -126,7 +127,7 @@ func (r *Recorded) load() error {
 		}
 	}
 	r.Fidelity, r.Gauges, r.Environment, r.Online = a.Fidelity, a.Gauges, a.Environment, a.Online
-	r.Signal, r.warnings = cmp.Or(a.Signal, endedBy(r.Run)), a.Warnings
+	r.Signal, r.warnings, r.Space = cmp.Or(a.Signal, endedBy(r.Run)), a.Warnings, a.Space
 	if _, err := os.Stat(r.Run.File(unsavedFile)); err == nil {
 		r.Environment = cmp.Or(r.Environment, "the run could not be stored completely; its disk may have been full")
 	}

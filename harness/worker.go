@@ -127,8 +127,11 @@ func (w *worker) request(ctx context.Context) (history.Request, bool) {
 	}
 }
 
-// load sends an operation of the load.
+// load sends an operation of the load, or ends the load if the cluster has no room for it.
 func (w *worker) load(due time.Duration, req *history.Request) {
+	if !w.run.plan.allowance.admit(req) {
+		return
+	}
 	w.do(w.limits.begin(), w.run.stage(due), due, req)
 	w.limits.done()
 }
@@ -158,6 +161,7 @@ func (w *worker) do(ctx context.Context, stage history.Stage, due time.Duration,
 	w.log.Invoke(w.process, w.node, stage, due, *req)
 	w.last = w.log.Complete(w.client.Do(ctx, *req))
 	w.run.noteWrites(req)
+	w.run.plan.allowance.returned(req, &w.last.Result)
 	if w.last.Result.Outcome == history.Unknown {
 		w.process = w.run.rec.Process()
 	}

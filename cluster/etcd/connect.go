@@ -36,6 +36,9 @@ func Connect(ctx context.Context, access Access, spec cluster.Spec) (*cluster.Cl
 	c := &cluster.Cluster{Driver: "etcd", Version: s.version, Nodes: s.order, Endpoints: make(map[history.NodeID]string),
 		Dial: s.dial, Status: s.status, Watch: s.watch, Close: s.close, Lost: s.lost, Reach: s.admitted(access, secure),
 		Collect: func(context.Context) ([]history.Evidence, error) { return nil, nil }}
+	if access.Prefix != "" {
+		c.Capacity = (&capacities{system: s, prefix: access.Prefix}).of
+	}
 	for id, n := range s.nodes {
 		c.Endpoints[id] = n.endpoint
 	}
@@ -123,24 +126,33 @@ func (s *system) lost(ctx context.Context) error {
 
 // release asks a member for its version over HTTP, which needs no permission; "" = unknown.
 func (d *dialler) release(ctx context.Context, endpoint string) string {
+	body, err := d.get(ctx, endpoint, "/version")
+	if err != nil {
+		return ""
+	}
+	defer body.Close()
+	var version struct {
+		Server string `json:"etcdserver"`
+	}
+	if json.NewDecoder(io.LimitReader(body, 4096)).Decode(&version) != nil {
+		return ""
+	}
+	return version.Server
+}
+
+// get fetches a page from a member's client port.
+func (d *dialler) get(ctx context.Context, endpoint, path string) (io.ReadCloser, error) {
 	scheme, transport := "http", &http.Transport{DisableKeepAlives: true}
 	if d.tls != nil {
 		scheme, transport.TLSClientConfig = "https", d.tls.Clone()
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, scheme+"://"+endpoint+"/version", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, scheme+"://"+endpoint+path, nil)
 	if err != nil {
-		return ""
+		return nil, err
 	}
 	response, err := transport.RoundTrip(request)
 	if err != nil {
-		return ""
+		return nil, err
 	}
-	defer response.Body.Close()
-	var version struct {
-		Server string `json:"etcdserver"`
-	}
-	if json.NewDecoder(io.LimitReader(response.Body, 4096)).Decode(&version) != nil {
-		return ""
-	}
-	return version.Server
+	return response.Body, nil
 }

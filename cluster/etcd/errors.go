@@ -89,7 +89,8 @@ var table = []row{
 	{codes.OutOfRange, "etcdserver: too large lease TTL", history.Fail, "TTL too large", never},
 	{codes.Unknown, "election: not leader", history.Fail, "not elected", never},
 	// Unknown outcomes with a short name.
-	{codes.ResourceExhausted, "etcdserver: mvcc: database space exceeded", history.Unknown, "no space", never}, // may have been applied first
+	{codes.ResourceExhausted, "etcdserver: mvcc: database space exceeded", history.Unknown, "no space", never},       // may have been applied first
+	{codes.ResourceExhausted, "grpc: received message larger than max", history.Unknown, "request too large", never}, // a proxy may say it about an answer
 	{codes.Unavailable, "etcdserver: no leader", history.Unknown, "no leader", never},
 	{codes.FailedPrecondition, "etcdserver: not leader", history.Unknown, "not leader", never},
 	{codes.Unavailable, "etcdserver: leader changed", history.Unknown, "leader changed", never},

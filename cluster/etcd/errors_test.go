@@ -73,7 +73,7 @@ Unavailable: whitewater: refused once, not sent again -> unknown refused
 DeadlineExceeded: context deadline exceeded -> unknown deadline exceeded
 Canceled: context canceled -> unknown cancelled
 Internal: stream terminated by RST_STREAM -> unknown internal
-ResourceExhausted: grpc: received message larger than max -> unknown resourceexhausted
+ResourceExhausted: grpc: received message larger than max -> unknown request too large
 `
 
 func TestErrorTable(t *testing.T) {

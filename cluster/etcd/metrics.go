@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -29,6 +30,7 @@ type metrics struct {
 	fsync, commit timings
 	resident      int64
 	cpu           time.Duration
+	capacity      cluster.Capacity
 }
 
 // timings is a histogram of Prometheus.
@@ -80,12 +82,20 @@ func (s *system) scrape(ctx context.Context, n *node) (metrics, error) {
 		return metrics{}, err
 	}
 	defer response.Body.Close()
-	return readMetrics(io.LimitReader(response.Body, metricsBytes))
+	return readMetrics(response.Body)
 }
 
 // readMetrics reads the text format of Prometheus.
 func readMetrics(r io.Reader) (m metrics, err error) {
-	lines := bufio.NewScanner(r)
+	gauges := map[string]*int64{
+		"process_resident_memory_bytes":           &m.resident,
+		"process_open_fds":                        &m.capacity.OpenFiles,
+		"process_max_fds":                         &m.capacity.MaxFiles,
+		"etcd_mvcc_db_total_size_in_bytes":        &m.capacity.DBBytes,
+		"etcd_mvcc_db_total_size_in_use_in_bytes": &m.capacity.InUseBytes,
+		"etcd_server_quota_backend_bytes":         &m.capacity.QuotaBytes,
+	}
+	lines := bufio.NewScanner(io.LimitReader(r, metricsBytes))
 	for lines.Scan() {
 		name, text, _ := strings.Cut(lines.Text(), " ")
 		value, err := strconv.ParseFloat(text, 64)
@@ -96,8 +106,8 @@ func readMetrics(r io.Reader) (m metrics, err error) {
 			m.fsync.set(part, value)
 		} else if part, ok := strings.CutPrefix(name, "etcd_disk_backend_commit_duration_seconds_"); ok {
 			m.commit.set(part, value)
-		} else if name == "process_resident_memory_bytes" {
-			m.resident = int64(value)
+		} else if gauge := gauges[name]; gauge != nil && value > 0 {
+			*gauge = int64(min(value, 1<<62)) // "unlimited" is a larger number than int64 holds
 		} else if name == "process_cpu_seconds_total" {
 			m.cpu = time.Duration(value * float64(time.Second))
 		}

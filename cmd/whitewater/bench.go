@@ -34,7 +34,8 @@ func benchCommand(a *app) *cobra.Command {
 			"The load is an open loop: operations have planned start times, and latency counts from those. With --rate 0 it is a\n" +
 			"closed loop, and every report says so. --find-max searches for the highest rate at which all claims are met.\n\n" +
 			"On an existing cluster, --prefix reads keys that are already there, and writes nothing. With --allow-writes, the\n" +
-			"benchmark writes keys of its own, and removes them afterwards.",
+			"benchmark writes keys of its own, and removes them afterwards. It stops before a database reaches 80% of its quota,\n" +
+			"and says how much the database grew and how to get that space back.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeScenarios,
 	}
@@ -74,6 +75,9 @@ func benchCommand(a *app) *cobra.Command {
 		if err := elsewhere.use(cmd, r, s); err != nil {
 			return err
 		}
+		if *findMax || !rep.once() {
+			defer a.reportSpace(r)
+		}
 		if *findMax {
 			if err := given(cmd, "cannot be used with --find-max", "repeat", "until-fail", "budget"); err != nil {
 				return err
@@ -83,6 +87,16 @@ func benchCommand(a *app) *cobra.Command {
 		return a.repeat(cmd.Context(), r, rep, s)
 	}
 	return cmd
+}
+
+// reportSpace says what several runs together have done to the database of an existing cluster.
+func (a *app) reportSpace(r *running) {
+	if r.space == nil {
+		return
+	}
+	for _, note := range r.space.Notes(r.etcdctl) {
+		fmt.Fprintln(a.err, "whitewater: over all runs:", note)
+	}
 }
 
 // perf sets the load and the claims of etcdctl check perf.

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -24,6 +26,7 @@ import (
 type endpoints struct {
 	list                         *[]string
 	write                        *bool
+	quota                        units.Size
 	files                        etcd.Files
 	user, password, passwordFile string
 }
@@ -33,6 +36,7 @@ func addEndpoints(cmd *cobra.Command) *endpoints {
 	e.list = cmd.Flags().StringSlice("endpoints", nil, "endpoints of an existing cluster to measure: host:port, or https://host:port")
 	e.write = cmd.Flags().Bool("allow-writes", false,
 		"allow writes to the cluster at --endpoints, to keys that begin with "+benchPrefix+" (there must be none yet; they are removed afterwards)")
+	cmd.Flags().Var(&e.quota, "quota", "storage quota of the cluster at --endpoints, such as 8GiB; default: what its members report, or else 2GiB")
 	return e
 }
 
@@ -57,7 +61,7 @@ const benchPrefix = "b/"
 // but keys with the benchmarks' prefix, if that is allowed.
 func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) error {
 	if len(*e.list) == 0 {
-		return given(cmd, "needs --endpoints", "prefix", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
+		return given(cmd, "needs --endpoints", "prefix", "quota", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
 	}
 	for _, f := range targetFlags {
 		if f.flag == "client" {
@@ -100,7 +104,7 @@ func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) e
 	}
 	s.Target = target
 	s.Load.Clients = units.Count{N: s.Load.Clients.For(len(access.Endpoints))}
-	r.elsewhere = e.again(access)
+	r.elsewhere, r.etcdctl, r.quota = e.again(access), e.etcdctl(access), int64(min(e.quota, math.MaxInt64))
 	r.driver = &cluster.Driver{Name: "etcd", Launch: launch}
 	return nil
 }
@@ -189,8 +193,25 @@ func (e *endpoints) again(a etcd.Access) string {
 	if *e.write {
 		words = append(words, "--allow-writes")
 	}
+	if e.quota > 0 {
+		words = append(words, "--quota", e.quota.String())
+	}
+	return e.withAccess(words, a.User, e.passwordFile)
+}
+
+// etcdctl is the beginning of a command that maintains the cluster. If the cluster has users, only root may do that.
+func (e *endpoints) etcdctl(a etcd.Access) string {
+	user := ""
+	if a.User != "" {
+		user = "root"
+	}
+	return e.withAccess([]string{"etcdctl", "--endpoints", strings.Join(a.Endpoints, ",")}, user, "")
+}
+
+// withAccess adds the flags for TLS and the login to a command line, and quotes it for a shell.
+func (e *endpoints) withAccess(words []string, user, passwordFile string) string {
 	for _, pair := range [][2]string{
-		{"--cacert", e.files.CA}, {"--cert", e.files.Cert}, {"--key", e.files.Key}, {"--user", a.User}, {"--password-file", e.passwordFile},
+		{"--cacert", e.files.CA}, {"--cert", e.files.Cert}, {"--key", e.files.Key}, {"--user", user}, {"--password-file", passwordFile},
 	} {
 		if pair[1] != "" {
 			words = append(words, pair[0], pair[1])
@@ -252,11 +273,13 @@ func (e *endpoints) borrow(ctx context.Context, access etcd.Access, spec cluster
 		}
 		return &tenant{client, l}, nil
 	}
-	c.Close = func() error {
+	repay := sync.OnceValue(func() error {
 		ctx, cancel := context.WithTimeout(context.Background(), repayTimeout)
 		defer cancel()
-		return errors.Join(l.repay(ctx), end())
-	}
+		return l.repay(ctx)
+	})
+	c.CleanUp = func() { _ = repay() } // Close returns the error
+	c.Close = func() error { return errors.Join(repay(), end()) }
 	return c, l, nil
 }
 

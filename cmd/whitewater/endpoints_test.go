@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -13,9 +14,11 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // guards makes a cluster of cluster up ask who is there: guards up/current. The user root has the password sesame, and
@@ -81,6 +84,18 @@ func puts(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 }
 
+// fills writes to the cluster as another user would, until it has no space left.
+func fills(ts *testscript.TestScript, neg bool, args []string) {
+	client, ctx := direct(ts)
+	for {
+		if _, err := client.Put(ctx, "filler", strings.Repeat("x", 1<<20)); errors.Is(err, rpctypes.ErrNoSpace) {
+			return
+		} else if err != nil {
+			ts.Fatalf("fill the cluster: %v", err)
+		}
+	}
+}
+
 // keeps counts the benchmarks' keys, and all leases: keeps 0 keys 0 leases.
 func keeps(ts *testscript.TestScript, neg bool, args []string) {
 	client, ctx := direct(ts)
@@ -124,6 +139,32 @@ func TestQuoted(t *testing.T) {
 	} {
 		if got := quoted(word); got != want {
 			t.Errorf("%q: %s, want %s", word, got, want)
+		}
+	}
+}
+
+// silent is a client whose requests get no answer.
+type silent struct{ got []history.Request }
+
+func (s *silent) Do(_ context.Context, r history.Request) history.Result {
+	s.got = append(s.got, r)
+	return history.Result{Error: "deadline exceeded"}
+}
+
+func (*silent) Close() error { return nil }
+
+// A lease may exist although its grant got no answer. It is revoked with the others, and only a limited number of them is requested.
+func TestUnansweredGrants(t *testing.T) {
+	member, l := &silent{}, &loan{}
+	for range maxUnansweredGrants + 10 {
+		(&tenant{member, l}).Do(t.Context(), history.Request{Kind: history.Grant, TTL: 100})
+	}
+	if len(member.got) != maxUnansweredGrants || len(l.leases) != maxUnansweredGrants {
+		t.Fatalf("%d grants were sent and %d leases remembered, want %d", len(member.got), len(l.leases), maxUnansweredGrants)
+	}
+	for i, r := range member.got {
+		if r.Lease == 0 || r.Lease != l.leases[i] {
+			t.Fatalf("lease %x was requested, and %x is remembered", r.Lease, l.leases[i])
 		}
 	}
 }

@@ -9,12 +9,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // commands are those that may follow a run that was judged by a scenario.
@@ -53,11 +55,52 @@ func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.C
 		c.OtherSeed = fmt.Sprintf("%s --simulate --seed %d", c.Longer, s.Seed+1)
 		c.Longer, c.Several, c.UntilFail, c.FindMax, c.Doctor = c.Longer+" --simulate", "", "", "", ""
 	}
-	c.Changed, c.Upgrades = c.Longer, s.Target.Upgrades
+	c.Changed, c.Upgrades, c.Etcdctl = c.Longer, s.Target.Upgrades, m.Etcdctl
+	if size := smallerValues(s.Load); size > 0 {
+		c.SmallerValues = c.Changed + " --val-size " + size.String()
+	}
+	if ops := min(s.Load.TxnOps/2, maxTxnOps); ops > 0 {
+		c.SmallerTxns = fmt.Sprintf("%s bench %s%s%s --txn-ops %d", program, file, options, judged, ops)
+	}
+	if flag := halfTheLoad(s); flag != "" {
+		c.Lighter = c.Changed + " " + flag
+	}
+	if m.Elsewhere == "" && s.Target.Name == etcd.Driver.Name {
+		c.NoQuota = c.Changed + " --node-arg quota-backend-bytes=-1"
+	}
 	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate
 		c.Longer, c.FindMax = "", ""
 	}
 	return c
+}
+
+// What fits into a request to an etcd with default settings.
+const (
+	maxTxnOps       = 128
+	maxRequestBytes = 1 << 20 // of values; etcd accepts 1.5 MiB in all
+)
+
+// smallerValues is a size of values to try after requests were too large: at most half of the old one, and small enough for etcd's default
+// limit. It is 0 if the load sets no size.
+func smallerValues(l scenarios.Load) units.Size {
+	puts := max(l.TxnOps, 1)
+	for _, name := range l.Workloads {
+		if w, err := workloads.Find(name); err == nil && l.TxnOps == 0 {
+			puts = max(puts, w.Params.TxnOps)
+		}
+	}
+	return min(l.Keys.ValSize/2, units.Size(maxRequestBytes/puts))
+}
+
+// halfTheLoad is the flag that halves the rate, or the clients of a closed loop; "" if neither is possible.
+func halfTheLoad(s *scenarios.Scenario) string {
+	switch clients := s.Load.Clients.For(s.Target.Nodes); {
+	case s.Load.Rate > 0 && len(s.Load.Stages) == 0:
+		return "--rate " + (s.Load.Rate / 2).String()
+	case clients > 1:
+		return fmt.Sprintf("--clients %d", clients/2)
+	}
+	return ""
 }
 
 // checkCommands are those for a history, named by args. Its own scenario says how it is checked without flags, and s how it was checked.

@@ -25,10 +25,12 @@ func TestFollowingCommandsExist(t *testing.T) {
 	changed := scenarios.Default()
 	changed.Checks, changed.Expect, changed.Claims = []string{"linearizable"}, scenarios.Violation, []scenarios.Claim{{Expr: "read.p99<1s"}}
 	changed.Checker = scenarios.Limits{Timeout: 5e9, Memory: 2e6, Strict: true, Lifetimes: true}
+	changed.Load.Keys.ValSize, changed.Load.TxnOps = 3<<20, 200
 	for _, m := range []machineRecord{{}, {Generators: 2}, {placement: placement{Hosts: "hosts.yaml"}}, {Elsewhere: "--endpoints 127.0.0.1:1"}} {
 		for _, s := range []*scenarios.Scenario{scenarios.Default(), changed} {
 			c := m.commands(run, s)
-			for _, line := range []string{c.Replay, c.Several, c.UntilFail, c.Shrink, c.Longer, c.FindMax, c.Doctor, strings.Join(c.Check, " ")} {
+			for _, line := range []string{c.Replay, c.Several, c.UntilFail, c.Shrink, c.Longer, c.FindMax, c.Doctor,
+				c.SmallerValues, c.SmallerTxns, c.Lighter, c.NoQuota, strings.Join(c.Check, " ")} {
 				if line == "" {
 					continue
 				}

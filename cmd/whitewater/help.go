@@ -39,7 +39,7 @@ var flagGroups = []group{
 	{"Faults", "nemesis fault nemesis-interval nemesis-hold power-cuts"},
 	{"Cluster", "nodes etcd upgrades from reveal fill fill-sizes fill-versions binary target simulate level node-arg tls auth-token election-timeout heartbeat-interval snapshot-count vary " +
 		"assertions unsafe-no-fsync direct front net hosts kube namespace image pods"},
-	{"An existing cluster", "endpoints prefix allow-writes cacert cert key insecure-skip-tls-verify user password password-file"},
+	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},
 	{"Checks", "checks claim no-claims find-max expect judge strict lifetimes evidence checker-timeout checker-memory stream " +
 		"stop-on-violation stop-grace stop-on-missed-claim allow"},
 	{"Several runs", "seed repeat runs until-fail budget"},

@@ -1,7 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -9,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -45,24 +49,49 @@ type loan struct {
 	own     func(kind, what string) error
 	err     io.Writer // stderr
 
+	unanswered atomic.Int64 // grants of leases
+
 	mu     sync.Mutex
 	leases []int64
 }
 
-// tenant is a client that remembers which leases it was granted.
+// tenant is a client that remembers the leases that it asked for.
 type tenant struct {
 	cluster.Client
 	loan *loan
 }
 
-func (t *tenant) Do(ctx context.Context, r history.Request) (result history.Result) {
-	result = t.Client.Do(ctx, r)
-	if r.Kind == history.Grant && result.Outcome == history.OK {
-		t.loan.mu.Lock()
-		t.loan.leases = append(t.loan.leases, result.Lease)
-		t.loan.mu.Unlock()
+// maxUnansweredGrants limits the leases that may exist although their grant got no answer. Clients ask again after each timeout, so
+// without a limit they would pile up leases on a cluster that is already too slow.
+const maxUnansweredGrants = 1000
+
+// Do chooses the ID of a new lease itself, so that the lease can be revoked even if the answer is lost.
+func (t *tenant) Do(ctx context.Context, r history.Request) history.Result {
+	if r.Kind != history.Grant {
+		return t.Client.Do(ctx, r)
+	}
+	l := t.loan
+	if l.unanswered.Load() >= maxUnansweredGrants {
+		return history.Result{Outcome: history.Fail, Error: "not sent: too many grants of leases got no answer"}
+	}
+	r.Lease = cmp.Or(r.Lease, newLeaseID())
+	result := t.Client.Do(ctx, r)
+	if result.Outcome == history.Unknown {
+		l.unanswered.Add(1)
+	}
+	if result.Outcome != history.Fail {
+		l.mu.Lock()
+		l.leases = append(l.leases, r.Lease)
+		l.mu.Unlock()
 	}
 	return result
+}
+
+// newLeaseID returns a positive ID. It doesn't depend on the run's seed, because it must differ from the leases of all other runs.
+func newLeaseID() int64 {
+	var random [8]byte
+	rand.Read(random[:])
+	return int64(binary.BigEndian.Uint64(random[:])>>1) | 1
 }
 
 // note writes down what it takes to remove the run's keys, before there are any.

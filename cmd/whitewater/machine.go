@@ -22,14 +22,16 @@ type machineRecord struct {
 	System []summary.Pair `json:"system"`
 	// Elsewhere are the flags that reach the cluster, if that existed before; nothing secret.
 	Elsewhere string `json:"elsewhere,omitempty"`
+	// Etcdctl is etcdctl with the flags that reach that cluster.
+	Etcdctl string `json:"etcdctl,omitempty"`
 	placement
 	// Generators is the number of processes that sent the load, if there were several.
 	Generators int `json:"generators,omitempty"`
 }
 
 // writeMachine stores what the program and the machine are, and the script that does the run again.
-func writeMachine(run *store.Run, elsewhere string, place placement, generators int) (machineRecord, error) {
-	m := machineRecord{Build: builds(), System: system(), Elsewhere: elsewhere, placement: place, Generators: generators}
+func writeMachine(run *store.Run, elsewhere, etcdctl string, place placement, generators int) (machineRecord, error) {
+	m := machineRecord{Build: builds(), System: system(), Elsewhere: elsewhere, Etcdctl: etcdctl, placement: place, Generators: generators}
 	data, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
 		return m, err

@@ -60,7 +60,7 @@ func TestStories(t *testing.T) {
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "awaits": awaits, "guards": guards, "nowhere": nowhere,
-			"endpoint": endpoint, "puts": puts, "keeps": keeps, "gocaches": goCaches},
+			"endpoint": endpoint, "puts": puts, "keeps": keeps, "fills": fills, "gocaches": goCaches},
 	})
 }
 

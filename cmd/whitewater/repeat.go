@@ -38,7 +38,7 @@ func (a *app) repeat(ctx context.Context, r *running, rep *repeating, s *scenari
 		return err
 	}
 	job := campaign.Job{Scenario: s, Schedule: rep.schedule}
-	if times == 1 && !*rep.untilFail && *rep.budget == 0 {
+	if rep.once() {
 		return a.follow(ctx, r, &series.Once{Job: job, Replays: rep.replays})
 	}
 	if times == 1 {
@@ -48,6 +48,9 @@ func (a *app) repeat(ctx context.Context, r *running, rep *repeating, s *scenari
 	all.UntilFail, all.Replays = *rep.untilFail, rep.replays
 	return a.series(ctx, r, all, *rep.budget)
 }
+
+// once reports whether the flags ask for a single run.
+func (rep *repeating) once() bool { return *rep.times == 1 && !*rep.untilFail && *rep.budget == 0 }
 
 func checkRepeat(times int) error {
 	if times < 1 || times > series.MaxRuns {

@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/serve"
@@ -87,6 +88,9 @@ type running struct {
 	// Set by commands, not by flags:
 	driver    *cluster.Driver // in place of the scenario's
 	elsewhere string          // the flags that reach its cluster, if that existed before; nothing secret
+	etcdctl   string          // etcdctl with the flags that reach that cluster
+	quota     int64           // that cluster's quota in bytes, if the user has given one
+	space     *summary.Space  // what all runs so far have done to that cluster's database; nil = nothing
 	borrowed  func(*loan)     // is given the cluster that a benchmark borrowed; nil = not needed
 }
 
@@ -190,9 +194,13 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 		i.owns(run.Path())
 		run.Reading = func(bytes, of int64) { checking().Reading(bytes, of) }
 	}
+	quota := harness.Quota{Bytes: r.quota}
+	if r.space != nil {
+		quota.WrittenBytes = r.space.WrittenBytes
+	}
 	recorded, err := harness.Run(ctx, harness.Config{
 		Scenario: s, Driver: d, Client: client, Generators: r.loadGenerators(), Store: *r.root, Schedule: job.Schedule, Progress: progress,
-		Began: began, Live: r.records, Streamed: true, Preparing: preparing,
+		Began: began, Live: r.records, Streamed: true, Preparing: preparing, Quota: quota,
 	})
 	defer checking().Close()
 	if errors.Is(err, harness.ErrNoPowerCuts) || errors.Is(err, harness.ErrOtherFiles) {
@@ -200,6 +208,9 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	}
 	if err != nil {
 		return nil, environment(err)
+	}
+	if recorded.Space != nil {
+		r.space = r.space.Then(*recorded.Space)
 	}
 	recorded.Checking = checking().Show
 	return r.conclude(ctx, recorded, s, i)
@@ -212,7 +223,7 @@ func (r *running) silent() bool {
 
 // conclude judges what was recorded, also when the load was ended early.
 func (r *running) conclude(ctx context.Context, recorded *harness.Recorded, s *scenarios.Scenario, i *interrupts) (*reports.Summary, error) {
-	m, err := writeMachine(recorded.Run, r.elsewhere, r.place.stored(), r.loadGenerators())
+	m, err := writeMachine(recorded.Run, r.elsewhere, r.etcdctl, r.place.stored(), r.loadGenerators())
 	if err != nil && recorded.Environment == "" { // what was recorded can be judged
 		recorded.Environment = err.Error()
 	}

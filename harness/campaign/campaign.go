@@ -177,6 +177,11 @@ func (r Result) Violated() bool {
 	return r.Summary != nil && checker.Overall(r.Summary.Checks) == checker.Fail
 }
 
+// OutOfSpace reports whether the load was stopped so that it doesn't fill an existing cluster. Further runs wouldn't fit either.
+func (r Result) OutOfSpace() bool {
+	return r.Summary != nil && r.Summary.Space != nil && r.Summary.Space.Stopped
+}
+
 // Error is an error with an exit code. Any other error of a runner counts as a mistake in the program.
 type Error struct {
 	Exit int

@@ -148,6 +148,12 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if s.cut != "" && s.Reason != s.cut {
 		s.Warnings = append(s.Warnings, s.cut)
 	}
+	if s.Space != nil {
+		s.Warnings = append(s.Warnings, s.Space.Notes(s.Reproduce.Commands.Etcdctl)...)
+	}
+	if r, ok := s.mainRefusal(); ok {
+		s.Warnings = append(s.Warnings, r.String())
+	}
 	if behind := s.Backlog(); behind != "" {
 		s.Warnings = append(s.Warnings, behind)
 	}

@@ -33,6 +33,9 @@ type Commands struct {
 	Upgrades  []string // the scenario's releases after the first one
 	Doctor    string   // examines the machine, if the store is the built-in one on this machine
 	Check     []string // checks the history again: the command, then each flag with its value
+	Etcdctl   string   // etcdctl with the flags that reach the cluster, if that existed before
+	// These repeat the run with a change that gets around a limit of the store.
+	SmallerValues, SmallerTxns, Lighter, NoQuota string
 	// Limits are those with which the history was checked.
 	Limits checker.Limits
 }
@@ -65,14 +68,19 @@ func (s *Summary) steps() []Step {
 		return []Step{again, report}
 	case ExitClaim:
 		again := Step{c.Several, "shows whether the claim is missed every time"}
+		steps := s.againstRefusal()
 		if s.dependsOnRate() {
-			return []Step{{c.FindMax, "finds the highest rate at which all claims are met"}, again, report}
+			steps = append(steps, Step{c.FindMax, "finds the highest rate at which all claims are met"})
 		}
-		return []Step{again, report}
+		return append(steps, again, report)
 	case ExitUnknown:
-		return append(s.deciding(), c.again("tries again, with the same requests and faults"), report)
+		return slices.Concat(s.againstRefusal(), s.deciding(), []Step{c.again("tries again, with the same requests and faults"), report})
 	case ExitEnvironment:
-		return []Step{{c.Doctor, "shows what this machine lacks"}, {c.Replay, "tries again, once the problem above is fixed"}, report}
+		steps := s.Space.steps(c)
+		if s.Meta.LoadStart == 0 { // the preload may have been refused
+			steps = append(steps, s.againstRefusal()...)
+		}
+		return append(steps, Step{c.Doctor, "shows what this machine lacks"}, Step{c.Replay, "tries again, once the problem above is fixed"}, report)
 	case ExitInternal:
 		return []Step{{c.program("version"), "prints the versions for a bug report: this is a bug of Whitewater, not of the store"}, report}
 	}
@@ -119,6 +127,8 @@ func (s *Summary) deciding() (steps []Step) {
 	case unknown(func(r *checker.Result) bool { return r.Reached(verdict.TimeLimit) }):
 		limit := units.FormatDuration(max(5*c.Limits.Timeout, checker.DefaultTimeout))
 		return []Step{{c.check("--checker-timeout " + limit), "checks the same history again, with a higher time limit"}}
+	case unknown(func(r *checker.Result) bool { return r.OtherWriters }):
+		return []Step{{c.Replay, "tries again; first stop the other clients that write to the store"}}
 	case s.Expect == "violation" && s.findings.Safety != checker.Fail:
 		return []Step{{c.Several, "tries several times; timing differs between runs"}}
 	case slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Does(history.Writes) && !f.TookEffect }):
@@ -170,6 +180,14 @@ func (c Commands) lasting(length time.Duration) string {
 		return ""
 	}
 	return c.Longer + " --duration " + units.FormatDuration((length + time.Second - 1).Truncate(time.Second))
+}
+
+// changed is the command that repeats the run with these flags.
+func (c Commands) changed(flags string) string {
+	if c.Changed == "" {
+		return ""
+	}
+	return c.Changed + " " + flags
 }
 
 func (c Commands) program(args string) string {

@@ -57,6 +57,7 @@ type Summary struct {
 	Uses       []Use         // of the members, over the whole load
 	Used       []claims.Used // second by second
 	Gauges     []Gauge
+	Space      *Space // nil = the run wrote to no existing cluster
 	Reproduce  Reproduce
 	Compared   []Difference
 	Baseline   string // what Compared is against
@@ -83,6 +84,7 @@ type Options struct {
 	Internal    string // what went wrong in us: exit code 70
 	Signal      int    // 129, 130 or 143 after SIGHUP, SIGINT or SIGTERM
 	Gauges      []Gauge
+	Space       *Space
 	Reproduce   Reproduce
 	Compared    []Difference
 	Baseline    string
@@ -162,7 +164,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s := &Summary{
 		Program: opts.Program, Meta: h.Meta, Expect: cmp.Or(opts.Expect, "pass"), Checks: results, Latency: t.recording,
 		Total: cmp.Or(opts.Counted, t.recorded), Counted: opts.Counted > 0,
-		Fidelity: opts.Fidelity, Gauges: opts.Gauges, Reproduce: opts.Reproduce, Compared: opts.Compared,
+		Fidelity: opts.Fidelity, Gauges: opts.Gauges, Space: opts.Space, Reproduce: opts.Reproduce, Compared: opts.Compared,
 		Baseline: opts.Baseline, Forbidden: opts.Forbidden, Report: opts.Report, Files: opts.Files,
 	}
 	s.watchLeaders(h)

@@ -73,6 +73,9 @@ func (t *Tally) Add(p *history.Piece) {
 		}
 		t.lastReturn = max(t.lastReturn, op.Return)
 		t.requests.Add(op)
+		if op.Stage == history.Warmup && op.Result.Error != "" && t.stream.Outline.Meta.LoadStart == 0 { // the preload failed, and ended the run
+			t.outcomes.add(op)
+		}
 		if op.Stage != history.Load {
 			continue
 		}

@@ -47,6 +47,7 @@ type Document struct {
 	Ops      map[string]OpLine     `json:"ops"`
 	Latency  map[string]LatencySet `json:"latency_ms"`
 	Members  map[string]float64    `json:"members,omitempty"` // what they used, by the metric's name, in seconds or bytes
+	Space    *Space                `json:"space,omitempty"`   // in the database of an existing cluster
 	Faults   []FaultLine           `json:"faults"`
 	Fidelity FidelityLine          `json:"fidelity"`
 	Target   TargetLine            `json:"target"`
@@ -166,7 +167,7 @@ func (s *Summary) Document() Document {
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
-		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(),
+		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Space: s.Space,
 		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}

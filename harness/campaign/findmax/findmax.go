@@ -53,6 +53,9 @@ func (f *Search) Record(r campaign.Result) error {
 	switch r.Exit() {
 	case reports.ExitViolation, reports.ExitEnvironment, reports.ExitInternal:
 		f.broken = r.Summary
+		if r.OutOfSpace() && f.knee.Met > 0 {
+			f.broken.Warnings = append(f.broken.Warnings, fmt.Sprintf("the search ended early; the highest rate that met all claims so far is %g/s", f.knee.Met))
+		}
 	default:
 		f.knee.add(float64(r.Scenario.Load.Rate), r.Summary)
 	}

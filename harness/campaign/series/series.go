@@ -71,8 +71,10 @@ func (s *Series) Conclude(int) (campaign.Outcome, error) {
 	}, nil
 }
 
-// stopped reports whether the series has ended at a run that didn't pass.
-func (s *Series) stopped() bool { return s.UntilFail && s.passed() < len(s.results) }
+// stopped reports whether the series has ended at a run that didn't pass, or at one for which an existing cluster had no more space.
+func (s *Series) stopped() bool {
+	return s.UntilFail && s.passed() < len(s.results) || slices.ContainsFunc(s.results, campaign.Result.OutOfSpace)
+}
 
 func (s *Series) passed() (n int) {
 	for _, r := range s.results {

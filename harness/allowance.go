@@ -1,0 +1,140 @@
+package harness
+
+import (
+	"sync/atomic"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// allowance limits how many bytes the workers of one process may add to the database of an existing cluster. Workers ask it before each
+// request, so the limit holds at any rate. All byte counts are totals since the start of the run. A nil allowance permits everything.
+type allowance struct {
+	limit atomic.Int64
+	// charged is the cost of the requests that were admitted, and of removing their keys later.
+	charged atomic.Int64
+	// answered is the cost of the requests that have returned, without that of the removal.
+	answered atomic.Int64
+	// newKeys is how many more puts may create a key.
+	newKeys atomic.Int64
+
+	exhausted atomic.Bool // a write wasn't admitted
+	alarm     atomic.Bool // the cluster has refused a write for lack of space
+	stop      func()      // ends the load
+}
+
+func newAllowance(loads []Load, stop func()) *allowance {
+	a := &allowance{stop: stop}
+	for _, l := range loads {
+		a.newKeys.Add(int64(l.Params.KeySpace))
+	}
+	return a
+}
+
+func (a *allowance) set(limit int64) {
+	if a != nil {
+		a.limit.Store(limit)
+	}
+}
+
+// admit reports whether a request may be sent. If it may not, the load ends.
+func (a *allowance) admit(req *history.Request) bool {
+	if a == nil {
+		return true
+	}
+	cost := writeCost(req)
+	if cost == 0 {
+		return true
+	}
+	eachPut(req, func(put *history.Request) {
+		if a.newKeys.Add(-1) >= 0 {
+			cost += recordCost(len(put.Key)) // of the tombstone that the clean-up writes
+		}
+	})
+	if a.charged.Add(cost) <= a.limit.Load() {
+		return true
+	}
+	a.charged.Add(-cost)
+	a.exhausted.Store(true)
+	a.stop()
+	return false
+}
+
+// returned counts a request that has returned, and ends the load if the cluster had no space for it.
+func (a *allowance) returned(req *history.Request, result *history.Result) {
+	if a == nil {
+		return
+	}
+	a.answered.Add(writeCost(req))
+	if result.Error == "no space" {
+		a.raiseAlarm()
+	}
+}
+
+func (a *allowance) raiseAlarm() {
+	a.alarm.Store(true)
+	a.stop()
+}
+
+// spending is what a load generator reports about its allowance.
+type spending struct {
+	Answered         int64
+	Exhausted, Alarm bool
+}
+
+func (a *allowance) spending() spending {
+	if a == nil {
+		return spending{}
+	}
+	return spending{a.answered.Load(), a.exhausted.Load(), a.alarm.Load()}
+}
+
+// share is the limit for each of several load generators: an equal part of what this process hasn't used for the preload.
+func (a *allowance) share(generators int) int64 {
+	if a == nil {
+		return 0
+	}
+	return (a.limit.Load() - a.charged.Load()) / int64(generators)
+}
+
+// add counts what a load generator has spent between two reports.
+func (a *allowance) add(before, now spending) {
+	if a == nil {
+		return
+	}
+	a.answered.Add(now.Answered - before.Answered)
+	if now.Alarm {
+		a.raiseAlarm()
+	}
+	if now.Exhausted {
+		a.exhausted.Store(true)
+		a.stop()
+	}
+}
+
+// writeCost is an upper estimate of the bytes that a request adds to the database.
+func writeCost(req *history.Request) (cost int64) {
+	if req.Kind == history.Grant {
+		return recordCost(0)
+	}
+	eachPut(req, func(put *history.Request) { cost += recordCost(len(put.Key) + len(put.Value)) })
+	return cost
+}
+
+// recordCost is an upper estimate of the space for a record with this many bytes of key and value. etcd adds revisions and a header, and
+// the pages of its database may be only half full.
+func recordCost(bytes int) int64 {
+	const overhead = 64
+	return 2 * int64(bytes+overhead)
+}
+
+// eachPut visits the puts of a request, on both sides of a transaction.
+func eachPut(req *history.Request, visit func(*history.Request)) {
+	if req.Kind == history.Put || req.Kind == history.CAS {
+		visit(req)
+	}
+	for _, side := range [][]history.Request{req.Then, req.Else} {
+		for i := range side {
+			eachPut(&side[i], visit)
+		}
+	}
+}
