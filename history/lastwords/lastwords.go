@@ -31,7 +31,8 @@ const (
 	shortest = 3
 )
 
-// Of returns the last words in the last lines of a log. If these report no crash, it takes the last error, or else the last line.
+// Of returns the last words in the last lines of a log. If these report no crash, it takes the last error, or else the last line,
+// unless that is a routine message.
 func Of(lines []string) Words {
 	lines = cleaned(lines)
 	at, _ := find(lines)
@@ -87,10 +88,10 @@ func find(lines []string) (at int, crashed bool) {
 	if at = lastIndex(lines[from:], func(line string) bool { return parse(line).level == "error" }); at >= 0 {
 		return from + at, false
 	}
-	if at = lastIndex(lines[from:], func(line string) bool { return line != "" && !isRemark(line) }); at >= 0 {
-		return from + at, false
+	if at = lastIndex(lines[from:], func(line string) bool { return line != "" && !isRemark(line) }); at < 0 || parse(lines[from+at]).level != "" {
+		return -1, false // routine messages differ from one exit to the next, and don't explain it
 	}
-	return -1, false
+	return from + at, false
 }
 
 // beginning returns the first line of the crash that the given line reports. Loggers write a message before they panic with it, and

@@ -84,6 +84,9 @@ func TestMessageKeepsTheDetails(t *testing.T) {
 	if w := Of(nil); w.Message != "" || w.Signature() != "" {
 		t.Errorf("of an empty log: %q", w)
 	}
+	if w := Of([]string{"level=info msg=compacted"}); w.Message != "" {
+		t.Errorf("of a routine message: %q", w)
+	}
 }
 
 // The excerpt has the cause and the top of the stack, however many goroutines follow.
