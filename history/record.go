@@ -149,6 +149,7 @@ type Evidence struct {
 	Leads    []Lead     `json:"leads,omitempty" text:"-"`   // "became leader at term" in its log
 	Hash     *HashKV    `json:"hash,omitempty"`
 	Survival *Survival  `json:"survival,omitempty"` // nil = the run didn't start from the user's data, or it couldn't be read
+	Hung     *Shutdown  `json:"hung,omitempty"`     // its first shutdown that took longer than TimeToShutDown
 	WAL      *WAL       `json:"wal,omitempty" text:"-"`
 	Exits    []Exit     `json:"exits,omitempty" text:"-"` // ends of its process that were not requested
 	Notes    []string   `json:"notes,omitempty"`          // what could not be read, and why
@@ -219,6 +220,17 @@ type Exit struct {
 	At     time.Duration `json:"at" text:"-"`
 	Status string        `json:"status" text:"-"`
 	Tail   []string      `json:"tail"` // the crash in its log with the top frames, or else the last lines
+}
+
+// TimeToShutDown is how long a member may take to exit after it was asked to. etcd waits for a new leader and for its clients, which can
+// take 20 s.
+const TimeToShutDown = time.Minute
+
+// Shutdown is a time in which a member had been asked to exit, and was still running.
+type Shutdown struct {
+	From time.Duration `json:"from"`
+	To   time.Duration `json:"to"`
+	Tail []string      `json:"tail,omitempty"` // the last lines of its log
 }
 
 // HashKV is the hash of a member's store at one revision.

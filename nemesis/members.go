@@ -118,7 +118,7 @@ func releaseOf(ctx context.Context, c *cluster.Cluster, n history.NodeID) (int, 
 
 // replace restarts a member with another release, and waits until it answers and knows a leader.
 func replace(ctx context.Context, c *cluster.Cluster, n history.NodeID, release int) error {
-	if err := shutDown(ctx, c, n); err != nil {
+	if err := shutDown(ctx, c, n, stopPatience); err != nil {
 		return err
 	}
 	if err := errors.Join(c.Releases.Use(n, release), c.Process.Start(ctx, n)); err != nil {

@@ -41,32 +41,38 @@ var kill = Fault{
 	Verify: inState("killed"),
 }
 
-// stopPatience is how long a process may take to shut down. etcd waits up to 7 s for clients to end their watches.
+// stopPatience is how long a process usually gets to shut down. etcd waits up to 7 s for clients to end their watches.
 const stopPatience = time.Second
+
+// patient is the shape of stop that waits long enough to tell whether a shutdown hangs.
+const patient = "patient"
 
 var stop = Fault{
 	Name: "stop",
-	Doc: "Shut down the processes (SIGTERM), so that a leader can hand over first, and kill them if they still run after a second; " +
-		"heal by starting them again.",
+	Doc: "Shut down the processes (SIGTERM), so that a leader can hand over first; heal by starting them again. " +
+		"brief: kill them if they still run after a second. patient: wait for a minute, so that `recovery` can report a shutdown that hangs.",
 	Proof:  "the operating system no longer has the processes",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
+	Shapes:  []string{"brief", patient},
 	Effects: does(history.Kills), draws: killTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		return restarting(c, hit), each(hit.Nodes, func(n history.NodeID) error { return shutDown(ctx, c, n) })
+		patience := stopPatience
+		if hit.Shape == patient {
+			patience += history.TimeToShutDown
+		}
+		return restarting(c, hit), each(hit.Nodes, func(n history.NodeID) error { return shutDown(ctx, c, n, patience) })
 	},
 	Verify: inState("stopped", "killed"),
 }
 
-// shutDown stops a process, and kills it if that takes too long.
-func shutDown(ctx context.Context, c *cluster.Cluster, n history.NodeID) error {
-	return endProcess(ctx, "stop", func(ctx context.Context, n history.NodeID) error {
-		patient, cancel := context.WithTimeout(ctx, stopPatience)
-		defer cancel()
-		if err := c.Process.Stop(patient, n); patient.Err() == nil {
-			return err
-		}
-		return c.Process.Kill(ctx, n)
-	})(n)
+// shutDown stops a process, and kills it if that takes too long. Like endProcess, it goes on when the run ends.
+func shutDown(ctx context.Context, c *cluster.Cluster, n history.NodeID, patience time.Duration) error {
+	waiting, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+	defer cancel()
+	if err := c.Process.Stop(waiting, n); waiting.Err() == nil {
+		return doing("stop", n, err)
+	}
+	return endProcess(ctx, "stop", c.Process.Kill)(n)
 }
 
 var pause = Fault{

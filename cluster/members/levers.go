@@ -61,7 +61,16 @@ func (p Processes) Kill(ctx context.Context, id history.NodeID) error {
 
 // Stop implements cluster.Process.
 func (p Processes) Stop(ctx context.Context, id history.NodeID) error {
-	return p.do(id, func(proc machine.Process) error { return end(ctx, proc, proc.Stop) })
+	return p.do(id, func(proc machine.Process) error {
+		return end(ctx, proc, func(ctx context.Context) error {
+			asked := time.Now()
+			err := proc.Stop(ctx)
+			if err != nil && ctx.Err() != nil {
+				p[id].noteShutdown(proc, asked)
+			}
+			return err
+		})
+	})
 }
 
 // Pause implements cluster.Process.

@@ -2,6 +2,7 @@
 package members
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,13 @@ type Member struct {
 	notes   sync.Mutex
 	unasked []levers.Exit
 	tails   [][]string
+	hung    *shutdown // the first one that took too long
+}
+
+// shutdown is a time in which a process had been asked to exit, and was still running.
+type shutdown struct {
+	from, to time.Time
+	tail     []string
 }
 
 const (
@@ -133,6 +141,17 @@ func (m *Member) reason(proc machine.Process) []string {
 	return exit.Reason(choose(proc.Tail(reasonLines)))
 }
 
+// noteShutdown records that a process hasn't exited yet, if it was asked to long ago.
+func (m *Member) noteShutdown(proc machine.Process, asked time.Time) {
+	if time.Since(asked) < history.TimeToShutDown {
+		return
+	}
+	hung := &shutdown{asked, time.Now(), m.reason(proc)}
+	m.notes.Lock()
+	defer m.notes.Unlock()
+	m.hung = cmp.Or(m.hung, hung)
+}
+
 // Process returns the newest process.
 func (m *Member) Process() (machine.Process, error) {
 	m.mu.Lock()
@@ -188,7 +207,8 @@ func (m *Member) awaitNote() {
 	}
 }
 
-// Record adds to the evidence how often the process was started, and its unexpected ends. epoch is the start of the run.
+// Record adds to the evidence how often the process was started, its unexpected exits, and a shutdown that hung. epoch is the
+// start of the run.
 func (m *Member) Record(epoch time.Time, e *history.Evidence) {
 	m.awaitNote()
 	m.mu.Lock()
@@ -198,6 +218,9 @@ func (m *Member) Record(epoch time.Time, e *history.Evidence) {
 	defer m.notes.Unlock()
 	for i, exit := range m.unasked {
 		e.Exits = append(e.Exits, history.Exit{At: exit.At.Sub(epoch), Status: exit.Status, Tail: slices.Clone(m.tails[i])})
+	}
+	if s := m.hung; s != nil {
+		e.Hung = &history.Shutdown{From: s.from.Sub(epoch), To: s.to.Sub(epoch), Tail: slices.Clone(s.tail)}
 	}
 }
 
