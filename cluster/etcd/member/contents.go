@@ -68,7 +68,8 @@ func ReadContents(path, without string) (*Contents, error) {
 			if err := proto.Unmarshal(p.value, &kv); err != nil || len(p.key) < revisionBytes {
 				return errDamaged
 			}
-			if bytes.HasPrefix(kv.GetKey(), []byte(without)) {
+			// A restore with --bump-revision writes an empty record at the new revision. It isn't a key.
+			if len(kv.GetKey()) == 0 || bytes.HasPrefix(kv.GetKey(), []byte(without)) {
 				return nil
 			}
 			key := maphash.Bytes(digests, kv.GetKey())
