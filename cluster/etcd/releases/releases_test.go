@@ -127,3 +127,13 @@ func TestNoGo(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestNearest(t *testing.T) {
+	for version, want := range map[string]Version{
+		"3.5.21": "3.5.21", "3.5.21-k3s1": "3.5.21", "v3.6.4+vendor": "3.6.4", "3.7.0-rc.1-vendor": "3.7.0-rc.1", "3.4.19-vendor": "3.4.18", "3.3.25": "", "nightly": "",
+	} {
+		if got, err := Nearest(version); got != want || (err != nil) != (want == "") {
+			t.Errorf("%s: got %q, %v; want %q", version, got, err, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package releases
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -51,6 +52,24 @@ func Parse(text string) (Version, error) {
 		return "", fmt.Errorf("etcd %s is too old: expected 3.4.0 or newer", v)
 	}
 	return v, nil
+}
+
+var leadingNumber = regexp.MustCompile(`^v?3\.\d+\.\d+(-(alpha|beta|rc)\.\d+)?`)
+
+// Nearest returns the release that is closest to the version that a server reports, such as 3.5.21 for a vendor's 3.5.21-k3s1. For a
+// release of 3.4 that can't be built, it is the last one before it that can.
+func Nearest(version string) (Version, error) {
+	v, err := Parse(cmp.Or(leadingNumber.FindString(version), version))
+	if err != nil || v.minor() > 4 {
+		return v, err
+	}
+	nearest := Version("3.4.0")
+	for _, known := range known34() {
+		if Compare(Version(known), v) <= 0 {
+			nearest = Version(known)
+		}
+	}
+	return nearest, nil
 }
 
 func (v Version) minor() int {
