@@ -10,6 +10,7 @@ type Data struct {
 	Revision int64    // the newest one
 	Leases   []string // their IDs, as history.IDs writes them
 	Private  bool     // nothing that may show its keys or values may be kept
+	Notes    []string // sentences for the result: what is unusual about the data, and what was changed in the copy because of that
 }
 
 // slowestBytesPerSecond is how fast a busy machine with a slow disk gets through a database.

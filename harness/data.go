@@ -11,14 +11,16 @@ import (
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
-// hideData has everything that follows see a store that started with data as if it had been empty.
-func (cfg Config) hideData(c *cluster.Cluster, plan *Plan, rec *history.Recorder) error {
+// hideData has everything that follows see a store that started with data as if it had been empty. The driver's notes about
+// the data become warnings of the result.
+func (cfg Config) hideData(c *cluster.Cluster, plan *Plan, rec *history.Recorder, r *Recorded) error {
 	if c.Data == nil {
 		if cfg.Scenario.Seeded() {
 			return errors.New("target.from and load.fill need members of etcd that Whitewater starts itself")
 		}
 		return nil
 	}
+	r.warnings = append(r.warnings, c.Data.Notes...)
 	plan.view = view.Of(c.Data)
 	plan.view.Apply(c)
 	plan.Settle += c.Data.Patience()

@@ -138,7 +138,7 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if rest := rec.Drain(); len(rest) > 0 { // of a launch that failed
 		err = errors.Join(err, run.Record(rest))
 	}
-	r.History, r.warnings = rec.History(), shortenedLogs(run)
+	r.History, r.warnings = rec.History(), append(r.warnings, shortenedLogs(run)...)
 	if cfg.Streamed {
 		if err := r.readBack(context.WithoutCancel(ctx)); err != nil {
 			return nil, err
@@ -266,7 +266,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	if err := cfg.hideData(c, &plan, rec); err != nil {
+	if err := cfg.hideData(c, &plan, rec, r); err != nil {
 		return err
 	}
 	plan.followAPI(c.API, rec)

@@ -66,7 +66,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	say := func(path, format string, args ...any) {
 		all = append(all, complaint{path, fmt.Sprintf(format, args...)})
 	}
-	if n := s.Target.Nodes; n%2 == 0 || n < 1 || n > 9 {
+	if n := s.Target.Nodes; n%2 == 0 && len(s.Target.From) == 0 || n < 1 || n > 9 { // a copy of a real cluster may have an even number
 		say("target.nodes", "expected 1, 3, 5, 7, or 9 members, got %d", n)
 	}
 	if h, e := s.Target.Heartbeat, s.Target.Election; h > 0 && e > 0 && e < heartbeatsPerElection*h {

@@ -35,7 +35,7 @@ func targetTable(t *Target, n Names) object {
 		{"binary", "path of the server program; default: the built-in one", text{&t.Binary}},
 		{"etcd", "etcd release to test, from 3.4.0 on; built from source when it is first used", vetted{text{&t.Etcd}, n.Release}},
 		{"upgrades", "further etcd releases, to which the fault `upgrade` upgrades the members, one after the other", vetted{textList{&t.Upgrades}, n.Release}},
-		{"from", "start from a snapshot, or from copies of the data folders of all members (docs/REHEARSALS.md)", textList{&t.From}},
+		{"from", "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data folders of all voting members (docs/REHEARSALS.md)", textList{&t.From}},
 		{"reveal", "allow keys and values of that data in the run's folder: whole logs, the output of commands, and the members' data", optional{boolean{&t.Reveal}, t.Reveal}},
 		{"version", "version that the members must report: 3.7.3, or 3.7 for any 3.7 release", text{&t.Version}},
 		{"nodes", "number of members: 1, 3, 5, 7, or 9", integer(&t.Nodes)},

@@ -73,6 +73,9 @@ func (s *system) common(ctx context.Context, b *binary) (*flags, error) {
 	if spec.NoQuota {
 		f.add("--quota-backend-bytes", -1) // etcd's usual 2 GiB are full after minutes of puts, and compactions would disturb a measurement
 	}
+	if n := s.source.mostLearners(); n > 1 { // with etcd's default of 1, members would refuse to start, or refuse a change in their logs
+		f.add(b.first("--max-learners", "--experimental-max-learners"), n)
+	}
 	if spec.UnsafeNoFsync {
 		if !b.has("--unsafe-no-fsync") && !b.accepts(ctx, "--unsafe-no-fsync") {
 			return nil, &cluster.EnvironmentError{Doing: "launch", Err: fmt.Errorf("etcd %s has no --unsafe-no-fsync", b.version)}

@@ -32,7 +32,8 @@ func powerCuts(ctx context.Context, l cluster.FileLog) (map[history.NodeID]*hist
 	return member.Disks(ctx, l.Log, l.Scratch, l.Seed, l.Since)
 }
 
-// Sizes are the possible numbers of members. An even number tolerates no more failures than one member less.
+// Sizes are the possible numbers of members. An even number tolerates no more failures than one member less, so it is only
+// allowed with the user's data.
 var Sizes = []int{1, 3, 5, 7, 9}
 
 // launches limits the attempts to find free ports.
@@ -60,6 +61,7 @@ type system struct {
 	tool     string                     // restores snapshots; "" = not needed
 	restored time.Duration              // when a snapshot was restored; what came before belongs to another cluster
 	source   *Source                    // what members start from; nil = nothing
+	backup   backup                     // the source's snapshot, ready to be restored
 	data     *cluster.Data              // the same for the harness
 	before   *member.Contents           // of the user's data; nil = not known
 	probes   map[history.NodeID]*client // bypass the links, for Status and Admin
@@ -100,7 +102,7 @@ func defaults(spec cluster.Spec) (cluster.Spec, error) {
 	if spec.Nodes == 0 {
 		spec.Nodes = 3
 	}
-	if !slices.Contains(Sizes, spec.Nodes) {
+	if copied := len(spec.From) > 0 && spec.Nodes > 0 && spec.Nodes <= slices.Max(Sizes); !copied && !slices.Contains(Sizes, spec.Nodes) {
 		return spec, fmt.Errorf("launch: expected one of %[2]v nodes, got %[1]d", spec.Nodes, Sizes)
 	}
 	if spec.Front != "" && !slices.Contains(Fronts, spec.Front) {
@@ -168,7 +170,7 @@ func (s *system) open(ctx context.Context) (err error) {
 		}
 	}
 	if s.spec.Snapshots && s.group.FilesInPlace() {
-		s.tool, err = restorer(ctx, s.programs[0].binary)
+		s.tool, err = s.restorer(ctx)
 	}
 	return err
 }
@@ -181,8 +183,9 @@ func (s *system) launch(ctx context.Context) error {
 	if err := s.open(ctx); err != nil {
 		return err
 	}
-	if s.source != nil { // building the tool may take longer than launching members
-		if err := s.findRestorer(ctx); err != nil {
+	if s.source != nil { // unpacking a snapshot and building the tool may take longer than launching members
+		defer s.removeUnpacked()
+		if err := s.prepareSnapshot(ctx); err != nil {
 			return err
 		}
 	}
@@ -234,6 +237,11 @@ func (s *system) start(ctx context.Context) error {
 	}
 	if err := s.startAll(ctx); err != nil {
 		return err
+	}
+	if s.rehearses() {
+		if err := s.takeOver(ctx); err != nil {
+			return err
+		}
 	}
 	if err := s.await(ctx, func() string { return s.disagreement(ctx) }); err != nil {
 		return err

@@ -54,6 +54,9 @@ func (n *node) replaceArg(name, value string) {
 	}
 }
 
+// staleLearnerHint is for data in which members that were promoted are still marked as learners.
+const staleLearnerHint = "etcd 19557: the newest release of 3.5 repairs data of 3.5.1 to 3.5.19"
+
 // died returns an error if a process ended unexpectedly, with the reason from its log.
 func died(m *members.Member) error {
 	e := m.Died()
@@ -64,7 +67,7 @@ func died(m *members.Member) error {
 	case strings.Contains(text, "address already in use"):
 		e.Hint, e.Err = "another program has its port", errors.Join(e.Err, errPortTaken)
 	case strings.Contains(text, "too many learner members"):
-		e.Hint = "etcd 19557: the newest release of 3.5 repairs data of 3.5.1 to 3.5.19"
+		e.Hint = staleLearnerHint
 	case noSpace.MatchString(text):
 		e.Hint = "the disk is full"
 	case strings.Contains(text, "permission denied"), strings.Contains(text, "read-only file system"):

@@ -52,14 +52,6 @@ func (s *system) expectData() error {
 	return nil
 }
 
-// findRestorer finds the tool for a source that is a snapshot.
-func (s *system) findRestorer(ctx context.Context) (err error) {
-	if s.source.snapshot != "" {
-		s.tool, err = restorer(ctx, s.programs[0].binary)
-	}
-	return err
-}
-
 // rehearses reports whether the members start from the user's data.
 func (s *system) rehearses() bool { return len(s.spec.From) > 0 }
 
@@ -68,13 +60,10 @@ func (s *system) marker() string { return strings.TrimSuffix(s.data.Prefix, "/")
 
 // seed gives each member its data, and the IDs that it must then answer with.
 func (s *system) seed(ctx context.Context) error {
-	place, err := s.placer(ctx)
-	if err != nil {
-		return err
-	}
+	place := s.placer(ctx)
 	var done atomic.Int64
 	s.spec.Preparing("copying", 0, int64(len(s.order)))
-	err = snapshots{s: s}.each(func(i int, n *node) error {
+	err := snapshots{s: s}.each(func(i int, n *node) error {
 		data := filepath.Join(n.Dir, dataName)
 		if err := os.RemoveAll(data); err != nil {
 			return err
@@ -93,48 +82,30 @@ func (s *system) seed(ctx context.Context) error {
 }
 
 // placer returns the function that makes one member's data folder.
-func (s *system) placer(ctx context.Context) (func(place int, n *node, data string) error, error) {
+func (s *system) placer(ctx context.Context) func(place int, n *node, data string) error {
 	source, moves := s.source, member.Moves{}
 	if len(source.folders) > 0 {
 		for i, f := range source.folders {
 			s.nodes[s.order[i]].member.Store(f.Member)
-			for _, url := range source.newest().Peers[f.Member] {
-				moves[url] = s.peerURL(s.order[i])
-			}
+			moves.Add(source.newest.Peer(f.Member).URLs, s.peerURL(s.order[i]))
 		}
-		s.id = source.newest().Cluster
+		s.id = source.newest.Cluster
 		return func(i int, _ *node, data string) error {
 			if err := source.folders[i].CopyTo(data, moves); err != nil {
 				return unusable(source.folders[i].Path, err)
 			}
 			return nil
-		}, nil
-	}
-	if err := s.readSnapshot(); err != nil {
-		return nil, unusable(source.name, err)
+		}
 	}
 	for _, id := range s.order {
 		moves[s.peerURL(id)] = s.peerURL(id)
 	}
 	return func(_ int, n *node, data string) error {
-		// The checksum was checked before, if there is one.
-		if err := (snapshots{s, s.tool}).restore(ctx, n, source.snapshot, "--skip-hash-check"); err != nil || !s.rehearses() {
+		if err := (snapshots{s, s.tool}).restore(ctx, n, s.backup.path, s.backup.flags...); err != nil || !s.rehearses() {
 			return err
 		}
 		return member.AdaptDatabase(member.DatabaseIn(data), moves)
-	}, nil
-}
-
-// readSnapshot checks the user's snapshot, and notes what must survive.
-func (s *system) readSnapshot() (err error) {
-	if !s.rehearses() {
-		return nil
 	}
-	if err := member.CheckSum(s.source.snapshot, s.source.bytes); err != nil {
-		return err
-	}
-	s.before, err = member.ReadContents(s.source.snapshot, s.marker())
-	return err
 }
 
 // begin writes a marker, and waits until all members have it. Everything in their logs has been applied then, and the run's revisions
@@ -151,7 +122,7 @@ func (s *system) begin(ctx context.Context) error {
 			return err
 		})
 		if alarms := s.status(ctx, first).Errors; err != nil && strings.Contains(strings.Join(alarms, " "), "alarm:") {
-			refused = fmt.Errorf("the members refuse writes, because the data has an alarm: %s", strings.Join(strings.Fields(alarms[0]), " "))
+			refused = fmt.Errorf("the members raise an alarm again, and refuse writes: %s", strings.Join(strings.Fields(alarms[0]), " "))
 		} else if err != nil {
 			return err.Error()
 		}

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	byteorder "encoding/binary"
 	"encoding/json"
 	"fmt"
+	"hash/fnv"
 	"io/fs"
 	"net"
 	"os"
@@ -207,6 +209,10 @@ func wrongSources(t *testing.T, o original) {
 	newer := regexp.MustCompile(`clusterVersion3\.\d`).ReplaceAll(backup[:len(backup)-sha256.Size], []byte("clusterVersion3.9"))
 	for want, from := range map[string][]string{
 		"its checksum doesn't match":          file(bytes.ReplaceAll(backup, []byte("secret"), []byte("Secret")), 0),
+		"16 bytes follow its last page":       file(backup[:len(backup)-16], 0),
+		"would refuse it: its checksum":       gzipped(t, bytes.ReplaceAll(backup, []byte("secret"), []byte("Secret"))),
+		"3.9, which is newer than":            gzipped(t, newer),
+		"copies of the data need":             gzipped(t, withPages(backup, 1<<36)),
 		"it is cut off":                       file(backup[:len(backup)/2], 0),
 		"it isn't an etcd database":           file([]byte("hello"), 0),
 		"it is from etcd 3.9, which is newer": file(newer, 0),
@@ -218,14 +224,28 @@ func wrongSources(t *testing.T, o original) {
 		"it belongs to the same member":       {o.folders[0], o.folders[1], o.folders[0]},
 		"expected one snapshot":               {o.snapshot, o.folders[0]},
 	} {
-		_, err := Launch(bounded(t), cluster.Spec{Dir: t.TempDir(), From: from})
+		dir := t.TempDir()
+		_, err := Launch(bounded(t), cluster.Spec{Dir: dir, From: from})
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("got %v, want %q", err, want)
 		}
+		eachFile(t, dir, func(path string, _ fs.FileInfo, _ []byte) { t.Errorf("after %q, %s is left", want, path) })
 	}
 	if err := Outside(o.folders, filepath.Join(o.folders[1], "runs", "new")); err == nil {
 		t.Error("runs may be stored in an original")
 	}
+}
+
+// withPages returns the beginning of a database that has a given number of pages.
+func withPages(database []byte, pages uint64) []byte {
+	start := bytes.Clone(database)
+	for _, page := range []int{0, os.Getpagesize()} {
+		meta, sum := start[page+16:], fnv.New64a()
+		byteorder.LittleEndian.PutUint64(meta[40:], pages)
+		sum.Write(meta[:56])
+		byteorder.LittleEndian.PutUint64(meta[56:], sum.Sum64())
+	}
+	return start
 }
 
 func TestCensor(t *testing.T) {

@@ -16,7 +16,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -29,15 +28,6 @@ type snapshots struct {
 
 // snapshotName is the file for a snapshot while it is used, in the folder of all members.
 const snapshotName = "snapshot.db"
-
-// restorer returns etcd's program that restores snapshots of this release, and builds it first if necessary.
-func restorer(ctx context.Context, b *binary) (string, error) {
-	program := releases.Etcdutl
-	if !b.atLeast(3, 5) {
-		program = releases.Etcdctl
-	}
-	return b.tools.Find(ctx, b.version, string(program))
-}
 
 // Restore implements cluster.Snapshots.
 func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {

@@ -55,6 +55,9 @@ func (o *overrides) followData(s *scenarios.Scenario, own scenarios.Target) erro
 		t.SnapshotCount = 0
 		o.late = append(o.late, "left out, because an early snapshot can hide what makes your upgrade fail: target.snapshot-count")
 	}
+	if err := source.ReadVersion(); err != nil {
+		return environment(err)
+	}
 	made := scenarios.Minor(source.Version)
 	if i := slices.IndexFunc(t.Upgrades, func(r string) bool { return scenarios.Minor(r) >= made }); i >= 0 && t.Etcd == own.Etcd && scenarios.Minor(t.Etcd) < made {
 		t.Etcd = t.Upgrades[i]

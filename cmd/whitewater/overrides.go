@@ -34,7 +34,7 @@ var targetFlags = []override{
 	{flag: "binary", path: "target.binary"},
 	{flag: "etcd", path: "target.etcd"},
 	{flag: "upgrades", path: "target.upgrades", doc: "etcd releases to upgrade to, separated by commas; the scenario's upgrades are adapted to them"},
-	{flag: "from", path: "target.from", doc: "start from a snapshot, or from copies of the data folders of all members; the originals are only read"},
+	{flag: "from", path: "target.from", doc: "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data folders of all voting members; the originals are only read"},
 	{flag: "reveal", path: "target.reveal", doc: "allow keys and values of --from in the run's folder: whole logs, the output of commands, and the members' data"},
 	{flag: "nodes", path: "target.nodes"},
 	{flag: "tls", path: "target.tls"},

@@ -17,6 +17,7 @@ type bolt struct {
 	root     uint64
 	pages    uint64          // those from here on aren't in use
 	seen     map[uint64]bool // a page may only be used once
+	maxBytes int64           // of a page with its overflow pages; 0 = only the database's size limits it
 }
 
 const (
@@ -62,7 +63,7 @@ func (b *bolt) page(id uint64) ([]byte, error) {
 		return nil, fmt.Errorf("page %d of %d doesn't exist", id, b.pages)
 	}
 	more := uint64(binary.LittleEndian.Uint32(header[12:]))
-	if binary.LittleEndian.Uint64(header) != id || more >= b.pages-id || b.seen[id] {
+	if binary.LittleEndian.Uint64(header) != id || more >= b.pages-id || b.seen[id] || b.maxBytes > 0 && int64(1+more)*b.pageSize > b.maxBytes {
 		return nil, fmt.Errorf("page %d is damaged, or used twice", id)
 	}
 	b.seen[id] = true

@@ -2,7 +2,6 @@ package member
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -10,45 +9,15 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 
-	"go.etcd.io/bbolt"
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/snap"
-	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
-	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
-	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 )
 
-// A copy of a member's data differs from the original in three ways, and keeps everything else, also what earlier releases got wrong:
-//
-//   - Every address is replaced, in the database, in the log, and in Raft's snapshots. So a copy can't reach the real cluster.
-//   - Leases last for a year, because their owners aren't there to renew them.
-//   - There are no users and no logins, because the passwords aren't known.
-
-// leaseSeconds is the time to live of leases in a copy.
-const leaseSeconds = 365 * 24 * 60 * 60
-
-// Moves gives the new URL for each of the members' URLs. All others are replaced by those of Unix sockets that don't exist.
-type Moves map[string]string
-
-var urls = regexp.MustCompile(`(?i)\b(?:https?|unixs?):/[^"\\]*`)
-
-// apply replaces all URLs in JSON. Equal ones stay equal: when etcd reads its log again, it must refuse the same changes of its members.
-func (m Moves) apply(text []byte) []byte {
-	return urls.ReplaceAllFunc(text, func(url []byte) []byte {
-		if moved, ok := m[string(url)]; ok {
-			return []byte(moved)
-		}
-		return fmt.Appendf(nil, "unix://gone-%08x:0", crc32.ChecksumIEEE(url))
-	})
-}
-
-// CopyTo makes a copy of the folder.
+// CopyTo makes a copy of the folder, with the changes that adapt.go describes.
 func (f *Folder) CopyTo(dataDir string, moves Moves) error {
 	snaps, logs := filepath.Join(dataDir, "member", "snap"), filepath.Join(dataDir, "member", "wal")
 	if err := errors.Join(os.MkdirAll(snaps, 0o700), os.MkdirAll(logs, 0o700)); err != nil {
@@ -91,55 +60,6 @@ func copyFile(from, to string) error {
 	}
 	_, err = io.Copy(file, source)
 	return errors.Join(err, file.Close())
-}
-
-// AdaptDatabase changes a database that is a copy, and isn't damaged.
-func AdaptDatabase(path string, moves Moves) error {
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{NoFreelistSync: true, FreelistType: bbolt.FreelistMapType})
-	if err != nil {
-		return err
-	}
-	none := func(_, _ []byte) ([]byte, error) { return nil, nil }
-	return errors.Join(db.Update(func(tx *bbolt.Tx) error {
-		return errors.Join(
-			rewrite(tx, "members", func(_, value []byte) ([]byte, error) { return moves.apply(value), nil }),
-			rewrite(tx, "lease", func(_, value []byte) ([]byte, error) {
-				var l leasepb.Lease
-				if err := proto.Unmarshal(value, &l); err != nil {
-					return nil, errDamaged
-				}
-				return proto.Marshal(&leasepb.Lease{ID: l.GetID(), TTL: leaseSeconds})
-			}),
-			rewrite(tx, "auth", func(key, value []byte) ([]byte, error) {
-				if string(key) == "authEnabled" {
-					return []byte{0}, nil
-				}
-				return bytes.Clone(value), nil
-			}),
-			rewrite(tx, "authUsers", none), rewrite(tx, "authRoles", none),
-		)
-	}), db.Close())
-}
-
-// rewrite changes all values of a bucket, if it exists; nil removes the pair.
-func rewrite(tx *bbolt.Tx, name string, change func(key, value []byte) ([]byte, error)) error {
-	bucket := tx.Bucket([]byte(name))
-	if bucket == nil {
-		return nil
-	}
-	changed := map[string][]byte{}
-	err := bucket.ForEach(func(key, value []byte) (err error) {
-		changed[string(key)], err = change(key, value)
-		return err
-	})
-	for key, value := range changed {
-		if value == nil {
-			err = errors.Join(err, bucket.Delete([]byte(key)))
-		} else {
-			err = errors.Join(err, bucket.Put([]byte(key), value))
-		}
-	}
-	return err
 }
 
 // copyLog writes the log again, with the same segments. Each begins with the record that has the checksum of the one before.
@@ -203,76 +123,4 @@ func (w *segmentWriter) close() error {
 	file := w.file
 	w.file = nil
 	return errors.Join(w.out.Flush(), file.Close())
-}
-
-// adaptEntry changes an entry of the log. Equal entries stay equal, so the members' logs still match.
-func adaptEntry(data []byte, moves Moves) (_ []byte, err error) {
-	var e raftpb.Entry
-	if err := proto.Unmarshal(data, &e); err != nil {
-		return nil, errDamaged
-	}
-	var change raftpb.ConfChange
-	var request pb.InternalRaftRequest
-	switch {
-	case e.GetType() == raftpb.EntryConfChange:
-		if err := proto.Unmarshal(e.GetData(), &change); err != nil {
-			return nil, errDamaged
-		}
-		change.Context = moves.apply(change.GetContext())
-		e.Data, err = proto.Marshal(&change)
-	case announces(e.GetData()):
-		e.Data = adaptAnnouncement(e.GetData(), moves)
-	case proto.Unmarshal(e.GetData(), &request) == nil && adaptRequest(&request, moves):
-		e.Data, err = proto.Marshal(&request)
-	default:
-		return data, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	return proto.Marshal(&e)
-}
-
-// adaptRequest reports whether it has changed the request.
-func adaptRequest(r *pb.InternalRaftRequest, moves Moves) bool {
-	switch {
-	case r.GetLeaseGrant() != nil:
-		r.LeaseGrant.TTL = leaseSeconds
-	case r.GetLeaseCheckpoint() != nil:
-		r.LeaseCheckpoint.Checkpoints = nil
-	case r.GetAuthEnable() != nil:
-		r.AuthEnable, r.AuthDisable = nil, &pb.AuthDisableRequest{}
-	case r.GetClusterMemberAttrSet() != nil:
-		all := r.GetClusterMemberAttrSet().GetMemberAttributes().GetClientUrls()
-		for i, url := range all {
-			all[i] = string(moves.apply([]byte(url)))
-		}
-	default:
-		return false
-	}
-	return true
-}
-
-// announces reports whether an entry is an announcement, which follows the request's ID.
-func announces(data []byte) bool {
-	number, _, n := protowire.ConsumeField(data)
-	return number == 1 && n > 0 && bytes.HasPrefix(data[n:], announcement)
-}
-
-// adaptAnnouncement replaces the URLs in the value of an announcement. The current API has no type for it any more.
-func adaptAnnouncement(data []byte, moves Moves) (adapted []byte) {
-	const valueField = 4
-	for {
-		number, kind, n := protowire.ConsumeField(data)
-		if n < 0 {
-			return append(adapted, data...)
-		}
-		if number == valueField && kind == protowire.BytesType {
-			value, _ := protowire.ConsumeBytes(data[protowire.SizeTag(number):])
-			adapted = protowire.AppendBytes(protowire.AppendTag(adapted, number, kind), moves.apply(value))
-		} else {
-			adapted = append(adapted, data[:n]...)
-		}
-		data = data[n:]
-	}
 }

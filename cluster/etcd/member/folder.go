@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -14,17 +15,19 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // Folder is the data folder of a member that isn't running. Nothing here writes to it.
 type Folder struct {
 	Path            string
 	Member, Cluster uint64
-	Members         []uint64 // of its cluster, in order
-	Commit          uint64   // how far it knows the log
+	Membership      // of its cluster, once its whole log is applied
 	// Database has the size of all files.
 	Database
 	segments []string
+	last     history.Snapshot // the term and index at which its log ends
 }
 
 // ExamineFolder reads a data folder's log, and what its database says about itself. Errors complete a sentence about the folder.
@@ -45,57 +48,51 @@ func ExamineFolder(path string) (*Folder, error) {
 			f.Bytes += info.Size()
 		}
 	}
-	if err := f.readMembers(); err != nil {
+	if err := f.readLog(); err != nil {
 		return nil, fmt.Errorf("its log is damaged: %w", err)
 	}
 	return f, nil
 }
 
-// readMembers follows the changes of the members from the newest snapshot on. The log also has changes that were refused, and the database
-// may have members that were removed long ago, so only those count on which both agree.
-func (f *Folder) readMembers() error {
-	var from uint64
+// Compare orders folders as Raft orders candidates: the greatest has every entry that was committed. If two logs end alike, the folder whose
+// database is further along is greater.
+func (f *Folder) Compare(other *Folder) int {
+	return cmp.Or(cmp.Compare(f.last.Term, other.last.Term), cmp.Compare(f.last.Index, other.last.Index), cmp.Compare(f.applied, other.applied))
+}
+
+// readLog finds out whose log it is, where it ends, and who the members are.
+func (f *Folder) readLog() error {
+	var start *raftpb.SnapshotMetadata
 	if all := f.snapshots(); len(all) > 0 {
-		newest := all[len(all)-1].GetMetadata()
-		from, f.Members = newest.GetIndex(), slices.Concat(newest.GetConfState().GetVoters(), newest.GetConfState().GetLearners())
+		start = all[len(all)-1].GetMetadata()
 	}
+	f.last = history.Snapshot{Term: start.GetTerm(), Index: start.GetIndex()}
 	log := &replay{}
 	var changes []*raftpb.Entry
 	err := f.eachRecord(func(rec *walpb.Record) error {
-		var e raftpb.Entry
-		var state raftpb.HardState
 		switch rec.GetType() {
 		case wal.MetadataType:
 			return log.record(rec)
-		case wal.StateType:
-			err := proto.Unmarshal(rec.GetData(), &state)
-			f.Commit = state.GetCommit()
-			return err
 		case wal.EntryType:
-			if err := proto.Unmarshal(rec.GetData(), &e); err != nil {
+			e := new(raftpb.Entry)
+			if err := proto.Unmarshal(rec.GetData(), e); err != nil || e.GetIndex() <= start.GetIndex() {
 				return err
 			}
+			f.last = history.Snapshot{Term: e.GetTerm(), Index: e.GetIndex()}
 			changes = slices.DeleteFunc(changes, func(old *raftpb.Entry) bool { return old.GetIndex() >= e.GetIndex() })
-			if e.GetType() == raftpb.EntryConfChange && e.GetIndex() > from {
-				changes = append(changes, &e)
+			if e.GetType() == raftpb.EntryConfChange {
+				changes = append(changes, e)
 			}
 		}
 		return nil
 	})
-	for _, e := range changes {
-		var c raftpb.ConfChange
-		err = errors.Join(err, proto.Unmarshal(e.GetData(), &c))
-		if c.GetType() == raftpb.ConfChangeRemoveNode {
-			f.Members = slices.DeleteFunc(f.Members, func(id uint64) bool { return id == c.GetNodeId() })
-		} else if f.Peers[c.GetNodeId()] != nil {
-			f.Members = append(f.Members, c.GetNodeId())
-		}
+	if err != nil {
+		return err
 	}
-	slices.Sort(f.Members)
-	f.Member, f.Cluster, f.Members = log.member, log.cluster, slices.Compact(f.Members)
-	if err == nil && f.Member == 0 {
-		err = errors.New("it names no member")
+	if f.Member, f.Cluster = log.member, log.cluster; f.Member == 0 {
+		return errors.New("it names no member")
 	}
+	f.Membership, err = membershipAfter(start.GetConfState(), changes, f.Database)
 	return err
 }
 

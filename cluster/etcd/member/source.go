@@ -1,14 +1,13 @@
 package member
 
 import (
-	"bytes"
-	"crypto/sha256"
-	"encoding/json"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -19,8 +18,12 @@ import (
 // Database is what a snapshot, or the database in a data folder, says about itself.
 type Database struct {
 	Bytes   int64
-	Version string              // of its cluster: "3.5.0"; "" = not known
-	Peers   map[uint64][]string // the URLs of the members, by their IDs
+	Version string // of its cluster: "3.5.0"; "" = not known
+
+	pageBytes int64
+	applied   uint64          // the index of the last log entry that it contains
+	peers     map[uint64]Peer // by ID; may include members from before a restore
+	removed   map[uint64]bool // the IDs of former members
 }
 
 // DatabaseIn returns the path of the database in a data folder.
@@ -49,23 +52,35 @@ func Examine(path string) (d Database, err error) {
 	if err := unused(path); err != nil {
 		return d, err
 	}
-	d.Peers = map[uint64][]string{}
+	d.pageBytes, d.peers, d.removed = b.pageSize, map[uint64]Peer{}, map[uint64]bool{}
+	err = d.read(b, "cluster", "meta", "members", "members_removed")
+	return d, err
+}
+
+// read fills in what the named buckets say.
+func (d *Database) read(b *bolt, buckets ...string) error {
 	hasKeys := false
-	err = b.eachPair(func(bucket string) bool {
+	err := b.eachPair(func(bucket string) bool {
 		hasKeys = hasKeys || bucket == "key"
-		return bucket == "cluster" || bucket == "members"
+		return slices.Contains(buckets, bucket)
 	}, func(bucket string, p pair) error {
-		if bucket == "cluster" && string(p.key) == "clusterVersion" {
+		id, notID := strconv.ParseUint(string(p.key), 16, 64)
+		switch {
+		case bucket == "cluster" && string(p.key) == "clusterVersion":
 			d.Version = string(p.value)
-		} else if id, err := strconv.ParseUint(string(p.key), 16, 64); err == nil && bucket == "members" {
-			d.Peers[id] = peersIn(p.value)
+		case bucket == "meta" && string(p.key) == "consistent_index" && len(p.value) == 8:
+			d.applied = binary.BigEndian.Uint64(p.value)
+		case bucket == "members" && notID == nil:
+			d.peers[id] = peerIn(id, p.value)
+		case bucket == "members_removed" && notID == nil:
+			d.removed[id] = true
 		}
 		return nil
 	})
 	if err == nil && !hasKeys {
 		err = errors.New("it isn't an etcd database")
 	}
-	return d, err
+	return err
 }
 
 // unused returns an error if a process has the database open for writing. It holds a shared lock for a moment, and changes nothing.
@@ -78,13 +93,6 @@ func unused(path string) error {
 		return err
 	}
 	return db.Close()
-}
-
-// peersIn returns the URLs in the JSON form of a member; nil if it has none.
-func peersIn(text []byte) []string {
-	var m struct{ PeerURLs []string }
-	_ = json.Unmarshal(text, &m)
-	return m.PeerURLs
 }
 
 // eachPair calls each for the pairs of the chosen buckets, in order. Damage, and any error of each, is errDamaged.
@@ -107,28 +115,4 @@ func (b *bolt) eachPair(chosen func(bucket string) bool, each func(bucket string
 		return errDamaged
 	}
 	return nil
-}
-
-// HasChecksum reports whether a file of this size ends with a checksum. A snapshot does, and a copy of a member's database doesn't.
-func HasChecksum(bytes int64) bool { return bytes%512 == sha256.Size }
-
-// CheckSum returns an error if a snapshot of this size has a checksum that doesn't match.
-func CheckSum(path string, size int64) error {
-	if !HasChecksum(size) {
-		return nil
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	sum := sha256.New()
-	if _, err := io.CopyN(sum, file, size-sha256.Size); err != nil {
-		return err
-	}
-	stated, err := io.ReadAll(file)
-	if err == nil && !bytes.Equal(stated, sum.Sum(nil)) {
-		err = errors.New("it is damaged: its checksum doesn't match")
-	}
-	return err
 }

@@ -1,0 +1,42 @@
+package member
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+)
+
+// HasChecksum reports whether the file ends with a checksum, by the rule that etcdutl uses. A snapshot has one, and a copy of a member's
+// database doesn't.
+func (d Database) HasChecksum() bool { return d.Bytes%512 == sha256.Size }
+
+// CheckIntegrity returns an error unless the file that d describes is a snapshot whose checksum matches, or a database of whole pages.
+func (d Database) CheckIntegrity(path string) error {
+	if !d.HasChecksum() {
+		if extra := d.Bytes % d.pageBytes; extra != 0 {
+			return fmt.Errorf("it is damaged, and etcdutl would refuse it: %d bytes follow its last page, where a snapshot has a checksum of %d bytes",
+				extra, sha256.Size)
+		}
+		return nil
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	sum := sha256.New()
+	if _, err := io.CopyN(sum, file, d.Bytes-sha256.Size); err != nil {
+		return err
+	}
+	stated := make([]byte, sha256.Size)
+	if _, err := io.ReadFull(file, stated); err != nil {
+		return err
+	}
+	if !bytes.Equal(stated, sum.Sum(nil)) {
+		return errors.New("it is damaged, and etcdutl would refuse it: its checksum doesn't match")
+	}
+	return nil
+}

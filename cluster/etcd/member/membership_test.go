@@ -1,0 +1,65 @@
+package member
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+)
+
+// The cluster starts with member 1 at the URL a. Each change is "what ID URL", and the first one has the index 1.
+func TestMembership(t *testing.T) {
+	kinds := map[string]raftpb.ConfChangeType{"add": raftpb.ConfChangeAddNode, "promote": raftpb.ConfChangeAddNode,
+		"learn": raftpb.ConfChangeAddLearnerNode, "remove": raftpb.ConfChangeRemoveNode, "update": raftpb.ConfChangeUpdateNode}
+	for _, c := range []struct {
+		name, changes string
+		applied       uint64
+		stored        map[uint64]string // besides member 1
+		removed       uint64
+		want          string
+	}{
+		{"a refused member", "add 2 b", 1, nil, 0, "1:a, at most 0 learners"},
+		{"a member from before a restore", "", 0, map[uint64]string{9: "z"}, 0, "1:a, at most 0 learners"},
+		{"a voter that the database still calls a learner", "learn 2 b,promote 2 -", 2, map[uint64]string{2: "b"}, 0, "1:a 2:b, at most 1 learners"},
+		{"former learners count", "learn 2 b,learn 3 c,remove 2 -", 3, map[uint64]string{3: "c"}, 2, "1:a 3:c(learner), at most 2 learners"},
+		{"a removed ID can't return", "add 2 b", 1, nil, 2, "1:a, at most 0 learners"},
+		{"pending changes", "add 2 b,learn 3 c,update 2 d", 0, nil, 0, "1:a 2:d 3:c(learner), at most 1 learners"},
+		{"a pending promotion", "learn 2 b,promote 2 -", 1, map[uint64]string{2: "b"}, 0, "1:a 2:b(promoting), at most 1 learners"},
+		{"pending refusals", "add 2 a,learn 3 c,learn 4 d,update 3 a", 0, nil, 0, "1:a 3:c(learner), at most 1 learners"},
+	} {
+		d := Database{applied: c.applied, peers: map[uint64]Peer{1: {ID: 1, URLs: []string{"a"}}}, removed: map[uint64]bool{c.removed: true}}
+		for id, url := range c.stored {
+			d.peers[id] = peerIn(id, fmt.Appendf(nil, `{"peerURLs":[%q],"isLearner":true}`, url))
+		}
+		var entries []*raftpb.Entry
+		for i, text := range strings.FieldsFunc(c.changes, func(r rune) bool { return r == ',' }) {
+			var what, url string
+			var id uint64
+			fmt.Sscan(text, &what, &id, &url)
+			data, _ := proto.Marshal(&raftpb.ConfChange{Type: kinds[what].Enum(), NodeId: &id,
+				Context: fmt.Appendf(nil, `{"peerURLs":[%q],"isPromote":%t}`, url, what == "promote")})
+			entries = append(entries, &raftpb.Entry{Index: new(uint64(i + 1)), Data: data})
+		}
+		m, err := membershipAfter(&raftpb.ConfState{Voters: []uint64{1}}, entries, d)
+		var peers []string
+		for _, p := range m.Peers {
+			peers = append(peers, fmt.Sprintf("%d:%s%s%s", p.ID, p.URLs[0],
+				map[bool]string{true: "(learner)"}[p.Learner], map[bool]string{true: "(promoting)"}[p.Promoting]))
+		}
+		if got := fmt.Sprintf("%s, at most %d learners", strings.Join(peers, " "), m.MostLearners); got != c.want || err != nil {
+			t.Errorf("%s: got %s, %v; want %s", c.name, got, err, c.want)
+		}
+	}
+}
+
+// etcd refuses a member whose URL is in use, so URLs must stay different even if they lead to the same member.
+func TestMoves(t *testing.T) {
+	moves := Moves{}
+	moves.Add([]string{"https://a:2380", "https://b:2380"}, "http://n1:2380")
+	got := string(moves.apply([]byte(`["https://a:2380","https://b:2380","https://c:2380"]`)))
+	if want := `["http://n1:2380","http://url2@n1:2380","unix://gone-`; !strings.HasPrefix(got, want) {
+		t.Errorf("got %s, want %s…", got, want)
+	}
+}
