@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -26,6 +28,9 @@ const (
 	removedBytes = 16 << 20
 )
 
+// removeTimeout limits each request of a removal, so that the removal of many keys may take longer.
+const removeTimeout = 30 * time.Second
+
 // Remove removes the run's leases, and its keys that begin with the access's prefix, through the first member that
 // answers. It keeps all other keys and returns their number as others.
 func Remove(ctx context.Context, access Access, l Leftover) (removed, others int64, err error) {
@@ -40,9 +45,11 @@ func Remove(ctx context.Context, access Access, l Leftover) (removed, others int
 		if err != nil {
 			return 0, 0, err
 		}
-		if _, _, err = c.askIdentity(ctx); stale(err) { // the request had no effect; the next one logs in again
-			_, _, err = c.askIdentity(ctx)
+		asking, cancel := context.WithTimeout(ctx, removeTimeout)
+		if _, _, err = c.askIdentity(asking); stale(err) { // the request had no effect; the next one logs in again
+			_, _, err = c.askIdentity(asking)
 		}
+		cancel()
 		if err != nil {
 			wrong = append(wrong, unreached(addr, err), c.Close())
 			continue
@@ -57,7 +64,7 @@ func (c *client) remove(ctx context.Context, prefix string, l Leftover) (removed
 	// The first page is one key with its value, which shows how many keys the later pages may have.
 	list := &pb.RangeRequest{Key: []byte(prefix), RangeEnd: []byte(history.PrefixEnd(prefix)), Limit: 1}
 	for {
-		page, err := c.kv.Range(ctx, list)
+		page, err := inTime(ctx, c.kv.Range, list)
 		if err != nil {
 			return removed, others, fmt.Errorf("list the keys that begin with %s: %w", prefix, err)
 		}
@@ -78,7 +85,7 @@ func (c *client) remove(ctx context.Context, prefix string, l Leftover) (removed
 		}
 	}
 	for _, lease := range l.Leases {
-		if _, err := c.lease.LeaseRevoke(ctx, &pb.LeaseRevokeRequest{ID: lease}); err != nil && status.Code(err) != codes.NotFound {
+		if _, err := inTime(ctx, c.lease.LeaseRevoke, &pb.LeaseRevokeRequest{ID: lease}); err != nil && status.Code(err) != codes.NotFound {
 			return removed, others, fmt.Errorf("revoke lease %x: %w", lease, err)
 		}
 	}
@@ -114,7 +121,7 @@ func (c *client) removeIf(ctx context.Context, mark string, key, end []byte) (*p
 	value := func(result pb.Compare_CompareResult, than string) *pb.Compare {
 		return &pb.Compare{Key: key, RangeEnd: end, Target: pb.Compare_VALUE, Result: result, TargetUnion: &pb.Compare_Value{Value: []byte(than)}}
 	}
-	answer, err := c.kv.Txn(ctx, &pb.TxnRequest{
+	answer, err := inTime(ctx, c.kv.Txn, &pb.TxnRequest{
 		Compare: []*pb.Compare{value(pb.Compare_GREATER, mark), value(pb.Compare_LESS, history.PrefixEnd(mark))},
 		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestDeleteRange{RequestDeleteRange: &pb.DeleteRangeRequest{Key: key, RangeEnd: end}}}},
 	})
@@ -122,4 +129,11 @@ func (c *client) removeIf(ctx context.Context, mark string, key, end []byte) (*p
 		return nil, fmt.Errorf("remove the keys from %s on: %w", key, err)
 	}
 	return answer, nil
+}
+
+// inTime sends a request of a removal, and waits for at most removeTimeout.
+func inTime[Request, Response any](ctx context.Context, send func(context.Context, Request, ...grpc.CallOption) (Response, error), r Request) (Response, error) {
+	ctx, cancel := context.WithTimeout(ctx, removeTimeout)
+	defer cancel()
+	return send(ctx, r)
 }

@@ -273,11 +273,7 @@ func (e *endpoints) borrow(ctx context.Context, access etcd.Access, spec cluster
 		}
 		return &tenant{client, l}, nil
 	}
-	repay := sync.OnceValue(func() error {
-		ctx, cancel := context.WithTimeout(context.Background(), repayTimeout)
-		defer cancel()
-		return l.repay(ctx)
-	})
+	repay := sync.OnceValue(func() error { return l.repay(context.WithoutCancel(ctx)) })
 	c.CleanUp = func() { _ = repay() } // Close returns the error
 	c.Close = func() error { return errors.Join(repay(), end()) }
 	return c, l, nil

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
@@ -130,9 +129,6 @@ func (l *loan) repay(ctx context.Context) error {
 	}
 	return l.own(returnedKind, l.noted)
 }
-
-// repayTimeout bounds the removal of a run's keys.
-const repayTimeout = 30 * time.Second
 
 // debts are the borrowed clusters on which the run in a folder may have left something.
 func debts(path string) ([]string, error) { return unsettled(path, borrowedKind, returnedKind) }
