@@ -216,7 +216,7 @@ func (g *quotaGuard) finish(ctx context.Context) error {
 	case g.allowance.alarm.Load():
 		return errors.New(alarmRaised)
 	case g.allowance.exhausted.Load():
-		return fmt.Errorf("the load ended early, so that it doesn't fill the database: %s", g.describe(g.fullest()))
+		return fmt.Errorf("the load ended early, because further writes might fill the database: %s", g.describe(g.fullest()))
 	}
 	return nil
 }

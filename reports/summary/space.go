@@ -44,8 +44,8 @@ func (s *Space) Notes(etcdctl string) (notes []string) {
 	case s.AfterBytes <= s.BeforeBytes:
 		return notes
 	default:
-		notes = append(notes, fmt.Sprintf("the database grew by %s to %s, and its quota is %s",
-			units.Approximate(s.AfterBytes-s.BeforeBytes), units.Approximate(s.AfterBytes), quota))
+		notes = append(notes, fmt.Sprintf("the database grew by %s, from %s to %s, and its quota is %s",
+			units.Approximate(s.AfterBytes-s.BeforeBytes), units.Approximate(s.BeforeBytes), units.Approximate(s.AfterBytes), quota))
 	}
 	if command := s.reclaim(etcdctl); command != "" && !s.Stopped { // otherwise it is the next step
 		notes = append(notes, "removing the keys frees no space; this command does, but it discards old revisions of all keys and briefly blocks each member: "+command)

@@ -2,12 +2,14 @@ package findmax
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -70,5 +72,17 @@ func TestEarlyEnds(t *testing.T) {
 	k = knee{Steps: []step{{Rate: 100, Met: true}, {Rate: 200, Unclear: true, Busy: "other programs"}}, Met: 100}
 	if !k.done() || !k.unclear() {
 		t.Error("the search goes on although the machine is busy")
+	}
+}
+
+// If an existing cluster has no space for the next rate, the search ends, and says how far it got.
+func TestOutOfSpace(t *testing.T) {
+	o, k := find(t, func(rate float64, sum *reports.Summary) {
+		if rate > 200 {
+			sum.Exit, sum.Space = reports.ExitEnvironment, &summary.Space{Stopped: true}
+		}
+	})
+	if len(k.Steps) != 2 || o.Exit != reports.ExitEnvironment || !strings.Contains(strings.Join(o.Run.Warnings, "\n"), "so far is 200/s") {
+		t.Errorf("%d steps, exit %d, warnings %q", len(k.Steps), o.Exit, o.Run.Warnings)
 	}
 }
