@@ -1,5 +1,9 @@
 package checker
 
-import "testing"
+import (
+	"testing"
 
-func TestAuth(t *testing.T) { runCases(t, "auth", checkAuth) }
+	"github.com/whitewater-kv/whitewater/checker/auth"
+)
+
+func TestAuth(t *testing.T) { runCases(t, "auth", auth.Check) }

@@ -1,5 +1,10 @@
 package checker
 
-import "testing"
+import (
+	"testing"
 
-func TestAvailability(t *testing.T) { runCases(t, "availability", alone(followAvailability)) }
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/health"
+)
+
+func TestAvailability(t *testing.T) { runCases(t, "availability", check.Alone(health.Availability)) }

@@ -7,14 +7,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkFunc is a checker's function.
-
 // runCases judges every history of testdata/NAME.txt and compares what is said with the lines "=> …" after it. A case
 // begins with a line "== what it shows". WHITEWATER_GOLDEN=write rewrites the expectations: read the difference.
-func runCases(t *testing.T, name string, check checkFunc) {
+func runCases(t *testing.T, name string, judge check.Func) {
 	t.Helper()
 	file := "testdata/" + name + ".txt"
 	data, err := os.ReadFile(file)
@@ -35,7 +34,7 @@ func runCases(t *testing.T, name string, check checkFunc) {
 		}
 		var got []string
 		t.Run(title, func(t *testing.T) {
-			result := check(context.Background(), parse(t, strings.Join(lines, "\n")), Limits{})
+			result := judge(context.Background(), parse(t, strings.Join(lines, "\n")), Limits{})
 			got = said(result)
 			if _, builtIn := Find(name); builtIn {
 				sameInPieces(t, parse(t, strings.Join(lines, "\n")), []string{name}, Limits{}, 1)

@@ -1,9 +1,11 @@
-// Package checker judges histories: pure functions from what was recorded to a verdict, one file each.
+// Package checker judges histories. It has the catalog of checks and runs them; the checks themselves are in the packages below it, one for
+// each subject, over the shared package check.
 package checker
 
 import (
 	"context"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -13,22 +15,20 @@ type Checker struct {
 	Name, Doc string // Doc is what a PASS proves, in one line
 	Check     func(context.Context, *history.History, Limits) Result
 
-	follow func(*window) follower // starts the check of a history that comes in pieces; nil = it needs the whole history
+	follow func(*check.Window) check.Follower // starts the check of a history that comes in pieces; nil = it needs the whole history
 	// concerns reports whether such a check needs more of this history than its outline; nil = it always does.
-	concerns func(*window) bool
+	concerns func(*check.Window) bool
 }
 
 // incremental is a checker that takes a history in pieces.
-func incremental(name, doc string, follow func(*window) follower) Checker {
-	return Checker{Name: name, Doc: doc, Check: alone(follow), follow: follow}
+func incremental(name, doc string, follow func(*check.Window) check.Follower) Checker {
+	return Checker{Name: name, Doc: doc, Check: check.Alone(follow), follow: follow}
 }
 
 // whole is a checker of a whole history, or of its outline if the rest doesn't concern it.
-func whole(name, doc string, check checkFunc, concerns func(*window) bool) Checker {
-	return Checker{Name: name, Doc: doc, Check: check, concerns: concerns}
+func whole(name, doc string, judge check.Func, concerns func(*check.Window) bool) Checker {
+	return Checker{Name: name, Doc: doc, Check: judge, concerns: concerns}
 }
-
-type checkFunc = func(context.Context, *history.History, Limits) Result
 
 // Overall is the verdict of all checks together: any Fail; else any Unknown, or nothing passed: Unknown; else Pass.
 func Overall(results []Result) Verdict {

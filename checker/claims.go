@@ -4,12 +4,13 @@ import (
 	"context"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/client"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
 // ofClients are the checks that judge what the clients saw, and not what the store was really asked (see asked).
-var ofClients = []string{clientCheck, "activity", "availability"}
+var ofClients = []string{client.Name, "activity", "availability"}
 
 // bind replaces the checks of answers where these can't be judged. If the store may lose acknowledged writes, no answer can be wrong, unless
 // the history is to be judged as if the store were linearizable.

@@ -28,7 +28,7 @@ func TestWhoIsBlamed(t *testing.T) {
 		{"answered twice", twice + stale + log, "unknown: the client gave more answers", "fail: extra-answer: "},
 		{"a stale read of the store", client + stale + log, "fail: key x", "pass"},
 	} {
-		results := Judge(t.Context(), parse(t, test.history), []string{"linearizable", clientCheck}, Limits{})
+		results := Judge(t.Context(), parse(t, test.history), []string{"linearizable", "client"}, Limits{})
 		for i, want := range []string{test.store, test.client} {
 			if got := results[i].Verdict.String() + ": " + results[i].Why; !strings.HasPrefix(got, want) {
 				t.Errorf("%s: %s\ngot  %s\nwant %s", test.name, results[i].Checker, got, want)

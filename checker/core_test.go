@@ -3,18 +3,23 @@ package checker
 import (
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/client"
+	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/checker/keys"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/powercuts"
 )
 
 func TestLinearizable(t *testing.T) { runCases(t, "linearizable", linearizable.Check) }
 
-func TestRevisions(t *testing.T) { runCases(t, "revisions", alone(followRevisions)) }
+func TestRevisions(t *testing.T) { runCases(t, "revisions", check.Alone(keys.Revisions)) }
 
 func TestLeaderTerms(t *testing.T) { runCases(t, "leader-terms", checkLeaderTerms) }
 
-func TestClient(t *testing.T)  { runCases(t, "client", checkClient) }
-func TestCrashes(t *testing.T) { runCases(t, "crashes", checkCrashes) }
+func TestClient(t *testing.T)  { runCases(t, "client", client.Check) }
+func TestCrashes(t *testing.T) { runCases(t, "crashes", health.Crashes) }
 
-func TestPowerCuts(t *testing.T) { runCases(t, "power-cuts", checkPowerCuts) }
+func TestPowerCuts(t *testing.T) { runCases(t, "power-cuts", powercuts.Check) }
 
-func TestActivity(t *testing.T) { runCases(t, "activity", alone(followActivity)) }
+func TestActivity(t *testing.T) { runCases(t, "activity", check.Alone(health.Activity)) }

@@ -5,11 +5,13 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/generate"
+	"github.com/whitewater-kv/whitewater/checker/keys"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-func TestDurable(t *testing.T) { runCases(t, "durable", alone(followDurable)) }
+func TestDurable(t *testing.T) { runCases(t, "durable", check.Alone(keys.Durable)) }
 
 // Final reads that come while others still write raise no alarm.
 func TestDurableAtAnyTime(t *testing.T) {
@@ -22,7 +24,7 @@ func TestDurableAtAnyTime(t *testing.T) {
 				op.Stage = history.Final
 			}
 		}
-		res := alone(followDurable)(context.Background(), h, Limits{})
+		res := check.Alone(keys.Durable)(context.Background(), h, Limits{})
 		if verdicts[res.Verdict]++; res.Verdict == Fail {
 			t.Fatalf("seed %d: %s\n%s", seed, res.Why, h)
 		}

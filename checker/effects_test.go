@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/leases"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -81,7 +83,7 @@ p1 n1 [5ms 6ms] get lease/0.1 -> a create=2 mod=2 version=1 lease=7 rev=2 term=2
 p1 n1 [1s 5s] keepalive 7 -> ok lease=7 ttl=20 term=2
 p2 n2 [5.1s 5.2s] get lease/0.1 -> absent rev=3 term=2
 fault 0 [900ms 900ms 4.9s 4.9s] `+test.fault+` nodes=(n1) took-effect`)
-		if got := alone(followLeases)(t.Context(), h, Limits{}); got.Verdict != test.want {
+		if got := check.Alone(leases.Leases)(t.Context(), h, Limits{}); got.Verdict != test.want {
 			t.Errorf("%s: %s, want %s: %s", test.fault, got.Verdict, test.want, got.Why)
 		}
 	}

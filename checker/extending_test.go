@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -31,7 +32,7 @@ func TestExampleChecker(t *testing.T) {
 
 // checkExample compares the member IDs in the answers of each node.
 func checkExample(_ context.Context, h *history.History, _ Limits) Result {
-	f := newFindings(h)
+	f := check.NewFindings(h)
 	last := map[history.NodeID]history.Op{}
 	checked := 0
 	for _, op := range h.Ops {
@@ -45,8 +46,8 @@ func checkExample(_ context.Context, h *history.History, _ Limits) Result {
 			continue
 		}
 		if !h.MayHave(history.Replaces, op.Node, before.Call, max(before.Return, op.Return)) {
-			f.fail("two-members", fmt.Sprintf("%s answered as two members", op.Node), []history.Op{before, op})
+			f.Fail("two-members", fmt.Sprintf("%s answered as two members", op.Node), []history.Op{before, op})
 		}
 	}
-	return f.done(checked, "every node answered as one member", "no answer names its member")
+	return f.Done(checked, "every node answered as one member", "no answer names its member")
 }

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/client"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -37,7 +39,7 @@ func JudgeFrom(ctx context.Context, s *history.Stream, names []string, lim Limit
 	defer pace(verdict.HeapBytes())()
 	j := &judging{stream: s, lim: lim, checkers: bind(checkers, s.Outline)}
 	results, err := j.run(ctx, also)
-	if err != nil || len(j.seen.malformed) > 0 {
+	if err != nil || len(j.seen.Malformed) > 0 {
 		return results, err
 	}
 	if err := j.excuse(ctx, results); err != nil {
@@ -55,7 +57,7 @@ type judging struct {
 	stream   *history.Stream
 	lim      Limits
 	checkers []Checker
-	seen     seen
+	seen     check.Seen
 	all      *history.History // the whole history, once it has been read
 	tooLarge string           // or why it can't be
 }
@@ -75,7 +77,7 @@ func (j *judging) run(ctx context.Context, also func(*history.Piece)) ([]Result,
 	if j.seen = seen; err != nil {
 		return nil, err
 	}
-	if wrong := seen.malformed; len(wrong) > 0 {
+	if wrong := seen.Malformed; len(wrong) > 0 {
 		for i, c := range j.checkers {
 			results[i] = Result{Checker: c.Name, Why: "this is not a valid history: " + wrong[0], Details: verdict.Clip(wrong[1:])}
 		}
@@ -89,7 +91,7 @@ func (j *judging) run(ctx context.Context, also func(*history.Piece)) ([]Result,
 	case err != nil:
 		return nil, err
 	case h != nil:
-		_, err = j.judge(ctx, asked(h, j.lim).Stream(), ofStore, results, nil)
+		_, err = j.judge(ctx, client.Asked(h, j.lim).Stream(), ofStore, results, nil)
 	default:
 		_, err = j.judge(ctx, j.stream, ofStore, results, nil)
 		j.doubt(results)
@@ -98,8 +100,8 @@ func (j *judging) run(ctx context.Context, also func(*history.Piece)) ([]Result,
 }
 
 // judge fills in the results of some checks: first of those that follow the stream, then of those that need all of it.
-func (j *judging) judge(ctx context.Context, s *history.Stream, which []int, results []Result, also func(*history.Piece)) (seen, error) {
-	var starts []func(*window) follower
+func (j *judging) judge(ctx context.Context, s *history.Stream, which []int, results []Result, also func(*history.Piece)) (check.Seen, error) {
+	var starts []func(*check.Window) check.Follower
 	var following, rest []int
 	for _, i := range which {
 		if c := j.checkers[i]; c.follow != nil {
@@ -109,9 +111,9 @@ func (j *judging) judge(ctx context.Context, s *history.Stream, which []int, res
 		}
 	}
 	lim := j.lim.Sharing()
-	followed, w, err := follow(ctx, s, starts, lim, reading{also: also, form: s == j.stream})
-	if err != nil || len(w.seen.malformed) > 0 {
-		return w.seen, err
+	followed, w, err := check.Follow(ctx, s, starts, lim, check.Reading{Also: also, Form: s == j.stream})
+	if err != nil || len(w.Seen.Malformed) > 0 {
+		return w.Seen, err
 	}
 	for n, i := range following {
 		results[i] = followed[n]
@@ -126,7 +128,7 @@ func (j *judging) judge(ctx context.Context, s *history.Stream, which []int, res
 			results[i] = judge(ctx, c, s.Outline, j.lim.Sharing())
 		}
 	}
-	saw, h := w.seen, s.Outline // the window's memory is free from here on
+	saw, h := w.Seen, s.Outline // the window's memory is free from here on
 	if len(concerned) > 0 && !s.InMemory() {
 		if h, err = j.whole(ctx); err != nil {
 			return saw, err
@@ -180,7 +182,7 @@ func (j *judging) excuse(ctx context.Context, results []Result) error {
 		}
 	}
 	for i := range results {
-		if n := j.stream.Ops; results[i].Verdict == Pass && n > 0 && !j.seen.answered {
+		if n := j.stream.Ops; results[i].Verdict == Pass && n > 0 && !j.seen.Answered {
 			results[i].Verdict, results[i].Why = Unknown, verdict.Unanswered(n, "operation")
 		}
 	}
@@ -192,7 +194,7 @@ func (j *judging) excuse(ctx context.Context, results []Result) error {
 			return err
 		}
 	}
-	blameClient(results)
+	client.Blame(results)
 	return nil
 }
 
@@ -265,7 +267,7 @@ func named(name string) Checker {
 	}}
 }
 
-func never(*window) bool { return false }
+func never(*check.Window) bool { return false }
 
 func judge(ctx context.Context, c Checker, h *history.History, lim Limits) Result {
 	res, _ := judgeOnce(ctx, c, h, lim)

@@ -11,11 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-func checker(check checkFunc) Checker { return Checker{Name: "probe", Check: check} }
+func checker(check check.Func) Checker { return Checker{Name: "probe", Check: check} }
 
 var small = Limits{Timeout: time.Minute, MemoryBytes: 1 << 40}
 

@@ -4,11 +4,14 @@ import (
 	"context"
 	"strings"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/leases"
 )
 
-func TestLease(t *testing.T) { runCases(t, "lease", alone(followLeases)) }
+func TestLease(t *testing.T) { runCases(t, "lease", check.Alone(leases.Leases)) }
 
-func TestDiscovery(t *testing.T) { runCases(t, "discovery", alone(followDiscovery)) }
+func TestDiscovery(t *testing.T) { runCases(t, "discovery", check.Alone(leases.Discovery)) }
 
 // A clock that ran too fast explains why a lease ended early. The limits decide whether that counts.
 func TestLifetimes(t *testing.T) {
@@ -18,10 +21,10 @@ p1 n1 [5ms 6ms] get lease/0.1 -> a create=2 mod=2 version=1 lease=7 rev=2 term=2
 p2 n2 [2.4s 2.501s] get lease/0.1 -> absent rev=3 term=2
 fault 0 [0s 0s 4.9s 4.9s] clock leader nodes=(n1) effects=(shifts-clock) took-effect evidence=("n1's clock ran 4 times too fast")`)
 	const want = "a lease of 10 s ended after 2.5 s, while n1's clock ran 4 times too fast: leases depend on the leader's clock, so this doesn't count as a violation"
-	if r := alone(followLeases)(context.Background(), h, Limits{}); r.Verdict != Pass || len(r.Explained) != 1 || r.Explained[0] != want {
+	if r := check.Alone(leases.Leases)(context.Background(), h, Limits{}); r.Verdict != Pass || len(r.Explained) != 1 || r.Explained[0] != want {
 		t.Errorf("%+v; want %q", r, want)
 	}
-	r := alone(followLeases)(context.Background(), h, Limits{Lifetimes: true})
+	r := check.Alone(leases.Leases)(context.Background(), h, Limits{Lifetimes: true})
 	if r.Verdict != Fail || !strings.HasPrefix(r.Why, "vanished: ") || len(r.Explained) != 0 {
 		t.Errorf("with lifetimes: %+v", r)
 	}

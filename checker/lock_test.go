@@ -1,7 +1,12 @@
 package checker
 
-import "testing"
+import (
+	"testing"
 
-func TestLock(t *testing.T) { runCases(t, "lock", alone(followLocks)) }
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/locks"
+)
 
-func TestElection(t *testing.T) { runCases(t, "election", alone(followElections)) }
+func TestLock(t *testing.T) { runCases(t, "lock", check.Alone(locks.Locks)) }
+
+func TestElection(t *testing.T) { runCases(t, "election", check.Alone(locks.Elections)) }

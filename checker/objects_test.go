@@ -7,10 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/objects"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-func TestObjects(t *testing.T) { runCases(t, "objects", checkObjects) }
+func TestObjects(t *testing.T) { runCases(t, "objects", objects.Imported) }
 
 // A counter's verdict is that of trying every order.
 func TestCounterTwin(t *testing.T) {
@@ -21,7 +22,7 @@ func TestCounterTwin(t *testing.T) {
 		if counterOrder(h.Ops, make([]bool, len(h.Ops)), 0) {
 			want = Pass
 		}
-		got := checkObjects(context.Background(), h, Limits{})
+		got := objects.Imported(context.Background(), h, Limits{})
 		if got.Verdict == Skipped || got.Verdict == Unknown && got.Ops == 0 {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -50,7 +51,7 @@ func (o *Online) Add(records []history.Record, until time.Duration) Certified {
 	}
 	for _, r := range records {
 		if r.Call != nil {
-			verdict.EachPut(&r.Call.Request, func(p verdict.Pair) { o.asked[0][pairHash(p)] = struct{}{} })
+			verdict.EachPut(&r.Call.Request, func(p verdict.Pair) { o.asked[0][check.PairHash(p)] = struct{}{} })
 		}
 		o.feed.Add(r)
 	}
@@ -81,7 +82,7 @@ func (o *Online) certified(r certificate.Outcome) Certified {
 
 // strange reports whether no operation is known to have asked for such a change. A deletion doesn't show which request it was.
 func (o *Online) strange(ch model.Change) bool {
-	hash := pairHash(verdict.Pair{Key: ch.KV.Key, Value: ch.KV.Value})
+	hash := check.PairHash(verdict.Pair{Key: ch.KV.Key, Value: ch.KV.Value})
 	_, lately := o.asked[0][hash]
 	_, earlier := o.asked[1][hash]
 	return ch.Deleted || !lately && !earlier

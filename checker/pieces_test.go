@@ -99,7 +99,7 @@ func inPieces(t *testing.T, h *history.History, names []string, lim Limits, n in
 	}
 	for _, r := range got {
 		for _, c := range r.Counterexample {
-			if slices.ContainsFunc(c.Ops, isForgotten) {
+			if slices.ContainsFunc(c.Ops, func(op history.Op) bool { return op.Call < 0 }) {
 				t.Errorf("%s in pieces of %d: an operation of %s wasn't read again", r.Checker, n, c.Name)
 			}
 		}

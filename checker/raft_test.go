@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"context"
 	"fmt"
 	"reflect"
 	"runtime"
@@ -9,6 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/keys"
+	"github.com/whitewater-kv/whitewater/checker/raft"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -18,10 +22,10 @@ func TestRaft(t *testing.T) { runCases(t, "raft", checkRaft) }
 func TestHashes(t *testing.T) { runCases(t, "hashes", checkHashes) }
 
 var (
-	checkRaft         = alone(followRaft)
-	checkHashes       = alone(followHashes)
-	checkLeaderTerms  = alone(followLeaderTerms)
-	checkTransactions = alone(followTransactions)
+	checkRaft         = check.Alone(raft.Logs)
+	checkHashes       = check.Alone(raft.Hashes)
+	checkLeaderTerms  = check.Alone(raft.LeaderTerms)
+	checkTransactions = check.Alone(keys.Transactions)
 )
 
 // longLogs is a history of puts whose three members have the entries from an index on.
@@ -79,16 +83,28 @@ func TestLongLogs(t *testing.T) {
 	}
 }
 
+// weighed is a check that reports how much memory its first step keeps.
+type weighed struct {
+	check.Follower
+	kept func(bytes uint64)
+}
+
+func (c weighed) Step(ctx context.Context, w *check.Window) {
+	runtime.GC()
+	before := verdict.HeapBytes()
+	c.Follower.Step(ctx, w)
+	runtime.GC()
+	c.kept(verdict.HeapBytes() - before)
+}
+
 // BenchmarkRaftMemory reports what the check keeps of three logs.
 func BenchmarkRaftMemory(b *testing.B) {
 	const entries = 200_000
-	w := newWindow(longLogs(entries, 1).Stream(), Limits{}, nil)
+	h := longLogs(entries, 1)
+	judge := check.Alone(func(w *check.Window) check.Follower {
+		return weighed{raft.Logs(w), func(bytes uint64) { b.ReportMetric(float64(bytes)/entries, "B/entry") }}
+	})
 	for b.Loop() {
-		runtime.GC()
-		before, c := verdict.HeapBytes(), followRaft(w)
-		c.step(b.Context(), w)
-		runtime.GC()
-		b.ReportMetric(float64(verdict.HeapBytes()-before)/entries, "B/entry")
-		runtime.KeepAlive(c)
+		judge(b.Context(), h, Limits{})
 	}
 }

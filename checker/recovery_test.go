@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -86,7 +87,7 @@ func TestRecovery(t *testing.T) {
 		if c.run != nil {
 			c.run(h)
 		}
-		r := checkRecovery(t.Context(), h, Limits{})
+		r := health.Recovery(t.Context(), h, Limits{})
 		if got := said(r)[0]; !strings.Contains(got, c.want) || r.Verdict == Fail && (len(r.Counterexample) != 1 || !hasTitle("recovery", r.Counterexample[0].Kind)) {
 			t.Errorf("%s: %s, want %s", c.story, got, c.want)
 		}

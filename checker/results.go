@@ -1,6 +1,11 @@
 package checker
 
-import "github.com/whitewater-kv/whitewater/checker/verdict"
+import (
+	"github.com/whitewater-kv/whitewater/checker/powercuts"
+	"github.com/whitewater-kv/whitewater/checker/shortage"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
 
 // What a check concludes, and what it may spend.
 type (
@@ -26,3 +31,12 @@ const (
 	DefaultTimeout     = verdict.DefaultTimeout
 	DefaultMemoryBytes = verdict.DefaultMemoryBytes
 )
+
+// PowerCut is a moment at which to cut the power of all members, and an acknowledged write that they must have afterwards.
+type PowerCut = powercuts.PowerCut
+
+// PowerCuts returns the power cuts that are worth trying with real members; see powercuts.Cuts.
+func PowerCuts(h *history.History) []PowerCut { return powercuts.Cuts(h) }
+
+// Shortage says what the machine ran out of during a run, or returns ""; see shortage.Of.
+func Shortage(h *history.History) string { return shortage.Of(h) }

@@ -1,5 +1,10 @@
 package checker
 
-import "testing"
+import (
+	"testing"
 
-func TestSerializable(t *testing.T) { runCases(t, "serializable", alone(followSerializable)) }
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/keys"
+)
+
+func TestSerializable(t *testing.T) { runCases(t, "serializable", check.Alone(keys.Serializable)) }

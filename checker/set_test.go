@@ -1,7 +1,11 @@
 package checker
 
-import "testing"
+import (
+	"testing"
 
-func TestSet(t *testing.T) { runCases(t, "set", checkSet) }
+	"github.com/whitewater-kv/whitewater/checker/objects"
+)
 
-func TestBank(t *testing.T) { runCases(t, "bank", checkBank) }
+func TestSet(t *testing.T) { runCases(t, "set", objects.Sets) }
+
+func TestBank(t *testing.T) { runCases(t, "bank", objects.Bank) }

@@ -1,5 +1,9 @@
 package checker
 
-import "testing"
+import (
+	"testing"
 
-func TestSurvival(t *testing.T) { runCases(t, "survival", checkSurvival) }
+	"github.com/whitewater-kv/whitewater/checker/keys"
+)
+
+func TestSurvival(t *testing.T) { runCases(t, "survival", keys.Survival) }

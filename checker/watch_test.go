@@ -1,5 +1,10 @@
 package checker
 
-import "testing"
+import (
+	"testing"
 
-func TestWatch(t *testing.T) { runCases(t, "watch", alone(followWatches)) }
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/watches"
+)
+
+func TestWatch(t *testing.T) { runCases(t, "watch", check.Alone(watches.Watches)) }

@@ -1,0 +1,76 @@
+package auth
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// judgeList compares an answer about users or roles with the changes that may have taken effect by then. Only what the run has made is judged.
+func (a *access) judgeList(op *history.Op) {
+	what, name, _ := strings.Cut(op.Request.Value, " ")
+	listed := map[fact]string{}
+	var facts []fact
+	switch what {
+	case "auth":
+		if !slices.Equal(op.Result.Keys, []string{"on"}) {
+			a.Fail("wrong-list", fmt.Sprintf("op %d was told that authentication is off", op.ID), []history.Op{*op})
+		}
+	case "users":
+		facts = slices.DeleteFunc(slices.Clone(a.roles[""]), func(f fact) bool { return f.user == "" })
+		for _, user := range op.Result.Keys {
+			listed[fact{user: user}] = exists
+		}
+	case "roles":
+		facts = slices.DeleteFunc(slices.Clone(a.users[""]), func(f fact) bool { return f.key != "" })
+		for _, role := range op.Result.Keys {
+			listed[fact{role: role}] = exists
+		}
+	case "user":
+		for _, role := range op.Result.Keys {
+			listed[fact{user: name, role: role}] = exists
+		}
+		facts = slices.DeleteFunc(slices.Clone(a.users[name]), func(f fact) bool { return f.role == "" })
+	case "role":
+		for p := range slices.Chunk(op.Result.Keys[:len(op.Result.Keys)/3*3], 3) {
+			listed[fact{role: name, key: p[1], end: p[2]}] = p[0]
+		}
+		facts = slices.DeleteFunc(slices.Clone(a.roles[name]), func(f fact) bool { return f.key == "" })
+	}
+	if name != "" && len(a.users[name])+len(a.roles[name]) > 0 { // the run has made it, and so everything that it has
+		facts = append(facts, slices.SortedFunc(maps.Keys(listed), func(a, b fact) int { return strings.Compare(a.String(), b.String()) })...)
+	}
+	for _, f := range facts {
+		right := func(value string) bool { return value == listed[f] || value != "" && listed[f] == exists }
+		if !slices.ContainsFunc(a.values(f, a.replacedFrom(f, op.Call), op.Return), right) {
+			a.Fail("wrong-list", fmt.Sprintf("op %d got a wrong answer about %s", op.ID, f), a.lastSet(f, op))
+			return
+		}
+	}
+}
+
+func (f fact) String() string {
+	switch {
+	case f.role == "":
+		return fmt.Sprintf("the user %s", f.user)
+	case f.user != "":
+		return fmt.Sprintf("the role %s of %s", f.role, f.user)
+	case f.key != "":
+		return fmt.Sprintf("the permission of %s for %q", f.role, f.key)
+	}
+	return fmt.Sprintf("the role %s", f.role)
+}
+
+// lastSet returns an operation with the last change of a fact before it.
+func (r *realm) lastSet(f fact, op *history.Op) []history.Op {
+	ops := []history.Op{*op}
+	for _, s := range r.settings[f] {
+		if s.by.Call < op.Call && (len(ops) == 1 || s.by.Call > ops[0].Call) {
+			ops = []history.Op{*s.by, *op}
+		}
+	}
+	return ops
+}

@@ -1,0 +1,165 @@
+package health
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// What a run has to show before its other verdicts mean something.
+const (
+	enoughOps     = 50           // operations that succeeded during the load
+	enoughOfKind  = 10           // of each kind that was asked so often, or a tenth of what was asked
+	enoughInPhase = 10           // in each kind of phase that lasted
+	lasting       = time.Second  // long enough for a phase to be held to it
+	recovering    = 2 * lasting  // the same for recovery, which is by definition the time until enough succeeds
+	electing      = 10 * lasting // how long no client may be served after a majority was lost
+)
+
+// activity checks that enough happened for the other verdicts to mean something: a run with few operations, or with faults that did
+// nothing, passes every other check. It never says Fail.
+type activity struct {
+	planned  bool
+	ok, all  [history.Pause]int // by kind
+	total    int                // that succeeded
+	progress *progress
+
+	unmet      []*history.Fault // during which operations may still be called, by the end of that time
+	met        map[*history.Fault]bool
+	lastReturn time.Duration
+}
+
+// Activity starts the check "activity".
+func Activity(w *check.Window) check.Follower {
+	h := w.History
+	a := &activity{progress: newProgress(h), met: map[*history.Fault]bool{}, lastReturn: math.MinInt64}
+	a.planned = h.Meta.LoadEnd != 0 || len(h.Faults) > 0 || h.Meta.Planned != 0
+	for i := range h.Faults {
+		a.unmet = append(a.unmet, &h.Faults[i])
+	}
+	slices.SortFunc(a.unmet, func(f, g *history.Fault) int { return cmp.Compare(heldUntil(f), heldUntil(g)) })
+	return a
+}
+
+func (a *activity) Step(_ context.Context, w *check.Window) {
+	if !a.planned {
+		return
+	}
+	for _, op := range w.Due {
+		for len(a.unmet) > 0 && heldUntil(a.unmet[0]) < op.Call {
+			a.meet()
+		}
+		a.lastReturn = max(a.lastReturn, op.Return)
+		a.progress.add(op)
+		a.count(w.History, op)
+	}
+	a.progress.reach(w.Until)
+}
+
+func (a *activity) count(h *history.History, op *history.Op) {
+	if !underLoad(h, op) || op.Request.User != "" && op.Result.Outcome == history.Fail {
+		return // many requests of users are meant to be refused; see checkAuth
+	}
+	if op.Result.Outcome == history.OK {
+		a.total++
+	}
+	if kind := op.Request.Kind; kind < history.Pause {
+		if a.all[kind]++; op.Result.Outcome == history.OK || expectedRefusal(op) {
+			a.ok[kind]++
+		}
+	}
+}
+
+// meet finds out whether an operation was under way during the next fault, after all that were called until its healing.
+func (a *activity) meet() {
+	a.met[a.unmet[0]] = a.lastReturn >= verdict.FaultBegin(*a.unmet[0])
+	a.unmet = a.unmet[1:]
+}
+
+// heldUntil is when a fault's healing began. A command can end between two requests, and nothing undoes it, so it counts for longer.
+func heldUntil(f *history.Fault) time.Duration {
+	until := cmp.Or(f.Heal, verdict.FaultEnd(*f))
+	if f.Does(history.Writes) {
+		return max(until, verdict.FaultBegin(*f)+lasting)
+	}
+	return until
+}
+
+func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
+	f, h, total := w.Findings(), w.History, a.total
+	if !a.planned {
+		return f.Done(0, "", "not a planned run")
+	}
+	if total < enoughOps {
+		f.Doubt("only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)
+	}
+	for kind := range history.Pause {
+		if n := a.all[kind]; n >= enoughOfKind && a.ok[kind] < min(enoughOfKind, n/10) {
+			f.Doubt("only %d of %d %s operations succeeded", a.ok[kind], n, kind)
+		}
+	}
+	lost := a.progress.judge(f)
+	for len(a.unmet) > 0 {
+		a.meet()
+	}
+	faults(f, a.met)
+	summary := fmt.Sprintf("%d operations succeeded while the load ran, late ones of the warm-up included, and %d faults took effect", total, h.FaultCount())
+	if lost > 0 {
+		summary += fmt.Sprintf("; %s without a majority are not counted", certificate.Ago(lost))
+	}
+	return f.Done(w.Stream.Ops, summary, "")
+}
+
+// expectedRefusal reports whether a refusal is the store's proper answer to a request that cleans up or has come too late. A workload
+// can't avoid these, and they show as much as a success does. Other refusals don't count: if no read or write of a kind succeeds,
+// nothing is known about that kind.
+func expectedRefusal(op *history.Op) bool {
+	if op.Result.Outcome != history.Fail {
+		return false
+	}
+	switch op.Request.Kind {
+	case history.Revoke, history.KeepAlive:
+		return op.Result.Error == "lease not found"
+	case history.Proclaim:
+		return op.Result.Error == "not elected"
+	case history.Compact:
+		return op.Result.Error == "compacted"
+	}
+	return false
+}
+
+// underLoad reports whether an operation was under way during the load: a store that can't keep up spends the load on operations that were
+// due in the warm-up, and is active all the same.
+func underLoad(h *history.History, op *history.Op) bool {
+	return op.Stage == history.Load || op.Stage == history.Warmup && op.Return > h.Meta.LoadStart
+}
+
+// faults: every planned fault was carried out, saw its own effect, and met operations.
+func faults(f *check.Findings, met map[*history.Fault]bool) {
+	if n := f.History.Meta.Planned - f.History.FaultCount(); n > 0 && !f.History.Meta.Interrupted {
+		f.Doubt("%d of %d planned faults never ran", n, f.History.Meta.Planned)
+	}
+	for i := range f.History.Faults {
+		fault := &f.History.Faults[i]
+		switch {
+		case fault.Beside: // it may fail
+		case fault.Error != "":
+			f.Doubt("fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
+		case !fault.TookEffect:
+			f.Doubt("fault %s on %v at %s took no effect", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
+		case !met[fault]:
+			f.Doubt("no operation was under way during fault %s on %v at %s", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
+		}
+	}
+}
+
+// TooFewOperations ends the reason of a run that was too short.
+const TooFewOperations = "are needed for the verdicts to mean something"

@@ -1,0 +1,131 @@
+package health
+
+import (
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/moments"
+)
+
+// progress asks for successful operations whenever a majority of the members can work, whatever else is broken: some in each kind of phase,
+// because a run without them shows nothing about it, and one every few seconds.
+type progress struct {
+	h       *history.History
+	phaser  *history.Phaser
+	reached time.Duration // all is known of the time before it
+
+	returns moments.Sorter // of operations that succeeded during the load
+	last    time.Duration  // the last one that was taken from them
+	silent  []period       // the long times between two of them
+
+	excused []period // without a majority
+	served  int      // how many of these last until a client was served again, as far as that is excused
+
+	waiting []period       // successful operations from when they were due, until the phases and excuses of that time are known
+	ok      map[string]int // by phase, until there are enough
+}
+
+func newProgress(h *history.History) *progress {
+	phaser := history.NewPhaser(h.Faults, h.Meta.LoadStart, h.End())
+	p := &progress{h: h, phaser: phaser, last: h.Meta.LoadStart, excused: withoutMajority(h), ok: map[string]int{}}
+	p.returns.Add(h.Meta.LoadStart)
+	p.returns.Add(h.Meta.LoadEnd)
+	return p
+}
+
+func (p *progress) add(op *history.Op) {
+	p.phaser.Add(op)
+	if op.Result.Outcome != history.OK {
+		return
+	}
+	if op.Return > p.h.Meta.LoadStart && op.Return < p.h.Meta.LoadEnd {
+		p.returns.Add(op.Return)
+	}
+	if underLoad(p.h, op) && (len(p.h.Faults) > 0 || p.ok["quiet"] < enoughInPhase) {
+		p.waiting = append(p.waiting, period{op.Due, op.Return})
+	}
+}
+
+// reach says that all operations that were called before a moment have been added.
+func (p *progress) reach(until time.Duration) {
+	p.phaser.Reach(until)
+	until = min(until, p.phaser.Known())
+	if until == p.reached {
+		return
+	}
+	p.reached = until
+	for _, at := range p.returns.Before(until) {
+		if at-p.last > electing && p.h.Meta.LoadEnd > p.h.Meta.LoadStart {
+			p.silent = append(p.silent, period{p.last, at})
+		}
+		for p.last = at; p.served < len(p.excused) && p.excused[p.served].to <= at; p.served++ {
+			p.excused[p.served].to = elected(p.excused[p.served].to, at, p.phaser.Phases())
+		}
+	}
+	p.waiting = slices.DeleteFunc(p.waiting, func(op period) bool {
+		if op.to >= until && until != history.Forever {
+			return false
+		}
+		p.count(op)
+		return true
+	})
+}
+
+// elected is when members that have a majority again first served a client: they must elect a leader first. If none was served before the next
+// fault, or within the limit, that is not excused.
+func elected(healed, served time.Duration, phases []history.Phase) time.Duration {
+	if served-healed >= electing || history.Disturbed(phases, healed, served) {
+		return healed
+	}
+	return served
+}
+
+// count counts an operation wherever it was under way: a store that can't keep up spends one phase on the operations of another.
+func (p *progress) count(op period) {
+	counted := make([]string, 0, 3)
+	for _, phase := range history.PhasesFrom(p.phaser.Phases(), op.from) {
+		if phase.From > op.to {
+			return
+		}
+		if p.ok[phase.Name] >= enoughInPhase || slices.Contains(counted, phase.Name) {
+			continue
+		}
+		if from, to := max(phase.From, op.from), min(phase.To, op.to+1); overlap(p.excused, from, to) < to-from {
+			p.ok[phase.Name]++
+			counted = append(counted, phase.Name)
+		}
+	}
+}
+
+// judge files the doubts, and returns for how long faults left no majority.
+func (p *progress) judge(f *check.Findings) (lost time.Duration) {
+	lasted := map[string]time.Duration{}
+	for _, phase := range p.phaser.Phases() {
+		without := overlap(p.excused, phase.From, phase.To)
+		lasted[phase.Name] += phase.To - phase.From - without
+		if phase.Name == "faulty" {
+			lost += without
+		}
+	}
+	for _, phase := range []struct {
+		name  string
+		limit time.Duration
+	}{{"quiet", lasting}, {"faulty", lasting}, {"recovery", recovering}} {
+		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit && n < enoughInPhase {
+			f.Doubt("only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
+		}
+	}
+	var longest, since time.Duration
+	for _, gap := range p.silent {
+		if length := gap.to - gap.from - overlap(p.excused, gap.from, gap.to); length > longest {
+			longest, since = length, gap.from
+		}
+	}
+	if longest > electing {
+		f.Doubt("no operation succeeded for %s from %s on, although a majority of the members could work", certificate.Ago(longest), p.h.When(since))
+	}
+	return lost
+}

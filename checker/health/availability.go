@@ -1,0 +1,107 @@
+package health
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/moments"
+)
+
+// availability measures how long no operation succeeded around each fault. It never fails.
+type availability struct {
+	returns     moments.Sorter  // of operations that succeeded
+	recent      []time.Duration // those of the last step, after the last one before it
+	end         time.Duration
+	all, writes *moments.Firsts
+	longest     []time.Duration // by fault: between two successes
+}
+
+// Availability starts the check "availability".
+func Availability(w *check.Window) check.Follower {
+	var marks []time.Duration
+	for _, fault := range w.History.Faults {
+		marks = append(marks, verdict.FaultBegin(fault), fault.Heal)
+	}
+	return &availability{all: moments.NewFirsts(marks), writes: moments.NewFirsts(marks), longest: make([]time.Duration, len(w.History.Faults))}
+}
+
+func (a *availability) Step(_ context.Context, w *check.Window) {
+	if len(w.History.Faults) == 0 {
+		return
+	}
+	for _, op := range w.Due {
+		if op.Stage == history.Final || op.Stage == history.Probe {
+			continue
+		}
+		a.end = max(a.end, op.Return)
+		if op.Result.Outcome != history.OK || op.Request.Local() { // a member answers these alone
+			continue
+		}
+		a.returns.Add(op.Return)
+		a.all.Add(op.Call, op.Return)
+		if !op.Request.ReadOnly() && op.Request.Kind != history.KeepAlive {
+			a.writes.Add(op.Call, op.Return)
+		}
+	}
+	a.measure(w.History.Faults, a.returns.Before(w.Until))
+}
+
+// measure takes the next returns, in order.
+func (a *availability) measure(faults []history.Fault, returns []time.Duration) {
+	if len(returns) == 0 {
+		return
+	}
+	a.recent = append(slices.Delete(a.recent, 0, max(0, len(a.recent)-1)), returns...)
+	for i := 0; i < len(faults) && faults[i].Start < a.recent[len(a.recent)-1]; i++ {
+		if end := verdict.FaultEnd(faults[i]); end > a.recent[0] {
+			a.longest[i] = max(a.longest[i], longestGap(a.recent, faults[i].Start, end))
+		}
+	}
+}
+
+func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result {
+	f, h := w.Findings(), w.History
+	if len(a.recent) == 0 {
+		return f.Done(0, "", "no fault, or no operation that succeeded")
+	}
+	a.measure(h.Faults, []time.Duration{a.end})
+	for i := range h.Faults {
+		fault := &h.Faults[i]
+		active := verdict.FaultBegin(*fault)
+		line := fmt.Sprintf("%s %v at %s: longest time without success %s, first success %s after it began",
+			fault.Name, fault.Nodes, h.When(active), certificate.Ago(a.longest[i]), firstAfter(a.all, active))
+		if fault.Heal > 0 {
+			line += fmt.Sprintf(", %s after healing began", firstAfter(a.all, fault.Heal))
+		}
+		if write := firstAfter(a.writes, active); write != "never" {
+			line += fmt.Sprintf("; first write %s after it began", write)
+		}
+		f.Note("%s", line)
+	}
+	worst := certificate.Ago(slices.Max(a.longest))
+	return f.Done(len(h.Faults), fmt.Sprintf("%s; the longest time around one without a successful operation was %s", verdict.Count(len(h.Faults), "fault"), worst), "")
+}
+
+// firstAfter returns how long after a moment the first operation succeeded, of those called at that moment or later.
+func firstAfter(of *moments.Firsts, at time.Duration) string {
+	if first, ok := of.After(at); ok {
+		return certificate.Ago(first - at)
+	}
+	return "never"
+}
+
+// longestGap is the longest time between two moments in a row, of those that overlap a span.
+func longestGap(all []time.Duration, from, to time.Duration) (longest time.Duration) {
+	at := sort.Search(len(all), func(i int) bool { return all[i] > from })
+	for i := max(at, 1); i < len(all) && all[i-1] < to; i++ {
+		longest = max(longest, all[i]-all[i-1])
+	}
+	return longest
+}

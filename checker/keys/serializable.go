@@ -1,0 +1,154 @@
+package keys
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// pastReads judges reads of a past state: serializable reads, which a member answers from what it has, and reads
+// at a given revision. Each shows the store as it was at one revision, the answer's own or the one asked for; and for
+// one client on one member that revision never goes back.
+//
+// If serializable reads are judged as linearizable, which shows that the checks find stale reads, they are left to that check. A missing
+// key is a violation only if it can't have been deleted without being noticed.
+type pastReads struct {
+	*check.Findings
+	c      *check.Chronicle
+	last   map[seat]*history.Op
+	count  int
+	cached int // reads that went back, as those from a proxy's cache may
+}
+
+// Serializable starts the check "serializable".
+func Serializable(w *check.Window) check.Follower {
+	return &pastReads{Findings: w.Findings(), c: w.Chronicle(), last: map[seat]*history.Op{}}
+}
+
+func (p *pastReads) Step(ctx context.Context, w *check.Window) {
+	for i, op := range w.Due {
+		if op.Result.Outcome == history.Unknown {
+			delete(p.last, seat{op.Process, op.Node}) // the process has ended
+		}
+		if op.Result.Outcome == history.OK && p.past(&op.Request) && (op.Result.Header.Revision > 0 || op.Request.Revision > 0) {
+			p.count++
+			for req, res := range model.Answers(&op.Request, &op.Result) {
+				rev := cmp.Or(req.Revision, op.Result.Header.Revision)
+				if rev > 0 && (req.Kind == history.Get || req.Kind == history.Range) && w.Past.Has(p, rev) {
+					p.read(op, req, res, rev)
+				}
+			}
+			p.neverBack(op)
+		}
+		if i%4096 == 0 && ctx.Err() != nil {
+			return
+		}
+	}
+}
+
+func (p *pastReads) Result(context.Context, *check.Window) verdict.Result {
+	if p.cached > 0 {
+		p.Note("%s went back to an earlier revision: etcd's gRPC proxy answers serializable reads from its cache", verdict.Count(p.cached, "serializable read"))
+	}
+	return p.Done(p.count, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client's goes back", verdict.Count(p.count, "read")),
+		"no serializable read and none at a past revision")
+}
+
+// seat is one client on one member.
+type seat struct {
+	process history.Process
+	node    history.NodeID
+}
+
+// past reports whether the request reads a past state that this check judges.
+func (p *pastReads) past(r *history.Request) bool {
+	return certificate.OnKeys(r.Kind) && (r.Revision > 0 || r.Local() && p.History.Meta.Judge != "linearizable")
+}
+
+// read judges one answer against what is known of the store at a revision.
+func (p *pastReads) read(op *history.Op, req *history.Request, res *history.Result, rev int64) {
+	shown := make(map[string]bool, len(res.KVs))
+	for j := range res.KVs {
+		kv := &res.KVs[j]
+		shown[kv.Key] = true
+		p.shown(op, kv, req.KeysOnly, rev)
+	}
+	if req.CountOnly || req.Options != nil {
+		return
+	}
+	// Pairs come in the order of their keys: an answer that was cut off is complete up to its last one.
+	last, cut := "", res.More || req.Limit > 0 && int64(len(res.KVs)) >= req.Limit
+	if len(res.KVs) > 0 {
+		last = res.KVs[len(res.KVs)-1].Key
+	}
+	for _, key := range model.Within(p.c.Keys, req.Key, req.End) {
+		if cut && key > last {
+			break
+		}
+		if shown[key] {
+			continue
+		}
+		if was := p.c.Last(key, rev); was != nil && was.KV != nil && p.c.CertainUntil(key, was.Rev) >= rev && !p.c.Twofold(key, was.Rev) {
+			p.Fail("missing-key", fmt.Sprintf("op %d read revision %d and was not shown %q, yet %s", op.ID, rev, key, p.c.Saw(was)), append(p.c.Op(was), *op))
+		}
+	}
+}
+
+// shown judges a pair that a read of a revision was shown.
+func (p *pastReads) shown(op *history.Op, kv *history.KV, keysOnly bool, rev int64) {
+	if kv.Mod == 0 {
+		return
+	}
+	if kv.Mod > rev {
+		p.Fail("from-the-future", fmt.Sprintf("op %d read revision %d and was shown %q as changed at revision %d", op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
+		return
+	}
+	was := p.c.Last(kv.Key, rev)
+	if was == nil {
+		return // the read itself saw a change, so this is a pair without a valid revision
+	}
+	saw := &check.Change{Key: kv.Key, Rev: kv.Mod, Sighting: check.Sighting{KV: kv, Full: kv.Version > 0, Hidden: keysOnly}}
+	switch {
+	case was.Rev > kv.Mod:
+		p.Fail("stale-for-its-revision", fmt.Sprintf("op %d read revision %d and was shown %q as of revision %d, yet %s", op.ID, rev, kv.Key, kv.Mod, p.c.Saw(was)), append(p.c.Op(was), *op))
+	case !was.Agrees(saw.Sighting) && !p.c.Twofold(kv.Key, kv.Mod):
+		p.Fail("wrong-value", fmt.Sprintf("op %d was shown %q as %s, yet %s", op.ID, kv.Key, saw, p.c.Saw(was)), append(p.c.Op(was), *op))
+	}
+}
+
+// neverBack compares the revision with that of the client's last such read on the member. A member that was restarted in
+// between may have been behind, and the client may have reconnected unnoticed.
+func (p *pastReads) neverBack(op *history.Op) {
+	at := seat{op.Process, op.Node}
+	last, rev := p.last[at], op.Result.Header.Revision
+	p.last[at] = op
+	if last == nil || rev == 0 || rev >= last.Result.Header.Revision {
+		return
+	}
+	why := fmt.Sprintf("op %d (client %d at %s) read revision %d, and op %d, its last on that member, had read revision %d", op.ID, op.Process, op.Node,
+		rev, last.ID, last.Result.Header.Revision)
+	switch {
+	case mayHaveRestarted(p.History, op.Node) && verdict.FaultOn(p.History, op.Node, last.Call, op.Return):
+		p.Note("went-back: %s, around a fault on the member", why)
+	case p.History.Meta.Front == "grpc-proxy":
+		p.cached++
+	default:
+		p.Fail("went-back", why, []history.Op{*last, *op})
+	}
+}
+
+// mayHaveRestarted reports whether a member may have been restarted: always, unless its evidence says that it wasn't.
+func mayHaveRestarted(h *history.History, node history.NodeID) bool {
+	for i := range h.Evidence {
+		if e := &h.Evidence[i]; e.Node == node {
+			return e.Restarts > 0 || len(e.Exits) > 0
+		}
+	}
+	return true
+}

@@ -1,0 +1,103 @@
+package raft
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// leaderTerms judges that no term has two leaders and that no member's term goes back. Where the members' messages could be read, it
+// also judges votes and commits.
+//
+// Leaders come from the members' own logs ("became leader at term") and messages: a status can show a new leader beside the old term
+// for a moment, so that two statuses which disagree prove nothing.
+type leaderTerms struct{}
+
+// LeaderTerms starts the check "leader-terms".
+func LeaderTerms(*check.Window) check.Follower { return &leaderTerms{} }
+
+// Step has nothing to do, because all of that is in the outline.
+func (*leaderTerms) Step(context.Context, *check.Window) {}
+
+func (*leaderTerms) Result(_ context.Context, w *check.Window) verdict.Result {
+	f := w.Findings()
+	leaders, statuses := 0, termsNeverBack(f)
+	if !w.Limits.NoEvidence {
+		eachCluster(f, func(history.Cluster) {
+			leads := oneLeaderPerTerm(f, "two leaders")
+			leaders += len(leads)
+			for i := 1; i < len(leads); i++ {
+				if a, b := leads[i-1].Term, leads[i].Term; b > a+1 {
+					f.Note("no leader was elected in %d terms between %d and %d", b-a-1, a, b)
+				}
+			}
+			elections(f)
+		})
+	}
+	pass := fmt.Sprintf("%s in %d statuses, one for each term, and no term went back", verdict.Count(leaders, "leader"), statuses)
+	if leaders == 0 && statuses > 0 {
+		f.Note("no member's log names a leader: at most one leader per term was not judged")
+		pass = fmt.Sprintf("no term went back in %d statuses", statuses)
+	}
+	return f.Done(leaders+statuses, pass, "no member reported a leader or a term")
+}
+
+// lead is a member that became leader of a term.
+type lead struct {
+	history.Lead
+	node history.NodeID
+}
+
+// leadsOf are all leaders by the members' own logs and messages, in the order of their terms.
+func leadsOf(h *history.History) (leads []lead) {
+	for _, e := range h.Evidence {
+		for _, l := range e.Leads {
+			leads = append(leads, lead{l, e.Node})
+		}
+		if e.Sent != nil {
+			for _, l := range e.Sent.Leads {
+				leads = append(leads, lead{l, e.Node})
+			}
+		}
+	}
+	slices.SortStableFunc(leads, func(a, b lead) int { return cmp.Or(cmp.Compare(a.Term, b.Term), cmp.Compare(a.node, b.node)) })
+	return slices.CompactFunc(leads, func(a, b lead) bool { return a.Term == b.Term && a.node == b.node })
+}
+
+// oneLeaderPerTerm files every second leader of a term, and returns all.
+func oneLeaderPerTerm(f *check.Findings, kind string) []lead {
+	leads := leadsOf(f.History)
+	for i := 1; i < len(leads); i++ {
+		if a, b := leads[i-1], leads[i]; a.Term == b.Term {
+			f.Fail(kind, fmt.Sprintf("%s became leader of term %d at %s, and %s did at %s", a.node, a.Term, f.History.When(a.At), b.node, f.History.When(b.At)), nil).
+				Show(termOf(f.History, a.Term)).During(f.History, min(a.At, b.At), max(a.At, b.At))
+		}
+	}
+	return leads
+}
+
+// termsNeverBack compares a member's word with its last one in the same life of its process: what a status calls the
+// term is that of the last entry applied, which starts again with a restart.
+func termsNeverBack(f *check.Findings) (judged int) {
+	last := map[history.NodeID]history.Status{}
+	for _, s := range f.History.Statuses {
+		if !s.Up {
+			delete(last, s.Node)
+		}
+		if !s.Up || s.Term == 0 {
+			continue
+		}
+		judged++
+		if before, ok := last[s.Node]; ok && s.Term < before.Term && s.Member == before.Member && !verdict.FaultOn(f.History, s.Node, before.At, s.At) {
+			f.Fail("term went back", fmt.Sprintf("%s was in term %d at %s and in term %d at %s", s.Node, before.Term, f.History.When(before.At), s.Term, f.History.When(s.At)),
+				nil).Show(statusesOf(f.History, s.Node, s.At)).During(f.History, before.At, s.At)
+		}
+		last[s.Node] = s
+	}
+	return judged
+}

@@ -1,0 +1,29 @@
+package shortage
+
+import "github.com/whitewater-kv/whitewater/history"
+
+// resource is something that a machine can run out of.
+type resource struct {
+	name   string
+	effect history.Effect // of the faults that take it away on purpose
+	errors []string       // what systems and runtimes say then, in lower case
+}
+
+// The resources, and how their lack shows in logs.
+var (
+	diskSpace = &resource{"disk space", history.BreaksDisk, []string{"no space left on device", "disk quota exceeded", "disc quota exceeded"}}
+	Memory    = &resource{"memory", history.Starves, []string{"cannot allocate memory", "out of memory"}}
+	resources = []*resource{diskSpace, Memory,
+		{"file handles", history.Starves, []string{"too many open files"}},
+		{"threads", history.Starves, []string{"failed to create new os thread", "pthread_create failed"}},
+	}
+)
+
+// diskWasFull begins the line that Whitewater adds to the last ones of a process that ended while the machine's disk was full.
+const diskWasFull = "whitewater: the disk was full"
+
+// Parts of the sentences of history.Meta.ClientFaults.
+const (
+	clientEnded      = ": ended by itself"
+	clientNotStarted = ": could not be started again"
+)
