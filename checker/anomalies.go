@@ -11,6 +11,20 @@ type Anomaly struct {
 	kinds string // of findings, by check: "linearizable: stale; serializable: went-back"
 }
 
+// ID identifies the anomaly in stored results: it is the first of its kinds, so that one must stay first. The zero anomaly has none.
+func (a Anomaly) ID() string {
+	if end := strings.IndexAny(a.kinds, ",;"); end >= 0 {
+		return a.kinds[:end]
+	}
+	return a.kinds
+}
+
+// The IDs of the anomalies that last after the answer in which a client first noticed them.
+const (
+	MembersDisagree = "durable: members differ"
+	LostWrite       = "linearizable: lost"
+)
+
 // AnomalyOf returns the anomaly that a check's kind of finding shows. It is false if the kind is not known, as with a check of one's own.
 func AnomalyOf(check, kind string) (Anomaly, bool) {
 	kind = strings.TrimSuffix(strings.TrimSuffix(kind, "-realtime"), "-process") // what closes a cycle of transactions

@@ -19,7 +19,7 @@ func hasTitle(name, kind string) bool {
 }
 
 // kindInSource matches the places where sources name a kind of finding.
-var kindInSource = regexp.MustCompile(`(?:\.Fail\(|\.bad\(|oneLeaderPerTerm\(|\b[kK]ind(?:, \w+)* :?= |\b[kK]ind: |Anomaly\{Name: |a\.Name, a\.Why = |\tname :?= )"([^"]+)"`)
+var kindInSource = regexp.MustCompile(`(?:verdict\.Of\w*\(|\.finding\(|FindingOf\(|\.bad\(|oneLeaderPerTerm\(|\b[kK]ind(?:, \w+)* :?= |\b[kK]ind: |Anomaly\{Name: |a\.Name, a\.Why = |\tname :?= )"([^"]+)"`)
 
 // Every kind of finding has a title, also one that no test produces. The tests with histories check that it is listed for the right check.
 func TestEveryKindHasATitle(t *testing.T) {

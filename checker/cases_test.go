@@ -103,6 +103,9 @@ func said(r Result) []string {
 			lines = append(lines, "=>     meanwhile: "+line)
 		}
 	}
+	for _, e := range r.Excused {
+		lines = append(lines, fmt.Sprintf("=>   excused: %s (%d)", e.Name, e.Findings))
+	}
 	for _, line := range r.Explained {
 		lines = append(lines, "=>   explained: "+line)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -29,6 +30,7 @@ func byClocks(ctx context.Context, h *history.History, checkers []Checker, resul
 		if worst.Verdict == Pass {
 			why := fmt.Sprintf("what looked wrong is explained by the clocks of the load generators' machines, which differ by up to %v", h.Meta.ClockError)
 			worst.Details = verdict.Clip(append([]string{why}, worst.Details...))
+			excuse.Find(excuse.GeneratorClocks).Count(&worst, max(1, len(r.Counterexample)))
 		}
 		for _, c := range worst.Counterexample {
 			asRecorded(h, c.Ops)

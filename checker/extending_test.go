@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -31,8 +32,8 @@ func TestExampleChecker(t *testing.T) {
 }
 
 // checkExample compares the member IDs in the answers of each node.
-func checkExample(_ context.Context, h *history.History, _ Limits) Result {
-	f := check.NewFindings(h)
+func checkExample(_ context.Context, h *history.History, lim Limits) Result {
+	f := check.NewFindings("identity", h, lim)
 	last := map[history.NodeID]history.Op{}
 	checked := 0
 	for _, op := range h.Ops {
@@ -46,7 +47,7 @@ func checkExample(_ context.Context, h *history.History, _ Limits) Result {
 			continue
 		}
 		if !h.MayHave(history.Replaces, op.Node, before.Call, max(before.Return, op.Return)) {
-			f.Fail("two-members", fmt.Sprintf("%s answered as two members", op.Node), []history.Op{before, op})
+			f.Fail(verdict.OfOps("two-members", op.ID, before.ID), fmt.Sprintf("%s answered as two members", op.Node), []history.Op{before, op})
 		}
 	}
 	return f.Done(checked, "every node answered as one member", "no answer names its member")

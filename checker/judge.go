@@ -159,45 +159,6 @@ func (j *judging) whole(ctx context.Context) (*history.History, error) {
 	return h, err
 }
 
-// doubt takes back violations for which only the whole history could show whether something else than the store is to blame.
-func (j *judging) doubt(results []Result) {
-	for i := range results {
-		if r := &results[i]; r.Verdict == Fail && !verdict.OfMembers(r.Checker) {
-			r.Excuse(fmt.Sprintf("the client program or the load generators' clocks may be the reason for what was found: %s", j.tooLarge))
-		}
-	}
-}
-
-// excuse takes back the verdicts that the history can't support.
-func (j *judging) excuse(ctx context.Context, results []Result) error {
-	if j.stream.Outline.Meta.ClockError > 0 && slices.ContainsFunc(results, dependsOnClocks) {
-		h, err := j.whole(ctx)
-		if err != nil {
-			return err
-		}
-		if h == nil {
-			j.doubt(results)
-		} else {
-			byClocks(ctx, h, j.checkers, results, j.lim)
-		}
-	}
-	for i := range results {
-		if n := j.stream.Ops; results[i].Verdict == Pass && n > 0 && !j.seen.Answered {
-			results[i].Verdict, results[i].Why = Unknown, verdict.Unanswered(n, "operation")
-		}
-	}
-	if err := excuseLost(ctx, j.stream, results); err != nil {
-		return err
-	}
-	if !j.lim.NoEvidence && verdict.Failed(results) {
-		if err := verdict.ExcuseOtherClients(ctx, j.stream, results); err != nil {
-			return err
-		}
-	}
-	client.Blame(results)
-	return nil
-}
-
 // judgeAll runs the checkers on all processors. The memory limit is the whole process's, so a check that reaches it beside
 // others runs again alone, and while half of it is in use only one runs at a time.
 func judgeAll(ctx context.Context, checkers []Checker, h *history.History, lim Limits) []Result {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -12,7 +13,7 @@ import (
 
 // excuseLost takes back violations that may be due to what a lost load generator sent last, which isn't in the history. Each generator has
 // keys of its own, so a violation stands if it is proven by operations on those of others.
-func excuseLost(ctx context.Context, s *history.Stream, results []Result) error {
+func excuseLost(ctx context.Context, s *history.Stream, results []Result, lim Limits) error {
 	h := s.Outline
 	if len(h.Meta.LostGenerators) == 0 || !verdict.Failed(results) {
 		return nil
@@ -28,7 +29,8 @@ func excuseLost(ctx context.Context, s *history.Stream, results []Result) error 
 		if r.Verdict != Fail || verdict.OfMembers(r.Checker) || slices.ContainsFunc(r.Counterexample, func(c Counterexample) bool { return proven(h, c, safe) }) {
 			continue
 		}
-		r.Excuse(fmt.Sprintf("load generator %d was lost, and what it sent last is missing, which may be the reason for what was found", h.Meta.LostGenerators[0]))
+		why := fmt.Sprintf("load generator %d was lost, and what it sent last is missing, which may be the reason for what was found", h.Meta.LostGenerators[0])
+		excuse.TakeBack(r, excuse.LostGenerator, why, &h.Meta, lim)
 	}
 	return err
 }

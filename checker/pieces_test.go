@@ -43,7 +43,7 @@ func TestMutationsInPieces(t *testing.T) {
 
 // A watch may look back at a transaction that put a key and deleted it, long after that was forgotten.
 func TestLateLookAtPutAndDelete(t *testing.T) {
-	h := parse(t, "p0 n1 [1ms 2ms] put x 1 -> ok rev=2")
+	h := parse(t, "meta target=etcd\np0 n1 [1ms 2ms] put x 1 -> ok rev=2")
 	both := history.Request{Kind: history.Txn, Then: []history.Request{{Kind: history.Put, Key: "x", Value: "1"}, {Kind: history.Delete, Key: "x", End: "\x00"}}}
 	h.Ops[0].Request, h.Ops[0].Result.Succeeded, h.Ops[0].Result.Responses = both, true, []history.Result{{}, {Deleted: 1}}
 	for i := range 100 {

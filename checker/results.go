@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/checker/powercuts"
 	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -12,6 +13,7 @@ type (
 	Verdict        = verdict.Verdict
 	Result         = verdict.Result
 	Counterexample = verdict.Counterexample
+	Finding        = verdict.Finding
 	Table          = verdict.Table
 	Row            = verdict.Row
 	Limits         = verdict.Limits
@@ -40,3 +42,6 @@ func PowerCuts(h *history.History) []PowerCut { return powercuts.Cuts(h) }
 
 // Shortage says what the machine ran out of during a run, or returns ""; see shortage.Of.
 func Shortage(h *history.History) string { return shortage.Of(h) }
+
+// TooFewOperations ends the reason of a run that was too short.
+const TooFewOperations = health.TooFewOperations

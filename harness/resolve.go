@@ -38,6 +38,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,
 			Consistency: s.Load.Consistency, Judge: s.Load.Judge, Rate: MeanRate(s.Load),
 			Open: slices.ContainsFunc(loads, Load.open), Planned: schedule.Faults(), ExistingKeys: s.Load.Keys.Prefix,
+			Unusual: workloads.Unusual(s.Load.Workloads, s.Load.Mix),
 		},
 	}
 	for i, load := range loads {

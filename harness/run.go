@@ -123,9 +123,12 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		return nil, err
 	}
 	plan.name(run.ID())
-	if plan.simulated = cfg.Simulated; !cfg.Simulated {
-		rec.UpdateMeta(func(m *history.Meta) { m.Run = run.ID() })
-	}
+	plan.simulated = cfg.Simulated
+	rec.UpdateMeta(func(m *history.Meta) {
+		if m.Simulated = cfg.Simulated; !cfg.Simulated {
+			m.Run = run.ID()
+		}
+	})
 	if cfg.Began != nil {
 		cfg.Began(run)
 	}

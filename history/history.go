@@ -6,6 +6,7 @@ package history
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -111,6 +112,8 @@ type Meta struct {
 	Front string `json:"front,omitempty"`
 	// Detour is what the clients' requests had to pass beside the network, and what latencies therefore contain; "" = nothing.
 	Detour string `json:"detour,omitempty"`
+	// Unusual are the operations of the load that its workloads only send if they are asked to.
+	Unusual []string `json:"unusual,omitempty"`
 	// Settings are the server's settings that were chosen at random.
 	Settings []string `json:"settings,omitempty"`
 	// Lossy says that the store doesn't claim to keep acknowledged writes, so its answers can't be judged; see Judge.
@@ -126,6 +129,8 @@ type Meta struct {
 	// Features is how many parts of etcd's API were tried on another server that speaks it, and Differences are those that it lacks.
 	Features    int      `json:"features,omitempty"`
 	Differences []string `json:"differences,omitempty"`
+	// Simulated says that the run was in simulated time, where nothing but the harness can reach the members.
+	Simulated bool `json:"simulated,omitempty"`
 	// Untimed says that the history's source recorded an order of events and no times. Call and Return then keep that
 	// order and mean nothing else: they yield no latency, no rate and no duration.
 	Untimed bool `json:"untimed,omitempty"`
@@ -150,6 +155,20 @@ type Meta struct {
 
 // System is the store with its version, if that is known: "etcd 3.7.3".
 func (m *Meta) System() string { return strings.TrimSpace(m.Target + " " + m.Version) }
+
+// IsEtcd reports whether the store is known to be etcd.
+func (m *Meta) IsEtcd() bool { return m.Target == "etcd" || m.Workload == EtcdRobustness }
+
+// ImitatesEtcd reports whether the store has etcd's API, and may be another server: one of a target file, or the one in memory.
+func (m *Meta) ImitatesEtcd() bool { return m.Features > 0 || m.Target == "memkv" }
+
+// EtcdRobustness is the workload of histories that were imported from etcd's robustness tests.
+const EtcdRobustness = "etcd robustness"
+
+// MayHaveOtherClients reports whether anything but the load may have sent requests to the store.
+func (h *History) MayHaveOtherClients() bool {
+	return !h.Meta.Simulated || slices.ContainsFunc(h.Faults, func(f Fault) bool { return f.Does(Writes) })
+}
 
 // Cut reports whether the run ended before its load did: it was interrupted, or its harness was killed.
 func (m *Meta) Cut() bool { return m.Interrupted || m.LoadStart > 0 && m.LoadEnd == 0 }

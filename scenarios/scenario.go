@@ -169,7 +169,7 @@ type Limits struct {
 	Timeout  time.Duration // time limit of each check
 	Memory   units.Size
 	Evidence bool // use the members' own files
-	Strict   bool // count known bugs of the tested release as violations
+	Strict   bool // use no excuse that is a guess, such as a known bug
 	// Lifetimes counts leases that end early as violations, even if a fault changed the leader's clock.
 	Lifetimes bool
 	// PowerCuts records what members do to their files, and finds out what a power cut at any moment would have left.

@@ -15,7 +15,7 @@ func table(s *Scenario, n Names) object {
 		{"checker", "limits and inputs of the checks", object{
 			{"timeout", "time limit for each check; a check that reaches it is unknown, never passed", duration(&s.Checker.Timeout)},
 			{"memory", "memory limit for all checks together; a check that reaches it is unknown, never passed", size(&s.Checker.Memory)},
-			{"strict", "count known bugs of the tested release as violations", boolean{&s.Checker.Strict}},
+			{"strict", "use no excuse that is a guess: known bugs of the tested release count as violations, too", boolean{&s.Checker.Strict}},
 			{"lifetimes", "count leases that end early as violations, even if a fault changed the leader's clock", boolean{&s.Checker.Lifetimes}},
 			{"power-cuts", "record what members do to their files, and check what a power cut at any moment would have left (docs/CHECKING.md#power-cuts; Linux)", boolean{&s.Checker.PowerCuts}},
 			{"evidence", "let checks use the members' own files, such as their logs", boolean{&s.Checker.Evidence}},

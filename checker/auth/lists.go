@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -17,7 +19,7 @@ func (a *access) judgeList(op *history.Op) {
 	switch what {
 	case "auth":
 		if !slices.Equal(op.Result.Keys, []string{"on"}) {
-			a.Fail("wrong-list", fmt.Sprintf("op %d was told that authentication is off", op.ID), []history.Op{*op})
+			a.Fail(verdict.OfOps("wrong-list", op.ID), fmt.Sprintf("op %d was told that authentication is off", op.ID), []history.Op{*op})
 		}
 	case "users":
 		facts = slices.DeleteFunc(slices.Clone(a.roles[""]), func(f fact) bool { return f.user == "" })
@@ -45,8 +47,13 @@ func (a *access) judgeList(op *history.Op) {
 	}
 	for _, f := range facts {
 		right := func(value string) bool { return value == listed[f] || value != "" && listed[f] == exists }
-		if !slices.ContainsFunc(a.values(f, a.replacedFrom(f, op.Call), op.Return), right) {
-			a.Fail("wrong-list", fmt.Sprintf("op %d got a wrong answer about %s", op.ID, f), a.lastSet(f, op))
+		if slices.ContainsFunc(a.values(f, op.Call, op.Return), right) {
+			continue
+		}
+		shadowed := slices.ContainsFunc(a.values(f, a.lenient.replacedFrom(f, op.Call), op.Return), right)
+		found := verdict.OfOps("wrong-list", op.ID).Unless(shadowed, excuse.ShadowedPermission)
+		if why := fmt.Sprintf("op %d got a wrong answer about %s", op.ID, f); !a.Excused(found, why) {
+			a.Fail(found, why, a.lastSet(f, op))
 			return
 		}
 	}

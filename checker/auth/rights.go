@@ -17,6 +17,7 @@ type realm struct {
 	users    map[string][]fact // the facts about each user
 	roles    map[string][]fact
 	known    map[interval]*rights
+	shadows  bool // see replacedFrom
 }
 
 // fact is what changes can set: a user's password, that a role exists or that a user has it, or what a role may do with a range. The other
@@ -84,6 +85,13 @@ func realmOf(ops []history.Op) *realm {
 		}
 	}
 	return r
+}
+
+// shadowing returns the realm as one in which old permissions may outlast their changes; see excuse.ShadowedPermission.
+func (r *realm) shadowing() *realm {
+	lenient := *r
+	lenient.known, lenient.shadows = map[interval]*rights{}, true
+	return &lenient
 }
 
 // set adds a value of a fact.
@@ -171,10 +179,10 @@ func (r *realm) permissions(role string, from, to time.Duration) (certain, possi
 	return certain, possible
 }
 
-// replacedFrom returns a moment, or 0 if older values of a fact may have lasted beyond it: etcd doesn't always replace a permission if the role
-// has others with the same first key.
+// replacedFrom returns a moment, or 0 if older values of a fact may have lasted beyond it, because the role has other permissions with the same
+// first key.
 func (r *realm) replacedFrom(f fact, from time.Duration) time.Duration {
-	if slices.ContainsFunc(r.roles[f.role], func(other fact) bool { return other.key == f.key && other.end != f.end }) {
+	if r.shadows && slices.ContainsFunc(r.roles[f.role], func(other fact) bool { return other.key == f.key && other.end != f.end }) {
 		return 0
 	}
 	return from

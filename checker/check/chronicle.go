@@ -87,7 +87,10 @@ type spot struct {
 }
 
 // Clash is two sources that saw different changes of a key at a revision. Only the first two are kept.
-type Clash struct{ A, B *Change }
+type Clash struct {
+	A, B    *Change
+	Twofold bool // one saw a put and the other a deletion, and a transaction may have done both
+}
 
 // wipe is a deletion that doesn't show which keys it deleted, or whether it did. Its revision is zero if it may have happened at any time, or never.
 type wipe struct {
@@ -153,7 +156,9 @@ func (c *Chronicle) makeDue(heard []history.Delivery, news *discoveries) {
 			w.Due++
 		}
 	}
-	news.Clashes = slices.DeleteFunc(news.Clashes, func(x Clash) bool { return (x.A.KV == nil) != (x.B.KV == nil) && c.Twofold(x.A.Key, x.A.Rev) })
+	for i, x := range news.Clashes {
+		news.Clashes[i].Twofold = (x.A.KV == nil) != (x.B.KV == nil) && c.Twofold(x.A.Key, x.A.Rev)
+	}
 	slices.SortFunc(news.Clashes, func(a, b Clash) int { return cmp.Or(cmp.Compare(a.A.Rev, b.A.Rev), cmp.Compare(a.A.Key, b.A.Key)) })
 }
 
@@ -244,7 +249,7 @@ func (c *Chronicle) add(key string, rev int64, seen Sighting) {
 	if !x.clashed {
 		x.clashed = true
 		kept := *x // which may be replaced
-		c.news.Clashes = append(c.news.Clashes, Clash{&kept, &Change{Key: key, Rev: rev, Sighting: seen}})
+		c.news.Clashes = append(c.news.Clashes, Clash{A: &kept, B: &Change{Key: key, Rev: rev, Sighting: seen}})
 	}
 	if x.votes--; x.votes < 0 {
 		x.votes, x.Answered = 1, seen.By.Watch == nil

@@ -42,7 +42,7 @@ func (c *Chronicle) Last(key string, rev int64) *Change {
 
 // Twofold reports whether a transaction may have put a key and also deleted it at a revision. etcd refuses most such transactions, but not a
 // delete in a later nested one than the put, and not a delete of all keys from some key on. What clients see of the key at this revision then
-// depends on when and how they look, so checks that compare their views leave it out.
+// depends on when and how they look, so checks that compare their views plead excuse.PutAndDeleted.
 func (c *Chronicle) Twofold(key string, rev int64) bool {
 	if x := c.Last(key, rev); x != nil && x.Rev == rev && x.Old {
 		return x.twofold
@@ -138,4 +138,14 @@ func (x *Change) String() string {
 		return fmt.Sprintf("a put of %q at revision %d (create %d, version %d, lease %x)", x.KV.Value, x.Rev, x.KV.Create, x.KV.Version, x.KV.Lease)
 	}
 	return fmt.Sprintf("a put of %q at revision %d", x.KV.Value, x.Rev)
+}
+
+// SeenBy returns the numbers of the operations that saw some changes, for a finding.
+func SeenBy(changes ...*Change) (ids []int) {
+	for _, x := range changes {
+		if x.By.Watch == nil {
+			ids = append(ids, x.By.id)
+		}
+	}
+	return ids
 }

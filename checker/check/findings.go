@@ -1,9 +1,11 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -12,37 +14,90 @@ import (
 // Findings gathers what one check found on its way to a Result.
 type Findings struct {
 	History  *history.History
-	ops      int // in the history
-	Filed    verdict.Result
-	byKind   map[string]int
-	Failures int
-	unnoted  int                          // details that are only counted
-	Doubts   []string                     // why a Pass would claim too much
-	Known    map[string]*verdict.KnownBug // by the kind of finding: these explain it, and it is no violation
+	Filed    verdict.Result // so far; Done concludes it
+	Failures int            // violations, with those that have no counterexample
+
+	check   string
+	limits  verdict.Limits
+	ops     int            // in the history
+	byKind  map[string]int // violations
+	symptom map[symptom]bool
+	unnoted int     // details that are only counted
+	doubts  []doubt // why a Pass would claim too much
 }
 
+// symptom is what sets a finding apart from others, so that it deserves a counterexample.
+type symptom struct{ kind, variant, crash string }
+
+type doubt struct{ name, why string }
+
 // NewFindings returns the findings of a check that has the whole history.
-func NewFindings(h *history.History) *Findings {
-	return &Findings{History: h, ops: len(h.Ops), byKind: map[string]int{}}
+func NewFindings(check string, h *history.History, lim verdict.Limits) *Findings {
+	return &Findings{History: h, check: check, limits: lim, ops: len(h.Ops), byKind: map[string]int{}, symptom: map[symptom]bool{}}
 }
 
 // Findings returns those of a check that follows the window.
-func (w *Window) Findings() *Findings {
-	f := NewFindings(w.History)
+func (w *Window) Findings(check string) *Findings {
+	f := NewFindings(check, w.History, w.Limits)
 	f.ops = w.Stream.Ops
 	return f
 }
 
-// SetAsideKnown makes the unmistakable bugs of the tested release no violations of a check, unless the user wants them to be.
-func (f *Findings) SetAsideKnown(check string, lim verdict.Limits) {
-	if !lim.Strict {
-		f.Known = known.Unmistakable(&f.History.Meta, check)
+const (
+	// longestSentence is the maximum length of what a finding says: keys and values can be very long.
+	longestSentence = 2000
+	// mostSymptoms limits the counterexamples that are kept beyond verdict.Examples because each is the first of its symptom.
+	mostSymptoms = 32
+)
+
+// Fail files a broken rule, which is a violation unless the table of excuses says otherwise. why is a sentence, and ops are the few
+// operations that show it. Fail returns the counterexample, which can be filled until the next one is filed. It returns nil if the finding is
+// excused, or if there are enough counterexamples of its kind.
+func (f *Findings) Fail(found verdict.Finding, why string, ops []history.Op, notes ...string) *verdict.Counterexample {
+	found.Check, why = f.check, verdict.ClipText(why, longestSentence)
+	if found.Complete(ops); f.Excused(found, why) {
+		return nil
 	}
+	f.Failures++
+	kind, enough := found.Kind, f.Enough(found)
+	if f.byKind[kind]++; enough {
+		f.Note("%s: %s", kind, why)
+		return nil
+	}
+	f.symptom[symptomOf(found)] = true
+	found.Pleas = nil
+	c := verdict.Counterexample{Name: kind, Kind: kind, Finding: found, Why: kind + ": " + why, Notes: append(f.knownNote(&found), notes...), Of: f.ops}
+	if n := f.byKind[kind]; n > 1 {
+		c.Name = fmt.Sprintf("%s-%d", kind, n)
+	}
+	if c.Ops = verdict.InOrder(append([]history.Op(nil), ops...)); !slices.ContainsFunc(ops, isForgotten) {
+		c.Context = verdict.Around(f.History, c.Ops)
+	}
+	f.Filed.Counterexample = append(f.Filed.Counterexample, c)
+	return &f.Filed.Counterexample[len(f.Filed.Counterexample)-1]
 }
 
-// KnownNote names the bug that certainly causes a kind of finding, for the notes of a counterexample.
-func (f *Findings) KnownNote(check, kind string) []string {
-	b := known.Causing(&f.History.Meta, check, kind)
+// Excused reports whether the table has an excuse for a broken rule, and counts it. Fail calls it. A check only does if it goes on in another
+// way after an excused finding.
+func (f *Findings) Excused(found verdict.Finding, why string) bool {
+	found.Check = f.check
+	e, pleaded := excuse.For(f.History, &found, f.limits)
+	if e == nil {
+		return false
+	}
+	e.Count(&f.Filed, 1)
+	if e.Name == excuse.KnownBug {
+		f.Filed.Known = verdict.AddKnown(f.Filed.Known, known.SetAside(f.History, &found).Seen(f.History.Meta.Version))
+	}
+	if e.Unknown {
+		f.Doubt(e.Name, "%s", cmp.Or(pleaded, why+"; "+e.Reason))
+	}
+	return true
+}
+
+// knownNote names the bug that certainly causes a finding, for the notes of its counterexample.
+func (f *Findings) knownNote(found *verdict.Finding) []string {
+	b := known.Recognize(f.History, found).Is
 	if b == nil {
 		return nil
 	}
@@ -50,40 +105,21 @@ func (f *Findings) KnownNote(check, kind string) []string {
 	return []string{fmt.Sprintf("this is the known bug %s, %s: %s", bug.Bug, bug.Status(), bug.URL)}
 }
 
-// longestSentence is the maximum length of what a finding says: keys and values can be very long.
-const longestSentence = 2000
-
-// Fail files a violation. kind names the broken promise, why is a sentence, ops are the few operations that show it. It
-// returns the counterexample, to be filled until the next is filed; nil if there are enough of the kind.
-func (f *Findings) Fail(kind, why string, ops []history.Op, notes ...string) *verdict.Counterexample {
-	if bug := f.Known[kind]; bug != nil {
-		bug.Findings++
-		return nil
+// Enough reports whether a finding would get no counterexample, so that there is no need to look for its operations. The first one of each
+// symptom gets one, so that many findings of one bug can't hide another.
+func (f *Findings) Enough(found verdict.Finding) bool {
+	if !f.symptom[symptomOf(found)] && len(f.symptom) < mostSymptoms {
+		return false
 	}
-	why = verdict.ClipText(why, longestSentence)
-	f.Failures++
-	enough := f.Enough(kind)
-	if f.byKind[kind]++; enough {
-		f.Note("%s: %s", kind, why)
-		return nil
-	}
-	name := kind
-	if n := f.byKind[kind]; n > 1 {
-		name = fmt.Sprintf("%s-%d", kind, n)
-	}
-	ops = verdict.InOrder(append([]history.Op(nil), ops...))
-	f.Filed.Counterexample = append(f.Filed.Counterexample, verdict.Counterexample{
-		Name: name, Kind: kind, Why: kind + ": " + why, Ops: ops, Notes: notes, Of: f.ops,
-	})
-	if !slices.ContainsFunc(ops, isForgotten) {
-		f.Filed.Counterexample[len(f.Filed.Counterexample)-1].Context = verdict.Around(f.History, ops)
-	}
-	return &f.Filed.Counterexample[len(f.Filed.Counterexample)-1]
+	return f.byKind[found.Kind] >= verdict.ExamplesPerKind || len(f.Filed.Counterexample) >= verdict.Examples
 }
 
-// Enough reports whether no more counterexamples of a kind are kept, so that there is no need to look for their operations.
-func (f *Findings) Enough(kind string) bool {
-	return f.byKind[kind] >= verdict.ExamplesPerKind || len(f.Filed.Counterexample) >= verdict.Examples
+func symptomOf(found verdict.Finding) symptom {
+	s := symptom{kind: found.Kind, variant: found.Variant}
+	if found.Crash != nil {
+		s.crash = found.Crash.Signature
+	}
+	return s
 }
 
 // Note files something worth knowing that is not a violation.
@@ -95,9 +131,16 @@ func (f *Findings) Note(format string, args ...any) {
 	f.Filed.Details = append(f.Filed.Details, fmt.Sprintf(format, args...))
 }
 
-// Doubt files a reason for which the check may not say Pass.
-func (f *Findings) Doubt(format string, args ...any) {
-	f.Doubts = append(f.Doubts, fmt.Sprintf(format, args...))
+// Doubt files a reason for which the check may not say Pass. Hunts count undecided runs by its name, which is short and never changes:
+// "too-few-operations".
+func (f *Findings) Doubt(name, format string, args ...any) {
+	d := doubt{name, fmt.Sprintf(format, args...)}
+	switch n := len(f.doubts); {
+	case n > verdict.Lines:
+		f.unnoted++
+	case n == 0 || f.doubts[n-1] != d:
+		f.doubts = append(f.doubts, d)
+	}
 }
 
 // Done concludes: judged is how many records were judged, pass what was found if all of them are right, nothing what to
@@ -105,17 +148,14 @@ func (f *Findings) Doubt(format string, args ...any) {
 func (f *Findings) Done(judged int, pass, nothing string) verdict.Result {
 	res := f.Filed
 	res.Ops = judged
-	for _, kind := range verdict.SortedKeys(f.Known) {
-		if bug := *f.Known[kind]; bug.Findings > 0 && !slices.Contains(res.Known, bug) {
-			res.Known = append(res.Known, bug)
-		}
-	}
 	switch {
 	case f.Failures > 0:
 		res.Verdict, res.Why = verdict.Fail, verdict.FirstOf(res.Counterexample[0].Why, f.Failures)
-	case len(f.Doubts) > 0:
-		res.Verdict, res.Why = verdict.Unknown, f.Doubts[0]
-		res.Details = append(res.Details, f.Doubts[1:]...)
+	case len(f.doubts) > 0:
+		res.Verdict, res.Why, res.Doubt = verdict.Unknown, f.doubts[0].why, f.doubts[0].name
+		for _, d := range f.doubts[1:] {
+			res.Details = append(res.Details, d.why)
+		}
 	case judged == 0:
 		res.Verdict, res.Why = verdict.Skipped, nothing
 	default:

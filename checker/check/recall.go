@@ -40,6 +40,7 @@ func recall(ctx context.Context, s *history.Stream, results []verdict.Result) er
 				c.Ops[i] = *op
 			}
 		}
+		c.Finding.Complete(c.Ops)
 		if verdict.InOrder(c.Ops); c.Context == nil {
 			c.Context = verdict.Around(s.Outline, c.Ops)
 		}

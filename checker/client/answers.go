@@ -16,6 +16,9 @@ const (
 	bothSuspected   = "the client or the store is wrong: "
 )
 
+// eitherWrong names the doubt about such an answer, if there are no logs of the members to decide it.
+const eitherWrong = "answer-without-logs"
+
 // misreported are the answers of a client program that can't be true, by the places of their operations in the history.
 type misreported struct {
 	hasLogs bool
@@ -199,9 +202,9 @@ func judgeMisreported(f *check.Findings, m *misreported) {
 		switch {
 		case kind == "":
 		case m.hasLogs:
-			f.Fail(kind, clientSuspected+why, slices.Clone(f.History.Ops[i:i+1]))
+			f.Fail(verdict.OfOps(kind, op.ID), clientSuspected+why, slices.Clone(f.History.Ops[i:i+1]))
 		default:
-			f.Doubt("%s", bothSuspected+why)
+			f.Doubt(eitherWrong, "%s", bothSuspected+why)
 		}
 	}
 	if unseen > 0 {

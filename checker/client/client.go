@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -18,7 +19,7 @@ import (
 // Check judges the program that sent the load, if it wasn't Whitewater's own client: it kept to the protocol, sent each
 // write once, and gave no wrong answer of its own. All other checks judge the store by what it was really asked; see asked.
 func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.Result {
-	f := check.NewFindings(h)
+	f := check.NewFindings(Name, h, lim)
 	if h.Meta.Client == "" {
 		return f.Done(0, "", "Whitewater's own client sent the load")
 	}
@@ -29,10 +30,10 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 			kind = mixedUp
 		}
 		if why := shortage.ClientLacked(what); why != "" {
-			f.Doubt("%s", why)
+			f.Doubt("shortage", "%s", why)
 			continue
 		}
-		f.Fail(kind, what, nil).Show(check.LinesTable("what the client did", h.Meta.ClientFaults))
+		f.Fail(verdict.Of(kind), what, nil).Show(check.LinesTable("what the client did", h.Meta.ClientFaults))
 	}
 	if n := len(h.Ops); n > 0 && h.Meta.ClientCPU > 0 {
 		f.Note("processor time of the client: %.1f s, %.0f µs for each operation", h.Meta.ClientCPU.Seconds(), float64(h.Meta.ClientCPU.Microseconds())/float64(n))
@@ -43,7 +44,7 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 	again := sentAgain(h, lim)
 	for _, i := range slices.Sorted(maps.Keys(again)) {
 		if proof := repeated(h, i, again[i], lim); proof != "" {
-			f.Fail("repeated", fmt.Sprintf("the client sent op %d more than once: %s", h.Ops[i].ID, proof), h.Ops[i:i+1])
+			f.Fail(verdict.OfOps("repeated", h.Ops[i].ID), fmt.Sprintf("the client sent op %d more than once: %s", h.Ops[i].ID, proof), h.Ops[i:i+1])
 		}
 	}
 	if own := ownAnswers(h); own > 0 {
@@ -64,15 +65,15 @@ const mixedUp = "extra-answer"
 func judgeOwnAnswers(ctx context.Context, f *check.Findings, h *history.History, lim verdict.Limits) {
 	res := linearizable.Check(ctx, h, lim)
 	if res.Verdict == verdict.Unknown {
-		f.Doubt("whether the client's own answers are right is unknown: %s", res.Why)
+		f.Doubt("own-answers-undecided", "whether the client's own answers are right is unknown: %s", res.Why)
 	}
 	for _, c := range res.Counterexample {
 		i := slices.IndexFunc(c.Ops, func(op history.Op) bool { return op.Result.Unasked })
 		if i < 0 {
-			f.Doubt("the store or the client's cache gave a wrong answer: %s", c.Why)
+			f.Doubt("client-or-store", "the store or the client's cache gave a wrong answer: %s", c.Why)
 			continue
 		}
-		f.Fail("own-answer", fmt.Sprintf("the client answered op %d by itself, without asking the store, and wrongly: %s", c.Ops[i].ID, c.Why), c.Ops)
+		f.Fail(verdict.OfOps("own-answer", c.Ops[i].ID), fmt.Sprintf("the client answered op %d by itself, without asking the store, and wrongly: %s", c.Ops[i].ID, c.Why), c.Ops)
 	}
 }
 
@@ -168,26 +169,27 @@ func Asked(h *history.History, lim verdict.Limits) *history.History {
 }
 
 // Blame says so if the client is the only one at fault, and keeps the store from being blamed alone if the client may be the reason.
-func Blame(results []verdict.Result) {
+func Blame(results []verdict.Result, m *history.Meta, lim verdict.Limits) {
 	i := slices.IndexFunc(results, func(r verdict.Result) bool { return r.Checker == Name })
 	if i < 0 {
 		return
 	}
 	client := &results[i]
-	confused := slices.ContainsFunc(client.Counterexample, func(c verdict.Counterexample) bool { return c.Name == mixedUp })
+	confused := slices.ContainsFunc(client.Counterexample, func(c verdict.Counterexample) bool { return c.Kind == mixedUp })
+	suspected := client.Verdict == verdict.Fail && slices.Contains([]string{"made-up", "not-failed"}, client.Counterexample[0].Kind)
 	correct := true
 	for i := range results {
 		r := &results[i]
 		if r.Verdict == verdict.Fail && !verdict.OfMembers(r.Checker) {
 			if confused {
-				r.Excuse("the client gave more answers than it got requests, which may be the reason for what was found")
-			} else if strings.HasPrefix(client.Why, bothSuspected) {
+				excuse.TakeBack(r, excuse.ConfusedClient, "the client gave more answers than it got requests, which may be the reason for what was found", m, lim)
+			} else if client.Doubt == eitherWrong {
 				r.Why = bothSuspected + r.Why
 			}
 		}
 		correct = correct && (r == client || r.Verdict == verdict.Pass || r.Verdict == verdict.Skipped)
 	}
-	if correct && client.Verdict == verdict.Fail && !strings.Contains(client.Why, clientSuspected) {
+	if correct && client.Verdict == verdict.Fail && !suspected {
 		client.Why = "the store is correct, and the client is not: " + client.Why
 	}
 }

@@ -94,16 +94,16 @@ func heldUntil(f *history.Fault) time.Duration {
 }
 
 func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
-	f, h, total := w.Findings(), w.History, a.total
+	f, h, total := w.Findings("activity"), w.History, a.total
 	if !a.planned {
 		return f.Done(0, "", "not a planned run")
 	}
 	if total < enoughOps {
-		f.Doubt("only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)
+		f.Doubt("too-few-operations", "only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)
 	}
 	for kind := range history.Pause {
 		if n := a.all[kind]; n >= enoughOfKind && a.ok[kind] < min(enoughOfKind, n/10) {
-			f.Doubt("only %d of %d %s operations succeeded", a.ok[kind], n, kind)
+			f.Doubt("too-few-of-a-kind", "only %d of %d %s operations succeeded", a.ok[kind], n, kind)
 		}
 	}
 	lost := a.progress.judge(f)
@@ -145,18 +145,18 @@ func underLoad(h *history.History, op *history.Op) bool {
 // faults: every planned fault was carried out, saw its own effect, and met operations.
 func faults(f *check.Findings, met map[*history.Fault]bool) {
 	if n := f.History.Meta.Planned - f.History.FaultCount(); n > 0 && !f.History.Meta.Interrupted {
-		f.Doubt("%d of %d planned faults never ran", n, f.History.Meta.Planned)
+		f.Doubt("fault-never-ran", "%d of %d planned faults never ran", n, f.History.Meta.Planned)
 	}
 	for i := range f.History.Faults {
 		fault := &f.History.Faults[i]
 		switch {
 		case fault.Beside: // it may fail
 		case fault.Error != "":
-			f.Doubt("fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
+			f.Doubt("fault-failed", "fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
 		case !fault.TookEffect:
-			f.Doubt("fault %s on %v at %s took no effect", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
+			f.Doubt("fault-without-effect", "fault %s on %v at %s took no effect", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
 		case !met[fault]:
-			f.Doubt("no operation was under way during fault %s on %v at %s", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
+			f.Doubt("fault-without-load", "no operation was under way during fault %s on %v at %s", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
 		}
 	}
 }

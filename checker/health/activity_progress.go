@@ -115,7 +115,7 @@ func (p *progress) judge(f *check.Findings) (lost time.Duration) {
 		limit time.Duration
 	}{{"quiet", lasting}, {"faulty", lasting}, {"recovery", recovering}} {
 		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit && n < enoughInPhase {
-			f.Doubt("only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
+			f.Doubt("idle-phase", "only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
 		}
 	}
 	var longest, since time.Duration
@@ -125,7 +125,7 @@ func (p *progress) judge(f *check.Findings) (lost time.Duration) {
 		}
 	}
 	if longest > electing {
-		f.Doubt("no operation succeeded for %s from %s on, although a majority of the members could work", certificate.Ago(longest), p.h.When(since))
+		f.Doubt("no-service", "no operation succeeded for %s from %s on, although a majority of the members could work", certificate.Ago(longest), p.h.When(since))
 	}
 	return lost
 }

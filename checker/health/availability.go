@@ -67,7 +67,7 @@ func (a *availability) measure(faults []history.Fault, returns []time.Duration) 
 }
 
 func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result {
-	f, h := w.Findings(), w.History
+	f, h := w.Findings("availability"), w.History
 	if len(a.recent) == 0 {
 		return f.Done(0, "", "no fault, or no operation that succeeded")
 	}

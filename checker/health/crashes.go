@@ -17,7 +17,7 @@ import (
 // Crashes judges that no member broke down by itself: no panic, fatal error or data race in its log, and no end of
 // its process that were not requested. A member with a broken disk may end, and so may one whose machine ran out of something.
 func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.Result {
-	f := check.NewFindings(h)
+	f := check.NewFindings("crashes", h, lim)
 	if lim.NoEvidence {
 		return f.Done(0, "", "the members' logs are not used")
 	}
@@ -25,7 +25,7 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 		return slices.ContainsFunc(h.Evidence, func(e history.Evidence) bool { return e.Node == node })
 	})
 	if len(silent) > 0 && len(h.Evidence) > 0 {
-		f.Doubt("no logs were read from %v", silent)
+		f.Doubt("missing-logs", "no logs were read from %v", silent)
 	}
 	excused := 0
 	for _, e := range h.Evidence {
@@ -41,11 +41,11 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 			case causedByFault(h, &e, c):
 				excused++
 			case lacked != nil:
-				f.Doubt("%s", lacked.LackedBy(h, e.Node, c.At))
+				f.Doubt("shortage", "%s", lacked.LackedBy(h, e.Node, c.At))
 			case shortage.MissingResource(c.Line) == shortage.Memory: // a fault may have left it with too little
-				f.Doubt("%s", shortage.Memory.LackedBy(h, e.Node, c.At))
+				f.Doubt("shortage", "%s", shortage.Memory.LackedBy(h, e.Node, c.At))
 			default:
-				f.Fail(c.Class, fmt.Sprintf("%s logged at %s, line %d: %s", e.Node, h.When(c.At), c.No, c.Line), nil).
+				f.Fail(verdict.OfMember(c.Class, e.Node, c.At), fmt.Sprintf("%s logged at %s, line %d: %s", e.Node, h.When(c.At), c.No, c.Line), nil).
 					Show(check.LinesTable("what "+string(e.Node)+" logged", crashes)).During(h, c.At, c.At)
 			}
 		}
@@ -54,11 +54,11 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 			case byFault(x.At) || leftOut(h, e.Node, x):
 				excused++
 			case lacked != nil:
-				f.Doubt("%s", lacked.LackedBy(h, e.Node, x.At))
+				f.Doubt("shortage", "%s", lacked.LackedBy(h, e.Node, x.At))
 			case x.Status == "signal: killed":
-				f.Doubt("%s was killed at %s, but not by Whitewater: the system may have had no memory left", e.Node, h.When(x.At))
+				f.Doubt("killed-from-outside", "%s was killed at %s, but not by Whitewater: the system may have had no memory left", e.Node, h.When(x.At))
 			default:
-				f.Fail("exit", fmt.Sprintf("%s ended unexpectedly at %s: %s", e.Node, h.When(x.At), x.Status), nil).
+				f.Fail(verdict.OfMember("exit", e.Node, x.At), fmt.Sprintf("%s ended unexpectedly at %s: %s", e.Node, h.When(x.At), x.Status), nil).
 					Show(check.LinesTable("the end of the log of "+string(e.Node), x.Tail)).During(h, x.At, x.At)
 			}
 		}
@@ -66,7 +66,6 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 			f.Note("%s: %s", e.Node, note)
 		}
 	}
-	f.Doubts = slices.Compact(f.Doubts)
 	if excused > 0 {
 		f.Note("ends and log lines of members that their faults explain: %d", excused)
 	}

@@ -26,8 +26,8 @@ const (
 
 // Recovery judges that all members answer, agree on a leader, catch up, and serve once every fault is healed. A member that is only slow
 // makes it unknown: a violation needs one that runs and makes no progress at all.
-func Recovery(_ context.Context, h *history.History, _ verdict.Limits) verdict.Result {
-	f, m := check.NewFindings(h), &h.Meta
+func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict.Result {
+	f, m := check.NewFindings("recovery", h, lim), &h.Meta
 	if m.Healed == 0 || m.FinalStart == 0 || len(h.Statuses) == 0 {
 		return f.Done(0, "", "the members were not watched after healing")
 	}
@@ -36,7 +36,7 @@ func Recovery(_ context.Context, h *history.History, _ verdict.Limits) verdict.R
 		return f.Done(len(h.Statuses), "the members recovered "+certificate.Ago(m.Converged-m.Healed)+" after healing", "")
 	}
 	if excuse := excuseOfRecovery(h, m.FinalStart); excuse != "" {
-		f.Doubt("the members didn't recover, but %s", excuse)
+		f.Doubt("recovery-excused", "the members didn't recover, but %s", excuse)
 		return f.Done(len(h.Statuses), "", "")
 	}
 	last := map[history.NodeID][]history.Status{}
@@ -50,7 +50,7 @@ func Recovery(_ context.Context, h *history.History, _ verdict.Limits) verdict.R
 			failStuck(f, kind, what, node, last, m.FinalStart)
 		}
 	}
-	f.Doubt("the members didn't recover in time, but none is clearly stuck")
+	f.Doubt("slow-recovery", "the members didn't recover in time, but none is clearly stuck")
 	return f.Done(len(h.Statuses), "", "")
 }
 
@@ -69,7 +69,7 @@ func checkService(f *check.Findings) {
 		last := unserved[node][len(unserved[node])-1]
 		what := fmt.Sprintf("%s has caught up, but serves no reads (%s)", node, last.Unserved)
 		if excuseOfRecovery(h, last.At) != "" || damaged(h, node) || 2*len(unserved) >= len(h.Meta.Nodes) {
-			f.Doubt("%s", what)
+			f.Doubt("no-service", "%s", what)
 		} else {
 			failStuck(f, "no-service", what, node, unserved, last.At)
 		}
@@ -78,7 +78,7 @@ func checkService(f *check.Findings) {
 
 func failStuck(f *check.Findings, kind, what string, node history.NodeID, last map[history.NodeID][]history.Status, at time.Duration) {
 	h := f.History
-	c := f.Fail(kind, fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(at-h.Meta.Healed), what), nil).
+	c := f.Fail(verdict.OfMember(kind, node, at), fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(at-h.Meta.Healed), what), nil).
 		Show(lastStatuses(h, last, node)).During(h, h.Meta.Healed, at)
 	if stacks := h.Stacks(node); len(stacks) > 0 {
 		c.Show(check.LinesTable("the goroutines of "+string(node)+", whose log ends with their whole stacks", stacks[:min(len(stacks), verdict.TableRows)]))

@@ -35,7 +35,7 @@ type durable struct {
 
 // Durable starts the check "durable".
 func Durable(w *check.Window) check.Follower {
-	return &durable{Findings: w.Findings(), rules: w.Rules, wiped: model.NewKeys(), unread: map[history.NodeID]int{}}
+	return &durable{Findings: w.Findings("durable"), rules: w.Rules, wiped: model.NewKeys(), unread: map[history.NodeID]int{}}
 }
 
 func (d *durable) Step(ctx context.Context, w *check.Window) {
@@ -66,7 +66,7 @@ func (d *durable) gone(name string, k *finalKey) bool {
 func (d *durable) Result(context.Context, *check.Window) verdict.Result {
 	d.judgeKeys(func(string, *finalKey) bool { return true })
 	for _, node := range slices.Sorted(maps.Keys(d.unread)) { // it may have lost anything
-		d.Doubt("%d of %d keys were not read at the end through %s", d.unread[node], d.named, node)
+		d.Doubt("missing-final-reads", "%d of %d keys were not read at the end through %s", d.unread[node], d.named, node)
 	}
 	res := d.Done(d.acked, fmt.Sprintf("%s accounted for: %s", verdict.Count(d.acked, "acknowledged write"), verdict.Count(d.reads, "final read")), "no write was acknowledged")
 	res.Keys = d.named
@@ -257,10 +257,10 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 		switch {
 		case a.absent && (removed || a.over == verdict.Forever):
 		case !a.absent && a.over < 0:
-			d.Fail("never written", fmt.Sprintf("key %s: at the end op %d found %s at %s, which was never written", name, a.reads[0].ID, a, a.reads[0].Node), copied(finals))
+			d.Fail(verdict.OfOps("never written", a.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end op %d found %s at %s, which was never written", name, a.reads[0].ID, a, a.reads[0].Node), copied(finals))
 			return len(finals)
 		case i >= 0 && k.last.later(a.rev, a.over):
-			d.Fail("lost", fmt.Sprintf("key %s: at the end op %d found %s at %s, but op %d had been acknowledged (%s)", name, a.reads[i].ID, a, a.reads[i].Node,
+			d.Fail(verdict.OfOps("lost", a.reads[i].ID, k.last.id).About(name), fmt.Sprintf("key %s: at the end op %d found %s at %s, but op %d had been acknowledged (%s)", name, a.reads[i].ID, a, a.reads[i].Node,
 				k.last.id, k.last), append(copied(finals), check.Forgotten(k.last.id)))
 			return len(finals)
 		}
@@ -268,7 +268,7 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 	written := slices.ContainsFunc(finals, func(op *history.Op) bool { return op.Call <= k.over })
 	if len(shown) > 1 && !removed && !written {
 		a, b := shown[0], shown[1]
-		d.Fail("members differ", fmt.Sprintf("key %s: at the end %s answered %s to op %d and %s answered %s to op %d", name,
+		d.Fail(verdict.OfOps("members differ", a.reads[0].ID, b.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end %s answered %s to op %d and %s answered %s to op %d", name,
 			a.reads[0].Node, a, a.reads[0].ID, b.reads[0].Node, b, b.reads[0].ID), copied(finals))
 	}
 	return len(finals)

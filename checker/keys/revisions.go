@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
@@ -29,7 +30,7 @@ type revisions struct {
 
 // Revisions starts the check "revisions".
 func Revisions(w *check.Window) check.Follower {
-	f := &revisions{Findings: w.Findings(), w: w, c: w.Chronicle()}
+	f := &revisions{Findings: w.Findings("revisions"), w: w, c: w.Chronicle()}
 	f.order = w.Ordering(f)
 	return f
 }
@@ -50,7 +51,8 @@ func (f *revisions) Step(ctx context.Context, w *check.Window) {
 		f.change(x)
 	}
 	for _, x := range w.News.Clashes {
-		f.Fail("two values", fmt.Sprintf("key %s: %s, but %s", x.A.Key, f.c.Saw(x.A), f.c.Saw(x.B)), slices.Concat(f.c.Op(x.A), f.c.Op(x.B)))
+		found := verdict.OfOps("two values", check.SeenBy(x.A, x.B)...).About(x.A.Key).Unless(x.Twofold, excuse.PutAndDeleted)
+		f.Fail(found, fmt.Sprintf("key %s: %s, but %s", x.A.Key, f.c.Saw(x.A), f.c.Saw(x.B)), slices.Concat(f.c.Op(x.A), f.c.Op(x.B)))
 	}
 	w.Beside.Wait()
 	found := f.order.Outcome().Findings
@@ -79,9 +81,9 @@ func (f *revisions) operation(op *history.Op) {
 	verdict.EachRead(&op.Result, func(kv *history.KV) {
 		switch {
 		case kv.Mod > rev && exact:
-			f.Fail("from the future", fmt.Sprintf("op %d was answered at revision %d and saw %s changed at revision %d", op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
+			f.Fail(verdict.OfOps("from the future", op.ID).About(kv.Key), fmt.Sprintf("op %d was answered at revision %d and saw %s changed at revision %d", op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
 		case kv.Create > kv.Mod && kv.Mod > 0:
-			f.Fail("created late", fmt.Sprintf("op %d saw %s created at revision %d and last changed at revision %d", op.ID, kv.Key, kv.Create, kv.Mod), []history.Op{*op})
+			f.Fail(verdict.OfOps("created late", op.ID).About(kv.Key), fmt.Sprintf("op %d saw %s created at revision %d and last changed at revision %d", op.ID, kv.Key, kv.Create, kv.Mod), []history.Op{*op})
 		}
 	})
 	wrote := op.Request.Kind != history.Get && rev > 0 && certificate.Wrote(&op.Request, &op.Result)
@@ -89,7 +91,7 @@ func (f *revisions) operation(op *history.Op) {
 	known := !wrote && !current || f.w.Past.Has(f, rev)
 	if wrote && known && f.c.Writers[rev] != op {
 		first := f.c.Writers[rev]
-		f.Fail("used twice", fmt.Sprintf("op %d and op %d were both acknowledged as revision %d", first.ID, op.ID, rev), []history.Op{*first, *op})
+		f.Fail(verdict.OfOps("used twice", first.ID, op.ID), fmt.Sprintf("op %d and op %d were both acknowledged as revision %d", first.ID, op.ID, rev), []history.Op{*first, *op})
 	}
 	if current {
 		f.realTime(op, wrote)
@@ -114,15 +116,16 @@ func (f *revisions) realTime(op *history.Op, wrote bool) {
 		return
 	}
 	before := f.milestones[0]
-	ops, by := []history.Op{*op}, ""
+	found, ops, by := verdict.OfOps("went back", op.ID), []history.Op{*op}, ""
 	if first := before.by.Op; first == nil {
 		by = fmt.Sprintf("%s had delivered revision %d", verdict.WatchName(before.by.Watch), before.rev)
 	} else {
+		found.Ops = append(found.Ops, first.ID)
 		ops, by = append(ops, *first), fmt.Sprintf("%s had returned at revision %d", first.Name(), before.rev)
 	}
 	why := fmt.Sprintf("%s was answered at revision %d, but %s %s before it was called", op.Name(), rev, by, certificate.Ago(op.Call-before.at))
-	if c := f.Fail("went back", why, ops); c != nil && op.Request.ReadOnly() {
-		c.Kind = "read went back"
+	if c := f.Fail(found, why, ops); c != nil && op.Request.ReadOnly() {
+		c.Kind, c.Finding.Kind = "read went back", "read went back"
 	}
 }
 
@@ -178,7 +181,7 @@ func (f *revisions) change(x *check.Change) {
 	switch op.Request.Kind {
 	case history.Put, history.Append, history.CAS:
 		if x.Key != op.Request.Key {
-			f.Fail("two keys", fmt.Sprintf("%s at key %s, but revision %d was op %d's, which wrote %s", f.c.Saw(x), x.Key, x.Rev, op.ID, op.Request.Key),
+			f.Fail(verdict.OfOps("two keys", op.ID).About(x.Key), fmt.Sprintf("%s at key %s, but revision %d was op %d's, which wrote %s", f.c.Saw(x), x.Key, x.Rev, op.ID, op.Request.Key),
 				append([]history.Op{*op}, f.c.Op(x)...))
 		}
 	}
@@ -193,7 +196,7 @@ func (f *revisions) lastChange(op *history.Op) {
 	for i := range op.Result.KVs {
 		kv := &op.Result.KVs[i]
 		if was := f.c.Last(kv.Key, op.Result.Header.Revision); was != nil && kv.Mod != 0 && was.Rev > kv.Mod {
-			f.Fail("key went back", fmt.Sprintf("%s was answered at revision %d and found %s as of revision %d, yet %s", op.Name(), op.Result.Header.Revision, kv.Key, kv.Mod, f.c.Saw(was)),
+			f.Fail(verdict.OfOps("key went back", op.ID).About(kv.Key), fmt.Sprintf("%s was answered at revision %d and found %s as of revision %d, yet %s", op.Name(), op.Result.Header.Revision, kv.Key, kv.Mod, f.c.Saw(was)),
 				append(f.c.Op(was), *op))
 		}
 	}
@@ -215,7 +218,7 @@ func (f *revisions) replay(ctx context.Context) {
 				ops = append(ops, *by)
 			}
 		}
-		f.Fail("not as numbered", why, ops)
+		f.Fail(linearizable.FindingOf("not as numbered", x), why, ops)
 	}
 	switch {
 	case out.Certified():

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -20,15 +21,14 @@ import (
 // key is a violation only if it can't have been deleted without being noticed.
 type pastReads struct {
 	*check.Findings
-	c      *check.Chronicle
-	last   map[seat]*history.Op
-	count  int
-	cached int // reads that went back, as those from a proxy's cache may
+	c     *check.Chronicle
+	last  map[seat]*history.Op
+	count int
 }
 
 // Serializable starts the check "serializable".
 func Serializable(w *check.Window) check.Follower {
-	return &pastReads{Findings: w.Findings(), c: w.Chronicle(), last: map[seat]*history.Op{}}
+	return &pastReads{Findings: w.Findings("serializable"), c: w.Chronicle(), last: map[seat]*history.Op{}}
 }
 
 func (p *pastReads) Step(ctx context.Context, w *check.Window) {
@@ -53,9 +53,6 @@ func (p *pastReads) Step(ctx context.Context, w *check.Window) {
 }
 
 func (p *pastReads) Result(context.Context, *check.Window) verdict.Result {
-	if p.cached > 0 {
-		p.Note("%s went back to an earlier revision: etcd's gRPC proxy answers serializable reads from its cache", verdict.Count(p.cached, "serializable read"))
-	}
 	return p.Done(p.count, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client's goes back", verdict.Count(p.count, "read")),
 		"no serializable read and none at a past revision")
 }
@@ -94,8 +91,9 @@ func (p *pastReads) read(op *history.Op, req *history.Request, res *history.Resu
 		if shown[key] {
 			continue
 		}
-		if was := p.c.Last(key, rev); was != nil && was.KV != nil && p.c.CertainUntil(key, was.Rev) >= rev && !p.c.Twofold(key, was.Rev) {
-			p.Fail("missing-key", fmt.Sprintf("op %d read revision %d and was not shown %q, yet %s", op.ID, rev, key, p.c.Saw(was)), append(p.c.Op(was), *op))
+		if was := p.c.Last(key, rev); was != nil && was.KV != nil && p.c.CertainUntil(key, was.Rev) >= rev {
+			found := verdict.OfOps("missing-key", op.ID).About(key).Unless(p.c.Twofold(key, was.Rev), excuse.PutAndDeleted)
+			p.Fail(found, fmt.Sprintf("op %d read revision %d and was not shown %q, yet %s", op.ID, rev, key, p.c.Saw(was)), append(p.c.Op(was), *op))
 		}
 	}
 }
@@ -106,7 +104,7 @@ func (p *pastReads) shown(op *history.Op, kv *history.KV, keysOnly bool, rev int
 		return
 	}
 	if kv.Mod > rev {
-		p.Fail("from-the-future", fmt.Sprintf("op %d read revision %d and was shown %q as changed at revision %d", op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
+		p.Fail(verdict.OfOps("from-the-future", op.ID).About(kv.Key), fmt.Sprintf("op %d read revision %d and was shown %q as changed at revision %d", op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
 		return
 	}
 	was := p.c.Last(kv.Key, rev)
@@ -116,14 +114,14 @@ func (p *pastReads) shown(op *history.Op, kv *history.KV, keysOnly bool, rev int
 	saw := &check.Change{Key: kv.Key, Rev: kv.Mod, Sighting: check.Sighting{KV: kv, Full: kv.Version > 0, Hidden: keysOnly}}
 	switch {
 	case was.Rev > kv.Mod:
-		p.Fail("stale-for-its-revision", fmt.Sprintf("op %d read revision %d and was shown %q as of revision %d, yet %s", op.ID, rev, kv.Key, kv.Mod, p.c.Saw(was)), append(p.c.Op(was), *op))
-	case !was.Agrees(saw.Sighting) && !p.c.Twofold(kv.Key, kv.Mod):
-		p.Fail("wrong-value", fmt.Sprintf("op %d was shown %q as %s, yet %s", op.ID, kv.Key, saw, p.c.Saw(was)), append(p.c.Op(was), *op))
+		p.Fail(verdict.OfOps("stale-for-its-revision", op.ID).About(kv.Key), fmt.Sprintf("op %d read revision %d and was shown %q as of revision %d, yet %s", op.ID, rev, kv.Key, kv.Mod, p.c.Saw(was)), append(p.c.Op(was), *op))
+	case !was.Agrees(saw.Sighting):
+		found := verdict.OfOps("wrong-value", op.ID).About(kv.Key).Unless(p.c.Twofold(kv.Key, kv.Mod), excuse.PutAndDeleted)
+		p.Fail(found, fmt.Sprintf("op %d was shown %q as %s, yet %s", op.ID, kv.Key, saw, p.c.Saw(was)), append(p.c.Op(was), *op))
 	}
 }
 
-// neverBack compares the revision with that of the client's last such read on the member. A member that was restarted in
-// between may have been behind, and the client may have reconnected unnoticed.
+// neverBack compares the revision with that of the client's last such read on the member.
 func (p *pastReads) neverBack(op *history.Op) {
 	at := seat{op.Process, op.Node}
 	last, rev := p.last[at], op.Result.Header.Revision
@@ -133,22 +131,5 @@ func (p *pastReads) neverBack(op *history.Op) {
 	}
 	why := fmt.Sprintf("op %d (client %d at %s) read revision %d, and op %d, its last on that member, had read revision %d", op.ID, op.Process, op.Node,
 		rev, last.ID, last.Result.Header.Revision)
-	switch {
-	case mayHaveRestarted(p.History, op.Node) && verdict.FaultOn(p.History, op.Node, last.Call, op.Return):
-		p.Note("went-back: %s, around a fault on the member", why)
-	case p.History.Meta.Front == "grpc-proxy":
-		p.cached++
-	default:
-		p.Fail("went-back", why, []history.Op{*last, *op})
-	}
-}
-
-// mayHaveRestarted reports whether a member may have been restarted: always, unless its evidence says that it wasn't.
-func mayHaveRestarted(h *history.History, node history.NodeID) bool {
-	for i := range h.Evidence {
-		if e := &h.Evidence[i]; e.Node == node {
-			return e.Restarts > 0 || len(e.Exits) > 0
-		}
-	}
-	return true
+	p.Fail(verdict.OfOps("went-back", op.ID, last.ID), why, []history.Op{*last, *op})
 }

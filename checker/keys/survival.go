@@ -12,29 +12,24 @@ import (
 
 // Survival judges that every member still has the data that the run started from.
 func Survival(_ context.Context, h *history.History, lim verdict.Limits) verdict.Result {
-	f := check.NewFindings(h)
+	f := check.NewFindings("survival", h, lim)
 	if !h.Meta.Rehearsal {
 		return f.Done(0, "", "the run didn't start from your data")
 	}
 	if lim.NoEvidence {
 		return f.Done(0, "", "the members' files are not used")
 	}
-	commanded := slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.Does(history.Writes) })
 	var last history.Survival
 	judged := 0
 	for _, node := range h.Meta.Nodes {
 		i := slices.IndexFunc(h.Evidence, func(e history.Evidence) bool { return e.Node == node && e.Survival != nil })
 		if i < 0 {
-			f.Doubt("the data of %s wasn't compared with what it started from", node)
+			f.Doubt("data-not-compared", "the data of %s wasn't compared with what it started from", node)
 			continue
 		}
 		last, judged = *h.Evidence[i].Survival, judged+1
 		for _, loss := range losses(node, last) {
-			if commanded {
-				f.Doubt("%s; the command of a fault may have done that", loss)
-			} else {
-				f.Fail("data-lost", loss, nil).Show(survivalOf(h))
-			}
+			f.Fail(verdict.OfMember("data-lost", node, verdict.Forever), loss, nil).Show(survivalOf(h))
 		}
 	}
 	text := fmt.Sprintf("every member still has all %d keys, %d leases, and %d revisions", last.Keys, last.Leases, last.Revisions)

@@ -21,7 +21,7 @@ func Transactions(*check.Window) check.Follower { return &transactions{} }
 func (*transactions) Step(context.Context, *check.Window) {}
 
 func (*transactions) Result(ctx context.Context, w *check.Window) verdict.Result {
-	f := w.Findings()
+	f := w.Findings("transactions")
 	nothing := fmt.Sprintf("no transaction on keys that begin with %q or %q", txn.Lists, txn.Registers)
 	if !w.Rules.Names(txn.Lists, txn.Registers) {
 		return f.Done(0, "", nothing)
@@ -35,7 +35,7 @@ func (*transactions) Result(ctx context.Context, w *check.Window) verdict.Result
 		for _, i := range a.Ops {
 			ops = append(ops, w.OpAt(i))
 		}
-		if c := f.Fail(a.Name, a.Why, ops, a.Steps...); c != nil && a.SVG != nil {
+		if c := f.Fail(verdict.Of(a.Name), a.Why, ops, a.Steps...); c != nil && a.SVG != nil {
 			c.Files = map[string][]byte{"cycle.svg": a.SVG}
 		}
 	}
@@ -46,7 +46,7 @@ func (*transactions) Result(ctx context.Context, w *check.Window) verdict.Result
 		}
 	}
 	for _, why := range r.Limits {
-		f.Doubt("%s", why)
+		f.Doubt("limit", "%s", why)
 	}
 	if f.Failures > 0 {
 		f.Note("the strongest isolation level that still holds: %s", r.Level)

@@ -27,8 +27,6 @@ var All = []Bug{
 	{
 		Issue: 14891, Title: "a read-only transaction that times out crashes the process",
 		Affected: []Branch{{"3.5", 6, 7}},
-		Findings: []Finding{{"crashes", "panic"}},
-		Needs:    crashedWith("nil pointer dereference"),
 		Logged:   "warnOfExpensiveReadOnlyTxnRequest",
 		Specimen: Specimen{Scenario: "tight-deadlines", SimulatedRate: 60, Bad: "3.5.6", Good: "3.5.7"},
 	},
@@ -51,6 +49,7 @@ var All = []Bug{
 		Affected: []Branch{{"3.4", 0, 31}, {"3.5", 0, 13}},
 		Findings: []Finding{{"lease", "vanished-by-old-leader"}, {"discovery", "vanished-by-old-leader"}},
 		Certain:  true,
+		Needs:    stuckLeader,
 		Specimen: Specimen{Scenario: "stalled-leader", Bad: "3.5.12", Good: "3.5.13"},
 	},
 	{
@@ -84,9 +83,7 @@ var All = []Bug{
 	{
 		Issue: 19557, Title: "members that were promoted are still learners in the database, so after two replaced members, 3.6 doesn't start",
 		Affected: []Branch{{"3.5", 1, 20}},
-		Findings: []Finding{{"crashes", ""}},
-		Needs:    crashedWith("too many learner members"),
-		Certain:  true,
+		Logged:   "too many learner members",
 		Repair:   "3.5.36",
 		Specimen: Specimen{Scenario: "upgrade-after-repairs", Bad: "3.5.19", Good: "3.5.20"},
 	},
@@ -100,9 +97,8 @@ var All = []Bug{
 	{
 		Issue: 22340, Title: "a member that loses power just after it got a snapshot doesn't start again",
 		Affected: []Branch{{"3.5", 0, 35}, {"3.6", 0, 15}, {"3.7", 0, 2}},
-		Findings: []Finding{{"power-cuts", "no-start"}},
 		Logged:   "failed to find database snapshot file",
-		Needs:    leftBehind,
+		Needs:    all(leftBehind, powerLoss),
 		Specimen: Specimen{Scenario: "watch-snapshot", Checks: []string{"power-cuts"}, PowerCuts: true, Bad: "3.7.1", Good: "3.7.2"},
 	},
 	{
@@ -143,14 +139,14 @@ var All = []Bug{
 	{
 		Issue: 13883, Title: "a member that gets a snapshot still uses the permissions from before",
 		Affected: []Branch{{"3.4", 0, 20}, {"3.5", 0, 5}},
-		Findings: []Finding{{"auth", "allowed:"}},
+		Findings: []Finding{{"auth", "allowed"}},
 		Needs:    leftBehind,
 		Specimen: Specimen{Scenario: "auth-snapshot", Checks: []string{"auth"}, Bad: "3.5.4", Good: "3.5.6"},
 	},
 	{
 		Issue: 14571, Title: "a member that gets a snapshot refuses permitted requests, and its data differs from then on",
 		Affected: []Branch{{"3.4", 20, 22}, {"3.5", 5, 6}},
-		Findings: []Finding{{"auth", "refused:"}, {"linearizable", ""}, {"revisions", "used twice"}},
+		Findings: []Finding{{"auth", "refused"}, {"linearizable", ""}, {"revisions", "used twice"}},
 		Needs:    all(users, leftBehind),
 		Specimen: Specimen{Scenario: "auth-snapshot", Checks: []string{"auth"}, Bad: "3.5.5", Good: "3.5.6"},
 	},
@@ -167,12 +163,13 @@ var All = []Bug{
 		Since: "3.6", Affected: []Branch{{"3.4", 34, 0}, {"3.5", 16, 0}},
 		Findings:     []Finding{{"lease", "vanished-by-old-leader"}, {"discovery", "vanished-by-old-leader"}},
 		Unmistakable: true,
+		Needs:        pausedLeader,
 		Specimen:     Specimen{Scenario: "paused-leader", Bad: "3.7.3"},
 	},
 	{
 		Issue: 22376, Title: "a compaction removes a key that a transaction deleted and put at the compacted revision",
 		Since:    "3.5",
-		Findings: []Finding{{"crashes", ""}, {"linearizable", ""}, {"durable", ""}, {"revisions", ""}, {"hashes", "hash-mismatch"}},
+		Findings: []Finding{{"linearizable", ""}, {"durable", ""}, {"revisions", ""}, {"hashes", "hash-mismatch"}},
 		Needs:    all(compaction, transactionThatReplaces),
 		Logged:   "range failed to find revision pair",
 		Specimen: Specimen{Scenario: "txn-past", Mix: map[string]int{"put": 20, "range": 30, "txn-replace": 30, "compact": 20}, Bad: "3.7.4"},

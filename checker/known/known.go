@@ -20,15 +20,15 @@ type Bug struct {
 	// Since is set for a bug that no release has fixed yet: the first branch that has it from its start, such as "3.5". Affected has older
 	// branches that got it later.
 	Since    string
-	Findings []Finding // what shows the bug; any one of them is enough
-	// Needs reports whether a run had what it takes for the bug to happen; nil = nothing special.
-	Needs func(*history.History) bool
+	Findings []Finding // what shows the bug, beside a crash; any one of them is enough
+	// Needs is what a run must have had for the bug to happen; nil = nothing special.
+	Needs *Need
 	// Unmistakable means that nothing else is known to cause these findings in affected releases. They don't count as
 	// violations then, because otherwise they would hide new bugs. Findings of other bugs are only compared with it.
 	Unmistakable bool
 	// Certain means the same, but the findings stay violations, because only a scenario that aims at the bug runs into it.
 	Certain bool
-	// Logged is a part of what a member logs when it crashes because of the bug; "" = it doesn't crash.
+	// Logged is a part of the last words of a member that crashes because of the bug, or of its stack; "" = it doesn't crash.
 	Logged string
 	// Harmless are further findings of the bug that break no safety promise. They don't count as violations.
 	Harmless []Finding
@@ -50,8 +50,8 @@ func (at Branch) patch(version string) (int, bool) {
 	return patch, err == nil && patch >= at.First
 }
 
-// Finding describes a violation: the check that reports it, and how its text begins.
-type Finding struct{ Check, Text string }
+// Finding is a check and one of its kinds of findings; an empty kind stands for all.
+type Finding struct{ Check, Kind string }
 
 // Specimen is how to see a bug: a scenario, a release that has the bug, and the first one that doesn't.
 type Specimen struct {
@@ -126,40 +126,11 @@ func (b *Bug) For(version string) verdict.KnownBug {
 	return verdict.KnownBug{Bug: b.Name(), Title: b.Title, URL: b.URL(), FixedIn: b.FixedFor(version)}
 }
 
-// Shown reports whether a check's result has one of the bug's findings, and returns its text.
-func (b *Bug) Shown(r *verdict.Result) (text string, ok bool) {
-	if r.Verdict != verdict.Fail {
-		return "", false
-	}
-	found := append([]string{r.Why}, r.Details...)
-	for _, c := range r.Counterexample {
-		found = append(found, c.Why)
-	}
-	for _, text := range found {
-		if b.fits(r.Checker, text) {
-			return text, true
-		}
-	}
-	return "", false
-}
-
-func (b *Bug) fits(check, text string) bool {
-	return slices.ContainsFunc(b.Findings, func(f Finding) bool { return f.Check == check && strings.HasPrefix(text, f.Text) })
-}
-
-// Suspects returns the known bugs that may have caused a run's violation: the release has them, the run had what they need, and its
-// first finding fits. Later findings are mostly consequences of the first, and fit almost anything.
-func Suspects(h *history.History, results []verdict.Result) (bugs []*Bug) {
-	first := slices.IndexFunc(results, func(r verdict.Result) bool { return r.Verdict == verdict.Fail })
-	if first < 0 {
-		return nil
-	}
-	for _, b := range Of(&h.Meta) {
-		if b.fits(results[first].Checker, results[first].Why) && (b.Needs == nil || b.Needs(h)) {
-			bugs = append(bugs, b)
-		}
-	}
-	return bugs
+// Seen is For, with one finding.
+func (b *Bug) Seen(version string) verdict.KnownBug {
+	seen := b.For(version)
+	seen.Findings = 1
+	return seen
 }
 
 // Of returns the known bugs of the system that a history is from.
@@ -184,32 +155,4 @@ func Find(id string) (*Bug, bool) {
 		}
 	}
 	return nil, false
-}
-
-// Unmistakable returns the bugs of the tested release whose findings of a check don't count as violations, by the kind of finding.
-func Unmistakable(m *history.Meta, check string) map[string]*verdict.KnownBug {
-	bugs := map[string]*verdict.KnownBug{}
-	for _, b := range Of(m) {
-		findings := b.Harmless
-		if b.Unmistakable {
-			findings = slices.Concat(b.Findings, b.Harmless)
-		}
-		bug := b.For(m.Version)
-		for _, f := range findings {
-			if f.Check == check {
-				bugs[f.Text] = &bug
-			}
-		}
-	}
-	return bugs
-}
-
-// Causing returns the bug of the tested release that certainly causes a kind of finding; nil if there is none.
-func Causing(m *history.Meta, check, kind string) *Bug {
-	for _, b := range Of(m) {
-		if (b.Certain || b.Unmistakable) && b.Needs == nil && b.fits(check, kind) || slices.Contains(b.Harmless, Finding{check, kind}) {
-			return b
-		}
-	}
-	return nil
 }

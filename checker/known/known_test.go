@@ -1,8 +1,9 @@
 package known
 
 import (
-	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -46,37 +47,6 @@ func TestSpecimens(t *testing.T) {
 	}
 }
 
-func TestUnmistakable(t *testing.T) {
-	old := &history.Meta{Target: "etcd", Version: "3.5.7"}
-	for name, c := range map[string]struct {
-		meta *history.Meta
-		kind string
-		want bool
-	}{
-		"known":                    {old, "behind-bookmark", true},
-		"another finding":          {old, "filter", false},
-		"a bug that looks like it": {old, "unordered", false},
-		"fixed":                    {&history.Meta{Target: "etcd", Version: "3.5.8"}, "behind-bookmark", false},
-		"another store":            {&history.Meta{Target: "memkv", Version: "3.5.7"}, "behind-bookmark", false},
-	} {
-		if got := Unmistakable(c.meta, "watch")[c.kind]; (got != nil) != c.want {
-			t.Errorf("%s: %v, want %v", name, got, c.want)
-		}
-	}
-}
-
-func TestShown(t *testing.T) {
-	lock, _ := Find("11456")
-	result := verdict.Result{Checker: "lock", Verdict: verdict.Fail, Why: "two holders", Details: []string{"granted-without-key: op 3"}}
-	if text, ok := lock.Shown(&result); !ok || text != "granted-without-key: op 3" {
-		t.Errorf("Shown = %q, %v", text, ok)
-	}
-	result.Verdict = verdict.Pass
-	if _, ok := lock.Shown(&result); ok {
-		t.Error("a passed check shows a bug")
-	}
-}
-
 func TestOpenBug(t *testing.T) {
 	bug, _ := Find("22376")
 	for version, want := range map[string]bool{"3.4.25": false, "3.5.0": true, "3.10.1": true, "3.8.0-alpha.0": true, "": true} {
@@ -89,48 +59,75 @@ func TestOpenBug(t *testing.T) {
 	}
 }
 
-// A bug is named only if the run had what it needs, and the first finding fits.
-func TestSuspects(t *testing.T) {
-	const (
-		three = "meta target=etcd version=3.5.1 nodes=(n1 n2 n3)\n"
-		kill  = "fault 0 [1s 1s 2s 2s] kill leader nodes=(n1) took-effect\n"
-	)
-	diverged := []verdict.Result{
-		{Checker: "linearizable", Verdict: verdict.Fail, Why: "key x: op 3 saw no value"},
-		{Checker: "watch", Verdict: verdict.Fail, Why: "unreliable: watch 1 did not deliver revision 5"},
+// recognized says what a finding at 5 s has to do with known bugs, in a history that is given as text.
+func recognized(t *testing.T, text string, f verdict.Finding) string {
+	t.Helper()
+	h, err := history.ParseHistory(text)
+	if err != nil {
+		t.Fatal(err)
 	}
-	for text, want := range map[string][]string{
-		three:        nil,
-		three + kill: {"13766"},
-		three + kill + "fault 1 [3s 3s 4s 4s] compact leader nodes=(n1) took-effect": {"13766"},
-		three + "fault 0 [1s 1s 2s 2s] kill-defrag leader nodes=(n1) took-effect":    {"13766", "14685"},
-		three + "fault 0 [1s 1s 2s 2s] pause leader nodes=(n1) took-effect":          {"20418"},
-		"meta target=etcd version=3.5.4 nodes=(n1)\n" + kill:                         {"14370"},
-		"meta target=etcd version=3.7.4 nodes=(n1 n2 n3)\n" + kill:                   nil,
-	} {
-		h, err := history.ParseHistory(text)
-		if err != nil {
-			t.Fatal(err)
+	f.Node, f.At = "n1", 5*time.Second
+	switch m := Recognize(h, &f); {
+	case SetAside(h, &f) != nil:
+		return "set aside " + m.Is.ID()
+	case m.Is != nil:
+		return "is " + m.Is.ID()
+	case m.LooksLike != nil:
+		return "looks like " + m.LooksLike.ID()
+	default:
+		var ids []string
+		for _, bug := range m.Suspects {
+			ids = append(ids, bug.ID())
 		}
-		var got []string
-		for _, bug := range Suspects(h, diverged) {
-			got = append(got, bug.ID())
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%s\ngot %v, want %v", text, got, want)
-		}
+		return strings.Join(ids, " or ")
 	}
 }
 
-// A bug that was fixed can come back.
-func TestLeasesOfOldLeaders(t *testing.T) {
-	for version, want := range map[string]int{"3.5.12": 15247, "3.5.15": 0, "3.5.16": 12528, "3.4.33": 0, "3.7.4": 12528} {
-		got := 0
-		if b := Causing(&history.Meta{Target: "etcd", Version: version}, "lease", "vanished-by-old-leader"); b != nil {
-			got = b.Issue
-		}
-		if got != want {
-			t.Errorf("%s: %d, want %d", version, got, want)
+// A bug is named only if the run had what it needs.
+func TestRecognize(t *testing.T) {
+	etcd := func(version string) string { return "meta target=etcd version=" + version + " nodes=(n1 n2 n3)\n" }
+	fault := func(name, node, effects string) string {
+		return "fault 0 [1s 1s 2s 2s] " + name + " one nodes=(" + node + ") effects=(" + effects + ") took-effect\n"
+	}
+	var (
+		kill, pause, stall = fault("kill", "n1", "kills"), fault("pause", "n1", "freezes"), fault("disk", "n1", "stalls-disk")
+
+		diverged  = verdict.Finding{Check: "linearizable", Kind: "stale"}
+		overtaken = verdict.Finding{Check: "watch", Kind: "behind-bookmark"}
+		revoked   = verdict.Finding{Check: "lease", Kind: "vanished-by-old-leader"}
+		noStart   = verdict.Finding{Check: "crashes", Kind: "panic", Crash: &verdict.Crash{Message: "failed to find database snapshot file (snap: not found)"}}
+		afterCut  = verdict.Finding{Check: "power-cuts", Kind: "no-start", Crash: noStart.Crash}
+		otherCut  = verdict.Finding{Check: "power-cuts", Kind: "no-start", Crash: &verdict.Crash{Message: "wal: crc mismatch"}}
+	)
+	for _, c := range []struct {
+		story, history string
+		finding        verdict.Finding
+		want           string
+	}{
+		{"wrong data without faults", etcd("3.5.1"), diverged, ""},
+		{"after a crash", etcd("3.5.1") + kill, diverged, "13766"},
+		{"after a crash in a defragmentation", etcd("3.5.1") + fault("kill-defrag", "n1", "kills"), diverged, "13766 or 14685"},
+		{"after a pause", etcd("3.5.1") + pause, diverged, "20418"},
+		{"of a single member", "meta target=etcd version=3.5.4 nodes=(n1)\n" + kill, diverged, "14370"},
+		{"in a release with the fixes", etcd("3.7.4") + kill, diverged, ""},
+
+		{"an unmistakable symptom", etcd("3.5.7"), overtaken, "set aside 15220"},
+		{"after its fix", etcd("3.5.8"), overtaken, ""},
+		{"in another store", "meta target=memkv version=3.5.7", overtaken, ""},
+
+		{"a stalled leader revokes leases", etcd("3.5.12") + stall, revoked, "is 15247"},
+		{"the fix", etcd("3.5.15") + pause, revoked, ""},
+		{"the fix is undone for pauses", etcd("3.7.4") + pause, revoked, "set aside 12528"},
+		{"but not for stalled disks", etcd("3.7.4") + stall, revoked, "looks like 12528"},
+		{"another member was paused", etcd("3.7.4") + fault("pause", "n2", "freezes"), revoked, "looks like 12528"},
+
+		{"no start after a power loss", etcd("3.5.3") + fault("power-loss", "n1", "kills"), noStart, "is 22340"},
+		{"after a plain kill", etcd("3.5.3") + kill, noStart, "looks like 22340"},
+		{"from the disk of a power cut", etcd("3.5.3") + kill, afterCut, "is 22340"},
+		{"with other last words", etcd("3.5.3") + kill, otherCut, ""},
+	} {
+		if got := recognized(t, c.history, c.finding); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.story, got, c.want)
 		}
 	}
 }

@@ -25,8 +25,7 @@ func isService(key string) bool { return strings.HasPrefix(key, servicePrefix) }
 // Discovery starts the check "discovery".
 func Discovery(w *check.Window) check.Follower {
 	d := &discovery{left: map[string]*history.Op{}}
-	d.tenancy = newTenancy(w, d, isService)
-	d.SetAsideKnown("discovery", w.Limits)
+	d.tenancy = newTenancy("discovery", w, d, isService)
 	return d
 }
 
@@ -52,7 +51,7 @@ func (d *discovery) Step(ctx context.Context, w *check.Window) {
 
 func (d *discovery) Result(context.Context, *check.Window) verdict.Result {
 	if d.lookups == 0 && !d.registered {
-		return check.NewFindings(d.History).Done(0, "", fmt.Sprintf("no key that begins with %q", servicePrefix))
+		return check.NewFindings("discovery", d.History, d.w.Limits).Done(0, "", fmt.Sprintf("no key that begins with %q", servicePrefix))
 	}
 	return d.Done(d.lookups+d.count, fmt.Sprintf("%d lookups, %d ends of instances: all were listed while their leases were kept alive, none after it had left", d.lookups, d.ends), "")
 }
@@ -68,7 +67,7 @@ func (d *discovery) afterLeaving(ops []*history.Op) {
 				kv := &res.KVs[j]
 				gone := d.left[kv.Key]
 				if gone != nil && !r.Serializable && r.Revision == 0 && gone.Return < op.Call && kv.Mod > 0 && kv.Mod < gone.Result.Header.Revision {
-					d.Fail("listed-after-leaving", fmt.Sprintf("op %d was shown %s of revision %d, which left at revision %d", op.ID, kv.Key, kv.Mod, gone.Result.Header.Revision), []history.Op{*gone, *op})
+					d.Fail(verdict.OfOps("listed-after-leaving", op.ID), fmt.Sprintf("op %d was shown %s of revision %d, which left at revision %d", op.ID, kv.Key, kv.Mod, gone.Result.Header.Revision), []history.Op{*gone, *op})
 				}
 			}
 		})

@@ -32,8 +32,7 @@ type leases struct{ *tenancy }
 // Leases starts the check "lease".
 func Leases(w *check.Window) check.Follower {
 	l := &leases{}
-	l.tenancy = newTenancy(w, l, func(key string) bool { return !strings.HasPrefix(key, servicePrefix) })
-	l.SetAsideKnown("lease", w.Limits)
+	l.tenancy = newTenancy("lease", w, l, func(key string) bool { return !strings.HasPrefix(key, servicePrefix) })
 	return l
 }
 
@@ -92,8 +91,8 @@ type ending struct {
 	rev, put int64
 }
 
-func newTenancy(w *check.Window, whole check.Follower, mine func(string) bool) *tenancy {
-	t := &tenancy{Findings: w.Findings(), w: w, whole: whole, c: w.Chronicle(), mine: mine, leases: map[int64]*lease{}, gone: map[put]absence{},
+func newTenancy(name string, w *check.Window, whole check.Follower, mine func(string) bool) *tenancy {
+	t := &tenancy{Findings: w.Findings(name), w: w, whole: whole, c: w.Chronicle(), mine: mine, leases: map[int64]*lease{}, gone: map[put]absence{},
 		deletable: newDeletable(), terms: termsOf(w.History)}
 	t.History = t.c.History
 	return t
@@ -266,7 +265,7 @@ func (t *tenancy) together(key string, x *check.Change, deleted int64) {
 	case first.key == "":
 		l.first = ending{key, deleted, x.Rev}
 	case first.rev != deleted && x.Rev < first.rev && first.put < deleted:
-		t.Fail("ended-in-parts", fmt.Sprintf("keys of lease %x ended at two revisions: %s at %d and %s at %d", uint64(x.KV.Lease), first.key, first.rev, key, deleted), t.c.Op(x)).
+		t.Fail(verdict.Of("ended-in-parts"), fmt.Sprintf("keys of lease %x ended at two revisions: %s at %d and %s at %d", uint64(x.KV.Lease), first.key, first.rev, key, deleted), t.c.Op(x)).
 			Show(check.Deliveries(t.History, first.key, first.rev), check.Deliveries(t.History, key, deleted))
 	}
 }
@@ -285,10 +284,13 @@ func (t *tenancy) end(ctx context.Context, key string, x *check.Change, seen abs
 		why := fmt.Sprintf("%s had disappeared by %s (%s), but op %d was promised at %s that lease %x lasts at least until %s",
 			key, t.History.When(seen.at), seen, p.op.ID, t.History.When(p.op.Return), id, t.History.When(p.until))
 		ops := append([]history.Op{*p.op}, t.c.Op(x)...)
+		var found verdict.Finding
 		if seen.op != nil {
-			ops = append(ops, *seen.op)
+			found, ops = verdict.OfOps("vanished", seen.op.ID, p.op.ID), append(ops, *seen.op)
+		} else {
+			found = verdict.OfWatch("vanished", seen.by, seen.at).Since(p.op.Call)
 		}
-		t.others.judge(ctx, t, vanished{x.KV.Lease, why, ops, check.Deliveries(t.History, key, seen.rev), p.op, seen.at, doubtful})
+		t.others.judge(ctx, t, vanished{found.About(key), x.KV.Lease, why, ops, check.Deliveries(t.History, key, seen.rev), p.op, seen.at, doubtful})
 		return
 	}
 	if n := len(l.promises); n > 0 {
@@ -321,13 +323,13 @@ func (t *tenancy) afterRevoke() {
 			continue
 		}
 		if end := t.over(op.Request.Lease, op.Request.Key, op.Call); op.Request.Kind == history.Put && end != nil {
-			t.Fail("put-after-revoke", fmt.Sprintf("op %d put %s under lease %x, whose end was acknowledged at %s", op.ID, op.Request.Key, uint64(op.Request.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
+			t.Fail(verdict.OfOps("put-after-revoke", op.ID), fmt.Sprintf("op %d put %s under lease %x, whose end was acknowledged at %s", op.ID, op.Request.Key, uint64(op.Request.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
 		}
 		verdict.EachAnswer(&op.Request, &op.Result, func(r *history.Request, res *history.Result) {
 			for j := range res.KVs {
 				kv := &res.KVs[j]
 				if end := t.over(kv.Lease, kv.Key, op.Call); end != nil && !r.Serializable && r.Revision == 0 {
-					t.Fail("alive-after-revoke", fmt.Sprintf("op %d was shown %s under lease %x, whose end was acknowledged at %s", op.ID, kv.Key, uint64(kv.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
+					t.Fail(verdict.OfOps("alive-after-revoke", op.ID), fmt.Sprintf("op %d was shown %s under lease %x, whose end was acknowledged at %s", op.ID, kv.Key, uint64(kv.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
 				}
 			}
 		})
@@ -355,7 +357,7 @@ func (t *tenancy) timesToLive() {
 		}
 		l := t.lease(op.Request.Lease)
 		if l.grant != nil && !l.again && l.grant.Result.TTL > 0 && l.grant.Result.TTL != op.Result.Granted {
-			t.Fail("granted-changed", fmt.Sprintf("lease %x was granted with %d s, and op %d was answered %d s", op.Request.Lease, l.grant.Result.TTL, op.ID, op.Result.Granted), []history.Op{*l.grant, *op})
+			t.Fail(verdict.OfOps("granted-changed", op.ID), fmt.Sprintf("lease %x was granted with %d s, and op %d was answered %d s", op.Request.Lease, l.grant.Result.TTL, op.ID, op.Result.Granted), []history.Op{*l.grant, *op})
 		}
 	}
 }

@@ -24,6 +24,7 @@ type others struct {
 
 // vanished is a key that was gone while its lease was promised to last.
 type vanished struct {
+	found    verdict.Finding // about the read or the watch that missed it
 	lease    int64
 	why      string
 	ops      []history.Op
@@ -68,12 +69,13 @@ func (o *others) judge(ctx context.Context, t *tenancy, v vanished) {
 	case v.doubtful && (!overruled || other != ""):
 		t.doubtful++
 	case other != "":
-		t.Doubt("another client may have revoked lease %x: %s. %s", uint64(v.lease), other, v.why)
+		t.Doubt("other-client", "another client may have revoked lease %x: %s. %s", uint64(v.lease), other, v.why)
 	case overruled:
 		note := fmt.Sprintf("entry %d of the log revokes the lease in term %d, at the request of %s, which had led before", end.index, end.term, end.oldLeader)
-		t.Fail("vanished-by-old-leader", v.why, v.ops, note).Show(v.table).During(t.History, v.promise.Call, v.at)
+		v.found.Kind, v.found.Node = "vanished-by-old-leader", end.oldLeader
+		t.Fail(v.found, v.why, v.ops, note).Show(v.table).During(t.History, v.promise.Call, v.at)
 	default:
-		t.Fail("vanished", v.why, v.ops).Show(v.table).During(t.History, v.promise.Call, v.at)
+		t.Fail(v.found, v.why, v.ops).Show(v.table).During(t.History, v.promise.Call, v.at)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -30,7 +31,7 @@ type compacting struct {
 	suspect           []*history.Op // refused, and by none of those seen so far
 	left              int           // suspects that were not kept
 	refused, answered int
-	explained         string // by compactions from outside
+	excused           verdict.Result // counts the refusals that compactions from outside explain
 	found             []verdict.Counterexample
 }
 
@@ -138,17 +139,19 @@ func (c *compacting) late(op *history.Op, oldest int64) {
 	if by.Result.Outcome != history.OK {
 		what = fmt.Sprintf("had been refused, which shows a compaction up to revision %d at least", rev)
 	}
-	c.find(fmt.Sprintf("%s was answered from revision %d, but %s %s, %s before it was called", op.Name(), oldest, by.Name(), what, certificate.Ago(op.Call-by.Return)), by, op)
+	c.find(fmt.Sprintf("%s was answered from revision %d, but %s %s, %s before it was called", op.Name(), oldest, by.Name(), what, certificate.Ago(op.Call-by.Return)), op, by)
 }
 
+// find files a violation. The first operation has the wrong answer.
 func (c *compacting) find(why string, ops ...*history.Op) {
 	if len(c.found) == suspectLimit {
 		return
 	}
-	found := verdict.Counterexample{Name: compactionName, Kind: "compaction", Why: why}
+	found := verdict.Counterexample{Name: compactionName, Kind: "compaction", Finding: verdict.Of("compaction"), Why: why}
 	for _, op := range ops {
-		found.Ops = append(found.Ops, *op)
+		found.Ops, found.Finding.Ops = append(found.Ops, *op), append(found.Finding.Ops, op.ID)
 	}
+	verdict.InOrder(found.Ops)
 	c.found = append(c.found, found)
 }
 
@@ -156,7 +159,7 @@ func (c *compacting) find(why string, ops ...*history.Op) {
 const compactionName = "compaction"
 
 // end concludes, when all operations have been seen: the stream shows what else may have compacted, and how it is judged.
-func (c *compacting) end(ctx context.Context, s *history.Stream) (found []verdict.Counterexample, err error) {
+func (c *compacting) end(ctx context.Context, s *history.Stream, lim verdict.Limits) (found []verdict.Counterexample, err error) {
 	h := s.Outline
 	if h.Meta.Judge == "serializable" {
 		c.found = nil
@@ -167,18 +170,17 @@ func (c *compacting) end(ctx context.Context, s *history.Stream) (found []verdic
 			return nil, err
 		}
 	}
-	explained := 0
 	for _, op := range c.suspect {
-		switch why := c.early(op); {
-		case why == "":
-		case others.Reaches(refusedBelow(&op.Request)):
-			explained++
-		default:
+		why := c.early(op)
+		if why == "" {
+			continue
+		}
+		refused := excuse.Compacted(verdict.Finding{Check: "linearizable", Kind: "compaction"}, others, refusedBelow(&op.Request))
+		if e, _ := excuse.For(h, &refused, lim); e != nil {
+			e.Count(&c.excused, 1)
+		} else {
 			c.find(why, op)
 		}
-	}
-	if explained > 0 {
-		c.explained = others.Note(explained)
 	}
 	for i := range c.found {
 		c.found[i].Of, c.found[i].Context = s.Ops, verdict.Around(h, c.found[i].Ops)
@@ -191,17 +193,16 @@ func (c *compacting) note() string {
 	switch {
 	case c.left > 0:
 		return fmt.Sprintf("%s refused as compacted were not compared", verdict.Count(c.left, "request"))
-	case c.refused == 0 || len(c.found) > 0:
+	case c.refused == 0 || len(c.found) > 0 || len(c.excused.Excused) > 0:
 		return ""
-	case c.explained != "":
-		return c.explained
 	}
 	return fmt.Sprintf("%s refused as compacted, and %s of the past answered, each as the compactions allow", verdict.Count(c.refused, "request"), verdict.Count(c.answered, "read"))
 }
 
 // compactions adds what is wrong with the refusals because of compaction.
 func (l *linear) compactions(ctx context.Context, c *compacting) {
-	found, err := c.end(ctx, l.stream)
+	found, err := c.end(ctx, l.stream, l.lim)
+	l.excused = c.excused.Excused
 	if !l.read(ctx, err) {
 		l.certified = false
 	}

@@ -83,7 +83,7 @@ func (l *linear) confirm(ctx context.Context, s suspect) *verdict.Counterexample
 		l.bugs = append(l.bugs, "a finding does not hold: "+s.String())
 		return nil
 	}
-	c := &verdict.Counterexample{Name: "store", Kind: string(s.Kind), Why: s.String(), Ops: verdict.InOrder(s.Ops()), Of: l.ops}
+	c := &verdict.Counterexample{Name: "store", Kind: string(s.Kind), Finding: FindingOf(string(s.Kind), *s.Finding), Why: s.String(), Ops: verdict.InOrder(s.Ops()), Of: l.ops}
 	if keys := append(slices.Clone(s.Keys), shownKeys(s.Op)...); len(keys) > 0 {
 		c.Name = keys[0]
 	}
@@ -104,4 +104,13 @@ func shownKeys(op *history.Op) (keys []string) {
 // wide reports whether a request is about more than the present value of one key.
 func wide(r *history.Request) bool {
 	return r.Kind == history.Range || r.Kind == history.Txn || r.Revision != 0 || r.End != ""
+}
+
+// FindingOf returns what the order by revisions has found as one of a check's kinds of findings.
+func FindingOf(kind string, f certificate.Finding) verdict.Finding {
+	found := verdict.Of(kind).About(f.Keys...)
+	for _, op := range slices.Backward(f.Ops()) {
+		found.Ops = append(found.Ops, op.ID)
+	}
+	return found
 }

@@ -101,6 +101,7 @@ type linear struct {
 	skipped   int      // how many have no counterexample, because there were enough others
 	bugs      []string
 	notes     []string
+	excused   []verdict.Excused
 	refuted   []verdict.Counterexample // violations that are certain, in the order in which they were found
 	err       error                    // of reading the stream
 }
@@ -138,7 +139,12 @@ func (l *linear) read(ctx context.Context, err error) bool {
 
 // result is the verdict: any violation; else anything undecided; else a pass.
 func (l *linear) result() verdict.Result {
-	res := verdict.Result{Verdict: verdict.Pass, Ops: l.ops, Keys: l.rules.Keys(), Details: l.notes}
+	res := verdict.Result{Verdict: verdict.Pass, Ops: l.ops, Keys: l.rules.Keys(), Details: l.notes, Excused: l.excused}
+	for i := range l.refuted {
+		c := &l.refuted[i]
+		c.Finding.Check = "linearizable"
+		c.Finding.Complete(c.Ops)
+	}
 	res.Counterexample = l.refuted[:min(len(l.refuted), verdict.Examples)]
 	for _, c := range l.refuted[len(res.Counterexample):] {
 		res.Details = append(res.Details, c.Why)

@@ -124,7 +124,7 @@ func stale(ctx context.Context, h *history.History, s *component.Suspicion) (*ve
 	few.Ops = ops
 	c, err := proven(context.WithoutCancel(ctx), &few, p, why)
 	if c != nil {
-		c.Kind = s.Kind()
+		c.Kind, c.Finding = s.Kind(), s.Finding()
 	}
 	return c, err
 }
@@ -135,10 +135,11 @@ var inStore = regexp.MustCompile(` \(create \d+, mod \d+, version \d+(, lease [0
 // proven makes a counterexample of a few operations without an order, and asks Porcupine for a second opinion. It fails only if that
 // contradicts the first. Without a reason, it says at which operation the search got stuck.
 func proven(ctx context.Context, h *history.History, few *component.Part, why string) (*verdict.Counterexample, error) {
+	found := verdict.Of("no-order").About(few.Keys...)
 	if why == "" {
-		why = stuckAt(ctx, h, few)
+		why, found.Ops = stuckAt(ctx, h, few)
 	}
-	c := &verdict.Counterexample{Name: few.Keys[0], Kind: "no-order", Why: keysWord(few.Keys) + ": " + why}
+	c := &verdict.Counterexample{Name: few.Keys[0], Kind: found.Kind, Finding: found, Why: keysWord(few.Keys) + ": " + why}
 	switch err := component.Confirm(ctx, few); {
 	case errors.Is(err, component.ErrUnconfirmed):
 		c.Notes = []string{"found by one search; Porcupine reached its limit before it could confirm it"}
@@ -170,16 +171,16 @@ func proven(ctx context.Context, h *history.History, few *component.Part, why st
 const shownOps = 2000
 
 // stuckAt says which answer of a few operations no order explains.
-func stuckAt(ctx context.Context, h *history.History, few *component.Part) string {
+func stuckAt(ctx context.Context, h *history.History, few *component.Part) (why string, accused []int) {
 	differs := component.Explain(ctx, few)
 	if differs == "" {
-		return fmt.Sprintf("no order of these %s explains their answers", verdict.Count(len(few.Ops), "operation"))
+		return fmt.Sprintf("no order of these %s explains their answers", verdict.Count(len(few.Ops), "operation")), nil
 	}
 	due := &h.Ops[few.Due]
 	if due.Request.Kind == history.Append { // which was searched for as a compare-and-swap
-		return fmt.Sprintf("no order explains what %s appended to", due.Name())
+		return fmt.Sprintf("no order explains what %s appended to", due.Name()), []int{due.ID}
 	}
-	return fmt.Sprintf("no order explains the answer to %s: %s", due.Name(), inStore.ReplaceAllString(differs, ""))
+	return fmt.Sprintf("no order explains the answer to %s: %s", due.Name(), inStore.ReplaceAllString(differs, "")), []int{due.ID}
 }
 
 // pictureTime bounds the drawing of one counterexample.

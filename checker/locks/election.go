@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -33,8 +34,7 @@ const leadingLimit = 1 << 10
 
 // Elections starts the check "election".
 func Elections(w *check.Window) check.Follower {
-	e := &election{Findings: w.Findings(), c: w.Chronicle(), wins: map[string][]win{}}
-	e.SetAsideKnown("election", w.Limits)
+	e := &election{Findings: w.Findings("election"), c: w.Chronicle(), wins: map[string][]win{}}
 	return e
 }
 
@@ -65,7 +65,7 @@ func (e *election) Step(_ context.Context, w *check.Window) {
 		}
 	}
 	if e.count > 0 {
-		keptWaiting(e.Findings, e.x, w, "election", history.Campaign)
+		keptWaiting(e.Findings, e.x, w, history.Campaign)
 	}
 	e.forgetWins(w.Until)
 	e.x, e.later = nil, nil
@@ -151,7 +151,7 @@ func (e *election) campaigned(w *check.Window, op *history.Op) {
 	}
 	for _, l := range lives {
 		if w.Last && l.created > key.Rev && l.deleted == 0 && key.Rev > 0 {
-			e.Fail("wrong-leader-key", fmt.Sprintf("op %d won with %s of revision %d, but the key is %s", op.ID, key.Key, key.Rev, l), []history.Op{*op})
+			e.Fail(verdict.OfOps("wrong-leader-key", op.ID), fmt.Sprintf("op %d won with %s of revision %d, but the key is %s", op.ID, key.Key, key.Rev, l), []history.Op{*op})
 		}
 		if l.created != key.Rev || l.deleted == 0 {
 			continue
@@ -166,18 +166,13 @@ func (e *election) campaigned(w *check.Window, op *history.Op) {
 // revision was that key the oldest.
 func (e *election) neverOldest(op *history.Op, mine, older life) {
 	if e.stillThere(older, op.Return) { // with the known bug, the winner at least waits for the older keys
-		e.Fail("won-too-early", fmt.Sprintf("op %d won with %s, while an older candidate was there: %s", op.ID, mine, older), e.x.with(older, op))
+		e.Fail(verdict.OfOps("won-too-early", op.ID), fmt.Sprintf("op %d won with %s, while an older candidate was there: %s", op.ID, mine, older), e.x.with(older, op))
 		return
 	}
-	const kind = "won-without-key"
-	// A jump of the leader's clock ends all leases at once, so every run with such a fault would end with this known bug.
-	if bug := e.Known["kept-waiting"]; bug != nil && clockShifted(e.History, op) {
-		bug.Findings++
-		return
-	}
+	found := verdict.OfOps("won-without-key", op.ID).Unless(clockShifted(e.History, op), excuse.ClockEndedSession)
 	why := fmt.Sprintf("op %d was answered that it leads %s, but its key had been deleted at revision %d, while it waited behind %s; the next candidate may lead at the same time",
 		op.ID, op.Request.Key, mine.deleted, older)
-	e.Fail(kind, why, e.x.with(older, op), append(e.KnownNote("election", kind), afterCampaign)...)
+	e.Fail(found, why, e.x.with(older, op), afterCampaign)
 }
 
 // afterCampaign is what a program must do about won-without-key.
@@ -201,16 +196,16 @@ func (e *election) proclaimed(op *history.Op) {
 	n := sort.Search(len(won), func(i int) bool { return won[i].at >= op.Call })
 	if n > 0 && won[n-1].newest > key.Rev && key.Rev > 0 {
 		other := *won[n-1].op
-		e.Fail("won-too-early", fmt.Sprintf("op %d won with %s of revision %d, but op %d proclaimed later with an older key, %s of revision %d",
+		e.Fail(verdict.OfOps("won-too-early", other.ID, op.ID), fmt.Sprintf("op %d won with %s of revision %d, but op %d proclaimed later with an older key, %s of revision %d",
 			other.ID, other.Result.Leader.Key, other.Result.Leader.Rev, op.ID, key.Key, key.Rev), []history.Op{other, *op})
 	}
 	mine := life{key: key.Key, created: key.Rev}
 	if l, there := e.x.at(key.Key, rev-1); !there && l.created == key.Rev {
-		e.Fail("proclaimed-without-key", fmt.Sprintf("op %d proclaimed at revision %d by a key that was gone: %s", op.ID, rev, l), []history.Op{*op})
+		e.Fail(verdict.OfOps("proclaimed-without-key", op.ID), fmt.Sprintf("op %d proclaimed at revision %d by a key that was gone: %s", op.ID, rev, l), []history.Op{*op})
 		return
 	}
 	if other, ok := e.x.olderContender(contest(key.Key), mine, rev); ok && key.Rev > 0 {
-		e.Fail("two-leaders", fmt.Sprintf("op %d proclaimed %q at revision %d as %s, while an older candidate was there: %s", op.ID, op.Request.Value, rev, mine, other), e.x.with(other, op))
+		e.Fail(verdict.OfOps("two-leaders", op.ID), fmt.Sprintf("op %d proclaimed %q at revision %d as %s, while an older candidate was there: %s", op.ID, op.Request.Value, rev, mine, other), e.x.with(other, op))
 	}
 }
 
@@ -223,21 +218,21 @@ func (e *election) observed(op *history.Op) {
 	}
 	if len(op.Result.KVs) == 0 {
 		if l, ok := e.x.olderContender(name, life{created: rev + 1}, rev); ok {
-			e.Fail("leader-not-shown", fmt.Sprintf("op %d was answered at revision %d that %s has no leader, but there was %s", op.ID, rev, op.Request.Key, l), []history.Op{*op})
+			e.Fail(verdict.OfOps("leader-not-shown", op.ID), fmt.Sprintf("op %d was answered at revision %d that %s has no leader, but there was %s", op.ID, rev, op.Request.Key, l), []history.Op{*op})
 		}
 		return
 	}
 	kv := &op.Result.KVs[0]
 	if !strings.HasPrefix(kv.Key, op.Request.Key) {
-		e.Fail("wrong-election", fmt.Sprintf("op %d asked who leads %s and was shown %s", op.ID, op.Request.Key, kv.Key), []history.Op{*op})
+		e.Fail(verdict.OfOps("wrong-election", op.ID), fmt.Sprintf("op %d asked who leads %s and was shown %s", op.ID, op.Request.Key, kv.Key), []history.Op{*op})
 		return
 	}
 	shown := life{key: kv.Key, created: kv.Create}
 	if l, there := e.x.at(kv.Key, rev); !there && l.created == kv.Create {
-		e.Fail("leader-gone", fmt.Sprintf("op %d was shown at revision %d a leader that was gone: %s", op.ID, rev, l), []history.Op{*op})
+		e.Fail(verdict.OfOps("leader-gone", op.ID), fmt.Sprintf("op %d was shown at revision %d a leader that was gone: %s", op.ID, rev, l), []history.Op{*op})
 		return
 	}
 	if other, ok := e.x.olderContender(name, shown, rev); ok {
-		e.Fail("wrong-leader", fmt.Sprintf("op %d was shown %s as the leader at revision %d, while an older candidate was there: %s", op.ID, shown, rev, other), []history.Op{*op})
+		e.Fail(verdict.OfOps("wrong-leader", op.ID), fmt.Sprintf("op %d was shown %s as the leader at revision %d, while an older candidate was there: %s", op.ID, shown, rev, other), []history.Op{*op})
 	}
 }

@@ -29,8 +29,7 @@ type locks struct {
 
 // Locks starts the check "lock".
 func Locks(w *check.Window) check.Follower {
-	l := &locks{Findings: w.Findings(), c: w.Chronicle(), holdings: newHoldings()}
-	l.SetAsideKnown("lock", w.Limits)
+	l := &locks{Findings: w.Findings("lock"), c: w.Chronicle(), holdings: newHoldings()}
 	return l
 }
 
@@ -46,7 +45,7 @@ func (l *locks) Step(_ context.Context, w *check.Window) {
 			}
 		}
 		if l.grants > 0 {
-			keptWaiting(l.Findings, x, w, "lock", history.Lock)
+			keptWaiting(l.Findings, x, w, history.Lock)
 		}
 	}
 	for _, op := range w.Due {
@@ -75,9 +74,8 @@ func grant(f *check.Findings, x *contests, op *history.Op) {
 	mine, there := x.at(op.Result.Key, rev)
 	switch other, found := x.olderContender(name, mine, rev); {
 	case there && found:
-		f.Fail("two-holders", fmt.Sprintf("op %d: %s was granted at revision %d to %s, while an older contender was there: %s", op.ID, op.Request.Key, rev, mine, other), x.with(other, op))
+		f.Fail(verdict.OfOps("two-holders", op.ID), fmt.Sprintf("op %d: %s was granted at revision %d to %s, while an older contender was there: %s", op.ID, op.Request.Key, rev, mine, other), x.with(other, op))
 	case !there && mine.deleted > 0 && x.c.WatchedUntil(mine.deleted) >= rev:
-		f.Fail("granted-without-key", fmt.Sprintf("op %d: %s was granted at revision %d to a key that was gone: %s", op.ID, op.Request.Key, rev, mine), []history.Op{*op},
-			f.KnownNote("lock", "granted-without-key")...)
+		f.Fail(verdict.OfOps("granted-without-key", op.ID), fmt.Sprintf("op %d: %s was granted at revision %d to a key that was gone: %s", op.ID, op.Request.Key, rev, mine), []history.Op{*op})
 	}
 }

@@ -21,7 +21,7 @@ const noticeWithin = time.Second
 //
 // A slow machine or a fault must not look like this. So the client's own member must have shown the deletion, and must have answered
 // another request that was sent noticeWithin later, while an older contender was still there and no fault was active.
-func keptWaiting(f *check.Findings, x *contests, w *check.Window, name string, kind history.Kind) {
+func keptWaiting(f *check.Findings, x *contests, w *check.Window, kind history.Kind) {
 	var answers map[history.NodeID]*answerLog
 	for _, op := range w.Due {
 		if op.Request.Kind != kind || op.Return-op.Call <= noticeWithin {
@@ -47,7 +47,7 @@ func keptWaiting(f *check.Findings, x *contests, w *check.Window, name string, k
 		if older, ok := x.olderContender(op.Request.Key+"/", mine, max(later.Result.Header.Revision, mine.deleted)); ok {
 			why := fmt.Sprintf("op %d waited for %s for another %s after its key had been deleted at revision %d, behind %s",
 				op.ID, op.Request.Key, certificate.Ago(op.Return-shown.Return), mine.deleted, older)
-			f.Fail("kept-waiting", why, []history.Op{*op, *shown, *later}, f.KnownNote(name, "kept-waiting")...)
+			f.Fail(verdict.OfOps("kept-waiting", op.ID), why, []history.Op{*op, *shown, *later})
 		}
 	}
 }

@@ -18,7 +18,7 @@ const BankPrefix = "bank/"
 // Bank judges accounts whose total never changes: every read of all of them shows that total, and no balance is
 // ever below zero. Any one answer is a snapshot, so this holds for serializable reads too, however stale.
 func Bank(_ context.Context, h *history.History, lim verdict.Limits) verdict.Result {
-	f := check.NewFindings(h)
+	f := check.NewFindings("bank", h, lim)
 	nothing := fmt.Sprintf("no read of all keys of %q", BankPrefix)
 	if rules := lim.Rules(h); !rules.Names(BankPrefix) {
 		return f.Done(0, "", nothing)
@@ -35,7 +35,7 @@ func Bank(_ context.Context, h *history.History, lim verdict.Limits) verdict.Res
 		}
 	}
 	if len(b.accounts) == 0 && b.looks > 0 {
-		f.Doubt("the total is not known: no transaction creates all accounts at once")
+		f.Doubt("no-opening", "the total is not known: no transaction creates all accounts at once")
 	}
 	return f.Done(b.snapshots, fmt.Sprintf("%d snapshots of %d accounts all hold %d, and no balance was below zero", b.snapshots, len(b.accounts), b.total),
 		nothing)
@@ -96,7 +96,7 @@ func (b *bank) read(op *history.Op) {
 	}
 	if len(shown) == 0 {
 		if all && b.right != nil && b.right.Return < op.Call && !op.Request.Serializable {
-			b.Fail("accounts-vanished", fmt.Sprintf("op %d was shown no account, although op %d had been shown all of them before", op.ID, b.right.ID), b.beside(op))
+			b.Fail(verdict.OfOps("accounts-vanished", op.ID, b.right.ID), fmt.Sprintf("op %d was shown no account, although op %d had been shown all of them before", op.ID, b.right.ID), b.beside(op))
 		}
 		return
 	}
@@ -104,14 +104,14 @@ func (b *bank) read(op *history.Op) {
 	total, wrong := sum(b.Findings, op, shown)
 	switch {
 	case wrong != "":
-		b.Fail("no-number", fmt.Sprintf("op %d was shown %q as the balance of %s", op.ID, shown[wrong], wrong), []history.Op{*op})
+		b.Fail(verdict.OfOps("no-number", op.ID), fmt.Sprintf("op %d was shown %q as the balance of %s", op.ID, shown[wrong], wrong), []history.Op{*op})
 		return
 	case !all:
 		return
 	case missing != "":
-		b.Fail("account-missing", fmt.Sprintf("op %d was shown %d accounts and not %s, which was created together with them", op.ID, len(shown), missing), b.beside(op))
+		b.Fail(verdict.OfOps("account-missing", op.ID), fmt.Sprintf("op %d was shown %d accounts and not %s, which was created together with them", op.ID, len(shown), missing), b.beside(op))
 	case total != b.total:
-		b.Fail("wrong-total", fmt.Sprintf("op %d was shown balances that add up to %d; the accounts were created with %d", op.ID, total, b.total), b.beside(op))
+		b.Fail(verdict.OfOps("wrong-total", op.ID), fmt.Sprintf("op %d was shown balances that add up to %d; the accounts were created with %d", op.ID, total, b.total), b.beside(op))
 	default:
 		b.right = op
 	}
@@ -134,7 +134,7 @@ func sum(f *check.Findings, op *history.Op, shown map[string]string) (total int6
 			return 0, account
 		}
 		if balance < 0 {
-			f.Fail("below-zero", fmt.Sprintf("op %d was shown a balance of %d for %s", op.ID, balance, account), []history.Op{*op})
+			f.Fail(verdict.OfOps("below-zero", op.ID), fmt.Sprintf("op %d was shown a balance of %d for %s", op.ID, balance, account), []history.Op{*op})
 		}
 		total += balance
 	}
@@ -158,16 +158,16 @@ func judgeAccounts(_ context.Context, f *check.Findings, name string, ops []*his
 		switch {
 		case wrong != "":
 			if !doubted {
-				f.Doubt("op %d shows %q as the balance of %s, which is not a whole number", op.ID, shown[wrong], wrong)
+				f.Doubt("unreadable-value", "op %d shows %q as the balance of %s, which is not a whole number", op.ID, shown[wrong], wrong)
 			}
 			doubted = true
 		case first == nil:
 			first, expected = op, total
 		case total != expected:
-			f.Fail("wrong-total", fmt.Sprintf("op %d shows balances that add up to %d; op %d showed %d", op.ID, total, first.ID, expected), []history.Op{*first, *op})
+			f.Fail(verdict.OfOps("wrong-total", op.ID, first.ID), fmt.Sprintf("op %d shows balances that add up to %d; op %d showed %d", op.ID, total, first.ID, expected), []history.Op{*first, *op})
 		}
 	}
 	if first == nil && !doubted {
-		f.Doubt("%s was never read", name)
+		f.Doubt("never-read", "%s was never read", name)
 	}
 }

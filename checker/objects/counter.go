@@ -30,7 +30,7 @@ func judgeCounter(ctx context.Context, f *check.Findings, name string, ops []*hi
 	c := &counter{states: map[counted]bool{{}: true}}
 	for i, e := range events {
 		if i%256 == 0 && ctx.Err() != nil {
-			f.Doubt("%s: %s", name, verdict.Stopped(ctx))
+			f.Doubt("limit", "%s: %s", name, verdict.Stopped(ctx))
 			return
 		}
 		if !e.returns {
@@ -40,10 +40,10 @@ func judgeCounter(ctx context.Context, f *check.Findings, name string, ops []*hi
 		next, all := c.settled(e.op)
 		switch {
 		case !all:
-			f.Doubt("%s: more than %d possible states", name, counterStates)
+			f.Doubt("limit", "%s: more than %d possible states", name, counterStates)
 			return
 		case len(next) == 0:
-			f.Fail("impossible-sum", fmt.Sprintf("op %d read %d from %s, which must have been %s at that time", e.op.id, e.op.amount, name, c.sums()), counterOps(ops, e.op.id))
+			f.Fail(verdict.OfOps("impossible-sum", e.op.id), fmt.Sprintf("op %d read %d from %s, which must have been %s at that time", e.op.id, e.op.amount, name, c.sums()), counterOps(ops, e.op.id))
 			return
 		}
 		at := slices.Index(c.open, e.op)
@@ -82,7 +82,7 @@ func counterEvents(f *check.Findings, name string, ops []*history.Op) (events []
 		}
 		var err error
 		if c.amount, err = strconv.ParseInt(amount, 10, 64); err != nil {
-			f.Doubt("%s: op %d is about %q, which is not a whole number", name, op.ID, amount)
+			f.Doubt("unreadable-value", "%s: op %d is about %q, which is not a whole number", name, op.ID, amount)
 			return nil, false
 		}
 		calls = append(calls, counterEvent{op.Call, false, c})

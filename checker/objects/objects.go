@@ -25,8 +25,8 @@ var objects = []struct {
 
 // Imported judges what imported histories record of objects that aren't keys with values: a counter is linearizable, a
 // queue gives out what was put in, once, the accounts of a bank keep their total, and watchers see one order of writes.
-func Imported(ctx context.Context, h *history.History, _ verdict.Limits) verdict.Result {
-	f := check.NewFindings(h)
+func Imported(ctx context.Context, h *history.History, lim verdict.Limits) verdict.Result {
+	f := check.NewFindings("objects", h, lim)
 	byName := map[string][]*history.Op{}
 	judged := 0
 	for i := range h.Ops {
@@ -46,11 +46,11 @@ func Imported(ctx context.Context, h *history.History, _ verdict.Limits) verdict
 			}
 		}
 		if !known {
-			f.Doubt("%s is of a kind that this check doesn't know", name)
+			f.Doubt("unknown-object", "%s is of a kind that this check doesn't know", name)
 		}
 	}
 	if judged == 0 && len(byName) > 0 {
-		f.Doubt("%s", verdict.Unanswered(len(byName), "object"))
+		f.Doubt("never-read", "%s", verdict.Unanswered(len(byName), "object"))
 	}
 	return f.Done(judged, fmt.Sprintf("%s on %s", verdict.Count(judged, "operation"), verdict.Count(len(byName), "object")), "no counter, queue, bank or watch log")
 }

@@ -23,7 +23,7 @@ var SetPrefixes = []string{"set/", "lockset/", "locketcdset/"}
 // A set is either a list under one key (set/all…, lockset/…/list, locketcdset/…/list) or one key for each element
 // (set/e/…). A serializable read may miss what was added, unless such reads are judged as linearizable.
 func Sets(ctx context.Context, h *history.History, lim verdict.Limits) verdict.Result {
-	f := check.NewFindings(h)
+	f := check.NewFindings("set", h, lim)
 	if rules := lim.Rules(h); !rules.Names(SetPrefixes...) {
 		return f.Done(0, "", "no key of a set")
 	}
@@ -36,10 +36,10 @@ func Sets(ctx context.Context, h *history.History, lim verdict.Limits) verdict.R
 	s.eachAnswer(ctx, s.miss)
 	s.conclude()
 	if s.reads == 0 && len(s.elements) > 0 {
-		f.Doubt("no read of the set was answered: %s added", verdict.Count(len(s.elements), "element"))
+		f.Doubt("never-read", "no read of the set was answered: %s added", verdict.Count(len(s.elements), "element"))
 	}
 	if ctx.Err() != nil {
-		f.Doubt("%s", verdict.Stopped(ctx))
+		f.Doubt("limit", "%s", verdict.Stopped(ctx))
 	}
 	return f.Done(s.reads+len(s.elements), fmt.Sprintf("%s, %s: nothing lost, stale, duplicated, or unexpected", verdict.Count(len(s.elements), "element"), verdict.Count(s.reads, "read")),
 		"no key of a set")
@@ -116,7 +116,7 @@ func (s *sets) adds(p verdict.Pair) *element {
 func (s *sets) added(i int) {
 	op := &s.History.Ops[i]
 	if r := &op.Request; r.Kind == history.Delete && (strings.HasPrefix(r.Key, elementPrefix) || r.Key < elementPrefix && r.Covers(elementPrefix)) {
-		s.Doubt("op %d deletes elements of a set, which this check does not follow", op.ID)
+		s.Doubt("set-deletion", "op %d deletes elements of a set, which this check does not follow", op.ID)
 	}
 	verdict.EachPut(&op.Request, func(p verdict.Pair) {
 		if e := s.adds(p); e != nil && (e.add < 0 || op.Result.Outcome == history.Unknown) {
@@ -190,11 +190,11 @@ func (s *sets) show(a setRead) {
 	for _, x := range a.elements {
 		e := s.element(a.set, x)
 		if e.answer == a.number {
-			s.Fail("duplicated", fmt.Sprintf("op %d was shown %s twice in %s", op.ID, x, a.set), s.ops(a.op))
+			s.Fail(verdict.OfOps("duplicated", op.ID), fmt.Sprintf("op %d was shown %s twice in %s", op.ID, x, a.set), s.ops(a.op))
 		}
 		if !e.tried {
 			e.tried = true
-			s.Fail("unexpected", fmt.Sprintf("op %d was shown %s in %s, but no addition of it succeeded", op.ID, x, a.set), s.ops(e.add, a.op))
+			s.Fail(verdict.OfOps("unexpected", op.ID), fmt.Sprintf("op %d was shown %s in %s, but no addition of it succeeded", op.ID, x, a.set), s.ops(e.add, a.op))
 		}
 		e.answer, e.shown = a.number, a.op
 		e.there(a.op, op.Return)
@@ -243,7 +243,7 @@ func (s *sets) conclude() {
 		if e.shown < e.missing {
 			kind, since, ops = "lost", "no later read shows it", append(ops, s.overwrittenBy(e))
 		}
-		s.Fail(kind, fmt.Sprintf("op %d, called at %s, was not shown %s, which was in %s by %s (op %d), and %s",
+		s.Fail(verdict.OfOps(kind, lacking.ID, s.History.Ops[e.knownBy].ID).About(e.name), fmt.Sprintf("op %d, called at %s, was not shown %s, which was in %s by %s (op %d), and %s",
 			lacking.ID, s.History.When(lacking.Call), e.name, e.set, s.History.When(e.known), s.History.Ops[e.knownBy].ID, since), s.ops(ops...))
 	}
 	if neverRead > 0 {
@@ -254,7 +254,7 @@ func (s *sets) conclude() {
 // overwrittenBy is the last write before an element went missing that put its list without it; -1: there is none.
 func (s *sets) overwrittenBy(e *element) (by int) {
 	by = -1
-	if s.Enough("lost") {
+	if s.Enough(verdict.Of("lost")) {
 		return by // it wouldn't be shown
 	}
 	for i := range e.missing {

@@ -41,15 +41,15 @@ func fileLosses(f *check.Findings, p *powerCuts, risks []risk) {
 		confirmed[r.kind] = confirmed[r.kind] || lost || stuck
 		switch {
 		case lost:
-			f.Fail(r.kind, fmt.Sprintf("a power cut at %s loses op %d, which was acknowledged at %s%s", f.History.When(cut.At), op.ID, f.History.When(op.Return), r.why),
+			f.Fail(verdict.OfOps(r.kind, op.ID), fmt.Sprintf("a power cut at %s loses op %d, which was acknowledged at %s%s", f.History.When(cut.At), op.ID, f.History.When(op.Return), r.why),
 				[]history.Op{*op}, p.times(f.Filed.Spans)...).Show(p.leftAt(cut, p.writes[write]))
 		case stuck:
-			f.Fail("no-start", fmt.Sprintf("after a power cut at %s, members don't start", f.History.When(cut.At)), []history.Op{*op}).Show(p.leftAt(cut, p.writes[write]))
+			f.Fail(verdict.Of("no-start"), fmt.Sprintf("after a power cut at %s, members don't start", f.History.When(cut.At)), []history.Op{*op}).Show(p.leftAt(cut, p.writes[write]))
 		case broken != "":
-			f.Fail("no-start", fmt.Sprintf("after a power cut at %s, %s doesn't start", f.History.When(cut.At), broken), []history.Op{*op}, damage).
+			f.Fail(verdict.Of("no-start"), fmt.Sprintf("after a power cut at %s, %s doesn't start", f.History.When(cut.At), broken), []history.Op{*op}, damage).
 				Show(p.leftAt(cut, p.writes[write]))
 		case failed != "":
-			f.Doubt("after a power cut at %s, members didn't answer: %s", f.History.When(cut.At), failed)
+			f.Doubt("no-answer-after-cut", "after a power cut at %s, members didn't answer: %s", f.History.When(cut.At), failed)
 		}
 	}
 	for _, kind := range []string{"not-durable", "skipped"} {
@@ -63,9 +63,9 @@ func fileLosses(f *check.Findings, p *powerCuts, risks []risk) {
 		case lost:
 			f.Note("%s", why)
 		case tried:
-			f.Doubt("%s. Real members that were started after such a power cut had the write, so it may be luck", why)
+			f.Doubt("risk-not-confirmed", "%s. Real members that were started after such a power cut had the write, so it may be luck", why)
 		default:
-			f.Doubt("%s. No real members were started to confirm that", why)
+			f.Doubt("risk-not-tried", "%s. No real members were started to confirm that", why)
 		}
 	}
 }
@@ -130,7 +130,7 @@ func damaged(f *check.Findings, p *powerCuts) {
 		}
 	}
 	if members > (p.members-1)/2 {
-		file = f.Doubt
+		file = func(format string, args ...any) { f.Doubt("unreadable-disks", format, args...) }
 	}
 	for _, e := range p.disks {
 		for _, x := range e.Disk.Damage {

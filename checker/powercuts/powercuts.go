@@ -21,20 +21,20 @@ import (
 //
 // It is a violation only if real members that were started from such disks had lost a write, or didn't start.
 func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.Result {
-	f := check.NewFindings(h)
+	f := check.NewFindings("power-cuts", h, lim)
 	p := newPowerCuts(h, lim)
 	if len(p.disks) == 0 {
 		return f.Done(0, "", "the members' file operations were not recorded")
 	}
 	if len(p.writes) == 0 {
-		f.Doubt("no acknowledged write was found in the members' logs")
+		f.Doubt("no-logged-write", "no acknowledged write was found in the members' logs")
 	}
 	risks := p.risks()
 	f.Filed.Spans = p.spans(risks)
 	fileLosses(f, p, risks)
 	damaged(f, p)
 	if why := verdict.Stopped(ctx); why != "" {
-		f.Doubt("%s", why)
+		f.Doubt("limit", "%s", why)
 	}
 	f.Filed.Extent = strings.Join(append([]string{p.extent()}, p.times(f.Filed.Spans)...), "; ")
 	return f.Done(len(p.writes), fmt.Sprintf("no power cut at any moment loses one of %s: %s", verdict.Count(len(p.writes), "write"), f.Filed.Extent), "")

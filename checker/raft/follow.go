@@ -47,7 +47,7 @@ func (c *raftFollower) Step(ctx context.Context, w *check.Window) {
 
 func (c *raftFollower) Result(ctx context.Context, w *check.Window) verdict.Result {
 	if w.Limits.NoEvidence {
-		return w.Findings().Done(0, "", "the members' files are not used")
+		return w.Findings("raft").Done(0, "", "the members' files are not used")
 	}
 	defer func() { c.clusters = nil }()
 	if !c.loaded {
@@ -72,7 +72,7 @@ func (c *raftFollower) Result(ctx context.Context, w *check.Window) verdict.Resu
 }
 
 func (c *raftFollower) judge(ctx context.Context, w *check.Window) verdict.Result {
-	f := w.Findings()
+	f := w.Findings("raft")
 	var entries, logs, leads int
 	var unread []history.Cluster
 	next := c.clusters
@@ -80,7 +80,7 @@ func (c *raftFollower) judge(ctx context.Context, w *check.Window) verdict.Resul
 		r := next[0]
 		next = next[1:]
 		if why := verdict.Stopped(ctx); why != "" {
-			f.Doubt("%s", why)
+			f.Doubt("limit", "%s", why)
 			return
 		}
 		r.Findings = f
@@ -93,7 +93,7 @@ func (c *raftFollower) judge(ctx context.Context, w *check.Window) verdict.Resul
 	})
 	if entries > 0 {
 		for _, c := range unread {
-			f.Doubt("no member's log was read; %s", whichCluster(c))
+			f.Doubt("missing-logs", "no member's log was read; %s", whichCluster(c))
 		}
 	}
 	pass := fmt.Sprintf("%d entries in %s, %s: one leader per term, logs match, nothing committed is missing", entries, verdict.Count(logs, "log"),

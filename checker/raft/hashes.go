@@ -28,7 +28,7 @@ type memberHash struct {
 }
 
 // Hashes starts the check "hashes".
-func Hashes(w *check.Window) check.Follower { return &hashes{Findings: w.Findings()} }
+func Hashes(w *check.Window) check.Follower { return &hashes{Findings: w.Findings("hashes")} }
 
 func (f *hashes) Step(_ context.Context, w *check.Window) {
 	for _, op := range w.Due {
@@ -74,7 +74,7 @@ func (f *hashes) sameHashes(ctx context.Context, w *check.Window, hashes []membe
 		}
 		switch same := hashes[from:to]; {
 		case len(same) == 1 && all:
-			f.Doubt("%s's hash is of revision %d, compacted at %d, and no other member's is", first.Node, first.Hash.Revision, first.Hash.Compact)
+			f.Doubt("hashes-not-comparable", "%s's hash is of revision %d, compacted at %d, and no other member's is", first.Node, first.Hash.Revision, first.Hash.Compact)
 		case len(same) > 1:
 			compared += len(same)
 			if slices.ContainsFunc(same, func(e memberHash) bool { return e.Hash.Hash != first.Hash.Hash }) {
@@ -101,7 +101,7 @@ func (f *hashes) differentHashes(ctx context.Context, w *check.Window, members [
 	}
 	why := fmt.Sprintf("members have different hashes at revision %d (compacted at %d): %s",
 		members[0].Hash.Revision, members[0].Hash.Compact, strings.Join(words, ", "))
-	f.Fail("hash-mismatch", why, f.excerpt.Ops).Show(func() verdict.Table { return table }, check.Deliveries(f.excerpt, "", f.differs))
+	f.Fail(verdict.Of("hash-mismatch"), why, f.excerpt.Ops).Show(func() verdict.Table { return table }, check.Deliveries(f.excerpt, "", f.differs))
 }
 
 // locate finds where the members' histories differ. After an error, the excerpt is empty.

@@ -25,7 +25,7 @@ func LeaderTerms(*check.Window) check.Follower { return &leaderTerms{} }
 func (*leaderTerms) Step(context.Context, *check.Window) {}
 
 func (*leaderTerms) Result(_ context.Context, w *check.Window) verdict.Result {
-	f := w.Findings()
+	f := w.Findings("leader-terms")
 	leaders, statuses := 0, termsNeverBack(f)
 	if !w.Limits.NoEvidence {
 		eachCluster(f, func(history.Cluster) {
@@ -74,7 +74,7 @@ func oneLeaderPerTerm(f *check.Findings, kind string) []lead {
 	leads := leadsOf(f.History)
 	for i := 1; i < len(leads); i++ {
 		if a, b := leads[i-1], leads[i]; a.Term == b.Term {
-			f.Fail(kind, fmt.Sprintf("%s became leader of term %d at %s, and %s did at %s", a.node, a.Term, f.History.When(a.At), b.node, f.History.When(b.At)), nil).
+			f.Fail(verdict.OfMember(kind, b.node, max(a.At, b.At)), fmt.Sprintf("%s became leader of term %d at %s, and %s did at %s", a.node, a.Term, f.History.When(a.At), b.node, f.History.When(b.At)), nil).
 				Show(termOf(f.History, a.Term)).During(f.History, min(a.At, b.At), max(a.At, b.At))
 		}
 	}
@@ -93,8 +93,9 @@ func termsNeverBack(f *check.Findings) (judged int) {
 			continue
 		}
 		judged++
-		if before, ok := last[s.Node]; ok && s.Term < before.Term && s.Member == before.Member && !verdict.FaultOn(f.History, s.Node, before.At, s.At) {
-			f.Fail("term went back", fmt.Sprintf("%s was in term %d at %s and in term %d at %s", s.Node, before.Term, f.History.When(before.At), s.Term, f.History.When(s.At)),
+		if before, ok := last[s.Node]; ok && s.Term < before.Term && s.Member == before.Member {
+			f.Fail(verdict.OfMember("term went back", s.Node, s.At).Since(before.At),
+				fmt.Sprintf("%s was in term %d at %s and in term %d at %s", s.Node, before.Term, f.History.When(before.At), s.Term, f.History.When(s.At)),
 				nil).Show(statusesOf(f.History, s.Node, s.At)).During(f.History, before.At, s.At)
 		}
 		last[s.Node] = s

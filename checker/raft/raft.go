@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -61,7 +62,7 @@ func (r *raft) hardStates(l *raftLog) {
 		default:
 			continue
 		}
-		r.Fail(kind, why, nil).Show(statesAround(l, i))
+		r.Fail(verdict.OfMember(kind, l.Node, verdict.Forever), why, nil).Show(statesAround(l, i))
 	}
 }
 
@@ -72,7 +73,7 @@ func (r *raft) termsInOrder(w *check.Window, l *raftLog) {
 	}
 	a, b := l.back[0], l.back[1]
 	why := fmt.Sprintf("%s has entry %d of term %d after entry %d of term %d", l.Node, b.Index, b.Term, a.Index, a.Term)
-	r.Fail("term-went-back", why, r.askedFor(w, a, b)).Show(entriesAt(r.logs, a.Index), entriesAt(r.logs, b.Index))
+	r.Fail(verdict.OfMember("term-went-back", l.Node, verdict.Forever), why, r.askedFor(w, a, b)).Show(entriesAt(r.logs, a.Index), entriesAt(r.logs, b.Index))
 }
 
 // compare compares a log with those before it, and finds the operations that it carries out again.
@@ -84,21 +85,15 @@ func (r *raft) compare(w *check.Window, l *raftLog, others []*raftLog, agains ma
 				r.differ(w, x, e)
 			}
 		}
-		if len(agains) == 0 || proposesAgain(w) {
+		if len(agains) == 0 {
 			continue
 		}
 		for _, twice := range agains[e] {
 			op := w.OpAt(twice.place)
 			why := fmt.Sprintf("op %d was asked for once and is in the log as entry %d and as entry %d", op.ID, twice.before.index, e.index)
-			r.Fail("twice-in-log", why, []history.Op{op}).Show(entriesAt(r.logs, twice.before.index), entriesAt(r.logs, e.index))
+			r.Fail(verdict.OfOps("twice-in-log", op.ID).Unless(w.Seen.Users, excuse.ProposedAgain), why, []history.Op{op}).Show(entriesAt(r.logs, twice.before.index), entriesAt(r.logs, e.index))
 		}
 	}
-}
-
-// proposesAgain reports whether members may put a request into the log twice. etcd 3.4.0 to 3.4.3 do, if they refuse it because
-// permissions have changed in the meantime (etcd 10468). The other checks still notice if both entries take effect.
-func proposesAgain(w *check.Window) bool {
-	return w.Seen.Users && w.History.Meta.Target == "etcd" && slices.Contains([]string{"3.4.0", "3.4.1", "3.4.2", "3.4.3"}, w.History.Meta.Version)
 }
 
 // differ judges different entries of two logs at an index. That is right only if one of them was never committed.
@@ -113,12 +108,12 @@ func (r *raft) differ(w *check.Window, x, y logEntry) {
 	case x.term != y.term:
 		return
 	}
-	if r.Enough(kind) && len(r.Filed.Details) > verdict.Lines { // it is only counted, so its entries needn't be read
-		r.Fail(kind, "", nil)
+	if r.Enough(verdict.Of(kind)) && len(r.Filed.Details) > verdict.Lines { // it is only counted, so its entries needn't be read
+		r.Fail(verdict.Of(kind), "", nil)
 		return
 	}
 	why := fmt.Sprintf("entry %d is %s on %s and %s on %s%s", index, entryText(x.whole()), a.Node, entryText(y.whole()), b.Node, more)
-	r.Fail(kind, why, r.askedFor(w, x.whole(), y.whole())).Show(entriesAt(r.logs, index))
+	r.Fail(verdict.Of(kind), why, r.askedFor(w, x.whole(), y.whole())).Show(entriesAt(r.logs, index))
 }
 
 func entryText(e *history.Entry) string {
@@ -164,7 +159,7 @@ func (r *raft) onMajority(w *check.Window) {
 		}
 	}
 	if last.exists() && members-len(without) <= members/2 {
-		r.Fail("not-on-majority", fmt.Sprintf("entry %d, %s, was committed but is missing on %s, %d of %d members", last.index, entryText(last.whole()),
+		r.Fail(verdict.Of("not-on-majority"), fmt.Sprintf("entry %d, %s, was committed but is missing on %s, %d of %d members", last.index, entryText(last.whole()),
 			verdict.NodeList(without), len(without), members), r.askedFor(w, last.whole())).Show(entriesAt(r.logs, last.index))
 	}
 }
@@ -183,7 +178,7 @@ func (r *raft) leaderCompleteness(w *check.Window) {
 			}
 			if last := r.lastCommitted(upTo); last.exists() && !l.has(last) {
 				e := last.whole()
-				r.Fail("leader-completeness", fmt.Sprintf("%s led term %d without entry %d, %s, committed in an earlier term", l.Node, lead.Term, e.Index, entryText(e)),
+				r.Fail(verdict.OfMember("leader-completeness", l.Node, lead.At), fmt.Sprintf("%s led term %d without entry %d, %s, committed in an earlier term", l.Node, lead.Term, e.Index, entryText(e)),
 					r.askedFor(w, e)).Show(entriesAt(r.logs, e.Index), termOf(r.History, lead.Term))
 			}
 		}

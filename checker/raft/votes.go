@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -18,20 +20,14 @@ func elections(f *check.Findings) {
 	}
 	leaders, commits := 0, 0
 	for _, e := range members {
-		forgot := func(at time.Duration) bool { // what it had promised, or who the members are
-			return slices.ContainsFunc(f.History.Faults, func(x history.Fault) bool { return x.MayDamage(e.Node) && x.Start <= at })
-		}
 		for i := 1; i < len(e.Sent.Votes); i++ {
-			// A member that was removed and added again is another one for the rest, and votes again.
-			if a, b := e.Sent.Votes[i-1], e.Sent.Votes[i]; a.Term == b.Term && a.For != b.For && len(e.Sent.Away) == 0 && !forgot(b.At) {
-				f.Fail("two votes", fmt.Sprintf("%s voted for %s in term %d, and for %s at %s", e.Node, a.For, a.Term, b.For, f.History.When(b.At)), nil).
+			if a, b := e.Sent.Votes[i-1], e.Sent.Votes[i]; a.Term == b.Term && a.For != b.For {
+				found := verdict.OfMember("two votes", e.Node, b.At).Since(a.At).Unless(awayBetween(e.Sent, a.At, b.At), excuse.RejoinedMember)
+				f.Fail(found, fmt.Sprintf("%s voted for %s in term %d, and for %s at %s", e.Node, a.For, a.Term, b.For, f.History.When(b.At)), nil).
 					Show(termOf(f.History, a.Term)).During(f.History, b.At, b.At)
 			}
 		}
 		for _, l := range e.Sent.Leads {
-			if forgot(l.At) {
-				continue
-			}
 			leaders++
 			have, size := 1, len(members)
 			elected := l.At // a member that is alone sends its first message when another one joins
@@ -49,17 +45,17 @@ func elections(f *check.Findings) {
 				}
 			}
 			if have < size/2+1 {
-				f.Fail("too few votes", fmt.Sprintf("%s led in term %d from %s with %d of %d votes", e.Node, l.Term, f.History.When(l.At), have, size), nil).
+				f.Fail(verdict.OfMember("too few votes", e.Node, l.At), fmt.Sprintf("%s led in term %d from %s with %d of %d votes", e.Node, l.Term, f.History.When(l.At), have, size), nil).
 					Show(termOf(f.History, l.Term)).During(f.History, l.At, l.At)
 			}
 		}
 		commits += e.Sent.Commits
-		if c := e.Sent.Weakest; c != nil && c.Members <= len(members)/2 && !forgot(c.At) {
-			f.Fail("committed too early", fmt.Sprintf("%s, as leader of term %d, called entry %d committed at %s, when %d of %d members had it", e.Node,
+		if c := e.Sent.Weakest; c != nil && c.Members <= len(members)/2 {
+			f.Fail(verdict.OfMember("committed too early", e.Node, c.At), fmt.Sprintf("%s, as leader of term %d, called entry %d committed at %s, when %d of %d members had it", e.Node,
 				c.Term, c.Index, f.History.When(c.At), c.Members, len(members)), nil).Show(termOf(f.History, c.Term)).During(f.History, c.At, c.At)
 		}
 	}
-	if leaders > 0 && f.Failures == 0 {
+	if leaders > 0 && f.Failures == 0 && len(f.Filed.Excused) == 0 {
 		f.Note("by the members' messages, a majority elected every leader (%d) and had every commit (%d)", leaders, commits)
 	}
 }
@@ -72,4 +68,9 @@ func removed(s *history.Sent, at time.Duration) bool {
 // mayBeAway reports whether the members may have elected a leader without one of them.
 func mayBeAway(s *history.Sent, at time.Duration) bool {
 	return slices.ContainsFunc(s.Away, func(a history.Away) bool { return at >= a.Leaves && (a.Votes == 0 || at <= a.Votes) })
+}
+
+// awayBetween reports whether a member may have been removed, or added again, between two moments.
+func awayBetween(s *history.Sent, from, to time.Duration) bool {
+	return slices.ContainsFunc(s.Away, func(a history.Away) bool { return a.Leaves <= to && (a.Votes == 0 || from <= a.Votes) })
 }

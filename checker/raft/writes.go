@@ -266,11 +266,11 @@ func (r *raft) acknowledged(w *check.Window) {
 	for _, write := range r.unlogged {
 		if slices.ContainsFunc(write.puts, func(put uint64) bool { return r.askers[put].ops == 1 }) {
 			op := w.OpAt(write.place)
-			r.Fail("acknowledged-not-in-log", fmt.Sprintf("op %d was acknowledged at revision %d and is in no member's log", op.ID, write.rev), []history.Op{op})
+			r.Fail(verdict.OfOps("acknowledged-not-in-log", op.ID), fmt.Sprintf("op %d was acknowledged at revision %d and is in no member's log", op.ID, write.rev), []history.Op{op})
 		}
 	}
 	if len(r.unlogged) == mostUnlogged {
-		r.Doubt("only the first %d writes that no log has were looked at", mostUnlogged)
+		r.Doubt("limit", "only the first %d writes that no log has were looked at", mostUnlogged)
 	}
 }
 

@@ -21,7 +21,7 @@ type Limits struct {
 	Timeout     time.Duration // per checker
 	MemoryBytes uint64        // of the process's heap
 	NoEvidence  bool          // judge without the members' files
-	Strict      bool          // count findings of known bugs as violations, too
+	Strict      bool          // use no excuse that rests on a guess, such as a known bug
 	Lifetimes   bool          // count leases that end early as violations, even if a fault changed the leader's clock
 	shared      *shared       // with the other checkers of one Judge; nil alone
 }

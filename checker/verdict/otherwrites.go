@@ -9,19 +9,17 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// ExcuseOtherClients takes back violations that may be another client's doing. What was found stays in the details.
+// OtherWrites describes the writes of other clients to the load's keys; "" = there were none.
 //
 // It looks for entries of the members' logs that write to the load's own keys, and that no operation asked for. Some may never have been
 // committed, but members often haven't written down that the last ones were.
-func ExcuseOtherClients(ctx context.Context, s *history.Stream, results []Result) error {
+func OtherWrites(ctx context.Context, s *history.Stream) (string, error) {
 	n, first, err := otherWrites(ctx, s)
-	for i := range results {
-		if r := &results[i]; err == nil && n > 0 && r.Verdict == Fail && !byMembers[r.Checker] {
-			r.Excuse(fmt.Sprintf("another client wrote to the load's keys (%s, first entry %d of the log: %s), so it may have caused what was found",
-				Count(n, "write"), first.Index, ClipText(first.Request.String(), 80)))
-		}
+	if err != nil || n == 0 {
+		return "", err
 	}
-	return err
+	return fmt.Sprintf("another client wrote to the load's keys (%s, first entry %d of the log: %s), so it may have caused what was found",
+		Count(n, "write"), first.Index, ClipText(first.Request.String(), 80)), nil
 }
 
 // otherWrites returns the number of such entries, and the first one. It keeps 9 bytes for each put, deletion, and key of the logs.

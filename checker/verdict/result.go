@@ -2,6 +2,8 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -25,6 +27,10 @@ type Result struct {
 	Spans []Span `json:"spans,omitempty"`
 	// Known are bugs of the tested release that the check saw. Their findings are not violations.
 	Known []KnownBug `json:"known,omitempty"`
+	// Excused counts the broken rules that aren't violations, by their excuses.
+	Excused []Excused `json:"excused,omitempty"`
+	// Doubt names the first reason for which the verdict is Unknown, for counting: "too-few-operations". It may be empty.
+	Doubt string `json:"doubt,omitempty"`
 	// Explained is what went wrong because of a fault, and not by the store's own mistake: a sentence each.
 	Explained []string `json:"explained,omitempty"`
 	// Bug says that the checker itself misbehaved: it panicked, or evidence for its verdict did not hold when checked
@@ -36,6 +42,24 @@ type Result struct {
 func (r *Result) Excuse(why string) {
 	r.Details = Clip(append([]string{"it would have been a violation: " + r.Why}, r.Details...))
 	r.Verdict, r.Counterexample, r.Why = Unknown, nil, why
+}
+
+// Excused is how often an excuse was used.
+type Excused struct {
+	Name     string `json:"name"`
+	Reason   string `json:"reason"`
+	Guess    bool   `json:"guess,omitempty"` // --strict turns it off
+	Findings int    `json:"findings"`
+}
+
+// AddExcused adds to the count of an excuse, in a list that is sorted by name.
+func AddExcused(all []Excused, more Excused) []Excused {
+	i, found := slices.BinarySearchFunc(all, more, func(a, b Excused) int { return strings.Compare(a.Name, b.Name) })
+	if !found {
+		return slices.Insert(all, i, more)
+	}
+	all[i].Findings += more.Findings
+	return all
 }
 
 // Span is a time of the run, and what is wrong in it.
@@ -52,6 +76,16 @@ type KnownBug struct {
 	URL      string `json:"url"`
 	FixedIn  string `json:"fixed_in"` // "" = no release has fixed it yet
 	Findings int    `json:"findings"` // how often the check saw it
+}
+
+// AddKnown adds to the count of a bug's findings.
+func AddKnown(all []KnownBug, more KnownBug) []KnownBug {
+	i := slices.IndexFunc(all, func(b KnownBug) bool { return b.Bug == more.Bug })
+	if i < 0 {
+		return append(all, more)
+	}
+	all[i].Findings += more.Findings
+	return all
 }
 
 // Status says whether the bug is fixed: "fixed in 3.5.8".
@@ -72,12 +106,25 @@ type Counterexample struct {
 	Why   string       `json:"why"`            // one sentence
 	Ops   []history.Op `json:"ops"`            // shrunk; in order of Call
 	Notes []string     `json:"notes"`
+	// Finding is the broken rule as a value, for programs.
+	Finding Finding `json:"finding"`
 	// Tables are evidence beside the operations.
 	Tables []Table `json:"tables,omitempty"`
 	// Context is what the cluster was doing at that time: leaders, terms, faults.
 	Context []string          `json:"context,omitempty"`
 	Of      int               `json:"of"` // number of operations before shrinking
 	Files   map[string][]byte `json:"-"`  // "porcupine.html", "cycle.svg": written beside it
+}
+
+// FindingOf returns the counterexample's finding. If its check has set none, as one of a user's own may not, it is made from the kind.
+func (c *Counterexample) FindingOf(check string) Finding {
+	found := c.Finding
+	if found.Kind == "" {
+		found = Of(c.Kind)
+	}
+	found.Check = check
+	found.Complete(c.Ops)
+	return found
 }
 
 // ExamplesPerKind and examples bound the counterexamples of one check: a broken store breaks the same promise a

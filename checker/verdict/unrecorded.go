@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -11,9 +10,9 @@ import (
 // etcd does with --auto-compaction-retention, and so may an operator or a client whose operations were not recorded. Where
 // the members' files say how far they are compacted, that decides; where nothing says so, such a compaction is possible.
 type Unrecorded struct {
-	fault string // one that compacts as far as it likes; "" = none
-	known bool   // a member's files say how far it is compacted
-	upTo  int64  // the furthest that the members' files show
+	fault bool  // a fault compacts as far as it likes
+	known bool  // a member's files say how far it is compacted
+	upTo  int64 // the furthest that the members' files show
 }
 
 // UnrecordedCompactions reads the members' files, and the faults. compactions are the operations that asked for one.
@@ -43,7 +42,7 @@ func UnrecordedCompactions(ctx context.Context, s *history.Stream, compactions [
 	}
 	for i := range h.Faults {
 		if f := &h.Faults[i]; f.MayDo(history.Compacts) {
-			o.fault = f.Name
+			o.fault = true
 		}
 	}
 	return o, nil
@@ -63,17 +62,8 @@ func unasked(entries []history.Entry, asked, logged map[int64]int) (furthest int
 	return furthest
 }
 
-// Reaches reports whether such a compaction may have gone as far as the revision.
-func (o Unrecorded) Reaches(rev int64) bool { return o.fault != "" || !o.known || o.upTo >= rev }
+// Reaches reports whether a fault or the members' files show that such a compaction may have gone as far as the revision.
+func (o Unrecorded) Reaches(rev int64) bool { return o.fault || o.upTo >= rev }
 
-// Note says what explained this many refusals, if no operation did.
-func (o Unrecorded) Note(refusals int) string {
-	what := Count(refusals, "refusal") + " as compacted: no operation had asked for a compaction that far, "
-	switch {
-	case o.fault != "":
-		return what + "but the fault " + o.fault + " may have compacted"
-	case o.upTo > 0:
-		return what + fmt.Sprintf("but the members were compacted up to revision %d, by the store itself or by another client", o.upTo)
-	}
-	return what + "and no member's files say how far it was compacted"
-}
+// Unseen reports whether no member's files say how far the store is compacted.
+func (o Unrecorded) Unseen() bool { return !o.known }

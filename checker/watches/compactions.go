@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -14,7 +15,6 @@ import (
 type compactions struct {
 	asked      []*history.Op      // operations that asked for one
 	unrecorded verdict.Unrecorded // what else may have compacted; known in the last step
-	explained  int                // streams that only a compaction from outside explains
 	postponed  []func()           // what only the whole history can decide
 }
 
@@ -39,22 +39,18 @@ func (w *watchCheck) takeCompactions(ctx context.Context, win *check.Window) {
 	}
 }
 
-// unlessCompacted reports a violation, unless the store may have been compacted up to a revision by some moment. end says that it is about
-// the end of the stream.
-func (s *stream) unlessCompacted(rev int64, by time.Duration, end bool, kind, what string) {
+// unlessCompacted reports a broken rule, unless an operation may have compacted the store up to a revision by some moment.
+func (s *stream) unlessCompacted(rev int64, by time.Duration, kind, what string) {
 	for _, op := range slices.Backward(s.asked) {
 		if op.Request.Revision >= rev && op.Call <= by && op.Result.Outcome != history.Fail {
 			return
 		}
 	}
-	switch {
-	case !s.window.Last:
-		s.postpone(rev, func(later *stream) { later.unlessCompacted(rev, by, end, kind, what) })
-	case !s.unrecorded.Reaches(rev):
-		s.bad(kind, nil, "%s", what)
-	case end:
-		s.explained++
+	if !s.window.Last {
+		s.postpone(rev, func(later *stream) { later.unlessCompacted(rev, by, kind, what) })
+		return
 	}
+	s.report(excuse.Compacted(s.finding(kind), s.unrecorded, rev), nil, "%s", what)
 }
 
 // postpone leaves something to be judged in the last step, with a stream that is at the same event.
@@ -63,7 +59,7 @@ func (s *stream) postpone(rev int64, judge func(*stream)) {
 	case postponedLimit + 1:
 		return
 	case postponedLimit:
-		s.Doubt("more than %d responses depend on compactions that no operation had asked for, and the rest were not judged", postponedLimit)
+		s.Doubt("limit", "more than %d responses depend on compactions that no operation had asked for, and the rest were not judged", postponedLimit)
 	}
 	later := &stream{watchCheck: s.watchCheck, w: s.w}
 	if s.ev != nil {

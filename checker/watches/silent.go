@@ -50,6 +50,6 @@ func (s *stream) followWrites(ops []*history.Op) {
 // reached: a replay shows the whole history only if it goes as far as that write.
 func (s *stream) reached() {
 	if last := s.delivered.Last; s.acked > last && s.w.Compacted == 0 {
-		s.Doubt("%s ended at revision %d, before revision %d, acknowledged when it was opened", verdict.WatchName(s.w), last, s.acked)
+		s.Doubt("short-replay", "%s ended at revision %d, before revision %d, acknowledged when it was opened", verdict.WatchName(s.w), last, s.acked)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -25,7 +26,6 @@ type watchCheck struct {
 	active  []string // the chronicle's keys with recent changes, sorted; nil = not looked up in this step
 	compactions
 	events int
-	idle   int // streams that ended as compacted, though only bookmarks show that they were further
 }
 
 // stream is the state of the walk along one stream.
@@ -50,9 +50,8 @@ type stream struct {
 
 // Watches starts the check "watch".
 func Watches(w *check.Window) check.Follower {
-	all := &watchCheck{Findings: w.Findings(), window: w, c: w.Chronicle(), streams: map[*check.Watched]*stream{}}
+	all := &watchCheck{Findings: w.Findings("watch"), window: w, c: w.Chronicle(), streams: map[*check.Watched]*stream{}}
 	all.History = all.c.History
-	all.SetAsideKnown("watch", w.Limits)
 	return all
 }
 
@@ -83,12 +82,6 @@ func (w *watchCheck) Step(ctx context.Context, win *check.Window) {
 func (w *watchCheck) Result(context.Context, *check.Window) verdict.Result {
 	if len(w.History.Watches) == 0 {
 		return w.Done(0, "", "no watch was opened")
-	}
-	if w.idle > 0 {
-		w.Note("%s of watches as compacted, although bookmarks had been further: etcd does this to watches without new events when a member gets a snapshot", verdict.Count(w.idle, "end"))
-	}
-	if w.explained > 0 {
-		w.Note("%s", w.unrecorded.Note(w.explained))
 	}
 	return w.Done(w.events, fmt.Sprintf("%s of %s: ordered, unique, complete, atomic, and as in the store's history", verdict.Count(w.events, "event"), verdict.Count(len(w.History.Watches), "stream")),
 		"no watch delivered an event")
@@ -233,8 +226,9 @@ func (s *stream) version(was *check.Change, kv *history.KV) {
 	if was.KV != nil {
 		create, version = was.KV.Create, was.KV.Version+1
 	}
-	if (kv.Create != create || kv.Version != version) && !s.c.Twofold(kv.Key, was.Rev) {
-		s.bad("wrong-version", nil, "delivered %q at revision %d as version %d created at %d, right after revision %d: want version %d created at %d",
+	if kv.Create != create || kv.Version != version {
+		found := s.finding("wrong-version").Unless(s.c.Twofold(kv.Key, was.Rev), excuse.PutAndDeleted)
+		s.report(found, nil, "delivered %q at revision %d as version %d created at %d, right after revision %d: want version %d created at %d",
 			kv.Key, kv.Mod, kv.Version, kv.Create, was.Rev, version, create)
 	}
 }
@@ -245,7 +239,7 @@ func (s *stream) previous(was *check.Change, ev *history.Event) {
 	switch {
 	case prev == nil:
 		if s.w.PrevKV && (ev.Delete || kv.Version > 1) {
-			s.unlessCompacted(kv.Mod, verdict.Forever, false, "no-previous",
+			s.unlessCompacted(kv.Mod, verdict.Forever, "no-previous",
 				fmt.Sprintf("delivered %q at revision %d without the pair before it, which is not compacted", kv.Key, kv.Mod))
 		}
 	case prev.Key != kv.Key || prev.Mod >= kv.Mod,
@@ -295,7 +289,11 @@ func (s *stream) reliable(upTo int64) {
 
 func (s *stream) missing(x *check.Change) {
 	s.ev, s.at, s.lossy = &history.Event{KV: history.KV{Key: x.Key, Mod: x.Rev}}, s.response(x.Rev), true
-	s.bad("unreliable", s.c.Op(x), "did not deliver revision %d of %q, though it had delivered everything else up to revision %d; %s", x.Rev, x.Key, s.delivered.Last, s.c.Saw(x))
+	found := s.finding("unreliable")
+	if x.KV == nil && found.Variant == "" {
+		found.Variant = verdict.OfDeletion
+	}
+	s.report(found, s.c.Op(x), "did not deliver revision %d of %q, though it had delivered everything else up to revision %d; %s", x.Rev, x.Key, s.delivered.Last, s.c.Saw(x))
 	s.ev = nil
 }
 
@@ -305,14 +303,11 @@ func (s *stream) ended() {
 		return
 	}
 	if next := max(s.w.Start, s.rev+1, s.bookmark+1); next > s.w.Compacted {
-		if !s.window.Limits.Strict && s.History.Meta.Target == "etcd" && max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted {
-			s.idle++ // etcd forgets how far a watch without events is
-			return
-		}
-		s.bad("wrongly-compacted", nil, "was ended as compacted up to revision %d, yet revision %d was its next", s.w.Compacted, next)
+		idle := max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted // only progress notifications show that it was further
+		s.report(s.finding("wrongly-compacted").Unless(idle, excuse.IdleWatch), nil, "was ended as compacted up to revision %d, yet revision %d was its next", s.w.Compacted, next)
 		return
 	}
-	s.unlessCompacted(s.w.Compacted, s.w.Closed, true, "wrongly-compacted",
+	s.unlessCompacted(s.w.Compacted, s.w.Closed, "wrongly-compacted",
 		fmt.Sprintf("was ended as compacted up to revision %d, but no compaction that far had been requested", s.w.Compacted))
 }
 

@@ -23,6 +23,8 @@ func bisectCommand(a *app) *cobra.Command {
 		Long: "Run a scenario with the etcd releases between a good and a bad one, and find the release in which a violation appeared or\n" +
 			"disappeared. The good release may be older or newer than the bad one. With --claim, find the release from which on the\n" +
 			"claim is missed.\n\n" +
+			"The first violation of the bad release says which bug is meant, and other bugs don't count. To choose another one, use\n" +
+			"--check or --finding.\n\n" +
 			"A bug may show only in some runs. Each release is therefore repeated until a statistical test is confident, and the\n" +
 			"result comes with the remaining probability of error. Unknown runs count for neither side.\n\n" +
 			"The same command continues an interrupted search from the stored runs. Exits 4 if no release was found.",

@@ -19,8 +19,8 @@ func shrinkCommand(a *app) *cobra.Command {
 		Use:   "shrink [RUN]",
 		Short: "Reduce a violation to the fewest operations and faults that show it",
 		Long: "Check a stored run again and print, for each failed check, the smallest set of operations that shows the violation.\n\n" +
-			"With --schedule, also repeat the run with fewer and fewer faults, and with fewer lines of a script, as long as a\n" +
-			"violation is found. Timing differs between runs, so each smaller schedule gets several attempts. Exits 4 if there\n" +
+			"With --schedule, also repeat the run with fewer and fewer faults, and with fewer lines of a script, as long as the\n" +
+			"same bug shows. Timing differs between runs, so each smaller schedule gets several attempts. Exits 4 if there\n" +
 			"is no violation.\n\n" +
 			"With --simulate, or --schedule for a simulated run, the load is made smaller too. The result is a short run that shows the\n" +
 			"violation whenever it is replayed.",
@@ -65,7 +65,7 @@ func shrinkCommand(a *app) *cobra.Command {
 		if err != nil {
 			return environment(err)
 		}
-		var search campaign.Strategy = shrink.New(s, stored.Schedule, *attempts)
+		var search campaign.Strategy = shrink.New(s, stored.Schedule, *attempts, &sum.Symptoms[0])
 		if r.followStored(cmd, run); r.sim.on {
 			search = shrink.NewSimulated(s, stored.Schedule, max(1, *attempts), sum)
 		}

@@ -30,7 +30,7 @@ func Robustness(report fs.FS) bool {
 // members' own folders are left out: a history is judged by what clients saw.
 func ReadRobustness(report fs.FS) (*history.History, []string, error) {
 	in := &robust{notes: map[string]int{}, leased: map[string]bool{},
-		h: &history.History{Meta: history.Meta{Target: "import", Judge: "linearizable", Workload: "etcd robustness"}}}
+		h: &history.History{Meta: history.Meta{Target: "import", Judge: "linearizable", Workload: history.EtcdRobustness}}}
 	clients, err := fs.Glob(report, "client-*")
 	if err != nil {
 		return nil, nil, err

@@ -63,7 +63,7 @@ func head(s *summary.Summary) string {
 	}
 	reason := escape.Markdown(s.Reason)
 	if c := s.Headline(); c != nil {
-		reason = "**" + c.Title + ":** " + escape.Markdown(c.Seen) + ".\n\n" + reason
+		reason = "**" + escape.Markdown(s.Title()) + ":** " + escape.Markdown(c.Seen) + ".\n\n" + reason
 	}
 	for _, line := range s.Details {
 		reason += "\n> " + escape.Markdown(line) + "  "

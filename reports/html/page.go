@@ -90,6 +90,9 @@ func newPage(s *summary.Summary, folder string) *page {
 			row.Details = []string{r.Why}
 		}
 		row.Details = append(row.Details, r.Details...)
+		for _, e := range r.Excused {
+			row.Details = append(row.Details, fmt.Sprintf("excused as %s (%d): %s", e.Name, e.Findings, e.Reason))
+		}
 		p.Checks = append(p.Checks, row)
 	}
 	for _, c := range s.Claims {

@@ -160,7 +160,7 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if s.Latency.Sparse {
 		s.Warnings = append(s.Warnings, "there are no figures for each second: the history spans days and has fewer operations than seconds")
 	}
-	s.Warnings = append(s.Warnings, s.aboutKnown()...)
+	s.Warnings = slices.Concat(s.Warnings, s.otherFindings(), s.aboutKnown())
 	for _, r := range s.Checks {
 		s.Warnings = append(s.Warnings, r.Explained...)
 	}
@@ -183,7 +183,7 @@ func CutOff(h *history.History, lastReturn time.Duration) string {
 func (s *Summary) reason(h *history.History, opts Options, f Findings) string {
 	switch s.Exit {
 	case ExitViolation:
-		return s.first(checker.Fail)
+		return s.violation()
 	case ExitInternal:
 		return opts.Internal
 	case ExitEnvironment:
@@ -212,7 +212,7 @@ func (s *Summary) reason(h *history.History, opts Options, f Findings) string {
 	}
 	switch {
 	case s.Expect == "violation" && f.Safety == checker.Fail:
-		return "found the expected violation: " + s.first(checker.Fail)
+		return "found the expected violation: " + s.violation()
 	case len(s.Allowed) > 0:
 		return "passes only because of --allow: " + s.unknownReason(h, f)
 	}

@@ -7,40 +7,81 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 )
 
 // knownBugs are those that the checks set aside, each once.
 func knownBugs(results []checker.Result) (all []verdict.KnownBug) {
-	at := map[string]int{}
 	for _, r := range results {
 		for _, bug := range r.Known {
-			if i, seen := at[bug.Bug]; seen {
-				all[i].Findings += bug.Findings
-				continue
-			}
-			at[bug.Bug] = len(all)
-			all = append(all, bug)
+			all = verdict.AddKnown(all, bug)
 		}
 	}
 	return all
 }
 
-// aboutKnown says which known bugs were set aside, and, in one line, which ones a violation may be.
-func (s *Summary) aboutKnown() (lines []string) {
-	suspects := s.suspects
-	for _, bug := range s.Known {
-		if !slices.ContainsFunc(suspects, func(b *known.Bug) bool { return b.Name() == bug.Bug }) {
-			lines = append(lines, fmt.Sprintf("known bug %s: %s (%s). It is %s, and doesn't count as a violation here, except with --strict.",
-				bug.Bug, bug.Title, plural(bug.Findings, "finding"), bug.Status()))
+// excused adds up the excuses that the checks used.
+func excused(results []checker.Result) (all []verdict.Excused) {
+	for _, r := range results {
+		for _, e := range r.Excused {
+			all = verdict.AddExcused(all, e)
 		}
 	}
+	return all
+}
+
+// Excuses lists the excuses with how often each was used: "idle-watch (2), known-bug (1)".
+func Excuses(all []verdict.Excused) string {
+	var parts []string
+	for _, e := range all {
+		parts = append(parts, fmt.Sprintf("%s (%d)", e.Name, e.Findings))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// cause is the symptom that names a run with a violation; nil if there is none.
+func (s *Summary) cause() *symptom.Symptom {
+	if i := slices.IndexFunc(s.Symptoms, func(y symptom.Symptom) bool { return !y.Lead.SetAside }); i >= 0 {
+		return &s.Symptoms[i]
+	}
+	return nil
+}
+
+// suspects returns the known bugs that the violation may be, and whether it certainly is the only one of them.
+func (s *Summary) suspects() (bugs []*known.Bug, certain bool) {
+	cause := s.cause()
+	if cause == nil {
+		return nil, false
+	}
+	ids := cause.Suspects
+	if cause.Known != nil {
+		ids = []string{cause.Known.Bug}
+	}
+	for _, id := range ids {
+		if bug, ok := known.Find(id); ok {
+			bugs = append(bugs, bug)
+		}
+	}
+	return bugs, cause.Known != nil
+}
+
+// aboutKnown says which known bugs were set aside, and which ones a violation is, may be, or only looks like.
+func (s *Summary) aboutKnown() (lines []string) {
+	for _, bug := range s.Known {
+		lines = append(lines, fmt.Sprintf("known bug %s: %s (%s). It is %s, and doesn't count as a violation here, except with --strict.",
+			bug.Bug, bug.Title, plural(bug.Findings, "finding"), bug.Status()))
+	}
+	if cause := s.cause(); cause != nil && cause.Resemblance() != "" {
+		lines = append(lines, "the violation "+cause.Resemblance())
+	}
+	suspects, certain := s.suspects()
 	switch len(suspects) {
 	case 0:
 		return lines
 	case 1:
 		bug, verb := suspects[0].For(s.Meta.Version), "may be"
-		if suspects[0].Certain || suspects[0].Unmistakable {
+		if certain {
 			verb = "is"
 		}
 		return append(lines, fmt.Sprintf("the violation %s the known bug %s, %s: %s", verb, bug.Bug, bug.Status(), bug.Title))

@@ -90,10 +90,11 @@ func (s *Summary) steps() []Step {
 // repair is the step that gets around a known bug of upgrades, if the violation is one.
 func (s *Summary) repair() Step {
 	c := s.Reproduce.Commands
-	if len(s.suspects) != 1 || s.suspects[0].Repair == "" || c.Changed == "" {
+	suspects, _ := s.suspects()
+	if len(suspects) != 1 || suspects[0].Repair == "" || c.Changed == "" {
 		return Step{}
 	}
-	first := s.suspects[0].Repair
+	first := suspects[0].Repair
 	branch := first[:strings.LastIndexByte(first, '.')+1]
 	later := slices.DeleteFunc(slices.Clone(c.Upgrades), func(release string) bool { return strings.HasPrefix(release, branch) })
 	return Step{
@@ -135,7 +136,7 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.Replay, "tries again, once the command works"}}
 	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect }):
 		return []Step{c.again("tries the same faults again; on a busy machine, a fault may come too late or have no effect")}
-	case unknown(func(r *checker.Result) bool { return strings.Contains(r.Why, checker.TooFewOperations) }):
+	case unknown(func(r *checker.Result) bool { return r.Doubt == "too-few-operations" }):
 		return []Step{{c.lasting(max(5*s.Latency.Length, 10*time.Second)), "runs longer, so that there are enough operations"}}
 	case s.count(checker.Skipped) == len(s.Checks) && s.Meta.Incomplete == "":
 		return []Step{{c.program("list checks"), "shows what each check is about; choose with --checks"}}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
@@ -85,7 +86,7 @@ func TestBacklog(t *testing.T) {
 func TestForemost(t *testing.T) {
 	example := func(names ...string) (all []checker.Counterexample) {
 		for _, name := range names {
-			all = append(all, checker.Counterexample{Name: name, Why: "key x: op 12 saw 3, but op 7 wrote 4"})
+			all = append(all, checker.Counterexample{Name: name, Finding: verdict.OfOps("stale", 12, 7), Why: "key x: op 12 saw 3, but op 7 wrote 4"})
 		}
 		return all
 	}

@@ -41,7 +41,7 @@ func TestNextAfterRefusals(t *testing.T) {
 				op.Result = history.Result{Outcome: history.Fail, Error: test.class}
 			}
 		}
-		s := summary.Summarise(h, []checker.Result{{Checker: "activity", Why: checker.TooFewOperations}}, opts)
+		s := summary.Summarise(h, []checker.Result{{Checker: "activity", Why: checker.TooFewOperations, Doubt: "too-few-operations"}}, opts)
 		next := s.Next()
 		if !strings.HasPrefix(next.Command, test.command) || !strings.Contains(next.Purpose, test.purpose) {
 			t.Errorf("%s: got %+v, want %s, %q", test.class, next, test.command, test.purpose)

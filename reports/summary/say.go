@@ -68,7 +68,7 @@ func Operations(n int) string {
 const wordy = 160
 
 // Say returns the request and the answer of an operation of the counterexample. Of a long answer it keeps the pairs whose keys the
-// sentence names, if there are any.
+// finding names, if there are any.
 func (c Counterexample) Say(op history.Op) (asked, told string) {
 	asked, told = Say(op)
 	if len(told) <= wordy {
@@ -78,7 +78,7 @@ func (c Counterexample) Say(op history.Op) (asked, told string) {
 	named := func(group string) bool {
 		_, group, _ = strings.Cut(group, "(")
 		key, _, _ := strings.Cut(strings.TrimSuffix(group, ")"), " ")
-		return names(c.Why, strings.Trim(key, `"`))
+		return slices.Contains(c.Finding.Keys, strings.Trim(key, `"`))
 	}
 	if len(groups) < 3 || !slices.ContainsFunc(groups, named) {
 		return asked, told
@@ -96,12 +96,3 @@ var (
 	pairs = regexp.MustCompile(`(?:\w+=)?\((?:[^()"]|"(?:[^"\\]|\\.)*")*\)`)
 	dots  = regexp.MustCompile(`…(?: …)+`)
 )
-
-// names reports whether a sentence names a key: no letter of a longer name stands beside it.
-func names(sentence, key string) bool {
-	if key == "" {
-		return false
-	}
-	found, _ := regexp.MatchString(`(?:^|[^\w/.-])`+regexp.QuoteMeta(key)+`(?:[^\w/-]|$)`, sentence)
-	return found
-}

@@ -5,12 +5,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -34,6 +32,8 @@ type Summary struct {
 
 	Checks          []checker.Result
 	Known           []verdict.KnownBug // known bugs that the checks saw; they are not violations
+	Excused         []verdict.Excused  // by all checks together
+	Symptoms        []symptom.Symptom  // what went wrong, once for each cause
 	Claims          []claims.Judged
 	Counterexamples []Counterexample
 
@@ -67,9 +67,8 @@ type Summary struct {
 	Kept       int64 // bytes of the members' data in the run's folder
 	Unwritten  error // why the run's folder does not have these reports; nil = it has them, or there is no folder
 
-	cut      string       // see CutOff
-	suspects []*known.Bug // what a violation may be
-	findings Findings     // what Exit is made of
+	cut      string   // see CutOff
+	findings Findings // what Exit is made of
 }
 
 // Options are what a summary needs beside the history and the checks. The zero value will do.
@@ -179,10 +178,10 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Trust = trust(s.Latency, opts.Fidelity)
 	s.Story = story(s, t.silences.longest)
 	s.Counterexamples = counterexamples(results)
-	s.Known = knownBugs(results)
+	s.Known, s.Excused = knownBugs(results), excused(results)
 	s.judgeClaims(t)
 	s.cut = CutOff(h, t.lastReturn)
-	s.suspects = known.Suspects(t.requests.In(h), results)
+	s.Symptoms = symptom.Of(t.requests.In(h), results)
 	s.conclude(h, opts)
 	return s
 }
@@ -253,21 +252,15 @@ func counterexamples(results []checker.Result) (all []Counterexample) {
 			for base, n := name, 2; taken[name]; n++ {
 				name = fmt.Sprintf("%s-%d", base, n)
 			}
-			taken[name] = true
+			taken[name], c.Finding = true, c.FindingOf(r.Checker)
 			all = append(all, Counterexample{c, anomalyOf(r.Checker, c.Kind), r.Checker, "counterexample/" + name})
 		}
 	}
 	return all
 }
 
-// accused is the first operation or watch that a sentence names.
-var accused = regexp.MustCompile(`\b(op|watch) (\d+)\b`)
-
-// Accused reports whether the operation is the one that the counterexample's sentence is about.
-func (c Counterexample) Accused(op history.Op) bool {
-	found := accused.FindStringSubmatch(c.Why)
-	return found != nil && found[1] == "op" && found[2] == strconv.Itoa(op.ID)
-}
+// Accused reports whether the operation is the one with the wrong answer.
+func (c Counterexample) Accused(op history.Op) bool { return c.Finding.Accuses(&op) }
 
 // folder makes a file name of a counterexample's name.
 func folder(name string) string {

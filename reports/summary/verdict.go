@@ -42,7 +42,8 @@ type Document struct {
 	Untimed    bool     `json:"untimed,omitempty"`     // the history has no times: nothing was measured
 
 	Checks   []CheckLine           `json:"checks"`
-	Known    []verdict.KnownBug    `json:"known,omitempty"` // known bugs of the tested release; they don't count as violations
+	Known    []verdict.KnownBug    `json:"known,omitempty"`   // known bugs of the tested release; they don't count as violations
+	Excused  map[string]int        `json:"excused,omitempty"` // broken rules that don't count as violations, by the names of their excuses
 	Claims   []ClaimLine           `json:"claims"`
 	Ops      map[string]OpLine     `json:"ops"`
 	Latency  map[string]LatencySet `json:"latency_ms"`
@@ -171,6 +172,12 @@ func (s *Summary) Document() Document {
 		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}
+	if len(s.Excused) > 0 {
+		d.Excused = map[string]int{}
+	}
+	for _, e := range s.Excused {
+		d.Excused[e.Name] = e.Findings
+	}
 	for _, r := range s.Checks {
 		line := CheckLine{Name: r.Checker, Result: VerdictWord(r.Verdict), Ops: r.Ops,
 			Keys: r.Keys, Seconds: r.Took.Seconds(), Detail: Clip(r.Why, 300)}
@@ -209,9 +216,7 @@ func (s *Summary) Document() Document {
 			FirstOK: reached(f.FirstOK), Recovered: reached(f.Back),
 		})
 	}
-	if c := s.Headline(); c != nil {
-		d.Title = c.Title
-	}
+	d.Title = s.Title()
 	d.fill(s)
 	return d
 }

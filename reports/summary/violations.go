@@ -16,10 +16,14 @@ type Violation struct {
 	Examples []Counterexample // the first one is the one to show
 }
 
-// Violations groups the counterexamples by anomaly, in the order of the checks. One that is about the same operation as another check's
+// Violations groups the counterexamples by anomaly, the cause first, and then in the order of the checks. One that is about the same operation as another check's
 // only adds its check to that one, unless it has a drawing.
 func (s *Summary) Violations() (all []Violation) {
-	for _, c := range s.Counterexamples {
+	examples := s.Counterexamples
+	if i := s.lead(); i > 0 {
+		examples = slices.Concat(examples[i:i+1], examples[:i], examples[i+1:])
+	}
+	for _, c := range examples {
 		at := slices.IndexFunc(all, func(v Violation) bool { return slices.ContainsFunc(v.Examples, c.repeats) })
 		repeated := at >= 0 && !c.drawn()
 		if !repeated {
@@ -77,13 +81,50 @@ func (c Counterexample) drawn() bool {
 	return false
 }
 
-// Headline is the counterexample that the reason of a violation is about; nil after other verdicts.
+// Headline is the counterexample that the reason of a violation is about; nil after other verdicts. It shows the cause, and not one of its
+// consequences.
 func (s *Summary) Headline() *Counterexample {
-	first := slices.IndexFunc(s.Checks, func(r checker.Result) bool { return r.Verdict == checker.Fail })
-	if s.Exit != ExitViolation || first < 0 {
-		return nil
+	if i := s.lead(); i >= 0 && s.Exit == ExitViolation {
+		return &s.Counterexamples[i]
 	}
-	return s.firstOf(s.Checks[first])
+	return nil
+}
+
+// lead returns the place of the counterexample that shows the cause, or -1.
+func (s *Summary) lead() int {
+	cause := s.cause()
+	return slices.IndexFunc(s.Counterexamples, func(c Counterexample) bool {
+		return cause != nil && c.Check == cause.Lead.Check && c.Name == cause.Lead.Name
+	})
+}
+
+// HuntScenario is the name of every scenario that a hunt draws.
+const HuntScenario = "hunt"
+
+// Title names a violation: by its anomaly, or in a hunt as the hunt does. It is "" after other verdicts.
+func (s *Summary) Title() string {
+	switch c := s.Headline(); {
+	case c == nil:
+		return ""
+	case s.Meta.Scenario != HuntScenario:
+		return c.Title
+	}
+	return s.cause().Title
+}
+
+// violation is the sentence about the cause of a violation.
+func (s *Summary) violation() string {
+	i := s.lead()
+	if i < 0 {
+		return s.first(checker.Fail)
+	}
+	c := &s.Counterexamples[i]
+	for _, r := range s.Checks {
+		if r.Checker == c.Check && s.firstOf(r) == c {
+			return r.Why // which also counts the others
+		}
+	}
+	return c.Why
 }
 
 func (s *Summary) firstOf(r checker.Result) *Counterexample {
@@ -127,4 +168,14 @@ func anomalyOf(check, kind string) checker.Anomaly {
 		return a
 	}
 	return checker.Anomaly{Title: "Broken guarantee", Seen: "the store did something that a check forbids", Rule: "The check's sentence says what was expected."}
+}
+
+// otherFindings names the further findings that a hunt lists for this run, beside the one in the title.
+func (s *Summary) otherFindings() (lines []string) {
+	for _, y := range s.Symptoms {
+		if s.Meta.Scenario == HuntScenario && y.Title != s.Title() {
+			lines = append(lines, "this run shows the hunt's finding: "+y.Title)
+		}
+	}
+	return lines
 }

@@ -6,15 +6,16 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
-// A counterexample that is too long for the terminal still shows the operations that its sentence names.
+// A counterexample that is too long for the terminal still shows the operations that its finding names.
 func TestLongCounterexample(t *testing.T) {
 	h := example.Run(example.Options{Seed: 42, Length: time.Second})
-	c := checker.Counterexample{Name: "x", Why: "op 50 saw 1, but op 2 had replaced it"}
+	c := checker.Counterexample{Name: "x", Finding: verdict.OfOps("stale", 50, 2), Why: "op 50 saw 1, but op 2 had replaced it"}
 	for id := range 60 {
 		c.Ops = append(c.Ops, history.Op{ID: id, Node: "n1", Return: 1, Request: history.Request{Kind: history.Get, Key: "x"}})
 	}

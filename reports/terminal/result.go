@@ -72,7 +72,7 @@ func (b *block) verdict() {
 	}
 	word := b.style.paint(b.s.Verdict, bold, colour)
 	if c := b.s.Headline(); c != nil {
-		b.line("%s  %s: %s", word, b.style.paint(c.Title, bold), c.Seen)
+		b.line("%s  %s: %s", word, b.style.paint(escape.Terminal(b.s.Title()), bold), c.Seen)
 		b.line("")
 		b.row("proof", "%s", escape.Terminal(b.s.Reason))
 	} else {
@@ -118,6 +118,9 @@ func (b *block) checks() {
 		b.row(label, "%s nothing to check: %s", b.mark(checker.Skipped), b.style.paint(strings.Join(skipped, ", "), dim))
 	}
 	b.reasons()
+	if len(b.s.Excused) > 0 {
+		b.row("excused", "%s", summary.Excuses(b.s.Excused))
+	}
 }
 
 // reasons says why checks are unknown, where the headline doesn't, and names further violations. Checks with the same reason share a line.

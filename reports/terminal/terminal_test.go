@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
@@ -81,6 +82,7 @@ func TestNarrow(t *testing.T) {
 		results = append(results, checker.Result{Checker: []string{"bank", "set", "lock", "hashes"}[i], Verdict: checker.Verdict(2 + i%2), Why: strings.Repeat("something else is wrong ", 4)})
 	}
 	results[0].Why = "key r17: op 103 saw 12, but op 101 had written 17"
+	results[0].Counterexample[0].Finding = verdict.OfOps("stale", 103, 101)
 	results[0].Counterexample[0].Why = results[0].Why
 	results[0].Counterexample[0].Ops[1].Request.Value = strings.Repeat("17", 20)
 	text := result(t, h, results, terminal.Style{Width: 80})

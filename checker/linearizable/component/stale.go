@@ -180,6 +180,17 @@ func (s *Suspicion) Kind() string {
 }
 
 // why says why an answer is wrong. possible means that the value may have been there at some time.
+// Finding is the value of an answer that has a proof.
+func (s *Suspicion) Finding() verdict.Finding {
+	found := verdict.OfOps(s.Kind(), s.op.ID).About(s.Key)
+	if proof := cmp.Or(s.late, s.notSource); s.source != nil || s.saw.Absent {
+		found.Ops = append(found.Ops, s.newer.ID)
+	} else if proof != nil {
+		found.Ops = append(found.Ops, proof.ID)
+	}
+	return found
+}
+
 func (s *Suspicion) why(possible bool) string {
 	saw := s.op.Name() + " saw "
 	if s.op.Request.Kind == history.Append {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -71,15 +72,32 @@ func (b *Bisection) Next() (campaign.Job, bool) {
 	if answer.State != bisect.Testing {
 		return campaign.Job{}, false
 	}
-	earlier := 0
+	return b.probe(answer.Release).Next(), true
+}
+
+// probe returns that of a release, after the runs that it has had.
+func (b *Bisection) probe(release string) *probe.Probe {
+	p := &probe.Probe{Bug: b.Symptom.bug(b.Bug), Scenario: campaign.Nth(b.opts.Scenario, 0)}
+	p.Scenario.Target.Etcd = release
 	for _, r := range b.Runs {
-		if r.Release == answer.Release {
-			earlier++
+		if r.Release == release {
+			p.Begun++
 		}
 	}
-	s := campaign.Nth(b.opts.Scenario, earlier)
-	s.Target.Etcd = answer.Release
-	return campaign.Job{Scenario: s}, true
+	return p
+}
+
+// judge says whether a run shows the bug, and why.
+func (b *Bisection) judge(r campaign.Result) (bisect.Outcome, string) {
+	if len(b.Symptom.Claims) > 0 {
+		return claimed(r.Summary)
+	}
+	release := r.Scenario.Target.Etcd
+	answer := b.probe(release).Record(r)
+	if b.Bug == nil && release == b.Bad {
+		b.Bug = answer.Symptom
+	}
+	return answer.Outcome, answer.Reason
 }
 
 // Record implements campaign.Strategy.
@@ -97,7 +115,7 @@ func (b *Bisection) Record(r campaign.Result) error {
 	if r.Err != nil {
 		return r.Err
 	}
-	outcome, reason := b.Symptom.of(r.Summary)
+	outcome, reason := b.judge(r)
 	latest := run{Release: release, Seed: r.Scenario.Seed, Outcome: outcomeWords[outcome], Reason: reason, Seconds: r.Took.Seconds()}
 	if report := r.Summary.Report; report != "" {
 		latest.Run, _ = filepath.Rel(b.opts.Store, filepath.Dir(report)) // empty if there is no way to it

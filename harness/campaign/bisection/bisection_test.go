@@ -13,20 +13,22 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// summaryWith is a run with one violation for each text.
+// summaryWith is a run with one violation of the check "watch" for each text, which begins with its kind.
 func summaryWith(violations ...string) *reports.Summary {
-	s := &reports.Summary{Exit: reports.ExitPass, Reason: "every check passed", Checks: []checker.Result{{Checker: "linearizable", Verdict: checker.Pass}}}
+	watch := checker.Result{Checker: "watch", Verdict: checker.Pass}
 	for _, why := range violations {
-		s.Exit, s.Reason = reports.ExitViolation, why
-		s.Checks = append(s.Checks, checker.Result{Checker: "watch", Verdict: checker.Fail, Why: why})
+		kind, _, _ := strings.Cut(why, ":")
+		watch.Verdict, watch.Why = checker.Fail, violations[0]
+		watch.Counterexample = append(watch.Counterexample, checker.Counterexample{Name: kind, Kind: kind, Why: why})
 	}
-	return s
+	return reports.Summarise(&history.History{}, []checker.Result{{Checker: "linearizable", Verdict: checker.Pass}, watch}, reports.Options{})
 }
 
 // options ask for a search with the seed 1.
@@ -162,7 +164,7 @@ func TestBisectionWrongEnds(t *testing.T) {
 // Which runs count as bad, good, or neither.
 func TestSymptom(t *testing.T) {
 	unknown := summaryWith()
-	unknown.Exit, unknown.Reason = reports.ExitUnknown, "a fault took no effect"
+	unknown.Meta.Planned = 1 // a fault never ran
 	cut := summaryWith("behind-bookmark: watch 1")
 	cut.Meta.Interrupted = true
 	missed := summaryWith("behind-bookmark: watch 1")
@@ -182,9 +184,30 @@ func TestSymptom(t *testing.T) {
 		{"another check", Symptom{Checks: []string{"linearizable"}}, summaryWith("behind-bookmark: watch 1"), bisect.Absent},
 		{"one of two claims is missed", Symptom{Claims: []string{"a", "b"}}, missed, bisect.Present},
 	} {
-		if got, why := c.y.of(c.s); got != c.want {
+		b := &Bisection{document: document{Symptom: c.y}, opts: options("", "3.5.13", "3.5.12")}
+		if got, why := b.judge(campaign.Result{Job: campaign.Job{Scenario: b.opts.Scenario}, Summary: c.s}); got != c.want {
 			t.Errorf("%s: %v (%s), want %v", c.name, got, why, c.want)
 		}
+	}
+}
+
+// The first violation of the bad release says which bug is meant, so another bug of the later releases doesn't mislead the search.
+func TestBisectionFollowsOneBug(t *testing.T) {
+	opts := options(t.TempDir(), "3.5.18", "3.5.12")
+	opts.Symptom = Symptom{}
+	b, err := Open(opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.Begin(nil)
+	err = conduct(t.Context(), b, func(_ context.Context, job campaign.Job) (*reports.Summary, error) {
+		if releases.Compare(releases.Version(job.Scenario.Target.Etcd), "3.5.16") < 0 {
+			return summaryWith("unreliable: watch 2"), nil
+		}
+		return summaryWith("duplicate: watch 1"), nil
+	})
+	if err != nil || b.Result.Release != "3.5.16" || !strings.Contains(b.text(), "Missed watch event") {
+		t.Errorf("%v\n%s", err, b.text())
 	}
 }
 

@@ -77,6 +77,9 @@ func (r run) text() string {
 // text is the result, which follows the lines of the runs.
 func (b *Bisection) text() string {
 	text := "\n" + b.Result.Text + "\n"
+	if b.Bug != nil {
+		text += "bug      " + b.Bug.Title + "\n"
+	}
 	for _, s := range b.Skipped {
 		text += fmt.Sprintf("skipped  %s: %s\n", s.Release, s.Reason)
 	}

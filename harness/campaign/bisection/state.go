@@ -9,21 +9,24 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
 // document is a search for programs, and for the next call that continues it.
 type document struct {
-	Schema   string    `json:"schema"`
-	Scenario string    `json:"scenario"`
-	Good     string    `json:"good"`
-	Bad      string    `json:"bad"`
-	Symptom  Symptom   `json:"symptom"`
-	Seed     uint64    `json:"seed"` // of the first run of each release; it goes up by one each time
-	Runs     []run     `json:"runs"`
-	Skipped  []skipped `json:"skipped,omitempty"`
-	Result   *result   `json:"result,omitempty"`
+	Schema   string  `json:"schema"`
+	Scenario string  `json:"scenario"`
+	Good     string  `json:"good"`
+	Bad      string  `json:"bad"`
+	Symptom  Symptom `json:"symptom"`
+	Seed     uint64  `json:"seed"` // of the first run of each release; it goes up by one each time
+	// Bug is the first violation of the bad release that fits Symptom. Only the same bug counts from then on.
+	Bug     *symptom.Symptom `json:"bug,omitempty"`
+	Runs    []run            `json:"runs"`
+	Skipped []skipped        `json:"skipped,omitempty"`
+	Result  *result          `json:"result,omitempty"`
 }
 
 type run struct {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -52,83 +52,11 @@ func (y Symptom) noun() string {
 	return "the violation"
 }
 
-// of says whether a run shows the bug, and why.
-func (y Symptom) of(s *reports.Summary) (bisect.Outcome, string) {
-	switch s.Exit {
-	case reports.ExitPass, reports.ExitViolation, reports.ExitClaim:
-	default:
-		return bisect.Unknown, s.Reason
-	}
-	if len(y.Claims) > 0 {
-		return claimed(s)
-	}
-	doubt := unfinished(s)
-	for _, r := range s.Checks {
-		if len(y.Checks) > 0 && !slices.Contains(y.Checks, r.Checker) {
-			continue
-		}
-		switch r.Verdict {
-		case checker.Fail:
-			why, all := y.match(r)
-			if why != "" {
-				return bisect.Present, r.Checker + ": " + why
-			}
-			if !all {
-				doubt = r.Checker + ": too many other violations to list all"
-			}
-		case checker.Unknown:
-			doubt = r.Checker + ": " + r.Why
-		case checker.Skipped:
-			if len(y.Checks) > 0 {
-				doubt = r.Checker + ": " + r.Why
-			}
-		}
-	}
-	if doubt != "" {
-		return bisect.Unknown, doubt
-	}
-	if s.Exit == reports.ExitViolation {
-		return bisect.Absent, "only other violations: " + s.Reason
-	}
-	return bisect.Absent, s.Reason
-}
-
-// match returns the violation that contains the text; "" if none does. all is false if the list of violations was cut.
-func (y Symptom) match(r checker.Result) (why string, all bool) {
-	found := []string{r.Why}
-	for _, c := range r.Counterexample {
-		found = append(found, c.Why)
-	}
-	found = append(found, r.Details...)
-	for _, text := range found {
-		if strings.Contains(text, y.Finding) {
-			return text, true
-		}
-	}
-	// Each kind of violation has a counterexample, as long as there are fewer than the limit.
-	return "", len(r.Details) < verdict.Lines || len(r.Counterexample) < verdict.Examples
-}
-
-// unfinished says why a run without the violation proves nothing; "" if it does. A run with another violation hides this.
-func unfinished(s *reports.Summary) string {
-	switch {
-	case s.Meta.Cut():
-		return "the run was cut off"
-	case s.Meta.Incomplete != "":
-		return "not everything was checked: " + s.Meta.Incomplete
-	case len(s.Faults) < s.Meta.Planned:
-		return fmt.Sprintf("%d of %d planned faults never ran", s.Meta.Planned-len(s.Faults), s.Meta.Planned)
-	}
-	for _, f := range s.Faults {
-		if !f.TookEffect {
-			return "a fault took no effect: " + s.Describe(f.Fault)
-		}
-	}
-	return ""
-}
-
 // claimed judges a run by its claims alone.
 func claimed(s *reports.Summary) (bisect.Outcome, string) {
+	if !slices.Contains([]int{reports.ExitPass, reports.ExitViolation, reports.ExitClaim}, s.Exit) {
+		return bisect.Unknown, s.Reason
+	}
 	outcome, reason := bisect.Absent, ""
 	for _, c := range s.Claims {
 		text := c.Expr + ", measured " + c.ShowValue()
@@ -144,4 +72,9 @@ func claimed(s *reports.Summary) (bisect.Outcome, string) {
 		}
 	}
 	return outcome, reason
+}
+
+// bug is what the probes look for: a violation that fits the flags, and is the same as an earlier one of the bad release, if there was one.
+func (y Symptom) bug(earlier *symptom.Symptom) probe.Bug {
+	return probe.Bug{Symptom: earlier, Checks: y.Checks, Says: func(why string) bool { return strings.Contains(why, y.Finding) }}
 }

@@ -5,17 +5,17 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/store"
 )
 
 // Options say what to hunt in, and where to keep the results. Space and Store are required.
@@ -127,18 +127,15 @@ const mostTroubles = 5
 func (h *Hunt) Record(r campaign.Result) error {
 	h.countTime()
 	kept := h.state.kept()
-	seen, err := h.opts.Store.observe(r)
-	if err != nil {
-		return err
-	}
 	var news []string
+	var err error
 	if f := h.running[r.Scenario]; f != nil {
 		delete(h.running, r.Scenario)
 		h.state.Shrinking += r.Took.Seconds()
-		news = h.recordSmaller(f, r, seen)
+		news = h.recordSmaller(f, r)
 	} else if !r.Interrupted || r.Violated() {
 		h.state.Searching += r.Took.Seconds()
-		news, err = h.recordNew(r, seen)
+		news, err = h.recordNew(r)
 	}
 	if r.Summary != nil {
 		kept = append(kept, r.Summary.Meta.Run)
@@ -165,7 +162,7 @@ func (h *Hunt) countTime() {
 }
 
 // recordNew takes the run of a new scenario.
-func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news []string, err error) {
+func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	s := h.state
 	if s.Runs++; r.Exit() == reports.ExitPass {
 		s.Passed++
@@ -174,6 +171,9 @@ func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news []string, 
 		s.Store, s.Version = cmp.Or(s.Store, sum.Meta.Target), cmp.Or(s.Version, sum.Meta.Version)
 		s.Tested += max(0, sum.Meta.FinalEnd).Seconds()
 		s.reach(situationsOf(r))
+		for _, e := range sum.Excused {
+			s.Excused = verdict.AddExcused(s.Excused, e)
+		}
 	}
 	if nodes := r.Scenario.Target.Nodes; r.Exit() != reports.ExitEnvironment {
 		h.unstarted[nodes] = -1
@@ -183,81 +183,44 @@ func (h *Hunt) recordNew(r campaign.Result, seen []observation) (news []string, 
 	if err := h.countCode(r); err != nil {
 		return nil, err
 	}
+	s.countFaults(r)
 	if r.Violated() {
 		h.troubles = 0
 	} else if err := h.recordUndecided(r); err != nil {
 		return nil, err
 	}
-	for _, o := range seen {
-		if f := h.match(o); f != nil {
+	if r.Summary == nil {
+		return nil, nil
+	}
+	for _, seen := range r.Summary.Symptoms {
+		if f := h.match(&seen); f != nil {
 			f.Runs++
-			err = errors.Join(err, h.preferQuicker(f, o))
+			err = errors.Join(err, h.preferQuicker(f, seen, r))
 			continue
 		}
 		s.Numbered++
 		f := &Finding{Number: s.Numbered, Runs: 1, FoundIn: s.Runs, FoundAt: s.Processor}
 		s.Findings = append(s.Findings, f)
-		err = errors.Join(err, h.beginWith(f, o))
+		err = errors.Join(err, h.beginWith(f, seen, r))
 		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
 	}
 	return news, err
 }
 
-// recordUndecided counts a run without a verdict, and keeps the first one for each reason. A fault that had no effect, or a load with few
-// answers, is to be expected of random scenarios and doesn't count.
-func (h *Hunt) recordUndecided(r campaign.Result) error {
-	exit, reason := r.Exit(), r.Reason()
-	kind := reports.Word(exit)
-	if exit == reports.ExitPass || exit == reports.ExitUnknown {
-		h.troubles = 0
-		i := slices.IndexFunc(r.Summary.Checks, func(c checker.Result) bool { return c.Verdict == checker.Unknown && c.Checker != "activity" })
-		if i < 0 {
-			return nil
+// match returns the finding that a symptom is, or nil. If it can be several, the one with the most needs is the likeliest.
+func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
+	fit := func(f *Finding) int {
+		if f.Title == seen.Title {
+			return math.MaxInt
 		}
-		c := r.Summary.Checks[i]
-		exit, kind, reason = reports.ExitUnknown, c.Checker, c.Checker+": "+c.Why
-	} else if h.troubles++; h.troubles >= mostTroubles || exit == reports.ExitUsage {
-		return &campaign.Error{Exit: exit, Err: fmt.Errorf("the hunt's runs can't be carried out: %s", reason)}
+		return inCommon(f.Needs, seen.Needs)
 	}
-	u := h.state.Undecided[kind]
-	if u.Runs++; u.Runs == 1 {
-		u.Exit, u.Reason = exit, summary.Clip(reason, 300)
-		if r.Summary != nil {
-			u.Run = r.Summary.Meta.Run
-		}
-	}
-	h.state.Undecided[kind] = u
-	return nil
-}
-
-// match returns the finding that fits an observation best, or nil.
-func (h *Hunt) match(o observation) (best *Finding) {
-	most, needs := 0, o.needs()
 	for _, f := range h.state.Findings {
-		if likeness := f.likeness(needs, o.result.Scenario.Load.Workloads); f.titled(o.Title) && likeness > most {
-			best, most = f, likeness
+		if symptom.Same(&f.Symptom, seen) && (best == nil || fit(f) > fit(best)) {
+			best = f
 		}
 	}
 	return best
-}
-
-// observe returns the symptoms of a run.
-func (s Store) observe(r campaign.Result) (seen []observation, err error) {
-	if r.Summary == nil || !r.Violated() && len(r.Summary.Known) == 0 {
-		return nil, nil
-	}
-	var h *history.History
-	run, err := store.Open(s.Root, r.Summary.Meta.Run)
-	if err == nil {
-		h, err = run.History()
-	}
-	if err != nil {
-		return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("read a run of the hunt: %w", err)}
-	}
-	for _, symptom := range symptomsOf(r.Summary, h) {
-		seen = append(seen, observation{symptom, r, h})
-	}
-	return seen, nil
 }
 
 // Conclude implements campaign.Strategy.
@@ -274,8 +237,11 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 func (s *State) exit(signal int) int {
 	codes, undecided := []int{signal}, 0
 	for _, u := range s.Undecided {
-		if undecided += u.Runs; u.Exit == reports.ExitInternal {
+		if u.Exit == reports.ExitInternal {
 			codes = append(codes, u.Exit)
+		}
+		if !u.Idle {
+			undecided += u.Runs
 		}
 	}
 	if 2*undecided >= s.Runs || s.Passed == 0 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
@@ -30,6 +33,12 @@ type bugs func(*scenarios.Scenario) []checker.Result
 
 func has(s *scenarios.Scenario, fault string) bool {
 	return slices.ContainsFunc(s.Faults.At, func(step scenarios.Step) bool { return step.Do == fault })
+}
+
+// failed is a check with one finding, at a second of the run.
+func failed(check, kind string, second int) checker.Result {
+	c := checker.Counterexample{Name: kind, Kind: kind, Why: kind + " happened", Ops: []history.Op{{Return: time.Duration(second) * time.Second}}}
+	return checker.Result{Checker: check, Verdict: checker.Fail, Why: c.Why, Counterexample: []checker.Counterexample{c}}
 }
 
 // twoBugs have the same symptom: one needs a kill, and the other a partition.
@@ -51,16 +60,16 @@ func runner(root, version string, found bugs) campaign.Runner {
 		if _, err := harness.Resolve(s, ""); errors.Join(err, s.Validate(harness.Names())) != nil {
 			panic(fmt.Sprintf("an invalid scenario: %v\n%s", err, s.YAML()))
 		}
-		h := &history.History{Meta: history.Meta{Target: "etcd", Version: version}}
+		h := &history.History{Meta: history.Meta{Scenario: s.Name, Target: "etcd", Version: version, Unusual: workloads.Unusual(s.Load.Workloads, s.Load.Mix)}}
 		run, err := store.Create(root, s.Name, h.Meta)
 		if err != nil {
 			return nil, err
 		}
 		for i, step := range s.Faults.At {
-			err = errors.Join(err, run.Record([]history.Record{{Fault: &history.Fault{ID: i, Name: step.Do, Nodes: []history.NodeID{"n1"}}}}))
+			h.Faults = append(h.Faults, history.Fault{ID: i, Name: step.Do, Nodes: []history.NodeID{"n1"}, TookEffect: true})
 		}
 		h.Meta.Run = run.ID()
-		return reports.Summarise(h, found(s), reports.Options{}), errors.Join(err, run.Finish())
+		return reports.Summarise(h, found(s), reports.Options{}), run.Finish()
 	}
 }
 
@@ -125,6 +134,9 @@ func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
 	slices.Sort(got)
 	if want := "[[crash] 1 [watch] 1 6 true [partition] 1 [bank] 1 6 true]"; fmt.Sprint(got) != want || o.Exit != reports.ExitViolation {
 		t.Fatalf("exit %d, findings %v, want %s\n%s", o.Exit, got, want, o.Text)
+	}
+	if a, b := h.state.Findings[0].Title, h.state.Findings[1].Title; a == b || !strings.Contains(a+b, "Missed watch event (unreliable) [crash]") {
+		t.Errorf("titles: %q and %q", a, b)
 	}
 	if runs, err := store.List(x.store.Root); len(runs) != 2 {
 		t.Errorf("%d runs are kept, %v", len(runs), err)
@@ -195,8 +207,8 @@ func TestHuntsWithoutFindings(t *testing.T) {
 		exit, kept int
 	}{
 		"all pass":                {noBugs, reports.ExitPass, 0},
-		"faults without effect":   {mostlyIdle, reports.ExitPass, 0},
-		"nothing ever happens":    {unknown("activity"), reports.ExitUnknown, 0},
+		"faults without effect":   {mostlyIdle, reports.ExitPass, 1},
+		"nothing ever happens":    {unknown("activity"), reports.ExitUnknown, 1},
 		"a check never concludes": {unknown("durable"), reports.ExitUnknown, 1},
 	} {
 		x := newHunting(t)
@@ -314,14 +326,53 @@ func TestAHuntSaysWhichCodeItNeverReached(t *testing.T) {
 func TestKnownBugKeepsItsQuickestRunUntilItIsShrunk(t *testing.T) {
 	h := newHunting(t).open(1, 0)
 	bug, _ := known.Find("15656")
-	seen := func(run string, took time.Duration) observation {
-		sum := &reports.Summary{Meta: history.Meta{Run: run, Version: "3.5.1"}}
-		return observation{ofBug(Symptom{}, bug), campaign.Result{Job: campaign.Job{Scenario: h.draw()}, Summary: sum, Took: took}, &history.History{}}
+	seen := symptom.Symptom{Known: new(bug.For("3.5.1"))}
+	run := func(id string, took time.Duration) campaign.Result {
+		return campaign.Result{Job: campaign.Job{Scenario: h.draw()}, Summary: &reports.Summary{Meta: history.Meta{Run: id}}, Took: took}
 	}
 	f := &Finding{}
-	err := errors.Join(h.beginWith(f, seen("slow", 9*time.Second)), h.preferQuicker(f, seen("quick", time.Second)), h.preferQuicker(f, seen("later", 2*time.Second)))
+	err := errors.Join(h.beginWith(f, seen, run("slow", 9*time.Second)), h.preferQuicker(f, seen, run("quick", time.Second)),
+		h.preferQuicker(f, seen, run("later", 2*time.Second)))
 	h.reductions[f].next(f)
-	if err = errors.Join(err, h.preferQuicker(f, seen("too late", time.Millisecond))); f.Run != "quick" || err != nil {
+	if err = errors.Join(err, h.preferQuicker(f, seen, run("too late", time.Millisecond))); f.Run != "quick" || err != nil {
 		t.Errorf("it has the run %q, %v", f.Run, err)
+	}
+}
+
+// Wrong data shows in many ways. Once a finding is known to need one rare operation, the others that had it are merged into it.
+func TestOneBugIsOneFinding(t *testing.T) {
+	x := newHunting(t)
+	h := x.open(1, 60)
+	h.opts.Space.Workloads = []workloads.Workload{workloads.API, workloads.Auth}
+	o := x.conduct(h, "3.7.0", func(s *scenarios.Scenario) []checker.Result {
+		if s.Load.Mix["txn-past"]+s.Load.Mix["divide"] == 0 {
+			return noBugs(s)
+		}
+		return []checker.Result{[]checker.Result{failed("hashes", "hash-mismatch", 1), failed("revisions", "used twice", 1), failed("durable", "lost", 1)}[s.Seed%1000/334]}
+	})
+	if len(h.state.Findings) != 1 || h.state.Numbered < 2 {
+		t.Errorf("%d findings are left of %d\n%s", len(h.state.Findings), h.state.Numbered, o.Text)
+	}
+}
+
+func TestUndecidedRunsAndExcusesAreCounted(t *testing.T) {
+	x := newHunting(t)
+	o := x.conduct(x.open(1, 60), "3.7.0", func(s *scenarios.Scenario) []checker.Result {
+		switch {
+		case has(s, "pause") && !has(s, "kill"):
+			return []checker.Result{{Checker: "hashes", Doubt: "not-comparable", Why: "n1 is behind"}}
+		case s.Seed%3 == 0:
+			return []checker.Result{{Checker: "activity", Doubt: "too-few-operations", Why: "only 3 succeeded"}}
+		}
+		return []checker.Result{{Checker: "watch", Verdict: checker.Pass, Excused: []verdict.Excused{{Name: "idle-watch", Findings: 2}}}}
+	})
+	for _, want := range []string{
+		`worth a look +hashes/not-comparable in \d+ runs, all with the fault pause, such as \S+: hashes: n1 is behind`,
+		`no verdict +activity/too-few-operations in \d+ runs, such as \S+: activity: only 3 succeeded`,
+		`excused +idle-watch \(\d+[02468]\)`,
+	} {
+		if !regexp.MustCompile(want).MatchString(o.Text) {
+			t.Errorf("no line matches %s in\n%s", want, o.Text)
+		}
 	}
 }

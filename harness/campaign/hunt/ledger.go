@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 )
 
 // What has become of a finding.
@@ -42,7 +44,9 @@ func (s Store) ledger() (entries []*entry, hunts []*State, err error) {
 			return nil, nil, err
 		}
 		for _, f := range h.Findings {
-			i := slices.IndexFunc(entries, func(e *entry) bool { return e.hunt != h && e.hunt.Store == h.Store && e.same(f) })
+			i := slices.IndexFunc(entries, func(e *entry) bool {
+				return e.hunt != h && e.hunt.Store == h.Store && symptom.Same(&e.Symptom, &f.Symptom)
+			})
 			if i < 0 {
 				i, entries = len(entries), append(entries, &entry{})
 			}
@@ -75,7 +79,7 @@ func (e *entry) judge(later []*State) {
 			missed, last = missed+h.Runs, h.Target
 		}
 	}
-	switch chance := chanceOfMissing(e.shown, e.runs, missed); {
+	switch chance := (probe.Rate{Shown: e.shown, Runs: e.runs}).ChanceOfMissing(missed); {
 	case missed > 0:
 		e.status, e.why = statusUnsure, fmt.Sprintf("none of %d runs of later hunts showed it, the last on %s; %s", missed, last, doubt(chance))
 		if chance <= goneBelow {
@@ -86,16 +90,6 @@ func (e *entry) judge(later []*State) {
 	default:
 		e.status = statusNew
 	}
-}
-
-// chanceOfMissing returns the probability that none of some tries shows a bug that is still there, if it showed in so many of the earlier
-// runs. The true rate isn't known, so this is the mean over all rates, weighted by how well they fit (Laplace's rule of succession).
-func chanceOfMissing(shown, runs, tries int) float64 {
-	chance := 1.0
-	for i := range tries {
-		chance *= float64(max(0, runs-shown)+1+i) / float64(runs+2+i)
-	}
-	return chance
 }
 
 func doubt(chance float64) string {

@@ -85,6 +85,9 @@ func (e *entry) issue() string {
 	if e.Known != nil {
 		fmt.Fprintf(&b, "\nThis is [%s](%s), %s: %s.\n", escape.Markdown(e.Known.Bug), e.Known.URL, e.Known.Status(), escape.Markdown(e.Evidence))
 	}
+	if e.Resemblance() != "" {
+		fmt.Fprintf(&b, "\nThis %s.\n", escape.Markdown(e.Resemblance()))
+	}
 	if len(e.Log) > 0 {
 		b.WriteString("\nFrom the end of the member's log:\n")
 		fence("", e.Log)

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -39,7 +41,7 @@ func (h *Hunt) reduce(f *Finding) error {
 		return err
 	case !f.Shrunk:
 		smaller := *s
-		smaller.Checker.PowerCuts = s.Checker.PowerCuts && f.Check == powerCuts // it takes longer than the run
+		smaller.Checker.PowerCuts = s.Checker.PowerCuts && f.Check == "power-cuts" // it takes longer than the run
 		r := &reduction{search: shrink.NewOfScenario(&smaller, scheduleOf(s), attempts), shrunk: s}
 		h.reductions[f], f.Shrunk = r, r.done()
 	case f.Seeds < otherSeeds:
@@ -49,22 +51,22 @@ func (h *Hunt) reduce(f *Finding) error {
 }
 
 // beginWith makes a run the one from which a finding is shrunk.
-func (h *Hunt) beginWith(f *Finding, o observation) error {
-	f.adopt(o)
+func (h *Hunt) beginWith(f *Finding, seen symptom.Symptom, result campaign.Result) error {
+	f.adopt(seen, result)
 	err := h.reduce(f)
 	if err == nil {
-		h.reductions[f].took = o.result.Took
+		h.reductions[f].took = result.Took
 	}
 	return err
 }
 
 // preferQuicker takes another run of a known bug. Those are shrunk last, so until then they keep the quickest run that names them.
-func (h *Hunt) preferQuicker(f *Finding, o observation) error {
+func (h *Hunt) preferQuicker(f *Finding, seen symptom.Symptom, result campaign.Result) error {
 	r := h.reductions[f]
-	if o.bug == nil || f.Shrunk || r.busy || r.runs > 0 || r.took > 0 && r.took <= o.result.Took {
+	if seen.Known == nil || f.Known == nil || r == nil || f.Shrunk || r.busy || r.runs > 0 || r.took > 0 && r.took <= result.Took {
 		return nil
 	}
-	return h.beginWith(f, o)
+	return h.beginWith(f, seen, result)
 }
 
 func (f *Finding) scenario() (*scenarios.Scenario, error) {
@@ -87,48 +89,81 @@ func (r *reduction) next(f *Finding) campaign.Job {
 }
 
 // recordSmaller takes a run of a finding's reduction.
-func (h *Hunt) recordSmaller(f *Finding, result campaign.Result, seen []observation) (news []string) {
+func (h *Hunt) recordSmaller(f *Finding, result campaign.Result) (news []string) {
 	r := h.reductions[f]
+	if r == nil {
+		return nil // it has been merged while this run was under way
+	}
 	r.busy = false
-	i := slices.IndexFunc(seen, func(o observation) bool { return o.Title == f.Title })
+	var seen *symptom.Symptom
+	if result.Summary != nil {
+		seen = probe.Bug{Symptom: &f.Symptom}.In(result.Summary).Symptom
+	}
 	switch {
 	case result.Interrupted:
 	case f.Shrunk:
-		if f.Seeds++; i >= 0 {
+		if f.Seeds++; seen != nil {
 			f.Shown++
 		}
 		if f.Seeds >= otherSeeds {
 			delete(h.reductions, f)
+			f.Elusive = f.Shown == 0
 			return h.merge(f)
 		}
 	default:
 		r.runs, r.misses = r.runs+1, r.misses+1
-		if r.search.RecordShown(i >= 0); i >= 0 {
-			f.adopt(seen[i])
+		if r.search.RecordShown(seen != nil); seen != nil {
+			f.adopt(*seen, result)
 			r.shrunk, r.misses = result.Scenario, 0
 		}
 		if f.Shrunk = r.done(); f.Shrunk {
-			return append([]string{fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size())}, h.merge(f)...)
+			news = []string{fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size())}
 		}
+		return append(news, h.merge(f)...)
 	}
 	return nil
 }
 
-// merge makes one of two findings that shrinking has shown to be the same. The one that was shrunk first stays.
+// merge makes one finding of all that have turned out to be the same as one that has changed. Until they are shrunk, a fault that two findings
+// have in common may be a coincidence, so at least one must be, unless their titles are equal.
 func (h *Hunt) merge(f *Finding) (news []string) {
-	i := slices.IndexFunc(h.state.Findings, func(other *Finding) bool { return other != f && other.Shrunk && other.same(f) })
-	if i < 0 {
-		return nil
+	for _, other := range slices.Clone(h.state.Findings) {
+		if other == f || other.Title != f.Title && !other.settles(f) && !f.settles(other) {
+			continue
+		}
+		if other.outranks(f) {
+			f, other = other, f
+		}
+		f.Runs += other.Runs
+		f.OtherTitles = slices.DeleteFunc(union(f.OtherTitles, other.OtherTitles, []string{other.Title}), func(title string) bool { return title == f.Title })
+		f.FoundIn, f.FoundAt = min(f.FoundIn, other.FoundIn), min(f.FoundAt, other.FoundAt)
+		f.Workloads = union(f.Workloads, other.Workloads)
+		h.state.Findings = slices.DeleteFunc(h.state.Findings, func(listed *Finding) bool { return listed == other })
+		delete(h.reductions, other)
+		h.opts.Store.removeFiles(h.state, other)
+		news = append(news, fmt.Sprintf("finding %d is the same as finding %d", other.Number, f.Number))
 	}
-	first := h.state.Findings[i]
-	first.Runs += f.Runs
-	if !first.titled(f.Title) {
-		first.OtherTitles = append(first.OtherTitles, f.Title)
+	return news
+}
+
+// settles reports whether a shrunk finding accounts for another one. That one is shrunk too, or had everything that this one needs.
+func (f *Finding) settles(other *Finding) bool {
+	return f.Shrunk && symptom.Same(&f.Symptom, &other.Symptom) && (other.Shrunk || other.HadAllOf(&f.Symptom))
+}
+
+// outranks reports whether a finding says more than another one of the same bug, and so is the one to keep.
+func (f *Finding) outranks(other *Finding) bool {
+	switch {
+	case (f.Known == nil) != (other.Known == nil):
+		return f.Known != nil
+	case f.Shrunk != other.Shrunk:
+		return f.Shrunk
+	case len(f.Needs) != len(other.Needs):
+		return len(f.Needs) < len(other.Needs)
 	}
-	first.FoundIn, first.FoundAt = min(first.FoundIn, f.FoundIn), min(first.FoundAt, f.FoundAt)
-	first.Workloads = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Workloads, f.Workloads))))
-	h.state.Findings = slices.DeleteFunc(h.state.Findings, func(other *Finding) bool { return other == f })
-	delete(h.reductions, f)
-	h.opts.Store.removeFiles(h.state, f)
-	return []string{fmt.Sprintf("finding %d is the same as finding %d", f.Number, first.Number)}
+	return f.Number < other.Number
+}
+
+func union(lists ...[]string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
 }

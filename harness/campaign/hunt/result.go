@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"maps"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -88,12 +86,9 @@ func (h *Hunt) text(doc document) string {
 // notes says what the hunt has left open.
 func (h *Hunt) notes(doc document) (rows [][]string) {
 	s := h.state
-	for _, kind := range slices.Sorted(maps.Keys(s.Undecided)) {
-		u := s.Undecided[kind]
-		rows = append(rows, []string{"no verdict", strings.TrimSpace(verdict.Count(u.Runs, "run")+", such as "+u.Run) + ": " + u.Reason})
-	}
-	if s.exit(0) == reports.ExitUnknown && s.Runs > 0 && s.Passed == 0 && len(s.Undecided) == 0 {
-		rows = append(rows, []string{"no verdict", "too little happened in every run"})
+	rows = s.undecided()
+	if len(s.Excused) > 0 {
+		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
 	}
 	if len(doc.Unreached) > 0 {
 		rows = append(rows, []string{"not reached", strings.Join(doc.Unreached, ", ")})
@@ -115,10 +110,12 @@ func (f *Finding) facts(in *State) [][]string {
 	}
 	if f.Known != nil {
 		rows = append(rows, []string{"known", f.known()})
+	} else if hint := f.hint(); hint != "" {
+		rows = append(rows, []string{"unnamed", hint})
 	}
 	shown := fmt.Sprintf("in %d of %s", f.Runs, verdict.Count(in.Runs, "run"))
 	if f.FoundAt > 0 {
-		shown += fmt.Sprintf(", first after %v of processor time", seconds(f.FoundAt))
+		shown += fmt.Sprintf(", first after %v of CPU time", seconds(f.FoundAt))
 	}
 	size := []string{"not shrunk", f.size()}
 	if f.Shrunk {
@@ -136,6 +133,17 @@ func (f *Finding) known() string {
 		text += "; it doesn't count as a violation"
 	}
 	return text
+}
+
+// hint says which known bugs a finding without a name resembles; "" = none.
+func (f *Finding) hint() string {
+	if f.Resemblance() != "" {
+		return "it " + f.Resemblance()
+	}
+	if len(f.Suspects) == 0 {
+		return ""
+	}
+	return "it may be etcd " + strings.Join(f.Suspects, " or ") + "; a replay on a release with the fix can decide that"
 }
 
 func (f *Finding) size() string {

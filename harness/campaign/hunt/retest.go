@@ -13,29 +13,26 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/internal/bisect"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
-	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// Retest is the strategy that finds out whether another build of the store still has a finding. With other code, a seed is another run, so
-// one pass proves little: it tries seed after seed, until the finding shows or is unlikely to be there.
+// Retest is the strategy that finds out whether another build of the store still has a finding, and adds the answer to the finding's hunt.
 type Retest struct {
-	// Scenario is the finding's, with the build to test. It is required.
-	Scenario *scenarios.Scenario
-	Seeds    int // to try at most; 0 = as many as it takes to be sure
-	Trial    Trial
+	// Probe needs the finding's scenario, with the build to test.
+	probe.Probe
+	Trial Trial
 
 	store    Store
 	hunt     *State
 	finding  *Finding
-	begun    int
-	unjudged []campaign.Result // that say nothing about the finding
-	violated *campaign.Result  // the first with another violation
+	unjudged string           // the first run that says nothing about the finding, and why
+	violated *campaign.Result // the first with another violation
 }
 
 // Trial is the result of a retest. The caller sets Target and At.
@@ -49,12 +46,7 @@ type Trial struct {
 	Chance  float64   `json:"chance"`        // that so many seeds miss the finding if it is still there
 }
 
-const (
-	trialsFile = "replays.jsonl"
-	// A retest goes on until the chance of having missed the finding is sureBelow, but for mostSeeds at most.
-	sureBelow = .01
-	mostSeeds = 100
-)
+const trialsFile = "replays.jsonl"
 
 // Retest returns a retest of the finding that a run shows, or nil if the run isn't that of a finding.
 func (s Store) Retest(run *store.Run) (*Retest, error) {
@@ -64,7 +56,9 @@ func (s Store) Retest(run *store.Run) (*Retest, error) {
 	hunts, err := s.hunts()
 	for _, h := range hunts {
 		if i := slices.IndexFunc(h.Findings, func(f *Finding) bool { return f.Run == run.ID() }); i >= 0 {
-			return &Retest{store: s, hunt: h, finding: h.Findings[i], Trial: Trial{Finding: h.Findings[i].Number, Chance: 1}}, nil
+			f := h.Findings[i]
+			p := probe.Probe{Bug: probe.Bug{Symptom: &f.Symptom, Checks: []string{f.Check}}, Elsewhere: probe.Rate{Shown: f.Shown, Runs: f.Seeds}}
+			return &Retest{Probe: p, store: s, hunt: h, finding: f, Trial: Trial{Finding: f.Number, Chance: 1}}, nil
 		}
 	}
 	return nil, err
@@ -72,13 +66,10 @@ func (s Store) Retest(run *store.Run) (*Retest, error) {
 
 // Next implements campaign.Strategy.
 func (t *Retest) Next() (campaign.Job, bool) {
-	f, pending := t.finding, t.begun-t.Trial.Seeds-len(t.unjudged)
-	enough := t.Seeds == 0 && chanceOfMissing(f.Shown, f.Seeds, t.Trial.Seeds+pending) <= sureBelow
-	if enough || t.Trial.Run != "" || t.begun >= cmp.Or(t.Seeds, mostSeeds) || t.Trial.Seeds == 0 && len(t.unjudged) >= mostTroubles {
+	if t.Done() {
 		return campaign.Job{}, false
 	}
-	t.begun++
-	return campaign.Job{Scenario: campaign.Nth(t.Scenario, t.begun-1)}, true
+	return t.Probe.Next(), true
 }
 
 // Record implements campaign.Strategy.
@@ -86,23 +77,17 @@ func (t *Retest) Record(r campaign.Result) error {
 	if r.Summary == nil && r.Interrupted {
 		return nil
 	}
-	seen, err := t.store.observe(r)
-	if err = errors.Join(r.Err, err); err != nil {
-		return err
+	if r.Err != nil {
+		return r.Err
 	}
-	sum := r.Summary
-	t.Trial.Version = cmp.Or(t.Trial.Version, sum.Meta.Version)
-	passed := slices.ContainsFunc(sum.Checks, func(c checker.Result) bool { return c.Checker == t.finding.Check && c.Verdict == checker.Pass })
-	shown, keep := slices.ContainsFunc(seen, func(o observation) bool { return t.finding.titled(o.Title) }), false
-	switch {
-	case shown:
-		t.Trial.Seeds++
+	sum, answer := r.Summary, t.Probe.Record(r)
+	t.Trial.Version, t.Trial.Seeds = cmp.Or(t.Trial.Version, sum.Meta.Version), t.Runs
+	shown, keep := answer.Outcome == bisect.Present, false
+	if shown {
 		t.Trial.Run = cmp.Or(t.Trial.Run, sum.Meta.Run)
-	case passed && !r.Interrupted && r.Exit() != reports.ExitEnvironment:
-		t.Trial.Seeds++
-	default:
-		t.unjudged = append(t.unjudged, r)
-		keep = len(t.unjudged) == 1
+	}
+	if answer.Outcome == bisect.Unknown && t.unjudged == "" {
+		t.unjudged, keep = sum.Meta.Run+": "+answer.Reason, true
 	}
 	if r.Violated() && !shown && t.violated == nil {
 		t.violated, keep = &r, true
@@ -116,7 +101,7 @@ func (t *Retest) Record(r campaign.Result) error {
 // Conclude implements campaign.Strategy.
 func (t *Retest) Conclude(signal int) (campaign.Outcome, error) {
 	f, trial := *t.finding, &t.Trial
-	trial.Chance = chanceOfMissing(f.Shown, f.Seeds, trial.Seeds)
+	trial.Chance = t.Elsewhere.ChanceOfMissing(trial.Seeds)
 	exit := map[string]int{statusThere: reports.ExitViolation, statusUnsure: reports.ExitUnknown}[trial.status()]
 	text := fmt.Sprintf("%s: %s\n%s\n", strings.ToUpper(trial.status()), f.Title, trial)
 	if trial.Run != "" {
@@ -124,9 +109,8 @@ func (t *Retest) Conclude(signal int) (campaign.Outcome, error) {
 	} else {
 		text += fmt.Sprintf("on %s, %d of %d other seeds showed it\n", t.hunt.Target, f.Shown, f.Seeds)
 	}
-	if len(t.unjudged) > 0 {
-		r := t.unjudged[0]
-		text += fmt.Sprintf("%s had no verdict on it, such as run %s: %s\n", verdict.Count(len(t.unjudged), "seed"), r.Summary.Meta.Run, r.Reason())
+	if t.Unjudged > 0 {
+		text += fmt.Sprintf("%s had no verdict on it, such as run %s\n", verdict.Count(t.Unjudged, "seed"), t.unjudged)
 	}
 	if r := t.violated; r != nil {
 		exit, text = reports.ExitViolation, text+fmt.Sprintf("run %s has another violation: %s\n", r.Summary.Meta.Run, r.Reason())

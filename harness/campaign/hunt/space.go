@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -34,7 +35,7 @@ type Space struct {
 }
 
 // scenarioName is the name of every scenario of a hunt, and so of the folder with its runs.
-const scenarioName = "hunt"
+const scenarioName = summary.HuntScenario
 
 // Workloads returns those that a correct store passes, with every operation that is safe. Benchmarks are left out.
 func Workloads() (all []workloads.Workload) {
@@ -199,4 +200,24 @@ func some[T any](d dice, from []T, n int) (picked []T) {
 		picked = append(picked, from[i])
 	}
 	return picked
+}
+
+// past returns the space without the operations that show findings all by themselves. Their violations would hide those of other bugs.
+func (sp *Space) past(findings []*Finding) *Space {
+	var known []string
+	for _, f := range findings {
+		if f.Shrunk && len(f.Needs) == 1 {
+			known = append(known, f.Needs[0])
+		}
+	}
+	rest := *sp
+	rest.Workloads = slices.Clone(sp.Workloads)
+	for i := range rest.Workloads {
+		mix := &rest.Workloads[i].Params.Mix
+		left := maps.Clone(*mix)
+		if maps.DeleteFunc(left, func(operation string, usual int) bool { return usual == 0 && slices.Contains(known, operation) }); len(left) > 0 {
+			*mix = left
+		}
+	}
+	return &rest
 }

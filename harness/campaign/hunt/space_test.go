@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -70,5 +71,27 @@ func TestScenariosVary(t *testing.T) {
 	}
 	if missing := sp.unreached(parts); len(missing) > 0 {
 		t.Error("no scenario has", missing)
+	}
+}
+
+func TestAHuntGoesPastItsFindings(t *testing.T) {
+	needing := func(shrunk bool, needs ...string) *Finding {
+		return &Finding{Symptom: symptom.Symptom{Shrunk: shrunk, Needs: needs}}
+	}
+	whole := wholeSpace()
+	rest := whole.past([]*Finding{
+		needing(true, "txn-past"), needing(false, "divide"), needing(true, "crash", "outlast"),
+	})
+	sent := func(sp *Space) map[string]bool {
+		all := map[string]bool{}
+		for n := range 200 {
+			for operation := range sp.Scenario(1, n).Load.Mix {
+				all[operation] = true
+			}
+		}
+		return all
+	}
+	if left := sent(rest); left["txn-past"] || !left["divide"] || !left["outlast"] || !sent(whole)["txn-past"] {
+		t.Error(left)
 	}
 }

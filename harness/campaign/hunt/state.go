@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -56,18 +57,12 @@ type State struct {
 
 	Findings   []*Finding           `json:"findings"`
 	Numbered   int                  `json:"numbered"`  // findings, with those that turned out to be others
-	Undecided  map[string]Undecided `json:"undecided"` // by check or verdict
+	Undecided  map[string]Undecided `json:"undecided"` // by reason
+	Excused    []verdict.Excused    `json:"excused,omitempty"`
+	WithFault  map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
 	Situations []string             `json:"situations"`
 
 	name string // of its folder
-}
-
-// Undecided counts the runs that have no verdict for one reason, and describes the first.
-type Undecided struct {
-	Runs   int    `json:"runs"`
-	Exit   int    `json:"exit_code"`
-	Reason string `json:"reason"`
-	Run    string `json:"run,omitempty"`
 }
 
 // kept returns the runs that matter.
@@ -126,6 +121,9 @@ func (s Store) hunts() (all []*State, err error) {
 		}
 		if err != nil {
 			return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("read %s: %w; remove its folder to go on without it", path, err)}
+		}
+		for _, f := range h.Findings {
+			f.Upgrade()
 		}
 		all = append(all, h)
 	}

@@ -170,7 +170,7 @@ func (s *Series) nextStep() *summary.Step {
 // titled is a result's reason, after the title of its violation if it has one.
 func titled(r campaign.Result) string {
 	if r.Summary != nil && r.Summary.Headline() != nil {
-		return r.Summary.Headline().Title + ": " + r.Reason()
+		return r.Summary.Title() + ": " + r.Reason()
 	}
 	return r.Reason()
 }

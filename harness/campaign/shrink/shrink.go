@@ -1,11 +1,13 @@
-// Package shrink is the strategy that repeats a run with fewer and fewer faults, as long as it still shows a violation.
+// Package shrink is the strategy that repeats a run with fewer and fewer faults, as long as it still shows the same bug.
 package shrink
 
 import (
 	"fmt"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/ddmin"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -14,6 +16,7 @@ import (
 // Search leaves out steps of the schedule first, and then lines of the script. All runs have the same seed.
 type Search struct {
 	scenario  *scenarios.Scenario
+	bug       probe.Bug
 	schedule  nemesis.Schedule // of the original run
 	steps     *ddmin.Search[nemesis.Step]
 	lines     *ddmin.Search[string]
@@ -21,9 +24,12 @@ type Search struct {
 	wholeLoad bool  // the load doesn't end soon after the last fault
 }
 
-// New returns a search that starts from a run with a violation. Timing differs between runs, so each candidate gets several attempts.
-func New(s *scenarios.Scenario, schedule nemesis.Schedule, attempts int) *Search {
-	return &Search{scenario: s, schedule: schedule, steps: ddmin.Schedule(schedule, attempts), lines: ddmin.Script(s.Faults.Script, attempts)}
+// New returns a search that starts from a run with a symptom. Timing differs between runs, so each candidate gets several attempts.
+func New(s *scenarios.Scenario, schedule nemesis.Schedule, attempts int, bug *symptom.Symptom) *Search {
+	return &Search{
+		scenario: s, bug: probe.Bug{Symptom: bug}, schedule: schedule,
+		steps: ddmin.Schedule(schedule, attempts), lines: ddmin.Script(s.Faults.Script, attempts),
+	}
 }
 
 // Next implements campaign.Strategy.
@@ -39,7 +45,12 @@ func (s *Search) Next() (campaign.Job, bool) {
 }
 
 // Record implements campaign.Strategy.
-func (s *Search) Record(r campaign.Result) error { return s.record(r, r.Violated()) }
+func (s *Search) Record(r campaign.Result) error { return s.record(r, s.shows(r)) }
+
+// shows reports whether a run has the bug of the original one. Any other violation would lead the search to another bug.
+func (s *Search) shows(r campaign.Result) bool {
+	return r.Summary != nil && s.bug.In(r.Summary).Symptom != nil
+}
 
 func (s *Search) record(r campaign.Result, violated bool) error {
 	switch {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -36,13 +35,12 @@ func TestSearch(t *testing.T) {
 			if len(script) < 4 && problem != nil {
 				return nil, problem
 			}
-			result := checker.Result{Verdict: checker.Pass}
 			if strings.Contains(job.Schedule.String(), "pause") && slices.Contains(script, "write N") {
-				result.Verdict = checker.Fail
+				return violated("unreliable"), nil
 			}
-			return &reports.Summary{Checks: []checker.Result{result}}, nil
+			return violated("duplicate"), nil // another bug, to which the search must not drift
 		}}
-		o, err := c.Conduct(t.Context(), New(s, schedule, 1))
+		o, err := c.Conduct(t.Context(), New(s, schedule, 1, &violated("unreliable").Symptoms[0]))
 		if err != nil || o.Text != want || o.Problem != problem {
 			t.Errorf("%v, %v: %q", err, o.Problem, o.Text)
 		}

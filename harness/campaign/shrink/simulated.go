@@ -2,10 +2,8 @@ package shrink
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -25,15 +23,15 @@ type Simulated struct {
 	smallest campaign.Result // the last run with the violation
 }
 
-// NewSimulated returns a search that starts from a run with a violation. Only violations of the checks that it fails count.
+// NewSimulated returns a search that starts from a run with a violation. It follows the first symptom.
 func NewSimulated(s *scenarios.Scenario, schedule nemesis.Schedule, attempts int, original *reports.Summary) *Simulated {
-	return &Simulated{faults: New(s, schedule, attempts), original: original, attempts: attempts, seed: s.Seed}
+	return &Simulated{faults: New(s, schedule, attempts, &original.Symptoms[0]), original: original, attempts: attempts, seed: s.Seed}
 }
 
 // NewOfScenario returns a search for a caller that decides what counts as the violation, and uses RecordShown. It finds out which faults are
 // needed: it begins without any, and leaves the load as it is until that is known.
 func NewOfScenario(s *scenarios.Scenario, schedule nemesis.Schedule, attempts int) *Simulated {
-	search := NewSimulated(s, schedule, attempts, nil)
+	search := &Simulated{faults: New(s, schedule, attempts, nil), attempts: attempts, seed: s.Seed}
 	search.faults.wholeLoad = true
 	if len(schedule) > 1 { // a single one is left out first anyway
 		search.calm = attempts
@@ -62,7 +60,7 @@ func (s *Simulated) nextSeed() uint64 { return s.seed + uint64(s.misses%s.attemp
 
 // Record implements campaign.Strategy.
 func (s *Simulated) Record(r campaign.Result) error {
-	shown := r.Summary != nil && slices.ContainsFunc(r.Summary.Checks, s.again)
+	shown := s.faults.shows(r)
 	switch {
 	case shown:
 		s.smallest = r
@@ -94,13 +92,6 @@ func (s *Simulated) RecordShown(shown bool) {
 	default:
 		s.load.record(shown)
 	}
-}
-
-// again reports whether a check fails that failed in the original run.
-func (s *Simulated) again(now checker.Result) bool {
-	return now.Verdict == checker.Fail && slices.ContainsFunc(s.original.Checks, func(then checker.Result) bool {
-		return then.Checker == now.Checker && then.Verdict == checker.Fail
-	})
 }
 
 // Conclude implements campaign.Strategy.

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -45,12 +46,10 @@ type Search struct {
 func (f *Search) id() string { return (&known.Bug{Issue: f.Bug, Advisory: f.Advisory}).ID() }
 
 // add counts a run of the release with the bug, or of the fixed one.
-func (f *Search) add(b *known.Bug, r campaign.Result) {
+func (f *Search) add(b *known.Bug, r campaign.Result, answer probe.Answer) {
 	sum, finding := r.Summary, ""
-	for i := range sum.Checks {
-		if text, ok := b.Shown(&sum.Checks[i]); ok && finding == "" {
-			finding = cmp.Or(text, sum.Checks[i].Checker)
-		}
+	if answer.Sighting != nil {
+		finding = answer.Sighting.Why
 	}
 	if r.Scenario.Target.Etcd == b.Specimen.Bad {
 		f.Runs++

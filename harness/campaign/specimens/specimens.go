@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -19,7 +20,7 @@ import (
 type Options struct {
 	Bugs    []*known.Bug
 	Repeat  int           // how many searches each bug gets
-	Seed    uint64        // of the first run; it goes up by one with each; 0 = choose one
+	Seed    uint64        // of the first run; it goes up by one with each run of a release; 0 = choose one
 	Budget  time.Duration // of each search, which has at least one run
 	Store   string        // the folder of all runs
 	Program string        // its name and version
@@ -34,12 +35,13 @@ type Options struct {
 // Searches looks for one bug after the other. It runs the bug's scenario on the release with the bug and on the fixed one in turn, until
 // the bug is found or the budget is spent. The fixed release runs at least once if the bug is found.
 type Searches struct {
-	opts      Options
-	scenarios []*scenarios.Scenario // of the bugs
-	runs      int                   // of all searches
-	exits     []int                 // of the finished searches
-	current   *Search               // nil between two searches
-	spent     time.Duration         // on it
+	opts       Options
+	scenarios  []*scenarios.Scenario // of the bugs
+	seeds      int                   // that earlier searches have used
+	exits      []int                 // of the finished searches
+	current    *Search               // nil between two searches
+	spent      time.Duration         // on it
+	bad, fixed probe.Probe           // of it
 }
 
 // New prepares the searches.
@@ -89,19 +91,29 @@ func (s *Searches) Next() (campaign.Job, bool) {
 	if len(s.exits) >= s.opts.Repeat*len(s.opts.Bugs) {
 		return campaign.Job{}, false
 	}
-	b, scenario := s.opts.Bugs[s.turn()], campaign.Nth(s.scenarios[s.turn()], s.runs)
-	s.runs++
 	if s.current == nil {
-		s.current = &Search{
-			Bug: b.Issue, Advisory: b.Advisory, Release: b.Specimen.Bad, FixedIn: b.Specimen.Good,
-			Scenario: scenario.Name, Seed: scenario.Seed, Program: s.opts.Program, Time: time.Now().UTC().Truncate(time.Second),
-		}
+		s.begin()
 	}
-	scenario.Target.Etcd = b.Specimen.Good
-	if f := s.current; b.Open() || f.Finding == "" && f.Runs <= f.FixedRuns {
-		scenario.Target.Etcd = b.Specimen.Bad
+	if s.bad.Shown > 0 || !s.bad.Known.Open() && s.bad.Begun > s.fixed.Begun {
+		return s.fixed.Next(), true
 	}
-	return campaign.Job{Scenario: scenario}, true
+	return s.bad.Next(), true
+}
+
+// begin starts the next search. Both releases get the same seeds, and no other search has had them.
+func (s *Searches) begin() {
+	s.seeds += max(s.bad.Begun, s.fixed.Begun)
+	b := s.opts.Bugs[s.turn()]
+	of := func(release string) probe.Probe {
+		scenario := campaign.Nth(s.scenarios[s.turn()], s.seeds)
+		scenario.Target.Etcd = release
+		return probe.Probe{Bug: probe.Bug{Known: b}, Scenario: scenario}
+	}
+	s.bad, s.fixed = of(b.Specimen.Bad), of(b.Specimen.Good)
+	s.current = &Search{
+		Bug: b.Issue, Advisory: b.Advisory, Release: b.Specimen.Bad, FixedIn: b.Specimen.Good,
+		Scenario: s.bad.Scenario.Name, Seed: s.bad.Scenario.Seed, Program: s.opts.Program, Time: time.Now().UTC().Truncate(time.Second),
+	}
 }
 
 // Record implements campaign.Strategy. A search that was interrupted is not stored.
@@ -110,7 +122,11 @@ func (s *Searches) Record(r campaign.Result) error {
 		return r.Err
 	}
 	b, f := s.opts.Bugs[s.turn()], s.current
-	f.add(b, r)
+	build := &s.fixed
+	if r.Scenario.Target.Etcd == b.Specimen.Bad {
+		build = &s.bad
+	}
+	f.add(b, r, build.Record(r))
 	s.spent += r.Took
 	over := s.spent >= s.opts.Budget
 	if f.Finding != "" {

@@ -31,7 +31,8 @@ func conduct(t *testing.T, opts Options, check func(*scenarios.Scenario) checker
 	}
 	c := campaign.Campaign{Run: func(_ context.Context, job campaign.Job) (*reports.Summary, error) {
 		time.Sleep(10 * time.Second)
-		return &reports.Summary{Checks: []checker.Result{check(job.Scenario)}, Total: 100, Meta: history.Meta{Run: "run"}}, nil
+		h := &history.History{Meta: history.Meta{Run: "run"}}
+		return reports.Summarise(h, []checker.Result{check(job.Scenario)}, reports.Options{Counted: 100}), nil
 	}}
 	var o campaign.Outcome
 	synctest.Test(t, func(t *testing.T) { o, err = c.Conduct(t.Context(), s) })
@@ -59,13 +60,14 @@ func searchIn(t *testing.T, shownIn int, fixedShows bool, budget time.Duration) 
 		}
 		if s.Target.Etcd == b.Specimen.Bad && bad == shownIn || s.Target.Etcd == b.Specimen.Good && fixedShows {
 			result.Verdict, result.Why = checker.Fail, "granted-without-key: op 3"
+			result.Counterexample = []checker.Counterexample{{Kind: "granted-without-key", Why: result.Why}}
 		}
 		return result
 	})
 	return all[0], releases
 }
 
-// Each search has a budget of its own, and no seed is used twice.
+// Each search has a budget of its own, and seeds of its own, which both releases get.
 func TestSeveralSearches(t *testing.T) {
 	locks, _ := known.Find("11456")
 	snapshot, _ := known.Find("22340")
@@ -75,8 +77,8 @@ func TestSeveralSearches(t *testing.T) {
 		runs = append(runs, fmt.Sprint(s.Seed, " ", s.Target.Etcd, " ", s.Checker.PowerCuts))
 		return checker.Result{}
 	})
-	const want = "7 3.4.25 false, 8 3.5.0 false, 9 3.7.1 true, 10 3.7.2 true, 11 3.4.25 false, 12 3.5.0 false, 13 3.7.1 true, 14 3.7.2 true"
-	if got := strings.Join(runs, ", "); got != want || len(all) != 4 || all[3].Seed != 13 {
+	const want = "7 3.4.25 false, 7 3.5.0 false, 8 3.7.1 true, 8 3.7.2 true, 9 3.4.25 false, 9 3.5.0 false, 10 3.7.1 true, 10 3.7.2 true"
+	if got := strings.Join(runs, ", "); got != want || len(all) != 4 || all[3].Seed != 10 {
 		t.Errorf("%s\n%+v", got, all)
 	}
 }

@@ -1,0 +1,3 @@
+package excuse
+
+var ofHealth []Excuse

@@ -1,0 +1,3 @@
+package excuse
+
+var ofLeases []Excuse

@@ -1,0 +1,45 @@
+package excuse
+
+import (
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// The excuses for Raft's rules for which checks plead.
+const (
+	ProposedAgain  = "proposed-again"
+	RejoinedMember = "rejoined-member"
+)
+
+var ofRaft = []Excuse{
+	{
+		Name:     ProposedAgain,
+		Reason:   "these releases propose a request again if they have refused it because permissions changed (etcd 10468); other checks notice if both take effect",
+		Guess:    true,
+		Etcd:     true,
+		Releases: []string{"3.4.0", "3.4.1", "3.4.2", "3.4.3"},
+		Symptoms: "raft: twice-in-log",
+	},
+	{
+		Name:     RejoinedMember,
+		Reason:   "a member that was removed and added again between two votes is a new member, and may vote again",
+		Symptoms: "leader-terms: two votes",
+	},
+	{
+		Name:     "damaged-raft-state",
+		Reason:   "a fault had damaged the member's files, so it may have forgotten its votes or the list of members",
+		Guess:    true,
+		Symptoms: "leader-terms: two votes, too few votes, committed too early",
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			return slices.ContainsFunc(h.Faults, func(fault history.Fault) bool { return fault.MayDamage(f.Node) && fault.Start <= f.At })
+		},
+	},
+	{
+		Name:     "term-of-restarted-member",
+		Reason:   "a status has the term of the last entry that was applied, and a member that restarts applies old entries again",
+		Symptoms: "leader-terms: term went back",
+		Covers:   func(h *history.History, f *verdict.Finding) bool { return faultOn(h, f, restarts) },
+	},
+}

@@ -1,0 +1,65 @@
+package excuse
+
+import (
+	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// KnownBug is the excuse for the findings of a bug that is set aside; see known.SetAside.
+const KnownBug = "known-bug"
+
+var ofKnownBugs = []Excuse{{
+	Name:     KnownBug,
+	Reason:   "the release has a known bug with exactly this symptom, and the run had what that bug needs",
+	Guess:    true,
+	Etcd:     true,
+	Symptoms: "watch; auth; lease; discovery; lock; election",
+	Covers:   func(h *history.History, f *verdict.Finding) bool { return known.SetAside(h, f) != nil },
+}}
+
+// The excuses that take back all findings of a check, because the history may not be what the store was really asked; see TakeBack.
+const (
+	OtherClient     = "other-client"
+	LostGenerator   = "lost-generator"
+	GeneratorClocks = "generator-clocks"
+	ConfusedClient  = "confused-client"
+	TooLarge        = "too-large-to-blame"
+)
+
+var ofRuns = []Excuse{
+	{
+		Name:    OtherClient,
+		Reason:  "the members' logs have writes to the load's keys that no operation asked for; a simulation has no other clients, so it never gets this excuse",
+		Guess:   true,
+		Unknown: true,
+	},
+	{
+		Name:    LostGenerator,
+		Reason:  "a load generator was lost, so what it sent last to the keys of the finding is missing from the history",
+		Unknown: true,
+	},
+	{
+		Name:   GeneratorClocks,
+		Reason: "the finding disappears when the known error of the load generators' clocks is allowed for",
+	},
+	{
+		Name:    ConfusedClient,
+		Reason:  "the client program gave more answers than it got requests, so any of its answers may be wrong",
+		Unknown: true,
+	},
+	{
+		Name:    TooLarge,
+		Reason:  "only the whole history could clear the client program or the load generators' clocks, and it doesn't fit in memory",
+		Unknown: true,
+	},
+}
+
+// TakeBack makes a check's violations unknown, if the named excuse is available. What was found stays in the details.
+func TakeBack(r *verdict.Result, name, why string, m *history.Meta, lim verdict.Limits) {
+	if e := Find(name); e.Available(m, lim) {
+		e.Count(r, max(1, len(r.Counterexample)))
+		r.Excuse(why)
+		r.Doubt = name
+	}
+}

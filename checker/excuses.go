@@ -1,0 +1,65 @@
+package checker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/client"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+)
+
+// doubt takes back violations for which only the whole history could show whether something else than the store is to blame.
+func (j *judging) doubt(results []Result) {
+	for i := range results {
+		if r := &results[i]; r.Verdict == Fail && !verdict.OfMembers(r.Checker) {
+			why := fmt.Sprintf("the client program or the load generators' clocks may be the reason for what was found: %s", j.tooLarge)
+			excuse.TakeBack(r, excuse.TooLarge, why, &j.stream.Outline.Meta, j.lim)
+		}
+	}
+}
+
+// excuse takes back the verdicts that the history can't support.
+func (j *judging) excuse(ctx context.Context, results []Result) error {
+	if j.stream.Outline.Meta.ClockError > 0 && slices.ContainsFunc(results, dependsOnClocks) {
+		h, err := j.whole(ctx)
+		if err != nil {
+			return err
+		}
+		if h == nil {
+			j.doubt(results)
+		} else {
+			byClocks(ctx, h, j.checkers, results, j.lim)
+		}
+	}
+	for i := range results {
+		if n := j.stream.Ops; results[i].Verdict == Pass && n > 0 && !j.seen.Answered {
+			results[i].Verdict, results[i].Why = Unknown, verdict.Unanswered(n, "operation")
+			results[i].Doubt = "no-answers"
+		}
+	}
+	if err := excuseLost(ctx, j.stream, results, j.lim); err != nil {
+		return err
+	}
+	if err := j.excuseOtherClients(ctx, results); err != nil {
+		return err
+	}
+	client.Blame(results, &j.stream.Outline.Meta, j.lim)
+	return nil
+}
+
+// excuseOtherClients takes back the violations that another client's writes may have caused.
+func (j *judging) excuseOtherClients(ctx context.Context, results []Result) error {
+	h := j.stream.Outline
+	if j.lim.NoEvidence || !verdict.Failed(results) || !h.MayHaveOtherClients() {
+		return nil
+	}
+	why, err := verdict.OtherWrites(ctx, j.stream)
+	for i := range results {
+		if r := &results[i]; why != "" && r.Verdict == Fail && !verdict.OfMembers(r.Checker) {
+			excuse.TakeBack(r, excuse.OtherClient, why, &h.Meta, j.lim)
+		}
+	}
+	return err
+}

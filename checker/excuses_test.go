@@ -1,0 +1,132 @@
+package checker
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+func TestExcuses(t *testing.T) {
+	runCases(t, "excuses", func(ctx context.Context, h *history.History, lim Limits) Result {
+		return Judge(ctx, h, strings.Split(h.Meta.Scenario, "+"), lim)[0]
+	})
+}
+
+// Every excuse has a case that it excuses, and one with the nearest real bug, which fails.
+func TestEveryExcuseHasItsCases(t *testing.T) {
+	files, err := filepath.Glob("testdata/*.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cases []string
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cases = append(cases, strings.Split(string(data), "\n== ")[1:]...)
+	}
+	for i, e := range excuse.All {
+		if e.Reason == "" || excuse.Find(e.Name) != &excuse.All[i] {
+			t.Errorf("%s has no reason, or its name isn't unique", e.Name)
+		}
+		if e.Name == excuse.TooLarge {
+			continue // a case can't set a memory limit; see TestTooLargeToBlame
+		}
+		if !slices.ContainsFunc(cases, func(c string) bool { return strings.Contains(c, "=>   excused: "+e.Name+" (") }) {
+			t.Errorf("no case is excused as %s", e.Name)
+		}
+		nearest := slices.DeleteFunc(slices.Clone(cases), func(c string) bool { return !strings.Contains(c, "[not "+e.Name+"]") })
+		if len(nearest) == 0 || slices.ContainsFunc(nearest, func(c string) bool { return !strings.Contains(c, "\n=> fail: ") }) {
+			t.Errorf("%s needs a case with [not %s] in its title, and each such case must fail", e.Name, e.Name)
+		}
+	}
+}
+
+// A violation stands if the history fits in memory, or if neither a client program nor clocks can be to blame.
+func TestTooLargeToBlame(t *testing.T) {
+	for _, c := range []struct {
+		meta   history.Meta
+		memory string
+		want   Verdict
+	}{
+		{history.Meta{Client: "c"}, "too little", Unknown},
+		{history.Meta{Client: "c"}, "", Fail},
+		{history.Meta{}, "too little", Fail},
+	} {
+		h := parse(t, "p0 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] get x -> absent rev=1")
+		h.Meta = c.meta
+		j := &judging{stream: h.Pieces(1), lim: Limits{}.OrDefaults().Sharing(), checkers: []Checker{named("revisions")}, tooLarge: c.memory}
+		got, err := j.run(t.Context(), nil)
+		if err != nil || got[0].Verdict != c.want || (c.want == Unknown) != (got[0].Doubt == excuse.TooLarge) {
+			t.Errorf("%+v: %v, %v", c, said(got[0]), err)
+		}
+	}
+}
+
+// --strict turns off the excuses that rest on a guess, and no others.
+func TestStrict(t *testing.T) {
+	const twofold = `
+p1 n1 [1ms 2ms] txn then {txn then {put x 1}; txn then {delete x}} -> ok rev=2 {won {}; won {deleted=1}}
+watch 1 n1 [1ms 20ms] load key=x start=1
+response 1 [2ms] rev=2 put (x 1 create=2 mod=2 version=1) delete (x "" mod=2)`
+	for text, want := range map[string]Verdict{
+		"meta target=etcd" + twofold:                           Pass,
+		"meta target=like-etcd features=20" + twofold:          Fail,
+		"watch 1 n1 [1ms 20ms] load key=x start=5 compacted=9": Fail,
+	} {
+		usual := Judge(t.Context(), parse(t, text), []string{"watch"}, Limits{})[0]
+		strict := Judge(t.Context(), parse(t, text), []string{"watch"}, Limits{Strict: true})[0]
+		if usual.Verdict == Fail || len(usual.Excused) == 0 || strict.Verdict != want {
+			t.Errorf("%s\n%v\nstrict: %v", text, said(usual), said(strict))
+		}
+	}
+}
+
+// The list of excuses in docs/CHECKING.md is generated. WHITEWATER_GOLDEN=write rewrites it.
+func TestExcusesAreListed(t *testing.T) {
+	const page, begin, end = "../docs/CHECKING.md", "<!-- excuses -->\n", "<!-- /excuses -->"
+	table := "| excuse | check | only for | verdict | reason |\n|---|---|---|---|---|\n"
+	for _, e := range excuse.All {
+		var checks []string
+		for group := range strings.SplitSeq(e.Symptoms, "; ") {
+			check, _, _ := strings.Cut(group, ": ")
+			checks = append(checks, check)
+		}
+		name, scope, outcome := "`"+e.Name+"`", "", "passes"
+		if e.Symptoms == "" {
+			checks = []string{"all checks of answers"}
+		}
+		if e.Guess {
+			name += " (a guess)"
+		}
+		if e.Etcd {
+			scope = strings.TrimSpace("etcd " + strings.Join(e.Releases, ", "))
+		}
+		if e.Unknown {
+			outcome = "unknown"
+		}
+		table += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", name, strings.Join(checks, ", "), scope, outcome, e.Reason)
+	}
+	data, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, rest, _ := strings.Cut(string(data), begin)
+	listed, after, found := strings.Cut(rest, end)
+	if found && os.Getenv("WHITEWATER_GOLDEN") == "write" {
+		err = os.WriteFile(page, []byte(before+begin+table+end+after), 0o644)
+	} else if listed != table {
+		t.Errorf("the excuses in %s are out of date; run this test with WHITEWATER_GOLDEN=write", page)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}

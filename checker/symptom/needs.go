@@ -1,0 +1,88 @@
+package symptom
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// faultKind names what some faults do.
+type faultKind struct {
+	name    string
+	effects []history.Effect
+}
+
+// kinds leaves out compactions, because loads and settings compact, too.
+var kinds = []faultKind{
+	{"crash", []history.Effect{history.Kills, history.Starves}},
+	{"pause", []history.Effect{history.Freezes, history.StallsDisk}},
+	{"partition", []history.Effect{history.CutsLinks}},
+	{"disturbed clients", []history.Effect{history.Hides}},
+	{"new leader", []history.Effect{history.MovesLeader}},
+	{"wrong time", []history.Effect{history.ShiftsClock, history.ShiftsDate}},
+	{"disk errors", []history.Effect{history.BreaksDisk}},
+	{"new members", []history.Effect{history.Removes, history.Replaces}},
+	{"full store", []history.Effect{history.Fills}},
+}
+
+// Many kinds of faults lead to these needs.
+const (
+	snapshot = "snapshot"
+	slowness = "slowness"
+)
+
+// ownKinds are those of faults that strike in a rare step of the store. Other crashes hardly ever meet the code that these do.
+var ownKinds = map[string]string{"kill-defrag": "crash in a defragmentation", "kill-compact": "crash in a compaction"}
+
+// alike has the unusual operations that send the same kind of request as another one. Both of these are writing transactions with a read that
+// a member can refuse.
+var alike = map[string]string{"divide": "txn-past"}
+
+func sameNeed(a, b string) bool { return cmp.Or(alike[a], a) == cmp.Or(alike[b], b) }
+
+// common reports whether a need is neither a fault in a rare step of the store, nor an unusual operation.
+func common(need string) bool {
+	return need == snapshot || need == slowness || slices.ContainsFunc(kinds, func(k faultKind) bool { return k.name == need })
+}
+
+// needs returns what may have caused a finding. An answer can seem wrong only because of what happened after it, so if nothing before the
+// finding can have caused it, later faults count, too. They also do if the finding's time is only that of the events that it is about.
+func needs(h *history.History, s *Sighting) []string {
+	timed := s.Crash != nil || s.Watch != nil || len(s.Ops) > 0
+	if before := needsUntil(h, s.At); len(before) > 0 && timed {
+		return before
+	}
+	return needsUntil(h, verdict.Forever)
+}
+
+// needsUntil returns the kinds of the faults that struck until some time, a snapshot that a member got, and the operations that are usually off.
+func needsUntil(h *history.History, at time.Duration) []string {
+	all := slices.Clone(h.Meta.Unusual)
+	for i := range h.Faults {
+		if f := &h.Faults[i]; len(f.Nodes) > 0 && f.Start <= at {
+			all = append(all, kindsOf(f)...)
+		}
+	}
+	if slices.ContainsFunc(h.Evidence, func(e history.Evidence) bool { return e.Received > 0 }) {
+		all = append(all, snapshot)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(all)))
+}
+
+func kindsOf(f *history.Fault) (all []string) {
+	if own, has := ownKinds[f.Name]; has {
+		return []string{own}
+	}
+	for _, kind := range kinds {
+		if f.Does(kind.effects...) {
+			all = append(all, kind.name)
+		}
+	}
+	if all == nil && f.Does(history.Slows) {
+		return []string{slowness}
+	}
+	return all
+}

@@ -1,0 +1,259 @@
+// Package symptom reduces the findings of a run to their causes, and decides whether two runs show the same bug.
+//
+// Same is the only answer to that question. Hunts, shrinking, replays, bisect, and specimens all use it.
+package symptom
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// Symptom is the first thing that went wrong in a run for one cause, with what followed from it.
+type Symptom struct {
+	// Title names the symptom and what it needs: "Members disagree [crash, snapshot]". Two symptoms with one title are the same.
+	Title string `json:"title"`
+	Identity
+	Check        string   `json:"check"`
+	First        string   `json:"first"`                  // the check's sentence
+	Rule         string   `json:"rule,omitempty"`         // that the store broke
+	Consequences []string `json:"consequences,omitempty"` // titles of the other anomalies
+	Log          []string `json:"log,omitempty"`          // the last lines of a member that crashed, or the goroutines of one that is stuck
+	// SetAside says that this is a known bug that doesn't count as a violation.
+	SetAside bool `json:"set_aside,omitempty"`
+
+	// Needs are the kinds of faults and the unusual operations that may have caused it: "crash", "outlast".
+	Needs []string `json:"needs,omitempty"`
+	// Shrunk says that a search has left out what the symptom doesn't need. Elusive says that no other seed showed it, so that the search
+	// may have failed to.
+	Shrunk  bool `json:"shrunk"`
+	Elusive bool `json:"elusive,omitempty"`
+
+	// Known is the bug that it is, and Evidence says why. LooksLike and Suspects are the IDs of other bugs that fit; see known.Match.
+	Known     *verdict.KnownBug `json:"known,omitempty"`
+	Evidence  string            `json:"evidence,omitempty"`
+	LooksLike string            `json:"looks_like,omitempty"`
+	Suspects  []string          `json:"suspects,omitempty"`
+
+	// Sightings are all findings that it explains, the earliest first. Lead is the one for a report to show. Neither is stored.
+	Sightings []Sighting `json:"-"`
+	Lead      *Sighting  `json:"-"`
+}
+
+// Sighting is one finding of a run.
+type Sighting struct {
+	verdict.Finding
+	Name, Why string // of its counterexample
+	// Fits are the known bugs that could have caused it in this run, whether or not the release has them.
+	Fits []*known.Bug
+	// SetAside says that it is a known bug which the check didn't count as a violation.
+	SetAside bool
+
+	anomaly checker.Anomaly
+	match   known.Match
+}
+
+// Of returns what went wrong in a run, once for each cause as far as one run can show that. Of the history, it needs the outline and what
+// known.Requests keeps.
+//
+// Wrong data or a crash can cause anything, so all other findings are its consequences; only a wrong decision about a permission can cause
+// those in turn. Otherwise, each feature has its own first symptom. A known bug with a symptom of its own stands apart, so that it hides nothing.
+func Of(h *history.History, results []verdict.Result) (causes []Symptom) {
+	all := sightings(h, results)
+	var groups [][]Sighting
+	core := slices.IndexFunc(all, func(s Sighting) bool { return s.feature() == "" })
+	if core >= 0 {
+		if i := slices.IndexFunc(all[:core], func(s Sighting) bool { return s.Check == "auth" && s.apart() == nil }); i >= 0 {
+			core = i
+		}
+		groups = [][]Sighting{{all[core]}}
+	}
+	for i, s := range all {
+		at := slices.IndexFunc(groups, func(g []Sighting) bool { return g[0].explains(&s) })
+		switch {
+		case i == core:
+		case core >= 0 && s.apart() == nil:
+			groups[0] = append(groups[0], s)
+		case at < 0:
+			groups = append(groups, []Sighting{s})
+		default:
+			groups[at] = append(groups[at], s)
+		}
+	}
+	for _, g := range groups {
+		causes = append(causes, describe(h, results, g))
+	}
+	// What is set aside or known comes last, because the first symptom names the run.
+	slices.SortStableFunc(causes, func(a, b Symptom) int { return cmp.Compare(a.familiarity(), b.familiarity()) })
+	return causes
+}
+
+func (s *Symptom) familiarity() int {
+	switch {
+	case s.SetAside:
+		return 2
+	case s.Lead.apart() != nil:
+		return 1
+	}
+	return 0
+}
+
+// sightings returns everything that the checks found, in order of time.
+func sightings(h *history.History, results []verdict.Result) (all []Sighting) {
+	for _, r := range results {
+		for _, c := range r.Counterexample {
+			all = append(all, sighting(h, c.FindingOf(r.Checker), c.Name, c.Why))
+		}
+		if r.Verdict == verdict.Fail && len(r.Counterexample) == 0 {
+			all = append(all, sighting(h, (&verdict.Counterexample{}).FindingOf(r.Checker), "", r.Why))
+		}
+		for _, aside := range r.Known {
+			if bug, ok := known.Find(aside.Bug); ok && bug.Unmistakable {
+				s := Sighting{Finding: verdict.Of(""), Why: bug.Title, Fits: []*known.Bug{bug}, SetAside: true}
+				s.Check, s.match = r.Checker, known.Match{Is: bug, Evidence: known.Distinctive}
+				all = append(all, s)
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Sighting) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+func sighting(h *history.History, f verdict.Finding, name, why string) Sighting {
+	s := Sighting{Finding: f, Name: name, Why: why, match: known.Recognize(h, &f)}
+	var builtIn bool
+	if s.anomaly, builtIn = checker.AnomalyOf(f.Check, f.Kind); !builtIn {
+		s.anomaly.Title = "Violation of " + f.Check
+	}
+	for i := range known.All {
+		if known.All[i].Explains(h, &f) {
+			s.Fits = append(s.Fits, &known.All[i])
+		}
+	}
+	return s
+}
+
+// features has the checks of things that can go wrong while the store's data stays right, by the feature that they are about.
+var features = map[string]string{
+	"watch": "watches", "auth": "permissions", "lease": "leases", "discovery": "leases", "lock": "leases", "election": "leases",
+	"power-cuts": "disks", // nothing has gone wrong in the run itself
+}
+
+func (s *Sighting) feature() string { return features[s.Check] }
+
+// apart returns the known bug that the finding is, unless it is a crash: that can cause anything, whether it is known or not.
+func (s *Sighting) apart() *known.Bug {
+	if s.Crash != nil {
+		return nil
+	}
+	return s.match.Is
+}
+
+// explains reports whether a later finding of a feature may have followed from this one.
+func (s *Sighting) explains(later *Sighting) bool {
+	switch bug := s.apart(); {
+	case later.apart() != nil:
+		return later.apart() == bug
+	case bug != nil:
+		return bug.Certain && later.Check == s.Check
+	case s.Crash != nil || later.Crash != nil: // on the disks of power cuts, which don't affect each other
+		return s.Crash != nil && later.Crash != nil && s.Crash.Signature == later.Crash.Signature
+	}
+	return s.feature() == later.feature()
+}
+
+// lasting are the anomalies that name a symptom if a run has them, the worse one first. Clients notice them in many ways.
+var lasting = []string{checker.MembersDisagree, checker.LostWrite}
+
+// describe makes a symptom of a cause and its consequences.
+func describe(h *history.History, results []verdict.Result, group []Sighting) Symptom {
+	first, named := &group[0], &group[0]
+	if subjectOf(first) == aboutData {
+		for _, id := range slices.Backward(lasting) {
+			if i := slices.IndexFunc(group, func(s Sighting) bool { return s.anomaly.ID() == id }); i >= 0 {
+				named = &group[i]
+			}
+		}
+	}
+	lead := leadOf(results, group, named)
+	s := Symptom{
+		Identity: identityOf(named), Check: lead.Check, First: lead.Why, Rule: lead.anomaly.Rule, Log: lead.Log,
+		SetAside: first.SetAside || first.apart() != nil && first.apart().Unmistakable, Needs: needs(h, first), Sightings: group, Lead: lead,
+	}
+	for _, other := range group {
+		if title := other.anomaly.Title; title != named.anomaly.Title && !slices.Contains(s.Consequences, title) {
+			s.Consequences = append(s.Consequences, title)
+		}
+	}
+	s.recognize(h, first)
+	s.Title = s.title(named)
+	return s
+}
+
+// leadOf returns the finding that proves a symptom best. Several checks may find wrong data, and those that come first explain it better.
+func leadOf(results []verdict.Result, group []Sighting, named *Sighting) *Sighting {
+	for _, r := range results {
+		for _, c := range r.Counterexample {
+			for i := range group {
+				if s := &group[i]; s.Check == r.Checker && s.Name == c.Name && identityOf(s) == identityOf(named) {
+					return s
+				}
+			}
+		}
+	}
+	return named
+}
+
+// recognize notes what the symptom has to do with known bugs. Only its cause can name one.
+func (s *Symptom) recognize(h *history.History, cause *Sighting) {
+	if bug := cause.match.Is; bug != nil {
+		s.Known, s.Evidence = new(bug.For(h.Meta.Version)), cause.match.Evidence
+		return
+	}
+	if bug := cause.match.LooksLike; bug != nil {
+		s.LooksLike = bug.ID()
+	}
+	for _, other := range s.Sightings {
+		for _, bug := range other.match.Suspects {
+			if subjectOf(&other) == subjectOf(cause) && !slices.Contains(s.Suspects, bug.ID()) {
+				s.Suspects = append(s.Suspects, bug.ID())
+			}
+		}
+	}
+}
+
+// variants say how a variant of a kind differs, in a title.
+var variants = map[string]string{verdict.OfDeletion: "a deletion", verdict.AfterProgress: "only a progress notification came"}
+
+// title says everything that Same looks at.
+func (s *Symptom) title(named *Sighting) string {
+	title := named.anomaly.Title
+	switch bug := named.apart(); {
+	case bug != nil:
+		return strings.ToUpper(bug.Title[:1]) + bug.Title[1:]
+	case named.Crash != nil && s.Known != nil:
+		return title + ": " + named.Crash.Signature + " (" + s.Known.Bug + ")"
+	case named.Crash != nil:
+		return title + ": " + named.Crash.Signature
+	case s.Subject != aboutData && named.Kind != "":
+		title += " (" + cmp.Or(variants[named.Variant], named.Variant, named.Kind) + ")"
+	}
+	if len(s.Needs) == 0 || s.namesItsCause() {
+		return title
+	}
+	return title + " [" + strings.Join(s.Needs, ", ") + "]"
+}
+
+// Resemblance says which known bug the symptom only looks like, and what that bug needs; "" = there is none.
+func (s *Symptom) Resemblance() string {
+	bug, ok := known.Find(s.LooksLike)
+	if !ok || s.Known != nil {
+		return ""
+	}
+	return "looks like " + bug.Name() + ", but that bug needs " + bug.Needs.Text + ", so it counts as new"
+}

@@ -1,0 +1,154 @@
+package symptom
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// found is a check with one finding, at a second of the run; 0 = it only showed at the end.
+func found(check, kind string, second int, change ...func(*verdict.Finding)) verdict.Result {
+	f := verdict.Of(kind)
+	if second > 0 {
+		f = verdict.OfMember(kind, "n1", time.Duration(second)*time.Second)
+		f.Ops = []int{1}
+	}
+	for _, apply := range change {
+		apply(&f)
+	}
+	c := verdict.Counterexample{Name: kind, Kind: kind, Finding: f, Why: kind + " happened"}
+	return verdict.Result{Checker: check, Verdict: verdict.Fail, Why: c.Why, Counterexample: []verdict.Counterexample{c}}
+}
+
+func saying(words string) func(*verdict.Finding) {
+	return func(f *verdict.Finding) { f.Crash = &verdict.Crash{Message: words, Signature: words} }
+}
+
+// run is a history of etcd 3.5.1 with faults on n1, one each second, and unusual operations.
+func run(parts ...string) *history.History {
+	h := &history.History{Meta: history.Meta{Target: "etcd", Version: "3.5.1", Nodes: []history.NodeID{"n1", "n2", "n3"}}}
+	for _, name := range parts {
+		f := history.Fault{Name: name, Nodes: []history.NodeID{"n1"}, Start: time.Duration(len(h.Faults)) * time.Second}
+		if name == "power-loss" {
+			f.Effects = []history.Effect{history.Kills}
+		}
+		if f.MayDo(history.Writes) { // it has no known effects, so it isn't a fault
+			h.Meta.Unusual = append(h.Meta.Unusual, name)
+		} else {
+			h.Faults = append(h.Faults, f)
+		}
+	}
+	return h
+}
+
+func TestOf(t *testing.T) {
+	bookmarks := verdict.Result{Checker: "watch", Verdict: verdict.Pass, Known: []verdict.KnownBug{{Bug: "etcd 15220"}}}
+	deletion := func(f *verdict.Finding) { f.Variant = verdict.OfDeletion }
+	for _, c := range []struct {
+		story  string
+		run    *history.History
+		checks []verdict.Result
+		want   string
+	}{
+		{
+			"the earliest comes first, whatever the order of the checks", run(),
+			[]verdict.Result{found("linearizable", "stale", 5), found("revisions", "went back", 2), found("watch", "unreliable", 1)},
+			"Revision went back: went back happened [Missed watch event Stale read]",
+		},
+		{
+			"members that differ name the symptom, however a client noticed it", run(),
+			[]verdict.Result{found("linearizable", "stale", 5), found("hashes", "hash-mismatch", 0)},
+			"Members disagree: hash-mismatch happened [Stale read]",
+		},
+		{
+			"a watch can't cause a wrong permission", run(),
+			[]verdict.Result{found("watch", "unreliable", 1), found("watch", "duplicate", 2), found("auth", "refused", 3)},
+			"Missed watch event (unreliable): unreliable happened [Duplicate watch event]; Access wrongly denied (refused): refused happened []",
+		},
+		{
+			"a wrong permission can make members differ", run(),
+			[]verdict.Result{found("auth", "allowed", 1), found("hashes", "hash-mismatch", 0)},
+			"Permission bypassed (allowed): allowed happened [Members disagree]",
+		},
+		{
+			"a missed deletion names its cause", run("kill"),
+			[]verdict.Result{found("watch", "unreliable", 1, deletion)},
+			"Missed watch event (a deletion): unreliable happened []",
+		},
+		{
+			"a known bug with a symptom of its own hides nothing, and nothing hides it", run(),
+			[]verdict.Result{bookmarks, found("linearizable", "stale", 5)},
+			"Stale read: stale happened []; A bookmark that the client requested overtakes events: a bookmark that the client requested overtakes events []",
+		},
+		{
+			"a crash is named by its last words", run("kill"),
+			[]verdict.Result{found("durable", "lost", 4), found("crashes", "panic", 3, saying("tocommit is out of range"))},
+			"Member crashed: tocommit is out of range: panic happened [Lost write]",
+		},
+		{
+			"members that don't start after power cuts have different bugs if they say different things", run(),
+			[]verdict.Result{found("power-cuts", "no-start", 1, saying("a")), found("power-cuts", "no-start", 2, saying("b"))},
+			"No restart after a power cut: a: no-start happened []; No restart after a power cut: b: no-start happened []",
+		},
+		{
+			"faults after an answer haven't caused it", run("kill-defrag", "pause", "kill", "txn-past"),
+			[]verdict.Result{found("linearizable", "stale", 1)},
+			"Stale read [crash in a defragmentation, pause, txn-past]: stale happened []",
+		},
+	} {
+		var got []string
+		for _, s := range Of(c.run, c.checks) {
+			got = append(got, fmt.Sprint(s.Title, ": ", s.First, " ", s.Consequences))
+		}
+		if text := strings.Join(got, "; "); text != c.want {
+			t.Errorf("%s:\n got %s\nwant %s", c.story, text, c.want)
+		}
+	}
+}
+
+func TestSame(t *testing.T) {
+	const noSnapshot = "failed to find database snapshot file"
+	var (
+		differ, lost, missed = found("hashes", "hash-mismatch", 0), found("durable", "lost", 9), found("watch", "unreliable", 9)
+
+		seen   = func(r verdict.Result, parts ...string) Symptom { return Of(run(parts...), []verdict.Result{r})[0] }
+		shrunk = func(r verdict.Result, parts ...string) Symptom {
+			s := seen(r, parts...)
+			s.Shrunk = true
+			return s
+		}
+		crash = func(words string) verdict.Result { return found("crashes", "panic", 9, saying(words)) }
+	)
+	elusive := shrunk(missed, "pause")
+	elusive.Elusive = true
+	for _, c := range []struct {
+		story string
+		a, b  Symptom
+		same  bool
+	}{
+		{"other wrong data after the same rare fault", shrunk(differ, "kill-defrag"), seen(lost, "kill-defrag", "pause"), true},
+		{"before it is known that the fault is needed", seen(differ, "kill-defrag"), seen(lost, "kill-defrag"), false},
+		{"after operations that send the same kind of request", shrunk(differ, "txn-past"), shrunk(lost, "divide"), true},
+		{"after any crash", shrunk(differ, "kill"), shrunk(lost, "kill"), false},
+		{"the same wrong data, but one needs a rare operation", shrunk(differ, "kill", "txn-past"), shrunk(differ, "kill"), false},
+		{"one needs a fault, and the other doesn't", shrunk(differ), shrunk(differ, "kill"), false},
+		{"a watch isn't data", shrunk(differ, "kill-defrag"), shrunk(missed, "kill-defrag"), false},
+		{"a watch with different needs", shrunk(missed, "pause"), shrunk(missed, "kill"), false},
+		{"too rare to know its needs", elusive, shrunk(missed, "kill"), true},
+		{"the same last words after different faults", seen(crash("a"), "kill"), seen(crash("a"), "pause"), true},
+		{"different last words", seen(crash("a"), "kill"), seen(crash("b"), "kill"), false},
+		{"the same last words after a kill and a power cut", seen(crash("a"), "kill"), seen(found("power-cuts", "no-start", 9, saying("a"))), true},
+		{"a known bug, and one that only looks like it", seen(crash(noSnapshot), "power-loss"), seen(crash(noSnapshot), "kill"), false},
+	} {
+		if Same(&c.a, &c.b) != c.same || Same(&c.b, &c.a) != c.same {
+			t.Errorf("%s: want %v for %q and %q", c.story, c.same, c.a.Title, c.b.Title)
+		}
+		if c.a.Title == c.b.Title && !c.same {
+			t.Errorf("%s: different bugs have the title %q", c.story, c.a.Title)
+		}
+	}
+}

@@ -1,0 +1,129 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// Undecided counts the runs that have no verdict for one reason, and describes the first.
+type Undecided struct {
+	Runs   int    `json:"runs"`
+	Exit   int    `json:"exit_code"`
+	Reason string `json:"reason"`
+	Run    string `json:"run,omitempty"`
+	// Idle says that too little happened in these runs. That is to be expected of random scenarios, so it doesn't keep the hunt from passing.
+	Idle bool `json:"idle,omitempty"`
+	// Faults are those that all of these runs had.
+	Faults []string `json:"faults,omitempty"`
+}
+
+// recordUndecided counts a run without a verdict under its reason, and keeps the first run for each reason.
+func (h *Hunt) recordUndecided(r campaign.Result) error {
+	switch exit := r.Exit(); {
+	case exit == reports.ExitPass || exit == reports.ExitUnknown:
+		h.troubles = 0
+	default:
+		if h.troubles++; h.troubles >= mostTroubles || exit == reports.ExitUsage {
+			return &campaign.Error{Exit: exit, Err: fmt.Errorf("the hunt's runs can't be carried out: %s", r.Reason())}
+		}
+	}
+	name, first := reasonOf(r)
+	if name == "" {
+		return nil
+	}
+	u, seen := h.state.Undecided[name]
+	faults := faultsOf(r)
+	if !seen {
+		u = first
+		u.Reason, u.Faults = summary.Clip(u.Reason, 300), faults
+		if r.Summary != nil {
+			u.Run = r.Summary.Meta.Run
+		}
+	}
+	u.Runs++
+	u.Faults = slices.DeleteFunc(u.Faults, func(name string) bool { return !slices.Contains(faults, name) })
+	h.state.Undecided[name] = u
+	return nil
+}
+
+// reasonOf names why a run has no verdict; "" = it has one. That too little happened only counts if no other check is undecided.
+func reasonOf(r campaign.Result) (name string, u Undecided) {
+	exit := r.Exit()
+	if exit != reports.ExitPass && exit != reports.ExitUnknown {
+		return reports.Word(exit), Undecided{Exit: exit, Reason: r.Reason()}
+	}
+	for _, idle := range []bool{false, true} {
+		for _, c := range r.Summary.Checks {
+			if c.Verdict == checker.Unknown && (c.Checker == "activity") == idle {
+				return strings.TrimSuffix(c.Checker+"/"+c.Doubt, "/"), Undecided{Exit: reports.ExitUnknown, Reason: c.Checker + ": " + c.Why, Idle: idle}
+			}
+		}
+	}
+	if exit == reports.ExitUnknown {
+		return "incomplete", Undecided{Exit: exit, Reason: r.Reason(), Idle: true}
+	}
+	return "", Undecided{}
+}
+
+// faultsOf returns the names of the faults of a run's scenario, each once.
+func faultsOf(r campaign.Result) (names []string) {
+	for _, step := range r.Scenario.Faults.At {
+		names = append(names, step.Do)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
+// countFaults counts a run for each of its faults.
+func (s *State) countFaults(r campaign.Result) {
+	for _, name := range faultsOf(r) {
+		if s.WithFault == nil {
+			s.WithFault = map[string]int{}
+		}
+		s.WithFault[name]++
+	}
+}
+
+// byChance is the highest probability at which it is no coincidence that all runs with a reason had one fault.
+const byChance = .001
+
+// culprits returns the faults that all runs with a reason had, if chance hardly explains that.
+func (s *State) culprits(u Undecided) []string {
+	return slices.DeleteFunc(slices.Clone(u.Faults), func(name string) bool {
+		return math.Pow(float64(s.WithFault[name])/float64(s.Runs), float64(u.Runs-1)) > byChance // the first run only proposes the fault
+	})
+}
+
+// undecided lists the reasons for runs without a verdict. Those that only appear after certain faults may be bugs, so they come first.
+func (s *State) undecided() (rows [][]string) {
+	names := slices.SortedFunc(maps.Keys(s.Undecided), func(a, b string) int {
+		return cmp.Or(cmp.Compare(s.Undecided[b].Runs, s.Undecided[a].Runs), strings.Compare(a, b))
+	})
+	var rest [][]string
+	for _, name := range names {
+		u := s.Undecided[name]
+		text := name + " in " + verdict.Count(u.Runs, "run")
+		culprits := s.culprits(u)
+		if len(culprits) > 0 {
+			text += ", all with the fault " + strings.Join(culprits, " and ")
+		}
+		if u.Run != "" {
+			text += ", such as " + u.Run
+		}
+		if text += ": " + u.Reason; len(culprits) > 0 {
+			rows = append(rows, []string{"worth a look", text})
+		} else {
+			rest = append(rest, []string{"no verdict", text})
+		}
+	}
+	return append(rows, rest...)
+}

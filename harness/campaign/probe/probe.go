@@ -1,0 +1,160 @@
+// Package probe asks whether a build still shows a bug.
+//
+// With other code, a seed is another run, so one pass proves little. A Probe runs a scenario with seed after seed, decides for each run whether
+// it shows the bug, lacks it, or says nothing, and knows when more seeds are pointless. A replay of a finding is one probe, specimens has one
+// for the release with a bug and one for the release with its fix, and bisect has one for each release.
+package probe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/bisect"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Bug is what a probe looks for. Everything that is set must fit; the zero value is any violation.
+type Bug struct {
+	Symptom *symptom.Symptom // that it showed in another run
+	Known   *known.Bug
+	Checks  []string          // one of which finds it
+	Says    func(string) bool // accepts the sentence of a finding
+}
+
+// Answer is what one run says about a bug.
+type Answer struct {
+	Outcome bisect.Outcome
+	Reason  string
+	// If the bug is present, these are the run's symptom, and the finding in it that fits.
+	Symptom  *symptom.Symptom
+	Sighting *symptom.Sighting
+}
+
+// In says whether a run shows the bug. It only lacks it if all its faults took effect, and the checks that could find the bug came to a verdict.
+func (b Bug) In(s *reports.Summary) Answer {
+	for i := range s.Symptoms {
+		if found := b.in(&s.Symptoms[i]); found != nil {
+			return Answer{bisect.Present, found.Check + ": " + found.Why, &s.Symptoms[i], found}
+		}
+	}
+	doubt := unfinished(s)
+	for _, r := range s.Checks {
+		concerned := len(b.Checks) == 0 || slices.Contains(b.Checks, r.Checker)
+		if concerned && r.Verdict == checker.Unknown || concerned && r.Verdict == checker.Skipped && len(b.Checks) > 0 {
+			doubt = cmp.Or(doubt, r.Checker+": "+r.Why)
+		}
+	}
+	switch {
+	case doubt != "":
+		return Answer{Outcome: bisect.Unknown, Reason: doubt}
+	case s.Exit == reports.ExitViolation:
+		return Answer{Outcome: bisect.Absent, Reason: "only other violations: " + s.Reason}
+	}
+	return Answer{Outcome: bisect.Absent, Reason: s.Reason}
+}
+
+// in returns the finding of a symptom that is the bug, or nil.
+func (b Bug) in(s *symptom.Symptom) *symptom.Sighting {
+	if b.Symptom != nil && !symptom.Same(b.Symptom, s) || s.Lead.SetAside && b.Symptom == nil && b.Known == nil {
+		return nil
+	}
+	for _, found := range append([]symptom.Sighting{*s.Lead}, s.Sightings...) {
+		switch {
+		case b.Known != nil && !slices.Contains(found.Fits, b.Known):
+		case b.Symptom == nil && len(b.Checks) > 0 && !slices.Contains(b.Checks, found.Check):
+		case b.Says == nil || b.Says(found.Why):
+			return &found
+		}
+	}
+	return nil
+}
+
+// unfinished says why a run without the bug proves nothing; "" if it does. Another violation would hide that in the run's verdict.
+func unfinished(s *reports.Summary) string {
+	switch {
+	case s.Exit == reports.ExitEnvironment || s.Exit == reports.ExitInternal:
+		return s.Reason
+	case s.Meta.Cut():
+		return "the run was cut off"
+	case s.Meta.Incomplete != "":
+		return "not everything was checked: " + s.Meta.Incomplete
+	case len(s.Faults) < s.Meta.Planned:
+		return fmt.Sprintf("%d of %d planned faults never ran", s.Meta.Planned-len(s.Faults), s.Meta.Planned)
+	}
+	for _, f := range s.Faults {
+		if !f.TookEffect {
+			return "a fault took no effect: " + s.Describe(f.Fault)
+		}
+	}
+	return ""
+}
+
+// Probe looks for a bug in one build.
+type Probe struct {
+	Bug
+	Scenario *scenarios.Scenario // with the build, and the first seed
+	// Elsewhere is how often the bug showed in a build that has it. That says what a run without it is worth.
+	Elsewhere Rate
+	Seeds     int // to try; 0 = as many as it takes to be sure
+
+	Begun    int // runs; a caller that continues a search sets it
+	Rate         // of the runs with an answer
+	Unjudged int // runs that say nothing about the bug
+}
+
+// Rate is in how many runs a bug showed.
+type Rate struct{ Shown, Runs int }
+
+const (
+	// A probe goes on until the chance of having missed the bug is sureBelow, but for mostSeeds at most.
+	sureBelow = .01
+	mostSeeds = 100
+	// mostUnjudged is after how many runs it gives up if none had an answer.
+	mostUnjudged = 5
+)
+
+// Next returns the run with the next seed.
+func (p *Probe) Next() campaign.Job {
+	p.Begun++
+	return campaign.Job{Scenario: campaign.Nth(p.Scenario, p.Begun-1)}
+}
+
+// Record takes the result of a run that has a summary.
+func (p *Probe) Record(r campaign.Result) Answer {
+	answer := p.In(r.Summary)
+	if r.Interrupted && answer.Outcome == bisect.Absent {
+		answer = Answer{Outcome: bisect.Unknown, Reason: "the run was interrupted"}
+	}
+	switch answer.Outcome {
+	case bisect.Present:
+		p.Shown++
+		p.Runs++
+	case bisect.Absent:
+		p.Runs++
+	default:
+		p.Unjudged++
+	}
+	return answer
+}
+
+// Done reports whether no further run is needed, beside those that are under way.
+func (p *Probe) Done() bool {
+	sure := p.Seeds == 0 && p.Elsewhere.ChanceOfMissing(p.Begun-p.Unjudged) <= sureBelow
+	return sure || p.Shown > 0 || p.Begun >= cmp.Or(p.Seeds, mostSeeds) || p.Runs == 0 && p.Unjudged >= mostUnjudged
+}
+
+// ChanceOfMissing returns the probability that none of some tries shows a bug that is still there. The true rate isn't known, so this is the
+// mean over all rates, weighted by how well they fit this one (Laplace's rule of succession).
+func (r Rate) ChanceOfMissing(tries int) float64 {
+	chance := 1.0
+	for i := range tries {
+		chance *= float64(max(0, r.Runs-r.Shown)+1+i) / float64(r.Runs+2+i)
+	}
+	return chance
+}
