@@ -86,6 +86,9 @@ func (o *origin) initialCluster() string {
 }
 
 func (o *origin) start(m *originMember, flags ...string) {
+	for _, port := range []string{":2379", ":2380"} { // etcd 3.4 doesn't replace the sockets that a killed member has left
+		os.Remove(filepath.Join(o.dir, m.name+port))
+	}
 	client := "unix://" + m.name + ":2379"
 	m.process = exec.Command(o.binary, slices.Concat([]string{"--name", m.name, "--data-dir", m.name, "--initial-cluster", o.initialCluster(),
 		"--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", m.urls[0], "--initial-advertise-peer-urls", m.urls[0],

@@ -17,12 +17,13 @@ import (
 // A rehearsal passes on the directories of any cluster that starts again and has equal hashes, and it sees the same keys and revision as
 // that cluster. A seed fixes what the operator does, but not the timing.
 func TestRandomPasts(t *testing.T) {
-	seeds := 2
+	seeds := 3
 	if os.Getenv("WHITEWATER_SOAK") != "" {
 		seeds = 100
 	}
 	for seed := 1; seed <= seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
 			p := newPast(t, rand.New(rand.NewPCG(uint64(seed), 0)))
 			for range 8 {
 				p.step()

@@ -36,7 +36,7 @@ func rehearsal(t *testing.T, from []string, fields ...string) *reports.Summary {
 	}
 	fields = append(fields, fmt.Sprintf("from: [%s], nodes: %d, heartbeat-interval: 50ms", strings.Join(from, ", "), max(1, source.Folders())))
 	file := filepath.Join(t.TempDir(), "rehearsal.yaml")
-	text := "version: 1\nname: rehearsal\nseed: 1\ntarget: { " + strings.Join(fields, ", ") + " }\nload: { duration: 1s, warmup: 0s, rate: 200/s }\n"
+	text := "version: 1\nname: rehearsal\nseed: 1\ntarget: { " + strings.Join(fields, ", ") + " }\nload: { total: 200, rate: 0, warmup: 0s }\n"
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
