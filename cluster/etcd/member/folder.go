@@ -62,10 +62,11 @@ func (f *Folder) Compare(other *Folder) int {
 
 // readLog finds out whose log it is, where it ends, and who the members are.
 func (f *Folder) readLog() error {
-	var start *raftpb.SnapshotMetadata
+	var snapshot *raftpb.Snapshot
 	if all := f.snapshots(); len(all) > 0 {
-		start = all[len(all)-1].GetMetadata()
+		snapshot = all[len(all)-1]
 	}
+	start := snapshot.GetMetadata()
 	f.last = history.Snapshot{Term: start.GetTerm(), Index: start.GetIndex()}
 	log := &replay{}
 	var changes []*raftpb.Entry
@@ -92,7 +93,7 @@ func (f *Folder) readLog() error {
 	if f.Member, f.Cluster = log.member, log.cluster; f.Member == 0 {
 		return errors.New("it names no member")
 	}
-	f.Membership, err = membershipAfter(start.GetConfState(), changes, f.Database)
+	f.Membership, err = membershipAfter(snapshot, changes, f.Database)
 	return err
 }
 

@@ -3,6 +3,7 @@ package member
 import (
 	"encoding/json"
 	"slices"
+	"strconv"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -18,7 +19,7 @@ type Membership struct {
 // Peer is a member of a cluster.
 type Peer struct {
 	ID      uint64
-	URLs    []string
+	URLs    []string // the current ones, followed by former ones that the database still has
 	Learner bool
 	Started bool // false if it was added, but has never announced its name
 	// Promoting says that it is only a voter by a promotion that the database doesn't contain yet, and that may never be committed.
@@ -45,12 +46,16 @@ func (m *Membership) Peer(id uint64) *Peer {
 
 // membershipAfter follows the configuration changes of a log from a Raft snapshot on; start may be nil. Neither the log nor the database is
 // enough alone. The log includes changes that were refused, and the database may lack the latest ones, or keep members from before a restore.
-func membershipAfter(start *raftpb.ConfState, changes []*raftpb.Entry, d Database) (m Membership, err error) {
-	for _, id := range start.GetVoters() {
-		m.add(Peer{ID: id}, false, d)
-	}
-	for _, id := range start.GetLearners() {
-		m.add(Peer{ID: id}, true, d)
+func membershipAfter(start *raftpb.Snapshot, changes []*raftpb.Entry, d Database) (m Membership, err error) {
+	var store struct{ Root v2Node }
+	_ = json.Unmarshal(start.GetData(), &store) // without a v2 store, the database has the URLs
+	state := start.GetMetadata().GetConfState()
+	for _, id := range slices.Concat(state.GetVoters(), state.GetLearners()) {
+		p := peerIn(id, store.Root.raftAttributes(id))
+		if len(p.URLs) == 0 {
+			p.URLs = d.peers[id].URLs
+		}
+		m.add(p, slices.Contains(state.GetLearners(), id), d)
 	}
 	for _, e := range changes {
 		var change raftpb.ConfChange
@@ -60,7 +65,25 @@ func membershipAfter(start *raftpb.ConfState, changes []*raftpb.Entry, d Databas
 		m.apply(&change, e.GetIndex() > d.applied, d)
 	}
 	m.Peers = slices.DeleteFunc(m.Peers, func(p Peer) bool { return d.removed[p.ID] })
+	for i := range m.Peers {
+		p := &m.Peers[i]
+		for _, url := range d.peers[p.ID].URLs {
+			if !slices.Contains(p.URLs, url) && !m.inUse(Peer{ID: p.ID, URLs: []string{url}}) {
+				p.URLs = append(p.URLs, url)
+			}
+		}
+	}
 	return m, nil
+}
+
+// v2Node is a node of the v2 store, which is the data of a Raft snapshot. Before 3.6, etcd takes its members from there.
+type v2Node struct {
+	Children map[string]v2Node
+	Value    string
+}
+
+func (n v2Node) raftAttributes(id uint64) []byte {
+	return []byte(n.Children["0"].Children["members"].Children[strconv.FormatUint(id, 16)].Children["raftAttributes"].Value)
 }
 
 // apply carries out a change unless etcd refuses it. For a pending change, which the database doesn't contain yet, it follows etcd's rules.
@@ -72,7 +95,7 @@ func (m *Membership) apply(change *raftpb.ConfChange, pending bool, d Database) 
 	case change.GetType() == raftpb.ConfChangeRemoveNode:
 		m.Peers = slices.DeleteFunc(m.Peers, func(p Peer) bool { return p.ID == id })
 	case change.GetType() == raftpb.ConfChangeUpdateNode:
-		if existing != nil && pending && !m.inUse(proposed) {
+		if existing != nil && !m.inUse(proposed) { // even if it isn't pending: etcd 3.5.19 leaves the old URLs in the database
 			existing.URLs = proposed.URLs
 		}
 	case promotes(change):
@@ -88,12 +111,8 @@ func (m *Membership) apply(change *raftpb.ConfChange, pending bool, d Database) 
 	}
 }
 
-// add adds a member, as the database describes it if it does.
 func (m *Membership) add(p Peer, learner bool, d Database) {
-	if stored, ok := d.peers[p.ID]; ok {
-		p = stored
-	}
-	p.Learner = learner
+	p.Learner, p.Started = learner, p.Started || d.peers[p.ID].Started
 	m.Peers = append(m.Peers, p)
 	m.MostLearners = max(m.MostLearners, m.learners())
 }

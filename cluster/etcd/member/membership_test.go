@@ -25,6 +25,7 @@ func TestMembership(t *testing.T) {
 		{"a voter that the database still calls a learner", "learn 2 b,promote 2 -", 2, map[uint64]string{2: "b"}, 0, "1:a 2:b, at most 1 learners"},
 		{"former learners count", "learn 2 b,learn 3 c,remove 2 -", 3, map[uint64]string{3: "c"}, 2, "1:a 3:c(learner), at most 2 learners"},
 		{"a removed ID can't return", "add 2 b", 1, nil, 2, "1:a, at most 0 learners"},
+		{"a new URL that the database lacks", "update 1 b,add 2 b", 1, nil, 0, "1:b+a, at most 0 learners"},
 		{"pending changes", "add 2 b,learn 3 c,update 2 d", 0, nil, 0, "1:a 2:d 3:c(learner), at most 1 learners"},
 		{"a pending promotion", "learn 2 b,promote 2 -", 1, map[uint64]string{2: "b"}, 0, "1:a 2:b(promoting), at most 1 learners"},
 		{"pending refusals", "add 2 a,learn 3 c,learn 4 d,update 3 a", 0, nil, 0, "1:a 3:c(learner), at most 1 learners"},
@@ -42,15 +43,29 @@ func TestMembership(t *testing.T) {
 				Context: fmt.Appendf(nil, `{"peerURLs":[%q],"isPromote":%t}`, url, what == "promote")})
 			entries = append(entries, &raftpb.Entry{Index: new(uint64(i + 1)), Data: data})
 		}
-		m, err := membershipAfter(&raftpb.ConfState{Voters: []uint64{1}}, entries, d)
+		m, err := membershipAfter(firstMember(""), entries, d)
 		var peers []string
 		for _, p := range m.Peers {
-			peers = append(peers, fmt.Sprintf("%d:%s%s%s", p.ID, p.URLs[0],
+			peers = append(peers, fmt.Sprintf("%d:%s%s%s", p.ID, strings.Join(p.URLs, "+"),
 				map[bool]string{true: "(learner)"}[p.Learner], map[bool]string{true: "(promoting)"}[p.Promoting]))
 		}
 		if got := fmt.Sprintf("%s, at most %d learners", strings.Join(peers, " "), m.MostLearners); got != c.want || err != nil {
 			t.Errorf("%s: got %s, %v; want %s", c.name, got, err, c.want)
 		}
+	}
+}
+
+func firstMember(v2Store string) *raftpb.Snapshot {
+	return &raftpb.Snapshot{Data: []byte(v2Store), Metadata: &raftpb.SnapshotMetadata{ConfState: &raftpb.ConfState{Voters: []uint64{1}}}}
+}
+
+// After a Raft snapshot, a new URL that etcd 3.5.19 didn't write to the database is only in the v2 store.
+func TestURLsInV2Store(t *testing.T) {
+	start := firstMember(`{"Root":{"Children":{"0":{"Children":{"members":{"Children":{"1":{"Children":{
+		"raftAttributes":{"Value":"{\"peerURLs\":[\"new\"]}"}}}}}}}}}}`)
+	m, err := membershipAfter(start, nil, Database{peers: map[uint64]Peer{1: {ID: 1, URLs: []string{"old"}}}})
+	if got := fmt.Sprint(m.Peer(1).URLs); got != "[new old]" || err != nil {
+		t.Errorf("got %s, %v", got, err)
 	}
 }
 
