@@ -61,8 +61,8 @@ type system struct {
 	tool     string                     // restores snapshots; "" = not needed
 	restored time.Duration              // when a snapshot was restored; what came before belongs to another cluster
 	source   *Source                    // what members start from; nil = nothing
-	backup   backup                     // the source's snapshot, ready to be restored
 	data     *cluster.Data              // the same for the harness
+	backup   backup                     // the source's snapshot, ready to be restored
 	before   *member.Contents           // of the user's data; nil = not known
 	probes   map[history.NodeID]*client // bypass the links, for Status and Admin
 }

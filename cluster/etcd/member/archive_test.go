@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,12 +43,10 @@ func smallDatabase(t *testing.T) []byte {
 	return data
 }
 
-func compressed[W io.WriteCloser](open func(io.Writer) W, parts ...[]byte) []byte {
+func compressed[W io.WriteCloser](open func(io.Writer) W, data []byte) []byte {
 	var packed bytes.Buffer
 	w := open(&packed)
-	for _, part := range parts {
-		w.Write(part)
-	}
+	w.Write(data)
 	w.Close()
 	return packed.Bytes()
 }
@@ -56,7 +55,11 @@ func zipped(files ...[]byte) []byte {
 	var packed bytes.Buffer
 	w := zip.NewWriter(&packed)
 	for i, data := range files {
-		file, _ := w.Create(fmt.Sprint("../backup/etcd-snapshot-", i)) // names are never used, so they can't lead anywhere
+		header := &zip.FileHeader{Name: fmt.Sprint("../backup/etcd-snapshot-", i)} // names are never used, so they can't lead anywhere
+		if len(data) > 0 {
+			header.Method = zip.Deflate
+		}
+		file, _ := w.CreateHeader(header)
 		file.Write(data)
 	}
 	w.Close()
@@ -103,14 +106,14 @@ func TestArchives(t *testing.T) {
 
 func TestBadArchives(t *testing.T) {
 	db := smallDatabase(t)
-	whole := compressed(gzip.NewWriter, db)
+	whole, zeros := compressed(gzip.NewWriter, db), compressed(gzip.NewWriter, make([]byte, 1<<20))
 	flipped := bytes.Clone(whole)
 	flipped[len(flipped)-6] ^= 1
 	for want, packed := range map[string][]byte{
 		"can't be unpacked as gzip: unexpected EOF": whole[:len(whole)/2],
 		"invalid checksum":                          flipped,
-		"doesn't contain an etcd snapshot":          compressed(gzip.NewWriter, make([]byte, 1<<20)),
-		"but the database in it has only":           compressed(gzip.NewWriter, db, make([]byte, archiveSlack+1)),
+		"doesn't contain an etcd snapshot":          zeros,
+		"but the database in it has only":           slices.Concat(whole, bytes.Repeat(zeros, archiveSlack>>20+1)),
 		"found 0":                                   zipped([]byte("hello")),
 		"found 2":                                   zipped(db, db),
 		"it lists too many files":                   zipped(make([][]byte, 15_000)...),
