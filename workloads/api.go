@@ -292,7 +292,7 @@ func (g *api) last() (put, remove history.Request) {
 }
 
 // replace returns a transaction that deletes a key before it puts it, and sometimes again after that. If the store is compacted up to this
-// revision, etcd loses the key from 3.5.16 on, and the members crash when they read it.
+// revision, etcd loses the key from 3.4.34 and 3.5.16 on, and the members crash when they read it.
 func (g *api) replace() history.Request {
 	put, remove := g.last()
 	txn := history.Request{Kind: history.Txn, Then: []history.Request{remove, put}}

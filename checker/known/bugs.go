@@ -168,7 +168,8 @@ var All = []Bug{
 	},
 	{
 		Issue: 22376, Title: "a compaction removes a key that a transaction deleted and put at the compacted revision",
-		Since:    "3.5",
+		// The fix for 18089 introduced this bug.
+		Since: "3.6", Affected: []Branch{{"3.4", 34, 0}, {"3.5", 16, 0}},
 		Findings: []Finding{{"linearizable", ""}, {"durable", ""}, {"revisions", ""}, {"hashes", "hash-mismatch"}},
 		Needs:    all(compaction, transactionThatReplaces),
 		Logged:   "range failed to find revision pair",

@@ -49,7 +49,9 @@ func TestSpecimens(t *testing.T) {
 
 func TestOpenBug(t *testing.T) {
 	bug, _ := Find("22376")
-	for version, want := range map[string]bool{"3.4.25": false, "3.5.0": true, "3.10.1": true, "3.8.0-alpha.0": true, "": true} {
+	for version, want := range map[string]bool{
+		"3.4.33": false, "3.4.34": true, "3.5.15": false, "3.5.16": true, "3.6.0": true, "3.10.1": true, "3.8.0-alpha.0": true, "": true,
+	} {
 		if got := bug.Affects(version); got != want {
 			t.Errorf("%q: affected = %v", version, got)
 		}
