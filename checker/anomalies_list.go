@@ -51,7 +51,7 @@ var anomalies = []Anomaly{
 	{
 		"Revision went back", "a client got an older revision after a newer one had been returned",
 		"Revisions only grow, so a later answer can't have a lower one.",
-		"linearizable: early; revisions: went back, early; serializable: went-back",
+		"linearizable: early; revisions: went back, early, refused as future; serializable: went-back",
 	},
 	{
 		"Conflicting revisions", "answers disagree about what was written at a revision",
@@ -72,7 +72,7 @@ var anomalies = []Anomaly{
 	{
 		"Members disagree", "members have different data for the same point in the log",
 		"All members apply the same entries in the same order, so they must have the same data.",
-		"durable: members differ; hashes: hash-mismatch; raft: log-matching, state-machine-safety",
+		"durable: members differ; hashes: hash-mismatch, compaction-skipped; raft: log-matching, state-machine-safety",
 	},
 	{
 		"Two leaders", "two members led in the same term",
@@ -203,6 +203,16 @@ var anomalies = []Anomaly{
 		"lease: alive-after-revoke, put-after-revoke, ended-in-parts; discovery: listed-after-leaving",
 	},
 	{
+		"Lease never expired", "a key was still there long after its lease should have expired",
+		"A lease that isn't renewed must expire soon after its time to live, or what it guards is never released.",
+		"lease: never-expired; discovery: never-expired",
+	},
+	{
+		"Wrong answer about a lease", "a client was told something about a lease that contradicts its grant, renewal, or revocation",
+		"A lease exists from its grant until it expires or is revoked, and its remaining time follows from its last renewal.",
+		"lease: lease-not-found, exists-after-revoke, wrong-remaining-time, lease-not-listed, listed-after-revoke",
+	},
+	{
 		"Lease changed its length", "a client was told another time to live than the lease was granted with",
 		"A lease keeps the time to live with which it was granted.",
 		"lease: granted-changed",
@@ -237,6 +247,18 @@ var anomalies = []Anomaly{
 		"The oldest candidate is the only leader, and only while its key exists.",
 		"election: wrong-leader, wrong-leader-key, wrong-election, leader-gone, leader-not-shown",
 	},
+	// The cluster.
+	{
+		"Wrong list of members", "a client was shown members that aren't those of the cluster",
+		"The members only change when one is added or removed.",
+		"lists: wrong-members",
+	},
+	{
+		"Wrong list of alarms", "a client was shown an alarm that wasn't active, or wasn't shown one that was",
+		"An alarm is listed from when it is raised until it is cleared, and the store refuses writes in that time.",
+		"lists: alarm-missing, alarm-without-effect",
+	},
+
 	// Permissions.
 	{
 		"Permission bypassed", "a user did something without having the right to",

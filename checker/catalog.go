@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/checker/keys"
 	"github.com/whitewater-kv/whitewater/checker/leases"
+	"github.com/whitewater-kv/whitewater/checker/lists"
 	"github.com/whitewater-kv/whitewater/checker/locks"
 	"github.com/whitewater-kv/whitewater/checker/objects"
 	"github.com/whitewater-kv/whitewater/checker/powercuts"
@@ -34,10 +35,11 @@ var All = []Checker{
 	incremental("transactions", "transactions are strictly serializable: their dependencies and real-time order have no cycle", keys.Transactions),
 	whole("bank", "the total of all accounts never changes, and no balance is negative", objects.Bank, namesKeys(objects.BankPrefix)),
 	whole("set", "sets contain every element that was added, once, and no others; reads aren't stale", objects.Sets, namesKeys(objects.SetPrefixes...)),
-	incremental("lease", "no key disappears before its lease expires, and none remains after its lease has ended", leases.Leases),
+	incremental("lease", "no lease expires early or long after its time, no key outlives its lease, and answers about leases are right", leases.Leases),
 	incremental("discovery", "services are listed while they keep their leases alive, and not after they have left", leases.Discovery),
 	incremental("lock", "each lock has one holder at a time: the client that has waited longest, while its key exists", locks.Locks),
 	incremental("election", "at each revision, the oldest candidate is the only leader", locks.Elections),
+	incremental("lists", "the lists of members and alarms are the real ones", lists.Lists),
 	whole("auth", "users can do what they are permitted to do, and nothing else", auth.Check, hasUsers),
 	whole("objects", "counters, queues, banks, and watch logs in imported histories behave correctly", objects.Imported, hasObjects),
 	whole(client.Name, "the client program sent each write once, gave no wrong answers of its own, and kept to the protocol", client.Check, hasClientProgram),

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/checker/keys"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/lists"
 	"github.com/whitewater-kv/whitewater/checker/powercuts"
 )
 
@@ -23,3 +24,5 @@ func TestCrashes(t *testing.T) { runCases(t, "crashes", health.Crashes) }
 func TestPowerCuts(t *testing.T) { runCases(t, "power-cuts", powercuts.Check) }
 
 func TestActivity(t *testing.T) { runCases(t, "activity", check.Alone(health.Activity)) }
+
+func TestLists(t *testing.T) { runCases(t, "lists", check.Alone(lists.Lists)) }

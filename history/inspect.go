@@ -28,3 +28,6 @@ func (op *Op) Hash() (h HashKV, ok bool) {
 	_, err := fmt.Sscanf(op.Result.Keys[0]+" "+op.Result.Keys[1], "%x compacted=%d", &h.Hash, &h.Compact)
 	return h, err == nil
 }
+
+// NoSpace is the alarm of a store that has reached its quota, in an answer to Inspect.
+const NoSpace = "NOSPACE"

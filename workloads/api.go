@@ -212,7 +212,7 @@ func (g *api) compact() history.Request {
 
 // inspect asks for what a member says of itself. The hash is of one of few revisions, so that other members are asked for the same.
 func (g *api) inspect() history.Request {
-	req := history.Request{Kind: history.Inspect, Value: []string{"leases", "members", "hash"}[g.rng.IntN(3)]}
+	req := history.Request{Kind: history.Inspect, Value: []string{"leases", "members", "alarms", "hash"}[g.rng.IntN(4)]}
 	switch req.Value {
 	case "members":
 		req.Serializable = g.one(2)

@@ -31,7 +31,7 @@ type Excuse struct {
 
 	// Etcd limits the excuse to etcd. For another server with etcd's API, it is a guess that the server has copied the quirk.
 	Etcd     bool
-	Releases []string // of the store; none = all
+	Releases []string // or branches of the store; none = all
 	// Symptoms are the kinds of findings, by check: "watch: filter, duplicate; lock". A check without kinds stands for all of them.
 	Symptoms string
 	// Covers reports whether the finding's member and time are within the scope; nil = the check pleads if they are.
@@ -70,7 +70,7 @@ func For(h *history.History, f *verdict.Finding, lim verdict.Limits) (e *Excuse,
 // Available reports whether the excuse can apply to a run's store and release, within the limits of a check.
 func (e *Excuse) Available(m *history.Meta, lim verdict.Limits) bool {
 	switch {
-	case len(e.Releases) > 0 && !slices.Contains(e.Releases, m.Version):
+	case len(e.Releases) > 0 && !slices.ContainsFunc(e.Releases, func(r string) bool { return strings.HasPrefix(m.Version+".", r+".") }):
 		return false
 	case e.Etcd && !m.IsEtcd():
 		return m.ImitatesEtcd() && !lim.Strict

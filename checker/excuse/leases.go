@@ -1,3 +1,45 @@
 package excuse
 
-var ofLeases []Excuse
+// The excuses for leases and lists for which checks plead.
+const (
+	DeposedLeader = "deposed-leader"
+	LeaderClock   = "leader-clock"
+	LeaseByDate   = "lease-by-date"
+	OtherRevoker  = "other-revoker"
+	LocalMembers  = "local-member-list"
+)
+
+var ofLeases = []Excuse{
+	{
+		Name:     DeposedLeader,
+		Reason:   "keep-alives and remaining times don't go through Raft, so during an election or a pause, a leader that was already replaced may have answered",
+		Guess:    true,
+		Symptoms: "lease: vanished, lease-not-found, wrong-remaining-time; discovery: vanished",
+	},
+	{
+		Name:     LeaderClock,
+		Reason:   "leases run on the leader's clock, and a fault had changed that clock; --lifetimes turns this excuse off",
+		Symptoms: "lease: vanished, vanished-by-old-leader, lease-not-found, wrong-remaining-time, never-expired; discovery: vanished, vanished-by-old-leader, never-expired",
+	},
+	{
+		Name:     LeaseByDate,
+		Reason:   "etcd 3.4 expires leases by the date, so they last longer if a fault sets the date back",
+		Etcd:     true,
+		Releases: []string{"3.4"},
+		Symptoms: "lease: never-expired; discovery: never-expired",
+	},
+	{
+		Name:     OtherRevoker,
+		Reason:   "there are signs of another client, which may have revoked the lease; a simulation has no other clients, so it never gets this excuse",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: "lease: vanished, vanished-by-old-leader, lease-not-found, lease-not-listed; discovery: vanished, vanished-by-old-leader",
+	},
+	{
+		Name:     LocalMembers,
+		Reason:   "etcd 3.4 can't list its members linearizably, so a member that is behind may not know of the last change",
+		Etcd:     true,
+		Releases: []string{"3.4"},
+		Symptoms: "lists: wrong-members",
+	},
+}

@@ -11,6 +11,7 @@ import (
 const (
 	ProposedAgain  = "proposed-again"
 	RejoinedMember = "rejoined-member"
+	CachedHash     = "cached-hash"
 )
 
 var ofRaft = []Excuse{
@@ -28,10 +29,16 @@ var ofRaft = []Excuse{
 		Symptoms: "leader-terms: two votes",
 	},
 	{
+		Name:     CachedHash,
+		Reason:   "for the revision of its last compaction, etcd may answer with the hash that it saved before that compaction",
+		Etcd:     true,
+		Symptoms: "hashes: compaction-skipped",
+	},
+	{
 		Name:     "damaged-raft-state",
-		Reason:   "a fault had damaged the member's files, so it may have forgotten its votes or the list of members",
+		Reason:   "a fault had damaged the member's files, so it may have forgotten its votes, a compaction, or the list of members",
 		Guess:    true,
-		Symptoms: "leader-terms: two votes, too few votes, committed too early",
+		Symptoms: "leader-terms: two votes, too few votes, committed too early; hashes: compaction-skipped",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			return slices.ContainsFunc(h.Faults, func(fault history.Fault) bool { return fault.MayDamage(f.Node) && fault.Start <= f.At })
 		},

@@ -42,6 +42,9 @@ func (f *revisions) Step(ctx context.Context, w *check.Window) {
 			f.judged++
 			f.operation(op)
 		}
+		if op.Result.Outcome == history.Fail && op.Result.Error == "future revision" {
+			f.refusedAsFuture(op)
+		}
 		if i%4096 == 0 && ctx.Err() != nil {
 			return
 		}
@@ -127,6 +130,27 @@ func (f *revisions) realTime(op *history.Op, wrote bool) {
 	if c := f.Fail(found, why, ops); c != nil && op.Request.ReadOnly() {
 		c.Kind, c.Finding.Kind = "read went back", "read went back"
 	}
+}
+
+// refusedAsFuture checks that a revision isn't refused as a future one after a client has seen it.
+func (f *revisions) refusedAsFuture(op *history.Op) {
+	if op.Request.Local() || op.Request.Kind == history.Inspect {
+		return // a member answers these from its own state, which may be behind
+	}
+	asked := int64(0)
+	for sub := range model.Requests(&op.Request) {
+		asked = max(asked, sub.Revision)
+	}
+	f.pass(op.Call)
+	if len(f.milestones) == 0 || f.milestones[0].at >= op.Call || f.milestones[0].rev < asked {
+		return
+	}
+	before := f.milestones[0]
+	found, ops := verdict.OfOps("refused as future", op.ID), []history.Op{*op}
+	if first := before.by.Op; first != nil {
+		found.Ops, ops = append(found.Ops, first.ID), append(ops, *first)
+	}
+	f.Fail(found, fmt.Sprintf("%s was told that revision %d is in the future, but a client had seen revision %d at %s", op.Name(), asked, before.rev, f.History.When(before.at)), ops)
 }
 
 // milestone is the first moment at which a revision, or a later one, was shown to a client.

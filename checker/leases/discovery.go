@@ -39,9 +39,9 @@ func (d *discovery) Step(ctx context.Context, w *check.Window) {
 			d.left[r.Key] = op
 		}
 	}
-	d.tenancy.Step(ctx, w)
-	d.registered = d.registered || len(d.keys) > 0
+	d.step(ctx, w)
 	d.afterLeaving(w.Due)
+	d.registered = d.registered || len(d.keys) > 0
 	if w.Past.Forgetting() {
 		maps.DeleteFunc(d.left, func(key string, op *history.Op) bool {
 			return op.Return < w.Until-leaseMemory && d.c.Changes[key] == nil

@@ -18,15 +18,9 @@ import (
 
 const servicePrefix = "svc/"
 
-// leases judges leases by what etcd promises. A key under a lease is there for as long as the lease was promised:
-// from the call of a grant or keep-alive that was answered, for the time to live in the answer. No key is under a lease,
-// and none can be put under it, once its end was acknowledged.
-//
-// A leader that was held up may still answer as it wakes. So a promise counts only if no higher term was seen before the key's end was, and no
-// fault held up its leader, or if the log shows that an older leader broke it. The others are counted. A promise of a leader whose clock was
-// changed by a fault is excused with an explanation, unless the limits say that lifetimes count all the same. An early end is undecided where
-// another client may have revoked the lease. A key that outlives its lease is not a violation: a new leader restarts all leases, and expiry
-// takes its time.
+// leases judges leases by what etcd promises. A lease lasts from the call of a grant or keep-alive that was answered, for the time to live in
+// the answer (early.go). It expires soon after that, unless an election restarts it (late.go). No key is under a lease, and none can be put
+// under it, once its end was acknowledged. What the store says about a lease must agree with all this (answers.go).
 type leases struct{ *tenancy }
 
 // Leases starts the check "lease".
@@ -36,11 +30,15 @@ func Leases(w *check.Window) check.Follower {
 	return l
 }
 
+func (l *leases) Step(ctx context.Context, w *check.Window) {
+	l.step(ctx, w, l.judgeAnswers)
+}
+
 func (l *leases) Result(context.Context, *check.Window) verdict.Result {
 	if l.count == 0 {
 		return l.Done(0, "", "no lease was granted or kept alive")
 	}
-	return l.Done(l.count, fmt.Sprintf("%d grants and keep-alives, %d ends of keys: none before its lease's, and none under a lease that had ended", l.count, l.ends), "")
+	return l.Done(l.count, fmt.Sprintf("%d grants and keep-alives, %d expired keys: no key expired early, and none outlived its lease", l.count, l.ends), "")
 }
 
 // tenancy follows leases and the keys under them.
@@ -56,20 +54,20 @@ type tenancy struct {
 	gone      map[put]absence // the earliest proof that each put has ended
 	terms     terms
 	others    others
+	live      live
 	crowded   int // the number of leases at which old ones are forgotten
 
-	count    int // grants and keep-alives
-	ends     int // ends of keys that were judged
-	doubtful int
-	hurried  hurried
-	latest   time.Duration // the longest time that a key outlived its lease
-	lateKey  string
+	count   int // grants and keep-alives
+	ends    int // ends of keys that were judged
+	hurried hurried
+	latest  time.Duration // the longest time that a key outlived its lease
+	lateKey string
 }
 
 // lease is what operations say of a lease.
 type lease struct {
 	grant     *history.Op // that was acknowledged
-	again     bool        // it was granted once more
+	grants    int         // that may have taken effect
 	promises  []promise
 	attempted time.Duration // the last moment at which a keep-alive may have been carried out
 	ended     *history.Op   // the first revocation that was acknowledged
@@ -77,7 +75,14 @@ type lease struct {
 	first     ending
 	used      time.Duration // when an operation was last about it
 	hurried   bool          // it ended early because of a clock
+	late      bool          // it was reported as one that doesn't expire
 }
+
+// again reports whether the lease's ID may have been granted twice, so that operations may be about different leases.
+func (l *lease) again() bool { return l.grants > 1 }
+
+// revokedBy reports whether a client had asked for the lease's end by a time.
+func (l *lease) revokedBy(at time.Duration) bool { return l.ending != nil && l.ending.Call <= at }
 
 // promise is an answered grant or keep-alive: the lease lasts from its call for its time to live.
 type promise struct {
@@ -98,8 +103,8 @@ func newTenancy(name string, w *check.Window, whole check.Follower, mine func(st
 	return t
 }
 
-// Step looks at every sight of a key under a lease, and at its end just before that is forgotten.
-func (t *tenancy) Step(ctx context.Context, w *check.Window) {
+// step looks at every sight of a key under a lease, and at its end just before that is forgotten. It calls more before it forgets anything.
+func (t *tenancy) step(ctx context.Context, w *check.Window, more ...func(context.Context)) {
 	for _, op := range w.Arrived {
 		t.learn(op)
 	}
@@ -114,8 +119,10 @@ func (t *tenancy) Step(ctx context.Context, w *check.Window) {
 		if w.Last || w.Past.Forgetting() {
 			t.judgeEnds(ctx)
 		}
-		t.afterRevoke()
-		t.timesToLive()
+		t.afterEnds()
+		for _, judge := range more {
+			judge(ctx)
+		}
 	}
 	if w.Last {
 		t.conclude()
@@ -137,8 +144,18 @@ func (t *tenancy) learn(op *history.Op) {
 	switch {
 	case op.Request.Kind == history.Grant && ok:
 		l = t.lease(op.Result.Lease)
-		l.grant, l.again = op, l.grant != nil
+		l.grant = op
+		l.grants++
 		t.promised(l, op)
+	case op.Request.Kind == history.Grant && op.Request.Lease != 0:
+		l = t.lease(op.Request.Lease)
+		l.grants++
+	case op.Request.Kind == history.Lock || op.Request.Kind == history.Campaign: // the member renews the lease of a session that it opens
+		l = t.lease(op.Request.Lease)
+		l.attempted = max(l.attempted, op.Return)
+	case op.Request.Leader != nil:
+		l = t.lease(op.Request.Leader.Lease)
+		l.attempted = max(l.attempted, op.Return)
 	case op.Request.Kind == history.KeepAlive:
 		l = t.lease(op.Request.Lease)
 		if l.attempted = max(l.attempted, op.Return); ok {
@@ -183,7 +200,7 @@ func (t *tenancy) judgeEnds(ctx context.Context) {
 	for _, key := range t.keys {
 		changes := t.c.Changes[key]
 		for n, x := range changes {
-			if x.KV == nil || !x.Full || x.KV.Lease == 0 || t.lease(x.KV.Lease).again {
+			if x.KV == nil || !x.Full || x.KV.Lease == 0 || t.lease(x.KV.Lease).again() {
 				continue
 			}
 			if n+1 < len(changes) && changes[n+1].KV == nil && !changes[n+1].Old && changes[n+1].Rev <= upTo {
@@ -246,10 +263,7 @@ func (l *lease) over() time.Duration {
 
 // conclude adds what is worth knowing of all leases.
 func (t *tenancy) conclude() {
-	if t.doubtful > 0 {
-		t.Note("%d keys disappeared early, but the leader was uncertain when their leases were promised: not counted", t.doubtful)
-	}
-	t.excuseClocks()
+	t.explainClocks()
 	if t.lateKey != "" {
 		t.Note("the key that outlived its lease the longest, as far as was seen: %s, by %s", t.lateKey, certificate.Ago(t.latest))
 	}
@@ -272,28 +286,19 @@ func (t *tenancy) together(key string, x *check.Change, deleted int64) {
 
 // end judges one end of a key under a lease that no client asked for.
 func (t *tenancy) end(ctx context.Context, key string, x *check.Change, seen absence) {
-	id, l := uint64(x.KV.Lease), t.lease(x.KV.Lease)
-	if l.ending != nil && l.ending.Call <= seen.at || t.mayBeDeleted(key, seen.at) {
+	l := t.lease(x.KV.Lease)
+	if l.revokedBy(seen.at) || t.mayBeDeleted(key, seen.at) {
 		return
 	}
 	t.ends++
-	if p, doubtful := t.broken(l, seen); p != nil {
-		if !doubtful && !t.w.Limits.Lifetimes && t.early(l, seen) {
-			return
-		}
-		why := fmt.Sprintf("%s had disappeared by %s (%s), but op %d was promised at %s that lease %x lasts at least until %s",
-			key, t.History.When(seen.at), seen, p.op.ID, t.History.When(p.op.Return), id, t.History.When(p.until))
-		ops := append([]history.Op{*p.op}, t.c.Op(x)...)
-		var found verdict.Finding
-		if seen.op != nil {
-			found, ops = verdict.OfOps("vanished", seen.op.ID, p.op.ID), append(ops, *seen.op)
-		} else {
-			found = verdict.OfWatch("vanished", seen.by, seen.at).Since(p.op.Call)
-		}
-		t.others.judge(ctx, t, vanished{found.About(key), x.KV.Lease, why, ops, check.Deliveries(t.History, key, seen.rev), p.op, seen.at, doubtful})
-		return
+	e := early{lease: x.KV.Lease, ops: t.c.Op(x), table: check.Deliveries(t.History, key, seen.rev), seen: seen, ends: seen.at}
+	if seen.op != nil {
+		e.found, e.ops = verdict.OfOps("vanished", seen.op.ID).About(key), append(e.ops, *seen.op)
+	} else {
+		e.found = verdict.OfWatch("vanished", seen.by, seen.at).About(key)
 	}
-	if n := len(l.promises); n > 0 {
+	e.sign = fmt.Sprintf("%s had disappeared by %s (%s)", key, t.History.When(seen.at), seen)
+	if n := len(l.promises); !t.judgeEarly(ctx, l, e) && n > 0 {
 		p := l.promises[n-1]
 		if late := seen.at - l.attempted - (p.until - p.op.Call); late > t.latest {
 			t.latest, t.lateKey = late, key
@@ -301,23 +306,9 @@ func (t *tenancy) end(ctx context.Context, key string, x *check.Change, seen abs
 	}
 }
 
-// broken returns a promise that the end of a key has broken, or nil: the first one that is beyond doubt, or else the last one.
-func (t *tenancy) broken(l *lease, seen absence) (last *promise, doubtful bool) {
-	for i := range l.promises {
-		if p := &l.promises[i]; p.op.Return <= seen.at && seen.at < p.until-margin(p.until-p.op.Call) {
-			if last = p; !t.inDoubt(p.op, seen) {
-				return p, false
-			}
-		}
-	}
-	return last, true
-}
-
-// margin is what two clocks of one machine may differ by over a time.
-func margin(d time.Duration) time.Duration { return d/100 + 10*time.Millisecond }
-
-// afterRevoke: once the end of a lease was acknowledged, no fresh read shows a key under it and no put under it succeeds.
-func (t *tenancy) afterRevoke() {
+// afterEnds checks that no current read shows a key of a lease that was revoked or should have expired, and that no put under a revoked
+// lease succeeds.
+func (t *tenancy) afterEnds() {
 	for _, op := range t.w.Due {
 		if op.Result.Outcome != history.OK {
 			continue
@@ -328,7 +319,12 @@ func (t *tenancy) afterRevoke() {
 		verdict.EachAnswer(&op.Request, &op.Result, func(r *history.Request, res *history.Result) {
 			for j := range res.KVs {
 				kv := &res.KVs[j]
-				if end := t.over(kv.Lease, kv.Key, op.Call); end != nil && !r.Serializable && r.Revision == 0 {
+				if kv.Lease == 0 || r.Serializable || r.Revision != 0 || !t.mine(kv.Key) {
+					continue
+				}
+				if end := t.over(kv.Lease, kv.Key, op.Call); end == nil {
+					t.judgeLate(op, kv)
+				} else {
 					t.Fail(verdict.OfOps("alive-after-revoke", op.ID), fmt.Sprintf("op %d was shown %s under lease %x, whose end was acknowledged at %s", op.ID, kv.Key, uint64(kv.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
 				}
 			}
@@ -341,23 +337,10 @@ func (t *tenancy) over(id int64, key string, at time.Duration) *history.Op {
 	if id == 0 {
 		return nil
 	}
-	if l := t.leases[id]; l != nil && l.ended != nil && !l.again && l.ended.Return < at {
+	if l := t.leases[id]; l != nil && l.ended != nil && !l.again() && l.ended.Return < at {
 		if _, leased := slices.BinarySearch(t.keys, key); leased {
 			return l.ended
 		}
 	}
 	return nil
-}
-
-// timesToLive: what a lease was granted with does not change.
-func (t *tenancy) timesToLive() {
-	for _, op := range t.w.Due {
-		if op.Request.Kind != history.TimeToLive || op.Result.Outcome != history.OK || op.Result.TTL < 0 || op.Result.Granted == 0 {
-			continue
-		}
-		l := t.lease(op.Request.Lease)
-		if l.grant != nil && !l.again && l.grant.Result.TTL > 0 && l.grant.Result.TTL != op.Result.Granted {
-			t.Fail(verdict.OfOps("granted-changed", op.ID), fmt.Sprintf("lease %x was granted with %d s, and op %d was answered %d s", op.Request.Lease, l.grant.Result.TTL, op.ID, op.Result.Granted), []history.Op{*l.grant, *op})
-		}
-	}
 }

@@ -5,33 +5,21 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
 // others is what points to other clients, which may have revoked a lease.
 type others struct {
-	postponed []vanished       // until the whole history has been seen
+	postponed []early          // until the whole history has been seen
 	revoked   map[int64]string // by lease: why a client must have revoked it; nil = not looked for yet
 	sign      string           // of any other client
 	ends      map[int64]ender  // by lease
 
 	first, last int64 // the lowest and the highest revision in answers
 	most        int64 // how many revisions the load can have caused
-}
-
-// vanished is a key that was gone while its lease was promised to last.
-type vanished struct {
-	found    verdict.Finding // about the read or the watch that missed it
-	lease    int64
-	why      string
-	ops      []history.Op
-	table    func() verdict.Table
-	promise  *history.Op
-	at       time.Duration
-	doubtful bool // the promise may have come from a member that no longer led
 }
 
 // ender is the first entry of the log that revokes a lease.
@@ -53,46 +41,46 @@ func (o *others) count(op *history.Op) {
 	}
 }
 
-// judge reports a key that has vanished, unless another client may have ended its lease.
-func (o *others) judge(ctx context.Context, t *tenancy, v vanished) {
-	if !t.w.Last {
-		o.postpone(t, v)
+// judge reports the early end of a lease, with what the members' logs say about who ended it.
+func (o *others) judge(ctx context.Context, t *tenancy, e early) {
+	if !t.w.Last && o.postpone(e) {
 		return
 	}
-	if o.revoked == nil {
+	if o.revoked == nil && t.w.Last {
 		t.w.Fail(ctx, o.look(ctx, t))
 	}
+	found, why, other := e.found, e.why(t.History), ""
+	if t.History.MayHaveOtherClients() {
+		other = cmp.Or(o.revoked[e.lease], o.sign)
+	}
+	var notes []string
 	// A keep-alive's answer has a term from before it was passed on, so the promise is of this term's leader, or of a later one.
-	end := o.ends[v.lease]
-	overruled := end.oldLeader != "" && end.term == v.promise.Result.Header.Term
-	switch other := cmp.Or(o.revoked[v.lease], o.sign); {
-	case v.doubtful && (!overruled || other != ""):
-		t.doubtful++
-	case other != "":
-		t.Doubt("other-client", "another client may have revoked lease %x: %s. %s", uint64(v.lease), other, v.why)
-	case overruled:
-		note := fmt.Sprintf("entry %d of the log revokes the lease in term %d, at the request of %s, which had led before", end.index, end.term, end.oldLeader)
-		v.found.Kind, v.found.Node = "vanished-by-old-leader", end.oldLeader
-		t.Fail(v.found, v.why, v.ops, note).Show(v.table).During(t.History, v.promise.Call, v.at)
-	default:
-		t.Fail(v.found, v.why, v.ops).Show(v.table).During(t.History, v.promise.Call, v.at)
+	if end := o.ends[e.lease]; end.oldLeader != "" && end.term == e.promise.op.Result.Header.Term && other == "" && !e.unordered {
+		found.Kind, found.Node, e.doubtful = "vanished-by-old-leader", end.oldLeader, false
+		notes = []string{fmt.Sprintf("entry %d of the log revokes the lease in term %d, at the request of %s, which had led before", end.index, end.term, end.oldLeader)}
+	}
+	if found = found.Unless(e.doubtful, excuse.DeposedLeader); other != "" {
+		found = found.Pleading(excuse.OtherRevoker, fmt.Sprintf("another client may have revoked lease %x: %s. %s", uint64(e.lease), other, why))
+	}
+	if c := t.Fail(found, why, e.ops, notes...).During(t.History, e.promise.op.Call, e.seen.at); e.table != nil {
+		c.Show(e.table)
 	}
 }
 
-// vanishedLimit is the most keys that wait for the last step.
-const vanishedLimit = 1 << 10
+// postponedLimit is the most early ends that wait for the last step. Further ones are judged without the members' logs.
+const postponedLimit = 1 << 10
 
-func (o *others) postpone(t *tenancy, v vanished) {
-	switch {
-	case v.doubtful && len(o.postponed) >= vanishedLimit/2:
-		t.doubtful++
-	case len(o.postponed) < vanishedLimit:
-		table := v.table()
-		v.table = func() verdict.Table { return table }
-		o.postponed = append(o.postponed, v)
-	default:
-		t.Note("vanished: %s", v.why)
+// postpone keeps an early end for the last step, and reports whether there was room. Doubtful ones leave room for the others.
+func (o *others) postpone(e early) bool {
+	if len(o.postponed) >= postponedLimit || e.doubtful && len(o.postponed) >= postponedLimit/2 {
+		return false
 	}
+	if e.table != nil {
+		table := e.table()
+		e.table = func() verdict.Table { return table }
+	}
+	o.postponed = append(o.postponed, e)
+	return true
 }
 
 func (o *others) judgePostponed(ctx context.Context, t *tenancy) {

@@ -25,7 +25,17 @@ type absence struct {
 	op   *history.Op    // the read
 	by   *history.Watch // or the watch
 
+	asked  bool // it is an answer about the lease, and not about a key
 	judged bool // and so the rest is forgotten
+}
+
+// since returns the moment by which a promise must have been given for the absence to break it. A key that was put under a lease shows that
+// the lease had been granted, but an answer about the lease itself may be from before the grant.
+func (a absence) since() time.Duration {
+	if a.asked {
+		return a.op.Call
+	}
+	return a.at
 }
 
 func (a absence) String() string {

@@ -50,6 +50,7 @@ func (f *hashes) Result(ctx context.Context, w *check.Window) verdict.Result {
 		}
 		members = append(members, memberHash{e.Node, *e.Hash})
 	}
+	f.sameCompactions(ctx, w, members)
 	during := f.sameHashes(ctx, w, f.asked, false)
 	compared := f.sameHashes(ctx, w, members, len(members) > 1)
 	switch {
@@ -74,7 +75,7 @@ func (f *hashes) sameHashes(ctx context.Context, w *check.Window, hashes []membe
 		}
 		switch same := hashes[from:to]; {
 		case len(same) == 1 && all:
-			f.Doubt("hashes-not-comparable", "%s's hash is of revision %d, compacted at %d, and no other member's is", first.Node, first.Hash.Revision, first.Hash.Compact)
+			f.Doubt("hashes-not-comparable", "can't compare the hash of %s: no other member has one of revision %d, compacted at %d", first.Node, first.Hash.Revision, first.Hash.Compact)
 		case len(same) > 1:
 			compared += len(same)
 			if slices.ContainsFunc(same, func(e memberHash) bool { return e.Hash.Hash != first.Hash.Hash }) {

@@ -32,6 +32,13 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 			ids = append(ids, m.GetID())
 		}
 		return history.Result{Keys: history.IDs(ids)}, response.GetHeader(), err
+	case "alarms":
+		response, err := pb.NewMaintenanceClient(c.conn).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_GET})
+		var alarms []string
+		for _, a := range response.GetAlarms() {
+			alarms = append(alarms, a.GetAlarm().String())
+		}
+		return history.Result{Keys: slices.Compact(slices.Sorted(slices.Values(alarms)))}, response.GetHeader(), err
 	case "hash":
 		response, err := pb.NewMaintenanceClient(c.conn).HashKV(ctx, &pb.HashKVRequest{Revision: r.Revision})
 		return history.Result{Keys: history.HashKV{Hash: response.GetHash(), Compact: response.GetCompactRevision()}.Keys()}, response.GetHeader(), err
@@ -42,7 +49,7 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 		header, err := c.confirmAddresses(ctx)
 		return history.Result{}, header, err
 	}
-	const allowed = "leases, members, addresses, hash, database, auth, users, user NAME, roles, role NAME"
+	const allowed = "leases, members, alarms, addresses, hash, database, auth, users, user NAME, roles, role NAME"
 	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: %s", r.Value, allowed))
 }
 

@@ -41,7 +41,7 @@ type hooks struct {
 }
 
 // Bugs lists all planted bugs.
-var Bugs = slices.Concat(writeBugs, readBugs, watchBugs, leaseBugs, raftBugs, authBugs)
+var Bugs = slices.Concat(writeBugs, readBugs, watchBugs, leaseBugs, answerBugs, raftBugs, authBugs)
 
 // planted is the state of the bugs.
 type planted struct {

@@ -139,6 +139,7 @@ func (s *sim) inspect(n *node, req history.Request) history.Result {
 		for _, other := range s.nodes {
 			ids = append(ids, other.member)
 		}
+	case "alarms": // this store never raises one
 	case "database":
 		ids = []uint64{uint64(s.hash(n, n.revision).Hash)}
 	case "hash":

@@ -1,0 +1,121 @@
+package leases
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// applyLag is how long a leader may lack a lease that another member has already applied and acknowledged.
+const applyLag = time.Second
+
+// judgeAnswers judges what the store said about leases themselves, and not about their keys.
+func (t *tenancy) judgeAnswers(ctx context.Context) {
+	for _, op := range t.w.Due {
+		l, ok := t.leases[op.Request.Lease], op.Result.Outcome == history.OK
+		switch kind := op.Request.Kind; {
+		case kind == history.Grant && ok:
+			t.live.add(op)
+		case kind == history.Inspect && op.Request.Value == "leases" && ok:
+			t.judgeList(ctx, op)
+		case l == nil || l.grant == nil || l.again():
+		case kind == history.Grant && op.Result.Error == "lease exists":
+			t.judgeExists(op, l)
+		case (kind == history.Put || kind == history.Revoke) && op.Result.Error == "lease not found":
+			t.judgeNotFound(ctx, op, l, false)
+		case kind != history.KeepAlive && kind != history.TimeToLive:
+		case op.Result.Error == "lease not found" || ok && op.Result.TTL <= 0 && (kind == history.KeepAlive || op.Result.TTL < 0 && op.Result.Granted == 0):
+			t.judgeNotFound(ctx, op, l, true)
+		case kind == history.TimeToLive && ok:
+			t.judgeRemaining(ctx, op, l)
+		}
+	}
+}
+
+// answered returns the sign that an operation's answer gives of a lease's end.
+func answered(kind string, op *history.Op, lease int64, sign string) early {
+	seen := absence{at: op.Return, term: op.Result.Header.Term, op: op, asked: true}
+	return early{found: verdict.OfOps(kind, op.ID), lease: lease, sign: sign, ops: []history.Op{*op}, seen: seen, ends: op.Return}
+}
+
+// judgeNotFound checks that a lease isn't denied while it is promised to last. unordered says that the answer didn't go through Raft.
+func (t *tenancy) judgeNotFound(ctx context.Context, op *history.Op, l *lease, unordered bool) {
+	if l.revokedBy(op.Return) || unordered && op.Call < l.grant.Return+applyLag {
+		return
+	}
+	e := answered("lease-not-found", op, op.Request.Lease, fmt.Sprintf("op %d was told at %s that its lease doesn't exist", op.ID, t.History.When(op.Return)))
+	e.unordered = unordered
+	t.judgeEarly(ctx, l, e)
+}
+
+// judgeExists checks that the ID of a lease is free again once its revocation was acknowledged.
+func (t *tenancy) judgeExists(op *history.Op, l *lease) {
+	if l.ended != nil && l.grant.Return < l.ended.Call && l.ended.Return < op.Call {
+		why := fmt.Sprintf("op %d was told that lease %x exists, whose end was acknowledged at %s", op.ID, uint64(op.Request.Lease), t.History.When(l.ended.Return))
+		t.Fail(verdict.OfOps("exists-after-revoke", op.ID, l.ended.ID), why, []history.Op{*l.ended, *op})
+	}
+}
+
+// judgeRemaining judges the times in the answer to TimeToLive. The remaining one is rounded down to seconds.
+func (t *tenancy) judgeRemaining(ctx context.Context, op *history.Op, l *lease) {
+	if granted := l.grant.Result.TTL; op.Result.Granted != 0 && granted > 0 && granted != op.Result.Granted {
+		why := fmt.Sprintf("lease %x was granted with %d s, and op %d was answered %d s", op.Request.Lease, granted, op.ID, op.Result.Granted)
+		t.Fail(verdict.OfOps("granted-changed", op.ID, l.grant.ID), why, []history.Op{*l.grant, *op})
+		return
+	}
+	const century = 100 * 365 * 24 * 3600 // a member that doesn't lead may say "forever", which must not overflow
+	left := time.Duration(max(-century, min(op.Result.TTL, century))) * time.Second
+	e := answered("wrong-remaining-time", op, op.Request.Lease, fmt.Sprintf("op %d was told at %s that its lease has %d s left", op.ID, t.History.When(op.Return), op.Result.TTL))
+	if e.ends, e.unordered = op.Return+left+time.Second, true; t.judgeEarly(ctx, l, e) {
+		return
+	}
+	if due, bounded := t.expiresBy(l, op.Return); bounded && left > 0 && op.Call+left > due+time.Second {
+		found := e.found.Unless(t.inDoubt(op, e.seen), excuse.DeposedLeader).Unless(t.changedClock(l.grant, op.Return) != nil, excuse.LeaderClock)
+		t.Fail(found, fmt.Sprintf("%s, but lease %x expires by %s", e.sign, uint64(e.lease), t.History.When(due)), []history.Op{*l.grant, *op})
+	}
+}
+
+// judgeList judges a member's list of leases. It is the member's own view, so it only has to reflect what that member has acknowledged.
+func (t *tenancy) judgeList(ctx context.Context, op *history.Op) {
+	listed := make(map[int64]bool, len(op.Result.Keys))
+	for _, text := range op.Result.Keys {
+		id, err := strconv.ParseUint(text, 16, 64)
+		listed[int64(id)] = err == nil
+		if l := t.leases[int64(id)]; l != nil && !l.again() && l.ended != nil && l.ended.Node == op.Node && l.ended.Return < op.Call {
+			why := fmt.Sprintf("op %d was shown lease %x, whose end the same member had acknowledged at %s", op.ID, id, t.History.When(l.ended.Return))
+			t.Fail(verdict.OfOps("listed-after-revoke", op.ID, l.ended.ID), why, []history.Op{*l.ended, *op})
+		}
+	}
+	for _, grant := range t.live.at(op.Call) {
+		id := grant.Result.Lease
+		if l := t.leases[id]; l != nil && !listed[id] && grant.Node == op.Node && !l.again() && !l.revokedBy(op.Return) {
+			t.judgeEarly(ctx, l, answered("lease-not-listed", op, id, fmt.Sprintf("op %d got a list of leases without %x at %s", op.ID, uint64(id), t.History.When(op.Return))))
+		}
+	}
+}
+
+// live has the acknowledged grants whose times to live haven't passed.
+type live struct {
+	grants  []*history.Op
+	crowded int // the number at which those that have passed are dropped
+	most    int // that there were at once
+}
+
+func (l *live) add(grant *history.Op) {
+	if l.grants = append(l.grants, grant); len(l.grants) > l.crowded {
+		l.crowded = len(l.at(grant.Call))*5/4 + 16
+	}
+}
+
+// at returns the grants that still hold at a moment, which must not go back between calls.
+func (l *live) at(now time.Duration) []*history.Op {
+	l.grants = slices.DeleteFunc(l.grants, func(op *history.Op) bool { return op.Call+time.Duration(op.Result.TTL)*time.Second < now })
+	l.most = max(l.most, len(l.grants))
+	return l.grants
+}

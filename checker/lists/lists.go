@@ -1,0 +1,116 @@
+// Package lists checks what a cluster says about its own members and alarms.
+package lists
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+type lists struct {
+	*check.Findings
+	members *history.Op // the last list of members that had to be current
+	alarm   *history.Op // the last list with the alarm that refuses writes
+	count   int
+}
+
+// Lists starts the check "lists".
+func Lists(w *check.Window) check.Follower { return &lists{Findings: w.Findings("lists")} }
+
+func (l *lists) Step(_ context.Context, w *check.Window) {
+	for _, op := range w.Due {
+		switch r := &op.Request; {
+		case op.Result.Outcome != history.OK:
+		case r.Kind == history.Put:
+			l.judgeWrite(op)
+		case r.Kind == history.Inspect && r.Value == "members":
+			l.judgeMembers(op)
+		case r.Kind == history.Inspect && r.Value == "alarms":
+			l.judgeAlarms(op)
+		}
+	}
+}
+
+func (l *lists) Result(context.Context, *check.Window) verdict.Result {
+	return l.Done(l.count, verdict.Count(l.count, "list")+" of members and alarms, all as the faults left them", "no list of members or alarms was asked for")
+}
+
+// judgeMembers checks that only faults change the members. A serializable list may be from before any change, so it is only judged until the
+// first one.
+func (l *lists) judgeMembers(op *history.Op) {
+	changed := l.during(0, op.Return, history.Removes, history.Replaces, history.ResetsTerms)
+	if changed && op.Request.Serializable || l.during(op.Call, op.Return, history.Removes, history.Replaces, history.ResetsTerms) {
+		return
+	}
+	l.count++
+	before := l.members
+	l.members = op
+	if own := op.Result.Header.Member; own != 0 && !changed && !slices.Contains(op.Result.Keys, history.IDs([]uint64{own})[0]) {
+		l.Fail(verdict.OfOps("wrong-members", op.ID), fmt.Sprintf("op %d got a list of members without the member that answered", op.ID), []history.Op{*op})
+		return
+	}
+	if before == nil || slices.Equal(before.Result.Keys, op.Result.Keys) ||
+		l.during(before.Call, max(before.Return, op.Return), history.Removes, history.Replaces, history.ResetsTerms) {
+		return
+	}
+	why := fmt.Sprintf("op %d was shown the members %s, and op %d had been shown %s, although no fault changed them",
+		op.ID, strings.Join(op.Result.Keys, " "), before.ID, strings.Join(before.Result.Keys, " "))
+	l.Fail(verdict.OfOps("wrong-members", op.ID, before.ID).Unless(changed, excuse.LocalMembers), why, []history.Op{*before, *op})
+}
+
+// judgeAlarms checks that the alarm is listed while a fault keeps the store full.
+func (l *lists) judgeAlarms(op *history.Op) {
+	if l.count++; slices.Contains(op.Result.Keys, history.NoSpace) {
+		l.alarm = op
+		return
+	}
+	for _, f := range l.History.Faults {
+		if f.Does(history.Fills) && f.TookEffect && f.Error == "" && 0 < f.Active && f.Active < op.Call && op.Return < f.Heal && !l.overlapped(&f) {
+			why := fmt.Sprintf("op %d was shown no alarm, although the members had raised one at %s", op.ID, l.History.When(f.Active))
+			l.Fail(verdict.OfOps("alarm-missing", op.ID), why, []history.Op{*op})
+		}
+	}
+}
+
+// overlapped reports whether another fault or a command may have cleared the alarm of a fault.
+func (l *lists) overlapped(f *history.Fault) bool {
+	return slices.ContainsFunc(l.History.Faults, func(other history.Fault) bool {
+		return other.ID != f.ID && other.Does(history.Fills, history.Writes, history.ResetsTerms) && mayBeActive(&other, f.Start, f.Heal)
+	})
+}
+
+// judgeWrite checks that a store which has listed the alarm refuses writes, until a fault is healed and clears it.
+func (l *lists) judgeWrite(op *history.Op) {
+	alarm := l.alarm
+	if alarm == nil || op.Call <= alarm.Return {
+		return
+	}
+	l.alarm = nil
+	cleared := slices.ContainsFunc(l.History.Faults, func(f history.Fault) bool {
+		healing := f.Does(history.Fills) && f.Heal > 0 && f.Heal <= op.Return
+		return (healing || f.Does(history.Writes, history.ResetsTerms)) && mayBeActive(&f, alarm.Call, op.Return)
+	})
+	if !cleared {
+		why := fmt.Sprintf("op %d was shown the alarm %s, but op %d could write afterwards", alarm.ID, history.NoSpace, op.ID)
+		l.Fail(verdict.OfOps("alarm-without-effect", alarm.ID, op.ID), why, []history.Op{*alarm, *op})
+	}
+}
+
+// during reports whether a fault with one of some effects, or a command of the user's, may have been active between two moments.
+func (l *lists) during(from, to time.Duration, effects ...history.Effect) bool {
+	return slices.ContainsFunc(l.History.Faults, func(f history.Fault) bool {
+		return (f.MayDo(effects...) || f.Does(history.Writes)) && mayBeActive(&f, from, to)
+	})
+}
+
+// mayBeActive reports whether a fault may have had an effect between two moments. A request of one that failed may be carried out at any later time.
+func mayBeActive(f *history.Fault, from, to time.Duration) bool {
+	return f.Start <= to && (verdict.FaultEnd(*f) >= from || f.Error != "")
+}
