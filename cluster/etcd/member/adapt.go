@@ -3,6 +3,7 @@ package member
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -67,6 +68,19 @@ func (m Moves) apply(text []byte) []byte {
 		}
 		return fmt.Appendf(nil, "unix://gone-%08x:0", crc32.ChecksumIEEE(url))
 	})
+}
+
+// applyToV2Store replaces the URLs in the part of a v2 store that describes the cluster. The user's keys stay as they are, because entries in
+// the log may compare them with their old values.
+func (m Moves) applyToV2Store(data []byte) []byte {
+	var store struct {
+		Root struct{ Children map[string]json.RawMessage }
+	}
+	if json.Unmarshal(data, &store) != nil {
+		return m.apply(data) // no copy may keep the address of a real member
+	}
+	cluster := store.Root.Children["0"]
+	return bytes.Replace(data, cluster, m.apply(cluster), 1)
 }
 
 // AdaptDatabase changes a database that is a copy, and isn't damaged.
@@ -185,14 +199,18 @@ func announces(data []byte) bool {
 
 // adaptAnnouncement replaces the URLs in the value of an announcement. The current API has no type for it any more.
 func adaptAnnouncement(data []byte, moves Moves) (adapted []byte) {
-	const valueField = 4
+	const pathField, valueField = 3, 4
+	ofCluster := false // the user's own v2 keys are below /1
 	for {
 		number, kind, n := protowire.ConsumeField(data)
 		if n < 0 {
 			return append(adapted, data...)
 		}
-		if number == valueField && kind == protowire.BytesType {
-			value, _ := protowire.ConsumeBytes(data[protowire.SizeTag(number):])
+		value, _ := protowire.ConsumeBytes(data[protowire.SizeTag(number):])
+		if number == pathField {
+			ofCluster = bytes.HasPrefix(value, []byte("/0/"))
+		}
+		if number == valueField && kind == protowire.BytesType && ofCluster {
 			adapted = protowire.AppendBytes(protowire.AppendTag(adapted, number, kind), moves.apply(value))
 		} else {
 			adapted = append(adapted, data[:n]...)

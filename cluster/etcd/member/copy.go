@@ -37,7 +37,7 @@ func (f *Folder) CopyTo(dataDir string, moves Moves) error {
 		}
 	}
 	for _, s := range f.snapshots() {
-		s.Data = moves.apply(s.GetData())
+		s.Data = moves.applyToV2Store(s.GetData())
 		if err := snap.New(zap.NewNop(), snaps).SaveSnap(s); err != nil {
 			return err
 		}

@@ -1,9 +1,12 @@
 package member
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
+
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -76,5 +79,21 @@ func TestMoves(t *testing.T) {
 	got := string(moves.apply([]byte(`["https://a:2380","https://b:2380","https://c:2380"]`)))
 	if want := `["http://n1:2380","http://url2@n1:2380","unix://gone-`; !strings.HasPrefix(got, want) {
 		t.Errorf("got %s, want %s…", got, want)
+	}
+}
+
+// A compare-and-swap in the log must still find the value that it found in the real cluster.
+func TestUsersV2KeysKeepTheirURLs(t *testing.T) {
+	const store = `{"Root":{"Children":{"0":{"Value":"{\"peerURLs\":[\"%s\"]}"},"1":{"Value":"https://a:2380"}}}}`
+	got := Moves{"https://a:2380": "http://n1:2380"}.applyToV2Store(fmt.Appendf(nil, store, "https://a:2380"))
+	if want := fmt.Sprintf(store, "http://n1:2380"); string(got) != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	for path, moved := range map[string]bool{"/0/members/1/attributes": true, "/1/app": false} {
+		put := protowire.AppendString(append([]byte("\x08\x01"), announcement...), path)
+		put = protowire.AppendString(protowire.AppendTag(put, 4, protowire.BytesType), "https://a:2380")
+		if got := adaptAnnouncement(put, Moves{}); bytes.Equal(got, put) == moved {
+			t.Errorf("a put of %s became %q", path, got)
+		}
 	}
 }
