@@ -51,7 +51,12 @@ var anomalies = []Anomaly{
 	{
 		"Revision went back", "a client got an older revision after a newer one had been returned",
 		"Revisions only grow, so a later answer can't have a lower one.",
-		"linearizable: early; revisions: went back, early, refused as future; serializable: went-back",
+		"linearizable: early; revisions: went back, early; serializable: went-back",
+	},
+	{
+		"Revision wrongly refused", "a client was told that a revision doesn't exist yet, after it had been returned",
+		"A revision that any client has seen exists for all later requests, until it is compacted.",
+		"revisions: refused as future",
 	},
 	{
 		"Conflicting revisions", "answers disagree about what was written at a revision",

@@ -41,6 +41,9 @@ var memberMutations = []Mutation{
 			if e.Hash == nil || e.WAL == nil || e.Hash.Compact <= 1 || e.Hash.Compact == e.Hash.Revision {
 				return false
 			}
+			e.WAL.Commit++
+			compaction := &history.Request{Kind: history.Compact, Revision: e.Hash.Compact}
+			e.WAL.Entries = append(e.WAL.Entries, history.Entry{Index: e.WAL.Commit, Term: 2, Request: compaction})
 			e.Hash.Compact--
 			return set(&h.Statuses, append(h.Statuses, history.Status{Node: e.Node, At: h.Meta.LoadEnd, Up: true, Applied: e.WAL.Commit}))
 		})
