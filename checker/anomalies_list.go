@@ -120,6 +120,21 @@ var anomalies = []Anomaly{
 		"recovery: no-answer, no-leader, behind, no-service",
 	},
 	{
+		"Cluster stalled", "a majority that nothing disturbed served no request for many election timeouts",
+		"A majority of members that run and can reach each other must elect a leader and serve, whatever happens to the others.",
+		"availability: stall",
+	},
+	{
+		"Member stalled", "a member served no request for a long time, although no fault was active",
+		"While all members run and can reach each other, each of them must serve.",
+		"availability: member-stall",
+	},
+	{
+		"Shutdown hangs", "a member was still running a minute after it was asked to shut down",
+		"A member must exit when it is asked to, or a restart or an upgrade can't go on.",
+		"recovery: hung-shutdown",
+	},
+	{
 		"Data lost", "a member no longer has all the data that the run started from",
 		"Every key, revision, and lease that a cluster starts with must survive, except what a compaction removes.",
 		"survival: data-lost",

@@ -43,8 +43,8 @@ var All = []Checker{
 	whole("auth", "users can do what they are permitted to do, and nothing else", auth.Check, hasUsers),
 	whole("objects", "counters, queues, banks, and watch logs in imported histories behave correctly", objects.Imported, hasObjects),
 	whole(client.Name, "the client program sent each write once, gave no wrong answers of its own, and kept to the protocol", client.Check, hasClientProgram),
-	whole("recovery", "once all faults are healed, every member answers, has a leader, and catches up within 30 s", health.Recovery, never),
-	incremental("availability", "how long the store was unavailable around each fault; never affects the verdict", health.Availability),
+	whole("recovery", "once all faults are healed, every member answers, has a leader, and catches up within 30 s; no shutdown hangs", health.Recovery, never),
+	incremental("availability", "a majority that nothing disturbs keeps serving, and so does every member while no fault is active", health.Availability),
 }
 
 func namesKeys(prefixes ...string) func(*check.Window) bool {

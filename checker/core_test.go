@@ -21,6 +21,8 @@ func TestLeaderTerms(t *testing.T) { runCases(t, "leader-terms", checkLeaderTerm
 func TestClient(t *testing.T)  { runCases(t, "client", client.Check) }
 func TestCrashes(t *testing.T) { runCases(t, "crashes", health.Crashes) }
 
+func TestRecoveryCases(t *testing.T) { runCases(t, "recovery", health.Recovery) }
+
 func TestPowerCuts(t *testing.T) { runCases(t, "power-cuts", powercuts.Check) }
 
 func TestActivity(t *testing.T) { runCases(t, "activity", check.Alone(health.Activity)) }

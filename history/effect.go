@@ -2,6 +2,7 @@ package history
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -46,7 +47,7 @@ var Effects = []struct {
 	{Slows, "the targets or their links are slow: little processor time, slow disks, delayed messages",
 		"a slow leader's answers may be out of date, so `lease` ignores the lifetimes that it promised then"},
 	{CutsLinks, "links between the targets and other members are cut, at least in one direction",
-		"no effect on verdicts; reports show it"},
+		"`availability` expects nothing of the targets, or of any member unless the fault also `isolates` or `splits`"},
 	{Isolates, "each target is cut off from all other members, at least in one direction",
 		"if a majority is isolated, `activity` doesn't count that time. An isolated leader doesn't count as the leader"},
 	{Splits, "the targets can communicate with each other, but not with other members",
@@ -62,17 +63,17 @@ var Effects = []struct {
 	{StallsDisk, "nothing that the targets write reaches their disks until the fault is healed",
 		"without a majority, no request can succeed, so `activity` doesn't count that time. `lease` ignores the lifetimes that a target promised then"},
 	{BreaksDisk, "the targets' disks refuse to read or write, or damage what they read",
-		"`crashes` accepts that a target reports this and ends by itself, until the fault is healed"},
+		"`crashes` accepts that a target crashes until the fault is healed, and `recovery` and `availability` don't blame it afterwards"},
 	{SparesData, "the targets' broken disks only refuse: what is read from them is right",
-		"the disks excuse no runtime error and no broken promise of Raft, and `recovery` judges a target that has been started again since"},
+		"the disks excuse no runtime error and no broken promise of Raft, and `recovery` and `availability` judge a target that has been restarted since"},
 	{ShiftsDate, "the targets' date is wrong, or changes too fast; timers and timeouts are right",
-		"no effect on verdicts: only what people see should depend on the date"},
+		"only what people see should depend on the date, so it excuses no crash and no wrong answer. The timestamps in the targets' logs are corrected"},
 	{Starves, "the targets can't get more memory, or open more files",
-		"`crashes` accepts that a target reports this and ends by itself, until the fault is healed"},
+		"`crashes` accepts that a target gives up until the fault is healed, but not with a runtime error such as a nil pointer"},
 	{Removes, "the targets aren't part of the cluster until the fault is healed",
-		"`crashes` accepts that a target ends by itself, and `activity` doesn't count time in which the others are no majority of all members"},
+		"`crashes` accepts that a target exits, or refuses to start as a member, but no other crash. `activity` doesn't count time in which the others aren't a majority of all members"},
 	{Fills, "the store has no space left, and refuses writes",
-		"`activity` doesn't count that time"},
+		"`activity` and `availability` don't count that time"},
 	{Replaces, "the targets may come back as new members, with other IDs and without their files",
 		"a node's answers before and after it may name different members"},
 	{ResetsTerms, "the store goes on in a new cluster, whose terms and log indexes begin again",
@@ -156,6 +157,15 @@ func (h *History) MayHave(effect Effect, node NodeID, from, to time.Duration) bo
 		over := f.End > 0 && f.End < from && f.Error == ""
 		return f.Start <= to && !over && slices.Contains(f.Nodes, node) && f.MayDo(effect)
 	})
+}
+
+// HealFailed reports whether healing the fault ended with an error.
+func (f *Fault) HealFailed() bool { return strings.Contains(f.Error, "heal: ") }
+
+// MayRemain reports whether the fault's effect may last for the rest of the run: it wasn't healed, or it failed halfway through a change
+// of the members or of the quota.
+func (f *Fault) MayRemain() bool {
+	return f.End == 0 || f.HealFailed() || f.Error != "" && len(f.Nodes) > 0 && f.MayDo(Removes, Replaces, Fills)
 }
 
 // EndsProcesses reports whether the targets' processes may end by themselves because of the fault.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -114,6 +115,12 @@ type Status struct {
 // applied index until the next entry comes, so the committed index counts, too, if the revisions are the same.
 func (s Status) Has(other Status) bool {
 	return s.Applied >= other.Applied || s.Index >= other.Applied && s.Revision > 0 && s.Revision == other.Revision
+}
+
+// StatusesBetween returns the statuses from one moment to another, both included.
+func (h *History) StatusesBetween(from, to time.Duration) []Status {
+	later := h.Statuses[sort.Search(len(h.Statuses), func(i int) bool { return h.Statuses[i].At >= from }):]
+	return later[:sort.Search(len(later), func(i int) bool { return later[i].At > to })]
 }
 
 // Stacks returns what a member's goroutines did at the end, if that was recorded.

@@ -1,3 +1,137 @@
 package excuse
 
-var ofHealth []Excuse
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/crash"
+	"github.com/whitewater-kv/whitewater/checker/shortage"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// The excuses for crashes for which checks plead.
+const (
+	MachineRanOut = "machine-ran-out"
+	IntactDisk    = "intact-disk"
+)
+
+var ofHealth = slices.Concat(ofCrashes, ofLiveness)
+
+// crashKinds are all kinds of crashes except data races, which nothing excuses.
+const crashKinds = "crashes: panic, fatal, runtime, exit"
+
+var ofCrashes = []Excuse{
+	{
+		Name:     MachineRanOut,
+		Reason:   "the machine ran out of disk space, memory, file handles, or threads, and no fault caused that",
+		Unknown:  true,
+		Symptoms: crashKinds + "; power-cuts: no-start; " + stuckKinds,
+	},
+	{
+		Name:     "injected-error",
+		Reason:   "the member crashed with the error that a fault was giving it: an I/O error, a full disk, or too little memory or too few files",
+		Symptoms: crashKinds,
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			log := strings.Join(f.Log, "\n")
+			return struck(h, f, refuses) && (shortage.Mentioned(log) || strings.Contains(strings.ToLower(log), "input/output error")) && !isMistake(f)
+		},
+	},
+	{
+		Name:     "damaged-files",
+		Reason:   "the member crashed while a fault was damaging its files, and wrong data can cause any crash",
+		Symptoms: crashKinds,
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			return struck(h, f, func(fault *history.Fault) bool { return fault.MayDamage(f.Node) })
+		},
+	},
+	{
+		Name:     "unnamed-injected-error",
+		Reason:   "the member gave up while a fault made its disk fail or limited its resources, but its last words don't name that error",
+		Guess:    true,
+		Symptoms: crashKinds,
+		Covers:   func(h *history.History, f *verdict.Finding) bool { return struck(h, f, refuses) && !isMistake(f) },
+	},
+	{
+		Name:     "removed-member",
+		Reason:   "a member that has been removed from the cluster exits, without a panic or a fatal error",
+		Symptoms: "crashes: exit",
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			status := exitStatus(h, f)
+			return status == "exit status 0" && notAddedAgain(h, f) || (status == "exit status 0" || status == "exit status 1") && struck(h, f, removes)
+		},
+	},
+	{
+		Name:     "not-a-member",
+		Reason:   "etcd refuses to start, with a fatal error about its membership, if it has been removed or its addition is incomplete",
+		Etcd:     true,
+		Symptoms: "crashes: fatal, panic",
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			return f.Crash != nil && notAMember.MatchString(f.Crash.Message) && (struck(h, f, removes) || notAddedAgain(h, f))
+		},
+	},
+	{
+		Name:     "out-of-memory",
+		Reason:   "the member ran out of memory, and an earlier fault may have left it with too little",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: crashKinds,
+		Covers: func(_ *history.History, f *verdict.Finding) bool {
+			return f.Crash != nil && shortage.OfMemory(f.Crash.Message)
+		},
+	},
+	{
+		Name:     "killed-from-outside",
+		Reason:   "Whitewater didn't kill it, so the system may have had no memory left",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: "crashes: exit",
+		Covers:   func(h *history.History, f *verdict.Finding) bool { return exitStatus(h, f) == crash.Killed },
+	},
+	{
+		Name:     IntactDisk,
+		Reason:   "nothing was found wrong with the files that the power cut left of this member, so the way it was started may be at fault",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: "power-cuts: no-start",
+	},
+}
+
+// notAMember matches etcd's reasons for not starting as a member of a cluster.
+var notAMember = regexp.MustCompile(`couldn't find local name|server is stopping|has been permanently removed|has already been bootstrapped|` +
+	`error validating peerURLs|cannot fetch cluster info from peer urls`)
+
+// struck reports whether a fault that fits may have ended the member's process at the time of the finding.
+func struck(h *history.History, f *verdict.Finding, fits func(*history.Fault) bool) bool {
+	return slices.ContainsFunc(h.Faults, func(fault history.Fault) bool {
+		return fits(&fault) && fault.Ends(f.Node, min(max(fault.Start, f.From), f.At))
+	})
+}
+
+func refuses(f *history.Fault) bool { return f.Does(history.BreaksDisk, history.Starves) }
+func removes(f *history.Fault) bool { return f.Does(history.Removes) }
+
+// isMistake reports whether a crash is a mistake in the program, such as a nil pointer. A member may give up after an error, but not like that.
+func isMistake(f *verdict.Finding) bool {
+	return f.Crash != nil && strings.Contains(f.Crash.Message, "runtime error: ")
+}
+
+// notAddedAgain reports whether an earlier fault had failed to add the member to the cluster again.
+func notAddedAgain(h *history.History, f *verdict.Finding) bool {
+	return slices.ContainsFunc(h.Faults, func(fault history.Fault) bool {
+		return fault.Does(history.Replaces) && fault.HealFailed() && slices.Contains(fault.Nodes, f.Node) && fault.Start <= f.At
+	})
+}
+
+// exitStatus returns the status with which the member exited at the time of the finding, or "".
+func exitStatus(h *history.History, f *verdict.Finding) string {
+	for i := range h.Evidence {
+		for _, x := range h.Evidence[i].Exits {
+			if h.Evidence[i].Node == f.Node && x.At == f.At {
+				return x.Status
+			}
+		}
+	}
+	return ""
+}

@@ -152,13 +152,24 @@ func faults(f *check.Findings, met map[*history.Fault]bool) {
 		switch {
 		case fault.Beside: // it may fail
 		case fault.Error != "":
-			f.Doubt("fault-failed", "fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
+			f.Doubt(failureOf(fault), "fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
 		case !fault.TookEffect:
 			f.Doubt("fault-without-effect", "fault %s on %v at %s took no effect", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
 		case !met[fault]:
 			f.Doubt("fault-without-load", "no operation was under way during fault %s on %v at %s", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
 		}
 	}
+}
+
+// failureOf names the doubt about a fault that ended with an error.
+func failureOf(fault *history.Fault) string {
+	switch {
+	case len(fault.Nodes) == 0: // there was no leader, or the event that it waited for didn't come
+		return "fault-never-struck"
+	case fault.HealFailed():
+		return "fault-not-healed"
+	}
+	return "fault-failed"
 }
 
 // TooFewOperations ends the reason of a run that was too short.

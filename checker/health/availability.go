@@ -14,8 +14,9 @@ import (
 	"github.com/whitewater-kv/whitewater/history/moments"
 )
 
-// availability measures how long no operation succeeded around each fault. It never fails.
+// availability checks that the store serves whenever it can, and measures how long no operation succeeded around each fault.
 type availability struct {
+	stalls      *stalls         // nil = they can't be judged
 	returns     moments.Sorter  // of operations that succeeded
 	recent      []time.Duration // those of the last step, after the last one before it
 	end         time.Duration
@@ -29,10 +30,13 @@ func Availability(w *check.Window) check.Follower {
 	for _, fault := range w.History.Faults {
 		marks = append(marks, verdict.FaultBegin(fault), fault.Heal)
 	}
-	return &availability{all: moments.NewFirsts(marks), writes: moments.NewFirsts(marks), longest: make([]time.Duration, len(w.History.Faults))}
+	return &availability{stalls: newStalls(w.History), all: moments.NewFirsts(marks), writes: moments.NewFirsts(marks), longest: make([]time.Duration, len(w.History.Faults))}
 }
 
 func (a *availability) Step(_ context.Context, w *check.Window) {
+	if a.stalls != nil {
+		a.stalls.step(w)
+	}
 	if len(w.History.Faults) == 0 {
 		return
 	}
@@ -68,6 +72,9 @@ func (a *availability) measure(faults []history.Fault, returns []time.Duration) 
 
 func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result {
 	f, h := w.Findings("availability"), w.History
+	if a.stalls != nil {
+		a.stalls.judge(f)
+	}
 	if len(a.recent) == 0 {
 		return f.Done(0, "", "no fault, or no operation that succeeded")
 	}

@@ -25,29 +25,22 @@ func fileLosses(f *check.Findings, p *powerCuts, risks []risk) {
 		if i := slices.IndexFunc(risks, func(r risk) bool { return r.write.op == op && r.from <= cut.At && cut.At < r.to }); i >= 0 {
 			r = risks[i]
 		}
-		lost, ended, failed := false, 0, ""
-		broken, damage := history.NodeID(""), "" // a member that ended, if its disk was found damaged at this moment
+		lost, failed := false, ""
 		for _, e := range p.disks {
 			s := started(e.Disk, cut)
 			lost, failed = lost || s.Error == "" && !s.Kept, max(failed, s.Error)
-			if s.Ended {
-				ended++
-				if i := slices.IndexFunc(e.Disk.Damage, func(x history.DiskDamage) bool { return x.At == cut.At }); i >= 0 {
-					broken, damage = e.Node, e.Disk.Damage[i].Why
-				}
-			}
 		}
-		stuck := ended > (p.members-1)/2 // no majority is left
+		exited := p.exited(cut)
+		stuck := len(exited) > (p.members-1)/2 // no majority is left
 		confirmed[r.kind] = confirmed[r.kind] || lost || stuck
 		switch {
 		case lost:
 			f.Fail(verdict.OfOps(r.kind, op.ID), fmt.Sprintf("a power cut at %s loses op %d, which was acknowledged at %s%s", f.History.When(cut.At), op.ID, f.History.When(op.Return), r.why),
 				[]history.Op{*op}, p.times(f.Filed.Spans)...).Show(p.leftAt(cut, p.writes[write]))
-		case stuck:
-			f.Fail(verdict.Of("no-start"), fmt.Sprintf("after a power cut at %s, members don't start", f.History.When(cut.At)), []history.Op{*op}).Show(p.leftAt(cut, p.writes[write]))
-		case broken != "":
-			f.Fail(verdict.Of("no-start"), fmt.Sprintf("after a power cut at %s, %s doesn't start", f.History.When(cut.At), broken), []history.Op{*op}, damage).
-				Show(p.leftAt(cut, p.writes[write]))
+		case len(exited) > 0:
+			for _, e := range exited {
+				p.fileNoStart(f, e, cut, p.writes[write], stuck)
+			}
 		case failed != "":
 			f.Doubt("no-answer-after-cut", "after a power cut at %s, members didn't answer: %s", f.History.When(cut.At), failed)
 		}
@@ -109,13 +102,20 @@ func (p *powerCuts) leftAt(cut history.DiskStart, write loggedWrite) func() verd
 					database = fmt.Sprintf("entry %d, revision %d", x.Index, x.Revision)
 				}
 			}
-			start, said := started(e.Disk, cut), "lacks the write"
-			if start.Kept {
+			start := started(e.Disk, cut)
+			bad, said := !start.Kept, "lacks the write"
+			switch {
+			case start.Kept:
 				said = "has the write"
-			} else if start.Error != "" {
-				said = verdict.ClipText(start.Error, 200)
+			case start.Ended:
+				c := crashAt(start)
+				said = "exited with " + c.Quote()
+			case start.Error != "" && len(p.exited(cut)) > 0:
+				bad, said = false, "not asked"
+			case start.Error != "":
+				bad, said = false, verdict.ClipText(start.Error, 200)
 			}
-			table.Add(!start.Kept, string(e.Node), log, database, said)
+			table.Add(bad, string(e.Node), log, database, said)
 		}
 		return table
 	}

@@ -12,8 +12,8 @@ type resource struct {
 // The resources, and how their lack shows in logs.
 var (
 	diskSpace = &resource{"disk space", history.BreaksDisk, []string{"no space left on device", "disk quota exceeded", "disc quota exceeded"}}
-	Memory    = &resource{"memory", history.Starves, []string{"cannot allocate memory", "out of memory"}}
-	resources = []*resource{diskSpace, Memory,
+	memory    = &resource{"memory", history.Starves, []string{"cannot allocate memory", "out of memory"}}
+	resources = []*resource{diskSpace, memory,
 		{"file handles", history.Starves, []string{"too many open files"}},
 		{"threads", history.Starves, []string{"failed to create new os thread", "pthread_create failed"}},
 	}

@@ -41,7 +41,7 @@ func (s *system) collectParts(ctx context.Context, each func(history.Record) err
 		if f := s.fronts[id]; f != nil {
 			e := history.Evidence{Node: f.id}
 			f.Record(s.epoch, &e)
-			f.ReadLog(members.Reading{Name: f.Log, Epoch: s.epoch, Ignore: isBenign}, &e)
+			f.ReadLog(members.Reading{Name: f.Log, Epoch: s.epoch}, &e)
 			if err := each(history.Record{Evidence: &e}); err != nil {
 				return err
 			}

@@ -15,7 +15,7 @@ import (
 // machine is ahead.
 func (n *node) readLog(epoch time.Time, skew time.Duration, e *history.Evidence) {
 	ids := append([]uint64{n.member.Load()}, n.former...)
-	n.ReadLog(members.Reading{Name: logName, Epoch: epoch, Skew: skew, Ignore: isBenign, Each: func(at time.Duration, line string) {
+	n.ReadLog(members.Reading{Name: logName, Epoch: epoch, Skew: skew, Each: func(at time.Duration, line string) {
 		if term, ok := becameLeader(line, ids); ok {
 			e.Leads = append(e.Leads, history.Lead{At: at, Term: term})
 		}
@@ -23,16 +23,6 @@ func (n *node) readLog(epoch time.Time, skew time.Duration, e *history.Evidence)
 			e.Received++
 		}
 	}}, e)
-}
-
-// benign lines look like crashes, but etcd logs them for other reasons.
-var benign = []string{
-	"couldn't find local name", // a removed member was started again
-	"server is stopping",       // a removed member was started again, and heard of its removal before it was ready
-}
-
-func isBenign(c history.LogLine) bool {
-	return slices.ContainsFunc(benign, func(text string) bool { return strings.Contains(c.Line, text) })
 }
 
 // gotSnapshot reports whether a line is the second of the two that Raft logs for a snapshot from the leader.

@@ -16,9 +16,6 @@ const logLines = `
 panic   {"level":"panic","ts":"2026-11-26T10:00:00.000Z","msg":"tocommit(409) is out of range [lastIndex(404)]"}
 panic   {"level":"dpanic","ts":"2026-11-26T10:00:00.000Z","msg":"odd"}
 fatal   {"level":"fatal","ts":"2026-11-26T10:00:00.000Z","msg":"failed to save Raft hard state and entries"}
--       {"level":"fatal","ts":"2026-11-26T10:00:00.000Z","msg":"couldn't find local name \"n1\" in the initial cluster configuration"}
--       {"level":"panic","ts":"2026-11-26T10:00:00.000Z","msg":"couldn't find local name \"n1\""}
--       {"level":"fatal","ts":"2026-11-26T10:00:00.000Z","msg":"listener failed","error":"server is stopping"}
 -       {"level":"error","ts":"2026-11-26T10:00:00.000Z","msg":"fatal error: only quoted"}
 -       {"level":"info","ts":"2026-11-26T10:00:00.000Z","msg":"received signal; shutting down","signal":"terminated"}
 panic   panic: runtime error: index out of range [5] with length 3

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/plots"
@@ -98,7 +99,7 @@ func memberRows(s *summary.Summary) (rows []memberRow) {
 		row := memberRow{Node: string(m.Node), Elected: count(m.Elected), Term: fmt.Sprint(m.Term),
 			Revision: claims.Thousands(m.Revision), DB: bytesText(m.DBBytes), Restarts: count(m.Restarts)}
 		for _, c := range m.Crashes {
-			row.Troubles = append(row.Troubles, fmt.Sprintf("%s at line %d: %s", c.Class, c.No, summary.Clip(c.Line, 200)))
+			row.Troubles = append(row.Troubles, fmt.Sprintf("%s at line %d: %s", c.Class, c.No, summary.Clip(lastwords.Of([]string{c.Line}).Message, 200)))
 		}
 		for _, e := range m.Exits {
 			row.Troubles = append(row.Troubles, fmt.Sprintf("ended by itself at %s: %s", s.Moment(e.At), e.Status))

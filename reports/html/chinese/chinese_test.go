@@ -27,7 +27,12 @@ func TestResults(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		inLog := false // a member's own lines aren't translated
 		for _, line := range strings.Split(string(data), "\n") {
+			if inLog && row.MatchString(line) {
+				continue
+			}
+			inLog = strings.HasSuffix(line, "] line")
 			for _, text := range said(line) {
 				got, ok := Translate(text)
 				if !ok {
@@ -129,7 +134,7 @@ func TestSources(t *testing.T) {
 }
 
 // unsaid are texts in the sources that no report shows.
-var unsaid = []string{"exit status 0", "permission denied", "login refused", "answered by the client", "cannot allocate memory", "out of memory", "another value",
+var unsaid = []string{"exit status 0", "exit status 1", "input/output error", "permission denied", "login refused", "answered by the client", "cannot allocate memory", "out of memory", "another value",
 	"not an extension", "nil pointer dereference", "too many learner members", "the check is over", "ended leases", "read went back",
 	"failed to find database snapshot file", "range failed to find revision pair", "runtime error", "answered a request", "lease exists", "future revision"}
 

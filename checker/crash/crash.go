@@ -1,0 +1,112 @@
+// Package crash puts together what a member's log and its exits say about each of its crashes.
+package crash
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
+)
+
+// Exit is the kind of a crash that the log doesn't report as one. The other kinds are the classes of log lines.
+const Exit = "exit"
+
+// Killed is the exit status of a process that got SIGKILL.
+const Killed = "signal: killed"
+
+// Crash is one crash of a member.
+type Crash struct {
+	Kind string
+	// It happened between From and At. They only differ if it has neither an exit nor a timestamp; then At is verdict.Forever.
+	From, At time.Duration
+	Status   string   // of its exit; "" = none was recorded
+	Line     int      // where its report begins in the log; 0 = not known
+	Log      []string // its report, or else the last lines
+	Words    lastwords.Words
+}
+
+// In returns a member's crashes in the order of their times. A crash that led to an exit has the time of that exit, because panics have no
+// timestamp, and because runs of earlier releases have wrong ones if a fault had changed the member's date.
+func In(e *history.Evidence) (all []Crash) {
+	logged := reports(e.Crashes)
+	for _, x := range e.Exits {
+		c := AtExit(x)
+		i := slices.IndexFunc(logged, c.quotes)
+		if i < 0 {
+			i = slices.IndexFunc(logged, c.follows)
+		}
+		if i >= 0 {
+			c.add(logged[i])
+			logged = slices.Delete(logged, i, i+1)
+		}
+		all = append(all, c)
+	}
+	all = append(all, logged...)
+	slices.SortStableFunc(all, func(a, b Crash) int { return cmp.Compare(a.From, b.From) })
+	return all
+}
+
+// AtExit returns the crash that an exit shows by itself.
+func AtExit(x history.Exit) Crash {
+	c := Crash{Kind: Exit, From: x.At, At: x.At, Status: x.Status, Log: x.Tail}
+	for _, line := range slices.Backward(x.Tail) {
+		c.Kind = cmp.Or(lastwords.Class(line), c.Kind)
+	}
+	if c.Kind != Exit || x.Status != Killed { // a process that is killed has no last words
+		c.Words = lastwords.Of(x.Tail)
+	}
+	return c
+}
+
+// Finding returns the crash as a finding about a member. If it said nothing, its exit status identifies it.
+func (c *Crash) Finding(kind string, node history.NodeID) verdict.Finding {
+	f := verdict.OfMember(kind, node, c.At).Since(c.From)
+	f.Log = c.Log
+	silent := cmp.Or(c.Status, "no message")
+	f.Crash = &verdict.Crash{Message: cmp.Or(c.Words.Message, silent), Frames: c.Words.Frames, Signature: cmp.Or(c.Words.Signature(), silent)}
+	return f
+}
+
+// Quote returns the last words for a sentence: the message in quotes with the top frame, or "no message".
+func (c *Crash) Quote() string {
+	switch {
+	case c.Words.Message == "":
+		return "no message"
+	case len(c.Words.Frames) == 0:
+		return strconv.Quote(c.Words.Message)
+	}
+	return fmt.Sprintf("%q in %s", c.Words.Message, c.Words.Frames[0])
+}
+
+// quotes reports whether the last lines of an exit have a report from the log.
+func (c *Crash) quotes(report Crash) bool {
+	said := report.Words.Message
+	return slices.ContainsFunc(c.Log, func(line string) bool {
+		return line != "" && strings.HasPrefix(report.Log[0], line) || strings.HasPrefix(line, report.Log[0])
+	}) || c.Words.Message != "" && strings.HasSuffix(said, c.Words.Message)
+}
+
+// exitsWithin is how long a process may take to exit after it has reported a crash.
+const exitsWithin = time.Second
+
+// follows reports whether an exit whose last lines have no crash came just after a report.
+func (c *Crash) follows(report Crash) bool {
+	return c.Kind == Exit && report.Kind != lastwords.Race && report.From <= c.At && c.At-report.From <= exitsWithin
+}
+
+// add completes an exit with the report from the log.
+func (c *Crash) add(report Crash) {
+	if c.Kind == Exit || len(report.Words.Frames) >= len(c.Words.Frames) {
+		c.Words = report.Words
+	}
+	if c.Kind == Exit {
+		c.Log = slices.Concat(report.Log, c.Log)
+	}
+	c.Kind, c.Line = report.Kind, report.Line
+}

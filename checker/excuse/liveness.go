@@ -1,0 +1,194 @@
+package excuse
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/shortage"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// The excuses for members that serve nothing for which checks plead.
+const (
+	DamagedMember    = "damaged-member"
+	FaultyLeader     = "faulty-leader"
+	DisruptiveMember = "disruptive-member"
+	SplitVotes       = "split-votes"
+	Overloaded       = "overloaded"
+	ClientOrProxy    = "client-or-proxy"
+	SlowedShutdown   = "slowed-shutdown"
+)
+
+const (
+	stuckKinds    = "recovery: no-answer, no-leader, behind, no-service"
+	stallKinds    = "availability: stall, member-stall"
+	livenessKinds = "recovery; " + stallKinds
+)
+
+var ofLiveness = []Excuse{
+	{
+		Name:     "full-store",
+		Reason:   "the members reported an alarm, such as a full database, and refuse requests on purpose until it is cleared",
+		Symptoms: stallKinds,
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			alarmed := func(s history.Status) bool { return strings.Contains(strings.Join(s.Errors, " "), "alarm:") }
+			return slices.ContainsFunc(h.StatusesBetween(f.From, f.At), alarmed)
+		},
+	},
+	{
+		Name:     FaultyLeader,
+		Reason:   "the majority still followed a leader that a fault had slowed down or partly cut off, and Raft only replaces a leader that falls silent",
+		Guess:    true,
+		Symptoms: "availability: stall",
+	},
+	{
+		Name:     DisruptiveMember,
+		Reason:   "the terms kept rising while a faulty member could still reach the majority, and without pre-vote such a member can force elections forever",
+		Guess:    true,
+		Symptoms: "availability: stall",
+	},
+	{
+		Name:     SplitVotes,
+		Reason:   "the members held one election after another, and up to 40 election timeouts of that can be bad luck",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: "availability: stall",
+	},
+	{
+		Name:     Overloaded,
+		Reason:   "the revision kept rising, so the store may only have been slower than its clients' timeout",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: "availability: stall",
+	},
+	{
+		Name:     SlowedShutdown,
+		Reason:   "another fault had paused or slowed the member, its disk, or its clock, or its timeouts are too long for the time that it had",
+		Unknown:  true,
+		Symptoms: "recovery: hung-shutdown",
+	},
+	{
+		Name:     DamagedMember,
+		Reason:   "a fault had damaged a member's files, or had made its disk fail and the member wasn't restarted afterwards",
+		Unknown:  true,
+		Symptoms: livenessKinds,
+	},
+	{
+		Name:     "unhealed-fault",
+		Reason:   "a fault could not be healed",
+		Unknown:  true,
+		Symptoms: stuckKinds,
+		Covers: func(h *history.History, _ *verdict.Finding) bool {
+			return slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayRemain() })
+		},
+	},
+	{
+		Name:     "lossy-store",
+		Reason:   "the store doesn't claim to keep its data, and a member that has lost some may never work again",
+		Unknown:  true,
+		Symptoms: stuckKinds + "; " + stallKinds,
+		Covers:   func(h *history.History, _ *verdict.Finding) bool { return h.Meta.Lossy },
+	},
+	{
+		Name:     "large-store",
+		Reason:   "a store with more than 64 MiB, or with more than five minutes of load, may need more time to start or to catch up",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: livenessKinds,
+		Covers:   mayBeLarge,
+	},
+	{
+		Name:     "slow-starter",
+		Reason:   "the members needed more than 15 s to start at the beginning of the run, too",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: stuckKinds + "; " + stallKinds,
+		Covers:   func(h *history.History, _ *verdict.Finding) bool { return 2*h.Meta.LoadStart > history.TimeToRecover },
+	},
+	{
+		Name:     ClientOrProxy,
+		Reason:   "the members looked healthy, so the client program or the proxies may be at fault",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: "recovery: no-service; availability: stall",
+	},
+	{
+		Name:     "busy-machine",
+		Reason:   "the machine may have been too busy: most members didn't answer status requests, the harness fell behind, or a sync took over half a second",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: livenessKinds,
+		Covers:   mayBeBusy,
+	},
+}
+
+// UnlessMachineRanOut returns a finding about members that are stuck, with a plea if the machine ran out of something.
+func UnlessMachineRanOut(h *history.History, f verdict.Finding) verdict.Finding {
+	return f.Unless(shortage.Of(h) != "", MachineRanOut)
+}
+
+const (
+	smallStoreBytes = 64 << 20
+	shortLoad       = 5 * time.Minute
+)
+
+// mayBeLarge reports whether a store may rightly be slow. During the load, its length only counts if the members don't report their size.
+func mayBeLarge(h *history.History, f *verdict.Finding) bool {
+	var largest int64
+	for i := range h.Statuses {
+		largest = max(largest, h.Statuses[i].DBBytes)
+	}
+	long := min(f.At, h.Meta.LoadEnd)-h.Meta.LoadStart > shortLoad
+	return largest > smallStoreBytes || long && (largest == 0 || f.Check == "recovery")
+}
+
+const (
+	// longestPollGap is much longer than the time between two statuses of a harness that has enough CPU time.
+	longestPollGap = 5 * time.Second
+	// slowSync is the first bucket of history.Usage.Fsyncs with more than half a second.
+	slowSync = 10
+	// syncsShowWithin is how long after a finding a sync may end that has caused it.
+	syncsShowWithin = 10 * time.Second
+)
+
+// mayBeBusy reports whether anything suggests that the machine was too busy during a finding. Simulated time doesn't pass while it is.
+func mayBeBusy(h *history.History, f *verdict.Finding) bool {
+	if h.Meta.Simulated {
+		return false
+	}
+	during := h.StatusesBetween(f.From, f.At)
+	last := f.From
+	for _, s := range during {
+		if s.At-last > longestPollGap {
+			return true
+		}
+		last = s.At
+	}
+	syncedSlowly := func(s history.Status) bool {
+		slow := s.Usage != nil && slices.ContainsFunc(s.Usage.Fsyncs[min(slowSync, len(s.Usage.Fsyncs)):], func(n int64) bool { return n > 0 })
+		return slow && !verdict.FaultOn(h, s.Node, f.From, s.At)
+	}
+	return f.At-last > longestPollGap || slices.ContainsFunc(h.StatusesBetween(f.From, f.At+syncsShowWithin), syncedSlowly) ||
+		f.Kind != "hung-shutdown" && !mostAnswer(h.Meta.Nodes, during) // members that shut down don't answer
+}
+
+// mostAnswer reports whether a majority of the members answered at least half of the requests for their status.
+func mostAnswer(members []history.NodeID, statuses []history.Status) bool {
+	balance := map[history.NodeID]int{}
+	for _, s := range statuses {
+		if s.Up {
+			balance[s.Node]++
+		} else {
+			balance[s.Node]--
+		}
+	}
+	answering := 0
+	for _, n := range balance {
+		if n >= 0 {
+			answering++
+		}
+	}
+	return answering > len(members)/2
+}

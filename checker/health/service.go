@@ -1,0 +1,122 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/moments"
+)
+
+// service follows when the cluster, or one member, served no request although clients sent some.
+type service struct {
+	shortest time.Duration // of the silences that are kept
+	returns  moments.Sorter
+	last     time.Duration // the last success so far; 0 = there was none
+	silences []period      // between two successes
+	failures []failure     // a sample, in the order of their calls; only those during the silences and after the last success
+}
+
+// failure is a request that any working store would have served.
+type failure struct {
+	id         int
+	node       history.NodeID
+	call, over time.Duration
+}
+
+const (
+	// sampleEvery is the shortest time between two failures of a member that are kept.
+	sampleEvery = 250 * time.Millisecond
+	// leastPatience is how long a client must have waited for its timeout to say something about the store.
+	leastPatience = time.Second
+)
+
+// add takes the next operation in the order of calls.
+func (s *service) add(op *history.Op) {
+	switch {
+	case op.Request.Local(): // a member answers these alone
+	case op.Result.Outcome == history.OK:
+		s.returns.Add(op.Return)
+	case deservedService(op) && !s.sampled(op):
+		s.failures = append(s.failures, failure{op.ID, op.Node, op.Call, max(op.Call, op.Return)})
+	}
+}
+
+// deservedService reports whether a request that failed was sent, was waited for, and is of a kind that a store has no reason to refuse.
+func deservedService(op *history.Op) bool {
+	req, reason := &op.Request, op.Result.Error
+	plain := slices.Contains([]history.Kind{history.Get, history.Range, history.Put, history.Append, history.CAS, history.Delete, history.Txn}, req.Kind)
+	impatient := (reason == "deadline exceeded" || reason == "cancelled") && op.Return-op.Call < leastPatience*9/10
+	return plain && req.User == "" && req.Lease == 0 && req.Revision == 0 && !impatient && !strings.HasPrefix(reason, "not sent")
+}
+
+// sampled reports whether a recent failure of the same member is kept.
+func (s *service) sampled(op *history.Op) bool {
+	for _, x := range slices.Backward(s.failures) {
+		if op.Call-x.call >= sampleEvery {
+			break
+		}
+		if x.node == op.Node {
+			return true
+		}
+	}
+	return false
+}
+
+// reach says that all operations that were called before a moment have been added.
+func (s *service) reach(until time.Duration) {
+	for _, at := range s.returns.Before(until) {
+		s.endSilence(at)
+	}
+	from := 0
+	if n := len(s.silences); n > 0 {
+		from = s.firstFailure(s.silences[n-1].to)
+	}
+	s.failures = slices.Delete(s.failures, from, s.firstFailure(s.last))
+}
+
+// endSilence ends the time since the last success. A store that has never served may be refusing requests that are wrong.
+func (s *service) endSilence(at time.Duration) {
+	if s.last > 0 && at-s.last >= s.shortest {
+		s.silences = append(s.silences, period{s.last, at})
+	}
+	s.last = max(s.last, at)
+}
+
+// firstFailure returns the place of the first failure that was called at a moment or later.
+func (s *service) firstFailure(from time.Duration) int {
+	i, _ := slices.BinarySearchFunc(s.failures, from, func(x failure, at time.Duration) int { return cmp.Compare(x.call, at) })
+	return i
+}
+
+// refused returns the first series of failures at some members that lasts long enough, or nil. It has no pause in which no client was
+// waiting, because some stores only elect a leader when they are asked. Only the calls count for its length: a request that was lost in an
+// election may wait for long after the store works again.
+func (s *service) refused(calm calmPeriod) (series []failure) {
+	var waiting time.Duration
+	for _, x := range s.failures[s.firstFailure(calm.from):s.firstFailure(calm.to)] {
+		if !slices.Contains(calm.members, x.node) || x.over > calm.to && calm.to-x.call < leastPatience {
+			continue // what ends the calm may be why it failed
+		}
+		if len(series) > 0 && x.call-waiting > s.shortest/5 {
+			if s.longEnough(series) {
+				break
+			}
+			series = nil
+		}
+		series, waiting = append(series, x), max(waiting, x.over)
+	}
+	if !s.longEnough(series) {
+		return nil
+	}
+	return series
+}
+
+// fewestFailures is how many requests must have failed. One or two may have been lost.
+const fewestFailures = 3
+
+func (s *service) longEnough(series []failure) bool {
+	return len(series) >= fewestFailures && series[len(series)-1].call-series[0].call >= s.shortest
+}
