@@ -21,7 +21,7 @@ type Mutation struct {
 
 // Mutations lists all. Each list is a file of its own.
 func Mutations() []Mutation {
-	return slices.Concat(registerMutations, storeMutations, rareMutations, revisionMutations, watchMutations, leaseMutations, memberMutations)
+	return slices.Concat(registerMutations, storeMutations, rareMutations, revisionMutations, watchMutations, leaseMutations, memberMutations, healthMutations)
 }
 
 // The histories that mutations break.
