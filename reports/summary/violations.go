@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -90,11 +91,19 @@ func (s *Summary) Headline() *Counterexample {
 	return nil
 }
 
-// lead returns the place of the counterexample that shows the cause, or -1.
+// lead returns the place of the counterexample that shows the cause, or -1. A crash comes first, and a hunt's run shows what its finding is
+// named after. Otherwise, the order of the checks decides, because the first ones explain wrong data best.
 func (s *Summary) lead() int {
 	cause := s.cause()
+	if cause == nil {
+		return -1
+	}
+	fitting := cause.Sightings
+	if cause.Lead.Crash != nil || s.Meta.Scenario == HuntScenario {
+		fitting = []symptom.Sighting{*cause.Lead}
+	}
 	return slices.IndexFunc(s.Counterexamples, func(c Counterexample) bool {
-		return cause != nil && c.Check == cause.Lead.Check && c.Name == cause.Lead.Name
+		return slices.ContainsFunc(fitting, func(found symptom.Sighting) bool { return c.Check == found.Check && c.Name == found.Name })
 	})
 }
 

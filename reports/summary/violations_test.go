@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -34,6 +35,32 @@ func TestViolations(t *testing.T) {
 		}
 		if d := s.Document(); d.Title == "" || !strings.HasPrefix(want, d.Title) || !strings.HasPrefix(d.Reason, s.Counterexamples[0].Why) {
 			t.Errorf("%s: verdict.json has the title %q and the reason %q", last, d.Title, d.Reason)
+		}
+	}
+}
+
+// A crash names a run before its consequences do, and a hunt's run has the title of its finding.
+func TestTitle(t *testing.T) {
+	failed := func(check string, found verdict.Finding) checker.Result {
+		c := checker.Counterexample{Name: found.Kind, Kind: found.Kind, Finding: found, Why: found.Kind}
+		return checker.Result{Checker: check, Verdict: checker.Fail, Why: c.Why, Counterexample: []checker.Counterexample{c}}
+	}
+	panicked := verdict.OfMember("panic", "n1", 1)
+	panicked.Crash = &verdict.Crash{Message: "boom", Signature: "boom"}
+	stale, lost := failed("linearizable", verdict.OfMember("stale", "n1", 2)), failed("durable", verdict.Of("lost"))
+	for _, c := range []struct {
+		scenario string
+		results  []checker.Result
+		want     string
+	}{
+		{"calm", []checker.Result{stale, lost}, "Stale read: stale"},
+		{"calm", []checker.Result{stale, failed("crashes", panicked)}, "Member crashed: panic"},
+		{"hunt", []checker.Result{stale, lost}, "Lost write [txn-past]: lost"},
+		{"hunt", []checker.Result{stale, failed("crashes", panicked)}, "Member crashed: boom: panic"},
+	} {
+		h := &history.History{Meta: history.Meta{Scenario: c.scenario, Unusual: []string{"txn-past"}}}
+		if s := summary.Summarise(h, c.results, summary.Options{}); s.Title()+": "+s.Reason != c.want {
+			t.Errorf("%s: got %s: %s, want %s", c.scenario, s.Title(), s.Reason, c.want)
 		}
 	}
 }
