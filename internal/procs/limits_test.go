@@ -17,6 +17,7 @@ func exists(path string) bool {
 // A limited process has as much as it may have, and the limit is gone when it is lifted. One that has ended has none.
 func TestLimits(t *testing.T) {
 	p, _ := start(t, "sleep")
+	ready(t, p) // a process that is still starting needs more than it has
 	for _, resource := range []levers.Resource{levers.OpenFiles, levers.Memory} {
 		_, before, err := p.Use(resource)
 		if err != nil {
