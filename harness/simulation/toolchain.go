@@ -34,7 +34,7 @@ func findToolchain(ctx context.Context) (*toolchain, error) {
 		return &cluster.EnvironmentError{Doing: "simulate", Err: err, Hint: hint}
 	}
 	if _, err := exec.LookPath("go"); err != nil {
-		return nil, failed(err, "simulated programs are built with Go "+strings.TrimPrefix(overlay.GoRelease, "go")+"; install it from https://go.dev/dl")
+		return nil, failed(err, "simulated programs are built with Go "+strings.TrimPrefix(overlay.Toolchains[0], "go")+"; install it from https://go.dev/dl")
 	}
 	var settings goSettings
 	out, err := runGo(ctx, "go", os.TempDir(), nil, "env", "-json", "GOVERSION", "GOROOT", "GOMODCACHE", "GOEXPERIMENT")
@@ -44,9 +44,9 @@ func findToolchain(ctx context.Context) (*toolchain, error) {
 	if err != nil {
 		return nil, failed(err, "")
 	}
-	if !strings.HasPrefix(settings.GOVERSION, overlay.GoRelease+".") {
-		return nil, failed(fmt.Errorf("it needs %s, and the go command is %s", overlay.GoRelease, settings.GOVERSION),
-			"set GOTOOLCHAIN="+overlay.GoRelease+".8, and Go downloads it")
+	if !overlay.Supports(settings.GOVERSION) {
+		return nil, failed(fmt.Errorf("it needs %s, and the go command is %s", strings.Join(overlay.Toolchains, " or "), settings.GOVERSION),
+			"set GOTOOLCHAIN="+overlay.Toolchains[0]+", and Go downloads it")
 	}
 	t := &toolchain{version: settings.GOVERSION, root: settings.GOROOT}
 	if t.files, err = overlay.Apply(os.DirFS(filepath.Join(t.root, "src"))); err != nil {

@@ -1,7 +1,17 @@
 package overlay
 
-// GoRelease is the release of Go that the edits are made for. docs/SIMULATION.md says how to move them to another one.
-const GoRelease = "go1.26"
+import (
+	"go/version"
+	"slices"
+)
+
+// Toolchains has a toolchain for each release of Go that the edits are made for, oldest first. docs/SIMULATION.md says how to add a release.
+var Toolchains = []string{"go1.26.8", "go1.27.3"}
+
+// Supports reports whether the edits are made for the release of a toolchain, such as "go1.26.2".
+func Supports(toolchain string) bool {
+	return slices.ContainsFunc(Toolchains, func(t string) bool { return version.Lang(t) == version.Lang(toolchain) })
+}
 
 // edit changes one declaration of the standard library. What it calls is in the files below _std.
 type edit struct {

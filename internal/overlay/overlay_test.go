@@ -16,8 +16,8 @@ import (
 // All edits apply to the installed Go, give valid code, and move no line.
 func TestApplyToInstalledGo(t *testing.T) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil || !strings.HasPrefix(runtime.Version(), GoRelease+".") {
-		t.Skipf("it needs %s: %v", GoRelease, err)
+	if err != nil || !Supports(runtime.Version()) {
+		t.Skipf("it needs one of %s: %v", Toolchains, err)
 	}
 	src := filepath.Join(strings.TrimSpace(string(root)), "src")
 	files, err := Apply(os.DirFS(src))
