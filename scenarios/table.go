@@ -41,7 +41,7 @@ func targetTable(t *Target, n Names) object {
 		{"nodes", "number of members: 1, 3, 5, 7, or 9", integer(&t.Nodes)},
 		{"args", "extra server flags, without their dashes", texts{&t.Args}},
 		{"heartbeat-interval", "time between the leader's heartbeats; 0 = the server's default", duration(&t.Heartbeat)},
-		{"election-timeout", "time without a heartbeat before a member starts an election; 0 = the server's default", duration(&t.Election)},
+		{"election-timeout", "time without a heartbeat before a member starts an election; 0 = the server's default. With a target file, it replaces the file's `election-timeout` and doesn't change the server", duration(&t.Election)},
 		{"snapshot-count", "number of log entries between snapshots; 0 = the server's default", integer(&t.SnapshotCount)},
 		{"vary", "choose etcd's settings for snapshots, compactions, and elections at random, from the seed; the report shows them. Releases that have no flag for one of them get a configuration file, unless there are `args` or `tls`", boolean{&t.Vary}},
 		{"tls", "encrypt client and peer traffic, with temporary certificates", boolean{&t.TLS}},

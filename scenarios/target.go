@@ -83,7 +83,7 @@ func (t *Target) ofEtcd() string {
 		given bool
 	}{
 		{"binary", t.Binary != ""}, {"upgrades", len(t.Upgrades) > 0}, {"version", t.Version != ""}, {"args", len(t.Args) > 0}, {"heartbeat-interval", t.Heartbeat != 0},
-		{"election-timeout", t.Election != 0}, {"snapshot-count", t.SnapshotCount != 0}, {"vary", t.Vary}, {"tls", t.TLS}, {"auth-token", t.AuthToken != ""},
+		{"snapshot-count", t.SnapshotCount != 0}, {"tls", t.TLS}, {"auth-token", t.AuthToken != ""},
 		{"unsafe-no-fsync", t.UnsafeNoFsync}, {"assertions", t.Assertions}, {"front", t.Fronted()},
 	} {
 		if setting.given {
@@ -177,10 +177,28 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"api", "the API that the first port serves, in place of `client`: the built-in client then sends the operations", choice{&s.API, []string{target.EtcdAPI}}},
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
+		{"election-timeout", "how long the members need to replace a leader that has failed; hunts and the checks of liveness scale their times with it; 0 = a hunt measures it", duration(&s.Election)},
 		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's folder", object{
 			{"server", "replaces the first word of `command`", text{&s.Simulate.Server}},
 			{"client", "replaces `client`", text{&s.Simulate.Client}},
+			{"tags", "build tags of the server", vetted{wordList{&s.Simulate.Tags, "build tag", nil}, matching(tagForm, "a build tag of letters, digits, underscores, and dots")}},
+			{"version", "version of the module that `server` belongs to, in place of the one in go.mod: `v2.10.22`, or a commit", vetted{text{&s.Simulate.Version}, matching(versionForm, "a version of a Go module, such as v2.10.22, or a commit")}},
 		}},
+	}
+}
+
+var (
+	tagForm     = regexp.MustCompile(`^[\pL\pN_.]+$`)
+	versionForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.+-]*$`)
+)
+
+// matching returns a check that a text has a form.
+func matching(form *regexp.Regexp, expected string) func(string) error {
+	return func(text string) error {
+		if !form.MatchString(text) {
+			return fmt.Errorf("expected %s, got %q", expected, text)
+		}
+		return nil
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rogpeppe/go-internal/txtar"
 
@@ -61,6 +62,8 @@ levels:
   strong: {}
   fast: { reads: stale, writes: lossy }
 faults: [kill, partition]
+election-timeout: 4s
+simulate: { server: ./kv, client: ./client, tags: [sdk, go1.26], version: v2.10.22 }
 `), known)
 	if err != nil {
 		t.Fatal(err)
@@ -75,7 +78,8 @@ faults: [kill, partition]
 		Peers: target.Peers{Each: "{peer.id}={peer.link.raft}", Join: " ", Self: true}, Ready: target.Probe{HTTP: "/health"},
 		Leader: target.Probe{Command: []string{"kv", "status", "{port}"}, Contains: "leader"}, Client: "{here}/client",
 		Levels: []target.Level{{Name: "strong", Reads: "linearizable", Writes: "durable"}, {Name: "fast", Reads: "stale", Writes: "lossy"}},
-		Faults: []string{"kill", "partition"}}
+		Faults: []string{"kill", "partition"}, Election: 4 * time.Second,
+		Simulate: target.Packages{Server: "./kv", Client: "./client", Tags: []string{"sdk", "go1.26"}, Version: "v2.10.22"}}
 	if !reflect.DeepEqual(s, want) {
 		t.Errorf("got  %+v\nwant %+v", s, want)
 	}
@@ -87,7 +91,7 @@ faults: [kill, partition]
 
 // A scenario with a target file has no settings of etcd's members.
 func TestScenarioWithTargetFile(t *testing.T) {
-	s, err := Parse("s.yaml", []byte("version: 1\ntarget: { name: kv.yaml }\nload: { level: fast }"), known)
+	s, err := Parse("s.yaml", []byte("version: 1\ntarget: { name: kv.yaml, election-timeout: 4s, vary: true }\nload: { level: fast }"), known)
 	if err != nil || s.Target.Name != "kv.yaml" || s.Load.Level != "fast" {
 		t.Errorf("%+v, %v", s, err)
 	}

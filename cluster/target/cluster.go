@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -21,6 +22,8 @@ func (r *system) cluster() *cluster.Cluster {
 		Status:     r.status,
 		Collect:    r.collect,
 		Close:      r.group.Close,
+
+		ElectionTimeout: cmp.Or(r.spec.Election, r.Election),
 	}
 	for _, p := range r.addresses.all {
 		c.Nodes = append(c.Nodes, p.id)

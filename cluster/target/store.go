@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Store describes a store. Texts may contain placeholders, which Placeholders lists.
@@ -29,6 +30,8 @@ type Store struct {
 	API     string   // EtcdAPI has the built-in client send the operations; "" = Client does
 	Levels  []Level  // the first one is the strictest, and the default
 	Faults  []string // that the store is made for; empty = all that are possible
+	// Election is how long members need to replace a leader that has failed; 0 = a hunt measures it.
+	Election time.Duration
 	// Simulate says what a simulation builds in place of the first word of Command, and of Client.
 	Simulate Packages
 }
@@ -37,7 +40,11 @@ type Store struct {
 const EtcdAPI = "etcd"
 
 // Packages are Go packages, as go build finds them in the Store's Folder.
-type Packages struct{ Server, Client string }
+type Packages struct {
+	Server, Client string
+	Tags           []string // build tags of the server
+	Version        string   // of the module that Server belongs to, in place of the one in go.mod; "" = that one
+}
 
 // Peers is the list of members that each member gets, as {peers}.
 type Peers struct {
