@@ -32,7 +32,7 @@ func table(s *Scenario, n Names) object {
 func targetTable(t *Target, n Names) object {
 	return object{
 		{"name", "store to test: a driver, or the path of a target file (docs/STORES.md)", targetName{choice{&t.Name, n.Targets}}},
-		{"binary", "path of the server program; default: the built-in one", text{&t.Binary}},
+		{"binary", "path of the server program; default: the built-in one. A simulation takes the directory of a checkout, and with a target file also a version: `v2.10.22`, or `MODULE@VERSION` for a library", text{&t.Binary}},
 		{"etcd", "etcd release to test, from 3.4.0 on; built from source when it is first used", vetted{text{&t.Etcd}, n.Release}},
 		{"upgrades", "further etcd releases, to which the fault `upgrade` upgrades the members, one after the other", vetted{textList{&t.Upgrades}, n.Release}},
 		{"from", "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data folders of all voting members (docs/REHEARSALS.md)", textList{&t.From}},

@@ -82,7 +82,7 @@ func (t *Target) ofEtcd() string {
 		name  string
 		given bool
 	}{
-		{"binary", t.Binary != ""}, {"upgrades", len(t.Upgrades) > 0}, {"version", t.Version != ""}, {"args", len(t.Args) > 0}, {"heartbeat-interval", t.Heartbeat != 0},
+		{"upgrades", len(t.Upgrades) > 0}, {"version", t.Version != ""}, {"args", len(t.Args) > 0}, {"heartbeat-interval", t.Heartbeat != 0},
 		{"snapshot-count", t.SnapshotCount != 0}, {"tls", t.TLS}, {"auth-token", t.AuthToken != ""},
 		{"unsafe-no-fsync", t.UnsafeNoFsync}, {"assertions", t.Assertions}, {"front", t.Fronted()},
 	} {

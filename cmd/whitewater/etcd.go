@@ -160,6 +160,9 @@ func parseReleases(args []string) ([]releases.Version, releases.Cache, error) {
 
 // provide builds the etcd release that a scenario names, if it's not in the cache yet.
 func (a *app) provide(ctx context.Context, s *scenarios.Scenario, quiet bool) error {
+	if s.Target.Binary != "" && scenarios.IsTargetFile(s.Target.Name) {
+		return usagef("target.binary: with a target file, it chooses the version that --simulate builds; in real time, %s says how members are started", s.Target.Name)
+	}
 	if s.Target.Etcd == "" {
 		return nil
 	}

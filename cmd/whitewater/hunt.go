@@ -183,7 +183,8 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scenario, described *target.Store, chosen bool) error {
 	build := func() error { return r.sim.simulator.Build(ctx, r.calm(base, described)) }
 	switch {
-	case r.sim.on:
+	case r.sim.on, !chosen && described != nil && base.Target.Binary != "": // only a simulation can build a chosen version
+		r.sim.on = true
 		return simulationError(ctx, build())
 	case !chosen && *r.metricsAddr == "":
 		why := build()

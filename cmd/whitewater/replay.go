@@ -35,7 +35,7 @@ func replayCommand(a *app) *cobra.Command {
 	rep := addRepeating(cmd)
 	build := newOverrides(names())
 	build.add(cmd, override{flag: "etcd", path: "target.etcd", doc: "etcd release to test in place of the run's server"},
-		override{flag: "binary", path: "target.binary", doc: "server program, or checkout for a simulation, to test in place of the run's server"})
+		override{flag: "binary", path: "target.binary", doc: "server program, or checkout or version for a simulation, to test in place of the run's server"})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := r.out.check(); err != nil {
 			return err
@@ -73,6 +73,9 @@ func replayCommand(a *app) *cobra.Command {
 		rep.schedule = stored.Schedule
 		if r.followStored(cmd, run); r.sim.on && simulation.Simulated(run) {
 			r.sim.original, r.sim.seed = run, s.Seed
+			if err := r.sim.simulator.Follow(run); err != nil {
+				return environment(err)
+			}
 		} else if r.sim.on {
 			fmt.Fprintln(a.err, "whitewater: this replay can't be exact: the run wasn't simulated")
 		}

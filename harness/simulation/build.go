@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"go/version"
 	"io/fs"
 	"os"
 	"path"
@@ -19,21 +20,48 @@ import (
 
 // program is a program that was built for simulations.
 type program struct {
-	Title string `json:"title"`
-	Sum   string `json:"sum"` // of everything that it was built from
-	path  string
+	Title   string `json:"title"`
+	Sum     string `json:"sum"`               // of everything that it was built from
+	Version string `json:"version,omitempty"` // of the server of a target file, if it has one
+	path    string
+}
+
+// provideAll returns programs by their names, and the toolchain that has built them. If one needs a newer toolchain, all get that one.
+func (s *Simulator) provideAll(ctx context.Context, sources []named) (map[string]program, *toolchain, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for {
+		programs, err := s.provideEach(ctx, sources)
+		needed := neededGo(err)
+		if version.Compare(needed, s.wish.atLeast) <= 0 {
+			return programs, s.tool, err
+		}
+		s.wish.atLeast, s.tool = needed, nil
+	}
+}
+
+func (s *Simulator) provideEach(ctx context.Context, sources []named) (programs map[string]program, err error) {
+	if s.tool == nil {
+		settings, err := chooseGo(ctx, s.wish, s.say)
+		if err != nil {
+			return nil, err
+		}
+		if s.tool, err = openToolchain(settings); err != nil {
+			return nil, err
+		}
+		s.built = map[source]program{}
+	}
+	programs = map[string]program{}
+	for _, from := range sources {
+		if programs[from.as], err = s.provide(ctx, from.source); err != nil {
+			return nil, err
+		}
+	}
+	return programs, nil
 }
 
 // provide returns a program, and builds it first if it isn't in the cache.
 func (s *Simulator) provide(ctx context.Context, from source) (p program, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.tool == nil {
-		if s.tool, err = findToolchain(ctx); err != nil {
-			return p, err
-		}
-		s.built = map[source]program{}
-	}
 	if p, known := s.built[from]; known && touch(p.path) {
 		return p, nil
 	}
@@ -74,7 +102,7 @@ func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) 
 			return err
 		}
 		defer s.announce(from)()
-		return s.tool.build(ctx, from, module, from.own, out, "GOWORK=off")
+		return s.tool.build(ctx, recipe{folder: module, pkg: from.own, flags: from.flags(), env: []string{"GOWORK=off"}}, out)
 	})
 }
 
@@ -89,11 +117,33 @@ func (from source) needs(file string) bool {
 // buildPackage compiles a package to learn whether it has changed. Only then is it linked.
 func (s *Simulator) buildPackage(ctx context.Context, from source) (program, error) {
 	defer s.announce(from)()
-	compiled, err := s.tool.compile(ctx, from)
+	scratch, err := os.MkdirTemp(s.tool.cache, unfinished)
 	if err != nil {
 		return program{}, err
 	}
-	return s.tool.cached(s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, from, from.folder, from.pkg, out) })
+	defer os.RemoveAll(scratch)
+	r := from.recipe()
+	if from.version != "" {
+		if r, err = s.tool.withVersion(ctx, r, from.version, scratch); err != nil {
+			return program{}, err
+		}
+	}
+	var packages []listed
+	if from.server {
+		if packages, err = s.tool.list(ctx, r); err != nil {
+			return program{}, err
+		}
+		r.flags = append(r.flags, coverFlags(packages)...)
+	}
+	compiled, err := s.tool.compile(ctx, r)
+	if err != nil {
+		return program{}, err
+	}
+	p, err := s.tool.cached(s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, r, out) })
+	if from.server {
+		p.Version = versionOf(packages, from.version)
+	}
+	return p, err
 }
 
 var requiredEtcd = regexp.MustCompile(`go\.etcd\.io/etcd/server/v3 v(\S+)`)
@@ -114,8 +164,15 @@ func (s *Simulator) buildRelease(ctx context.Context, from source) (program, err
 		if err != nil {
 			return err
 		}
-		return s.tool.build(ctx, from, scratch, pkg, out, "GOWORK=off", "GOFLAGS=-mod=mod")
+		return s.tool.build(ctx, recipe{folder: scratch, pkg: pkg, flags: from.flags(), env: []string{"GOWORK=off", "GOFLAGS=-mod=mod"}}, out)
 	})
+}
+
+// say shows a step of a build.
+func (s *Simulator) say(step string) {
+	if s.Building != nil {
+		s.Building(step)
+	}
 }
 
 // announce says that a build goes on, until done is called.

@@ -26,7 +26,7 @@ func (s *Simulator) Code(ctx context.Context, cfg Config) (*coverage.Code, error
 	if !has {
 		return nil, nil
 	}
-	root, err := os.MkdirTemp(s.tool.cache, unfinished)
+	root, err := os.MkdirTemp(p.tool.cache, unfinished)
 	if err != nil {
 		return nil, err
 	}

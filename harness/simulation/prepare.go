@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,12 +18,13 @@ import (
 
 // prepared is a run with its programs built.
 type prepared struct {
-	meta      history.Meta
-	schedule  nemesis.Schedule
-	job       []byte
-	goVersion string
-	programs  map[string]program // by their names in the simulation
-	here      string             // the folder of the target file; "" = there is none
+	meta     history.Meta
+	schedule nemesis.Schedule
+	job      []byte
+	tool     *toolchain
+	version  string             // simulate.version
+	programs map[string]program // by their names in the simulation
+	here     string             // the folder of the target file; "" = there is none
 }
 
 // harnessName is the name of the harness among the programs.
@@ -42,7 +44,7 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if err != nil {
 		return nil, err
 	}
-	p := &prepared{meta: plan.Meta, schedule: plan.Schedule, programs: map[string]program{}}
+	p := &prepared{meta: plan.Meta, schedule: plan.Schedule}
 	if cfg.Schedule != nil {
 		p.schedule = cfg.Schedule
 	}
@@ -50,23 +52,23 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 		return nil, err
 	}
 	if cfg.Target != nil {
-		p.here = cfg.Target.Folder
-	}
-	job := inside.Job{Scenario: string(essence(cfg.Scenario).YAML()), Schedule: p.schedule.String(), Store: simulatedStore(cfg.Target)}
-	if p.job, err = json.Marshal(job); err != nil {
-		return nil, err
+		described := *cfg.Target
+		described.Simulate.Version = cmp.Or(s.version, described.Simulate.Version)
+		cfg.Target, p.here, p.version = &described, described.Folder, described.Simulate.Version
 	}
 	sources, err := sourcesOf(cfg.Scenario, cfg.Target, p.schedule)
 	if err != nil {
 		return nil, err
 	}
-	for _, from := range sources {
-		if p.programs[from.as], err = s.provide(ctx, from.source); err != nil {
-			return nil, err
-		}
+	if p.programs, p.tool, err = s.provideAll(ctx, sources); err != nil {
+		return nil, err
 	}
-	p.goVersion = s.tool.version
-	return p, nil
+	job := inside.Job{Scenario: string(essence(cfg.Scenario).YAML()), Schedule: p.schedule.String(), Store: simulatedStore(cfg.Target)}
+	if job.Store != nil {
+		job.Store.Simulate.Version = p.programs[inside.Server].Version
+	}
+	p.job, err = json.Marshal(job)
+	return p, err
 }
 
 func (p *prepared) checkSchedule(s *scenarios.Scenario) error {
@@ -93,7 +95,7 @@ func essence(s *scenarios.Scenario) *scenarios.Scenario {
 		e.Target.Binary, e.Target.Etcd = path.Join(inside.Programs, inside.Server), ""
 	}
 	if scenarios.IsTargetFile(e.Target.Name) {
-		e.Target.Name = target.SourceFile
+		e.Target.Name, e.Target.Binary = target.SourceFile, ""
 	}
 	if !e.Abort.Claims {
 		e.Claims = nil

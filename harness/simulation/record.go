@@ -24,12 +24,13 @@ const RecordFile = "simulation.json"
 type record struct {
 	Seed     uint64             `json:"seed"`
 	Go       string             `json:"go"`
-	Job      string             `json:"job"` // the sum of scenario, schedule, and target file
+	Version  string             `json:"version,omitempty"` // simulate.version of the target file
+	Job      string             `json:"job"`               // the sum of scenario, schedule, and target file
 	Programs map[string]program `json:"programs"`
 }
 
 func (p *prepared) record() record {
-	return record{Seed: p.meta.Seed, Go: p.goVersion, Job: short(sha256.Sum256(p.job)), Programs: p.programs}
+	return record{Seed: p.meta.Seed, Go: p.tool.version, Version: p.version, Job: short(sha256.Sum256(p.job)), Programs: p.programs}
 }
 
 // describe writes down what is about to happen.
@@ -56,16 +57,31 @@ func Simulated(run *store.Run) bool {
 	return !run.Bare() && err == nil
 }
 
-// Changes returns the reasons why a run of cfg may have another history than a simulated run that is stored. If there are none, it must have
-// the same. It builds the programs first if necessary.
-func (s *Simulator) Changes(ctx context.Context, stored *store.Run, cfg Config) (reasons []string, err error) {
-	var was record
+func readRecord(stored *store.Run) (was record, err error) {
 	data, err := stored.Read(RecordFile)
 	if err == nil {
 		err = json.Unmarshal(data, &was)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", stored.File(RecordFile), err)
+		return was, fmt.Errorf("read %s: %w", stored.File(RecordFile), err)
+	}
+	return was, nil
+}
+
+// Follow has the simulator build with the toolchain of a simulated run that is stored, and with the version of the server that its target
+// file chose. It must be called before anything is built.
+func (s *Simulator) Follow(stored *store.Run) error {
+	was, err := readRecord(stored)
+	s.wish.exactly, s.version = was.Go, was.Version
+	return err
+}
+
+// Changes returns the reasons why a run of cfg may have another history than a simulated run that is stored. If there are none, it must have
+// the same. It builds the programs first if necessary.
+func (s *Simulator) Changes(ctx context.Context, stored *store.Run, cfg Config) (reasons []string, err error) {
+	was, err := readRecord(stored)
+	if err != nil {
+		return nil, err
 	}
 	p, err := s.prepare(ctx, cfg)
 	if err != nil {

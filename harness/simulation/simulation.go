@@ -30,8 +30,11 @@ type Simulator struct {
 	Workers *Workers
 
 	mu    sync.Mutex // one build at a time
+	wish  wish
 	tool  *toolchain
 	built map[source]program
+
+	version string // simulate.version of the run that is replayed
 
 	processors processors
 }

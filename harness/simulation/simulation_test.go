@@ -62,24 +62,6 @@ func TestOtherPlatform(t *testing.T) {
 	}
 }
 
-// Without Go, and with another release of it, the error says what to do.
-func TestOtherGo(t *testing.T) {
-	if runtime.GOOS == "windows" {
-		t.Skip("it needs a shell")
-	}
-	folder := t.TempDir()
-	t.Setenv("PATH", folder)
-	if _, err := findToolchain(t.Context()); err == nil || !strings.Contains(err.Error(), "install it from") {
-		t.Errorf("without Go: %v", err)
-	}
-	if err := os.WriteFile(filepath.Join(folder, "go"), []byte("#!/bin/sh\necho '{\"GOVERSION\": \"go1.99.1\"}'\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := findToolchain(t.Context()); err == nil || !strings.Contains(err.Error(), "the go command is go1.99.1 (set GOTOOLCHAIN=") {
-		t.Errorf("with another release: %v", err)
-	}
-}
-
 // Neither the place of a checkout nor what is only said about a run gets into the simulation.
 func TestEssence(t *testing.T) {
 	one, other := scenarios.Default(), scenarios.Default()

@@ -1,8 +1,11 @@
 package simulation
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/cluster/target"
@@ -14,10 +17,13 @@ import (
 // source says where a program comes from. It is a package of Whitewater, a package as go build finds it in a folder, or a program of a
 // release of etcd.
 type source struct {
-	title   string // for messages
-	own     string
-	folder  string
-	pkg     string
+	title  string // for messages
+	own    string
+	folder string
+	pkg    string
+	tags   string // with commas between them
+	// version takes the place of what go.mod says: a version of the package's module, MODULE@VERSION, or the absolute path of a checkout.
+	version string
 	release releases.Version // builtIn = that of the built-in etcd
 	program releases.Program
 	server  bool // it gets coverage counters
@@ -43,11 +49,12 @@ type named struct {
 // sourcesOf returns the programs that a run needs.
 func sourcesOf(s *scenarios.Scenario, store *target.Store, schedule nemesis.Schedule) ([]named, error) {
 	if store != nil {
+		server, err := serverOf(store, s.Target.Binary)
 		return []named{
-			{inside.Server, source{title: "the server", folder: store.Folder, pkg: store.Simulate.Server, server: true}},
+			{inside.Server, server},
 			{inside.Client, source{title: "the client", folder: store.Folder, pkg: store.Simulate.Client}},
 			{harnessName, storeHarness},
-		}, nil
+		}, err
 	}
 	if s.Target.Name != etcdName {
 		return []named{{harnessName, storeHarness}}, nil
@@ -68,6 +75,26 @@ func sourcesOf(s *scenarios.Scenario, store *target.Store, schedule nemesis.Sche
 		all = append(all, named{string(restorer.program), restorer})
 	}
 	return all, nil
+}
+
+// chosenVersion matches a version or a commit, with or without the path of a module.
+var chosenVersion = regexp.MustCompile(`^(\w[\w.~/-]*@)?\w[\w.+-]*$`)
+
+// serverOf returns the server of a target file. binary is the scenario's, which takes the place of simulate.version.
+func serverOf(store *target.Store, binary string) (server source, err error) {
+	build := store.Simulate
+	server = source{title: "the server", folder: store.Folder, pkg: build.Server, tags: strings.Join(build.Tags, ","), version: cmp.Or(binary, build.Version), server: true}
+	if server.version != "" {
+		server.title += " (" + server.version + ")"
+	}
+	switch _, missing := os.Stat(binary); {
+	case binary == "":
+	case isDir(binary):
+		server.version, err = filepath.Abs(binary)
+	case missing == nil || !chosenVersion.MatchString(binary):
+		err = impossible("binary "+binary, "the server is built from source; give a version such as v1.2.3, MODULE@VERSION, or the directory of a checkout")
+	}
+	return server, err
 }
 
 // etcdOf returns the server that members start with, and its program that restores snapshots.

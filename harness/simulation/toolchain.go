@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,11 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/internal/overlay"
 )
 
-// toolchain is the installed Go, with the overlay.
+// toolchain is a release of Go, with the overlay.
 type toolchain struct {
 	version string
 	root    string
@@ -26,35 +24,15 @@ type toolchain struct {
 	cache   string // the folder of built programs
 }
 
-// goSettings are those that go env reports.
-type goSettings struct{ GOVERSION, GOROOT, GOMODCACHE, GOEXPERIMENT string }
-
-func findToolchain(ctx context.Context) (*toolchain, error) {
-	failed := func(err error, hint string) error {
-		return &cluster.EnvironmentError{Doing: "simulate", Err: err, Hint: hint}
-	}
-	if _, err := exec.LookPath("go"); err != nil {
-		return nil, failed(err, "simulated programs are built with Go "+strings.TrimPrefix(overlay.Toolchains[0], "go")+"; install it from https://go.dev/dl")
-	}
-	var settings goSettings
-	out, err := runGo(ctx, "go", os.TempDir(), nil, "env", "-json", "GOVERSION", "GOROOT", "GOMODCACHE", "GOEXPERIMENT")
-	if err == nil {
-		err = json.Unmarshal(out, &settings)
-	}
-	if err != nil {
-		return nil, failed(err, "")
-	}
-	if !overlay.Supports(settings.GOVERSION) {
-		return nil, failed(fmt.Errorf("it needs %s, and the go command is %s", strings.Join(overlay.Toolchains, " or "), settings.GOVERSION),
-			"set GOTOOLCHAIN="+overlay.Toolchains[0]+", and Go downloads it")
-	}
-	t := &toolchain{version: settings.GOVERSION, root: settings.GOROOT}
+// openToolchain applies the overlay to a Go that chooseGo has chosen.
+func openToolchain(settings goSettings) (t *toolchain, err error) {
+	t = &toolchain{version: settings.release(), root: settings.GOROOT}
 	if t.files, err = overlay.Apply(os.DirFS(filepath.Join(t.root, "src"))); err != nil {
-		return nil, failed(err, "use an unmodified Go from https://go.dev/dl")
+		return nil, cannotSimulate(err, "use an unmodified Go from https://go.dev/dl")
 	}
-	t.key = fmt.Sprintln(t.version, settings.GOEXPERIMENT, buildFlags, coverFlags, t.files.Sum())
+	t.key = fmt.Sprintln(settings.GOVERSION, settings.GOEXPERIMENT, recipe{}.allFlags(), coverFlags(nil), t.files.Sum())
 	if err := t.openCache(settings.GOMODCACHE); err != nil {
-		return nil, failed(err, "")
+		return nil, cannotSimulate(err, "")
 	}
 	return t, nil
 }
@@ -86,38 +64,37 @@ func (t *toolchain) sum(from ...string) string {
 	return short(sha256.Sum256(fmt.Appendln(nil, t.key, from)))
 }
 
-// buildFlags leave out paths, so that a program is the same everywhere, and what only debuggers need.
-var buildFlags = []string{"-tags=" + overlay.Tag, "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-w"}
+// allFlags leave out paths, so that a program is the same everywhere, and what only debuggers need.
+func (r recipe) allFlags() []string {
+	tags := strings.TrimSuffix(overlay.Tag+","+r.tags, ",")
+	return append([]string{"-tags=" + tags, "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-w"}, r.flags...)
+}
 
-// coverFlags give counters to a server's own code: that of its module, and of etcd's with Raft and bbolt.
-var coverFlags = []string{"-cover", "-coverpkg=work,go.etcd.io/..."}
-
-// flags returns those of the go command that only this program needs.
+// flags returns those of the go command for one of Whitewater's own programs, or one of a release of etcd.
 func (from source) flags() []string {
 	if from.server {
-		return coverFlags
+		return coverFlags(nil)
 	}
 	return nil
 }
 
-// build builds a package as go build finds it in a folder.
-func (t *toolchain) build(ctx context.Context, from source, folder, pkg, out string, env ...string) error {
-	_, err := t.run(ctx, folder, env, "build", append(from.flags(), "-o", out, "--", pkg)...)
+// build builds a program.
+func (t *toolchain) build(ctx context.Context, r recipe, out string) error {
+	_, err := t.run(ctx, r, "build", "-o", out, "--", r.pkg)
 	return err
 }
 
 // compile compiles a program without linking it, and returns a text that changes whenever the program does.
-func (t *toolchain) compile(ctx context.Context, from source) (string, error) {
-	args := append(from.flags(), "-deps", "-export", "-f", "{{.BuildID}}{{if not .DepOnly}} {{.Name}}{{end}}", "--", from.pkg)
-	out, err := t.run(ctx, from.folder, nil, "list", args...)
+func (t *toolchain) compile(ctx context.Context, r recipe) (string, error) {
+	out, err := t.run(ctx, r, "list", "-deps", "-export", "-f", "{{.BuildID}}{{if not .DepOnly}} {{.Name}}{{end}}", "--", r.pkg)
 	if err == nil && (bytes.Count(out, []byte(" ")) != 1 || !bytes.HasSuffix(out, []byte(" main\n"))) {
-		err = fmt.Errorf("%s is not one package main", from.pkg)
+		err = fmt.Errorf("%s is not one package main", r.pkg)
 	}
 	return string(out), err
 }
 
 // run runs a subcommand of go with the overlay.
-func (t *toolchain) run(ctx context.Context, folder string, env []string, command string, args ...string) ([]byte, error) {
+func (t *toolchain) run(ctx context.Context, r recipe, command string, args ...string) ([]byte, error) {
 	scratch, err := os.MkdirTemp(t.cache, unfinished)
 	if err != nil {
 		return nil, err
@@ -127,9 +104,13 @@ func (t *toolchain) run(ctx context.Context, folder string, env []string, comman
 	if err != nil {
 		return nil, err
 	}
+	return t.plain(ctx, r, slices.Concat([]string{command, "-overlay=" + list}, r.allFlags(), args)...)
+}
+
+// plain runs the go command in a recipe's directory, with its environment and without its flags.
+func (t *toolchain) plain(ctx context.Context, r recipe, args ...string) ([]byte, error) {
 	fixed := []string{"GOROOT=" + t.root, "GOTOOLCHAIN=local", "GOFLAGS=-buildvcs=false", "CGO_ENABLED=0", "GOOS=linux", "GOARCH=amd64", "GOAMD64=v1"}
-	args = slices.Concat([]string{command, "-overlay=" + list}, buildFlags, args)
-	return runGo(ctx, filepath.Join(t.root, "bin", "go"), folder, append(fixed, env...), args...)
+	return runGo(ctx, filepath.Join(t.root, "bin", "go"), r.folder, append(fixed, r.env...), args...)
 }
 
 // shownLines is how much of the go command's complaints an error has.

@@ -1,6 +1,7 @@
 package inside
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -52,7 +53,7 @@ func Run(out io.Writer, driver cluster.Driver) error {
 			return err
 		}
 	}
-	cfg.Driver, cfg.Progress = simulate(driver, conductor, tools), news
+	cfg.Driver, cfg.Progress = simulate(job, driver, conductor, tools), news
 	cfg.Began = func(run *store.Run) { news.send(News{Stored: run.Path()}) }
 	recorded, err := harness.Run(ctx, cfg)
 	if err != nil {
@@ -79,12 +80,16 @@ func readJob() (job Job, cfg harness.Config, err error) {
 }
 
 // simulate returns a driver whose programs all run in the simulation.
-func simulate(d cluster.Driver, conductor *simulated.Conductor, tools *simulated.Machine) cluster.Driver {
+func simulate(job Job, d cluster.Driver, conductor *simulated.Conductor, tools *simulated.Machine) cluster.Driver {
 	launch := d.Launch
 	d.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		spec.Site, spec.Tools = conductor.OpenSite, &cluster.Tools{Find: findProgram, Run: tools.Run}
 		spec.KeepData = true // the verdict decides that later
-		return launch(ctx, spec)
+		c, err := launch(ctx, spec)
+		if err == nil && job.Store != nil {
+			c.Version = cmp.Or(c.Version, job.Store.Simulate.Version)
+		}
+		return c, err
 	}
 	return d
 }
