@@ -67,6 +67,8 @@ var layers = map[string][]string{
 	"internal/output":   {},
 	"cmd/whitewater": {"cluster", "history", "workloads", "nemesis", "checker", "reports", "scenarios", "store",
 		"harness", "internal", "serve", "examples", "cmd/whitewater", "."},
+
+	"cluster/clients/program": {}, // client programs in other modules import it
 }
 
 // notFor has exceptions from layers.
