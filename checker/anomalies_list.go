@@ -59,6 +59,11 @@ var anomalies = []Anomaly{
 		"revisions: refused as future",
 	},
 	{
+		"Key wrongly denied", "a request was refused because of a missing key, although the key was there",
+		"A key exists for all requests until it is deleted.",
+		"revisions: refused as missing; election: leader-refused",
+	},
+	{
 		"Conflicting revisions", "answers disagree about what was written at a revision",
 		"Each revision belongs to one write, and never changes its meaning. A key is created before it is changed.",
 		"revisions: two values, two keys, used twice, reused, created late; watch: contradiction",

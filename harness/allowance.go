@@ -3,6 +3,7 @@ package harness
 import (
 	"sync/atomic"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -45,7 +46,7 @@ func (a *allowance) admit(req *history.Request) bool {
 	if cost == 0 {
 		return true
 	}
-	eachPut(req, func(put *history.Request) {
+	verdict.EachPut(req, func(put verdict.Pair) {
 		if a.newKeys.Add(-1) >= 0 {
 			cost += recordCost(len(put.Key)) // of the tombstone that the clean-up writes
 		}
@@ -116,7 +117,7 @@ func writeCost(req *history.Request) (cost int64) {
 	if req.Kind == history.Grant {
 		return recordCost(0)
 	}
-	eachPut(req, func(put *history.Request) { cost += recordCost(len(put.Key) + len(put.Value)) })
+	verdict.EachPut(req, func(put verdict.Pair) { cost += recordCost(len(put.Key) + len(put.Value)) })
 	return cost
 }
 
@@ -125,16 +126,4 @@ func writeCost(req *history.Request) (cost int64) {
 func recordCost(bytes int) int64 {
 	const overhead = 64
 	return 2 * int64(bytes+overhead)
-}
-
-// eachPut visits the puts of a request, on both sides of a transaction.
-func eachPut(req *history.Request, visit func(*history.Request)) {
-	if req.Kind == history.Put || req.Kind == history.CAS {
-		visit(req)
-	}
-	for _, side := range [][]history.Request{req.Then, req.Else} {
-		for i := range side {
-			eachPut(&side[i], visit)
-		}
-	}
 }

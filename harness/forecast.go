@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -48,7 +49,7 @@ func putsPerRequest(plan *Plan, l Load) float64 {
 	next, puts := l.Workload.New(params, 0, shared, plan.Seed.Stream("forecast")), 0
 	for range samples {
 		req, _ := next(history.Op{})
-		eachPut(&req, func(*history.Request) { puts++ })
+		verdict.EachPut(&req, func(verdict.Pair) { puts++ })
 	}
 	return float64(puts) / samples
 }

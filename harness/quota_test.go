@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
@@ -41,7 +42,7 @@ func (c fillingClient) Do(ctx context.Context, r history.Request) history.Result
 		c.mu.Unlock()
 		return history.Result{Error: "no space"}
 	}
-	eachPut(&r, func(put *history.Request) { c.written += 2 * int64(len(put.Key)+len(put.Value)) })
+	verdict.EachPut(&r, func(put verdict.Pair) { c.written += 2 * int64(len(put.Key)+len(put.Value)) })
 	c.mu.Unlock()
 	return c.Client.Do(ctx, r)
 }

@@ -25,6 +25,7 @@ type revisions struct {
 	order      *linearizable.Follower
 	milestones []milestone // from the last one on that was before the judged operation
 	judged     int
+	denials    check.Denials
 	unasked    []*check.Change // by the order's findings: what was seen of a change that no operation can have made
 }
 
@@ -37,6 +38,7 @@ func Revisions(w *check.Window) check.Follower {
 
 func (f *revisions) Step(ctx context.Context, w *check.Window) {
 	f.milestones = milestones(f.milestones, w.Due, w.Heard)
+	f.denials.Step(w, deniedKey, f.refusedAsMissing)
 	for i, op := range w.Due {
 		if op.Result.Outcome == history.OK && op.Result.Header.Revision != 0 {
 			f.judged++
@@ -130,6 +132,19 @@ func (f *revisions) realTime(op *history.Op, wrote bool) {
 	if c := f.Fail(found, why, ops); c != nil && op.Request.ReadOnly() {
 		c.Kind, c.Finding.Kind = "read went back", "read went back"
 	}
+}
+
+// deniedKey returns the key of a put that was to keep the value or the lease, and was refused because the key doesn't exist.
+func deniedKey(op *history.Op) string {
+	if op.Result.Error == "key not found" && op.Request.KeepsPart() {
+		return op.Request.Key
+	}
+	return ""
+}
+
+func (f *revisions) refusedAsMissing(op *history.Op, kv *history.KV) {
+	why := fmt.Sprintf("%s was told that %s doesn't exist, but the key that was created at revision %d was there all the while", op.Name(), kv.Key, kv.Create)
+	f.Fail(verdict.OfOps("refused as missing", op.ID).About(kv.Key), why, []history.Op{*op})
 }
 
 // refusedAsFuture checks that a revision isn't refused as a future one after a client has seen it.

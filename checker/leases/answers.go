@@ -104,7 +104,6 @@ func (t *tenancy) judgeList(ctx context.Context, op *history.Op) {
 type live struct {
 	grants  []*history.Op
 	crowded int // the number at which those that have passed are dropped
-	most    int // that there were at once
 }
 
 func (l *live) add(grant *history.Op) {
@@ -116,6 +115,5 @@ func (l *live) add(grant *history.Op) {
 // at returns the grants that still hold at a moment, which must not go back between calls.
 func (l *live) at(now time.Duration) []*history.Op {
 	l.grants = slices.DeleteFunc(l.grants, func(op *history.Op) bool { return op.Call+time.Duration(op.Result.TTL)*time.Second < now })
-	l.most = max(l.most, len(l.grants))
 	return l.grants
 }

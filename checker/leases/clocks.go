@@ -15,7 +15,7 @@ import (
 func (t *tenancy) changedClock(promise *history.Op, until time.Duration) *history.Fault {
 	for i := range t.History.Faults {
 		f := &t.History.Faults[i]
-		overlaps := f.Start <= until && verdict.FaultEnd(*f) >= promise.Call && f.MayDo(history.ShiftsClock)
+		overlaps := verdict.Active(f, promise.Call, until) && f.MayDo(history.ShiftsClock)
 		if overlaps && !t.w.Limits.Lifetimes && (len(f.Nodes) == 0 || t.mayLeadSince(f.Nodes, promise.Result.Header.Term, until)) {
 			return f
 		}

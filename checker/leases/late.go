@@ -21,11 +21,25 @@ const (
 // manyLeases is the number of leases from which a new etcd leader spreads their expiry over a longer time.
 const manyLeases = 1000
 
+// crowd notices whether there were ever many leases at once.
+type crowd struct {
+	live
+	many bool
+}
+
+// add takes an acknowledged grant.
+func (c *crowd) add(grant *history.Op) {
+	if !c.many {
+		c.live.add(grant)
+		c.many = len(c.grants) >= manyLeases && len(c.at(grant.Call)) >= manyLeases
+	}
+}
+
 // expiresBy returns the latest moment at which a lease runs out, as things stand at some time. Any keep-alive, fault, or election may have
 // restarted it, and a new leader adds an election timeout. It returns false if there is no such bound.
 func (t *tenancy) expiresBy(l *lease, at time.Duration) (time.Duration, bool) {
 	m := &t.History.Meta
-	if l == nil || l.grant == nil || l.again() || l.grant.Result.TTL <= 0 || m.ElectionTimeout == 0 || m.Data != "" || t.live.most >= manyLeases {
+	if l == nil || l.grant == nil || l.again() || l.grant.Result.TTL <= 0 || m.ElectionTimeout == 0 || m.Data != "" || t.crowd.many {
 		return 0, false
 	}
 	restarted := l.attempted
@@ -70,6 +84,6 @@ func (t *tenancy) judgeLate(op *history.Op, kv *history.KV) {
 // changedDate reports whether a fault changed a member's date between two moments.
 func (t *tenancy) changedDate(from, to time.Duration) bool {
 	return slices.ContainsFunc(t.History.Faults, func(f history.Fault) bool {
-		return f.Does(history.ShiftsDate) && f.Start <= to && verdict.FaultEnd(f) >= from
+		return f.Does(history.ShiftsDate) && verdict.Active(&f, from, to)
 	})
 }

@@ -55,6 +55,7 @@ type tenancy struct {
 	terms     terms
 	others    others
 	live      live
+	crowd     crowd
 	crowded   int // the number of leases at which old ones are forgotten
 
 	count   int // grants and keep-alives
@@ -146,6 +147,7 @@ func (t *tenancy) learn(op *history.Op) {
 		l = t.lease(op.Result.Lease)
 		l.grant = op
 		l.grants++
+		t.crowd.add(op)
 		t.promised(l, op)
 	case op.Request.Kind == history.Grant && op.Request.Lease != 0:
 		l = t.lease(op.Request.Lease)

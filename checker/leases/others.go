@@ -14,6 +14,7 @@ import (
 // others is what points to other clients, which may have revoked a lease.
 type others struct {
 	postponed []early          // until the whole history has been seen
+	unjudged  int              // early ends for which there was no room
 	revoked   map[int64]string // by lease: why a client must have revoked it; nil = not looked for yet
 	sign      string           // of any other client
 	ends      map[int64]ender  // by lease
@@ -46,6 +47,12 @@ func (o *others) judge(ctx context.Context, t *tenancy, e early) {
 	if !t.w.Last && o.postpone(e) {
 		return
 	}
+	if !t.w.Last && t.History.MayHaveOtherClients() {
+		if !t.Excused(e.found.Unless(e.doubtful, excuse.DeposedLeader), "") {
+			o.unjudged++
+		}
+		return
+	}
 	if o.revoked == nil && t.w.Last {
 		t.w.Fail(ctx, o.look(ctx, t))
 	}
@@ -67,7 +74,8 @@ func (o *others) judge(ctx context.Context, t *tenancy, e early) {
 	}
 }
 
-// postponedLimit is the most early ends that wait for the last step. Further ones are judged without the members' logs.
+// postponedLimit is the most early ends that wait for the last step. In a simulation, further ones are judged without the members' logs.
+// Elsewhere, only those logs could rule out another client, so further ones are only counted.
 const postponedLimit = 1 << 10
 
 // postpone keeps an early end for the last step, and reports whether there was room. Doubtful ones leave room for the others.
@@ -86,6 +94,9 @@ func (o *others) postpone(e early) bool {
 func (o *others) judgePostponed(ctx context.Context, t *tenancy) {
 	for _, v := range o.postponed {
 		o.judge(ctx, t, v)
+	}
+	if o.unjudged > 0 && t.Failures == 0 {
+		t.Doubt("too-many-early-ends", "%d leases ended early that weren't judged, because only %d such ends are kept", o.unjudged, postponedLimit)
 	}
 }
 

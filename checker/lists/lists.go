@@ -112,5 +112,5 @@ func (l *lists) during(from, to time.Duration, effects ...history.Effect) bool {
 
 // mayBeActive reports whether a fault may have had an effect between two moments. A request of one that failed may be carried out at any later time.
 func mayBeActive(f *history.Fault, from, to time.Duration) bool {
-	return f.Start <= to && (verdict.FaultEnd(*f) >= from || f.Error != "")
+	return verdict.Active(f, from, to) || f.Start <= to && f.Error != ""
 }

@@ -23,6 +23,7 @@ type election struct {
 	wins    map[string][]win // by election, in the order of winning
 	leading []*history.Op    // campaigns whose keys are still there
 	count   int
+	denials check.Denials
 
 	// Of one step:
 	x     *contests
@@ -39,6 +40,7 @@ func Elections(w *check.Window) check.Follower {
 }
 
 func (e *election) Step(_ context.Context, w *check.Window) {
+	e.denials.Step(w, deniedLeader, e.refused)
 	if len(e.leading) == 0 && !slices.ContainsFunc(w.Due, inElection) {
 		return
 	}
@@ -181,7 +183,7 @@ const afterCampaign = "to be safe, cancel a campaign when its session ends, chec
 // clockShifted reports whether a fault changed a member's clock while an operation was under way, or just before.
 func clockShifted(h *history.History, op *history.Op) bool {
 	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		return f.Does(history.ShiftsClock) && f.Start <= op.Return && verdict.FaultEnd(f) >= op.Call-time.Second
+		return f.Does(history.ShiftsClock) && verdict.Active(&f, op.Call-time.Second, op.Return)
 	})
 }
 
@@ -206,6 +208,21 @@ func (e *election) proclaimed(op *history.Op) {
 	}
 	if other, ok := e.x.olderContender(contest(key.Key), mine, rev); ok && key.Rev > 0 {
 		e.Fail(verdict.OfOps("two-leaders", op.ID), fmt.Sprintf("op %d proclaimed %q at revision %d as %s, while an older candidate was there: %s", op.ID, op.Request.Value, rev, mine, other), e.x.with(other, op))
+	}
+}
+
+// deniedLeader returns the key of a candidate whose proclamation was refused, which is only right if that key is gone.
+func deniedLeader(op *history.Op) string {
+	if op.Result.Error == "not elected" && op.Request.Leader != nil {
+		return op.Request.Leader.Key
+	}
+	return ""
+}
+
+func (e *election) refused(op *history.Op, kv *history.KV) {
+	if kv.Create == op.Request.Leader.Rev {
+		why := fmt.Sprintf("op %d was told that it isn't elected, but its key %s of revision %d was there all the while", op.ID, kv.Key, kv.Create)
+		e.Fail(verdict.OfOps("leader-refused", op.ID), why, []history.Op{*op})
 	}
 }
 

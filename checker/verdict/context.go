@@ -96,10 +96,15 @@ func FaultEnd(fault history.Fault) time.Duration {
 	return max(fault.End, fault.Heal, fault.Start)
 }
 
+// Active reports whether a fault was active at any time between two moments.
+func Active(fault *history.Fault, from, to time.Duration) bool {
+	return fault.Start <= to && FaultEnd(*fault) >= from
+}
+
 // FaultOn reports whether a fault hit the member at any time between two moments.
 func FaultOn(h *history.History, node history.NodeID, from, to time.Duration) bool {
 	for _, fault := range h.Faults {
-		if fault.Start <= to && FaultEnd(fault) >= from && slices.Contains(fault.Nodes, node) {
+		if Active(&fault, from, to) && slices.Contains(fault.Nodes, node) {
 			return true
 		}
 	}

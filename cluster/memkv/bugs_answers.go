@@ -4,12 +4,16 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// answerBugs leave the data right, and give wrong answers about leases, revisions, members, and alarms.
+// answerBugs leave the data right, and give wrong answers about keys, leases, revisions, members, and alarms.
 var answerBugs = []Bug{
 	answerBug("denies-lease", "a put is refused because of its lease, which exists", "lease", 3,
 		func(req history.Request) bool { return req.Kind == history.Put && req.Lease != 0 }, refusal(errNoLease)),
 	answerBug("denies-revision", "a read of the past is refused as one of the future", "revisions", 3,
 		func(req history.Request) bool { return req.Kind == history.Range && req.Revision > 0 }, refusal(errFuture)),
+	answerBug("denies-key", "a put that keeps the value or the lease of its key is refused, although the key exists", "revisions", 2,
+		func(req history.Request) bool { return req.KeepsPart() }, refusal(errNoKey)),
+	in("election", answerBug("denies-leader", "a leader's proclamation is refused, although its key exists", "election", 2,
+		func(req history.Request) bool { return req.Kind == history.Proclaim }, refusal(errNotLeader))),
 	answerBug("remaining-time-grows", "a lease reports a minute more than it was granted", "lease", 1,
 		func(req history.Request) bool { return req.Kind == history.TimeToLive },
 		func(s *sim, n *node, req history.Request) history.Result {
@@ -31,6 +35,12 @@ func answerBug(name, doc, check string, every int, asks func(history.Request) bo
 		return answer(s, n, req), true
 	}
 	return Bug{Name: name, Doc: doc, Workload: "api", Caught: []string{check}, every: every, hooks: hooks{intercept: intercept}}
+}
+
+// in returns a bug that needs another workload.
+func in(workload string, b Bug) Bug {
+	b.Workload = workload
+	return b
 }
 
 func inspects(what string) func(history.Request) bool {
