@@ -120,6 +120,11 @@ var anomalies = []Anomaly{
 		"crashes: panic, fatal, runtime, exit",
 	},
 	{
+		"Assertion failed", "an assertion in the server's own code failed",
+		"The server's authors have stated that this must never happen.",
+		"assertions: failed",
+	},
+	{
 		"No recovery", "a member was still stuck long after all faults were healed",
 		"With all members running and connected, the cluster must elect a leader, and every member must answer and catch up.",
 		"recovery: no-answer, no-leader, behind, no-service",

@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/assertions"
 	"github.com/whitewater-kv/whitewater/checker/auth"
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/client"
@@ -45,6 +46,7 @@ var All = []Checker{
 	whole(client.Name, "the client program sent each write once, gave no wrong answers of its own, and kept to the protocol", client.Check, hasClientProgram),
 	whole("recovery", "once all faults are healed, every member answers, has a leader, and catches up within 30 s; no shutdown hangs", health.Recovery, never),
 	incremental("availability", "a majority that nothing disturbs keeps serving, and so does every member while no fault is active", health.Availability),
+	whole("assertions", "no assertion failed that the server makes with the Antithesis SDK", assertions.Check, never),
 }
 
 func namesKeys(prefixes ...string) func(*check.Window) bool {

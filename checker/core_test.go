@@ -3,6 +3,7 @@ package checker
 import (
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/assertions"
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/client"
 	"github.com/whitewater-kv/whitewater/checker/health"
@@ -23,7 +24,8 @@ func TestCrashes(t *testing.T) { runCases(t, "crashes", health.Crashes) }
 
 func TestRecoveryCases(t *testing.T) { runCases(t, "recovery", health.Recovery) }
 
-func TestPowerCuts(t *testing.T) { runCases(t, "power-cuts", powercuts.Check) }
+func TestAssertions(t *testing.T) { runCases(t, "assertions", assertions.Check) }
+func TestPowerCuts(t *testing.T)  { runCases(t, "power-cuts", powercuts.Check) }
 
 func TestActivity(t *testing.T) { runCases(t, "activity", check.Alone(health.Activity)) }
 

@@ -35,7 +35,7 @@ var blindings = []struct {
 			h.Watches[i].Responses = nil
 		}
 	}, []string{"watch"}},
-	{"nothing of the members", func(h *history.History) { h.Evidence, h.Statuses = nil, nil }, []string{"leader-terms", "crashes", "recovery", "raft", "hashes", "survival", "power-cuts"}},
+	{"nothing of the members", func(h *history.History) { h.Evidence, h.Statuses = nil, nil }, []string{"leader-terms", "crashes", "recovery", "raft", "hashes", "survival", "power-cuts", "assertions"}},
 	{"no logs", eachMember(func(e *history.Evidence) { e.WAL = nil }), []string{"raft"}},
 	{"empty logs", eachMember(func(e *history.Evidence) { e.WAL = &history.WAL{} }), []string{"raft"}},
 	{"no hashes", eachMember(func(e *history.Evidence) { e.Hash = nil }), []string{"hashes"}},

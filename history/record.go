@@ -162,6 +162,8 @@ type Evidence struct {
 	Notes    []string   `json:"notes,omitempty"`          // what could not be read, and why
 	Snaps    []Snapshot `json:"snapshots,omitempty" text:"-"`
 	Sent     *Sent      `json:"sent,omitempty" text:"-"` // nil = its messages to other members couldn't be read
+	// Assertions are what the member reported about those in its own code.
+	Assertions []Assertion `json:"assertions,omitempty" text:"-"`
 	// Disk says what power cuts would have left. nil = the member's file operations weren't recorded.
 	Disk *Disk `json:"disk,omitempty" text:"-"`
 	// Earlier has the member's part in each cluster that a restore has ended, oldest first. Leads, WAL, and Sent are about the last cluster.

@@ -37,6 +37,7 @@ func evidenceLines(e Evidence, line func(func(*text)), entries eachEntries) {
 	for _, x := range e.Exits {
 		of("exit", func(t *text) { t.times(x.At); t.word(x.Status); writeOptions(t, &x, exitFields) })
 	}
+	assertionLines(e.Assertions, of)
 	for _, s := range e.Snaps {
 		of("snapshot", func(t *text) { writeOptions(t, &s, snapshotFields) })
 	}

@@ -26,6 +26,7 @@ var lineForms = []struct {
 	{"restored", (*scanner).restored},
 	{"crash", (*scanner).crash},
 	{"exit", (*scanner).exit},
+	{"assertion", (*scanner).assertion},
 	{"snapshot", (*scanner).snapshot},
 	{"sent", (*scanner).sent},
 	{"sent-lead", (*scanner).sentLead},

@@ -32,7 +32,7 @@ var ofCrashes = []Excuse{
 	{
 		Name:     "injected-error",
 		Reason:   "the member crashed with the error that a fault was giving it: an I/O error, a full disk, or too little memory or too few files",
-		Symptoms: crashKinds,
+		Symptoms: crashKinds + "; assertions",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			log := strings.Join(f.Log, "\n")
 			return struck(h, f, refuses) && (shortage.Mentioned(log) || strings.Contains(strings.ToLower(log), "input/output error")) && !isMistake(f)
@@ -41,7 +41,7 @@ var ofCrashes = []Excuse{
 	{
 		Name:     "damaged-files",
 		Reason:   "the member crashed while a fault was damaging its files, and wrong data can cause any crash",
-		Symptoms: crashKinds,
+		Symptoms: crashKinds + "; assertions",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			return struck(h, f, func(fault *history.Fault) bool { return fault.MayDamage(f.Node) })
 		},
@@ -50,7 +50,7 @@ var ofCrashes = []Excuse{
 		Name:     "unnamed-injected-error",
 		Reason:   "the member gave up while a fault made its disk fail or limited its resources, but its last words don't name that error",
 		Guess:    true,
-		Symptoms: crashKinds,
+		Symptoms: crashKinds + "; assertions",
 		Covers:   func(h *history.History, f *verdict.Finding) bool { return struck(h, f, refuses) && !isMistake(f) },
 	},
 	{

@@ -69,6 +69,9 @@ var memberMutations = []Mutation{
 		member(func(e *history.Evidence) { save(e.WAL, 2, 99, 1) })},
 	{"two-votes", "a member votes twice in one term", registerBase, raft, member(func(e *history.Evidence) { save(e.WAL, 2, 98, e.WAL.Commit) })},
 	{"not-durable", "most members have an acknowledged write only in memory, and lose it in a power cut", registerBase, []string{"power-cuts"}, inMemory},
+	{"failed-assertion", "an assertion in a member's own code fails", registerBase, []string{"assertions"}, member(func(e *history.Evidence) {
+		e.Assertions = append(e.Assertions, history.Assertion{Kind: history.AssertUnreachable, Message: "lost commits", Failed: true, File: "raft.go", Line: 1})
+	})},
 }
 
 // logged reports whether the members left logs that are long enough to be damaged.

@@ -21,6 +21,8 @@ type Result struct {
 	Counterexample []Counterexample `json:"counterexamples,omitempty"`
 	// Extent says how much was examined, where the number of operations doesn't show it; "" = it does.
 	Extent string `json:"extent,omitempty"`
+	// Goals are the server's own assertions that a test should reach.
+	Goals []Goal `json:"goals,omitempty"`
 	// OtherWriters says that the check is unknown, most likely because other clients wrote to the store.
 	OtherWriters bool `json:"other_writers,omitempty"`
 	// Spans are the times that the check's findings are about, for reports to mark; nil = none in particular.

@@ -27,6 +27,8 @@ type Member struct {
 	machine.Command
 	// Reason chooses the lines that say why a process ended, from the last ones of its log; nil = lastwords.Excerpt.
 	Reason func(tail []string) []string
+	// Restarting is called between the end of a process and the start of the next one; nil = not needed.
+	Restarting func()
 
 	Machine machine.Machine
 	Dir     string       // its folder in the run's folder
@@ -86,6 +88,9 @@ func (m *Member) Start() error {
 		}
 		<-m.noted              // soon: the end of the log must still belong to the old process
 		m.date.restore(m.proc) // the next process has the machine's date
+		if m.Restarting != nil {
+			m.Restarting()
+		}
 	}
 	start := m.Machine.Start
 	if m.Disk != nil {

@@ -98,6 +98,7 @@ func (r *system) leader() (leader history.NodeID) {
 func (r *system) status(ctx context.Context, id history.NodeID) history.Status {
 	report := history.Status{Node: id}
 	if p := r.probes[id]; p != nil {
+		p.assertions.look()
 		report.State = r.group.State(id)
 		report.Up = report.State == "running" && p.isReady(ctx) == nil
 		p.leads.Store(report.Up && (p.leader.zero() && len(r.addresses.all) == 1 || !p.leader.zero() && p.ask(ctx, p.leader) == nil))
@@ -114,6 +115,7 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 	for _, p := range r.addresses.all {
 		m, e := r.group.Processes[p.id], history.Evidence{Node: p.id}
 		m.Record(r.epoch, &e)
+		e.Assertions = r.probes[p.id].assertions.all(ctx)
 		epoch, err := m.Machine.Time(ctx, r.epoch)
 		if err == nil {
 			err = m.Machine.Fetch(ctx, filepath.Join(m.Name, m.Log))

@@ -170,6 +170,7 @@ func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error
 		r.setup = Probe{Command: r.Setup}.with(full)
 	}
 	r.probes[p.id] = &prober{member: m, address: p.ports[r.Ports[0]], ready: r.Ready.with(full), leader: r.Leader.with(full)}
+	r.probes[p.id].assertions = r.followAssertions(m)
 	files := map[string]string{"args": m.Script()}
 	for name, text := range r.Files {
 		files[name] = full(text)

@@ -23,6 +23,7 @@ type prober struct {
 	member        *members.Member
 	address       string // on which it listens for clients
 	ready, leader Probe
+	assertions    *assertionLog
 	leads         atomic.Bool // the last answer to leader
 }
 

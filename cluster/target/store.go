@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // Store describes a store. Texts may contain placeholders, which Placeholders lists.
@@ -34,6 +36,8 @@ type Store struct {
 	Election time.Duration
 	// Simulate says what a simulation builds in place of the first word of Command, and of Client.
 	Simulate Packages
+	// Goals are the "sometimes" and "reachable" assertions that a simulation has found in the server's source.
+	Goals []history.Assertion `json:",omitempty"`
 }
 
 // EtcdAPI is the Store.API of a server that speaks etcd's API.

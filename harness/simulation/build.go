@@ -16,6 +16,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // program is a program that was built for simulations.
@@ -24,6 +25,7 @@ type program struct {
 	Sum     string `json:"sum"`               // of everything that it was built from
 	Version string `json:"version,omitempty"` // of the server of a target file, if it has one
 	path    string
+	goals   []history.Assertion // in a server's source
 }
 
 // provideAll returns programs by their names, and the toolchain that has built them. If one needs a newer toolchain, all get that one.
@@ -140,8 +142,9 @@ func (s *Simulator) buildPackage(ctx context.Context, from source) (program, err
 		return program{}, err
 	}
 	p, err := s.tool.cached(s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, r, out) })
-	if from.server {
+	if from.server && err == nil {
 		p.Version = versionOf(packages, from.version)
+		p.goals, err = goalsOf(packages)
 	}
 	return p, err
 }

@@ -14,6 +14,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/antithesis"
 )
 
 // recipe says how the go command builds a program.
@@ -95,6 +98,32 @@ var (
 	bareRelease = regexp.MustCompile(`^\d+\.\d+`)
 )
 
+// goalsOf returns the "sometimes" and "reachable" assertions in a server's source, if it is built with an Antithesis SDK that reports them.
+func goalsOf(packages []listed) (all []history.Assertion, err error) {
+	if !slices.ContainsFunc(packages, func(p listed) bool {
+		return p.ImportPath == antithesis.Package && slices.Contains(p.GoFiles, "assert.go")
+	}) {
+		return nil, nil // build tags have turned it off
+	}
+	for _, p := range packages {
+		if !slices.Contains(p.Imports, antithesis.Package) || p.Module.Path == antithesis.Module {
+			continue
+		}
+		for _, name := range p.GoFiles {
+			source, err := os.ReadFile(filepath.Join(p.Dir, name))
+			if err != nil {
+				return nil, err
+			}
+			goals, err := antithesis.Goals(path.Join(p.ImportPath, name), source)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, goals...)
+		}
+	}
+	return all, nil
+}
+
 // withVersion returns a recipe that builds with another version of a module, as source.version says. It changes copies of go.mod and go.sum,
 // in the directory scratch.
 func (t *toolchain) withVersion(ctx context.Context, r recipe, version, scratch string) (recipe, error) {
@@ -157,7 +186,7 @@ func (t *toolchain) readModule(ctx context.Context, r recipe, path string) (m mo
 }
 
 // useRelease requires a version of the server's module. The indirect requirements are chosen again, so that an old release gets the
-// libraries that it was released with.
+// libraries that it was released with. Only the Antithesis SDK stays, because its early versions can't be built without cgo.
 func (t *toolchain) useRelease(ctx context.Context, r recipe, edited, version string) error {
 	m, err := t.readModule(ctx, r, edited)
 	if err != nil {
@@ -170,7 +199,7 @@ func (t *toolchain) useRelease(ctx context.Context, r recipe, edited, version st
 	}
 	edit := []string{"mod", "edit", "-fmt"}
 	for _, required := range m.Require {
-		if required.Indirect {
+		if required.Indirect && required.Path != antithesis.Module {
 			edit = append(edit, "-droprequire="+required.Path)
 		}
 	}

@@ -65,7 +65,8 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	}
 	job := inside.Job{Scenario: string(essence(cfg.Scenario).YAML()), Schedule: p.schedule.String(), Store: simulatedStore(cfg.Target)}
 	if job.Store != nil {
-		job.Store.Simulate.Version = p.programs[inside.Server].Version
+		server := p.programs[inside.Server]
+		job.Store.Simulate.Version, job.Store.Goals = server.Version, server.goals
 	}
 	p.job, err = json.Marshal(job)
 	return p, err

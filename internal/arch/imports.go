@@ -28,7 +28,7 @@ var layers = map[string][]string{
 	"cluster/kube/chaos":  {"cluster", "history"},
 	"cluster/kube":        {"cluster", "history", "internal/writelog"},
 	"cluster/clients":     {"cluster", "history", "internal/procs", "internal/units"},
-	"cluster/target":      {"cluster", "history", "internal/links"},
+	"cluster/target":      {"cluster", "history", "internal/antithesis", "internal/links"},
 	"workloads":           {"history", "internal/seed"},
 	"nemesis":             {"cluster", "history", "internal/seed", "internal/spelling"},
 	"checker":             {"checker", "history", "internal/escape", "internal/units"},
@@ -69,6 +69,7 @@ var layers = map[string][]string{
 		"harness", "internal", "serve", "examples", "cmd/whitewater", "."},
 
 	"cluster/clients/program": {}, // client programs in other modules import it
+	"internal/antithesis":     {"history"},
 }
 
 // notFor has exceptions from layers.

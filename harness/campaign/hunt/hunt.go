@@ -180,6 +180,7 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	} else if h.unstarted[nodes] >= 0 {
 		h.unstarted[nodes]++
 	}
+	h.state.countGoals(r)
 	if err := h.countCode(r); err != nil {
 		return nil, err
 	}

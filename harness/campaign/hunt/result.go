@@ -96,6 +96,7 @@ func (h *Hunt) notes(doc document) (rows [][]string) {
 	if doc.Code != nil {
 		rows = append(rows, []string{"code", doc.Code.String()})
 	}
+	rows = append(rows, s.goalNotes()...)
 	if s.Interrupted || len(h.reductions) > 0 {
 		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
 	}

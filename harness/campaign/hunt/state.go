@@ -59,6 +59,7 @@ type State struct {
 	Numbered   int                  `json:"numbered"`  // findings, with those that turned out to be others
 	Undecided  map[string]Undecided `json:"undecided"` // by reason
 	Excused    []verdict.Excused    `json:"excused,omitempty"`
+	Goals      []verdict.Goal       `json:"goals,omitempty"`           // among the server's own assertions
 	WithFault  map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
 	Situations []string             `json:"situations"`
 

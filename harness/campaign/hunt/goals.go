@@ -1,0 +1,40 @@
+package hunt
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+)
+
+// shownGoals is how many goals a result names. Its JSON has all.
+const shownGoals = 20
+
+// countGoals adds what a run says about the goals among the server's own assertions.
+func (s *State) countGoals(r campaign.Result) {
+	if r.Summary == nil {
+		return
+	}
+	for _, check := range r.Summary.Checks {
+		for _, goal := range check.Goals {
+			s.Goals = verdict.AddGoal(s.Goals, goal)
+		}
+	}
+}
+
+// goalNotes returns a row about the goals that no run has reached, if the server has goals.
+func (s *State) goalNotes() [][]string {
+	if len(s.Goals) == 0 {
+		return nil
+	}
+	missed := verdict.MissedGoals(s.Goals)
+	text := fmt.Sprintf("%d of %d \"sometimes\" and \"reachable\" assertions were reached", len(s.Goals)-len(missed), len(s.Goals))
+	if more := len(missed) - shownGoals; more > 0 {
+		missed = append(missed[:shownGoals], fmt.Sprintf("and %d more", more))
+	}
+	if len(missed) > 0 {
+		text += "; the others: " + strings.Join(missed, ", ")
+	}
+	return [][]string{{"assertions", text}}
+}
