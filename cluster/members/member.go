@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -122,19 +123,29 @@ func (m *Member) inNetwork(c machine.Command) machine.Command {
 	return c
 }
 
-// recordExit records an unexpected end, before a new process writes to the log.
+// recordExit records an unexpected end, or a crash during a shutdown, before a new process writes to the log.
 func (m *Member) recordExit(proc machine.Process, noted chan<- struct{}) {
 	defer close(noted)
 	<-proc.Done()
 	exit, _ := proc.Exit()
-	if exit.Asked {
+	if exit.Asked && (exit.Status == "exit status 0" || !strings.HasPrefix(exit.Status, "exit status ")) {
 		return
 	}
 	tail := m.reason(proc)
+	if exit.Asked && !slices.ContainsFunc(tail, reportsCrash) {
+		return
+	}
 	m.notes.Lock()
 	defer m.notes.Unlock()
 	m.unasked = append(m.unasked, exit)
 	m.tails = append(m.tails, tail)
+}
+
+// reportsCrash reports whether a line shows that a process crashed while it shut down. Some stores log a fatal message whenever they are
+// asked to stop, so those are left to the drivers, which read the whole log.
+func reportsCrash(line string) bool {
+	class := lastwords.Class(line)
+	return class != "" && class != lastwords.Fatal
 }
 
 func (m *Member) reason(proc machine.Process) []string {

@@ -38,3 +38,29 @@ func TestHungShutdownIsRecorded(t *testing.T) {
 		}
 	})
 }
+
+// stoppedProcess has exited with code 1 after it was asked to.
+type stoppedProcess struct {
+	machine.Process
+	last string
+}
+
+func (stoppedProcess) Exit() (levers.Exit, bool) {
+	return levers.Exit{Status: "exit status 1", Asked: true}, true
+}
+func (p stoppedProcess) Tail(int) []string { return []string{p.last} }
+
+func (stoppedProcess) Done() <-chan struct{} {
+	done := make(chan struct{})
+	close(done)
+	return done
+}
+
+func TestOnlyACrashDuringAShutdownIsRecorded(t *testing.T) {
+	for last, want := range map[string]int{"[INF] Server Exiting..": 0, "panic: close of closed channel": 1} {
+		m := &Member{}
+		if m.recordExit(stoppedProcess{last: last}, make(chan struct{})); len(m.unasked) != want {
+			t.Errorf("%s: %v", last, m.unasked)
+		}
+	}
+}

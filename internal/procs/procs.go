@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -151,13 +152,13 @@ func (p *Process) reap(cmd *exec.Cmd) {
 	close(p.done)
 }
 
-// EndOf returns the request that explains this end of a process, if there was one. A process may also crash just before
-// the signal, or while it shuts down. One that was asked to stop and then killed may end in either way.
+// EndOf returns the request that explains this end of a process, if there was one. One that was asked to stop and then killed
+// may end in either way. Many servers exit with a code other than 0 after SIGTERM. Only 2 means a crash, because Go uses it for panics.
 func EndOf(status string) string {
-	switch status {
-	case "signal: killed":
+	switch {
+	case status == "signal: killed":
 		return "killed"
-	case "exit status 0", "signal: terminated":
+	case strings.HasPrefix(status, "exit status ") && status != "exit status 2", status == "signal: terminated":
 		return "stopped"
 	}
 	return ""

@@ -135,6 +135,14 @@ func TestStates(t *testing.T) {
 	}
 }
 
+func TestAnExitCodeAfterSIGTERMIsAStop(t *testing.T) {
+	for status, want := range map[string]string{"exit status 1": "stopped", "exit status 143": "stopped", "exit status 2": "", "signal: segmentation fault": ""} {
+		if got := EndOf(status); got != want {
+			t.Errorf("%s: %q, want %q", status, got, want)
+		}
+	}
+}
+
 // Each end says whether it was requested. A crash during a shutdown wasn't.
 func TestExit(t *testing.T) {
 	ctx := bounded(t)
