@@ -444,3 +444,18 @@ func TestLimit(t *testing.T) {
 	send(t, a, "next")
 	expect(t, b, slow+"next")
 }
+
+// A sender that never reads learns from a failed write that the other end is gone, as it would without a link.
+func TestWritesFailAfterTheOtherEndHasClosed(t *testing.T) {
+	a, b := joined(t, fabric(t), "n1", "n2")
+	b.Close()
+	if _, err := a.Read(make([]byte, 1)); !errors.Is(err, io.EOF) { // the end has passed the link
+		t.Fatal(err)
+	}
+	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
+		if _, err := a.Write([]byte("x")); err != nil {
+			return
+		}
+	}
+	t.Error("the link swallows writes")
+}

@@ -41,6 +41,7 @@ type stream struct {
 	queue  chan chunk
 	queued atomic.Int64  // chunks in the queue, including the one that is being delivered
 	broken atomic.Bool   // dst accepts no more bytes: further ones are dropped, as by a closed socket
+	ended  atomic.Bool   // the end of the source has been delivered
 	peer   *stream       // the other direction
 	count  *atomic.Int64 // of the bytes that are about to be delivered; nil = nobody asks
 }
@@ -145,6 +146,10 @@ func (s *stream) pass(c chunk) {
 		// the end from the other direction, in order.
 		s.broken.Store(true)
 		_ = s.dst.SetReadDeadline(time.Now().Add(lastWords))
+		if s.peer.ended.Load() { // nothing more will come from there, so only a reset tells a sender that never reads
+			s.peer.edge.await(everything, s.conn.over)
+			s.conn.kill()
+		}
 	}
 }
 
@@ -158,5 +163,8 @@ func (s *stream) finish(end error) {
 	}
 	if half.CloseWrite() != nil {
 		s.broken.Store(true)
+	}
+	if s.ended.Store(true); s.peer.broken.Load() { // it may have broken just now, without seeing this end
+		s.conn.kill()
 	}
 }
