@@ -22,6 +22,9 @@ func Divisible(s *scenarios.Scenario, generators int) error {
 	if err != nil || generators == 1 {
 		return err
 	}
+	if s.Faults.Overtime > 0 {
+		return errors.New("faults.overtime: only possible with one load generator")
+	}
 	if s.Load.Keys.Prefix != "" {
 		return errors.New("load.keys.prefix: existing keys can only be read by one load generator")
 	}

@@ -34,6 +34,7 @@ type drive struct {
 	unsent       unsent
 	lags         lags
 	openings     openings
+	overtime     *overtime // nil = the load ends on time
 }
 
 // Drive carries out a plan on a running cluster and records it: load and faults, healing, convergence, final reads,
@@ -101,7 +102,7 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 	}
 	measured()
 	d.rec.UpdateMeta(func(m *history.Meta) {
-		m.LoadEnd, m.Interrupted, m.Unsent = min(end, d.end), ctx.Err() != nil, d.unsent.all()
+		m.LoadEnd, m.Interrupted, m.Unsent = min(end, d.loadEnd()), ctx.Err() != nil, d.unsent.all()
 		if d.plan.generators != nil {
 			m.Unsent = d.plan.generators.unsent()
 		}
@@ -154,7 +155,7 @@ func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int)
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	load.Params.Elapsed = func() time.Duration { return d.rec.Now() - d.loadStart }
+	load.Params.Elapsed = d.mixTime
 	var shared any
 	if load.Workload.Share != nil {
 		shared = load.Workload.Share(load.Params)
@@ -272,7 +273,14 @@ func (d *drive) load(ctx context.Context, groups []*loadWorkers) {
 
 	breaking, stopBreaking := context.WithCancel(ctx)
 	var nemesis sync.WaitGroup
-	nemesis.Go(func() { d.injectFaults(breaking) })
+	if d.plan.Overtime > 0 {
+		d.overtime = newOvertime(d.end + d.plan.Overtime)
+	}
+	nemesis.Go(func() {
+		if d.injectFaults(breaking); d.overtime != nil {
+			d.endOvertime(breaking)
+		}
+	})
 	var working sync.WaitGroup
 	for i, group := range groups {
 		d.startWorkers(ctx, &working, group, i)
@@ -373,6 +381,7 @@ func (d *drive) injectFaults(ctx context.Context) {
 		Script:  d.plan.Script,
 		Ask:     d.probes.ask,
 		Execute: d.plan.execute,
+		Insist:  d.overtime != nil,
 	})
 	// Faults never begin if earlier ones took too long. Of random ones, nine in ten test as much.
 	planned := d.plan.Schedule.Faults()

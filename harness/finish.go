@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,16 +20,17 @@ func (d *drive) finish(ctx context.Context) error {
 	if err := d.heal(ctx); err != nil {
 		return err
 	}
-	recovered := d.converge(ctx)
+	recovered, working := d.converge(ctx)
 	d.rec.UpdateMeta(func(m *history.Meta) { m.FinalStart = d.rec.Now() })
-	if recovered {
-		var revisions []int64
-		revisions, recovered = d.finalReads(ctx)
-		if d.plan.Observe && d.cluster.Watch != nil {
-			d.replay(ctx, revisions)
-			d.awaitWatches(ctx)
-		}
+	revisions, served := d.finalReads(ctx, working)
+	if recovered && d.plan.Observe && d.cluster.Watch != nil {
+		d.replay(ctx, revisions)
+		d.awaitWatches(ctx)
 	}
+	if !recovered {
+		d.recordRefusals(ctx, working)
+	}
+	recovered = recovered && served
 	d.rec.UpdateMeta(func(m *history.Meta) { m.FinalEnd = d.rec.Now() })
 	if !d.plan.Evidence {
 		return nil
@@ -94,10 +96,10 @@ func (d *drive) heal(ctx context.Context) error {
 	return nil
 }
 
-// finalReads reads every key that a client ever wrote, and the whole store, through every member. It returns the
-// revision of each, or 0 if it isn't known, and whether all of them serve.
-func (d *drive) finalReads(ctx context.Context) (revisions []int64, served bool) {
-	ctx, cancel := context.WithTimeout(ctx, d.afterLoad(finalTimeout))
+// finalReads reads every key that a client ever wrote, and the whole store, through some members. It returns the revision of
+// each member of the cluster, or 0 if it isn't known, and whether all that were asked serve.
+func (d *drive) finalReads(ctx context.Context, through []history.NodeID) (revisions []int64, served bool) {
+	ctx, cancel := context.WithTimeout(ctx, d.afterLoad(finalTimeout)+d.recoveryTime()-history.TimeToRecover)
 	defer cancel()
 	keys := d.written.all()
 	if d.written.tooMany.Load() {
@@ -107,6 +109,9 @@ func (d *drive) finalReads(ctx context.Context) (revisions []int64, served bool)
 	var failed atomic.Bool
 	revisions = make([]int64, len(d.cluster.Nodes))
 	for i, node := range d.cluster.Nodes {
+		if !slices.Contains(through, node) {
+			continue
+		}
 		reading.Go(func() {
 			if err := d.finalReadsAt(ctx, node, keys, &revisions[i]); errors.Is(err, errUnserved) {
 				failed.Store(true)
@@ -135,7 +140,7 @@ func (d *drive) finalReadsAt(ctx context.Context, node history.NodeID, keys []st
 		w := &worker{run: d, node: node, client: client, log: d.rec.Log(), process: d.rec.Process()}
 		reading.Go(func() {
 			for k := i; k < len(keys) && ctx.Err() == nil; k += finalReaders {
-				w.now(ctx, history.Final, history.Request{Kind: history.Get, Key: keys[k]})
+				w.finalRead(ctx, history.Request{Kind: history.Get, Key: keys[k]})
 			}
 		})
 	}
@@ -147,6 +152,18 @@ func (d *drive) finalReadsAt(ctx context.Context, node history.NodeID, keys []st
 	return nil
 }
 
+// finalRead sends a read until it is answered, because an election may come between. Each attempt is an operation of its own. A worker has
+// finalRepeats further attempts for all of its reads together.
+func (w *worker) finalRead(ctx context.Context, req history.Request) history.Op {
+	for {
+		op := w.now(ctx, history.Final, req)
+		if op.Result.Outcome == history.OK || w.repeats == finalRepeats || w.run.until(ctx, op.Call+history.Tempo(w.run.cluster.ElectionTimeout)) != nil {
+			return op
+		}
+		w.repeats++
+	}
+}
+
 // finalRanges reads the whole store page by page, as it is: nobody writes any more. Of a store that is not ours it reads
 // what is ours.
 func (d *drive) finalRanges(ctx context.Context, w *worker) (revision int64) {
@@ -156,7 +173,7 @@ func (d *drive) finalRanges(ctx context.Context, w *worker) (revision int64) {
 		req.Limit = min(rangePage, 1+existingPageBytes/max(1, largestPair(d.plan.Loads)))
 	}
 	for ctx.Err() == nil {
-		op := w.now(ctx, history.Final, req)
+		op := w.finalRead(ctx, req)
 		if op.Result.Outcome != history.OK {
 			return revision
 		}
@@ -172,5 +189,5 @@ func (d *drive) finalRanges(ctx context.Context, w *worker) (revision int64) {
 
 // afterLoad is a time limit for reading what the load has written: as long as the load took, if that is longer than the least one.
 func (d *drive) afterLoad(least time.Duration) time.Duration {
-	return max(least, min(d.rec.Now(), d.end)-d.start)
+	return max(least, min(d.rec.Now(), d.loadEnd())-d.start)
 }

@@ -21,6 +21,7 @@ type Plan struct {
 	Loads    []Load
 	Warmup   time.Duration // before the measured part; faults and measuring begin after it
 	Duration time.Duration // of the measured part
+	Overtime time.Duration // how much longer it may go on, so that every fault takes effect
 	Timeout  time.Duration // of one request; past it the outcome is Unknown
 	Schedule nemesis.Schedule
 	Random   bool           // the schedule was chosen at random, so it does without the last faults if there is no time for them
@@ -108,6 +109,7 @@ const (
 	statusEvery   = 200 * time.Millisecond
 	statusTimeout = 500 * time.Millisecond
 	finalReaders  = 16    // for each member
+	finalRepeats  = 4     // of final reads that failed, for each reader
 	finalKeys     = 5_000 // read one by one; beyond, keys are read by ranges alone
 	rangePage     = 1_000 // pairs in one final range read
 	// existingPageBytes limits such a read on an existing cluster, whose members hold the whole answer in memory.

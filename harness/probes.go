@@ -97,7 +97,8 @@ func (p *probes) hook(ctx context.Context, moment nemesis.Moment, hit nemesis.Hi
 			p.writeLast(ctx, hit.Nodes[0])
 		}
 	case nemesis.BeforeHeal:
-		if 2*len(hit.Nodes) < len(p.d.cluster.Nodes) && p.write(ctx, hit) {
+		minority := 2*len(hit.Nodes) < len(p.d.cluster.Nodes)
+		if minority && p.write(ctx, hit) || !minority && p.d.overtime != nil { // there, a fault must meet requests even if the load has a pause
 			p.read(ctx, hit)
 			p.d.until(ctx, p.d.rec.Now()+probeHead)
 		}

@@ -31,8 +31,8 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		return Plan{}, err
 	}
 	plan := Plan{
-		Loads: loads, Warmup: s.Load.Warmup, Duration: s.Load.Duration, Timeout: s.Load.Timeout, Schedule: schedule, Script: script,
-		Seed: seed.Seed(s.Seed), Serializable: s.Load.Consistency == "s", Settle: history.TimeToRecover,
+		Loads: loads, Warmup: s.Load.Warmup, Duration: s.Load.Duration, Overtime: s.Faults.Overtime, Timeout: s.Load.Timeout,
+		Schedule: schedule, Script: script, Seed: seed.Seed(s.Seed), Serializable: s.Load.Consistency == "s", Settle: history.TimeToRecover,
 		Observe: !s.Target.Direct, Evidence: s.Checker.Evidence, Random: len(s.Faults.At)+len(s.Faults.Script) == 0,
 		Meta: history.Meta{
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,

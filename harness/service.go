@@ -3,6 +3,8 @@ package harness
 import (
 	"context"
 	"errors"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -10,11 +12,11 @@ import (
 )
 
 // awaitService tries to read a key through a member until that works, and returns the client with which it did. After
-// history.TimeToRecover, the error is errUnserved. A member that is down is left to the final reads, and to the check of crashes.
+// the time to recover, the error is errUnserved. A member that is down is left to the final reads, and to the check of crashes.
 //
 // These reads aren't operations of the history: a status says why each one failed.
 func (d *drive) awaitService(ctx context.Context, node history.NodeID, key string) (cluster.Client, error) {
-	for end := d.rec.Now() + history.TimeToRecover; ; {
+	for end := d.rec.Now() + d.recoveryTime(); ; {
 		client, why := d.tryRead(ctx, node, key)
 		if client != nil {
 			return client, nil
@@ -31,6 +33,33 @@ func (d *drive) awaitService(ctx context.Context, node history.NodeID, key strin
 			return nil, errUnserved
 		}
 	}
+}
+
+// recoveryTime returns how long the members have to recover.
+func (d *drive) recoveryTime() time.Duration {
+	return (&history.Meta{ElectionTimeout: d.cluster.ElectionTimeout}).RecoveryTime()
+}
+
+// recordRefusals asks the members that haven't recovered for a key, and records why they don't serve it. That often says what is wrong.
+func (d *drive) recordRefusals(ctx context.Context, working []history.NodeID) {
+	keys := d.written.all()
+	var asking sync.WaitGroup
+	for _, node := range d.cluster.Nodes {
+		if len(keys) == 0 || slices.Contains(working, node) {
+			continue
+		}
+		asking.Go(func() {
+			client, why := d.tryRead(ctx, node, keys[0])
+			if client != nil {
+				client.Close()
+				return
+			}
+			s := d.status(ctx, node)
+			s.Unserved = why
+			d.rec.AddStatus(s)
+		})
+	}
+	asking.Wait()
 }
 
 var errUnserved = errors.New("the member serves no reads")

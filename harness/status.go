@@ -43,9 +43,10 @@ func (d *drive) status(ctx context.Context, node history.NodeID) history.Status 
 	return s
 }
 
-// converge waits until all members answer, agree on a leader, and have applied the same log, and says when that was.
-func (d *drive) converge(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, d.plan.Settle)
+// converge waits until all members answer, agree on a leader, and have applied the same log, and says when that was. It returns
+// the members that work: all of them, or else a majority that has converged without the others, or none.
+func (d *drive) converge(ctx context.Context) (converged bool, working []history.NodeID) {
+	ctx, cancel := context.WithTimeout(ctx, d.plan.Settle+d.recoveryTime()-history.TimeToRecover)
 	defer cancel()
 	var before []history.Status
 	restarted := map[history.NodeID]bool{}
@@ -61,13 +62,29 @@ func (d *drive) converge(ctx context.Context) bool {
 		}
 		if (d.cluster.Prefix != "" || d.cluster.Leaderless) && up(now) || agree(now) && (level(now) || idle(before, now) || d.rec.Now()-began >= restless && caughtUp(before, now)) {
 			d.rec.UpdateMeta(func(m *history.Meta) { m.Converged = d.rec.Now() })
-			return true
+			return true, d.cluster.Nodes
 		}
 		if d.until(ctx, d.rec.Now()+statusEvery/4) != nil {
-			return false
+			return false, workingMajority(before, d.cluster.Leaderless) // the last look may have been cut short
 		}
 		before = now
 	}
+}
+
+// workingMajority returns the members that are level with their leader, if they are a majority. Without a known leader, answering is enough.
+func workingMajority(all []history.Status, leaderless bool) []history.NodeID {
+	for _, leader := range all {
+		var working []history.NodeID
+		for _, s := range all {
+			if pair := []history.Status{leader, s}; leaderless && s.Up || leader.Leader == leader.Node && agree(pair) && level(pair) {
+				working = append(working, s.Node)
+			}
+		}
+		if 2*len(working) > len(all) {
+			return working
+		}
+	}
+	return nil
 }
 
 // statuses asks all members about themselves at once.

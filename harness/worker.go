@@ -20,6 +20,7 @@ type worker struct {
 	process history.Process
 	last    history.Op
 	limits  *timeouts // of the load's requests
+	repeats int       // of final reads
 }
 
 // openLoop sends the first, first+stride, … operation of a load when it is due, or as soon afterwards as the worker
@@ -41,19 +42,23 @@ func (w *worker) openLoop(ctx context.Context, pace workloads.Pace, first, strid
 			return
 		}
 	}
-	if total == 0 || n <= total { // the load lasts until the next operation would be due, or its rate would seem higher than it is
+	if total == 0 && w.run.overtime != nil {
+		w.workOvertime(ctx, first, stride)
+	} else if total == 0 || n <= total { // the load lasts until the next operation would be due, or its rate would seem higher than it is
 		_ = w.run.until(ctx, min(w.run.start+pace(n), w.run.end))
 	}
 }
 
-// sendAt sends an operation of an open loop, or counts it if the load is over first. It returns false if the workload has no more.
+// sendAt sends an operation of an open loop, or counts it if the load is over first. It returns false if there is no more to send.
 func (w *worker) sendAt(ctx context.Context, due time.Duration) bool {
-	_ = w.run.until(ctx, due) // ctx is looked at below
+	if _ = w.run.duringLoad(ctx, due); due >= w.run.loadEnd() { // ctx is looked at below
+		return false
+	}
 	since, shut := w.run.gates.since(w.node)
 	if shut && due >= since {
 		return true
 	}
-	for shut && w.run.rec.Now() < w.run.end && w.run.until(ctx, w.run.rec.Now()+gateLook) == nil {
+	for shut && w.run.rec.Now() < w.run.loadEnd() && w.run.until(ctx, w.run.rec.Now()+gateLook) == nil {
 		_, shut = w.run.gates.since(w.node)
 	}
 	switch {
@@ -61,7 +66,7 @@ func (w *worker) sendAt(ctx context.Context, due time.Duration) bool {
 		if due < w.run.interruption() {
 			w.leave(due)
 		}
-	case w.run.rec.Now() >= w.run.end:
+	case w.run.rec.Now() >= w.run.loadEnd():
 		w.leave(due)
 	default:
 		req, ok := w.request(ctx)
@@ -84,7 +89,7 @@ func (w *worker) leave(due time.Duration) {
 func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 	w.limits = &timeouts{parent: ctx, limit: w.run.plan.Timeout}
 	defer w.limits.close()
-	for ctx.Err() == nil && w.run.rec.Now() < w.run.end {
+	for ctx.Err() == nil && w.run.rec.Now() < w.run.loadEnd() {
 		if _, shut := w.run.gates.since(w.node); shut {
 			if w.run.until(ctx, w.run.rec.Now()+gateLook) != nil {
 				return
@@ -96,7 +101,7 @@ func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 			return
 		}
 		due := w.run.rec.Now()
-		if due >= w.run.end || !take() {
+		if due >= w.run.loadEnd() || !take() {
 			return
 		}
 		w.load(due, &req)
@@ -120,8 +125,8 @@ func (w *worker) request(ctx context.Context) (history.Request, bool) {
 		if !ok || req.Kind != history.Pause {
 			return req, ok
 		}
-		until := min(w.run.rec.Now()+time.Duration(req.Wait), w.run.end)
-		if w.run.until(ctx, until) != nil || until == w.run.end {
+		until := min(w.run.rec.Now()+time.Duration(req.Wait), w.run.loadEnd())
+		if w.run.duringLoad(ctx, until) != nil || until >= w.run.loadEnd() {
 			return req, false
 		}
 	}
@@ -134,6 +139,7 @@ func (w *worker) load(due time.Duration, req *history.Request) {
 	}
 	w.do(w.limits.begin(), w.run.stage(due), due, req)
 	w.limits.done()
+	w.run.overtime.count(&w.last)
 }
 
 // finalPatience is the least time that a final read gets, however impatient the clients of the load are.

@@ -191,10 +191,10 @@ func (e Effect) known() bool {
 	return false
 }
 
-// FaultCount is the number of faults, without the routine work beside them.
+// FaultCount is the number of faults, without the routine work beside them, and without attempts that were repeated.
 func (h *History) FaultCount() (n int) {
 	for i := range h.Faults {
-		if !h.Faults[i].Beside {
+		if f := &h.Faults[i]; !f.Beside && !f.Repeated {
 			n++
 		}
 	}

@@ -86,10 +86,22 @@ type Fault struct {
 	LeaderBefore NodeID   `json:"leader_before,omitempty"`
 	TermBefore   uint64   `json:"term_before,omitempty"`
 	Step         string   `json:"step"` // the schedule's line: "at 8s for 2s kill leader"
+	// Unprompted says that the event of its step didn't come, and that it struck anyway.
+	Unprompted bool `json:"unprompted,omitempty"`
+	// Repeated says that it failed or had no effect, and that a later fault is another attempt at the same step.
+	Repeated bool `json:"repeated,omitempty"`
+	// Revived says that after its disk errors, each target has either served a write or been restarted.
+	Revived bool `json:"revived,omitempty"`
 }
 
-// TimeToRecover is how long members have to catch up once all faults are healed, and then again to serve a read.
+// TimeToRecover is how long members have at least to catch up once all faults are healed, and then again to serve a read.
 const TimeToRecover = 30 * time.Second
+
+// RecoveryTime is TimeToRecover, or longer for a store with slow elections: several in a row may fail.
+func (m *Meta) RecoveryTime() time.Duration { return max(TimeToRecover, 15*m.ElectionTimeout) }
+
+// Tempo returns the unit of the times that must allow for an election: the election timeout, but at least a second.
+func Tempo(electionTimeout time.Duration) time.Duration { return max(electionTimeout, time.Second) }
 
 // Status is what a member said of itself at one moment, or that it said nothing.
 type Status struct {

@@ -93,14 +93,17 @@ var bandwidth = Fault{
 		limit(bandwidths[hit.Shape])
 		return func(context.Context) error { limit(0); return nil }, nil
 	},
-	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
-		for _, l := range linksOf(hit) {
-			if held := c.Network.Traffic(l.from, l.to).Held; held > 0 {
-				return fmt.Sprintf("%d bytes wait in the link %s to %s", held, l.from, l.to), true
-			}
+	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) { return waitingBytes(c, hit) },
+}
+
+// waitingBytes describes the first link between the targets and the other members in which bytes wait, if there is one.
+func waitingBytes(c *cluster.Cluster, hit Hit) (string, bool) {
+	for _, l := range linksOf(hit) {
+		if held := c.Network.Traffic(l.from, l.to).Held; held > 0 {
+			return fmt.Sprintf("%d bytes wait in the link %s to %s", held, l.from, l.to), true
 		}
-		return "no bytes wait in the links", false
-	},
+	}
+	return "no bytes wait in the links", false
 }
 
 // readerBytes is how much slow clients read in a second.

@@ -19,7 +19,7 @@ const delayReads = 3
 var delay = Fault{
 	Name:   "delay",
 	Doc:    "Delay messages between the targets and the other members, in both directions, with a jitter of half the delay.",
-	Proof:  "the fastest of three linearizable reads at a target takes at least one round trip",
+	Proof:  "the fastest of three linearizable reads at a target takes at least one round trip, or else bytes wait in the links",
 	Limits: "within a connection, bytes are only delayed, not lost or reordered",
 	Levers: []Lever{Links}, Least: 2, Target: at("leader"),
 	Shapes: []string{"50ms", "20ms", "200ms"}, Effects: does(history.Slows),
@@ -39,7 +39,11 @@ var delay = Fault{
 	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		by, _ := time.ParseDuration(hit.Shape)
 		least := 2 * (by - by/2) // with the lowest jitter in both directions
+		waiting, full := waitingBytes(c, hit)
 		took, err := fastestRead(ctx, c, hit.Nodes[0])
+		if full && (err != nil || took < least) { // the target may have no leader, or answer reads without asking the others
+			return waiting, true
+		}
 		if err != nil {
 			return err.Error(), false
 		}

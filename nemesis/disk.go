@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -59,7 +60,7 @@ var brokenDisk = Fault{
 	Name: "disk",
 	Doc: "Let the disks misbehave. slow: each sync takes 100 ms longer. stall: everything that is written, and every sync, waits until the fault is healed. " +
 		"write-errors, read-errors: writes and syncs, or reads, fail with an I/O error. full: nothing can be written, as if there were no space left; files can still be renamed, shortened, and removed. flipped-bits: each read has one wrong bit. " +
-		"For read-errors and flipped-bits, the processes are started again, because the kernel remembers what they have read. Heal by mending the disks, and by starting the processes that have ended.",
+		"For read-errors and flipped-bits, the processes are started again, because the kernel remembers what they have read. Heal by mending the disks, by starting the processes that have ended, and by restarting those that no longer serve writes.",
 	Proof:  "the number of syncs that were slow, of changes that wait, of operations that failed, or of reads with a wrong bit",
 	Limits: "a full disk also refuses to overwrite, as copy-on-write file systems do. etcd doesn't notice wrong bits in its database, so Whitewater may report wrong data",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("leader"),
@@ -73,7 +74,13 @@ var brokenDisk = Fault{
 					return err
 				}
 			}
-			return errors.Join(mendDisks(c, hit.Nodes), awaitEnds(ctx, c, hit, func(n history.NodeID) bool { return c.Disks.Events(n).Refused > 0 }), restarting(c, hit)(ctx))
+			refused := func(n history.NodeID) bool { return c.Disks.Events(n).Refused > 0 }
+			err := errors.Join(mendDisks(c, hit.Nodes), awaitEnds(ctx, c, hit, refused))
+			survivors := slices.DeleteFunc(running(c, hit.Nodes), func(n history.NodeID) bool { return kind.restart || !refused(n) })
+			if err = errors.Join(err, restarting(c, hit)(ctx)); err != nil || !slices.Contains(kind.effects, history.SparesData) {
+				return err
+			}
+			return revive(ctx, c, hit, survivors)
 		}
 		if !kind.restart {
 			return heal, breakDisks(c, hit.Nodes, kind.fault)
@@ -113,6 +120,41 @@ func awaitEnds(ctx context.Context, c *cluster.Cluster, hit Hit, may func(histor
 		}
 		return nil
 	})
+}
+
+// revivePatience is how long a member may take to serve again after disk errors, in multiples of history.Tempo.
+const revivePatience = 3
+
+// revive restarts the members that have survived errors of their disks, unless they serve a write. A store may rightly stop working after
+// such an error until an operator restarts it. After that, it has no excuse for staying down.
+func revive(ctx context.Context, c *cluster.Cluster, hit Hit, survivors []history.NodeID) error {
+	if hit.serves == nil {
+		return nil
+	}
+	waiting, cancel := context.WithTimeout(ctx, min(revivePatience*history.Tempo(c.ElectionTimeout), healTimeout/2))
+	defer cancel()
+	err := each(survivors, func(n history.NodeID) error {
+		for c.Status != nil && !c.Status(waiting, n).Up || !hit.serves(waiting, n) {
+			if sleep(waiting, askEvery) != nil {
+				return restartUnserving(ctx, c, hit, n)
+			}
+		}
+		return nil
+	})
+	hit.notes.revived = err == nil
+	return err
+}
+
+// restartUnserving restarts a member, unless another fault has taken over its process.
+func restartUnserving(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID) error {
+	if state := c.Process.State(n); state != "running" && state != "exited" {
+		return nil
+	}
+	hit.say("%s served no write after its disk was mended, so it was restarted", n)
+	if err := endProcess(ctx, "kill", c.Process.Kill)(n); err != nil {
+		return err
+	}
+	return restarting(c, Hit{Nodes: []history.NodeID{n}})(ctx)
 }
 
 func orSlow(shape string) string {

@@ -8,13 +8,43 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// eventPatience is how long a step waits for its event. An election takes up to two timeouts, and etcd's are 1 s.
-const eventPatience = 3 * time.Second
+// OnFile begins the event of a power loss that strikes at an operation on a file. The end of the file's name follows: "file:.wal".
+const OnFile = "file:"
+
+// file returns the end of the name of the file at which the step strikes, or "".
+func (s Step) file() string {
+	if end, ok := strings.CutPrefix(s.On, OnFile); ok {
+		return end
+	}
+	return ""
+}
+
+// waits reports whether the step waits for a message or a line in a log. For an operation on a file, the disk does the waiting.
+func (s Step) waits() bool { return s.On != "" && s.file() == "" }
+
+// chooser returns the function that chooses a step's nodes, and waits for its event.
+func (r *run) chooser(s Step) func(context.Context, *rand.Rand, Step, *history.Fault) (Hit, error) {
+	switch {
+	case !s.waits():
+		return r.choose
+	case strings.HasPrefix(s.On, OnLog):
+		return r.chooseAtLine
+	}
+	return r.chooseAtEvent
+}
+
+// withoutEvent decides what becomes of a step whose event didn't come.
+func (r *run) withoutEvent(ctx context.Context, hit Hit, f *history.Fault, missed error) (Hit, error) {
+	if !r.Insist || ctx.Err() != nil {
+		return Hit{}, missed
+	}
+	f.Unprompted, f.Evidence = true, append(f.Evidence, missed.Error()+", so it struck anyway")
+	return hit, nil
+}
 
 // Events lists the types of messages that a step can wait for.
 func Events() []string { return slices.Clone(messageTypes) }
@@ -29,6 +59,13 @@ func (s Step) checkEvent() error {
 	case strings.HasPrefix(s.On, OnLog):
 		_, err := parseLogEvent(s.On)
 		return err
+	case strings.HasPrefix(s.On, OnFile) && (s.Fault != powerLoss.Name || s.Shape == lyingSyncs || s.Shape == atName):
+		return fmt.Errorf("%s: only %s can wait for a file, and not with the shape %s or %s", s.On, powerLoss.Name, atName, lyingSyncs)
+	case strings.HasPrefix(s.On, OnFile):
+		if s.file() == "" || strings.ContainsFunc(s.file(), breaksLine) {
+			return fmt.Errorf(`%q: expected the end of a file's name without spaces, # or " after %s, such as %[2]s.wal`, s.On, OnFile)
+		}
+		return nil
 	case s.Target.proxied():
 		return fmt.Errorf("%s can't wait for a message of %s: only members send Raft messages", s.Fault, s.Target)
 	}
@@ -65,14 +102,14 @@ func (r *run) chooseAtEvent(ctx context.Context, rng *rand.Rand, step Step, f *h
 		}
 		return false
 	})
-	_ = r.Until(waiting, r.Now()+eventPatience) // seen says why it returned
+	_ = r.Until(waiting, r.Now()+eventPatience*r.tempo) // seen says why it returned
 	end()
 	mu.Lock()
 	defer mu.Unlock()
+	hit.Leader, f.LeaderBefore, f.TermBefore = leader, leader, term
 	if seen == "" {
-		return Hit{}, fmt.Errorf("no %s from or to %s within %v", step.On, join(hit.Nodes), eventPatience)
+		return r.withoutEvent(ctx, hit, f, fmt.Errorf("no %s from or to %s within %v", step.On, join(hit.Nodes), eventPatience*r.tempo))
 	}
 	f.Evidence = append(f.Evidence, seen)
-	hit.Leader, f.LeaderBefore, f.TermBefore = leader, leader, term
 	return hit, nil
 }

@@ -25,7 +25,7 @@ const (
 // parseLogEvent returns the pattern of the line that a step waits for.
 func parseLogEvent(on string) (*regexp.Regexp, error) {
 	text := strings.TrimPrefix(on, OnLog)
-	if text == "" || strings.ContainsFunc(text, func(c rune) bool { return c <= ' ' || c == '#' || c == '"' }) {
+	if text == "" || strings.ContainsFunc(text, breaksLine) {
 		return nil, fmt.Errorf(`%q: expected a regular expression without spaces, # or " after %s, such as %[2]sapplying.snapshot`, on, OnLog)
 	}
 	if _, err := regexp.Compile(text); err != nil {
@@ -33,6 +33,9 @@ func parseLogEvent(on string) (*regexp.Regexp, error) {
 	}
 	return regexp.Compile("(?i)" + text)
 }
+
+// breaksLine reports whether a character can't be part of a word in a schedule's line.
+func breaksLine(c rune) bool { return c <= ' ' || c == '#' || c == '"' }
 
 // chooseAtLine chooses a step's nodes, and returns soon after one of them has logged the step's line.
 func (r *run) chooseAtLine(ctx context.Context, rng *rand.Rand, step Step, f *history.Fault) (Hit, error) {
@@ -51,7 +54,7 @@ func (r *run) chooseAtLine(ctx context.Context, rng *rand.Rand, step Step, f *hi
 	for _, node := range hit.Nodes {
 		before[node] = r.c.Logs.Tail(node, logLines)
 	}
-	for end := r.Now() + eventPatience; r.Now() < end && r.Until(ctx, r.Now()+logEvery) == nil; {
+	for end := r.Now() + eventPatience*r.tempo; r.Now() < end && r.Until(ctx, r.Now()+logEvery) == nil; {
 		for _, node := range hit.Nodes {
 			if known := before[node]; slices.Equal(r.c.Logs.Tail(node, 1), known[max(0, len(known)-1):]) {
 				continue
@@ -65,5 +68,5 @@ func (r *run) chooseAtLine(ctx context.Context, rng *rand.Rand, step Step, f *hi
 			before[node] = lines
 		}
 	}
-	return Hit{}, fmt.Errorf("%s logged no line with %s within %v", join(hit.Nodes), strings.TrimPrefix(step.On, OnLog), eventPatience)
+	return r.withoutEvent(ctx, hit, f, fmt.Errorf("%s logged no line with %s within %v", join(hit.Nodes), strings.TrimPrefix(step.On, OnLog), eventPatience*r.tempo))
 }

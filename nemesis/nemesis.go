@@ -91,15 +91,20 @@ type Hit struct {
 	Seed    uint64 // for other random choices of the fault
 	// Count is a number that Inject leaves for Verify, such as how often the fault has done something.
 	Count  *atomic.Int64
+	file   string  // the end of the name of the file that the step waits for; "" = none
 	course *course // of a script; nil = another fault
 	beside bool    // routine work beside other faults
 	notes  *notes
+	// serves sends a write through a node, and reports whether it was acknowledged; nil = not possible.
+	serves func(context.Context, history.NodeID) bool
 }
 
 // notes is what happened in the course of a fault, for its record.
 type notes struct {
 	mu    sync.Mutex
 	lines []string
+	// revived is set by the Heal of a fault; see history.Fault.
+	revived bool
 }
 
 // say adds a note.

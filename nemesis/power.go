@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,7 +43,7 @@ var powerTargets = []choice{
 var powerLoss = Fault{
 	Name: "power-loss",
 	Doc: "Kill the processes (SIGKILL) in the middle of a sync, and drop everything that they had written and not synced; heal by starting them again. " +
-		"torn: any of the sectors and names that weren't synced may survive. at-write, at-name: it happens when something is written, or a file is created, renamed, or removed; at-log, at-snapshot, at-database: when etcd writes or syncs this file. " +
+		"torn: any of the sectors and names that weren't synced may survive. at-write, at-name: it happens when something is written, or a file is created, renamed, or removed; at-log, at-snapshot, at-database: when etcd writes or syncs this file; for another store, `on: file:END` names the file by the end of its name. " +
 		"lying-syncs: until the fault is healed, syncs report success without making anything durable, and the power fails at its end. Only a store on a broken disk loses data then, but Whitewater reports it like any other loss.",
 	Proof:  "the processes are gone, and there were changes to lose; lying-syncs: the number of syncs without effect",
 	Limits: "the members' disks lose power, not the machine's",
@@ -80,13 +81,12 @@ var powerLoss = Fault{
 func cutOf(hit Hit) cluster.PowerCut {
 	rng := rand.New(rand.NewPCG(hit.Seed, 0))
 	cut := cluster.PowerCut{Before: "sync", Torn: hit.Shape != "plain", Seed: rng.Uint64()}
-	switch hit.Shape {
-	case atWrite:
+	switch cut.File = cmp.Or(hit.file, powerFiles[hit.Shape]); {
+	case hit.Shape == atWrite:
 		cut.Before, cut.After = "write", rng.IntN(24)
-	case atName:
+	case hit.Shape == atName:
 		cut.Before, cut.After = "name", rng.IntN(3)
-	case atLog, atSnapshot, atDatabase:
-		cut.File = powerFiles[hit.Shape]
+	case cut.File != "":
 		if rng.IntN(2) == 0 {
 			cut.Before, cut.After = "write", rng.IntN(4)
 		}

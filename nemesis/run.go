@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,12 +17,18 @@ import (
 
 // Limits for one fault. If one is reached, the fault's record says so.
 const (
-	injectTimeout  = 20 * time.Second
-	healTimeout    = 30 * time.Second
-	leaderPatience = 10 * time.Second // how long a step waits until there is a leader
-	askTimeout     = 500 * time.Millisecond
-	askEvery       = 50 * time.Millisecond
-	verifyEvery    = 20 * time.Millisecond
+	injectTimeout = 20 * time.Second
+	healTimeout   = 30 * time.Second
+	askTimeout    = 500 * time.Millisecond
+	askEvery      = 50 * time.Millisecond
+	verifyEvery   = 20 * time.Millisecond
+)
+
+// These limits are multiples of history.Tempo.
+const (
+	targetPatience = 10 // how long a step waits until there is a leader
+	eventPatience  = 3  // how long it waits for its event; an election takes up to two timeouts
+	effectPatience = 2  // how much longer than planned a fault lasts if Deps.Insist is set and its effect hasn't shown
 )
 
 // Moment is a point in the course of a fault at which probes run.
@@ -50,18 +55,22 @@ type Deps struct {
 	Script  Script                                            // what the fault "script" does
 	Ask     Ask                                               // sends a script's requests
 	Execute Execute                                           // runs the commands of steps; nil = not possible
+	// Insist makes every step count, however long that takes. A step waits for its targets to run, strikes even if its event doesn't
+	// come, lasts until its effect shows, and is repeated after all others if it still had none.
+	Insist bool
 }
 
 // Run carries out the schedule and returns when every fault is healed. When ctx ends, it heals active faults at once and
 // skips the rest. Steps that don't overlap in the schedule never overlap in time, even if one takes longer than planned.
 func Run(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) {
-	r := &run{c: c, Deps: deps, last: len(s) - 1}
+	r := &run{c: c, Deps: deps, last: len(s) - 1, tempo: history.Tempo(c.ElectionTimeout)}
+	records := make([]*history.Fault, len(s))
 	healed, ended := make([]chan struct{}, len(s)), make([]chan struct{}, len(s))
 	var wg sync.WaitGroup
 	for i, step := range s {
 		healed[i], ended[i] = make(chan struct{}), make(chan struct{})
 		awaited := ended
-		if step.On != "" { // the message may come while the probes after an earlier fault still run
+		if step.waits() { // the message may come while the probes after an earlier fault still run
 			awaited = healed
 		}
 		var before []chan struct{}
@@ -76,15 +85,19 @@ func Run(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) {
 			isHealed := sync.OnceFunc(func() { close(healed[i]) })
 			defer isHealed()
 			if r.wait(ctx, step.At, before) {
-				r.step(ctx, i, step, seed, isHealed)
+				records[i] = r.step(ctx, i, step, seed, isHealed)
 			}
 		})
 	}
 	wg.Wait()
+	if r.Insist {
+		r.repeatMisses(ctx, s, records)
+	}
 }
 
 type run struct {
 	Deps
+	tempo   time.Duration
 	last    int // the number of the last step
 	c       *cluster.Cluster
 	acting  sync.Mutex // held from choosing nodes until they are hit, so that two steps don't choose the same
@@ -99,8 +112,9 @@ func (r *run) wait(ctx context.Context, at time.Duration, before []chan struct{}
 	return r.Until(ctx, r.Start+at) == nil && ctx.Err() == nil
 }
 
-// step carries out one step, from choosing its nodes to healing.
-func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, healed func()) {
+// step carries out one step, from choosing its nodes to healing, and returns its record. That is nil if the run ended before it
+// hit anything.
+func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, healed func()) (record *history.Fault) {
 	f := history.Fault{
 		ID: id, Step: planned.String(), Name: planned.Fault, Target: string(planned.Target), Shape: planned.Shape, Start: r.Now(), Beside: planned.Beside,
 	}
@@ -108,6 +122,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	defer func() {
 		if !skipped {
 			r.Record(f)
+			record = &f
 		}
 	}()
 	step, fault, err := planned.withDefaults()
@@ -131,13 +146,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		patience, acting = routinePatience, new(sync.Mutex)
 	}
 	acting.Lock()
-	choose := r.choose
-	if strings.HasPrefix(step.On, OnLog) {
-		choose = r.chooseAtLine
-	} else if step.On != "" {
-		choose = r.chooseAtEvent
-	}
-	hit, err := choose(ctx, rng, step, &f)
+	hit, err := r.chooser(step)(ctx, rng, step, &f)
 	if err != nil {
 		acting.Unlock()
 		skipped = ctx.Err() != nil // the run ended before anything was hit, as for the steps after this one
@@ -148,8 +157,11 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		hit.course, f.Effects = newCourse(r.Script, r.c, r.Ask, hit), r.Script.effects()
 	}
 	hit.Effects, hit.notes = f.Effects, &notes{}
+	if r.Ask != nil {
+		hit.serves = r.serves
+	}
 	f.Nodes, f.Start = hit.Nodes, r.Now()
-	if step.On == "" { // the moment would be over after a probe
+	if !step.waits() { // the moment would be over after a probe
 		r.probe(ctx, BeforeInject, hit)
 	}
 	r.Record(f)
@@ -163,7 +175,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		r.execute(ctx, step, hit, &f)
 	default:
 		length := step.For
-		if id < r.last { // on a busy machine, faults take longer than planned; later ones should still be complete before the run ends
+		if id < r.last && !r.Insist { // on a busy machine, faults take longer than planned; later ones should still be complete before the run ends
 			length -= min(max(f.Start-r.Start-step.At, 0), step.For/3)
 		}
 		r.hold(ctx, fault, hit, f.Active+length, &f)
@@ -174,9 +186,17 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 			f.Error = join(slices.DeleteFunc([]string{f.Error, "heal: " + err.Error()}, func(s string) bool { return s == "" }))
 		}
 	}
-	f.End, f.Evidence = r.Now(), append(f.Evidence, hit.notes.lines...)
+	f.End, f.Evidence, f.Revived = r.Now(), append(f.Evidence, hit.notes.lines...), hit.notes.revived
 	healed()
 	r.probe(ctx, AfterHeal, hit)
+	return
+}
+
+// serves implements Hit.serves.
+func (r *run) serves(ctx context.Context, n history.NodeID) bool {
+	r.probing.Lock()
+	defer r.probing.Unlock()
+	return r.Ask(ctx, n, true)
 }
 
 func (r *run) inject(ctx context.Context, patience time.Duration, fault Fault, hit Hit) (Heal, error) {
@@ -209,15 +229,19 @@ func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration,
 		}
 		return ok
 	}
-	for ctx.Err() == nil && r.Now() < end {
-		if verify(end - r.Now()) {
+	latest := end
+	if r.Insist {
+		latest += effectPatience * r.tempo
+	}
+	for ctx.Err() == nil && r.Now() < latest {
+		if verify(latest - r.Now()) {
 			r.probe(ctx, Active, hit)
 			if hit.Scripted() { // its last step is its end
 				return
 			}
 			break
 		}
-		_ = r.Until(ctx, min(r.Now()+verifyEvery, end))
+		_ = r.Until(ctx, min(r.Now()+verifyEvery, latest))
 	}
 	if r.Until(ctx, end) == nil {
 		r.probe(ctx, BeforeHeal, hit)
@@ -229,10 +253,10 @@ func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration,
 
 // choose resolves the step's target to nodes. If it needs a leader, it waits for one.
 func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.Fault) (Hit, error) {
-	for deadline := r.Now() + leaderPatience; ; {
+	for deadline := r.Now() + targetPatience*r.tempo; ; {
 		var leader history.NodeID
 		var term uint64
-		if step.On == "" || !named(step.Target) { // a member that is starting answers late, and the message wouldn't wait for that
+		if !step.waits() || !named(step.Target) { // a member that is starting answers late, and the message wouldn't wait for that
 			leader, term = findLeader(ctx, r.c)
 		}
 		among := r.c.Nodes
@@ -243,13 +267,16 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 		if err == nil {
 			f.LeaderBefore, f.TermBefore = leader, term
 			others := slices.DeleteFunc(slices.Clone(among), func(n history.NodeID) bool { return slices.Contains(nodes, n) })
-			return Hit{Nodes: nodes, Others: others, Leader: leader, Shape: step.Shape, Seed: rng.Uint64(), Count: new(atomic.Int64), beside: step.Beside}, nil
+			return Hit{
+				Nodes: nodes, Others: others, Leader: leader, Shape: step.Shape, Seed: rng.Uint64(), Count: new(atomic.Int64),
+				file: step.file(), beside: step.Beside,
+			}, nil
 		}
-		if !errors.Is(err, ErrNoLeader) {
+		if !errors.Is(err, ErrNoLeader) && !(r.Insist && errors.Is(err, errNotRunning)) {
 			return Hit{}, err
 		}
 		if r.Now() >= deadline {
-			return Hit{}, fmt.Errorf("%w, for %v", err, leaderPatience)
+			return Hit{}, fmt.Errorf("%w, for %v", err, targetPatience*r.tempo)
 		}
 		if err := r.Until(ctx, r.Now()+askEvery); err != nil {
 			return Hit{}, err

@@ -24,6 +24,8 @@ type stage struct {
 	faults map[int]history.Fault
 	epoch  time.Time
 	probe  func(context.Context, nemesis.Moment, nemesis.Hit)
+	insist bool
+	ask    nemesis.Ask
 }
 
 func newStage() *stage { return &stage{faults: map[int]history.Fault{}, epoch: time.Now()} }
@@ -54,7 +56,7 @@ func (s *stage) run(ctx context.Context, c *cluster.Cluster, lines ...string) []
 		panic(err)
 	}
 	nemesis.Run(ctx, c, schedule, nemesis.Deps{
-		Now: s.now, Until: s.until, Record: s.record, Rand: rng(1), Probe: s.probe,
+		Now: s.now, Until: s.until, Record: s.record, Rand: rng(1), Probe: s.probe, Insist: s.insist, Ask: s.ask,
 	})
 	return slices.SortedFunc(maps.Values(s.faults), func(a, b history.Fault) int { return cmp.Compare(a.ID, b.ID) })
 }

@@ -36,6 +36,21 @@ func (t Target) proxied() bool {
 // ErrNoLeader means that the target needs a leader and there is none. It may work later.
 var ErrNoLeader = errors.New("no leader")
 
+// errNotRunning means that the target needs nodes that aren't running at the moment.
+var errNotRunning = errors.New("not running")
+
+// shortage is an errNotRunning for a target that isn't one named node.
+type shortage struct {
+	target     Target
+	need, have int
+}
+
+func (s shortage) Error() string {
+	return fmt.Sprintf("not enough running nodes for target %s: need %d, have %d", s.target, s.need, s.have)
+}
+
+func (shortage) Unwrap() error { return errNotRunning }
+
 func (t Target) check() error {
 	if slices.Contains(Targets, t) || nodeName.MatchString(string(t)) {
 		return nil
@@ -80,7 +95,7 @@ func (t Target) Pick(rng *rand.Rand, nodes []history.NodeID, leader history.Node
 	case !slices.Contains(nodes, n):
 		return nil, fmt.Errorf("unknown node %s; allowed: %s", n, join(nodes))
 	case !slices.Contains(up, n):
-		return nil, fmt.Errorf("%s is not running", n)
+		return nil, fmt.Errorf("%s is %w", n, errNotRunning)
 	default:
 		return []history.NodeID{n}, nil
 	}
@@ -89,7 +104,7 @@ func (t Target) Pick(rng *rand.Rand, nodes []history.NodeID, leader history.Node
 // choose returns k of the nodes at random, in their original order.
 func choose(rng *rand.Rand, from []history.NodeID, k int, t Target) ([]history.NodeID, error) {
 	if k > len(from) {
-		return nil, fmt.Errorf("not enough running nodes for target %s: need %d, have %d", t, k, len(from))
+		return nil, shortage{t, k, len(from)}
 	}
 	var picked []history.NodeID
 	places := rng.Perm(len(from))[:k]

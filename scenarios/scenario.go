@@ -125,6 +125,8 @@ type Faults struct {
 	Gap      time.Duration // minimum time from the end of a fault to the start of the next; 0 = a share of the interval
 	At       []Step
 	Script   []string // lines of a fault that waits for messages
+	// Overtime is how much longer the load may go on, so that every fault takes effect; 0 = it ends on time.
+	Overtime time.Duration
 }
 
 // Step is a fault at a fixed time after the start of the load.
@@ -133,7 +135,7 @@ type Step struct {
 	Do     string
 	Target string // "" = the fault's default
 	Shape  string // "" = the fault's default
-	On     string // the Raft message or the line of a log that the fault waits for; "" = none
+	On     string // the Raft message, the line of a log, or the file that the fault waits for; "" = none
 	// Command is what the shell runs for the fault "run"; For is its time limit.
 	Command string
 }

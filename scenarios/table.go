@@ -101,5 +101,6 @@ func faultsTable(f *Faults, n Names) object {
 		{"gap", "minimum time from the end of a random fault to the start of the next; 0 = 24 to 36 % of the interval", duration(&f.Gap)},
 		{"at", "faults at fixed times, in addition to the random ones", steps(&f.At, withCommand(n.Faults))},
 		{"script", "a fault that waits for Raft messages between members, step by step (docs/FAULTS.md#scripts); it is repeated like a random fault", textList{&f.Script}},
+		{"overtime", "how much longer the load may go on, so that late faults still run and those without effect are repeated (docs/FAULTS.md#overtime); 0s = it ends on time", duration(&f.Overtime)},
 	}
 }

@@ -105,7 +105,7 @@ var ofLiveness = []Excuse{
 		Guess:    true,
 		Unknown:  true,
 		Symptoms: stuckKinds + "; " + stallKinds,
-		Covers:   func(h *history.History, _ *verdict.Finding) bool { return 2*h.Meta.LoadStart > history.TimeToRecover },
+		Covers:   func(h *history.History, _ *verdict.Finding) bool { return 2*h.Meta.LoadStart > h.Meta.RecoveryTime() },
 	},
 	{
 		Name:     ClientOrProxy,

@@ -16,20 +16,57 @@ import (
 
 // What a run has to show before its other verdicts mean something.
 const (
-	enoughOps     = 50           // operations that succeeded during the load
-	enoughOfKind  = 10           // of each kind that was asked so often, or a tenth of what was asked
-	enoughInPhase = 10           // in each kind of phase that lasted
-	lasting       = time.Second  // long enough for a phase to be held to it
-	recovering    = 2 * lasting  // the same for recovery, which is by definition the time until enough succeeds
-	electing      = 10 * lasting // how long no client may be served after a majority was lost
+	enoughOps     = 50 // operations that succeeded during the load
+	enoughOfKind  = 10 // of each kind that was asked so often, or a tenth of what was asked
+	enoughInPhase = 10 // in each kind of phase that lasted
 )
+
+// These times are multiples of history.Tempo.
+const (
+	lasting    = 1  // long enough for a phase to be held to enoughInPhase
+	recovering = 2  // the same for recovery, which is by definition the time until enough succeeds
+	electing   = 10 // how long no client may be served after a majority was lost
+)
+
+// Tally counts the operations of a load. The zero value is empty.
+type Tally struct {
+	ok, all [history.Pause]int // by kind
+	total   int                // that succeeded
+}
+
+// Add counts an operation that has returned.
+func (t *Tally) Add(op *history.Op) {
+	if op.Request.User != "" && op.Result.Outcome == history.Fail {
+		return // many requests of users are meant to be refused; see checkAuth
+	}
+	if op.Result.Outcome == history.OK {
+		t.total++
+	}
+	if kind := op.Request.Kind; kind < history.Pause {
+		if t.all[kind]++; op.Result.Outcome == history.OK || expectedRefusal(op) {
+			t.ok[kind]++
+		}
+	}
+}
+
+// Enough reports whether as many operations have succeeded, in all and of each kind, as the check "activity" asks for.
+func (t *Tally) Enough() bool { return t.total >= enoughOps && len(t.scarce()) == 0 }
+
+// scarce returns the kinds of operations of which too few have succeeded.
+func (t *Tally) scarce() (kinds []history.Kind) {
+	for kind := range history.Pause {
+		if n := t.all[kind]; n >= enoughOfKind && t.ok[kind] < min(enoughOfKind, n/10) {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}
 
 // activity checks that enough happened for the other verdicts to mean something: a run with few operations, or with faults that did
 // nothing, passes every other check. It never says Fail.
 type activity struct {
 	planned  bool
-	ok, all  [history.Pause]int // by kind
-	total    int                // that succeeded
+	tally    Tally
 	progress *progress
 
 	unmet      []*history.Fault // during which operations may still be called, by the end of that time
@@ -58,24 +95,11 @@ func (a *activity) Step(_ context.Context, w *check.Window) {
 			a.meet()
 		}
 		a.lastReturn = max(a.lastReturn, op.Return)
-		a.progress.add(op)
-		a.count(w.History, op)
-	}
-	a.progress.reach(w.Until)
-}
-
-func (a *activity) count(h *history.History, op *history.Op) {
-	if !underLoad(h, op) || op.Request.User != "" && op.Result.Outcome == history.Fail {
-		return // many requests of users are meant to be refused; see checkAuth
-	}
-	if op.Result.Outcome == history.OK {
-		a.total++
-	}
-	if kind := op.Request.Kind; kind < history.Pause {
-		if a.all[kind]++; op.Result.Outcome == history.OK || expectedRefusal(op) {
-			a.ok[kind]++
+		if a.progress.add(op); underLoad(w.History, op) {
+			a.tally.Add(op)
 		}
 	}
+	a.progress.reach(w.Until)
 }
 
 // meet finds out whether an operation was under way during the next fault, after all that were called until its healing.
@@ -88,23 +112,21 @@ func (a *activity) meet() {
 func heldUntil(f *history.Fault) time.Duration {
 	until := cmp.Or(f.Heal, verdict.FaultEnd(*f))
 	if f.Does(history.Writes) {
-		return max(until, verdict.FaultBegin(*f)+lasting)
+		return max(until, verdict.FaultBegin(*f)+time.Second)
 	}
 	return until
 }
 
 func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
-	f, h, total := w.Findings("activity"), w.History, a.total
+	f, h, total := w.Findings("activity"), w.History, a.tally.total
 	if !a.planned {
 		return f.Done(0, "", "not a planned run")
 	}
 	if total < enoughOps {
 		f.Doubt("too-few-operations", "only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)
 	}
-	for kind := range history.Pause {
-		if n := a.all[kind]; n >= enoughOfKind && a.ok[kind] < min(enoughOfKind, n/10) {
-			f.Doubt("too-few-of-a-kind", "only %d of %d %s operations succeeded", a.ok[kind], n, kind)
-		}
+	for _, kind := range a.tally.scarce() {
+		f.Doubt("too-few-of-a-kind", "only %d of %d %s operations succeeded", a.tally.ok[kind], a.tally.all[kind], kind)
 	}
 	lost := a.progress.judge(f)
 	for len(a.unmet) > 0 {
@@ -151,6 +173,7 @@ func faults(f *check.Findings, met map[*history.Fault]bool) {
 		fault := &f.History.Faults[i]
 		switch {
 		case fault.Beside: // it may fail
+		case fault.Repeated && !fault.MayRemain(): // the next attempt is judged
 		case fault.Error != "":
 			f.Doubt(failureOf(fault), "fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
 		case !fault.TookEffect:

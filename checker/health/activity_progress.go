@@ -14,6 +14,7 @@ import (
 // because a run without them shows nothing about it, and one every few seconds.
 type progress struct {
 	h       *history.History
+	tempo   time.Duration
 	phaser  *history.Phaser
 	reached time.Duration // all is known of the time before it
 
@@ -30,7 +31,7 @@ type progress struct {
 
 func newProgress(h *history.History) *progress {
 	phaser := history.NewPhaser(h.Faults, h.Meta.LoadStart, h.End())
-	p := &progress{h: h, phaser: phaser, last: h.Meta.LoadStart, excused: withoutMajority(h), ok: map[string]int{}}
+	p := &progress{h: h, tempo: history.Tempo(h.Meta.ElectionTimeout), phaser: phaser, last: h.Meta.LoadStart, excused: withoutMajority(h), ok: map[string]int{}}
 	p.returns.Add(h.Meta.LoadStart)
 	p.returns.Add(h.Meta.LoadEnd)
 	return p
@@ -58,11 +59,11 @@ func (p *progress) reach(until time.Duration) {
 	}
 	p.reached = until
 	for _, at := range p.returns.Before(until) {
-		if at-p.last > electing && p.h.Meta.LoadEnd > p.h.Meta.LoadStart {
+		if at-p.last > electing*p.tempo && p.h.Meta.LoadEnd > p.h.Meta.LoadStart {
 			p.silent = append(p.silent, period{p.last, at})
 		}
 		for p.last = at; p.served < len(p.excused) && p.excused[p.served].to <= at; p.served++ {
-			p.excused[p.served].to = elected(p.excused[p.served].to, at, p.phaser.Phases())
+			p.excused[p.served].to = p.elected(p.excused[p.served].to, at)
 		}
 	}
 	p.waiting = slices.DeleteFunc(p.waiting, func(op period) bool {
@@ -76,8 +77,8 @@ func (p *progress) reach(until time.Duration) {
 
 // elected is when members that have a majority again first served a client: they must elect a leader first. If none was served before the next
 // fault, or within the limit, that is not excused.
-func elected(healed, served time.Duration, phases []history.Phase) time.Duration {
-	if served-healed >= electing || history.Disturbed(phases, healed, served) {
+func (p *progress) elected(healed, served time.Duration) time.Duration {
+	if served-healed >= electing*p.tempo || history.Disturbed(p.phaser.Phases(), healed, served) {
 		return healed
 	}
 	return served
@@ -113,7 +114,7 @@ func (p *progress) judge(f *check.Findings) (lost time.Duration) {
 	for _, phase := range []struct {
 		name  string
 		limit time.Duration
-	}{{"quiet", lasting}, {"faulty", lasting}, {"recovery", recovering}} {
+	}{{"quiet", lasting * p.tempo}, {"faulty", lasting * p.tempo}, {"recovery", recovering * p.tempo}} {
 		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit && n < enoughInPhase {
 			f.Doubt("idle-phase", "only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
 		}
@@ -124,7 +125,7 @@ func (p *progress) judge(f *check.Findings) (lost time.Duration) {
 			longest, since = length, gap.from
 		}
 	}
-	if longest > electing {
+	if longest > electing*p.tempo {
 		f.Doubt("no-service", "no operation succeeded for %s from %s on, although a majority of the members could work", certificate.Ago(longest), p.h.When(since))
 	}
 	return lost

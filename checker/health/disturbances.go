@@ -132,10 +132,11 @@ func anyDamaged(h *history.History, nodes []history.NodeID, at time.Duration) bo
 }
 
 // damaged reports whether an earlier fault of its disk may keep a member from working. If the disk only failed, that ends with the process
-// that saw the errors.
+// that saw the errors, or when that process has served again.
 func damaged(h *history.History, node history.NodeID, at time.Duration) bool {
 	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		return f.Start <= at && (f.MayDamage(node) || f.Does(history.BreaksDisk) && slices.Contains(f.Nodes, node) && !gaveUp(h, f, node))
+		failed := f.Does(history.BreaksDisk) && slices.Contains(f.Nodes, node)
+		return f.Start <= at && (f.MayDamage(node) || failed && !(f.Revived && f.End <= at) && !gaveUp(h, f, node))
 	})
 }
 

@@ -14,12 +14,9 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// A member is stuck if all of its statuses in the last stuckFor of history.TimeToRecover show the same problem, and there are at least
+// A member is stuck if all of its statuses in the last two thirds of its time to recover show the same problem, and there are at least
 // stuckStatuses of them.
-const (
-	stuckFor      = 20 * time.Second
-	stuckStatuses = 10
-)
+const stuckStatuses = 10
 
 // Recovery checks that all members answer, agree on a leader, catch up, and serve once every fault is healed, and that no shutdown hangs.
 // A member that is only slow makes it unknown: a violation needs one that runs and makes no progress at all.
@@ -32,11 +29,11 @@ func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict
 	case m.Converged > 0:
 		checkService(f)
 		return f.Done(len(h.Statuses), "the members recovered "+certificate.Ago(m.Converged-m.Healed)+" after healing", "")
-	case m.FinalStart-m.Healed < history.TimeToRecover:
+	case m.FinalStart-m.Healed < m.RecoveryTime():
 		f.Doubt("no-time-to-recover", "the members didn't recover, but the run ended before their time was up")
 		return f.Done(len(h.Statuses), "", "")
 	}
-	last, found := byMember(h.StatusesBetween(m.FinalStart-stuckFor, m.FinalStart)), false
+	last, found := byMember(h.StatusesBetween(m.FinalStart-m.RecoveryTime()*2/3, m.FinalStart)), false
 	for _, node := range m.Nodes {
 		if s := last.stuck(h, node); s.kind != "" {
 			fileStuck(f, s, last, m.FinalStart)
@@ -118,7 +115,7 @@ func checkService(f *check.Findings) {
 	h := f.History
 	unserved := byMember(slices.DeleteFunc(slices.Clone(h.Statuses), func(s history.Status) bool { return s.Unserved == "" }))
 	maps.DeleteFunc(unserved, func(_ history.NodeID, tries []history.Status) bool {
-		return tries[len(tries)-1].At < h.Meta.FinalStart+history.TimeToRecover || !tries[len(tries)-1].Up
+		return tries[len(tries)-1].At < h.Meta.FinalStart+h.Meta.RecoveryTime() || !tries[len(tries)-1].Up
 	})
 	for _, node := range slices.Sorted(maps.Keys(unserved)) {
 		last := unserved[node][len(unserved[node])-1]

@@ -37,7 +37,7 @@ func newStalls(h *history.History) *stalls {
 // shortestStall returns for how long a majority may serve nothing. Stores also have timeouts that don't shrink with their election timeout:
 // etcd may wait 7 s for a lost request of its own, and that can happen twice.
 func shortestStall(m *history.Meta) time.Duration {
-	switch election := max(m.ElectionTimeout, time.Second); {
+	switch election := history.Tempo(m.ElectionTimeout); {
 	case m.ElectionTimeout == 0:
 		return time.Minute
 	case m.Simulated:

@@ -134,7 +134,7 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.Several, "tries several times; timing differs between runs"}}
 	case slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Does(history.Writes) && !f.TookEffect }):
 		return []Step{{c.Replay, "tries again, once the command works"}}
-	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect }):
+	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect && !f.Repeated }):
 		return []Step{c.again("tries the same faults again; on a busy machine, a fault may come too late or have no effect")}
 	case unknown(func(r *checker.Result) bool { return r.Doubt == "too-few-operations" }):
 		return []Step{{c.lasting(max(5*s.Latency.Length, 10*time.Second)), "runs longer, so that there are enough operations"}}

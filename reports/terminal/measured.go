@@ -121,13 +121,15 @@ func (b *block) unanswered() string {
 }
 
 func (b *block) faults() string {
-	took := 0
+	took, n := 0, len(b.s.Faults)
 	for _, f := range b.s.Faults {
-		if f.TookEffect {
+		if f.Repeated {
+			n--
+		} else if f.TookEffect {
 			took++
 		}
 	}
-	switch n := len(b.s.Faults); {
+	switch {
 	case n == 0 && b.s.Meta.Planned == 0:
 		return "no faults"
 	case took == n && n >= b.s.Meta.Planned:

@@ -59,6 +59,9 @@ func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (step
 		fault := oneOf(d, kinds...)
 		step, healing := fault.Draw(d.Rand, nodes)
 		step.At, step.For = p.free, p.hold(length)
+		if step.Fault == "stop" && d.chance(.2) {
+			step.Shape = "patient"
+		}
 		p.add(step, healing, end)
 	}
 	for _, step := range p.steps.Sorted() {
@@ -92,34 +95,63 @@ func (p *planner) hold(length time.Duration) time.Duration {
 // add places a step, so that it is over by the end. It leaves out one that would interfere with others.
 func (p *planner) add(step nemesis.Step, healing, end time.Duration) {
 	steps := slices.Clone(p.steps)
+	slow, byRole := healing > 0 || step.Does(history.Fills), step.Does(history.MovesLeader) // only a follower can become the leader
 	var last *nemesis.Step
-	if len(steps) > 0 && !p.slow && healing == 0 {
+	if len(steps) > 0 && !p.slow && !slow {
 		last = &steps[len(steps)-1]
 	}
 	switch way := p.IntN(10); {
-	case last != nil && way < 6 && last.Target == "leader" && p.away(last) && p.events.election != nil:
+	case last != nil && last.Target == "leader" && p.away(last) && p.events.election != nil && !byRole && p.chance(.35):
 		step.At, step.On = last.At+10*time.Millisecond, oneOf(p.dice, p.events.election...)
 		if step.Target == "leader" || step.Target == "follower" { // these are only known after the election
 			step.Target = "one"
 		}
-	case last != nil && way < 4 && p.single(last.Target) && p.single(step.Target):
+	case last != nil && way < 4 && p.single(last.Target) && p.single(step.Target) && !byRole && !last.Does(history.MovesLeader):
 		p.strikeAgain(last, &step)
 	case last != nil && way < 6:
 		step.At = p.span(last.At, last.At+last.For)
 	default:
 		if len(steps) > 0 {
-			step.At += p.span(200*time.Millisecond, 1500*time.Millisecond)
+			step.At += p.span(200*time.Millisecond, history.Tempo(p.election)*3/2)
 		}
 		if p.events.steady != nil && p.chance(.2) {
 			step.On = oneOf(p.dice, p.events.steady...)
 		}
 	}
 	step.For = min(step.For, end-step.At)
-	if steps = append(steps, step); steps.Sorted().Check() != nil {
+	if steps = append(steps, step); steps.Sorted().Check() != nil || p.crowded(steps) {
 		p.free += 100 * time.Millisecond
 		return
 	}
-	p.steps, p.free, p.slow = steps, max(p.free, step.At+step.For+healing), healing > 0
+	p.steps, p.free, p.slow = steps, max(p.free, step.At+step.For+healing), slow
+}
+
+// crowded reports whether the last step needs a process that an earlier one still has. A crash loop starts its members again and again, so
+// they would be chosen twice.
+func (p *planner) crowded(steps nemesis.Schedule) bool {
+	last, taken, looping := steps[len(steps)-1], 0, false
+	for i, s := range steps {
+		if s.At >= last.At+last.For || s.At+s.For <= last.At || !steps[i:i+1].Needs(nemesis.Processes) {
+			continue
+		}
+		if taken += p.size(s.Target); i < len(steps)-1 && s.Fault == "crash-loop" {
+			looping = true
+		}
+	}
+	return steps[len(steps)-1:].Needs(nemesis.Processes) && (looping || taken > p.nodes)
+}
+
+// size returns how many members a target has.
+func (p *planner) size(t nemesis.Target) int {
+	switch t {
+	case "all":
+		return p.nodes
+	case "majority":
+		return p.nodes/2 + 1
+	case "minority":
+		return p.nodes / 2
+	}
+	return 1
 }
 
 // strikeAgain aims two steps at the same member, the second while it recovers from the first.
@@ -148,6 +180,4 @@ func (p *planner) away(s *nemesis.Step) bool {
 }
 
 // single reports whether a target is one member.
-func (p *planner) single(t nemesis.Target) bool {
-	return p.nodes == 1 || t != "all" && t != "majority" && (t != "minority" || p.nodes == 3)
-}
+func (p *planner) single(t nemesis.Target) bool { return p.size(t) == 1 }

@@ -22,7 +22,7 @@ func situationsOf(r campaign.Result) (reached []string) {
 	faults := slices.DeleteFunc(slices.Clone(r.Summary.Faults), func(f summary.Fault) bool { return !f.TookEffect })
 	for _, f := range faults {
 		reached = append(reached, f.Name, strings.TrimSpace(f.Name+" "+f.Shape))
-		if step, err := nemesis.ParseStep(f.Step); err == nil && step.On != "" {
+		if step, err := nemesis.ParseStep(f.Step); err == nil && step.On != "" && !f.Unprompted {
 			reached = append(reached, f.Name+" on "+step.On, anyFaultOn+step.On)
 		}
 		for _, name := range loads {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -90,10 +91,17 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	}
 	s.Faults = scenarios.Default().Faults
 	s.Faults.At = sp.faults(d, s.Target.Nodes, election, s.Load.Duration)
+	if d.chance(.04) {
+		sp.outage(d, &s, election)
+	}
+	s.Faults.Overtime = overtime * history.Tempo(election)
 	s.Checker.PowerCuts = sp.PowerCuts && d.chance(.15) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
 		!scheduleOf(&s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
 	return &s
 }
+
+// overtime is how long a run may go on for its faults, in multiples of history.Tempo. It allows for a patient stop, which can take a minute.
+const overtime = 90
 
 // load draws what the clients do. Most loads are small, because processor time goes with the number of operations. A few are large enough
 // for the limits that a store doesn't let anyone lower.

@@ -88,7 +88,7 @@ func unfinished(s *reports.Summary) string {
 		return fmt.Sprintf("%d of %d planned faults never ran", s.Meta.Planned-len(s.Faults), s.Meta.Planned)
 	}
 	for _, f := range s.Faults {
-		if !f.TookEffect {
+		if !f.TookEffect && !f.Repeated {
 			return "a fault took no effect: " + s.Describe(f.Fault)
 		}
 	}

@@ -1,0 +1,118 @@
+package harness
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// overtime lets a load go on after its planned end, until all faults are over and the store has served again.
+type overtime struct {
+	end  atomic.Int64  // of the load; until that is known, the latest possible one
+	over chan struct{} // closed when it is known
+
+	mu     sync.Mutex
+	tally  health.Tally
+	served int // operations that have succeeded
+}
+
+const (
+	// overtimeRate is the rate of all open loops together in overtime, in operations per second. It is enough for faults to show their
+	// effects, and so low that a long overtime costs little.
+	overtimeRate = 50
+	// servedAgain is how many operations must succeed after the last fault.
+	servedAgain = 15
+	// lastWait is how long the load waits for that, in multiples of history.Tempo. If the election timeout isn't known, it may be long.
+	lastWait, lastWaitIfUnknown = 8, 30
+	overtimeLook                = 50 * time.Millisecond
+)
+
+func newOvertime(latest time.Duration) *overtime {
+	o := &overtime{over: make(chan struct{})}
+	o.end.Store(int64(latest))
+	return o
+}
+
+// count takes an operation of the load. A nil overtime needs none.
+func (o *overtime) count(op *history.Op) {
+	if o == nil || op.Stage != history.Load {
+		return
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.tally.Add(op); op.Result.Outcome == history.OK && !op.Request.Local() {
+		o.served++
+	}
+}
+
+// progress returns how many operations have succeeded, and whether that is enough for a verdict.
+func (o *overtime) progress() (served int, enough bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.served, o.tally.Enough()
+}
+
+// endOvertime is called after the last fault. It ends the load as soon as its planned time is up and enough operations have succeeded.
+func (d *drive) endOvertime(ctx context.Context) {
+	o, patience := d.overtime, lastWait*history.Tempo(d.cluster.ElectionTimeout)
+	if d.cluster.ElectionTimeout == 0 {
+		patience = lastWaitIfUnknown * time.Second
+	}
+	before, _ := o.progress()
+	latest := min(max(d.rec.Now(), d.end)+patience, d.loadEnd())
+	for next := d.end; d.until(ctx, next) == nil && d.rec.Now() < latest; next = d.rec.Now() + overtimeLook {
+		if served, enough := o.progress(); enough && served >= before+servedAgain {
+			break
+		}
+	}
+	if ctx.Err() == nil {
+		o.end.Store(int64(min(d.rec.Now(), d.loadEnd())))
+		close(o.over)
+	}
+}
+
+// loadEnd returns when the load ends. In overtime, that can become earlier.
+func (d *drive) loadEnd() time.Duration {
+	if d.overtime == nil {
+		return d.end
+	}
+	return time.Duration(d.overtime.end.Load())
+}
+
+// duringLoad waits for a moment like until, but no longer than the load lasts.
+func (d *drive) duringLoad(ctx context.Context, at time.Duration) error {
+	if d.overtime == nil || at <= d.end {
+		return d.until(ctx, at)
+	}
+	timer := time.NewTimer(at - d.rec.Now())
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-d.overtime.over:
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}
+
+// mixTime returns the time that chooses among the mixes of the load. Overtime has the first mix, because a later one may have no writes.
+func (d *drive) mixTime() time.Duration {
+	now := d.rec.Now()
+	if d.overtime != nil && now >= d.end {
+		return 0
+	}
+	return now - d.loadStart
+}
+
+// workOvertime sends the first, first+stride, … operation of an open loop's overtime.
+func (w *worker) workOvertime(ctx context.Context, first, stride int) {
+	gap := time.Second * time.Duration(max(1, len(w.run.plan.Loads))) / overtimeRate
+	for n := first; ctx.Err() == nil; n += stride {
+		if !w.sendAt(ctx, min(w.run.end+time.Duration(n)*gap, w.run.loadEnd())) {
+			return
+		}
+	}
+}
