@@ -211,6 +211,9 @@ func (c Config) load(t *testing.T, r *harness.Config) error {
 			return err
 		}
 	}
+	if err := harness.Provide(t.Context(), store); err != nil {
+		return err
+	}
 	r.Driver = store.Driver(r.Scenario.Load.Level)
 	client, err := harness.ClientOf(r.Scenario, store)
 	if err != nil {
@@ -224,7 +227,7 @@ func (c Config) load(t *testing.T, r *harness.Config) error {
 		return fmt.Errorf("client %s: %w", client.Name, err)
 	}
 	r.Client = &client
-	return nil
+	return harness.Unfit(r.Scenario, store, &client)
 }
 
 // build builds a program and returns its path.

@@ -59,6 +59,8 @@ type Cluster struct {
 	// Watch opens w's stream and calls each for every response, until ctx ends (nil), the store cancels it
 	// (*Compacted), or it breaks (any other error). each isn't called after that. nil = there are no watches.
 	Watch func(ctx context.Context, w history.Watch, each func(history.WatchResponse)) error
+	// PlainWatches says that a watch needs a revision to start from, and delivers neither previous pairs nor progress notifications.
+	PlainWatches bool
 	// Collect reads the members' logs and files after the run, when everything is healed.
 	Collect func(context.Context) ([]history.Evidence, error)
 	// CollectParts is Collect for logs of any length, and is used in its place; nil = it isn't needed. It gives each member's Evidence
@@ -91,6 +93,7 @@ type Cluster struct {
 	Snapshots   Snapshots // only if Spec.Snapshots asked for it
 	Limits      Limits
 	Logs        Logs
+	Receipts    Receipts // only if a client program sends the requests of Admin and Upkeep
 }
 
 // API is the result of trying the features of etcd's API on another server.
@@ -126,6 +129,8 @@ type Way struct {
 	User, Password string
 	// Prefix begins keys that the user may read, if the user may not ask for a member's status; "" = not needed.
 	Prefix string
+	// Ports has the addresses of all of the member's ports by name, and Settings the values of a target file's settings; nil = not needed.
+	Ports, Settings map[string]string
 	// Traffic returns how many bytes the client has sent this way, and how many it has heard from the member. The counts are
 	// never behind what the other side has received. nil = not known.
 	Traffic func() (sent, heard int64)

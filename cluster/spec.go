@@ -60,6 +60,8 @@ type Spec struct {
 	Site func(context.Context, Spec) (*Site, error)
 	// Tools finds and runs the store's programs on the harness's machine; nil = the driver builds releases, and runs ordinary processes.
 	Tools *Tools
+	// Program is the client program that sends the load; nil = there is none.
+	Program *Program
 	// Vary has the driver choose other settings of the server at random, from this seed; 0 = the usual ones.
 	Vary uint64
 	TLS  bool

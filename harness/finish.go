@@ -30,7 +30,9 @@ func (d *drive) finish(ctx context.Context) error {
 	if !recovered {
 		d.recordRefusals(ctx, working)
 	}
-	recovered = recovered && served
+	if recovered = recovered && served; recovered {
+		d.readOwnStates(ctx)
+	}
 	d.rec.UpdateMeta(func(m *history.Meta) { m.FinalEnd = d.rec.Now() })
 	if !d.plan.Evidence {
 		return nil

@@ -264,6 +264,12 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	spec.Log, spec.ClientLog, spec.Written = logs.own, logs.clients, logs.written
 	spec.Preparing = cfg.Preparing
 	spec.Waiting = func(what string) { cfg.Progress.Event(0, summary.Clip(what, 300)) }
+	var programs *clients.Pool
+	if cfg.Client != nil {
+		programs = &clients.Pool{Program: *cfg.Client, Dir: r.Run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: r.Run.Own}
+		spec.Program = programs.ForDriver()
+		defer programs.CloseIdle() // after an error
+	}
 	c, err := cfg.Driver.Launch(ctx, withLevers(spec, plan.Schedule))
 	if err != nil {
 		return err
@@ -293,8 +299,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	if err != nil {
 		return err
 	}
-	programs, err := cfg.chooseSender(ctx, &plan, c, rec, r.Run)
-	if err != nil {
+	if err := cfg.chooseSender(ctx, &plan, c, programs, rec, r.Run); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, plan.generators.close()) }()
@@ -370,33 +375,21 @@ func (cfg Config) journal(run *store.Run) func([]history.Record) error {
 	}
 }
 
-// chooseSender decides what sends the load: Whitewater's own client, a client program, whose processes it returns, or load generators.
-func (cfg Config) chooseSender(ctx context.Context, plan *Plan, c *cluster.Cluster, rec *history.Recorder, run *store.Run) (programs *clients.Pool, err error) {
+// chooseSender decides what sends the load: Whitewater's own client, the processes of a client program, or load generators.
+func (cfg Config) chooseSender(ctx context.Context, plan *Plan, c *cluster.Cluster, programs *clients.Pool, rec *history.Recorder, run *store.Run) (err error) {
 	plan.Dial = c.DialProxy // what else is sent shows the members themselves
-	if cfg.Client != nil {
-		programs = &clients.Pool{
-			Program: *cfg.Client, Reach: c.Reach, Dir: run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: run.Own,
+	if programs != nil {
+		if err := plan.useClientProgram(ctx, programs, c, rec); err != nil {
+			return err
 		}
-		plan.useClientProgram(programs, c)
 	}
 	if c.Dial == nil {
-		return programs, fmt.Errorf("%s can only be reached by a client program: harness.Config: Client is missing", c.Driver)
+		return fmt.Errorf("%s can only be reached by a client program: harness.Config: Client is missing", c.Driver)
 	}
 	if cfg.Generators > 1 {
 		plan.generators, err = cfg.generators(ctx, c, rec, run)
 	}
-	return programs, err
-}
-
-// useClientProgram has a client program send the load, and everything else, too, if the cluster has no clients of its own.
-func (p *Plan) useClientProgram(programs *clients.Pool, c *cluster.Cluster) {
-	p.Dial = p.view.Dial(programs.Dial)
-	if c.Dial != nil {
-		c.Dial = programs.Program.Restrain(c.Dial)
-		return
-	}
-	c.Dial, p.DialProbe = programs.DialBest, programs.Dial
-	p.NoRanges = !slices.Contains(programs.Program.Supports, history.Range.Function())
+	return err
 }
 
 // logs are the files into which a run's parts speak; nothing of it reaches the terminal.

@@ -2,7 +2,9 @@ package harness
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -14,19 +16,30 @@ import (
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
-// Impossible returns why a store can't have a fault, or nil. net says that each member has a network of its own.
+// Impossible returns why a store can't have a fault, or nil. net says that each member has a network of its own. Until Greet has asked the
+// store's client program, faults that need its requests are impossible.
 func Impossible(store *target.Store, fault string, net bool) error {
 	f, err := nemesis.Find(fault)
 	if err != nil {
 		return err
 	}
-	return store.Lacks(fault, f.Needs(nemesis.Links) && !net, f.Needs(nemesis.Admin, nemesis.Files))
+	return store.Lacks(fault, f.Needs(nemesis.Links) && !net, f.Needs(nemesis.Admin, nemesis.Files, nemesis.Upkeep))
 }
 
 // Retarget makes a scenario one for the store of a target file: without settings of another store's members, and without random faults
 // that aren't possible. It returns what it left out.
 func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []string, err error) {
+	old := s.Target
 	s.Target = scenarios.Target{Name: file, Nodes: cmp.Or(store.Nodes, s.Target.Nodes), Direct: s.Target.Direct, Net: s.Target.Net}
+	if scenarios.IsTargetFile(old.Name) {
+		s.Target.Election, s.Target.Vary = old.Election, old.Vary
+	}
+	if slices.ContainsFunc(s.Faults.Random, func(fault string) bool { return target.Requests(fault) != nil }) {
+		// Only the client program knows whether these are possible. If it doesn't start, the run will say why.
+		if Greet(context.Background(), s, store, false) != nil {
+			_ = Greet(context.Background(), s, store, true)
+		}
+	}
 	var possible []string
 	for _, fault := range s.Faults.Random {
 		if why := Impossible(store, fault, s.Target.Net); why != nil {
@@ -56,19 +69,18 @@ func ShellClient(command string) clients.Program {
 	return clients.Program{Name: command, Path: "/bin/sh", Args: []string{"-c", command}}
 }
 
-// ClientOf returns the client program for the store of a target file, or the one that the scenario names instead.
+// ClientOf returns the client program for the store of a target file, or the one that the scenario names instead. Provide builds it if that is
+// necessary.
 func ClientOf(s *scenarios.Scenario, store *target.Store) (clients.Program, error) {
-	for _, name := range s.Load.Workloads {
-		if w, err := workloads.Find(name); err == nil && w.Watches != nil {
-			return clients.Program{}, fmt.Errorf("workload %s needs watches, which only etcd and servers with its API have (api: etcd)", name)
-		}
-	}
 	command, err := store.ClientCommand()
 	if err != nil {
 		return clients.Program{}, err
 	}
 	best, err := store.Level("")
 	p := ShellClient(cmp.Or(s.Target.Client, command))
+	if s.Target.Client == "" && store.Built.Client != "" {
+		p = clients.Program{Name: path.Base(store.Simulate.Client), Path: store.Built.Client}
+	}
 	p.Level, p.Best = cmp.Or(s.Load.Level, best.Name), best.Name
 	return p, err
 }

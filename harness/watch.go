@@ -74,6 +74,9 @@ func (d *drive) follow(ctx context.Context, w history.Watch, behind *lag) {
 // stream opens a watch once and records it to its end. It returns where a resumed watch must start, and the watch's
 // id. seen is called with the revision up to which everything has been delivered.
 func (d *drive) stream(ctx context.Context, w history.Watch, seen func(int64)) (next int64, id int) {
+	if d.cluster.PlainWatches {
+		w.Start, w.PrevKV, w.Progress, w.Fragment, w.Stream = max(w.Start, 1), false, false, false, 0
+	}
 	log := d.rec.OpenWatch(w)
 	next = w.Start
 	err := d.cluster.Watch(ctx, w, func(r history.WatchResponse) {
@@ -139,6 +142,9 @@ func (d *drive) replay(ctx context.Context, revisions []int64) {
 	var replaying sync.WaitGroup
 	for i, node := range d.cluster.Nodes {
 		last := cmp.Or(revisions[i], slices.Max(revisions))
+		if last == 0 && d.cluster.PlainWatches { // without ranges, the final reads don't show it
+			last = d.status(ctx, node).Revision
+		}
 		replaying.Go(func() { d.replayNode(ctx, node, last) })
 	}
 	replaying.Wait()

@@ -115,6 +115,7 @@ type Status struct {
 	Index    uint64        `json:"index,omitempty"`   // raft index
 	Applied  uint64        `json:"applied,omitempty"` // raft applied index
 	Revision int64         `json:"rev,omitempty"`
+	Hash     string        `json:"hash,omitempty"` // of its data after the entry Applied
 	DBBytes  int64         `json:"db_bytes,omitempty" text:"db"`
 	Errors   []string      `json:"errors,omitempty"` // alarms
 	Usage    *Usage        `json:"usage,omitempty"`  // once in each second of the load

@@ -51,7 +51,10 @@ var defrag = Fault{
 		}
 		return nothing, nil
 	},
-	Verify: func(_ context.Context, _ *cluster.Cluster, hit Hit) (string, bool) {
+	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
+		if c.Receipts != nil {
+			return ofAll(hit.Nodes, "; ", func(n history.NodeID) (string, bool) { return c.Receipts.Maintained(n), true })
+		}
 		return join(hit.Nodes) + " answered that it is done", true
 	},
 }

@@ -36,7 +36,12 @@ var removeMember = Fault{
 		}
 		return heal, nil
 	},
-	Verify: inState("exited"),
+	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
+		if c.Receipts != nil {
+			return ofAll(hit.Nodes, "; ", c.Receipts.Removed)
+		}
+		return inState("exited")(ctx, c, hit)
+	},
 }
 
 // addAgain adds removed members again, one after the other, because each must be able to vote before the next one may join.

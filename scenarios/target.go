@@ -133,7 +133,7 @@ func ParseTarget(file string, data []byte, names Names) (*target.Store, error) {
 	}{
 		{formatVersion, version == 0, fmt.Sprintf("begin the file with %s: %d", formatVersion, Version)},
 		{"command", len(s.Command) == 0, "it starts a member"},
-		{"client", s.Client == "" && s.API == "", "it sends the operations (docs/CLIENTS.md)"},
+		{"client", s.Client == "" && s.API == "" && s.Simulate.Client == "", "it sends the operations (docs/CLIENTS.md)"},
 	} {
 		if required.missing && p.nodes[required.name] == nil && root.Kind == yaml.MappingNode {
 			p.problem(root, fmt.Sprintf("missing %s: %s", required.name, required.why))
@@ -162,6 +162,8 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"doc", "what the store is", text{&s.Doc}},
 		{"nodes", "number of members, if the store needs a certain one; 0 = any", integer(&s.Nodes)},
 		{"command", "program that runs a member, and its arguments; it must not go into the background", wordsOf{&s.Command}},
+		{"join-args", "arguments in place of those of `command`, for a member that was removed and joins again without its data; default: the same ones", wordsOf{&s.JoinArgs}},
+		{"settings", "values that runs may choose for `{setting.name}`, such as snapshot thresholds; the first one is the default, and `target.vary` draws one from the seed, as hunts do", storeSettings{&s.Settings}},
 		{"env", "environment variables of the members; they also get PATH, HOME, and TMPDIR", variables{texts{&s.Env}}},
 		{"files", "texts of files to write into a member's folder, where it starts, before its first start", textFiles{texts{&s.Files}}},
 		{"ports", "names of the ports on which a member listens; the first one is for clients", portNames{&s.Ports}},
@@ -173,12 +175,12 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"ready", "how a member shows that it's ready; default: it accepts connections from clients", probeTable(&s.Ready)},
 		{"leader", "what only the leader answers; default: members don't say which one leads, and faults of the leader hit any member", probeTable(&s.Leader)},
 		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, as one of the first member, and again until it ends with exit code 0", wordsOf{&s.Setup}},
-		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md", vetted{text{&s.Client}, n.Client}},
+		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md; default: `simulate.client` is built", vetted{text{&s.Client}, n.Client}},
 		{"api", "the API that the first port serves, in place of `client`: the built-in client then sends the operations", choice{&s.API, []string{target.EtcdAPI}}},
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
 		{"election-timeout", "how long the members need to replace a leader that has failed; hunts and the checks of liveness scale their times with it; 0 = a hunt measures it", duration(&s.Election)},
-		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's folder", object{
+		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's folder; runs in real time also build them if `command` or `client` names a missing file below `{here}`", object{
 			{"server", "replaces the first word of `command`", text{&s.Simulate.Server}},
 			{"client", "replaces `client`", text{&s.Simulate.Client}},
 			{"tags", "build tags of the server", vetted{wordList{&s.Simulate.Tags, "build tag", nil}, matching(tagForm, "a build tag of letters, digits, underscores, and dots")}},
@@ -248,6 +250,48 @@ func (v wordsOf) write() *yaml.Node { return wordList{to: v.to}.write() }
 func (v wordsOf) schema() schema { return schema{"type": "array", "items": schema{"type": "string"}} }
 
 func (v wordsOf) form() string { return "list of words" }
+
+// storeSettings maps the names of settings to their values. Their order counts.
+type storeSettings struct{ to *[]target.Setting }
+
+func (v storeSettings) read(p *parser, n *yaml.Node) {
+	*v.to = nil
+	p.each(n, func(key, content *yaml.Node) {
+		if !portForm.MatchString(key.Value) {
+			p.problem(key, fmt.Sprintf("setting %q: expected a name of lower-case letters, digits, and dashes", key.Value))
+		}
+		p.enter(key.Value, content, func() {
+			if content.Kind != yaml.SequenceNode || len(content.Content) == 0 {
+				p.problem(content, p.inside()+" must be a list of values, with the default first: [8192, 20]")
+				return
+			}
+			setting := target.Setting{Name: key.Value}
+			for _, item := range content.Content {
+				if item = resolve(item); p.isScalar(item, "value") {
+					setting.Values = append(setting.Values, item.Value)
+				}
+			}
+			*v.to = append(*v.to, setting)
+		})
+	})
+}
+
+func (v storeSettings) write() *yaml.Node {
+	if len(*v.to) == 0 {
+		return nil
+	}
+	n := &yaml.Node{Kind: yaml.MappingNode}
+	for _, setting := range *v.to {
+		n.Content = append(n.Content, quoted(setting.Name), wordList{to: &setting.Values}.write())
+	}
+	return n
+}
+
+func (v storeSettings) schema() schema {
+	return schema{"type": "object", "additionalProperties": schema{"type": "array", "minItems": 1}}
+}
+
+func (v storeSettings) form() string { return "lists of values by name" }
 
 // portNames are the names of a member's ports.
 type portNames struct{ to *[]string }

@@ -36,6 +36,8 @@ type client struct {
 	pending map[int]*call
 	late    map[int]bool // requests that were given up
 	long    map[int]int  // lengths of the long lines that the current process hasn't answered, by index
+	// questions are the open requests of a process that gets no operations; nil = it gets operations.
+	questions map[int]*question
 }
 
 // call is a request that has no answer yet.
@@ -117,6 +119,11 @@ func (c *client) revive(life context.Context, pause time.Duration) bool {
 
 // Do hands the request to the program. Without an answer, the outcome is unknown, because the program may have sent it.
 func (c *client) Do(ctx context.Context, r history.Request) history.Result {
+	return c.send(ctx, r, func(id int) []byte { return history.AppendRequest(nil, id, r) })
+}
+
+// send writes the line that encode returns, and waits for the answer to the request.
+func (c *client) send(ctx context.Context, r history.Request, encode func(id int) []byte) history.Result {
 	c.mu.Lock()
 	proc := c.proc
 	if proc == nil {
@@ -134,7 +141,7 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 	}
 	c.pending[id] = waiting
 	c.mu.Unlock()
-	line := history.AppendRequest(nil, id, r)
+	line := encode(id)
 	if len(line) > longLineBytes {
 		c.mu.Lock()
 		c.long[id] = len(line)
@@ -202,14 +209,18 @@ func (c *client) read(life context.Context, proc *process) {
 		proc.in.Close()
 		patience := endTimeout
 		c.mu.Lock()
-		if len(c.pending)+len(c.late) > 0 {
+		if len(c.pending)+len(c.late) > 0 || c.questions != nil {
 			patience += c.pool.Timeout
 		}
 		c.mu.Unlock()
 		proc.out.SetReadDeadline(time.Now().Add(patience))
 	})()
 	for proc.lines.Scan() {
-		c.answer(proc.lines.Bytes())
+		if c.questions != nil {
+			c.reply(proc.lines.Bytes())
+		} else {
+			c.answer(proc.lines.Bytes())
+		}
 	}
 	err := proc.lines.Err()
 	c.mu.Lock()
@@ -263,9 +274,13 @@ func (c *client) abandon() int {
 	defer c.mu.Unlock()
 	n := len(c.pending)
 	for _, waiting := range c.pending {
-		waiting.answer <- history.Result{Error: "the client program ended"}
+		waiting.answer <- history.Result{Error: errEnded.Error()}
 	}
 	clear(c.pending)
+	for _, q := range c.questions {
+		close(q.replies)
+	}
+	clear(c.questions)
 	return n
 }
 

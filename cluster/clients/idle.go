@@ -11,12 +11,13 @@ import (
 // idle keeps programs that use the store in its strictest way for the next caller, because starting one takes a while.
 type idle struct {
 	mu      sync.Mutex
-	clients map[history.NodeID][]cluster.Client
+	clients map[history.NodeID][]*client
+	asked   []*client // for questions and watches, which are never lent
 }
 
 // lent is a client that goes back when it is closed.
 type lent struct {
-	cluster.Client
+	*client
 	node history.NodeID
 	to   *idle
 }
@@ -24,6 +25,14 @@ type lent struct {
 // DialBest returns a client of one member that uses the store in its strictest way. Closing it keeps the program for the next caller;
 // CloseIdle ends it.
 func (c *Pool) DialBest(ctx context.Context, node history.NodeID) (cluster.Client, error) {
+	l, err := c.lend(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	return l, nil
+}
+
+func (c *Pool) lend(ctx context.Context, node history.NodeID) (*lent, error) {
 	c.idle.mu.Lock()
 	waiting := c.idle.clients[node]
 	if n := len(waiting); n > 0 {
@@ -44,13 +53,13 @@ func (l *lent) Close() error {
 	l.to.mu.Lock()
 	defer l.to.mu.Unlock()
 	if l.to.clients == nil {
-		l.to.clients = map[history.NodeID][]cluster.Client{}
+		l.to.clients = map[history.NodeID][]*client{}
 	}
-	l.to.clients[l.node] = append(l.to.clients[l.node], l.Client)
+	l.to.clients[l.node] = append(l.to.clients[l.node], l.client)
 	return nil
 }
 
-// CloseIdle ends all programs that wait for a caller.
+// CloseIdle ends all programs that wait for a caller, and those for the driver and for watches.
 func (c *Pool) CloseIdle() {
 	c.idle.mu.Lock()
 	defer c.idle.mu.Unlock()
@@ -60,6 +69,9 @@ func (c *Pool) CloseIdle() {
 			closing.Go(func() { client.Close() })
 		}
 	}
+	for _, client := range c.idle.asked {
+		closing.Go(func() { client.Close() })
+	}
 	closing.Wait()
-	c.idle.clients = nil
+	c.idle.clients, c.idle.asked = nil, nil
 }

@@ -25,7 +25,8 @@ type Pool struct {
 	Now     func() time.Duration
 	Own     func(kind, what string) error // see procs.Command
 
-	idle idle
+	idle     idle
+	watchers watchers
 
 	mu     sync.Mutex
 	token  string // of the family of all processes that the programs start; "" = none was started yet
@@ -37,10 +38,14 @@ type Pool struct {
 
 // Dial starts the program for one member, to send the load.
 func (p *Pool) Dial(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-	return p.dial(ctx, node, p.Program.Level)
+	c, err := p.dial(ctx, node, p.Program.Level)
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
 }
 
-func (p *Pool) dial(ctx context.Context, node history.NodeID, level string) (cluster.Client, error) {
+func (p *Pool) dial(ctx context.Context, node history.NodeID, level string) (*client, error) {
 	if p.Reach == nil {
 		return nil, fmt.Errorf("client %s: this store can only be reached by Whitewater's own client", p.Program.Name)
 	}
@@ -48,6 +53,15 @@ func (p *Pool) dial(ctx context.Context, node history.NodeID, level string) (clu
 	if err != nil {
 		return nil, err
 	}
+	c, err := p.newClient(node, way, level)
+	if err != nil {
+		return nil, err
+	}
+	return c, c.open(ctx)
+}
+
+// newClient returns a client whose process isn't started yet.
+func (p *Pool) newClient(node history.NodeID, way cluster.Way, level string) (*client, error) {
 	if err := os.MkdirAll(p.Dir, 0o755); err != nil {
 		return nil, err
 	}
@@ -59,14 +73,11 @@ func (p *Pool) dial(ctx context.Context, node history.NodeID, level string) (clu
 	if way.TLS != nil {
 		scheme = "https://"
 	}
-	m := &client{pool: p, name: fmt.Sprintf("client %d at %s", number, node), log: filepath.Join(p.Dir, fmt.Sprintf("%d.log", number)),
+	return &client{pool: p, name: fmt.Sprintf("client %d at %s", number, node), log: filepath.Join(p.Dir, fmt.Sprintf("%d.log", number)),
 		way: way, pending: map[int]*call{}, late: map[int]bool{},
 		target: Target{Type: "target", Version: Version, Node: node, Endpoint: way.Endpoint, URL: scheme + way.Endpoint,
-			TimeoutMS: p.Timeout.Milliseconds(), TLS: way.TLS, Members: way.Members, Level: level, User: way.User, Password: way.Password}}
-	if err := m.open(ctx); err != nil {
-		return nil, err
-	}
-	return m, nil
+			TimeoutMS: p.Timeout.Milliseconds(), TLS: way.TLS, Members: way.Members, Level: level, User: way.User, Password: way.Password,
+			Ports: way.Ports, Settings: way.Settings}}, nil
 }
 
 // family returns the token of the pool's processes, which is recorded before its first use.

@@ -47,7 +47,8 @@ type Program struct {
 type Offer struct {
 	Type    string `json:"type"` // "ready"
 	Version int    `json:"version"`
-	// Supports are the requests that the program can send, as history.Kind.Function names them, and possibly "prev".
+	// Supports are the requests that the program can send, as history.Kind.Function names them, possibly "prev", and those
+	// that aren't operations, such as cluster.AskStatus.
 	Supports []string `json:"supports"`
 }
 
@@ -64,6 +65,9 @@ type Target struct {
 	// Level is how to use the store, if it can be used in several ways.
 	Level string            `json:"level,omitempty"`
 	TLS   *cluster.TLSFiles `json:"tls,omitempty"`
+	// Ports and Settings are those of cluster.Way.
+	Ports    map[string]string `json:"ports,omitempty"`
+	Settings map[string]string `json:"settings,omitempty"`
 	// User and Password log in to an existing cluster.
 	User     string `json:"user,omitempty"`
 	Password string `json:"password,omitempty"`

@@ -108,9 +108,18 @@ func (m *Member) Start() error {
 	return nil
 }
 
+// SetArgs replaces the arguments, from the next start on.
+func (m *Member) SetArgs(args []string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.Args = args
+}
+
 // Run runs another program as the member would see it: on its machine, in its folder, and with its environment.
 func (m *Member) Run(ctx context.Context, program string, args ...string) (string, error) {
+	m.mu.Lock()
 	c := m.Command
+	m.mu.Unlock()
 	c.Path, c.Args = program, args
 	return m.Machine.Run(ctx, m.inNetwork(c))
 }

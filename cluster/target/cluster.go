@@ -24,6 +24,7 @@ func (r *system) cluster() *cluster.Cluster {
 		Close:      r.group.Close,
 
 		ElectionTimeout: cmp.Or(r.spec.Election, r.Election),
+		Settings:        r.drawn(),
 	}
 	for _, p := range r.addresses.all {
 		c.Nodes = append(c.Nodes, p.id)
@@ -34,6 +35,7 @@ func (r *system) cluster() *cluster.Cluster {
 	}
 	r.group.AddLevers(c)
 	r.group.AddPost(c, nil)
+	r.addOperator(c)
 	return c
 }
 
@@ -76,38 +78,6 @@ func (r *system) reach(id history.NodeID) (cluster.Way, error) {
 		return refused, open
 	}
 	return way, nil
-}
-
-// leaderless reports whether members don't say which one leads. A single member always does.
-func (r *system) leaderless() bool { return r.Leader.zero() && len(r.addresses.all) > 1 }
-
-// leader returns the only member that says that it leads, or "".
-func (r *system) leader() (leader history.NodeID) {
-	for _, p := range r.addresses.all {
-		if r.probes[p.id].leads.Load() {
-			if leader != "" {
-				return ""
-			}
-			leader = p.id
-		}
-	}
-	return leader
-}
-
-// status asks a member directly, so it also works while links are cut.
-func (r *system) status(ctx context.Context, id history.NodeID) history.Status {
-	report := history.Status{Node: id}
-	if p := r.probes[id]; p != nil {
-		p.assertions.look()
-		report.State = r.group.State(id)
-		report.Up = report.State == "running" && p.isReady(ctx) == nil
-		p.leads.Store(report.Up && (p.leader.zero() && len(r.addresses.all) == 1 || !p.leader.zero() && p.ask(ctx, p.leader) == nil))
-		if report.Up {
-			report.Leader = r.leader()
-		}
-	}
-	report.At = r.spec.Since()
-	return report
 }
 
 // collect returns what is known of the members' processes, and the crashes in their logs. Their data files can't be read.

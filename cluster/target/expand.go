@@ -29,6 +29,7 @@ var (
 		{"host", "the host alone, `127.0.0.1`; also `{n1.host}`"},
 		{"n1.port", "a port of the first member, `{n2.port}` one of the second, …; also `{n1.port.PORT}`, `{n1.address}`, `{n1.address.PORT}`"},
 		{"peers", "the list of members that `peers` describes"},
+		{"setting.name", "the value that the setting with this name has in the run"},
 	}
 	PeerPlaceholders = []Placeholder{
 		{"peer.id", "the name of the other member; also `{peer.number}`"},
@@ -62,6 +63,7 @@ type place struct {
 	ports map[string]string // addresses by name
 	// near is where this program reaches its port for clients, and endpoint is where other programs on this machine do.
 	near, endpoint string
+	nearPorts      map[string]string // where this program reaches each of its ports
 }
 
 // addresses are those of all members, in order.
@@ -69,6 +71,8 @@ type addresses struct {
 	store *Store
 	all   []place
 	here  string // stands for {here} until install replaces it
+	// settings has the values of the store's settings by name.
+	settings map[string]string
 	// link returns an address at which only one member reaches a port of another one.
 	link func(from, to history.NodeID, address string) (string, error)
 }
@@ -86,6 +90,9 @@ func (a *addresses) value(of *place, name string) (string, error) {
 		return a.peers(of)
 	}
 	node, rest, _ := strings.Cut(name, ".")
+	if node == "setting" {
+		return a.setting(rest)
+	}
 	if !nodeName.MatchString(node) {
 		return a.own(of, name, name)
 	}
@@ -209,6 +216,7 @@ func (s *Store) Check() (problems []Problem) {
 	_, err := expand(s.Peers.Each, func(name string) (string, error) { return trial.peer(&trial.all[0], &trial.all[0], name) })
 	say("peers.each", err)
 	check("command", s.Command...)
+	check("join-args", s.JoinArgs...)
 	check("setup", s.Setup...)
 	for name, text := range s.Env {
 		check("env."+name, text)
@@ -254,7 +262,7 @@ const mostNodes = 9
 
 // trial returns made-up addresses, of as many members as the store can have.
 func (s *Store) trial() *addresses {
-	a := &addresses{store: s, link: func(_, _ history.NodeID, address string) (string, error) { return address, nil }}
+	a := &addresses{store: s, settings: s.draw(0), link: func(_, _ history.NodeID, address string) (string, error) { return address, nil }}
 	for i := range cmp.Or(s.Nodes, mostNodes) {
 		p := place{id: history.NodeID(fmt.Sprintf("n%d", i+1)), ports: map[string]string{}}
 		for _, port := range s.Ports {

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -50,6 +51,11 @@ type system struct {
 	group     *members.Group
 	probes    map[history.NodeID]*prober
 	setup     Probe // the program that prepares the cluster; the zero value after it has succeeded
+	prepared  bool  // the client program's setup has succeeded
+
+	saysLeader   atomic.Bool   // the statuses of the client program say which member leads
+	namesLeader  atomic.Bool   // they also do that at followers
+	maintenances atomic.Uint64 // that were requested
 }
 
 func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
@@ -61,7 +67,7 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 		return nil, err
 	}
 	r := &system{Store: s, spec: spec, epoch: time.Now().Add(-spec.Since()), probes: map[history.NodeID]*prober{}}
-	r.addresses = addresses{store: s, here: rand.Text(), link: r.link}
+	r.addresses = addresses{store: s, here: rand.Text(), link: r.link, settings: s.draw(spec.Vary)}
 	var all []*members.Member
 	for i := range spec.Nodes {
 		all = append(all, &members.Member{Command: machine.Command{Name: fmt.Sprintf("n%d", i+1), Log: logName, Forks: true}})
@@ -96,6 +102,9 @@ func (r *system) start(ctx context.Context, all []*members.Member) error {
 			return err
 		}
 	}
+	if err := r.openPrograms(ctx); err != nil {
+		return err
+	}
 	ctx, cancel := members.Launching(ctx, 0)
 	defer cancel()
 	for _, m := range all {
@@ -111,13 +120,14 @@ func (r *system) start(ctx context.Context, all []*members.Member) error {
 
 // reserve chooses a member's ports.
 func (r *system) reserve(ctx context.Context, m *members.Member) error {
-	p := place{id: m.ID(), data: filepath.Join(m.Machine.Describe().Folder, m.Name, machine.Data), ports: map[string]string{}}
+	p := place{id: m.ID(), data: filepath.Join(m.Machine.Describe().Folder, m.Name, machine.Data), ports: map[string]string{},
+		nearPorts: map[string]string{}}
 	for i, name := range r.Ports {
 		port, err := m.Reserve(ctx, "")
 		if err != nil {
 			return err
 		}
-		p.ports[name] = port.Addr
+		p.ports[name], p.nearPorts[name] = port.Addr, port.Near
 		if i == 0 {
 			p.near, p.endpoint = port.Near, port.Near
 		}
@@ -151,6 +161,10 @@ func (r *system) link(from, to history.NodeID, address string) (string, error) {
 func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error {
 	var wrong error
 	full := func(text string) string {
+		if wrong == nil && text == r.Command[0] && r.Built.Server != "" {
+			text, wrong = m.Machine.Install(ctx, r.Built.Server)
+			return text
+		}
 		if wrong == nil {
 			text, wrong = expand(text, func(name string) (string, error) { return r.addresses.value(p, name) })
 		}
@@ -171,6 +185,9 @@ func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error
 	}
 	r.probes[p.id] = &prober{member: m, address: p.ports[r.Ports[0]], ready: r.Ready.with(full), leader: r.Leader.with(full)}
 	r.probes[p.id].assertions = r.followAssertions(m)
+	for _, arg := range r.JoinArgs {
+		r.probes[p.id].joinArgs = append(r.probes[p.id].joinArgs, full(arg))
+	}
 	files := map[string]string{"args": m.Script()}
 	for name, text := range r.Files {
 		files[name] = full(text)
@@ -222,7 +239,7 @@ func (r *system) await(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return &cluster.EnvironmentError{Doing: "launch " + r.Name, Err: fmt.Errorf("%w: %w", what, ctx.Err()), Tail: r.tails(),
-				Hint: "ready and leader in the target file say what is waited for"}
+				Hint: "ready and leader in the target file, or the client program, say what is waited for"}
 		case <-tick.C:
 		}
 	}
@@ -235,19 +252,36 @@ func (r *system) missing(ctx context.Context) error {
 			return fmt.Errorf("%s isn't ready: %w", p.id, err)
 		}
 	}
-	if !r.setup.zero() {
-		ctx, cancel := context.WithTimeout(ctx, setupTimeout)
-		defer cancel()
-		if _, err := r.probes[r.addresses.all[0].id].run(ctx, r.setup); err != nil {
-			return fmt.Errorf("the setup failed: %w", err)
-		}
-		r.setup = Probe{}
+	if err := r.setUp(ctx); err != nil {
+		return fmt.Errorf("the setup failed: %w", err)
 	}
 	for _, p := range r.addresses.all {
-		r.status(ctx, p.id)
+		if _, err := r.explainedStatus(ctx, p.id); err != nil {
+			return fmt.Errorf("the status of %s: %w", p.id, err)
+		}
 	}
 	if !r.leaderless() && r.leader() == "" {
 		return errors.New("no member leads, or several do")
+	}
+	return nil
+}
+
+// setUp prepares the cluster with the file's command, and then with the client program. Each is left out once it has succeeded.
+func (r *system) setUp(ctx context.Context) error {
+	first := r.probes[r.addresses.all[0].id]
+	if !r.setup.zero() {
+		ctx, cancel := context.WithTimeout(ctx, setupTimeout)
+		defer cancel()
+		if _, err := first.run(ctx, r.setup); err != nil {
+			return err
+		}
+		r.setup = Probe{}
+	}
+	if !r.prepared && slices.Contains(first.supports, cluster.AskSetup) {
+		if _, err := first.request(ctx, setupTimeout, cluster.Question{F: cluster.AskSetup}); err != nil {
+			return err
+		}
+		r.prepared = true
 	}
 	return nil
 }

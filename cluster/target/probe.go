@@ -6,10 +6,12 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 )
 
@@ -25,6 +27,13 @@ type prober struct {
 	ready, leader Probe
 	assertions    *assertionLog
 	leads         atomic.Bool // the last answer to leader
+
+	asker    cluster.Asker // its process of the client program; nil = there is none
+	supports []string      // the requests of that
+	joinArgs []string      // nil = it joins with its usual arguments
+
+	removal     atomic.Pointer[removal] // nil = it is part of the cluster
+	maintenance atomic.Pointer[string]  // what its last maintenance request did
 }
 
 // with replaces the placeholders of a probe.
@@ -40,6 +49,10 @@ func (p Probe) with(full func(string) string) Probe {
 func (p *prober) isReady(ctx context.Context) error {
 	if !p.ready.zero() {
 		return p.ask(ctx, p.ready)
+	}
+	if slices.Contains(p.supports, cluster.AskReady) {
+		_, err := p.request(ctx, probeTimeout, cluster.Question{F: cluster.AskReady})
+		return err
 	}
 	return p.connect(ctx)
 }

@@ -19,25 +19,33 @@ type Store struct {
 	Source []byte
 	Folder string
 
-	Nodes   int               // number of members; 0 = any
-	Command []string          // the program and its arguments, for one member
-	Env     map[string]string // in addition to PATH, HOME, and TMPDIR
-	Files   map[string]string // texts by path in the member's folder, written before its first start
-	Ports   []string          // names of the ports that a member listens on; the first is for clients
-	Peers   Peers
-	Ready   Probe    // the zero value asks whether the member accepts connections
-	Leader  Probe    // succeeds at the member that leads; the zero value means that members don't say that
-	Setup   []string // program that prepares the cluster for clients, run when all members are ready; empty = nothing to do
-	Client  string
-	API     string   // EtcdAPI has the built-in client send the operations; "" = Client does
-	Levels  []Level  // the first one is the strictest, and the default
-	Faults  []string // that the store is made for; empty = all that are possible
+	Nodes   int      // number of members; 0 = any
+	Command []string // the program and its arguments, for one member
+	// JoinArgs replace the arguments of Command for a member that is added again; nil = they stay.
+	JoinArgs []string
+	Settings []Setting
+	Env      map[string]string // in addition to PATH, HOME, and TMPDIR
+	Files    map[string]string // texts by path in the member's folder, written before its first start
+	Ports    []string          // names of the ports that a member listens on; the first is for clients
+	Peers    Peers
+	Ready    Probe    // the zero value asks whether the member accepts connections
+	Leader   Probe    // succeeds at the member that leads; the zero value means that members don't say that
+	Setup    []string // program that prepares the cluster for clients, run when all members are ready; empty = nothing to do
+	Client   string
+	API      string   // EtcdAPI has the built-in client send the operations; "" = Client does
+	Levels   []Level  // the first one is the strictest, and the default
+	Faults   []string // that the store is made for; empty = all that are possible
 	// Election is how long members need to replace a leader that has failed; 0 = a hunt measures it.
 	Election time.Duration
 	// Simulate says what a simulation builds in place of the first word of Command, and of Client.
 	Simulate Packages
 	// Goals are the "sometimes" and "reachable" assertions that a simulation has found in the server's source.
 	Goals []history.Assertion `json:",omitempty"`
+
+	// Built has the paths of binaries that were built from those packages for runs in real time; "" = the file's own command is used.
+	Built struct{ Server, Client string } `json:"-"`
+	// Supports is what the client program offers; nil = it hasn't been asked.
+	Supports []string `json:"-"`
 }
 
 // EtcdAPI is the Store.API of a server that speaks etcd's API.
@@ -103,13 +111,15 @@ func (s *Store) Level(name string) (Level, error) {
 func (s *Store) linked() bool { return strings.Contains(s.Peers.Each, "{peer.link") }
 
 // Lacks returns why a fault isn't possible, or nil. members says that the fault needs links between members, and admin that it needs
-// maintenance requests.
+// the requests of operators.
 func (s *Store) Lacks(fault string, members, admin bool) error {
 	switch {
 	case len(s.Faults) > 0 && !slices.Contains(s.Faults, fault):
 		return fmt.Errorf("%s allows only the faults %s", s.Name, strings.Join(s.Faults, ", "))
+	case s.API == "" && Requests(fault) != nil:
+		return s.Unsupported(fault, s.Supports)
 	case admin:
-		return errors.New("it needs maintenance requests, which only etcd has")
+		return errOnlyEtcd
 	case members && !s.linked():
 		return errors.New(s.unlinked())
 	}

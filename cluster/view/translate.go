@@ -31,6 +31,8 @@ func (v View) shown(revision int64) int64 {
 
 func (v View) storedSpan(key, end string) (string, string) {
 	switch {
+	case v.Prefix == "":
+		return key, end
 	case end == fromKeyOn && (key == "" || key == fromKeyOn):
 		return v.Prefix, history.PrefixEnd(v.Prefix)
 	case key == "": // the request has no key, or a store should refuse it for that
@@ -51,7 +53,7 @@ func (v View) shownKey(key string) string {
 }
 
 func (v View) shownSpan(key, end string) (string, string) {
-	if end != history.PrefixEnd(v.Prefix) {
+	if v.Prefix == "" || end != history.PrefixEnd(v.Prefix) {
 		return v.shownKey(key), v.shownKey(end)
 	}
 	if key == v.Prefix {

@@ -29,7 +29,7 @@ func Of(d *cluster.Data) View {
 
 // Apply changes a cluster so that all of its functions show the view.
 func (v View) Apply(c *cluster.Cluster) {
-	if v.Prefix == "" {
+	if v.Prefix == "" && v.Offset == 0 {
 		return
 	}
 	c.Dial, c.DialProxy = v.Dial(c.Dial), v.Dial(c.DialProxy)
@@ -67,7 +67,7 @@ type dialler = func(context.Context, history.NodeID) (cluster.Client, error)
 
 // Dial returns a function that opens clients of the view; dial may be nil.
 func (v View) Dial(dial dialler) dialler {
-	if dial == nil || v.Prefix == "" {
+	if dial == nil || v.Prefix == "" && v.Offset == 0 {
 		return dial
 	}
 	return func(ctx context.Context, node history.NodeID) (cluster.Client, error) {

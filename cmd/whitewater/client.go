@@ -54,11 +54,18 @@ func (a *app) clientOf(ctx context.Context, s *scenarios.Scenario, store *target
 
 // clientOfStore returns the client program of a target file, or the one that the scenario names instead.
 func clientOfStore(ctx context.Context, s *scenarios.Scenario, store *target.Store) (*clients.Program, error) {
+	if err := harness.Provide(ctx, store); err != nil {
+		return nil, environment(err)
+	}
 	p, err := harness.ClientOf(s, store)
 	if err != nil {
 		return nil, usage(err)
 	}
-	return &p, checkClient(ctx, s, &p, history.Get, history.Put) // the faults' probes need these
+	err = checkClient(ctx, s, &p, history.Get, history.Put)                      // the faults' probes need these
+	if unfit := harness.Unfit(s, store, &p); p.Supports != nil && unfit != nil { // another mix wouldn't help then
+		return nil, usage(unfit)
+	}
+	return &p, err
 }
 
 // checkClient starts a client program once, to refuse one that can't send what the load and others need.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -21,7 +20,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -165,7 +163,7 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 	if cmd.Flags().Changed("nodes") || described != nil && described.Nodes > 0 {
 		space.Nodes = base.Target.Nodes
 	}
-	if space.Workloads, err = sendable(ctx, base, described); err != nil {
+	if space.Workloads, err = sendable(ctx, base, described, r.sim.on); err != nil {
 		return nil, err
 	}
 	space.Faults = r.possibleFaults(ctx, base, described)
@@ -219,25 +217,15 @@ func (r *running) codeOf(ctx context.Context, base *scenarios.Scenario) (*covera
 }
 
 // sendable returns the workloads for a hunt, with the operations that the store's client can send.
-func sendable(ctx context.Context, base *scenarios.Scenario, described *target.Store) ([]workloads.Workload, error) {
+func sendable(ctx context.Context, base *scenarios.Scenario, described *target.Store, simulated bool) ([]workloads.Workload, error) {
 	all := hunt.Workloads()
 	if described == nil {
 		return all, nil
 	}
-	client, err := harness.ClientOf(base, described)
-	if err != nil {
-		return nil, usage(err)
+	if err := harness.Greet(ctx, base, described, simulated); err != nil {
+		return nil, environment(err)
 	}
-	if err := client.Check(ctx, []history.Kind{history.Get, history.Put}); err != nil {
-		return nil, environment(fmt.Errorf("client %s: %w", client.Name, err))
-	}
-	unsupported := func(k history.Kind) bool { return !slices.Contains(client.Supports, k.Function()) }
-	return slices.DeleteFunc(all, func(w workloads.Workload) bool {
-		maps.DeleteFunc(w.Params.Mix, func(operation string, _ int) bool {
-			return slices.ContainsFunc(w.Sends(map[string]int{operation: 1}), unsupported)
-		})
-		return len(w.Params.Mix) == 0 || w.Watches != nil
-	}), nil
+	return harness.Sendable(described, all), nil
 }
 
 // inMemoryLevers are those of the store in memory.
@@ -251,7 +239,7 @@ func (r *running) possibleFaults(ctx context.Context, base *scenarios.Scenario, 
 		switch {
 		case inMemory:
 			return slices.ContainsFunc(f.Levers, func(l nemesis.Lever) bool { return !slices.Contains(inMemoryLevers, l) })
-		case described != nil && (harness.Impossible(described, f.Name, base.Target.Net) != nil || f.Needs(nemesis.Messages, nemesis.Upkeep, nemesis.Packets)):
+		case described != nil && (harness.Impossible(described, f.Name, base.Target.Net) != nil || f.Needs(nemesis.Messages, nemesis.Packets)):
 			return true
 		case r.sim.on:
 			return simulation.CheckFault(f.Name) != nil

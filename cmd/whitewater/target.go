@@ -110,6 +110,9 @@ func storeOf(s *scenarios.Scenario) (*target.Store, error) {
 		planned = append(planned, step.Do)
 	}
 	for _, name := range planned {
+		if target.Requests(name) != nil && store.API == "" && (len(store.Faults) == 0 || slices.Contains(store.Faults, name)) {
+			continue // the client program says whether it can, when it is started
+		}
 		if why := harness.Impossible(store, name, s.Target.Net); why != nil {
 			return nil, usagef("faults: %s isn't possible: %w", name, why)
 		}

@@ -191,7 +191,10 @@ func facts(s *summary.Summary) (all []fact) {
 		all = append(all, fact{"write gap", claims.ShowDuration(gap)})
 	}
 	if s.Meta.KeyPrefix != "" {
-		all = append(all, fact{"key prefix", s.Meta.KeyPrefix}, fact{"revision offset", fmt.Sprintf("+%d", s.Meta.RevisionOffset)})
+		all = append(all, fact{"key prefix", s.Meta.KeyPrefix})
+	}
+	if s.Meta.KeyPrefix != "" || s.Meta.RevisionOffset != 0 {
+		all = append(all, fact{"revision offset", fmt.Sprintf("+%d", s.Meta.RevisionOffset)})
 	}
 	if len(s.Meta.Settings) > 0 {
 		all = append(all, fact{"settings", strings.Join(s.Meta.Settings, " ")})

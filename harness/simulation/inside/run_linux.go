@@ -118,6 +118,9 @@ func useClient(ctx context.Context, cfg *harness.Config, job Job, on *simulated.
 	if err == nil {
 		err = client.Check(ctx, needs)
 	}
+	if err == nil {
+		err = harness.Unfit(cfg.Scenario, job.Store, &client)
+	}
 	if err != nil {
 		return fmt.Errorf("client %s: %w", client.Name, err)
 	}

@@ -1,0 +1,27 @@
+package clients
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// DialLocal returns a client that takes each request for a read of its key from the member's own state. The program must support that.
+func (p *Pool) DialLocal(ctx context.Context, node history.NodeID) (cluster.Client, error) {
+	c, err := p.lend(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	return local{c}, nil
+}
+
+type local struct{ *lent }
+
+func (l local) Do(ctx context.Context, r history.Request) history.Result {
+	return l.send(ctx, r, func(id int) []byte {
+		line, _ := json.Marshal(map[string]any{"index": id, "type": "invoke", "f": cluster.AskLocalRead, "key": r.Key}) // it can't fail
+		return append(line, '\n')
+	})
+}

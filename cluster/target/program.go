@@ -1,0 +1,102 @@
+package target
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// Requests returns what a client program must support for a fault, or nil if the fault isn't one that a client program carries out.
+func Requests(fault string) []string {
+	switch fault {
+	case "move-leader":
+		return []string{cluster.AskTransfer}
+	case "remove":
+		return []string{cluster.AskRemove, cluster.AskAdd}
+	case "defrag", "kill-defrag":
+		return []string{cluster.AskMaintain}
+	}
+	return nil
+}
+
+// Unsupported returns why a client program that supports these requests can't carry out a fault, or nil.
+func (s *Store) Unsupported(fault string, supports []string) error {
+	needs := Requests(fault)
+	if slices.Contains(needs, cluster.AskMaintain) {
+		if len(maintenanceOf(supports)) == 0 {
+			return fmt.Errorf("the client program of %s supports no maintenance request (%sNAME)", s.Name, cluster.AskMaintain)
+		}
+		return nil
+	}
+	missing := slices.DeleteFunc(slices.Clone(needs), func(name string) bool { return slices.Contains(supports, name) })
+	switch {
+	case len(missing) > 0:
+		return fmt.Errorf("the client program of %s doesn't support %s", s.Name, strings.Join(missing, " and "))
+	case needs != nil && s.Leader.zero() && !slices.Contains(supports, cluster.AskStatus):
+		return fmt.Errorf("the leader of %s isn't known: its client program must support status, or its target file needs leader", s.Name)
+	}
+	return nil
+}
+
+// maintenanceOf returns the maintenance requests among those that a client program supports.
+func maintenanceOf(supports []string) []string {
+	return slices.DeleteFunc(slices.Clone(supports), func(name string) bool { return !strings.HasPrefix(name, cluster.AskMaintain) })
+}
+
+// operators is the source of the links that the driver's client programs use. No fault cuts them.
+const operators history.NodeID = "operators"
+
+// openPrograms starts a process of the client program for each member, if it supports any request that the driver sends.
+func (r *system) openPrograms(ctx context.Context) error {
+	program := r.spec.Program
+	ofDriver := []string{cluster.AskReady, cluster.AskSetup, cluster.AskStatus, cluster.AskRemove, cluster.AskAdd, cluster.AskTransfer}
+	if program == nil || len(maintenanceOf(program.Supports)) == 0 &&
+		!slices.ContainsFunc(ofDriver, func(name string) bool { return slices.Contains(program.Supports, name) }) {
+		return nil
+	}
+	endpoints, ports := map[history.NodeID]string{}, map[history.NodeID]map[string]string{}
+	for _, p := range r.addresses.all {
+		ports[p.id] = map[string]string{}
+		for _, name := range r.Ports {
+			address, err := r.bypass(p.id, p.nearPorts[name])
+			if err != nil {
+				return err
+			}
+			ports[p.id][name] = address
+		}
+		endpoints[p.id] = ports[p.id][r.Ports[0]]
+	}
+	for _, p := range r.addresses.all {
+		way := cluster.Way{Endpoint: endpoints[p.id], Members: endpoints, Ports: ports[p.id], Settings: r.addresses.settings}
+		asker, err := program.Open(ctx, p.id, way)
+		if err != nil {
+			return err
+		}
+		r.probes[p.id].asker, r.probes[p.id].supports = asker, program.Supports
+	}
+	return nil
+}
+
+// bypass returns an address at which a client program reaches a member's port, whatever faults do to the links.
+func (r *system) bypass(id history.NodeID, near string) (string, error) {
+	if !r.spec.Net {
+		return near, nil
+	}
+	return r.group.ClientLinks().Listen(operators, id, "tcp", near)
+}
+
+// request sends a request to the member through its client program.
+func (p *prober) request(ctx context.Context, timeout time.Duration, q cluster.Question) (cluster.Reply, error) {
+	if !slices.Contains(p.supports, q.F) {
+		return cluster.Reply{}, errors.New("the client program doesn't support " + q.F)
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return p.asker(ctx, q)
+}

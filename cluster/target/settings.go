@@ -1,0 +1,56 @@
+package target
+
+import (
+	"fmt"
+	"hash/fnv"
+	"math/rand/v2"
+	"strings"
+)
+
+// Setting is a value of the store's configuration that runs may vary. It is {setting.NAME} in the texts of a Store.
+type Setting struct {
+	Name   string
+	Values []string // the first one is the default
+}
+
+// draw returns the values of the settings by name: the defaults if seed is 0, and otherwise those that it chooses. Each setting has a
+// stream of its own, so that a new one doesn't change the others.
+func (s *Store) draw(seed uint64) map[string]string {
+	values := map[string]string{}
+	for _, setting := range s.Settings {
+		i := 0
+		if seed != 0 {
+			stream := fnv.New64a()
+			stream.Write([]byte(setting.Name))
+			i = rand.New(rand.NewPCG(seed, stream.Sum64())).IntN(len(setting.Values))
+		}
+		values[setting.Name] = setting.Values[i]
+	}
+	return values
+}
+
+// drawn lists the settings that Spec.Vary has chosen, as NAME=VALUE.
+func (r *system) drawn() (list []string) {
+	if r.spec.Vary == 0 {
+		return nil
+	}
+	for _, setting := range r.Settings {
+		list = append(list, setting.Name+"="+r.addresses.settings[setting.Name])
+	}
+	return list
+}
+
+// setting returns the value of {setting.NAME}.
+func (a *addresses) setting(name string) (string, error) {
+	if value, ok := a.settings[name]; ok {
+		return value, nil
+	}
+	if len(a.store.Settings) == 0 {
+		return "", fmt.Errorf("{setting.%s} needs settings, which lists its values", name)
+	}
+	var names []string
+	for _, setting := range a.store.Settings {
+		names = append(names, setting.Name)
+	}
+	return "", fmt.Errorf("{setting.%s}: unknown setting %q; allowed: %s", name, name, strings.Join(names, ", "))
+}

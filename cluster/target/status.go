@@ -1,0 +1,94 @@
+package target
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// status asks a member directly, so it also works while links are cut.
+func (r *system) status(ctx context.Context, id history.NodeID) history.Status {
+	report, _ := r.explainedStatus(ctx, id)
+	return report
+}
+
+// explainedStatus also returns why the member isn't up, or what is wrong with its answer.
+func (r *system) explainedStatus(ctx context.Context, id history.NodeID) (report history.Status, err error) {
+	defer func() { report.Node, report.At = id, r.spec.Since() }()
+	p := r.probes[id]
+	if p == nil {
+		return report, errors.New("no such member")
+	}
+	p.assertions.look()
+	report.State = r.group.State(id)
+	said, err := p.status(ctx, report.State)
+	if err != nil {
+		p.leads.Store(false)
+		return report, err
+	}
+	report.Up, report.Term, report.Applied, report.Hash, report.Revision = true, said.Term, said.Applied, said.Hash, said.Revision
+	if said.Leader != "" && r.probes[said.Leader] == nil {
+		said.Leader, err = "", fmt.Errorf("it names the leader %q; expected one of n1 to n%d", said.Leader, len(r.probes))
+	}
+	report.Leader = r.leaderKnownTo(ctx, p, said)
+	return report, err
+}
+
+// leaderKnownTo returns the leader that a member names. If members only say whether they lead, it is the one that has last said so.
+func (r *system) leaderKnownTo(ctx context.Context, p *prober, said cluster.Reply) history.NodeID {
+	switch id := p.member.ID(); {
+	case !p.leader.zero():
+		p.leads.Store(p.ask(ctx, p.leader) == nil)
+	case said.SaysLeader:
+		r.saysLeader.Store(true)
+		if p.leads.Store(said.Leader == id); said.Leader != "" && said.Leader != id {
+			r.namesLeader.Store(true)
+		}
+		if r.namesLeader.Load() || said.Leader == id && said.Term > 0 { // with terms, callers can tell an old leader from a new one
+			return said.Leader
+		}
+	default:
+		p.leads.Store(len(r.probes) == 1)
+	}
+	return r.leader()
+}
+
+// leaderless reports whether members don't say which one leads. A single member always does.
+func (r *system) leaderless() bool {
+	return r.Leader.zero() && !r.saysLeader.Load() && len(r.addresses.all) > 1
+}
+
+// leader returns the only member that says that it leads, or "".
+func (r *system) leader() (leader history.NodeID) {
+	for _, p := range r.addresses.all {
+		if r.probes[p.id].leads.Load() {
+			if leader != "" {
+				return ""
+			}
+			leader = p.id
+		}
+	}
+	return leader
+}
+
+// status returns what the member says about itself, which is nothing if the client program has no status. A member that was removed counts as
+// down, because what it still believes says nothing about the cluster.
+func (p *prober) status(ctx context.Context, state string) (cluster.Reply, error) {
+	switch {
+	case state != "running":
+		return cluster.Reply{}, errors.New("its process is " + state)
+	case p.removal.Load() != nil:
+		return cluster.Reply{}, errors.New("it was removed")
+	case !slices.Contains(p.supports, cluster.AskStatus):
+		return cluster.Reply{}, p.isReady(ctx)
+	case !p.ready.zero():
+		if err := p.ask(ctx, p.ready); err != nil {
+			return cluster.Reply{}, err
+		}
+	}
+	return p.request(ctx, probeTimeout, cluster.Question{F: cluster.AskStatus})
+}

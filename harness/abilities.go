@@ -1,0 +1,123 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// Greet starts a store's client program once, and sets store.Supports to what it offers. Impossible, Sendable, and Gaps then say which faults,
+// workloads, and checks the store has. The client is the scenario's, or else the file's; if runs are simulated, or if the file has no
+// other, it is simulate.client, which is built for this machine. A store with the built-in client has nothing to ask.
+func Greet(ctx context.Context, s *scenarios.Scenario, store *target.Store, simulated bool) error {
+	if store.API != "" {
+		return nil
+	}
+	asked := *store
+	if s.Target.Client == "" {
+		if err := provideClient(ctx, &asked, simulated); err != nil {
+			return err
+		}
+	}
+	client, err := ClientOf(s, &asked)
+	if err != nil {
+		return err
+	}
+	if err := client.Check(ctx, []history.Kind{history.Get, history.Put}); err != nil { // the faults' probes need these
+		return fmt.Errorf("client %s: %w", client.Name, err)
+	}
+	store.Supports = client.Supports
+	return nil
+}
+
+// Sendable returns the workloads that a store has after Greet, with only those operations in their mixes that its client can send.
+func Sendable(store *target.Store, all []workloads.Workload) (left []workloads.Workload) {
+	if store.API != "" {
+		return all
+	}
+	unsupported := func(k history.Kind) bool { return !slices.Contains(store.Supports, k.Function()) }
+	for _, w := range all {
+		w.Params.Mix = maps.Clone(w.Params.Mix)
+		maps.DeleteFunc(w.Params.Mix, func(operation string, _ int) bool {
+			return slices.ContainsFunc(w.Sends(map[string]int{operation: 1}), unsupported) || operation == "delete-range" && unsupported(history.Range)
+		})
+		if len(w.Params.Mix) > 0 && unwatchable(w, store.Supports) == nil {
+			left = append(left, w)
+		}
+	}
+	return left
+}
+
+// unwatchable returns why a client program can't open a workload's watches, or nil.
+func unwatchable(w workloads.Workload, supports []string) error {
+	switch {
+	case w.Watches == nil:
+		return nil
+	case w.Name != workloads.Watch.Name && w.Name != workloads.WatchMany.Name:
+		return fmt.Errorf("workload %s needs watches that only etcd and servers with its API have (api: etcd)", w.Name)
+	case !slices.Contains(supports, cluster.AskWatch):
+		return fmt.Errorf("workload %s needs watches, which the client program doesn't support", w.Name)
+	}
+	return nil
+}
+
+// Unfit returns why a client program that was checked can't open a scenario's watches or carry out its faults, or nil.
+func Unfit(s *scenarios.Scenario, store *target.Store, client *clients.Program) error {
+	for _, name := range s.Load.Workloads {
+		if w, err := workloads.Find(name); err == nil {
+			if err := unwatchable(w, client.Supports); err != nil {
+				return err
+			}
+		}
+	}
+	planned := slices.Clone(s.Faults.Random)
+	for _, step := range s.Faults.At {
+		planned = append(planned, step.Do)
+	}
+	for _, fault := range planned {
+		if why := store.Unsupported(fault, client.Supports); why != nil {
+			return fmt.Errorf("faults: %s isn't possible: %w", fault, why)
+		}
+	}
+	return nil
+}
+
+// Gap is something that runs of a store leave out, apart from faults.
+type Gap struct {
+	Without string // what is left out
+	Needs   string // what would turn it on
+}
+
+// Gaps returns what runs of a store leave out, after Greet. Impossible says that of faults.
+func Gaps(store *target.Store) (gaps []Gap) {
+	lacks := func(request string) bool { return store.API == "" && !slices.Contains(store.Supports, request) }
+	client := func(request, field string) string {
+		return fmt.Sprintf("the client program must support %s (%s in Go)", request, field)
+	}
+	for _, g := range []struct {
+		missing bool
+		Gap
+	}{
+		{lacks(history.CAS.Function()), Gap{"compare-and-swap operations", client(history.CAS.Function(), "CAS")}},
+		{lacks(history.Delete.Function()), Gap{"deletes", client(history.Delete.Function(), "Delete")}},
+		{lacks(cluster.AskWatch), Gap{"watches", client(cluster.AskWatch, "Watch")}},
+		{lacks(cluster.AskStatus), Gap{"checks of terms, hashes, and catching up", client(cluster.AskStatus, "Status")}},
+		{lacks(cluster.AskStatus) && store.Leader.HTTP == "" && len(store.Leader.Command) == 0 && store.Nodes != 1,
+			Gap{"faults that aim at the leader", client(cluster.AskStatus, "Status") + ", or the target file needs leader"}},
+		{lacks(cluster.AskLocalRead) && store.Nodes != 1, Gap{"final reads of each member's own state", client(cluster.AskLocalRead, "GetLocal")}},
+		{len(store.Settings) == 0, Gap{"settings that vary", "the target file needs settings, such as { snapshot-entries: [8192, 20] }"}},
+	} {
+		if g.missing {
+			gaps = append(gaps, g.Gap)
+		}
+	}
+	return gaps
+}
