@@ -1,19 +1,31 @@
-# Consul's key-value store. Needs the program consul (version 1.7 or later). Add --mix read=50,write=30
+# Consul's key-value store. ../README.md describes it.
+# In real time, it needs the program consul (version 1.7 or later).
 version: 1
 name: consul
 doc: Consul's key-value store, whose reads have three levels of consistency
-command: [sh, "{here}/member.sh", "-bootstrap-expect={nodes}", "-node={id}", "-data-dir={data}", "-config-file=consul.hcl",
-  "-retry-join={n1.address.lan}", -retry-interval=1s, -disable-host-node-id]
+command: ["{here}/member.sh", agent, -server, "-bootstrap-expect={nodes}", "-node={id}", "-data-dir={data}", "-config-file=consul.hcl",
+  -retry-interval=1s, -disable-host-node-id]
 ports: [client, server, lan]
 files:
   consul.hcl: |
     bind_addr = "{host}"
     client_addr = "{host}"
     ports { http = {port} server = {port.server} serf_lan = {port.lan} serf_wan = -1 dns = -1 grpc = -1 }
+    retry_join = [{peers}]
     performance { raft_multiplier = 1 }
+    raft_snapshot_threshold = {setting.snapshot-threshold}
+    raft_snapshot_interval = "1s"
+    raft_trailing_logs = {setting.trailing-logs}
+    limits { http_max_conns_per_client = 10000 }
+    # Otherwise, a server that is down for a while is removed, and a majority is no longer what the checks expect.
+    autopilot { cleanup_dead_servers = false }
     disable_update_check = true
-leader: { http: /v1/agent/self, contains: '"leader":"true"' }
-client: python3 {here}/client.py
+peers: { each: '"{peer.address.lan}"', self: true }
+settings:
+  snapshot-threshold: [16384, 200, 20]
+  trailing-logs: [10240, 50, 5]
+election-timeout: 2s
+simulate: { server: github.com/hashicorp/consul, client: ./client }
 
 # What Consul's documentation says of the modes of reads. --judge linearizable shows how much they differ.
 levels:

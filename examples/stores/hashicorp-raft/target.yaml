@@ -1,0 +1,21 @@
+# The store in this directory, on hashicorp/raft. ../README.md describes it.
+version: 1
+name: hashicorp-raft
+doc: A small replicated key-value store on hashicorp/raft
+command: ["{here}/hashicorp-raft", "-id={id}", "-http={address}", "-raft={address.raft}", "-data={data}", "-peers={peers}",
+  "-log={setting.log}", "-snapshot-threshold={setting.snapshot-threshold}", "-trailing-logs={setting.trailing-logs}",
+  "-max-append-entries={setting.max-append-entries}", "-batch={setting.batch}", -election-timeout=500ms]
+ports: [client, raft]
+peers: { each: "{peer.id}={peer.link.raft}", self: true }
+settings:
+  log: [bolt, wal]                    # raft-boltdb or raft-wal
+  snapshot-threshold: [8192, 200, 20]
+  trailing-logs: [10240, 50, 0]
+  max-append-entries: [64, 3]
+  batch: [false, true]
+election-timeout: 1s                  # followers wait for one to two times the flag
+simulate: { server: ., client: ./client, tags: [enable_antithesis_sdk] }
+
+levels:
+  log: { reads: linearizable }      # a read is an entry of the log
+  local: { reads: stale }           # the member answers from its own state
