@@ -32,7 +32,9 @@ type Driver struct {
 // FileLog is a log of the members' file operations, and how to read it.
 type FileLog struct {
 	Log     io.Reader
-	Scratch string        // an existing folder for temporary files
+	Scratch string // an existing folder for temporary files
+	Nodes   []history.NodeID
+	Members string        // the folder that has the members' folders
 	Seed    uint64        // for the choice of what survives a power cut
 	Since   time.Duration // when the cluster was ready; what members had written before is durable
 }

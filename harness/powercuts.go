@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/images"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -30,10 +32,16 @@ const (
 var ErrNoFileLog = errors.New("no record of its members' file operations; to make one, use: whitewater run --power-cuts")
 
 // ErrNoPowerCuts is the error of a run that should check power cuts with a driver that can't.
-var ErrNoPowerCuts = errors.New("power cuts can only be checked with etcd")
+var ErrNoPowerCuts = errors.New("power cuts can only be checked with etcd and the stores of target files")
 
 // ErrOtherFiles is the error of a run that should check power cuts, and has faults that change members' files or releases.
-var ErrOtherFiles = errors.New("power cuts can't be checked in a run with faults of disks, files, or releases: the record of file operations doesn't have what these change")
+var ErrOtherFiles = errors.New("power cuts can't be checked in a run with faults of disks, files, or releases, nor with remove for a target file: the record of file operations doesn't have what these change")
+
+// Unrecordable reports whether a scenario checks power cuts, and its faults change files in a way that isn't recorded; see ErrOtherFiles.
+func Unrecordable(s *scenarios.Scenario, faults nemesis.Schedule) bool {
+	wipes := scenarios.IsTargetFile(s.Target.Name) && faults.Needs(nemesis.Upkeep)
+	return s.Checker.PowerCuts && (wipes || faults.Needs(nemesis.Disks, nemesis.Files, nemesis.Releases))
+}
 
 const (
 	// restartLimit bounds the time to start members from the disks that a power cut left, and to ask them.
@@ -56,12 +64,23 @@ func (r *Recorded) PowerCuts(ctx context.Context, s *scenarios.Scenario, driver 
 	if err := c.read(ctx); err != nil {
 		return err
 	}
-	for _, cut := range checker.PowerCuts(r.History) {
-		if err := c.try(ctx, cut); err != nil {
-			return fmt.Errorf("start members after a power cut: %w", err)
-		}
+	if err := c.start(ctx); err != nil {
+		return fmt.Errorf("start members after a power cut: %w", err)
 	}
 	return r.saveDisks()
+}
+
+// start starts members after the power cuts that are worth it.
+func (c *powerCuts) start(ctx context.Context) error {
+	if all := c.run.History.Evidence; len(all) > 0 && !slices.ContainsFunc(all, func(e history.Evidence) bool { return e.Disk == nil || !e.Disk.Opaque }) {
+		return c.sample(ctx)
+	}
+	for _, cut := range checker.PowerCuts(c.run.History) {
+		if err := c.try(ctx, cut); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // powerCuts looks at the power cuts of one run.
@@ -83,7 +102,9 @@ func (c *powerCuts) read(ctx context.Context) error {
 	}
 	defer log.Close()
 	h, began := c.run.History, time.Now()
-	disks, err := c.driver.PowerCuts(ctx, cluster.FileLog{Log: log, Scratch: c.dir, Seed: h.Meta.Seed, Since: ready(h)})
+	disks, err := c.driver.PowerCuts(ctx, cluster.FileLog{
+		Log: log, Scratch: c.dir, Nodes: h.Meta.Nodes, Members: c.run.Run.File("nodes"), Seed: h.Meta.Seed, Since: ready(h),
+	})
 	if err != nil {
 		return fmt.Errorf("read %s: %w", c.run.Run.File(FileLogFile), err)
 	}
@@ -110,29 +131,35 @@ func ready(h *history.History) time.Duration {
 	return h.Ops[0].Call
 }
 
-// try starts all members from the disks that a power cut leaves, and asks each for a write.
-func (c *powerCuts) try(ctx context.Context, cut checker.PowerCut) error {
-	spec := SpecOf(c.scenario)
-	dir, err := os.MkdirTemp(c.dir, "")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
+// restore returns the spec of a cluster whose members have the disks that a power cut leaves. The caller removes its Dir.
+func (c *powerCuts) restore(cut images.Cut) (spec cluster.Spec, err error) {
 	log, err := c.run.Run.Unpack(FileLogFile)
 	if err != nil {
-		return err
+		return spec, err
 	}
 	defer log.Close()
-	folder := func(node history.NodeID) string { return filepath.Join(dir, "nodes", string(node), "data") }
-	if err := images.Restore(log, ready(c.run.History), cut.At, c.dir, folder); err != nil {
+	spec = SpecOf(c.scenario)
+	spec.Own = c.run.Run.Own
+	if spec.Dir, err = os.MkdirTemp(c.dir, ""); err != nil {
+		return spec, err
+	}
+	return spec, images.Restore(log, cut, c.dir, func(node history.NodeID) string { return filepath.Join(spec.Dir, "nodes", string(node), "data") })
+}
+
+// try starts all members from the disks that a power cut leaves, and asks each for a write.
+func (c *powerCuts) try(ctx context.Context, cut checker.PowerCut) error {
+	spec, err := c.restore(images.Cut{At: cut.At, Since: ready(c.run.History)})
+	if err != nil {
 		return err
 	}
-	spec.Dir, spec.Own = dir, c.run.Run.Own
+	defer os.RemoveAll(spec.Dir)
 	ctx, cancel := context.WithTimeout(ctx, restartLimit)
 	defer cancel()
 	members, err := c.driver.Launch(ctx, spec)
 	if err != nil {
-		c.failed(cut, err)
+		for node, start := range c.failedStarts(err) {
+			c.add(cut, node, start)
+		}
 		return nil
 	}
 	defer members.Close()
@@ -148,8 +175,9 @@ func (c *powerCuts) try(ctx context.Context, cut checker.PowerCut) error {
 	return nil
 }
 
-// failed records that the members didn't start. The error names the first one that ended by itself, if that was the reason.
-func (c *powerCuts) failed(cut checker.PowerCut, err error) {
+// failedStarts says that the members didn't start. The error names the first one that ended by itself, if that was the reason.
+func (c *powerCuts) failedStarts(err error) map[history.NodeID]history.DiskStart {
+	starts := map[history.NodeID]history.DiskStart{}
 	culprit, tail := history.NodeID(""), ""
 	if e, ok := errors.AsType[*cluster.EnvironmentError](err); ok && e.Hint == "" && errors.Is(err, cluster.ErrEnded) {
 		culprit, tail = e.Node, strings.Join(e.Tail, "\n")
@@ -160,8 +188,9 @@ func (c *powerCuts) failed(cut checker.PowerCut, err error) {
 		if e.Node == culprit {
 			start.Ended, start.Tail = true, tail
 		}
-		c.add(cut, e.Node, start)
+		starts[e.Node] = start
 	}
+	return starts
 }
 
 // add records what a member did.

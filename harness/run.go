@@ -78,6 +78,8 @@ type Recorded struct {
 	Signal int
 	// Checking is told, while the run is judged, how many of its operations have been read; nil = not needed.
 	Checking func(ops, of int)
+	// Client is the client program with which PowerCuts asks the store of a target file; nil = the driver has a client.
+	Client *clients.Program
 
 	stored   bool     // it was judged before, and its folder may be read-only by now
 	partial  bool     // Stream lacks records for which the disk had no room
@@ -103,7 +105,7 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if cfg.Schedule != nil {
 		plan.Schedule, plan.Meta.Planned = cfg.Schedule, cfg.Schedule.Faults()
 	}
-	if cfg.Scenario.Checker.PowerCuts && plan.Schedule.Needs(nemesis.Disks, nemesis.Files, nemesis.Releases) {
+	if Unrecordable(cfg.Scenario, plan.Schedule) {
 		return nil, ErrOtherFiles
 	}
 	if cfg.Generators > 1 {
@@ -132,7 +134,7 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if cfg.Began != nil {
 		cfg.Began(run)
 	}
-	r := &Recorded{Run: run, Schedule: plan.Schedule}
+	r := &Recorded{Run: run, Schedule: plan.Schedule, Client: cfg.Client}
 	if err := cfg.begin(r); err != nil {
 		return nil, err
 	}

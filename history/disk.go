@@ -10,6 +10,10 @@ type Disk struct {
 	Ends time.Duration `json:"ends,omitempty"`
 	// Took is how long it took to find this out, for all members together.
 	Took time.Duration `json:"took_ns,omitempty" text:"took"`
+	// Opaque says that the driver can't read the files, so that only Starts shows what they have. Unrecorded then describes a file that the
+	// member wrote in a way that the record lacks; "" = none was found.
+	Opaque     bool   `json:"opaque,omitempty"`
+	Unrecorded string `json:"unrecorded,omitempty"`
 	// Log says how far the write-ahead log was certain to survive, and Databases what the database contained, each from a moment on.
 	Log       []SavedLog      `json:"log" text:"-"`
 	Databases []SavedDatabase `json:"databases,omitempty" text:"-"`
@@ -47,6 +51,15 @@ type DiskStart struct {
 	Ended bool          `json:"ended,omitempty"` // the member's process ended by itself
 	// Tail is like Exit.Tail, with newlines between the lines. It is set if the process ended.
 	Tail string `json:"tail,omitempty"`
+
+	// The other fields are for opaque disks. Op is then the last write that was acknowledged, and the member was asked for many keys.
+	Torn bool `json:"torn,omitempty"` // a random part of what wasn't synced survived
+	Keys int  `json:"keys,omitempty"` // that were read
+	// Lost is the write that the member lacks, if it isn't Kept and there is no Error. Key, Found, and Value are the read that shows it.
+	Lost  int    `json:"lost,omitempty"`
+	Key   string `json:"key,omitempty"`
+	Found bool   `json:"found,omitempty"`
+	Value string `json:"value,omitempty"`
 }
 
 // diskLines writes them, a line for each moment:

@@ -52,7 +52,7 @@ func (s *Scenario) misfits() (all []complaint) {
 	if s.Target.Net && s.Target.Direct {
 		all = append(all, complaint{"target.net", "can't be combined with target.direct, which leaves out the links between members"})
 	}
-	if s.Checker.PowerCuts && s.Target.Direct && s.Target.Nodes > 1 {
+	if s.Checker.PowerCuts && s.Target.Direct && s.Target.Nodes > 1 && !IsTargetFile(s.Target.Name) {
 		all = append(all, complaint{"checker.power-cuts", "can't be combined with target.direct: after a power cut, members find each other through the proxies"})
 	}
 	if s.Checker.PowerCuts && !s.Checker.Evidence {

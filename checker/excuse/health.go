@@ -13,8 +13,9 @@ import (
 
 // The excuses for crashes for which checks plead.
 const (
-	MachineRanOut = "machine-ran-out"
-	IntactDisk    = "intact-disk"
+	MachineRanOut   = "machine-ran-out"
+	IntactDisk      = "intact-disk"
+	UnrecordedFiles = "unrecorded-files"
 )
 
 var ofHealth = slices.Concat(ofCrashes, ofLiveness)
@@ -95,6 +96,13 @@ var ofCrashes = []Excuse{
 		Guess:    true,
 		Unknown:  true,
 		Symptoms: "power-cuts: no-start",
+	},
+	{
+		Name:     UnrecordedFiles,
+		Reason:   "a member wrote files in a way that wasn't recorded, so the disk that it was started from may lack what it had synced",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: "power-cuts: lost",
 	},
 }
 

@@ -39,7 +39,7 @@ func fileLosses(f *check.Findings, p *powerCuts, risks []risk) {
 				[]history.Op{*op}, p.times(f.Filed.Spans)...).Show(p.leftAt(cut, p.writes[write]))
 		case len(exited) > 0:
 			for _, e := range exited {
-				p.fileNoStart(f, e, cut, p.writes[write], stuck)
+				p.fileNoStart(f, e, cut, []history.Op{*op}, stuck).Show(p.leftAt(cut, p.writes[write]))
 			}
 		case failed != "":
 			f.Doubt("no-answer-after-cut", "after a power cut at %s, members didn't answer: %s", f.History.When(cut.At), failed)

@@ -19,7 +19,7 @@ func (p *powerCuts) exited(cut history.DiskStart) []history.Evidence {
 }
 
 // fileNoStart files a member that didn't start after a power cut. stuck says that no majority did.
-func (p *powerCuts) fileNoStart(f *check.Findings, e history.Evidence, cut history.DiskStart, write loggedWrite, stuck bool) {
+func (p *powerCuts) fileNoStart(f *check.Findings, e history.Evidence, cut history.DiskStart, ops []history.Op, stuck bool) *verdict.Counterexample {
 	var damage []string
 	if i := slices.IndexFunc(e.Disk.Damage, func(x history.DiskDamage) bool { return x.At == cut.At }); i >= 0 {
 		damage = append(damage, e.Disk.Damage[i].Why)
@@ -30,8 +30,8 @@ func (p *powerCuts) fileNoStart(f *check.Findings, e history.Evidence, cut histo
 		found = found.Pleading(excuse.MachineRanOut, why)
 	}
 	why := fmt.Sprintf("%s exited with %s when it was started after a power cut at %s", e.Node, c.Quote(), p.h.When(cut.At))
-	f.Fail(found, why, []history.Op{*write.op}, damage...).
-		Show(check.LinesTable("the log of "+string(e.Node), c.Log[:min(len(c.Log), verdict.TableRows)]), p.leftAt(cut, write))
+	return f.Fail(found, why, ops, damage...).
+		Show(check.LinesTable("the log of "+string(e.Node), c.Log[:min(len(c.Log), verdict.TableRows)]))
 }
 
 // crashAt returns the crash of a member that didn't start. Runs of earlier releases have its last lines in the error, each after " | ".

@@ -26,6 +26,9 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 	if len(p.disks) == 0 {
 		return f.Done(0, "", "the members' file operations were not recorded")
 	}
+	if p.disks[0].Disk.Opaque {
+		return checkOpaque(f, p)
+	}
 	if len(p.writes) == 0 {
 		f.Doubt("no-logged-write", "no acknowledged write was found in the members' logs")
 	}

@@ -29,7 +29,7 @@ const (
 
 // Driver returns the driver of the store, used at one of its levels; "" = the default one.
 func (s *Store) Driver(level string) cluster.Driver {
-	return cluster.Driver{Name: s.Name, Doc: s.Doc, Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+	return cluster.Driver{Name: s.Name, Doc: s.Doc, PowerCuts: s.powerCuts, Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		claimed, err := s.Level(level)
 		if err != nil {
 			return nil, err
@@ -62,6 +62,7 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	if spec.Nodes == 0 {
 		spec.Nodes = max(s.Nodes, 1)
 	}
+	spec.KeepData = spec.KeepData || spec.Written != nil // powerCuts compares it with the record
 	spec, err := members.Prepared(spec)
 	if err != nil {
 		return nil, err
@@ -180,7 +181,7 @@ func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error
 	for _, name := range slices.Sorted(maps.Keys(r.Env)) {
 		m.Env = append(m.Env, name+"="+full(r.Env[name]))
 	}
-	if r.Setup != nil && len(r.probes) == 0 {
+	if r.Setup != nil && len(r.probes) == 0 && !hasData(m.Dir) {
 		r.setup = Probe{Command: r.Setup}.with(full)
 	}
 	r.probes[p.id] = &prober{member: m, address: p.ports[r.Ports[0]], ready: r.Ready.with(full), leader: r.Leader.with(full)}

@@ -209,6 +209,11 @@ func (a *app) repeatPowerCuts(ctx context.Context, r *harness.Recorded, s *scena
 	if err != nil {
 		return err
 	}
+	if described != nil && described.API == "" {
+		if r.Client, err = clientOfStore(ctx, s, described); err != nil {
+			return err
+		}
+	}
 	d, err := driver(s, described)
 	if err != nil {
 		return err

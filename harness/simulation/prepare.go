@@ -80,9 +80,9 @@ func (p *prepared) checkSchedule(s *scenarios.Scenario) error {
 	}
 	switch {
 	case !s.Checker.PowerCuts:
-	case s.Target.Name != etcdName:
+	case s.Target.Name != etcdName && !scenarios.IsTargetFile(s.Target.Name):
 		return harness.ErrNoPowerCuts
-	case p.schedule.Needs(nemesis.Disks, nemesis.Files, nemesis.Releases):
+	case harness.Unrecordable(s, p.schedule):
 		return harness.ErrOtherFiles
 	}
 	return nil

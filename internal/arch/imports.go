@@ -28,7 +28,7 @@ var layers = map[string][]string{
 	"cluster/kube/chaos":  {"cluster", "history"},
 	"cluster/kube":        {"cluster", "history", "internal/writelog"},
 	"cluster/clients":     {"cluster", "history", "internal/procs", "internal/units"},
-	"cluster/target":      {"cluster", "history", "internal/antithesis", "internal/links"},
+	"cluster/target":      {"cluster", "history", "internal/antithesis", "internal/images", "internal/writelog", "internal/links"},
 	"workloads":           {"history", "internal/seed"},
 	"nemesis":             {"cluster", "history", "internal/seed", "internal/spelling"},
 	"checker":             {"checker", "history", "internal/escape", "internal/units"},

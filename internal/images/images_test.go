@@ -230,7 +230,7 @@ func TestRestore(t *testing.T) {
 	}
 	for at, want := range []string{"", "1", "1", "1", "2", "2", "3", "3"} {
 		dir, scratch := t.TempDir(), t.TempDir()
-		if err := Restore(bytes.NewReader(log.Bytes()), 2, time.Duration(at), scratch, func(node history.NodeID) string { return filepath.Join(dir, string(node)) }); err != nil {
+		if err := Restore(bytes.NewReader(log.Bytes()), Cut{Since: 2, At: time.Duration(at)}, scratch, func(node history.NodeID) string { return filepath.Join(dir, string(node)) }); err != nil {
 			t.Fatal(err)
 		}
 		for _, node := range []string{"n1", "n2"} {

@@ -3,15 +3,24 @@ package images
 import (
 	"errors"
 	"io"
+	"maps"
+	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
-// Restore makes each member's folder as a power cut at a moment of the log leaves it at least: only what was certain survives, and what
-// the members did before the moment since. It keeps temporary files in the folder scratch.
-func Restore(log io.Reader, since, at time.Duration, scratch string, folder func(history.NodeID) string) (err error) {
+// Cut is a power cut of all members.
+type Cut struct {
+	At    time.Duration
+	Since time.Duration // what members did before this moment is durable
+	Rng   *rand.Rand    // chooses what survives of the rest; nil = only what is certain
+}
+
+// Restore makes each member's folder as a power cut leaves it. It keeps temporary files in the folder scratch.
+func Restore(log io.Reader, cut Cut, scratch string, folder func(history.NodeID) string) (err error) {
 	disks := map[history.NodeID]*Disk{}
 	defer func() {
 		for _, d := range disks {
@@ -19,7 +28,7 @@ func Restore(log io.Reader, since, at time.Duration, scratch string, folder func
 		}
 	}()
 	_, err = writelog.Read(log, func(op writelog.Op) error {
-		if op.At > at {
+		if op.At > cut.At {
 			return nil
 		}
 		d := disks[op.Node]
@@ -30,14 +39,14 @@ func Restore(log io.Reader, since, at time.Duration, scratch string, folder func
 			}
 			disks[op.Node] = d
 		}
-		if err := d.Apply(op); err != nil || op.At >= since {
+		if err := d.Apply(op); err != nil || op.At >= cut.Since {
 			return err
 		}
 		return d.Settle()
 	})
-	for node, d := range disks {
+	for _, node := range slices.Sorted(maps.Keys(disks)) {
 		if err == nil {
-			err = d.Write(folder(node), nil)
+			err = disks[node].Write(folder(node), cut.Rng)
 		}
 	}
 	return err

@@ -1,0 +1,197 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/powercuts"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/images"
+	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/internal/writelog"
+)
+
+// Limits of the power cuts that are tried with a store whose files can't be read.
+const (
+	realCuts      = 12
+	simulatedCuts = 24 // waiting for an election costs little there
+	keysPerCut    = 64
+	longestValue  = 200             // of what is recorded of a wrong one
+	askTimeout    = 2 * time.Second // for one request
+	// cutKey is written after each start. A Raft leader only commits the entries of earlier terms together with one of its own.
+	cutKey = "whitewater-power-cut"
+)
+
+// sample starts the members after some power cuts, and reads what they have. It ends with the first one after which something is wrong.
+func (c *powerCuts) sample(ctx context.Context) error {
+	h := c.run.History
+	if h.Meta.Lossy {
+		return nil
+	}
+	steps, err := c.steps()
+	if err != nil {
+		return err
+	}
+	most := realCuts
+	if h.Meta.Simulated {
+		most = simulatedCuts
+	}
+	for n, m := range powercuts.Sample(h, steps, most, seed.Seed(h.Meta.Seed).Stream("power cuts", 0)) {
+		cut := images.Cut{Since: ready(h), At: m.At}
+		if m.Torn {
+			cut.Rng = seed.Seed(h.Meta.Seed).Stream("torn power cut", n)
+		}
+		starts, err := c.startAfter(ctx, cut, powercuts.Promises(h, m.At, keysPerCut))
+		if err != nil {
+			return err
+		}
+		wrong := false
+		for _, e := range h.Evidence {
+			start := starts[e.Node]
+			start.At, start.Op, start.Torn = m.At, m.Last.ID, m.Torn
+			e.Disk.Starts, wrong = append(e.Disk.Starts, start), wrong || !start.Kept
+			if start.Ended {
+				err = c.blameCut(ctx, e.Disk, m.At)
+			}
+		}
+		if wrong {
+			return err
+		}
+	}
+	return nil
+}
+
+// steps reads the file operations by which moments are chosen.
+func (c *powerCuts) steps() (all []powercuts.FileStep, err error) {
+	log, err := c.run.Run.Unpack(FileLogFile)
+	if err != nil {
+		return nil, err
+	}
+	defer log.Close()
+	_, err = writelog.Read(log, func(op writelog.Op) error {
+		if op.Kind != writelog.Write {
+			all = append(all, powercuts.FileStep{
+				At: op.At, Node: op.Node, Sync: op.Kind == writelog.Sync || op.Kind == writelog.SyncDir, What: fmt.Sprint(op.Kind, " ", op.Path),
+			})
+		}
+		return nil
+	})
+	slices.SortStableFunc(all, func(a, b powercuts.FileStep) int { return cmp.Compare(a.At, b.At) })
+	return all, err
+}
+
+// blameCut marks the disk of a member that didn't start as damaged, if the members do start when the power cut loses nothing. Otherwise, the
+// cause may be that they were started in another directory, and with other ports.
+func (c *powerCuts) blameCut(ctx context.Context, disk *history.Disk, at time.Duration) error {
+	starts, err := c.startAfter(ctx, images.Cut{Since: at + 1, At: at}, nil)
+	for _, e := range c.run.History.Evidence {
+		if !starts[e.Node].Kept {
+			return err
+		}
+	}
+	disk.Damage = append(disk.Damage, history.DiskDamage{At: at, Why: "the member starts if all that it had written by then survives"})
+	return nil
+}
+
+// startAfter starts all members from the disks that a power cut leaves, and returns what each of them did.
+func (c *powerCuts) startAfter(ctx context.Context, cut images.Cut, promises []*powercuts.Promise) (map[history.NodeID]history.DiskStart, error) {
+	spec, err := c.restore(cut)
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(spec.Dir)
+	var programs *clients.Pool
+	if began := time.Now(); c.run.Client != nil {
+		programs = &clients.Pool{Program: *c.run.Client, Dir: filepath.Join(spec.Dir, ClientsFolder), Timeout: askTimeout, Own: c.run.Run.Own,
+			Now: func() time.Duration { return time.Since(began) }}
+		spec.Program = programs.ForDriver()
+		defer programs.CloseIdle()
+	}
+	launching, cancel := context.WithTimeout(ctx, 2*history.TimeToRecover)
+	defer cancel()
+	members, err := c.driver.Launch(launching, spec)
+	if err != nil {
+		return c.failedStarts(err), nil
+	}
+	defer members.Close()
+	dial := members.Dial
+	if programs != nil {
+		programs.Reach, dial = members.Reach, programs.DialBest
+	}
+	var asking sync.WaitGroup
+	answers := make([]history.DiskStart, len(members.Nodes))
+	for i, node := range members.Nodes {
+		asking.Go(func() { answers[i] = c.askFor(ctx, dial, node, promises) })
+	}
+	asking.Wait()
+	starts := map[history.NodeID]history.DiskStart{}
+	for i, node := range members.Nodes {
+		starts[node] = answers[i]
+	}
+	evidence, _ := members.Collect(ctx) // without it, a member that has exited counts as one that didn't answer
+	for _, e := range evidence {
+		if len(e.Exits) > 0 {
+			starts[e.Node] = history.DiskStart{Error: e.Exits[0].Status, Ended: true, Tail: strings.Join(e.Exits[0].Tail, "\n")}
+		}
+	}
+	return starts, nil
+}
+
+// askFor reads keys through a member.
+func (c *powerCuts) askFor(ctx context.Context, dial clients.Dialler, node history.NodeID, promises []*powercuts.Promise) history.DiskStart {
+	client, err := dial(ctx, node)
+	if err != nil {
+		return history.DiskStart{Error: err.Error()}
+	}
+	defer client.Close()
+	answered := func(history.Result) bool { return true }
+	if r := c.insist(ctx, client, history.Request{Kind: history.Put, Key: cutKey, Value: string(node)}, answered); r.Outcome != history.OK {
+		return history.DiskStart{Error: "write: " + r.Error}
+	}
+	for i, p := range promises {
+		start := history.DiskStart{Keys: i + 1, Key: p.Key, Lost: p.Write.ID}
+		kept := func(r history.Result) bool {
+			if start.Found, start.Value = len(r.KVs) > 0, ""; start.Found {
+				start.Value = r.KVs[0].Value
+			}
+			return p.Kept(start.Found, start.Value)
+		}
+		switch r := c.insist(ctx, client, history.Request{Kind: history.Get, Key: p.Key}, kept); {
+		case r.Outcome != history.OK:
+			return history.DiskStart{Keys: i, Error: "read: " + r.Error}
+		case !kept(r):
+			start.Value = verdict.ClipText(start.Value, longestValue)
+			return start
+		}
+	}
+	return history.DiskStart{Kept: true, Keys: len(promises)}
+}
+
+// insist repeats a request until it has a good answer or the member has had its time to recover, and returns the last result. A stale answer
+// isn't a loss, so a wrong one must last: briefly if the store's reads are linearizable, and otherwise all that time.
+func (c *powerCuts) insist(ctx context.Context, client cluster.Client, request history.Request, good func(history.Result) bool) history.Result {
+	for began := time.Now(); ; {
+		once, cancel := context.WithTimeout(ctx, askTimeout)
+		r := client.Do(once, request)
+		cancel()
+		lasts := c.scenario.Load.Consistency != "s" && time.Since(began) > askTimeout
+		if r.Outcome == history.OK && (good(r) || lasts) || time.Since(began) > history.TimeToRecover {
+			return r
+		}
+		select {
+		case <-time.After(statusEvery):
+		case <-ctx.Done():
+			return history.Result{Error: ctx.Err().Error()}
+		}
+	}
+}
