@@ -110,6 +110,9 @@ var doors = map[string][]string{
 	"golang.org/x/sys":                  {"internal/procs", "internal/links", "cluster/etcd", "cmd/whitewater"},
 	"golang.org/x/net":                  {"cluster/etcd"},
 	"golang.org/x/sync":                 {"cluster/etcd"},
+	"github.com/hashicorp":              {"examples/stores/hashicorp-raft"}, // these examples are modules of their own
+	"github.com/antithesishq":           {"examples/stores/hashicorp-raft"},
+	"github.com/nats-io":                {"examples/stores/nats"},
 	"github.com/rogpeppe/go-internal":   {}, // tests only
 	"github.com/santhosh-tekuri":        {}, // tests only
 }
