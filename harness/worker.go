@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -142,13 +143,10 @@ func (w *worker) load(due time.Duration, req *history.Request) {
 	w.run.overtime.count(&w.last)
 }
 
-// finalPatience is the least time that a final read gets, however impatient the clients of the load are.
-const finalPatience = 2 * time.Second
-
 // patience is how long an operation of a stage may take.
 func (p *Plan) patience(stage history.Stage) time.Duration {
 	if stage == history.Final {
-		return max(p.Timeout, finalPatience)
+		return max(p.Timeout, clients.LeastFinalTimeout)
 	}
 	return p.Timeout
 }

@@ -3,6 +3,7 @@ package clients
 import (
 	"context"
 	"sync"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -21,6 +22,9 @@ type lent struct {
 	node history.NodeID
 	to   *idle
 }
+
+// LeastFinalTimeout is the least time that a final read gets, however impatient the clients of the load are.
+const LeastFinalTimeout = 2 * time.Second
 
 // DialBest returns a client of one member that uses the store in its strictest way. Closing it keeps the program for the next caller;
 // CloseIdle ends it.
@@ -41,7 +45,7 @@ func (c *Pool) lend(ctx context.Context, node history.NodeID) (*lent, error) {
 		return &lent{waiting[n-1], node, &c.idle}, nil
 	}
 	c.idle.mu.Unlock()
-	client, err := c.dial(ctx, node, c.Program.Best)
+	client, err := c.dial(ctx, node, c.Program.Best, max(c.Timeout, LeastFinalTimeout))
 	if err != nil {
 		return nil, err
 	}

@@ -38,14 +38,14 @@ type Pool struct {
 
 // Dial starts the program for one member, to send the load.
 func (p *Pool) Dial(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-	c, err := p.dial(ctx, node, p.Program.Level)
+	c, err := p.dial(ctx, node, p.Program.Level, p.Timeout)
 	if err != nil {
 		return nil, err
 	}
 	return c, nil
 }
 
-func (p *Pool) dial(ctx context.Context, node history.NodeID, level string) (*client, error) {
+func (p *Pool) dial(ctx context.Context, node history.NodeID, level string, timeout time.Duration) (*client, error) {
 	if p.Reach == nil {
 		return nil, fmt.Errorf("client %s: this store can only be reached by Whitewater's own client", p.Program.Name)
 	}
@@ -57,6 +57,7 @@ func (p *Pool) dial(ctx context.Context, node history.NodeID, level string) (*cl
 	if err != nil {
 		return nil, err
 	}
+	c.target.TimeoutMS = timeout.Milliseconds()
 	return c, c.open(ctx)
 }
 
