@@ -272,10 +272,13 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		spec.Program = programs.ForDriver()
 		defer programs.CloseIdle() // after an error
 	}
-	c, err := cfg.Driver.Launch(ctx, withLevers(spec, plan.Schedule))
+	spec = withLevers(spec, plan.Schedule)
+	files := watchFileNames(cfg.Scenario, &spec)
+	c, err := cfg.Driver.Launch(ctx, spec)
 	if err != nil {
 		return err
 	}
+	defer files.collect(rec)()
 	defer func() { err = errors.Join(err, c.Close()) }()
 	if err := cfg.hideData(c, &plan, rec, r); err != nil {
 		return err

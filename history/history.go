@@ -151,6 +151,8 @@ type Meta struct {
 	Planned int `json:"planned_faults" text:"planned"`
 	// ElectionTimeout is the target's, for claims stated in election timeouts.
 	ElectionTimeout time.Duration `json:"election_timeout,omitempty"`
+	// Files are patterns for the names of the files that members wrote during the load, if that was recorded: "*.wal".
+	Files []string `json:"files,omitempty"`
 }
 
 // System is the store with its version, if that is known: "etcd 3.7.3".

@@ -12,7 +12,8 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// OnFile begins the event of a power loss that strikes at an operation on a file. The end of the file's name follows: "file:.wal".
+// OnFile begins the event of a power loss that strikes at an operation on a file. The end of the file's name follows, in
+// which * stands for any characters: "file:.wal", "file:snap-*.tmp".
 const OnFile = "file:"
 
 // file returns the end of the name of the file at which the step strikes, or "".

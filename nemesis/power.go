@@ -25,6 +25,9 @@ const (
 // powerFiles are the ends of the names of etcd's files.
 var powerFiles = map[string]string{atLog: ".wal", atSnapshot: ".snap", atDatabase: "db"}
 
+// AtEtcdFile reports whether the step is a power loss whose shape names a file of etcd.
+func (s Step) AtEtcdFile() bool { return s.Fault == powerLoss.Name && powerFiles[s.Shape] != "" }
+
 // powerTargets are mostly all members: if a majority remembers an acknowledged write, the others get it back.
 var powerTargets = []choice{
 	{weight: 4, least: 1, target: "all"},
@@ -43,7 +46,7 @@ var powerTargets = []choice{
 var powerLoss = Fault{
 	Name: "power-loss",
 	Doc: "Kill the processes (SIGKILL) in the middle of a sync, and drop everything that they had written and not synced; heal by starting them again. " +
-		"torn: any of the sectors and names that weren't synced may survive. at-write, at-name: it happens when something is written, or a file is created, renamed, or removed; at-log, at-snapshot, at-database: when etcd writes or syncs this file; for another store, `on: file:END` names the file by the end of its name. " +
+		"torn: any of the sectors and names that weren't synced may survive. at-write, at-name: it happens when something is written, or a file is created, renamed, or removed; at-log, at-snapshot, at-database: when etcd writes or syncs this file; for another store, `on: file:NAME` names the file. " +
 		"lying-syncs: until the fault is healed, syncs report success without making anything durable, and the power fails at its end. Only a store on a broken disk loses data then, but Whitewater reports it like any other loss.",
 	Proof:  "the processes are gone, and there were changes to lose; lying-syncs: the number of syncs without effect",
 	Limits: "the members' disks lose power, not the machine's",

@@ -1,6 +1,10 @@
 package levers
 
-import "time"
+import (
+	"path"
+	"strings"
+	"time"
+)
 
 // DiskFault is how a disk misbehaves. The zero value is a healthy disk.
 type DiskFault struct {
@@ -19,9 +23,15 @@ type PowerCut struct {
 	// "" = at once. It is one at which something isn't synced, because otherwise nothing could be lost.
 	Before string
 	After  int    // as many operations of this kind take place before, at one of the members
-	File   string // only operations on files whose names end with this count; "" = all
+	File   string // only operations on files whose names end with this count, where * stands for any characters; "" = all
 	Torn   bool   // any changed sectors and names may survive
 	Seed   uint64
+}
+
+// Covers reports whether operations on a file count for the cut.
+func (c *PowerCut) Covers(file string) bool {
+	matches, _ := path.Match("*"+c.File, path.Base(file)) // a name that is no pattern can still be a suffix
+	return matches || strings.HasSuffix(file, c.File)
 }
 
 // DiskEvents counts what a disk has done since its last fault began, and what the last power loss dropped.

@@ -13,8 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
@@ -159,14 +157,21 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 	if err := a.prepareHunt(ctx, r, base, described, cmd.Flags().Changed(simulateFlag)); err != nil {
 		return nil, err
 	}
-	space := &hunt.Space{Base: base, Etcd: base.Target.Name == etcd.Driver.Name, Logs: base.Target.Name != memkv.Driver.Name}
+	space := &hunt.Space{Base: base, Etcd: base.Target.Name == etcd.Driver.Name, Unknown: described != nil}
+	if described != nil {
+		space.Election = described.Election
+	}
 	if cmd.Flags().Changed("nodes") || described != nil && described.Nodes > 0 {
 		space.Nodes = base.Target.Nodes
 	}
 	if space.Workloads, err = sendable(ctx, base, described, r.sim.on); err != nil {
 		return nil, err
 	}
-	space.Faults = r.possibleFaults(ctx, base, described)
+	why := faultObstacles(ctx, base, described, r.sim.on)
+	space.Faults = slices.DeleteFunc(hunt.Faults(), func(f nemesis.Fault) bool { return why(&f) != nil })
+	if described != nil && !r.silent() {
+		tellOmissions(a.err, base.Target.Name, omissions(described, why))
+	}
 	space.PowerCuts = space.Etcd && slices.ContainsFunc(space.Faults, func(f nemesis.Fault) bool { return f.Needs(nemesis.Disks) })
 	if cmd.Flags().Changed("workload") {
 		space.Workloads, err = narrow("--workload", space.Workloads, base.Load.Workloads, func(w workloads.Workload) string { return w.Name })
@@ -226,26 +231,6 @@ func sendable(ctx context.Context, base *scenarios.Scenario, described *target.S
 		return nil, environment(err)
 	}
 	return harness.Sendable(described, all), nil
-}
-
-// inMemoryLevers are those of the store in memory.
-var inMemoryLevers = []nemesis.Lever{nemesis.Processes, nemesis.Links, nemesis.Edges, nemesis.Admin}
-
-// possibleFaults returns the faults for a hunt that the store and this machine allow.
-func (r *running) possibleFaults(ctx context.Context, base *scenarios.Scenario, described *target.Store) []nemesis.Fault {
-	inMemory := base.Target.Name == memkv.Driver.Name
-	disks := r.sim.on || !inMemory && members.TryDisk(ctx) == nil
-	return slices.DeleteFunc(hunt.Faults(), func(f nemesis.Fault) bool {
-		switch {
-		case inMemory:
-			return slices.ContainsFunc(f.Levers, func(l nemesis.Lever) bool { return !slices.Contains(inMemoryLevers, l) })
-		case described != nil && (harness.Impossible(described, f.Name, base.Target.Net) != nil || f.Needs(nemesis.Messages, nemesis.Packets)):
-			return true
-		case r.sim.on:
-			return simulation.CheckFault(f.Name) != nil
-		}
-		return impossible(f.Name) != nil || f.Needs(nemesis.Disks) && !disks
-	})
 }
 
 // narrow returns the items that a flag names.

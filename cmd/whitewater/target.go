@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -65,13 +66,25 @@ func targetInit(a *app) *cobra.Command {
 func targetValidate(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "validate FILE...",
-		Short: "Check target files, and show all errors with line and column",
-		Args:  cobra.MinimumNArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			return a.validate(args, func(name string) error {
-				_, err := scenarios.LoadTarget(name, vetting(names()))
-				return err
-			})
+		Short: "Check target files, and say what a hunt would leave out",
+		Long: "Check target files, and show all errors with line and column. For each valid file, start its client program once, and list the faults,\n" +
+			"workloads, and checks that a hunt would leave out, with what would turn them on.",
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var wrong []error
+			for _, name := range args {
+				store, err := scenarios.LoadTarget(name, vetting(names()))
+				if err != nil {
+					wrong = append(wrong, err)
+					continue
+				}
+				fmt.Fprintln(a.out, name, "is valid")
+				previewHunt(cmd.Context(), a.out, name, store)
+			}
+			if len(wrong) > 0 {
+				return usage(errors.Join(wrong...))
+			}
+			return nil
 		},
 	}
 }

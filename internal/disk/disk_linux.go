@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -198,7 +197,7 @@ func (d *Disk) beginWithoutSpace(kind string, path func() string) syscall.Errno 
 // approach makes the power fail if this is the operation that the cut waits for.
 func (d *Disk) approach(kind string, path func() string) {
 	c := d.cut
-	if c == nil || c.Before != kind || !d.undo.dirty() || c.File != "" && !strings.HasSuffix(path(), c.File) {
+	if c == nil || c.Before != kind || !d.undo.dirty() || c.File != "" && !c.Covers(path()) {
 		return
 	}
 	if c.After--; c.After < 0 {

@@ -22,7 +22,7 @@ var (
 		restart:  []string{"App", "AppResp"},
 		catchUp:  []string{"App", "Snap", "Snap"},
 	}
-	// Any line, or one with a word that most stores use for their rare steps.
+	// Any line, or one about a rare step of etcd. Those of other stores are learned.
 	logEvents = events{
 		steady:   []string{nemesis.OnLog + ".", nemesis.OnLog + "snapshot", nemesis.OnLog + "compact"},
 		election: []string{nemesis.OnLog + "leader"},
@@ -31,12 +31,18 @@ var (
 	}
 )
 
+// all returns each event once, in order.
+func (e events) all() []string { return union(e.steady, e.election, e.restart, e.catchUp) }
+
 // events returns those that a cluster of the space shows; nodes is 0 for any size.
 func (sp *Space) events(nodes int) (all events) {
+	if sp.learned != nil {
+		return sp.learned.events()
+	}
 	if sp.Etcd && nodes != 1 {
 		all = raftEvents
 	}
-	if sp.Logs {
+	if sp.Etcd {
 		all = events{slices.Concat(all.steady, logEvents.steady), slices.Concat(all.election, logEvents.election),
 			slices.Concat(all.restart, logEvents.restart), slices.Concat(all.catchUp, logEvents.catchUp)}
 	}
@@ -65,9 +71,20 @@ func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (step
 		p.add(step, healing, end)
 	}
 	for _, step := range p.steps.Sorted() {
-		steps = append(steps, harness.StepOf(step))
+		steps = append(steps, harness.StepOf(sp.atOwnFile(d, step)))
 	}
 	return steps
+}
+
+// atOwnFile aims a power loss at a file that the store has written, if its shape names one of etcd's.
+func (sp *Space) atOwnFile(d dice, step nemesis.Step) nemesis.Step {
+	if sp.learned == nil || !step.AtEtcdFile() {
+		return step
+	}
+	if step.Shape = "torn"; step.On == "" && len(sp.learned.Files) > 0 {
+		step.On = nemesis.OnFile + oneOf(d, sp.learned.Files...)
+	}
+	return step
 }
 
 // planner adds one step after the other to a schedule.

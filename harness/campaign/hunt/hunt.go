@@ -44,6 +44,8 @@ type Hunt struct {
 	code        *Code           // what it says at the end
 	reductions  map[*Finding]*reduction
 	running     map[*scenarios.Scenario]*Finding // jobs that reduce a finding
+	space       *Space                           // with what has been learned
+	trial       *scenarios.Scenario              // of the calibration run that is under way
 	begun       int                              // scenarios in this call
 	spentBefore time.Duration                    // at the last result
 	troubles    int                              // runs in a row that couldn't be carried out
@@ -58,6 +60,11 @@ func Open(opts Options) (*Hunt, error) {
 		return nil, err
 	}
 	h := &Hunt{opts: opts, state: state, reductions: map[*Finding]*reduction{}, running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}}
+	h.space = new(*opts.Space)
+	if h.space.Unknown {
+		state.Learned = cmp.Or(state.Learned, &Learned{})
+		h.space.learned = state.Learned
+	}
 	h.countTime()
 	h.state.Interrupted = false
 	if opts.Code != nil {
@@ -87,10 +94,15 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 			}
 		}
 	}
-	if !more {
+	if !more || h.trial != nil {
 		return campaign.Job{}, false
 	}
-	h.begun++
+	if h.begun++; h.space.Unknown {
+		if h.trial = h.space.trial(diceOf(h.state.Seed, h.state.Begun+1)); h.trial != nil {
+			h.state.Begun++
+			return campaign.Job{Scenario: h.trial}, true
+		}
+	}
 	s := h.draw()
 	for tries := 0; tries < 10 && h.unstarted[s.Target.Nodes] >= 2; tries++ {
 		s = h.draw()
@@ -100,7 +112,7 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 
 // draw returns the next scenario.
 func (h *Hunt) draw() *scenarios.Scenario {
-	space := h.opts.Space
+	space := h.space
 	if h.state.Begun++; h.state.Begun%10 > 0 { // a tenth of the scenarios may have anything
 		space = space.past(h.state.Findings)
 	}
@@ -136,6 +148,10 @@ func (h *Hunt) Record(r campaign.Result) error {
 	} else if !r.Interrupted || r.Violated() {
 		h.state.Searching += r.Took.Seconds()
 		news, err = h.recordNew(r)
+		news = append(news, h.learn(r)...)
+	}
+	if r.Scenario == h.trial {
+		h.trial = nil
 	}
 	if r.Summary != nil {
 		kept = append(kept, r.Summary.Meta.Run)
@@ -148,6 +164,28 @@ func (h *Hunt) Record(r campaign.Result) error {
 		h.opts.Show(h.Progress(), news)
 	}
 	return err
+}
+
+// learn takes what the run of a new scenario shows about a store that isn't known.
+func (h *Hunt) learn(r campaign.Result) (news []string) {
+	l := h.space.learned
+	if l == nil {
+		return nil
+	}
+	var logs memberLogs
+	if r.Summary != nil && !r.Violated() && (r.Scenario == h.trial || h.state.Runs <= learningRuns) { // others may be full of stacks
+		logs = h.opts.Store.logs(r.Summary.Meta.Run)
+	}
+	if r.Scenario == h.trial {
+		if l.calibrate(r, logs); l.Trials == trials {
+			news = append(news, h.space.describe())
+		}
+	}
+	if r.Summary != nil {
+		l.readLater(r.Summary.Faults, logs)
+		l.follow(r.Summary)
+	}
+	return news
 }
 
 func (h *Hunt) countTime() {

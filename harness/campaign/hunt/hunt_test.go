@@ -343,7 +343,7 @@ func TestKnownBugKeepsItsQuickestRunUntilItIsShrunk(t *testing.T) {
 func TestOneBugIsOneFinding(t *testing.T) {
 	x := newHunting(t)
 	h := x.open(1, 60)
-	h.opts.Space.Workloads = []workloads.Workload{workloads.API, workloads.Auth}
+	h.space.Workloads = []workloads.Workload{workloads.API, workloads.Auth}
 	o := x.conduct(h, "3.7.0", func(s *scenarios.Scenario) []checker.Result {
 		if s.Load.Mix["txn-past"]+s.Load.Mix["divide"] == 0 {
 			return noBugs(s)

@@ -87,6 +87,9 @@ func (h *Hunt) text(doc document) string {
 func (h *Hunt) notes(doc document) (rows [][]string) {
 	s := h.state
 	rows = s.undecided()
+	if learned := h.space.describe(); learned != "" {
+		rows = append(rows, []string{"learned", learned})
+	}
 	if len(s.Excused) > 0 {
 		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
 	}

@@ -57,8 +57,8 @@ func (sp *Space) unreached(reached []string) (missing []string) {
 			missing = append(missing, f.Name)
 		}
 	}
-	if events := sp.events(sp.Nodes); len(sp.Faults) > 0 {
-		for _, event := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(events.steady, events.election, events.restart, events.catchUp)))) {
+	if len(sp.Faults) > 0 {
+		for _, event := range sp.events(sp.Nodes).all() {
 			missing = append(missing, anyFaultOn+event)
 		}
 	}

@@ -28,11 +28,16 @@ type Space struct {
 	Workloads []workloads.Workload
 	Faults    []nemesis.Fault
 	Nodes     int // 0 = drawn
-	// Etcd says that the store has etcd's settings, and shows its Raft messages.
+	// Etcd says that the store has etcd's settings and logs, and shows its Raft messages.
 	Etcd bool
-	Logs bool // members have logs
+	// Unknown says that the hunt must learn how long the store's elections take, what its members log, and which files they write.
+	Unknown bool
+	// Election is the election timeout of such a store; 0 = it is measured.
+	Election time.Duration
 	// PowerCuts says that file operations can be recorded, to check what a power cut at any moment would have left.
 	PowerCuts bool
+
+	learned *Learned // nil = the store isn't Unknown
 }
 
 // scenarioName is the name of every scenario of a hunt, and so of the folder with its runs.
@@ -74,29 +79,37 @@ func (sp *Space) names() string {
 
 // Scenario returns the nth scenario of a hunt. It has a seed, and all of its faults at fixed times, so the file alone is the run.
 func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
-	d := dice{seed.Seed(hunt).Stream("hunt", n)}
-	s := *sp.Base
-	s.Name, s.Seed = scenarioName, 1+d.Uint64N(999_999_999)
+	d := diceOf(hunt, n)
+	s := sp.blank(d)
 	s.Target.Nodes = cmp.Or(sp.Nodes, oneOf(d, 1, 3, 3, 3, 3, 3, 3, 5))
-	election := time.Second
+	election := cmp.Or(sp.election(), time.Second)
+	if sp.Unknown {
+		s.Target.Election, s.Target.Vary = sp.election(), d.chance(.8)
+	}
 	if sp.Etcd {
 		election = oneOf(d, 300*time.Millisecond, 500*time.Millisecond, 500*time.Millisecond, time.Second)
 		s.Target.Heartbeat, s.Target.Election = election/10, election
 		s.Target.SnapshotCount = oneOf(d, 5, 20, 100, 10_000)
 		s.Target.Vary, s.Target.Assertions = d.chance(.8), d.chance(.1)
 	}
-	s.Load = sp.load(d, s.Target.Nodes)
+	s.Load = sp.load(d, s.Target.Nodes, election)
 	if slices.Contains(s.Load.Workloads, workloads.Auth.Name) && s.Target.AuthToken == "" {
 		s.Target.AuthToken = oneOf(d, "", "", "jwt")
 	}
-	s.Faults = scenarios.Default().Faults
 	s.Faults.At = sp.faults(d, s.Target.Nodes, election, s.Load.Duration)
 	if d.chance(.04) {
-		sp.outage(d, &s, election)
+		sp.outage(d, s, election)
 	}
 	s.Faults.Overtime = overtime * history.Tempo(election)
 	s.Checker.PowerCuts = sp.PowerCuts && d.chance(.15) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
-		!scheduleOf(&s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
+		!scheduleOf(s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
+	return s
+}
+
+// blank returns a scenario with a seed, and without faults.
+func (sp *Space) blank(d dice) *scenarios.Scenario {
+	s := *sp.Base
+	s.Name, s.Seed, s.Faults = scenarioName, 1+d.Uint64N(999_999_999), scenarios.Default().Faults
 	return &s
 }
 
@@ -105,14 +118,16 @@ const overtime = 90
 
 // load draws what the clients do. Most loads are small, because processor time goes with the number of operations. A few are large enough
 // for the limits that a store doesn't let anyone lower.
-func (sp *Space) load(d dice, nodes int) scenarios.Load {
+func (sp *Space) load(d dice, nodes int, election time.Duration) scenarios.Load {
 	l := sp.Base.Load
 	l.Duration, l.Warmup = d.span(5*time.Second, 11*time.Second), 0
 	operations := d.scale(300, 2000)
 	if d.chance(.03) {
 		l.Duration, operations = d.span(12*time.Second, 20*time.Second), d.scale(3000, 7000)
 	}
-	l.Rate = units.Rate(math.Round(operations / l.Duration.Seconds()))
+	// Slow elections need a longer load. It grows a little less than they do, because idle members cost CPU time, too.
+	l.Duration = time.Duration(float64(l.Duration) * (.3 + .7*history.Tempo(election).Seconds())).Round(10 * time.Millisecond)
+	l.Rate = units.Rate(max(leastRate, math.Round(operations/l.Duration.Seconds())))
 	if d.chance(.3) {
 		l.Stages = stages(d, l.Rate, l.Duration)
 	}
@@ -138,6 +153,9 @@ func (sp *Space) load(d dice, nodes int) scenarios.Load {
 	l.TxnOps = oneOf(d, 0, 0, 16)
 	return l
 }
+
+// leastRate gives even the short faults of a long load some operations to meet.
+const leastRate = 20
 
 // These limits of work keep every finding quick to replay, even one that is too rare to be shrunk.
 const (
@@ -189,6 +207,9 @@ func changes(d dice, first map[string]int, length time.Duration) (all []scenario
 
 // dice draws the parts of a scenario.
 type dice struct{ *rand.Rand }
+
+// diceOf returns those of a hunt's nth scenario.
+func diceOf(hunt uint64, n int) dice { return dice{seed.Seed(hunt).Stream("hunt", n)} }
 
 func (d dice) chance(p float64) bool { return d.Float64() < p }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
@@ -48,6 +49,8 @@ func TestScenariosVary(t *testing.T) {
 		l, steps := s.Load, s.Faults.At
 		note("one member", s.Target.Nodes == 1)
 		note("five members", s.Target.Nodes == 5)
+		note("a patient stop", slices.ContainsFunc(steps, func(s scenarios.Step) bool { return s.Shape == "patient" }))
+		note("a long outage", len(steps) == 1 && steps[0].For > 20*time.Second && l.Rate <= 20)
 		note("no fault", len(steps) == 0)
 		note("a time without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.Rate == 0 }))
 		note("a time with one operation", len(l.Mix) > 1 && slices.ContainsFunc(l.Mixes, func(c scenarios.MixChange) bool { return len(c.Mix) == 1 }))
@@ -57,6 +60,7 @@ func TestScenariosVary(t *testing.T) {
 			if i > 0 {
 				before := steps[i-1]
 				note("a fault during another", step.T < before.T+before.For)
+				note("a fault during the election that another has caused", before.Target == "leader" && strings.Contains(step.On, "Vote"))
 				note("a fault during a recovery", step.T == before.T+before.For && step.Target == before.Target && strings.HasPrefix(step.Target, "n"))
 			}
 		}

@@ -62,6 +62,7 @@ type State struct {
 	Goals      []verdict.Goal       `json:"goals,omitempty"`           // among the server's own assertions
 	WithFault  map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
 	Situations []string             `json:"situations"`
+	Learned    *Learned             `json:"learned,omitempty"` // nil = the store needs no learning
 
 	name string // of its folder
 }
@@ -117,7 +118,7 @@ func (s Store) hunts() (all []*State, err error) {
 		if err == nil {
 			err = json.Unmarshal(data, h)
 		}
-		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.Findings, nil)) {
+		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.Findings, nil) || h.Learned != nil && slices.Contains(h.Learned.Lines, nil)) {
 			err = fmt.Errorf("expected a hunt in the format %s", schema)
 		}
 		if err != nil {

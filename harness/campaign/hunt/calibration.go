@@ -1,0 +1,117 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Learned is what a hunt's runs have shown about a store that Whitewater doesn't know. Scenarios state whatever they use of it.
+type Learned struct {
+	Trials int `json:"calibration_runs"` // that have ended
+	// Failover is the longest time in these runs from the loss of a leader until a write succeeded, in seconds.
+	Failover   float64 `json:"failover_seconds,omitempty"`
+	Leaderless bool    `json:"leaderless,omitempty"` // the members don't say which one leads
+	// Usual has the messages of a run without faults, and how often one member logged each at most.
+	Usual map[string]int `json:"usual_messages,omitempty"`
+	Lines []*Line        `json:"log_events,omitempty"`
+	Files []string       `json:"files,omitempty"` // patterns for the names of the files that members write
+}
+
+// The calibration runs come before all others, one after the other.
+const (
+	calmTrial   = iota // no fault
+	crashTrial         // the leader is killed
+	outageTrial        // the leader is away for long
+	trials
+)
+
+// leastElection keeps scenarios from having only tiny faults. A store may notice a crash at once, and still need a timeout in other cases.
+const leastElection = 300 * time.Millisecond
+
+// election returns the election timeout that the target file states or that was measured, or 0. An election takes one to two timeouts.
+func (sp *Space) election() time.Duration {
+	if sp.Election > 0 || sp.learned == nil || sp.learned.Failover == 0 {
+		return sp.Election
+	}
+	return max(leastElection, time.Duration(sp.learned.Failover*float64(time.Second)*2/3).Round(100*time.Millisecond))
+}
+
+// trial returns the scenario of the next calibration run, or nil if there is none left that the space allows.
+func (sp *Space) trial(d dice) *scenarios.Scenario {
+	l, s := sp.learned, sp.blank(d)
+	s.Target.Nodes, s.Target.Election = cmp.Or(sp.Nodes, 3), sp.Election
+	w := sp.Workloads[0]
+	s.Load.Workloads, s.Load.Mix = []string{w.Name}, maps.Clone(w.Params.Mix)
+	maps.DeleteFunc(s.Load.Mix, func(_ string, weight int) bool { return weight == 0 })
+	s.Load.Warmup, s.Load.Duration, s.Load.Rate, s.Load.Timeout = 0, 3*time.Second, 50, 500*time.Millisecond
+	s.Faults.Overtime = overtime * time.Second
+	for ; l.Trials < trials; l.Trials++ {
+		if l.Trials == calmTrial {
+			s.Load.Rate = 200 // so that the store may take a snapshot
+			return s
+		}
+		if step, ok := sp.trialFault(s.Target.Nodes); ok {
+			s.Faults.At, s.Load.Duration = []scenarios.Step{step}, step.T+step.For+time.Second
+			return s
+		}
+	}
+	return nil
+}
+
+// trialFault returns the fault of the next calibration run, if the space has it.
+func (sp *Space) trialFault(nodes int) (scenarios.Step, bool) {
+	l := sp.learned
+	step := scenarios.Step{T: time.Second, For: 3 * time.Second, Do: "kill", Target: "leader"}
+	switch {
+	case nodes < 3 || l.Leaderless: // only this is sure to cause an election that can be timed
+		step.For, step.Target = 100*time.Millisecond, "all"
+		return step, sp.has(step.Do) && (nodes >= 3 || l.Trials == crashTrial)
+	case l.Trials == outageTrial:
+		faults := []string{"partition", "pause"}
+		i := slices.IndexFunc(faults, sp.has)
+		step.Do, step.For = faults[max(i, 0)], max(step.For, 4*sp.election())
+		return step, i >= 0
+	}
+	return step, sp.has(step.Do)
+}
+
+// calibrate takes the result of a calibration run, and the members' logs.
+func (l *Learned) calibrate(r campaign.Result, logs memberLogs) {
+	if l.Trials++; r.Summary == nil {
+		return
+	}
+	if len(r.Scenario.Faults.At) == 0 {
+		l.readCalm(logs)
+	}
+	for _, f := range r.Summary.Faults {
+		if !f.TookEffect {
+			continue
+		}
+		l.Leaderless = l.Leaderless || f.Target == "one" // the run has put that in place of "leader"
+		l.Failover = max(l.Failover, f.FirstOK.Seconds())
+		l.readAfter(&f.Fault, logs)
+	}
+}
+
+// describe says in a sentence what scenarios assume about the store; "" = nothing yet.
+func (sp *Space) describe() string {
+	l := sp.learned
+	if l == nil || l.Trials < trials {
+		return ""
+	}
+	text := "the election timeout isn't known, so scenarios assume 1s"
+	if sp.Election > 0 {
+		text = fmt.Sprintf("the election timeout is given as %s", units.FormatDuration(sp.Election))
+	} else if l.Failover > 0 {
+		text = fmt.Sprintf("writes resumed up to %.1f s after a leader was lost, so scenarios assume an election timeout of %s",
+			l.Failover, units.FormatDuration(sp.election()))
+	}
+	return fmt.Sprintf("%s; faults can wait for %s", text, l.counts())
+}

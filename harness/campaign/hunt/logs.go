@@ -1,0 +1,194 @@
+package hunt
+
+import (
+	"cmp"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// Line is a message in the store's logs for which faults can wait.
+type Line struct {
+	Pattern string `json:"pattern"`
+	When    string `json:"when"` // one of the occasions below
+	// Came and Missed count the faults that have waited for it.
+	Came   int `json:"came,omitempty"`
+	Missed int `json:"missed,omitempty"`
+}
+
+// The occasions on which a member logs a line. They correspond to the fields of events.
+const (
+	whenSteady   = "steady"
+	whenElection = "election"
+	whenRestart  = "restart"
+	whenCatchUp  = "catch-up"
+)
+
+const (
+	mostLines    = 10      // for each occasion
+	mostFiles    = 16      // patterns of names
+	mostWords    = 5       // of a pattern
+	mostLogBytes = 1 << 20 // that are read of a log
+	recurring    = 5       // how often a message must appear without faults to count as steady
+	// learningRuns is for how many runs the hunt looks for further lines. Reading logs takes time, and later runs rarely have new ones.
+	learningRuns = 60
+)
+
+// memberLogs has the messages in each member's log, in order.
+type memberLogs map[history.NodeID][]string
+
+// logs reads those of a run. A log that can't be read only teaches nothing.
+func (s Store) logs(run string) memberLogs {
+	logs, nodes := memberLogs{}, filepath.Join(s.Root, scenarioName, run, "nodes")
+	entries, _ := os.ReadDir(nodes)
+	for _, node := range entries {
+		file, err := os.Open(filepath.Join(nodes, node.Name(), "member.log"))
+		if err != nil {
+			continue
+		}
+		text, _ := io.ReadAll(io.LimitReader(file, mostLogBytes))
+		file.Close()
+		for line := range strings.Lines(string(text)) {
+			if m := messageOf(line); m != "" {
+				logs[history.NodeID(node.Name())] = append(logs[history.NodeID(node.Name())], m)
+			}
+		}
+	}
+	return logs
+}
+
+var plainWords = regexp.MustCompile(`\b[A-Za-z]+( [A-Za-z]+)+\b`)
+
+// messageOf returns a pattern for a line's message: the beginning of its longest series of plain words. Times, numbers, and names vary.
+func messageOf(line string) string {
+	var longest []string
+	for _, series := range plainWords.FindAllString(line, -1) {
+		if words := strings.Fields(series); len(words) > len(longest) {
+			longest = words
+		}
+	}
+	return strings.ToLower(strings.Join(longest[:min(len(longest), mostWords)], "."))
+}
+
+func tally(messages []string) map[string]int {
+	counts := map[string]int{}
+	for _, m := range messages {
+		counts[m]++
+	}
+	return counts
+}
+
+// each calls do for the messages of all members, the last ones first: the first lines of a process come too early to be waited for.
+func (logs memberLogs) each(do func(node history.NodeID, message string, times int)) {
+	for _, node := range slices.Sorted(maps.Keys(logs)) {
+		counts := tally(logs[node])
+		for _, m := range slices.Backward(logs[node]) {
+			do(node, m, counts[m])
+		}
+	}
+}
+
+// readCalm learns from the logs of a run without faults.
+func (l *Learned) readCalm(logs memberLogs) {
+	l.Usual = map[string]int{}
+	logs.each(func(_ history.NodeID, m string, times int) {
+		if l.Usual[m] = max(l.Usual[m], times); times >= recurring {
+			l.add(m, whenSteady)
+		}
+	})
+}
+
+// readAfter learns from the logs of a run whose only fault took the leader away. What members log more often than usual is due to it.
+func (l *Learned) readAfter(f *history.Fault, logs memberLogs) {
+	logs.each(func(node history.NodeID, m string, times int) {
+		switch {
+		case times <= l.Usual[m] || l.Usual[m] >= recurring:
+		case !slices.Contains(f.Nodes, node):
+			l.add(m, whenElection)
+		case f.Does(history.Kills):
+			l.add(m, whenRestart)
+		default:
+			l.add(m, whenCatchUp)
+		}
+	})
+}
+
+// rareStep matches the words that most stores use for steps which the calibration runs may be too short for.
+var rareStep = regexp.MustCompile(`snapshot|compact|truncat|catch`)
+
+// readLater learns the messages about rare steps from the logs of any run.
+func (l *Learned) readLater(faults []summary.Fault, logs memberLogs) {
+	logs.each(func(node history.NodeID, m string, _ int) {
+		if !rareStep.MatchString(m) || slices.ContainsFunc(l.Lines, func(known *Line) bool { return known.Pattern == m }) {
+			return
+		}
+		when := whenSteady
+		if slices.ContainsFunc(faults, func(f summary.Fault) bool { return slices.Contains(f.Nodes, node) }) {
+			when = whenCatchUp
+		}
+		l.Lines = append(l.Lines, &Line{Pattern: m, When: when})
+	})
+}
+
+// add makes a message one for which faults can wait, if there is room for it.
+func (l *Learned) add(message, when string) {
+	same := slices.DeleteFunc(slices.Clone(l.Lines), func(known *Line) bool { return known.When != when })
+	if len(same) < mostLines && !slices.ContainsFunc(same, func(known *Line) bool { return known.Pattern == message }) {
+		l.Lines = append(l.Lines, &Line{Pattern: message, When: when})
+	}
+}
+
+// follow takes the files that a run's members wrote, and counts whether the lines came for which its faults waited.
+func (l *Learned) follow(sum *summary.Summary) {
+	for _, name := range sum.Meta.Files {
+		if len(l.Files) < mostFiles && !slices.Contains(l.Files, name) {
+			l.Files = append(l.Files, name)
+		}
+	}
+	for _, f := range sum.Faults {
+		step, err := nemesis.ParseStep(f.Step)
+		for _, line := range l.Lines {
+			switch {
+			case err != nil || step.On != line.event() || len(f.Nodes) == 0:
+			case f.Unprompted:
+				line.Missed++
+			default:
+				line.Came++
+			}
+		}
+	}
+}
+
+func (line *Line) event() string { return nemesis.OnLog + line.Pattern }
+
+// futile reports whether the line has come so rarely that faults shouldn't wait for it any more.
+func (line *Line) futile() bool { return line.Missed >= 2+4*line.Came }
+
+// events returns the lines that are worth waiting for.
+func (l *Learned) events() (all events) {
+	lists := map[string]*[]string{whenElection: &all.election, whenRestart: &all.restart, whenCatchUp: &all.catchUp}
+	for _, line := range l.Lines {
+		if list := cmp.Or(lists[line.When], &all.steady); !line.futile() {
+			*list = append(*list, line.event())
+		}
+	}
+	return all
+}
+
+// counts says how many lines and files faults can wait for.
+func (l *Learned) counts() string {
+	text := verdict.Count(len(l.events().all()), "log message")
+	if len(l.Files) > 0 {
+		text += " and the files " + strings.Join(l.Files, ", ")
+	}
+	return text
+}

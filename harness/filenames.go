@@ -1,0 +1,71 @@
+package harness
+
+import (
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/writelog"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// fileNames collects patterns for the names of the files that members write. A hunt aims power losses at them.
+type fileNames struct {
+	mu   sync.Mutex
+	seen map[string]bool // nil = the members are still being set up
+}
+
+// mostFileNames limits them, because a store may name its files at random.
+const mostFileNames = 32
+
+var (
+	numberInName = regexp.MustCompile(`\b[0-9a-f]*[0-9][0-9a-f]*\b|[0-9]+`)
+	plainPattern = regexp.MustCompile(`^[\w.*-]+$`)
+)
+
+// watchFileNames has the members' disks report their operations, if the run is like those of a hunt in a target file's store, and has
+// disks of its own anyway.
+func watchFileNames(s *scenarios.Scenario, spec *cluster.Spec) *fileNames {
+	f := &fileNames{}
+	if spec.Disks && spec.Written == nil && s.Faults.Overtime > 0 && scenarios.IsTargetFile(s.Target.Name) {
+		spec.Written = f.add
+	}
+	return f
+}
+
+// collect starts collecting, and returns the function that adds the patterns to the history.
+func (f *fileNames) collect(rec *history.Recorder) (done func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.seen = map[string]bool{}
+	return func() {
+		if all := f.all(); len(all) > 0 {
+			rec.UpdateMeta(func(m *history.Meta) { m.Files = all })
+		}
+	}
+}
+
+// add takes an operation on a file. Numbers in its name become *.
+func (f *fileNames) add(op writelog.Op) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.seen == nil || op.Kind != writelog.Write || len(f.seen) == mostFileNames {
+		return
+	}
+	name := numberInName.ReplaceAllString(path.Base(op.Path), "*")
+	if plainPattern.MatchString(name) && strings.Trim(name, "*") != "" {
+		f.seen[name] = true
+	}
+}
+
+// all returns the patterns in order.
+func (f *fileNames) all() []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Sorted(maps.Keys(f.seen))
+}
