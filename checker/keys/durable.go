@@ -256,6 +256,9 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 		i := slices.IndexFunc(a.reads, func(op *history.Op) bool { return op.Call > k.last.returned })
 		switch {
 		case a.absent && (removed || a.over == verdict.Forever):
+		case a.hiddenBehind(shown) != nil && (!a.absent && a.over < 0 || i >= 0 && k.last.later(a.rev, a.over)):
+			d.differ(name, a.hiddenBehind(shown), a, finals)
+			return len(finals)
 		case !a.absent && a.over < 0:
 			d.Fail(verdict.OfOps("never written", a.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end op %d found %s at %s, which was never written", name, a.reads[0].ID, a, a.reads[0].Node), copied(finals))
 			return len(finals)
@@ -267,11 +270,26 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 	}
 	written := slices.ContainsFunc(finals, func(op *history.Op) bool { return op.Call <= k.over })
 	if len(shown) > 1 && !removed && !written {
-		a, b := shown[0], shown[1]
-		d.Fail(verdict.OfOps("members differ", a.reads[0].ID, b.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end %s answered %s to op %d and %s answered %s to op %d", name,
-			a.reads[0].Node, a, a.reads[0].ID, b.reads[0].Node, b, b.reads[0].ID), copied(finals))
+		d.differ(name, shown[0], shown[1], finals)
 	}
 	return len(finals)
+}
+
+func (d *durable) differ(name string, a, b *answer, finals []*history.Op) {
+	d.Fail(verdict.OfOps("members differ", a.reads[0].ID, b.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end %s answered %s to op %d and %s answered %s to op %d", name,
+		a.reads[0].Node, a, a.reads[0].ID, b.reads[0].Node, b, b.reads[0].ID), copied(finals))
+}
+
+// hiddenBehind returns the answer of the usual reads, if only reads of a member's own state gave this one. The store hasn't lost anything
+// then, but that member has other data.
+func (a *answer) hiddenBehind(shown []*answer) *answer {
+	usual := func(a *answer) bool {
+		return slices.ContainsFunc(a.reads, func(op *history.Op) bool { return !op.Request.Serializable })
+	}
+	if i := slices.IndexFunc(shown, usual); i >= 0 && !usual(a) {
+		return shown[i]
+	}
+	return nil
 }
 
 func (a *answer) String() string {

@@ -42,6 +42,9 @@ func (f *hashes) Result(ctx context.Context, w *check.Window) verdict.Result {
 	if w.Limits.NoEvidence {
 		return f.Done(0, "", "the members' hashes are not used")
 	}
+	if n := sameStatusHashes(f.Findings); n > 0 { // only the members of target files have hashes there, and no others
+		return f.Done(n, fmt.Sprintf("members had the same hash after the same entry, in %s", verdict.Count(n, "comparison")), "")
+	}
 	var members []memberHash
 	for _, e := range w.History.Evidence {
 		if e.Hash == nil {

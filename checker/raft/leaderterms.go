@@ -15,7 +15,7 @@ import (
 // also judges votes and commits.
 //
 // Leaders come from the members' own logs ("became leader at term") and messages: a status can show a new leader beside the old term
-// for a moment, so that two statuses which disagree prove nothing.
+// for a moment, so that two statuses which disagree prove nothing. Of a target file's store, statuses count if they stay the same for long.
 type leaderTerms struct{}
 
 // LeaderTerms starts the check "leader-terms".
@@ -38,6 +38,9 @@ func (*leaderTerms) Result(_ context.Context, w *check.Window) verdict.Result {
 			}
 			elections(f)
 		})
+	}
+	if leaders == 0 && ofTargetFile(f.History) && !f.History.Meta.Lossy {
+		leaders = oneSteadyLeaderPerTerm(f)
 	}
 	pass := fmt.Sprintf("%s in %d statuses, one for each term, and no term went back", verdict.Count(leaders, "leader"), statuses)
 	if leaders == 0 && statuses > 0 {
@@ -74,11 +77,15 @@ func oneLeaderPerTerm(f *check.Findings, kind string) []lead {
 	leads := leadsOf(f.History)
 	for i := 1; i < len(leads); i++ {
 		if a, b := leads[i-1], leads[i]; a.Term == b.Term {
-			f.Fail(verdict.OfMember(kind, b.node, max(a.At, b.At)), fmt.Sprintf("%s became leader of term %d at %s, and %s did at %s", a.node, a.Term, f.History.When(a.At), b.node, f.History.When(b.At)), nil).
-				Show(termOf(f.History, a.Term)).During(f.History, min(a.At, b.At), max(a.At, b.At))
+			twoLeaders(f, kind, a, b).Show(termOf(f.History, a.Term)).During(f.History, min(a.At, b.At), max(a.At, b.At))
 		}
 	}
 	return leads
+}
+
+func twoLeaders(f *check.Findings, kind string, a, b lead) *verdict.Counterexample {
+	why := fmt.Sprintf("%s became leader of term %d at %s, and %s did at %s", a.node, a.Term, f.History.When(a.At), b.node, f.History.When(b.At))
+	return f.Fail(verdict.OfMember(kind, b.node, max(a.At, b.At)), why, nil)
 }
 
 // termsNeverBack compares a member's word with its last one in the same life of its process: what a status calls the
