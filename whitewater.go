@@ -137,6 +137,9 @@ func (c Config) prepare(t *testing.T) (r harness.Config, err error) {
 	}
 	if s.Target.Client != "" {
 		program := harness.ShellClient(s.Target.Client)
+		if err := program.Check(t.Context(), nil); err != nil {
+			return r, fmt.Errorf("client %s: %w", program.Name, err)
+		}
 		r.Client = &program
 	}
 	s.Target.Name = c.Driver.Name

@@ -97,7 +97,7 @@ var doors = map[string][]string{
 	"go.etcd.io/raft":                   {"cluster/etcd/member", "examples/stores/raft"},
 	"go.etcd.io/bbolt":                  {"cluster/etcd/member"},
 	"google.golang.org/grpc":            {"cluster/etcd"},
-	"google.golang.org/protobuf":        {"cluster/etcd"},
+	"google.golang.org/protobuf":        {"cluster/etcd", "examples/stores/raft"},
 	"go.uber.org/zap":                   {"cluster/etcd"},
 	"github.com/HdrHistogram":           {"reports"},
 	"golang.org/x/perf":                 {"reports"},

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -20,18 +19,14 @@ import (
 // The store runs on hosts that SSH reaches, from the same target file. Its program is copied there, each fault proves its effect, and
 // nothing stays behind.
 func TestOnHosts(t *testing.T) {
-	load, host := gentle(t), hoststest.Serve(t)
+	host := hoststest.Serve(t)
 	store, err := scenarios.LoadTarget("target.yaml", harness.Names())
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := store.ClientCommand()
-	if err != nil {
+	store.Command[0] = "{here}/not-built"
+	if err := harness.Provide(t.Context(), store); err != nil {
 		t.Fatal(err)
-	}
-	store.Folder = t.TempDir() // {here}
-	if out, err := exec.Command("go", "build", "-o", filepath.Join(store.Folder, "raft"), ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
 	}
 	driver := store.Driver("")
 	launch, nodes := driver.Launch, ""
@@ -41,8 +36,8 @@ func TestOnHosts(t *testing.T) {
 		return launch(ctx, spec)
 	}
 	summary := whitewater.Test(t, whitewater.Config{Driver: driver, Change: func(s *scenarios.Scenario) {
-		load(s)
-		s.Target.Client = client
+		gentle(s)
+		s.Target.Client = store.Built.Client
 		s.Faults = scenarios.Faults{At: []scenarios.Step{
 			{T: time.Second, For: time.Second, Do: "kill", Target: "n1"},
 			{T: 4 * time.Second, For: time.Second, Do: "pause", Target: "n2"},

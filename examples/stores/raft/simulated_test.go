@@ -2,10 +2,13 @@ package main
 
 import (
 	"os"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -15,7 +18,8 @@ func TestSimulated(t *testing.T) {
 		brief(t)(s)
 		s.Faults = scenarios.Faults{At: []scenarios.Step{
 			{T: time.Second, For: 2 * time.Second, Do: "partition", Target: "leader"},
-			{T: 5 * time.Second, For: time.Second, Do: "power-loss", Target: "all"},
+			{T: 4 * time.Second, For: time.Second, Do: "remove", Target: "leader"},
+			{T: 8 * time.Second, For: time.Second, Do: "power-loss", Target: "all"},
 		}}
 	}})
 }
@@ -27,6 +31,19 @@ func TestSimulatedRace(t *testing.T) {
 		brief(t)(s)
 		s.Expect, s.Faults, s.Load.Duration = scenarios.Violation, scenarios.Faults{}, 3*time.Second
 	}})
+}
+
+// If all operations go to the leader, the hashes and the final reads of each member's own state still show a follower with wrong data.
+func TestSimulatedDivergedFollower(t *testing.T) {
+	summary := whitewater.Test(t, whitewater.Config{Simulate: 1, Env: map[string]string{"BUG": "diverge"}, Change: func(s *scenarios.Scenario) {
+		brief(t)(s)
+		s.Expect, s.Faults, s.Load.Level, s.Load.Duration = scenarios.Violation, scenarios.Faults{}, "leader", 3*time.Second
+	}})
+	for name, want := range map[string]string{"hashes": "hash-mismatch", "durable": "members differ"} {
+		if i := slices.IndexFunc(summary.Checks, func(c checker.Result) bool { return c.Checker == name }); !strings.HasPrefix(summary.Checks[i].Why, want) {
+			t.Errorf("%s: got %q, want %s", name, summary.Checks[i].Why, want)
+		}
+	}
 }
 
 // brief is a short load. The first simulation compiles Go's standard library again, so these tests only run on request.

@@ -2,11 +2,13 @@ package main
 
 import (
 	"os"
-	"os/exec"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -20,13 +22,13 @@ func TestMain(m *testing.M) {
 
 // The store keeps its promises while members are killed, paused, and cut off.
 func TestStore(t *testing.T) {
-	whitewater.Test(t, whitewater.Config{Build: ".", Change: gentle(t)})
+	whitewater.Test(t, whitewater.Config{Build: ".", Change: gentle})
 }
 
 // A member that answers reads without asking the leader is found out when it's cut off from the others.
 func TestStaleRead(t *testing.T) {
 	whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": "stale-read"}, Change: func(s *scenarios.Scenario) {
-		gentle(t)(s)
+		gentle(s)
 		s.Expect = scenarios.Violation
 		s.Faults = scenarios.Faults{At: []scenarios.Step{{T: time.Second, For: 3 * time.Second, Do: "partition", Target: "leader"}}}
 	}})
@@ -40,7 +42,7 @@ func TestPowerLoss(t *testing.T) {
 	for _, bug := range []string{"", "no-folder-sync"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": bug}, Change: func(s *scenarios.Scenario) {
-				gentle(t)(s)
+				gentle(s)
 				s.Faults = scenarios.Faults{At: []scenarios.Step{{T: 3 * time.Second, For: time.Second, Do: "power-loss", Target: "all"}}}
 				if bug != "" {
 					s.Expect = scenarios.Violation
@@ -50,12 +52,34 @@ func TestPowerLoss(t *testing.T) {
 	}
 }
 
-// gentle is a load for a few cores, with clients in Python.
-func gentle(t *testing.T) func(*scenarios.Scenario) {
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("the store's client needs python3")
+// The requests of operators take effect, and a member that joins catches up with a snapshot. The client's statuses and watches are judged.
+func TestOperators(t *testing.T) {
+	summary := whitewater.Test(t, whitewater.Config{Env: map[string]string{"SNAPSHOT_ENTRIES": "50"}, Change: func(s *scenarios.Scenario) {
+		gentle(s)
+		s.Load.Workloads, s.Load.Mix, s.Load.Rate, s.Load.Warmup = []string{"watch"}, map[string]int{"put": 4, "delete": 1}, 40, 0
+		s.Faults = scenarios.Faults{At: []scenarios.Step{
+			{T: time.Second, For: 500 * time.Millisecond, Do: "move-leader"},
+			{T: 2500 * time.Millisecond, For: 500 * time.Millisecond, Do: "defrag"},
+			{T: 4 * time.Second, For: time.Second, Do: "remove", Target: "follower"},
+		}}
+	}})
+	var evidence []string
+	for _, f := range summary.Faults {
+		evidence = append(evidence, f.Evidence...)
 	}
-	return func(s *scenarios.Scenario) {
-		s.Load.Rate, s.Load.Clients.N, s.Load.Duration = 120, 2, 10*time.Second
+	for _, want := range []string{"leads in term", "answered snapshot: the log is compacted up to entry", "lists the members"} {
+		if !strings.Contains(strings.Join(evidence, "\n"), want) {
+			t.Errorf("no evidence has %q: %q", want, evidence)
+		}
 	}
+	for _, name := range []string{"revisions", "watch", "hashes", "leader-terms", "recovery"} {
+		if i := slices.IndexFunc(summary.Checks, func(c checker.Result) bool { return c.Checker == name }); i < 0 || summary.Checks[i].Verdict != checker.Pass {
+			t.Errorf("the check %s didn't pass", name)
+		}
+	}
+}
+
+// gentle is a load for a few cores.
+func gentle(s *scenarios.Scenario) {
+	s.Load.Rate, s.Load.Clients.N, s.Load.Duration = 120, 2, 10*time.Second
 }

@@ -1,12 +1,17 @@
-# The store in this folder, on go.etcd.io/raft. Build it first: go build -o examples/stores/raft/ ./examples/stores/raft
+# The store in this directory, on go.etcd.io/raft. Whitewater builds the server and the client from the packages in simulate.
 version: 1
 name: raft-store
 doc: A small replicated key-value store on go.etcd.io/raft
 command: ["{here}/raft", "{number}", "{address}", "{address.raft}", "{data}", "{peers}"]
+join-args: ["{number}", "{address}", "{address.raft}", "{data}", "{peers}", join]
 env:
-  BUG: ""                     # or stale-read, early-ack, forget, no-folder-sync, same-name
+  BUG: ""                     # or stale-read, early-ack, forget, no-folder-sync, same-name, diverge
+  SNAPSHOT_ENTRIES: "{setting.snapshot-entries}"
+settings:
+  snapshot-entries: [10000, 300, 60]
 ports: [client, raft]
 peers: { each: "{peer.number}={peer.link.raft}", self: true }
-leader: { http: /.leader }
-client: python3 {here}/../http/client.py
+levels:
+  any: {}                     # each client uses its own member
+  leader: {}                  # clients look for the leader, which hides what followers have
 simulate: { server: ., client: ./client }

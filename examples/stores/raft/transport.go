@@ -56,6 +56,9 @@ func (s *store) receive(listener net.Listener) {
 				if lines.Decode(m) != nil {
 					return
 				}
+				if last, _ := s.log.LastIndex(); s.joins && m.GetType() == raftpb.MsgHeartbeat && m.GetCommit() > last {
+					continue // it was sent before this member lost its data
+				}
 				// Without a leader, a request that was passed on to this member would wait, and keep the news of one from arriving.
 				ctx, cancel := context.WithTimeout(context.Background(), tick)
 				_ = s.node.Step(ctx, m) // raft expects messages to be lost

@@ -1,72 +1,150 @@
-// Command client sends Whitewater's operations to the store in the folder above. Simulations need a client in Go.
+// Command client sends Whitewater's requests to the store in the directory above. It supports every optional request that the store has.
 package main
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"os"
+	"net/url"
+	"strconv"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/clients"
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/cluster/clients/program"
 )
 
 func main() {
-	supports := []history.Kind{history.Get, history.Put, history.CAS}
-	err := clients.Serve(os.Stdin, os.Stdout, supports, false, func(t clients.Target) (cluster.Client, error) {
-		return client{t.URL, new(http.Client)}, nil
+	program.Main(program.Client{
+		Get: func(ctx context.Context, t program.Target, key string) (program.Result, error) {
+			return send(ctx, route(ctx, t), http.MethodGet, key, "", nil)
+		},
+		Put: func(ctx context.Context, t program.Target, key, value string) (program.Result, error) {
+			return send(ctx, route(ctx, t), http.MethodPut, key, value, nil)
+		},
+		Delete: func(ctx context.Context, t program.Target, key string) (program.Result, error) {
+			return send(ctx, route(ctx, t), http.MethodDelete, key, "", nil)
+		},
+		CAS: func(ctx context.Context, t program.Target, key, expected, value string) (program.Result, error) {
+			return send(ctx, route(ctx, t), http.MethodPut, key, value, http.Header{"If-Value": {expected}})
+		},
+		GetLocal: func(ctx context.Context, t program.Target, key string) (program.Result, error) {
+			return send(ctx, t.URL, http.MethodGet, key+"?local", "", nil)
+		},
+		Watch:  watch,
+		Status: status,
+
+		RemoveMember: func(ctx context.Context, t program.Target, m program.Member) error {
+			_, err := ask(ctx, t, http.MethodDelete, fmt.Sprint("/.members?id=", m.Number))
+			return err
+		},
+		AddMember: func(ctx context.Context, t program.Target, m program.Member) error {
+			path := fmt.Sprint("/.members?id=", m.Number)
+			if m.Learner {
+				path += "&learner"
+			}
+			_, err := ask(ctx, t, http.MethodPut, path)
+			return err
+		},
+		TransferLeadership: func(ctx context.Context, t program.Target, to program.Member) error {
+			_, err := ask(ctx, t, http.MethodPut, fmt.Sprint("/.leader?id=", to.Number))
+			return err
+		},
+		Maintenance: map[string]func(context.Context, program.Target) (string, error){
+			"snapshot": func(ctx context.Context, t program.Target) (string, error) {
+				return ask(ctx, t, http.MethodPut, "/.snapshot")
+			},
+		},
 	})
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
 }
 
-// client is a client of one member.
-type client struct {
-	url  string
-	http *http.Client
+var client = new(http.Client)
+
+// route returns the URL of the member that gets an operation: at the level "leader" the leader, if one is known, and otherwise the target.
+func route(ctx context.Context, t program.Target) string {
+	if t.Level == "leader" {
+		if s, err := status(ctx, t); err == nil && s.Leader != "" {
+			return "http://" + t.Members[s.Leader]
+		}
+	}
+	return t.URL
 }
 
-// Do sends one request. The zero outcome is Unknown, which is right for every error after which the request may take effect.
-func (c client) Do(ctx context.Context, r history.Request) history.Result {
-	status, body, err := c.send(ctx, r)
-	switch {
-	case err != nil:
-		return history.Result{Error: err.Error()}
-	case status == http.StatusServiceUnavailable:
-		return history.Result{Outcome: history.Fail, Error: strings.TrimSpace(body)}
-	case status == http.StatusOK && r.Kind == history.Get:
-		return history.Result{Outcome: history.OK, KVs: []history.KV{{Key: r.Key, Value: body}}}
-	case status == http.StatusOK, status == http.StatusNotFound, status == http.StatusPreconditionFailed:
-		return history.Result{Outcome: history.OK, Succeeded: r.Kind == history.CAS && status == http.StatusOK}
-	}
-	return history.Result{Error: strings.TrimSpace(body)}
-}
-
-// Close has nothing to do, because the connections end with the program.
-func (c client) Close() error { return nil }
-
-func (c client) send(ctx context.Context, r history.Request) (status int, body string, err error) {
-	method := http.MethodPut
-	if r.Kind == history.Get {
-		method = http.MethodGet
-	}
-	request, err := http.NewRequestWithContext(ctx, method, c.url+"/"+r.Key, strings.NewReader(r.Value))
+// send sends an operation. Only the status 503 says that it will never take effect.
+func send(ctx context.Context, member, method, key, value string, header http.Header) (r program.Result, err error) {
+	request, err := http.NewRequestWithContext(ctx, method, member+"/"+key, strings.NewReader(value))
 	if err != nil {
-		return 0, "", err
+		return r, program.Failed(err)
 	}
-	if r.Kind == history.CAS {
-		request.Header.Set("If-Value", r.Expect)
+	if header != nil {
+		request.Header = header
 	}
-	response, err := c.http.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
-		return 0, "", err
+		return r, errors.Unwrap(err) // without the URL, so that reports can count equal errors
 	}
 	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	return response.StatusCode, string(text), err
+	body, err := io.ReadAll(response.Body)
+	r.Revision, _ = strconv.ParseInt(response.Header.Get("Revision"), 10, 64)
+	r.Modified, _ = strconv.ParseInt(response.Header.Get("Modified"), 10, 64)
+	switch done := response.StatusCode == http.StatusOK; {
+	case err != nil:
+		return r, err
+	case response.StatusCode == http.StatusServiceUnavailable:
+		return r, program.Failed(errors.New(strings.TrimSpace(string(body))))
+	case done, response.StatusCode == http.StatusNotFound, response.StatusCode == http.StatusPreconditionFailed:
+		r.Value, r.Found, r.Swapped = string(body), done || r.Modified > 0, done
+		return r, nil
+	}
+	return r, errors.New(strings.TrimSpace(string(body)))
+}
+
+// ask sends a request of an operator, and returns the answer.
+func ask(ctx context.Context, t program.Target, method, path string) (string, error) {
+	code, answer, err := program.HTTP(ctx, method, t.URL+path, "")
+	if err == nil && code != http.StatusOK {
+		err = errors.New(strings.TrimSpace(answer))
+	}
+	return answer, err
+}
+
+func status(ctx context.Context, t program.Target) (program.Status, error) {
+	var said struct {
+		Leader, Term, Applied uint64
+		Revision              int64
+		Hash                  string
+		Members               []uint64
+	}
+	answer, err := ask(ctx, t, http.MethodGet, "/.status")
+	if err == nil {
+		err = json.Unmarshal([]byte(answer), &said)
+	}
+	s := program.Status{Term: said.Term, Applied: said.Applied, Revision: said.Revision, Hash: said.Hash}
+	if said.Leader != 0 {
+		s.Leader = fmt.Sprint("n", said.Leader)
+	}
+	for _, number := range said.Members {
+		s.Members = append(s.Members, fmt.Sprint("n", number))
+	}
+	return s, err
+}
+
+func watch(ctx context.Context, t program.Target, prefix string, from int64, deliver func(program.Event)) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("%s/.watch?from=%d&prefix=%s", t.URL, from, url.QueryEscape(prefix)), nil)
+	if err != nil {
+		return err
+	}
+	response, err := client.Do(request)
+	if err != nil {
+		return errors.Unwrap(err)
+	}
+	defer response.Body.Close()
+	for lines := json.NewDecoder(response.Body); ; {
+		var e program.Event
+		if err := lines.Decode(&e); err != nil {
+			return err
+		}
+		deliver(e)
+	}
 }

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
+)
+
+var errNotLeader = errors.New("this member is not the leader")
+
+// status is what a member knows about itself.
+type status struct {
+	Leader, Term, Applied uint64
+	Revision              int64
+	Hash                  string
+	Members               []uint64
+}
+
+func (s *store) status() status {
+	raft := s.node.Status()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return status{Leader: raft.Lead, Term: raft.GetTerm(), Applied: s.applied, Revision: s.data.revision(), Hash: fmt.Sprintf("%08x", s.data.hash),
+		Members: slices.Sorted(slices.Values(slices.Concat(s.members.Voters, s.members.Learners)))}
+}
+
+func (s *store) removeMember(ctx context.Context, id uint64) error {
+	return s.changeMembers(ctx, raftpb.ConfChangeRemoveNode, id, func() bool { return !s.votes(id) && !s.learns(id) })
+}
+
+// addMember returns when a member votes. A learner first gets all entries that are committed now.
+func (s *store) addMember(ctx context.Context, id uint64, learner bool) error {
+	if learner {
+		if err := s.changeMembers(ctx, raftpb.ConfChangeAddLearnerNode, id, func() bool { return s.votes(id) || s.learns(id) }); err != nil {
+			return err
+		}
+		for committed := s.node.Status().GetCommit(); s.node.Status().Progress[id].Match < committed; {
+			select {
+			case <-time.After(tick):
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+	}
+	return s.changeMembers(ctx, raftpb.ConfChangeAddNode, id, func() bool { return s.votes(id) })
+}
+
+// changeMembers proposes a change unless it is done, and waits until it is.
+func (s *store) changeMembers(ctx context.Context, kind raftpb.ConfChangeType, id uint64, done func() bool) error {
+	if !s.leads() {
+		return errNotLeader
+	}
+	if _, err := s.get(ctx, "", false); err != nil { // a new leader may not have applied earlier changes yet
+		return err
+	}
+	s.mu.Lock()
+	already := done()
+	s.mu.Unlock()
+	if already {
+		return nil
+	}
+	if err := s.node.ProposeConfChange(ctx, &raftpb.ConfChange{Type: &kind, NodeId: &id}); err != nil {
+		return err
+	}
+	return s.await(ctx, done)
+}
+
+func (s *store) votes(id uint64) bool  { return slices.Contains(s.members.Voters, id) }
+func (s *store) learns(id uint64) bool { return slices.Contains(s.members.Learners, id) }
