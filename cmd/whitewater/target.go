@@ -4,10 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,7 +12,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/target"
-	example "github.com/whitewater-kv/whitewater/examples/stores/http"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -29,38 +25,6 @@ func targetCommand(a *app) *cobra.Command {
 	}
 	cmd.AddCommand(targetInit(a), targetValidate(a))
 	return cmd
-}
-
-func targetInit(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use:   "init [FOLDER]",
-		Short: "Create a target file to edit, with a small store and its client in Python",
-		Args:  cobra.MaximumNArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			folder := "."
-			if len(args) > 0 {
-				folder = args[0]
-			}
-			if err := os.MkdirAll(folder, 0o755); err != nil {
-				return environment(err)
-			}
-			return fs.WalkDir(example.Files, ".", func(name string, entry fs.DirEntry, err error) error {
-				if err != nil || entry.IsDir() {
-					return err
-				}
-				text, err := fs.ReadFile(example.Files, name)
-				if err != nil {
-					return err
-				}
-				file := filepath.Join(folder, name)
-				if err := writeNew(file, text); err != nil {
-					return environment(err)
-				}
-				fmt.Fprintln(a.err, "wrote", file)
-				return nil
-			})
-		},
-	}
 }
 
 func targetValidate(a *app) *cobra.Command {

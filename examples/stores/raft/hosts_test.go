@@ -54,8 +54,8 @@ func TestOnHosts(t *testing.T) {
 	if got := strings.Join(proven, " "); got != "kill pause partition" {
 		t.Errorf("these faults took effect: %s", got)
 	}
-	if args, err := os.ReadFile(filepath.Join(nodes, "n2", "args")); err != nil || strings.Count(string(args), host.Folder) != 3 {
-		t.Errorf("n2's folder, program, and data must be in %s: %v\n%s", host.Folder, err, args)
+	if args, err := os.ReadFile(filepath.Join(nodes, "n2", "args")); err != nil || strings.Count(string(args), host.Folder) != 4 {
+		t.Errorf("n2's folder, assertions, program, and data must be in %s: %v\n%s", host.Folder, err, args)
 	}
 	if log, err := os.ReadFile(filepath.Join(nodes, "n2", "member.log")); err != nil {
 		t.Errorf("n2's log wasn't fetched: %q, %v", log, err)

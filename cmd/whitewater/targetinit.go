@@ -1,0 +1,91 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/whitewater-kv/whitewater"
+	python "github.com/whitewater-kv/whitewater/examples/stores/http"
+	"github.com/whitewater-kv/whitewater/examples/stores/starter"
+)
+
+func targetInit(a *app) *cobra.Command {
+	var inGo bool
+	cmd := &cobra.Command{
+		Use:   "init [FOLDER]",
+		Short: "Create a target file to edit, with a small store and its client in Python or Go",
+		Args:  cobra.MaximumNArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			dir := "."
+			if len(args) > 0 {
+				dir = args[0]
+			}
+			files, err := starterFiles(inGo)
+			if err == nil {
+				err = a.writeAllNew(dir, files)
+			}
+			if err != nil {
+				return environment(err)
+			}
+			return nil
+		},
+	}
+	cmd.Flags().BoolVar(&inGo, "go", false, "create a Go module, which can also be hunted in simulated time")
+	return cmd
+}
+
+// starterFiles returns the files of a new store by their paths. The Go module gets a copy of the package for client programs, so that it
+// depends on nothing.
+func starterFiles(inGo bool) (map[string][]byte, error) {
+	files := map[string][]byte{}
+	if !inGo {
+		return files, addFiles(files, python.Files, ".", ".")
+	}
+	const module, original, copied = "mystore", "cluster/clients/program", "client/program"
+	if err := addFiles(files, starter.Files, ".", "."); err != nil {
+		return nil, err
+	}
+	files["go.mod"] = []byte("module " + module + "\n\ngo 1.26\n")
+	files["client/main.go"] = bytes.ReplaceAll(files["client/main.go"], []byte("github.com/whitewater-kv/whitewater/"+original), []byte(module+"/"+copied))
+	return files, addFiles(files, whitewater.Source(), original, copied)
+}
+
+// addFiles adds the files below a directory, without tests, as files below another one.
+func addFiles(files map[string][]byte, from fs.FS, dir, to string) error {
+	return fs.WalkDir(from, dir, func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && !strings.HasSuffix(name, "_test.go") {
+			files[path.Join(to, strings.TrimPrefix(name, dir+"/"))], err = fs.ReadFile(from, name)
+		}
+		return err
+	})
+}
+
+// writeAllNew writes files below a directory. If one of them exists, it writes none.
+func (a *app) writeAllNew(dir string, files map[string][]byte) error {
+	names := slices.Sorted(maps.Keys(files))
+	for _, name := range names {
+		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
+			return fmt.Errorf("%s already exists; choose a new directory", filepath.Join(dir, name))
+		}
+	}
+	for _, name := range names {
+		file := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			return err
+		}
+		if err := writeNew(file, files[name]); err != nil {
+			return err
+		}
+		fmt.Fprintln(a.err, "wrote", file)
+	}
+	return nil
+}
