@@ -63,6 +63,8 @@ levels:
   fast: { reads: stale, writes: lossy }
 faults: [kill, partition]
 election-timeout: 4s
+join-args: [--join, "{setting.log}"]
+settings: { log: [wal, bolt], batch: [64] }
 simulate: { server: ./kv, client: ./client, tags: [sdk, go1.26], version: v2.10.22 }
 `), known)
 	if err != nil {
@@ -78,7 +80,8 @@ simulate: { server: ./kv, client: ./client, tags: [sdk, go1.26], version: v2.10.
 		Peers: target.Peers{Each: "{peer.id}={peer.link.raft}", Join: " ", Self: true}, Ready: target.Probe{HTTP: "/health"},
 		Leader: target.Probe{Command: []string{"kv", "status", "{port}"}, Contains: "leader"}, Client: "{here}/client",
 		Levels: []target.Level{{Name: "strong", Reads: "linearizable", Writes: "durable"}, {Name: "fast", Reads: "stale", Writes: "lossy"}},
-		Faults: []string{"kill", "partition"}, Election: 4 * time.Second,
+		Faults: []string{"kill", "partition"}, Election: 4 * time.Second, JoinArgs: []string{"--join", "{setting.log}"},
+		Settings: []target.Setting{{Name: "log", Values: []string{"wal", "bolt"}}, {Name: "batch", Values: []string{"64"}}},
 		Simulate: target.Packages{Server: "./kv", Client: "./client", Tags: []string{"sdk", "go1.26"}, Version: "v2.10.22"}}
 	if !reflect.DeepEqual(s, want) {
 		t.Errorf("got  %+v\nwant %+v", s, want)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients/program"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -20,6 +21,10 @@ func TestMain(m *testing.M) {
 	manner := os.Getenv("TEST_CLIENT")
 	if manner == "" {
 		os.Exit(m.Run())
+	}
+	if manner == "capable" {
+		program.Main(capable())
+		return
 	}
 	if manner == "rude" {
 		fmt.Println("Hello!")

@@ -1,0 +1,100 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// answering is a client that answers with a function.
+type answering func(history.Request) history.Result
+
+func (a answering) Do(_ context.Context, r history.Request) history.Result { return a(r) }
+func (answering) Close() error                                             { return nil }
+
+func TestFirstRevision(t *testing.T) {
+	for _, c := range []struct {
+		name       string
+		at         int64 // before the first write
+		readsShow  bool
+		supports   string
+		want, sent string
+	}{
+		{"as in etcd", 1, true, "", "1", "read"},
+		{"the first write is number 1", 0, false, "", "1", "read write"},
+		{"the setup has written", 40, false, "", "41", "read write"},
+		{"ranges must not show the key", 0, false, "range delete", "2", "read write delete"},
+		{"and it can't be deleted", 0, false, "range", "0", "read"},
+	} {
+		var sent []string
+		client := answering(func(r history.Request) history.Result {
+			if sent = append(sent, r.Kind.Function()); r.Kind != history.Get {
+				c.at++
+			} else if !c.readsShow {
+				return history.Result{Outcome: history.OK}
+			}
+			return history.Result{Outcome: history.OK, Header: history.Header{Revision: c.at}}
+		})
+		dial := func(context.Context, history.NodeID) (cluster.Client, error) { return client, nil }
+		got, _ := firstRevision(t.Context(), &cluster.Cluster{Nodes: []history.NodeID{"n1"}, Dial: dial}, strings.Fields(c.supports))
+		if fmt.Sprint(got) != c.want || strings.Join(sent, " ") != c.sent {
+			t.Errorf("%s: revision %d after %q; want %s after %s", c.name, got, sent, c.want, c.sent)
+		}
+	}
+}
+
+// A member's own state is only recorded as different if it stays so for the whole time to recover.
+func TestCatchingUp(t *testing.T) {
+	for lag, want := range map[time.Duration]string{20 * time.Second: "new", time.Hour: "old"} {
+		synctest.Test(t, func(t *testing.T) {
+			d := &drive{rec: history.NewRecorder(history.Meta{})}
+			after := func(lag time.Duration) answering {
+				return func(history.Request) history.Result {
+					value := map[bool]string{true: "new", false: "old"}[d.rec.Now() >= lag]
+					return history.Result{Outcome: history.OK, KVs: []history.KV{{Key: "k", Value: value}}}
+				}
+			}
+			c := &catchingUp{Client: after(lag), usual: after(0), run: d, until: history.TimeToRecover}
+			if got := c.Do(t.Context(), history.Request{Kind: history.Get, Key: "k"}); got.KVs[0].Value != want {
+				t.Errorf("with a lag of %v: got %v, want %s", lag, got.KVs, want)
+			}
+		})
+	}
+}
+
+// What a client program supports decides which workloads and faults a store has.
+func TestAbilities(t *testing.T) {
+	for supports, want := range map[string]string{
+		"read write":                             "",
+		"read write transfer-leadership":         "",
+		"read write status transfer-leadership":  "move-leader",
+		"read write status remove-member":        "",
+		"read write maintain:snapshot":           "defrag kill-defrag",
+		"write status remove-member add-member":  "remove",
+		"read write delete watch status compact": "watch[compact delete put]",
+	} {
+		store := &target.Store{Supports: strings.Fields(supports)}
+		var got []string
+		for _, fault := range []string{"move-leader", "defrag", "kill-defrag", "remove", "compact", "lost-quorum"} {
+			if Impossible(store, fault, false) == nil {
+				got = append(got, fault)
+			}
+		}
+		for _, w := range Sendable(store, []workloads.Workload{workloads.Watch}) {
+			got = append(got, fmt.Sprint(w.Name, slices.Sorted(maps.Keys(w.Params.Mix))))
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got %q, want %q", supports, got, want)
+		}
+	}
+}
