@@ -49,7 +49,8 @@ func Sendable(store *target.Store, all []workloads.Workload) (left []workloads.W
 		maps.DeleteFunc(w.Params.Mix, func(operation string, _ int) bool {
 			return slices.ContainsFunc(w.Sends(map[string]int{operation: 1}), unsupported) || operation == "delete-range" && unsupported(history.Range)
 		})
-		if len(w.Params.Mix) > 0 && unwatchable(w, store.Supports) == nil {
+		// The hundreds of watches of watch-many are meant to share a stream. A client program opens one for each, which takes most of a hunt's time.
+		if len(w.Params.Mix) > 0 && w.Name != workloads.WatchMany.Name && unwatchable(w, store.Supports) == nil {
 			left = append(left, w)
 		}
 	}

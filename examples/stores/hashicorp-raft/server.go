@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/antithesishq/antithesis-sdk-go/assert"
@@ -74,7 +75,7 @@ func (s *server) local(r *http.Request) (any, error) {
 	return s.store.read(r.FormValue("key")), nil
 }
 
-// watch writes a line for each change from a revision on.
+// watch writes a line for each change of the keys with a prefix, from a revision on.
 func (s *server) watch(w http.ResponseWriter, r *http.Request) {
 	next, err := strconv.ParseInt(r.FormValue("from"), 10, 64)
 	if err != nil {
@@ -84,7 +85,7 @@ func (s *server) watch(w http.ResponseWriter, r *http.Request) {
 	for lines := json.NewEncoder(w); ; {
 		changes, more := s.store.since(next)
 		for _, c := range changes {
-			if lines.Encode(c) != nil {
+			if strings.HasPrefix(c.Key, r.FormValue("prefix")) && lines.Encode(c) != nil {
 				return
 			}
 			next = c.Revision + 1

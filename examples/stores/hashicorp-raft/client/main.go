@@ -88,8 +88,8 @@ func call(ctx context.Context, method, url, body string, answer any) error {
 // streams has a connection of its own for each watch.
 var streams = &http.Transport{DisableKeepAlives: true}
 
-func watch(ctx context.Context, t program.Target, _ string, from int64, deliver func(program.Event)) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("%s/watch?from=%d", t.URL, from), nil)
+func watch(ctx context.Context, t program.Target, prefix string, from int64, deliver func(program.Event)) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("%s/watch?from=%d&prefix=%s", t.URL, from, url.QueryEscape(prefix)), nil)
 	if err != nil {
 		return err
 	}
