@@ -17,7 +17,7 @@ func TestPowerCuts(t *testing.T) {
 	for _, bug := range []string{"forget", "no-folder-sync"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": bug}, Change: func(s *scenarios.Scenario) {
-				gentle(t)(s)
+				gentle(s)
 				cutPower(s, bug)
 			}})
 		})
