@@ -158,7 +158,7 @@ func previewHunt(ctx context.Context, to io.Writer, file string, store *target.S
 	var all []omission
 	noSimulation := simulation.Check(base, store)
 	if noSimulation != nil {
-		all = append(all, omission{names: []string{"simulated time, and with it exact replays"}, why: noSimulation.Error()})
+		all = append(all, omission{names: []string{"simulated time, and with it exact replays and the check of power cuts"}, why: noSimulation.Error()})
 	}
 	if err := harness.Greet(ctx, base, store, noSimulation == nil); err != nil { // the file may still be right on another machine
 		all = append(all, omission{names: []string{"everything, until the client program starts"}, why: err.Error()})

@@ -19,10 +19,28 @@ type Learned struct {
 	Failover   float64 `json:"failover_seconds,omitempty"`
 	Leaderless bool    `json:"leaderless,omitempty"` // the members don't say which one leads
 	// Usual has the messages of a run without faults, and how often one member logged each at most.
-	Usual map[string]int `json:"usual_messages,omitempty"`
-	Lines []*Line        `json:"log_events,omitempty"`
-	Files []string       `json:"files,omitempty"` // patterns for the names of the files that members write
+	Usual     map[string]int `json:"usual_messages,omitempty"`
+	Lines     []*Line        `json:"log_events,omitempty"`
+	Files     []string       `json:"files,omitempty"`     // patterns for the names of the files that members write
+	PowerCuts Tries          `json:"power_cuts,omitzero"` // checks of them that came to a verdict, or didn't
 }
+
+// Tries counts how often something has worked.
+type Tries struct {
+	Worked int `json:"worked,omitempty"`
+	Failed int `json:"failed,omitempty"`
+}
+
+func (t *Tries) count(worked bool) {
+	if worked {
+		t.Worked++
+	} else {
+		t.Failed++
+	}
+}
+
+// futile reports whether it has worked so rarely that scenarios shouldn't try it any more.
+func (t *Tries) futile() bool { return t.Failed >= 2+4*t.Worked }
 
 // The calibration runs come before all others, one after the other.
 const (
@@ -113,5 +131,8 @@ func (sp *Space) describe() string {
 		text = fmt.Sprintf("writes resumed up to %.1f s after a leader was lost, so scenarios assume an election timeout of %s",
 			l.Failover, units.FormatDuration(sp.election()))
 	}
-	return fmt.Sprintf("%s; faults can wait for %s", text, l.counts())
+	if text += "; faults can wait for " + l.counts(); l.PowerCuts.futile() {
+		text += "; power cuts are no longer checked, because that check came to no verdict"
+	}
+	return text
 }

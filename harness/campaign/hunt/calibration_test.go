@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -91,5 +92,18 @@ func TestAGivenElectionTimeoutCounts(t *testing.T) {
 	ran, text := learnAbout(t, t.TempDir(), 2*time.Second, trials+1)
 	if ran[trials].Target.Election != 2*time.Second || !strings.Contains(text, "the election timeout is given as 2s") {
 		t.Error(text)
+	}
+}
+
+func TestPowerCutsAreGivenUpIfTheyAreNeverJudged(t *testing.T) {
+	sp := &Space{learned: &Learned{}}
+	for range 2 {
+		if sp.powerCutShare() == 0 {
+			t.Error("they were given up too soon")
+		}
+		sp.learned.follow(&reports.Summary{Checks: []checker.Result{{Checker: "power-cuts", Verdict: checker.Unknown}}})
+	}
+	if sp.powerCutShare() > 0 {
+		t.Error("they are still checked")
 	}
 }

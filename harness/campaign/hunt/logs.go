@@ -20,9 +20,7 @@ import (
 type Line struct {
 	Pattern string `json:"pattern"`
 	When    string `json:"when"` // one of the occasions below
-	// Came and Missed count the faults that have waited for it.
-	Came   int `json:"came,omitempty"`
-	Missed int `json:"missed,omitempty"`
+	Tries          // of faults to wait for it
 }
 
 // The occasions on which a member logs a line. They correspond to the fields of events.
@@ -147,7 +145,7 @@ func (l *Learned) add(message, when string) {
 	}
 }
 
-// follow takes the files that a run's members wrote, and counts whether the lines came for which its faults waited.
+// follow takes the files that a run's members wrote, whether the lines came for which its faults waited, and whether power cuts were judged.
 func (l *Learned) follow(sum *summary.Summary) {
 	for _, name := range sum.Meta.Files {
 		if len(l.Files) < mostFiles && !slices.Contains(l.Files, name) {
@@ -157,21 +155,19 @@ func (l *Learned) follow(sum *summary.Summary) {
 	for _, f := range sum.Faults {
 		step, err := nemesis.ParseStep(f.Step)
 		for _, line := range l.Lines {
-			switch {
-			case err != nil || step.On != line.event() || len(f.Nodes) == 0:
-			case f.Unprompted:
-				line.Missed++
-			default:
-				line.Came++
+			if err == nil && step.On == line.event() && len(f.Nodes) > 0 {
+				line.count(!f.Unprompted)
 			}
+		}
+	}
+	for _, c := range sum.Checks {
+		if c.Checker == "power-cuts" && c.Verdict != verdict.Skipped {
+			l.PowerCuts.count(c.Verdict != verdict.Unknown)
 		}
 	}
 }
 
 func (line *Line) event() string { return nemesis.OnLog + line.Pattern }
-
-// futile reports whether the line has come so rarely that faults shouldn't wait for it any more.
-func (line *Line) futile() bool { return line.Missed >= 2+4*line.Came }
 
 // events returns the lines that are worth waiting for.
 func (l *Learned) events() (all events) {

@@ -101,9 +101,21 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 		sp.outage(d, s, election)
 	}
 	s.Faults.Overtime = overtime * history.Tempo(election)
-	s.Checker.PowerCuts = sp.PowerCuts && d.chance(.15) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
+	s.Checker.PowerCuts = sp.PowerCuts && d.chance(sp.powerCutShare()) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
 		!scheduleOf(s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
 	return s
+}
+
+// powerCutShare returns how many of the small runs check power cuts. With a store whose files can't be read, each cut takes a start of the
+// cluster, and the check may never come to a verdict.
+func (sp *Space) powerCutShare() float64 {
+	switch {
+	case sp.learned == nil:
+		return .15
+	case sp.learned.PowerCuts.futile():
+		return 0
+	}
+	return .08
 }
 
 // blank returns a scenario with a seed, and without faults.
