@@ -28,6 +28,7 @@ type drive struct {
 	stopped      atomic.Int64  // see interruption
 	measuredFrom atomic.Int64  // loadStart, for what runs since before the load
 	finishedAt   atomic.Int64  // when the load had really ended; 0 = it hasn't
+	readsWork    atomic.Bool   // a Get has succeeded
 	background   sync.WaitGroup
 	probes       *probes // nil until they are needed
 	written      writtenKeys

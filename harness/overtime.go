@@ -22,8 +22,10 @@ type overtime struct {
 
 const (
 	// overtimeRate is the rate of all open loops together in overtime, in operations per second. It is enough for faults to show their
-	// effects, and so low that a long overtime costs little.
+	// effects, and so low that a long overtime costs little. With slow elections, everything takes longer, and the rate is lower.
 	overtimeRate = 50
+	// mostSlowdown limits by how much slow elections lower that rate, and the rate of requests for statuses.
+	mostSlowdown = 4
 	// servedAgain is how many operations must succeed after the last fault.
 	servedAgain = 15
 	// lastWait is how long the load waits for that, in multiples of history.Tempo. If the election timeout isn't known, it may be long.
@@ -107,9 +109,18 @@ func (d *drive) mixTime() time.Duration {
 	return now - d.loadStart
 }
 
+// slowed stretches the time between two requests in a run with overtime, if the store's elections are slow. Such a run looks for violations,
+// and doesn't have to measure exactly.
+func (d *drive) slowed(gap time.Duration) time.Duration {
+	if d.plan.Overtime == 0 {
+		return gap
+	}
+	return time.Duration(float64(gap) * min(history.Tempo(d.cluster.ElectionTimeout).Seconds(), mostSlowdown))
+}
+
 // workOvertime sends the first, first+stride, … operation of an open loop's overtime.
 func (w *worker) workOvertime(ctx context.Context, first, stride int) {
-	gap := time.Second * time.Duration(max(1, len(w.run.plan.Loads))) / overtimeRate
+	gap := w.run.slowed(time.Second) * time.Duration(max(1, len(w.run.plan.Loads))) / overtimeRate
 	for n := first; ctx.Err() == nil; n += stride {
 		if !w.sendAt(ctx, min(w.run.end+time.Duration(n)*gap, w.run.loadEnd())) {
 			return

@@ -73,8 +73,10 @@ func (d *drive) tryRead(ctx context.Context, node history.NodeID, key string) (c
 		return nil, err.Error()
 	}
 	if result := client.Do(ctx, history.Request{Kind: history.Get, Key: key}); result.Outcome != history.OK {
-		client.Close()
-		return nil, "read: " + result.Error
+		if client.Close(); !d.readsWork.Load() { // the client program may be unable to read at all
+			return nil, "no read has succeeded in this run: " + result.Error
+		}
+		return nil, history.FailedRead + result.Error
 	}
 	return client, ""
 }

@@ -22,7 +22,7 @@ func (d *drive) pollStatuses(ctx context.Context) {
 				status := d.status(ctx, node)
 				status.Usage = used
 				d.rec.AddStatus(status)
-				if d.until(ctx, d.rec.Now()+statusEvery) != nil {
+				if d.until(ctx, d.rec.Now()+d.slowed(statusEvery)) != nil {
 					return
 				}
 			}
@@ -64,7 +64,7 @@ func (d *drive) converge(ctx context.Context) (converged bool, working []history
 			d.rec.UpdateMeta(func(m *history.Meta) { m.Converged = d.rec.Now() })
 			return true, d.cluster.Nodes
 		}
-		if d.until(ctx, d.rec.Now()+statusEvery/4) != nil {
+		if d.until(ctx, d.rec.Now()+d.slowed(statusEvery/4)) != nil {
 			return false, workingMajority(before, d.cluster.Leaderless) // the last look may have been cut short
 		}
 		before = now

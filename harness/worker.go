@@ -165,6 +165,9 @@ func (w *worker) do(ctx context.Context, stage history.Stage, due time.Duration,
 	w.log.Invoke(w.process, w.node, stage, due, *req)
 	w.last = w.log.Complete(w.client.Do(ctx, *req))
 	w.run.noteWrites(req)
+	if req.Kind == history.Get && w.last.Result.Outcome == history.OK && !w.run.readsWork.Load() {
+		w.run.readsWork.Store(true)
+	}
 	w.run.plan.allowance.returned(req, &w.last.Result)
 	if w.last.Result.Outcome == history.Unknown {
 		w.process = w.run.rec.Process()

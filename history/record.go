@@ -124,6 +124,9 @@ type Status struct {
 	Stacks   []string `json:"stacks,omitempty"` // what its goroutines do; only at the end of a run whose members didn't recover
 }
 
+// FailedRead begins the Unserved of a member that was asked for a key, if reads had worked earlier in the run. The error follows.
+const FailedRead = "read: "
+
 // Has reports whether a member has all that another one had applied. An etcd member that has caught up with a snapshot reports its old
 // applied index until the next entry comes, so the committed index counts, too, if the revisions are the same.
 func (s Status) Has(other Status) bool {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
@@ -110,7 +111,7 @@ func (last statuses) always(node history.NodeID, is func(history.Status) bool) b
 	return len(last[node]) >= stuckStatuses && !slices.ContainsFunc(last[node], func(s history.Status) bool { return !is(s) })
 }
 
-// checkService judges members that have caught up, and still serve no reads.
+// checkService judges members that have caught up, and still serve no reads. A client program isn't suspected if it passes on a refusal.
 func checkService(f *check.Findings) {
 	h := f.History
 	unserved := byMember(slices.DeleteFunc(slices.Clone(h.Statuses), func(s history.Status) bool { return s.Unserved == "" }))
@@ -120,7 +121,7 @@ func checkService(f *check.Findings) {
 	for _, node := range slices.Sorted(maps.Keys(unserved)) {
 		last := unserved[node][len(unserved[node])-1]
 		s := stuckMember{kind: "no-service", what: fmt.Sprintf("%s has caught up, but serves no reads (%s)", node, last.Unserved), node: node}
-		if s.all = 2*len(unserved) >= len(h.Meta.Nodes); s.all && indirect(&h.Meta) {
+		if s.all = 2*len(unserved) >= len(h.Meta.Nodes); s.all && indirect(&h.Meta) && (h.Meta.Front != "" || refusalOf(h, h.Meta.Nodes) == "") {
 			s.plea = excuse.ClientOrProxy
 		}
 		fileStuck(f, s, unserved, last.At)
@@ -135,9 +136,13 @@ func fileStuck(f *check.Findings, s stuckMember, last statuses, at time.Duration
 	if s.all {
 		suspects = h.Meta.Nodes
 	}
+	refusal := refusalOf(h, suspects)
 	found := excuse.UnlessMachineRanOut(h, verdict.OfMember(s.kind, s.node, at).Since(h.Meta.Healed)).
 		Unless(s.plea != "", s.plea).Unless(anyDamaged(h, suspects, at), excuse.DamagedMember)
 	found.Log = h.Stacks(s.node)
+	if refusal != "" {
+		found.Variant = verdict.Refusing + strconv.Quote(refusal)
+	}
 	c := f.Fail(found, fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(at-h.Meta.Healed), s.what), nil).
 		Show(last.table(h, s.node)).During(h, h.Meta.Healed, at)
 	c.Show(check.LinesTable("the goroutines of "+string(s.node)+", whose log ends with their whole stacks", found.Log[:min(len(found.Log), verdict.TableRows)]))

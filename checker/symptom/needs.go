@@ -17,7 +17,7 @@ type faultKind struct {
 
 // kinds leaves out compactions, because loads and settings compact, too.
 var kinds = []faultKind{
-	{"crash", []history.Effect{history.Kills, history.Starves}},
+	{crash, []history.Effect{history.Kills, history.Starves}},
 	{"pause", []history.Effect{history.Freezes, history.StallsDisk}},
 	{"partition", []history.Effect{history.CutsLinks}},
 	{"disturbed clients", []history.Effect{history.Hides}},
@@ -30,6 +30,7 @@ var kinds = []faultKind{
 
 // Many kinds of faults lead to these needs.
 const (
+	crash    = "crash"
 	snapshot = "snapshot"
 	slowness = "slowness"
 )
@@ -70,6 +71,13 @@ func needsUntil(h *history.History, at time.Duration) []string {
 		all = append(all, snapshot)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(all)))
+}
+
+// allCrashed reports whether one fault has ended the processes of all members, of which there are several.
+func allCrashed(h *history.History) bool {
+	return len(h.Meta.Nodes) > 1 && slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		return f.Does(history.Kills) && len(f.Nodes) == len(h.Meta.Nodes)
+	})
 }
 
 func kindsOf(f *history.Fault) (all []string) {

@@ -22,7 +22,7 @@ const (
 )
 
 // ofService are the checks of whether members work, and not of what they answer.
-var ofService = []string{"recovery", "liveness", "activity", "crashes"}
+var ofService = []string{"recovery", "availability", "activity", "crashes"}
 
 func subjectOf(s *Sighting) string {
 	switch {

@@ -171,9 +171,15 @@ func (s *Sighting) explains(later *Sighting) bool {
 // lasting are the anomalies that name a symptom if a run has them, the worse one first. Clients notice them in many ways.
 var lasting = []string{checker.MembersDisagree, checker.LostWrite}
 
+// refuses reports whether the finding is about members that refuse reads for good, with a reason of their own.
+func (s Sighting) refuses() bool { return strings.HasPrefix(s.Variant, verdict.Refusing) }
+
 // describe makes a symptom of a cause and its consequences.
 func describe(h *history.History, results []verdict.Result, group []Sighting) Symptom {
 	first, named := &group[0], &group[0]
+	if i := slices.IndexFunc(group, Sighting.refuses); i >= 0 && (subjectOf(first) == aboutData || subjectOf(first) == aboutService) {
+		named = &group[i] // that says more than the stall or the wrong answer with which it began
+	}
 	if subjectOf(first) == aboutData {
 		for _, id := range slices.Backward(lasting) {
 			if i := slices.IndexFunc(group, func(s Sighting) bool { return s.anomaly.ID() == id }); i >= 0 {
@@ -192,7 +198,7 @@ func describe(h *history.History, results []verdict.Result, group []Sighting) Sy
 		}
 	}
 	s.recognize(h, first)
-	s.Title = s.title(named)
+	s.Title = s.title(named, named.refuses() && allCrashed(h))
 	return s
 }
 
@@ -231,8 +237,8 @@ func (s *Symptom) recognize(h *history.History, cause *Sighting) {
 // variants say how a variant of a kind differs, in a title.
 var variants = map[string]string{verdict.OfDeletion: "a deletion", verdict.AfterProgress: "only a progress notification came"}
 
-// title says everything that Same looks at.
-func (s *Symptom) title(named *Sighting) string {
+// title says everything that Same looks at. all says that it should mention a crash of all members.
+func (s *Symptom) title(named *Sighting, all bool) string {
 	title := named.anomaly.Title
 	switch bug := named.apart(); {
 	case bug != nil:
@@ -247,7 +253,11 @@ func (s *Symptom) title(named *Sighting) string {
 	if len(s.Needs) == 0 || s.namesItsCause() {
 		return title
 	}
-	return title + " [" + strings.Join(s.Needs, ", ") + "]"
+	needs := slices.Clone(s.Needs)
+	if i := slices.Index(needs, crash); i >= 0 && all {
+		needs[i] += " of all members"
+	}
+	return title + " [" + strings.Join(needs, ", ") + "]"
 }
 
 // Resemblance says which known bug the symptom only looks like, and what that bug needs; "" = there is none.

@@ -152,3 +152,20 @@ func TestSame(t *testing.T) {
 		}
 	}
 }
+
+// A store that has lost everything first shows that in other ways, but its refusal says the most.
+func TestARefusalNamesTheSymptom(t *testing.T) {
+	h := run("kill")
+	h.Faults[0].Nodes = h.Meta.Nodes
+	refusing := found("recovery", "no-leader", 90, func(f *verdict.Finding) { f.Variant = verdict.Refusing + `"stream not found"` })
+	alone := Of(h, []verdict.Result{refusing})[0]
+	if want := `No recovery (reads fail with "stream not found") [crash of all members]`; alone.Title != want {
+		t.Error(alone.Title)
+	}
+	if stalled := Of(h, []verdict.Result{found("availability", "stall", 20), refusing})[0]; !Same(&alone, &stalled) {
+		t.Error("after a stall:", stalled.Title)
+	}
+	if silent := Of(h, []verdict.Result{found("recovery", "no-leader", 90)})[0]; Same(&alone, &silent) {
+		t.Error("a store that gives no reason has the same symptom")
+	}
+}

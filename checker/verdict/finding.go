@@ -34,6 +34,8 @@ const (
 	OfDeletion = "deletion"
 	// AfterProgress is a watch that ended just after a progress notification. It may still have delivered what it lacks.
 	AfterProgress = "after-progress"
+	// Refusing begins the variant of members that haven't recovered, and say why they serve no reads. Their reason follows, in quotes.
+	Refusing = "reads fail with "
 )
 
 // Crash is the last words of a member that died or didn't start.
