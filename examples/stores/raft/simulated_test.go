@@ -35,9 +35,10 @@ func TestSimulatedRace(t *testing.T) {
 
 // If all operations go to the leader, the hashes and the final reads of each member's own state still show a follower with wrong data.
 func TestSimulatedDivergedFollower(t *testing.T) {
-	summary := whitewater.Test(t, whitewater.Config{Simulate: 1, Env: map[string]string{"BUG": "diverge"}, Change: func(s *scenarios.Scenario) {
+	bug := map[string]string{"BUG": "diverge"}
+	summary := whitewater.Test(t, whitewater.Config{Target: "testdata/leader.yaml", Simulate: 1, Env: bug, Change: func(s *scenarios.Scenario) {
 		brief(t)(s)
-		s.Expect, s.Faults, s.Load.Level, s.Load.Duration = scenarios.Violation, scenarios.Faults{}, "leader", 3*time.Second
+		s.Expect, s.Faults, s.Load.Duration = scenarios.Violation, scenarios.Faults{}, 3*time.Second
 	}})
 	for name, want := range map[string]string{"hashes": "hash-mismatch", "durable": "members differ"} {
 		if i := slices.IndexFunc(summary.Checks, func(c checker.Result) bool { return c.Checker == name }); !strings.HasPrefix(summary.Checks[i].Why, want) {
