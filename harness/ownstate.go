@@ -64,7 +64,8 @@ func (c *catchingUp) Do(ctx context.Context, r history.Request) history.Result {
 	for {
 		want, got := c.read(ctx, c.usual, history.Request{Kind: history.Get, Key: r.Key}), c.read(ctx, c.Client, r)
 		answered := want.Outcome == history.OK && got.Outcome == history.OK
-		if answered && slices.EqualFunc(want.KVs, got.KVs, func(a, b history.KV) bool { return a.Value == b.Value }) {
+		if answered && slices.EqualFunc(want.KVs, got.KVs, alike) {
+			got.KVs = want.KVs // if only one of the two reads shows revisions, they mustn't look different
 			return got
 		}
 		late := c.run.rec.Now() >= c.until
@@ -77,6 +78,11 @@ func (c *catchingUp) Do(ctx context.Context, r history.Request) history.Result {
 			return history.Result{Error: "cancelled"}
 		}
 	}
+}
+
+// alike reports whether two pairs agree in all that both of them show.
+func alike(a, b history.KV) bool {
+	return a.Value == b.Value && (a.Mod == b.Mod || a.Mod == 0 || b.Mod == 0)
 }
 
 func (c *catchingUp) read(ctx context.Context, from cluster.Client, r history.Request) history.Result {

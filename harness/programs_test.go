@@ -72,6 +72,21 @@ func TestCatchingUp(t *testing.T) {
 	}
 }
 
+// A read of a member's own state that lacks a revision isn't a different answer.
+func TestOwnStateWithoutRevisions(t *testing.T) {
+	with := func(mod int64) answering {
+		return func(history.Request) history.Result {
+			return history.Result{Outcome: history.OK, KVs: []history.KV{{Key: "k", Value: "v", Mod: mod}}}
+		}
+	}
+	for own, want := range map[int64]int64{0: 7, 5: 5} {
+		c := &catchingUp{Client: with(own), usual: with(7), run: &drive{rec: history.NewRecorder(history.Meta{})}}
+		if got := c.Do(t.Context(), history.Request{Kind: history.Get, Key: "k"}); got.KVs[0].Mod != want {
+			t.Errorf("with revision %d in its own state: got %v, want revision %d", own, got.KVs, want)
+		}
+	}
+}
+
 // What a client program supports decides which workloads and faults a store has.
 func TestAbilities(t *testing.T) {
 	for supports, want := range map[string]string{
