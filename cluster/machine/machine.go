@@ -43,6 +43,12 @@ type Machine interface {
 	Close() error
 }
 
+// Hosts is a machine that can give each member a host of its own. It sees all that they send to each other, and passes it through its links.
+type Hosts interface {
+	// Host returns the machine as a member has it. Both have the same folder and links, and closing the first one closes both.
+	Host(member string) (Machine, error)
+}
+
 // Description has the facts about a machine that don't change.
 type Description struct {
 	Name   string     // for messages

@@ -76,6 +76,13 @@ func (g *Group) open(ctx context.Context) error {
 	}
 	for i, m := range g.order {
 		m.Machine = g.site.Machines[i%len(g.site.Machines)]
+		if hosts, can := m.Machine.(machine.Hosts); can {
+			host, err := hosts.Host(m.Name)
+			if err != nil {
+				return Environment("prepare "+m.Name, err)
+			}
+			m.Machine = host
+		}
 	}
 	return g.addDisks(ctx)
 }
@@ -121,6 +128,11 @@ func (g *Group) Install(ctx context.Context, path string) error {
 func (g *Group) IPs() (all []net.IP) {
 	for _, m := range g.site.Machines {
 		all = append(all, m.Describe().IP.AsSlice())
+	}
+	for _, m := range g.order {
+		if ip := m.Machine.Describe().IP.AsSlice(); !slices.ContainsFunc(all, net.IP(ip).Equal) {
+			all = append(all, ip)
+		}
 	}
 	return all
 }

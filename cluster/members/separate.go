@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 )
@@ -15,6 +16,9 @@ import (
 // Separate gives each member a network of its own. There, all other members' ports are links: a member reaches the others at the same
 // addresses as without, so no store needs other settings. It must be called after all ports are reserved, and before a link is opened.
 func (g *Group) Separate(ctx context.Context) error {
+	if _, separate := g.here.(machine.Hosts); separate {
+		return nil
+	}
 	const doing = "make the members' networks"
 	if !g.oneFabric() {
 		err := errors.New("they are only possible on the machine that Whitewater runs on")

@@ -43,22 +43,27 @@ type Conductor struct {
 	timer     *time.Timer
 	next      instant // for which the timer is set; 0 = the conductor is awake
 	numbers   int
+	network   network
+	refused   *Unsimulated // the first such call
 }
 
 // NewConductor returns a conductor. Its processes only run during Conduct.
 func NewConductor(s seed.Seed) *Conductor {
-	return &Conductor{seed: s, choices: choose(s), delays: s.Stream("simulation delays"), timer: time.NewTimer(0)}
+	return &Conductor{seed: s, choices: choose(s), delays: s.Stream("simulation delays"), timer: time.NewTimer(0), network: newNetwork()}
 }
 
-// Conduct gives the processes their turns until ctx ends.
-func (c *Conductor) Conduct(ctx context.Context) {
+// Conduct gives the processes their turns until ctx ends, or until one makes a call that isn't simulated. It returns that call, or nil. No
+// process runs after it, so this program should exit.
+func (c *Conductor) Conduct(ctx context.Context) *Unsimulated {
 	for {
 		select {
 		case <-c.timer.C:
 		case <-ctx.Done():
-			return
+			return nil
 		}
-		c.deliver()
+		if c.deliver(); c.refused != nil {
+			return c.refused
+		}
 		syscall.RawSyscall(wire.SettleCall, 0, 0, 0)
 		c.turn()
 	}

@@ -2,6 +2,7 @@ package simulated
 
 import (
 	"context"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/disk"
@@ -38,8 +40,24 @@ func (d *ownDisk) Start(c machine.Command) (machine.Process, error) {
 	if err := os.MkdirAll(d.Folder, 0o700); err != nil {
 		return nil, err
 	}
+	if err := filepath.WalkDir(d.Folder, stamp); err != nil {
+		return nil, err
+	}
 	d.Attach()
 	return d.on.start(c, d, nil)
+}
+
+// stamp gives the present time to a file that has none. That is one whose last change was made here, such as by a power loss, and not by a
+// process.
+func stamp(path string, entry fs.DirEntry, err error) error {
+	if err != nil || !entry.Type().IsRegular() {
+		return err
+	}
+	info, err := entry.Info()
+	if err == nil && info.ModTime().Equal(time.Unix(wire.Epoch, 0)) {
+		err = os.Chtimes(path, time.Now(), time.Now())
+	}
+	return err
 }
 
 // serveFile begins to carry out a request about a file. The disk may hold it for a long time.
@@ -59,6 +77,8 @@ func (p *Process) serveFile(f wire.Frame, data []byte) {
 			var errno syscall.Errno
 			answer.B, content, errno = serveContent(file, f, data)
 			answer.A = int64(errno)
+		case wire.SyncAll:
+			p.disk.Settle()
 		default:
 			opened, answer.A = p.disk.serveName(f, string(data))
 		}
@@ -91,9 +111,12 @@ func serveContent(file *disk.File, f wire.Frame, data []byte) (result int64, con
 // serveName returns the file if one was opened, and the field A of the answer.
 func (d *ownDisk) serveName(f wire.Frame, paths string) (opened *disk.File, outcome int64) {
 	path, to, two := strings.Cut(paths, "\x00")
-	path, to = filepath.Clean(path), filepath.Clean(to)
+	follow := f.Kind == wire.Open && f.A&(syscall.O_NOFOLLOW|syscall.O_EXCL) == 0
+	path, to = d.resolve(path, follow), d.resolve(to, false)
 	var errno syscall.Errno
 	switch {
+	case path == "" || two && to == "": // the kernel knows the error
+		return nil, wire.Elsewhere
 	case two && d.has(path) != d.has(to):
 		errno = syscall.EXDEV
 	case !d.has(path):
@@ -112,6 +135,31 @@ func (d *ownDisk) serveName(f wire.Frame, paths string) (opened *disk.File, outc
 		errno = d.Link(path, to)
 	}
 	return opened, int64(errno)
+}
+
+// resolve returns the path on the disk that another one leads to, or "" if it leads nowhere. follow says that the last name may be a link.
+// Paths outside of the disk are only cleaned.
+func (d *ownDisk) resolve(path string, follow bool) string {
+	const mostLinks = 40
+	for range mostLinks {
+		if !d.has(filepath.Clean(path)) {
+			return filepath.Clean(path)
+		}
+		dir, name := filepath.Split(strings.TrimRight(path, "/"))
+		dir, err := filepath.EvalSymlinks(dir)
+		if err != nil {
+			return ""
+		}
+		path = filepath.Join(dir, name)
+		target, err := os.Readlink(path)
+		if !follow || err != nil {
+			return path
+		}
+		if path = target; !filepath.IsAbs(target) {
+			path = dir + "/" + target
+		}
+	}
+	return ""
 }
 
 func (d *ownDisk) has(path string) bool { return strings.HasPrefix(path+"/", d.Folder+"/") }

@@ -2,7 +2,8 @@
 //
 // It only works in a program that was built with package overlay, and so must its processes. This program is then their conductor. Its own
 // timers are the simulation's queue of events, and its own sockets are the network: each socket of a process has a stand-in here. So the
-// links and disks of real runs work unchanged.
+// links and disks of real runs work unchanged. Each member is a host with an address of its own, and whatever one host sends to another one
+// passes their link.
 //
 // Time is divided into short turns. At the start of one, everything here runs until it waits. Then each process that has something to do
 // runs until the end of the turn, and what it sent arrives then. Processes can't affect each other within a turn, so it doesn't matter how
@@ -15,3 +16,12 @@ var RuntimeEnv = []string{"GOMAXPROCS=1", "GOGC=400", "GODEBUG=gcstoptheworld=2,
 
 // CountersSuffix is added to the path of a program to name the file with the coverage counters of all its processes.
 const CountersSuffix = ".counters"
+
+// Unsimulated is a system call that a process made, and that simulations don't have.
+type Unsimulated struct{ Process, Call string }
+
+// HostName is that of the conductor, and of all processes that aren't members.
+const HostName = "simulated"
+
+// HostsFile must exist. The conductor adds the names of the members' hosts to it.
+const HostsFile = "/etc/hosts"

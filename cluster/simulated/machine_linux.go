@@ -19,23 +19,33 @@ import (
 type Machine struct {
 	*local.Machine
 	conductor *Conductor
+	host      *host // on which its processes run
 }
 
 // Machine returns a machine that works in a folder.
 func (c *Conductor) Machine(folder string, log *slog.Logger) *Machine {
-	return &Machine{Machine: local.New(folder, log), conductor: c}
+	return &Machine{Machine: local.New(folder, log), conductor: c, host: c.network.own}
+}
+
+// Host implements machine.Hosts.
+func (m *Machine) Host(member string) (machine.Machine, error) {
+	m.conductor.mu.Lock()
+	defer m.conductor.mu.Unlock()
+	h, err := m.conductor.network.add(member)
+	return &Machine{Machine: m.Machine, conductor: m.conductor, host: h}, err
 }
 
 // OpenSite is a cluster.Spec.Site with one machine for everything.
 func (c *Conductor) OpenSite(_ context.Context, spec cluster.Spec) (*cluster.Site, error) {
 	m := c.Machine(spec.NodesDir(), spec.Log)
+	m.Fabric.Dial = c.dial
 	return &cluster.Site{Machines: []machine.Machine{m}, Shared: m.Fabric}, nil
 }
 
 // Describe implements machine.Machine.
 func (m *Machine) Describe() machine.Description {
 	d := m.Machine.Describe()
-	d.Name = "the simulation"
+	d.Name, d.IP = "the simulation", toNetip(m.host.ip)
 	return d
 }
 
@@ -73,9 +83,13 @@ func (m *Machine) Run(ctx context.Context, c machine.Command) (string, error) {
 // firstReserved is the port before the first one that Reserve returns.
 const firstReserved = 20_000
 
-// Reserve implements machine.Machine. There are no Unix sockets.
+// Reserve implements machine.Machine. It is always a TCP port, because this program has no Unix sockets.
 func (m *Machine) Reserve(context.Context, string) (machine.Port, error) {
-	addr := fmt.Sprintf("%s:%d", m.IP, firstReserved+m.conductor.number())
+	port := firstReserved + m.conductor.number()
+	m.conductor.mu.Lock()
+	defer m.conductor.mu.Unlock()
+	m.conductor.network.reserved[port] = m.host
+	addr := toTCP(m.host.ip.At(port)).String()
 	return machine.Port{Network: "tcp", Addr: addr, Near: addr}, nil
 }
 
@@ -83,7 +97,7 @@ func (m *Machine) Reserve(context.Context, string) (machine.Port, error) {
 func (m *Machine) Close() error {
 	m.conductor.between(func() {
 		for _, p := range m.conductor.running() {
-			if p.machine == m {
+			if p.machine.Machine == m.Machine {
 				p.kill()
 			}
 		}

@@ -1,10 +1,10 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
 	"syscall"
 	"time"
@@ -27,22 +27,23 @@ type Process struct {
 	logPath   string
 	log       *procs.Log
 	done      chan struct{}
-	pid       int
+	pid       int // the real one
+	shownPID  int64
 	to, from  int // the pipes for turns and reports
 	disk      *ownDisk
 
 	// Guarded by conductor.mu:
 	turns
-	clock     clock
-	sockets   map[int64]*connection
-	listeners map[int64]net.Listener
-	files     map[int64]*disk.File
-	lastID    int64 // of sockets and files that were named here
-	paused    bool
-	ended     bool
-	asked     []string // requested ends: "killed", "stopped"
-	state     string   // after the end
-	exit      levers.Exit
+	clock    clock
+	sockets  map[int64]*connection
+	bindings map[int64]*binding
+	files    map[int64]*disk.File
+	lastID   int64 // of sockets and files that were named here
+	paused   bool
+	ended    bool
+	asked    []string // requested ends: "killed", "stopped"
+	state    string   // after the end
+	exit     levers.Exit
 }
 
 // Pause implements machine.Process: the process gets no turns.
@@ -120,8 +121,8 @@ func (p *Process) end() {
 	if end := procs.EndOf(p.exit.Status); slices.Contains(p.asked, end) {
 		p.state, p.exit.Asked = end, true
 	}
-	for _, id := range slices.Sorted(maps.Keys(p.listeners)) {
-		p.listeners[id].Close()
+	for _, id := range slices.Sorted(maps.Keys(p.bindings)) {
+		p.bindings[id].close()
 	}
 	for _, id := range slices.Sorted(maps.Keys(p.sockets)) {
 		p.sockets[id].close(p.sockets[id].unread())
@@ -174,6 +175,19 @@ func (p *Process) Clock() machine.Clock { return processClock{p} }
 
 // Limits implements machine.Process: only the kernel has them.
 func (*Process) Limits() machine.Limits { return nil }
+
+// serveProcess carries out a frame about processes.
+func (p *Process) serveProcess(f wire.Frame, data []byte) {
+	if f.Kind == wire.Unsimulated {
+		p.conductor.refused = cmp.Or(p.conductor.refused, &Unsimulated{Process: p.name, Call: string(data)})
+		return
+	}
+	answer := wire.Frame{Kind: wire.Answer, ID: f.ID}
+	if slices.ContainsFunc(p.conductor.running(), func(q *Process) bool { return q.shownPID == f.A && q.machine.host == p.machine.host }) {
+		answer.B = 1
+	}
+	p.post(now(), answer, nil)
+}
 
 func (p *Process) newID() int64 {
 	p.lastID--

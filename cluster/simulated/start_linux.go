@@ -3,7 +3,6 @@ package simulated
 import (
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,12 +14,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
-// Ports that a process chooses by itself are in a range of its own.
-const (
-	firstOwnPort = 50_000
-	ownPorts     = 50
-	portRanges   = 300
-)
+// firstPID is below that of the first process. No PID is used twice.
+const firstPID = 10_000
 
 func (m *Machine) start(c machine.Command, own *ownDisk, stdio duplex) (machine.Process, error) {
 	p, err := m.launch(c, own, stdio)
@@ -42,7 +37,7 @@ func (m *Machine) launch(c machine.Command, own *ownDisk, stdio duplex) (*Proces
 	conductor := m.conductor
 	p := &Process{
 		name: c.Name, machine: m, conductor: conductor, logPath: filepath.Join(dir, filepath.Base(c.Log)), done: make(chan struct{}),
-		sockets: map[int64]*connection{}, listeners: map[int64]net.Listener{}, lastID: wire.StreamsID,
+		sockets: map[int64]*connection{}, bindings: map[int64]*binding{}, lastID: wire.StreamsID,
 		clock: newClock(), disk: own, files: map[int64]*disk.File{},
 	}
 	if err := p.fork(c, dir); err != nil {
@@ -52,7 +47,9 @@ func (m *Machine) launch(c machine.Command, own *ownDisk, stdio duplex) (*Proces
 	start := conductor.choices.start
 	start.Seed = conductor.seed.Stream("simulation process", number).Uint64()
 	start.Streams, start.Disk = stdio != nil, own != nil
-	start.FirstPort = int64(firstOwnPort + number%portRanges*ownPorts)
+	p.shownPID = int64(firstPID + number)
+	start.PID, start.IP = p.shownPID, m.host.ip
+	copy(start.Host[:], m.host.name)
 
 	conductor.mu.Lock()
 	defer conductor.mu.Unlock()

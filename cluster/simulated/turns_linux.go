@@ -144,9 +144,12 @@ func (p *Process) deliver() {
 	for frames := p.sent; len(frames) > 0; {
 		var f wire.Frame
 		var data []byte
-		if f, data, frames = wire.Next(frames); f.Kind >= wire.Open {
+		switch f, data, frames = wire.Next(frames); {
+		case f.Kind >= wire.Open:
 			p.serveFile(f, slices.Clone(data))
-		} else {
+		case f.Kind >= wire.Lives:
+			p.serveProcess(f, data)
+		default:
 			p.serveSocket(f, data)
 		}
 	}

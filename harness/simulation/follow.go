@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
@@ -27,15 +28,22 @@ import (
 const LogFile = "simulation.log"
 
 // epoch is when every simulation begins.
-var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+var epoch = time.Unix(wire.Epoch, 0).UTC()
 
-// firstPort is the lowest port that the harness inside chooses by itself.
-const firstPort = 25_000
+// conductorStart returns what the harness inside is started with.
+func conductorStart(seed uint64) wire.Start {
+	const firstPort, pid = 25_000, 4242
+	start := wire.Start{Magic: wire.Magic, Seed: seed, Now: epoch.UnixNano(), FirstPort: firstPort, PID: pid, IP: wire.Loopback}
+	copy(start.Host[:], simulated.HostName)
+	return start
+}
 
 // A simulation is stuck if one simulated second takes this much processor time, or this much real time.
 const (
 	stuckBusy = time.Minute
 	stuckIdle = 10 * time.Minute
+	// stuckInterrupted is the real time after which it is stuck if the user has interrupted it.
+	stuckInterrupted = 5 * time.Second
 
 	lookEvery  = time.Second
 	spentEvery = 10 * time.Second // of a silence; reading the processor time of all processes takes milliseconds
@@ -48,11 +56,12 @@ type follower struct {
 	heard     atomic.Int64      // how many lines
 	stored    string            // the run's folder, as the simulation sees it; "" = it has none
 	worked    bool              // an operation was recorded
+	refused   *simulated.Unsimulated
 }
 
 // run returns when the simulation has ended. If ctx ends first, its load ends early.
 func (f *follower) run(ctx context.Context, p *prepared, stage string, run *store.Run) error {
-	start := wire.Start{Magic: wire.Magic, Seed: p.meta.Seed, Now: epoch.UnixNano(), FirstPort: firstPort}
+	start := conductorStart(p.meta.Seed)
 	proc, news, err := launch(procs.Command{
 		Name: "the simulation", Path: p.programs[harnessName].path, Dir: stage, Log: run.File(LogFile), Own: run.Own,
 		Env: slices.Concat(simulated.RuntimeEnv, []string{"TMPDIR=" + inside.Temp}),
@@ -71,6 +80,12 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 	said := proc.Tail(1 << 20)
 	if len(said) == 0 {
 		os.Remove(run.File(LogFile))
+	}
+	if call := f.refused; call != nil {
+		return &cluster.EnvironmentError{
+			Doing: "simulate " + call.Process, Err: fmt.Errorf("it made a system call that isn't simulated: %s", call.Call),
+			Hint: "turn off the feature that needs the call, or run in real time",
+		}
 	}
 	if exit, _ := proc.Exit(); err == nil && exit.Status != "exit status 0" && (ctx.Err() == nil || f.stored != "") {
 		err = fmt.Errorf("the simulation ended with %s: %s", exit.Status, strings.Join(said[:min(len(said), 3)], " | "))
@@ -110,6 +125,8 @@ func (f *follower) read(from io.Reader) {
 		switch {
 		case news.Stored != "":
 			f.stored = news.Stored
+		case news.Refused != nil:
+			f.refused = news.Refused
 		case f.progress == nil:
 		case news.Snapshot != nil:
 			f.progress.Show(*news.Snapshot)
@@ -142,7 +159,7 @@ func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func
 				interrupt()
 			}
 		}
-		if quiet.stuck(f.heard.Load(), spent) {
+		if quiet.stuck(f.heard.Load(), spent) || ctx.Err() != nil && quiet.length >= stuckInterrupted {
 			dumpStacks(proc)
 			return fmt.Errorf("simulated time stood still for %v: a process computes without end, or waits for something outside of the "+
 				"simulation; the logs end with the stacks of all goroutines", quiet.length)

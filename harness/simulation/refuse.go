@@ -101,8 +101,6 @@ func checkStore(s *scenarios.Scenario, store *target.Store) error {
 		return impossible(store.Name, "a target file with api has no client program to build")
 	case store.Simulate.Server == "" || store.Simulate.Client == "":
 		return impossible(store.Name, "its target file must name the Go packages of the server and of the client, as simulate.server and simulate.client")
-	case s.Target.Net:
-		return impossible("target.net", "only the kernel has network namespaces; use {peer.link} in the target file")
 	case s.Target.Client != "":
 		return impossible("client "+s.Target.Client, "the client is the Go package that simulate.client names in the target file")
 	}

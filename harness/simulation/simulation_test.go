@@ -43,7 +43,7 @@ func TestCheck(t *testing.T) {
 		{store: &withOwnSetup},
 		{store: &withSetup, want: "the command curl can't be simulated"},
 		{store: &target.Store{Name: "redis"}, want: "redis can't be simulated: its target file must name the Go packages"},
-		{scenario: "target: {name: t.yaml, net: true}", store: &goStore, want: "target.net can't be simulated"},
+		{scenario: "target: {name: t.yaml, net: true}", store: &goStore},
 	} {
 		s, err := scenarios.Parse("s.yaml", []byte("version: 1\n"+c.scenario), scenarios.Names{})
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/store"
@@ -16,7 +17,7 @@ import (
 const stageFolder = "simulating"
 
 // hostsFile lets programs resolve the usual name of their machine.
-const hostsFile = "127.0.0.1 localhost simulated\n"
+const hostsFile = "127.0.0.1 localhost " + simulated.HostName + "\n"
 
 // carryOut runs the simulation, and moves what it has stored into the run's folder. It returns what kept the simulation from its end.
 func (p *prepared) carryOut(ctx context.Context, run *store.Run, f *follower) error {
@@ -46,7 +47,7 @@ func (p *prepared) setUp(stage string) error {
 	for _, folder := range []string{inside.Programs, inside.Temp, "/etc"} {
 		errs = append(errs, os.MkdirAll(stage+folder, 0o755))
 	}
-	errs = append(errs, os.WriteFile(stage+inside.JobFile, p.job, 0o644), os.WriteFile(stage+"/etc/hosts", []byte(hostsFile), 0o644))
+	errs = append(errs, os.WriteFile(stage+inside.JobFile, p.job, 0o644), os.WriteFile(stage+simulated.HostsFile, []byte(hostsFile), 0o644))
 	for name, built := range p.programs {
 		errs = append(errs, os.Symlink(built.path, filepath.Join(stage, inside.Programs, name)))
 	}

@@ -50,7 +50,7 @@ func (u *undo) touch(fd int, offset, length int64) error {
 	}
 	i := u.find(info.Ino)
 	if i < 0 {
-		file, err := os.OpenFile(fmt.Sprintf("/proc/self/fd/%d", fd), os.O_RDWR, 0) // fd may only allow to write
+		file, err := reopen(fd, info.Mode)
 		if err != nil {
 			return err
 		}
@@ -78,6 +78,17 @@ func (u *undo) touch(fd int, offset, length int64) error {
 		c.pages[page] = old
 	}
 	return nil
+}
+
+// reopen opens a file for reading and writing, which its descriptor may not allow. Neither may its mode, which is lifted for a moment then.
+func reopen(fd int, mode uint32) (*os.File, error) {
+	path := fmt.Sprintf("/proc/self/fd/%d", fd)
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	if errors.Is(err, fs.ErrPermission) && syscall.Fchmod(fd, mode|0o600) == nil {
+		file, err = os.OpenFile(path, os.O_RDWR, 0)
+		err = errors.Join(err, syscall.Fchmod(fd, mode))
+	}
+	return file, err
 }
 
 // nextData returns where data begins from an offset on. A new log is megabytes without any.

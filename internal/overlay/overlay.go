@@ -15,7 +15,9 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -23,7 +25,7 @@ import (
 // Tag is the build tag that the overlay needs.
 const Tag = "faketime"
 
-//go:embed all:_std wire/wire.go
+//go:embed all:_std wire/wire.go wire/address.go
 var added embed.FS
 
 // Files are the changed and added files, by their paths below the folder src of a GOROOT.
@@ -60,6 +62,9 @@ func Apply(src fs.FS) (Files, error) {
 
 // apply keeps all lines where they are, so that stack traces match Go's own source.
 func (e edit) apply(text []byte) ([]byte, error) {
+	if path.Ext(e.file) == ".s" {
+		return e.applyToAssembly(text)
+	}
 	positions := token.NewFileSet()
 	file, err := parser.ParseFile(positions, e.file, text, parser.SkipObjectResolution)
 	if err != nil {
@@ -87,6 +92,15 @@ func (e edit) apply(text []byte) ([]byte, error) {
 		return nil, fmt.Errorf("expected one declaration with this name, found %d", len(changed))
 	}
 	return changed[0], nil
+}
+
+func (e edit) applyToAssembly(text []byte) ([]byte, error) {
+	found := regexp.MustCompile(`(?m)^TEXT ·`+e.name+`\(.*`).FindAllIndex(text, -1)
+	if len(found) != 1 {
+		return nil, fmt.Errorf("expected one declaration with this name, found %d", len(found))
+	}
+	end := found[0][1]
+	return slices.Concat(text[:end], []byte("; "+e.code), text[end:]), nil
 }
 
 func nameOf(f *ast.FuncDecl) string {

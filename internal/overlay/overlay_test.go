@@ -25,7 +25,7 @@ func TestApplyToInstalledGo(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, text := range files {
-		if _, err := parser.ParseFile(token.NewFileSet(), name, text, 0); err != nil {
+		if _, err := parser.ParseFile(token.NewFileSet(), name, text, 0); err != nil && filepath.Ext(name) == ".go" {
 			t.Error(err)
 		}
 		original, err := os.ReadFile(filepath.Join(src, name))

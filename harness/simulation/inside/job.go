@@ -7,6 +7,7 @@ package inside
 import (
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
@@ -40,4 +41,6 @@ type News struct {
 	At       time.Duration      `json:",omitempty"` // of the event
 	// Stored is the folder of the run, as soon as there is one.
 	Stored string `json:",omitempty"`
+	// Refused is the last news of a simulation that can't go on.
+	Refused *simulated.Unsimulated `json:",omitempty"`
 }

@@ -43,7 +43,12 @@ func Run(out io.Writer, driver cluster.Driver) error {
 	var beside sync.WaitGroup
 	defer beside.Wait()
 	defer end()
-	beside.Go(func() { conductor.Conduct(running) })
+	beside.Go(func() {
+		if call := conductor.Conduct(running); call != nil {
+			news.send(News{Refused: call})
+			os.Exit(1) // no process runs any more, so nothing that the run might still record would be true
+		}
+	})
 	beside.Go(func() { news.keepAlive(running) })
 
 	tools := conductor.Machine("/", slog.New(slog.DiscardHandler))
@@ -85,6 +90,7 @@ func simulate(job Job, d cluster.Driver, conductor *simulated.Conductor, tools *
 	d.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		spec.Site, spec.Tools = conductor.OpenSite, &cluster.Tools{Find: findProgram, Run: tools.Run}
 		spec.KeepData = true // the verdict decides that later
+		spec.Net = job.Store != nil && !spec.Direct
 		c, err := launch(ctx, spec)
 		if err == nil && job.Store != nil {
 			c.Version = cmp.Or(c.Version, job.Store.Simulate.Version)

@@ -1,6 +1,6 @@
 // Package wire defines what a simulated process and its conductor tell each other.
 //
-// Both sides compile this very file, because package overlay adds it to the standard library. So it can only import unsafe.
+// Both sides compile this very package, because package overlay adds it to the standard library. So it can only import unsafe.
 package wire
 
 import "unsafe"
@@ -20,8 +20,11 @@ const RootPath = "/proc/self/fd/3"
 // SettleCall is the number of a system call for the conductor. It returns when no other goroutine can run without time passing.
 const SettleCall = 10_000
 
+// Epoch is when every simulation begins, in seconds since 1970: 1 January 2000. It is also the time of files that no guest has changed.
+const Epoch = 946_684_800
+
 // Magic begins a Start.
-const Magic = 0x316d69732d7777
+const Magic = 0x326d69732d7777
 
 // Start is the first thing that a process reads. Times are nanoseconds.
 type Start struct {
@@ -36,7 +39,11 @@ type Start struct {
 	Disk bool
 	// Describe says that the program only lists the functions that have coverage counters.
 	Describe  bool
-	FirstPort int64 // of those that the process chooses by itself
+	FirstPort int64 // of those that the conductor chooses for itself
+
+	PID  int64
+	IP   IP       // of its host
+	Host [64]byte // the name of its host, and zeros
 
 	ShuffleOneIn uint64 // how often another goroutine than the next in line runs; 0 = never
 	SlowOneIn    uint64 // how many places in the program are slow; 0 = none
@@ -72,17 +79,25 @@ type Frame struct {
 // Kind says what a frame means, and what its fields are.
 type Kind uint32
 
-// Frames about sockets.
+// Frames about sockets. An address is an Addr, or for a Unix socket, 0 with its name as the data.
 const (
-	Listen    Kind = iota + 1 // A: port
-	Incoming                  // A: the listener; B: the other side's port
-	Connect                   // A: port
+	Bind      Kind = iota + 1 // A: the socket; B: address; C: 1 for UDP; it gets an Answer with the port
+	Listen                    // on the address that was bound
+	Incoming                  // A: the listener; B: the other side's address; C: this side's
+	Connect                   // A: address; B: this side's
 	Connected                 // A: 0, or the error number
 	Data
 	Ack   // A: bytes that were read
 	End   // no more data follows
 	Close // End, and no more is read
 	Reset
+	Datagram // A: the other side's address; from a guest, B: its own
+)
+
+// Frames about processes.
+const (
+	Lives       Kind = iota + 50 // A: a PID; the Answer says whether such a process runs on the same host
+	Unsimulated                  // the data names a call that ends the simulation
 )
 
 // Frames about files. Each request gets an Answer. Data is a path, or two with a zero byte between them, unless it is content.
@@ -99,6 +114,7 @@ const (
 	Rmdir
 	Rename
 	Link
+	SyncAll
 	Answer // A: 0, the error number, or Elsewhere; B: the result
 )
 

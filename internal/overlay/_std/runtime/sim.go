@@ -94,6 +94,18 @@ func simDate() (sec int64, nsec int32, mono int64) {
 	return date / 1e9, int32(date % 1e9), mono
 }
 
+// SimClocks returns the date and the monotonic clock, in nanoseconds.
+func SimClocks() (date, mono int64) {
+	mono = nanotime()
+	return mono + sim.dateOffset, mono
+}
+
+// SimSleep is time.Sleep.
+func SimSleep(nanos int64) { timeSleep(nanos) }
+
+// SimProgram returns the path of the program.
+func SimProgram() string { return argslice[0] }
+
 // SimSetClock moves the monotonic clock forward, and sets the date.
 func SimSetClock(now, dateOffset int64) {
 	faketime, sim.dateOffset = max(faketime, now), dateOffset

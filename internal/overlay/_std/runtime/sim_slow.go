@@ -4,7 +4,6 @@ package runtime
 // some places of the program slow: a goroutine that takes a lock or uses a channel there stops for a while, as if it had lost its processor.
 
 import (
-	"internal/bytealg"
 	"internal/goarch"
 	"internal/stringslite"
 	"unsafe"
@@ -28,6 +27,14 @@ type simPlace struct {
 
 // simLibraries are the widespread libraries, whose places are never slow. Neither are those of the standard library.
 var simLibraries = [...]string{"google.golang.org/", "golang.org/x/", "go.uber.org/", "go.opentelemetry.io/", "github.com/prometheus/"}
+
+// simStandard are the first parts of the standard library's import paths. A module's path needn't have a dot, so that can't tell them apart.
+var simStandard = [...]string{
+	"archive", "bufio", "bytes", "cmp", "compress", "container", "context", "crypto", "database", "debug", "embed", "encoding", "errors",
+	"expvar", "flag", "fmt", "go", "hash", "html", "image", "index", "internal", "io", "iter", "log", "maps", "math", "mime", "net", "os",
+	"path", "plugin", "reflect", "regexp", "runtime", "slices", "sort", "strconv", "strings", "structs", "sync", "syscall", "testing", "text",
+	"time", "unicode", "unique", "unsafe", "uuid", "vendor", "weak",
+}
 
 // SimPlace may stop the goroutine. The place is the call of its caller, together with the call that led there.
 //
@@ -78,6 +85,14 @@ func simOwn(function string) bool {
 			return false
 		}
 	}
-	host, _, nested := stringslite.Cut(function, "/")
-	return stringslite.HasPrefix(function, "main.") || nested && bytealg.IndexByteString(host, '.') >= 0
+	first, _, nested := stringslite.Cut(function, "/")
+	if !nested {
+		first, _, _ = stringslite.Cut(function, ".")
+	}
+	for _, standard := range simStandard {
+		if first == standard {
+			return false
+		}
+	}
+	return true
 }

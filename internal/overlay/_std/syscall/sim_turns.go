@@ -115,6 +115,30 @@ func simSend(f wire.Frame, data []byte) {
 	simFrames = wire.Append(simFrames, f, data)
 }
 
+// simAnswer is the conductor's answer to a request.
+type simAnswer struct {
+	wire.Frame
+	data []byte
+}
+
+var simWaiting = map[int64]chan simAnswer{}
+
+// simAsk sends a request, and waits for its answer.
+func simAsk(request wire.Frame, data []byte) simAnswer {
+	answer := make(chan simAnswer, 1)
+	simMu.Lock()
+	request.ID = simNewID()
+	simWaiting[request.ID] = answer
+	simSend(request, data)
+	simMu.Unlock()
+	return <-answer
+}
+
+func simAnswered(f wire.Frame, data []byte) {
+	simWaiting[f.ID] <- simAnswer{f, append([]byte(nil), data...)}
+	delete(simWaiting, f.ID)
+}
+
 func simNewID() int64 {
 	simLastID++
 	return simLastID

@@ -6,7 +6,6 @@ import (
 	"net"
 	"slices"
 	"sync"
-	"syscall"
 
 	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
 )
@@ -33,20 +32,8 @@ type connection struct {
 	closed     bool      // and reads no more
 }
 
-// serveSocket carries out a frame about a socket.
-func (p *Process) serveSocket(f wire.Frame, data []byte) {
-	switch f.Kind {
-	case wire.Listen:
-		p.listen(f.ID, loopback(f.A))
-		return
-	case wire.Connect:
-		p.connect(f.ID, loopback(f.A))
-		return
-	}
-	if l := p.listeners[f.ID]; l != nil { // it can only be closed
-		l.Close()
-		delete(p.listeners, f.ID)
-	}
+// serveConnection carries out a frame about a connection.
+func (p *Process) serveConnection(f wire.Frame, data []byte) {
 	c := p.sockets[f.ID]
 	if c == nil {
 		return
@@ -64,50 +51,6 @@ func (p *Process) serveSocket(f wire.Frame, data []byte) {
 	case wire.Close, wire.Reset:
 		c.close(f.Kind == wire.Reset)
 	}
-}
-
-func loopback(port int64) *net.TCPAddr {
-	return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: int(port)}
-}
-
-// listen opens the stand-in of a listener. If another process has the port, this one gets no connections.
-func (p *Process) listen(id int64, addr *net.TCPAddr) {
-	l, err := net.ListenTCP("tcp4", addr)
-	if err != nil {
-		return
-	}
-	p.listeners[id] = l
-	go func() {
-		for {
-			standIn, err := l.AcceptTCP()
-			if err != nil {
-				return
-			}
-			p.accept(id, standIn)
-		}
-	}()
-}
-
-func (p *Process) accept(listener int64, standIn *net.TCPConn) {
-	p.conductor.mu.Lock()
-	defer p.conductor.mu.Unlock()
-	if p.ended {
-		standIn.Close()
-		return
-	}
-	from := standIn.RemoteAddr().(*net.TCPAddr).Port
-	p.carry(p.newID(), standIn).post(wire.Frame{Kind: wire.Incoming, A: listener, B: int64(from)}, nil)
-}
-
-// connect doesn't wait, because the listener is in this process.
-func (p *Process) connect(id int64, addr *net.TCPAddr) {
-	standIn, err := net.DialTCP("tcp4", nil, addr)
-	if err != nil {
-		errno, _ := errors.AsType[syscall.Errno](err)
-		p.post(now(), wire.Frame{Kind: wire.Connected, ID: id, A: int64(max(errno, 1))}, nil)
-		return
-	}
-	p.carry(id, standIn).post(wire.Frame{Kind: wire.Connected}, nil)
 }
 
 // carry begins to copy in both directions. That ends when the process closes the connection, or ends itself.
