@@ -176,6 +176,9 @@ func (c Config) retarget(t *testing.T, s *scenarios.Scenario) (*target.Store, er
 	if store.API != "" { // its client would bring all of etcd into every test that imports this package
 		return nil, errors.New("a target file with api isn't possible in a Go test, only with `whitewater run --target`")
 	}
+	if c.Simulate != 0 {
+		harness.Separate(s, store)
+	}
 	left, err := harness.Retarget(s, file, store)
 	if err != nil {
 		return nil, err
@@ -186,7 +189,7 @@ func (c Config) retarget(t *testing.T, s *scenarios.Scenario) (*target.Store, er
 	if c.Change != nil {
 		c.Change(s)
 	}
-	if s.Target.Net {
+	if s.Target.Net && c.Simulate == 0 {
 		return nil, errors.New("target.net isn't possible in a Go test, only with `whitewater run --net`")
 	}
 	if err := harness.FollowLevel(s, store); err != nil {

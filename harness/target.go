@@ -26,6 +26,14 @@ func Impossible(store *target.Store, fault string, net bool) error {
 	return store.Lacks(fault, f.Needs(nemesis.Links) && !net, f.Needs(nemesis.Admin, nemesis.Files, nemesis.Upkeep))
 }
 
+// Separate notes in a scenario that will be simulated that each member has a network of its own. In real time, the same scenario then needs
+// that, too. It changes nothing if the target file has links of its own, or is nil.
+func Separate(s *scenarios.Scenario, store *target.Store) {
+	if store != nil && !store.Linked() && !s.Target.Direct {
+		s.Target.Net = true
+	}
+}
+
 // Retarget makes a scenario one for the store of a target file: without settings of another store's members, and without random faults
 // that aren't possible. It returns what it left out.
 func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []string, err error) {

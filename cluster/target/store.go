@@ -107,8 +107,8 @@ func (s *Store) Level(name string) (Level, error) {
 	return Level{}, fmt.Errorf("unknown level %q of %s; allowed: %s", name, s.Name, strings.Join(names, ", "))
 }
 
-// linked reports whether members reach each other through links that faults can cut.
-func (s *Store) linked() bool { return strings.Contains(s.Peers.Each, "{peer.link") }
+// Linked reports whether members reach each other through links that faults can cut.
+func (s *Store) Linked() bool { return strings.Contains(s.Peers.Each, "{peer.link") }
 
 // Lacks returns why a fault isn't possible, or nil. members says that the fault needs links between members, and admin that it needs
 // the requests of operators.
@@ -120,7 +120,7 @@ func (s *Store) Lacks(fault string, members, admin bool) error {
 		return s.Unsupported(fault, s.Supports)
 	case admin:
 		return errOnlyEtcd
-	case members && !s.linked():
+	case members && !s.Linked():
 		return errors.New(s.unlinked())
 	}
 	return nil
@@ -128,8 +128,8 @@ func (s *Store) Lacks(fault string, members, admin bool) error {
 
 // unlinked is why links between members can't be cut; "" = they can.
 func (s *Store) unlinked() string {
-	if s.linked() {
+	if s.Linked() {
 		return ""
 	}
-	return "the members of " + s.Name + " connect to each other directly: peers.each has no {peer.link}; --net makes it possible on Linux"
+	return "the members of " + s.Name + " connect to each other directly: peers.each has no {peer.link}; --simulate or --net makes it possible on Linux"
 }

@@ -157,6 +157,9 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 	if err := a.prepareHunt(ctx, r, base, described, cmd.Flags().Changed(simulateFlag)); err != nil {
 		return nil, err
 	}
+	if r.sim.on {
+		harness.Separate(base, described)
+	}
 	space := &hunt.Space{Base: base, Etcd: base.Target.Name == etcd.Driver.Name, Unknown: described != nil}
 	if described != nil {
 		space.Election = described.Election

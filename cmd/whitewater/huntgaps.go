@@ -159,6 +159,8 @@ func previewHunt(ctx context.Context, to io.Writer, file string, store *target.S
 	noSimulation := simulation.Check(base, store)
 	if noSimulation != nil {
 		all = append(all, omission{names: []string{"simulated time, and with it exact replays and the check of power cuts"}, why: noSimulation.Error()})
+	} else {
+		harness.Separate(base, store)
 	}
 	if err := harness.Greet(ctx, base, store, noSimulation == nil); err != nil { // the file may still be right on another machine
 		all = append(all, omission{names: []string{"everything, until the client program starts"}, why: err.Error()})

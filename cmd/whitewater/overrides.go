@@ -113,6 +113,8 @@ var judgeFlags = []override{
 
 // overrides are the flags of one command that change its scenario, in the order in which they were given.
 type overrides struct {
+	simulated bool // the scenario will be
+
 	names scenarios.Names
 	// A target file is applied first, but after target.net, which decides what is possible with it. random comes before the others,
 	// wherever they stood: "none" leaves out the file's faults, never a flag's.
@@ -177,6 +179,10 @@ func (o *overrides) scenario(name string, noClaims bool) (*scenarios.Scenario, e
 	planned, own := slices.Clone(s.Faults.At), s.Target
 	if err := o.apply(s); err != nil {
 		return nil, err
+	}
+	if o.simulated && scenarios.IsTargetFile(s.Target.Name) {
+		store, _ := scenarios.LoadTarget(s.Target.Name, vetting(o.names)) // storeOf reports an error
+		harness.Separate(s, store)
 	}
 	o.dropLate(s, planned)
 	if err := o.followData(s, own); err != nil {
@@ -296,6 +302,9 @@ func (v *overrideValue) apply(s *scenarios.Scenario, text string) error {
 	case "target.name":
 		if scenarios.IsTargetFile(text) {
 			store, err := scenarios.LoadTarget(text, vetting(v.o.names))
+			if err == nil && v.o.simulated {
+				harness.Separate(s, store)
+			}
 			if err == nil {
 				v.o.left, err = harness.Retarget(s, text, store)
 			}

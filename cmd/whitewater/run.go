@@ -111,6 +111,7 @@ func (r *running) scenario(flags *overrides, name string) (*scenarios.Scenario, 
 	if err := r.out.check(); err != nil {
 		return nil, err
 	}
+	flags.simulated = r.sim.on
 	s, err := flags.scenario(name, *r.noClaims)
 	if err != nil {
 		return nil, err

@@ -16,7 +16,7 @@ var layers = map[string][]string{
 	"cluster/levers":      {},
 	"cluster/machine":     {"cluster/levers", "history", "internal/writelog"},
 	"cluster/local":       {"cluster", "history", "internal/procs", "internal/links", "internal/disk", "internal/writelog", "internal/clocks"},
-	"cluster/simulated":   {"cluster", "internal/procs", "internal/disk", "internal/writelog", "internal/seed", "internal/overlay/wire"},
+	"cluster/simulated":   {"cluster", "history", "internal/procs", "internal/disk", "internal/writelog", "internal/seed", "internal/overlay/wire"},
 	"cluster/sites":       {"cluster"},
 	"cluster/memkv":       {"cluster", "history", "internal/seed"},
 	"cluster/etcd":        {"cluster", "history", "internal/procs", "internal/links", "internal/room", "internal/sockets"},

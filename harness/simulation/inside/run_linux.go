@@ -43,14 +43,20 @@ func Run(out io.Writer, driver cluster.Driver) error {
 	var beside sync.WaitGroup
 	defer beside.Wait()
 	defer end()
+	ended := make(chan error, 2)
 	beside.Go(func() {
 		if call := conductor.Conduct(running); call != nil {
 			news.send(News{Refused: call})
-			os.Exit(1) // no process runs any more, so nothing that the run might still record would be true
+			ended <- fmt.Errorf("%s made a system call that isn't simulated: %s", call.Process, call.Call)
 		}
 	})
 	beside.Go(func() { news.keepAlive(running) })
+	// After such a call, no process runs any more, so nothing that the run might still record would be true. It isn't waited for then.
+	go func() { ended <- carryOut(ctx, job, cfg, driver, conductor, news) }()
+	return <-ended
+}
 
+func carryOut(ctx context.Context, job Job, cfg harness.Config, driver cluster.Driver, conductor *simulated.Conductor, news *reporter) error {
 	tools := conductor.Machine("/", slog.New(slog.DiscardHandler))
 	if job.Store != nil {
 		driver = job.Store.Driver(cfg.Scenario.Load.Level)
