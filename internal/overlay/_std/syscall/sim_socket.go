@@ -102,6 +102,8 @@ func (c *simCall) create() (int, Errno) {
 		return s.open()
 	case ip && (kind == SOCK_STREAM || s.udp):
 		return 0, EPROTONOSUPPORT // Go asks for Multipath TCP first
+	case family == AF_NETLINK:
+		return 0, EAFNOSUPPORT // as in a sandbox; etcd asks for its default route at every start, and does without it
 	}
 	return 0, simRefuseUnlocked("socket of family " + strconv.Itoa(family) + " and type " + strconv.Itoa(kind))
 }
