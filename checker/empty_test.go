@@ -38,7 +38,12 @@ var blindings = []struct {
 	{"nothing of the members", func(h *history.History) { h.Evidence, h.Statuses = nil, nil }, []string{"leader-terms", "crashes", "recovery", "raft", "hashes", "survival", "power-cuts", "assertions"}},
 	{"no logs", eachMember(func(e *history.Evidence) { e.WAL = nil }), []string{"raft"}},
 	{"empty logs", eachMember(func(e *history.Evidence) { e.WAL = &history.WAL{} }), []string{"raft"}},
-	{"no hashes", eachMember(func(e *history.Evidence) { e.Hash = nil }), []string{"hashes"}},
+	{"no hashes", func(h *history.History) {
+		eachMember(func(e *history.Evidence) { e.Hash = nil })(h)
+		for i := range h.Statuses {
+			h.Statuses[i].Hash = ""
+		}
+	}, []string{"hashes"}},
 	{"no power cuts", eachMember(func(e *history.Evidence) { e.Disk = &history.Disk{} }), []string{"power-cuts"}},
 }
 
