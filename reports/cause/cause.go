@@ -1,0 +1,115 @@
+// Package cause holds what experiments have shown about the cause of a violation, and puts it into words.
+//
+// Package explain carries out the experiments. Their result is stored with the run that shows the violation.
+package cause
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+// File is the file of a run that has its Cause.
+const File = "cause.json"
+
+// Cause is the result of all experiments with one violation. Times count from the start of the load, as those of a history do.
+type Cause struct {
+	// Claims has at least one item. If nothing was found, that item says so.
+	Claims []Claim `json:"claims"`
+	// Curve says how often the violation showed when the run was repeated exactly up to a moment, and went on with other choices.
+	Curve []Point `json:"curve,omitempty"`
+	// Decided is the point of no return: the curve jumps within it. nil = it has no such jump.
+	Decided *Span `json:"decided,omitempty"`
+
+	Runs    int     `json:"runs"`    // of all experiments
+	Seconds float64 `json:"seconds"` // that they took together, each on one CPU
+}
+
+// Kind says what a claim is about.
+type Kind string
+
+// The kinds of claims.
+const (
+	Pause      Kind = "pause"       // a goroutine stops at a place
+	Late       Kind = "late"        // messages are late
+	SlowSync   Kind = "slow-sync"   // syncs are slow
+	Crash      Kind = "crash"       // what a member was doing when it died
+	Fault      Kind = "fault"       // the violation needs a fault
+	NoTiming   Kind = "no-timing"   // it shows without any disturbance of timing
+	NoReturn   Kind = "no-return"   // the moment from which it is hard to avoid
+	NotLocated Kind = "not-located" // the experiments found nothing
+)
+
+// Claim is one statement about the cause, with the experiment that supports it.
+type Claim struct {
+	Kind Kind   `json:"kind"`
+	Says string `json:"says"` // one sentence
+	// Trials are the arms of the experiment. A claim without any only reports what was seen in the run.
+	Trials []Trial `json:"trials,omitempty"`
+	Stacks []Stack `json:"stacks,omitempty"`
+	// Unsynced lists what a member had written but not synced when it died.
+	Unsynced []string `json:"unsynced,omitempty"`
+}
+
+// Trial is one arm of an experiment: Shown of Runs runs had the violation.
+type Trial struct {
+	Shown int    `json:"shown"`
+	Runs  int    `json:"runs"`
+	Of    string `json:"of"` // follows the numbers: "seeds with this pause"
+}
+
+// Stack is the part of a goroutine's stack that is the store's own code. The innermost call comes first.
+type Stack struct {
+	Member string        `json:"member"`
+	At     time.Duration `json:"at"`
+	Doing  string        `json:"doing"` // "pausing", "syncing a file"
+	Frames []Frame       `json:"frames"`
+	Source []Line        `json:"source,omitempty"` // around the first frame; nil = the source code wasn't found
+}
+
+// Frame is a place in the source code.
+type Frame struct {
+	Function string `json:"function"` // with the import path of its package
+	File     string `json:"file"`
+	Line     int    `json:"line"`
+}
+
+// Line is a line of source code.
+type Line struct {
+	Number int    `json:"number"`
+	Text   string `json:"text"`
+}
+
+// Point is one point of the curve: Shown of Runs runs that branched off at a moment had the violation.
+type Point struct {
+	At    time.Duration `json:"at"`
+	Shown int           `json:"shown"`
+	Runs  int           `json:"runs"`
+}
+
+// Span is the time between two moments.
+type Span struct {
+	From time.Duration `json:"from"`
+	To   time.Duration `json:"to"`
+}
+
+// Read returns the cause that is stored in the directory of a run, or nil if there is none.
+func Read(dir string) (*Cause, error) {
+	path := filepath.Join(dir, File)
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	c := &Cause{}
+	if err == nil {
+		err = json.Unmarshal(data, c)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	return c, nil
+}
