@@ -23,6 +23,12 @@ func Adopt(run *store.Run, problem error, warning string) (*Recorded, error) {
 	return r, nil
 }
 
+// Warn adds a sentence that a reader needs beside the run's verdict.
+func (r *Recorded) Warn(text string) {
+	r.warnings = append(r.warnings, text)
+	r.persist()
+}
+
 // RoomLeft returns a function that fails when the memory or the disk of a run is nearly full. A simulation needs that from outside,
 // because it only gets fixed answers about its machine.
 func RoomLeft(run *store.Run) func() error {

@@ -144,6 +144,9 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		err = errors.Join(err, run.Record(rest))
 	}
 	r.History, r.warnings = rec.History(), append(r.warnings, shortenedLogs(run)...)
+	if cfg.Scenario.Timing.Asked() {
+		r.warnings = append(r.warnings, "the scenario's timing had no effect, because only simulations control timing")
+	}
 	if cfg.Streamed {
 		if err := r.readBack(context.WithoutCancel(ctx)); err != nil {
 			return nil, err

@@ -118,6 +118,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	for _, step := range s.Faults.At {
 		s.checkStep(step, say)
 	}
+	s.Timing.check(say)
 	if s.Checker.Timeout < time.Second {
 		say("checker.timeout", "must be at least 1s")
 	}

@@ -28,6 +28,7 @@ type Scenario struct {
 	Target  Target
 	Load    Load
 	Faults  Faults
+	Timing  Timing
 	Checks  []string // empty = all checks
 	Checker Limits
 	Abort   Abort

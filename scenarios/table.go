@@ -11,6 +11,7 @@ func table(s *Scenario, n Names) object {
 		{"target", "the system under test", targetTable(&s.Target, n)},
 		{"load", "the load that clients generate", loadTable(&s.Load, n)},
 		{"faults", "faults to inject during the load", faultsTable(&s.Faults, n)},
+		{"timing", "how a simulation disturbs timing (docs/CAUSES.md); default: as the seed chooses", timingTable(&s.Timing)},
 		{"checks", "checks to run; default: all", wordList{&s.Checks, "check", n.Checks}},
 		{"checker", "limits and inputs of the checks", object{
 			{"timeout", "time limit for each check; a check that reaches it is unknown, never passed", duration(&s.Checker.Timeout)},

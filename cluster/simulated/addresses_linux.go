@@ -188,7 +188,7 @@ func (p *Process) sendDatagram(id int64, from, to wire.Addr, data []byte) {
 		if !arrives {
 			return
 		}
-		due += instant(takes) + c.choices.delay(c.delays)
+		due += instant(takes) + c.choices.delay()
 	}
 	if b := c.network.receiver(there, seen, true); b != nil {
 		b.process.post(due, wire.Frame{Kind: wire.Datagram, ID: b.id, A: int64(from)}, slices.Clone(data))

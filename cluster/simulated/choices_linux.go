@@ -1,6 +1,8 @@
 package simulated
 
 import (
+	"bytes"
+	"cmp"
 	"math/rand/v2"
 	"time"
 
@@ -10,35 +12,65 @@ import (
 
 // choices are the ways in which a seed disturbs timing. Each seed has other ones, because each race needs its own.
 type choices struct {
-	start wire.Start // what all processes have in common
-	// One in lateOneIn messages is late by up to twice lateMean.
+	seed   seed.Seed
+	asked  *Disturbances
+	timing wire.Timing // what all processes have in common
+	// One in lateOneIn messages is late by up to twice lateMean; 0 = none is.
 	lateOneIn int
 	lateMean  time.Duration
+	delays    *rand.Rand
 }
 
-func choose(s seed.Seed) choices {
+// quickSync is how long a sync takes on the fastest disk.
+const quickSync = 200 * time.Microsecond
+
+func choose(s seed.Seed, asked *Disturbances) choices {
 	rng := s.Stream("simulation choices")
-	return choices{
-		start: wire.Start{
-			Magic:        wire.Magic,
-			Guest:        true,
+	c := choices{
+		seed: s, asked: asked, delays: s.Stream("simulation delays"),
+		timing: wire.Timing{
 			ShuffleOneIn: oneOf[uint64](rng, 2, 4, 16, 64),
 			SlowOneIn:    oneOf[uint64](rng, 2, 4, 8, 16, 32, 64),
 			SlowSeed:     rng.Uint64(),
 			SlowMean:     int64(oneOf(rng, 500*time.Microsecond, 2*time.Millisecond, 2*time.Millisecond, 5*time.Millisecond)),
-			SyncMean:     int64(oneOf(rng, 200*time.Microsecond, 700*time.Microsecond, 2*time.Millisecond)),
+			SyncMean:     int64(oneOf(rng, quickSync, 700*time.Microsecond, 2*time.Millisecond)),
 		},
 		lateOneIn: oneOf(rng, 4, 16, 128),
 		lateMean:  oneOf(rng, 500*time.Microsecond, time.Millisecond, 3*time.Millisecond),
 	}
+	if asked.Calm {
+		c.timing.SlowOneIn, c.timing.SyncMean, c.lateOneIn = 0, int64(quickSync), 0
+	}
+	if asked.Late > 0 {
+		c.lateOneIn, c.lateMean = 2, time.Duration(asked.Late)
+	}
+	c.timing.SyncMean = cmp.Or(asked.Sync, c.timing.SyncMean)
+	return c
 }
 
 func oneOf[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
 
+// seedOf returns the seed for everything random in a process.
+func (c *choices) seedOf(p *Process) uint64 {
+	return c.seed.Stream("simulation process", int(p.shownPID-firstPID)).Uint64()
+}
+
+// timingOf returns the timing of a process, with the places that are asked for in its program.
+func (c *choices) timingOf(p *Process) wire.Timing {
+	timing, places := c.timing, 0
+	for i := range c.asked.Slow {
+		if slow := &c.asked.Slow[i]; string(bytes.TrimRight(slow.Program[:], "\x00")) == p.program {
+			timing.Places[places] = slow.Place
+			places++
+		}
+	}
+	return timing
+}
+
 // delay draws how much later than usual a message arrives.
-func (c choices) delay(rng *rand.Rand) instant {
-	if rng.IntN(c.lateOneIn) != 0 {
+func (c *choices) delay() instant {
+	if c.lateOneIn == 0 || c.delays.IntN(c.lateOneIn) != 0 {
 		return 0
 	}
-	return instant(rng.Int64N(2 * int64(c.lateMean)))
+	return instant(c.delays.Int64N(2 * int64(c.lateMean)))
 }

@@ -33,7 +33,7 @@ func (d *dial) set(shown instant, rate float64) { d.since, d.shown, d.rate = now
 // turn returns the times of a turn on this clock.
 func (c *clock) turn(start, end instant) wire.Turn {
 	shown := c.monotonic.at(start)
-	return wire.Turn{Now: int64(shown), End: int64(c.monotonic.at(end)), DateOffset: int64(c.date.at(start) - shown)}
+	return wire.Turn{Now: int64(shown), End: int64(c.monotonic.at(end)), DateOffset: int64(c.date.at(start) - shown), Lag: int64(start - shown)}
 }
 
 // when returns the instant at which the monotonic clock shows a time; 0 is never.

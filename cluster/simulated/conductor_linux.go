@@ -3,7 +3,6 @@ package simulated
 import (
 	"context"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"sync"
 	"syscall"
@@ -32,12 +31,12 @@ func (i instant) nextTurn() instant { return (i + turnLength - 1).turnStart() }
 
 // Conductor runs all processes of a simulation.
 type Conductor struct {
-	seed    seed.Seed
-	choices choices
+	seed seed.Seed
+	plan *Plan
 
 	// mu guards the conductor, and all processes and their sockets.
 	mu        sync.Mutex
-	delays    *rand.Rand
+	choices   choices
 	processes []*Process // that haven't ended, in the order of their start
 	tasks     []func()   // to be done before the next turn
 	timer     *time.Timer
@@ -48,8 +47,8 @@ type Conductor struct {
 }
 
 // NewConductor returns a conductor. Its processes only run during Conduct.
-func NewConductor(s seed.Seed) *Conductor {
-	return &Conductor{seed: s, choices: choose(s), delays: s.Stream("simulation delays"), timer: time.NewTimer(0), network: newNetwork()}
+func NewConductor(s seed.Seed, plan *Plan) *Conductor {
+	return &Conductor{seed: s, plan: plan, choices: choose(s, &plan.First), timer: time.NewTimer(0), network: newNetwork()}
 }
 
 // Conduct gives the processes their turns until ctx ends, or until one makes a call that isn't simulated. It returns that call, or nil. No
@@ -90,6 +89,7 @@ func (c *Conductor) turn() {
 	defer c.mu.Unlock()
 	start := now()
 	end := start.turnStart() + turnLength
+	c.followPlan(start)
 	for _, p := range c.processes {
 		p.beginTurn(start, end)
 	}

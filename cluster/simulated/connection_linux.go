@@ -66,7 +66,7 @@ func (p *Process) carry(id int64, standIn duplex) *connection {
 // post sends a frame to the process. It may be late, but doesn't overtake others of the connection.
 func (c *connection) post(f wire.Frame, data []byte) {
 	conductor := c.process.conductor
-	f.ID, c.arrival = c.id, max(c.arrival, now()+conductor.choices.delay(conductor.delays))
+	f.ID, c.arrival = c.id, max(c.arrival, now()+conductor.choices.delay())
 	c.process.post(c.arrival, f, data)
 }
 

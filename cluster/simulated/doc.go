@@ -17,6 +17,9 @@ var RuntimeEnv = []string{"GOMAXPROCS=1", "GOGC=400", "GODEBUG=gcstoptheworld=2,
 // CountersSuffix is added to the path of a program to name the file with the coverage counters of all its processes.
 const CountersSuffix = ".counters"
 
+// TraceFile gets the notes of all processes (wire.Note). Unless the plan asks for a trace, it only says which processes there were.
+const TraceFile = "/trace"
+
 // Unsimulated is a system call that a process made, and that simulations don't have.
 type Unsimulated struct{ Process, Call string }
 

@@ -22,6 +22,7 @@ const succeeded = "exit status 0"
 // Process implements machine.Process.
 type Process struct {
 	name      string
+	program   string // the name of its file
 	machine   *Machine
 	conductor *Conductor
 	logPath   string
@@ -67,6 +68,7 @@ func (p *Process) change(do func()) (err error) {
 // Stop implements machine.Process. The signal is a real one, which the process notices in its next turn.
 func (p *Process) Stop(ctx context.Context) error {
 	_ = p.change(func() { // if it has ended, that is as good
+		p.look(wire.AtShutdown)
 		p.asked, p.paused, p.next = append(p.asked, "stopped"), false, now()
 		_ = syscall.Kill(p.pid, syscall.SIGTERM) // it wasn't waited for, so it exists
 	})
@@ -96,7 +98,7 @@ func (p *Process) Kill(context.Context) error {
 func (p *Process) kill() {
 	p.asked = append(p.asked, "killed")
 	if p.start == nil && !p.gone {
-		p.write(wire.Bytes(&wire.Turn{Killed: true}))
+		p.write(wire.Bytes(&wire.Turn{Look: wire.AtKill}))
 	} else {
 		_ = syscall.Kill(p.pid, syscall.SIGKILL) // it wasn't waited for, so it exists
 	}

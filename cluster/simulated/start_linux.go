@@ -36,23 +36,22 @@ func (m *Machine) launch(c machine.Command, own *ownDisk, stdio duplex) (*Proces
 	}
 	conductor := m.conductor
 	p := &Process{
-		name: c.Name, machine: m, conductor: conductor, logPath: filepath.Join(dir, filepath.Base(c.Log)), done: make(chan struct{}),
+		name: c.Name, program: filepath.Base(c.Path), machine: m, conductor: conductor, logPath: filepath.Join(dir, filepath.Base(c.Log)), done: make(chan struct{}),
 		sockets: map[int64]*connection{}, bindings: map[int64]*binding{}, lastID: wire.StreamsID,
 		clock: newClock(), disk: own, files: map[int64]*disk.File{},
 	}
+	p.shownPID = int64(firstPID + conductor.number())
 	if err := p.fork(c, dir); err != nil {
 		return nil, fmt.Errorf("start %s: %w", c.Name, err)
 	}
-	number := conductor.number()
-	start := conductor.choices.start
-	start.Seed = conductor.seed.Stream("simulation process", number).Uint64()
-	start.Streams, start.Disk = stdio != nil, own != nil
-	p.shownPID = int64(firstPID + number)
-	start.PID, start.IP = p.shownPID, m.host.ip
+	start := wire.Start{
+		Magic: wire.Magic, Guest: true, Streams: stdio != nil, Disk: own != nil, Trace: conductor.plan.Trace, PID: p.shownPID, IP: m.host.ip,
+	}
 	copy(start.Host[:], m.host.name)
 
 	conductor.mu.Lock()
 	defer conductor.mu.Unlock()
+	start.Seed, start.Timing = conductor.choices.seedOf(p), conductor.choices.timingOf(p)
 	p.start, p.next = &start, now()
 	if stdio != nil {
 		p.carry(wire.StreamsID, stdio)
@@ -78,6 +77,11 @@ func (p *Process) fork(c machine.Command, dir string) (err error) {
 		return err
 	}
 	defer counters.Close()
+	trace, err := os.OpenFile(TraceFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	defer trace.Close()
 	var in, out [2]int
 	if err := errors.Join(syscall.Pipe2(in[:], syscall.O_CLOEXEC), syscall.Pipe2(out[:], syscall.O_CLOEXEC)); err != nil {
 		return err
@@ -86,14 +90,20 @@ func (p *Process) fork(c machine.Command, dir string) (err error) {
 	defer syscall.Close(out[1])
 	p.to, p.from = in[1], out[0]
 	p.pid, err = syscall.ForkExec(wire.RootPath+c.Path, append([]string{c.Path}, c.Args...), &syscall.ProcAttr{
-		Dir:   wire.RootPath + dir,
-		Env:   slices.Concat(RuntimeEnv, c.Env, []string{"HOME=/", "TMPDIR=/tmp"}), // the first value of a name counts
-		Files: []uintptr{wire.In: uintptr(in[0]), 1: log.Fd(), 2: log.Fd(), wire.Root: wire.Root, wire.Out: uintptr(out[1]), wire.Counters: counters.Fd()},
-		Sys:   &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL},
+		Dir: wire.RootPath + dir,
+		Env: slices.Concat(RuntimeEnv, c.Env, []string{"HOME=/", "TMPDIR=/tmp"}), // the first value of a name counts
+		Files: []uintptr{
+			wire.In: uintptr(in[0]), 1: log.Fd(), 2: log.Fd(), wire.Root: wire.Root, wire.Out: uintptr(out[1]),
+			wire.Counters: counters.Fd(), wire.Trace: trace.Fd(),
+		},
+		Sys: &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL},
 	})
 	if err != nil {
 		return errors.Join(err, syscall.Close(p.to), syscall.Close(p.from))
 	}
 	p.log = procs.WatchLog(p.logPath, info.Size(), 0)
+	names := p.name + "\x00" + p.program
+	began := wire.Note{Kind: wire.Began, TextBytes: uint32(len(names)), PID: p.shownPID, At: int64(now()), A: int64(p.pid)}
+	_, _ = trace.Write(append(wire.Bytes(&began), names...)) // a run doesn't need its trace
 	return nil
 }

@@ -14,11 +14,12 @@ type turns struct {
 	next    instant     // when it has something to do by itself
 	pending []message   // for it, in the order in which they are due
 	inTurn  bool
-	gone    bool   // it ended in its last turn
-	sent    []byte // the frames of its last turn
-	out     []byte // the last turn that it got
-	in      []byte // has the report that is being read, from the start
-	has     int    // bytes of in
+	looking wire.Turn // the last one that was only a look
+	gone    bool      // it ended in its last turn
+	sent    []byte    // the frames of its last turn
+	out     []byte    // the last turn that it got
+	in      []byte    // has the report that is being read, from the start
+	has     int       // bytes of in
 }
 
 // message is a frame on its way to a process.

@@ -24,6 +24,8 @@ func replayCommand(a *app) *cobra.Command {
 		Long: "Repeat a stored run with the same scenario, the same seed (and so the same requests), and the same faults at the same\n" +
 			"times. Timing still differs between runs, so a violation may not appear again at once: use --repeat and --until-fail.\n\n" +
 			"A simulated run is simulated again, and has the same history, byte for byte. --simulate=false repeats it in real time.\n\n" +
+			"With --stop-at, the whole simulated cluster stands still at a moment, and the members' stacks are printed. With --debug, it\n" +
+			"also waits for Delve to attach. The run then continues, and still has the same history.\n\n" +
 			"A finding of a hunt is tried with one seed after the other if the store has changed, until it shows or is unlikely to be there.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
@@ -33,6 +35,7 @@ func replayCommand(a *app) *cobra.Command {
 	r.addGenerators(cmd)
 	r.addSimulate(cmd)
 	rep := addRepeating(cmd)
+	halt := addHalting(cmd)
 	build := newOverrides(names())
 	build.add(cmd, override{flag: "etcd", path: "target.etcd", doc: "etcd release to test in place of the run's server"},
 		override{flag: "binary", path: "target.binary", doc: "server program, or checkout or version for a simulation, to test in place of the run's server"})
@@ -79,6 +82,9 @@ func replayCommand(a *app) *cobra.Command {
 		} else if r.sim.on {
 			fmt.Fprintln(a.err, "whitewater: this replay can't be exact: the run wasn't simulated")
 		}
+		if r.sim.halt, err = halt.resolve(cmd.Context(), stored, r, rep); err != nil {
+			return err
+		}
 		if entry, _ := store.EntryOf(run.Path()); entry.ExitCode == reports.ExitViolation {
 			rep.replays = run.ID()
 		}
@@ -104,7 +110,7 @@ func (a *app) replay(cmd *cobra.Command, r *running, rep *repeating, run *store.
 	if err != nil {
 		return err
 	}
-	if retest == nil || a.repeatsExactly(cmd.Context(), r, s) {
+	if retest == nil || r.sim.halt != nil || a.repeatsExactly(cmd.Context(), r, s) {
 		return a.repeat(cmd.Context(), r, rep, s)
 	}
 	if cmd.Flags().Changed("repeat") {

@@ -31,6 +31,7 @@ type simulating struct {
 	// original is the simulated run that a replay repeats, and seed is its seed; nil = there is none.
 	original *store.Run
 	seed     uint64
+	halt     *halting // of a replay; nil = it doesn't stop
 }
 
 const simulateFlag = "simulate"
@@ -95,9 +96,13 @@ func (r *running) checkSimulate() error {
 
 // simulated carries out one job in simulated time, and judges it.
 func (a *app) simulated(ctx context.Context, r *running, job campaign.Job, described *target.Store, progress terminal.Progress, i *interrupts) (*reports.Summary, error) {
+	var begun *store.Run
 	cfg := simulation.Config{
 		Scenario: job.Scenario, Target: described, Store: *r.root, Schedule: job.Schedule, Progress: progress,
-		Began: func(run *store.Run) { i.owns(run.Path()) },
+		Began: func(run *store.Run) { begun = run; i.owns(run.Path()) },
+	}
+	if r.sim.halt != nil {
+		cfg.Halt, cfg.Progress = a.halt(r.sim.halt, func() *store.Run { return begun }), nil // the progress would draw over the stacks
 	}
 	exact, err := a.exactReplay(ctx, &r.sim, cfg)
 	var recorded *harness.Recorded

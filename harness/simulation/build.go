@@ -17,15 +17,19 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/symbols"
 )
 
 // program is a program that was built for simulations.
 type program struct {
-	Title   string `json:"title"`
-	Sum     string `json:"sum"`               // of everything that it was built from
-	Version string `json:"version,omitempty"` // of the server of a target file, if it has one
-	path    string
-	goals   []history.Assertion // in a server's source
+	Title    string `json:"title"`
+	Sum      string `json:"sum"`               // of everything that it was built from
+	Version  string `json:"version,omitempty"` // of the server of a target file, if it has one
+	path     string
+	goals    []history.Assertion // in a server's source
+	packages []listed            // of a server that is built from a directory
+	symbols  func() (*symbols.Table, error)
+	source   *sourceCode
 }
 
 // provideAll returns programs by their names, and the toolchain that has built them. If one needs a newer toolchain, all get that one.
@@ -79,6 +83,7 @@ func (s *Simulator) provide(ctx context.Context, from source) (p program, err er
 		return p, &cluster.EnvironmentError{Doing: "build " + from.title + " for simulations", Err: err}
 	}
 	p.Title = from.title
+	s.tool.link(&p)
 	s.built[from] = p
 	return p, nil
 }
@@ -104,7 +109,7 @@ func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) 
 			return err
 		}
 		defer s.announce(from)()
-		return s.tool.build(ctx, recipe{folder: module, pkg: from.own, flags: from.flags(), env: []string{"GOWORK=off"}}, out)
+		return s.tool.build(ctx, recipe{folder: module, pkg: from.own, flags: from.flags(), server: from.server, env: []string{"GOWORK=off"}}, out)
 	})
 }
 
@@ -143,7 +148,7 @@ func (s *Simulator) buildPackage(ctx context.Context, from source) (program, err
 	}
 	p, err := s.tool.cached(s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, r, out) })
 	if from.server && err == nil {
-		p.Version = versionOf(packages, from.version)
+		p.Version, p.packages = versionOf(packages, from.version), packages
 		p.goals, err = goalsOf(packages)
 	}
 	return p, err
@@ -167,7 +172,7 @@ func (s *Simulator) buildRelease(ctx context.Context, from source) (program, err
 		if err != nil {
 			return err
 		}
-		return s.tool.build(ctx, recipe{folder: scratch, pkg: pkg, flags: from.flags(), env: []string{"GOWORK=off", "GOFLAGS=-mod=mod"}}, out)
+		return s.tool.build(ctx, recipe{folder: scratch, pkg: pkg, flags: from.flags(), server: from.server, env: []string{"GOWORK=off", "GOFLAGS=-mod=mod"}}, out)
 	})
 }
 

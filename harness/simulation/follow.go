@@ -30,6 +30,9 @@ const LogFile = "simulation.log"
 // epoch is when every simulation begins.
 var epoch = time.Unix(wire.Epoch, 0).UTC()
 
+// Epoch returns the time at which every simulation begins.
+func Epoch() time.Time { return epoch }
+
 // conductorStart returns what the harness inside is started with.
 func conductorStart(seed uint64) wire.Start {
 	const firstPort, pid = 25_000, 4242
@@ -53,6 +56,8 @@ const (
 type follower struct {
 	progress  terminal.Progress // nil = not shown
 	processor int               // on which it runs, or anyProcessor
+	halt      *Halt             // nil = there is none
+	unwatched atomic.Bool       // simulated time may stand still
 	heard     atomic.Int64      // how many lines
 	stored    string            // the run's folder, as the simulation sees it; "" = it has none
 	worked    bool              // an operation was recorded
@@ -62,7 +67,7 @@ type follower struct {
 // run returns when the simulation has ended. If ctx ends first, its load ends early.
 func (f *follower) run(ctx context.Context, p *prepared, stage string, run *store.Run) error {
 	start := conductorStart(p.meta.Seed)
-	proc, news, err := launch(procs.Command{
+	proc, input, news, err := launch(procs.Command{
 		Name: "the simulation", Path: p.programs[harnessName].path, Dir: stage, Log: run.File(LogFile), Own: run.Own,
 		Env: slices.Concat(simulated.RuntimeEnv, []string{"TMPDIR=" + inside.Temp}),
 	}, wire.Bytes(&start))
@@ -70,13 +75,21 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 		return err
 	}
 	defer news.Close()
+	defer input.Close()
 	if f.processor != anyProcessor {
 		_ = proc.Pin(f.processor) // that only makes it faster
 	}
 	var reading sync.WaitGroup
-	reading.Go(func() { f.read(news) })
+	var haltErr error
+	reading.Go(func() {
+		f.read(news, func() {
+			defer input.Close() // that ends the halt
+			haltErr = f.standStill(ctx, p, stage)
+		})
+	})
 	err = f.await(ctx, proc, harness.RoomLeft(run))
 	reading.Wait()
+	err = errors.Join(err, haltErr)
 	said := proc.Tail(1 << 20)
 	if len(said) == 0 {
 		os.Remove(run.File(LogFile))
@@ -93,28 +106,38 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 	return err
 }
 
-// launch starts a process with some input, and returns its output.
-func launch(c procs.Command, input []byte) (proc *procs.Process, output *os.File, err error) {
-	var in *os.File
-	if c.Stdin, in, err = os.Pipe(); err != nil {
-		return nil, nil, err
+// launch starts a process with the beginning of its input, and returns the pipes for the rest and for its output.
+func launch(c procs.Command, first []byte) (proc *procs.Process, input, output *os.File, err error) {
+	if c.Stdin, input, err = os.Pipe(); err != nil {
+		return nil, nil, nil, err
 	}
 	defer c.Stdin.Close()
-	_, err = in.Write(input) // it fits into the pipe
-	if err = errors.Join(err, in.Close()); err != nil {
-		return nil, nil, err
+	if _, err = input.Write(first); err == nil { // it fits into the pipe
+		output, c.Stdout, err = os.Pipe()
 	}
-	if output, c.Stdout, err = os.Pipe(); err != nil {
-		return nil, nil, err
+	if err != nil {
+		return nil, nil, nil, errors.Join(err, input.Close())
 	}
 	defer c.Stdout.Close()
 	if proc, err = procs.Start(c); err != nil {
-		return nil, nil, errors.Join(err, output.Close())
+		return nil, nil, nil, errors.Join(err, input.Close(), output.Close())
 	}
-	return proc, output, nil
+	return proc, input, output, nil
 }
 
-func (f *follower) read(from io.Reader) {
+// standStill shows the halted processes to the caller.
+func (f *follower) standStill(ctx context.Context, p *prepared, stage string) error {
+	f.unwatched.Store(true)
+	defer func() { f.unwatched.Store(f.halt.Debug) }()
+	processes, err := p.halted(stage + simulated.TraceFile)
+	if err == nil {
+		f.halt.Then(ctx, processes)
+	}
+	return err
+}
+
+// read takes the news. The simulation stands still during a call of halted.
+func (f *follower) read(from io.Reader, halted func()) {
 	defer io.Copy(io.Discard, from) // the simulation must never wait for the display
 	for lines := json.NewDecoder(from); ; f.heard.Add(1) {
 		var news inside.News
@@ -127,6 +150,8 @@ func (f *follower) read(from io.Reader) {
 			f.stored = news.Stored
 		case news.Refused != nil:
 			f.refused = news.Refused
+		case news.Halted:
+			halted()
 		case f.progress == nil:
 		case news.Snapshot != nil:
 			f.progress.Show(*news.Snapshot)
@@ -158,6 +183,9 @@ func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func
 			if problem = roomLeft(); problem != nil {
 				interrupt()
 			}
+		}
+		if f.unwatched.Load() && ctx.Err() == nil {
+			quiet = silence{}
 		}
 		if quiet.stuck(f.heard.Load(), spent) || ctx.Err() != nil && quiet.length >= stuckInterrupted {
 			dumpStacks(proc)

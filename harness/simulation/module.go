@@ -24,11 +24,12 @@ type recipe struct {
 	folder, pkg string
 	tags        string // besides the overlay's, with commas between them
 	flags, env  []string
+	server      bool // it gets what debuggers need
 }
 
 // recipe returns how a package is built as its module has it. A package that is given by its directory may be in a module of its own.
 func (from source) recipe() recipe {
-	r := recipe{folder: from.folder, pkg: from.pkg, tags: from.tags}
+	r := recipe{folder: from.folder, pkg: from.pkg, tags: from.tags, server: from.server}
 	if dir := filepath.Join(r.folder, r.pkg); build.IsLocalImport(r.pkg) && isDir(dir) {
 		r.folder, r.pkg = dir, "."
 	}
@@ -45,9 +46,9 @@ type listed struct {
 	ImportPath, Dir  string
 	GoFiles, Imports []string
 	Module           struct {
-		Path, Version string
-		Main          bool
-		Replace       *struct{ Version string }
+		Path, Version, Dir string
+		Main               bool
+		Replace            *struct{ Version string }
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
@@ -21,6 +22,8 @@ type prepared struct {
 	meta     history.Meta
 	schedule nemesis.Schedule
 	job      []byte
+	plan     simulated.Plan
+	warnings []string // about slow places that this build lacks
 	tool     *toolchain
 	version  string             // simulate.version
 	programs map[string]program // by their names in the simulation
@@ -63,6 +66,12 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if p.programs, p.tool, err = s.provideAll(ctx, sources); err != nil {
 		return nil, err
 	}
+	if err := p.makePlan(&cfg.Scenario.Timing); err != nil {
+		return nil, err
+	}
+	if cfg.Halt != nil {
+		p.plan.HaltAt, p.plan.Trace = cfg.Halt.At.UnixNano(), true
+	}
 	job := inside.Job{Scenario: string(essence(cfg.Scenario).YAML()), Schedule: p.schedule.String(), Store: simulatedStore(cfg.Target)}
 	if job.Store != nil {
 		server := p.programs[inside.Server]
@@ -89,9 +98,10 @@ func (p *prepared) checkSchedule(s *scenarios.Scenario) error {
 }
 
 // essence returns a scenario without what has no effect on a run, and without paths. Scenarios that only differ in that give the same history.
+// The timing is left out, too, because it goes into the plan.
 func essence(s *scenarios.Scenario) *scenarios.Scenario {
 	e := *s
-	e.Doc, e.Expect = "", scenarios.Pass
+	e.Doc, e.Expect, e.Timing = "", scenarios.Pass, scenarios.Timing{}
 	if e.Target.Name == etcdName {
 		e.Target.Binary, e.Target.Etcd = path.Join(inside.Programs, inside.Server), ""
 	}

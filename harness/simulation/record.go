@@ -30,7 +30,10 @@ type record struct {
 }
 
 func (p *prepared) record() record {
-	return record{Seed: p.meta.Seed, Go: p.tool.version, Version: p.version, Job: short(sha256.Sum256(p.job)), Programs: p.programs}
+	plan := p.plan
+	plan.HaltAt, plan.Trace = 0, false // they don't change the run
+	job := short(sha256.Sum256(slices.Concat(p.job, plan.Bytes())))
+	return record{Seed: p.meta.Seed, Go: p.tool.version, Version: p.version, Job: job, Programs: p.programs}
 }
 
 // describe writes down what is about to happen.

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"os"
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
@@ -46,6 +47,7 @@ type Config struct {
 	Store    string              // the folder of all runs
 	Schedule nemesis.Schedule    // in place of the scenario's faults; nil = the scenario's
 	Progress terminal.Progress   // nil = not shown
+	Halt     *Halt               // nil = the run isn't halted; workers can't halt one
 	// Began is called with the run's folder before anything is started in it.
 	Began func(*store.Run)
 }
@@ -60,7 +62,7 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	carryOut := func(run *store.Run) error {
 		processor, release := s.processors.take(procs.Processors())
 		defer release()
-		return p.carryOut(ctx, run, &follower{progress: cfg.Progress, processor: processor})
+		return p.carryOut(ctx, run, &follower{progress: cfg.Progress, halt: cfg.Halt, processor: processor})
 	}
 	if s.Workers != nil {
 		delivered, err := s.Workers.carryOut(ctx, p)
@@ -83,8 +85,15 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	if err != nil {
 		return nil, fmt.Errorf("read the simulated run: %w", err)
 	}
+	for _, text := range p.warnings {
+		recorded.Warn(text)
+	}
+	if cfg.Scenario.Timing.Trace {
+		err = p.writeTrace(run, &recorded.History.Meta)
+	}
+	os.Remove(run.File(notesFile))
 	recorded.Schedule = p.schedule
-	return recorded, nil
+	return recorded, err
 }
 
 // Build builds the programs that a run needs, so that Run needn't.

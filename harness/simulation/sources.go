@@ -26,7 +26,7 @@ type source struct {
 	version string
 	release releases.Version // builtIn = that of the built-in etcd
 	program releases.Program
-	server  bool // it gets coverage counters
+	server  bool // it gets coverage counters, and what debuggers need
 }
 
 const (

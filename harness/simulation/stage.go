@@ -38,6 +38,9 @@ func (p *prepared) carryOut(ctx context.Context, run *store.Run, f *follower) er
 		os.Remove(filepath.Join(stored, name))
 	}
 	_ = os.Rename(filepath.Join(stage, inside.Programs, CountersFile), filepath.Join(stored, CountersFile)) // a store in memory has none
+	if p.plan.Trace {
+		_ = os.Rename(stage+simulated.TraceFile, filepath.Join(stored, notesFile)) // nor has it any notes
+	}
 	return errors.Join(err, run.Adopt(stored, f.worked))
 }
 
@@ -48,6 +51,7 @@ func (p *prepared) setUp(stage string) error {
 		errs = append(errs, os.MkdirAll(stage+folder, 0o755))
 	}
 	errs = append(errs, os.WriteFile(stage+inside.JobFile, p.job, 0o644), os.WriteFile(stage+simulated.HostsFile, []byte(hostsFile), 0o644))
+	errs = append(errs, os.WriteFile(stage+inside.PlanFile, p.plan.Bytes(), 0o644))
 	for name, built := range p.programs {
 		errs = append(errs, os.Symlink(built.path, filepath.Join(stage, inside.Programs, name)))
 	}

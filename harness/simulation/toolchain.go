@@ -22,11 +22,12 @@ type toolchain struct {
 	files   overlay.Files
 	key     string // identifies all that
 	cache   string // the folder of built programs
+	modules string // GOMODCACHE
 }
 
 // openToolchain applies the overlay to a Go that chooseGo has chosen.
 func openToolchain(settings goSettings) (t *toolchain, err error) {
-	t = &toolchain{version: settings.release(), root: settings.GOROOT}
+	t = &toolchain{version: settings.release(), root: settings.GOROOT, modules: settings.GOMODCACHE}
 	if t.files, err = overlay.Apply(os.DirFS(filepath.Join(t.root, "src"))); err != nil {
 		return nil, cannotSimulate(err, "use an unmodified Go from https://go.dev/dl")
 	}
@@ -64,10 +65,15 @@ func (t *toolchain) sum(from ...string) string {
 	return short(sha256.Sum256(fmt.Appendln(nil, t.key, from)))
 }
 
-// allFlags leave out paths, so that a program is the same everywhere, and what only debuggers need.
+// allFlags leave out paths, so that a program is the same everywhere, and what debuggers need unless it is a server. A server always
+// has that, because a second build with it would have its data at other addresses, and so another history.
 func (r recipe) allFlags() []string {
 	tags := strings.TrimSuffix(overlay.Tag+","+r.tags, ",")
-	return append([]string{"-tags=" + tags, "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-w"}, r.flags...)
+	link := "-ldflags=-w"
+	if r.server {
+		link = "-ldflags=-compressdwarf=false" // compressing takes longer than linking
+	}
+	return append([]string{"-tags=" + tags, "-trimpath", "-buildvcs=false", link}, r.flags...)
 }
 
 // flags returns those of the go command for one of Whitewater's own programs, or one of a release of etcd.

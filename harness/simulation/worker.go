@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dialog"
 	"github.com/whitewater-kv/whitewater/internal/procs"
@@ -24,6 +25,7 @@ const workerVariable = "WHITEWATER_SIMULATION_WORKER"
 // order is a simulation for a worker, with the paths of its machine. One without a Job only asks for the number of processors.
 type order struct {
 	Job      []byte
+	Plan     simulated.Plan
 	Seed     uint64
 	Programs map[string]string
 	Here     string
@@ -72,7 +74,7 @@ func answer(question []byte) []byte {
 func (o *order) carryOut(d *delivery) error {
 	const runs = "runs" // in the worker's own folder
 	defer os.RemoveAll(runs)
-	p := &prepared{meta: history.Meta{Seed: o.Seed}, job: o.Job, programs: map[string]program{}, here: o.Here}
+	p := &prepared{meta: history.Meta{Seed: o.Seed}, job: o.Job, plan: o.Plan, programs: map[string]program{}, here: o.Here}
 	for name, path := range o.Programs {
 		p.programs[name] = program{path: path}
 	}

@@ -46,6 +46,7 @@ var layers = map[string][]string{
 	"internal/room":     {},
 	"internal/overlay":  {},
 	"internal/coverage": {},
+	"internal/symbols":  {},
 	"internal/seed":     {},
 	"internal/units":    {},
 	"internal/procs":    {"cluster/levers"},

@@ -41,6 +41,9 @@ var edits = []edit{
 	{"sync/rwmutex.go", "RWMutex.Lock", "simPlace()"},
 	{"sync/rwmutex.go", "RWMutex.RLock", "simPlace()"},
 
+	// A trace says for how long each goroutine has waited.
+	{"runtime/proc.go", "gopark", "getg().waitsince = faketime"},
+
 	// Time is virtual. The build tag faketime replaces the clock by a variable, and would add a header to all output.
 	{"runtime/time_fake.go", "nanotime", "faketime += simLookNanos"},
 	{"runtime/time_fake.go", "time_now", "return simDate()"},

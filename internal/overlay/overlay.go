@@ -25,7 +25,7 @@ import (
 // Tag is the build tag that the overlay needs.
 const Tag = "faketime"
 
-//go:embed all:_std wire/wire.go wire/address.go
+//go:embed all:_std wire/wire.go wire/address.go wire/timing.go wire/own.go
 var added embed.FS
 
 // Files are the changed and added files, by their paths below the folder src of a GOROOT.

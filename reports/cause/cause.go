@@ -16,7 +16,7 @@ import (
 // File is the file of a run that has its Cause.
 const File = "cause.json"
 
-// Cause is the result of all experiments with one violation. Times count from the start of the load, as those of a history do.
+// Cause is the result of all experiments with one violation. Times count from the start of the measured load, as those in results do.
 type Cause struct {
 	// Claims has at least one item. If nothing was found, that item says so.
 	Claims []Claim `json:"claims"`
@@ -98,13 +98,15 @@ type Span struct {
 }
 
 // Read returns the cause that is stored in the directory of a run, or nil if there is none.
-func Read(dir string) (*Cause, error) {
-	path := filepath.Join(dir, File)
+func Read(dir string) (*Cause, error) { return read[Cause](dir, File) }
+
+func read[T any](dir, name string) (*T, error) {
+	path := filepath.Join(dir, name)
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	c := &Cause{}
+	c := new(T)
 	if err == nil {
 		err = json.Unmarshal(data, c)
 	}

@@ -3,6 +3,7 @@ package cause
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"strings"
 )
 
@@ -15,18 +16,27 @@ func (c Claim) Evidence() string {
 	return strings.Join(arms, ", ")
 }
 
-// Name returns the function without the directories of its package: "v3rpc.(*serverWatchStream).recvLoop".
+// Name returns the function without the directories above its package: "v3rpc.(*serverWatchStream).recvLoop".
 func (f Frame) Name() string {
-	name, _, _ := strings.Cut(f.Function, "[") // type arguments can have slashes
-	return f.Function[strings.LastIndex(name, "/")+1:]
+	name, arguments, generic := strings.Cut(f.Function, "[") // type arguments can have slashes
+	name = path.Base(majorVersion.ReplaceAllString(name, "$1"))
+	if generic {
+		return name + "[…]" + arguments[strings.LastIndex(arguments, "]")+1:]
+	}
+	return name
 }
 
 // Position returns the file with its directory, and the line: "v3rpc/watch.go:295".
 func (f Frame) Position() string {
-	dir, file := path.Split(f.File)
-	last, _, _ := strings.Cut(path.Base(dir), "@") // the root of a module has its version
-	return fmt.Sprintf("%s:%d", path.Join(last, file), f.Line)
+	dir, file := path.Split(majorVersion.ReplaceAllString(moduleVersion.ReplaceAllString(f.File, ""), "$1"))
+	return fmt.Sprintf("%s:%d", path.Join(path.Base(dir), file), f.Line)
 }
+
+// The versions in the path of a module say nothing about a place.
+var (
+	majorVersion  = regexp.MustCompile(`/v\d+([./])`)
+	moduleVersion = regexp.MustCompile(`@[^/]+`)
+)
 
 // String returns the name and the position.
 func (f Frame) String() string { return f.Name() + " (" + f.Position() + ")" }

@@ -15,6 +15,7 @@ import (
 // Paths in a simulation.
 const (
 	JobFile  = "/job.json"
+	PlanFile = "/plan"     // has a simulated.Plan
 	Runs     = "/runs"     // the store, which gets one run
 	Programs = "/programs" // has Server, Client, the programs of upgrades as "etcd-3.6.8", and tools such as "etcdutl"
 	Here     = "/here"     // the folder of the target file
@@ -41,6 +42,8 @@ type News struct {
 	At       time.Duration      `json:",omitempty"` // of the event
 	// Stored is the folder of the run, as soon as there is one.
 	Stored string `json:",omitempty"`
+	// Halted says that the simulation stands still, as its plan asks.
+	Halted bool `json:",omitempty"`
 	// Refused is the last news of a simulation that can't go on.
 	Refused *simulated.Unsimulated `json:",omitempty"`
 }

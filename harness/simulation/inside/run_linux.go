@@ -34,11 +34,17 @@ func Run(out io.Writer, driver cluster.Driver) error {
 	if err != nil {
 		return err
 	}
+	var plan simulated.Plan
+	data, err := os.ReadFile(PlanFile)
+	if err != nil {
+		return fmt.Errorf("read the plan: %w", err)
+	}
+	copy(plan.Bytes(), data)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGQUIT) // it asks the other processes for their stacks
 
-	conductor, news := simulated.NewConductor(seed.Seed(cfg.Scenario.Seed)), &reporter{to: json.NewEncoder(out)}
+	conductor, news := simulated.NewConductor(seed.Seed(cfg.Scenario.Seed), &plan), &reporter{to: json.NewEncoder(out)}
 	running, end := context.WithCancel(context.Background())
 	var beside sync.WaitGroup
 	defer beside.Wait()

@@ -12,19 +12,26 @@ const (
 	Out  = 4 // takes Reports
 	// Counters is the file to which a guest adds its coverage counters when it ends.
 	Counters = 5
+	// Trace is the file to which a guest appends its Notes.
+	Trace = 6
 )
 
 // RootPath is where the kernel finds Root.
 const RootPath = "/proc/self/fd/3"
 
-// SettleCall is the number of a system call for the conductor. It returns when no other goroutine can run without time passing.
-const SettleCall = 10_000
+// The numbers of system calls for the conductor.
+const (
+	// SettleCall returns when no other goroutine can run without time passing.
+	SettleCall = 10_000 + iota
+	// HaltCall writes a buffer to standard output, and returns when standard input ends. It leaves no mark on the process.
+	HaltCall
+)
 
 // Epoch is when every simulation begins, in seconds since 1970: 1 January 2000. It is also the time of files that no guest has changed.
 const Epoch = 946_684_800
 
 // Magic begins a Start.
-const Magic = 0x326d69732d7777
+const Magic = 0x336d69732d7777
 
 // Start is the first thing that a process reads. Times are nanoseconds.
 type Start struct {
@@ -38,27 +45,27 @@ type Start struct {
 	// Disk says that the conductor carries out changes of files.
 	Disk bool
 	// Describe says that the program only lists the functions that have coverage counters.
-	Describe  bool
+	Describe bool
+	// Trace says that a guest writes Notes.
+	Trace     bool
 	FirstPort int64 // of those that the conductor chooses for itself
 
 	PID  int64
 	IP   IP       // of its host
 	Host [64]byte // the name of its host, and zeros
 
-	ShuffleOneIn uint64 // how often another goroutine than the next in line runs; 0 = never
-	SlowOneIn    uint64 // how many places in the program are slow; 0 = none
-	SlowSeed     uint64 // which ones are
-	SlowMean     int64  // how long a goroutine stops there
-	SyncMean     int64  // how long a sync takes
+	Timing
 }
 
 // Turn lets a guest run until its monotonic clock reaches End. Frames follow it.
 type Turn struct {
 	Now, End    int64
 	DateOffset  int64 // the date minus the monotonic clock
+	Lag         int64 // the conductor's clock minus the monotonic clock
 	BrokenReads bool  // the conductor carries out reads of files, too
-	Killed      bool  // the guest only saves its counters, and dies
-	FrameBytes  int64
+	// Look says that this is no turn: the guest only notes its goroutines. After AtKill, it saves its counters and dies.
+	Look       Occasion
+	FrameBytes int64
 }
 
 // Report is what a guest did in its turn. Frames follow it.
@@ -98,6 +105,7 @@ const (
 const (
 	Lives       Kind = iota + 50 // A: a PID; the Answer says whether such a process runs on the same host
 	Unsimulated                  // the data names a call that ends the simulation
+	Retime                       // A: a new seed; the data is a new Timing
 )
 
 // Frames about files. Each request gets an Answer. Data is a path, or two with a zero byte between them, unless it is content.
@@ -132,7 +140,7 @@ const (
 )
 
 // Bytes returns the memory of a value. Both sides run on the same machine, so that is its form on the wire.
-func Bytes[T Start | Turn | Report | Frame](value *T) []byte {
+func Bytes[T Start | Timing | Turn | Report | Frame | Note](value *T) []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(value)), unsafe.Sizeof(*value))
 }
 

@@ -14,7 +14,7 @@ import (
 // in the file "log" of each host's directory.
 func conduct() {
 	ctx := context.Background()
-	conductor := simulated.NewConductor(1)
+	conductor := simulated.NewConductor(1, &simulated.Plan{})
 	go startAll(ctx, conductor)
 	fmt.Println(conductor.Conduct(ctx).Call)
 }

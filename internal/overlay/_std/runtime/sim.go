@@ -65,6 +65,14 @@ func simBegin() {
 	}
 }
 
+// SimReseed has everything random go on from another seed.
+func SimReseed(seed uint64) {
+	sim.random = seed
+	mp := getg().m
+	mp.chacha8.Init64([4]uint64{SimRandom(), SimRandom(), SimRandom(), SimRandom()})
+	mp.cheaprand = SimRandom()
+}
+
 // SimRandom returns the next number of SplitMix64.
 func SimRandom() uint64 {
 	sim.random += 0x9e3779b97f4a7c15
@@ -77,13 +85,12 @@ func simMix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// SimSleepAbout sleeps for a random time, and returns it. It is usually below the mean, and now and then far above.
-func SimSleepAbout(mean int64) int64 {
+// SimAbout returns a random time. It is usually below the mean, and now and then far above.
+func SimAbout(mean int64) int64 {
 	nanos := 1 + int64(SimRandom()%uint64(mean+mean/2))
 	if SimRandom()%16 == 0 {
 		nanos *= 6
 	}
-	timeSleep(nanos)
 	return nanos
 }
 

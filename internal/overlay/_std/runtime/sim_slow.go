@@ -5,7 +5,7 @@ package runtime
 
 import (
 	"internal/goarch"
-	"internal/stringslite"
+	"internal/wire"
 	"unsafe"
 )
 
@@ -14,7 +14,8 @@ import (
 const simRest = 4
 
 var simSlow struct {
-	places [1 << 12]simPlace // by hash
+	places [1 << 12]simPlace      // by hash
+	asked  [wire.MostPlaces]int64 // until when each of SimStart.Places is fast
 	second int64
 	// How many places have stopped in this second, and in the one before.
 	stopped, before int64
@@ -25,22 +26,11 @@ type simPlace struct {
 	second    int64 // of its last stop
 }
 
-// simLibraries are the widespread libraries, whose places are never slow. Neither are those of the standard library.
-var simLibraries = [...]string{"google.golang.org/", "golang.org/x/", "go.uber.org/", "go.opentelemetry.io/", "github.com/prometheus/"}
-
-// simStandard are the first parts of the standard library's import paths. A module's path needn't have a dot, so that can't tell them apart.
-var simStandard = [...]string{
-	"archive", "bufio", "bytes", "cmp", "compress", "container", "context", "crypto", "database", "debug", "embed", "encoding", "errors",
-	"expvar", "flag", "fmt", "go", "hash", "html", "image", "index", "internal", "io", "iter", "log", "maps", "math", "mime", "net", "os",
-	"path", "plugin", "reflect", "regexp", "runtime", "slices", "sort", "strconv", "strings", "structs", "sync", "syscall", "testing", "text",
-	"time", "unicode", "unique", "unsafe", "uuid", "vendor", "weak",
-}
-
 // SimPlace may stop the goroutine. The place is the call of its caller, together with the call that led there.
 //
 //go:noinline
 func SimPlace() {
-	if SimStart.SlowOneIn == 0 {
+	if SimStart.SlowOneIn == 0 && SimStart.Places[0].Mean == 0 {
 		return
 	}
 	frame := *(*unsafe.Pointer)(unsafe.Pointer(getfp()))
@@ -49,6 +39,9 @@ func SimPlace() {
 	if frame = *(*unsafe.Pointer)(frame); frame != nil {
 		outer = *(*uintptr)(add(frame, goarch.PtrSize))
 	}
+	if simPauseAsked(call, outer) || SimStart.SlowOneIn == 0 {
+		return
+	}
 	place := simMix(SimStart.SlowSeed + uint64(call)<<32 + uint64(outer))
 	if place&(1<<32-1)*SimStart.SlowOneIn >= 1<<32 {
 		return
@@ -56,7 +49,7 @@ func SimPlace() {
 	p := &simSlow.places[place>>52]
 	switch {
 	case faketime < p.fastUntil || getg().m.locks != 0:
-	case !simOwn(funcname(findfunc(call))):
+	case !wire.Own(funcname(findfunc(call))):
 		p.fastUntil = faketime + 100*SimStart.SlowMean // looking up the name is slow
 	case SimRandom()%2 == 0:
 		p.stop()
@@ -74,25 +67,32 @@ func (p *simPlace) stop() {
 	}
 	rest := simRest * max(slow.stopped, slow.before, 2)
 	p.fastUntil = faketime + rest*SimStart.SlowMean // for other goroutines
-	nanos := SimSleepAbout(SimStart.SlowMean)
+	nanos := SimAbout(SimStart.SlowMean)
+	simPause(nanos)
 	p.fastUntil = faketime + rest*nanos
 }
 
-// simOwn reports whether a function belongs to the server, by its full name.
-func simOwn(function string) bool {
-	for _, library := range simLibraries {
-		if stringslite.HasPrefix(function, library) {
+// simPauseAsked reports whether a place is one that the scenario asks for. Such a place pauses whenever it isn't resting, and rests for as
+// long as the pause before. Other goroutines pass it during a pause, so that they can overtake.
+func simPauseAsked(call, outer uintptr) bool {
+	for i := range SimStart.Places {
+		switch p := &SimStart.Places[i]; {
+		case p.Mean == 0:
 			return false
+		case !p.Call.Has(call) || !p.Caller.Has(outer):
+		case faketime < simSlow.asked[i] || getg().m.locks != 0:
+			return true
+		default:
+			nanos := p.Mean/2 + int64(SimRandom()%uint64(p.Mean))
+			simSlow.asked[i] = faketime + 2*nanos
+			simPause(nanos)
+			return true
 		}
 	}
-	first, _, nested := stringslite.Cut(function, "/")
-	if !nested {
-		first, _, _ = stringslite.Cut(function, ".")
-	}
-	for _, standard := range simStandard {
-		if first == standard {
-			return false
-		}
-	}
-	return true
+	return false
+}
+
+func simPause(nanos int64) {
+	SimNote(wire.Paused, nanos, 0, "", "")
+	timeSleep(nanos)
 }

@@ -138,12 +138,14 @@ func (c *simCall) answer() (int, Errno) {
 	case wire.SettleCall:
 		runtime.SimRun(0, 1<<63-1)
 		return 0, 0
+	case wire.HaltCall:
+		return c.halt()
 	default:
 		if result, err, done := c.process(); done {
 			return result, err
 		}
 	}
-	return c.file()
+	return c.tracedFile()
 }
 
 // simCallNames has the calls that aren't simulated, and that a server is most likely to make.

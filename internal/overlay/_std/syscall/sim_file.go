@@ -47,7 +47,7 @@ var simOther simFile
 
 // simReserved reports whether a guest needs a descriptor to talk to the conductor.
 func simReserved(fd int) bool {
-	return runtime.SimStart.Guest && (fd == wire.In || fd == wire.Root || fd == wire.Out || fd == wire.Counters)
+	return runtime.SimStart.Guest && (fd == wire.In || fd == wire.Root || fd == wire.Out || fd == wire.Counters || fd == wire.Trace)
 }
 
 // file answers a call that isn't about a socket.
@@ -295,7 +295,7 @@ func (c *simCall) sync() Errno {
 
 func (f *simFile) sync() Errno {
 	if mean := runtime.SimStart.SyncMean; mean > 0 {
-		runtime.SimSleepAbout(mean)
+		runtime.SimSleep(runtime.SimAbout(mean))
 	}
 	if f.handle == 0 {
 		return 0

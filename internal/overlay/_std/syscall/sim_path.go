@@ -98,13 +98,7 @@ func simAbsolute(folder int, name string) string {
 }
 
 // text returns a copy of an argument that ends with a zero byte.
-func (c *simCall) text(i int) string {
-	n := 0
-	for c.pointer(i) != nil && *(*byte)(unsafe.Add(c.pointer(i), n)) != 0 {
-		n++
-	}
-	return string(unsafe.Slice((*byte)(c.pointer(i)), n))
-}
+func (c *simCall) text(i int) string { return stringslite.Clone(c.borrowText(i)) }
 
 func (c *simCall) setText(i int, text string) {
 	c.pointers[i] = unsafe.Pointer(unsafe.StringData(text + "\x00"))

@@ -34,23 +34,41 @@ func simTakeTurns() {
 	for {
 		var frames []byte
 		in, frames = simAwaitTurn(in)
-		if simTurn.Killed {
-			runtime.SimDie()
+		if simTurn.Look != 0 {
+			simLook()
+			continue
 		}
+		runtime.SimLag = simTurn.Lag
 		runtime.SimSetClock(simTurn.Now, simTurn.DateOffset)
 		simMu.Lock()
 		for len(frames) > 0 {
 			var f wire.Frame
 			var data []byte
-			if f, data, frames = wire.Next(frames); f.Kind == wire.Answer {
+			switch f, data, frames = wire.Next(frames); f.Kind {
+			case wire.Answer:
 				simAnswered(f, data)
-			} else {
+			case wire.Retime:
+				copy(wire.Bytes(&runtime.SimStart.Timing), data)
+				runtime.SimReseed(uint64(f.A))
+			default:
 				simArrived(f, data)
 			}
 		}
 		simMu.Unlock()
 		simReport(wire.Report{Next: runtime.SimRun(simTurn.End, simTurn.End)})
 	}
+}
+
+// simLook lets the conductor look at the process, or kill it. Nothing changes that the program could notice.
+func simLook() {
+	runtime.SimNoteGoroutines(simTurn.Look)
+	switch simTurn.Look {
+	case wire.AtKill:
+		runtime.SimDie()
+	case wire.AtHalt:
+		runtime.SimAllowDebugger()
+	}
+	simFlush()
 }
 
 // simAwaitTurn reads a turn into a buffer, and returns that or a larger one. How many reads it takes must make no difference.

@@ -1,0 +1,98 @@
+package simulation
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/whitewater-kv/whitewater/internal/symbols"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+)
+
+// sourceCode finds the source files of a program. Its binary names them by their module: "go.etcd.io/raft/v3@v3.6.0/node.go".
+type sourceCode struct {
+	modules map[string]string // directories, by the paths of modules; it may lack those in the cache
+	cache   string            // GOMODCACHE
+	files   sync.Map          // lines, by the names of files
+}
+
+// link gives a program that was built the means to read its symbols and its source code.
+func (t *toolchain) link(p *program) {
+	path := p.path
+	p.symbols = sync.OnceValues(func() (*symbols.Table, error) { return symbols.Read(path) })
+	p.source = &sourceCode{modules: map[string]string{}, cache: t.modules}
+	for _, listed := range p.packages {
+		if m := listed.Module; m.Dir != "" {
+			p.source.modules[m.Path] = m.Dir
+		}
+	}
+}
+
+var (
+	moduleVersion = regexp.MustCompile(`@[^/]+`)
+	upperCase     = regexp.MustCompile(`[A-Z]`)
+)
+
+// root splits the name of a file after its module, and returns that module's directory. Both are "" if it isn't known.
+func (c *sourceCode) root(file string) (prefix, dir string) {
+	if at := moduleVersion.FindStringIndex(file); at != nil {
+		prefix = file[:at[1]]
+		if dir, known := c.modules[file[:at[0]]]; known {
+			return prefix, dir
+		}
+		return prefix, filepath.Join(c.cache, upperCase.ReplaceAllStringFunc(prefix, func(letter string) string { return "!" + strings.ToLower(letter) }))
+	}
+	for module, its := range c.modules {
+		if strings.HasPrefix(file, module+"/") && len(module) > len(prefix) {
+			prefix, dir = module, its
+		}
+	}
+	return prefix, dir
+}
+
+// lines returns those of a file, or nil if it can't be read.
+func (c *sourceCode) lines(file string) []string {
+	if lines, known := c.files.Load(file); known {
+		return lines.([]string)
+	}
+	var lines []string
+	if prefix, dir := c.root(file); dir != "" {
+		if text, err := os.ReadFile(filepath.Join(dir, file[len(prefix):])); err == nil {
+			lines = strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
+		}
+	}
+	c.files.Store(file, lines)
+	return lines
+}
+
+// A pause comes before its line, so the lines above show what has just been done.
+const linesAbove, linesBelow = 6, 3
+
+// withSource returns a stack with the lines around its first frame.
+func (p program) withSource(s cause.Stack) cause.Stack {
+	if len(s.Frames) == 0 {
+		return s
+	}
+	at := s.Frames[0]
+	lines := p.source.lines(at.File)
+	for number := max(1, at.Line-linesAbove); number <= min(len(lines), at.Line+linesBelow); number++ {
+		s.Source = append(s.Source, cause.Line{Number: number, Text: lines[number-1]})
+	}
+	return s
+}
+
+// Root is the directory in which a debugger finds the files whose names begin with a prefix.
+type Root struct{ Prefix, Dir string }
+
+// roots returns those of all modules of a program.
+func (p *process) roots() (all []Root) {
+	for _, file := range p.table.Files() {
+		if prefix, dir := p.program.source.root(file); dir != "" && !slices.Contains(all, Root{prefix, dir}) {
+			all = append(all, Root{prefix, dir})
+		}
+	}
+	return all
+}

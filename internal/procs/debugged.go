@@ -1,0 +1,13 @@
+package procs
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+)
+
+// Undebugged reports whether a process exists, and no debugger is attached to it. Only Linux says that.
+func Undebugged(pid int) bool {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)) // without it, the answer is no
+	return bytes.Contains(status, []byte("\nTracerPid:\t0\n"))
+}

@@ -1,0 +1,106 @@
+package scenarios
+
+import (
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/units"
+)
+
+// Timing says how a simulation disturbs timing. The zero value leaves that to the seed.
+type Timing struct {
+	Disturbances
+	Branch Branch
+	Trace  bool // the run records its pauses, and what killed members were doing
+}
+
+// Disturbances are pauses, late messages, and slow syncs.
+type Disturbances struct {
+	Calm bool // the seed adds none of its own
+	Slow []SlowPlace
+	Late time.Duration // how late every other message is on average; 0 = the seed chooses
+	Sync time.Duration // how long a sync takes on average; 0 = the seed chooses
+}
+
+// SlowPlace is a call in the store's code that takes a lock, sends on a channel, or selects. Goroutines pause just before it.
+type SlowPlace struct {
+	Function string // with the import path of its package
+	File     string // only for readers
+	Line     int    // 0 = all such calls in the function
+	Caller   string // a function that calls Function; "" = any
+	Pause    time.Duration
+}
+
+// Branch has a run go on with other choices from a moment on.
+type Branch struct {
+	At   time.Duration // after the start of the simulation; 0 = the run doesn't branch
+	Seed uint64
+	Disturbances
+}
+
+// Asked reports whether the timing is anything but the zero value.
+func (t *Timing) Asked() bool { return t.Any() || t.Branch.At > 0 || t.Trace }
+
+// Any reports whether anything isn't left to the seed.
+func (d *Disturbances) Any() bool { return d.Calm || len(d.Slow) > 0 || d.Late > 0 || d.Sync > 0 }
+
+// Limits of disturbances.
+const (
+	MostSlowPlaces     = 8
+	longestDisturbance = time.Minute
+)
+
+func timingTable(t *Timing) object {
+	b := &t.Branch
+	return append(disturbancesTable(&t.Disturbances),
+		field{"trace", "write trace.json, which lists the run's pauses and what killed members were doing; the run stays the same", optional{boolean{&t.Trace}, t.Trace}},
+		field{"branch", "repeat the run exactly up to a moment, and go on from there with other choices", append(object{
+			{"at", "that moment, counted from the start of the simulation, which is before the start of the load", optional{duration(&b.At), b.At > 0}},
+			{"seed", "seed for the choices from then on; requests and faults stay as planned", optional{seed(&b.Seed), b.Seed > 0}},
+		}, disturbancesTable(&b.Disturbances)...)},
+	)
+}
+
+func disturbancesTable(d *Disturbances) object {
+	example := "{ function: main.(*store).put, line: 214, pause: 3ms }"
+	return object{
+		{"calm", "have no pauses, late messages, or slow syncs but those that are listed here", optional{boolean{&d.Calm}, d.Calm}},
+		{"slow", "places in the store's code at which goroutines pause", rows[SlowPlace]{&d.Slow, "list of places", example, func(p *SlowPlace) object {
+			return object{
+				{"function", "the function, with the import path of its package", text{&p.Function}},
+				{"file", "its file, for readers", text{&p.File}},
+				{"line", "the line that takes a lock, sends on a channel, or selects; if it has no such call, all of the function's are slow", optional{integer(&p.Line), p.Line > 0}},
+				{"caller", "only pause if this function has called it", text{&p.Caller}},
+				{"pause", "average length of a pause", duration(&p.Pause)},
+			}
+		}, []string{"function", "pause"}}},
+		{"late", "average time by which every other message is late; default: the seed chooses", optional{duration(&d.Late), d.Late > 0}},
+		{"sync", "average time that a sync takes; default: the seed chooses", optional{duration(&d.Sync), d.Sync > 0}},
+	}
+}
+
+// check says what is wrong with the timing.
+func (t *Timing) check(say func(path, format string, args ...any)) {
+	t.Disturbances.check("timing", say)
+	t.Branch.check("timing.branch", say)
+	if b := t.Branch; b.At == 0 && (b.Seed > 0 || b.Any()) {
+		say("timing.branch", "needs a moment above 0, such as `at: 3.2s`")
+	}
+}
+
+func (d *Disturbances) check(path string, say func(path, format string, args ...any)) {
+	if len(d.Slow) > MostSlowPlaces {
+		say(path+".slow", "has %d places, and at most %d are allowed", len(d.Slow), MostSlowPlaces)
+	}
+	longest := units.FormatDuration(longestDisturbance)
+	for _, p := range d.Slow {
+		if p.Pause <= 0 || p.Pause > longestDisturbance {
+			say(path+".slow", "the pause in %q is %s; it must be above 0, and at most %s", p.Function, units.FormatDuration(p.Pause), longest)
+		}
+	}
+	if d.Late > longestDisturbance {
+		say(path+".late", "%s is too long: at most %s", units.FormatDuration(d.Late), longest)
+	}
+	if d.Sync > longestDisturbance {
+		say(path+".sync", "%s is too long: at most %s", units.FormatDuration(d.Sync), longest)
+	}
+}
