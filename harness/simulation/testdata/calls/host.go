@@ -92,6 +92,8 @@ func useNetwork() {
 	must(udp.Write([]byte("anyone?")))
 	_, err := udp.Read(make([]byte, 1))
 	fmt.Println(err.(*net.OpError).Err)
+	_, err = net.Dial("unixgram", "journal") // programs look for systemd in this way, which must not end a simulation
+	fmt.Println("no journal", err != nil)
 	fmt.Println("loopback", slices.ContainsFunc(must(net.InterfaceAddrs()), func(a net.Addr) bool { return a.String() == "127.0.0.1/8" }))
 }
 

@@ -104,6 +104,8 @@ func (c *simCall) create() (int, Errno) {
 		return 0, EPROTONOSUPPORT // Go asks for Multipath TCP first
 	case family == AF_NETLINK:
 		return 0, EAFNOSUPPORT // as in a sandbox; etcd asks for its default route at every start, and does without it
+	case family == AF_UNIX && s.udp && c.trap == SYS_SOCKET:
+		return 0, EAFNOSUPPORT // likewise; every program that imports go-systemd's journal opens such a socket, and does without it
 	}
 	return 0, simRefuseUnlocked("socket of family " + strconv.Itoa(family) + " and type " + strconv.Itoa(kind))
 }
