@@ -3,6 +3,7 @@ package reports
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/metrics"
 	"github.com/whitewater-kv/whitewater/reports/plots"
+	"github.com/whitewater-kv/whitewater/reports/story"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
@@ -74,6 +76,7 @@ var Formats = []Format{
 	one("csv", "timeseries.csv", "the run second by second", func(w io.Writer, s *Summary) error { return latency.WriteCSV(w, s.Latency) }),
 	{"svg", "rate.svg", "throughput and latency over time, as pictures", renderPlots},
 	{"counterexample", "counterexample", "what breaks the property: operations, explanation, timeline", renderCounterexamples},
+	{"story", story.File, "of a simulated run: the steps that led to each symptom", renderStories},
 }
 
 // one makes a format of a single file.
@@ -104,6 +107,14 @@ func writeVerdict(w io.Writer, s *Summary) error {
 	}
 	_, err = w.Write(data)
 	return err
+}
+
+func renderStories(s *Summary) ([]Output, error) {
+	if len(s.Stories) == 0 {
+		return nil, nil
+	}
+	data, err := json.MarshalIndent(s.Stories, "", "  ")
+	return []Output{{story.File, append(data, '\n')}}, err
 }
 
 func renderCurves(s *Summary) (out []Output, err error) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/trace"
 )
 
 const (
@@ -28,6 +29,8 @@ type chunk struct {
 	number  int64            // in the order of arrival at the edge
 	due     time.Time
 	lifted  <-chan struct{} // see edge.due
+	held    bool            // it had to wait at a cut edge, if it is traced
+	sent    time.Duration   // when it arrived, if it is traced
 }
 
 // stream carries the bytes of one direction of a connection, in order.
@@ -44,6 +47,7 @@ type stream struct {
 	ended  atomic.Bool   // the end of the source has been delivered
 	peer   *stream       // the other direction
 	count  *atomic.Int64 // of the bytes that are about to be delivered; nil = nobody asks
+	tracer *tracer
 }
 
 func (c *conn) stream(e *edge, src source, dst net.Conn) *stream {
@@ -73,12 +77,15 @@ func (s *stream) read() {
 	for {
 		c, err := s.src.next(dropped)
 		dropped = false
+		s.tracer.arrived(&c)
 		if c.message != nil {
 			dropped = s.seen(&c)
 		} else {
 			c.number = s.edge.arrived.Add(1)
 		}
-		if len(c.data) > 0 && !dropped {
+		if dropped {
+			s.tracer.left(&c, trace.Lost)
+		} else if len(c.data) > 0 {
 			s.arrive(c)
 		}
 		if err != nil {
@@ -91,9 +98,10 @@ func (s *stream) read() {
 // arrive delivers the chunk at once if possible, and otherwise queues it. Only the reader calls it, so nothing can
 // enter an empty queue during the call, and the order is kept.
 func (s *stream) arrive(c chunk) {
+	c.held = s.tracer != nil && s.edge.holds(c.number) != nil
 	s.edge.held.Add(int64(len(c.data)))
 	if s.queued.Load() == 0 && s.edge.clear.Load() {
-		s.pass(c)
+		s.tracer.left(&c, s.pass(c))
 		return
 	}
 	c.data = bytes.Clone(c.data)
@@ -104,6 +112,7 @@ func (s *stream) arrive(c chunk) {
 	case <-s.conn.over:
 		s.queued.Add(-1)
 		s.edge.held.Add(-int64(len(c.data)))
+		s.tracer.left(&c, trace.Lost)
 	}
 }
 
@@ -118,24 +127,26 @@ func (s *stream) deliver(c chunk) {
 		}
 		timer.Stop()
 	}
+	c.held = c.held || s.tracer != nil && s.edge.holds(c.number) != nil
 	s.edge.await(c.number, s.conn.over)
-	s.pass(c)
+	s.tracer.left(&c, s.pass(c))
 }
 
-func (s *stream) pass(c chunk) {
+// pass writes the chunk to its destination. It returns what became of it.
+func (s *stream) pass(c chunk) trace.Fate {
 	n := int64(len(c.data))
 	defer s.edge.held.Add(-n)
 	select {
 	case <-s.conn.over:
-		return
+		return trace.Lost
 	default:
 	}
 	if c.end != nil {
 		s.finish(c.end)
-		return
+		return trace.Passed
 	}
 	if s.broken.Load() {
-		return
+		return trace.Lost
 	}
 	s.edge.passed.Add(n) // first, so that whoever sees an answer to these bytes sees them counted
 	if s.count != nil {
@@ -150,7 +161,12 @@ func (s *stream) pass(c chunk) {
 			s.peer.edge.await(everything, s.conn.over)
 			s.conn.kill()
 		}
+		return trace.Lost
 	}
+	if c.held {
+		return trace.Held
+	}
+	return trace.Passed
 }
 
 // finish passes on the end of the source. If the source is gone, or accepts no more bytes either, the connection has

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
+	"github.com/whitewater-kv/whitewater/reports/story"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
@@ -22,7 +23,8 @@ const MarkdownBytes = 60 << 10
 // left out from the end, with a note.
 func WriteMarkdown(w io.Writer, s *summary.Summary) error {
 	_, err := io.WriteString(w, capped([]string{
-		head(s), NextStep(s.Next()), counterexampleBlock(s), claimTable(s), checkTable(s), throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
+		head(s), NextStep(s.Next()), storyBlock(s), counterexampleBlock(s), claimTable(s), checkTable(s),
+		throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
 	}))
 	return err
 }
@@ -114,6 +116,13 @@ func claimTable(s *summary.Summary) string {
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", escape.Code(c.Expr), words[c.Verdict], c.ShowValue(), c.Interval(), escape.Markdown(why))
 	}
 	return b.String() + "\n"
+}
+
+func storyBlock(s *summary.Summary) string {
+	if len(s.Steps) == 0 {
+		return ""
+	}
+	return "**What happened:**\n\n" + story.Markdown(s.Steps) + "\n"
 }
 
 // counterexampleOps is the most operations that are shown of a counterexample.

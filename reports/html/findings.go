@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/reports/story"
 )
 
 // Findings is what hunts have found, for their page.
@@ -25,6 +27,9 @@ type Finding struct {
 	Known        *verdict.KnownBug
 	Evidence     string // for Known
 	SetAside     bool   // it doesn't count as a violation
+
+	Steps []story.Step // that led to it; nil = its run wasn't simulated, or is gone
+	Cause *cause.Cause // nil = it hasn't been explained
 
 	Shown, Runs       int // of the hunts that found it
 	Ops               int // of its scenario
@@ -58,6 +63,7 @@ type findingRow struct {
 	Finding
 	Number int
 	Result string // its sign and color
+	Cause  *causeView
 }
 
 // WriteFindings writes the page of findings that is kept in a folder: from there it leads to their files.
@@ -65,7 +71,7 @@ func WriteFindings(w io.Writer, all Findings, folder string) error {
 	page := findingsPage{Hunts: all.Hunts, Tone: "good"}
 	counts := map[string]int{}
 	for i, f := range all.Findings {
-		row := findingRow{Finding: f, Number: i + 1, Result: "fail"}
+		row := findingRow{Finding: f, Number: i + 1, Result: "fail", Cause: newCauseView(f.Cause)}
 		row.Scenario, row.Report = address(folder, f.Scenario), address(folder, f.Report)
 		switch {
 		case f.Status == "gone":
@@ -84,5 +90,5 @@ func WriteFindings(w io.Writer, all Findings, folder string) error {
 	for _, status := range []string{"new", "still there", "not seen again", "gone"} {
 		page.Counts = append(page.Counts, fact{Key: status, Value: strconv.Itoa(counts[status])})
 	}
-	return write(w, "findings.gohtml", "", page, []byte("null"))
+	return write(w, "findings.gohtml", "", page, []byte("null"), "story.css")
 }

@@ -10,8 +10,10 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"path"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/reports/story"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -30,7 +32,15 @@ func WriteFrom(w io.Writer, s *summary.Summary, folder string) error {
 	if err != nil {
 		return fmt.Errorf("encode chart data: %w", err)
 	}
-	return write(w, "report.gohtml", "uPlot.iife.min.js", newPage(s, folder), data)
+	p := newPage(s, folder)
+	var more []string
+	if s.Timeline != nil {
+		if p.TimelineData, err = timelineData(s.Timeline, s.Steps); err != nil {
+			return fmt.Errorf("encode the timeline: %w", err)
+		}
+		more = []string{"story.css", "timeline.js"}
+	}
+	return write(w, "report.gohtml", "uPlot.iife.min.js", p, data, more...)
 }
 
 // document is what every page has around its content.
@@ -44,11 +54,15 @@ type document struct {
 	Page    any
 }
 
-// write fills a page. library is the script it needs beside its own, if any.
-func write(w io.Writer, name, library string, page any, data []byte) error {
-	style, err1 := parts("uPlot.min.css", "report.css")
+// write fills a page. library is the script it needs beside its own, if any, and more are further styles and scripts of its own.
+func write(w io.Writer, name, library string, page any, data []byte, more ...string) error {
+	own := map[string][]string{".css": {"uPlot.min.css", "report.css"}, ".js": {"language.js", "report.js"}}
+	for _, part := range more {
+		own[path.Ext(part)] = append(own[path.Ext(part)], part)
+	}
+	style, err1 := parts(own[".css"]...)
 	library, err2 := parts(library)
-	script, err3 := parts("language.js", "report.js")
+	script, err3 := parts(own[".js"]...)
 	if err := firstError(err1, err2, err3); err != nil {
 		return err
 	}
@@ -59,7 +73,7 @@ func write(w io.Writer, name, library string, page any, data []byte) error {
 	// Nothing may be loaded, and nothing may run or style the page but what is in it from the start: a recorded value
 	// that found its way into the markup would still be dead.
 	policy := fmt.Sprintf("default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; style-src %s; script-src %s %s", hash(style), hash(library), hash(script))
-	t, err := template.New(name).Funcs(Texts).Funcs(template.FuncMap{"t": word, "cell": cell, "mark": mark}).ParseFS(assets, "assets/*.gohtml")
+	t, err := template.New(name).Funcs(Texts).Funcs(template.FuncMap{"t": word, "cell": cell, "mark": mark, "when": story.When}).ParseFS(assets, "assets/*.gohtml")
 	if err != nil {
 		return fmt.Errorf("parse page: %w", err)
 	}

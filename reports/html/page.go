@@ -19,6 +19,8 @@ import (
 type page struct {
 	*summary.Summary
 	Tone         string // "good", "bad", "open": the verdict's colour
+	TimelineData template.JS
+	Cause        *causeView
 	Tested       []string
 	Facts        []fact
 	Checks       []checkRow
@@ -80,7 +82,7 @@ func newPage(s *summary.Summary, folder string) *page {
 	case s.Latency.Start == 0:
 		p.Clock = "clock of the run"
 	}
-	p.Tested, p.Facts = tested(s), facts(s)
+	p.Tested, p.Facts, p.Cause = tested(s), facts(s), newCauseView(s.Cause)
 	for _, r := range s.Checks {
 		if r.Verdict == checker.Skipped {
 			continue
@@ -148,6 +150,9 @@ func tested(s *summary.Summary) (parts []string) {
 	if s.Meta.Workload != "" {
 		parts = append(parts, strings.TrimSuffix("workload "+s.Meta.Workload+", "+consistency(s.Meta.Consistency), ", "))
 	}
+	if s.Timeline != nil {
+		parts = append(parts, "simulated time")
+	}
 	if s.Timed() {
 		parts = append(parts, claims.ShowDuration(s.Latency.Length))
 	}
@@ -166,7 +171,7 @@ func tested(s *summary.Summary) (parts []string) {
 }
 
 func facts(s *summary.Summary) (all []fact) {
-	if s.Timed() {
+	if s.Timed() && s.Timeline == nil { // a simulated rate says nothing about a violation
 		pace := fact{"load", "closed loop"}
 		if s.Latency.Open {
 			pace = fact{"planned rate", summary.PerSecond(s.Latency.Offered)}

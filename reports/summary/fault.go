@@ -143,8 +143,8 @@ func longestBetween(spans []Span, from, to time.Duration) (longest time.Duration
 	return longest
 }
 
-// story says in a sentence what the throughput did: what the chart shows, for those who cannot see it.
-func story(s *Summary, worst Span) string {
+// throughputStory says in a sentence what the throughput did: what the chart shows, for those who cannot see it.
+func throughputStory(s *Summary, worst Span) string {
 	if s.Latency.Untimed {
 		return "the history has no times"
 	}

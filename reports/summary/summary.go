@@ -11,8 +11,10 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
+	"github.com/whitewater-kv/whitewater/reports/story"
 )
 
 // Summary is everything a report shows. Times in it count from the run's epoch; Since turns them into what readers
@@ -36,6 +38,12 @@ type Summary struct {
 	Symptoms        []symptom.Symptom  // what went wrong, once for each cause
 	Claims          []claims.Judged
 	Counterexamples []Counterexample
+
+	// A simulated run has a story for each symptom. Steps, Timeline, and Cause are about the one that the report shows first.
+	Stories  []story.Story
+	Steps    []story.Step
+	Timeline *story.Timeline // nil = the report has no such symptom
+	Cause    *cause.Cause    // nil = there were no experiments
 
 	Latency    *latency.Recording
 	Total      int  // operations of every stage
@@ -91,6 +99,9 @@ type Options struct {
 	Report      string   // the report's path, as the terminal shows it
 	Files       []File
 	Counted     int // operations that the caller counted and left out of the history, so that none is measured
+	// Sources reads the logs and the trace of a simulated run. It is only called if the run has a symptom; nil = there are none.
+	Sources func() story.Sources
+	Cause   *cause.Cause // what experiments have shown about a simulated violation
 }
 
 // Fidelity is what the harness measured of itself and of the machine.
@@ -176,13 +187,14 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	}
 	s.Cluster = members(h)
 	s.Trust = trust(s.Latency, opts.Fidelity)
-	s.Story = story(s, t.silences.longest)
+	s.Story = throughputStory(s, t.silences.longest)
 	s.Counterexamples = counterexamples(results)
 	s.Known, s.Excused = knownBugs(results), excused(results)
 	s.judgeClaims(t)
 	s.cut = CutOff(h, t.lastReturn)
 	s.Symptoms = symptom.Of(t.requests.In(h), results)
 	s.conclude(h, opts)
+	s.tell(h, opts)
 	return s
 }
 

@@ -25,6 +25,7 @@ func WriteResult(w io.Writer, s *summary.Summary, style Style) error {
 	b.measured()
 	b.verdict()
 	b.counterexample()
+	b.story()
 	b.commands()
 	b.checks()
 	b.claims()

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/html"
+	"github.com/whitewater-kv/whitewater/reports/story"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -23,7 +24,7 @@ func (s Store) Publish() error {
 	}
 	entries, _, err := s.ledger()
 	for _, e := range entries {
-		err = errors.Join(err, campaign.Save(s.path(e.hunt, &e.Finding, ".md"), []byte(e.issue())))
+		err = errors.Join(err, campaign.Save(s.path(e.hunt, &e.Finding, ".md"), []byte(e.issue(s.steps(e)))))
 	}
 	return errors.Join(err, campaign.Save(s.Page(), page.Bytes()))
 }
@@ -36,11 +37,12 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	}
 	var page html.Findings
 	for _, e := range entries {
+		steps := s.steps(e)
 		f := html.Finding{
 			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.Target, First: summary.Clip(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
 			Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
-			Command: s.replay(&e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(),
+			Command: s.replay(&e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(steps), Steps: steps,
 		}
 		report := filepath.Join(s.Root, scenarioName, e.Run, "report.html")
 		if _, err := os.Stat(report); err == nil {
@@ -58,6 +60,12 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	return html.WriteFindings(w, page, folder)
 }
 
+// steps returns the story of a finding. It has none if its run wasn't simulated or is gone, and a finding is published without it then.
+func (s Store) steps(e *entry) []story.Step {
+	steps, _ := story.Read(filepath.Join(s.Root, scenarioName, e.Run), e.First)
+	return steps
+}
+
 // options are the flags with which the command run repeats a scenario of the hunt.
 func (s *State) options() string {
 	if s.Simulated {
@@ -67,7 +75,7 @@ func (s *State) options() string {
 }
 
 // issue returns a bug report in Markdown. It needs nothing from the store, so that others can follow it.
-func (e *entry) issue() string {
+func (e *entry) issue(steps []story.Step) string {
 	var b strings.Builder
 	fence := func(language string, lines []string) {
 		b.WriteString("\n```" + language + "\n")
@@ -79,6 +87,9 @@ func (e *entry) issue() string {
 	tested := escape.Markdown(strings.TrimSpace(e.hunt.Store + " " + e.hunt.Version))
 	fmt.Fprintf(&b, "# %s\n\n## What happened\n\nWhitewater's check %s found this in %s:\n", escape.Markdown(e.Title), escape.Code(e.Check), tested)
 	fence("", []string{e.First})
+	if len(steps) > 0 {
+		b.WriteString("\nThese steps led to it, in simulated time since the start of the load:\n\n" + story.Markdown(steps))
+	}
 	if len(e.Consequences) > 0 {
 		fmt.Fprintf(&b, "\nThe same run also showed: %s.\n", escape.Markdown(strings.Join(e.Consequences, ", ")))
 	}

@@ -8,6 +8,8 @@ const language = (() => {
   const frames = () => document.querySelectorAll("iframe");
   const chinese = () => root.lang !== "en";
   const self = { word: (text) => chinese() && words[text] || text, changed: () => {} };
+  // A machine that isn't set up for Chinese may have no font for it, and would show two empty boxes.
+  const chineseName = navigator.languages.some((name) => /^zh/i.test(name)) ? "中文" : "Chinese";
 
   function speak(zh) {
     root.lang = zh ? "zh-Hans" : "en";
@@ -19,7 +21,7 @@ const language = (() => {
       if (!e.hasAttribute("data-en-" + name)) e.setAttribute("data-en-" + name, e.getAttribute(name));
       e.setAttribute(name, e.getAttribute((zh ? "data-zh-" : "data-en-") + name));
     }
-    button.textContent = zh ? "English" : "中文";
+    button.textContent = zh ? "English" : chineseName;
     frames().forEach(tell);
     self.changed();
   }
@@ -32,6 +34,7 @@ const language = (() => {
     if (e.data.whitewaterLanguage !== root.lang) speak(e.data.whitewaterLanguage !== "en");
   });
 
+  button.textContent = chineseName;
   button.hidden = false;
   button.onclick = () => {
     speak(!chinese());

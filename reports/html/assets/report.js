@@ -259,11 +259,12 @@
   draw();
   language.changed = draw;
   dark.addEventListener("change", draw);
-  let last = window.innerWidth, waiting = 0;
-  addEventListener("resize", () => {
-    if (window.innerWidth === last) return;
-    last = window.innerWidth;
-    clearTimeout(waiting);
-    waiting = setTimeout(draw, 120);
-  });
+  // The page's width also changes without the window's: when a scroll bar appears, or when a phone lays out the page.
+  const main = document.querySelector("main");
+  let last = main.clientWidth;
+  new ResizeObserver(() => {
+    if (main.clientWidth === last) return;
+    last = main.clientWidth;
+    draw();
+  }).observe(document.querySelector("nav")); // drawing changes the height of main
 })();

@@ -1,0 +1,100 @@
+package inside
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// tracing records the trace of a run. Clusters that are started later, from what a power cut would have left, aren't part of it.
+type tracing struct {
+	recorder trace.Recorder
+	done     chan struct{}
+	watching sync.WaitGroup
+}
+
+func newTracing() *tracing { return &tracing{done: make(chan struct{})} }
+
+// of returns a driver whose first cluster is traced. It must get a spec that has its Site.
+func (t *tracing) of(d cluster.Driver) cluster.Driver {
+	launch := d.Launch
+	d.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+		if t.recorder.Now != nil {
+			return launch(ctx, spec)
+		}
+		open := spec.Site
+		t.recorder.Now = spec.Since
+		spec.Site = func(ctx context.Context, spec cluster.Spec) (*cluster.Site, error) {
+			site, err := open(ctx, spec)
+			if err == nil {
+				site.Shared.Trace = &t.recorder
+			}
+			return site, err
+		}
+		c, err := launch(ctx, spec)
+		if err == nil {
+			t.watching.Go(func() { t.watchLogs(spec.NodesDir(), c.Nodes) })
+		}
+		return c, err
+	}
+	return d
+}
+
+// watchLogs records when the members' logs grow. That dates lines which have no timestamp, a coarse one, or one of a clock that is wrong.
+func (t *tracing) watchLogs(dir string, nodes []history.NodeID) {
+	type log struct {
+		node  history.NodeID
+		path  string
+		bytes int64
+	}
+	var logs []log
+	for _, node := range nodes {
+		for _, name := range trace.LogNames {
+			path := filepath.Join(dir, string(node), name)
+			if _, err := os.Stat(path); err == nil {
+				logs = append(logs, log{node: node, path: path})
+			}
+		}
+	}
+	tick := time.NewTicker(trace.LogPeriod)
+	defer tick.Stop()
+	for len(logs) > 0 {
+		for i := range logs {
+			if info, err := os.Stat(logs[i].path); err == nil && info.Size() != logs[i].bytes {
+				logs[i].bytes = info.Size()
+				t.recorder.LogSize(logs[i].node, info.Size())
+			}
+		}
+		select {
+		case <-tick.C:
+		case <-t.done:
+			return
+		}
+	}
+}
+
+// stop ends the recording.
+func (t *tracing) stop() {
+	close(t.done)
+	t.watching.Wait()
+}
+
+// store writes the trace into the run's directory. A run is judged without it, so a trace that can't be written is only left out.
+func (t *tracing) store(run *store.Run) {
+	file, err := run.Pack(trace.File)
+	if err == nil {
+		_, err = t.recorder.WriteTo(file)
+		err = errors.Join(err, file.Close())
+	}
+	if err != nil {
+		os.Remove(run.File(trace.File))
+	}
+}

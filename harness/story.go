@@ -1,0 +1,71 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/reports/story"
+)
+
+// storyLogBytes is how much of a member's log is read for a story.
+const storyLogBytes = 16 << 20
+
+// withStory adds what the reports of a simulated run need from its directory. None of it decides the verdict, so a file that can't be read
+// is only mentioned.
+func (r *Recorded) withStory(opts reports.Options) reports.Options {
+	if r.Run.Bare() || !r.History.Meta.Simulated {
+		return opts
+	}
+	var err error
+	if opts.Cause, err = cause.Read(r.Run.Path()); err != nil {
+		opts.Warnings = append(opts.Warnings, "the cause is left out: "+err.Error())
+	}
+	opts.Sources = r.sources
+	return opts
+}
+
+func (r *Recorded) sources() story.Sources {
+	s := story.Sources{Logs: map[history.NodeID][]byte{}}
+	note := func(name string, err error) {
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			s.Gaps = append(s.Gaps, fmt.Sprintf("The file %s can't be read: %v.", name, err))
+		}
+	}
+	file, err := r.Run.Unpack(trace.File)
+	if err == nil {
+		s.Trace, err = trace.Read(file)
+		file.Close()
+	}
+	note(trace.File, err)
+	for _, node := range r.History.Meta.Nodes {
+		for _, name := range trace.LogNames {
+			name = path.Join("nodes", string(node), name)
+			text, err := r.beginningOf(name, storyLogBytes)
+			if note(name, err); len(text) > 0 {
+				s.Logs[node] = text
+			}
+			if len(text) == storyLogBytes {
+				s.Gaps = append(s.Gaps, fmt.Sprintf("Only the first %d MiB of %s were read.", storyLogBytes>>20, name))
+			}
+		}
+	}
+	return s
+}
+
+// beginningOf reads at most some bytes of a file of the run. Its name may come from the history, so it must not lead elsewhere.
+func (r *Recorded) beginningOf(name string, bytes int64) ([]byte, error) {
+	file, err := os.OpenInRoot(r.Run.Path(), name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, bytes))
+}

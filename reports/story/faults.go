@@ -1,0 +1,181 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+)
+
+// faultsUntil returns the faults that had taken effect by a moment. Routine work, such as compactions, is among them.
+func (r *Run) faultsUntil(at time.Duration) (all []*history.Fault) {
+	for i := range r.h.Faults {
+		if f := &r.h.Faults[i]; f.TookEffect && verdict.FaultBegin(*f) <= at {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// faults adds the faults before the symptom, and their ends. Of each kind of routine work, it adds the last.
+func (t *teller) faults() {
+	later, routine := 0, map[string]bool{}
+	for i, f := range slices.Backward(t.faultsUntil(t.at)) {
+		s := Step{At: verdict.FaultBegin(*f), Member: single(f.Nodes), Kind: Fault, Says: strike(f)}
+		if f.Beside {
+			if !routine[f.Name] {
+				t.add(t.weigh(useful-involved, len(routine), f.Nodes...), s)
+			}
+			routine[f.Name] = true
+			continue
+		}
+		s.Notes, s.Quote = t.interrupted(f)
+		weight := t.weigh(important, 2*later, f.Nodes...)
+		later++
+		healed := f.Heal > 0 && f.Heal <= t.at
+		if says := recovery(f); healed && says != "" {
+			t.add(max(filler+1, weight-earlier), Step{At: f.Heal, Member: s.Member, Kind: Heal, Says: says}).fault = i + 1
+		} else if lasts := f.Heal - s.At; healed && lasts >= time.Millisecond {
+			s.Notes = slices.Insert(s.Notes, 0, "It lasts "+claims.ShowDuration(lasts)+".")
+		} else if !healed {
+			s.Notes = slices.Insert(s.Notes, 0, "It still lasts when the symptom shows.")
+		}
+		t.add(weight+1, s).fault = i + 1
+	}
+}
+
+// verbs say what a fault does to its targets, by the first of its effects that is listed here.
+var verbs = []struct {
+	effect history.Effect
+	does   string
+}{
+	{history.Removes, "takes %s out of the cluster"},
+	{history.Kills, "takes %s down"},
+	{history.Isolates, "cuts %s off from the other members"},
+	{history.Splits, "cuts %s off from the other members"},
+	{history.Freezes, "freezes %s"},
+	{history.Hides, "comes between the clients and %s"},
+	{history.StallsDisk, "stalls the disk of %s"},
+	{history.BreaksDisk, "breaks the disk of %s"},
+	{history.ShiftsClock, "changes the clock of %s"},
+	{history.ShiftsDate, "changes the date of %s"},
+}
+
+// strike says what a fault does.
+func strike(f *history.Fault) string {
+	switch {
+	case len(f.Nodes) == 0:
+		return fmt.Sprintf("The fault %s takes effect.", name(f))
+	case f.Beside:
+		return fmt.Sprintf("The routine task %s runs on %s.", name(f), list(f.Nodes))
+	}
+	does := "hits %s"
+	for _, v := range slices.Backward(verbs) {
+		if f.Does(v.effect) {
+			does = v.does
+		}
+	}
+	return fmt.Sprintf("The fault %s "+does+".", name(f), list(f.Nodes))
+}
+
+// name returns a fault's name with its shape: "partition (bridge)".
+func name(f *history.Fault) string {
+	if f.Shape == "" {
+		return f.Name
+	}
+	return f.Name + " (" + f.Shape + ")"
+}
+
+// recovery says what happens when a fault is healed that had stopped its targets. It returns "" for other faults.
+func recovery(f *history.Fault) string {
+	switch {
+	case len(f.Nodes) == 0 || f.HealFailed() || f.Does(history.Removes):
+		return ""
+	case f.Does(history.Kills) && len(f.Nodes) == 1:
+		return fmt.Sprintf("%s is started again.", f.Nodes[0])
+	case f.Does(history.Kills):
+		return list(f.Nodes) + " are started again."
+	case f.Does(history.Freezes):
+		return fmt.Sprintf("The fault %s ends, so %s can run again.", name(f), list(f.Nodes))
+	}
+	return ""
+}
+
+// recent is how long before a fault a line of a log still says something about what the member was doing.
+const recent = 500 * time.Millisecond
+
+// interrupted says what was going on when a fault struck, and what it did to messages. The quote belongs to the last sentence.
+func (t *teller) interrupted(f *history.Fault) (notes []string, quote string) {
+	begin := verdict.FaultBegin(*f)
+	if slices.Contains(f.Nodes, f.LeaderBefore) {
+		notes = append(notes, fmt.Sprintf("%s was the leader.", f.LeaderBefore))
+	}
+	for i := range t.h.Faults {
+		work := &t.h.Faults[i]
+		shared := slices.ContainsFunc(work.Nodes, func(n history.NodeID) bool { return slices.Contains(f.Nodes, n) })
+		if work.Beside && shared && work.Start < begin && max(work.Active, work.End) >= f.Start {
+			notes = append(notes, fmt.Sprintf("The routine task %s was under way.", name(work)))
+			break
+		}
+	}
+	if n := t.hindered(f.Nodes, f.Start, min(t.at, verdict.FaultEnd(*f))); n > 0 && f.Does(history.CutsLinks) {
+		notes = append(notes, "Meanwhile, the links hold back or lose "+count(n, "message")+".")
+	}
+	if len(f.Nodes) == 0 || !f.Does(history.Kills, history.Freezes) {
+		return notes, ""
+	}
+	node, until := f.Nodes[0], begin+trace.LogPeriod // a line may be dated that much too late
+	if len(t.members) > 0 && slices.Contains(f.Nodes, t.members[0]) {
+		node = t.members[0]
+	}
+	if f.Heal > 0 {
+		until = min(until, f.Heal)
+	}
+	if l := t.lastLine(node, f.Start-recent, until, func(*line) bool { return true }); l != nil {
+		return append(notes, fmt.Sprintf("%s had just logged:", node)), l.text()
+	}
+	return notes, ""
+}
+
+// hindered counts the messages from or to some members that were sent between two moments, and were held or lost.
+func (r *Run) hindered(nodes []history.NodeID, from, to time.Duration) (n int) {
+	first, _ := slices.BinarySearchFunc(r.messages, from, func(m trace.Message, at time.Duration) int { return int(min(max(m.Sent-at, -1), 1)) })
+	for i := first; i < len(r.messages) && r.messages[i].Sent <= to; i++ {
+		if m := &r.messages[i]; m.Fate != trace.Passed && (slices.Contains(nodes, m.From) || slices.Contains(nodes, m.To)) {
+			n++
+		}
+	}
+	return n
+}
+
+// single returns the only one of some members, or "".
+func single(nodes []history.NodeID) history.NodeID {
+	if len(nodes) != 1 {
+		return ""
+	}
+	return nodes[0]
+}
+
+// list returns "n1", "n1 and n2", or "n1, n2, and n3".
+func list(nodes []history.NodeID) string {
+	var names []string
+	for _, n := range slices.Sorted(slices.Values(nodes)) {
+		names = append(names, string(n))
+	}
+	if len(names) <= 2 {
+		return strings.Join(names, " and ")
+	}
+	return strings.Join(names[:len(names)-1], ", ") + ", and " + names[len(names)-1]
+}
+
+func count(n int, thing string) string {
+	if n == 1 {
+		return "1 " + thing
+	}
+	return claims.Thousands(int64(n)) + " " + thing + "s"
+}

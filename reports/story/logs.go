@@ -1,0 +1,100 @@
+package story
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/history/trace"
+)
+
+// line is a line of a member's log. It is only taken apart if it is shown, because hunts tell the stories of thousands of runs.
+type line struct {
+	at  time.Duration
+	raw string
+}
+
+// lineBytes is how much of a line is looked at.
+const lineBytes = 2000
+
+func (l *line) text() string   { return clip(lastwords.Plain(l.raw), quoteLength) }
+func (l *line) alarming() bool { return lastwords.Alarming(l.raw) }
+
+// message returns the line's text up to its first field.
+func (l *line) message() string {
+	message, _, fields := strings.Cut(lastwords.Plain(l.raw), "=")
+	if fields {
+		message = message[:strings.LastIndex(message, " ")+1]
+	}
+	return message
+}
+
+// aboutSnapshot reports whether the line's message mentions a snapshot. Its fields don't count: many have one among their settings.
+func (l *line) aboutSnapshot() bool {
+	return strings.Contains(l.raw, "napshot") && strings.Contains(l.message(), "napshot")
+}
+
+// lastLine returns a member's last line of some kind between two moments, or nil.
+func (r *Run) lastLine(node history.NodeID, from, to time.Duration, fits func(*line) bool) *line {
+	lines := r.logs[node]
+	for i := len(lines) - 1; i >= 0 && lines[i].at >= from; i-- {
+		if lines[i].at <= to && fits(&lines[i]) {
+			return &lines[i]
+		}
+	}
+	return nil
+}
+
+// readLog dates the lines of a log. The sizes that the log had say when a line was written, to within trace.LogPeriod, whatever the
+// member's clock showed. A timestamp that agrees with them is more exact. Lines that can't be dated either way are left out.
+func (r *Run) readLog(node history.NodeID, text []byte, sizes []trace.LogSize) (lines []line) {
+	if !slices.IsSortedFunc(sizes, func(a, b trace.LogSize) int { return int(min(max(a.Bytes-b.Bytes, -1), 1)) }) {
+		sizes = nil // the middle of the log was cut out
+	}
+	var offset int64
+	var last time.Duration
+	seen := 0 // the first size that includes the line
+	for raw := range strings.Lines(string(text)) {
+		for offset += int64(len(raw)); seen < len(sizes) && sizes[seen].Bytes < offset; {
+			seen++
+		}
+		at, dated := r.timestamp(raw)
+		if seen == len(sizes) {
+			dated = dated && at >= last && !r.wrongDate(node, at)
+		} else if by := sizes[seen].At; !dated || at > by || seen > 0 && at < by-trace.LogPeriod-time.Millisecond {
+			at, dated = by, true
+		}
+		if raw = strings.TrimSpace(raw); dated && at <= r.end && raw != "" {
+			last = max(last, at)
+			lines = append(lines, line{last, strings.ToValidUTF8(raw[:min(len(raw), lineBytes)], "")})
+		}
+	}
+	return lines
+}
+
+// wrongDate reports whether a fault may have changed a member's date at a moment.
+func (r *Run) wrongDate(node history.NodeID, at time.Duration) bool {
+	return slices.ContainsFunc(r.h.Faults, func(f history.Fault) bool {
+		return f.Does(history.ShiftsClock, history.ShiftsDate) && slices.Contains(f.Nodes, node) && verdict.Active(&f, at, at)
+	})
+}
+
+// stamp matches a time with fractions of a second. It needs no zone, because everything in a simulation runs in UTC.
+var stamp = regexp.MustCompile(`(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d[.,]\d+)`)
+
+// stampBytes is how much of a line is searched for its timestamp.
+const stampBytes = 80
+
+func (r *Run) timestamp(raw string) (at time.Duration, ok bool) {
+	m := stamp.FindStringSubmatch(raw[:min(len(raw), stampBytes)])
+	if m == nil {
+		return 0, false
+	}
+	t, err := time.Parse("20060102 15:04:05", m[1]+m[2]+m[3]+" "+m[4])
+	at = t.Sub(r.h.Meta.Epoch)
+	return at, err == nil && at >= 0
+}

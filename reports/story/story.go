@@ -1,0 +1,253 @@
+// Package story says what led to a violation in a simulated run: as a few steps, and as a timeline.
+//
+// Both are made from the history, the trace, the members' logs, and the results of experiments. They only state what these show, in order
+// of time. That one step follows another doesn't mean that it was caused by it: only package cause makes such claims.
+package story
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+)
+
+// Story is what happened before one symptom.
+type Story struct {
+	// Symptom is the check's sentence about it, by which a hunt finds the story of a finding.
+	Symptom string `json:"symptom"`
+	Steps   []Step `json:"steps"` // in order of time; at most MostSteps
+}
+
+// MostSteps is the length of the longest story.
+const MostSteps = 10
+
+// Step is one thing that happened.
+type Step struct {
+	At     time.Duration  `json:"at_ns"`            // since the start of the load
+	Member history.NodeID `json:"member,omitempty"` // "" = it isn't about a single one
+	Kind   Kind           `json:"kind"`
+	Says   string         `json:"says"`            // one sentence
+	Notes  []string       `json:"notes,omitempty"` // further sentences
+	Quote  string         `json:"quote,omitempty"` // something that was recorded: a request with its answer, or a line of a log
+}
+
+// Kind says what a step is about.
+type Kind string
+
+// The kinds of steps.
+const (
+	Load      Kind = "load"
+	Election  Kind = "election"
+	Fault     Kind = "fault"
+	Heal      Kind = "heal"
+	Snapshot  Kind = "snapshot"
+	Logged    Kind = "log"
+	State     Kind = "state"
+	Operation Kind = "operation"
+	Watch     Kind = "watch"
+	Caused    Kind = "cause" // experiments have found it
+	Shown     Kind = "symptom"
+)
+
+// Sources are what a run's directory has beside the history. Each may be missing.
+type Sources struct {
+	Trace *trace.Trace
+	Logs  map[history.NodeID][]byte
+	// Gaps are sentences about what couldn't be read.
+	Gaps []string
+}
+
+// Symptom is the end of a story.
+type Symptom struct {
+	Name    string // see Story.Symptom
+	Title   string // "Stale read"
+	Seen    string // what a client saw, in general
+	Finding verdict.Finding
+	Ops     []Op // that show it, in the order of their calls
+	// Earlier is the first finding with the same cause, if that isn't this one, and EarlierWhy is its sentence.
+	Earlier    *verdict.Finding
+	EarlierWhy string
+	Cause      *cause.Cause // nil = there were no experiments
+}
+
+// Op is an operation with its request and its answer as text.
+type Op struct {
+	history.Op
+	Asked, Told string
+}
+
+// Run is a simulated run, ready to be told. Its own times count from the run's epoch, as those of the history do.
+type Run struct {
+	h          *history.History
+	start, end time.Duration // of the load, and of all that was recorded
+	messages   []trace.Message
+	logs       map[history.NodeID][]line
+	elections  []election
+	gaps       []string
+}
+
+// NewRun prepares a run. Of the history, it needs the outline.
+func NewRun(h *history.History, from Sources) *Run {
+	r := &Run{h: h, start: h.Start(), end: endOf(h), logs: map[history.NodeID][]line{}, gaps: slices.Clone(from.Gaps)}
+	var sizes map[history.NodeID][]trace.LogSize
+	if t := from.Trace; t == nil {
+		r.gaps = append(r.gaps, "This run has no record of its messages.")
+	} else {
+		sizes = t.Logs
+		r.messages = slices.DeleteFunc(slices.Clone(t.Messages), func(m trace.Message) bool {
+			return m.Sent > r.end || !slices.Contains(h.Meta.Nodes, m.From) || !slices.Contains(h.Meta.Nodes, m.To)
+		})
+		if t.Full > 0 {
+			r.gaps = append(r.gaps, "The record of messages reached its limit at "+h.When(t.Full)+", so later ones may be missing.")
+		}
+	}
+	for node, text := range from.Logs {
+		r.logs[node] = r.readLog(node, text, sizes[node])
+	}
+	r.elections = elections(h)
+	return r
+}
+
+func endOf(h *history.History) time.Duration {
+	end := max(h.End(), h.Meta.Healed, h.Meta.Converged, h.Meta.FinalEnd)
+	if n := len(h.Statuses); n > 0 {
+		end = max(end, h.Statuses[n-1].At)
+	}
+	return end
+}
+
+// Tell returns the story of a symptom.
+func (r *Run) Tell(y Symptom) Story {
+	t := &teller{Run: r, y: y, at: r.moment(&y.Finding), members: y.members()}
+	for _, add := range []func(){t.symptom, t.cause, t.operations, t.watch, t.faults, t.exits, t.leaders, t.snapshots, t.warning, t.background} {
+		add()
+	}
+	return Story{Symptom: y.Name, Steps: t.choose()}
+}
+
+// moment returns when a finding showed. For one that only showed when the run was over, that is the run's end.
+func (r *Run) moment(f *verdict.Finding) time.Duration {
+	if f.At == verdict.Forever {
+		return r.end
+	}
+	return f.At
+}
+
+// members returns those that the symptom is about, the accused one first.
+func (y *Symptom) members() (all []history.NodeID) {
+	add := func(node history.NodeID) {
+		if node != "" && !slices.Contains(all, node) {
+			all = append(all, node)
+		}
+	}
+	add(y.Finding.Node)
+	for _, s := range y.stacks() {
+		add(history.NodeID(s.Member))
+	}
+	return all
+}
+
+// claimedStack is a stack with the claim that it belongs to.
+type claimedStack struct {
+	cause.Stack
+	claim *cause.Claim
+}
+
+// stacks returns the stacks of all claims that have frames.
+func (y *Symptom) stacks() (all []claimedStack) {
+	if y.Cause == nil {
+		return nil
+	}
+	for i := range y.Cause.Claims {
+		for _, s := range y.Cause.Claims[i].Stacks {
+			if len(s.Frames) > 0 {
+				all = append(all, claimedStack{s, &y.Cause.Claims[i]})
+			}
+		}
+	}
+	return all
+}
+
+// teller collects the steps that a story could have, and chooses among them.
+type teller struct {
+	*Run
+	y          Symptom
+	at         time.Duration // when the symptom showed
+	members    []history.NodeID
+	candidates []candidate
+}
+
+type candidate struct {
+	Step
+	weight int
+	fault  int // the number of the fault that it belongs to, from 1; 0 = none
+}
+
+// The weights of steps. If a story has too many, the lightest are left out. Among those of one kind, each counts less than the next one.
+const (
+	essential = 1000
+	important = 100
+	useful    = 60
+	filler    = 0 // it is only told if the story would be shorter than fewestSteps otherwise
+
+	earlier  = 6  // the loss of weight for each later step of the same kind
+	involved = 25 // the gain for a step about a member that the symptom is about
+)
+
+const fewestSteps = 5
+
+// add takes a step whose time counts from the run's epoch.
+func (t *teller) add(weight int, s Step) *candidate {
+	s.At -= t.start
+	s.Quote = clip(s.Quote, quoteLength)
+	t.candidates = append(t.candidates, candidate{Step: s, weight: weight})
+	return &t.candidates[len(t.candidates)-1]
+}
+
+// weigh returns the weight of a step that has some later ones of its kind before the symptom.
+func (t *teller) weigh(base, later int, nodes ...history.NodeID) int {
+	if slices.ContainsFunc(nodes, func(n history.NodeID) bool { return slices.Contains(t.members, n) }) {
+		base += involved
+	}
+	return max(filler+1, base-earlier*later)
+}
+
+func (t *teller) choose() []Step {
+	all := t.candidates
+	slices.SortStableFunc(all, func(a, b candidate) int { return b.weight - a.weight })
+	var steps []Step
+	told := map[int]bool{}
+	untold := 0
+	for _, c := range all {
+		room := len(steps) < MostSteps && (c.weight > filler || len(steps) < fewestSteps)
+		switch {
+		case room && (c.Kind != Heal || told[c.fault]):
+			steps, told[c.fault] = append(steps, c.Step), true
+		case c.Kind == Fault && c.fault > 0:
+			untold++
+		}
+	}
+	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Or(cmp.Compare(a.At, b.At), a.Kind.rank()-b.Kind.rank()) })
+	if i := slices.IndexFunc(steps, func(s Step) bool { return s.Kind == Load }); i >= 0 && untold > 0 {
+		steps[i].Notes = append(steps[i].Notes, "These steps leave out "+count(untold, "other fault")+" before the symptom.")
+	}
+	return steps
+}
+
+// rank orders the steps of one moment.
+func (k Kind) rank() int {
+	if k == Shown {
+		return 1
+	}
+	return 0
+}
+
+// quoteLength is the most characters that are shown of something that was recorded.
+const quoteLength = 200
+
+func clip(text string, most int) string { return verdict.ClipText(escape.Terminal(text), most) }
