@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"context"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/assertions"
@@ -34,8 +35,8 @@ var All = []Checker{
 	whole("survival", "every key, revision, and lease that the run started from is still there, on every member", keys.Survival, never),
 	whole("power-cuts", "no power cut at any moment loses an acknowledged write, or leaves disks from which members can't start", powercuts.Check, hasDisks),
 	incremental("transactions", "transactions are strictly serializable: their dependencies and real-time order have no cycle", keys.Transactions),
-	whole("bank", "the total of all accounts never changes, and no balance is negative", objects.Bank, namesKeys(objects.BankPrefix)),
-	whole("set", "sets contain every element that was added, once, and no others; reads aren't stale", objects.Sets, namesKeys(objects.SetPrefixes...)),
+	whole("bank", "the total of all accounts never changes, and no balance is negative", ofWorkload(objects.Bank), namesKeys(objects.BankPrefix)),
+	whole("set", "sets contain every element that was added, once, and no others; reads aren't stale", ofWorkload(objects.Sets), namesKeys(objects.SetPrefixes...)),
 	incremental("lease", "no lease expires early or long after its time, no key outlives its lease, and answers about leases are right", leases.Leases),
 	incremental("discovery", "services are listed while they keep their leases alive, and not after they have left", leases.Discovery),
 	incremental("lock", "each lock has one holder at a time: the client that has waited longest, while its key exists", locks.Locks),
@@ -47,6 +48,16 @@ var All = []Checker{
 	whole("recovery", "once all faults are healed, every member answers, has a leader, and catches up within 30 s; no shutdown hangs", health.Recovery, never),
 	incremental("availability", "a majority that nothing disturbs keeps serving, and so does every member while no fault is active", health.Availability),
 	whole("assertions", "no assertion failed that the server makes with the Antithesis SDK", assertions.Check, never),
+}
+
+// ofWorkload skips a check for a list of requests.
+func ofWorkload(judge check.Func) check.Func {
+	return func(ctx context.Context, h *history.History, limits Limits) Result {
+		if h.Meta.Listed() {
+			return Result{Verdict: Skipped, Why: check.NeedsWorkload}
+		}
+		return judge(ctx, h, limits)
+	}
 }
 
 func namesKeys(prefixes ...string) func(*check.Window) bool {

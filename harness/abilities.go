@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -72,7 +73,10 @@ func unwatchable(w workloads.Workload, supports []string) error {
 
 // Unfit returns why a client program that was checked can't open a scenario's watches or carry out its faults, or nil.
 func Unfit(s *scenarios.Scenario, store *target.Store, client *clients.Program) error {
-	for _, name := range s.Load.Workloads {
+	if lines, _ := history.ParseLines(s.Load.Requests); slices.ContainsFunc(lines, opensWatch) && !slices.Contains(client.Supports, cluster.AskWatch) {
+		return errors.New("load.requests has a watch, which the client program doesn't support")
+	}
+	for _, name := range running(s.Load) {
 		if w, err := workloads.Find(name); err == nil {
 			if err := unwatchable(w, client.Supports); err != nil {
 				return err

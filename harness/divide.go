@@ -22,6 +22,9 @@ func Divisible(s *scenarios.Scenario, generators int) error {
 	if err != nil || generators == 1 {
 		return err
 	}
+	if len(s.Load.Requests) > 0 {
+		return errors.New("load.requests: only possible with one load generator")
+	}
 	if s.Faults.Overtime > 0 {
 		return errors.New("faults.overtime: only possible with one load generator")
 	}

@@ -36,6 +36,7 @@ type drive struct {
 	lags         lags
 	openings     openings
 	overtime     *overtime // nil = the load ends on time
+	listed       *listed   // nil = workloads make the load
 }
 
 // Drive carries out a plan on a running cluster and records it: load and faults, healing, convergence, final reads,
@@ -75,6 +76,12 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 		return err
 	}
 	defer closeClients(workers)
+	if len(d.plan.Requests) > 0 {
+		if d.listed, err = d.connectListed(ctx, ending); err != nil {
+			return err
+		}
+		defer d.listed.close()
+	}
 	if d.plan.generators != nil {
 		d.gates.tell = d.plan.generators.hurry
 	}
@@ -288,6 +295,10 @@ func (d *drive) load(ctx context.Context, groups []*loadWorkers) {
 	}
 	if d.plan.generators != nil {
 		d.plan.generators.run(ctx, d)
+	}
+	if d.listed != nil {
+		d.listed.send(ctx)
+		nemesis.Wait()
 	}
 	working.Wait()
 	stopBreaking()

@@ -19,6 +19,8 @@ type lag struct {
 	open  bool  // its current stream has had a response
 	next  int64 // the revision from which on it still has to deliver changes
 	owed  int64 // the last revision with a change that concerns it
+
+	changed func() // is called after each response, and when a stream ends; nil = not needed
 }
 
 // add begins to follow a watch of the load.
@@ -33,7 +35,9 @@ func (l *lags) add(w history.Watch) *lag {
 func (l *lags) set(of *lag, open bool, next int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	of.open, of.next = open, next
+	if of.open, of.next = open, next; of.changed != nil {
+		of.changed()
+	}
 }
 
 // observe takes what a member has delivered to its observer.

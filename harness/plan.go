@@ -19,10 +19,11 @@ import (
 type Plan struct {
 	Meta     history.Meta
 	Loads    []Load
-	Warmup   time.Duration // before the measured part; faults and measuring begin after it
-	Duration time.Duration // of the measured part
-	Overtime time.Duration // how much longer it may go on, so that every fault takes effect
-	Timeout  time.Duration // of one request; past it the outcome is Unknown
+	Requests []history.Line // sent in place of Loads; the load ends when they have returned and the faults are healed
+	Warmup   time.Duration  // before the measured part; faults and measuring begin after it
+	Duration time.Duration  // of the measured part
+	Overtime time.Duration  // how much longer it may go on, so that every fault takes effect
+	Timeout  time.Duration  // of one request; past it the outcome is Unknown
 	Schedule nemesis.Schedule
 	Random   bool           // the schedule was chosen at random, so it does without the last faults if there is no time for them
 	Script   nemesis.Script // what the schedule's "script" does
@@ -97,6 +98,7 @@ func largestPair(loads []Load) (bytes int64) {
 // compacts reports whether the load or the faults compact the store.
 func (p *Plan) compacts() bool {
 	return slices.ContainsFunc(p.Loads, func(l Load) bool { return l.Params.Uses("compact") }) ||
+		slices.Contains(kindsOf(p.Requests), history.Compact) ||
 		slices.ContainsFunc(p.Schedule, func(s nemesis.Step) bool { return s.Does(history.Compacts) })
 }
 

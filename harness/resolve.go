@@ -48,7 +48,10 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		plan.Meta.Workload += load.Workload.Name
 		plan.Meta.Clients += load.Clients
 	}
-	return plan, nil
+	if len(s.Load.Requests) > 0 {
+		err = plan.list(s.Load.Requests)
+	}
+	return plan, err
 }
 
 // MeanRate is the average planned rate of the measured load.

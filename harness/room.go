@@ -69,12 +69,15 @@ const (
 
 // diskFor returns an error if the planned operations can't fit on a disk with so many free bytes. A closed loop has no planned number.
 func diskFor(plan Plan, dir string, free int64) error {
+	if !plan.Meta.Open {
+		return nil
+	}
 	ops := plan.Meta.Rate * (plan.Warmup + plan.Duration).Seconds()
 	if total := plan.Loads[0].Total * len(plan.Loads); total > 0 {
 		ops = min(ops, float64(total))
 	}
 	needed := ops * bytesPerOp
-	if !plan.Meta.Open || needed < diskReserve || needed+diskReserve <= float64(free) {
+	if needed < diskReserve || needed+diskReserve <= float64(free) {
 		return nil
 	}
 	return &cluster.EnvironmentError{

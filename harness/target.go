@@ -95,7 +95,12 @@ func ClientOf(s *scenarios.Scenario, store *target.Store) (clients.Program, erro
 
 // Needs are the requests that a client program must support to send a scenario's load, and more, each once.
 func Needs(s *scenarios.Scenario, more ...history.Kind) ([]history.Kind, error) {
-	for _, name := range s.Load.Workloads {
+	lines, err := history.ParseLines(s.Load.Requests)
+	if err != nil {
+		return nil, fmt.Errorf("load.requests: %w", err)
+	}
+	more = append(more, kindsOf(lines)...)
+	for _, name := range running(s.Load) {
 		w, err := workloads.Find(name)
 		if err != nil {
 			return nil, err

@@ -125,7 +125,7 @@ func (d *drive) glimpse(ctx context.Context, node history.NodeID) {
 
 // awaitWatches gives the load's watches time to deliver what they still lack, so that only those that never will are found silent.
 func (d *drive) awaitWatches(ctx context.Context) {
-	if !slices.ContainsFunc(d.plan.Loads, func(l Load) bool { return l.Workload.Watches != nil }) {
+	if !slices.ContainsFunc(d.plan.Loads, func(l Load) bool { return l.Workload.Watches != nil }) && !slices.ContainsFunc(d.plan.Requests, opensWatch) {
 		return
 	}
 	for deadline := d.rec.Now() + silentTimeout; d.rec.Now() < deadline && d.lags.any(); {

@@ -99,7 +99,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	if s.Load.Keys.ValSize > maxValSize {
 		say("load.keys.val-size", "%v is too large: at most %v", s.Load.Keys.ValSize, maxValSize)
 	}
-	all = slices.Concat(all, s.misfits(), s.dataComplaints())
+	all = slices.Concat(all, s.misfits(), s.requestComplaints(), s.dataComplaints())
 	if s.Target.Client != "" && s.Abort.On != "" {
 		say("abort.on", "can't be combined with target.client: only the checks after the run can tell whether the client or the store is at fault")
 	}

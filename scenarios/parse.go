@@ -50,12 +50,14 @@ var notInName = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
 var nameForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,79}$`)
 
 // YAML returns the scenario with all fields. Parse gives the same scenario again.
-func (s *Scenario) YAML() []byte {
+func (s *Scenario) YAML() []byte { return encode(table(s, Names{}).write()) }
+
+func encode(root *yaml.Node) []byte {
 	var out bytes.Buffer
 	e := yaml.NewEncoder(&out)
 	e.SetIndent(2)
 	// Encoding a valid tree into memory can't fail.
-	if err := e.Encode(table(s, Names{}).write()); err != nil {
+	if err := e.Encode(root); err != nil {
 		panic("scenarios: a scenario's own tree cannot be encoded: " + err.Error())
 	}
 	return out.Bytes()

@@ -122,6 +122,9 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 	if !a.planned {
 		return f.Done(0, "", "not a planned run")
 	}
+	if h.Meta.Listed() {
+		return a.ofList(f, w)
+	}
 	if total < enoughOps {
 		f.Doubt("too-few-operations", "only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)
 	}
@@ -138,6 +141,21 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 		summary += fmt.Sprintf("; %s without a majority are not counted", certificate.Ago(lost))
 	}
 	return f.Done(w.Stream.Ops, summary, "")
+}
+
+// ofList judges a load that is a list of requests. It is as small as its author wanted, and its faults needn't meet a request.
+func (a *activity) ofList(f *check.Findings, w *check.Window) verdict.Result {
+	if a.tally.total == 0 {
+		f.Doubt("too-few-operations", "none of the listed requests succeeded")
+	}
+	for _, fault := range a.unmet {
+		a.met[fault] = true
+	}
+	for fault := range a.met {
+		a.met[fault] = true
+	}
+	faults(f, a.met)
+	return f.Done(w.Stream.Ops, fmt.Sprintf("%d of the listed requests succeeded, and %d faults took effect", a.tally.total, w.History.FaultCount()), "")
 }
 
 // expectedRefusal reports whether a refusal is the store's proper answer to a request that cleans up or has come too late. A workload

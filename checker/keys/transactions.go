@@ -22,6 +22,9 @@ func (*transactions) Step(context.Context, *check.Window) {}
 
 func (*transactions) Result(ctx context.Context, w *check.Window) verdict.Result {
 	f := w.Findings("transactions")
+	if w.History.Meta.Listed() {
+		return f.Done(0, "", check.NeedsWorkload)
+	}
 	nothing := fmt.Sprintf("no transaction on keys that begin with %q or %q", txn.Lists, txn.Registers)
 	if !w.Rules.Names(txn.Lists, txn.Registers) {
 		return f.Done(0, "", nothing)

@@ -111,6 +111,9 @@ func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) e
 
 // removable returns an error if a scenario would leave something on an existing cluster that can't be removed afterwards.
 func removable(r *running, s *scenarios.Scenario) error {
+	if len(s.Load.Requests) > 0 {
+		return usagef("--endpoints: scenario %s has load.requests, which may change any key; it needs a cluster that Whitewater starts", s.Name)
+	}
 	for _, name := range s.Load.Workloads {
 		w, err := workloads.Find(name)
 		if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -23,7 +24,8 @@ func shrinkCommand(a *app) *cobra.Command {
 			"same bug shows. Timing differs between runs, so each smaller schedule gets several attempts. Exits 4 if there\n" +
 			"is no violation.\n\n" +
 			"With --simulate, or --schedule for a simulated run, the load is made smaller too. The result is a short run that shows the\n" +
-			"violation whenever it is replayed.",
+			"violation whenever it is replayed, if possible with an explicit list of requests. If that list needs no faults and no\n" +
+			"timing, it is also written as a Go test that needs nothing of Whitewater.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -65,16 +67,37 @@ func shrinkCommand(a *app) *cobra.Command {
 		if err != nil {
 			return environment(err)
 		}
-		var search campaign.Strategy = shrink.New(s, stored.Schedule, *attempts, &sum.Symptoms[0])
-		if r.followStored(cmd, run); r.sim.on {
-			search = shrink.NewSimulated(s, stored.Schedule, max(1, *attempts), sum)
-		}
+		r.followStored(cmd, run)
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-			c.Timeout = *budget
-			return a.conduct(ctx, c, search, r.out)
+			if c.Timeout = *budget; !r.sim.on {
+				return a.conduct(ctx, c, shrink.New(s, stored.Schedule, *attempts, &sum.Symptoms[0]), r.out)
+			}
+			o, err := shrinkSimulated(ctx, c, shrink.NewSimulated(s, stored.Schedule, max(1, *attempts), sum), *r.root, run.Path())
+			if err != nil {
+				return err
+			}
+			return finish(o.Exit, a.presentOutcome(r.out, o))
 		})
 	}
 	return cmd
+}
+
+// shrinkSimulated shrinks the faults and the load of the run at a path, and then makes a list of its requests. The campaign's timeout is
+// for all of that together.
+func shrinkSimulated(ctx context.Context, c campaign.Campaign, load *shrink.Simulated, root, path string) (campaign.Outcome, error) {
+	if c.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, c.Timeout)
+		defer cancel()
+	}
+	o, err := c.Conduct(ctx, load)
+	if err != nil || o.Problem != nil || ctx.Err() != nil {
+		return o, err
+	}
+	run, s, bug := load.Smallest()
+	listed, err := c.Conduct(ctx, shrink.NewRequests(root, cmp.Or(run, path), s, bug))
+	listed.Text = o.Text + listed.Text
+	return listed, err
 }
 
 // smallest prints the counterexamples, as the checks shrank them.

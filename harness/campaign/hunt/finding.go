@@ -29,6 +29,11 @@ type Finding struct {
 	Scenario string   `json:"scenario"` // as YAML
 	Faults   []string `json:"faults,omitempty"`
 	Ops      int      `json:"operations"`
+	// Requests is the length of the scenario's list of requests; 0 = it has none. Test is then a Go test that shows the finding, or NoTest says
+	// why there is none.
+	Requests int    `json:"requests,omitempty"`
+	Test     string `json:"test,omitempty"`
+	NoTest   string `json:"no_test,omitempty"`
 	// Of Seeds other seeds of the shrunk scenario, Shown showed it.
 	Seeds int `json:"other_seeds"`
 	Shown int `json:"shown_by_other_seeds"`
@@ -44,7 +49,7 @@ func (f *Finding) adopt(seen symptom.Symptom, r campaign.Result) {
 	}
 	s.Doc = f.Title
 	s.Checker.Strict = s.Checker.Strict || f.SetAside
-	f.Scenario = string(s.YAML())
+	f.Scenario, f.Requests, f.Test, f.NoTest = string(s.Brief()), len(s.Load.Requests), "", ""
 }
 
 func inCommon[T comparable](a, b []T) (n int) {

@@ -16,6 +16,9 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
+// testExtension ends the name of a finding's Go test.
+const testExtension = "_test.go"
+
 // Publish writes the page with the findings of all hunts, and for each finding a text for an issue tracker.
 func (s Store) Publish() error {
 	var page bytes.Buffer
@@ -115,6 +118,16 @@ func (e *entry) issue(steps []story.Step) string {
 	}
 	b.WriteString(" Save the scenario as `finding.yaml`:\n")
 	fence("sh", []string{"whitewater run finding.yaml" + e.hunt.options()})
-	fence("yaml", strings.Split(strings.TrimSpace(e.Scenario), "\n"))
+	scenario := e.Scenario
+	if s, err := e.scenario(); err == nil { // hunts of earlier releases have stored all fields
+		scenario = string(s.Brief())
+	}
+	fence("yaml", strings.Split(strings.TrimSpace(scenario), "\n"))
+	if e.Test != "" {
+		b.WriteString("\nThis Go test shows it without Whitewater. It expects what a correct store answers, so it passes after a fix:\n")
+		b.WriteString("\n<details><summary>finding_test.go</summary>\n")
+		fence("go", strings.Split(strings.TrimSpace(e.Test), "\n"))
+		b.WriteString("\n</details>\n")
+	}
 	return b.String()
 }

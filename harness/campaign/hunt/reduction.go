@@ -23,9 +23,12 @@ const (
 	otherSeeds = 6
 )
 
-// reduction is the work on a finding after its first run: it is shrunk, and then tried with other seeds. It has one job at a time.
+// reduction is the work on a finding after its first run: it is shrunk, turned into a list of requests, and then tried with other seeds.
+// It has one job at a time.
 type reduction struct {
 	search *shrink.Simulated
+	list   *shrink.Requests    // nil until the load is shrunk
+	root   string              // of all runs
 	shrunk *scenarios.Scenario // the smallest so far
 	runs   int
 	misses int // in a row
@@ -42,10 +45,10 @@ func (h *Hunt) reduce(f *Finding) error {
 	case !f.Shrunk:
 		smaller := *s
 		smaller.Checker.PowerCuts = s.Checker.PowerCuts && f.Check == "power-cuts" // it takes longer than the run
-		r := &reduction{search: shrink.NewOfScenario(&smaller, scheduleOf(s), attempts), shrunk: s}
+		r := &reduction{search: shrink.NewOfScenario(&smaller, scheduleOf(s), attempts), shrunk: s, root: h.opts.Store.Root}
 		h.reductions[f], f.Shrunk = r, r.done()
 	case f.Seeds < otherSeeds:
-		h.reductions[f] = &reduction{shrunk: s}
+		h.reductions[f] = &reduction{shrunk: s, root: h.opts.Store.Root}
 	}
 	return nil
 }
@@ -81,11 +84,45 @@ func (r *reduction) done() bool {
 
 func (r *reduction) next(f *Finding) campaign.Job {
 	r.busy = true
+	if f.Shrunk && f.Seeds == 0 && f.Requests == 0 && r.list == nil {
+		quick := *r.shrunk
+		quick.Checker.PowerCuts = quick.Checker.PowerCuts && f.Check == "power-cuts"
+		r.list = shrink.NewRequests(r.root, f.Run, &quick, new(f.Symptom))
+	}
+	if r.listing() {
+		job, _ := r.list.Next()
+		return job
+	}
 	if f.Shrunk {
 		return campaign.Job{Scenario: campaign.Nth(r.shrunk, attempts+f.Seeds)} // shrinking has tried the seeds before these
 	}
 	job, _ := r.search.Next()
 	return job
+}
+
+// listing reports whether the search for a list of requests is under way.
+func (r *reduction) listing() bool {
+	if r.list == nil {
+		return false
+	}
+	_, more := r.list.Next()
+	return more
+}
+
+// recordListed takes a run of that search. Only its last one can become the finding's run.
+func (h *Hunt) recordListed(f *Finding, seen *symptom.Symptom, result campaign.Result) (news []string) {
+	r := h.reductions[f]
+	if r.list.RecordShown(seen != nil); !r.list.Found() {
+		return nil
+	}
+	f.adopt(*seen, result)
+	f.Shrunk, r.shrunk = true, result.Scenario
+	if test, whyNot := r.list.Test(f.Run); whyNot != nil {
+		f.NoTest = whyNot.Error()
+	} else {
+		f.Test = string(test)
+	}
+	return append([]string{fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size())}, h.merge(f)...)
 }
 
 // recordSmaller takes a run of a finding's reduction.
@@ -101,6 +138,8 @@ func (h *Hunt) recordSmaller(f *Finding, result campaign.Result) (news []string)
 	}
 	switch {
 	case result.Interrupted:
+	case r.listing():
+		return h.recordListed(f, seen, result)
 	case f.Shrunk:
 		if f.Seeds++; seen != nil {
 			f.Shown++

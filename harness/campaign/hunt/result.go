@@ -74,6 +74,11 @@ func (h *Hunt) text(doc document) string {
 		}
 		fmt.Fprintf(&b, "\n%s %d  %s\n", mark, f.Number, f.Title)
 		rows := append(f.facts(s), []string{"scenario", store.path(s, f, ".yaml")}, []string{"repeat", store.replay(f)})
+		if f.Test != "" {
+			rows = append(rows, []string{"Go test", store.path(s, f, testExtension)})
+		} else if f.NoTest != "" {
+			rows = append(rows, []string{"no Go test", f.NoTest})
+		}
 		for line := range strings.Lines(output.Columns(rows)) {
 			b.WriteString("     " + line)
 		}
@@ -152,6 +157,9 @@ func (f *Finding) hint() string {
 
 func (f *Finding) size() string {
 	text := verdict.Count(f.Ops, "operation") + " and " + verdict.Count(len(f.Faults), "fault")
+	if f.Requests > 0 {
+		text = verdict.Count(f.Requests, "request") + " and " + verdict.Count(len(f.Faults), "fault")
+	}
 	if len(f.Needs) > 0 {
 		text += " (" + strings.Join(f.Needs, ", ") + ")"
 	}

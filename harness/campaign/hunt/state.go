@@ -149,13 +149,16 @@ func (s Store) save(h *State) error {
 	errs := []error{campaign.Save(filepath.Join(s.folder(h), stateFile), append(data, '\n'))}
 	for _, f := range h.Findings {
 		errs = append(errs, campaign.Save(s.path(h, f, ".yaml"), []byte(f.Scenario)))
+		if f.Test != "" {
+			errs = append(errs, campaign.Save(s.path(h, f, testExtension), []byte(f.Test)))
+		}
 	}
 	return errors.Join(errs...)
 }
 
 // removeFiles removes those of a finding that has turned out to be another one.
 func (s Store) removeFiles(h *State, f *Finding) {
-	for _, extension := range []string{".yaml", ".md"} {
+	for _, extension := range []string{".yaml", ".md", testExtension} {
 		_ = os.Remove(s.path(h, f, extension)) // it may not have been written yet
 	}
 }

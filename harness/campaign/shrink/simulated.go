@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -92,6 +93,16 @@ func (s *Simulated) RecordShown(shown bool) {
 	default:
 		s.load.record(shown)
 	}
+}
+
+// Smallest returns the smallest run so far, with all of its faults at fixed times, and its symptom. The run is "" if it is still the one that
+// the search began with. It is for callers that use Record.
+func (s *Simulated) Smallest() (run string, scenario *scenarios.Scenario, bug *symptom.Symptom) {
+	if sum := s.smallest.Summary; sum != nil {
+		return sum.Meta.Run, s.smallest.Scenario, s.faults.bug.In(sum).Symptom
+	}
+	original := candidate{*s.faults.scenario, s.faults.schedule}
+	return "", original.settled(), s.faults.bug.Symptom
 }
 
 // Conclude implements campaign.Strategy.

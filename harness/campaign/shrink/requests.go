@@ -1,0 +1,251 @@
+package shrink
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/ddmin"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// Limits of the search for a list of requests.
+const (
+	mostListRuns = 80
+	// longestList is the most requests that are easier to read than the scenario that made them.
+	longestList = 50
+	// mostListMisses ends the search after so many runs in a row without the violation, if the list is still too long to be kept.
+	mostListMisses = 12
+	// listSeeds is how many other seeds the shortest list is tried with.
+	listSeeds = 3
+	// A longer history isn't read, and a longer list wouldn't fit into a scenario file.
+	mostHistoryBytes = 128 << 20
+	mostListBytes    = 768 << 10
+)
+
+// Requests is the search for the shortest list of requests that shows the bug of a run. It begins with what the finding accuses, sent by one
+// client and without faults. If that doesn't show the bug, it takes more of the run, and in the end all of it, with its times and faults. It
+// then leaves out requests, and simplifies those that remain.
+//
+// The search is written as one function, which runs again after every result, and stops at the first candidate whose result isn't known yet.
+type Requests struct {
+	root   string // of all runs
+	bug    *symptom.Symptom
+	starts []listing
+	of     int // requests in the run
+
+	answers []bool          // of the search's questions so far
+	tried   map[string]bool // by the text of the scenario
+	runs    int
+	pending *scenarios.Scenario // nil = the search is over
+	asked   int                 // questions in this pass
+
+	found   *scenarios.Scenario // the result; nil = there is none
+	calm    bool                // one client sends it, without faults
+	seeds   int                 // of listSeeds others, how many showed the bug
+	whyNone string
+	result  campaign.Result // of the last run, for Conclude
+}
+
+// NewRequests returns a search that starts from a run of a scenario, all of whose faults are at fixed times. run is its ID in the directory
+// root, or its path. bug is a symptom of this run.
+func NewRequests(root, run string, s *scenarios.Scenario, bug *symptom.Symptom) *Requests {
+	r := &Requests{root: root, bug: bug, tried: map[string]bool{}}
+	h, err := readHistory(root, run)
+	switch {
+	case err != nil:
+		r.whyNone = err.Error()
+	case len(h.Ops) == 0:
+		r.whyNone = "the run has no requests"
+	default:
+		r.starts, r.of = startsOf(s, h, accusationOf(bug))
+		r.advance()
+	}
+	return r
+}
+
+func readHistory(root, ref string) (*history.History, error) {
+	run, err := store.Open(root, ref)
+	if err != nil {
+		return nil, err
+	}
+	if size, err := run.Unpacked(); err == nil && size > mostHistoryBytes {
+		return nil, fmt.Errorf("the history of run %s is larger than %d MiB", run.ID(), mostHistoryBytes>>20)
+	}
+	return run.History()
+}
+
+// startsOf returns the listings that the search may begin with, the most promising first, and the number of the run's requests.
+func startsOf(s *scenarios.Scenario, h *history.History, a accusation) (starts []listing, requests int) {
+	shift := (max(0, h.Meta.LoadStart-h.Ops[0].Call) + time.Millisecond - 1).Truncate(time.Millisecond)
+	origin := h.Meta.LoadStart - shift
+	all := listing{base: baseOf(s, shift), entries: entriesOf(h, a, origin), probed: probedAt(h)}
+	early := all
+	early.entries = slices.DeleteFunc(slices.Clone(all.entries), func(e *entry) bool { return origin+e.At > a.until })
+	writes := early.only(func(e *entry) bool { return !e.idle() }).edited(func(e *entry) {
+		if e.result != nil && e.result.Outcome == history.OK && !e.accused {
+			e.Request = decided(e.Request, e.result)
+		}
+	})
+	if len(a.keys) > 0 {
+		starts = append(starts, writes.only(func(e *entry) bool { return e.concerns(a.keys) }))
+	}
+	starts = append(starts, writes, early)
+	// Some bugs only show after a time without requests, such as a lease that doesn't expire.
+	end := history.Line{Client: -1 << 30, Node: "n1", At: max(0, min(a.until, h.Meta.LoadEnd)-origin)}
+	end.Request = history.Request{Kind: history.Pause, Wait: int64(usualLatency)}
+	early.timed, early.entries = true, append(slices.Clip(early.entries), &entry{Line: end, revision: 1 << 62})
+	all.timed = true
+	return append(starts, early, all), len(all.entries)
+}
+
+// Next implements campaign.Strategy. The answer is the same until the result is recorded.
+func (r *Requests) Next() (campaign.Job, bool) {
+	if r.pending == nil {
+		return campaign.Job{}, false
+	}
+	return campaign.Job{Scenario: new(*r.pending)}, true
+}
+
+// RecordShown takes whether the job that Next returned showed the bug.
+func (r *Requests) RecordShown(shown bool) {
+	r.tried[string(r.pending.YAML())], r.answers = shown, append(r.answers, shown)
+	r.runs++
+	r.advance()
+}
+
+// Found reports whether the search is over and has found a list. The last job was then a run of this list, and showed the bug. Otherwise,
+// the scenario that the search began with stays the smallest, whatever jobs have shown.
+func (r *Requests) Found() bool { return r.found != nil }
+
+// advance finds out which run comes next, or what the result is.
+func (r *Requests) advance() {
+	r.pending, r.asked = nil, 0
+	if found, whyNone := r.search(); r.pending == nil {
+		r.found, r.whyNone = found, whyNone
+	}
+}
+
+func (r *Requests) search() (found *scenarios.Scenario, whyNone string) {
+	i := slices.IndexFunc(r.starts, r.shows)
+	if i < 0 {
+		return nil, "no list of the run's requests showed it"
+	}
+	best := r.starts[i]
+	best = r.prefer(best, best.onPlainTarget())
+	best = r.prefer(best, best.onOneMember()) // these runs are quicker
+	if best = r.fewest(best); len(best.entries) > longestList {
+		return nil, fmt.Sprintf("the shortest list that showed it has %d requests, and at most %d are kept", len(best.entries), longestList)
+	}
+	best = r.fewest(r.simplest(best))
+	r.calm, r.seeds = !best.timed, 0
+	for n := range listSeeds {
+		if found = campaign.Nth(best.scenario(), n+1); r.ask(func() *scenarios.Scenario { return found }) {
+			r.seeds++
+		}
+	}
+	if r.seeds == 0 && needsTiming(found) {
+		return nil, "a list only showed it with one seed, so it would be a worse test of a fix than the scenario"
+	}
+	if r.pending == nil && !r.answers[r.asked-1] { // the last run must be one that shows it
+		if found = best.scenario(); !r.ask(func() *scenarios.Scenario { return found }) {
+			return nil, "the shortest list didn't show it a second time"
+		}
+	}
+	return found, ""
+}
+
+// fewest leaves out entries. A watch that the finding accuses stays: the harness's own watches may show the same, but a reader doesn't see those.
+func (r *Requests) fewest(l listing) listing {
+	optional := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.accused && e.Watch != nil })
+	with := func(some []*entry) listing {
+		fewer := l
+		fewer.entries = nil
+		for _, e := range l.entries {
+			if len(some) > 0 && some[0] == e {
+				some = some[1:]
+			} else if !e.accused || e.Watch == nil {
+				continue
+			}
+			fewer.entries = append(fewer.entries, e)
+		}
+		return fewer
+	}
+	left, misses := len(optional), 0
+	return with(ddmin.Sweep(optional, func(some []*entry) (shown, more bool) {
+		if shown, misses = r.shows(with(some)), misses+1; shown {
+			left, misses = len(some), 0
+		}
+		return shown, r.pending == nil && (left <= longestList || misses < mostListMisses && r.asked < mostListRuns)
+	}))
+}
+
+// simplest makes a listing and each of its entries as plain as the bug allows.
+func (r *Requests) simplest(l listing) listing {
+	calm := l
+	calm.timed = false
+	l = r.prefer(l, calm)
+	for i := range l.entries {
+		for again := true; again; {
+			again = slices.ContainsFunc(simplerEntries(l.entries[i]), func(e *entry) bool {
+				other := l
+				other.entries = slices.Concat(l.entries[:i], []*entry{e}, l.entries[i+1:])
+				if e.Asks() == l.entries[i].Asks() || !r.shows(other) {
+					return false
+				}
+				l = other
+				return true
+			})
+		}
+	}
+	for _, change := range plainer {
+		l = r.prefer(l, change(l))
+	}
+	return l
+}
+
+func (r *Requests) prefer(l, other listing) listing {
+	if r.shows(other) {
+		return other
+	}
+	return l
+}
+
+// shows reports whether a listing is known to show the bug.
+func (r *Requests) shows(l listing) bool {
+	if r.pending == nil && r.asked == len(r.answers) { // a new question, which may need no run
+		s := l.scenario()
+		text := s.YAML()
+		shown, known := r.tried[string(text)]
+		if known || len(l.entries) == 0 || r.runs >= mostListRuns || len(text) > mostListBytes || s.Validate(harness.Names()) != nil {
+			r.answers = append(r.answers, shown)
+		}
+	}
+	return r.ask(l.scenario)
+}
+
+// ask returns the answer to the search's next question. If it isn't known, the scenario is the one to run next, and the rest of this pass
+// through the search counts for nothing.
+func (r *Requests) ask(scenario func() *scenarios.Scenario) bool {
+	switch {
+	case r.pending != nil:
+		return false
+	case r.asked == len(r.answers):
+		r.pending = scenario()
+		return false
+	}
+	r.asked++
+	return r.answers[r.asked-1]
+}
+
+// needsTiming reports whether a scenario asks for pauses, late messages, or slow syncs.
+func needsTiming(s *scenarios.Scenario) bool {
+	t := s.Timing
+	t.Calm, t.Trace = false, false
+	return t.Asked()
+}
