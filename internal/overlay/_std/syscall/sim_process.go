@@ -39,6 +39,8 @@ func (c *simCall) process() (result int, err Errno, done bool) {
 	case SYS_GETPRIORITY:
 		result = 20 // the kernel's way to say 0
 	case SYS_SETPRIORITY, SYS_SCHED_SETAFFINITY, SYS_MLOCKALL, SYS_MUNLOCKALL:
+	case SYS_RT_SIGACTION, SYS_RT_SIGPROCMASK: // etcd restores the default action of SIGTERM, and then sends it to itself
+		result, err = c.real()
 	case SYS_SCHED_YIELD:
 		runtime.Gosched()
 	case SYS_PRLIMIT64:
