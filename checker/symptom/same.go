@@ -21,6 +21,9 @@ const (
 	aboutService = "service"
 )
 
+// OfData reports whether the store's data is wrong.
+func (id Identity) OfData() bool { return id.Subject == aboutData }
+
 // ofService are the checks of whether members work, and not of what they answer.
 var ofService = []string{"recovery", "availability", "activity", "crashes"}
 

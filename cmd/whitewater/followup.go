@@ -52,6 +52,7 @@ func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.C
 	}
 	c.FindMax = program + " bench " + file + options + judged + " --find-max"
 	if simulation.Simulated(run) { // one replay shows everything, and the machine's speed doesn't matter
+		c.Stop = c.Replay
 		c.OtherSeed = fmt.Sprintf("%s --simulate --seed %d", c.Longer, s.Seed+1)
 		c.Longer, c.Several, c.UntilFail, c.FindMax, c.Doctor = c.Longer+" --simulate", "", "", "", ""
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
 	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
 	"github.com/whitewater-kv/whitewater/reports"
 )
@@ -25,7 +26,8 @@ func shrinkCommand(a *app) *cobra.Command {
 			"is no violation.\n\n" +
 			"With --simulate, or --schedule for a simulated run, the load is made smaller too. The result is a short run that shows the\n" +
 			"violation whenever it is replayed, if possible with an explicit list of requests. If that list needs no faults and no\n" +
-			"timing, it is also written as a Go test that needs nothing of Whitewater.",
+			"timing, it is also written as a Go test that needs nothing of Whitewater. Experiments then search for the cause: the\n" +
+			"line at which a goroutine must pause, the point of no return, and what a member was doing when it died (docs/CAUSES.md).",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -72,7 +74,7 @@ func shrinkCommand(a *app) *cobra.Command {
 			if c.Timeout = *budget; !r.sim.on {
 				return a.conduct(ctx, c, shrink.New(s, stored.Schedule, *attempts, &sum.Symptoms[0]), r.out)
 			}
-			o, err := shrinkSimulated(ctx, c, shrink.NewSimulated(s, stored.Schedule, max(1, *attempts), sum), *r.root, run.Path())
+			o, err := a.shrinkSimulated(ctx, c, r, shrink.NewSimulated(s, stored.Schedule, max(1, *attempts), sum), run.Path())
 			if err != nil {
 				return err
 			}
@@ -82,9 +84,9 @@ func shrinkCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// shrinkSimulated shrinks the faults and the load of the run at a path, and then makes a list of its requests. The campaign's timeout is
-// for all of that together.
-func shrinkSimulated(ctx context.Context, c campaign.Campaign, load *shrink.Simulated, root, path string) (campaign.Outcome, error) {
+// shrinkSimulated shrinks the faults and the load of the run at a path, makes a list of its requests, and searches for the cause. The
+// campaign's timeout is for all of that together.
+func (a *app) shrinkSimulated(ctx context.Context, c campaign.Campaign, r *running, load *shrink.Simulated, path string) (campaign.Outcome, error) {
 	if c.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.Timeout)
@@ -95,9 +97,20 @@ func shrinkSimulated(ctx context.Context, c campaign.Campaign, load *shrink.Simu
 		return o, err
 	}
 	run, s, bug := load.Smallest()
-	listed, err := c.Conduct(ctx, shrink.NewRequests(root, cmp.Or(run, path), s, bug))
-	listed.Text = o.Text + listed.Text
-	return listed, err
+	requests := shrink.NewRequests(*r.root, cmp.Or(run, path), s, bug)
+	listed, err := c.Conduct(ctx, requests)
+	if listed.Text = o.Text + listed.Text; err != nil || listed.Problem != nil || ctx.Err() != nil {
+		return listed, err
+	}
+	if !r.silent() {
+		fmt.Fprintln(a.err, "searching for the cause; that takes up to five minutes, and Ctrl-C keeps what has been shrunk")
+	}
+	*r.quiet = true // there are up to hundreds of short runs
+	search := explain.New(cmp.Or(requests.Scenario(), s), bug)
+	defer search.Close()
+	explained, err := c.Conduct(ctx, search)
+	explained.Text = listed.Text + explained.Text
+	return explained, err
 }
 
 // smallest prints the counterexamples, as the checks shrank them.

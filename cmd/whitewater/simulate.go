@@ -110,6 +110,11 @@ func (a *app) simulated(ctx context.Context, r *running, job campaign.Job, descr
 		recorded, err = r.sim.simulator.Run(ctx, cfg)
 	}
 	progress.Close()
+	for name, content := range job.Files {
+		if err == nil {
+			err = recorded.Run.Write(name, content)
+		}
+	}
 	if err != nil {
 		return nil, simulationError(ctx, err)
 	}

@@ -38,6 +38,7 @@ type Job struct {
 	Scenario *scenarios.Scenario // it gets a seed if it has none
 	Schedule nemesis.Schedule    // in place of the scenario's faults; nil = the scenario's
 	Run      Runner              // in place of the campaign's; nil = the campaign's
+	Files    map[string][]byte   // for the directory of a simulated run, before it is judged
 }
 
 // Runner carries out a job, stores the run, and judges it. When ctx ends, it judges what was recorded until then. An error means that

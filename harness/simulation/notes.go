@@ -80,8 +80,15 @@ func (n *note) frames() (all []cause.Frame) {
 
 // stack returns the part of the note's stack that is the store's own code, without the lines of source. zero is the start of the load.
 func (n *note) stack(zero time.Time, doing string) cause.Stack {
-	own := slices.DeleteFunc(n.frames(), func(f cause.Frame) bool { return !wire.Own(f.Function) })
-	return cause.Stack{Member: n.by.name, At: time.Unix(0, n.At).Sub(zero), Doing: doing, Frames: own}
+	s := cause.Stack{Member: n.by.name, At: time.Unix(0, n.At).Sub(zero), Doing: doing}
+	s.Frames = slices.DeleteFunc(n.frames(), func(f cause.Frame) bool { return !wire.Own(f.Function) })
+	for i := 0; i+1 < len(n.Stack) && len(s.Frames) > 1; i++ {
+		if n.by.table.Call(n.Stack[i]).Function == s.Frames[0].Function {
+			s.Direct = n.by.table.Call(n.Stack[i+1]).Function == s.Frames[1].Function
+			break
+		}
+	}
+	return s
 }
 
 // activities say what a goroutine is doing if its stack has a function of package overlay.

@@ -68,7 +68,9 @@ type Stack struct {
 	At     time.Duration `json:"at"`
 	Doing  string        `json:"doing"` // "pausing", "syncing a file"
 	Frames []Frame       `json:"frames"`
-	Source []Line        `json:"source,omitempty"` // around the first frame; nil = the source code wasn't found
+	// Direct says that the second frame has called the first one itself, and not through a library.
+	Direct bool   `json:"direct,omitempty"`
+	Source []Line `json:"source,omitempty"` // around the first frame; nil = the source code wasn't found
 }
 
 // Frame is a place in the source code.

@@ -5,6 +5,7 @@ import (
 	"path"
 	"regexp"
 	"strings"
+	"time"
 )
 
 // Evidence returns the claim's experiment, such as "7 of 12 seeds with this pause, 0 of 12 without", or "" if it has none.
@@ -40,3 +41,14 @@ var (
 
 // String returns the name and the position.
 func (f Frame) String() string { return f.Name() + " (" + f.Position() + ")" }
+
+// Base returns the name of the file without its directory.
+func (f Frame) Base() string { return path.Base(f.File) }
+
+// Moment writes a time after the start of the load, to the millisecond.
+func Moment(at time.Duration) string {
+	return strings.Replace(fmt.Sprintf("%.3f s", at.Seconds()), "-", "−", 1)
+}
+
+// Length writes how long a disturbance takes.
+func Length(d time.Duration) string { return fmt.Sprintf("%g ms", float64(d.Microseconds())/1000) }

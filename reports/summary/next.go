@@ -2,6 +2,7 @@ package summary
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -26,6 +27,7 @@ type Commands struct {
 	Several   string   // repeats it a few times
 	UntilFail string   // repeats it until it doesn't pass
 	OtherSeed string   // runs it with the next seed; only if it was simulated, so that a replay would end in the same way
+	Stop      string   // repeats it, and takes --stop-at; only if it was simulated
 	Shrink    string   // repeats it with fewer faults
 	Longer    string   // repeats it, and takes --duration
 	FindMax   string   // repeats it at other rates
@@ -62,6 +64,9 @@ func (s *Summary) steps() []Step {
 		if repair := s.repair(); repair.Command != "" {
 			return []Step{repair}
 		}
+		if stop := s.stop(); stop.Command != "" {
+			return []Step{stop}
+		}
 		if len(s.Faults) > 1 {
 			return []Step{{c.Shrink, "finds the fewest faults that still cause the violation"}, again, report}
 		}
@@ -85,6 +90,30 @@ func (s *Summary) steps() []Step {
 		return []Step{{c.program("version"), "prints the versions for a bug report: this is a bug of Whitewater, not of the store"}, report}
 	}
 	return []Step{{c.Replay, "repeats the run from its start"}, {c.check(), "checks the history again"}}
+}
+
+// stop is the step that stops a simulated cluster at the point of no return, or else at the first symptom.
+func (s *Summary) stop() Step {
+	cause := s.cause()
+	if s.Reproduce.Commands.Stop == "" || cause == nil {
+		return Step{}
+	}
+	at, member := min(cause.Lead.At, max(s.Meta.FinalEnd, s.Meta.LoadEnd))-s.Meta.LoadStart, string(cause.Lead.Node)
+	at -= time.Millisecond // a member that crashes is still there then
+	if s.Cause != nil && s.Cause.Decided != nil && len(s.Cause.Claims) > 0 {
+		at = s.Cause.Decided.To
+		if stacks := s.Cause.Claims[0].Stacks; len(stacks) > 0 {
+			member = stacks[0].Member
+		}
+	}
+	command := fmt.Sprintf("%s --stop-at %.3fs", s.Reproduce.Commands.Stop, at.Seconds())
+	if slices.Contains(s.Meta.Nodes, history.NodeID(member)) {
+		command += " --member " + member
+	}
+	if s.Cause != nil {
+		return Step{command, "stops the cluster at the decisive moment and prints the stacks; with --debug, it waits for Delve"}
+	}
+	return Step{command, "stops the cluster at the first symptom and prints the stacks; the command shrink --simulate searches for the cause"}
 }
 
 // repair is the step that gets around a known bug of upgrades, if the violation is one.

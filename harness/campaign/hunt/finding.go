@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -37,6 +38,12 @@ type Finding struct {
 	// Of Seeds other seeds of the shrunk scenario, Shown showed it.
 	Seeds int `json:"other_seeds"`
 	Shown int `json:"shown_by_other_seeds"`
+
+	// Cause is what experiments with that run have shown; nil = there were none yet. Findings with the same CauseKey are merged, and
+	// OtherSymptoms are the symptoms of those.
+	Cause         *cause.Cause      `json:"cause,omitempty"`
+	CauseKey      string            `json:"cause_key,omitempty"`
+	OtherSymptoms []symptom.Symptom `json:"other_symptoms,omitempty"`
 }
 
 // adopt makes a run the one that shows the finding.

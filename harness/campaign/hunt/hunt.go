@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -36,21 +37,22 @@ type Options struct {
 	Show func(p Progress, news []string)
 }
 
-// Hunt tries one new scenario after the other. Up to half of its time goes to shrinking what it has found.
+// Hunt tries one new scenario after the other. Up to half of its time goes to shrinking and explaining what it has found.
 type Hunt struct {
-	opts        Options
-	state       *State
-	tally       *coverage.Tally // nil = there is no Code
-	code        *Code           // what it says at the end
-	reductions  map[*Finding]*reduction
-	running     map[*scenarios.Scenario]*Finding // jobs that reduce a finding
-	space       *Space                           // with what has been learned
-	trial       *scenarios.Scenario              // of the calibration run that is under way
-	begun       int                              // scenarios in this call
-	spentBefore time.Duration                    // at the last result
-	troubles    int                              // runs in a row that couldn't be carried out
-	unstarted   map[int]int                      // by the number of members: how many clusters didn't start, or -1 if one did
-	signal      int                              // that ended the call
+	opts         Options
+	state        *State
+	tally        *coverage.Tally // nil = there is no Code
+	code         *Code           // what it says at the end
+	reductions   map[*Finding]*reduction
+	explanations map[*Finding]*explain.Search
+	running      map[*scenarios.Scenario]*Finding // jobs that reduce or explain a finding
+	space        *Space                           // with what has been learned
+	trial        *scenarios.Scenario              // of the calibration run that is under way
+	begun        int                              // scenarios in this call
+	spentBefore  time.Duration                    // at the last result
+	troubles     int                              // runs in a row that couldn't be carried out
+	unstarted    map[int]int                      // by the number of members: how many clusters didn't start, or -1 if one did
+	signal       int                              // that ended the call
 }
 
 // Open begins a hunt, or continues a stored one.
@@ -59,7 +61,10 @@ func Open(opts Options) (*Hunt, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &Hunt{opts: opts, state: state, reductions: map[*Finding]*reduction{}, running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}}
+	h := &Hunt{
+		opts: opts, state: state, reductions: map[*Finding]*reduction{}, explanations: map[*Finding]*explain.Search{},
+		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{},
+	}
 	h.space = new(*opts.Space)
 	if h.space.Unknown {
 		state.Learned = cmp.Or(state.Learned, &Learned{})
@@ -86,12 +91,9 @@ func (h *Hunt) Progress() Progress { return h.state.progress() }
 func (h *Hunt) Next() (campaign.Job, bool) {
 	more := h.opts.Runs == 0 || h.begun < h.opts.Runs
 	if !more || h.state.Shrinking <= h.state.Searching {
-		for _, f := range h.state.byUrgency() {
-			if r := h.reductions[f]; r != nil && !r.busy {
-				job := r.next(f)
-				h.running[job.Scenario] = f
-				return job, true
-			}
+		if f, job := h.nextForFinding(); f != nil {
+			h.running[job.Scenario] = f
+			return job, true
 		}
 	}
 	if !more || h.trial != nil {
@@ -108,6 +110,25 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 		s = h.draw()
 	}
 	return campaign.Job{Scenario: s}, true
+}
+
+// nextForFinding returns a job that shrinks or explains a finding, with that finding; nil = there is none now. New findings are shrunk and
+// explained before known bugs are.
+func (h *Hunt) nextForFinding() (*Finding, campaign.Job) {
+	for _, known := range []bool{false, true} {
+		findings := slices.DeleteFunc(slices.Clone(h.state.Findings), func(f *Finding) bool { return (f.Known != nil) != known })
+		for _, f := range findings {
+			if r := h.reductions[f]; r != nil && !r.busy {
+				return f, r.next(f)
+			}
+		}
+		for _, f := range findings {
+			if job, ok := h.nextExperiment(f); ok {
+				return f, job
+			}
+		}
+	}
+	return nil, campaign.Job{}
 }
 
 // draw returns the next scenario.
@@ -144,7 +165,11 @@ func (h *Hunt) Record(r campaign.Result) error {
 	if f := h.running[r.Scenario]; f != nil {
 		delete(h.running, r.Scenario)
 		h.state.Shrinking += r.Took.Seconds()
-		news = h.recordSmaller(f, r)
+		if h.explanations[f] != nil {
+			news = h.recordExperiment(f, r)
+		} else {
+			news = h.recordSmaller(f, r)
+		}
 	} else if !r.Interrupted || r.Violated() {
 		h.state.Searching += r.Took.Seconds()
 		news, err = h.recordNew(r)
@@ -255,7 +280,7 @@ func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
 		return inCommon(f.Needs, seen.Needs)
 	}
 	for _, f := range h.state.Findings {
-		if symptom.Same(&f.Symptom, seen) && (best == nil || fit(f) > fit(best)) {
+		if f.shownBy(seen) && (best == nil || fit(f) > fit(best)) {
 			best = f
 		}
 	}
@@ -265,6 +290,9 @@ func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
 // Conclude implements campaign.Strategy.
 func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	h.signal, h.state.Interrupted = signal, signal != 0
+	for _, search := range h.explanations {
+		search.Close()
+	}
 	var err error
 	h.code, err = h.saveCode()
 	o := h.outcome()

@@ -44,7 +44,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 		f := html.Finding{
 			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.Target, First: summary.Clip(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
-			Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
+			Cause: e.Cause, Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
 			Command: s.replay(&e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(steps), Steps: steps,
 		}
 		report := filepath.Join(s.Root, scenarioName, e.Run, "report.html")
@@ -108,6 +108,9 @@ func (e *entry) issue(steps []story.Step) string {
 	}
 	if e.Rule != "" {
 		fmt.Fprintf(&b, "\n## What should happen\n\n%s\n", escape.Markdown(e.Rule))
+	}
+	if e.Cause != nil {
+		b.WriteString("\n## What experiments have shown about the cause\n" + e.Cause.Markdown())
 	}
 	fmt.Fprintf(&b, "\n## How to reproduce it\n\nIt takes %s.", e.size())
 	if e.hunt.Simulated {

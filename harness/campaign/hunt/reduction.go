@@ -167,18 +167,21 @@ func (h *Hunt) recordSmaller(f *Finding, result campaign.Result) (news []string)
 // have in common may be a coincidence, so at least one must be, unless their titles are equal.
 func (h *Hunt) merge(f *Finding) (news []string) {
 	for _, other := range slices.Clone(h.state.Findings) {
-		if other == f || other.Title != f.Title && !other.settles(f) && !f.settles(other) {
+		if other == f || other.Title != f.Title && !other.settles(f) && !f.settles(other) && !f.sameCause(other) {
 			continue
 		}
 		if other.outranks(f) {
 			f, other = other, f
+		}
+		if f.OtherSymptoms = append(f.OtherSymptoms, other.OtherSymptoms...); f.sameCause(other) && !f.shownBy(&other.Symptom) {
+			f.OtherSymptoms = append(f.OtherSymptoms, other.Symptom)
 		}
 		f.Runs += other.Runs
 		f.OtherTitles = slices.DeleteFunc(union(f.OtherTitles, other.OtherTitles, []string{other.Title}), func(title string) bool { return title == f.Title })
 		f.FoundIn, f.FoundAt = min(f.FoundIn, other.FoundIn), min(f.FoundAt, other.FoundAt)
 		f.Workloads = union(f.Workloads, other.Workloads)
 		h.state.Findings = slices.DeleteFunc(h.state.Findings, func(listed *Finding) bool { return listed == other })
-		delete(h.reductions, other)
+		h.forget(other)
 		h.opts.Store.removeFiles(h.state, other)
 		news = append(news, fmt.Sprintf("finding %d is the same as finding %d", other.Number, f.Number))
 	}
@@ -197,6 +200,8 @@ func (f *Finding) outranks(other *Finding) bool {
 		return f.Known != nil
 	case f.Shrunk != other.Shrunk:
 		return f.Shrunk
+	case (f.Cause == nil) != (other.Cause == nil):
+		return f.Cause != nil
 	case len(f.Needs) != len(other.Needs):
 		return len(f.Needs) < len(other.Needs)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -82,6 +83,11 @@ func (h *Hunt) text(doc document) string {
 		for line := range strings.Lines(output.Columns(rows)) {
 			b.WriteString("     " + line)
 		}
+		if f.Cause != nil {
+			for line := range strings.Lines(f.Cause.Text()) {
+				b.WriteString("     " + line)
+			}
+		}
 	}
 	fmt.Fprintf(&b, "\n%s  hunt in %s, seed %d: %s\n", reports.Word(doc.ExitCode), s.Target, s.Seed, s.progress())
 	b.WriteString(output.Columns(append(h.notes(doc), []string{"page", doc.Page})))
@@ -105,7 +111,7 @@ func (h *Hunt) notes(doc document) (rows [][]string) {
 		rows = append(rows, []string{"code", doc.Code.String()})
 	}
 	rows = append(rows, s.goalNotes()...)
-	if s.Interrupted || len(h.reductions) > 0 {
+	if s.Interrupted || len(h.reductions) > 0 || slices.ContainsFunc(s.Findings, h.unexplained) {
 		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
 	}
 	return rows
@@ -116,6 +122,9 @@ func (f *Finding) facts(in *State) [][]string {
 	rows := [][]string{{"first", summary.Clip(f.First, 400)}}
 	if len(f.Consequences) > 0 {
 		rows = append(rows, []string{"then", strings.Join(f.Consequences, ", ")})
+	}
+	for _, other := range f.OtherSymptoms {
+		rows = append(rows, []string{"same cause", other.Title})
 	}
 	if f.Known != nil {
 		rows = append(rows, []string{"known", f.known()})

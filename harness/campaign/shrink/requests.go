@@ -123,6 +123,9 @@ func (r *Requests) RecordShown(shown bool) {
 // the scenario that the search began with stays the smallest, whatever jobs have shown.
 func (r *Requests) Found() bool { return r.found != nil }
 
+// Scenario returns the one with the list that was found, or nil.
+func (r *Requests) Scenario() *scenarios.Scenario { return r.found }
+
 // advance finds out which run comes next, or what the result is.
 func (r *Requests) advance() {
 	r.pending, r.asked = nil, 0

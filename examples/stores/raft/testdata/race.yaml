@@ -1,0 +1,7 @@
+# The store with its race switched on.
+version: 1
+command: [raft, "{number}", "{address}", "{address.raft}", "{data}", "{peers}"]
+env: { BUG: same-name }
+ports: [client, raft]
+peers: { each: "{peer.number}={peer.link.raft}", self: true }
+simulate: { server: .., client: ../client }

@@ -1,0 +1,246 @@
+package explain
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// world stands in for a simulated store with a bug. The first seed always has the violation, because of what happens at the moment decisive.
+type world struct {
+	// chance is that of the violation in any other run, given its disturbances.
+	chance func(*scenarios.Scenario, scenarios.Disturbances) float64
+	// crashIn is the function that a kill must interrupt. A third of the kills do. "" = it doesn't matter.
+	crashIn string
+	salt    uint64
+	took    time.Duration
+}
+
+const (
+	firstSeed = 7
+	guilty    = 13 // the place whose pause decides the first run
+	decisive  = 1234*time.Millisecond + 300*time.Microsecond
+	loadStart = time.Second
+)
+
+func function(place int) string { return fmt.Sprint("store.f", place) }
+
+func stackIn(function string) cause.Stack {
+	return cause.Stack{Frames: []cause.Frame{{Function: function, File: "store/store.go", Line: 10}}}
+}
+
+func pausesAt(d scenarios.Disturbances, places ...int) bool {
+	return !slices.ContainsFunc(places, func(place int) bool {
+		return !slices.ContainsFunc(d.Slow, func(p scenarios.SlowPlace) bool { return p.Function == function(place) })
+	})
+}
+
+// traceOf returns a trace with 400 pauses at 40 places, or with those that are asked for.
+func traceOf(s *scenarios.Scenario) (t cause.Trace) {
+	rng := rand.New(rand.NewPCG(s.Seed, 0))
+	for place := range 40 {
+		t.Places = append(t.Places, stackIn(function(place)))
+		for i := 0; i < 10 && (!s.Timing.Calm || pausesAt(s.Timing.Disturbances, place)); i++ {
+			at := time.Duration(rng.Int64N(int64(3 * time.Second)))
+			if place == guilty && i == 0 {
+				at = decisive
+			} else if place == guilty+1 && i == 0 {
+				at = decisive - time.Millisecond
+			}
+			t.Pauses = append(t.Pauses, cause.Paused{Place: place, Member: "n1", At: at, For: 2 * time.Millisecond})
+		}
+	}
+	return t
+}
+
+func (w world) shows(s *scenarios.Scenario, trace *cause.Trace) bool {
+	unbranched := rand.New(rand.NewPCG(s.Seed, w.salt))
+	shown := s.Seed == firstSeed || unbranched.Float64() < w.chance(s, s.Timing.Disturbances)
+	if len(s.Faults.At) > 0 && w.crashIn != "" {
+		busy := []cause.Stack{stackIn("store.always"), stackIn("store.elsewhere")}
+		if shown = s.Seed == firstSeed || unbranched.IntN(3) == 0; shown {
+			busy[1] = stackIn(w.crashIn)
+		}
+		trace.Deaths = []cause.Death{{Member: "n1", At: decisive, Busy: busy}}
+	}
+	switch b, rng := s.Timing.Branch, rand.New(rand.NewPCG(s.Timing.Branch.Seed, w.salt)); {
+	case b.At == 0:
+		return shown
+	case b.At > loadStart+decisive:
+		return shown && rng.Float64() < .95
+	default:
+		trace.Deaths = nil
+		return rng.Float64() < w.chance(s, b.Disturbances)
+	}
+}
+
+func (w world) run(root string, job campaign.Job) (*reports.Summary, error) {
+	s := job.Scenario
+	meta := history.Meta{Scenario: "test", Epoch: simulation.Epoch(), LoadStart: loadStart, LoadEnd: 4 * time.Second, FinalEnd: 5 * time.Second}
+	run, err := store.Create(root, meta.Scenario, meta)
+	if err != nil {
+		return nil, err
+	}
+	trace, result := traceOf(s), checker.Result{Checker: "watch", Verdict: checker.Pass}
+	if w.shows(s, &trace) {
+		c := checker.Counterexample{Name: "unreliable", Kind: "unreliable", Why: "an event is missing", Ops: []history.Op{{Return: loadStart + 2*time.Second}}}
+		result = checker.Result{Checker: "watch", Verdict: checker.Fail, Why: c.Why, Counterexample: []checker.Counterexample{c}}
+	}
+	files := map[string][]byte{cause.File: job.Files[cause.File]}
+	files[cause.TraceFile], _ = json.Marshal(trace)
+	for name, content := range files {
+		if len(content) > 0 && run.Write(name, content) != nil {
+			return nil, os.ErrPermission
+		}
+	}
+	return reports.Summarise(&history.History{Meta: meta}, []checker.Result{result}, reports.Options{Report: run.File("report.html")}), run.Finish()
+}
+
+func (w world) explain(t *testing.T) *Explained {
+	t.Helper()
+	root, s := t.TempDir(), scenarios.Default()
+	s.Seed, s.Faults, s.Load.Duration = firstSeed, scenarios.Faults{}, 3*time.Second
+	if w.crashIn != "" {
+		s.Faults.At = []scenarios.Step{{T: time.Second, For: time.Second, Do: "kill"}}
+	}
+	first, err := w.run(t.TempDir(), campaign.Job{Scenario: s})
+	if err != nil {
+		t.Fatal(err)
+	}
+	search := New(s, &first.Symptoms[0])
+	defer search.Close()
+	var now time.Duration
+	c := campaign.Campaign{Clock: func() time.Duration { return now }, Run: func(_ context.Context, job campaign.Job) (*reports.Summary, error) {
+		now += w.took
+		return w.run(root, job)
+	}}
+	if _, err := c.Conduct(t.Context(), search); err != nil {
+		t.Fatal(err)
+	}
+	e := search.Result()
+	if kept, _ := filepath.Glob(filepath.Join(root, "test", "2*")); len(kept) != 1 {
+		t.Fatalf("%d runs are left, want only the one with the cause", len(kept))
+	} else if stored, err := cause.Read(kept[0]); err != nil || stored == nil || stored.Text() != e.Cause.Text() {
+		t.Fatalf("the run has the cause %v (%v), want\n%s", stored, err, e.Cause.Text())
+	}
+	return e
+}
+
+func kinds(e *Explained) string {
+	var all []string
+	for _, c := range e.Cause.Claims {
+		all = append(all, string(c.Kind))
+	}
+	return strings.Join(all, " ")
+}
+
+func ifPaused(chance float64, places ...int) func(*scenarios.Scenario, scenarios.Disturbances) float64 {
+	return func(_ *scenarios.Scenario, d scenarios.Disturbances) float64 {
+		if pausesAt(d, places...) {
+			return chance
+		}
+		return 0
+	}
+}
+
+func always(chance float64) func(*scenarios.Scenario, scenarios.Disturbances) float64 {
+	return func(*scenarios.Scenario, scenarios.Disturbances) float64 { return chance }
+}
+
+func TestLocatesAPause(t *testing.T) {
+	e := world{chance: ifPaused(.7, guilty)}.explain(t)
+	slow := e.Run.Scenario.Timing.Slow
+	if kinds(e) != "pause no-return" || len(slow) != 1 || slow[0].Function != function(guilty) || e.Key != "pause in store.f13:10" {
+		t.Fatalf("got the key %q, the slow places %v, and\n%s", e.Key, slow, e.Cause.Text())
+	}
+	if d := e.Cause.Decided; d.From > decisive || d.To < decisive || d.To-d.From > 20*time.Millisecond {
+		t.Errorf("the point of no return is %v, want a short span around %v", *d, decisive)
+	}
+	if claim := e.Cause.Claims[0]; claim.Trials[0].Shown < 4 || claim.Trials[1].Shown > 0 || claim.Stacks[0].At != decisive {
+		t.Errorf("the claim lacks its evidence:\n%s", e.Cause.Text())
+	}
+}
+
+func TestLocatesTwoPauses(t *testing.T) {
+	e := world{chance: ifPaused(.9, guilty, guilty+1)}.explain(t)
+	if e.Key != "pause in store.f13:10 and pause in store.f14:10" || !strings.Contains(e.Cause.Text(), "0 of 6 with only the other") {
+		t.Errorf("got the key %q and\n%s", e.Key, e.Cause.Text())
+	}
+}
+
+func TestFindsLateMessages(t *testing.T) {
+	e := world{chance: func(_ *scenarios.Scenario, d scenarios.Disturbances) float64 { return min(.8, float64(d.Late)) }}.explain(t)
+	if !strings.HasPrefix(kinds(e), "late") || e.Key != "" || e.Run.Scenario.Timing.Late == 0 {
+		t.Errorf("got the key %q and\n%s", e.Key, e.Cause.Text())
+	}
+}
+
+// No place may be blamed for a violation that comes by pure chance.
+func TestBlamesNoInnocentPlace(t *testing.T) {
+	for salt, chance := range []float64{0, .05, .1, .2, .3} {
+		e := world{chance: always(chance), salt: uint64(salt)}.explain(t)
+		if e.Key != "" || e.Run.Scenario.Timing.Asked() || strings.Contains(e.Cause.Text(), "much likelier") {
+			t.Errorf("with a chance of %g:\n%s", chance, e.Cause.Text())
+		}
+		if chance == 0 && kinds(e) != "not-located no-return" {
+			t.Errorf("it must say that it found no place:\n%s", e.Cause.Text())
+		}
+	}
+}
+
+func TestSaysThatTimingDoesNotMatter(t *testing.T) {
+	e := world{chance: always(1)}.explain(t)
+	if kinds(e) != "no-timing" || e.Cause.Claims[0].Evidence() != "6 of 6 seeds without any" || e.Cause.Runs > 12 {
+		t.Errorf("after %d runs:\n%s", e.Cause.Runs, e.Cause.Text())
+	}
+}
+
+func TestNamesWhatACrashInterrupts(t *testing.T) {
+	e := world{chance: always(0), crashIn: "store.rewrite"}.explain(t)
+	last := e.Cause.Claims[len(e.Cause.Claims)-1]
+	if e.Key != "crash in store.rewrite" || last.Kind != cause.Crash || last.Stacks[0].Frames[0].Function != "store.rewrite" {
+		t.Errorf("got the key %q and\n%s", e.Key, e.Cause.Text())
+	}
+}
+
+func TestKeepsToItsBudget(t *testing.T) {
+	w := world{chance: ifPaused(.7, guilty), took: 20 * time.Second}
+	if e := w.explain(t); e.Cause.Seconds > (budget+2*w.took).Seconds() || len(e.Cause.Claims) == 0 {
+		t.Errorf("it took %g s:\n%s", e.Cause.Seconds, e.Cause.Text())
+	}
+}
+
+func TestChanceOfLead(t *testing.T) {
+	for _, test := range []struct {
+		with, without probe.Rate
+		want          float64
+	}{
+		{probe.Rate{Shown: 3, Runs: 3}, probe.Rate{Runs: 3}, 1. / 20},
+		{probe.Rate{Shown: 4, Runs: 12}, probe.Rate{Runs: 12}, 495. / 10626},
+		{probe.Rate{Shown: 3, Runs: 4}, probe.Rate{Shown: 1, Runs: 4}, 17. / 70},
+		{probe.Rate{Runs: 6}, probe.Rate{Runs: 6}, 1},
+		{probe.Rate{}, probe.Rate{}, 1},
+	} {
+		if got := chanceOfLead(test.with, test.without); math.Abs(got-test.want) > 1e-6 {
+			t.Errorf("%v against %v: got %g, want %g", test.with, test.without, got, test.want)
+		}
+	}
+}

@@ -1,0 +1,206 @@
+package explain
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/bisect"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+const (
+	// budget is how long the runs of one search may take together. Each step of the search gets a share of it, and then goes on with what it has.
+	budget = 5 * time.Minute
+	// firstFreshSeed keeps the seeds of experiments apart from those that shrinking has tried, and has kept because they show the violation.
+	firstFreshSeed = 1000
+	// mostAttempts is how many seeds are tried if the given one doesn't show the violation any more.
+	mostAttempts = 20
+)
+
+// lab carries out the runs of experiments.
+type lab struct {
+	bug    *symptom.Symptom
+	yield  func(campaign.Job) bool
+	result campaign.Result // of the job that was yielded last
+	closed bool
+
+	seeds   uint64 // the last one that was used
+	runs    int
+	spent   time.Duration
+	until   time.Duration // the present step starts no run when this much is spent
+	unshown probe.Rate    // of the attempts to reproduce the violation
+	crashes []crashed     // of all runs that say something about what a crash must interrupt
+}
+
+// run is what an experiment keeps of one run.
+type run struct {
+	scenario scenarios.Scenario // without a trace
+	dir      string             // it only exists until the next run
+	meta     history.Meta
+	judged   bool             // it shows the violation, or all checks could have found it
+	symptom  *symptom.Symptom // nil = it doesn't show the violation
+	exact    bool             // with the symptom that is being explained
+	trace    cause.Trace
+}
+
+// carryOut waits for the result of a job. It returns false if the search has been closed.
+func (l *lab) carryOut(job campaign.Job) (campaign.Result, bool) {
+	if l.closed = l.closed || !l.yield(job); l.closed {
+		return campaign.Result{}, false
+	}
+	l.runs, l.spent = l.runs+1, l.spent+l.result.Took
+	return l.result, true
+}
+
+// allow gives the next step the time until a share of the budget is spent.
+func (l *lab) allow(share float64) { l.until = time.Duration(share * float64(budget)) }
+
+// more reports whether the present step may start another run.
+func (l *lab) more() bool { return !l.closed && l.spent < l.until }
+
+// symptomIn returns the violation in a run, or nil. It also accepts the same symptom without the fault that it is thought to need, or an
+// experiment that leaves out this fault could never show it.
+func (l *lab) symptomIn(r campaign.Result) *symptom.Symptom {
+	return l.find(r, func(s *symptom.Symptom) bool {
+		return symptom.Same(l.bug, s) || s.Identity == l.bug.Identity && l.mayBe(s)
+	})
+}
+
+// signIn is symptomIn for counting. One mistake in a store's data shows in many ways, so any wrong data is a sign of wrong data.
+func (l *lab) signIn(r campaign.Result) *symptom.Symptom {
+	return cmp.Or(l.symptomIn(r), l.find(r, func(s *symptom.Symptom) bool { return s.OfData() && l.bug.OfData() && s.Known == nil }))
+}
+
+// mayBe reports whether a symptom isn't known to be another bug.
+func (l *lab) mayBe(s *symptom.Symptom) bool { return s.Known == nil || l.bug.Known == nil }
+
+func (l *lab) find(r campaign.Result, fits func(*symptom.Symptom) bool) *symptom.Symptom {
+	for i := 0; r.Summary != nil && i < len(r.Summary.Symptoms); i++ {
+		if s := &r.Summary.Symptoms[i]; fits(s) {
+			return s
+		}
+	}
+	return nil
+}
+
+// try carries out a scenario, with a trace.
+func (l *lab) try(s scenarios.Scenario) *run {
+	traced := s
+	traced.Timing.Trace = true
+	r, _ := l.carryOut(campaign.Job{Scenario: &traced})
+	tried := &run{scenario: s, symptom: l.signIn(r), exact: l.symptomIn(r) != nil}
+	if r.Summary == nil {
+		return tried
+	}
+	tried.dir, tried.meta = dirOf(r), r.Summary.Meta
+	tried.judged = tried.symptom != nil || probe.Bug{Symptom: l.bug}.In(r.Summary).Outcome != bisect.Unknown
+	if trace, err := cause.ReadTrace(tried.dir); err == nil && trace != nil { // without one, there are only fewer candidates
+		tried.trace = *trace
+	}
+	return tried
+}
+
+// reproduce returns a run with the violation, or nil.
+func (l *lab) reproduce(s scenarios.Scenario) *run {
+	s.Timing.Trace = false
+	for l.allow(.5); l.more() && l.unshown.Runs < mostAttempts; l.unshown.Runs++ {
+		if r := l.try(s); r.exact {
+			return r
+		}
+		s.Seed = l.freshSeed()
+	}
+	return nil
+}
+
+func (l *lab) freshSeed() uint64 {
+	l.seeds++
+	return l.seeds
+}
+
+// arm is one side of an experiment: runs that differ only in their seeds.
+type arm struct {
+	probe.Rate
+	scenario scenarios.Scenario
+	shown    *run // one with the violation, if possible with its own symptom; nil = there is none
+	unjudged int
+}
+
+// seedsOf returns an arm with other seeds of a scenario, and with some disturbances.
+func seedsOf(s scenarios.Scenario, d scenarios.Disturbances) *arm {
+	s.Timing = scenarios.Timing{Disturbances: d}
+	return &arm{scenario: s}
+}
+
+// branchesOf returns an arm whose runs repeat one up to a moment, and go on with some disturbances.
+func branchesOf(r *run, at time.Duration, d scenarios.Disturbances) *arm {
+	s := r.scenario
+	s.Timing.Branch = scenarios.Branch{At: max(time.Millisecond, at+r.loadStart()), Disturbances: d}
+	return &arm{scenario: s}
+}
+
+// loadStart returns how long after the start of the simulation the load began.
+func (r *run) loadStart() time.Duration {
+	return max(0, r.meta.Epoch.Sub(simulation.Epoch())) + r.meta.LoadStart
+}
+
+// mostUnjudged is after how many runs without a verdict an arm gets no more.
+const mostUnjudged = 4
+
+// fill gives an arm runs until it has so many, and returns it.
+func (l *lab) fill(a *arm, runs int) *arm {
+	for a.Runs < runs && a.unjudged < mostUnjudged && l.more() {
+		s := a.scenario
+		if s.Timing.Branch.At > 0 {
+			s.Timing.Branch.Seed = l.freshSeed()
+		} else {
+			s.Seed = l.freshSeed()
+		}
+		r := l.try(s)
+		if !r.judged {
+			a.unjudged++
+			continue
+		}
+		if a.Runs++; r.symptom != nil {
+			a.Shown++
+		}
+		if r.exact || r.symptom != nil && a.shown == nil {
+			a.shown = r
+		}
+		l.noteCrashes(r)
+	}
+	return a
+}
+
+func trial(r probe.Rate, of string) cause.Trial {
+	return cause.Trial{Shown: r.Shown, Runs: r.Runs, Of: of}
+}
+
+func share(r probe.Rate) float64 { return float64(r.Shown) / float64(max(1, r.Runs)) }
+
+// convincing is the chance below which a difference between two arms counts as real.
+const convincing = .05
+
+// likelier reports whether the violation is convincingly more common in one arm than in another.
+func likelier(with, without probe.Rate) bool { return chanceOfLead(with, without) <= convincing }
+
+// chanceOfLead returns the probability that an arm gets at least this many of both arms' violations, if the arms don't really differ
+// (Fisher's exact test).
+func chanceOfLead(with, without probe.Rate) (chance float64) {
+	shown := with.Shown + without.Shown
+	for n := with.Shown; n <= min(shown, with.Runs); n++ {
+		chance += math.Exp(logChoose(with.Runs, n) + logChoose(without.Runs, shown-n) - logChoose(with.Runs+without.Runs, shown))
+	}
+	return chance - 1e-9 // so that rounding doesn't decide about a chance of exactly 1 in 20
+}
+
+func logChoose(n, k int) float64 {
+	logFactorial := func(n int) float64 { v, _ := math.Lgamma(float64(n + 1)); return v }
+	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
+}

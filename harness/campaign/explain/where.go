@@ -1,0 +1,174 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+)
+
+// timing is what experiments have shown about the timing that a violation needs.
+type timing struct {
+	origin *run       // the run that the claims are about
+	rate   probe.Rate // of other seeds of its scenario; the zero value if it wasn't measured
+	kept   bool       // that scenario asks for the disturbances that were found
+	curve  *curve
+	claims []cause.Claim
+	key    string // see Explained.Key
+}
+
+// The numbers of seeds.
+const (
+	fewSeeds  = 6  // for a first look
+	someSeeds = 12 // for a claim
+	manySeeds = 24 // for a claim about a violation that stays rare
+)
+
+// studyTiming finds out which disturbances a violation needs, and from when on it can hardly be avoided.
+func (l *lab) studyTiming(origin *run) timing {
+	l.allow(.25)
+	base := l.fill(seedsOf(origin.scenario, calm), fewSeeds)
+	if share(base.Rate) >= .5 {
+		return l.withoutTiming(origin, base)
+	}
+	l.allow(.45)
+	t := timing{origin: origin, curve: l.when(origin, base.Rate)}
+	l.allow(.55)
+	suspects := l.screen(origin, suspectsOf(origin, t.curve))
+	l.allow(.7)
+	needed, with := l.likeliest(origin, suspects, base)
+	l.allow(.85)
+	if needed != nil && l.confirm(with, base) {
+		return l.located(needed, with, base)
+	}
+	t.claims = append(l.inThisRun(origin, suspects, base), t.curve.claims()...)
+	return t
+}
+
+// withoutTiming describes a violation that is common without any disturbance. Its curve shows whether that is so from the start.
+func (l *lab) withoutTiming(origin *run, base *arm) timing {
+	t := timing{origin: origin, rate: base.Rate, curve: newCurve(origin)}
+	for i := range 4 {
+		t.curve.confirmWith(l, origin, t.curve.moment(i*(len(t.curve.weights)-1)/3), 1)
+	}
+	t.claims = []cause.Claim{{
+		Kind: cause.NoTiming, Says: "The violation needs no pause, no late message, and no slow sync.",
+		Trials: []cause.Trial{trial(base.Rate, "seeds without any")},
+	}}
+	return t
+}
+
+// screen repeats the run up to each suspect, and goes on with that suspect alone. Everything else that the violation needs is then already
+// in place, so this shows it far more often than other seeds would. It returns the suspects in the order of their results.
+func (l *lab) screen(origin *run, suspects []suspect) []suspect {
+	for i := range suspects {
+		suspects[i].hits = l.fill(suspects[i].branches(origin, suspects[i]), 2).Shown
+	}
+	slices.SortStableFunc(suspects, func(a, b suspect) int { return cmp.Compare(b.hits, a.hits) })
+	return suspects
+}
+
+// branches returns the arm that repeats a run up to just before a suspect, and goes on with some suspects.
+func (s suspect) branches(origin *run, with ...suspect) *arm {
+	return branchesOf(origin, s.from, only(with...))
+}
+
+// likeliest returns the one or two suspects with which other seeds show the violation most often, and a new arm for them. It returns nil if
+// none seems to beat the base.
+func (l *lab) likeliest(origin *run, suspects []suspect, base *arm) (best []suspect, _ *arm) {
+	bestShare := share(base.Rate)
+	try := func(some ...suspect) (enough bool) {
+		a := l.fill(seedsOf(origin.scenario, only(some...)), fewSeeds/2)
+		if a.Shown > 0 || some[0].hits > 0 {
+			l.fill(a, fewSeeds)
+		}
+		if a.Runs >= fewSeeds/2 && share(a.Rate) > bestShare {
+			best, bestShare = some, share(a.Rate)
+		}
+		return bestShare >= .8
+	}
+	const mostSingles, mostPairs = 5, 3
+	singles := suspects[:min(len(suspects), mostSingles)]
+	switch {
+	case slices.ContainsFunc(singles, func(s suspect) bool { return try(s) }):
+	case best != nil:
+		try(best[0].lengthened())
+	case slices.ContainsFunc(singles, func(s suspect) bool { return try(s.lengthened()) }) || best != nil:
+	default:
+		_ = slices.ContainsFunc(suspects[1:min(len(suspects), 1+mostPairs)], func(s suspect) bool { return try(suspects[0], s) })
+	}
+	// The best of many tries looks better than it is, so the claim gets seeds of its own.
+	return best, seedsOf(origin.scenario, only(best...))
+}
+
+// confirm reports whether the violation is likelier in one arm than in another. If that is close, both get more seeds.
+func (l *lab) confirm(with, without *arm) bool {
+	for _, seeds := range []int{fewSeeds, someSeeds, manySeeds} {
+		l.fill(with, seeds)
+		if with.Runs >= someSeeds && share(with.Rate) <= share(without.Rate) {
+			return false
+		}
+		// There are three looks, so each of the early ones must be clearer.
+		if chance := chanceOfLead(with.Rate, l.fill(without, seeds).Rate); chance <= convincing/3 {
+			return true
+		}
+	}
+	return likelier(with.Rate, without.Rate)
+}
+
+// located makes the claims about disturbances that a violation needs. They are about a new run, which has those disturbances and no others.
+func (l *lab) located(needed []suspect, with, without *arm) timing {
+	l.allow(.9)
+	with, without = l.smaller(with, without)
+	l.allow(1)
+	t := timing{origin: with.shown, rate: with.Rate, kept: true, curve: l.when(with.shown, without.Rate)}
+	var keys []string
+	for i, s := range needed {
+		claim := cause.Claim{
+			Kind: s.kind, Says: fmt.Sprintf("The violation is much likelier if %s.", s), Stacks: s.inRun(t.origin, t.curve),
+			Trials: []cause.Trial{trial(with.Rate, "seeds with "+s.noun()), trial(without.Rate, "without")},
+		}
+		if len(needed) > 1 {
+			other := l.fill(seedsOf(with.scenario, only(needed[1-i])), fewSeeds)
+			claim.Says = fmt.Sprintf("This is one of two disturbances that together make the violation much likelier: %s.", s)
+			claim.Trials = []cause.Trial{trial(with.Rate, "seeds with both"), trial(other.Rate, "with only the other"), trial(without.Rate, "with neither")}
+		}
+		if t.claims = append(t.claims, claim); s.kind == cause.Pause { // many bugs need late messages or slow syncs
+			place := s.place()
+			keys = append(keys, strings.TrimSuffix(fmt.Sprintf("pause in %s:%d from %s", place.Function, place.Line, place.Caller), " from "))
+		}
+	}
+	slices.Sort(keys)
+	t.key, t.claims = strings.Join(keys, " and "), append(t.claims, t.curve.claims()...)
+	return t
+}
+
+// inThisRun is for a violation that no disturbance has made likelier with other seeds. One may still have decided this run.
+func (l *lab) inThisRun(origin *run, suspects []suspect, base *arm) []cause.Claim {
+	l.allow(.9)
+	nothing := cause.Claim{
+		Kind: cause.NotLocated, Trials: []cause.Trial{trial(base.Rate, "seeds without any disturbance")},
+		Says: fmt.Sprintf("No disturbance was found that makes the violation likelier with other seeds; the suspects were %s, late messages, and slow syncs.",
+			verdict.Count(len(suspects)-2, "place")),
+	}
+	s := suspects[0]
+	if s.hits == 0 {
+		return []cause.Claim{nothing}
+	}
+	with, without := l.fill(s.branches(origin, s), fewSeeds), l.fill(s.branches(origin), fewSeeds)
+	if !likelier(with.Rate, without.Rate) {
+		return []cause.Claim{nothing}
+	}
+	claim := cause.Claim{
+		Kind: s.kind, Says: fmt.Sprintf("In this one run, the violation depends on whether %s. That may be a coincidence of its timing.", s),
+		Trials: []cause.Trial{trial(with.Rate, "runs that go on from just before with "+s.noun()), trial(without.Rate, "without")},
+	}
+	if s.kind == cause.Pause {
+		claim.Stacks = []cause.Stack{s.stack}
+	}
+	return []cause.Claim{nothing, claim}
+}

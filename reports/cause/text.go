@@ -1,0 +1,85 @@
+package cause
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/escape"
+)
+
+// framesShown is how many calls of a stack are written.
+const framesShown = 6
+
+// Text returns the claims for a terminal. Source code is user data, so control characters are made visible.
+func (c *Cause) Text() string {
+	var b strings.Builder
+	for _, claim := range c.Claims {
+		lines := []string{"- " + claim.Says}
+		if evidence := claim.Evidence(); evidence != "" {
+			lines = append(lines, "  ("+evidence+")")
+		}
+		for _, line := range claim.details() {
+			lines = append(lines, strings.TrimRight("    "+line, " "))
+		}
+		for _, line := range lines {
+			b.WriteString(escape.Terminal(line) + "\n")
+		}
+	}
+	return b.String()
+}
+
+// Markdown returns the claims for an issue tracker.
+func (c *Cause) Markdown() string {
+	var b strings.Builder
+	for _, claim := range c.Claims {
+		b.WriteString("\n" + escape.Markdown(claim.Says))
+		if evidence := claim.Evidence(); evidence != "" {
+			b.WriteString(" It showed in " + escape.Markdown(evidence) + ".")
+		}
+		if b.WriteString("\n"); len(claim.details()) == 0 {
+			continue
+		}
+		b.WriteString("\n```\n")
+		for _, line := range claim.details() {
+			b.WriteString(escape.Fenced(line) + "\n")
+		}
+		b.WriteString("```\n")
+	}
+	return b.String()
+}
+
+// details returns the lines that show a claim's stacks, the first one with its source code, and what wasn't synced.
+func (c Claim) details() (lines []string) {
+	for i, s := range c.Stacks {
+		lines = append(lines, fmt.Sprintf("%s at %s: %s", s.Member, Moment(s.At), s.Doing))
+		for _, f := range s.Frames[:min(len(s.Frames), framesShown)] {
+			lines = append(lines, "    "+f.String())
+		}
+		if i == 0 && len(s.Frames) > 0 {
+			lines = append(lines, s.listing()...)
+		}
+	}
+	for _, text := range c.Unsynced {
+		lines = append(lines, "not synced: "+text)
+	}
+	return lines
+}
+
+// listing returns the source code of a stack without the indentation that all lines share. Its own line is marked.
+func (s Stack) listing() (lines []string) {
+	shared := -1
+	for _, l := range s.Source {
+		if code := strings.TrimLeft(l.Text, "\t"); code != "" && (shared < 0 || len(l.Text)-len(code) < shared) {
+			shared = len(l.Text) - len(code)
+		}
+	}
+	for _, l := range s.Source {
+		mark := " "
+		if l.Number == s.Frames[0].Line {
+			mark = ">"
+		}
+		text := strings.ReplaceAll(l.Text[min(len(l.Text), max(0, shared)):], "\t", "    ")
+		lines = append(lines, fmt.Sprintf("  %s %4d  %s", mark, l.Number, text))
+	}
+	return lines
+}
