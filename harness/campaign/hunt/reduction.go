@@ -84,7 +84,7 @@ func (r *reduction) done() bool {
 
 func (r *reduction) next(f *Finding) campaign.Job {
 	r.busy = true
-	if f.Shrunk && f.Seeds == 0 && f.Requests == 0 && r.list == nil {
+	if f.Shrunk && f.Seeds == 0 && f.Test+f.NoTest == "" && r.list == nil {
 		quick := *r.shrunk
 		quick.Checker.PowerCuts = quick.Checker.PowerCuts && f.Check == "power-cuts"
 		r.list = shrink.NewRequests(r.root, f.Run, &quick, new(f.Symptom))

@@ -24,6 +24,9 @@ type reduction func(*candidate) bool
 // reductionsOf returns those of a load. The ones that save the most time come first, after those that say the most about the cause:
 // a small load may miss the violation by chance.
 func reductionsOf(l scenarios.Load) []reduction {
+	if len(l.Requests) > 0 { // none of them changes what a list sends
+		return nil
+	}
 	unusual := workloads.Unusual(l.Workloads, l.Mix)
 	usual := slices.DeleteFunc(slices.Sorted(maps.Keys(l.Mix)), func(name string) bool { return slices.Contains(unusual, name) })
 	return slices.Concat(withoutWorkloads(l), withoutOperations(unusual), ofSize, withoutOperations(usual))

@@ -96,7 +96,7 @@ func (s *Search) best() candidate {
 func (s *Search) scripted() bool { return len(s.scenario.Faults.Script) > 0 && len(s.steps.Left) > 0 }
 
 func (s *Search) length(steps nemesis.Schedule) time.Duration {
-	if s.wholeLoad {
+	if s.wholeLoad || len(s.scenario.Load.Requests) > 0 { // a list ends by itself
 		return s.scenario.Load.Duration
 	}
 	return ddmin.Length(steps, s.schedule, s.scenario.Load.Duration)

@@ -58,29 +58,55 @@ var everything = []string{
 	`put d 8 -> ok`,
 }
 
-// Tests are formatted and compile. With WHITEWATER_TEST_ETCD, the path of a server, the one for etcd must also pass on it.
-func TestTestsCompile(t *testing.T) {
-	for store, lines := range map[string][]string{
-		"etcd": everything,
-		"mine": {"put x 1 -> ok", "cas x 1 2 -> ok", "delete y -> ok", "get x -> 1"},
-	} {
-		source, err := write(t, store, lines...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if formatted, err := format.Source(source); err != nil || !bytes.Equal(formatted, source) {
-			t.Errorf("%s: not formatted: %v", store, err)
-		}
-		path := filepath.Join(t.TempDir(), "finding_test.go")
-		if err := os.WriteFile(path, source, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		cmd := exec.CommandContext(t.Context(), "go", "vet", path)
-		if etcd := os.Getenv("WHITEWATER_TEST_ETCD"); etcd != "" && store == "etcd" {
-			cmd.Args[1], cmd.Env = "test", append(os.Environ(), "ETCD="+etcd, "ENDPOINTS=")
-		}
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("%s: %v\n%s\n%s", store, err, out, source)
+// saved returns the path of a test, which must be formatted.
+func saved(t *testing.T, store string, lines ...string) string {
+	t.Helper()
+	source, err := write(t, store, lines...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if formatted, err := format.Source(source); err != nil || !bytes.Equal(formatted, source) {
+		t.Errorf("not formatted: %v", err)
+	}
+	path := filepath.Join(t.TempDir(), "finding_test.go")
+	if err := os.WriteFile(path, source, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// With WHITEWATER_TEST_ETCD, the path of a server, the test must also pass on it.
+func TestTestForEtcdCompiles(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), "go", "vet", saved(t, "etcd", everything...))
+	if etcd := os.Getenv("WHITEWATER_TEST_ETCD"); etcd != "" {
+		cmd.Args[1], cmd.Env = "test", append(os.Environ(), "ETCD="+etcd, "ENDPOINTS=")
+	}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+// answering is a client program with fixed answers. It connects to nothing, and its argument is the value that it reads.
+const answering = `echo '{"type":"ready","version":1}'; read target
+read l; echo '{"index":1,"type":"ok"}'
+read l; echo '{"index":2,"type":"ok","won":true}'
+read l; echo '{"index":3,"type":"ok"}'
+read l; echo '{"index":4,"type":"ok","value":"'$1'"}'`
+
+func TestTestForAClientProgramFailsAndPasses(t *testing.T) {
+	path := saved(t, "mine", "put x 1 -> ok", "cas x 1 2 -> ok", "delete y -> ok", "get x -> 1")
+	script, binary := filepath.Join(filepath.Dir(path), "client.sh"), filepath.Join(filepath.Dir(path), "finding")
+	if err := os.WriteFile(script, []byte(answering), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.CommandContext(t.Context(), "go", "test", "-c", "-o", binary, path).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	for value, want := range map[string]string{"1": `got: value "1"`, "2": "PASS"} {
+		cmd := exec.CommandContext(t.Context(), binary)
+		cmd.Env = append(os.Environ(), "CLIENT=sh '"+script+"' "+value, "ENDPOINTS=unused")
+		if out, err := cmd.CombinedOutput(); (err == nil) != (want == "PASS") || !strings.Contains(string(out), want) {
+			t.Errorf("reading %s: %v\n%s", value, err, out)
 		}
 	}
 }
