@@ -9,7 +9,7 @@ import (
 	"path"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/story"
@@ -39,14 +39,14 @@ func (r *Recorded) sources() story.Sources {
 			s.Gaps = append(s.Gaps, fmt.Sprintf("The file %s can't be read: %v.", name, err))
 		}
 	}
-	file, err := r.Run.Unpack(trace.File)
+	file, err := r.Run.Unpack(traffic.File)
 	if err == nil {
-		s.Trace, err = trace.Read(file)
+		s.Traffic, err = traffic.Read(file)
 		file.Close()
 	}
-	note(trace.File, err)
+	note(traffic.File, err)
 	for _, node := range r.History.Meta.Nodes {
-		for _, name := range trace.LogNames {
+		for _, name := range traffic.LogNames {
 			name = path.Join("nodes", string(node), name)
 			text, err := r.beginningOf(name, storyLogBytes)
 			if note(name, err); len(text) > 0 {

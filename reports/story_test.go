@@ -14,7 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/html"
@@ -48,19 +48,19 @@ p2 n1 [5000ms 5002ms] get x -> 1
 		{Node: "n2", Leads: []history.Lead{{At: 2500 * ms, Term: 3}}},
 		{Node: "n3", Sent: &history.Sent{Votes: []history.Vote{{At: 2499 * ms, Term: 3, For: "n2"}}}},
 	}
-	message := func(at time.Duration, from, to history.NodeID, kind string, term uint64, fate trace.Fate) trace.Message {
-		return trace.Message{Sent: at * ms, Left: at * ms, From: from, To: to, Type: kind, Term: term, Fate: fate}
+	message := func(at time.Duration, from, to history.NodeID, kind string, term uint64, fate traffic.Fate) traffic.Message {
+		return traffic.Message{Sent: at * ms, Left: at * ms, From: from, To: to, Type: kind, Term: term, Fate: fate}
 	}
 	// The first line has no timestamp, and the second one's is of a clock that is a day ahead.
 	first, second := "defragmenting "+hostile+"\n", "2000-01-02T00:00:04.900Z WARN the file is short\n"
 	return h, story.Sources{
 		Logs: map[history.NodeID][]byte{"n1": []byte(first + second), "n2": []byte("2000-01-01T00:00:04.950Z INFO all is well\nwithout a time\n")},
-		Trace: &trace.Trace{
-			Logs: map[history.NodeID][]trace.LogSize{"n1": {{At: 1990 * ms, Bytes: int64(len(first))}, {At: 4900 * ms, Bytes: int64(len(first + second))}}},
-			Messages: []trace.Message{
-				message(2490, "n2", "n3", "Vote", 3, trace.Passed), message(2491, "n2", "n1", "Vote", 3, trace.Lost),
-				message(4100, "n1", "n3", "App", 2, trace.Passed), message(4200, "n2", "n1", "Snap", 3, trace.Passed),
-				message(4300, "n1", "n2", "HeartbeatResp", 3, trace.Held), message(4999, "n2", "n3", "Heartbeat", 3, trace.Passed),
+		Traffic: &traffic.Record{
+			Logs: map[history.NodeID][]traffic.LogSize{"n1": {{At: 1990 * ms, Bytes: int64(len(first))}, {At: 4900 * ms, Bytes: int64(len(first + second))}}},
+			Messages: []traffic.Message{
+				message(2490, "n2", "n3", "Vote", 3, traffic.Passed), message(2491, "n2", "n1", "Vote", 3, traffic.Lost),
+				message(4100, "n1", "n3", "App", 2, traffic.Passed), message(4200, "n2", "n1", "Snap", 3, traffic.Passed),
+				message(4300, "n1", "n2", "HeartbeatResp", 3, traffic.Held), message(4999, "n2", "n3", "Heartbeat", 3, traffic.Passed),
 			},
 		},
 	}
@@ -195,7 +195,7 @@ func TestCause(t *testing.T) {
 	}
 }
 
-// A run from before there were traces has a story, too. One in real time has none, and neither has one that passed.
+// A run from before traffic was recorded has a story, too. One in real time has none, and neither has one that passed.
 func TestStoryWithoutSources(t *testing.T) {
 	h, _ := forgetful(t)
 	h.Faults, h.Evidence = nil, nil
@@ -220,7 +220,7 @@ func TestLongStory(t *testing.T) {
 	for i := range time.Duration(20_000) {
 		at := i * 400 * time.Microsecond
 		fmt.Fprintf(&log, "%s INFO line %d %s\n", h.Meta.Epoch.Add(at).Format("2006-01-02T15:04:05.000Z"), i, strings.Repeat("x", 300))
-		sources.Trace.Messages = append(sources.Trace.Messages, trace.Message{Sent: at, Left: at, From: "n2", To: "n3", Fate: []trace.Fate{trace.Passed, trace.Lost}[i%2]})
+		sources.Traffic.Messages = append(sources.Traffic.Messages, traffic.Message{Sent: at, Left: at, From: "n2", To: "n3", Fate: []traffic.Fate{traffic.Passed, traffic.Lost}[i%2]})
 	}
 	sources.Logs["n3"] = log.Bytes()
 	for i := range time.Duration(1000) {

@@ -171,7 +171,7 @@ func (f *Fabric) splice(c *conn, e ends, sent, answered source) {
 	down.seen = func(x *chunk) bool { return f.seen(x, c.dst, c.src, down.edge) }
 	_, plain := sent.(*plainSource)
 	opaque := plain || f.Protocol == nil
-	up.tracer, down.tracer = f.tracer(c.src, c.dst, opaque), f.tracer(c.dst, c.src, opaque)
+	up.witness, down.witness = f.witness(c.src, c.dst, opaque), f.witness(c.dst, c.src, opaque)
 	if c.tally != nil {
 		up.count, down.count = &c.tally.sent, &c.tally.heard
 	}

@@ -23,7 +23,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 )
 
@@ -40,8 +40,8 @@ type Fabric struct {
 	Protocol *Protocol
 	// Secrets open the encrypted connections between members; nil = they pass as bytes. It is set before the first link is opened.
 	Secrets *Secrets
-	// Trace records what members send each other; nil = nothing does. It is set before the first link is opened.
-	Trace *trace.Recorder
+	// Recorder records what members send each other; nil = nothing does. It is set before the first link is opened.
+	Recorder *traffic.Recorder
 
 	log  *slog.Logger
 	ctx  context.Context // ends with the fabric; used for dialling

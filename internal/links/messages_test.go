@@ -55,7 +55,7 @@ type conversation struct {
 
 func converse(t *testing.T, watch func(f *links.Fabric, m *history.Message, chunk int64) bool) *conversation {
 	f := fabric(t)
-	f.Protocol, f.Trace = &lines, recorder()
+	f.Protocol, f.Recorder = &lines, recorder()
 	c := &conversation{t: t, fabric: f}
 	f.Watch(func(m *history.Message, chunk int64) bool {
 		c.mu.Lock()

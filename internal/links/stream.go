@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 )
 
 const (
@@ -29,8 +29,8 @@ type chunk struct {
 	number  int64            // in the order of arrival at the edge
 	due     time.Time
 	lifted  <-chan struct{} // see edge.due
-	held    bool            // it had to wait at a cut edge, if it is traced
-	sent    time.Duration   // when it arrived, if it is traced
+	held    bool            // it had to wait at a cut edge, if it is recorded
+	sent    time.Duration   // when it arrived, if it is recorded
 }
 
 // stream carries the bytes of one direction of a connection, in order.
@@ -41,13 +41,13 @@ type stream struct {
 	dst  net.Conn
 	seen func(*chunk) (drop bool) // is told of messages, and numbers their chunks
 
-	queue  chan chunk
-	queued atomic.Int64  // chunks in the queue, including the one that is being delivered
-	broken atomic.Bool   // dst accepts no more bytes: further ones are dropped, as by a closed socket
-	ended  atomic.Bool   // the end of the source has been delivered
-	peer   *stream       // the other direction
-	count  *atomic.Int64 // of the bytes that are about to be delivered; nil = nobody asks
-	tracer *tracer
+	queue   chan chunk
+	queued  atomic.Int64  // chunks in the queue, including the one that is being delivered
+	broken  atomic.Bool   // dst accepts no more bytes: further ones are dropped, as by a closed socket
+	ended   atomic.Bool   // the end of the source has been delivered
+	peer    *stream       // the other direction
+	count   *atomic.Int64 // of the bytes that are about to be delivered; nil = nobody asks
+	witness *witness
 }
 
 func (c *conn) stream(e *edge, src source, dst net.Conn) *stream {
@@ -77,14 +77,14 @@ func (s *stream) read() {
 	for {
 		c, err := s.src.next(dropped)
 		dropped = false
-		s.tracer.arrived(&c)
+		s.witness.arrived(&c)
 		if c.message != nil {
 			dropped = s.seen(&c)
 		} else {
 			c.number = s.edge.arrived.Add(1)
 		}
 		if dropped {
-			s.tracer.left(&c, trace.Lost)
+			s.witness.left(&c, traffic.Lost)
 		} else if len(c.data) > 0 {
 			s.arrive(c)
 		}
@@ -98,10 +98,10 @@ func (s *stream) read() {
 // arrive delivers the chunk at once if possible, and otherwise queues it. Only the reader calls it, so nothing can
 // enter an empty queue during the call, and the order is kept.
 func (s *stream) arrive(c chunk) {
-	c.held = s.tracer != nil && s.edge.holds(c.number) != nil
+	c.held = s.witness != nil && s.edge.holds(c.number) != nil
 	s.edge.held.Add(int64(len(c.data)))
 	if s.queued.Load() == 0 && s.edge.clear.Load() {
-		s.tracer.left(&c, s.pass(c))
+		s.witness.left(&c, s.pass(c))
 		return
 	}
 	c.data = bytes.Clone(c.data)
@@ -112,7 +112,7 @@ func (s *stream) arrive(c chunk) {
 	case <-s.conn.over:
 		s.queued.Add(-1)
 		s.edge.held.Add(-int64(len(c.data)))
-		s.tracer.left(&c, trace.Lost)
+		s.witness.left(&c, traffic.Lost)
 	}
 }
 
@@ -127,26 +127,26 @@ func (s *stream) deliver(c chunk) {
 		}
 		timer.Stop()
 	}
-	c.held = c.held || s.tracer != nil && s.edge.holds(c.number) != nil
+	c.held = c.held || s.witness != nil && s.edge.holds(c.number) != nil
 	s.edge.await(c.number, s.conn.over)
-	s.tracer.left(&c, s.pass(c))
+	s.witness.left(&c, s.pass(c))
 }
 
 // pass writes the chunk to its destination. It returns what became of it.
-func (s *stream) pass(c chunk) trace.Fate {
+func (s *stream) pass(c chunk) traffic.Fate {
 	n := int64(len(c.data))
 	defer s.edge.held.Add(-n)
 	select {
 	case <-s.conn.over:
-		return trace.Lost
+		return traffic.Lost
 	default:
 	}
 	if c.end != nil {
 		s.finish(c.end)
-		return trace.Passed
+		return traffic.Passed
 	}
 	if s.broken.Load() {
-		return trace.Lost
+		return traffic.Lost
 	}
 	s.edge.passed.Add(n) // first, so that whoever sees an answer to these bytes sees them counted
 	if s.count != nil {
@@ -161,12 +161,12 @@ func (s *stream) pass(c chunk) trace.Fate {
 			s.peer.edge.await(everything, s.conn.over)
 			s.conn.kill()
 		}
-		return trace.Lost
+		return traffic.Lost
 	}
 	if c.held {
-		return trace.Held
+		return traffic.Held
 	}
-	return trace.Passed
+	return traffic.Passed
 }
 
 // finish passes on the end of the source. If the source is gone, or accepts no more bytes either, the connection has

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 )
 
 // Arrow is a message from one lane to another. It begins when the message reaches its link, and ends when the link passes it on or loses it.
@@ -24,7 +24,7 @@ var mostArrows = []struct {
 
 // arrows returns the messages that matter. Routine ones only do close to the decisive moment and to the steps.
 func (r *Run) arrows(f *focus) (all []Arrow) {
-	byKind := map[string][]*trace.Message{}
+	byKind := map[string][]*traffic.Message{}
 	var term uint64 // of the last leader that was elected
 	later := r.elections
 	for i := range r.messages {
@@ -36,7 +36,7 @@ func (r *Run) arrows(f *focus) (all []Arrow) {
 		byKind[kind] = append(byKind[kind], m)
 	}
 	for _, limit := range mostArrows {
-		kept, cut := nearest(f, byKind[limit.kind], limit.most, func(m **trace.Message) Span { return Span{(*m).Sent, (*m).Sent} })
+		kept, cut := nearest(f, byKind[limit.kind], limit.most, func(m **traffic.Message) Span { return Span{(*m).Sent, (*m).Sent} })
 		if cut {
 			f.leaveOut("messages")
 		}
@@ -50,13 +50,13 @@ func (r *Run) arrows(f *focus) (all []Arrow) {
 	return all
 }
 
-func kindOf(m *trace.Message, term uint64) string {
+func kindOf(m *traffic.Message, term uint64) string {
 	switch {
-	case m.Fate == trace.Lost:
+	case m.Fate == traffic.Lost:
 		return "lost"
 	case m.Snapshot():
 		return "snapshot"
-	case m.Fate == trace.Held:
+	case m.Fate == traffic.Held:
 		return "held"
 	case m.Elects():
 		return "vote"
@@ -66,7 +66,7 @@ func kindOf(m *trace.Message, term uint64) string {
 	return "routine"
 }
 
-func fields(m *trace.Message) string {
+func fields(m *traffic.Message) string {
 	if m.Type == "" {
 		return fmt.Sprint("bytes=", m.Bytes)
 	}

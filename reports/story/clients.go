@@ -56,7 +56,7 @@ func (t *teller) cause() {
 
 func (s claimedStack) sentence() string {
 	if s.claim.Kind == cause.Crash {
-		return fmt.Sprintf("When %s dies, one of its goroutines is %s in %s.", s.Member, s.Doing, s.Frames[0])
+		return fmt.Sprintf("Before %s dies, one of its goroutines is in %s: %s.", s.Member, s.Frames[0], s.Doing)
 	}
 	return fmt.Sprintf("A goroutine of %s is %s in %s.", s.Member, s.Doing, s.Frames[0])
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
@@ -129,7 +129,7 @@ func (t *teller) interrupted(f *history.Fault) (notes []string, quote string) {
 	if len(f.Nodes) == 0 || !f.Does(history.Kills, history.Freezes) {
 		return notes, ""
 	}
-	node, until := f.Nodes[0], begin+trace.LogPeriod // a line may be dated that much too late
+	node, until := f.Nodes[0], begin+traffic.LogPeriod // a line may be dated that much too late
 	if len(t.members) > 0 && slices.Contains(f.Nodes, t.members[0]) {
 		node = t.members[0]
 	}
@@ -144,9 +144,9 @@ func (t *teller) interrupted(f *history.Fault) (notes []string, quote string) {
 
 // hindered counts the messages from or to some members that were sent between two moments, and were held or lost.
 func (r *Run) hindered(nodes []history.NodeID, from, to time.Duration) (n int) {
-	first, _ := slices.BinarySearchFunc(r.messages, from, func(m trace.Message, at time.Duration) int { return int(min(max(m.Sent-at, -1), 1)) })
+	first, _ := slices.BinarySearchFunc(r.messages, from, func(m traffic.Message, at time.Duration) int { return int(min(max(m.Sent-at, -1), 1)) })
 	for i := first; i < len(r.messages) && r.messages[i].Sent <= to; i++ {
-		if m := &r.messages[i]; m.Fate != trace.Passed && (slices.Contains(nodes, m.From) || slices.Contains(nodes, m.To)) {
+		if m := &r.messages[i]; m.Fate != traffic.Passed && (slices.Contains(nodes, m.From) || slices.Contains(nodes, m.To)) {
 			n++
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 )
 
 // line is a line of a member's log. It is only taken apart if it is shown, because hunts tell the stories of thousands of runs.
@@ -49,10 +49,10 @@ func (r *Run) lastLine(node history.NodeID, from, to time.Duration, fits func(*l
 	return nil
 }
 
-// readLog dates the lines of a log. The sizes that the log had say when a line was written, to within trace.LogPeriod, whatever the
+// readLog dates the lines of a log. The sizes that the log had say when a line was written, to within traffic.LogPeriod, whatever the
 // member's clock showed. A timestamp that agrees with them is more exact. Lines that can't be dated either way are left out.
-func (r *Run) readLog(node history.NodeID, text []byte, sizes []trace.LogSize) (lines []line) {
-	if !slices.IsSortedFunc(sizes, func(a, b trace.LogSize) int { return int(min(max(a.Bytes-b.Bytes, -1), 1)) }) {
+func (r *Run) readLog(node history.NodeID, text []byte, sizes []traffic.LogSize) (lines []line) {
+	if !slices.IsSortedFunc(sizes, func(a, b traffic.LogSize) int { return int(min(max(a.Bytes-b.Bytes, -1), 1)) }) {
 		sizes = nil // the middle of the log was cut out
 	}
 	var offset int64
@@ -65,7 +65,7 @@ func (r *Run) readLog(node history.NodeID, text []byte, sizes []trace.LogSize) (
 		at, dated := r.timestamp(raw)
 		if seen == len(sizes) {
 			dated = dated && at >= last && !r.wrongDate(node, at)
-		} else if by := sizes[seen].At; !dated || at > by || seen > 0 && at < by-trace.LogPeriod-time.Millisecond {
+		} else if by := sizes[seen].At; !dated || at > by || seen > 0 && at < by-traffic.LogPeriod-time.Millisecond {
 			at, dated = by, true
 		}
 		if raw = strings.TrimSpace(raw); dated && at <= r.end && raw != "" {

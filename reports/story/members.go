@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 )
 
 // election is the beginning of a member's time as the leader.
@@ -100,7 +100,7 @@ func (t *teller) snapshots() {
 			continue
 		}
 		s := Step{At: m.Sent, Member: m.To, Kind: Snapshot, Says: fmt.Sprintf("%s sends %s a snapshot.", m.From, m.To)}
-		if m.Fate == trace.Lost {
+		if m.Fate == traffic.Lost {
 			s.Notes = []string{"It doesn't arrive."}
 		}
 		t.add(t.weigh(important-involved, len(receivers), m.To), s)

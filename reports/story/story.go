@@ -1,6 +1,6 @@
 // Package story says what led to a violation in a simulated run: as a few steps, and as a timeline.
 //
-// Both are made from the history, the trace, the members' logs, and the results of experiments. They only state what these show, in order
+// Both are made from the history, the recorded traffic, the members' logs, and the results of experiments. They only state what these show, in order
 // of time. That one step follows another doesn't mean that it was caused by it: only package cause makes such claims.
 package story
 
@@ -11,7 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
@@ -56,8 +56,8 @@ const (
 
 // Sources are what a run's directory has beside the history. Each may be missing.
 type Sources struct {
-	Trace *trace.Trace
-	Logs  map[history.NodeID][]byte
+	Traffic *traffic.Record
+	Logs    map[history.NodeID][]byte
 	// Gaps are sentences about what couldn't be read.
 	Gaps []string
 }
@@ -85,7 +85,7 @@ type Op struct {
 type Run struct {
 	h          *history.History
 	start, end time.Duration // of the load, and of all that was recorded
-	messages   []trace.Message
+	messages   []traffic.Message
 	logs       map[history.NodeID][]line
 	elections  []election
 	gaps       []string
@@ -94,12 +94,12 @@ type Run struct {
 // NewRun prepares a run. Of the history, it needs the outline.
 func NewRun(h *history.History, from Sources) *Run {
 	r := &Run{h: h, start: h.Start(), end: endOf(h), logs: map[history.NodeID][]line{}, gaps: slices.Clone(from.Gaps)}
-	var sizes map[history.NodeID][]trace.LogSize
-	if t := from.Trace; t == nil {
+	var sizes map[history.NodeID][]traffic.LogSize
+	if t := from.Traffic; t == nil {
 		r.gaps = append(r.gaps, "This run has no record of its messages.")
 	} else {
 		sizes = t.Logs
-		r.messages = slices.DeleteFunc(slices.Clone(t.Messages), func(m trace.Message) bool {
+		r.messages = slices.DeleteFunc(slices.Clone(t.Messages), func(m traffic.Message) bool {
 			return m.Sent > r.end || !slices.Contains(h.Meta.Nodes, m.From) || !slices.Contains(h.Meta.Nodes, m.To)
 		})
 		if t.Full > 0 {

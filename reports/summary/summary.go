@@ -99,7 +99,7 @@ type Options struct {
 	Report      string   // the report's path, as the terminal shows it
 	Files       []File
 	Counted     int // operations that the caller counted and left out of the history, so that none is measured
-	// Sources reads the logs and the trace of a simulated run. It is only called if the run has a symptom; nil = there are none.
+	// Sources reads the logs and the traffic of a simulated run. It is only called if the run has a symptom; nil = there are none.
 	Sources func() story.Sources
 	Cause   *cause.Cause // what experiments have shown about a simulated violation
 }

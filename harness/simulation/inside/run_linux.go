@@ -70,15 +70,15 @@ func carryOut(ctx context.Context, job Job, cfg harness.Config, driver cluster.D
 			return err
 		}
 	}
-	traced := newTracing()
-	cfg.Driver, cfg.Progress = simulate(job, traced.of(driver), conductor, tools), news
+	traffic := newRecording()
+	cfg.Driver, cfg.Progress = simulate(job, traffic.of(driver), conductor, tools), news
 	cfg.Began = func(run *store.Run) { news.send(News{Stored: run.Path()}) }
 	recorded, err := harness.Run(ctx, cfg)
-	traced.stop()
+	traffic.stop()
 	if err != nil {
 		return err
 	}
-	traced.store(recorded.Run)
+	traffic.store(recorded.Run)
 	return recorded.Run.Flush()
 }
 

@@ -1,7 +1,7 @@
-// Package trace records what a simulation sees beside the history: the messages between members, and when their logs grew.
+// Package traffic records what a simulation sees beside the history: the messages between members, and when their logs grew.
 //
-// No check reads a trace. It is only there for the timeline and the story of a violation.
-package trace
+// No check reads this record. It is only there for the timeline and the story of a violation.
+package traffic
 
 import (
 	"bufio"
@@ -16,8 +16,8 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// File is the file of a simulated run that has its trace.
-const File = "trace.tsv.zst"
+// File is the file of a simulated run that has the record of its traffic.
+const File = "traffic.tsv.zst"
 
 // LogNames are the names that drivers give to a member's log, in the directory nodes/NAME of a run.
 var LogNames = []string{"etcd.log", "member.log"}
@@ -25,11 +25,11 @@ var LogNames = []string{"etcd.log", "member.log"}
 // LogPeriod is the time between two looks at the size of a log.
 const LogPeriod = 10 * time.Millisecond
 
-// Trace is what was recorded. Times count from the run's epoch.
-type Trace struct {
+// Record is what was recorded. Times count from the run's epoch.
+type Record struct {
 	Messages []Message // in the order in which they were sent
 	Logs     map[history.NodeID][]LogSize
-	// Full is when the first message was left out because the trace had reached a limit; 0 = none was.
+	// Full is when the first message was left out because the record had reached a limit; 0 = none was.
 	Full time.Duration
 }
 
@@ -74,12 +74,12 @@ type LogSize struct {
 }
 
 // Read reads what a Recorder has written.
-func Read(r io.Reader) (*Trace, error) {
-	t := &Trace{Logs: map[history.NodeID][]LogSize{}}
+func Read(r io.Reader) (*Record, error) {
+	t := &Record{Logs: map[history.NodeID][]LogSize{}}
 	lines := bufio.NewScanner(r)
 	for n := 1; lines.Scan(); n++ {
 		if !t.add(strings.Split(lines.Text(), "\t")) {
-			return nil, fmt.Errorf("line %d is not a record of a trace: %.80q", n, lines.Text())
+			return nil, fmt.Errorf("line %d is not valid: %.80q", n, lines.Text())
 		}
 	}
 	slices.SortStableFunc(t.Messages, func(a, b Message) int { return cmp.Compare(a.Sent, b.Sent) })
@@ -87,7 +87,7 @@ func Read(r io.Reader) (*Trace, error) {
 }
 
 // add takes the fields of a line, and reports whether they are valid.
-func (t *Trace) add(fields []string) (ok bool) {
+func (t *Record) add(fields []string) (ok bool) {
 	ok = true
 	number := func(i int) uint64 {
 		n, err := strconv.ParseUint(fields[i], 10, 64)

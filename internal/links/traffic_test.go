@@ -9,26 +9,26 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/internal/links"
 )
 
-func recorder() *trace.Recorder {
+func recorder() *traffic.Recorder {
 	began := time.Now()
-	return &trace.Recorder{Now: func() time.Duration { return time.Since(began) }}
+	return &traffic.Recorder{Now: func() time.Duration { return time.Since(began) }}
 }
 
-// traced closes the fabric, and compares its trace.
-func traced(t *testing.T, f *links.Fabric, want ...string) {
+// recorded closes the fabric, and compares its record.
+func recorded(t *testing.T, f *links.Fabric, want ...string) {
 	t.Helper()
 	must(t, f.Close())
 	var file bytes.Buffer
-	_, err := f.Trace.WriteTo(&file)
+	_, err := f.Recorder.WriteTo(&file)
 	must(t, err)
-	recorded, err := trace.Read(&file)
+	record, err := traffic.Read(&file)
 	must(t, err)
 	var got []string
-	for _, m := range recorded.Messages {
+	for _, m := range record.Messages {
 		if m.Type == "" {
 			m.Type = fmt.Sprint(m.Bytes, " bytes")
 		}
@@ -39,18 +39,18 @@ func traced(t *testing.T, f *links.Fabric, want ...string) {
 	}
 }
 
-// Of a known protocol, the trace has the messages, and not what stands between them.
-func TestTraceOfMessages(t *testing.T) {
+// Of a known protocol, the record has the messages, and not what stands between them.
+func TestTrafficOfMessages(t *testing.T) {
 	c := converse(t, func(_ *links.Fabric, m *history.Message, _ int64) bool { return m.Type == "b" })
 	c.say("a", "", "b", "c")
 	c.hears("a", "", "after a gap: c")
-	traced(t, c.fabric, "n2>n1 a passed", "n2>n1 b lost", "n2>n1 c passed")
+	recorded(t, c.fabric, "n2>n1 a passed", "n2>n1 b lost", "n2>n1 c passed")
 }
 
-// Of other protocols, it has transfers. What waits at a cut link is held if the link is mended, and otherwise lost. Clients aren't traced.
-func TestTraceOfBytes(t *testing.T) {
+// Of other protocols, it has transfers. What waits at a cut link is held if the link is mended, and otherwise lost. Clients aren't recorded.
+func TestTrafficOfBytes(t *testing.T) {
 	f := fabric(t)
-	f.Trace = recorder()
+	f.Recorder = recorder()
 	a, b := joined(t, f, "n1", "n2")
 	client, server := joined(t, f, history.Clients, "n2")
 	receive := func(from io.Reader, bytes int) {
@@ -74,5 +74,5 @@ func TestTraceOfBytes(t *testing.T) {
 	hold("333")
 	f.Datagram("n1", "n2", 4)
 	f.Datagram("n2", "n1", 5)
-	traced(t, f, "n2>n1 1 bytes passed", "n1>n2 2 bytes held", "n1>n2 3 bytes lost", "n1>n2 4 bytes lost", "n2>n1 5 bytes passed")
+	recorded(t, f, "n2>n1 1 bytes passed", "n1>n2 2 bytes held", "n1>n2 3 bytes lost", "n1>n2 4 bytes lost", "n2>n1 5 bytes passed")
 }

@@ -1,4 +1,4 @@
-package trace
+package traffic
 
 import (
 	"bytes"
@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func readBack(t *testing.T, r *Recorder) *Trace {
+func readBack(t *testing.T, r *Recorder) *Record {
 	t.Helper()
 	var file bytes.Buffer
 	if _, err := r.WriteTo(&file); err != nil {
@@ -35,7 +35,7 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// A trace that is full of heartbeats says so, and still takes a vote.
+// A record that is full of heartbeats says so, and still takes a vote.
 func TestLimit(t *testing.T) {
 	r := new(Recorder)
 	for i := range time.Duration(mostRoutine + 10) {

@@ -1,4 +1,4 @@
-package trace
+package traffic
 
 import (
 	"io"
@@ -9,7 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Limits of a trace. Each kind of record has its own, so that heartbeats can't crowd out a late election. Together, they take about 25 MB.
+// Limits of a record. Each kind of line has its own, so that heartbeats can't crowd out a late election. Together, they take about 25 MB.
 const (
 	mostRoutine  = 250_000
 	mostHindered = 50_000 // messages that were held or lost
@@ -17,7 +17,7 @@ const (
 	mostLogSizes = 200_000
 )
 
-// Recorder collects a trace in memory, as lines of text. It is safe for concurrent use.
+// Recorder collects a record in memory, as lines of text. It is safe for concurrent use.
 type Recorder struct {
 	// Now is the run's clock.
 	Now func() time.Duration

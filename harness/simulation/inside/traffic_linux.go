@@ -10,21 +10,21 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/trace"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// tracing records the trace of a run. Clusters that are started later, from what a power cut would have left, aren't part of it.
-type tracing struct {
-	recorder trace.Recorder
+// recording records the traffic of a run. Clusters that are started later, from what a power cut would have left, aren't part of it.
+type recording struct {
+	recorder traffic.Recorder
 	done     chan struct{}
 	watching sync.WaitGroup
 }
 
-func newTracing() *tracing { return &tracing{done: make(chan struct{})} }
+func newRecording() *recording { return &recording{done: make(chan struct{})} }
 
-// of returns a driver whose first cluster is traced. It must get a spec that has its Site.
-func (t *tracing) of(d cluster.Driver) cluster.Driver {
+// of returns a driver whose first cluster is recorded. It must get a spec that has its Site.
+func (t *recording) of(d cluster.Driver) cluster.Driver {
 	launch := d.Launch
 	d.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		if t.recorder.Now != nil {
@@ -35,7 +35,7 @@ func (t *tracing) of(d cluster.Driver) cluster.Driver {
 		spec.Site = func(ctx context.Context, spec cluster.Spec) (*cluster.Site, error) {
 			site, err := open(ctx, spec)
 			if err == nil {
-				site.Shared.Trace = &t.recorder
+				site.Shared.Recorder = &t.recorder
 			}
 			return site, err
 		}
@@ -49,7 +49,7 @@ func (t *tracing) of(d cluster.Driver) cluster.Driver {
 }
 
 // watchLogs records when the members' logs grow. That dates lines which have no timestamp, a coarse one, or one of a clock that is wrong.
-func (t *tracing) watchLogs(dir string, nodes []history.NodeID) {
+func (t *recording) watchLogs(dir string, nodes []history.NodeID) {
 	type log struct {
 		node  history.NodeID
 		path  string
@@ -57,14 +57,14 @@ func (t *tracing) watchLogs(dir string, nodes []history.NodeID) {
 	}
 	var logs []log
 	for _, node := range nodes {
-		for _, name := range trace.LogNames {
+		for _, name := range traffic.LogNames {
 			path := filepath.Join(dir, string(node), name)
 			if _, err := os.Stat(path); err == nil {
 				logs = append(logs, log{node: node, path: path})
 			}
 		}
 	}
-	tick := time.NewTicker(trace.LogPeriod)
+	tick := time.NewTicker(traffic.LogPeriod)
 	defer tick.Stop()
 	for len(logs) > 0 {
 		for i := range logs {
@@ -82,19 +82,19 @@ func (t *tracing) watchLogs(dir string, nodes []history.NodeID) {
 }
 
 // stop ends the recording.
-func (t *tracing) stop() {
+func (t *recording) stop() {
 	close(t.done)
 	t.watching.Wait()
 }
 
-// store writes the trace into the run's directory. A run is judged without it, so a trace that can't be written is only left out.
-func (t *tracing) store(run *store.Run) {
-	file, err := run.Pack(trace.File)
+// store writes the record into the run's directory. A run is judged without it, so a record that can't be written is only left out.
+func (t *recording) store(run *store.Run) {
+	file, err := run.Pack(traffic.File)
 	if err == nil {
 		_, err = t.recorder.WriteTo(file)
 		err = errors.Join(err, file.Close())
 	}
 	if err != nil {
-		os.Remove(run.File(trace.File))
+		os.Remove(run.File(traffic.File))
 	}
 }
