@@ -134,6 +134,16 @@ func TestStory(t *testing.T) {
 	}
 }
 
+// A heartbeat of an old term shows that a member hasn't noticed its successor.
+func TestStoryOfOldLeader(t *testing.T) {
+	h, sources := forgetful(t)
+	sources.Traffic.Messages[2].Type = "Heartbeat"
+	steps := told(h, sources, nil).Steps
+	if !slices.ContainsFunc(steps, func(s story.Step) bool { return s.At == 3100*ms && s.Says == "n1 still acts as the leader of term 2." }) {
+		t.Errorf("got\n%s", story.Markdown(steps))
+	}
+}
+
 func TestTimeline(t *testing.T) {
 	h, sources := forgetful(t)
 	line := told(h, sources, nil).Timeline

@@ -83,7 +83,10 @@ func Read(r io.Reader) (*Record, error) {
 		}
 	}
 	slices.SortStableFunc(t.Messages, func(a, b Message) int { return cmp.Compare(a.Sent, b.Sent) })
-	return t, lines.Err()
+	if err := lines.Err(); err != nil {
+		return nil, err
+	}
+	return t, nil
 }
 
 // add takes the fields of a line, and reports whether they are valid.

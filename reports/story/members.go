@@ -91,6 +91,23 @@ func (t *teller) leaders() {
 	}
 }
 
+// oldLeader adds the first message with which the last but one leader acted as the leader after its successor was elected.
+func (t *teller) oldLeader() {
+	past := slices.DeleteFunc(slices.Clone(t.elections), func(e election) bool { return e.at > t.at })
+	if len(past) < 2 {
+		return
+	}
+	old, successor := past[len(past)-2], past[len(past)-1]
+	for i := range t.messages {
+		m := &t.messages[i]
+		if m.Sent > successor.at && m.Sent <= t.at && m.From == old.node && m.Term == old.term && old.term < successor.term && senders[m.Type] == "leader" {
+			says := fmt.Sprintf("%s still acts as the leader of term %d.", old.node, old.term)
+			t.add(t.weigh(important-involved, 0, old.node), Step{At: m.Sent, Member: old.node, Kind: Election, Says: says})
+			return
+		}
+	}
+}
+
 // snapshots adds the last snapshot that each member was sent. If the accused member got none, it adds what that member last logged about
 // snapshots, because it may have made one itself, and because most protocols aren't recognized.
 func (t *teller) snapshots() {

@@ -124,7 +124,7 @@ func endOf(h *history.History) time.Duration {
 // Tell returns the story of a symptom.
 func (r *Run) Tell(y Symptom) Story {
 	t := &teller{Run: r, y: y, at: r.moment(&y.Finding), members: y.members()}
-	for _, add := range []func(){t.symptom, t.cause, t.operations, t.watch, t.faults, t.exits, t.leaders, t.snapshots, t.warning, t.background} {
+	for _, add := range []func(){t.symptom, t.cause, t.operations, t.watch, t.faults, t.exits, t.leaders, t.oldLeader, t.snapshots, t.warning, t.background} {
 		add()
 	}
 	return Story{Symptom: y.Name, Steps: t.choose()}
