@@ -243,7 +243,7 @@ func TestLongStory(t *testing.T) {
 	if len(s.Steps) != story.MostSteps || len(page) > 1<<20 {
 		t.Errorf("%d steps, %d bytes", len(s.Steps), len(page))
 	}
-	for _, want := range []string{"other faults before the symptom", "too many log lines", "too many messages", "too many faults", "line 10512 "} {
+	for _, want := range []string{"other faults before the first symptom", "too many log lines", "too many messages", "too many faults", "line 10512 "} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}

@@ -13,7 +13,7 @@ import (
 
 // symptom adds the violation, and the first sign of it.
 func (t *teller) symptom() {
-	s := Step{At: t.at, Member: t.y.Finding.Node, Kind: Shown, Says: t.y.Title + ": " + t.y.Seen + "."}
+	s := Step{At: t.shown, Member: t.y.Finding.Node, Kind: Shown, Says: t.y.Title + ": " + t.y.Seen + "."}
 	if t.y.Finding.At == verdict.Forever {
 		s.Notes = []string{"This only shows at the end of the run, so it may have happened earlier."}
 	}
@@ -21,8 +21,8 @@ func (t *teller) symptom() {
 		s.Quote = crash.Message
 	}
 	t.add(essential, s)
-	if first := t.y.Earlier; first != nil && first.At < t.at {
-		t.add(important, Step{At: first.At, Member: first.Node, Kind: Shown, Says: "The first sign of trouble: " + clip(t.y.EarlierWhy, 2*quoteLength) + "."})
+	if first := t.y.Earlier; first != nil && t.at < t.shown {
+		t.add(essential, Step{At: first.At, Member: first.Node, Kind: Shown, Says: "The first symptom is this: " + clip(t.y.EarlierWhy, 2*quoteLength) + "."})
 	}
 }
 
@@ -78,9 +78,9 @@ func (t *teller) operations() {
 		switch {
 		case t.y.Finding.Accuses(&op.Op):
 			s.Notes, weight = []string{"This is the accused operation."}, essential
-		case op.Call > t.at && slices.Contains(t.y.Finding.Ops, op.ID):
+		case op.Call > t.shown && slices.Contains(t.y.Finding.Ops, op.ID):
 			s.Notes = []string{"It comes after the symptom, but is part of the proof."}
-		case op.Call > t.at:
+		case op.Call > t.shown:
 			continue
 		}
 		t.add(weight, s)

@@ -43,7 +43,7 @@ func (t *teller) faults() {
 		} else if lasts := f.Heal - s.At; healed && lasts >= time.Millisecond {
 			s.Notes = slices.Insert(s.Notes, 0, "It lasts "+claims.ShowDuration(lasts)+".")
 		} else if !healed {
-			s.Notes = slices.Insert(s.Notes, 0, "It still lasts when the symptom shows.")
+			s.Notes = slices.Insert(s.Notes, 0, "It still lasts when the first symptom shows.")
 		}
 		t.add(weight+1, s).fault = i + 1
 	}

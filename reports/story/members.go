@@ -172,12 +172,12 @@ func (t *teller) background() {
 	meta := &t.h.Meta
 	s := Step{At: t.start, Kind: Load, Says: fmt.Sprintf("The workload %s begins on %s.", meta.Workload, count(len(meta.Nodes), "member"))}
 	if !slices.ContainsFunc(t.h.Faults, func(f history.Fault) bool { return !f.Beside && f.Start <= t.at }) {
-		s.Notes = []string{"No fault comes before the symptom."}
+		s.Notes = []string{"No fault comes before the first symptom."}
 	}
 	if t.start <= t.at {
 		t.add(essential, s)
 	}
-	if meta.LoadEnd > 0 && meta.LoadEnd < t.at {
+	if meta.LoadEnd > 0 && meta.LoadEnd < t.shown {
 		t.add(useful, Step{At: meta.LoadEnd, Kind: Load, Says: "The load ends."})
 	}
 	statuses, asked := t.h.StatusesBetween(0, t.at), map[history.NodeID]bool{}

@@ -123,7 +123,7 @@ func endOf(h *history.History) time.Duration {
 
 // Tell returns the story of a symptom.
 func (r *Run) Tell(y Symptom) Story {
-	t := &teller{Run: r, y: y, at: r.moment(&y.Finding), members: y.members()}
+	t := &teller{Run: r, y: y, at: r.first(&y), shown: r.moment(&y.Finding), members: y.members()}
 	for _, add := range []func(){t.symptom, t.cause, t.operations, t.watch, t.faults, t.exits, t.leaders, t.oldLeader, t.snapshots, t.warning, t.background} {
 		add()
 	}
@@ -138,12 +138,23 @@ func (r *Run) moment(f *verdict.Finding) time.Duration {
 	return f.At
 }
 
-// members returns those that the symptom is about, the accused one first.
+// first returns when the first symptom with the same cause showed.
+func (r *Run) first(y *Symptom) time.Duration {
+	if y.Earlier == nil {
+		return r.moment(&y.Finding)
+	}
+	return min(r.moment(&y.Finding), y.Earlier.At)
+}
+
+// members returns those that the symptom is about, that of the first symptom first.
 func (y *Symptom) members() (all []history.NodeID) {
 	add := func(node history.NodeID) {
 		if node != "" && !slices.Contains(all, node) {
 			all = append(all, node)
 		}
+	}
+	if y.Earlier != nil {
+		add(y.Earlier.Node)
 	}
 	add(y.Finding.Node)
 	for _, s := range y.stacks() {
@@ -177,7 +188,8 @@ func (y *Symptom) stacks() (all []claimedStack) {
 type teller struct {
 	*Run
 	y          Symptom
-	at         time.Duration // when the symptom showed
+	at         time.Duration // of the first symptom; the story is about what came before it
+	shown      time.Duration // when this symptom showed
 	members    []history.NodeID
 	candidates []candidate
 }
@@ -234,7 +246,7 @@ func (t *teller) choose() []Step {
 	}
 	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Or(cmp.Compare(a.At, b.At), a.Kind.rank()-b.Kind.rank()) })
 	if i := slices.IndexFunc(steps, func(s Step) bool { return s.Kind == Load }); i >= 0 && untold > 0 {
-		steps[i].Notes = append(steps[i].Notes, "These steps leave out "+count(untold, "other fault")+" before the symptom.")
+		steps[i].Notes = append(steps[i].Notes, "These steps leave out "+count(untold, "other fault")+" before the first symptom.")
 	}
 	return steps
 }

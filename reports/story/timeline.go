@@ -80,11 +80,7 @@ const (
 
 // aim chooses the decisive moment and the first view.
 func (r *Run) aim(t *Timeline, y *Symptom) {
-	shown := r.moment(&y.Finding)
-	first := shown
-	if y.Earlier != nil {
-		first = min(first, y.Earlier.At)
-	}
+	shown, first := r.moment(&y.Finding), r.first(y)
 	t.Decisive = r.span(first, first)
 	if y.Cause != nil && y.Cause.Decided != nil {
 		t.Decisive, t.Decided = Span(*y.Cause.Decided), true
