@@ -118,7 +118,7 @@ func likelihoodPlots(points []cause.Point, decided *cause.Span) []likelihoodPlot
 	until := len(slices.DeleteFunc(slices.Clone(points), func(p cause.Point) bool { return p.At > decided.To }))
 	near := points[max(0, before-neighbors):max(before, min(len(points), until+neighbors))]
 	width := func(points []cause.Point) time.Duration { return points[len(points)-1].At - points[0].At }
-	for len(near) > 2 && width(near) > width(points)/4 { // leave out the end that is further away
+	for len(near) > 2 && width(near) > width(points)/20 { // leave out the end that is further away
 		if decided.From-near[0].At > near[len(near)-1].At-decided.To {
 			near = near[1:]
 		} else {

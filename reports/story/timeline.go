@@ -92,6 +92,9 @@ func (r *Run) aim(t *Timeline, y *Symptom) {
 	for _, op := range y.foremost(opsTold) {
 		moments = append(moments, op.Call, op.Return)
 	}
+	if t.Decided && first < shown { // the proof is of a later occurrence than the one that was decided there
+		moments = []time.Duration{first}
+	}
 	for _, s := range y.stacks() {
 		moments = append(moments, r.start+s.At)
 	}

@@ -59,12 +59,13 @@
 
   function drawLane(plot, lane, i) {
     const name = text(lane.name), y = middle(i);
+    const free = (item, start) => !lane.bars.some((other) => other.a < item.a && x(other.b) > start); // is there room for a label before a bar?
     const bar = (item, top, height) => {
       const a = Math.max(left - 2, x(item.a)), w = Math.max(2, Math.min(left + width + 2, x(item.b)) - a), label = text(item.label);
       const e = add(plot, "rect", { class: "b " + item.kind, x: a, y: top, width: w, height, rx: 2 });
       const shown = [label, label.split(" ")[0]].find((s) => textWidth(s) + 8 < w);
       if (shown) add(plot, "text", { class: "in " + item.kind, x: a + 5, y: top + height / 2 + 4 }, shown);
-      else if (!lane.member) add(plot, "text", { class: "halo", x: a - 4, y: y + 4, "text-anchor": "end" }, label);
+      else if (!lane.member && free(item, a - 4 - textWidth(label))) add(plot, "text", { class: "halo", x: a - 4, y: y + 4, "text-anchor": "end" }, label);
       targets.push({ e, box: [a, top, a + w, top + height], item, who: name, says: text(item.says) || label });
     };
     add(plot, "line", { class: "rule", x1: left, x2: left + width, y1: y, y2: y });
