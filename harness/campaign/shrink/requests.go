@@ -23,6 +23,9 @@ const (
 	mostListMisses = 12
 	// listSeeds is how many other seeds the shortest list is tried with.
 	listSeeds = 3
+	// mostStepsBack is how many longer lists are tried if the shortest one depends on the seed. Shrinking one of them again gets mostStrictRuns.
+	mostStepsBack  = 3
+	mostStrictRuns = 60
 	// A longer history isn't read, and a longer list wouldn't fit into a scenario file.
 	mostHistoryBytes = 128 << 20
 	mostListBytes    = 768 << 10
@@ -44,6 +47,8 @@ type Requests struct {
 	runs    int
 	pending *scenarios.Scenario // nil = the search is over
 	asked   int                 // questions in this pass
+	shown   []listing           // in this pass, the longest first
+	strict  bool                // a listing must show the bug with every seed
 
 	found   *scenarios.Scenario // the result; nil = there is none
 	calm    bool                // one client sends it, without faults
@@ -128,7 +133,7 @@ func (r *Requests) Scenario() *scenarios.Scenario { return r.found }
 
 // advance finds out which run comes next, or what the result is.
 func (r *Requests) advance() {
-	r.pending, r.asked = nil, 0
+	r.pending, r.asked, r.shown, r.strict = nil, 0, nil, false
 	if found, whyNone := r.search(); r.pending == nil {
 		r.found, r.whyNone = found, whyNone
 	}
@@ -146,21 +151,38 @@ func (r *Requests) search() (found *scenarios.Scenario, whyNone string) {
 		return nil, fmt.Sprintf("the shortest list that showed it has %d requests, and at most %d are kept", len(best.entries), longestList)
 	}
 	best = r.fewest(r.simplest(best))
-	r.calm, r.seeds = !best.timed, 0
+	if !best.timed && !needsTiming(&best.base) && !r.always(best) {
+		best = r.withoutLuck(best)
+	}
+	r.calm, r.seeds, found = !best.timed, 0, best.scenario()
 	for n := range listSeeds {
-		if found = campaign.Nth(best.scenario(), n+1); r.ask(func() *scenarios.Scenario { return found }) {
+		if r.showsWith(best, n+1, true) {
 			r.seeds++
 		}
 	}
 	if r.seeds == 0 && needsTiming(found) {
 		return nil, "a list only showed it with one seed, so it would be a worse test of a fix than the scenario"
 	}
-	if r.pending == nil && !r.answers[r.asked-1] { // the last run must be one that shows it
-		if found = best.scenario(); !r.ask(func() *scenarios.Scenario { return found }) {
-			return nil, "the shortest list didn't show it a second time"
-		}
+	if !r.ask(best.scenario) { // the last run must be one of the result
+		return nil, "the shortest list didn't show it a second time"
 	}
 	return found, ""
+}
+
+// withoutLuck is for a list that only shows the bug with some seeds. The search may have left out a request that isn't needed if the timing is
+// lucky. So it goes back to a longer list that shows the bug with every seed, if there was one, and goes on from there with all seeds.
+func (r *Requests) withoutLuck(lucky listing) listing {
+	length, tries := len(lucky.entries), 0
+	for _, l := range slices.Backward(r.shown) {
+		if l.timed || len(l.entries) <= length || len(l.entries) > longestList || tries == mostStepsBack {
+			continue
+		}
+		if length, tries = len(l.entries), tries+1; r.always(l) {
+			r.strict = true
+			return r.fewest(r.simplest(r.fewest(l)))
+		}
+	}
+	return lucky
 }
 
 // fewest leaves out entries. A watch that the finding accuses stays: the harness's own watches may show the same, but a reader doesn't see those.
@@ -221,15 +243,39 @@ func (r *Requests) prefer(l, other listing) listing {
 
 // shows reports whether a listing is known to show the bug.
 func (r *Requests) shows(l listing) bool {
+	limit := mostListRuns
+	if r.strict {
+		limit += mostStrictRuns
+	}
+	shown := r.showsWith(l, 0, r.runs < limit) && (!r.strict || r.always(l))
+	if shown {
+		r.shown = append(r.shown, l)
+	}
+	return shown
+}
+
+// always reports whether a listing shows the bug with all other seeds.
+func (r *Requests) always(l listing) bool {
+	for n := range listSeeds {
+		if !r.showsWith(l, n+1, true) {
+			return false
+		}
+	}
+	return true
+}
+
+// showsWith reports whether a listing shows the bug with the nth seed after its own. Unless it may be run, only earlier results count.
+func (r *Requests) showsWith(l listing, n int, mayRun bool) bool {
+	scenario := func() *scenarios.Scenario { return campaign.Nth(l.scenario(), n) }
 	if r.pending == nil && r.asked == len(r.answers) { // a new question, which may need no run
-		s := l.scenario()
+		s := scenario()
 		text := s.YAML()
 		shown, known := r.tried[string(text)]
-		if known || len(l.entries) == 0 || r.runs >= mostListRuns || len(text) > mostListBytes || s.Validate(harness.Names()) != nil {
+		if known || !mayRun || len(l.entries) == 0 || len(text) > mostListBytes || s.Validate(harness.Names()) != nil {
 			r.answers = append(r.answers, shown)
 		}
 	}
-	return r.ask(l.scenario)
+	return r.ask(scenario)
 }
 
 // ask returns the answer to the search's next question. If it isn't known, the scenario is the one to run next, and the rest of this pass

@@ -159,3 +159,20 @@ func TestListsThatNeedMore(t *testing.T) {
 		t.Errorf("got %v", whyNot)
 	}
 }
+
+// One request shows the bug with the run's own seed, and two show it with every seed.
+func TestALongerListThatNeedsNoLuckIsPreferred(t *testing.T) {
+	root, s := t.TempDir(), planted("", "p1 n1 put a 1", "p1 n1 put b 2", "p1 n1 put x 3", "p1 n1 put y 4")
+	sum, err := inMemory(t, root)(t.Context(), campaign.Job{Scenario: s})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := NewRequests(root, sum.Meta.Run, s, &violated("unreliable").Symptoms[0])
+	for job, more := r.Next(); more; job, more = r.Next() {
+		text := strings.Join(job.Scenario.Load.Requests, "\n")
+		r.RecordShown(strings.Contains(text, "put x") && (job.Scenario.Seed == s.Seed || strings.Contains(text, "put y")))
+	}
+	if want := []string{"p1 n1 put x v1", "p1 n1 put y v2"}; !r.Found() || !slices.Equal(r.found.Load.Requests, want) || r.seeds != listSeeds {
+		t.Errorf("got %+v with %d seeds", r.found, r.seeds)
+	}
+}
