@@ -164,6 +164,11 @@ var anomalies = []Anomaly{
 		"Files must be written in an order that leaves them usable at every moment.",
 		"power-cuts: no-start",
 	},
+	{
+		"No writes after a power cut", "the members start from the files that a power cut leaves, but don't accept writes again",
+		"Files must be written in an order that leaves them usable at every moment.",
+		"power-cuts: no-writes",
+	},
 	// Transactions.
 	{
 		"Dirty write", "transactions overwrote each other's writes in different orders",

@@ -3,7 +3,10 @@ package harness
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -30,6 +33,8 @@ const (
 	askTimeout    = 2 * time.Second // for one request
 	// cutKey is written after each start. A Raft leader only commits the entries of earlier terms together with one of its own.
 	cutKey = "whitewater-power-cut"
+	// cutLogsDir has what the members logged after the power cut that went wrong.
+	cutLogsDir = "power-cut-logs"
 )
 
 // sample starts the members after some power cuts, and reads what they have. It ends with the first one after which something is wrong.
@@ -104,12 +109,12 @@ func (c *powerCuts) blameCut(ctx context.Context, disk *history.Disk, at time.Du
 }
 
 // startAfter starts all members from the disks that a power cut leaves, and returns what each of them did.
-func (c *powerCuts) startAfter(ctx context.Context, cut images.Cut, promises []*powercuts.Promise) (map[history.NodeID]history.DiskStart, error) {
+func (c *powerCuts) startAfter(ctx context.Context, cut images.Cut, promises []*powercuts.Promise) (starts map[history.NodeID]history.DiskStart, err error) {
 	spec, err := c.restore(cut)
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(spec.Dir)
+	defer func() { err = errors.Join(c.keepLogs(spec.Dir, starts), os.RemoveAll(spec.Dir)) }()
 	var programs *clients.Pool
 	if began := time.Now(); c.run.Client != nil {
 		programs = &clients.Pool{Program: *c.run.Client, Dir: filepath.Join(spec.Dir, ClientsFolder), Timeout: askTimeout, Own: c.run.Run.Own,
@@ -117,7 +122,7 @@ func (c *powerCuts) startAfter(ctx context.Context, cut images.Cut, promises []*
 		spec.Program = programs.ForDriver()
 		defer programs.CloseIdle()
 	}
-	launching, cancel := context.WithTimeout(ctx, 2*history.TimeToRecover)
+	launching, cancel := context.WithTimeout(ctx, 2*c.run.History.Meta.RecoveryTime())
 	defer cancel()
 	members, err := c.driver.Launch(launching, spec)
 	if err != nil {
@@ -134,7 +139,7 @@ func (c *powerCuts) startAfter(ctx context.Context, cut images.Cut, promises []*
 		asking.Go(func() { answers[i] = c.askFor(ctx, dial, node, promises) })
 	}
 	asking.Wait()
-	starts := map[history.NodeID]history.DiskStart{}
+	starts = map[history.NodeID]history.DiskStart{}
 	for i, node := range members.Nodes {
 		starts[node] = answers[i]
 	}
@@ -147,6 +152,24 @@ func (c *powerCuts) startAfter(ctx context.Context, cut images.Cut, promises []*
 	return starts, nil
 }
 
+// keepLogs moves the logs of a start that went wrong into the run's directory, unless that has those of an earlier one.
+func (c *powerCuts) keepLogs(dir string, starts map[history.NodeID]history.DiskStart) error {
+	if !slices.ContainsFunc(slices.Collect(maps.Values(starts)), func(s history.DiskStart) bool { return !s.Kept }) {
+		return nil
+	}
+	kept := c.run.Run.File(cutLogsDir)
+	err := os.Mkdir(kept, 0o755)
+	for _, node := range c.run.History.Meta.Nodes {
+		if err == nil || errors.Is(err, fs.ErrNotExist) { // a member that was never started has no log
+			err = os.Rename(filepath.Join(dir, "nodes", string(node), "member.log"), filepath.Join(kept, string(node)+".log"))
+		}
+	}
+	if errors.Is(err, fs.ErrExist) || errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
 // askFor reads keys through a member.
 func (c *powerCuts) askFor(ctx context.Context, dial clients.Dialler, node history.NodeID, promises []*powercuts.Promise) history.DiskStart {
 	client, err := dial(ctx, node)
@@ -155,8 +178,9 @@ func (c *powerCuts) askFor(ctx context.Context, dial clients.Dialler, node histo
 	}
 	defer client.Close()
 	answered := func(history.Result) bool { return true }
+	began := time.Now()
 	if r := c.insist(ctx, client, history.Request{Kind: history.Put, Key: cutKey, Value: string(node)}, answered); r.Outcome != history.OK {
-		return history.DiskStart{Error: "write: " + r.Error}
+		return history.DiskStart{Error: "write: " + r.Error, Refused: time.Since(began)}
 	}
 	for i, p := range promises {
 		start := history.DiskStart{Keys: i + 1, Key: p.Key, Lost: p.Write.ID}
@@ -185,7 +209,7 @@ func (c *powerCuts) insist(ctx context.Context, client cluster.Client, request h
 		r := client.Do(once, request)
 		cancel()
 		lasts := c.scenario.Load.Consistency != "s" && time.Since(began) > askTimeout
-		if r.Outcome == history.OK && (good(r) || lasts) || time.Since(began) > history.TimeToRecover {
+		if r.Outcome == history.OK && (good(r) || lasts) || time.Since(began) > c.run.History.Meta.RecoveryTime() {
 			return r
 		}
 		select {

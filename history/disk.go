@@ -55,6 +55,8 @@ type DiskStart struct {
 	// The other fields are for opaque disks. Op is then the last write that was acknowledged, and the member was asked for many keys.
 	Torn bool `json:"torn,omitempty"` // a random part of what wasn't synced survived
 	Keys int  `json:"keys,omitempty"` // that were read
+	// Refused is how long the running member was asked for a write without success; 0 = it wasn't asked, or acknowledged one.
+	Refused time.Duration `json:"refused,omitempty"`
 	// Lost is the write that the member lacks, if it isn't Kept and there is no Error. Key, Found, and Value are the read that shows it.
 	Lost  int    `json:"lost,omitempty"`
 	Key   string `json:"key,omitempty"`

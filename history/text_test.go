@@ -82,7 +82,7 @@ disk n1 moments=900 images=40 ends=9s took=1s opaque unrecorded=pid
 saved-log n1 [3s] index=5 term=2
 saved-db n1 [3s] index=4 rev=3
 damage n1 [3s] "the log can't be read"
-started n1 [3s] op=7 kept error=timeout ended tail="panic: boom" torn keys=3 lost=5 key=x found value=1
+started n1 [3s] op=7 kept error=timeout ended tail="panic: boom" torn keys=3 refused=30s lost=5 key=x found value=1
 `
 
 func TestTextRoundTrip(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
 // checkOpaque judges a store whose files can't be read, by what its members did when they were started after some power cuts.
@@ -59,12 +60,27 @@ func (p *powerCuts) fileStarts(f *check.Findings, cut history.DiskStart) {
 		f.Fail(found, why, []history.Op{op}).Show(p.whenStarted(cut))
 		return
 	}
+	if p.refusedWrites(cut) {
+		why := fmt.Sprintf("after a power cut at %s, the members start, but none acknowledges a write within %s", p.h.When(cut.At),
+			units.FormatDuration(p.h.Meta.RecoveryTime()))
+		f.Fail(verdict.OfOps("no-writes", cut.Op), why, ops).Show(p.whenStarted(cut))
+		return
+	}
 	for _, e := range p.disks {
 		if s := started(e.Disk, cut); !s.Kept {
 			f.Doubt("no-answer-after-cut", "after a power cut at %s, members didn't answer: %s", p.h.When(cut.At), s.Error)
 			return
 		}
 	}
+}
+
+// refusedWrites reports whether all members refused writes after a power cut for as long as they have to recover, and only their files can be the
+// reason: they served after another power cut, all of their files were recorded, and time was simulated, so the machine wasn't too busy.
+func (p *powerCuts) refusedWrites(cut history.DiskStart) bool {
+	return p.h.Meta.Simulated && !slices.ContainsFunc(p.disks, func(e history.Evidence) bool {
+		served := slices.ContainsFunc(e.Disk.Starts, func(s history.DiskStart) bool { return s.Kept })
+		return !served || e.Disk.Unrecorded != "" || started(e.Disk, cut).Refused < p.h.Meta.RecoveryTime()
+	})
 }
 
 // whenStarted shows what each member did after a power cut.
