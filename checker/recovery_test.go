@@ -39,6 +39,18 @@ func TestRecovery(t *testing.T) {
 			h.Faults = []history.Fault{{Nodes: []history.NodeID{node}, Effects: []history.Effect{effect}, End: 9 * time.Second, Error: problem}}
 		}
 	}
+	leaderless := func(s *history.Status) { s.Leader = "" }
+	longLoad := func(withoutLeader time.Duration) func(*history.History) {
+		return func(h *history.History) {
+			const longer = 10 * time.Minute
+			h.Meta.LoadEnd, h.Meta.Healed, h.Meta.FinalStart = h.Meta.LoadEnd+longer, h.Meta.Healed+longer, h.Meta.FinalStart+longer
+			for i := range h.Statuses {
+				h.Statuses[i].At += longer
+			}
+			last := history.Status{At: h.Meta.LoadEnd - time.Second - withoutLeader, Node: "n1", Up: true, State: "running", Leader: "n1"}
+			h.Statuses = append([]history.Status{last}, h.Statuses...)
+		}
+	}
 	refused := func(exits ...history.Exit) func(*history.History) {
 		return func(h *history.History) {
 			fault("n3", history.BreaksDisk, "")(h)
@@ -82,6 +94,8 @@ func TestRecovery(t *testing.T) {
 		{"a link may still be cut", behind, fault("n2", history.CutsLinks, "heal: no answer"), "a fault could not be healed"},
 		{"it may have been removed", behind, fault("n3", history.Removes, "inject: no answer"), "a fault could not be healed"},
 		{"a large store", func(s *history.Status) { behind(s); s.DBBytes = 1 << 30 }, nil, "a store with more than 64 MiB"},
+		{"it has grown during a long load", leaderless, longLoad(0), "with more than five minutes of load"},
+		{"it had no leader for most of a long load", leaderless, longLoad(9 * time.Minute), "fail: no-leader"},
 		{"too little time", behind, func(h *history.History) { h.Meta.FinalStart = 35 * time.Second }, "unknown: the members didn't recover, but the run"},
 	} {
 		h := unrecovered(c.members)

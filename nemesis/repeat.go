@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -31,6 +32,9 @@ func (r *run) repeatMisses(ctx context.Context, s Schedule, records []*history.F
 			}
 			last.Repeated = true
 			r.Record(*last)
+			if strings.HasPrefix(next.Error, "choose "+next.Target+": "+ErrNoLeader.Error()) {
+				return // although no fault was active, so the store is down, and further attempts would only wait as long
+			}
 			last, id = next, id+1
 		}
 	}

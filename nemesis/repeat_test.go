@@ -62,6 +62,18 @@ func TestRepeatsAreLimited(t *testing.T) {
 	})
 }
 
+// A store that has no leader even without faults isn't waited for again and again.
+func TestRepeatsEndWithoutALeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fake, c := newFake(3)
+		fake.headless = true
+		faults := insisting().run(t.Context(), c, "at 1s for 1s kill leader", "at 3s for 1s pause follower")
+		if len(faults) != 3 || !faults[0].Repeated || faults[1].Repeated || faults[2].Repeated {
+			t.Errorf("%+v", faults)
+		}
+	})
+}
+
 // watchedDisks have always refused something, and remember the last power cut.
 type watchedDisks struct {
 	cluster.Disks

@@ -1,6 +1,7 @@
 package excuse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -137,10 +138,14 @@ const (
 // mayBeLarge reports whether a store may rightly be slow. During the load, its length only counts if the members don't report their size.
 func mayBeLarge(h *history.History, f *verdict.Finding) bool {
 	var largest int64
+	var led time.Duration // a store doesn't grow after it has lost its last leader; 0 = its members never name one
 	for i := range h.Statuses {
-		largest = max(largest, h.Statuses[i].DBBytes)
+		s := &h.Statuses[i]
+		if largest = max(largest, s.DBBytes); s.Leader != "" {
+			led = max(led, s.At)
+		}
 	}
-	long := min(f.At, h.Meta.LoadEnd)-h.Meta.LoadStart > shortLoad
+	long := min(f.At, h.Meta.LoadEnd, cmp.Or(led, verdict.Forever))-h.Meta.LoadStart > shortLoad
 	return largest > smallStoreBytes || long && (largest == 0 || f.Check == "recovery")
 }
 
