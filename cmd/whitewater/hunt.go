@@ -72,7 +72,7 @@ func huntCommand(a *app) *cobra.Command {
 			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
 		}
 		r.sim.on = r.sim.on || spread.on()
-		base, err := r.scenario(flags, "")
+		base, err := r.huntScenario(flags, cmd.Flags().Changed(simulateFlag))
 		if err != nil {
 			return err
 		}
@@ -120,6 +120,20 @@ func huntCommand(a *app) *cobra.Command {
 		})
 	}
 	return cmd
+}
+
+// huntScenario returns what all scenarios of a hunt share. If the flags ask for something that only a simulation can do, such as partitions
+// of a store without links, and the user hasn't chosen, then the hunt must be simulated.
+func (r *running) huntScenario(flags *overrides, chosen bool) (*scenarios.Scenario, error) {
+	base, err := r.scenario(flags, "")
+	if err == nil || chosen {
+		return base, err
+	}
+	r.sim.on = true
+	if simulated, why := r.scenario(flags, ""); why == nil {
+		return simulated, nil
+	}
+	return nil, err
 }
 
 // quietly returns a campaign whose runs show no progress of their own, with one simulation on each processor.
