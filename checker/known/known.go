@@ -41,7 +41,7 @@ type Bug struct {
 type Branch struct {
 	Minor string // "3.5"
 	First int    // the first affected patch release
-	Fixed int    // the first patch release with the fix; 0 = only the next branch has it
+	Fixed int    // the first patch release with the fix; 0 = only later branches have it
 }
 
 // patch returns the patch number of a version, and whether that is a release of the branch from First on.
@@ -53,7 +53,7 @@ func (at Branch) patch(version string) (int, bool) {
 // Finding is a check and one of its kinds of findings; an empty kind stands for all.
 type Finding struct{ Check, Kind string }
 
-// Specimen is how to see a bug: a scenario, a release that has the bug, and the first one that doesn't.
+// Specimen is how to see a bug: a scenario, a release that has the bug, and one that doesn't.
 type Specimen struct {
 	Scenario  string
 	Checks    []string       // checks to run; none = all
@@ -61,7 +61,7 @@ type Specimen struct {
 	PowerCuts bool           // the bug shows only in what a power cut would have left
 	// SimulatedRate is the operations per second in simulated time, for a scenario that overloads the members. Simulated ones are never busy.
 	SimulatedRate int
-	Bad, Good     string // Good is "" if the bug is still open
+	Bad, Good     string // Good may be later than the fix, and is "" if the bug is still open
 }
 
 // ID is the number of the bug's issue, or the name of its advisory.
@@ -83,19 +83,23 @@ func (b *Bug) URL() string {
 	return fmt.Sprintf("https://github.com/etcd-io/etcd/issues/%d", b.Issue)
 }
 
-// FixedFor returns the release that fixes the bug for users of this version; "" if the version doesn't have the bug. Pre-releases belong to no
-// branch.
+// FixedFor returns the first release that fixes the bug for users of this version; "" if the version doesn't have the bug, or if the bug is
+// open. People plan upgrades by it, so it is never the specimen's good release, which can be much later. Pre-releases belong to no branch.
 func (b *Bug) FixedFor(version string) string {
-	for _, at := range b.Affected {
-		switch patch, ok := at.patch(version); {
-		case !ok:
-		case at.Fixed == 0:
-			return b.Specimen.Good
-		case patch < at.Fixed:
+	i := slices.IndexFunc(b.Affected, func(at Branch) bool {
+		patch, ok := at.patch(version)
+		return ok && (at.Fixed == 0 || patch < at.Fixed)
+	})
+	if i < 0 || b.Open() {
+		return ""
+	}
+	for _, at := range b.Affected[i:] {
+		if at.Fixed > 0 {
 			return fmt.Sprintf("%s.%d", at.Minor, at.Fixed)
 		}
 	}
-	return ""
+	next := branch(b.Affected[len(b.Affected)-1].Minor) + 1
+	return fmt.Sprintf("%d.%d.0", next/1000, next%1000)
 }
 
 // Open reports whether no release has fixed the bug yet.

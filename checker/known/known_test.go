@@ -12,6 +12,9 @@ import (
 func TestFixedFor(t *testing.T) {
 	bookmarks, _ := Find("15220")
 	locks, _ := Find("etcd 11456")
+	refused, _ := Find("18667")
+	watches, _ := Find("GHSA-xg4h-6gfc-h4m8")
+	open, _ := Find("22376")
 	for _, c := range []struct {
 		bug           *Bug
 		version, want string
@@ -24,6 +27,10 @@ func TestFixedFor(t *testing.T) {
 		{bookmarks, "3.6.0", ""},
 		{bookmarks, "", ""},
 		{locks, "3.4.44", "3.5.0"},
+		{refused, "3.5.12", "3.7.0"},  // its specimen runs 3.7.4
+		{watches, "3.4.44", "3.5.33"}, // and this one 3.6.17
+		{watches, "3.6.9", "3.6.14"},
+		{open, "3.5.16", ""},
 	} {
 		if got := c.bug.FixedFor(c.version); got != c.want {
 			t.Errorf("%s in %q: fixed in %q, want %q", c.bug.Name(), c.version, got, c.want)

@@ -44,13 +44,13 @@ func specimensList(a *app) *cobra.Command {
 			for i := range known.All {
 				b := &known.All[i]
 				lines = append(lines, line{ID: b.ID(), Title: b.Title, URL: b.URL(),
-					Release: b.Specimen.Bad, FixedIn: b.Specimen.Good, Scenario: b.Specimen.Scenario})
+					Release: b.Specimen.Bad, FixedIn: b.FixedFor(b.Specimen.Bad), Scenario: b.Specimen.Scenario})
 			}
 			return output.JSON(a.out, lines)
 		}
 		rows := [][]string{{"ID", "RELEASE", "FIXED IN", "SCENARIO", "BUG"}}
 		for _, b := range known.All {
-			rows = append(rows, []string{b.ID(), b.Specimen.Bad, cmp.Or(b.Specimen.Good, "open"), b.Specimen.Scenario, b.Title})
+			rows = append(rows, []string{b.ID(), b.Specimen.Bad, cmp.Or(b.FixedFor(b.Specimen.Bad), "open"), b.Specimen.Scenario, b.Title})
 		}
 		fmt.Fprint(a.out, output.Columns(rows))
 		return nil

@@ -6,7 +6,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 )
 
@@ -108,14 +107,20 @@ func (f *Finding) nameByReleases(found string, trials []Trial) {
 			without = append(without, t.Version)
 		}
 	}
-	var fitting []verdict.KnownBug
+	var fitting []*known.Bug
 	for _, id := range f.Suspects {
 		bug, ok := known.Find(id)
 		if ok && !slices.ContainsFunc(without, bug.Affects) && !slices.ContainsFunc(with, func(v string) bool { return !bug.Affects(v) }) {
-			fitting = append(fitting, bug.For(found))
+			fitting = append(fitting, bug)
 		}
 	}
-	if f.Known == nil && len(fitting) == 1 && slices.Contains(without, fitting[0].FixedIn) {
-		f.Known, f.Evidence = &fitting[0], "the same scenario passes on that release"
+	if f.Known != nil || len(fitting) != 1 {
+		return
+	}
+	switch bug := fitting[0]; {
+	case slices.Contains(without, bug.FixedFor(found)):
+		f.Known, f.Evidence = new(bug.For(found)), "the same scenario passes on that release"
+	case slices.Contains(without, bug.Specimen.Good):
+		f.Known, f.Evidence = new(bug.For(found)), "the same scenario passes on "+bug.Specimen.Good
 	}
 }
