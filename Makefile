@@ -43,7 +43,7 @@ bench-checker:
 simulations:
 	WHITEWATER_SIMULATIONS=1 go test -timeout 0 ./cmd/whitewater ./examples/stores/raft ./harness/simulation -run 'TestStories/^simulate|TestSimulated|TestSystemCalls'
 
-# The figures of docs/SIMULATION.md. They take hours; call it again to go on.
+# The figures of docs/MEASUREMENTS.md. They take hours; call it again to go on.
 simulation-figures:
 	tools/simulations.sh
 

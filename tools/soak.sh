@@ -4,7 +4,7 @@
 #   HOURS=3 tools/soak.sh      go on where the last call ended, for at most three hours (default: until all cells have run)
 #
 # Results are in docs/soak.tsv, one line per cell: release, scenario, fault, seed, exit code, seconds, and reason. To run a cell
-# again, delete its line. At the end, it prints the table for docs/FOUND.md. Settings: STORE (for the runs), CELLS (the results),
+# again, delete its line. At the end, it prints a table of the results. Settings: STORE (for the runs), CELLS (the results),
 # RELEASES, DURATION of each load, and WHITEWATER, the program.
 set -eu
 cd "$(dirname "$0")/.."

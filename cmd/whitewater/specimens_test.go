@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"strings"
 	"testing"
@@ -8,21 +9,27 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/specimens"
 )
 
-// The table in docs/FOUND.md is made from the searches in docs/specimens.jsonl. WHITEWATER_UPDATE=1 writes it again.
+// The table of bugs is made from checker/known, and that of searches from docs/specimens.jsonl. WHITEWATER_UPDATE=1 writes them again.
 func TestFoundPage(t *testing.T) {
-	const page, begin, end = "../../docs/FOUND.md", "<!-- specimens -->\n", "<!-- /specimens -->"
 	all, err := specimens.Read("../../docs/specimens.jsonl")
 	if err != nil {
 		t.Fatal(err)
 	}
+	compareBugTable(t, "../../docs/FOUND.md", "bugs", specimens.WriteBugs)
+	compareBugTable(t, "../../docs/MEASUREMENTS.md", "specimens", func(w io.Writer) error { return specimens.WriteTable(w, all) })
+}
+
+func compareBugTable(t *testing.T, page, mark string, write func(io.Writer) error) {
+	t.Helper()
 	var table strings.Builder
-	if err := specimens.WriteTable(&table, all); err != nil {
+	if err := write(&table); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
+	begin, end := "<!-- "+mark+" -->\n", "<!-- /"+mark+" -->"
 	before, rest, ok := strings.Cut(string(text), begin)
 	have, after, ok2 := strings.Cut(rest, end)
 	if !ok || !ok2 {

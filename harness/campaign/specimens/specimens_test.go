@@ -121,7 +121,7 @@ func TestSearchesTable(t *testing.T) {
 	if err := WriteTable(&table, all); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"| 3.4.42, 3.5.28, 3.6.9 |", "| 3.6.8 | 2 of 3 | 40 s |", `key a\|b: old`, "| 3.6.9: 6 of 7 runs without it |"} {
+	for _, want := range []string{"| 3.6.8 | 2 of 3 | 40 s |", "| 3.6.9: 6 of 7 runs without it |"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("no %q in\n%s", want, table.String())
 		}
@@ -130,6 +130,10 @@ func TestSearchesTable(t *testing.T) {
 
 // The table names the first release with the fix on each branch, even if searches run a later one.
 func TestTableReleases(t *testing.T) {
+	var table strings.Builder
+	if err := WriteBugs(&table); err != nil {
+		t.Fatal(err)
+	}
 	for id, want := range map[string]string{
 		"15656":               "3.4.0–3.4.25, 3.5.0–3.5.8 | 3.4.26, 3.5.9",
 		"14891":               "3.5.6 | 3.5.7",
@@ -138,8 +142,8 @@ func TestTableReleases(t *testing.T) {
 		"22376":               "3.4.34–3.4.x, 3.5.16–3.5.x, 3.6.0 and later | open",
 	} {
 		b, _ := known.Find(id)
-		if got := affected(b) + " | " + fixedIn(b); got != want {
-			t.Errorf("%s: got %q, want %q", id, got, want)
+		if !strings.Contains(table.String(), b.Title+" | "+want+" |\n") {
+			t.Errorf("%s: no %q in\n%s", id, want, table.String())
 		}
 	}
 }

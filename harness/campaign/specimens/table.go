@@ -9,20 +9,29 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/known"
-	"github.com/whitewater-kv/whitewater/internal/escape"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
+
+// WriteBugs writes a row for each known bug, with the releases that have it and those that fix it.
+func WriteBugs(w io.Writer) error {
+	out := bufio.NewWriter(w)
+	fmt.Fprintln(out, "| bug | what goes wrong | affected | fixed in |")
+	fmt.Fprintln(out, "|---|---|---|---|")
+	for i := range known.All {
+		b := &known.All[i]
+		fmt.Fprintf(out, "| [%s](%s) | %s | %s | %s |\n", b.ID(), b.URL(), b.Title, affected(b), fixedIn(b))
+	}
+	return out.Flush()
+}
 
 // WriteTable writes a row for each specimen that was searched for. Searches without success count as longer than all others.
 func WriteTable(w io.Writer, all []Search) error {
 	out := bufio.NewWriter(w)
-	fmt.Fprintln(out, "| bug | affected | fixed in | scenario | tested on | found | median time | example of a finding | control |")
-	fmt.Fprintln(out, "|---|---|---|---|---|---|---|---|---|")
+	fmt.Fprintln(out, "| bug | scenario | tested on | found | median time | control |")
+	fmt.Fprintln(out, "|---|---|---|--:|--:|---|")
 	for i := range known.All {
 		b := &known.All[i]
 		var times []float64
 		var successes, clean, fixed int
-		var example string
 		for _, f := range all {
 			if f.id() != b.ID() {
 				continue
@@ -32,7 +41,6 @@ func WriteTable(w io.Writer, all []Search) error {
 				seconds = -1
 			} else {
 				successes++
-				example = f.Finding // of the newest search
 			}
 			times = append(times, seconds)
 			fixed += f.FixedRuns
@@ -45,8 +53,8 @@ func WriteTable(w io.Writer, all []Search) error {
 		if b.Open() {
 			control = "–"
 		}
-		fmt.Fprintf(out, "| [%s](%s): %s | %s | %s | `%s` | %s | %d of %d | %s | %s | %s |\n", b.ID(), b.URL(), b.Title, affected(b), fixedIn(b),
-			b.Specimen.Scenario, b.Specimen.Bad, successes, len(times), medianTime(times), escape.Markdown(summary.Clip(example, 160)), control)
+		fmt.Fprintf(out, "| [%s](%s) | `%s` | %s | %d of %d | %s | %s |\n", b.ID(), b.URL(), b.Specimen.Scenario, b.Specimen.Bad,
+			successes, len(times), medianTime(times), control)
 	}
 	return out.Flush()
 }
@@ -89,18 +97,9 @@ func fixedIn(b *known.Bug) string {
 		return strings.Join(fixes, ", ")
 	}
 	if newest := b.Affected[len(b.Affected)-1]; newest.Fixed == 0 {
-		fixes = append(fixes, nextBranch(newest.Minor)+".0")
+		fixes = append(fixes, b.FixedFor(fmt.Sprintf("%s.%d", newest.Minor, newest.First)))
 	}
 	return fmt.Sprintf("%s (no fix for %s)", strings.Join(fixes, ", "), strings.Join(unfixed, ", "))
-}
-
-// nextBranch returns "3.7" for "3.6".
-func nextBranch(branch string) string {
-	var major, minor int
-	if _, err := fmt.Sscanf(branch, "%d.%d", &major, &minor); err != nil {
-		panic(fmt.Sprintf("the list of known bugs has %q, which is not a release branch", branch))
-	}
-	return fmt.Sprintf("%d.%d", major, minor+1)
 }
 
 // medianTime is the median of times in seconds, of which negative ones stand for searches without success.
