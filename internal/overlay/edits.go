@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Toolchains has a toolchain for each release of Go that the edits are made for, oldest first. docs/SIMULATION.md says how to add a release.
+// Toolchains has a toolchain for each release of Go that the edits are made for, oldest first. The package's documentation says how to add one.
 var Toolchains = []string{"go1.26.8", "go1.27.3"}
 
 // Supports reports whether the edits are made for the release of a toolchain, such as "go1.26.2".
