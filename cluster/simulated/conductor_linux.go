@@ -41,6 +41,7 @@ type Conductor struct {
 	tasks     []func()   // to be done before the next turn
 	timer     *time.Timer
 	next      instant // for which the timer is set; 0 = the conductor is awake
+	sampled   instant // when a traced simulation last looked at all goroutines
 	numbers   int
 	network   network
 	refused   *Unsimulated // the first such call

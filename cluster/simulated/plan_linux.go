@@ -3,15 +3,25 @@ package simulated
 import (
 	"slices"
 	"syscall"
+	"time"
 	"unsafe"
 
 	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 )
 
-// followPlan halts or branches, if the time for that has come. c.mu is held, and no process is in a turn.
+// sampleEvery is how often the processes of a traced simulation note their goroutines. That shows where those usually wait.
+const sampleEvery = instant(400 * time.Millisecond)
+
+// followPlan samples, halts, or branches, if the time for that has come. c.mu is held, and no process is in a turn.
 func (c *Conductor) followPlan(at instant) {
 	plan := c.plan
+	if plan.Trace && at >= c.sampled+sampleEvery {
+		c.sampled = at
+		for _, p := range c.processes {
+			p.look(wire.AtShutdown)
+		}
+	}
 	if plan.HaltAt != 0 && at >= instant(plan.HaltAt) {
 		plan.HaltAt = 0
 		for _, p := range c.processes {

@@ -68,7 +68,6 @@ func (p *Process) change(do func()) (err error) {
 // Stop implements machine.Process. The signal is a real one, which the process notices in its next turn.
 func (p *Process) Stop(ctx context.Context) error {
 	_ = p.change(func() { // if it has ended, that is as good
-		p.look(wire.AtShutdown)
 		p.asked, p.paused, p.next = append(p.asked, "stopped"), false, now()
 		_ = syscall.Kill(p.pid, syscall.SIGTERM) // it wasn't waited for, so it exists
 	})

@@ -21,6 +21,7 @@ import (
 // entry is a line of a catalog.
 type entry struct {
 	Name string `json:"name"`
+	Kind string `json:"kind,omitempty"` // of a scenario
 	Doc  string `json:"doc"`
 }
 
@@ -29,44 +30,35 @@ var catalogs = []struct {
 	name, doc string
 	entries   func() ([]entry, error)
 }{
-	{"scenarios", "the scenarios that are built in, and the catalogue of claims", func() (all []entry, err error) {
-		for _, name := range append(scenarios.Builtin(), scenarios.Catalogue()...) {
-			s, err := scenarios.Find(name, scenarios.Names{})
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, entry{name, s.Doc})
-		}
-		return all, nil
-	}},
+	{"scenarios", "the scenarios that are built in, and the catalogue of claims", scenarioEntries},
 	{"workloads", "kinds of load", func() (all []entry, _ error) {
 		for _, w := range workloads.All {
-			all = append(all, entry{w.Name, w.Doc})
+			all = append(all, entry{Name: w.Name, Doc: w.Doc})
 		}
 		return all, nil
 	}},
 	{"faults", "what can be injected", func() (all []entry, _ error) {
 		for _, f := range nemesis.All {
-			all = append(all, entry{f.Name, f.Doc})
+			all = append(all, entry{Name: f.Name, Doc: f.Doc})
 		}
 		return all, nil
 	}},
 	{"checks", "properties that a history is judged by, and what a pass proves", func() (all []entry, _ error) {
 		for _, c := range checker.All {
-			all = append(all, entry{c.Name, c.Doc})
+			all = append(all, entry{Name: c.Name, Doc: c.Doc})
 		}
 		return all, nil
 	}},
 	{"targets", "systems that can be put under test", func() (all []entry, _ error) {
 		for _, d := range drivers.All {
-			all = append(all, entry{d.Name, d.Doc})
+			all = append(all, entry{Name: d.Name, Doc: d.Doc})
 		}
 		return all, nil
 	}},
 	{"clients", "clients that can send the load; any other program can, too", func() (all []entry, _ error) {
-		all = append(all, entry{ownClient, "Whitewater's own client, the default: it sends every request exactly once"})
+		all = append(all, entry{Name: ownClient, Doc: "Whitewater's own client, the default: it sends every request exactly once"})
 		for _, c := range etcd.ClientPrograms {
-			all = append(all, entry{c.Name, c.Doc})
+			all = append(all, entry{Name: c.Name, Doc: c.Doc})
 		}
 		return all, nil
 	}},
@@ -76,10 +68,42 @@ var catalogs = []struct {
 			if m.PerOp {
 				name = "OP." + name
 			}
-			all = append(all, entry{name, m.Doc})
+			all = append(all, entry{Name: name, Doc: m.Doc})
 		}
 		return all, nil
 	}},
+}
+
+// scenarioKinds are in the order in which a newcomer needs them.
+var scenarioKinds = []string{"general", "benchmark", "claim", "control", "one bug"}
+
+// forOneBug are the scenarios that were written to show a known bug. They say little about any other one.
+var forOneBug = []string{
+	"auth-snapshot", "compact-crash", "crash-load", "defrag-crash", "grey-leader", "paused-leader", "read-index-retry", "single-node-load",
+	"single-node-power", "slow-watches", "stalled-leader", "tight-deadlines", "txn-past", "upgrade-after-repairs", "watch-snapshot",
+}
+
+func scenarioEntries() (all []entry, err error) {
+	for _, name := range append(scenarios.Builtin(), scenarios.Catalogue()...) {
+		s, err := scenarios.Find(name, scenarios.Names{})
+		if err != nil {
+			return nil, err
+		}
+		kind := "general"
+		switch {
+		case slices.Contains(forOneBug, name):
+			kind = "one bug"
+		case s.Expect == scenarios.Violation:
+			kind = "control"
+		case slices.Contains(scenarios.Catalogue(), name):
+			kind = "claim"
+		case strings.HasPrefix(name, "bench-"):
+			kind = "benchmark"
+		}
+		all = append(all, entry{name, kind, s.Doc})
+	}
+	slices.SortStableFunc(all, func(a, b entry) int { return slices.Index(scenarioKinds, a.Kind) - slices.Index(scenarioKinds, b.Kind) })
+	return all, nil
 }
 
 // catalogAliases are other names of catalogs.
@@ -121,7 +145,7 @@ func (a *app) list(kind, format string) error {
 		}
 		var rows [][]string
 		for _, e := range all {
-			rows = append(rows, []string{e.Name, e.Doc})
+			rows = append(rows, slices.DeleteFunc([]string{e.Name, e.Kind, e.Doc}, func(cell string) bool { return cell == "" }))
 		}
 		fmt.Fprint(a.out, output.Columns(rows))
 	}

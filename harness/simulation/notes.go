@@ -108,10 +108,14 @@ func (n *note) activity() (doing string, rank int) {
 			return a.doing, i
 		}
 	}
-	if n.text == "runnable" {
+	if n.text == runnable {
 		return "ready to run", waiting - 1
 	}
 	return "waiting (" + n.text + ") for " + time.Duration(n.B).Round(100*time.Microsecond).String(), waiting
 }
 
-const waiting = 10
+const (
+	waiting = 10
+	// runnable is the text of a note about a goroutine that doesn't wait.
+	runnable = "runnable"
+)

@@ -43,8 +43,15 @@ type tracer struct {
 	places     map[placeKey]int
 	files      map[*process]*files
 	dying      map[*process][]note
-	// idle has the places at which goroutines waited when the run was over. That is where they wait for work.
-	idle map[cause.Frame]bool
+	// Goroutines wait for work at the places where many samples have found one.
+	samples  map[sample]bool
+	waitedAt map[cause.Frame]map[sample]bool
+}
+
+// sample is one look at all goroutines of a server.
+type sample struct {
+	of *process
+	at int64
 }
 
 type placeKey struct {
@@ -53,7 +60,10 @@ type placeKey struct {
 }
 
 func newTracer(meta *history.Meta) *tracer {
-	t := &tracer{zero: meta.Epoch.Add(meta.LoadStart), places: map[placeKey]int{}, files: map[*process]*files{}, dying: map[*process][]note{}, idle: map[cause.Frame]bool{}}
+	t := &tracer{
+		zero: meta.Epoch.Add(meta.LoadStart), places: map[placeKey]int{}, files: map[*process]*files{}, dying: map[*process][]note{},
+		samples: map[sample]bool{}, waitedAt: map[cause.Frame]map[sample]bool{},
+	}
 	t.over = meta.Epoch.Add(cmp.Or(max(0, meta.FinalEnd), 1000*time.Hour))
 	return t
 }
@@ -67,17 +77,29 @@ func (t *tracer) take(n *note) {
 			t.files[n.by] = &files{paths: map[int64]string{}, unsynced: map[string]change{}}
 		}
 		t.files[n.by].take(n)
-	case occasion == wire.AtHalt:
-	case occasion == wire.AtKill && n.At < t.over.UnixNano():
+	case !n.by.server || n.At >= t.over.UnixNano():
+	case occasion == wire.AtKill:
 		t.dying[n.by] = append(t.dying[n.by], *n)
-	default:
-		if _, rank := n.activity(); rank == waiting && n.At >= t.over.UnixNano() {
-			if own := n.stack(t.zero, "").Frames; len(own) > 0 {
-				t.idle[own[0]] = true
-			}
-		}
+	case occasion == wire.AtShutdown && n.At >= t.zero.UnixNano():
+		t.sample(n)
 	}
 }
+
+func (t *tracer) sample(n *note) {
+	s := sample{n.by, n.At}
+	if t.samples[s] = true; n.text == runnable {
+		return
+	}
+	if own := n.stack(t.zero, "").Frames; len(own) > 0 {
+		if t.waitedAt[own[0]] == nil {
+			t.waitedAt[own[0]] = map[sample]bool{}
+		}
+		t.waitedAt[own[0]][s] = true
+	}
+}
+
+// idle reports whether goroutines wait for work at a place.
+func (t *tracer) idle(at cause.Frame) bool { return 3*len(t.waitedAt[at]) > len(t.samples) }
 
 func (t *tracer) pause(n *note) {
 	key := placeKey{n.by.program.Sum, n.Stack}
@@ -93,7 +115,8 @@ func (t *tracer) pause(n *note) {
 
 func (t *tracer) finish() *cause.Trace {
 	for by, goroutines := range t.dying {
-		d := cause.Death{Member: by.name, At: time.Unix(0, goroutines[0].At).Sub(t.zero), Busy: t.busy(goroutines)}
+		d := cause.Death{Member: by.name, At: time.Unix(0, goroutines[0].At).Sub(t.zero)}
+		d.Busy, d.Waiting = t.busy(goroutines)
 		if f := t.files[by]; f != nil {
 			d.Unsynced = f.list(t.zero)
 		}
@@ -104,19 +127,22 @@ func (t *tracer) finish() *cause.Trace {
 	return &t.Trace
 }
 
-// busy returns the stacks of the goroutines that weren't waiting for work, each once.
-func (t *tracer) busy(goroutines []note) (stacks []cause.Stack) {
+// busy returns the stacks of the goroutines that weren't waiting for work, each once. blocked are those that wait for something else than a file.
+func (t *tracer) busy(goroutines []note) (working, blocked []cause.Stack) {
+	var stacks []cause.Stack
 	rank := func(n *note) int { _, rank := n.activity(); return rank }
 	slices.SortStableFunc(goroutines, func(a, b note) int { return cmp.Or(cmp.Compare(rank(&a), rank(&b)), cmp.Compare(a.B, b.B)) })
 	for _, n := range goroutines {
 		doing, rank := n.activity()
 		s := n.stack(t.zero, doing)
 		repeated := slices.ContainsFunc(stacks, func(other cause.Stack) bool { return slices.Equal(other.Frames, s.Frames) })
-		if len(s.Frames) > 0 && !repeated && (rank < waiting || !t.idle[s.Frames[0]]) {
-			stacks = append(stacks, n.by.program.withSource(s))
+		if len(s.Frames) > 0 && !repeated && (rank < waiting || !t.idle(s.Frames[0])) {
+			if stacks = append(stacks, n.by.program.withSource(s)); rank < waiting {
+				working = stacks
+			}
 		}
 	}
-	return stacks
+	return working, stacks[len(working):]
 }
 
 // files follows what one process has written and synced.
@@ -138,7 +164,9 @@ func (f *files) take(n *note) {
 	case wire.Opened:
 		f.paths[n.A] = from
 	case wire.Wrote:
-		f.unsynced[file] = change{*n, f.unsynced[file].bytes + n.B}
+		if n.B > 0 {
+			f.unsynced[file] = change{*n, f.unsynced[file].bytes + n.B}
+		}
 	case wire.Synced:
 		maps.DeleteFunc(f.unsynced, func(name string, c change) bool { return (n.A < 0 || name == file) && c.At <= n.B })
 	case wire.Renamed:

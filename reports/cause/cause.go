@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 )
 
@@ -97,6 +98,22 @@ type Point struct {
 type Span struct {
 	From time.Duration `json:"from"`
 	To   time.Duration `json:"to"`
+}
+
+// Decisive returns the moment to look at, and the member to look at if one stands out. That is the point of no return, or else the moment
+// just before a crash. c may be nil.
+func (c *Cause) Decisive() (at time.Duration, member string, found bool) {
+	if c == nil {
+		return 0, "", false
+	}
+	if i := slices.IndexFunc(c.Claims, func(claim Claim) bool { return len(claim.Stacks) > 0 }); i >= 0 {
+		first := c.Claims[i].Stacks[0]
+		at, member, found = first.At-time.Millisecond, first.Member, c.Claims[i].Kind == Crash
+	}
+	if c.Decided != nil {
+		at, found = c.Decided.To, true
+	}
+	return at, member, found
 }
 
 // Read returns the cause that is stored in the directory of a run, or nil if there is none.

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -54,5 +55,19 @@ func TestRead(t *testing.T) {
 	}
 	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), File) {
 		t.Errorf("got %v, want an error that names the file", err)
+	}
+}
+
+func TestDecisive(t *testing.T) {
+	crash := Claim{Kind: Crash, Stacks: []Stack{{Member: "n3", At: 2 * time.Second}}}
+	pause := Claim{Kind: Pause, Stacks: []Stack{{Member: "n1", At: time.Second}}}
+	for want, c := range map[string]*Cause{
+		"0s  false":      nil,
+		"1.999s n3 true": {Claims: []Claim{{Kind: NoTiming}, crash}},
+		"1.001s n1 true": {Claims: []Claim{pause, crash}, Decided: &Span{time.Second, 1001 * time.Millisecond}},
+	} {
+		if at, member, found := c.Decisive(); fmt.Sprintf("%v %s %v", at, member, found) != want {
+			t.Errorf("got %v, %q, %v, want %s", at, member, found, want)
+		}
 	}
 }

@@ -25,8 +25,10 @@ type Paused struct {
 type Death struct {
 	Member string        `json:"member"`
 	At     time.Duration `json:"at"`
-	// Busy are the goroutines that weren't waiting for work. Those in a file operation come first, and then those that ran last.
+	// Busy are the goroutines that were in a file operation, in a pause, or ready to run.
 	Busy []Stack `json:"busy,omitempty"`
+	// Waiting are those that waited at a place where few do, so that they were in the middle of something. Those that ran last come first.
+	Waiting []Stack `json:"waiting,omitempty"`
 	// Unsynced has the last change of each file and directory that no sync had followed, the latest first.
 	Unsynced []Stack `json:"unsynced,omitempty"`
 }

@@ -92,28 +92,26 @@ func (s *Summary) steps() []Step {
 	return []Step{{c.Replay, "repeats the run from its start"}, {c.check(), "checks the history again"}}
 }
 
-// stop is the step that stops a simulated cluster at the point of no return, or else at the first symptom.
+// stop is the step that stops a simulated cluster at the decisive moment if experiments have found one, or else at the first symptom.
 func (s *Summary) stop() Step {
-	cause := s.cause()
-	if s.Reproduce.Commands.Stop == "" || cause == nil {
+	symptom := s.cause()
+	if s.Reproduce.Commands.Stop == "" || symptom == nil {
 		return Step{}
 	}
-	at, member := min(cause.Lead.At, max(s.Meta.FinalEnd, s.Meta.LoadEnd))-s.Meta.LoadStart, string(cause.Lead.Node)
-	at -= time.Millisecond // a member that crashes is still there then
-	if s.Cause != nil && s.Cause.Decided != nil && len(s.Cause.Claims) > 0 {
-		at = s.Cause.Decided.To
-		if stacks := s.Cause.Claims[0].Stacks; len(stacks) > 0 {
-			member = stacks[0].Member
-		}
+	purpose := "stops the cluster at the decisive moment and prints the stacks; with --debug, it waits for Delve"
+	at, member, found := s.Cause.Decisive()
+	if !found {
+		at = min(symptom.Lead.At, max(s.Meta.FinalEnd, s.Meta.LoadEnd)) - s.Meta.LoadStart - time.Millisecond // a member that crashes is still there
+		purpose = "stops the cluster at the first symptom and prints the stacks; with --debug, it waits for Delve"
+	}
+	if s.Cause == nil {
+		purpose = "stops the cluster at the first symptom and prints the stacks; the command shrink --simulate searches for the cause"
 	}
 	command := fmt.Sprintf("%s --stop-at %.3fs", s.Reproduce.Commands.Stop, at.Seconds())
-	if slices.Contains(s.Meta.Nodes, history.NodeID(member)) {
-		command += " --member " + member
+	if node := cmp.Or(history.NodeID(member), symptom.Lead.Node); slices.Contains(s.Meta.Nodes, node) {
+		command += " --member " + string(node)
 	}
-	if s.Cause != nil {
-		return Step{command, "stops the cluster at the decisive moment and prints the stacks; with --debug, it waits for Delve"}
-	}
-	return Step{command, "stops the cluster at the first symptom and prints the stacks; the command shrink --simulate searches for the cause"}
+	return Step{command, purpose}
 }
 
 // repair is the step that gets around a known bug of upgrades, if the violation is one.

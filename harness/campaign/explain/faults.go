@@ -64,7 +64,7 @@ func (l *lab) noteCrashes(r *run) {
 	}
 	c := crashed{map[string]bool{}, r.symptom != nil}
 	for _, d := range deaths {
-		for _, s := range slices.Concat(d.Busy, d.Unsynced) {
+		for _, s := range slices.Concat(d.Busy, d.Unsynced, d.Waiting) {
 			for _, f := range s.Frames {
 				c.activities[f.Function] = true
 			}
@@ -126,7 +126,7 @@ func (l *lab) describe(d cause.Death) (claim cause.Claim, activity string) {
 		return 1
 	}
 	unsynced := d.Unsynced[:min(len(d.Unsynced), mostUnsynced)]
-	stacks := slices.Concat(d.Busy, unsynced)
+	stacks := slices.Concat(d.Busy, unsynced, d.Waiting)
 	slices.SortStableFunc(stacks, func(a, b cause.Stack) int { return cmp.Compare(chance(a), chance(b)) })
 	claim = cause.Claim{Kind: cause.Crash, Stacks: stacks[:min(len(stacks), mostStacks)]}
 	for _, s := range unsynced {
