@@ -19,6 +19,8 @@ const File = "cause.json"
 
 // Cause is the result of all experiments with one violation. Times count from the start of the measured load, as those in results do.
 type Cause struct {
+	// Symptom is the title of the run's symptom that is explained. A run can have several.
+	Symptom string `json:"symptom,omitempty"`
 	// Claims has at least one item. If nothing was found, that item says so.
 	Claims []Claim `json:"claims"`
 	// Curve says how often the violation showed when the run was repeated exactly up to a moment, and went on with other choices.

@@ -56,7 +56,7 @@ func newCauseView(c *cause.Cause) *causeView {
 	}
 	v := &causeView{}
 	if c.Runs > 0 {
-		v.Effort = fmt.Sprintf("The experiments took %s runs and %.0f s of CPU time.", count(c.Runs), c.Seconds)
+		v.Effort = fmt.Sprintf("The experiments took %s runs and %.0f s.", count(c.Runs), c.Seconds)
 	}
 	for _, claim := range first(c.Claims, claimsShown) {
 		out := causeClaim{Says: claim.Says, Unsynced: first(claim.Unsynced, unsyncedShown)}

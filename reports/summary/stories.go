@@ -18,12 +18,15 @@ func (s *Summary) tell(h *history.History, opts Options) {
 		sources = opts.Sources()
 	}
 	run, main := story.NewRun(h, sources), s.cause()
-	if main == nil && opts.Cause != nil { // the experiments were about a known bug that was set aside
-		main = &s.Symptoms[0]
+	if opts.Cause != nil { // the experiments may be about a second symptom, or about a known bug that was set aside
+		explained := slices.IndexFunc(s.Symptoms, func(y symptom.Symptom) bool { return y.Title == opts.Cause.Symptom })
+		if explained >= 0 || main == nil {
+			main = &s.Symptoms[max(0, explained)]
+		}
 	}
 	for i := range s.Symptoms {
 		found := &s.Symptoms[i]
-		y := s.symptomOf(h, found, found == main)
+		y := s.symptomOf(h, found, found == s.cause())
 		if found == main {
 			y.Cause = opts.Cause
 		}

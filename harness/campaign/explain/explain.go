@@ -140,7 +140,7 @@ func (l *lab) explain(s scenarios.Scenario) (e Explained) {
 	origin = timing.origin
 	claims, crashKey := l.studyFaults(origin, timing.rate)
 	e.Cause = l.conclude(append(timing.claims, claims...)...)
-	e.Cause.Curve, e.Cause.Decided = timing.curve.points(), timing.curve.decided
+	e.Cause.Symptom, e.Cause.Curve, e.Cause.Decided = origin.symptom.Title, timing.curve.points(), timing.curve.decided
 	if e.Key = timing.key; e.Key == "" {
 		e.Key = crashKey
 	}
