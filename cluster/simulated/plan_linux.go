@@ -19,7 +19,7 @@ func (c *Conductor) followPlan(at instant) {
 	if plan.Trace && at >= c.sampled+sampleEvery {
 		c.sampled = at
 		for _, p := range c.processes {
-			p.look(wire.AtShutdown)
+			p.look(wire.AtSample)
 		}
 	}
 	if plan.HaltAt != 0 && at >= instant(plan.HaltAt) {

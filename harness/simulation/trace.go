@@ -80,7 +80,7 @@ func (t *tracer) take(n *note) {
 	case !n.by.server || n.At >= t.over.UnixNano():
 	case occasion == wire.AtKill:
 		t.dying[n.by] = append(t.dying[n.by], *n)
-	case occasion == wire.AtShutdown && n.At >= t.zero.UnixNano():
+	case occasion == wire.AtSample && n.At >= t.zero.UnixNano():
 		t.sample(n)
 	}
 }

@@ -200,8 +200,8 @@ func TestBlamesNoInnocentPlace(t *testing.T) {
 		if e.Key != "" || e.Run.Scenario.Timing.Asked() || strings.Contains(e.Cause.Text(), "much likelier") {
 			t.Errorf("with a chance of %g:\n%s", chance, e.Cause.Text())
 		}
-		if chance == 0 && kinds(e) != "not-located no-return" {
-			t.Errorf("it must say that it found no place:\n%s", e.Cause.Text())
+		if chance == 0 && (kinds(e) != "not-located no-return" || !strings.Contains(e.Cause.Text(), "store.f13")) {
+			t.Errorf("it must say that it found no place, and show the pause at the point of no return:\n%s", e.Cause.Text())
 		}
 	}
 }

@@ -150,6 +150,13 @@ func (r *run) loadStart() time.Duration {
 	return max(0, r.meta.Epoch.Sub(simulation.Epoch())) + r.meta.LoadStart
 }
 
+// stackOf returns the stack of one of the run's pauses.
+func (r *run) stackOf(p cause.Paused) cause.Stack {
+	s := r.trace.Places[p.Place]
+	s.Member, s.At = p.Member, p.At
+	return s
+}
+
 // mostUnjudged is after how many runs without a verdict an arm gets no more.
 const mostUnjudged = 4
 

@@ -38,7 +38,7 @@ func suspectsOf(origin *run, c *curve) (all []suspect) {
 	var weights []float64
 	from, _ := c.span()
 	for _, p := range origin.trace.Pauses {
-		stack := origin.trace.Places[p.Place]
+		stack := origin.stackOf(p)
 		if len(stack.Frames) == 0 {
 			continue
 		}
@@ -47,7 +47,6 @@ func suspectsOf(origin *run, c *curve) (all []suspect) {
 		if before := symptomAt - p.At; p.Member == string(lead.Node) && before >= 0 && before < 10*usualLength {
 			score += .01
 		}
-		stack.Member, stack.At = p.Member, p.At
 		s := suspect{kind: cause.Pause, length: max(p.For.Round(time.Millisecond), usualLength), stack: stack, score: score}
 		s.from = min(from, p.At) - step
 		switch i := slices.IndexFunc(all, s.samePlace); {

@@ -179,14 +179,26 @@ func (c *curve) points() (points []cause.Point) {
 	return points
 }
 
-// claims says where the point of no return is, if there is one.
-func (c *curve) claims() []cause.Claim {
+// claims says where the point of no return is, if there is one. If one or two pauses of the run begin just then, they are what separates the
+// runs with the violation from the others. Those that earlier claims have named aren't repeated.
+func (c *curve) claims(origin *run, earlier []cause.Claim) []cause.Claim {
 	if c.decided == nil {
-		return nil
+		return earlier
 	}
 	from, to := cause.Moment(c.decided.From), cause.Moment(c.decided.To)
-	return []cause.Claim{{
+	claim := cause.Claim{
 		Kind: cause.NoReturn, Says: fmt.Sprintf("The point of no return lies between %s and %s.", from, to),
 		Trials: []cause.Trial{trial(c.after, "runs that go on undisturbed from "+to), trial(c.before, "from "+from)},
-	}}
+	}
+	var pauses []cause.Stack
+	for _, p := range origin.trace.Pauses {
+		if s := origin.stackOf(p); len(s.Frames) > 0 && c.decided.From <= p.At && p.At < c.decided.To {
+			pauses = append(pauses, s)
+		}
+	}
+	named := slices.ContainsFunc(earlier, func(c cause.Claim) bool { return c.Kind == cause.Pause })
+	if len(pauses) > 0 && len(pauses) <= 2 && !named {
+		claim.Says, claim.Stacks = claim.Says+" In that time, only the following pauses begin.", pauses
+	}
+	return append(earlier, claim)
 }

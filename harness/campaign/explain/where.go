@@ -45,7 +45,7 @@ func (l *lab) studyTiming(origin *run) timing {
 	if needed != nil && l.confirm(with, base) {
 		return l.located(needed, with, base)
 	}
-	t.claims = append(l.inThisRun(origin, suspects, base), t.curve.claims()...)
+	t.claims = t.curve.claims(origin, l.inThisRun(origin, suspects, base))
 	return t
 }
 
@@ -143,7 +143,7 @@ func (l *lab) located(needed []suspect, with, without *arm) timing {
 		}
 	}
 	slices.Sort(keys)
-	t.key, t.claims = strings.Join(keys, " and "), append(t.claims, t.curve.claims()...)
+	t.key, t.claims = strings.Join(keys, " and "), t.curve.claims(t.origin, t.claims)
 	return t
 }
 

@@ -59,7 +59,7 @@ type Occasion int64
 
 // The occasions.
 const (
-	AtKill Occasion = iota + 1
-	AtShutdown
-	AtHalt // the whole simulation stands still for the user
+	AtKill   Occasion = iota + 1
+	AtSample          // the conductor asks now and then, to learn where goroutines usually wait
+	AtHalt            // the whole simulation stands still for the user
 )
