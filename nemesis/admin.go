@@ -39,8 +39,8 @@ var moveLeader = Fault{
 
 var defrag = Fault{
 	Name:   "defrag",
-	Doc:    "Have the targets rewrite their database files, one after the other. A member doesn't answer during that time.",
-	Proof:  "the member answers that it is done",
+	Doc:    "Defragment the targets' databases, one after the other. A member doesn't answer while it rewrites its database file.",
+	Proof:  "the member reports that the defragmentation is done",
 	Levers: []Lever{Admin}, Least: 1, Target: at("leader"),
 	Effects: does(history.Slows),
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {

@@ -23,11 +23,13 @@ var (
 	dateShifts  = map[string]shift{"ahead": {jump: 24 * time.Hour, rate: 1}, "behind": {jump: -24 * time.Hour, rate: 1}, "fast": {rate: 1000}}
 )
 
-const clockLimits = "each process has its own clock; how long the kernel lets a thread sleep doesn't change"
+const clockLimits = "only the targets' own clocks change, and a thread that sleeps in the kernel still wakes up after the real duration"
 
 var clock = Fault{
-	Name:   "clock",
-	Doc:    "Change how fast time passes for the targets, and so their timers, timeouts, and leases. fast: four times as fast; slow: a quarter as fast; jump: a minute passes at once, as for a process that was frozen for that long; monotonic: as fast, but the date stays right. Heal by restoring the speed and the date.",
+	Name: "clock",
+	Doc: "Change how fast time passes for the targets, which affects their timers, timeouts, and leases. Heal by restoring the speed and the " +
+		"date. fast: time passes four times as fast. slow: time passes at a quarter of its speed. jump: a minute passes at once, as if the " +
+		"process had been frozen. monotonic: the monotonic clock runs four times as fast, but the date stays right.",
 	Proof:  "the process has read its clock and seen the changed time",
 	Limits: clockLimits,
 	Levers: []Lever{Clocks}, Least: 1, Target: at("leader"),
@@ -46,8 +48,9 @@ var clock = Fault{
 }
 
 var date = Fault{
-	Name:   "date",
-	Doc:    "Change the targets' date, but not their timers and timeouts. ahead: tomorrow; behind: yesterday; fast: a thousand times as fast. Heal by setting it right.",
+	Name: "date",
+	Doc: "Change the targets' date, but not their timers and timeouts. Heal by restoring the date. ahead: the date is one day ahead. behind: the " +
+		"date is one day behind. fast: the date advances a thousand times as fast.",
 	Proof:  "the process has read its date and seen the wrong one",
 	Limits: clockLimits,
 	Levers: []Lever{Clocks}, Least: 1, Target: at("leader"),

@@ -19,8 +19,8 @@ const (
 
 var reset = Fault{
 	Name: "reset",
-	Doc: "Close all connections between the targets and their clients, or the other members, over and over. New ones are accepted. " +
-		"Clients don't learn whether their open requests took effect.",
+	Doc: "Close the targets' connections over and over, but accept new ones. clients: connections to clients are closed, so clients don't learn " +
+		"whether their requests in flight took effect. members: connections to the other members are closed.",
 	Proof:  "connections were closed",
 	Levers: []Lever{Connections}, Least: 1, Target: at("leader"),
 	Shapes: []string{"clients", "members"},
@@ -75,9 +75,9 @@ var bandwidths = map[string]int{"20KB": 20_000, "100KB": 100_000, "5KB": 5_000}
 
 var bandwidth = Fault{
 	Name:   "bandwidth",
-	Doc:    "Limit the links between the targets and the other members to so many bytes per second, in each direction.",
+	Doc:    "Limit the bandwidth between the targets and the other members. The shape is the number of bytes per second in each direction.",
 	Proof:  "bytes wait in the links",
-	Limits: "what waits isn't dropped, so senders see full buffers and no packet loss",
+	Limits: "excess data is queued and never dropped, so senders see full buffers but no packet loss",
 	Levers: []Lever{Links, Connections}, Least: 2, Target: at("leader"),
 	Shapes: []string{"20KB", "100KB", "5KB"}, Effects: does(history.Slows),
 	draws: []choice{

@@ -34,10 +34,12 @@ var damages = map[string]cluster.Damage{
 
 var damage = Fault{
 	Name: "damage",
-	Doc: "Kill a minority (SIGKILL), and damage its files: the newest file of the log, the newest snapshot, or the beginning of the database. flip: one bit; cut: the end is missing; zeros: a part is overwritten. " +
-		"old: all files are as they were a second earlier. value: one bit of one value in the database is wrong, which etcd doesn't notice, so Whitewater reports the wrong data. " +
-		"Heal by starting the members again. One that notices the damage and ends is replaced: removed from the cluster, and added again without its files.",
-	Proof:  "the processes are gone, and the place of the damage is known",
+	Doc: "Kill a minority (SIGKILL), and corrupt its files: the newest file of the log, the newest snapshot, or the beginning of the database. " +
+		"Heal by restarting the members. If a member notices the damage and exits, it is removed from the cluster and added again without any " +
+		"data. *-flip: one bit of the file is flipped. *-cut: the file is truncated. *-zeros: a part of the file is overwritten with zeros. old: " +
+		"all files go back to their state of a second earlier. value: one bit of one value in the database is flipped. etcd doesn't notice " +
+		"that, so Whitewater reports wrong data.",
+	Proof:  "the processes are gone, and the position of the damage is recorded",
 	Levers: []Lever{Processes, Files}, Least: 3, Can: reportsStatus, Target: at("minority"),
 	Shapes: []string{"log-flip", "log-cut", "log-zeros", "snapshot-flip", "snapshot-cut", "snapshot-zeros",
 		"database-flip", "database-cut", "database-zeros", "old", "value"},

@@ -18,8 +18,8 @@ const delayReads = 3
 
 var delay = Fault{
 	Name:   "delay",
-	Doc:    "Delay messages between the targets and the other members, in both directions, with a jitter of half the delay.",
-	Proof:  "the fastest of three linearizable reads at a target takes at least one round trip, or else bytes wait in the links",
+	Doc:    "Delay messages between the targets and the other members, in both directions. The shape is the delay, and the jitter is half of it.",
+	Proof:  "the fastest of three linearizable reads at a target takes at least one delayed round trip, or bytes are waiting in the links",
 	Limits: "within a connection, bytes are only delayed, not lost or reordered",
 	Levers: []Lever{Links}, Least: 2, Target: at("leader"),
 	Shapes: []string{"50ms", "20ms", "200ms"}, Effects: does(history.Slows),

@@ -58,11 +58,14 @@ var diskTargets = []choice{
 
 var brokenDisk = Fault{
 	Name: "disk",
-	Doc: "Let the disks misbehave. slow: each sync takes 100 ms longer. stall: everything that is written, and every sync, waits until the fault is healed. " +
-		"write-errors, read-errors: writes and syncs, or reads, fail with an I/O error. full: nothing can be written, as if there were no space left; files can still be renamed, shortened, and removed. flipped-bits: each read has one wrong bit. " +
-		"For read-errors and flipped-bits, the processes are started again, because the kernel remembers what they have read. Heal by mending the disks, by starting the processes that have ended, and by restarting those that no longer serve writes.",
-	Proof:  "the number of syncs that were slow, of changes that wait, of operations that failed, or of reads with a wrong bit",
-	Limits: "a full disk also refuses to overwrite, as copy-on-write file systems do. etcd doesn't notice wrong bits in its database, so Whitewater may report wrong data",
+	Doc: "Make the targets' disks misbehave. Heal by repairing the disks, and restarting the members that have exited or no longer serve writes. " +
+		"slow: each sync takes 100 ms longer. stall: all writes and syncs block until the fault is healed. write-errors: writes and syncs fail " +
+		"with an I/O error. read-errors: reads fail with an I/O error. full: writes fail for lack of space, but files can still be renamed, " +
+		"truncated, and removed. flipped-bits: each read returns one wrong bit.",
+	Proof: "syncs were slow, writes were blocked, operations failed, or reads returned a wrong bit",
+	Limits: "read-errors and flipped-bits begin with a restart of the processes, because the kernel would otherwise serve their reads from its " +
+		"cache. A full disk also refuses to overwrite data, as copy-on-write file systems do. etcd doesn't notice wrong bits in its database, so " +
+		"Whitewater may report wrong data",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("leader"),
 	Shapes:  []string{"slow", stalled, writeErrors, readErrors, full, flippedBits},
 	Effects: func(shape string) []history.Effect { return diskFaults[orSlow(shape)].effects }, draws: diskTargets,

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -44,7 +45,7 @@ func TestDocsFollowTheCatalogue(t *testing.T) {
 
 func catalogue() string {
 	var b strings.Builder
-	b.WriteString("| fault | default target | what it does | needs | its effect is proved by |\n|---|---|---|---|---|\n")
+	b.WriteString("| fault | default target | [effects](#what-a-fault-does) | what the cluster must offer | evidence that it took effect |\n|---|---|---|---|---|\n")
 	for _, f := range nemesis.All {
 		var levers []string
 		for _, l := range f.Levers {
@@ -54,25 +55,36 @@ func catalogue() string {
 		if f.Least > 1 {
 			nodes = fmt.Sprintf("; %d nodes", f.Least)
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s%s | %s |\n", f.Name, byShape(f, func(shape string) string { return string(f.Target(shape)) }),
+		fmt.Fprintf(&b, "| [`%s`](#%[1]s) | %s | %s | %s%s | %s |\n", f.Name, byShape(f, func(shape string) string { return string(f.Target(shape)) }),
 			byShape(f, func(shape string) string { return effects(f.Effects(shape)) }), strings.Join(levers, ", "), nodes, f.Proof)
 	}
 	b.WriteString("\n")
 	for _, f := range nemesis.All {
-		fmt.Fprintf(&b, "**`%s`.** %s", f.Name, f.Doc)
+		fmt.Fprintf(&b, "### %s\n\n%s\n\n", f.Name, withShapesListed(f.Doc))
 		if len(f.Shapes) > 0 {
-			fmt.Fprintf(&b, " Shapes: `%s`.", strings.Join(f.Shapes, "`, `"))
+			fmt.Fprintf(&b, "Shapes: `%s`.\n\n", strings.Join(f.Shapes, "`, `"))
 		}
 		if f.Limits != "" {
-			fmt.Fprintf(&b, " *Limits:* %s.", f.Limits)
+			fmt.Fprintf(&b, "*Limits:* %s.\n\n", f.Limits)
 		}
-		b.WriteString("\n\n")
 	}
-	b.WriteString("### What a fault does\n\n| effect | what happens to the targets | what checkers and reports make of it |\n|---|---|---|\n")
+	b.WriteString("## What a fault does\n\nEach fault declares its *effects*. Checks use them to decide what a correct store may do during the fault.\n\n")
+	b.WriteString("| effect | what happens to the targets | what it means for the checks |\n|---|---|---|\n")
 	for _, e := range history.Effects {
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", e.Effect, e.Doc, e.Judged)
 	}
 	return b.String()
+}
+
+// shapeSentence matches the beginning of a sentence that describes shapes, such as ". slow: ".
+var shapeSentence = regexp.MustCompile(`\. ([a-z*][a-z-]*(?:, [a-z-]+)*): `)
+
+// withShapesListed turns the sentences about shapes, with which a fault's description ends, into a list.
+func withShapesListed(doc string) string {
+	listed := shapeSentence.ReplaceAllStringFunc(doc, func(start string) string {
+		return ".\n- `" + strings.ReplaceAll(strings.Trim(start, ".: "), ", ", "`, `") + "`: "
+	})
+	return strings.Replace(listed, "\n", "\n\n", 1)
 }
 
 // byShape returns the value of the default shape, then those of shapes with another value.

@@ -25,10 +25,11 @@ const (
 
 var greyLeader = Fault{
 	Name: "grey-leader",
-	Doc: "Let the leader degrade: each direction of its links is delayed, then cut, at its own time; then the process is paused. Heal by resuming it and " +
-		"opening the links one by one in random order, so that a replaced leader still works with old messages. Unlike after a sudden, symmetric cut, old acknowledgements of completed requests are still on their way.",
+	Doc: "Make the leader fail gradually. Each direction of each of its links is first delayed and then cut, at different times. Finally, the " +
+		"process is paused. Heal by resuming it and reopening the links one by one in random order. The old leader then receives acknowledgments " +
+		"that were sent before it was replaced, which rarely happens after a sudden partition.",
 	Proof:  "the operating system reports the process as stopped, and bytes are stuck in its links",
-	Limits: "a link is opened as a whole, not message by message",
+	Limits: "a link is reopened as a whole, not message by message",
 	Levers: []Lever{Processes, Links}, Least: 3, Target: at("leader"),
 	Effects: does(history.Slows, history.CutsLinks, history.Isolates, history.Freezes),
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {

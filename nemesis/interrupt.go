@@ -15,7 +15,7 @@ const interruptWithin = 150 * time.Millisecond
 
 const (
 	interruptProof  = "the operating system no longer has the processes"
-	interruptLimits = "the exact time of death differs by milliseconds when a run is repeated"
+	interruptLimits = "when a run is repeated in real time, the moment of the kill differs by milliseconds"
 )
 
 // interruptTargets are mostly members without which the others can continue to write: while nothing is written, no bug shows.
@@ -29,7 +29,7 @@ var interruptTargets = []choice{
 
 var killDefrag = Fault{
 	Name:   "kill-defrag",
-	Doc:    "Have the targets rewrite their database files, and kill them within 150 ms of the start; heal by starting them again.",
+	Doc:    "Start a defragmentation on the targets, and kill them within 150 ms. Heal by restarting them.",
 	Proof:  interruptProof,
 	Limits: interruptLimits,
 	Levers: []Lever{Processes, Admin}, Least: 1, Target: at("leader"),
@@ -44,7 +44,7 @@ var killDefrag = Fault{
 
 var killCompact = Fault{
 	Name:   "kill-compact",
-	Doc:    "Compact the store to its last 100 revisions, and kill the targets within 150 ms of the start; heal by starting them again.",
+	Doc:    "Start a compaction of the store to its last 100 revisions, and kill the targets within 150 ms. Heal by restarting them.",
 	Proof:  interruptProof,
 	Limits: interruptLimits,
 	Levers: []Lever{Processes, Admin}, Least: 1, Can: reportsStatus, Target: at("leader"),

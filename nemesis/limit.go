@@ -11,10 +11,11 @@ import (
 
 var limit = Fault{
 	Name: "limit",
-	Doc: "Let the processes have no more open files, or no more memory, than they have. With files, they can't accept connections or open a file. With memory, " +
-		"they end as soon as they need more. cpu: they get a twentieth of a processor, by a control group; where that isn't permitted, use `duty`. Heal by removing the limit, and by starting those that have ended.",
-	Proof:  "the processes have as much as they may have, or have ended; cpu: the kernel has let them wait",
-	Limits: "the address space is limited, so a process that needs memory gets an error instead of being killed",
+	Doc: "Limit the processes' resources. Heal by removing the limit, and restarting the processes that have exited. files: the processes can't " +
+		"open any more files, or accept connections. memory: the processes can't get any more memory, and exit as soon as they need it. cpu: a " +
+		"control group limits the processes to 5% of one CPU (use `duty` if you may not create control groups).",
+	Proof:  "the processes have reached the limit, or have exited; cpu: the kernel has throttled them",
+	Limits: "the memory limit applies to the address space, so an allocation fails, and the kernel doesn't kill the process",
 	Levers: []Lever{Processes, Limits}, Least: 1, Target: at("leader"),
 	Shapes: []string{string(cluster.OpenFiles), string(cluster.Memory), string(cluster.Processor)},
 	Effects: func(shape string) []history.Effect {

@@ -29,10 +29,11 @@ var crashTargets = []choice{
 const overloaded = "overloaded"
 
 var crashLoop = Fault{
-	Name:   "crash-loop",
-	Doc:    "Kill the processes (SIGKILL) and start them again, over and over: each crashes again within 500 ms after it answers. Heal by leaving them running. overloaded: until then, they run only a tenth of the time, so that they fall behind.",
-	Proof:  "the operating system no longer has the processes at some time",
-	Limits: "written data stays in the machine's page cache; the number of crashes depends on how fast members start",
+	Name: "crash-loop",
+	Doc: "Kill the processes (SIGKILL) and restart them, over and over. Each process is killed again within 500 ms after it starts to answer. " +
+		"Heal by leaving them running. overloaded: the processes also run only a tenth of the time, so that they fall behind.",
+	Proof:  "the processes were seen to be gone at least once",
+	Limits: "written data stays in the machine's page cache. The number of crashes depends on how fast the members start",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
 	Shapes: []string{"plain", overloaded},
 	Effects: func(shape string) []history.Effect {

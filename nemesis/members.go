@@ -18,8 +18,9 @@ const (
 )
 
 var upgrade = Fault{
-	Name:   "upgrade",
-	Doc:    "Upgrade all members to the next release of `target.upgrades`, one after the other, the leader last. It isn't undone when the fault ends.",
+	Name: "upgrade",
+	Doc: "Upgrade all members to the next release in `target.upgrades`, one after the other, with the leader last. The upgrade isn't undone when " +
+		"the fault is healed.",
 	Proof:  upgradeProof,
 	Levers: []Lever{Processes, Releases}, Least: 1, Target: at("all"), Can: reportsStatus,
 	Effects: does(history.Kills),
@@ -28,8 +29,9 @@ var upgrade = Fault{
 }
 
 var downgrade = Fault{
-	Name:   "downgrade",
-	Doc:    "Downgrade all members to the release before, one after the other, the leader last. It isn't undone when the fault ends.",
+	Name: "downgrade",
+	Doc: "Downgrade all members to the previous release, one after the other, with the leader last. The downgrade isn't undone when the fault is " +
+		"healed.",
 	Proof:  upgradeProof,
 	Limits: "etcd can only be downgraded to 3.5 and later",
 	Levers: []Lever{Processes, Releases}, Least: 1, Target: at("all"), Can: reportsStatus,
@@ -40,10 +42,10 @@ var downgrade = Fault{
 
 var replaceMember = Fault{
 	Name: "replace",
-	Doc: "Replace members as if their machines were lost: remove each from the cluster, add it again without its files as a learner, and promote it " +
-		"when it has caught up.",
+	Doc: "Replace the targets as if their machines were lost. Each is removed from the cluster, added again as a learner without any data, and " +
+		"promoted when it has caught up.",
 	Proof:  "the member answers with another ID",
-	Limits: "the new member has the old one's address",
+	Limits: "the new member has the same address as the old one",
 	Levers: []Lever{Processes, Files}, Least: 3, Target: at("follower"), Can: reportsStatus, Patience: rollPatience,
 	Effects: does(history.Kills, history.Removes, history.Replaces), heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {

@@ -15,10 +15,11 @@ const lossOneIn = 5
 
 var lose = Fault{
 	Name: "lose",
-	Doc: "Lose Raft messages between the targets and the other members, as etcd does when a connection breaks or a buffer is full. some: one in five; " +
-		"appends: all entries to the targets, which then fall behind but seem healthy; heartbeats: those to the targets; answers: the targets' acknowledgements.",
+	Doc: "Drop Raft messages between the targets and the other members, as etcd does when a connection breaks or a buffer is full. some: one " +
+		"message in five is dropped. appends: all log entries for the targets are dropped, so they fall behind but look healthy. heartbeats: " +
+		"heartbeats to the targets are dropped. answers: the targets' acknowledgments are dropped.",
 	Proof:  "messages were lost",
-	Limits: "only with etcd; when a member sends a message as a request of its own, it arrives",
+	Limits: "this only works with etcd. Messages that a member sends as separate HTTP requests, outside of its streams, are never dropped",
 	Levers: []Lever{Messages}, Least: 2, Target: at("follower"),
 	Shapes: []string{"some", "appends", "heartbeats", "answers"}, Effects: does(history.Slows, history.CutsLinks),
 	draws: []choice{

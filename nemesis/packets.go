@@ -17,10 +17,12 @@ var disturbances = map[string]cluster.Disturbance{
 
 var packets = Fault{
 	Name: "packets",
-	Doc: "Disturb the IP packets between the targets and the other members, in both directions. loss: one in ten is lost; cut: all are, so that " +
-		"TCP needs seconds to recover; repeat: three in ten arrive twice; reorder: three in ten are overtaken.",
-	Proof:  "packets were lost, repeated, or reordered",
-	Limits: "only etcd's members: on Linux with access to /dev/net/tun, where all messages between members are slower in runs with this fault, or in Kubernetes with Chaos Mesh",
+	Doc: "Disturb the IP packets between the targets and the other members, in both directions. loss: one packet in ten is lost. cut: all packets " +
+		"are lost, so TCP needs seconds to recover. repeat: three packets in ten arrive twice. reorder: three packets in ten arrive out of " +
+		"order.",
+	Proof: "packets were lost, repeated, or reordered",
+	Limits: "this only works with etcd. It needs Linux with access to /dev/net/tun, or Kubernetes with Chaos Mesh. With /dev/net/tun, all messages " +
+		"between members are slower for the whole run",
 	Levers: []Lever{Links, Packets}, Least: 2, Target: at("leader"),
 	Shapes: []string{"loss", "cut", "repeat", "reorder"},
 	Effects: func(shape string) []history.Effect {

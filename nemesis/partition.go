@@ -25,11 +25,13 @@ const (
 
 var partition = Fault{
 	Name: "partition",
-	Doc: "Cut links between members. isolate: each target from all others; majority-minority: the targets from the rest; " +
-		"majorities-ring: every member reaches a majority, and no two reach the same one; bridge: two halves that only the target connects; " +
-		"one-way-out, one-way-in: only messages from the target, or only those to it (one-way: one of both, at random).",
-	Proof:  "every link of the cut is cut, and bytes are stuck in it",
-	Limits: "connections stay open and recover within milliseconds, while TCP needs seconds after real packet loss; bytes that reached a member before the cut are delivered",
+	Doc: "Cut links between members. isolate: each target is cut off from all other members. majority-minority: the targets can reach each other, " +
+		"but not the rest. majorities-ring: every member can reach a majority, but no two members reach the same one. bridge: the cluster is " +
+		"split in two halves, and only the target can reach both. one-way-out: only messages from the target are blocked. one-way-in: only " +
+		"messages to the target are blocked. one-way: one of these two directions is blocked, chosen at random.",
+	Proof: "all affected links are cut, and bytes are waiting in them",
+	Limits: "connections stay open and recover within milliseconds, whereas TCP needs seconds after real packet loss. Bytes that reached a member " +
+		"before the cut are still delivered",
 	Levers: []Lever{Links}, Least: 2,
 	Shapes: []string{isolate, majorityMinority, majoritiesRing, bridge, oneWay, oneWayOut, oneWayIn},
 	draws: []choice{
@@ -74,10 +76,11 @@ var partition = Fault{
 }
 
 var clients = Fault{
-	Name:   "clients",
-	Doc:    "Cut links between clients and members: both ways, requests only, or replies only. A request whose reply is cut takes effect, but its client doesn't learn that.",
-	Proof:  "every link of the cut is cut, and bytes are stuck in it",
-	Limits: "a reply held back by the cut arrives after healing, if its client still waits",
+	Name: "clients",
+	Doc: "Cut the links between the targets and their clients, in both directions, or only for requests or for replies. If only the reply is " +
+		"blocked, the request takes effect, but its client doesn't learn that.",
+	Proof:  "all affected links are cut, and bytes are waiting in them",
+	Limits: "a blocked reply arrives after the fault is healed, if its client is still waiting",
 	Levers: []Lever{Edges}, Least: 1, Target: at("leader"),
 	Shapes: []string{"both", "requests", "replies"}, Effects: does(history.Hides),
 	draws: []choice{

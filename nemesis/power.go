@@ -45,11 +45,14 @@ var powerTargets = []choice{
 
 var powerLoss = Fault{
 	Name: "power-loss",
-	Doc: "Kill the processes (SIGKILL) in the middle of a sync, and drop everything that they had written and not synced; heal by starting them again. " +
-		"torn: any of the sectors and names that weren't synced may survive. at-write, at-name: it happens when something is written, or a file is created, renamed, or removed; at-log, at-snapshot, at-database: when etcd writes or syncs this file; for another store, `on: file:NAME` names the file. " +
-		"lying-syncs: until the fault is healed, syncs report success without making anything durable, and the power fails at its end. Only a store on a broken disk loses data then, but Whitewater reports it like any other loss.",
-	Proof:  "the processes are gone, and there were changes to lose; lying-syncs: the number of syncs without effect",
-	Limits: "the members' disks lose power, not the machine's",
+	Doc: "Kill the processes (SIGKILL) in the middle of a sync, and discard everything that they had written but not synced. Heal by restarting " +
+		"them. torn: a random part of the unsynced sectors and directory changes survives. at-write: the power fails during a write. at-name: " +
+		"the power fails when a file is created, renamed, or removed. at-log, at-snapshot, at-database: the power fails when etcd writes or " +
+		"syncs that file (for another store, name the file with `on: file:NAME`). lying-syncs: syncs report success without making anything " +
+		"durable, and the power fails at the end of the fault. No store can protect its data from such a disk, but Whitewater reports the loss " +
+		"like any other.",
+	Proof:  "the processes are gone, and had unsynced changes; lying-syncs: some syncs were ignored",
+	Limits: "only the members' data directories lose unsynced data, not the machine's real disk",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("all"),
 	Shapes:  []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, lyingSyncs},
 	Effects: does(history.Kills), draws: powerTargets,

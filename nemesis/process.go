@@ -30,7 +30,7 @@ var (
 
 var kill = Fault{
 	Name:   "kill",
-	Doc:    "Kill the processes (SIGKILL); heal by starting them again with their data.",
+	Doc:    "Kill the processes (SIGKILL). Heal by restarting them with their data.",
 	Proof:  "the operating system no longer has the processes",
 	Limits: "written data stays in the machine's page cache, so this is a crash and not a power loss",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
@@ -49,8 +49,8 @@ const patient = "patient"
 
 var stop = Fault{
 	Name: "stop",
-	Doc: "Shut down the processes (SIGTERM), so that a leader can hand over first; heal by starting them again. " +
-		"brief: kill them if they still run after a second. patient: wait for a minute, so that `recovery` can report a shutdown that hangs.",
+	Doc: "Shut down the processes (SIGTERM), which lets a leader transfer its leadership first. Heal by restarting them. brief: a process that " +
+		"still runs after a second is killed. patient: a process gets a minute to exit, so that `recovery` can report a shutdown that hangs.",
 	Proof:  "the operating system no longer has the processes",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
 	Shapes:  []string{"brief", patient},
@@ -76,8 +76,9 @@ func shutDown(ctx context.Context, c *cluster.Cluster, n history.NodeID, patienc
 }
 
 var pause = Fault{
-	Name:   "pause",
-	Doc:    "Pause the processes (SIGSTOP) with their connections open, like a long garbage collection or a stalled machine; heal by resuming them.",
+	Name: "pause",
+	Doc: "Pause the processes (SIGSTOP) with their connections open, as in a long garbage collection or on a stalled machine. Heal by resuming " +
+		"them.",
 	Proof:  "the operating system reports the processes as stopped",
 	Limits: "the kernel still accepts connections and bytes for a paused process",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
@@ -96,9 +97,9 @@ const (
 
 var duty = Fault{
 	Name:   "duty",
-	Doc:    "Let the processes run only a tenth of the time, for 5 to 25 ms at once, as on an overloaded machine.",
-	Proof:  "the operating system reports the processes as stopped at some time",
-	Limits: "on an overloaded machine, processes run slowly all the time; here they run at full speed between pauses",
+	Doc:    "Let the processes run only a tenth of the time, in slices of 5 to 25 ms, as on an overloaded machine.",
+	Proof:  "the operating system reports the processes as stopped at least once",
+	Limits: "the processes run at full speed between pauses, whereas an overloaded machine would slow them down all the time",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
 	Effects: does(history.Slows), draws: pauseTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {

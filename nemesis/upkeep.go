@@ -14,9 +14,9 @@ import (
 
 var removeMember = Fault{
 	Name: "remove",
-	Doc: "Remove the targets from the cluster while they run. Heal by adding them again, without their files. learner: they vote when they have caught " +
-		"up; voter: they vote at once.",
-	Proof:  "the processes end by themselves, as removed members do",
+	Doc: "Remove the targets from the cluster while they are running. Heal by adding them again without any data. learner: they rejoin as " +
+		"learners, and are promoted when they have caught up. voter: they rejoin as voting members at once.",
+	Proof:  "the processes exit by themselves, as removed members do",
 	Levers: []Lever{Processes, Upkeep}, Least: 3, Target: at("follower"), Can: reportsStatus,
 	Shapes: []string{"learner", "voter"}, Effects: does(history.Removes, history.Replaces), Patience: rollPatience,
 	draws: []choice{
@@ -59,10 +59,11 @@ func addAgain(ctx context.Context, c *cluster.Cluster, gone []history.NodeID, le
 
 var lostQuorum = Fault{
 	Name: "lost-quorum",
-	Doc: "Lose all members but the leader, for good. Recover as operators do: make a new cluster of the leader, with its data, and add the others to it, " +
-		"without their files.",
-	Proof:  "the leader leads a cluster of its own",
-	Limits: "only the leader has everything that was acknowledged; if leadership has moved, all members start again, and the next leader is tried",
+	Doc: "Permanently lose all members except the leader. Recover as an operator would: force a new cluster from the leader's data, and add the " +
+		"other members to it without any data.",
+	Proof: "the former leader leads a cluster in which it is the only member",
+	Limits: "only the leader is certain to have every acknowledged write. So if leadership has just moved, all members are restarted, and the fault " +
+		"is tried again with the new leader",
 	Levers: []Lever{Processes, Upkeep}, Least: 3, Target: at("all"), Can: reportsStatus,
 	Effects: does(history.Kills, history.Replaces), Patience: rollPatience, heals: 20 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
@@ -100,10 +101,10 @@ var lostQuorum = Fault{
 
 var restore = Fault{
 	Name: "restore",
-	Doc: "Save a snapshot, and move the store to a new cluster of the same members, which starts with the snapshot's data. When the snapshot is saved, a " +
-		"majority is frozen, and the remaining member must be the last leader, so that nothing that was acknowledged is missing.",
-	Proof:  "the log has fewer entries than the store's revision would need",
-	Limits: "only etcd; the tool that restores snapshots is built when it is first needed",
+	Doc: "Save a snapshot, and restore it into a new cluster of the same members. To make sure that the snapshot has every acknowledged write, a " +
+		"majority is paused first, and the snapshot is taken from the last leader.",
+	Proof:  "the Raft log is too short for the store's revision",
+	Limits: "this only works with etcd. The tool that restores snapshots is built when it is first needed",
 	Levers: []Lever{Processes, Upkeep, Snapshots}, Least: 3, Target: at("all"), Can: reportsStatus, Patience: rollPatience,
 	Effects: does(history.Kills, history.Replaces, history.ResetsTerms), heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
@@ -140,8 +141,9 @@ func fromLeader(ctx context.Context, c *cluster.Cluster, rebuild func(leader his
 
 var quota = Fault{
 	Name: "quota",
-	Doc: "Let the store have no space left: its members refuse writes, as if their databases had reached the quota. Heal as operators do: compact the " +
-		"history, defragment every member, and clear the alarm. reached: wait until that happens by itself, which needs a small quota (`target.args`).",
+	Doc: "Make the store run out of space, so that it refuses writes. Heal as an operator would: compact the store, defragment every member, and " +
+		"clear the alarm. alarm: the alarm is raised directly, as if a database had reached its quota. reached: the fault waits until the load " +
+		"really fills a database, which needs a small quota in `target.args`.",
 	Proof:  "the members report the alarm",
 	Levers: []Lever{Admin, Upkeep}, Least: 1, Target: at("one"), Can: reportsStatus,
 	Shapes: []string{"alarm", "reached"}, Effects: does(history.Fills, history.Compacts, history.Slows), Patience: rollPatience,
