@@ -1,8 +1,3 @@
-// Package check is what all checks share, and all that they may touch beside the history: a Window that moves through a history piece by
-// piece, the Chronicle of the store's changes, and the Findings in which a check files what it has found.
-//
-// A check is either a Follower, which takes the history step by step in bounded memory, or a Func of the whole history. The packages with
-// the checks don't import each other.
 package check
 
 import (

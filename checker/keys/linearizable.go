@@ -1,4 +1,3 @@
-// Package keys checks what the store answers about its keys: order, revisions, isolation, and durability.
 package keys
 
 import (

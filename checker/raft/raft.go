@@ -1,4 +1,3 @@
-// Package raft checks that the members agree with each other and follow Raft's rules, by their logs, messages, and hashes.
 package raft
 
 import (

@@ -1,9 +1,3 @@
-// Package certificate orders operations by the store's own revisions, and checks such an order.
-//
-// A store that numbers its writes says with every answer where the operation stands in its history. That order needs
-// no search: it is replayed once, in O(n log n), and either explains every answer and agrees with real time, which makes
-// it a certificate of strict serializability that a Verifier checks again with other code; or one answer differs, which is
-// found with the operations that show it. Operations of unknown outcome are placed by what was seen of them.
 package certificate
 
 import (

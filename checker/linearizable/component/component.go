@@ -1,10 +1,3 @@
-// Package component decides, by search on the whole store's model, what a history says of keys that belong together.
-//
-// A store without revisions gives no order to follow, and a range, a transaction, a range delete or a lease says more
-// than single registers can: how keys stood at one moment. Keys that such a request joins are a component. Components
-// share no request, so that each is an object of its own, and the history is linearizable if every one of them is
-// (Herlihy and Wing, "Linearizability", 1990, theorem 1). Within one, Wing and Gong's search runs with package model's
-// store as its state. Revisions are not looked at: values, presence, counts and versions decide.
 package component
 
 import (
