@@ -34,28 +34,39 @@ var services = []protoreflect.FullName{"etcdserverpb.KV", "etcdserverpb.Lease", 
 
 // unsent are the methods and fields that no workload sends, with the reason. One for a method is also for its fields.
 var unsent = map[string]string{
-	"KV/RangeStream.sort_order":              "refused: parts come in the order of keys",
-	"KV/RangeStream.sort_target":             "refused: parts come in the order of keys",
-	"KV/RangeStream.min_mod_revision":        "refused",
-	"KV/RangeStream.max_mod_revision":        "refused",
-	"KV/RangeStream.min_create_revision":     "refused",
-	"KV/RangeStream.max_create_revision":     "refused",
-	"Auth/UserAdd.hashedPassword":            "etcd's client hashes no passwords, either",
+	"KV/RangeStream.sort_order":              "etcd refuses it, because a stream is always sorted by key",
+	"KV/RangeStream.sort_target":             "etcd refuses it, because a stream is always sorted by key",
+	"KV/RangeStream.min_mod_revision":        "etcd refuses it",
+	"KV/RangeStream.max_mod_revision":        "etcd refuses it",
+	"KV/RangeStream.min_create_revision":     "etcd refuses it",
+	"KV/RangeStream.max_create_revision":     "etcd refuses it",
+	"Auth/UserAdd.hashedPassword":            "etcd's own client doesn't send hashed passwords either",
 	"Auth/UserAdd.options.no_password":       "such users log in with certificates",
-	"Auth/UserChangePassword.hashedPassword": "etcd's client hashes no passwords, either",
+	"Auth/UserChangePassword.hashedPassword": "etcd's own client doesn't send hashed passwords either",
 	"Auth/AuthEnable":                        "Whitewater calls it before the load",
 	"Cluster/MemberAdd":                      "faults that replace a member call it",
 	"Cluster/MemberRemove":                   "faults that replace a member call it",
 	"Cluster/MemberPromote":                  "faults that replace a member call it",
-	"Maintenance/Alarm.action":               "the fault that fills the store raises and clears alarms",
-	"Maintenance/Alarm.alarm":                "the fault that fills the store raises and clears alarms",
-	"Maintenance/Alarm.memberID":             "the fault that fills the store raises and clears alarms",
+	"Maintenance/Alarm.action":               "the fault `quota` raises and clears alarms",
+	"Maintenance/Alarm.alarm":                "the fault `quota` raises and clears alarms",
+	"Maintenance/Alarm.memberID":             "the fault `quota` raises and clears alarms",
 	"Maintenance/Status":                     "Whitewater calls it every 200 ms",
 	"Maintenance/Defragment":                 "the fault `defrag` calls it",
 	"Maintenance/Snapshot":                   "the fault `restore` calls it",
 	"Maintenance/MoveLeader":                 "the fault `move-leader` calls it",
 	"Maintenance/Downgrade":                  "the fault `downgrade` calls it",
 }
+
+// apiIntroduction is the beginning of docs/API.md.
+const apiIntroduction = "# Coverage of etcd's API\n\n" +
+	"This page shows which parts of etcd's API Whitewater tests. Use it to find a workload that sends the requests that your application depends on.\n" +
+	"For example, only the workload `api` sorts a range (`Range.sort_order`), so this command tests sorting:\n\n" +
+	"```\n" +
+	"whitewater run --workload api\n" +
+	"```\n\n" +
+	"The tables of requests list every method and field, with the [workloads](WORKLOADS.md) that set it to a value other than its default. The\n" +
+	"[last table](#answers) lists the fields of responses, with the [checks](CHECKING.md) that judge them. Where an entry says \"none\", it gives the\n" +
+	"reason. A test generates this page from the requests that the workloads really send.\n"
 
 // docs/API.md lists every field of every request, and the workloads that send it. The client sends what the workloads ask for to a server
 // that notes which fields are set.
@@ -88,8 +99,7 @@ func TestAPICoverage(t *testing.T) {
 		c.Close()
 	}
 	const file = "../../docs/API.md"
-	got := "# etcd's API\n\nFor every field of every request: the workloads that send it with another value than the default, or why none does. " +
-		"[For answers](#answers):\nthe checks that judge it, or why none does.\n" + w.table(t) + answersTable(t)
+	got := apiIntroduction + w.table(t) + answersTable(t)
 	if os.Getenv("WHITEWATER_UPDATE") != "" {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)

@@ -13,30 +13,30 @@ import (
 // answerFields say what checks the fields of etcd's answers, or why nothing does. A message's name stands for those of its fields that
 // have no line of their own.
 var answerFields = []struct{ fields, checked string }{
-	{"ResponseHeader.cluster_id ResponseHeader.member_id", "the client: an answer from another member has an unknown outcome"},
+	{"ResponseHeader.cluster_id ResponseHeader.member_id", "Whitewater's client: if the wrong member answers, the operation's outcome is unknown"},
 	{"ResponseHeader.revision", "`revisions`, `linearizable`, `serializable`, `watch`"},
-	{"ResponseHeader.raft_term", "none: it only tells `lease` whose promise a keep-alive was. `leader-terms` uses statuses, logs, and messages"},
+	{"ResponseHeader.raft_term", "none: `lease` only uses it to learn which leader acknowledged a keep-alive. `leader-terms` uses statuses, logs, and Raft messages instead"},
 	{"KeyValue RangeResponse RangeStreamResponse PutResponse DeleteRangeResponse TxnResponse ResponseOp", "`linearizable`, `revisions`"},
 	{"LeaseGrantResponse LeaseKeepAliveResponse.TTL LeaseTimeToLiveResponse.grantedTTL", "`lease`"},
 	{"LeaseKeepAliveResponse.ID LeaseTimeToLiveResponse.ID", "none: each call is about one lease"},
 	{"LeaseTimeToLiveResponse.TTL", "`lease`"},
-	{"LeaseTimeToLiveResponse.keys", "`auth`. They aren't compared with the store, because the answer isn't of one revision"},
+	{"LeaseTimeToLiveResponse.keys", "`auth`. The keys aren't compared with the store's contents, because etcd doesn't read them at one revision"},
 	{"LeaseLeasesResponse LeaseStatus", "`lease`, as one member's view"},
 	{"WatchResponse Event", "`watch`"},
-	{"WatchResponse.watch_id", "the client, which finds the watch by it"},
-	{"WatchResponse.cancel_reason", "none: it is text for people"},
+	{"WatchResponse.watch_id", "Whitewater's client, which uses it to match responses to watches"},
+	{"WatchResponse.cancel_reason", "none: it is a free-form message"},
 	{"LockResponse", "`lock`"},
 	{"CampaignResponse LeaderKey.key LeaderKey.rev LeaderResponse", "`election`"},
 	{"LeaderKey.name LeaderKey.lease", "none: they repeat the request, and are sent back with the next one"},
 	{"AuthenticateResponse", "`auth`, by what the token permits"},
 	{"AuthStatusResponse.enabled AuthUserGetResponse AuthUserListResponse AuthRoleGetResponse AuthRoleListResponse Permission", "`auth`"},
-	{"AuthStatusResponse.authRevision", "none: requests that change nothing may raise it, too"},
-	{"HashResponse", "none: it also covers what differs between members. `HashKV` is compared instead"},
+	{"AuthStatusResponse.authRevision", "none: even requests that change nothing may increase it"},
+	{"HashResponse", "none: this hash includes data that may differ between members. `HashKV` is compared instead"},
 	{"MemberAddResponse MemberRemoveResponse MemberUpdateResponse MemberPromoteResponse",
-		"none: faults only take a new member's ID from them. `recovery` shows whether it has joined"},
+		"none: faults only read the new member's ID from them. `recovery` checks that the member has joined"},
 	{"MemberListResponse Member", "`lists` compares the IDs"},
 	{"AlarmResponse AlarmMember", "`lists`"},
-	{"StatusResponse.errors", "none: they are the evidence that a fault has filled the store"},
+	{"StatusResponse.errors", "none: the fault `quota` only uses them as evidence that the store is full"},
 	{"StatusResponse.leader StatusResponse.raftTerm", "`leader-terms`, `recovery`"},
 	{"StatusResponse.raftAppliedIndex", "`recovery`"},
 	{"StatusResponse DowngradeInfo DowngradeResponse", "none: they describe the member, and promise nothing to clients"},
@@ -49,7 +49,7 @@ var answerFields = []struct{ fields, checked string }{
 // answersTable returns the part of docs/API.md about answers. It reports fields that are missing, and names that aren't needed.
 func answersTable(t *testing.T) string {
 	var b strings.Builder
-	b.WriteString("\n## Answers\n\nA message's name stands for those of its fields that have no line of their own.\n\n| field | checked by |\n|---|---|\n")
+	b.WriteString("\n## Answers\n\nA row with the name of a message covers all of its fields that aren't listed in another row.\n\n| field | checked by |\n|---|---|\n")
 	used := map[string]bool{}
 	for _, row := range answerFields {
 		names := strings.Fields(row.fields)
