@@ -25,11 +25,6 @@
 //
 // # Reducing a violation
 //
-// Each of these steps keeps a linearizable history linearizable, so a violation that remains proves a violation of the whole history:
-//
-//   - End the history earlier. Operations that hadn't returned by then get an unknown outcome.
-//   - Leave out a key. If there is only one key, leave out the previous value that a write returned.
-//   - Leave out an operation that only reads.
-//   - Turn a conditional write into an unconditional one, and forget what a write saw.
-//   - Give an acknowledged write an unknown outcome, if no answer shows its effect.
+// Shrink reduces a violation to a few operations, and lists the steps that it takes. Each step keeps a linearizable history linearizable, so a
+// violation that remains proves a violation of the whole history.
 package component
