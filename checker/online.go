@@ -103,6 +103,6 @@ func (c *Certified) AgreeWith(ctx context.Context, s *history.Stream, results []
 	if again, err := JudgeFrom(ctx, s, []string{"revisions"}, lim, nil); err != nil || again[0].Verdict != Pass {
 		return
 	}
-	results[i].Verdict, results[i].Why = Unknown, "what was found while the run went on was not found afterwards"
+	results[i].Verdict, results[i].Why = Unknown, "a violation that was found during the run was not found again afterwards"
 	results[i].Bug = fmt.Sprintf("%s, and yet it passed: %s", verdict.Count(c.Findings, "finding"), c.First[0])
 }

@@ -62,7 +62,7 @@ func TestLongLogs(t *testing.T) {
 		"op 699 was acknowledged at revision 701 and is in no member's log": func(h *history.History) {
 			all(h, 700, func(e *history.Entry) { e.Request = nil })
 		},
-		"op 800 was asked for once and is in the log as entry 801 and as entry 1900": func(h *history.History) {
+		"op 800 was sent once, but is in the log as entry 801 and as entry 1900": func(h *history.History) {
 			all(h, 1900, func(e *history.Entry) { e.Request = &h.Ops[800].Request })
 		},
 		"4203 entries in 3 logs, 0 elections": func(h *history.History) { // an old write of the same value doesn't move the beginning

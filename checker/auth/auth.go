@@ -25,7 +25,7 @@ var everything = history.Need{Key: "", End: "\x00", Write: true}
 func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Result {
 	f := check.NewFindings("auth", h, lim)
 	if !slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Request.User != "" }) {
-		return f.Done(0, "", "no requests of users")
+		return f.Done(0, "", "no requests were sent as a user")
 	}
 	a := &access{Findings: f, realm: realmOf(h.Ops), leased: leasedKeys(h.Ops)}
 	a.lenient = a.realm.shadowing()
@@ -39,9 +39,9 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 		f.Note("%s could have been either: permissions changed at that time, or a change had an unknown outcome", verdict.Count(a.unsure, "answer"))
 	}
 	if a.allowed == 0 || a.refused == 0 {
-		f.Doubt("one-sided-permissions", "%d of the users' requests were allowed and %d refused: a check needs both", a.allowed, a.refused)
+		f.Doubt("one-sided-permissions", "%d of the users' requests were allowed and %d refused, but the check needs some of each", a.allowed, a.refused)
 	}
-	return f.Done(a.allowed+a.refused, fmt.Sprintf("of the users' requests, %d were allowed and %d refused, as their permissions say", a.allowed, a.refused), "")
+	return f.Done(a.allowed+a.refused, fmt.Sprintf("of the users' requests, %d were allowed and %d refused, all in line with their permissions", a.allowed, a.refused), "")
 }
 
 // access judges requests by what users could do.
@@ -65,7 +65,7 @@ func (a *access) judge(op *history.Op) {
 	user, password := history.Login(op.Request.User)
 	switch {
 	case user == "" && denied:
-		a.Fail(verdict.OfOps("refused", op.ID), fmt.Sprintf("op %d was refused to the superuser", op.ID), []history.Op{*op})
+		a.Fail(verdict.OfOps("refused", op.ID), fmt.Sprintf("op %d was refused, although the superuser sent it", op.ID), []history.Op{*op})
 	case user == "" && ok && op.Request.Kind == history.Inspect:
 		a.judgeList(op)
 	case user == "" || a.users[user] == nil:

@@ -145,7 +145,7 @@ func (f *Findings) Doubt(name, format string, args ...any) {
 
 // NeedsWorkload is why a check is skipped for a list of requests, if it relies on what its workload computes. A bank's total only stays the
 // same if each transfer is made from the balances that were read.
-const NeedsWorkload = "it relies on its workload, and the load was a list of requests"
+const NeedsWorkload = "this check needs its own workload, but the load was a list of requests"
 
 // Done concludes: judged is how many records were judged, pass what was found if all of them are right, nothing what to
 // say if there were none.

@@ -60,7 +60,7 @@ func Responses(h *history.History, w *history.Watch, at int) func() verdict.Tabl
 		if at+responsesShown >= len(w.Responses) {
 			end := "closed " + w.Error
 			if w.Compacted > 0 {
-				end = fmt.Sprintf("ended by the store: compacted up to revision %d", w.Compacted)
+				end = fmt.Sprintf("canceled by the store: compacted up to revision %d", w.Compacted)
 			}
 			t.Add(at == len(w.Responses), h.When(w.Closed), "", strings.TrimSpace(end))
 		}

@@ -36,7 +36,7 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 		f.Fail(verdict.Of(kind), what, nil).Show(check.LinesTable("what the client did", h.Meta.ClientFaults))
 	}
 	if n := len(h.Ops); n > 0 && h.Meta.ClientCPU > 0 {
-		f.Note("processor time of the client: %.1f s, %.0f µs for each operation", h.Meta.ClientCPU.Seconds(), float64(h.Meta.ClientCPU.Microseconds())/float64(n))
+		f.Note("CPU time of the client: %.1f s, %.0f µs for each operation", h.Meta.ClientCPU.Seconds(), float64(h.Meta.ClientCPU.Microseconds())/float64(n))
 	}
 	for _, what := range h.Meta.ClientNotes {
 		f.Note("%s", what)
@@ -73,7 +73,7 @@ func judgeOwnAnswers(ctx context.Context, f *check.Findings, h *history.History,
 			f.Doubt("client-or-store", "the store or the client's cache gave a wrong answer: %s", c.Why)
 			continue
 		}
-		f.Fail(verdict.OfOps("own-answer", c.Ops[i].ID), fmt.Sprintf("the client answered op %d by itself, without asking the store, and wrongly: %s", c.Ops[i].ID, c.Why), c.Ops)
+		f.Fail(verdict.OfOps("own-answer", c.Ops[i].ID), fmt.Sprintf("the client answered op %d without asking the store, and the answer is wrong: %s", c.Ops[i].ID, c.Why), c.Ops)
 	}
 }
 

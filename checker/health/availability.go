@@ -93,7 +93,7 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 		f.Note("%s", line)
 	}
 	worst := certificate.Ago(slices.Max(a.longest))
-	return f.Done(len(h.Faults), fmt.Sprintf("%s; the longest time around one without a successful operation was %s", verdict.Count(len(h.Faults), "fault"), worst), "")
+	return f.Done(len(h.Faults), fmt.Sprintf("%s; the longest time without a successful operation around a fault was %s", verdict.Count(len(h.Faults), "fault"), worst), "")
 }
 
 // firstAfter returns how long after a moment the first operation succeeded, of those called at that moment or later.

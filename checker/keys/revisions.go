@@ -143,7 +143,7 @@ func deniedKey(op *history.Op) string {
 }
 
 func (f *revisions) refusedAsMissing(op *history.Op, kv *history.KV) {
-	why := fmt.Sprintf("%s was told that %s doesn't exist, but the key that was created at revision %d was there all the while", op.Name(), kv.Key, kv.Create)
+	why := fmt.Sprintf("%s was told that %s doesn't exist, but the key that was created at revision %d existed the whole time", op.Name(), kv.Key, kv.Create)
 	f.Fail(verdict.OfOps("refused as missing", op.ID).About(kv.Key), why, []history.Op{*op})
 }
 

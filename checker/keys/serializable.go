@@ -53,8 +53,8 @@ func (p *pastReads) Step(ctx context.Context, w *check.Window) {
 }
 
 func (p *pastReads) Result(context.Context, *check.Window) verdict.Result {
-	return p.Done(p.count, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client's goes back", verdict.Count(p.count, "read")),
-		"no serializable read and none at a past revision")
+	return p.Done(p.count, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client saw the revision go back", verdict.Count(p.count, "read")),
+		"no serializable reads, and no reads of past revisions")
 }
 
 // seat is one client on one member.

@@ -57,7 +57,7 @@ func (t *tenancy) judgeNotFound(ctx context.Context, op *history.Op, l *lease, u
 // judgeExists checks that the ID of a lease is free again once its revocation was acknowledged.
 func (t *tenancy) judgeExists(op *history.Op, l *lease) {
 	if l.ended != nil && l.grant.Return < l.ended.Call && l.ended.Return < op.Call {
-		why := fmt.Sprintf("op %d was told that lease %x exists, whose end was acknowledged at %s", op.ID, uint64(op.Request.Lease), t.History.When(l.ended.Return))
+		why := fmt.Sprintf("op %d was told that lease %x exists, whose revocation was acknowledged at %s", op.ID, uint64(op.Request.Lease), t.History.When(l.ended.Return))
 		t.Fail(verdict.OfOps("exists-after-revoke", op.ID, l.ended.ID), why, []history.Op{*l.ended, *op})
 	}
 }
@@ -88,7 +88,7 @@ func (t *tenancy) judgeList(ctx context.Context, op *history.Op) {
 		id, err := strconv.ParseUint(text, 16, 64)
 		listed[int64(id)] = err == nil
 		if l := t.leases[int64(id)]; l != nil && !l.again() && l.ended != nil && l.ended.Node == op.Node && l.ended.Return < op.Call {
-			why := fmt.Sprintf("op %d was shown lease %x, whose end the same member had acknowledged at %s", op.ID, id, t.History.When(l.ended.Return))
+			why := fmt.Sprintf("op %d was shown lease %x, whose revocation the same member had acknowledged at %s", op.ID, id, t.History.When(l.ended.Return))
 			t.Fail(verdict.OfOps("listed-after-revoke", op.ID, l.ended.ID), why, []history.Op{*l.ended, *op})
 		}
 	}

@@ -53,7 +53,7 @@ func (d *discovery) Result(context.Context, *check.Window) verdict.Result {
 	if d.lookups == 0 && !d.registered {
 		return check.NewFindings("discovery", d.History, d.w.Limits).Done(0, "", fmt.Sprintf("no key that begins with %q", servicePrefix))
 	}
-	return d.Done(d.lookups+d.count, fmt.Sprintf("%d lookups, %d ends of instances: all were listed while their leases were kept alive, none after it had left", d.lookups, d.ends), "")
+	return d.Done(d.lookups+d.count, fmt.Sprintf("%d lookups, %d removed instances: each was listed while its lease was kept alive, and none after it had left", d.lookups, d.ends), "")
 }
 
 // afterLeaving: after the deletion of an instance was acknowledged, no linearizable lookup shows it, unless it registered again.

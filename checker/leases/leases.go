@@ -281,7 +281,7 @@ func (t *tenancy) together(key string, x *check.Change, deleted int64) {
 	case first.key == "":
 		l.first = ending{key, deleted, x.Rev}
 	case first.rev != deleted && x.Rev < first.rev && first.put < deleted:
-		t.Fail(verdict.Of("ended-in-parts"), fmt.Sprintf("keys of lease %x ended at two revisions: %s at %d and %s at %d", uint64(x.KV.Lease), first.key, first.rev, key, deleted), t.c.Op(x)).
+		t.Fail(verdict.Of("ended-in-parts"), fmt.Sprintf("keys of lease %x were deleted at two different revisions: %s at %d and %s at %d", uint64(x.KV.Lease), first.key, first.rev, key, deleted), t.c.Op(x)).
 			Show(check.Deliveries(t.History, first.key, first.rev), check.Deliveries(t.History, key, deleted))
 	}
 }
@@ -316,7 +316,7 @@ func (t *tenancy) afterEnds() {
 			continue
 		}
 		if end := t.over(op.Request.Lease, op.Request.Key, op.Call); op.Request.Kind == history.Put && end != nil {
-			t.Fail(verdict.OfOps("put-after-revoke", op.ID), fmt.Sprintf("op %d put %s under lease %x, whose end was acknowledged at %s", op.ID, op.Request.Key, uint64(op.Request.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
+			t.Fail(verdict.OfOps("put-after-revoke", op.ID), fmt.Sprintf("op %d put %s under lease %x, whose revocation was acknowledged at %s", op.ID, op.Request.Key, uint64(op.Request.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
 		}
 		verdict.EachAnswer(&op.Request, &op.Result, func(r *history.Request, res *history.Result) {
 			for j := range res.KVs {
@@ -327,7 +327,7 @@ func (t *tenancy) afterEnds() {
 				if end := t.over(kv.Lease, kv.Key, op.Call); end == nil {
 					t.judgeLate(op, kv)
 				} else {
-					t.Fail(verdict.OfOps("alive-after-revoke", op.ID), fmt.Sprintf("op %d was shown %s under lease %x, whose end was acknowledged at %s", op.ID, kv.Key, uint64(kv.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
+					t.Fail(verdict.OfOps("alive-after-revoke", op.ID), fmt.Sprintf("op %d was shown %s under lease %x, whose revocation was acknowledged at %s", op.ID, kv.Key, uint64(kv.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
 				}
 			}
 		})

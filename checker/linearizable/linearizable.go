@@ -120,7 +120,7 @@ func (l *linear) certify() {
 		note += fmt.Sprintf("; of %s of unknown outcome, %d happened", verdict.Count(n, "write"), l.whole.Attributed)
 	}
 	if n := l.whole.Foreign; n > 0 {
-		note += fmt.Sprintf("; %s made by the store itself (ends of leases, lock keys) or by other clients", verdict.Count(n, "revision"))
+		note += fmt.Sprintf("; %s made by the store itself (expired leases, lock keys) or by other clients", verdict.Count(n, "revision"))
 	}
 	l.certified, l.notes = true, append(l.notes, note)
 }

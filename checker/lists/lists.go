@@ -39,7 +39,7 @@ func (l *lists) Step(_ context.Context, w *check.Window) {
 }
 
 func (l *lists) Result(context.Context, *check.Window) verdict.Result {
-	return l.Done(l.count, verdict.Count(l.count, "list")+" of members and alarms, all as the faults left them", "no list of members or alarms was asked for")
+	return l.Done(l.count, verdict.Count(l.count, "list")+" of members and alarms, all consistent with the faults", "no list of members or alarms was asked for")
 }
 
 // judgeMembers checks that only faults change the members. A serializable list may be from before any change, so it is only judged until the

@@ -221,7 +221,7 @@ func deniedLeader(op *history.Op) string {
 
 func (e *election) refused(op *history.Op, kv *history.KV) {
 	if kv.Create == op.Request.Leader.Rev {
-		why := fmt.Sprintf("op %d was told that it isn't elected, but its key %s of revision %d was there all the while", op.ID, kv.Key, kv.Create)
+		why := fmt.Sprintf("op %d was told that it isn't elected, but its key %s of revision %d existed the whole time", op.ID, kv.Key, kv.Create)
 		e.Fail(verdict.OfOps("leader-refused", op.ID), why, []history.Op{*op})
 	}
 }

@@ -142,7 +142,7 @@ func prevDiffers(req *history.Request, got, want *history.Result, showsPrev Show
 		return ""
 	}
 	if d := kvsDiffer(got.Prev, want.Prev, false); d != "" {
-		return "the replaced pair is wrong: " + d
+		return "the previous key-value is wrong: " + d
 	}
 	return ""
 }

@@ -19,7 +19,7 @@ const BankPrefix = "bank/"
 // ever below zero. Any one answer is a snapshot, so this holds for serializable reads too, however stale.
 func Bank(_ context.Context, h *history.History, lim verdict.Limits) verdict.Result {
 	f := check.NewFindings("bank", h, lim)
-	nothing := fmt.Sprintf("no read of all keys of %q", BankPrefix)
+	nothing := fmt.Sprintf("no full read of %q", BankPrefix)
 	if rules := lim.Rules(h); !rules.Names(BankPrefix) {
 		return f.Done(0, "", nothing)
 	}

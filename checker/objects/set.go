@@ -25,7 +25,7 @@ var SetPrefixes = []string{"set/", "lockset/", "locketcdset/"}
 func Sets(ctx context.Context, h *history.History, lim verdict.Limits) verdict.Result {
 	f := check.NewFindings("set", h, lim)
 	if rules := lim.Rules(h); !rules.Names(SetPrefixes...) {
-		return f.Done(0, "", "no key of a set")
+		return f.Done(0, "", "no set operations")
 	}
 	s := &sets{Findings: f, byName: map[string]*set{}}
 	for i := range h.Ops {
@@ -42,7 +42,7 @@ func Sets(ctx context.Context, h *history.History, lim verdict.Limits) verdict.R
 		f.Doubt("limit", "%s", verdict.Stopped(ctx))
 	}
 	return f.Done(s.reads+len(s.elements), fmt.Sprintf("%s, %s: nothing lost, stale, duplicated, or unexpected", verdict.Count(len(s.elements), "element"), verdict.Count(s.reads, "read")),
-		"no key of a set")
+		"no set operations")
 }
 
 type sets struct {
@@ -247,7 +247,7 @@ func (s *sets) conclude() {
 			lacking.ID, s.History.When(lacking.Call), e.name, e.set, s.History.When(e.known), s.History.Ops[e.knownBy].ID, since), s.ops(ops...))
 	}
 	if neverRead > 0 {
-		s.Note("%d elements were added and no read that could show them was made", neverRead)
+		s.Note("%d elements were added, but no later read could have shown them", neverRead)
 	}
 }
 

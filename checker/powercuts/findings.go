@@ -56,7 +56,7 @@ func fileLosses(f *check.Findings, p *powerCuts, risks []risk) {
 		case lost:
 			f.Note("%s", why)
 		case tried:
-			f.Doubt("risk-not-confirmed", "%s. Real members that were started after such a power cut had the write, so it may be luck", why)
+			f.Doubt("risk-not-confirmed", "%s. Real members that were started after such a power cut had the write, but that may have been luck", why)
 		default:
 			f.Doubt("risk-not-tried", "%s. No real members were started to confirm that", why)
 		}

@@ -89,7 +89,7 @@ func (r *raft) compare(w *check.Window, l *raftLog, others []*raftLog, agains ma
 		}
 		for _, twice := range agains[e] {
 			op := w.OpAt(twice.place)
-			why := fmt.Sprintf("op %d was asked for once and is in the log as entry %d and as entry %d", op.ID, twice.before.index, e.index)
+			why := fmt.Sprintf("op %d was sent once, but is in the log as entry %d and as entry %d", op.ID, twice.before.index, e.index)
 			r.Fail(verdict.OfOps("twice-in-log", op.ID).Unless(w.Seen.Users, excuse.ProposedAgain), why, []history.Op{op}).Show(entriesAt(r.logs, twice.before.index), entriesAt(r.logs, e.index))
 		}
 	}

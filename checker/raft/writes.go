@@ -261,7 +261,7 @@ func (r *raft) acknowledged(w *check.Window) {
 		return
 	}
 	if r.since > 1 {
-		r.Note("the logs begin behind a snapshot, at entry %d: writes before revision %d are not looked for", r.since, r.from)
+		r.Note("the logs begin after a snapshot, at entry %d: writes before revision %d are not looked for", r.since, r.from)
 	}
 	for _, write := range r.unlogged {
 		if slices.ContainsFunc(write.puts, func(put uint64) bool { return r.askers[put].ops == 1 }) {
@@ -270,7 +270,7 @@ func (r *raft) acknowledged(w *check.Window) {
 		}
 	}
 	if len(r.unlogged) == mostUnlogged {
-		r.Doubt("limit", "only the first %d writes that no log has were looked at", mostUnlogged)
+		r.Doubt("limit", "only the first %d writes that are missing from all logs were examined", mostUnlogged)
 	}
 }
 

@@ -83,7 +83,7 @@ func (c *check) agree(id, v, txn int32) {
 	case !k.torn:
 		k.torn = true
 		c.found(Anomaly{Name: "incompatible-order", Ops: places(c.reader(k.longest), txn),
-			Why: fmt.Sprintf("%s was read as [%s] and as [%s]: neither is the beginning of the other", k.name, longest, list)})
+			Why: fmt.Sprintf("%s was read as [%s] and as [%s]: neither is a prefix of the other", k.name, longest, list)})
 	}
 }
 

@@ -132,7 +132,7 @@ func (s *stream) walk(r *history.WatchResponse) {
 // progress judges a bookmark: it promises that everything up to its revision was delivered, so it never goes back.
 func (s *stream) progress(rev int64) {
 	if before := max(s.bookmark, s.rev); rev < before {
-		s.bad("bookmark-went-back", nil, "sent a bookmark of revision %d after revision %d", rev, before)
+		s.bad("bookmark-went-back", nil, "sent a progress notification for revision %d after revision %d", rev, before)
 	}
 	s.bookmark = max(s.bookmark, rev)
 }
@@ -159,7 +159,7 @@ func (s *stream) event(r *history.WatchResponse, begins bool) {
 	case rev == s.rev && begins:
 		s.bad("not-atomic", nil, "delivered revision %d in two responses", rev)
 	case rev <= s.bookmark:
-		s.bad("behind-bookmark", nil, "delivered revision %d after a bookmark of revision %d", rev, s.bookmark)
+		s.bad("behind-bookmark", nil, "delivered revision %d after a progress notification for revision %d", rev, s.bookmark)
 	case rev < start:
 		s.bad("before-start", nil, "was opened from revision %d and delivered revision %d", start, rev)
 	}
@@ -240,7 +240,7 @@ func (s *stream) previous(was *check.Change, ev *history.Event) {
 	case prev == nil:
 		if s.w.PrevKV && (ev.Delete || kv.Version > 1) {
 			s.unlessCompacted(kv.Mod, verdict.Forever, "no-previous",
-				fmt.Sprintf("delivered %q at revision %d without the pair before it, which is not compacted", kv.Key, kv.Mod))
+				fmt.Sprintf("delivered %q at revision %d without its previous key-value, which isn't compacted", kv.Key, kv.Mod))
 		}
 	case prev.Key != kv.Key || prev.Mod >= kv.Mod,
 		!ev.Delete && kv.Version > 0 && prev.Version > 0 && (prev.Version != kv.Version-1 || prev.Create != kv.Create):
@@ -304,11 +304,11 @@ func (s *stream) ended() {
 	}
 	if next := max(s.w.Start, s.rev+1, s.bookmark+1); next > s.w.Compacted {
 		idle := max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted // only progress notifications show that it was further
-		s.report(s.finding("wrongly-compacted").Unless(idle, excuse.IdleWatch), nil, "was ended as compacted up to revision %d, yet revision %d was its next", s.w.Compacted, next)
+		s.report(s.finding("wrongly-compacted").Unless(idle, excuse.IdleWatch), nil, "was canceled as compacted up to revision %d, yet revision %d was its next", s.w.Compacted, next)
 		return
 	}
 	s.unlessCompacted(s.w.Compacted, s.w.Closed, "wrongly-compacted",
-		fmt.Sprintf("was ended as compacted up to revision %d, but no compaction that far had been requested", s.w.Compacted))
+		fmt.Sprintf("was canceled as compacted up to revision %d, but no compaction that far had been requested", s.w.Compacted))
 }
 
 // clashes reports changes that a watch showed differently from other sources.

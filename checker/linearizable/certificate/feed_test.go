@@ -94,7 +94,7 @@ response 0 [11ms] rev=3 put (y 2 create=3 mod=3 version=1)
 p1 n1 [1ms 2ms] put x 1 -> ok rev=2
 p1 n1 [3ms 4ms] put x 2 -> ok rev=3
 p1 n1 [5ms 6ms] put x 3 -> ok prev=(x 2 mod=3) rev=4
-`, `op 1 (put by client 1 at n1) was answered at revision 3, but the replaced pair is wrong: x was missing, and should have been "1" (create 2, mod 2, version 1)`},
+`, `op 1 (put by client 1 at n1) was answered at revision 3, but the previous key-value is wrong: x was missing, and should have been "1" (create 2, mod 2, version 1)`},
 		{"nothing is known of a revision", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] get x -> 1 rev=9\n",
 			"undecided: nothing is known of revision 3"},
 	} {
