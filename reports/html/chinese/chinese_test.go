@@ -63,7 +63,7 @@ func stillEnglish() (pairs []string) {
 
 var (
 	english  = regexp.MustCompile(`[a-z]{2,}(?:,? [a-z]{2,})+`)
-	recorded = regexp.MustCompile(`"[^"]*"|（[a-z: ]+）|exit status|no such (?:process|file)|panic: boom|put \w+`)
+	recorded = regexp.MustCompile(`"[^"]*"|（[a-z: ]+）|exit status|no such (?:process|file)|panic: boom|put \w+|write: (?:segment is sealed|context canceled)`)
 	first    = regexp.MustCompile(`^=> (?:pass|fail|unknown|skipped): (.*)`)
 	second   = regexp.MustCompile(`^=>   (?:detail|explained|[^ :][^:]*): (.*?)(?: \(op [\d, ]+\))?$`)
 	table    = regexp.MustCompile(`^=>     \[(.*)\] (.*)`)
