@@ -44,7 +44,7 @@ type run struct {
 	scenario scenarios.Scenario // without a trace
 	dir      string             // it only exists until the next run
 	meta     history.Meta
-	judged   bool             // it shows the violation, or all checks could have found it
+	judged   bool             // it shows the violation, or its check could have found it
 	symptom  *symptom.Symptom // nil = it doesn't show the violation
 	exact    bool             // with the symptom that is being explained
 	trace    cause.Trace
@@ -100,7 +100,7 @@ func (l *lab) try(s scenarios.Scenario) *run {
 		return tried
 	}
 	tried.dir, tried.meta = dirOf(r), r.Summary.Meta
-	tried.judged = tried.symptom != nil || probe.Bug{Symptom: l.bug}.In(r.Summary).Outcome != bisect.Unknown
+	tried.judged = tried.symptom != nil || probe.Bug{Symptom: l.bug, Checks: []string{l.bug.Check}}.In(r.Summary).Outcome != bisect.Unknown
 	if trace, err := cause.ReadTrace(tried.dir); err == nil && trace != nil { // without one, there are only fewer candidates
 		tried.trace = *trace
 	}

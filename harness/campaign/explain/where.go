@@ -32,7 +32,7 @@ const (
 func (l *lab) studyTiming(origin *run) timing {
 	l.allow(.25)
 	base := l.fill(seedsOf(origin.scenario, calm), fewSeeds)
-	if share(base.Rate) >= .5 {
+	if base.Shown >= fewSeeds/2 {
 		return l.withoutTiming(origin, base)
 	}
 	l.allow(.45)

@@ -68,9 +68,8 @@ func simBegin() {
 // SimReseed has everything random go on from another seed.
 func SimReseed(seed uint64) {
 	sim.random = seed
-	mp := getg().m
-	mp.chacha8.Init64([4]uint64{SimRandom(), SimRandom(), SimRandom(), SimRandom()})
-	mp.cheaprand = SimRandom()
+	globalRand.state.Init64([4]uint64{SimRandom(), SimRandom(), SimRandom(), SimRandom()})
+	mrandinit(getg().m)
 }
 
 // SimRandom returns the next number of SplitMix64.
