@@ -16,15 +16,15 @@ func table(s *Scenario, n Names) object {
 		{"checker", "limits and inputs of the checks", object{
 			{"timeout", "time limit for each check; a check that reaches it is unknown, never passed", duration(&s.Checker.Timeout)},
 			{"memory", "memory limit for all checks together; a check that reaches it is unknown, never passed", size(&s.Checker.Memory)},
-			{"strict", "use no excuse that is a guess: known bugs of the tested release count as violations, too", boolean{&s.Checker.Strict}},
-			{"lifetimes", "count leases that end early as violations, even if a fault changed the leader's clock", boolean{&s.Checker.Lifetimes}},
+			{"strict", "turn off the excuses that rest on a guess, and count known bugs of the tested release as violations", boolean{&s.Checker.Strict}},
+			{"lifetimes", "count leases that expire early as violations, even if a fault changed the leader's clock", boolean{&s.Checker.Lifetimes}},
 			{"power-cuts", "record what members do to their files, and check what a power cut at any moment would have left (docs/CHECKING.md#power-cuts; Linux)", boolean{&s.Checker.PowerCuts}},
 			{"evidence", "let checks use the members' own files, such as their logs", boolean{&s.Checker.Evidence}},
 		}},
-		{"abort", "when to end the load early; the cluster is still healed, read, and checked", object{
-			{"on", "violation = end the load when a check finds a violation during the run", choice{&s.Abort.On, []string{Violation}}},
+		{"abort", "when to stop the load early; the cluster is still healed, read, and checked", object{
+			{"on", "violation = stop the load when a check finds a violation during the run", choice{&s.Abort.On, []string{Violation}}},
 			{"grace", "keep the load running this long after a violation", duration(&s.Abort.Grace)},
-			{"claims", "end the load when a claim about operations is missed", boolean{&s.Abort.Claims}},
+			{"claims", "stop the load when a claim about operations is missed", boolean{&s.Abort.Claims}},
 		}},
 		{"claims", "claims about the measurements; each is met, missed, or inconclusive", claims{&s.Claims}},
 	}
@@ -33,11 +33,11 @@ func table(s *Scenario, n Names) object {
 func targetTable(t *Target, n Names) object {
 	return object{
 		{"name", "store to test: a driver, or the path of a target file (docs/STORES.md)", targetName{choice{&t.Name, n.Targets}}},
-		{"binary", "path of the server program; default: the built-in one. A simulation takes the directory of a checkout, and with a target file also a version: `v2.10.22`, or `MODULE@VERSION` for a library", text{&t.Binary}},
+		{"binary", "path of the server binary; default: the built-in one. A simulation takes the directory of a checkout, and with a target file also a version: `v2.10.22`, or `MODULE@VERSION` for a library", text{&t.Binary}},
 		{"etcd", "etcd release to test, from 3.4.0 on; built from source when it is first used", vetted{text{&t.Etcd}, n.Release}},
 		{"upgrades", "further etcd releases, to which the fault `upgrade` upgrades the members, one after the other", vetted{textList{&t.Upgrades}, n.Release}},
-		{"from", "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data folders of all voting members (docs/REHEARSALS.md)", textList{&t.From}},
-		{"reveal", "allow keys and values of that data in the run's folder: whole logs, the output of commands, and the members' data", optional{boolean{&t.Reveal}, t.Reveal}},
+		{"from", "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data directories of all voting members (docs/REHEARSALS.md)", textList{&t.From}},
+		{"reveal", "allow keys and values of that data in the run's directory: whole logs, the output of commands, and the members' data", optional{boolean{&t.Reveal}, t.Reveal}},
 		{"version", "version that the members must report: 3.7.3, or 3.7 for any 3.7 release", text{&t.Version}},
 		{"nodes", "number of members: 1, 3, 5, 7, or 9", integer(&t.Nodes)},
 		{"args", "extra server flags, without their dashes", texts{&t.Args}},
@@ -69,7 +69,7 @@ func loadTable(l *Load, n Names) object {
 		{"conns", "number of connections, spread over the members and shared by the clients; 0 = one per client", integer(&l.Conns)},
 		{"duration", "length of the measured load", duration(&l.Duration)},
 		{"warmup", "length of the load before measuring starts; its operations are checked, but not measured", duration(&l.Warmup)},
-		{"total", "end the load after this many operations; 0 = no limit", integer(&l.Total)},
+		{"total", "stop the load after this many operations; 0 = no limit", integer(&l.Total)},
 		{"timeout", "how long a client waits for an answer; after that, the operation's outcome is unknown", duration(&l.Timeout)},
 		{"consistency", "consistency of reads: l = linearizable, s = serializable", choice{&l.Consistency, []string{"l", "s"}}},
 		{"judge", "consistency to check reads against; default: the one that they were sent with", choice{&l.Judge, []string{"linearizable", "serializable"}}},

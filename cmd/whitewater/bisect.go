@@ -21,8 +21,8 @@ func bisectCommand(a *app) *cobra.Command {
 		Use:   "bisect SCENARIO --good VERSION --bad VERSION",
 		Short: "Find the etcd release that introduced or fixed a bug, or became slower",
 		Long: "Run a scenario with the etcd releases between a good and a bad one, and find the release in which a violation appeared or\n" +
-			"disappeared. The good release may be older or newer than the bad one. With --claim, find the release from which on the\n" +
-			"claim is missed.\n\n" +
+			"disappeared. The good release may be older or newer than the bad one. With --claim, find the release in which the\n" +
+			"claim was first missed.\n\n" +
 			"The first violation of the bad release says which bug is meant, and other bugs don't count. To choose another one, use\n" +
 			"--check or --finding.\n\n" +
 			"A bug may show only in some runs. Each release is therefore repeated until a statistical test is confident, and the\n" +
@@ -63,7 +63,7 @@ func bisectCommand(a *app) *cobra.Command {
 		if *wrong < .0001 || *wrong > .4 || *most < 1 {
 			return usagef("--error %g --max-runs %d: expected an error from 0.0001 to 0.4, and at least 1 run", *wrong, *most)
 		}
-		if err := given(cmd, "is not available for bisect; each run has its own report in its folder", single...); err != nil {
+		if err := given(cmd, "is not available for bisect; each run has its own report in its directory", single...); err != nil {
 			return err
 		}
 		if r.out.format.value == "markdown" {

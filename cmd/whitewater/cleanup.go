@@ -25,9 +25,9 @@ func cleanupCommand(a *app) *cobra.Command {
 		Use:   "cleanup",
 		Short: "Remove what killed runs left behind: processes, sockets, pods, keys on existing clusters",
 		Long: "Stop processes that killed runs left behind, and remove their sockets. Runs record each process that they start; no other\n" +
-			"process is touched. Also remove their pods (--kube), their folders on hosts (--hosts), and the keys and leases that\n" +
+			"process is touched. Also remove their pods (--kube), their directories on hosts (--hosts), and the keys and leases that\n" +
 			"benchmarks left on existing clusters (bench --endpoints); if such a cluster needs a password, pass the same flags as to\n" +
-			"bench. Runs that are still going are left alone.",
+			"bench. Runs that are still in progress are left alone.",
 		Args: cobra.NoArgs,
 	}
 	root := storeFlag(cmd)

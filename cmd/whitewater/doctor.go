@@ -77,7 +77,7 @@ func doctorCommand(a *app) *cobra.Command {
 
 // machine looks at processors, memory and limits.
 func machine() []finding {
-	cores := finding{"processors", fmt.Sprintf("%d, %s/%s", runtime.NumCPU(), runtime.GOOS, runtime.GOARCH), fine, ""}
+	cores := finding{"CPUs", fmt.Sprintf("%d, %s/%s", runtime.NumCPU(), runtime.GOOS, runtime.GOARCH), fine, ""}
 	if runtime.NumCPU() < 2 {
 		cores.State, cores.Note = warn, "clients and members share one: latency says little"
 	}

@@ -290,7 +290,7 @@ func vacant(ctx context.Context, c *cluster.Cluster, root string) (id uint64, er
 	}
 	hint := "whitewater did not write them; remove them first, or measure another cluster"
 	if run, running := leftBy(root, res.KVs[0].Value); running {
-		hint = fmt.Sprintf("run %s is still running there: wait until it has ended", run)
+		hint = fmt.Sprintf("run %s is still running there: wait until it has finished", run)
 	} else if run != "" {
 		hint = fmt.Sprintf("run %s left them: %s cleanup%s removes them", run, invocation(), storeOption(root))
 	}

@@ -20,7 +20,7 @@ func etcdCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "etcd",
 		Short: "Build etcd releases, for --etcd VERSION",
-		Long: "Build released etcd versions, from 3.4.0 on, with Go from the Go module proxy. They are kept in the user's cache folder.\n" +
+		Long: "Build released etcd versions, from 3.4.0 on, with Go from the Go module proxy. They are kept in the user's cache directory.\n" +
 			"--etcd VERSION builds the server when it is first needed; `etcd build` also builds etcdctl and etcdutl.",
 	}
 	cmd.AddCommand(etcdBuild(a), etcdList(a), etcdPath(a), etcdRemove(a))
@@ -98,7 +98,7 @@ func etcdList(a *app) *cobra.Command {
 func etcdPath(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "path VERSION [etcd|etcdctl|etcdutl]",
-		Short:   "Print the path of a program that has been built",
+		Short:   "Print the path of a binary that has been built",
 		Example: "  alias etcdctl=$(whitewater etcd path 3.4.3 etcdctl)",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -111,7 +111,7 @@ func etcdPath(a *app) *cobra.Command {
 				p = releases.Program(args[1])
 			}
 			if !slices.Contains(v.Programs(), p) {
-				return usagef("etcd %s has no program %q; allowed: %s", v, p, strings.Trim(fmt.Sprint(v.Programs()), "[]"))
+				return usagef("etcd %s has no binary %q; allowed: %s", v, p, strings.Trim(fmt.Sprint(v.Programs()), "[]"))
 			}
 			if !cache.Has(v, p) {
 				return environment(fmt.Errorf("%s %s has not been built; run: whitewater etcd build %s", p, v, v))

@@ -83,7 +83,7 @@ func (r *running) spareData(s *scenarios.Scenario) error {
 		return nil
 	}
 	if r.keep.value == string(harness.KeepAlways) && !s.Target.Reveal {
-		return usagef("--keep always would keep copies of your data in the run's folder; allow that with --reveal")
+		return usagef("--keep always would keep copies of your data in the run's directory; allow that with --reveal")
 	}
 	return outsideData(s, *r.root)
 }

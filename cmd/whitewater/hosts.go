@@ -44,7 +44,7 @@ func (p placement) apply(driver string, spec *cluster.Spec) error {
 	case p.Kube == "" && cmp.Or(p.Namespace, p.Image) != "":
 		return usagef("--namespace and --image need --kube")
 	case p != placement{} && driver == memkv.Driver.Name:
-		return usagef("--hosts and --kube aren't possible with %s, which runs inside this program", driver)
+		return usagef("--hosts and --kube aren't possible with %s, which runs inside this binary", driver)
 	case p.Hosts != "":
 		hosts, err := scenarios.LoadHosts(absolute(p.Hosts))
 		if err != nil {

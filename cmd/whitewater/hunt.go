@@ -42,8 +42,8 @@ var huntFlags = []override{
 func huntCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hunt",
-		Short: "Search for unknown bugs with scenarios that are made up at random",
-		Long: "Make up short scenarios from a seed and run them: simulated on every processor where that is possible, and in real time\n" +
+		Short: "Search for unknown bugs with randomly generated scenarios",
+		Long: "Generate short scenarios from a seed and run them: simulated on every CPU where that is possible, and in real time\n" +
 			"otherwise. Violations with one cause become one finding, which is shrunk and saved as a scenario file. Only the runs of\n" +
 			"findings are kept, and findings.html in the store lists those of all hunts.\n\n" +
 			"After Ctrl-C, the same command continues the hunt. docs/HUNT.md has the details.",
@@ -60,7 +60,7 @@ func huntCommand(a *app) *cobra.Command {
 	}
 	spread := addSpreading(cmd)
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time; 0 = no limit")
-	runs := cmd.Flags().Int("runs", 0, "end after this many scenarios, when their findings are shrunk; 0 = no limit")
+	runs := cmd.Flags().Int("runs", 0, "try at most this many scenarios, and stop when their findings are shrunk; 0 = no limit")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *runs < 0 {
 			return usagef("--runs %d: must not be negative", *runs)
@@ -92,7 +92,7 @@ func huntCommand(a *app) *cobra.Command {
 				}
 				defer func() {
 					if err := end(); err != nil {
-						fmt.Fprintf(a.err, "whitewater: end the workers: %v\n", err)
+						fmt.Fprintf(a.err, "whitewater: stop the workers: %v\n", err)
 					}
 				}()
 			}

@@ -26,7 +26,7 @@ func checkCommand(a *app) *cobra.Command {
 		Short: "Check a stored run again, with the same or other checks, limits, and claims",
 		Long: "Check a stored run again, write its reports again, and exit with the same codes as run.\n\n" +
 			"RUN is a path, an ID, latest, or -1, -2, … for the newest, the one before it, and so on. HISTORY is a history file, also\n" +
-			"from another tool: Jepsen's history.edn or history.txt, elle-cli's JSON, Porcupine's logs, or the report folder of etcd's\n" +
+			"from another tool: Jepsen's history.edn or history.txt, elle-cli's JSON, Porcupine's logs, or the report directory of etcd's\n" +
 			"robustness tests.\n\n" +
 			"A run's history is read as a stream, so it may be larger than memory. Text and other tools' histories are read whole.",
 		Args:              cobra.MaximumNArgs(1),

@@ -105,7 +105,7 @@ func matrixRun(a *app) *cobra.Command {
 		Short: "Run all cells of a matrix, and exit with the code of the worst",
 		Long: "Run all cells of a matrix, one after the other, so that they don't disturb each other's measurements. Scenarios whose\n" +
 			"last stored run did not pass come first. Cells that the budget doesn't reach are reported as unknown. With --simulate, each\n" +
-			"processor runs a cell.\n\n" +
+			"CPU runs a cell.\n\n" +
 			"The result is a table, and an HTML page in the store with links to the report of each run.\n\n" +
 			"--etcd compares releases. It needs no file: without one, it runs the named scenarios (default: " + scenarios.DefaultName + ").",
 		Example: "  whitewater matrix run chaos.yaml\n" +

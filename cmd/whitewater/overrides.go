@@ -34,8 +34,8 @@ var targetFlags = []override{
 	{flag: "binary", path: "target.binary"},
 	{flag: "etcd", path: "target.etcd"},
 	{flag: "upgrades", path: "target.upgrades", doc: "etcd releases to upgrade to, separated by commas; the scenario's upgrades are adapted to them"},
-	{flag: "from", path: "target.from", doc: "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data folders of all voting members; the originals are only read"},
-	{flag: "reveal", path: "target.reveal", doc: "allow keys and values of --from in the run's folder: whole logs, the output of commands, and the members' data"},
+	{flag: "from", path: "target.from", doc: "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data directories of all voting members; the originals are only read"},
+	{flag: "reveal", path: "target.reveal", doc: "allow keys and values of --from in the run's directory: whole logs, the output of commands, and the members' data"},
 	{flag: "nodes", path: "target.nodes"},
 	{flag: "tls", path: "target.tls"},
 	{flag: "auth-token", path: "target.auth-token"},
@@ -92,7 +92,7 @@ var faultFlags = []override{
 
 // abortFlags say what ends the load early.
 var abortFlags = []override{
-	{flag: "stop-on-violation", path: "abort.on", doc: "check during the run, and end the load at the first violation"},
+	{flag: "stop-on-violation", path: "abort.on", doc: "check during the run, and stop the load at the first violation"},
 	{flag: "stop-grace", path: "abort.grace"},
 }
 
@@ -267,7 +267,7 @@ func (v *overrideValue) Set(text string) error {
 	}
 	if v.path == "target.from" {
 		if v.o.from = append(v.o.from, text); text == "" {
-			return errors.New("empty: expected a snapshot or a data folder")
+			return errors.New("empty: expected a snapshot or a data directory")
 		}
 		return nil
 	}
@@ -419,5 +419,5 @@ const defaultStore = "runs"
 
 // storeFlag adds the flag that says where runs are kept.
 func storeFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("store", defaultStore, "folder with the stored runs")
+	return cmd.Flags().String("store", defaultStore, "directory with the stored runs")
 }

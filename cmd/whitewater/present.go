@@ -45,7 +45,7 @@ func addOutputs(cmd *cobra.Command) *outputs {
 		o.copies[c.format] = cmd.Flags().String(c.flag, "", c.doc)
 	}
 	o.noGitHub = cmd.Flags().Bool("no-github", false, "in a GitHub workflow, write no step summary, outputs, or annotations")
-	o.color = wordFlag(cmd, "color", "", "when to use colours", "auto", "always", "never")
+	o.color = wordFlag(cmd, "color", "", "when to use colors", "auto", "always", "never")
 	o.open = cmd.Flags().Bool("open", false, "open the report in a browser")
 	o.allow = cmd.Flags().StringSlice("allow", nil, "outcomes that also exit 0: unknown, claim (a missed claim)")
 	must(cmd.RegisterFlagCompletionFunc("allow", cobra.FixedCompletions([]string{"unknown", "claim"}, cobra.ShellCompDirectiveNoFileComp)))
@@ -58,7 +58,7 @@ func (o *outputs) check() error {
 		switch name {
 		case "unknown", "claim":
 		case "violation":
-			return usagef("--allow violation: not allowed; a scenario that must end with a violation sets expect: violation")
+			return usagef("--allow violation: not allowed; a scenario that must find a violation sets expect: violation")
 		default:
 			return usagef("--allow %s: expected unknown or claim", name)
 		}

@@ -17,7 +17,7 @@ func reportCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "report [RUN...]",
 		Short: "Write the reports of stored runs again, or print one",
-		Long: "Check stored runs again with their own settings, and write all reports into their folders. With --format, also\n" +
+		Long: "Check stored runs again with their own settings, and write all reports into their directories. With --format, also\n" +
 			"print one report to stdout. Exits 0 if the reports were written, whatever the verdict, and 5 if not.",
 		ValidArgsFunction: completeRuns,
 	}
@@ -36,7 +36,7 @@ func reportCommand(a *app) *cobra.Command {
 				return err
 			}
 			if run.Bare() && format.value == "" {
-				return usagef("%s is a history without a run's folder to write reports into: print one with --format", run.ID())
+				return usagef("%s is a history without a run's directory to write reports into: print one with --format", run.ID())
 			}
 			s, err := storedScenario(run)
 			if err != nil {

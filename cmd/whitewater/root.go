@@ -155,7 +155,7 @@ func visit(cmd *cobra.Command, f func(*cobra.Command)) {
 // sensible refuses what a flag's type allows but makes no sense.
 func sensible(flags *pflag.FlagSet) error {
 	if f := flags.Lookup("store"); f != nil && f.Value.String() == "" {
-		return usagef("--store is empty: expected the folder with the stored runs")
+		return usagef("--store is empty: expected the directory with the stored runs")
 	}
 	for _, name := range []string{"budget", "keep", "younger", "attempts"} {
 		if f := flags.Lookup(name); f != nil && strings.HasPrefix(f.Value.String(), "-") {

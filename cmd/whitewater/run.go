@@ -32,7 +32,7 @@ func runCommand(a *app) *cobra.Command {
 		Short: "Test a cluster under load and faults (default scenario: " + scenarios.DefaultName + ")",
 		Long: "Launch a cluster, send it requests at a steady rate, and inject faults. Then heal it, wait until all members have the\n" +
 			"same data, check every answer that clients got, and write a report. SCENARIO is a built-in name or a file.\n\n" +
-			"Press Ctrl-C once to end the load early: the cluster is still healed, and the recorded part is checked and reported.\n" +
+			"Press Ctrl-C once to stop the load early: the cluster is still healed, and the recorded part is checked and reported.\n" +
 			"Press it twice to stop at once.",
 		Args: func(cmd *cobra.Command, args []string) error {
 			_, args = flags.splitFolders(args)

@@ -58,7 +58,7 @@ func lsCommand(a *app) *cobra.Command {
 // stored are the runs of a store. It says so if there is no such folder: that may be a typing error.
 func (a *app) stored(root string) ([]store.Entry, error) {
 	if _, err := os.Stat(root); errors.Is(err, fs.ErrNotExist) {
-		fmt.Fprintf(a.err, "whitewater: folder %s not found, so it has no runs; --store sets another\n", quoted(root))
+		fmt.Fprintf(a.err, "whitewater: directory %s not found, so it has no runs; --store sets another\n", quoted(root))
 	}
 	entries, err := store.List(root)
 	if err != nil {
@@ -117,7 +117,7 @@ func (a *app) open(root string, args []string) (*store.Run, error) {
 		return nil, usage(err)
 	}
 	if wrote := readMachine(run).Build.Whitewater; later(wrote, release) {
-		fmt.Fprintf(a.err, "whitewater: run %s was written by whitewater %s, which is newer than this program (%s): use that version if the run can't be read\n",
+		fmt.Fprintf(a.err, "whitewater: run %s was written by whitewater %s, which is newer than this binary (%s): use that version if the run can't be read\n",
 			run.ID(), wrote, release)
 	}
 	return run, nil

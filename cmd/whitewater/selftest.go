@@ -16,11 +16,11 @@ func selftestCommand(a *app) *cobra.Command {
 		Use:   "selftest [NAME...]",
 		Short: "Test the checks themselves, with planted bugs",
 		Long: "Test whether the checks find known errors, and show which check found each one. There are three kinds: negative controls\n" +
-			"(scenarios on a real cluster that must end with a violation), planted bugs in an in-memory store, and valid histories\n" +
+			"(scenarios on a real cluster that must find a violation), planted bugs in an in-memory store, and valid histories\n" +
 			"with one error planted in each. Exits 4 if a planted bug was missed.",
 	}
 	r := addRunning(cmd)
-	real := cmd.Flags().Bool("controls", true, "run the negative controls: scenarios on a real cluster that must end with a violation")
+	real := cmd.Flags().Bool("controls", true, "run the negative controls: scenarios on a real cluster that must find a violation")
 	bugs := cmd.Flags().Bool("bugs", true, "look for the planted bugs of the in-memory store")
 	mutated := cmd.Flags().Bool("mutations", true, "check valid histories with one error planted in each")
 	length := durationFlag(cmd, "duration", 15*time.Second, "length of each run that looks for a planted bug (at most three runs per bug)")

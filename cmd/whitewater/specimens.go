@@ -65,7 +65,7 @@ func specimensRun(a *app) *cobra.Command {
 		Long: "Run a specimen's scenario on the release with the bug and on the fixed release in turn, each time with a new seed, until the\n" +
 			"bug is found or the budget is spent. The fixed release, if there is one, runs at least once.\n\n" +
 			"The time to find a bug is the time that the release with the bug was running. Each search is added to specimens.jsonl in the\n" +
-			"store, from which `specimens table` makes a table. With --simulate, times and the budget are processor time, and the file is\n" +
+			"store, from which `specimens table` makes a table. With --simulate, times and the budget are CPU time, and the file is\n" +
 			"specimens-simulated.jsonl. Exit codes: 0 = all were found, 4 = some were not, 1 = a fixed release has the bug, too.",
 		Args: cobra.MinimumNArgs(1),
 	}
