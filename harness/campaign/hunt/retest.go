@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
@@ -48,20 +49,31 @@ type Trial struct {
 
 const trialsFile = "replays.jsonl"
 
-// Retest returns a retest of the finding that a run shows, or nil if the run isn't that of a finding.
+// Retest returns a retest of the finding that a run shows, or nil if the run is neither that of a finding nor a replay of it.
 func (s Store) Retest(run *store.Run) (*Retest, error) {
 	if filepath.Base(filepath.Dir(run.Path())) != scenarioName {
 		return nil, nil
 	}
 	hunts, err := s.hunts()
 	for _, h := range hunts {
-		if i := slices.IndexFunc(h.Findings, func(f *Finding) bool { return f.Run == run.ID() }); i >= 0 {
+		if i := slices.IndexFunc(h.Findings, func(f *Finding) bool { return s.repeats(run, f) }); i >= 0 {
 			f := h.Findings[i]
 			p := probe.Probe{Bug: probe.Bug{Symptom: &f.Symptom, Checks: []string{f.Check}}, Elsewhere: probe.Rate{Shown: f.Shown, Runs: f.Seeds}}
 			return &Retest{Probe: p, store: s, hunt: h, finding: f, Trial: Trial{Finding: f.Number, Chance: 1}}, nil
 		}
 	}
 	return nil, err
+}
+
+// repeats reports whether a run is that of a finding, or has the same scenario and seed. A replay becomes the latest run, and without this,
+// `replay latest` would judge a fix by a single seed.
+func (s Store) repeats(run *store.Run, f *Finding) bool {
+	if f.Run == run.ID() {
+		return true
+	}
+	own, err := run.Read(harness.ScenarioFile)
+	original, missing := os.ReadFile(filepath.Join(s.Root, scenarioName, f.Run, harness.ScenarioFile))
+	return err == nil && missing == nil && bytes.Equal(own, original)
 }
 
 // Next implements campaign.Strategy.
