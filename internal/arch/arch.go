@@ -1,5 +1,21 @@
 // Package arch checks design rules: which package may import which, which calls are banned, and how large a file may
 // be. Its test checks the whole tree, so that the documentation of the design stays true.
+//
+// # Compatibility
+//
+// Tests keep the promises of docs/COMPATIBILITY.md:
+//
+//   - Commands and flags: the stories in cmd/whitewater/testdata/script.
+//   - Exit codes and verdict.json: the tests of reports/summary.
+//   - Scenario and matrix files: the tests of scenarios.
+//   - The files of a run: the tests of reports.
+//   - Stored runs: every command opens the runs in cmd/whitewater/testdata/stored, which release 0.1.0 wrote.
+//   - Stored hunts: harness/campaign/hunt/testdata has a hunt that commit c0bffab wrote.
+//   - The Go API: this package's testdata has a list for each release.
+//
+// Before a release, raise the constant release in cmd/whitewater/version.go, and store the release's API:
+//
+//	WHITEWATER_API=0.3.0 go test ./internal/arch
 package arch
 
 import (
