@@ -72,7 +72,7 @@ var Metrics = []Metric{
 	{Name: "slip.p99", Unit: Duration, Quantile: .99, Doc: "how late the load generator sent operations although a client was free"},
 	{Name: "members.memory.max", Unit: Bytes, OfMembers: true, Doc: "most resident memory of any member, with mapped files such as etcd's database"},
 	{Name: "members.heap.max", Unit: Bytes, OfMembers: true, Doc: "the same without mapped files, looked at once a second"},
-	{Name: "members.cpu_per_op", Unit: Duration, OfMembers: true, Doc: "processor time of all members for each answered operation"},
+	{Name: "members.cpu_per_op", Unit: Duration, OfMembers: true, Doc: "CPU time of all members for each answered operation"},
 	{Name: "members.written_per_op", Unit: Bytes, OfMembers: true, Doc: "bytes that all members wrote to their disks for each answered operation"},
 	{Name: "members.fsync.mean", Unit: Duration, OfMembers: true, Doc: "average time of a sync of etcd's log, by its /metrics"},
 	{Name: "members.fsync.p99", Unit: Duration, OfMembers: true, Quantile: .99, Doc: "the slowest member's 99th percentile of the same"},
