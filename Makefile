@@ -32,7 +32,7 @@ golden:
 bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
-# The tables of docs/INTERNALS.md, "Measurements": CPU time, and peak heap above the history. With a million operations it takes
+# The tables of docs/MEASUREMENTS.md, "Speed of the checks": CPU time, and peak heap above the history. With a million operations it takes
 # ten minutes and 8 GiB.
 OPS ?= 1000000
 bench-checker:

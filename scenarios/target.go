@@ -165,22 +165,22 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"join-args", "arguments in place of those of `command`, for a member that was removed and joins again without its data; default: the same ones", wordsOf{&s.JoinArgs}},
 		{"settings", "values that runs may choose for `{setting.name}`, such as snapshot thresholds; the first one is the default, and `target.vary` draws one from the seed, as hunts do", storeSettings{&s.Settings}},
 		{"env", "environment variables of the members; they also get PATH, HOME, and TMPDIR", variables{texts{&s.Env}}},
-		{"files", "texts of files to write into a member's folder, where it starts, before its first start", textFiles{texts{&s.Files}}},
+		{"files", "texts of files to write into a member's working directory before its first start", textFiles{texts{&s.Files}}},
 		{"ports", "names of the ports on which a member listens; the first one is for clients", portNames{&s.Ports}},
 		{"peers", "the list of members that each member gets as `{peers}`", object{
 			{"each", "how a member is written in the list", text{&s.Peers.Each}},
-			{"join", "what is between two members", text{&s.Peers.Join}},
+			{"join", "separator between the entries of two members", text{&s.Peers.Join}},
 			{"self", "include the member itself, with its own address", boolean{&s.Peers.Self}},
 		}},
 		{"ready", "how a member shows that it's ready; default: it accepts connections from clients", probeTable(&s.Ready)},
-		{"leader", "what only the leader answers; default: members don't say which one leads, and faults of the leader hit any member", probeTable(&s.Leader)},
-		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, as one of the first member, and again until it ends with exit code 0", wordsOf{&s.Setup}},
+		{"leader", "a probe that succeeds only on the leader; default: members don't say which one leads, and faults of the leader hit any member", probeTable(&s.Leader)},
+		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, with the placeholders of the first member, and is repeated until it exits with 0", wordsOf{&s.Setup}},
 		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md; default: `simulate.client` is built", vetted{text{&s.Client}, n.Client}},
 		{"api", "the API that the first port serves, in place of `client`: the built-in client then sends the operations", choice{&s.API, []string{target.EtcdAPI}}},
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
 		{"election-timeout", "how long the members need to replace a leader that has failed; hunts and the checks of liveness scale their times with it; 0 = a hunt measures it", duration(&s.Election)},
-		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's folder; runs in real time also build them if `command` or `client` names a missing file below `{here}`", object{
+		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's directory; runs in real time also build them if `command` or `client` names a missing file below `{here}`", object{
 			{"server", "replaces the first word of `command`", text{&s.Simulate.Server}},
 			{"client", "replaces `client`", text{&s.Simulate.Client}},
 			{"tags", "build tags of the server", vetted{wordList{&s.Simulate.Tags, "build tag", nil}, matching(tagForm, "a build tag of letters, digits, underscores, and dots")}},
@@ -206,7 +206,7 @@ func matching(form *regexp.Regexp, expected string) func(string) error {
 
 func probeTable(p *target.Probe) object {
 	return object{
-		{"http", "path that is answered with a status of 200 to 299, on the clients' port or, as `{address.PORT}/path`, on another one", text{&p.HTTP}},
+		{"http", "path of an HTTP request that succeeds with a status of 200 to 299, on the clients' port or, as `{address.PORT}/path`, on another one", text{&p.HTTP}},
 		{"command", "program that ends with exit code 0", wordsOf{&p.Command}},
 		{"contains", "text that the answer or the output must contain", text{&p.Contains}},
 	}

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures Whitewater's load generator side by side with etcd's own benchmark: the same load on the same cluster, in
-# turns, so that whatever else the machine does falls on both. Prints a table in Markdown. See docs/BENCH.md.
+# turns, so that whatever else the machine does falls on both. Prints a table in Markdown. See docs/MEASUREMENTS.md.
 #
 # ROUNDS (5), TOTAL (operations of a turn, 40000), CLIENTS (64), CONNS (for each member, 2) and NODES ("1 3") change the
 # load; KINDS ("puts reads serializable-reads") chooses rows; BENCHMARK names a benchmark that is already built.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command, and prints the resident memory of its own process (not that of the members that it starts): once a minute, and
-# the peak at the end. Linux only. See docs/BENCH.md.
+# the peak at the end. Linux only. See docs/MEASUREMENTS.md.
 set -uo pipefail
 
 [ $# -gt 0 ] || { echo "usage: $0 whitewater run ..." >&2; exit 2; }

@@ -43,12 +43,12 @@ var ofAnswers = []Excuse{
 	},
 	{
 		Name:     UnrecordedCompaction,
-		Reason:   "no operation asked for that compaction, but a fault did, or the members' files show it",
+		Reason:   "a revision was refused as compacted although no operation had compacted it, but a fault did, or the members' files show such a compaction",
 		Symptoms: compactionSymptoms,
 	},
 	{
 		Name:     PossibleCompaction,
-		Reason:   "no operation asked for that compaction, but without the members' files, nothing rules out that the store compacted by itself",
+		Reason:   "a revision was refused as compacted although no operation had compacted it, but the members' files weren't read, so the store may have compacted by itself",
 		Guess:    true,
 		Symptoms: compactionSymptoms,
 	},

@@ -66,7 +66,7 @@ var ofLiveness = []Excuse{
 	},
 	{
 		Name:     SlowedShutdown,
-		Reason:   "another fault had paused or slowed the member, its disk, or its clock, or its timeouts are too long for the time that it had",
+		Reason:   "another fault had paused or slowed the member, its disk, or its clock, or its own timeouts are longer than the time that it got to shut down",
 		Unknown:  true,
 		Symptoms: "recovery: hung-shutdown",
 	},
@@ -117,7 +117,7 @@ var ofLiveness = []Excuse{
 	},
 	{
 		Name:     "busy-machine",
-		Reason:   "the machine may have been too busy: most members didn't answer status requests, the harness fell behind, or a sync took over half a second",
+		Reason:   "the machine may have been too busy: most members didn't answer status requests, Whitewater itself fell behind, or a sync took over half a second",
 		Guess:    true,
 		Unknown:  true,
 		Symptoms: livenessKinds,

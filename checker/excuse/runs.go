@@ -50,7 +50,7 @@ var ofRuns = []Excuse{
 	},
 	{
 		Name:    TooLarge,
-		Reason:  "only the whole history could clear the client program or the load generators' clocks, and it doesn't fit in memory",
+		Reason:  "the client program or the load generators' clocks may be at fault; ruling that out takes the whole history, which doesn't fit in memory",
 		Unknown: true,
 	},
 }

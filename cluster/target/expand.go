@@ -22,8 +22,8 @@ var (
 		{"id", "the member's name: `n1`, `n2`, …"},
 		{"number", "its number: `1`, `2`, …"},
 		{"nodes", "the number of members"},
-		{"here", "the folder that the target file is in"},
-		{"data", "an empty folder for the member's data, which stays the same when the member is started again"},
+		{"here", "the directory of the target file"},
+		{"data", "an empty directory for the member's data, which stays the same when the member is started again"},
 		{"port", "the port on which it listens for clients; `{port.PORT}`: one of its other ports"},
 		{"address", "the same with its host, `127.0.0.1:41234`; `{address.PORT}`"},
 		{"host", "the host alone, `127.0.0.1`; also `{n1.host}`"},
@@ -32,7 +32,7 @@ var (
 		{"setting.name", "the value that the setting with this name has in the run"},
 	}
 	PeerPlaceholders = []Placeholder{
-		{"peer.id", "the name of the other member; also `{peer.number}`"},
+		{"peer.id", "in `peers.each`, the name of the other member; also `{peer.number}`"},
 		{"peer.link", "an address at which only this member reaches the other one; faults can cut and delay it; `{peer.link.PORT}`"},
 		{"peer.address", "the address at which the other member listens, which faults can't cut; `{peer.address.PORT}`; also `{peer.port}`, `{peer.host}`"},
 	}

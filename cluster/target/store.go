@@ -61,7 +61,7 @@ type Packages struct {
 // Peers is the list of members that each member gets, as {peers}.
 type Peers struct {
 	Each string // how a member is written in the list
-	Join string // what is between two members
+	Join string // separator between the entries of two members
 	Self bool   // the list also has the member itself
 }
 
