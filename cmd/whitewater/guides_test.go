@@ -43,7 +43,7 @@ var guideSteps = map[string][]guideStep{
 	},
 	"hunt.md": {
 		{"", succeeds, nil},
-		{"--runs 40", []int{1}, []string{`✗ 1 `, `pauses for about \d+ ms in main\.\(\*store\)\.put \(mystore/store\.go:214\)`, `> +214 +s\.mu\.Lock\(\)`}},
+		{"", []int{1}, []string{`✗ 1 `, `pauses for about \d+ ms in main\.\(\*store\)\.put \(mystore/store\.go:214\)`, `> +214 +s\.mu\.Lock\(\)`}},
 		{"", succeeds, []string{`function: main\.\(\*store\)\.put, file: store\.go, line: 214`}},
 		{"", []int{1}, []string{`VIOLATION`, `proof `}},
 		{"", succeeds, []string{`GONE: `, `didn't show it with \d+ seeds`}},
