@@ -38,7 +38,7 @@ func replayCommand(a *app) *cobra.Command {
 	halt := addHalting(cmd)
 	build := newOverrides(names())
 	build.add(cmd, override{flag: "etcd", path: "target.etcd", doc: "etcd release to test in place of the run's server"},
-		override{flag: "binary", path: "target.binary", doc: "server program, or checkout or version for a simulation, to test in place of the run's server"})
+		override{flag: "binary", path: "target.binary", doc: "server binary, or checkout or version for a simulation, to test in place of the run's server"})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := r.out.check(); err != nil {
 			return err
@@ -89,7 +89,7 @@ func replayCommand(a *app) *cobra.Command {
 			rep.replays = run.ID()
 		}
 		if was, is := readMachine(run).Build.Etcd, builds().Etcd; was != "" && was != is && s.Target.Binary == "" && s.Target.Etcd == "" {
-			fmt.Fprintf(a.err, "whitewater: the run used etcd %s; this program has etcd %s built in\n", was, is)
+			fmt.Fprintf(a.err, "whitewater: the run used etcd %s; this binary has etcd %s built in\n", was, is)
 		}
 		return a.replay(cmd, r, rep, run, s)
 	}
