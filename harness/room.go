@@ -99,7 +99,7 @@ func diskLeft(free func() (int64, bool), recorded func() int64) func() error {
 		if !known || !low(now, recorded()) {
 			return nil
 		}
-		return fmt.Errorf("%w: %s are left; free some space, or choose another folder with --store", errDiskNearlyFull, roughly(now))
+		return fmt.Errorf("%w: %s are left; free some space, or choose another directory with --store", errDiskNearlyFull, roughly(now))
 	}
 }
 

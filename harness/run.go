@@ -201,7 +201,7 @@ func (cfg Config) check() error {
 	case cfg.Driver.Launch == nil:
 		return errors.New("harness.Config: Driver has no Launch function")
 	case cfg.Store == "":
-		return errors.New("harness.Config: Store is missing: the folder for all runs")
+		return errors.New("harness.Config: Store is missing: the directory for all runs")
 	case cfg.Scenario.Checker.PowerCuts && cfg.Driver.PowerCuts == nil:
 		return ErrNoPowerCuts
 	}

@@ -58,7 +58,7 @@ func exhausted(c *cluster.Cluster, n history.NodeID, r cluster.Resource) (string
 	case err != nil:
 		return err.Error(), false
 	case r == cluster.Processor:
-		return fmt.Sprintf("%s had to wait for the processor %d times", n, has), has > 0
+		return fmt.Sprintf("%s had to wait for a CPU %d times", n, has), has > 0
 	case r == cluster.Memory:
 		return fmt.Sprintf("%s has %d of %d MiB", n, has>>20, most>>20), has >= most
 	default:

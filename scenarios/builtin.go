@@ -37,7 +37,7 @@ func Catalogue() []string { return under("claims") }
 func under(folder string) (names []string) {
 	entries, err := fs.ReadDir(files, folder)
 	if err != nil {
-		panic("scenarios: the embedded folder is there at build time: " + err.Error())
+		panic("scenarios: the embedded directory is there at build time: " + err.Error())
 	}
 	for _, e := range entries {
 		names = append(names, strings.TrimSuffix(e.Name(), ".yaml"))

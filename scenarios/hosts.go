@@ -115,8 +115,8 @@ func common(h *cluster.Host) object {
 		{"port", "port of the SSH server; default: SSH's", integer(&h.Port)},
 		{"key", "file with the private key; default: SSH's, and its agent", text{&h.Key}},
 		{"config", "file with SSH's configuration; default: the user's", text{&h.Config}},
-		{"folder", "existing folder on the host for the members' files while they run; default: the one for temporary files", text{&h.Folder}},
-		{"keep", "leave the program in that folder, so that other runs needn't upload it again", boolean{&h.Keep}},
+		{"folder", "existing directory on the host for the members' files while they run; default: the one for temporary files", text{&h.Folder}},
+		{"keep", "leave the program in that directory, so that other runs needn't upload it again", boolean{&h.Keep}},
 	}
 }
 

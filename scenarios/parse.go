@@ -37,7 +37,7 @@ func Parse(file string, data []byte, names Names) (*Scenario, error) {
 		s.Name = notInName.ReplaceAllString(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), "-")
 	}
 	if !nameForm.MatchString(s.Name) {
-		p.problem(p.closest("name", root), fmt.Sprintf("name %q: only letters, digits, dots, and dashes are allowed, since a folder gets this name", s.Name))
+		p.problem(p.closest("name", root), fmt.Sprintf("name %q: only letters, digits, dots, and dashes are allowed, since a directory gets this name", s.Name))
 	}
 	return s, p.err()
 }

@@ -332,7 +332,7 @@ func (v textFiles) read(p *parser, n *yaml.Node) {
 	v.texts.read(p, n)
 	for name := range *v.to {
 		if !filepath.IsLocal(name) || strings.ContainsAny(name, `/\`) {
-			p.problem(n, fmt.Sprintf("file %q: expected a name without folders", name))
+			p.problem(n, fmt.Sprintf("file %q: expected a name without directories", name))
 		}
 	}
 }

@@ -26,10 +26,10 @@ func (r *Run) Write(name string, data []byte) error {
 
 func (r *Run) inside(name string) error {
 	if r.Bare() {
-		return fmt.Errorf("%s is a bare history file, not a run's folder: it has no %s", r.bare, name)
+		return fmt.Errorf("%s is a bare history file, not a run's directory: it has no %s", r.bare, name)
 	}
 	if !filepath.IsLocal(filepath.FromSlash(name)) {
-		return fmt.Errorf("%q is not a file inside a run's folder", name)
+		return fmt.Errorf("%q is not a file inside a run's directory", name)
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 // Remove removes the run in a folder, and the links to it. The folder of its scenario stays, because another run may be about to begin there.
 func Remove(path string) error {
 	if _, isRun := EntryOf(path); !isRun {
-		return fmt.Errorf("remove %s: not the folder of a run", path)
+		return fmt.Errorf("remove %s: not the directory of a run", path)
 	}
 	if err := os.RemoveAll(path); err != nil {
 		return fmt.Errorf("remove run %s: %w", filepath.Base(path), err)

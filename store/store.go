@@ -70,11 +70,11 @@ func Create(root, scenario string, meta history.Meta) (*Run, error) {
 	}
 	parent := filepath.Join(root, folderName(scenario))
 	if err := os.MkdirAll(parent, 0o755); err != nil {
-		return nil, fmt.Errorf("create a run in %s: %w; choose another folder with --store", root, err)
+		return nil, fmt.Errorf("create a run in %s: %w; choose another directory with --store", root, err)
 	}
 	r, err := makeFolder(parent, began)
 	if err != nil {
-		return nil, fmt.Errorf("create a run in %s: %w; choose another folder with --store", parent, err)
+		return nil, fmt.Errorf("create a run in %s: %w; choose another directory with --store", parent, err)
 	}
 	meta.Run = r.id
 	if err := r.begin(root, meta); err != nil {

@@ -279,7 +279,7 @@ func TestCreateErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Create(file, "register", history.Meta{})
-	if err == nil || !strings.Contains(err.Error(), "not a directory; choose another folder with --store") {
+	if err == nil || !strings.Contains(err.Error(), "not a directory; choose another directory with --store") {
 		t.Errorf("created in a file: %v", err)
 	}
 	for scenario, want := range map[string]string{"a b/c": "a-b-c", "../x": "-x", "": "run", "latest": "latest-run", ".hidden": "hidden"} {

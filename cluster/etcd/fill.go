@@ -41,7 +41,7 @@ func filled(ctx context.Context, spec cluster.Spec) (*Source, error) {
 	changes := objects * int64(f.Versions)
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		return nil, members.Environment("find the folder for prepared snapshots", err)
+		return nil, members.Environment("find the directory for prepared snapshots", err)
 	}
 	dir := filepath.Join(cache, "whitewater", "fills")
 	s := &Source{

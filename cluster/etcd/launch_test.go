@@ -85,7 +85,7 @@ func TestSpecErrors(t *testing.T) {
 	}{
 		{cluster.Spec{Dir: "x", Nodes: 2}, "expected one of [1 3 5 7 9] nodes, got 2"},
 		{cluster.Spec{Dir: "x", Nodes: 11}, "nodes, got 11"},
-		{cluster.Spec{}, "missing folder"},
+		{cluster.Spec{}, "missing directory"},
 		{cluster.Spec{Dir: "x", Heartbeat: 100e6, Election: 200e6}, "at least five heartbeats"},
 	} {
 		if _, err := Launch(bounded(t), test.spec); err == nil || !strings.Contains(err.Error(), test.want) {

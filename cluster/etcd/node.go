@@ -71,7 +71,7 @@ func died(m *members.Member) error {
 	case noSpace.MatchString(text):
 		e.Hint = "the disk is full"
 	case strings.Contains(text, "permission denied"), strings.Contains(text, "read-only file system"):
-		e.Hint = "its folder must be writable"
+		e.Hint = "its directory must be writable"
 	}
 	return e
 }

@@ -219,8 +219,8 @@ func wrongSources(t *testing.T, o original) {
 		"GB of disk space":                    file(backup, 8<<40),
 		"no such file":                        {filepath.Join(o.dir, "nothing")},
 		"it has no log in member/wal":         {logless},
-		"it isn't an etcd data folder":        {t.TempDir()},
-		"there are folders of 2":              o.folders[:2],
+		"it isn't an etcd data directory":     {t.TempDir()},
+		"there are directories of 2":          o.folders[:2],
 		"it belongs to the same member":       {o.folders[0], o.folders[1], o.folders[0]},
 		"expected one snapshot":               {o.snapshot, o.folders[0]},
 	} {

@@ -57,9 +57,9 @@ func (s *Source) add(path string, alone bool) error {
 			s.folders, d = append(s.folders, f), f.Database
 		}
 	case !info.Mode().IsRegular():
-		err = errors.New("it is neither a file nor a folder")
+		err = errors.New("it is neither a file nor a directory")
 	case !alone:
-		err = errors.New("it is a file: expected one snapshot, or the data folders of all members")
+		err = errors.New("it is a file: expected one snapshot, or the data directories of all members")
 	default:
 		s.snapshot = path
 		if s.archive, err = member.ExamineArchive(path); s.archive != nil {
@@ -136,7 +136,7 @@ func (s *Source) enoughVoters() error {
 	}
 	switch given := len(s.folders); {
 	case len(missing) > 0:
-		return fmt.Errorf("its cluster has %d voting members, and there are folders of %d; add the folder of %s, or %s",
+		return fmt.Errorf("its cluster has %d voting members, and there are directories of %d; add the directory of %s, or %s",
 			voters, given, strings.Join(missing, " and "), orSnapshot)
 	case given <= voters/2:
 		return fmt.Errorf("its cluster has no quorum, because only %d of its %d voting members ever started; %s", given, voters, orSnapshot)

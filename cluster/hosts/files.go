@@ -23,7 +23,7 @@ func (h *Host) Fetch(ctx context.Context, name string) error {
 	fetched := map[string]bool{}
 	for _, f := range files {
 		if !filepath.IsLocal(f.Name) {
-			return fmt.Errorf("%s: %q is outside of the agent's folder", h.Address, f.Name)
+			return fmt.Errorf("%s: %q is outside of the agent's directory", h.Address, f.Name)
 		}
 		path := filepath.Join(h.Mirror, f.Name)
 		if err := h.fetch(ctx, f, path); err != nil {

@@ -190,7 +190,7 @@ func TestFiles(t *testing.T) {
 		t.Errorf("%d bytes, want %d: %v", len(got), len(content), err)
 	}
 	for _, outside := range []string{"../x", "/etc/passwd", "n1/../../x"} {
-		if err := h.Fetch(bounded(t), outside); err == nil || !strings.Contains(err.Error(), "not in the machine's folder") {
+		if err := h.Fetch(bounded(t), outside); err == nil || !strings.Contains(err.Error(), "not in the machine's directory") {
 			t.Errorf("fetched %s: %v", outside, err)
 		}
 	}

@@ -87,7 +87,7 @@ func (l *fileList) add(path, name string) error {
 	case info.Mode().IsRegular():
 		return nil
 	case !info.IsDir():
-		return fmt.Errorf("%s is neither a file nor a folder", path)
+		return fmt.Errorf("%s is neither a file nor a directory", path)
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {

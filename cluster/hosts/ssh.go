@@ -52,7 +52,7 @@ func overSSH(to cluster.Host, script, log string, own func(kind, what string) er
 		return nil, errors.Join(err, toHost.Close(), fromHost.Close())
 	}
 	return &Shell{In: toHost, Out: fromHost, Done: ssh.Done(), Tail: ssh.Tail, End: func() error { return ssh.Kill(context.Background()) },
-		Hint: "`ssh " + to.Address + "` must work without a password, and the host needs the same system and processor as this machine"}, nil
+		Hint: "`ssh " + to.Address + "` must work without a password, and the host needs the same system and CPU architecture as this machine"}, nil
 }
 
 // arguments are ssh's. The connection is one of its own, so that its end is the agent's.

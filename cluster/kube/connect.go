@@ -82,7 +82,7 @@ func (p *Pods) shell(pod, script, log string) (*hosts.Shell, error) {
 		end()
 		<-done
 		return nil
-	}, Hint: "the image needs a shell, and programs for the same system and processor as this machine"}, nil
+	}, Hint: "the image needs a shell, and programs for the same system and CPU architecture as this machine"}, nil
 }
 
 // messages are what a script in a pod writes to stderr.

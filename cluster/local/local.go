@@ -135,7 +135,7 @@ func (m *Machine) prepare(c machine.Command) (procs.Command, error) {
 // Path returns the full path of a file. A name can't lead out of the machine's folder.
 func (m *Machine) Path(name string) (string, error) {
 	if !filepath.IsLocal(name) {
-		return "", fmt.Errorf("%q is not in the machine's folder", name)
+		return "", fmt.Errorf("%q is not in the machine's directory", name)
 	}
 	return filepath.Join(m.folder, name), nil
 }

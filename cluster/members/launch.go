@@ -25,7 +25,7 @@ func Launching(ctx context.Context, more time.Duration) (context.Context, contex
 func Prepared(spec cluster.Spec) (cluster.Spec, error) {
 	dir, err := filepath.Abs(spec.Dir)
 	if spec.Dir == "" || err != nil {
-		return spec, fmt.Errorf("launch: missing folder for the members: %q", spec.Dir)
+		return spec, fmt.Errorf("launch: missing directory for the members: %q", spec.Dir)
 	}
 	if spec.Site == nil && (len(spec.Hosts) > 0 || spec.Kube != nil) {
 		return spec, errors.New("launch: Hosts and Kube need a Site: use the driver through sites.Driver")

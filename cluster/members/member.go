@@ -279,9 +279,9 @@ func Environment(doing string, err error) error {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		e.Hint = "the disk is full"
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
-		e.Hint = "the folder must be writable"
+		e.Hint = "the directory must be writable"
 	case errors.Is(err, syscall.ENOTDIR), errors.Is(err, fs.ErrExist):
-		e.Hint = "something that is not a folder is in the way"
+		e.Hint = "something that is not a directory is in the way"
 	}
 	return e
 }

@@ -225,7 +225,7 @@ func (s *Store) Check() (problems []Problem) {
 		check("files."+name, text)
 	}
 	if program := s.Command[0]; strings.Contains(program, "/") && !strings.HasPrefix(program, "{here}/") && !strings.HasPrefix(program, "/") {
-		say("command", fmt.Errorf("%q is relative to the member's folder; write {here}/… for a path from this file's folder", program))
+		say("command", fmt.Errorf("%q is relative to the member's directory; write {here}/… for a path from this file's directory", program))
 	}
 	for field, p := range map[string]Probe{"ready": s.Ready, "leader": s.Leader} {
 		switch {

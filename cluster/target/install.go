@@ -20,7 +20,7 @@ func (r *system) install(ctx context.Context, on machine.Machine, text string) (
 		n := pathLength(r.Folder, after)
 		there, err := on.Install(ctx, r.Folder+after[:n])
 		if err != nil {
-			hint := "each {here}/PATH in the target file must be a file or a folder that can be copied"
+			hint := "each {here}/PATH in the target file must be a file or a directory that can be copied"
 			return "", &cluster.EnvironmentError{Doing: "install " + r.Name, Err: err, Hint: hint}
 		}
 		parts[i+1] = there + after[n:]

@@ -47,7 +47,7 @@ func Check(s *scenarios.Scenario, store *target.Store) error {
 		return impossible("client "+client, "only Whitewater's own client, and the Go client of a target file, run in simulated time")
 	}
 	if info, err := os.Stat(s.Target.Binary); s.Target.Name == etcdName && s.Target.Binary != "" && (err != nil || !info.IsDir()) {
-		return impossible("binary "+s.Target.Binary, "the server is built from source; give the folder of a checkout of etcd, or a release with --etcd")
+		return impossible("binary "+s.Target.Binary, "the server is built from source; give the directory of a checkout of etcd, or a release with --etcd")
 	}
 	return nil
 }
@@ -76,7 +76,7 @@ func CheckFault(name string) error {
 	case f.Needs(nemesis.Packets):
 		return impossible("the fault "+name, "only the kernel has IP packets; the faults lose, delay, and bandwidth come closest")
 	case f.Needs(nemesis.Limits):
-		return impossible("the fault "+name, "only the kernel limits memory, open files, and processors; the fault duty comes closest")
+		return impossible("the fault "+name, "only the kernel limits memory, open files, and CPUs; the fault duty comes closest")
 	}
 	return nil
 }

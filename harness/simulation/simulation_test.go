@@ -36,7 +36,7 @@ func TestCheck(t *testing.T) {
 		{scenario: "claims: ['leader_gap.max < 3s', checks]"},
 		{scenario: "claims: ['read.p99.9 < 25ms']", want: `the claim "read.p99.9 < 25ms" can't be simulated`},
 		{scenario: "claims: ['all.rate > 100/s']", want: "speed can't be measured"},
-		{scenario: "target: {binary: simulation.go}", want: "give the folder of a checkout"},
+		{scenario: "target: {binary: simulation.go}", want: "give the directory of a checkout"},
 		{scenario: "target: {binary: .}"},
 		{scenario: "target: {client: clientv3}", want: "client clientv3 can't be simulated"},
 		{store: &goStore},

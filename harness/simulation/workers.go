@@ -144,7 +144,7 @@ func (d *delivery) store(run *store.Run) error {
 	defer os.RemoveAll(stage)
 	for name, content := range d.Files {
 		if !filepath.IsLocal(name) {
-			return fmt.Errorf("a worker sent %q, which is outside of the run's folder", name)
+			return fmt.Errorf("a worker sent %q, which is outside of the run's directory", name)
 		}
 		path := filepath.Join(stage, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, 0o644)); err != nil {

@@ -11,7 +11,7 @@ import (
 const cutOff = "the file is cut off, as when a test is killed; to check the rest, remove its unfinished last line and close any list around the operations"
 
 // errResults is the error of the file in which Jepsen writes its verdict.
-var errResults = errors.New("this is a test's verdict (results.edn), not its history: check the history.edn beside it, or the test's folder")
+var errResults = errors.New("this is a test's verdict (results.edn), not its history: check the history.edn beside it, or the test's directory")
 
 // otherNames are what tools call the members of an operation map instead.
 var otherNames = map[string][]string{

@@ -50,7 +50,7 @@ func ReadRobustness(report fs.FS) (*history.History, []string, error) {
 	renew(in.h.Ops)
 	in.forget()
 	if servers, err := fs.Glob(report, "server-*"); err == nil && len(servers) > 0 {
-		in.notes["the members' own folders (server-*) are not read"]++
+		in.notes["the members' own directories (server-*) are not read"]++
 	}
 	in.h.Sort()
 	return in.h, notesOf(in.notes), nil

@@ -52,7 +52,7 @@ func enter(harness *net.UnixConn, folder string, command []string) error {
 		return err
 	}
 	if n, err := harness.Read(make([]byte, 1)); n == 0 {
-		return errors.Join(errors.New("the folder isn't served"), err)
+		return errors.Join(errors.New("the directory isn't served"), err)
 	}
 	null, err := os.Open(os.DevNull)
 	if err != nil {

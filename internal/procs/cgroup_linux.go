@@ -45,7 +45,7 @@ func (p *Process) throttle() error {
 		}
 		err = errors.Join(err, made, c.remove(p.group))
 	}
-	return fmt.Errorf("no control group for processor time can be made; `duty` works without: %w", err)
+	return fmt.Errorf("no control group for CPU time can be made; `duty` works without: %w", err)
 }
 
 // take sets the limit and moves the process.

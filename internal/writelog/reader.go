@@ -151,7 +151,7 @@ func (op *Op) check() error {
 	case op.Kind == 0 || op.Kind >= kinds:
 		return fmt.Errorf("unknown kind %d", op.Kind)
 	case !local(op.Path) || (op.Kind == Rename || op.Kind == Link) && !local(op.To):
-		return fmt.Errorf("%s of %q: not inside the member's folder", op.Kind, op.Path+op.To)
+		return fmt.Errorf("%s of %q: not inside the member's directory", op.Kind, op.Path+op.To)
 	case op.Offset < 0 || op.Size < 0 || op.Offset+op.Size < 0 || op.Offset+int64(len(op.Data)) < 0:
 		return fmt.Errorf("%s of %q: impossible size", op.Kind, op.Path)
 	case len(op.Data) > maxData:

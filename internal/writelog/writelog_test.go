@@ -122,11 +122,11 @@ func TestConcurrent(t *testing.T) {
 // Impossible operations and full disks are errors when the log is closed.
 func TestErrors(t *testing.T) {
 	for want, op := range map[string]Op{
-		"unknown kind 0":                 {Path: "x"},
-		"unknown kind 99":                {Kind: 99, Path: "x"},
-		"not inside the member's folder": {Kind: Rename, Path: "x", To: "../x"},
-		"impossible size":                {Kind: Truncate, Path: "x", Size: -1},
-		"bytes at once":                  {Kind: Write, Path: "x", Data: make([]byte, maxData+1)},
+		"unknown kind 0":                    {Path: "x"},
+		"unknown kind 99":                   {Kind: 99, Path: "x"},
+		"not inside the member's directory": {Kind: Rename, Path: "x", To: "../x"},
+		"impossible size":                   {Kind: Truncate, Path: "x", Size: -1},
+		"bytes at once":                     {Kind: Write, Path: "x", Data: make([]byte, maxData+1)},
 	} {
 		w := NewWriter(io.Discard)
 		w.Add(op)

@@ -37,7 +37,7 @@ var words = []struct{ Key, English, Chinese string }{
 	{"usage lead", "What the members used during the load. The figures per operation are of all members together.", "成员在负载期间使用的资源。每次操作的数值是所有成员之和。"},
 	{"members.memory.max", "most memory", "最大内存"},
 	{"members.heap.max", "without mapped files", "不含映射文件"},
-	{"members.cpu_per_op", "processor time per operation", "每次操作的处理器时间"},
+	{"members.cpu_per_op", "CPU time per operation", "每次操作的处理器时间"},
 	{"members.written_per_op", "written per operation", "每次操作写入量"},
 	{"members.fsync.mean", "fsync, average", "fsync 平均"},
 	{"members.fsync.p99", "fsync, p99", "fsync p99"},

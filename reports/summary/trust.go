@@ -62,7 +62,7 @@ func trust(r *latency.Recording, f Fidelity) []Trust {
 		Doc: "time that the hypervisor gave to other machines"})
 	if f.AllCPU > 0 {
 		out = append(out, Trust{Name: "other programs", Value: fmt.Sprintf("%.2f of %d cores", f.OtherCPU, f.Cores), Limit: "≤ 10 %", OK: !f.crowded(),
-			Doc: "processor time that other programs used during the load; above the limit, a missed claim about speed is inconclusive"})
+			Doc: "CPU time that other programs used during the load; above the limit, a missed claim about speed is inconclusive"})
 	}
 	if f.FsyncP99 > 0 {
 		out = append(out, Trust{Name: "fsync", Value: fmt.Sprintf("p50 %s, p99 %s", claims.ShowDuration(f.FsyncP50), claims.ShowDuration(f.FsyncP99)),
@@ -95,7 +95,7 @@ func (s *Summary) Busy() string {
 	case f.crowded():
 		return fmt.Sprintf("other programs used %.1f of %d cores, at most %.1f", f.OtherCPU, f.Cores, f.OtherCPUPeak)
 	case f.Steal > stealLimit:
-		return fmt.Sprintf("other machines got %.0f%% of its processor time", 100*f.Steal)
+		return fmt.Sprintf("other machines got %.0f%% of its CPU time", 100*f.Steal)
 	}
 	return ""
 }

@@ -244,7 +244,7 @@ func (b *block) recovery() {
 // usage is the most important of what the members used.
 func (b *block) usage() {
 	forms := map[string]string{
-		"members.memory.max": "memory up to %s", "members.cpu_per_op": "%s of processor time per operation",
+		"members.memory.max": "memory up to %s", "members.cpu_per_op": "%s of CPU time per operation",
 		"members.fsync.mean": "fsync %s", "members.commit.mean": "commit %s",
 	}
 	var parts []string

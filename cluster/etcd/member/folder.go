@@ -33,7 +33,7 @@ type Folder struct {
 // ExamineFolder reads a data folder's log, and what its database says about itself. Errors complete a sentence about the folder.
 func ExamineFolder(path string) (*Folder, error) {
 	if _, err := os.Stat(DatabaseIn(path)); err != nil {
-		return nil, errors.New("it isn't an etcd data folder: it has no file member/snap/db")
+		return nil, errors.New("it isn't an etcd data directory: it has no file member/snap/db")
 	}
 	d, err := Examine(DatabaseIn(path))
 	if err != nil {

@@ -20,7 +20,7 @@ type Cache struct{ Dir string }
 func User() (Cache, error) {
 	dir, err := os.UserCacheDir()
 	if err != nil {
-		return Cache{}, &cluster.EnvironmentError{Doing: "find the folder for etcd releases", Err: err}
+		return Cache{}, &cluster.EnvironmentError{Doing: "find the directory for etcd releases", Err: err}
 	}
 	return Cache{filepath.Join(dir, "whitewater", "etcd")}, nil
 }

@@ -40,7 +40,7 @@ func (s *Series) Export(w io.Writer, format, folder string) error {
 }
 
 // ErrOneRunOnly is the error of a format that can't hold a series.
-var ErrOneRunOnly = errors.New("not available for several runs; each run has its own report in its folder")
+var ErrOneRunOnly = errors.New("not available for several runs; each run has its own report in its directory")
 
 // withMissing returns the runs for reports that must not lose one: what was not carried out is there with the reason.
 func (s *Series) withMissing() (all []*summary.Summary) {
