@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -50,6 +51,9 @@ func scenarioFor(b memkv.Bug, length time.Duration) *scenarios.Scenario {
 	s.Load.Duration, s.Load.Warmup = length, 0
 	s.Load.Timeout = 3 * time.Second
 	s.Faults.Random = []string{"kill", "pause", "partition"}
+	if slices.Contains(b.Caught, "recovery") { // these bugs need a follower that was restarted, which random faults don't always leave
+		s.Faults.Random, s.Faults.At = nil, []scenarios.Step{{T: length / 3, For: length / 6, Do: "kill", Target: "follower"}}
+	}
 	return s
 }
 
