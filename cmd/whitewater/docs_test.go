@@ -58,8 +58,9 @@ func examples(t *testing.T) (commands, files []printed) {
 var (
 	// placeholder matches what a reader has to fill in.
 	placeholder = regexp.MustCompile(`\b[A-Z]{3,}\b|…`)
-	// needsMore matches commands that need what a test doesn't have: another machine, another release, the reader's files, or a reader.
+	// needsMore matches commands that need what a test doesn't have: another machine, another release, a simulated run, the reader's files, or a reader.
 	needsMore = regexp.MustCompile(`--simulate|--endpoints|--hosts|--kube|--etcd|--binary|--target|--client |upgrades|baseline|base new|chaos\.yaml|` +
+		`--stop-at|stale\.txt|store/latest|` +
 		`^whitewater (bisect|hunt|specimens (run|table)|etcd|serve|cluster|selftest|matrix run|target validate)|--power-cuts|power-cuts|[|>] *[a-z]`)
 	launches = regexp.MustCompile(`^whitewater (run|bench|claims|replay)\b`)
 )

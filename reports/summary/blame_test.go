@@ -26,7 +26,7 @@ func TestBusyMachine(t *testing.T) {
 	}{
 		{open, "read.p99 < 10us", summary.Fidelity{Cores: 2, AllCPU: 1.9, OtherCPU: .1}, "CLAIM MISSED"},
 		{open, "read.p99 < 10us", summary.Fidelity{Cores: 64, AllCPU: 12, OtherCPU: 10, OtherCPUPeak: 11}, "CLAIM MISSED"},
-		{open, "read.p99 < 10us", busy, "UNKNOWN claim inconclusive: read.p99 < 10us, the machine was busy: other programs used 1.0 of 2 cores, at most 1.2"},
+		{open, "read.p99 < 10us", busy, "UNKNOWN claim inconclusive: read.p99 < 10us, the machine was busy: other programs used 1.0 of 2 cores, with a peak of 1.2"},
 		{open, "read.max < 10us", summary.Fidelity{Cores: 2, AllCPU: .5, OtherCPU: .1, OtherCPUPeak: 1.5}, "UNKNOWN"},
 		{open, "read.p99 < 1s", busy, "PASS"},
 		{open, "read.rate > 1000000/s", busy, "CLAIM MISSED"}, // that much wasn't offered

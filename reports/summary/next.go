@@ -98,17 +98,18 @@ func (s *Summary) stop() Step {
 	if s.Reproduce.Commands.Stop == "" || symptom == nil {
 		return Step{}
 	}
+	first := symptom.Sightings[0]
 	purpose := "stops the cluster at the decisive moment and prints the stacks; with --debug, it waits for Delve"
 	at, member, found := s.Cause.Decisive()
 	if !found {
-		at = min(symptom.Lead.At, max(s.Meta.FinalEnd, s.Meta.LoadEnd)) - s.Meta.LoadStart - time.Millisecond // a member that crashes is still there
+		at = min(first.At, max(s.Meta.FinalEnd, s.Meta.LoadEnd)) - s.Meta.LoadStart - time.Millisecond // a member that crashes is still there
 		purpose = "stops the cluster at the first symptom and prints the stacks; with --debug, it waits for Delve"
 	}
 	if s.Cause == nil {
 		purpose = "stops the cluster at the first symptom and prints the stacks; the command shrink --simulate searches for the cause"
 	}
 	command := fmt.Sprintf("%s --stop-at %.3fs", s.Reproduce.Commands.Stop, at.Seconds())
-	if node := cmp.Or(history.NodeID(member), symptom.Lead.Node); slices.Contains(s.Meta.Nodes, node) {
+	if node := cmp.Or(history.NodeID(member), first.Node); slices.Contains(s.Meta.Nodes, node) {
 		command += " --member " + string(node)
 	}
 	return Step{command, purpose}

@@ -93,7 +93,7 @@ func (f Fidelity) crowded() bool {
 func (s *Summary) Busy() string {
 	switch f := s.Fidelity; {
 	case f.crowded():
-		return fmt.Sprintf("other programs used %.1f of %d cores, at most %.1f", f.OtherCPU, f.Cores, f.OtherCPUPeak)
+		return fmt.Sprintf("other programs used %.1f of %d cores, with a peak of %.1f", f.OtherCPU, f.Cores, f.OtherCPUPeak)
 	case f.Steal > stealLimit:
 		return fmt.Sprintf("other machines got %.0f%% of its CPU time", 100*f.Steal)
 	}

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -65,7 +66,7 @@ func (s Store) Retest(run *store.Run) (*Retest, error) {
 	return nil, err
 }
 
-// repeats reports whether a run is that of a finding, or has the same scenario and seed. A replay becomes the latest run, and without this,
+// repeats reports whether a run is that of a finding, or has its scenario with any seed. A replay becomes the latest run, and without this,
 // `replay latest` would judge a fix by a single seed.
 func (s Store) repeats(run *store.Run, f *Finding) bool {
 	if f.Run == run.ID() {
@@ -73,8 +74,10 @@ func (s Store) repeats(run *store.Run, f *Finding) bool {
 	}
 	own, err := run.Read(harness.ScenarioFile)
 	original, missing := os.ReadFile(filepath.Join(s.Root, scenarioName, f.Run, harness.ScenarioFile))
-	return err == nil && missing == nil && bytes.Equal(own, original)
+	return err == nil && missing == nil && bytes.Equal(seedLine.ReplaceAll(own, nil), seedLine.ReplaceAll(original, nil))
 }
+
+var seedLine = regexp.MustCompile(`(?m)^seed: \d+$`)
 
 // Next implements campaign.Strategy.
 func (t *Retest) Next() (campaign.Job, bool) {

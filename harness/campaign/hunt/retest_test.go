@@ -22,7 +22,7 @@ func TestAReplayOfAFindingIsRetested(t *testing.T) {
 	if err := os.WriteFile(original, []byte("seed: 1"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for scenario, want := range map[string]bool{"seed: 1": true, "seed: 2": false} {
+	for scenario, want := range map[string]bool{"seed: 1": true, "seed: 2": true, "seed: 1\nname: other": false} {
 		run, err := store.Create(x.store.Root, scenarioName, history.Meta{Scenario: scenarioName})
 		if err != nil {
 			t.Fatal(err)
