@@ -79,7 +79,10 @@ var brokenDisk = Fault{
 			}
 			refused := func(n history.NodeID) bool { return c.Disks.Events(n).Refused > 0 }
 			err := errors.Join(mendDisks(c, hit.Nodes), awaitEnds(ctx, c, hit, refused))
-			survivors := slices.DeleteFunc(running(c, hit.Nodes), func(n history.NodeID) bool { return kind.restart || !refused(n) })
+			var survivors []history.NodeID
+			if !kind.restart { // also those without errors now, because a later fault on the same disk resets their count
+				survivors = running(c, hit.Nodes)
+			}
 			if err = errors.Join(err, restarting(c, hit)(ctx)); err != nil || !slices.Contains(kind.effects, history.SparesData) {
 				return err
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -100,6 +101,31 @@ func TestAMemberIsOnlyRestartedAfterDiskErrorsIfItServesNothing(t *testing.T) {
 			}
 		})
 	}
+}
+
+// forgetfulDisks show their errors only once, as if a second fault had then begun on the same disk.
+type forgetfulDisks struct {
+	cluster.Disks
+	asked *atomic.Bool
+}
+
+func (d forgetfulDisks) Events(history.NodeID) cluster.DiskEvents {
+	if d.asked.Swap(true) {
+		return cluster.DiskEvents{}
+	}
+	return cluster.DiskEvents{Refused: 1}
+}
+
+func TestAMemberIsRestartedAfterDiskErrorsThatAnotherFaultHasHidden(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fake, c := newFake(3)
+		c.Disks = forgetfulDisks{c.Disks, new(atomic.Bool)}
+		s := newStage()
+		s.ask = func(context.Context, history.NodeID, bool) bool { return false }
+		if f := s.run(t.Context(), c, "at 1s for 1s disk n2 write-errors")[0]; !f.TookEffect || !slices.Contains(fake.moved(), "kill n2") {
+			t.Errorf("%s; %v", line(f), fake.moved())
+		}
+	})
 }
 
 func TestAPowerLossWaitsForItsFile(t *testing.T) {
