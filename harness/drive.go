@@ -146,15 +146,11 @@ func (d *drive) connect(ctx context.Context) ([]*loadWorkers, error) {
 // openClients opens the connections of a load, and makes its workers.
 func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int) error {
 	load, conns := group.load, d.conns(group.load)
-	dial := d.cluster.Dial
-	if d.plan.Dial != nil {
-		dial = d.plan.Dial
-	}
 	var nodes []history.NodeID
 	for i := range conns {
 		nodes = append(nodes, d.cluster.Nodes[(d.plan.part+i)%len(d.cluster.Nodes)])
 	}
-	clients, errs := d.dialEach(ctx, dial, nodes)
+	clients, errs := d.dialEach(ctx, d.loadDialler(), nodes)
 	for i, client := range clients {
 		if errs[i] == nil {
 			group.clients = append(group.clients, client)
@@ -206,6 +202,14 @@ func share(n, part, parts int) int {
 		return n
 	}
 	return (n - part + parts - 1) / parts
+}
+
+// loadDialler returns what opens the clients of the load: the plan's own way, or else the cluster's.
+func (d *drive) loadDialler() clients.Dialler {
+	if d.plan.Dial != nil {
+		return d.plan.Dial
+	}
+	return d.cluster.Dial
 }
 
 // dialEach opens a client of each node, or returns why it couldn't. Client programs are started at the same time, because that takes

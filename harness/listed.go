@@ -87,11 +87,7 @@ func (d *drive) connectListed(ctx, ending context.Context) (*listed, error) {
 		}
 		l.clients = append(l.clients, c)
 	}
-	dial := d.cluster.Dial
-	if d.plan.Dial != nil {
-		dial = d.plan.Dial
-	}
-	clients, errs := d.dialEach(ctx, dial, nodes)
+	clients, errs := d.dialEach(ctx, d.loadDialler(), nodes)
 	for i, w := range workers {
 		if w.client = clients[i]; errs[i] == nil {
 			l.opened.clients = append(l.opened.clients, w.client)
