@@ -46,3 +46,11 @@ func StepOf(s nemesis.Step) scenarios.Step {
 func ScheduledAs(s scenarios.Step) nemesis.Step {
 	return nemesis.Step{At: s.T, For: s.For, Fault: s.Do, Target: nemesis.Target(s.Target), Shape: s.Shape, On: s.On, Command: s.Command}
 }
+
+// ExactSchedule returns the faults that a scenario lists with their times. It leaves out the random ones.
+func ExactSchedule(s *scenarios.Scenario) (steps nemesis.Schedule) {
+	for _, at := range s.Faults.At {
+		steps = append(steps, ScheduledAs(at))
+	}
+	return steps
+}

@@ -115,10 +115,7 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 
 // scheduleOf draws the random faults around the exact ones.
 func scheduleOf(s *scenarios.Scenario) (nemesis.Schedule, error) {
-	var exact nemesis.Schedule
-	for _, at := range s.Faults.At {
-		exact = append(exact, ScheduledAs(at))
-	}
+	exact := ExactSchedule(s)
 	schedule, random := exact, s.Faults.Random
 	if len(s.Faults.Script) > 0 {
 		random = append(slices.Clip(random), "script")

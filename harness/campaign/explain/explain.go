@@ -151,7 +151,7 @@ func (l *lab) explain(s scenarios.Scenario) (e Explained) {
 	if err != nil {
 		panic("explain: a cause is made of plain values: " + err.Error())
 	}
-	e.Run, _ = l.carryOut(campaign.Job{Scenario: &origin.scenario, Files: map[string][]byte{cause.File: append(data, '\n')}})
+	e.Run = l.carryOut(campaign.Job{Scenario: &origin.scenario, Files: map[string][]byte{cause.File: append(data, '\n')}})
 	e.Symptom = l.signIn(e.Run)
 	return e
 }

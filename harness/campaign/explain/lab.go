@@ -50,13 +50,13 @@ type run struct {
 	trace    cause.Trace
 }
 
-// carryOut waits for the result of a job. It returns false if the search has been closed.
-func (l *lab) carryOut(job campaign.Job) (campaign.Result, bool) {
+// carryOut waits for the result of a job. The result is empty if the search has been closed.
+func (l *lab) carryOut(job campaign.Job) campaign.Result {
 	if l.closed = l.closed || !l.yield(job); l.closed {
-		return campaign.Result{}, false
+		return campaign.Result{}
 	}
 	l.runs, l.spent = l.runs+1, l.spent+l.result.Took
-	return l.result, true
+	return l.result
 }
 
 // allow gives the next step the time until a share of the budget is spent.
@@ -94,7 +94,7 @@ func (l *lab) find(r campaign.Result, fits func(*symptom.Symptom) bool) *symptom
 func (l *lab) try(s scenarios.Scenario) *run {
 	traced := s
 	traced.Timing.Trace = true
-	r, _ := l.carryOut(campaign.Job{Scenario: &traced})
+	r := l.carryOut(campaign.Job{Scenario: &traced})
 	tried := &run{scenario: s, symptom: l.signIn(r), exact: l.symptomIn(r) != nil}
 	if r.Summary == nil {
 		return tried

@@ -6,7 +6,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
-	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -38,11 +37,7 @@ func (l *lab) smaller(with, without *arm) (_, _ *arm) {
 
 // lighter returns a scenario with the fewest faults and the lightest load that still show the violation.
 func (l *lab) lighter(s scenarios.Scenario) scenarios.Scenario {
-	var schedule nemesis.Schedule
-	for _, step := range s.Faults.At {
-		schedule = append(schedule, harness.ScheduledAs(step))
-	}
-	search := shrink.NewOfScenario(new(s), schedule, 1)
+	search := shrink.NewOfScenario(new(s), harness.ExactSchedule(&s), 1)
 	for range mostShrinkRuns {
 		job, more := search.Next()
 		if !more || !l.more() {
@@ -75,6 +70,5 @@ func (l *lab) listed(s scenarios.Scenario) []scenarios.Scenario {
 }
 
 func (l *lab) shows(job campaign.Job) bool {
-	r, _ := l.carryOut(job)
-	return l.symptomIn(r) != nil
+	return l.symptomIn(l.carryOut(job)) != nil
 }

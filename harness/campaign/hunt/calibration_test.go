@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -26,7 +27,7 @@ func slowStore(t *testing.T, root string, ran *[]*scenarios.Scenario) campaign.R
 		const start = "[7] 12:00:01 [INF] Opening the store in /data/n1\n[7] 12:00:01 [INF] Listening for clients on 10.0.0.1:4222\n"
 		logs := map[string]string{"n1": start, "n2": start}
 		sum.Meta.Files, sum.Faults = []string{"*.blk"}, nil
-		for _, step := range scheduleOf(job.Scenario) {
+		for _, step := range harness.ExactSchedule(job.Scenario) {
 			f := history.Fault{Name: step.Fault, Nodes: []history.NodeID{"n1"}, Step: step.String(), TookEffect: true, Unprompted: step.On == "log:opening.the.store.in"}
 			sum.Faults = append(sum.Faults, summary.Fault{Fault: f, FirstOK: 6 * time.Second})
 			logs["n2"] += "[8] 12:00:07 [INF] Became the leader in term 3\n"
@@ -72,7 +73,7 @@ func TestAHuntLearnsAboutItsStore(t *testing.T) {
 		if s.Target.Election != 4*time.Second || s.Load.Duration < 15*time.Second {
 			t.Fatalf("not made for slow elections:\n%s", s.YAML())
 		}
-		for _, step := range scheduleOf(s) {
+		for _, step := range harness.ExactSchedule(s) {
 			if awaited[step.On]++; step.AtEtcdFile() {
 				t.Errorf("%s waits for a file of etcd", step)
 			}

@@ -9,9 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/cause"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // Finding is one bug, as far as runs can tell bugs apart: a symptom, and what it needs.
@@ -51,7 +49,7 @@ func (f *Finding) adopt(seen symptom.Symptom, r campaign.Result) {
 	s, sum := *r.Scenario, r.Summary
 	f.Symptom, f.Run, f.Ops = seen, sum.Meta.Run, sum.Total
 	f.Workloads, f.Faults = slices.Clone(s.Load.Workloads), nil
-	for _, step := range scheduleOf(&s) {
+	for _, step := range harness.ExactSchedule(&s) {
 		f.Faults = append(f.Faults, step.String())
 	}
 	s.Doc = f.Title
@@ -66,14 +64,6 @@ func inCommon[T comparable](a, b []T) (n int) {
 		}
 	}
 	return n
-}
-
-// scheduleOf returns the faults of a hunt's scenario, which has no random ones.
-func scheduleOf(s *scenarios.Scenario) (steps nemesis.Schedule) {
-	for _, at := range s.Faults.At {
-		steps = append(steps, harness.ScheduledAs(at))
-	}
-	return steps
 }
 
 var notInName = regexp.MustCompile(`[^a-z0-9]+`)

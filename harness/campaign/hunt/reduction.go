@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
@@ -43,9 +44,7 @@ func (h *Hunt) reduce(f *Finding) error {
 	case err != nil:
 		return err
 	case !f.Shrunk:
-		smaller := *s
-		smaller.Checker.PowerCuts = s.Checker.PowerCuts && f.Check == "power-cuts" // it takes longer than the run
-		r := &reduction{search: shrink.NewOfScenario(&smaller, scheduleOf(s), attempts), shrunk: s, root: h.opts.Store.Root}
+		r := &reduction{search: shrink.NewOfScenario(f.quicker(*s), harness.ExactSchedule(s), attempts), shrunk: s, root: h.opts.Store.Root}
 		h.reductions[f], f.Shrunk = r, r.done()
 	case f.Seeds < otherSeeds:
 		h.reductions[f] = &reduction{shrunk: s, root: h.opts.Store.Root}
@@ -76,6 +75,12 @@ func (f *Finding) scenario() (*scenarios.Scenario, error) {
 	return scenarios.Parse(fmt.Sprint("of finding ", f.Number), []byte(f.Scenario), scenarios.Names{})
 }
 
+// quicker returns a scenario without the check of power cuts, which takes longer than the run, unless the finding comes from that check.
+func (f *Finding) quicker(s scenarios.Scenario) *scenarios.Scenario {
+	s.Checker.PowerCuts = s.Checker.PowerCuts && f.Check == "power-cuts"
+	return &s
+}
+
 // done reports whether there is no smaller scenario left to try.
 func (r *reduction) done() bool {
 	_, more := r.search.Next()
@@ -85,9 +90,7 @@ func (r *reduction) done() bool {
 func (r *reduction) next(f *Finding) campaign.Job {
 	r.busy = true
 	if f.Shrunk && f.Seeds == 0 && f.Test+f.NoTest == "" && r.list == nil {
-		quick := *r.shrunk
-		quick.Checker.PowerCuts = quick.Checker.PowerCuts && f.Check == "power-cuts"
-		r.list = shrink.NewRequests(r.root, f.Run, &quick, new(f.Symptom))
+		r.list = shrink.NewRequests(r.root, f.Run, f.quicker(*r.shrunk), new(f.Symptom))
 	}
 	if r.listing() {
 		job, _ := r.list.Next()

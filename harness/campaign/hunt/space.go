@@ -102,7 +102,7 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	}
 	s.Faults.Overtime = overtime * history.Tempo(election)
 	s.Checker.PowerCuts = sp.PowerCuts && d.chance(sp.powerCutShare()) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
-		!scheduleOf(s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
+		!harness.ExactSchedule(s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
 	return s
 }
 
