@@ -84,6 +84,19 @@ func TestActivityWithoutMajority(t *testing.T) {
 	}
 }
 
+// Nothing needs to succeed while the scenario sends nothing, but it must afterwards.
+func TestActivityWithARest(t *testing.T) {
+	for resumes, want := range map[time.Duration]string{70 * time.Second: "pass", 85 * time.Second: "unknown: no operation succeeded for 15.1 s"} {
+		h := broken(t, 3)
+		h.Meta.RestStart, h.Meta.RestEnd, h.Meta.LoadEnd = 10*time.Second, 70*time.Second, 90*time.Second
+		answered(h, 0, h.Meta.RestStart)
+		answered(h, resumes, h.Meta.LoadEnd)
+		if got := said(check.Alone(health.Activity)(context.Background(), h, Limits{}))[0]; !strings.HasPrefix(strings.TrimPrefix(got, "=> "), want) {
+			t.Errorf("with answers from %v on: %s, want %s", resumes, got, want)
+		}
+	}
+}
+
 // sameSentences checks that activity and availability say exactly the same of a history that comes in pieces.
 func sameSentences(t *testing.T, h *history.History) {
 	t.Helper()

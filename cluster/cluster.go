@@ -54,6 +54,9 @@ type Cluster struct {
 	// Status asks one member for its status. The request bypasses the links, so it works while the member is cut off.
 	// If the member doesn't answer, Up is false.
 	Status func(context.Context, history.NodeID) history.Status
+	// Doomed returns the member that a simulation has stopped because its crash was moved to an earlier moment, or "". The next fault that
+	// kills a leader or a follower hits this member, which can no longer say what it is. nil = there is never one.
+	Doomed func() history.NodeID
 	// Usage returns what a member has used since the last call, without the times. Calls for one member don't overlap. nil = not known.
 	Usage func(context.Context, history.NodeID) history.Usage
 	// Watch opens w's stream and calls each for every response, until ctx ends (nil), the store cancels it
@@ -87,6 +90,7 @@ type Cluster struct {
 	Packets     Packets // only if Spec.Packets asked for it
 	Admin       Admin
 	Disks       Disks // only if Spec.Disks asked for it
+	Traps       Traps // only with Disks, and if all members are on this machine
 	Clock       Clock
 	Files       Files
 	Upkeep      Upkeep

@@ -17,6 +17,12 @@ type Disks interface {
 	Events(history.NodeID) DiskEvents
 }
 
+// Traps stop a member just before one of its file operations.
+type Traps interface {
+	// Catch returns when the member has reached the operation, or with the context's error. A member can have one trap at a time.
+	Catch(context.Context, history.NodeID, levers.Trap) (*levers.Caught, error)
+}
+
 // DiskFault is how a disk misbehaves.
 type DiskFault = levers.DiskFault
 

@@ -281,7 +281,12 @@ func (d *drive) load(ctx context.Context, groups []*loadWorkers) {
 		start += startMargin
 	}
 	d.begin(start)
-	d.rec.UpdateMeta(func(m *history.Meta) { m.LoadStart, m.Planned = d.loadStart, d.plan.Schedule.Faults() })
+	d.rec.UpdateMeta(func(m *history.Meta) {
+		m.LoadStart, m.Planned = d.loadStart, d.plan.Schedule.Faults()
+		if from, to := restOf(d.plan.Loads); to > from {
+			m.RestStart, m.RestEnd = d.loadStart+from, d.loadStart+to
+		}
+	})
 
 	breaking, stopBreaking := context.WithCancel(ctx)
 	var nemesis sync.WaitGroup

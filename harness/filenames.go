@@ -50,17 +50,22 @@ func (f *fileNames) collect(rec *history.Recorder) (done func()) {
 	}
 }
 
-// add takes an operation on a file. Numbers in its name become *.
+// add takes an operation on a file.
 func (f *fileNames) add(op writelog.Op) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.seen == nil || op.Kind != writelog.Write || len(f.seen) == mostFileNames {
 		return
 	}
-	name := numberInName.ReplaceAllString(path.Base(op.Path), "*")
-	if plainPattern.MatchString(name) && strings.Trim(name, "*") != "" {
-		f.seen[name] = true
+	if pattern, plain := patternOf(path.Base(op.Path)); plain {
+		f.seen[pattern] = true
 	}
+}
+
+// patternOf returns a name with * in place of its numbers, and whether a fault can wait for that.
+func patternOf(name string) (pattern string, plain bool) {
+	pattern = numberInName.ReplaceAllString(name, "*")
+	return pattern, plainPattern.MatchString(pattern) && strings.Trim(pattern, "*") != ""
 }
 
 // all returns the patterns in order.

@@ -52,7 +52,7 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 	sum.Kept = keptData(r.Run)
 	r.Run.FreeReserve()
 	if err == nil {
-		err = write(r.Run, sum)
+		err = write(r.Run, sum, r.Fleeting && sum.Exit == reports.ExitPass && len(sum.Symptoms) == 0)
 	}
 	if err == nil {
 		return sum, nil
@@ -212,9 +212,12 @@ func retract(run *store.Run, sum *reports.Summary) {
 }
 
 // write renders every format into the run's folder, whose manifest comes last. Counterexamples of an earlier verdict are removed.
-func write(run *store.Run, sum *reports.Summary) error {
+func write(run *store.Run, sum *reports.Summary, onlyVerdict bool) error {
 	written := map[string]bool{}
 	for _, format := range reports.Formats {
+		if onlyVerdict && format.Name != "json" {
+			continue
+		}
 		outputs, err := format.Render(sum)
 		if err != nil {
 			return err

@@ -17,7 +17,8 @@ type overtime struct {
 
 	mu     sync.Mutex
 	tally  health.Tally
-	served int // operations that have succeeded
+	served int           // operations that have succeeded
+	wrote  time.Duration // when the last put or transaction was sent
 }
 
 const (
@@ -46,9 +47,22 @@ func (o *overtime) count(op *history.Op) {
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	if kind := op.Request.Kind; kind == history.Put || kind == history.Txn {
+		o.wrote = op.Call
+	}
 	if o.tally.Add(op); op.Result.Outcome == history.OK && !op.Request.Local() {
 		o.served++
 	}
+}
+
+// quietSince reports whether the load has sent no put and no transaction since some time. A nil overtime doesn't know that.
+func (o *overtime) quietSince(at time.Duration) bool {
+	if o == nil {
+		return false
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.wrote < at
 }
 
 // progress returns how many operations have succeeded, and whether that is enough for a verdict.

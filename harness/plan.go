@@ -71,6 +71,24 @@ type Load struct {
 // open reports whether operations are sent when due, whatever became of earlier ones.
 func (l Load) open() bool { return (l.Rate > 0 || len(l.Stages) > 0) && !l.Workload.Closed }
 
+// longRest is the shortest stage without requests that counts as a rest. Shorter ones leave enough of a run's phases to judge them as usual.
+const longRest = 30 * time.Second
+
+// restOf returns the first long stage in which none of some loads sends anything, as times after the start of the measured load.
+func restOf(loads []Load) (from, to time.Duration) {
+	if len(loads) == 0 || slices.ContainsFunc(loads, func(l Load) bool { return !l.open() }) {
+		return 0, 0
+	}
+	rate := loads[0].Rate
+	for _, stage := range loads[0].Stages { // all have the same ones
+		if rate == 0 && stage.Rate == 0 && stage.For >= longRest {
+			return from, from + stage.For
+		}
+		from, rate = from+stage.For, stage.Rate
+	}
+	return 0, 0
+}
+
 // pace returns the pace of an open loop, of which warmup is not measured.
 func (l Load) pace(warmup time.Duration, rng *rand.Rand) workloads.Pace {
 	unit := l.Rate

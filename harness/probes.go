@@ -93,7 +93,8 @@ func (p *probes) hook(ctx context.Context, moment nemesis.Moment, hit nemesis.Hi
 		if p.rng.IntN(2) == 0 && len(hit.Nodes) < len(p.d.cluster.Nodes) {
 			p.d.gates.shut(hit.Nodes, p.d.rec.Now())
 		}
-		if slices.Contains(hit.Effects, history.Kills) {
+		// If the load writes nothing, the member should mostly die without a write, which would make up for what other requests failed to store.
+		if slices.Contains(hit.Effects, history.Kills) && (!p.d.overtime.quietSince(p.d.rec.Now()-probeTail) || p.rng.IntN(4) == 0) {
 			p.writeLast(ctx, hit.Nodes[0])
 		}
 	case nemesis.BeforeHeal:

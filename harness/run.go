@@ -80,6 +80,8 @@ type Recorded struct {
 	Checking func(ops, of int)
 	// Client is the client program with which PowerCuts asks the store of a target file; nil = the driver has a client.
 	Client *clients.Program
+	// Fleeting says that the run gets no reports but its verdict if it passes without a symptom.
+	Fleeting bool
 
 	stored   bool     // it was judged before, and its folder may be read-only by now
 	partial  bool     // Stream lacks records for which the disk had no room
@@ -277,11 +279,13 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	}
 	spec = withLevers(spec, plan.Schedule)
 	files := watchFileNames(cfg.Scenario, &spec)
+	activities := watchActivities(cfg, plan.Schedule, &spec)
 	c, err := cfg.Driver.Launch(ctx, spec)
 	if err != nil {
 		return err
 	}
 	defer files.collect(rec)()
+	defer activities.collect(r.Run)()
 	defer func() { err = errors.Join(err, c.Close()) }()
 	if err := cfg.hideData(c, &plan, rec, r); err != nil {
 		return err

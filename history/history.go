@@ -151,6 +151,9 @@ type Meta struct {
 	Planned int `json:"planned_faults" text:"planned"`
 	// ElectionTimeout is the target's, for claims stated in election timeouts.
 	ElectionTimeout time.Duration `json:"election_timeout,omitempty"`
+	// From RestStart until RestEnd, the scenario had no requests planned; zeros = it had no such time that was long.
+	RestStart time.Duration `json:"rest_start,omitempty"`
+	RestEnd   time.Duration `json:"rest_end,omitempty"`
 	// Files are patterns for the names of the files that members wrote during the load, if that was recorded: "*.wal".
 	Files []string `json:"files,omitempty"`
 }

@@ -18,6 +18,8 @@ const (
 	readErrors  = "read-errors"
 	full        = "full"
 	flippedBits = "flipped-bits"
+	oneError    = "one-error"
+	oneSlow     = "one-slow"
 )
 
 // heldLong is how long a stalled disk must hold a change to prove its effect.
@@ -41,6 +43,8 @@ var diskFaults = map[string]struct {
 	readErrors:  {fault: cluster.DiskFault{FailReads: true}, restart: true, effects: refusing},
 	full:        {fault: cluster.DiskFault{Full: true}, effects: refusing},
 	flippedBits: {fault: cluster.DiskFault{FlipBits: true}, restart: true, effects: []history.Effect{history.Kills, history.BreaksDisk}},
+	oneError:    {effects: refusing},
+	oneSlow:     {effects: []history.Effect{history.StallsDisk}},
 }
 
 // diskTargets are mostly single members, without which the others can continue.
@@ -61,13 +65,14 @@ var brokenDisk = Fault{
 	Doc: "Make the targets' disks misbehave. Heal by repairing the disks, and restarting the members that have exited or no longer serve writes. " +
 		"slow: each sync takes 100 ms longer. stall: all writes and syncs block until the fault is healed. write-errors: writes and syncs fail " +
 		"with an I/O error. read-errors: reads fail with an I/O error. full: writes fail for lack of space, but files can still be renamed, " +
-		"truncated, and removed. flipped-bits: each read returns one wrong bit.",
+		"truncated, and removed. flipped-bits: each read returns one wrong bit. one-error: a single write, sync, or change of a name fails with an I/O " +
+		"error. one-slow: a single one of these blocks until the fault is healed, and all others go on.",
 	Proof: "syncs were slow, writes were blocked, operations failed, or reads returned a wrong bit",
 	Limits: "read-errors and flipped-bits begin with a restart of the processes, because the kernel would otherwise serve their reads from its " +
 		"cache. A full disk also refuses to overwrite data, as copy-on-write file systems do. etcd doesn't notice wrong bits in its database, so " +
 		"Whitewater may report wrong data",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("leader"),
-	Shapes:  []string{"slow", stalled, writeErrors, readErrors, full, flippedBits},
+	Shapes:  []string{"slow", stalled, writeErrors, readErrors, full, flippedBits, oneError, oneSlow},
 	Effects: func(shape string) []history.Effect { return diskFaults[orSlow(shape)].effects }, draws: diskTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		kind := diskFaults[hit.Shape]
@@ -88,6 +93,9 @@ var brokenDisk = Fault{
 			}
 			return revive(ctx, c, hit, survivors)
 		}
+		if hit.Shape == oneError || hit.Shape == oneSlow {
+			return breakOneCall(ctx, c, hit, heal)
+		}
 		if !kind.restart {
 			return heal, breakDisks(c, hit.Nodes, kind.fault)
 		}
@@ -99,6 +107,8 @@ var brokenDisk = Fault{
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		return seen(c, hit, func(_ history.NodeID, e cluster.DiskEvents) (string, bool) {
 			switch hit.Shape {
+			case oneSlow:
+				return "one operation waits", true // or Inject would have failed
 			case stalled:
 				return fmt.Sprintf("%d changes wait, for up to %v", e.Held, e.Longest.Round(time.Millisecond)), e.Longest >= heldLong
 			case flippedBits:

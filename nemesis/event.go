@@ -24,7 +24,7 @@ func (s Step) file() string {
 	return ""
 }
 
-// waits reports whether the step waits for a message or a line in a log. For an operation on a file, the disk does the waiting.
+// waits reports whether the step waits for its event before it strikes. With OnFile, the disk does the waiting while the power fails.
 func (s Step) waits() bool { return s.On != "" && s.file() == "" }
 
 // chooser returns the function that chooses a step's nodes, and waits for its event.
@@ -34,13 +34,16 @@ func (r *run) chooser(s Step) func(context.Context, *rand.Rand, Step, *history.F
 		return r.choose
 	case strings.HasPrefix(s.On, OnLog):
 		return r.chooseAtLine
+	case s.Trapped():
+		return r.chooseAtCall
 	}
 	return r.chooseAtEvent
 }
 
 // withoutEvent decides what becomes of a step whose event didn't come.
 func (r *run) withoutEvent(ctx context.Context, hit Hit, f *history.Fault, missed error) (Hit, error) {
-	if !r.Insist || ctx.Err() != nil {
+	doomed := r.c.Doomed != nil && slices.Contains(hit.Nodes, r.c.Doomed()) // it was stopped before it could get to the event
+	if !r.Insist && !doomed || ctx.Err() != nil {
 		return Hit{}, missed
 	}
 	f.Unprompted, f.Evidence = true, append(f.Evidence, missed.Error()+", so it struck anyway")
@@ -60,6 +63,8 @@ func (s Step) checkEvent() error {
 	case strings.HasPrefix(s.On, OnLog):
 		_, err := parseLogEvent(s.On)
 		return err
+	case s.Trapped():
+		return s.checkTrap()
 	case strings.HasPrefix(s.On, OnFile) && (s.Fault != powerLoss.Name || s.Shape == lyingSyncs || s.Shape == atName):
 		return fmt.Errorf("%s: only %s can wait for a file, and not with the shape %s or %s", s.On, powerLoss.Name, atName, lyingSyncs)
 	case strings.HasPrefix(s.On, OnFile):

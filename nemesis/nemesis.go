@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/spelling"
 )
@@ -91,9 +92,10 @@ type Hit struct {
 	Seed    uint64 // for other random choices of the fault
 	// Count is a number that Inject leaves for Verify, such as how often the fault has done something.
 	Count  *atomic.Int64
-	file   string  // the end of the name of the file that the step waits for; "" = none
-	course *course // of a script; nil = another fault
-	beside bool    // routine work beside other faults
+	file   string         // the end of the name of the file that the step waits for; "" = none
+	caught *levers.Caught // the file operation at which the fault strikes; nil = none
+	course *course        // of a script; nil = another fault
+	beside bool           // routine work beside other faults
 	notes  *notes
 	// serves sends a write through a node, and reports whether it was acknowledged; nil = not possible.
 	serves func(context.Context, history.NodeID) bool

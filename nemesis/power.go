@@ -79,7 +79,7 @@ var powerLoss = Fault{
 			}
 			return fmt.Sprintf("%s, lost %d of %d changes that weren't synced, in %d files", state, e.Lost, e.Unsynced, e.Files), c.Process.State(n) == "killed"
 		})
-		return text, ok && unsynced > 0
+		return text, ok && (unsynced > 0 || hit.caught != nil) // before some operations, there is nothing to lose
 	},
 }
 
@@ -88,6 +88,8 @@ func cutOf(hit Hit) cluster.PowerCut {
 	rng := rand.New(rand.NewPCG(hit.Seed, 0))
 	cut := cluster.PowerCut{Before: "sync", Torn: hit.Shape != "plain", Seed: rng.Uint64()}
 	switch cut.File = cmp.Or(hit.file, powerFiles[hit.Shape]); {
+	case hit.caught != nil:
+		cut.Before = ""
 	case hit.Shape == atWrite:
 		cut.Before, cut.After = "write", rng.IntN(24)
 	case hit.Shape == atName:

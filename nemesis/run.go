@@ -75,7 +75,7 @@ func Run(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) {
 		}
 		var before []chan struct{}
 		for j, earlier := range s[:i] {
-			if earlier.At+earlier.For <= step.At && !earlier.Beside && !step.Beside {
+			if earlier.At+earlier.For <= step.At && !earlier.Beside && !step.Beside && !step.Trapped() {
 				before = append(before, awaited[j])
 			}
 		}
@@ -145,6 +145,9 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	if step.Beside { // other faults don't wait for it
 		patience, acting = routinePatience, new(sync.Mutex)
 	}
+	if step.Trapped() { // its operation may be part of another fault
+		acting = new(sync.Mutex)
+	}
 	acting.Lock()
 	hit, err := r.chooser(step)(ctx, rng, step, &f)
 	if err != nil {
@@ -152,6 +155,9 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		skipped = ctx.Err() != nil // the run ended before anything was hit, as for the steps after this one
 		f.Error, f.End = fmt.Sprintf("choose %s: %v", step.Target, err), r.Now()
 		return
+	}
+	if hit.caught != nil {
+		defer hit.caught.Release()
 	}
 	if fault.Name == script.Name {
 		hit.course, f.Effects = newCourse(r.Script, r.c, r.Ask, hit), r.Script.effects()
@@ -167,6 +173,9 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	r.Record(f)
 	heal, err := r.inject(ctx, patience, fault, hit)
 	acting.Unlock()
+	if hit.caught != nil && step.Shape != oneSlow { // the process is gone, or its operation has failed
+		hit.caught.Release()
+	}
 	f.Active = r.Now()
 	switch {
 	case err != nil:
@@ -253,6 +262,9 @@ func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration,
 
 // choose resolves the step's target to nodes. If it needs a leader, it waits for one.
 func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.Fault) (Hit, error) {
+	if byRole := step.Target == "leader" || step.Target == "follower"; byRole && r.c.Doomed != nil && step.Does(history.Kills) {
+		step.Target = cmp.Or(Target(r.c.Doomed()), step.Target)
+	}
 	for deadline := r.Now() + targetPatience*r.tempo; ; {
 		var leader history.NodeID
 		var term uint64
@@ -263,7 +275,11 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 		if step.Target.proxied() {
 			among = r.c.Proxies
 		}
-		nodes, err := step.Target.Pick(rng, among, leader, running(r.c, among))
+		up := running(r.c, among)
+		if step.Trapped() && named(step.Target) { // it may be waiting for the member's start
+			up = among
+		}
+		nodes, err := step.Target.Pick(rng, among, leader, up)
 		if err == nil {
 			f.LeaderBefore, f.TermBefore = leader, term
 			others := slices.DeleteFunc(slices.Clone(among), func(n history.NodeID) bool { return slices.Contains(nodes, n) })

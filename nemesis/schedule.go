@@ -52,7 +52,7 @@ func ParseSchedule(text string) (Schedule, error) {
 func (s Schedule) Needs(any ...Lever) bool {
 	return slices.ContainsFunc(s, func(step Step) bool {
 		f, err := Find(step.Fault)
-		return err == nil && f.Needs(any...)
+		return err == nil && f.Needs(any...) || step.Trapped() && slices.Contains(any, Disks)
 	})
 }
 
@@ -103,6 +103,10 @@ func clash(a, b Step) string {
 	}
 	need := func(l Lever) bool { return fa.Needs(l) && fb.Needs(l) }
 	switch {
+	case a.Trapped() || b.Trapped(): // it is there to interrupt others
+		if a.Trapped() && b.Trapped() {
+			return "both wait for a file operation"
+		}
 	case fa.Needs(Files) || fb.Needs(Files):
 		return "all other members are needed while one has damaged files"
 	case need(Links):

@@ -24,7 +24,7 @@ type Step struct {
 	// Beside marks routine work that goes on while other faults are active, and may fail because of them.
 	Beside bool
 	// On is the type of a Raft message, or several with "|" between them. The fault waits for one from or to a target; "" = it doesn't wait.
-	// With OnLog at its beginning, the fault waits for a line in a target's log, and with OnFile for an operation on a file.
+	// With OnLog at its beginning, the fault waits for a line in a target's log, and with OnFile or OnCall for an operation on a file.
 	On string
 	// Command is what the fault "run" has the shell run. For is its time limit.
 	Command string

@@ -70,7 +70,7 @@ func steps(to *[]Step, faults []string) rows[Step] {
 			{"do", "name of the fault", choice{&s.Do, faults}},
 			{"target", "members to hit: " + targetDoc + "; default: the fault's own", text{&s.Target}},
 			{"shape", "variant of the fault, if it has any", text{&s.Shape}},
-			{"on", "what the fault waits for: a Raft message from or to a target, such as Snap, a line in its log, such as log:snapshot, or for power-loss a file, such as file:.wal (docs/FAULTS.md#faults-at-events)", text{&s.On}},
+			{"on", "what the fault waits for: a Raft message from or to a target, such as Snap, a line in its log, such as log:snapshot, a single file operation, such as call:.snap+3, or for power-loss a file, such as file:.wal (docs/FAULTS.md#faults-at-events)", text{&s.On}},
 			{"for", "how long the fault lasts; for run, the time limit of its command", duration(&s.For)},
 			{"command", "what the shell runs for the fault run (docs/REHEARSALS.md#your-own-commands)", text{&s.Command}},
 		}

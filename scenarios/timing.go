@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"regexp"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/units"
@@ -10,7 +11,8 @@ import (
 type Timing struct {
 	Disturbances
 	Branch Branch
-	Trace  bool // the run records its pauses, and what killed members were doing
+	Crash  Crash
+	Trace  bool // the run records its pauses, its file operations, and what killed members were doing
 }
 
 // Disturbances are pauses, late messages, and slow syncs.
@@ -37,8 +39,22 @@ type Branch struct {
 	Disturbances
 }
 
+// Crash changes how one of the run's faults kills one process.
+type Crash struct {
+	Member  string // "" = no crash is changed
+	Process int    // among those of the member, from 1
+	// At is when the process dies, after the start of the simulation; 0 = when the fault strikes. An earlier kill waits until then. For a later
+	// one, the process stands still from then on.
+	At time.Duration
+	// Synced is a file or directory whose changes survive if the power fails, as the process names it; AllFiles = all of them.
+	Synced string
+}
+
+// AllFiles is a value of Crash.Synced.
+const AllFiles = "*"
+
 // Asked reports whether the timing is anything but the zero value.
-func (t *Timing) Asked() bool { return t.Any() || t.Branch.At > 0 || t.Trace }
+func (t *Timing) Asked() bool { return t.Any() || t.Branch.At > 0 || t.Crash.Member != "" || t.Trace }
 
 // Any reports whether anything isn't left to the seed.
 func (d *Disturbances) Any() bool { return d.Calm || len(d.Slow) > 0 || d.Late > 0 || d.Sync > 0 }
@@ -46,17 +62,24 @@ func (d *Disturbances) Any() bool { return d.Calm || len(d.Slow) > 0 || d.Late >
 // Limits of disturbances.
 const (
 	MostSlowPlaces     = 8
+	LongestSyncedPath  = 255
 	longestDisturbance = time.Minute
 )
 
 func timingTable(t *Timing) object {
-	b := &t.Branch
+	b, c := &t.Branch, &t.Crash
 	return append(disturbancesTable(&t.Disturbances),
-		field{"trace", "write trace.json, which lists the run's pauses and what killed members were doing; the run stays the same", optional{boolean{&t.Trace}, t.Trace}},
+		field{"trace", "write trace.json, which lists the run's pauses, its file operations, and what killed members were doing; the run stays the same", optional{boolean{&t.Trace}, t.Trace}},
 		field{"branch", "repeat the run exactly up to a moment, and go on from there with other choices", append(object{
 			{"at", "that moment, counted from the start of the simulation, which is before the start of the load", optional{duration(&b.At), b.At > 0}},
 			{"seed", "seed for the choices from then on; requests and faults stay as planned", optional{seed(&b.Seed), b.Seed > 0}},
 		}, disturbancesTable(&b.Disturbances)...)},
+		field{"crash", "change how a fault kills one process; the run stays the same until then", object{
+			{"member", "the member, such as n2", optional{text{&c.Member}, c.Member != ""}},
+			{"process", "which of its processes, counted from 1", optional{integer(&c.Process), c.Process > 0}},
+			{"at", "when the process dies, counted from the start of the simulation; default: when the fault strikes", optional{duration(&c.At), c.At > 0}},
+			{"synced", "a file or directory whose changes survive a power loss, as the process names it; `*` = all", optional{text{&c.Synced}, c.Synced != ""}},
+		}},
 	)
 }
 
@@ -78,12 +101,23 @@ func disturbancesTable(d *Disturbances) object {
 	}
 }
 
+var memberName = regexp.MustCompile(`^n[1-9]$`)
+
 // check says what is wrong with the timing.
 func (t *Timing) check(say func(path, format string, args ...any)) {
 	t.Disturbances.check("timing", say)
 	t.Branch.check("timing.branch", say)
 	if b := t.Branch; b.At == 0 && (b.Seed > 0 || b.Any()) {
 		say("timing.branch", "needs a moment above 0, such as `at: 3.2s`")
+	}
+	switch c := t.Crash; {
+	case c == Crash{}:
+	case !memberName.MatchString(c.Member) || c.Process < 1:
+		say("timing.crash", "needs a member and the number of its process, such as `member: n2, process: 1`")
+	case c.At == 0 && c.Synced == "":
+		say("timing.crash", "changes nothing without `at` or `synced`")
+	case len(c.Synced) > LongestSyncedPath:
+		say("timing.crash.synced", "has %d bytes, and at most %d are allowed", len(c.Synced), LongestSyncedPath)
 	}
 }
 

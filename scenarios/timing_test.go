@@ -12,6 +12,7 @@ timing:
   calm: true
   slow: [{ function: "main.(*store).put", file: store.go, line: 214, caller: main.serve, pause: 3ms }]
   branch: { at: 2s, seed: 5, late: 1ms, sync: 4ms }
+  crash: { member: n2, process: 3, at: 2s, synced: "*" }
 `
 	s, err := Parse("timing.yaml", []byte(text), Names{})
 	if err != nil {
@@ -25,10 +26,12 @@ timing:
 		t.Error("a scenario without timing must not mention it")
 	}
 	for timing, want := range map[string]string{
-		"{ slow: [{ function: f }] }":            "needs `pause:`",
-		"{ slow: [{ function: f, pause: 0s }] }": `the pause in "f" is 0s`,
-		"{ late: 2h }":                           "2h is too long: at most 1m",
-		"{ branch: { seed: 3 } }":                "needs a moment above 0",
+		"{ slow: [{ function: f }] }":                                           "needs `pause:`",
+		"{ slow: [{ function: f, pause: 0s }] }":                                `the pause in "f" is 0s`,
+		"{ crash: { member: leader, process: 1, at: 1s } }":                     "needs a member and the number of its process",
+		"{ crash: { member: n1, process: 1 } }":                                 "changes nothing without",
+		"{ late: 2h }":                                                          "2h is too long: at most 1m",
+		"{ branch: { seed: 3 } }":                                               "needs a moment above 0",
 		"{ slow: [" + strings.Repeat("{ function: f, pause: 1ms },", 9) + "] }": "has 9 places, and at most 8 are allowed",
 	} {
 		if _, err := Parse("timing.yaml", []byte("version: 1\ntiming: "+timing), Names{}); err == nil || !strings.Contains(err.Error(), want) {

@@ -103,10 +103,10 @@ func (p *progress) count(op period) {
 
 // judge files the doubts, and returns for how long faults left no majority.
 func (p *progress) judge(f *check.Findings) (lost time.Duration) {
-	lasted := map[string]time.Duration{}
+	lasted, rest := map[string]time.Duration{}, []period{{p.h.Meta.RestStart, p.h.Meta.RestEnd}}
 	for _, phase := range p.phaser.Phases() {
 		without := overlap(p.excused, phase.From, phase.To)
-		lasted[phase.Name] += phase.To - phase.From - without
+		lasted[phase.Name] += phase.To - phase.From - without - overlap(rest, phase.From, phase.To)
 		if phase.Name == "faulty" {
 			lost += without
 		}
@@ -121,7 +121,7 @@ func (p *progress) judge(f *check.Findings) (lost time.Duration) {
 	}
 	var longest, since time.Duration
 	for _, gap := range p.silent {
-		if length := gap.to - gap.from - overlap(p.excused, gap.from, gap.to); length > longest {
+		if length := gap.to - gap.from - overlap(p.excused, gap.from, gap.to) - overlap(rest, gap.from, gap.to); length > longest {
 			longest, since = length, gap.from
 		}
 	}

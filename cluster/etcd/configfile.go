@@ -37,7 +37,7 @@ func configOf(args []string, catchUp string) string {
 			config[name] = value != "false"
 		case notNumber == nil && name != "auto-compaction-retention":
 			config[name] = number
-		case notDuration == nil && strings.HasSuffix(name, "-interval"):
+		case notDuration == nil && name != "auto-compaction-retention":
 			config[name] = duration
 		default:
 			config[name] = value

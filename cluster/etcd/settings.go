@@ -1,8 +1,12 @@
 package etcd
 
 import (
+	"fmt"
+	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -18,6 +22,32 @@ var settings = []struct{ names, values []string }{
 	{[]string{"--auto-compaction-retention"}, []string{"0", "2s", "10s"}},
 	{[]string{"--pre-vote"}, []string{"true", "true", "false"}},
 }
+
+// rareSettings are like settings, but three runs in four leave each of them at its default. A value that is a number or a time is drawn from a range.
+var rareSettings = []struct {
+	name  string
+	value func(*rand.Rand) string
+}{
+	{"--backend-batch-interval", between(2, 1000, "ms")},
+	{"--backend-batch-limit", between(1, 300, "")},
+	{"--backend-bbolt-freelist-type", always("array")},
+	{"--max-snapshots", between(1, 4, "")},
+	{"--initial-election-tick-advance", always("false")},
+	{"--bootstrap-defrag-threshold-megabytes", always("1")},
+	{"--warning-apply-duration", between(1, 20, "ms")},
+	{"--corrupt-check-time", between(1000, 5000, "ms")},
+	{"--compact-hash-check-time", between(500, 3000, "ms")},
+}
+
+// gates are the features that a run may switch the other way, if the release has them.
+var gates = []string{"CompactHashCheck=true", "LeaseCheckpoint=true", "FastLeaseKeepAlive=false", "PriorityRequest=true", "TxnModeWriteWithSharedBuffer=false"}
+
+// between draws a number so that every order of magnitude is equally likely.
+func between(low, high float64, unit string) func(*rand.Rand) string {
+	return func(rng *rand.Rand) string { return fmt.Sprintf("%.0f%s", low*math.Pow(high/low, rng.Float64()), unit) }
+}
+
+func always(value string) func(*rand.Rand) string { return func(*rand.Rand) string { return value } }
 
 const catchUpFlag = "--snapshot-catchup-entries"
 
@@ -48,6 +78,19 @@ func (f *flags) vary(b *binary, spec cluster.Spec) (catchUp string) {
 		if f.add(flag, value); flag == "" && s.names[0] == catchUpFlag {
 			catchUp = value
 		}
+	}
+	rare := func() bool { return rng.IntN(4) == 0 }
+	for _, s := range rareSettings {
+		if value := s.value(rng); rare() && len(spec.Upgrades) == 0 { // the next release may lack the flag
+			f.add(b.first(s.name), value)
+		}
+	}
+	switched := slices.DeleteFunc(slices.Clone(gates), func(gate string) bool {
+		name, _, _ := strings.Cut(gate, "=")
+		return !rare() || !strings.Contains(b.help, name+"=")
+	})
+	if len(switched) > 0 && len(spec.Upgrades) == 0 {
+		f.add(b.first("--feature-gates"), strings.Join(switched, ","))
 	}
 	return catchUp
 }

@@ -44,6 +44,19 @@ func TestVary(t *testing.T) {
 	if len(seen) < 10 {
 		t.Errorf("20 seeds gave only %d different settings", len(seen))
 	}
+	help += catchUpFlag + " "
+	intervals, gated := map[string]bool{}, false
+	for seed := uint64(1); seed <= 40; seed++ {
+		chosen := choose(seed, help+"--backend-batch-interval --feature-gates CompactHashCheck=true|false", cluster.Spec{})
+		_, interval, _ := strings.Cut(chosen, "--backend-batch-interval=")
+		intervals[interval], gated = true, gated || strings.Contains(chosen, "--feature-gates=CompactHashCheck=true")
+		if !strings.HasPrefix(chosen, choose(seed, help, cluster.Spec{})) || strings.Contains(chosen, "LeaseCheckpoint") {
+			t.Errorf("seed %d changes the usual settings, or has a feature that the release lacks: %s", seed, chosen)
+		}
+	}
+	if len(intervals) < 5 || !gated {
+		t.Errorf("40 seeds gave %d intervals, and switched a feature: %t", len(intervals), gated)
+	}
 	got := choose(7, help, cluster.Spec{SnapshotCount: 77, Election: 3 * time.Second, Args: []string{"--pre-vote=false"}})
 	if !strings.Contains(got, "--snapshot-count=77") || strings.Count(got, "--snapshot-count") != 1 || !strings.Contains(got, "--election-timeout=3000") || strings.Contains(got, "pre-vote") {
 		t.Errorf("the caller's settings: %s", got)

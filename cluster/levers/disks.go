@@ -54,3 +54,23 @@ type Trial struct {
 	Sync        time.Duration // how long the sync took
 	Write, Read string        // why writing or syncing, and reading, failed; "" = they didn't
 }
+
+// Trap names one of a member's coming file operations: a write, a sync, or a change of a name.
+type Trap struct {
+	// File is the end of the name of a file, in which * stands for any characters. Operations are counted from the next one on such a file,
+	// whichever files the later ones are about. "" = from the first operation of the member's next process.
+	File  string
+	After int // as many operations take place before
+}
+
+// Covers reports whether the counting begins with an operation on a file.
+func (t Trap) Covers(file string) bool { return t.File != "" && (&PowerCut{File: t.File}).Covers(file) }
+
+// Caught is an operation that waits in a Trap. All other changes of its disk wait, too, until one of the functions is called.
+type Caught struct {
+	What string // "sync db"
+	// Pass lets the other changes go on, and Fail also has the operation fail with an I/O error.
+	Pass, Fail func()
+	// Release lets everything go on that still waits. It must be called in the end.
+	Release func()
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/local"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
@@ -58,7 +59,7 @@ func (g *Group) recorder(id history.NodeID) func(writelog.Op) {
 // TryDisk returns why members can't have disks of their own on this machine, or nil.
 func TryDisk(ctx context.Context) error { return local.TryDisk(ctx) }
 
-// diskLever implements cluster.Disks.
+// diskLever implements cluster.Disks and cluster.Traps.
 type diskLever struct{ members Processes }
 
 // settledDisks returns the lever for members that are ready. What they wrote to get ready is durable, even if they never sync: it would be on any
@@ -86,6 +87,28 @@ func (d diskLever) Break(id history.NodeID, f cluster.DiskFault) error {
 		own.Break(f)
 	}
 	return err
+}
+
+// trapper is a disk that can have traps.
+type trapper interface {
+	Catch(context.Context, levers.Trap) (*levers.Caught, error)
+}
+
+func (d diskLever) haveTraps() bool {
+	for _, m := range d.members {
+		if _, can := m.Disk.(trapper); m.Disk != nil && !can {
+			return false
+		}
+	}
+	return true
+}
+
+func (d diskLever) Catch(ctx context.Context, id history.NodeID, t levers.Trap) (*levers.Caught, error) {
+	own, err := d.of(id)
+	if err != nil {
+		return nil, err
+	}
+	return own.(trapper).Catch(ctx, t)
 }
 
 // stallBeforeKill is how long the last operations seem slow to the members before they end. Answers that they send too early arrive.

@@ -152,7 +152,10 @@ func (g *Group) AddLevers(c *cluster.Cluster) {
 		c.Limits = limitLever{g.Processes}
 	}
 	if g.spec.Disks && g.order[0].Disk != nil {
-		c.Disks = g.settledDisks()
+		disks := g.settledDisks()
+		if c.Disks = disks; disks.haveTraps() {
+			c.Traps = disks
+		}
 	}
 	if !g.spec.Direct {
 		c.Network, c.Connections = networkLever{g}, networkLever{g}

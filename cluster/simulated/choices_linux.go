@@ -1,7 +1,6 @@
 package simulated
 
 import (
-	"bytes"
 	"cmp"
 	"math/rand/v2"
 	"time"
@@ -59,7 +58,7 @@ func (c *choices) seedOf(p *Process) uint64 {
 func (c *choices) timingOf(p *Process) wire.Timing {
 	timing, places := c.timing, 0
 	for i := range c.asked.Slow {
-		if slow := &c.asked.Slow[i]; string(bytes.TrimRight(slow.Program[:], "\x00")) == p.program {
+		if slow := &c.asked.Slow[i]; says(slow.Program[:], p.program) {
 			timing.Places[places] = slow.Place
 			places++
 		}

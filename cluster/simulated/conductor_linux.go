@@ -43,17 +43,19 @@ type Conductor struct {
 	next      instant // for which the timer is set; 0 = the conductor is awake
 	sampled   instant // when a traced simulation last looked at all goroutines
 	numbers   int
+	started   map[string]int // processes, by their names
 	network   network
 	refused   *Unsimulated // the first such call
+	problem   *Problem     // the first one
 }
 
 // NewConductor returns a conductor. Its processes only run during Conduct.
 func NewConductor(s seed.Seed, plan *Plan) *Conductor {
-	return &Conductor{seed: s, plan: plan, choices: choose(s, &plan.First), timer: time.NewTimer(0), network: newNetwork()}
+	return &Conductor{seed: s, plan: plan, choices: choose(s, &plan.First), timer: time.NewTimer(0), network: newNetwork(), started: map[string]int{}}
 }
 
-// Conduct gives the processes their turns until ctx ends, or until one makes a call that isn't simulated. It returns that call, or nil. No
-// process runs after it, so this program should exit.
+// Conduct gives the processes their turns until ctx ends, until one makes a call that isn't simulated, or until there is a Problem. It
+// returns that call, or nil. No process runs after it, so this program should exit.
 func (c *Conductor) Conduct(ctx context.Context) *Unsimulated {
 	for {
 		select {
@@ -61,12 +63,19 @@ func (c *Conductor) Conduct(ctx context.Context) *Unsimulated {
 		case <-ctx.Done():
 			return nil
 		}
-		if c.deliver(); c.refused != nil {
+		if c.deliver(); c.refused != nil || c.Problem() != nil {
 			return c.refused
 		}
 		syscall.RawSyscall(wire.SettleCall, 0, 0, 0)
 		c.turn()
 	}
+}
+
+// Problem returns what has ended Conduct, unless that was its context or a call; nil = there is none.
+func (c *Conductor) Problem() *Problem {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.problem
 }
 
 // deliver passes on what the processes did in the last turn.

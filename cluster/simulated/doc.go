@@ -23,6 +23,9 @@ const TraceFile = "/trace"
 // Unsimulated is a system call that a process made, and that simulations don't have.
 type Unsimulated struct{ Process, Call string }
 
+// Problem is a reason why a simulation can't go on.
+type Problem struct{ Process, What, Hint string }
+
 // HostName is that of the conductor, and of all processes that aren't members.
 const HostName = "simulated"
 

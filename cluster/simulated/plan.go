@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"bytes"
 	"unsafe"
 
 	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
@@ -16,8 +17,20 @@ type Plan struct {
 	Branch     Disturbances
 	// At HaltAt, all processes note their goroutines, and the simulation writes Halted and waits for the end of its input. 0 = it never does.
 	HaltAt int64
+	Crash  Crash
 	Trace  bool
 }
+
+// Crash changes how a fault kills one process. Its texts are filled up with zeros.
+type Crash struct {
+	Member  [8]byte
+	Process int64     // among those of the member, from 1; 0 = no crash is changed
+	At      int64     // when it dies; 0 = when it is killed
+	Synced  [256]byte // the path of a file or directory that survives a power loss, or "*" for all
+}
+
+// says reports whether a text of the plan is the same as another one.
+func says(planned []byte, text string) bool { return string(bytes.TrimRight(planned, "\x00")) == text }
 
 // Halted is the line with which a simulation says that it stands still.
 const Halted = `{"Halted":true}` + "\n"

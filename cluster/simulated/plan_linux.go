@@ -13,7 +13,7 @@ import (
 // sampleEvery is how often the processes of a traced simulation note their goroutines. That shows where those usually wait.
 const sampleEvery = instant(400 * time.Millisecond)
 
-// followPlan samples, halts, or branches, if the time for that has come. c.mu is held, and no process is in a turn.
+// followPlan samples, halts, stops a process, or branches, if the time for that has come. c.mu is held, and no process is in a turn.
 func (c *Conductor) followPlan(at instant) {
 	plan := c.plan
 	if plan.Trace && at >= c.sampled+sampleEvery {
@@ -29,6 +29,7 @@ func (c *Conductor) followPlan(at instant) {
 		}
 		syscall.RawSyscall(wire.HaltCall, uintptr(unsafe.Pointer(unsafe.StringData(Halted))), uintptr(len(Halted)), 0)
 	}
+	c.doom(at)
 	if plan.BranchAt != 0 && at >= instant(plan.BranchAt) {
 		plan.BranchAt = 0
 		c.choices = choose(seed.Seed(plan.BranchSeed), &plan.Branch)

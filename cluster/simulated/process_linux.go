@@ -22,6 +22,7 @@ const succeeded = "exit status 0"
 // Process implements machine.Process.
 type Process struct {
 	name      string
+	number    int    // among the processes with this name, from 1
 	program   string // the name of its file
 	machine   *Machine
 	conductor *Conductor
@@ -41,6 +42,7 @@ type Process struct {
 	files    map[int64]*disk.File
 	lastID   int64 // of sockets and files that were named here
 	paused   bool
+	doomed   bool // it stands still until it is killed; see Plan.Crash
 	ended    bool
 	asked    []string // requested ends: "killed", "stopped"
 	state    string   // after the end
@@ -88,7 +90,8 @@ func (p *Process) Quit(context.Context) error {
 }
 
 // Kill implements machine.Process.
-func (p *Process) Kill(context.Context) error {
+func (p *Process) Kill(ctx context.Context) error {
+	p.awaitPlannedDeath(ctx)
 	_ = p.change(p.kill) // if it has ended, that is as good
 	<-p.done
 	return nil
@@ -96,6 +99,7 @@ func (p *Process) Kill(context.Context) error {
 
 func (p *Process) kill() {
 	p.asked = append(p.asked, "killed")
+	p.spareFiles()
 	if p.start == nil && !p.gone {
 		p.write(wire.Bytes(&wire.Turn{Look: wire.AtKill}))
 	} else {

@@ -51,6 +51,8 @@ func (m *Machine) launch(c machine.Command, own *ownDisk, stdio duplex) (*Proces
 
 	conductor.mu.Lock()
 	defer conductor.mu.Unlock()
+	conductor.started[p.name]++
+	p.number = conductor.started[p.name]
 	start.Seed, start.Timing = conductor.choices.seedOf(p), conductor.choices.timingOf(p)
 	p.start, p.next = &start, now()
 	if stdio != nil {

@@ -49,7 +49,7 @@ func (p *Process) due() instant {
 	switch {
 	case p.gone || len(p.sent) > 0:
 		return 0
-	case p.paused:
+	case p.paused || p.doomed:
 		return never
 	case len(p.pending) > 0:
 		return min(p.pending[0].due.nextTurn(), p.ownTurn())
@@ -70,7 +70,7 @@ func (p *Process) beginTurn(start, end instant) {
 	for arrived < len(p.pending) && p.pending[arrived].due <= start {
 		arrived++
 	}
-	if p.inTurn = !p.paused && (arrived > 0 || p.next < end); !p.inTurn {
+	if p.inTurn = !p.paused && !p.doomed && (arrived > 0 || p.next < end); !p.inTurn {
 		return
 	}
 	turn := p.clock.turn(start, end)

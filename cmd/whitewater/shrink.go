@@ -27,7 +27,7 @@ func shrinkCommand(a *app) *cobra.Command {
 			"With --simulate, or --schedule for a simulated run, the load is made smaller too. The result is a short run that shows the\n" +
 			"violation whenever it is replayed, if possible with an explicit list of requests. If that list needs no faults and no\n" +
 			"timing, it is also written as a Go test that needs nothing of Whitewater. Experiments then search for the cause: the\n" +
-			"line at which a goroutine must pause, the point of no return, and what a member was doing when it died (docs/CAUSES.md).",
+			"line at which a goroutine must pause, the point of no return, and the step that a crash must interrupt (docs/CAUSES.md).",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -103,7 +103,7 @@ func (a *app) shrinkSimulated(ctx context.Context, c campaign.Campaign, r *runni
 		return listed, err
 	}
 	if !r.silent() {
-		fmt.Fprintln(a.err, "searching for the cause; that takes up to five minutes, and Ctrl-C keeps what has been shrunk")
+		fmt.Fprintln(a.err, "searching for the cause; that takes a few minutes, and Ctrl-C keeps what has been shrunk")
 	}
 	*r.quiet = true // there are up to hundreds of short runs
 	search := explain.New(cmp.Or(requests.Scenario(), s), bug)

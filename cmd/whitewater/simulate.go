@@ -118,6 +118,7 @@ func (a *app) simulated(ctx context.Context, r *running, job campaign.Job, descr
 	if err != nil {
 		return nil, simulationError(ctx, err)
 	}
+	recorded.Fleeting = job.Fleeting
 	sum, err := r.conclude(ctx, recorded, job.Scenario, i)
 	if err != nil || !exact || ctx.Err() != nil || sum.Exit == reports.ExitEnvironment {
 		return sum, err

@@ -39,6 +39,8 @@ type Job struct {
 	Schedule nemesis.Schedule    // in place of the scenario's faults; nil = the scenario's
 	Run      Runner              // in place of the campaign's; nil = the campaign's
 	Files    map[string][]byte   // for the directory of a simulated run, before it is judged
+	// Fleeting says that the run is removed if it passes without a symptom, so that it needs no reports then.
+	Fleeting bool
 }
 
 // Runner carries out a job, stores the run, and judges it. When ctx ends, it judges what was recorded until then. An error means that

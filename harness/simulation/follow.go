@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -59,17 +58,20 @@ type follower struct {
 	halt      *Halt             // nil = there is none
 	unwatched atomic.Bool       // simulated time may stand still
 	heard     atomic.Int64      // how many lines
+	ops       atomic.Int64      // so far
+	perOp     int64             // bytes of memory that each explains
 	stored    string            // the run's folder, as the simulation sees it; "" = it has none
 	worked    bool              // an operation was recorded
-	refused   *simulated.Unsimulated
+	problem   *simulated.Problem
 }
 
 // run returns when the simulation has ended. If ctx ends first, its load ends early.
 func (f *follower) run(ctx context.Context, p *prepared, stage string, run *store.Run) error {
 	start := conductorStart(p.meta.Seed)
+	f.perOp = p.memoryPerOperation
 	proc, input, news, err := launch(procs.Command{
 		Name: "the simulation", Path: p.programs[harnessName].path, Dir: stage, Log: run.File(LogFile), Own: run.Own,
-		Env: slices.Concat(simulated.RuntimeEnv, []string{"TMPDIR=" + inside.Temp}),
+		Env: append(harnessEnv(p.memoryPerOperation), "TMPDIR="+inside.Temp),
 	}, wire.Bytes(&start))
 	if err != nil {
 		return err
@@ -94,16 +96,17 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 	if len(said) == 0 {
 		os.Remove(run.File(LogFile))
 	}
-	if call := f.refused; call != nil {
-		return &cluster.EnvironmentError{
-			Doing: "simulate " + call.Process, Err: fmt.Errorf("it made a system call that isn't simulated: %s", call.Call),
-			Hint: "turn off the feature that needs the call, or run in real time",
-		}
+	if f.problem != nil {
+		return errorOf(f.problem)
 	}
 	if exit, _ := proc.Exit(); err == nil && exit.Status != "exit status 0" && (ctx.Err() == nil || f.stored != "") {
 		err = fmt.Errorf("the simulation ended with %s: %s", exit.Status, strings.Join(said[:min(len(said), 3)], " | "))
 	}
 	return err
+}
+
+func errorOf(p *simulated.Problem) error {
+	return &cluster.EnvironmentError{Doing: "simulate " + p.Process, Err: errors.New(p.What), Hint: p.Hint}
 }
 
 // launch starts a process with the beginning of its input, and returns the pipes for the rest and for its output.
@@ -144,12 +147,20 @@ func (f *follower) read(from io.Reader, halted func()) {
 		if lines.Decode(&news) != nil {
 			return
 		}
-		f.worked = f.worked || news.Snapshot != nil && news.Snapshot.Ops > 0
+		if news.Snapshot != nil && news.Snapshot.Ops > 0 {
+			f.worked = true
+			f.ops.Store(int64(news.Snapshot.Ops))
+		}
 		switch {
 		case news.Stored != "":
 			f.stored = news.Stored
 		case news.Refused != nil:
-			f.refused = news.Refused
+			f.problem = &simulated.Problem{
+				Process: news.Refused.Process, What: "it made a system call that isn't simulated: " + news.Refused.Call,
+				Hint: "turn off the feature that needs the call, or run in real time",
+			}
+		case news.Problem != nil:
+			f.problem = news.Problem
 		case news.Halted:
 			halted()
 		case f.progress == nil:
@@ -162,7 +173,7 @@ func (f *follower) read(from io.Reader, halted func()) {
 }
 
 // await waits for the end of the process. The load ends early if ctx ends, or with an error if roomLeft returns one. A process that is stuck
-// is ended, also with an error.
+// or grows without end is ended, also with an error.
 func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func() error) (problem error) {
 	interrupt := func() { _ = proc.Interrupt() } // it may have ended already
 	defer context.AfterFunc(ctx, interrupt)()
@@ -183,6 +194,10 @@ func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func
 			if problem = roomLeft(); problem != nil {
 				interrupt()
 			}
+		}
+		if p := runaway(heapsBelow(proc.PID()), f.ops.Load()*f.perOp); p != nil {
+			dumpStacks(proc)
+			return errorOf(p)
 		}
 		if f.unwatched.Load() && ctx.Err() == nil {
 			quiet = silence{}

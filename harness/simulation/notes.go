@@ -25,11 +25,15 @@ type note struct {
 // process is one of a simulation.
 type process struct {
 	name    string // of its member, or of its client
-	server  bool   // it isn't a client program
-	pid     int    // the real one
+	number  int    // among the processes with this name, from 1
+	began   int64
+	server  bool // it isn't a client program
+	pid     int  // the real one
 	program program
 	table   *symbols.Table // of the program
 }
+
+func (p *process) life() cause.Process { return cause.Process{Member: p.name, Number: p.number} }
 
 // readNotes passes on the notes in a file. Those of one process come in their order.
 func (p *prepared) readNotes(path string, each func(*note)) error {
@@ -38,7 +42,7 @@ func (p *prepared) readNotes(path string, each func(*note)) error {
 		return err
 	}
 	defer file.Close()
-	processes := map[int64]*process{}
+	processes, started := map[int64]*process{}, map[string]int{}
 	for from := bufio.NewReaderSize(file, 1<<16); ; {
 		var n note
 		_, err := io.ReadFull(from, wire.Bytes(&n.Note))
@@ -58,12 +62,15 @@ func (p *prepared) readNotes(path string, each func(*note)) error {
 			continue
 		}
 		name, file, _ := strings.Cut(n.text, "\x00")
+		started[name]++
 		if built, known := p.programs[file]; known {
 			table, err := built.symbols()
 			if err != nil {
 				return err
 			}
-			processes[n.PID] = &process{name: name, server: file != inside.Client, pid: int(n.A), program: built, table: table}
+			processes[n.PID] = &process{
+				name: name, number: started[name], began: n.At, server: file != inside.Client, pid: int(n.A), program: built, table: table,
+			}
 		}
 	}
 }

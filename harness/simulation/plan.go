@@ -21,6 +21,12 @@ func (p *prepared) makePlan(t *scenarios.Timing) error {
 	if t.Branch.At > 0 {
 		p.plan.BranchAt = epoch.Add(t.Branch.At).UnixNano()
 	}
+	crash := &p.plan.Crash
+	if crash.Process = int64(t.Crash.Process); t.Crash.At > 0 {
+		crash.At = epoch.Add(t.Crash.At).UnixNano()
+	}
+	copy(crash.Member[:], t.Crash.Member)
+	copy(crash.Synced[:], t.Crash.Synced)
 	if err := p.translate(&p.plan.First, t.Disturbances); err != nil {
 		return err
 	}
@@ -58,7 +64,7 @@ func (p *prepared) translate(to *simulated.Disturbances, d scenarios.Disturbance
 		}
 	}
 	if len(all) > len(to.Slow) {
-		return impossible("timing.slow", fmt.Sprintf("its places are at %d addresses, and at most %d can be slow", len(all), len(to.Slow)))
+		p.warn("the slow places are at %d addresses, and only the first %d of them pause", len(all), len(to.Slow))
 	}
 	copy(to.Slow[:], all)
 	return nil

@@ -28,6 +28,8 @@ type prepared struct {
 	version  string             // simulate.version
 	programs map[string]program // by their names in the simulation
 	here     string             // the folder of the target file; "" = there is none
+
+	memoryPerOperation int64
 }
 
 // harnessName is the name of the harness among the programs.
@@ -47,7 +49,7 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if err != nil {
 		return nil, err
 	}
-	p := &prepared{meta: plan.Meta, schedule: plan.Schedule}
+	p := &prepared{meta: plan.Meta, schedule: plan.Schedule, memoryPerOperation: memoryPerOperation(cfg.Scenario)}
 	if cfg.Schedule != nil {
 		p.schedule = cfg.Schedule
 	}

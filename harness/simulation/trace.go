@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -41,7 +40,7 @@ type tracer struct {
 	cause.Trace
 	zero, over time.Time // the start of the load, and the end of the final reads
 	places     map[placeKey]int
-	files      map[*process]*files
+	files      map[*process]descriptors
 	dying      map[*process][]note
 	// Goroutines wait for work at the places where many samples have found one.
 	samples  map[sample]bool
@@ -61,7 +60,7 @@ type placeKey struct {
 
 func newTracer(meta *history.Meta) *tracer {
 	t := &tracer{
-		zero: meta.Epoch.Add(meta.LoadStart), places: map[placeKey]int{}, files: map[*process]*files{}, dying: map[*process][]note{},
+		zero: meta.Epoch.Add(meta.LoadStart), places: map[placeKey]int{}, files: map[*process]descriptors{}, dying: map[*process][]note{},
 		samples: map[sample]bool{}, waitedAt: map[cause.Frame]map[sample]bool{},
 	}
 	t.over = meta.Epoch.Add(cmp.Or(max(0, meta.FinalEnd), 1000*time.Hour))
@@ -71,13 +70,10 @@ func newTracer(meta *history.Meta) *tracer {
 func (t *tracer) take(n *note) {
 	switch occasion := wire.Occasion(n.A); {
 	case n.Kind == wire.Paused:
-		t.pause(n)
-	case n.Kind != wire.Goroutine:
-		if t.files[n.by] == nil {
-			t.files[n.by] = &files{paths: map[int64]string{}, unsynced: map[string]change{}}
-		}
-		t.files[n.by].take(n)
+		t.Pauses = append(t.Pauses, cause.Paused{Place: t.place(n), Member: n.by.name, At: t.since(n.At), For: time.Duration(n.A)})
 	case !n.by.server || n.At >= t.over.UnixNano():
+	case n.Kind != wire.Goroutine:
+		t.file(n)
 	case occasion == wire.AtKill:
 		t.dying[n.by] = append(t.dying[n.by], *n)
 	case occasion == wire.AtSample && n.At >= t.zero.UnixNano():
@@ -101,29 +97,44 @@ func (t *tracer) sample(n *note) {
 // idle reports whether goroutines wait for work at a place.
 func (t *tracer) idle(at cause.Frame) bool { return 3*len(t.waitedAt[at]) > len(t.samples) }
 
-func (t *tracer) pause(n *note) {
+// since returns a moment of the conductor's clock as a time after the start of the load.
+func (t *tracer) since(at int64) time.Duration { return time.Unix(0, at).Sub(t.zero) }
+
+// place returns the number of a note's stack.
+func (t *tracer) place(n *note) int {
 	key := placeKey{n.by.program.Sum, n.Stack}
 	place, known := t.places[key]
 	if !known {
 		place, t.places[key] = len(t.Places), len(t.Places)
-		stack := n.by.program.withSource(n.stack(t.zero, "pausing"))
+		stack := n.by.program.withSource(n.stack(t.zero, ""))
 		stack.Member, stack.At = "", 0
 		t.Places = append(t.Places, stack)
 	}
-	t.Pauses = append(t.Pauses, cause.Paused{Place: place, Member: n.by.name, At: time.Unix(0, n.At).Sub(t.zero), For: time.Duration(n.A)})
+	return place
+}
+
+// file takes a note about a file. It leaves out what the store's own code hasn't called.
+func (t *tracer) file(n *note) {
+	if t.files[n.by] == nil {
+		t.files[n.by] = descriptors{}
+	}
+	op, happened := t.files[n.by].operation(n)
+	if op.Process, op.Place, op.At = n.by.life(), t.place(n), t.since(n.At); happened && len(t.Places[op.Place].Frames) > 0 {
+		t.Files = append(t.Files, op)
+	}
 }
 
 func (t *tracer) finish() *cause.Trace {
 	for by, goroutines := range t.dying {
-		d := cause.Death{Member: by.name, At: time.Unix(0, goroutines[0].At).Sub(t.zero)}
+		d := cause.Death{Process: by.life(), Began: t.since(by.began), At: t.since(goroutines[0].At)}
 		d.Busy, d.Waiting = t.busy(goroutines)
-		if f := t.files[by]; f != nil {
-			d.Unsynced = f.list(t.zero)
-		}
 		t.Deaths = append(t.Deaths, d)
 	}
 	slices.SortStableFunc(t.Pauses, func(a, b cause.Paused) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Member, b.Member)) })
 	slices.SortFunc(t.Deaths, func(a, b cause.Death) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Member, b.Member)) })
+	slices.SortStableFunc(t.Files, func(a, b cause.FileOperation) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Member, b.Member))
+	})
 	return &t.Trace
 }
 
@@ -145,59 +156,28 @@ func (t *tracer) busy(goroutines []note) (working, blocked []cause.Stack) {
 	return working, stacks[len(working):]
 }
 
-// files follows what one process has written and synced.
-type files struct {
-	paths    map[int64]string  // by descriptor
-	unsynced map[string]change // by the path of the file or directory that would have to be synced
-}
+// descriptors has the paths of the files that a process has opened.
+type descriptors map[int64]string
 
-// change is the last change of a file or directory.
-type change struct {
-	note
-	bytes int64 // that were written since the last sync
-}
-
-func (f *files) take(n *note) {
-	from, to, _ := strings.Cut(n.text, "\x00")
-	from, to = cleanPath(from), cleanPath(to)
-	switch file := f.paths[n.A]; n.Kind {
+// operation returns what a note about a file says, without its process, place, and time. It returns false for a write of nothing.
+func (d descriptors) operation(n *note) (cause.FileOperation, bool) {
+	first, second, _ := strings.Cut(n.text, "\x00")
+	switch n.Kind {
 	case wire.Opened:
-		f.paths[n.A] = from
+		d[n.A] = cleanPath(first)
+		return cause.FileOperation{Call: cause.Open, Path: d[n.A]}, true
 	case wire.Wrote:
-		if n.B > 0 {
-			f.unsynced[file] = change{*n, f.unsynced[file].bytes + n.B}
-		}
+		return cause.FileOperation{Call: cause.Write, Path: d[n.A], Bytes: n.B}, n.B > 0
 	case wire.Synced:
-		maps.DeleteFunc(f.unsynced, func(name string, c change) bool { return (n.A < 0 || name == file) && c.At <= n.B })
-	case wire.Renamed:
-		delete(f.unsynced, to)
-		if written, has := f.unsynced[from]; has {
-			f.unsynced[to] = written
-			delete(f.unsynced, from)
-		}
-		for descriptor, name := range f.paths {
-			if rest, below := strings.CutPrefix(name+"/", from+"/"); below {
-				f.paths[descriptor] = path.Join(to, rest)
-			}
-		}
-		f.unsynced[path.Dir(to)] = change{note: *n}
+		return cause.FileOperation{Call: cause.Sync, Path: d[n.A], Took: time.Duration(n.At - n.B)}, true
 	}
+	from, to := cleanPath(first), cleanPath(second)
+	for descriptor, name := range d {
+		if rest, below := strings.CutPrefix(name+"/", from+"/"); below {
+			d[descriptor] = path.Join(to, rest)
+		}
+	}
+	return cause.FileOperation{Call: cause.Rename, From: from, Path: to}, true
 }
 
 func cleanPath(name string) string { return path.Clean(strings.TrimPrefix(name, wire.RootPath)) }
-
-// list returns what isn't synced, the latest change first.
-func (f *files) list(zero time.Time) (stacks []cause.Stack) {
-	for _, name := range slices.Sorted(maps.Keys(f.unsynced)) {
-		c := f.unsynced[name]
-		doing := fmt.Sprintf("wrote %d bytes to %s", c.bytes, path.Base(name))
-		if from, to, _ := strings.Cut(c.text, "\x00"); c.Kind == wire.Renamed {
-			doing = fmt.Sprintf("renamed %s to %s in the directory %s", path.Base(from), path.Base(to), path.Base(name))
-		}
-		if s := c.stack(zero, doing); len(s.Frames) > 0 {
-			stacks = append(stacks, c.by.program.withSource(s))
-		}
-	}
-	slices.SortStableFunc(stacks, func(a, b cause.Stack) int { return cmp.Compare(b.At, a.At) })
-	return stacks
-}

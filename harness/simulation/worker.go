@@ -29,7 +29,9 @@ type order struct {
 	Seed     uint64
 	Programs map[string]string
 	Here     string
-	Place    int // of the worker among those of its machine
+
+	MemoryPerOperation int64
+	Place              int // of the worker among those of its machine
 }
 
 // delivery is a worker's answer.
@@ -74,7 +76,7 @@ func answer(question []byte) []byte {
 func (o *order) carryOut(d *delivery) error {
 	const runs = "runs" // in the worker's own folder
 	defer os.RemoveAll(runs)
-	p := &prepared{meta: history.Meta{Seed: o.Seed}, job: o.Job, plan: o.Plan, programs: map[string]program{}, here: o.Here}
+	p := &prepared{meta: history.Meta{Seed: o.Seed}, job: o.Job, plan: o.Plan, programs: map[string]program{}, here: o.Here, memoryPerOperation: o.MemoryPerOperation}
 	for name, path := range o.Programs {
 		p.programs[name] = program{path: path}
 	}

@@ -111,7 +111,7 @@ func (ws *Workers) lose(w *worker, why error, tell bool) {
 }
 
 func (w *worker) carryOut(ctx context.Context, p *prepared) (d delivery, err error) {
-	o := order{Job: p.job, Plan: p.plan, Seed: p.meta.Seed, Programs: map[string]string{}, Place: w.place}
+	o := order{Job: p.job, Plan: p.plan, MemoryPerOperation: p.memoryPerOperation, Seed: p.meta.Seed, Programs: map[string]string{}, Place: w.place}
 	for name, built := range p.programs {
 		if o.Programs[name], err = w.on.Install(ctx, built.path); err != nil {
 			return d, err

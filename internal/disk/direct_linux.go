@@ -20,6 +20,16 @@ func (d Direct) Attach() { d.revive() }
 // Detach refuses all operations until the next Attach, because the process has ended.
 func (d Direct) Detach() { d.killed() }
 
+// Everything stands for all files and directories of a disk.
+const Everything = "*"
+
+// Spare lets the changes of a file or directory, or of Everything, survive if the present process loses power.
+func (d Direct) Spare(path string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.spared = path
+}
+
 // BreaksReads reports whether reads must use File.Read at present.
 func (d Direct) BreaksReads() bool {
 	d.mu.Lock()

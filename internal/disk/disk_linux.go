@@ -32,6 +32,8 @@ type Disk struct {
 	dead    chan struct{}    // closed when the process was killed
 	cut     *levers.PowerCut // awaited
 	dark    chan struct{}    // closed when the power has failed
+	trap    *trap            // nil = there is none
+	spared  string           // what the next power loss leaves intact; see Direct.Spare
 }
 
 // New returns the disk for a folder.
@@ -48,6 +50,11 @@ func (d *Disk) Break(f levers.DiskFault) {
 		d.events = levers.DiskEvents{}
 	}
 	d.fault = f
+	d.wake()
+}
+
+// wake has the operations that wait look again. d.mu is held.
+func (d *Disk) wake() {
 	close(d.changed)
 	d.changed = make(chan struct{})
 }
@@ -117,9 +124,27 @@ func (d *Disk) Lose(c levers.PowerCut) error {
 		rng = rand.New(rand.NewPCG(c.Seed, 0))
 	}
 	var err error
-	e := &d.events
+	e, spared := &d.events, d.syncSpared()
 	e.Unsynced, e.Lost, e.Files, err = d.undo.restore(rng)
+	e.Unsynced += spared
 	return err
+}
+
+// syncSpared syncs what is to survive a power loss, and returns how many changes that counts as. The power loss has still taken effect then.
+func (d *Disk) syncSpared() (changes int) {
+	var info syscall.Stat_t
+	switch {
+	case d.spared == "":
+		return 0
+	case d.spared == Everything:
+		d.undo.syncAll()
+	case syscall.Stat(d.spared, &info) != nil: // it has been removed
+	case info.Mode&syscall.S_IFMT == syscall.S_IFDIR:
+		d.undo.syncFolder(d.spared)
+	default:
+		d.undo.syncFile(d.spared, info.Ino)
+	}
+	return 1
 }
 
 // Settle makes everything durable that was written so far, as the kernel does within a minute.
@@ -152,7 +177,8 @@ func (d *Disk) killed() {
 func (d *Disk) revive() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.dead, d.dark, d.cut = make(chan struct{}), make(chan struct{}), nil
+	d.dead, d.dark, d.cut, d.spared = make(chan struct{}), make(chan struct{}), nil, ""
+	d.trap.restart()
 }
 
 // begin waits until an operation on a file may take effect, and returns with d.mu locked; or it returns why the operation fails.
@@ -169,6 +195,10 @@ func (d *Disk) begin(kind string, path func() string) syscall.Errno {
 // beginWithoutSpace is begin for what a full disk still does: syncing, renaming, removing, and shortening.
 func (d *Disk) beginWithoutSpace(kind string, path func() string) syscall.Errno {
 	d.mu.Lock()
+	if errno := d.passTrap(kind, path); errno != 0 {
+		d.mu.Unlock()
+		return errno
+	}
 	serial := 0
 	for {
 		if serial == 0 {

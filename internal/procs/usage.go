@@ -64,3 +64,13 @@ func (u Usage) below(pid, root int) bool {
 	}
 	return false
 }
+
+// Descendants returns the processes below one, in no order.
+func (u Usage) Descendants(pid int) (all []int) {
+	for id := range u.processes {
+		if id != pid && u.below(id, pid) {
+			all = append(all, id)
+		}
+	}
+	return all
+}

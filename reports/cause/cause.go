@@ -41,6 +41,9 @@ const (
 	Late       Kind = "late"        // messages are late
 	SlowSync   Kind = "slow-sync"   // syncs are slow
 	Crash      Kind = "crash"       // what a member was doing when it died
+	Window     Kind = "window"      // a crash causes the violation after a certain step, and not before it
+	Harmless   Kind = "harmless"    // a crash no longer causes it after a certain step
+	Unsynced   Kind = "unsynced"    // a power loss only causes it if it drops a certain change
 	Fault      Kind = "fault"       // the violation needs a fault
 	NoTiming   Kind = "no-timing"   // it shows without any disturbance of timing
 	NoReturn   Kind = "no-return"   // the moment from which it is hard to avoid
@@ -57,6 +60,9 @@ type Claim struct {
 	// Unsynced lists what a member had written but not synced when it died.
 	Unsynced []string `json:"unsynced,omitempty"`
 }
+
+// AboutCrash reports whether the claim's stacks are those of a member that is about to die.
+func (c Claim) AboutCrash() bool { return c.Kind == Crash || c.Kind == Window || c.Kind == Unsynced }
 
 // Trial is one arm of an experiment: Shown of Runs runs had the violation.
 type Trial struct {
@@ -110,7 +116,7 @@ func (c *Cause) Decisive() (at time.Duration, member string, found bool) {
 	}
 	if i := slices.IndexFunc(c.Claims, func(claim Claim) bool { return len(claim.Stacks) > 0 }); i >= 0 {
 		first := c.Claims[i].Stacks[0]
-		at, member, found = first.At-time.Millisecond, first.Member, c.Claims[i].Kind == Crash
+		at, member, found = first.At-time.Millisecond, first.Member, c.Claims[i].AboutCrash()
 	}
 	if c.Decided != nil {
 		at, found = c.Decided.To, true

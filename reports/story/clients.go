@@ -33,7 +33,7 @@ const stacksTold = 2
 func (t *teller) cause() {
 	told := map[*cause.Claim]int{}
 	for _, s := range t.y.stacks() {
-		if told[s.claim]++; told[s.claim] > stacksTold || told[s.claim] > 1 && s.claim.Kind == cause.Crash {
+		if told[s.claim]++; told[s.claim] > stacksTold || told[s.claim] > 1 && s.claim.AboutCrash() {
 			continue
 		}
 		step := Step{At: t.start + s.At, Member: history.NodeID(s.Member), Kind: Caused, Says: s.sentence(), Notes: evidence(s.claim)}
@@ -55,8 +55,11 @@ func (t *teller) cause() {
 }
 
 func (s claimedStack) sentence() string {
-	if s.claim.Kind == cause.Crash {
+	switch s.claim.Kind {
+	case cause.Crash, cause.Window:
 		return fmt.Sprintf("Before %s dies, one of its goroutines is in %s: %s.", s.Member, s.Frames[0], s.Doing)
+	case cause.Unsynced:
+		return fmt.Sprintf("%s makes a change in %s that it won't have synced when its power fails: it %s.", s.Member, s.Frames[0], s.Doing)
 	}
 	return fmt.Sprintf("A goroutine of %s is %s in %s.", s.Member, s.Doing, s.Frames[0])
 }

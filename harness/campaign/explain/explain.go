@@ -1,7 +1,7 @@
 // Package explain is the strategy that looks for the cause of a simulated violation, by repeating its run with one thing changed.
 //
 // It asks four questions. Does the violation need any disturbance of timing? From which moment on can it hardly be avoided? Which pause
-// near that moment makes it likelier with other seeds, too? And what were the members doing when they died? Nothing here knows a store
+// near that moment makes it likelier with other seeds, too? And which step must a crash interrupt? Nothing here knows a store
 // or a bug, and a claim is only made if an experiment supports it.
 package explain
 
@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"iter"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -136,13 +137,20 @@ func (l *lab) explain(s scenarios.Scenario) (e Explained) {
 		})
 		return e
 	}
-	timing := l.studyTiming(origin)
-	origin = timing.origin
-	claims, crashKey := l.studyFaults(origin, timing.rate)
-	e.Cause = l.conclude(append(timing.claims, claims...)...)
+	crash := l.studyDeaths(origin)
+	timing := l.studyTiming(origin, crash.located != nil)
+	if timing.origin != origin { // the claims must be about the run that is kept
+		origin = timing.origin
+		crash = l.studyDeaths(origin)
+	}
+	faults := l.studyFaults(origin, timing.rate)
+	e.Cause = l.conclude(slices.Concat(crash.located, timing.claims, faults, crash.seen)...)
+	if timing.kept { // what names a place comes first
+		e.Cause.Claims = slices.Concat(timing.claims, crash.located, faults, crash.seen)
+	}
 	e.Cause.Symptom, e.Cause.Curve, e.Cause.Decided = origin.symptom.Title, timing.curve.points(), timing.curve.decided
 	if e.Key = timing.key; e.Key == "" {
-		e.Key = crashKey
+		e.Key = crash.key
 	}
 	if timing.kept {
 		e.Rate = timing.rate

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
@@ -28,10 +29,11 @@ import (
 type world struct {
 	// chance is that of the violation in any other run, given its disturbances.
 	chance func(*scenarios.Scenario, scenarios.Disturbances) float64
-	// crashIn is the function that a kill must interrupt. A third of the kills do. "" = it doesn't matter.
-	crashIn string
-	salt    uint64
-	took    time.Duration
+	// fault kills n1 at the moment decisive; "" = there is none. In the first run, a kill causes the violation if it comes between the two
+	// writes of crashWindow, and a power loss does if it drops the first of them.
+	fault string
+	salt  uint64
+	took  time.Duration
 }
 
 const (
@@ -74,12 +76,8 @@ func traceOf(s *scenarios.Scenario) (t cause.Trace) {
 func (w world) shows(s *scenarios.Scenario, trace *cause.Trace) bool {
 	unbranched := rand.New(rand.NewPCG(s.Seed, w.salt))
 	shown := s.Seed == firstSeed || unbranched.Float64() < w.chance(s, s.Timing.Disturbances)
-	if len(s.Faults.At) > 0 && w.crashIn != "" {
-		busy := []cause.Stack{stackIn("store.always"), stackIn("store.elsewhere")}
-		if shown = s.Seed == firstSeed || unbranched.IntN(3) == 0; shown {
-			busy[1] = stackIn(w.crashIn)
-		}
-		trace.Deaths = []cause.Death{{Member: "n1", At: decisive, Busy: busy}}
+	if len(s.Faults.At) > 0 && s.Seed == firstSeed {
+		return w.crashes(s.Timing.Crash, trace)
 	}
 	switch b, rng := s.Timing.Branch, rand.New(rand.NewPCG(s.Timing.Branch.Seed, w.salt)); {
 	case b.At == 0:
@@ -87,9 +85,33 @@ func (w world) shows(s *scenarios.Scenario, trace *cause.Trace) bool {
 	case b.At > loadStart+decisive:
 		return shown && rng.Float64() < .95
 	default:
-		trace.Deaths = nil
 		return rng.Float64() < w.chance(s, b.Disturbances)
 	}
+}
+
+// crashWindow has the times at which n1 begins and finishes a rewrite of its files.
+var crashWindow = [2]time.Duration{decisive - 37*time.Millisecond, decisive + 101*time.Millisecond}
+
+// crashes adds the crash and the file operations before it to a trace, and reports whether that crash causes the violation.
+func (w world) crashes(crash scenarios.Crash, trace *cause.Trace) bool {
+	at, n1 := decisive, cause.Process{Member: "n1", Number: 1}
+	if crash.At > 0 {
+		at = crash.At - loadStart
+	}
+	trace.Deaths = []cause.Death{{Process: n1, Began: -loadStart, At: at}}
+	write := func(function, path string, when time.Duration) {
+		if when < at {
+			trace.Places = append(trace.Places, stackIn(function))
+			trace.Files = append(trace.Files, cause.FileOperation{Process: n1, Place: len(trace.Places) - 1, At: when, Call: cause.Write, Path: path})
+		}
+	}
+	write("store.begin", "new", crashWindow[0])
+	write("store.log", "log", decisive-time.Millisecond)
+	write("store.finish", "old", crashWindow[1])
+	if w.fault == "power-loss" {
+		return crash.Synced != "new" && crash.Synced != scenarios.AllFiles
+	}
+	return crashWindow[0] < at && at < crashWindow[1]
 }
 
 func (w world) run(root string, job campaign.Job) (*reports.Summary, error) {
@@ -111,15 +133,19 @@ func (w world) run(root string, job campaign.Job) (*reports.Summary, error) {
 			return nil, os.ErrPermission
 		}
 	}
-	return reports.Summarise(&history.History{Meta: meta}, []checker.Result{result}, reports.Options{Report: run.File("report.html")}), run.Finish()
+	h := &history.History{Meta: meta}
+	for _, step := range s.Faults.At {
+		h.Faults = append(h.Faults, history.Fault{Name: step.Do, Nodes: []history.NodeID{"n1"}, Start: loadStart + step.T, End: meta.LoadEnd, TookEffect: true})
+	}
+	return reports.Summarise(h, []checker.Result{result}, reports.Options{Report: run.File("report.html")}), run.Finish()
 }
 
 func (w world) explain(t *testing.T) *Explained {
 	t.Helper()
 	root, s := t.TempDir(), scenarios.Default()
 	s.Seed, s.Faults, s.Load.Duration = firstSeed, scenarios.Faults{}, 3*time.Second
-	if w.crashIn != "" {
-		s.Faults.At = []scenarios.Step{{T: time.Second, For: time.Second, Do: "kill"}}
+	if w.fault != "" {
+		s.Faults.At = []scenarios.Step{{T: time.Second, For: time.Second, Do: w.fault}}
 	}
 	first, err := w.run(t.TempDir(), campaign.Job{Scenario: s})
 	if err != nil {
@@ -213,11 +239,34 @@ func TestSaysThatTimingDoesNotMatter(t *testing.T) {
 	}
 }
 
-func TestNamesWhatACrashInterrupts(t *testing.T) {
-	e := world{chance: always(0), crashIn: "store.rewrite"}.explain(t)
-	last := e.Cause.Claims[len(e.Cause.Claims)-1]
-	if e.Key != "crash in store.rewrite" || last.Kind != cause.Crash || last.Stacks[0].Frames[0].Function != "store.rewrite" {
+func TestNamesTheStepsBetweenWhichACrashMustCome(t *testing.T) {
+	e := world{chance: always(0), fault: "kill"}.explain(t)
+	if !strings.HasPrefix(kinds(e), "window harmless") || e.Key != "crash after store.begin and before store.finish" {
+		t.Fatalf("got the key %q and\n%s", e.Key, e.Cause.Text())
+	}
+	if got := e.Cause.Claims[0].Evidence(); got != "4 of 4 runs with a crash at 1.198 s, 0 of 4 at 1.197 s" {
+		t.Errorf("got the evidence %q", got)
+	}
+}
+
+func TestNamesTheChangeThatAPowerLossMustDrop(t *testing.T) {
+	e := world{chance: always(0), fault: "power-loss"}.explain(t)
+	if !strings.HasPrefix(kinds(e), "unsynced") || e.Key != "unsynced in store.begin" {
 		t.Errorf("got the key %q and\n%s", e.Key, e.Cause.Text())
+	}
+}
+
+// A pause that only provokes a bug isn't given as its place, and doesn't merge findings.
+func TestDoubtsAPauseThatIsNotNeeded(t *testing.T) {
+	with := probe.Rate{Shown: 12, Runs: 12}
+	for without, want := range map[int]bool{0: false, 1: false, 3: true} {
+		l := &lab{closed: true}
+		origin := &run{symptom: &symptom.Symptom{Lead: &symptom.Sighting{}}}
+		origin.scenario.Load.Requests = []string{"p1 n1 get x"}
+		got := l.located([]suspect{{kind: cause.Pause, stack: stackIn("store.f")}}, &arm{Rate: with, shown: origin}, &arm{Rate: probe.Rate{Shown: without, Runs: 12}})
+		if doubted := strings.Contains(got.claims[0].Says, "may not be where it is"); doubted != want || (got.key == "") != want {
+			t.Errorf("with %d of 12 seeds without the pause: got the key %q and %q", without, got.key, got.claims[0].Says)
+		}
 	}
 }
 

@@ -12,12 +12,14 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
 	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 const (
-	// budget is how long the runs of one search may take together. Each step of the search gets a share of it, and then goes on with what it has.
-	budget = 5 * time.Minute
+	// budget is how long the runs about timing may take together. Each step of the search gets a share of it, and then goes on with what it has.
+	// The runs about faults and crashes have time of their own.
+	budget = 4 * time.Minute
 	// firstFreshSeed keeps the seeds of experiments apart from those that shrinking has tried, and has kept because they show the violation.
 	firstFreshSeed = 1000
 	// mostAttempts is how many seeds are tried if the given one doesn't show the violation any more.
@@ -34,9 +36,9 @@ type lab struct {
 	seeds   uint64 // the last one that was used
 	runs    int
 	spent   time.Duration
+	since   time.Duration // how much was spent when the budget began
 	until   time.Duration // the present step starts no run when this much is spent
 	unshown probe.Rate    // of the attempts to reproduce the violation
-	crashes []crashed     // of all runs that say something about what a crash must interrupt
 }
 
 // run is what an experiment keeps of one run.
@@ -44,6 +46,7 @@ type run struct {
 	scenario scenarios.Scenario // without a trace
 	dir      string             // it only exists until the next run
 	meta     history.Meta
+	faults   []summary.Fault
 	judged   bool             // it shows the violation, or its check could have found it
 	symptom  *symptom.Symptom // nil = it doesn't show the violation
 	exact    bool             // with the symptom that is being explained
@@ -60,7 +63,10 @@ func (l *lab) carryOut(job campaign.Job) campaign.Result {
 }
 
 // allow gives the next step the time until a share of the budget is spent.
-func (l *lab) allow(share float64) { l.until = time.Duration(share * float64(budget)) }
+func (l *lab) allow(share float64) { l.until = l.since + time.Duration(share*float64(budget)) }
+
+// extend gives the next step time of its own, as a share of the budget.
+func (l *lab) extend(share float64) { l.until = l.spent + time.Duration(share*float64(budget)) }
 
 // more reports whether the present step may start another run.
 func (l *lab) more() bool { return !l.closed && l.spent < l.until }
@@ -94,12 +100,12 @@ func (l *lab) find(r campaign.Result, fits func(*symptom.Symptom) bool) *symptom
 func (l *lab) try(s scenarios.Scenario) *run {
 	traced := s
 	traced.Timing.Trace = true
-	r := l.carryOut(campaign.Job{Scenario: &traced})
+	r := l.carryOut(campaign.Job{Scenario: &traced, Fleeting: true})
 	tried := &run{scenario: s, symptom: l.signIn(r), exact: l.symptomIn(r) != nil}
 	if r.Summary == nil {
 		return tried
 	}
-	tried.dir, tried.meta = dirOf(r), r.Summary.Meta
+	tried.dir, tried.meta, tried.faults = dirOf(r), r.Summary.Meta, r.Summary.Faults
 	tried.judged = tried.symptom != nil || probe.Bug{Symptom: l.bug, Checks: []string{l.bug.Check}}.In(r.Summary).Outcome != bisect.Unknown
 	if trace, err := cause.ReadTrace(tried.dir); err == nil && trace != nil { // without one, there are only fewer candidates
 		tried.trace = *trace
@@ -129,6 +135,7 @@ type arm struct {
 	probe.Rate
 	scenario scenarios.Scenario
 	shown    *run // one with the violation, if possible with its own symptom; nil = there is none
+	last     *run // that has a verdict
 	unjudged int
 }
 
@@ -152,9 +159,7 @@ func (r *run) loadStart() time.Duration {
 
 // stackOf returns the stack of one of the run's pauses.
 func (r *run) stackOf(p cause.Paused) cause.Stack {
-	s := r.trace.Places[p.Place]
-	s.Member, s.At = p.Member, p.At
-	return s
+	return r.trace.StackAt(p.Place, p.Member, p.At, "pausing")
 }
 
 // mostUnjudged is after how many runs without a verdict an arm gets no more.
@@ -174,13 +179,12 @@ func (l *lab) fill(a *arm, runs int) *arm {
 			a.unjudged++
 			continue
 		}
-		if a.Runs++; r.symptom != nil {
+		if a.Runs, a.last = a.Runs+1, r; r.symptom != nil {
 			a.Shown++
 		}
 		if r.exact || r.symptom != nil && a.shown == nil {
 			a.shown = r
 		}
-		l.noteCrashes(r)
 	}
 	return a
 }

@@ -28,12 +28,21 @@ const (
 	manySeeds = 24 // for a claim about a violation that stays rare
 )
 
-// studyTiming finds out which disturbances a violation needs, and from when on it can hardly be avoided.
-func (l *lab) studyTiming(origin *run) timing {
+// studyTiming finds out which disturbances a violation needs, and from when on it can hardly be avoided. If it is known which step a
+// crash must interrupt, only a disturbance that is really needed adds to that. Others just move the crash into that step.
+func (l *lab) studyTiming(origin *run, crashLocated bool) timing {
+	l.since = l.spent
 	l.allow(.25)
 	base := l.fill(seedsOf(origin.scenario, calm), fewSeeds)
 	if base.Shown >= fewSeeds/2 {
 		return l.withoutTiming(origin, base)
+	}
+	if crashLocated && (base.Shown > 0 || l.fill(base, someSeeds).Shown > 0) {
+		claim := cause.Claim{
+			Kind: cause.NoTiming, Says: "The violation also shows without any pause, late message, or slow sync.",
+			Trials: []cause.Trial{trial(base.Rate, "seeds without any")},
+		}
+		return timing{origin: origin, rate: base.Rate, curve: newCurve(origin), claims: []cause.Claim{claim}}
 	}
 	l.allow(.45)
 	t := timing{origin: origin, curve: l.when(origin, base.Rate)}
@@ -45,7 +54,7 @@ func (l *lab) studyTiming(origin *run) timing {
 	if needed != nil && l.confirm(with, base) {
 		return l.located(needed, with, base)
 	}
-	t.claims = t.curve.claims(origin, l.inThisRun(origin, suspects, base))
+	t.claims = t.curve.claims(origin, l.inThisRun(origin, suspects, base, !crashLocated))
 	return t
 }
 
@@ -55,10 +64,11 @@ func (l *lab) withoutTiming(origin *run, base *arm) timing {
 	for i := range 4 {
 		t.curve.confirmWith(l, origin, t.curve.moment(i*(len(t.curve.weights)-1)/3), 1)
 	}
-	t.claims = []cause.Claim{{
-		Kind: cause.NoTiming, Says: "The violation needs no pause, no late message, and no slow sync.",
-		Trials: []cause.Trial{trial(base.Rate, "seeds without any")},
-	}}
+	says := "The violation needs no pause, no late message, and no slow sync."
+	if len(origin.faults) > 0 { // a fault may pause a member, or hold back messages
+		says = "Apart from its faults, the violation needs no pause, no late message, and no slow sync."
+	}
+	t.claims = []cause.Claim{{Kind: cause.NoTiming, Says: says, Trials: []cause.Trial{trial(base.Rate, "seeds without any")}}}
 	return t
 }
 
@@ -127,6 +137,7 @@ func (l *lab) located(needed []suspect, with, without *arm) timing {
 	l.allow(1)
 	t := timing{origin: with.shown, rate: with.Rate, kept: true, curve: l.when(with.shown, without.Rate)}
 	var keys []string
+	common := without.Shown*fewSeeds >= without.Runs
 	for i, s := range needed {
 		claim := cause.Claim{
 			Kind: s.kind, Says: fmt.Sprintf("The violation is much likelier if %s.", s), Stacks: s.inRun(t.origin, t.curve),
@@ -137,7 +148,10 @@ func (l *lab) located(needed []suspect, with, without *arm) timing {
 			claim.Says = fmt.Sprintf("This is one of two disturbances that together make the violation much likelier: %s.", s)
 			claim.Trials = []cause.Trial{trial(with.Rate, "seeds with both"), trial(other.Rate, "with only the other"), trial(without.Rate, "with neither")}
 		}
-		if t.claims = append(t.claims, claim); s.kind == cause.Pause { // many bugs need late messages or slow syncs
+		if common {
+			claim.Says += " It often shows without that, too, so this provokes the bug, but may not be where it is."
+		}
+		if t.claims = append(t.claims, claim); s.kind == cause.Pause && !common { // many bugs need late messages or slow syncs
 			place := s.place()
 			keys = append(keys, strings.TrimSuffix(fmt.Sprintf("pause in %s:%d from %s", place.Function, place.Line, place.Caller), " from "))
 		}
@@ -147,16 +161,20 @@ func (l *lab) located(needed []suspect, with, without *arm) timing {
 	return t
 }
 
-// inThisRun is for a violation that no disturbance has made likelier with other seeds. One may still have decided this run.
-func (l *lab) inThisRun(origin *run, suspects []suspect, base *arm) []cause.Claim {
+// inThisRun is for a violation that no disturbance has made likelier with other seeds. One may still have decided this run, which
+// is only tried if a hint is wanted.
+func (l *lab) inThisRun(origin *run, suspects []suspect, base *arm, hint bool) []cause.Claim {
 	l.allow(.9)
 	nothing := cause.Claim{
 		Kind: cause.NotLocated, Trials: []cause.Trial{trial(base.Rate, "seeds without any disturbance")},
 		Says: fmt.Sprintf("No disturbance was found that makes the violation likelier with other seeds; the suspects were %s, late messages, and slow syncs.",
 			verdict.Count(len(suspects)-2, "place")),
 	}
+	if base.Runs == 0 {
+		nothing.Says, nothing.Trials = "No run with another seed came to a verdict, so it isn't known whether the violation needs a disturbance.", nil
+	}
 	s := suspects[0]
-	if s.hits == 0 {
+	if s.hits == 0 || !hint {
 		return []cause.Claim{nothing}
 	}
 	with, without := l.fill(s.branches(origin, s), fewSeeds), l.fill(s.branches(origin), fewSeeds)

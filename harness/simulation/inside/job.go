@@ -44,6 +44,7 @@ type News struct {
 	Stored string `json:",omitempty"`
 	// Halted says that the simulation stands still, as its plan asks.
 	Halted bool `json:",omitempty"`
-	// Refused is the last news of a simulation that can't go on.
+	// Refused or Problem is the last news of a simulation that can't go on.
 	Refused *simulated.Unsimulated `json:",omitempty"`
+	Problem *simulated.Problem     `json:",omitempty"`
 }

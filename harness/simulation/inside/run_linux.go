@@ -54,10 +54,13 @@ func Run(out io.Writer, driver cluster.Driver) error {
 		if call := conductor.Conduct(running); call != nil {
 			news.send(News{Refused: call})
 			ended <- fmt.Errorf("%s made a system call that isn't simulated: %s", call.Process, call.Call)
+		} else if p := conductor.Problem(); p != nil {
+			news.send(News{Problem: p})
+			ended <- fmt.Errorf("%s: %s", p.Process, p.What)
 		}
 	})
 	beside.Go(func() { news.keepAlive(running) })
-	// After such a call, no process runs any more, so nothing that the run might still record would be true. It isn't waited for then.
+	// After that, no process runs any more, so nothing that the run might still record would be true. It isn't waited for then.
 	go func() { ended <- carryOut(ctx, job, cfg, driver, conductor, news) }()
 	return <-ended
 }
@@ -107,10 +110,13 @@ func simulate(job Job, d cluster.Driver, conductor *simulated.Conductor, tools *
 		spec.KeepData = true // the verdict decides that later
 		spec.Net = job.Store != nil && !spec.Direct
 		c, err := launch(ctx, spec)
-		if err == nil && job.Store != nil {
+		if err != nil {
+			return nil, err
+		}
+		if c.Doomed = conductor.Doomed; job.Store != nil {
 			c.Version = cmp.Or(c.Version, job.Store.Simulate.Version)
 		}
-		return c, err
+		return c, nil
 	}
 	return d
 }

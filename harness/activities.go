@@ -1,0 +1,96 @@
+package harness
+
+import (
+	"encoding/json"
+	"path"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/writelog"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// ActivitiesFile has a run's FileActivities. Only a simulated run with overtime has it, and only if its members have disks of their own anyway.
+const ActivitiesFile = "activities.json"
+
+// FileActivity is work of a member that begins by creating, renaming, or removing a file. A hunt interrupts such work at each of its steps.
+type FileActivity struct {
+	File string         `json:"file"` // a pattern for the name of that file: "db.tmp.*"
+	Node history.NodeID `json:"member"`
+	At   time.Duration  `json:"at"` // on the run's clock
+	// Operations is how many operations the member has made from then on, on any files, until the work was over.
+	Operations int `json:"operations"`
+
+	last time.Duration // when a name was last changed
+}
+
+const (
+	// activityTail is how long an activity goes on after its last change of a name. The syncs that make that change count come in this time.
+	activityTail = 40 * time.Millisecond
+	// mostActivities limits them, because a store may name its files at random.
+	mostActivities = 32
+)
+
+// activities collects the first activity for each pattern of names.
+type activities struct {
+	mu    sync.Mutex
+	found []FileActivity
+	ready bool // the members have been set up
+}
+
+// watchActivities has the members' disks report their operations, if the run is one that gets an ActivitiesFile. A cluster whose
+// operations are recorded can't have faults that replace its files.
+func watchActivities(cfg Config, faults nemesis.Schedule, spec *cluster.Spec) *activities {
+	a, other := &activities{}, spec.Written
+	replaces := faults.Needs(nemesis.Files, nemesis.Upkeep, nemesis.Releases)
+	if cfg.Simulated && cfg.Scenario.Faults.Overtime > 0 && (other != nil || spec.Disks && !replaces) {
+		spec.Written = func(op writelog.Op) {
+			if a.add(op); other != nil {
+				other(op)
+			}
+		}
+	}
+	return a
+}
+
+// collect starts collecting, and returns the function that stores the activities. A run is judged without them, so errors don't count.
+func (a *activities) collect(run *store.Run) (done func()) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.ready = true
+	return func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		if data, err := json.Marshal(a.found); err == nil && len(a.found) > 0 {
+			_ = run.Write(ActivitiesFile, append(data, '\n'))
+		}
+	}
+}
+
+func (a *activities) add(op writelog.Op) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	naming := slices.Contains([]writelog.Kind{writelog.Create, writelog.Rename, writelog.Link, writelog.Unlink, writelog.Mkdir}, op.Kind)
+	for i := range a.found {
+		if going := &a.found[i]; going.Node == op.Node && op.At-going.last <= activityTail {
+			if going.Operations++; naming {
+				going.last = op.At
+			}
+		}
+	}
+	if !a.ready || !naming || len(a.found) == mostActivities {
+		return
+	}
+	name := op.Path
+	if op.To != "" { // a trap looks at the new name
+		name = op.To
+	}
+	pattern, plain := patternOf(path.Base(name))
+	if plain && !slices.ContainsFunc(a.found, func(known FileActivity) bool { return known.File == pattern }) {
+		a.found = append(a.found, FileActivity{File: pattern, Node: op.Node, At: op.At, Operations: 1, last: op.At})
+	}
+}

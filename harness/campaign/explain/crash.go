@@ -1,0 +1,213 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// crashStudy repeats a run exactly up to one of its crashes, and changes that crash: it comes a little earlier or later, or spares a file.
+type crashStudy struct {
+	*lab
+	origin *run
+	death  cause.Death
+	at     time.Duration // the first moment at which the process no longer ran
+	synced string        // in all runs that move the crash
+	shaky  bool          // not every run with the original crash has the violation
+}
+
+const (
+	// farthestMove is how far a crash is moved at most. If it causes the violation there too, its moment hardly matters.
+	farthestMove = 2048 * step
+	// stride is the factor by which the moves grow until one avoids the violation.
+	stride = 4
+	// routine is how many operations of a run must have a stack so that one of them at the decisive moment may be a coincidence.
+	routine = 30
+)
+
+// studyCrash finds out which unsynced change a power loss must drop, or else between which steps a member must die. It returns no claims
+// if it finds neither.
+func (l *lab) studyCrash(origin *run, d cause.Death) (claims []cause.Claim, key string) {
+	c := &crashStudy{lab: l, origin: origin, death: d}
+	c.at = (d.At + origin.loadStart()).Truncate(step) + step - origin.loadStart()
+	same := l.fill(c.arm(c.at, ""), 2)
+	if same.Shown == 0 || l.fill(same, confirmations).Shown < confirmations-1 {
+		return nil, ""
+	}
+	c.shaky = same.Shown < same.Runs
+	powerLost := origin.lostPower(d)
+	if powerLost {
+		if !c.shows(c.at, scenarios.AllFiles) {
+			return c.lostChange(same)
+		}
+		c.synced = scenarios.AllFiles // an earlier power loss would drop other changes
+	}
+	first, found := c.edge(-1)
+	if !found {
+		return nil, ""
+	}
+	claims, key = []cause.Claim{first}, "crash after "+functionsOf(first.Stacks)
+	if !powerLost { // after that, the member's disk does nothing any more
+		if last, found := c.edge(1); found {
+			claims, key = append(claims, last), key+" and before "+functionsOf(last.Stacks)
+		}
+	}
+	if len(first.Stacks) == 0 {
+		key = ""
+	}
+	return claims, key
+}
+
+// arm returns the runs in which the process dies at a moment, and which go on from there with other choices. Undisturbed runs would
+// all be nearly the same, so that a later crash could make all of them fail or pass by chance.
+func (c *crashStudy) arm(at time.Duration, synced string) *arm {
+	d := c.origin.scenario.Timing.Disturbances
+	d.Calm = false
+	a := branchesOf(c.origin, at, d)
+	a.scenario.Timing.Crash = scenarios.Crash{Member: c.death.Member, Process: c.death.Number, At: a.scenario.Timing.Branch.At, Synced: synced}
+	return a
+}
+
+// shows reports whether a changed crash still causes the violation.
+func (c *crashStudy) shows(at time.Duration, synced string) bool {
+	a := c.fill(c.arm(at, synced), 1)
+	if a.Shown == 0 && c.shaky {
+		c.fill(a, 2)
+	}
+	return a.Shown > 0
+}
+
+// differ reports whether the violation is likelier in one arm than in another. If that is close, both get more runs.
+func (c *crashStudy) differ(with, without *arm) bool {
+	c.fill(with, confirmations)
+	if c.fill(without, confirmations); !likelier(with.Rate, without.Rate) && with.Shown-without.Shown >= confirmations/2 {
+		c.fill(with, 2*confirmations)
+		c.fill(without, 2*confirmations)
+		return chanceOfLead(with.Rate, without.Rate) <= convincing/2 // this is the second look
+	}
+	return likelier(with.Rate, without.Rate)
+}
+
+// lostChange finds the file or directory whose sync avoids the violation. same has the runs with the original crash.
+func (c *crashStudy) lostChange(same *arm) (claims []cause.Claim, key string) {
+	for _, op := range c.origin.trace.Unsynced(c.death.Process, c.death.At) {
+		path := op.ToSync()
+		if len(path) > scenarios.LongestSyncedPath || !c.more() || c.shows(c.at, path) {
+			continue
+		}
+		if spared := c.arm(c.at, path); c.differ(same, spared) {
+			s := c.origin.trace.StackOf(op)
+			frame, _ := tellingFrame(&c.origin.trace, s)
+			return []cause.Claim{{
+				Kind: cause.Unsynced, Stacks: []cause.Stack{s},
+				Says: fmt.Sprintf("The violation needs the power loss to drop a change that %s had made in %s, but not synced: it %s.",
+					s.Member, frame, s.Doing),
+				Trials: []cause.Trial{trial(same.Rate, "runs that lose it"), trial(spared.Rate, "with a sync of "+path+" just before")},
+			}}, "unsynced in " + functionsOf([]cause.Stack{s})
+		}
+	}
+	return nil, ""
+}
+
+// edge moves the crash earlier (-1) or later (1) until it no longer causes the violation, and says what the member did at that point.
+func (c *crashStudy) edge(direction time.Duration) (claim cause.Claim, found bool) {
+	farthest := farthestMove
+	if direction < 0 {
+		farthest = min(farthest, (c.at-c.death.Began).Truncate(step)-step)
+	}
+	moved := func(by time.Duration) time.Duration { return c.at + direction*by }
+	inside, outside := time.Duration(0), min(2*step, farthest)
+	for inside < outside && c.shows(moved(outside), c.synced) {
+		inside, outside = outside, min(stride*outside, farthest)
+	}
+	for outside-inside > step && c.more() {
+		if middle := ((inside + outside) / 2).Truncate(step); c.shows(moved(middle), c.synced) {
+			inside = middle
+		} else {
+			outside = middle
+		}
+	}
+	// The runs that have led here were chosen for their results, so only new ones can confirm it.
+	bad, good := c.arm(moved(inside), c.synced), c.arm(moved(outside), c.synced)
+	if outside-inside != step || !c.differ(bad, good) {
+		return claim, false
+	}
+	badAt, goodAt := cause.Moment(moved(inside)), cause.Moment(moved(outside))
+	claim.Trials = []cause.Trial{trial(bad.Rate, "runs with a crash at "+badAt), trial(good.Rate, "at "+goodAt)}
+	ran := bad.last // the run in which the member has lived longer
+	if direction < 0 {
+		claim.Kind, claim.Stacks = cause.Window, c.lastSteps(ran, moved(inside))
+		claim.Says = fmt.Sprintf("A crash of %s at %s causes the violation, and a crash a millisecond earlier doesn't.", c.death.Member, badAt)
+	} else {
+		ran = good.last
+		claim.Kind, claim.Stacks = cause.Harmless, c.lastSteps(ran, moved(outside))
+		claim.Says = fmt.Sprintf("A crash of %s at %s still causes the violation, and a crash a millisecond later doesn't.", c.death.Member, badAt)
+	}
+	if len(claim.Stacks) > 0 {
+		frame, uses := tellingFrame(&ran.trace, claim.Stacks[0])
+		claim.Says += fmt.Sprintf(" In that millisecond, it was in %s: %s.", frame, claim.Stacks[0].Doing)
+		if uses >= routine {
+			claim.Says += " It does that all the time, so a message that it sent then may matter instead."
+		}
+	}
+	return claim, true
+}
+
+// lastSteps returns what the process of a run did in the turn before it died at some moment. Changes of files come first, the rarest one
+// first, because those that the process makes all the time say least. The goroutines that were in the middle of something follow.
+func (c *crashStudy) lastSteps(r *run, at time.Duration) (stacks []cause.Stack) {
+	uses, last := map[int]int{}, []cause.FileOperation(nil)
+	for _, op := range slices.Backward(r.trace.Files) {
+		uses[op.Place]++
+		changes := op.Call == cause.Write || op.Call == cause.Rename
+		if changes && op.Process == c.death.Process && op.At >= at-step && !slices.ContainsFunc(last, func(o cause.FileOperation) bool { return o.Place == op.Place }) {
+			last = append(last, op)
+		}
+	}
+	slices.SortStableFunc(last, func(a, b cause.FileOperation) int { return cmp.Compare(uses[a.Place], uses[b.Place]) })
+	for _, op := range last[:min(len(last), mostStacks/2)] {
+		stacks = append(stacks, r.trace.StackOf(op))
+	}
+	for _, d := range r.trace.Deaths {
+		if d.Process == c.death.Process {
+			for _, s := range slices.Concat(d.Busy, d.Waiting) {
+				if !slices.ContainsFunc(stacks, func(shown cause.Stack) bool { return outermost(shown) == outermost(s) }) { // the same goroutine
+					stacks = append(stacks, s)
+				}
+			}
+		}
+	}
+	return stacks[:min(len(stacks), mostStacks)]
+}
+
+func outermost(s cause.Stack) cause.Frame { return s.Frames[len(s.Frames)-1] }
+
+// tellingFrame returns the call in a stack that best tells its file operation from the others of a run: the innermost one of those that few
+// operations have. The innermost call of all is mostly in a function that every write passes. It also returns how many operations
+// have the rarest call.
+func tellingFrame(t *cause.Trace, s cause.Stack) (_ cause.Frame, operations int) {
+	uses := map[cause.Frame]int{}
+	for _, op := range t.Files {
+		if frames := t.Places[op.Place].Frames; frames[0] == s.Frames[0] {
+			for _, f := range frames {
+				uses[f]++
+			}
+		}
+	}
+	rarest := slices.MinFunc(s.Frames, func(a, b cause.Frame) int { return cmp.Compare(uses[a], uses[b]) })
+	return s.Frames[slices.IndexFunc(s.Frames, func(f cause.Frame) bool { return uses[f] <= 2*uses[rarest] })], uses[rarest]
+}
+
+// functionsOf names all functions of the first of some stacks.
+func functionsOf(stacks []cause.Stack) string {
+	var names []string
+	for i := 0; len(stacks) > 0 && i < len(stacks[0].Frames); i++ {
+		names = append(names, stacks[0].Frames[i].Name())
+	}
+	return strings.Join(names, " from ")
+}

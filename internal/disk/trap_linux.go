@@ -1,0 +1,88 @@
+package disk
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"syscall"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+)
+
+// trap is a levers.Trap that has been set. Its fields are guarded by the disk's mutex.
+type trap struct {
+	levers.Trap
+	counting           bool
+	passed             int           // operations since the counting began
+	caught             chan struct{} // closed when the operation waits
+	what               string
+	holdsOne, holdsAll bool
+	errno              syscall.Errno // of that operation, once it goes on
+}
+
+// Catch returns when the process has reached the operation of a trap, or with the context's error.
+func (d *Disk) Catch(ctx context.Context, where levers.Trap) (*levers.Caught, error) {
+	t := &trap{Trap: where, caught: make(chan struct{})}
+	d.mu.Lock()
+	if d.trap != nil {
+		d.mu.Unlock()
+		return nil, errors.New("another fault is waiting for one of its file operations")
+	}
+	d.trap = t
+	d.mu.Unlock()
+	change := func(holdsOne bool, errno syscall.Errno) func() {
+		return func() {
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			if d.trap != t {
+				return
+			}
+			if t.holdsOne, t.holdsAll, t.errno = holdsOne, false, errno; !holdsOne {
+				d.trap = nil
+			}
+			if errno != 0 {
+				d.events.Refused++
+			}
+			d.wake()
+		}
+	}
+	select {
+	case <-t.caught:
+		return &levers.Caught{What: t.what, Pass: change(true, 0), Fail: change(false, syscall.EIO), Release: change(false, 0)}, nil
+	case <-ctx.Done():
+		change(false, 0)()
+		return nil, ctx.Err()
+	}
+}
+
+// restart tells a trap, which may be nil, that a new process begins.
+func (t *trap) restart() {
+	if t != nil {
+		t.counting, t.passed = t.File == "", 0
+	}
+}
+
+// passTrap counts an operation, and waits for as long as a trap holds it. It returns the operation's error. d.mu is held, except while it waits.
+func (d *Disk) passTrap(kind string, path func() string) syscall.Errno {
+	t, isCaught := d.trap, false
+	if t == nil {
+		return 0
+	}
+	if !closed(t.caught) && (t.counting || t.Covers(path())) {
+		if t.counting, isCaught = true, t.passed == t.After; isCaught {
+			t.what, t.holdsOne, t.holdsAll = kind+" "+filepath.Base(path()), true, true
+			close(t.caught)
+		}
+		t.passed++
+	}
+	for (t.holdsAll || t.holdsOne && isCaught) && !closed(d.dead) {
+		changed, dead := d.changed, d.dead
+		d.mu.Unlock()
+		either(changed, dead, nil)
+		d.mu.Lock()
+	}
+	if isCaught {
+		return t.errno
+	}
+	return 0
+}

@@ -1,0 +1,98 @@
+package disk
+
+import (
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"testing/synctest"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+)
+
+// trapped sets a trap on a new disk, and has a process create the files a, b, c, and d. Their errors arrive one after the other.
+func trapped(t *testing.T, trap levers.Trap, restart bool) (d Direct, caught *levers.Caught, created chan syscall.Errno) {
+	d, created = Direct{New(Options{Folder: t.TempDir(), Undo: t.TempDir()})}, make(chan syscall.Errno, 4)
+	go func() {
+		synctest.Wait()
+		if restart {
+			create(d, "before")
+			d.Attach()
+		}
+		for _, name := range []string{"a", "b", "c", "d"} {
+			created <- create(d, name)
+		}
+	}()
+	caught, err := d.Catch(t.Context(), trap)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d, caught, created
+}
+
+func create(d Direct, name string) syscall.Errno {
+	file, errno := d.Open(filepath.Join(d.Folder, name), syscall.O_CREAT|syscall.O_WRONLY, 0o600)
+	if errno == 0 {
+		file.Close()
+	}
+	return errno
+}
+
+func TestATrapFailsOneOperation(t *testing.T) {
+	for trap, want := range map[levers.Trap]string{{File: "b", After: 1}: "c", {After: 1}: "b"} {
+		synctest.Test(t, func(t *testing.T) {
+			d, caught, created := trapped(t, trap, trap.File == "")
+			caught.Fail()
+			for _, name := range []string{"a", "b", "c", "d"} {
+				if errno := <-created; (errno == syscall.EIO) != (name == want) {
+					t.Errorf("%+v: creating %s: %v", trap, name, errno)
+				}
+			}
+			if caught.What != "name "+want || d.Events().Refused != 1 {
+				t.Errorf("%+v: caught %q, and %d operations failed", trap, caught.What, d.Events().Refused)
+			}
+		})
+	}
+}
+
+func TestATrapHoldsOneOperation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d, caught, created := trapped(t, levers.Trap{File: "a"}, false)
+		other := make(chan syscall.Errno, 1)
+		go func() { other <- create(d, "other") }()
+		if synctest.Wait(); len(other) > 0 {
+			t.Fatal("another operation went on while one was caught")
+		}
+		caught.Pass()
+		if synctest.Wait(); len(other) == 0 || len(created) > 0 {
+			t.Fatalf("%d other operations went on, and %d caught ones; want only the other one", len(other), len(created))
+		}
+		caught.Release()
+		if synctest.Wait(); len(created) != 4 {
+			t.Errorf("%d files were created in the end", len(created))
+		}
+	})
+}
+
+func TestAKilledProcessNeverMakesItsCaughtOperation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d, caught, _ := trapped(t, levers.Trap{File: "b"}, false)
+		d.Detach()
+		caught.Release()
+		synctest.Wait()
+		if files, _ := os.ReadDir(d.Folder); len(files) != 1 {
+			t.Errorf("got the files %v, want only a", files)
+		}
+	})
+}
+
+func TestAPowerLossSparesOneFile(t *testing.T) {
+	d := Direct{New(Options{Folder: t.TempDir(), Undo: t.TempDir()})}
+	create(d, "lost")
+	create(d, "spared")
+	d.Spare(filepath.Join(d.Folder, "spared"))
+	err := d.Lose(levers.PowerCut{})
+	if files, _ := os.ReadDir(d.Folder); err != nil || len(files) != 1 || files[0].Name() != "spared" {
+		t.Errorf("got the files %v (%v)", files, err)
+	}
+}

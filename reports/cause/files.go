@@ -1,0 +1,93 @@
+package cause
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"time"
+)
+
+// FileOperation is a call about a file that has succeeded.
+type FileOperation struct {
+	Process
+	Place int           `json:"place"` // an index of Trace.Places
+	At    time.Duration `json:"at"`    // when the call returned
+	Call  Call          `json:"call"`
+	Path  string        `json:"path"`            // as the process has named it; "" = a sync of all files
+	From  string        `json:"from,omitempty"`  // the path before a rename
+	Bytes int64         `json:"bytes,omitempty"` // of a write
+	Took  time.Duration `json:"took,omitempty"`  // of a sync
+}
+
+// Call is a kind of file operation.
+type Call string
+
+// The calls that a trace has.
+const (
+	Open   Call = "open"
+	Write  Call = "write"
+	Sync   Call = "sync"
+	Rename Call = "rename"
+)
+
+// String says what the operation did.
+func (op FileOperation) String() string {
+	switch name := path.Base(op.Path); {
+	case op.Call == Write:
+		return fmt.Sprintf("wrote %d bytes to %s", op.Bytes, name)
+	case op.Call == Rename:
+		return fmt.Sprintf("renamed %s to %s in the directory %s", path.Base(op.From), name, path.Base(path.Dir(op.Path)))
+	case op.Call == Open:
+		return "opened " + name
+	case op.Path == "":
+		return "synced all files"
+	default:
+		return "synced " + name
+	}
+}
+
+// ToSync returns the file or directory whose sync makes a write or a rename durable.
+func (op FileOperation) ToSync() string {
+	if op.Call == Rename {
+		return path.Dir(op.Path)
+	}
+	return op.Path
+}
+
+// StackOf returns the stack with which a file operation was called.
+func (t *Trace) StackOf(op FileOperation) Stack {
+	return t.StackAt(op.Place, op.Member, op.At, op.String())
+}
+
+// Unsynced returns the last change of each file and directory that a process had made by some time, if no sync had followed it. The latest
+// comes first. A write has the bytes of all writes since the file's last sync.
+func (t *Trace) Unsynced(by Process, at time.Duration) []FileOperation {
+	changes := map[string]FileOperation{} // by what would have to be synced
+	for _, op := range t.Files {
+		if op.Process != by || op.At > at {
+			continue
+		}
+		switch op.Call {
+		case Write:
+			op.Bytes += changes[op.Path].Bytes
+			changes[op.Path] = op
+		case Sync:
+			maps.DeleteFunc(changes, func(name string, c FileOperation) bool {
+				return (op.Path == "" || name == op.Path) && c.At <= op.At-op.Took
+			})
+		case Rename:
+			delete(changes, op.Path)
+			if written, has := changes[op.From]; has && written.Call == Write {
+				written.Path = op.Path
+				changes[op.Path] = written
+			}
+			delete(changes, op.From)
+			changes[op.ToSync()] = op
+		}
+	}
+	return slices.SortedFunc(maps.Values(changes), func(a, b FileOperation) int {
+		return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.ToSync(), b.ToSync()))
+	})
+}
