@@ -3,6 +3,7 @@ package coverage
 import (
 	"bytes"
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -85,4 +86,23 @@ func (t *Tally) Unreached() (s Share, list []byte) {
 		}
 	}
 	return s, list
+}
+
+// Rare returns the functions that a run has entered, and at most so many runs have. Their names are those of the program's symbols.
+func (t *Tally) Rare(reached []int, runs int) (names []string) {
+	entered := map[int]bool{}
+	for _, block := range reached {
+		entered[block] = t.Runs[block] <= runs
+	}
+	for _, f := range t.functions {
+		if !entered[f.first] {
+			continue
+		}
+		name := f.Name
+		if receiver, method, found := strings.Cut(name, "."); found && strings.HasPrefix(receiver, "*") {
+			name = "(" + receiver + ")." + method
+		}
+		names = append(names, path.Dir(f.File)+"."+name)
+	}
+	return names
 }

@@ -41,16 +41,20 @@ func (s Store) tally(h *State, code *coverage.Code) (*coverage.Tally, error) {
 	return code.Tally(profile), nil
 }
 
-// countCode adds what a run has reached.
-func (h *Hunt) countCode(r campaign.Result) (err error) {
+// rareOneIn is the number of runs of which at most one enters a rare function.
+const rareOneIn = 20
+
+// countCode adds what a run has reached, and returns the rare functions among that.
+func (h *Hunt) countCode(r campaign.Result) (rare []string, err error) {
 	if h.tally == nil || r.Summary == nil {
-		return nil
+		return nil, nil
 	}
-	counters, _ := os.ReadFile(filepath.Join(h.opts.Store.Root, scenarioName, r.Summary.Meta.Run, simulation.CountersFile)) // missing if no member started
-	if h.tally.Add(h.tally.Reached(counters)); h.state.Runs%saveCodeEvery == 0 {
+	counters, _ := os.ReadFile(h.opts.Store.fileOf(r.Summary.Meta.Run, simulation.CountersFile)) // missing if no member started
+	reached := h.tally.Reached(counters)
+	if h.tally.Add(reached); h.state.Runs%saveCodeEvery == 0 {
 		_, err = h.saveCode()
 	}
-	return err
+	return h.tally.Rare(reached, h.state.Runs/rareOneIn), err
 }
 
 // saveCode writes the files. It returns nil if the server has no counters.

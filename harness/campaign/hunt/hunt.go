@@ -11,9 +11,11 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -91,7 +93,7 @@ func (h *Hunt) Progress() Progress { return h.state.progress() }
 func (h *Hunt) Next() (campaign.Job, bool) {
 	more := h.opts.Runs == 0 || h.begun < h.opts.Runs
 	if !more || h.state.Shrinking <= h.state.Searching {
-		if f, job := h.nextForFinding(); f != nil {
+		if f, job := h.nextForFinding(!more); f != nil {
 			h.running[job.Scenario] = f
 			return job, true
 		}
@@ -109,13 +111,19 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 	for tries := 0; tries < 10 && h.unstarted[s.Target.Nodes] >= 2; tries++ {
 		s = h.draw()
 	}
-	return campaign.Job{Scenario: s}, true
+	return campaign.Job{Scenario: s, Fleeting: true}, true
 }
 
+// knownShare is how much time known bugs get, as a share of the time of the search.
+const knownShare = .1
+
 // nextForFinding returns a job that shrinks or explains a finding, with that finding; nil = there is none now. New findings are shrunk and
-// explained before known bugs are.
-func (h *Hunt) nextForFinding() (*Finding, campaign.Job) {
+// explained before known bugs are, which only get a small share of the time until the search is over.
+func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 	for _, known := range []bool{false, true} {
+		if known && !searchOver && h.state.OnKnown > knownShare*h.state.Searching {
+			break
+		}
 		findings := slices.DeleteFunc(slices.Clone(h.state.Findings), func(f *Finding) bool { return (f.Known != nil) != known })
 		for _, f := range findings {
 			if r := h.reductions[f]; r != nil && !r.busy {
@@ -133,11 +141,24 @@ func (h *Hunt) nextForFinding() (*Finding, campaign.Job) {
 
 // draw returns the next scenario.
 func (h *Hunt) draw() *scenarios.Scenario {
-	space := h.space
-	if h.state.Begun++; h.state.Begun%10 > 0 { // a tenth of the scenarios may have anything
-		space = space.past(h.state.Findings)
+	for {
+		h.state.Begun++
+		d, space := dice{seed.Seed(h.state.Seed).Stream("hunt steering", h.state.Begun)}, h.space
+		anything := h.state.Begun%10 == 0 // a tenth of the scenarios may have what findings need
+		if !anything {
+			space = space.past(h.state.Findings)
+		}
+		var s *scenarios.Scenario
+		if d.chance(strikeShare) {
+			s = h.strike(d)
+		}
+		if s == nil {
+			s = space.Scenario(h.state.Seed, h.state.Begun)
+		}
+		if anything || d.chance(h.state.promise(s)) {
+			return s
+		}
 	}
-	return space.Scenario(h.state.Seed, h.state.Begun)
 }
 
 // byUrgency returns the findings, with known bugs after the others.
@@ -164,7 +185,9 @@ func (h *Hunt) Record(r campaign.Result) error {
 	var err error
 	if f := h.running[r.Scenario]; f != nil {
 		delete(h.running, r.Scenario)
-		h.state.Shrinking += r.Took.Seconds()
+		if h.state.Shrinking += r.Took.Seconds(); f.Known != nil {
+			h.state.OnKnown += r.Took.Seconds()
+		}
 		if h.explanations[f] != nil {
 			news = h.recordExperiment(f, r)
 		} else {
@@ -244,8 +267,12 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 		h.unstarted[nodes]++
 	}
 	h.state.countGoals(r)
-	if err := h.countCode(r); err != nil {
+	rare, err := h.countCode(r)
+	if err != nil {
 		return nil, err
+	}
+	if r.Exit() == reports.ExitPass && !harness.ExactSchedule(r.Scenario).Trapped() {
+		h.noteActivities(r, rare)
 	}
 	s.countFaults(r)
 	if r.Violated() {
@@ -268,6 +295,7 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 		err = errors.Join(err, h.beginWith(f, seen, r))
 		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
 	}
+	s.countRepeats(r.Scenario, r.Violated() && news == nil)
 	return news, err
 }
 

@@ -46,7 +46,7 @@ type memberLogs map[history.NodeID][]string
 
 // logs reads those of a run. A log that can't be read only teaches nothing.
 func (s Store) logs(run string) memberLogs {
-	logs, nodes := memberLogs{}, filepath.Join(s.Root, scenarioName, run, "nodes")
+	logs, nodes := memberLogs{}, s.fileOf(run, "nodes")
 	entries, _ := os.ReadDir(nodes)
 	for _, node := range entries {
 		file, err := os.Open(filepath.Join(nodes, node.Name(), "member.log"))

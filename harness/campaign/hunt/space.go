@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness"
@@ -97,13 +98,24 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 		s.Target.AuthToken = oneOf(d, "", "", "jwt")
 	}
 	s.Faults.At = sp.faults(d, s.Target.Nodes, election, s.Load.Duration)
-	if d.chance(.04) {
-		sp.outage(d, s, election)
+	if sp.Etcd {
+		sp.connect(d, s)
 	}
+	sp.live(d, s, election)
 	s.Faults.Overtime = overtime * history.Tempo(election)
-	s.Checker.PowerCuts = sp.PowerCuts && d.chance(sp.powerCutShare()) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
+	s.Checker.PowerCuts = sp.PowerCuts && d.chance(sp.powerCutShare()) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts && s.Load.Keys.ValSize < largeValue &&
 		!harness.ExactSchedule(s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
 	return s
+}
+
+// connect gives some scenarios TLS, or etcd's gateway between clients and members. Faults can't read encrypted messages.
+func (sp *Space) connect(d dice, s *scenarios.Scenario) {
+	readsMessages := slices.ContainsFunc(harness.ExactSchedule(s), func(step nemesis.Step) bool {
+		return nemesis.Schedule{step}.Needs(nemesis.Messages) || step.On != "" && !strings.Contains(step.On, ":")
+	})
+	if s.Target.TLS = d.chance(.06) && !readsMessages; d.chance(.04) {
+		s.Target.Front = "gateway"
+	}
 }
 
 // powerCutShare returns how many of the small runs check power cuts. With a store whose files can't be read, each cut takes a start of the

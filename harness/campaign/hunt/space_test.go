@@ -51,6 +51,10 @@ func TestScenariosVary(t *testing.T) {
 		note("five members", s.Target.Nodes == 5)
 		note("a patient stop", slices.ContainsFunc(steps, func(s scenarios.Step) bool { return s.Shape == "patient" }))
 		note("a long outage", len(steps) == 1 && steps[0].For > 20*time.Second && l.Rate <= 20)
+		note("minutes without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.For > time.Minute }))
+		note("large values", l.Keys.ValSize == largeValue)
+		note("TLS", s.Target.TLS)
+		note("a proxy", s.Target.Fronted())
 		note("no fault", len(steps) == 0)
 		note("a time without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.Rate == 0 }))
 		note("a time with one operation", len(l.Mix) > 1 && slices.ContainsFunc(l.Mixes, func(c scenarios.MixChange) bool { return len(c.Mix) == 1 }))
@@ -59,6 +63,8 @@ func TestScenariosVary(t *testing.T) {
 			parts = append(parts, step.Do, anyFaultOn+step.On)
 			if i > 0 {
 				before := steps[i-1]
+				note("a fault while a member is removed", before.Do == "remove" && step.T < before.T+before.For)
+				note("a fault while the store is full", before.Do == "quota" && step.T < before.T+before.For)
 				note("a fault during another", step.T < before.T+before.For)
 				note("a fault during the election that another has caused", before.Target == "leader" && strings.Contains(step.On, "Vote"))
 				note("a fault during a recovery", step.T == before.T+before.For && step.Target == before.Target && strings.HasPrefix(step.Target, "n"))

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -54,6 +55,7 @@ type State struct {
 	Processor float64 `json:"processor_seconds"`
 	Searching float64 `json:"searching_seconds"`
 	Shrinking float64 `json:"shrinking_seconds"`
+	OnKnown   float64 `json:"known_bugs_seconds,omitempty"` // the part of Shrinking that went to known bugs
 
 	Findings   []*Finding           `json:"findings"`
 	Numbered   int                  `json:"numbered"`  // findings, with those that turned out to be others
@@ -61,6 +63,8 @@ type State struct {
 	Excused    []verdict.Excused    `json:"excused,omitempty"`
 	Goals      []verdict.Goal       `json:"goals,omitempty"`           // among the server's own assertions
 	WithFault  map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
+	Activities map[string]*Activity `json:"activities,omitempty"`
+	Repeats    map[string]Repeats   `json:"repeats,omitempty"` // by feature
 	Situations []string             `json:"situations"`
 	Learned    *Learned             `json:"learned,omitempty"` // nil = the store needs no learning
 
@@ -118,7 +122,7 @@ func (s Store) hunts() (all []*State, err error) {
 		if err == nil {
 			err = json.Unmarshal(data, h)
 		}
-		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.Findings, nil) || h.Learned != nil && slices.Contains(h.Learned.Lines, nil)) {
+		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.Findings, nil) || slices.ContainsFunc(slices.Collect(maps.Values(h.Activities)), (*Activity).broken) || h.Learned != nil && slices.Contains(h.Learned.Lines, nil)) {
 			err = fmt.Errorf("expected a hunt in the format %s", schema)
 		}
 		if err != nil {
@@ -134,6 +138,9 @@ func (s Store) hunts() (all []*State, err error) {
 }
 
 func (s Store) folder(h *State) string { return filepath.Join(s.Root, huntsFolder, h.name) }
+
+// fileOf returns the path of a file of a run.
+func (s Store) fileOf(run, name string) string { return filepath.Join(s.Root, scenarioName, run, name) }
 
 // path is that of a finding's scenario (".yaml") or text (".md").
 func (s Store) path(h *State, f *Finding, extension string) string {

@@ -1,0 +1,129 @@
+package hunt
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Activity is something that members do now and then, and that the hunt interrupts at one file operation after the other.
+type Activity struct {
+	File       string `json:"file"`       // at which its operations are counted; see nemesis.OnCall
+	Operations int    `json:"operations"` // to be struck
+	Runs       int    `json:"runs"`       // that had it without being asked to
+	Strikes    int    `json:"strikes"`    // runs that were to interrupt it
+
+	example *example // nil = no run of this call has had it
+}
+
+func (a *Activity) broken() bool { return a == nil || a.Strikes < 0 }
+
+// example is a run with an activity, as far as that is needed to repeat it.
+type example struct {
+	scenario scenarios.Scenario
+	before   nemesis.Schedule // the faults that began before the activity, aimed at the members that they hit
+	node     history.NodeID
+	at       time.Duration // after the start of the load
+	took     time.Duration
+	rare     []string // functions that it has entered, and that few runs do
+}
+
+// The activities that don't begin with a file of their own.
+const (
+	starting  = "a start"
+	afterCode = "rare code after " // and the name of a fault
+)
+
+const (
+	mostActivities = 64
+	// The numbers of operations that are struck: at most, in a start, and after a fault that led to rare code.
+	mostOperations, operationsOfStart, operationsAfterFault = 48, 24, 16
+)
+
+// noteActivities takes those of a run that has passed. rare are the functions that it has entered, and that few runs do.
+func (h *Hunt) noteActivities(r campaign.Result, rare []string) {
+	sum := r.Summary
+	note := func(name, file string, operations int, node history.NodeID, at time.Duration) {
+		if at -= sum.Meta.LoadStart; at > 0 && at < sum.Meta.LoadEnd-sum.Meta.LoadStart {
+			h.state.noteActivity(name, file, operations, &example{*r.Scenario, faultsBefore(sum, at), node, at, r.Took, rare})
+		}
+	}
+	var found []harness.FileActivity
+	if data, err := os.ReadFile(h.opts.Store.fileOf(sum.Meta.Run, harness.ActivitiesFile)); err == nil && json.Unmarshal(data, &found) == nil {
+		for _, a := range found {
+			note(a.File, a.File, a.Operations, a.Node, a.At)
+		}
+	}
+	for _, f := range sum.Faults {
+		switch {
+		case !f.TookEffect || len(f.Nodes) == 0 || !slices.Contains(sum.Meta.Nodes, f.Nodes[0]):
+		case f.Does(history.Kills) && !f.Does(history.Replaces):
+			note(starting, "", operationsOfStart, f.Nodes[0], f.Heal)
+		case len(rare) > 0:
+			note(afterCode+f.Name, "*", operationsAfterFault, f.Nodes[0], f.Start)
+		}
+	}
+}
+
+func (s *State) noteActivity(name, file string, operations int, e *example) {
+	if s.Activities == nil {
+		s.Activities = map[string]*Activity{}
+	}
+	a := s.Activities[name]
+	if a == nil && len(s.Activities) >= mostActivities {
+		return
+	}
+	a = cmp.Or(a, &Activity{File: file})
+	s.Activities[name], a.Runs, a.Operations = a, a.Runs+1, max(a.Operations, min(operations, mostOperations))
+	// Other examples bring other loads and settings, but a slow one would make every strike slow.
+	if a.example == nil || e.took <= a.example.took*3/2 && e.took <= quickExample || e.took < a.example.took {
+		a.example = e
+	}
+}
+
+// quickExample is how long a run may take to replace a quicker example.
+const quickExample = 3 * time.Second
+
+// faultsBefore returns the steps of a run that began up to some time after the start of its load.
+func faultsBefore(sum *summary.Summary, at time.Duration) (steps nemesis.Schedule) {
+	for _, f := range sum.Faults {
+		step, err := nemesis.ParseStep(f.Step)
+		if err != nil || !f.TookEffect || f.Start-sum.Meta.LoadStart > at || step.Trapped() {
+			continue
+		}
+		named := step
+		if len(f.Nodes) == 1 && !step.Does(history.MovesLeader) {
+			named.Target = nemesis.Target(f.Nodes[0])
+		}
+		for _, candidate := range []nemesis.Step{named, step} {
+			if with := append(slices.Clone(steps), candidate).Sorted(); with.Check() == nil {
+				steps = with
+				break
+			}
+		}
+	}
+	return steps
+}
+
+// nextActivity returns the activity to strike next, or nil. The fewer runs have one, the more of its operations are struck.
+func (s *State) nextActivity() (next *Activity) {
+	turn := func(a *Activity) float64 {
+		return float64(a.Strikes+1) / float64(max(a.Operations, operationsAfterFault)) * (.2 + float64(a.Runs)/float64(s.Runs+1))
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Activities)) {
+		if a := s.Activities[name]; a.example != nil && (next == nil || turn(a) < turn(next)) {
+			next = a
+		}
+	}
+	return next
+}

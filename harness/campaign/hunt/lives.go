@@ -1,0 +1,179 @@
+package hunt
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// lives are the parts of a cluster's life that ordinary scenarios are too short or too even for. Each changes an ordinary scenario, if the
+// space allows that. share is that of the scenarios that get it.
+var lives = []struct {
+	share  float64
+	change func(sp *Space, d dice, s *scenarios.Scenario, election time.Duration)
+}{
+	{.04, (*Space).outage},
+	{.06, (*Space).catchUp},
+	{.06, (*Space).duringUpkeep},
+	{.03, (*Space).brokenMinority},
+	{.06, (*Space).oneRequest},
+	{.01, (*Space).rest},
+	{.01, (*Space).largeValues},
+}
+
+// live gives some scenarios one of the lives.
+func (sp *Space) live(d dice, s *scenarios.Scenario, election time.Duration) {
+	left := d.Float64()
+	for _, life := range lives {
+		if left -= life.share; left < 0 {
+			life.change(sp, d, s, election)
+			return
+		}
+	}
+}
+
+// schedule makes some steps the faults of a scenario, and has its load last a little longer. It leaves out steps that interfere with others.
+func schedule(s *scenarios.Scenario, steps ...nemesis.Step) {
+	var p sequel
+	for _, step := range steps {
+		p.add(step)
+	}
+	s.Faults.At, s.Target.TLS = nil, false // faults can't read encrypted messages
+	for _, step := range p.steps {
+		s.Faults.At = append(s.Faults.At, harness.StepOf(step))
+	}
+	s.Load.Stages = nil
+	lastFor(&s.Load, p.at+2*history.Tempo(s.Target.Election))
+	s.Load.Rate = min(s.Load.Rate, units.Rate(int(mostWorkWithPowerCuts/s.Load.Duration.Seconds())/s.Target.Nodes))
+}
+
+// short draws a short fault that needs nothing of the other members, and false if the space has none.
+func (sp *Space) short(d dice, nodes int, election time.Duration) (nemesis.Step, bool) {
+	possible := slices.DeleteFunc(slices.Clone(sp.Faults), func(f nemesis.Fault) bool {
+		return f.Least > nodes || f.Needs(nemesis.Admin, nemesis.Upkeep, nemesis.Files) || f.Name == "crash-loop"
+	})
+	if len(possible) == 0 {
+		return nemesis.Step{}, false
+	}
+	fault := oneOf(d, possible...)
+	step, _ := fault.Draw(d.Rand, nodes)
+	if step.For = d.span(election/2, 3*election); step.Target == "all" || step.Target == "majority" { // one member is already missing
+		step.Target, step.Shape = "one", ""
+	}
+	return sp.atOwnFile(d, step), true
+}
+
+// writing makes the first workload of a scenario one that mostly writes, if the space has one.
+func (sp *Space) writing(s *scenarios.Scenario) bool {
+	if !slices.ContainsFunc(sp.Workloads, func(w workloads.Workload) bool { return w.Name == workloads.Register.Name && w.Params.Mix["write"] > 0 }) {
+		return false
+	}
+	l := &s.Load
+	l.Workloads, l.Mix, l.Mixes, l.Stages = []string{workloads.Register.Name}, map[string]int{"write": 90, "read": 10}, nil, nil
+	return true
+}
+
+// catchUp leaves a member so far behind that it needs a snapshot, and strikes while it gets one.
+func (sp *Space) catchUp(d dice, s *scenarios.Scenario, election time.Duration) {
+	again, possible := sp.short(d, s.Target.Nodes, election)
+	awaited := sp.events(s.Target.Nodes).catchUp
+	if !possible || s.Target.Nodes < 3 || !sp.has("partition") || len(awaited) == 0 || d.chance(.5) && !sp.writing(s) {
+		return
+	}
+	if s.Target.Vary = true; sp.Etcd {
+		s.Target.SnapshotCount = oneOf(d, 5, 20)
+	}
+	s.Load.Rate, s.Load.Timeout = max(s.Load.Rate, 80), 100*time.Millisecond
+	away := nemesis.Step{Fault: "partition", Shape: "isolate", Target: "n2", At: d.span(election/2, 2*election), For: time.Second + 2*election}
+	again.Target, again.At, again.On = away.Target, away.At+away.For, oneOf(d, awaited...)
+	schedule(s, away, again)
+}
+
+// duringUpkeep has a fault strike while the cluster shrinks or grows, or while the store is full.
+func (sp *Space) duringUpkeep(d dice, s *scenarios.Scenario, election time.Duration) {
+	upkeep := oneOf(d, nemesis.Step{Fault: "quota"}, nemesis.Step{Fault: "remove", Target: "follower"}, nemesis.Step{Fault: "remove", Target: "minority", Shape: "voter"})
+	other, possible := sp.short(d, s.Target.Nodes, election)
+	if !possible || !sp.has(upkeep.Fault) || upkeep.Fault == "remove" && s.Target.Nodes < 3 {
+		return
+	}
+	upkeep.At, upkeep.For = d.span(election, 3*election), d.span(2*election, 6*election)
+	other.At = d.span(upkeep.At, upkeep.At+upkeep.For-10*time.Millisecond)
+	schedule(s, upkeep, other)
+}
+
+// brokenMinority keeps one member away for the whole load, while other faults strike.
+func (sp *Space) brokenMinority(d dice, s *scenarios.Scenario, election time.Duration) {
+	if s.Target.Nodes < 3 || !sp.has("kill") {
+		return
+	}
+	steps, at := []nemesis.Step{{Fault: "kill", Target: "n1", At: 100 * time.Millisecond}}, 3*election
+	for range 3 {
+		if step, possible := sp.short(d, s.Target.Nodes, election); possible {
+			step.At, at = at, at+step.For+d.span(2*election, 4*election)
+			steps = append(steps, step)
+		}
+	}
+	steps[0].For = at
+	schedule(s, steps...)
+}
+
+// restart draws a fault after which members start from their files, and false if the space has none.
+func (sp *Space) restart(d dice, at time.Duration) (nemesis.Step, bool) {
+	step := nemesis.Step{Fault: oneOf(d, "kill", "kill", "stop"), Target: oneOf[nemesis.Target](d, "one", "leader", "all"), At: at, For: 200 * time.Millisecond}
+	return step, sp.has(step.Fault)
+}
+
+// oneRequest sends a single kind of operation until members restart. Other requests would make up for what that one fails to store.
+func (sp *Space) oneRequest(d dice, s *scenarios.Scenario, election time.Duration) {
+	tempo := history.Tempo(election)
+	w, from := oneOf(d, sp.Workloads...), d.span(tempo, 2*tempo)
+	step, possible := sp.restart(d, from+d.span(tempo/2, 2*tempo))
+	if !possible || w.Closed || len(w.Params.Mix) == 0 {
+		return
+	}
+	l := &s.Load
+	l.Workloads, l.Mix = []string{w.Name}, mix(d, []workloads.Workload{w})
+	only := oneOf(d, slices.Sorted(maps.Keys(l.Mix))...)
+	l.Mixes = []scenarios.MixChange{{T: from, Mix: map[string]int{only: 1}}, {T: step.At + tempo/2, Mix: l.Mix}}
+	schedule(s, step)
+}
+
+// rest has minutes without requests, in which a store's long timers run out. A restart may come right after them.
+func (sp *Space) rest(d dice, s *scenarios.Scenario, election time.Duration) {
+	if sp.Etcd { // idle members cost as much as they send heartbeats
+		election = 4 * time.Second
+	}
+	busy, idle := 3*history.Tempo(election), time.Duration(d.scale(60, 330))*time.Second
+	step, possible := sp.restart(d, busy+idle-time.Second)
+	closed := func(w workloads.Workload) bool { return w.Closed && slices.Contains(s.Load.Workloads, w.Name) }
+	if !possible || slices.ContainsFunc(sp.Workloads, closed) {
+		return
+	}
+	if sp.Etcd {
+		s.Target.Heartbeat, s.Target.Election = election/5, election
+	}
+	l := &s.Load
+	l.Rate, l.Duration, l.Mixes = leastRate, 2*busy+idle, nil
+	l.Stages = []scenarios.Stage{{For: busy, Rate: l.Rate}, {}, {For: idle}, {Rate: l.Rate}}
+	s.Faults.At = some(d, []scenarios.Step{harness.StepOf(step)}, oneOf(d, 0, 1, 1))
+}
+
+// largeValues writes enough to fill a segment of a log, and to make a database grow several times. One member keeps that affordable.
+func (sp *Space) largeValues(d dice, s *scenarios.Scenario, _ time.Duration) {
+	step, possible := sp.restart(d, d.span(4*time.Second, 5*time.Second))
+	if !possible || !sp.Etcd || sp.Nodes > 1 || !sp.writing(s) {
+		return
+	}
+	s.Target.Nodes, s.Target.SnapshotCount, s.Target.Assertions, s.Target.Front = 1, 5, false, ""
+	s.Load.Keys.ValSize, s.Load.Keys.Live, s.Load.Rate, s.Load.Clients = largeValue, 8, leastRate, units.Count{N: 4}
+	schedule(s, step)
+}
+
+const largeValue = 900 << 10

@@ -1,0 +1,132 @@
+package hunt
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// strikeShare is the share of a hunt's scenarios that repeat an earlier one, and strike one of its activities.
+const strikeShare = .3
+
+// strike returns the scenario that strikes the next operation of an activity, or nil if there is none. It has the seed of the activity's
+// example and its faults up to the activity. So all strikes with one example are the same run until their operations come.
+func (h *Hunt) strike(d dice) *scenarios.Scenario {
+	a := h.state.nextActivity()
+	ways := slices.DeleteFunc(slices.Clone(nemesis.TrapSteps), func(s nemesis.Step) bool { return !h.space.has(s.Fault) })
+	if a == nil || len(ways) == 0 || !h.opts.Simulated {
+		return nil
+	}
+	e, number := a.example, a.Strikes
+	a.Strikes++
+	step := ways[(number%a.Operations+number/a.Operations)%len(ways)] // each round has another way at each operation
+	step.Target, step.On = nemesis.Target(e.node), nemesis.CallEvent(a.File, spread(number, a.Operations))
+	step.At, step.For = max(0, e.at-200*time.Millisecond).Truncate(time.Millisecond), d.span(50*time.Millisecond, 400*time.Millisecond)
+	if n := len(e.before); n > 0 { // the fault that leads to the activity must not wait for this one
+		step.At = max(step.At, e.before[n-1].At)
+	}
+	s := e.scenario
+	p := &sequel{steps: e.before, node: step.Target, at: e.at}
+	if step.Does(history.StallsDisk) {
+		h.meet(d, p, step)
+		s.Timing.Slow = stretched(d, e.rare)
+	} else if p.add(step) && len(e.before) > 0 && d.chance(.6) { // the member lives on for a while, and does the same again
+		p.at += d.span(300*time.Millisecond, time.Second)
+		p.then(e.before[len(e.before)-1])
+	}
+	if p.at += d.span(0, 300*time.Millisecond); d.chance(.7) {
+		restart := oneOf(d, nemesis.Step{Fault: "kill", Target: p.node}, nemesis.Step{Fault: "power-loss", Target: "all"})
+		if restart.For = 100 * time.Millisecond; h.space.has(restart.Fault) {
+			p.then(restart)
+		}
+	}
+	s.Faults.At, s.Checker.PowerCuts = nil, false
+	for _, step := range p.steps {
+		s.Faults.At = append(s.Faults.At, harness.StepOf(step))
+	}
+	lastFor(&s.Load, p.at+history.Tempo(s.Target.Election))
+	if s.Validate(harness.Names()) != nil {
+		return nil
+	}
+	return &s
+}
+
+// spread returns the nth of some numbers, in an order that soon has some from all over their range.
+func spread(n, numbers int) int {
+	const prime = 53 // above any number of operations, so that every number has its turn
+	return n * prime % numbers
+}
+
+// meet holds an operation of one activity, and meanwhile has the member begin another one.
+func (h *Hunt) meet(d dice, p *sequel, hold nemesis.Step) {
+	var causes []nemesis.Step
+	for _, name := range slices.Sorted(maps.Keys(h.state.Activities)) {
+		if e := h.state.Activities[name].example; e != nil && len(e.before) > 0 {
+			cause := e.before[len(e.before)-1]
+			if cause.Target == nemesis.Target(e.node) && cause.For < 3*time.Second && !cause.Does(history.Kills, history.Removes, history.StallsDisk) {
+				causes = append(causes, cause)
+			}
+		}
+	}
+	if len(causes) == 0 {
+		p.add(hold)
+		return
+	}
+	other := oneOf(d, causes...)
+	other.At, other.Target, other.On = p.at+20*time.Millisecond, p.node, ""
+	hold.For += other.At - hold.At + other.For
+	if p.add(hold) {
+		p.add(other)
+	}
+}
+
+// stretched returns slow places in some functions. Their pauses are too short for a timeout, which no fault would excuse.
+func stretched(d dice, functions []string) (places []scenarios.SlowPlace) {
+	for _, name := range some(d, functions, 2) {
+		places = append(places, scenarios.SlowPlace{Function: name, Pause: d.span(10*time.Millisecond, 30*time.Millisecond)})
+	}
+	return places
+}
+
+// sequel adds steps to those that lead to an activity.
+type sequel struct {
+	steps nemesis.Schedule
+	node  nemesis.Target // that has the activity
+	at    time.Duration  // when the activity begins, or the last added step is over
+}
+
+// add adds a step, unless it interferes with another one.
+func (p *sequel) add(step nemesis.Step) bool {
+	step.At = step.At.Truncate(time.Millisecond)
+	with := append(slices.Clone(p.steps), step).Sorted()
+	if with.Check() != nil {
+		return false
+	}
+	if p.steps = with; step.Trapped() { // it begins at the activity
+		step.At = max(step.At, p.at-200*time.Millisecond)
+	}
+	p.at = max(p.at, step.At+step.For)
+	return true
+}
+
+// then adds a step after all others.
+func (p *sequel) then(step nemesis.Step) {
+	for _, earlier := range p.steps {
+		p.at = max(p.at, earlier.At+earlier.For)
+	}
+	step.At, step.On = p.at, ""
+	p.add(step)
+}
+
+// lastFor changes the length of a load.
+func lastFor(l *scenarios.Load, length time.Duration) {
+	l.Duration = length.Round(10 * time.Millisecond)
+	l.Mixes = slices.DeleteFunc(slices.Clone(l.Mixes), func(c scenarios.MixChange) bool { return c.T >= l.Duration })
+	var sum time.Duration
+	l.Stages = slices.DeleteFunc(slices.Clone(l.Stages), func(s scenarios.Stage) bool { sum += s.For; return sum > l.Duration })
+}

@@ -1,0 +1,73 @@
+package hunt
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// huntWith returns a hunt that has seen a member rewrite a file during a defragmentation.
+func huntWith(operations int) *Hunt {
+	h := &Hunt{opts: Options{Simulated: true}, state: &State{Seed: 1, Runs: 10}, space: wholeSpace()}
+	defrag := nemesis.Step{At: time.Second, For: 100 * time.Millisecond, Fault: "defrag", Target: "n1"}
+	h.state.noteActivity("db.tmp", "db.tmp", operations, &example{
+		scenario: *h.space.Scenario(1, 1), before: nemesis.Schedule{defrag}, node: "n1", at: 1010 * time.Millisecond, rare: []string{"store.rewrite"},
+	})
+	return h
+}
+
+func TestEveryOperationIsStruckInEveryWay(t *testing.T) {
+	for _, operations := range []int{1, 4, 6, 10} {
+		h, struck := huntWith(operations), map[nemesis.Step]bool{}
+		var again, met bool
+		for n := range operations * len(nemesis.TrapSteps) {
+			s := h.strike(diceOf(1, n))
+			if s == nil || s.Seed != h.space.Scenario(1, 1).Seed {
+				t.Fatalf("strike %d doesn't repeat the example: %+v", n, s)
+			}
+			steps := harness.ExactSchedule(s)
+			strike := steps[slices.IndexFunc(steps, nemesis.Step.Trapped)]
+			struck[nemesis.Step{Fault: strike.Fault, Shape: strike.Shape, On: strike.On}] = true
+			repeated := slices.ContainsFunc(steps[1:], func(s nemesis.Step) bool { return s.Fault == "defrag" })
+			again, met = again || repeated && strike.Shape != "one-slow", met || repeated && strike.Shape == "one-slow" && len(s.Timing.Slow) == 1
+		}
+		if want := operations * len(nemesis.TrapSteps); len(struck) != want || !again || !met {
+			t.Errorf("%d of %d strikes differ; the activity is repeated: %t; it meets another one: %t", len(struck), want, again, met)
+		}
+	}
+}
+
+func TestRareActivitiesAreStruckMoreOften(t *testing.T) {
+	h := huntWith(20)
+	for range 9 {
+		h.state.noteActivity("common", "common", 20, h.state.Activities["db.tmp"].example)
+	}
+	for n := range 50 {
+		h.strike(diceOf(1, n))
+	}
+	if rare, common := h.state.Activities["db.tmp"].Strikes, h.state.Activities["common"].Strikes; common == 0 || rare < 2*common {
+		t.Errorf("%d strikes at the rare activity, and %d at the common one", rare, common)
+	}
+}
+
+func TestAHuntSteersAwayFromWhatItHas(t *testing.T) {
+	h := &Hunt{state: &State{Seed: 3}, space: wholeSpace()}
+	buggy := func(s *scenarios.Scenario) bool { return s.Target.Nodes == 1 }
+	plain, steered := 0, 0
+	for n := range 600 {
+		s := h.draw()
+		if h.state.countRepeats(s, buggy(s)); buggy(s) {
+			steered++
+		}
+		if buggy(h.space.Scenario(3, n)) {
+			plain++
+		}
+	}
+	if steered == 0 || 2*steered > plain {
+		t.Errorf("%d scenarios have the known bug, and %d without steering; want some, and less than half as many", steered, plain)
+	}
+}
