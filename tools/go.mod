@@ -1,4 +1,4 @@
-// Tools that look at the code; not part of the program, so not in its module.
+// Tools for those who work on Whitewater; not part of the program, so not in its module.
 module github.com/whitewater-kv/whitewater/tools
 
 go 1.26.0

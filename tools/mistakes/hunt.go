@@ -1,0 +1,111 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// hunt is what this program needs of a hunt's state.
+type hunt struct {
+	Runs     int       `json:"runs"`
+	Passed   int       `json:"passed"`
+	Seconds  float64   `json:"processor_seconds"`
+	Findings []finding `json:"findings"`
+}
+
+type finding struct {
+	Title   string    `json:"title"`
+	Known   *struct{} `json:"known"`
+	Seconds float64   `json:"found_after"`
+}
+
+func readHunt(dir string) (h hunt, err error) {
+	data, err := os.ReadFile(filepath.Join(dir, "hunt.json"))
+	if err == nil {
+		err = json.Unmarshal(data, &h)
+	}
+	return h, err
+}
+
+// symptom returns the title without what the finding needs, which differs from run to run.
+func (f finding) symptom() string {
+	symptom, _, _ := strings.Cut(f.Title, " [")
+	return symptom
+}
+
+// news returns the first finding that is no known bug, and that the hunt in the unchanged server doesn't have either.
+func (h hunt) news(baseline hunt) (finding, bool) {
+	for _, f := range h.Findings {
+		if f.Known == nil && !slices.ContainsFunc(baseline.Findings, func(old finding) bool { return old.symptom() == f.symptom() }) {
+			return f, true
+		}
+	}
+	return finding{}, false
+}
+
+// examine hunts for one mistake until the hunt has a new finding, or has used its budget. It says how that ended.
+func (o *options) examine(ctx context.Context, s *server, m mistake, number int, baseline hunt) (outcome string, err error) {
+	undo, err := s.plant(m)
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, undo()) }()
+	store := filepath.Join(o.work, fmt.Sprintf("seed-%d-mistake-%d", o.seed, number))
+	if err := os.RemoveAll(store); err != nil {
+		return "", err
+	}
+	var args []string
+	for _, arg := range o.command[1:] {
+		args = append(args, strings.ReplaceAll(arg, "{}", s.root))
+	}
+	hunting, stop := context.WithCancel(ctx)
+	defer stop()
+	var said bytes.Buffer
+	cmd := exec.CommandContext(hunting, o.command[0], append(args, "--store", store, "--seed", fmt.Sprint(number), "--budget", "0", "--quiet")...)
+	cmd.Cancel, cmd.WaitDelay, cmd.Stderr = func() error { return cmd.Process.Signal(os.Interrupt) }, time.Minute, &said
+	if err := cmd.Start(); err != nil {
+		return "", err
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- cmd.Wait() }()
+	for over := false; outcome == "" && !over; {
+		select {
+		case <-ended:
+			over = true
+		case <-time.After(time.Second):
+		}
+		if outcome = o.outcomeIn(store, baseline); outcome != "" && !over {
+			stop()
+			<-ended
+		}
+	}
+	if outcome == "" { // the server doesn't compile, or doesn't start
+		outcome = "the hunt gave up: " + strings.Join(strings.Fields(string(said.Bytes()[max(0, said.Len()-300):])), " ")
+	}
+	return outcome, ctx.Err()
+}
+
+// outcomeIn says how the hunt in a store has ended; "" = it should go on.
+func (o *options) outcomeIn(store string, baseline hunt) string {
+	dirs, _ := filepath.Glob(filepath.Join(store, "hunts", "*")) // the pattern is right
+	if len(dirs) == 0 {
+		return ""
+	}
+	h, _ := readHunt(dirs[0]) // it is written after the first run
+	if f, found := h.news(baseline); found && f.Seconds <= o.budget.Seconds() {
+		return fmt.Sprintf("found after %.0f s: %s", f.Seconds, f.Title)
+	}
+	if h.Seconds >= o.budget.Seconds() {
+		return fmt.Sprintf("survived %d runs, of which %d passed", h.Runs, h.Passed)
+	}
+	return ""
+}

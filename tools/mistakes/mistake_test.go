@@ -1,0 +1,78 @@
+package main
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const source = `package store
+
+type part struct{}
+
+func (part) Lock()       {}
+func (part) Unlock()     {}
+func (part) Info()       {}
+func (part) Flush()      {}
+func (part) Sync() error { return nil }
+
+func save(p part, size int) error {
+	p.Lock()
+	defer p.Unlock()
+	p.Info()
+	if size > 10 {
+		p.Flush()
+	}
+	if err := p.Sync(); err != nil {
+		p.Flush()
+	}
+	return nil
+}
+`
+
+func TestMistakes(t *testing.T) {
+	all, err := mistakesIn("store/store.go", []byte(source), []block{{[2]int{11, 1}, [2]int{18, 40}}}) // the last call never runs
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := map[string]string{
+		noLock:   "if false { p.Lock() }\n\tif false { defer p.Unlock() }",
+		offByOne: "size >= 10",
+		noCall:   "if false { p.Flush() }\n\t}\n\tif err",
+		noSync:   "func() error { if false { return p.Sync() }; return nil }()",
+		noCheck:  "false && err != nil",
+	}
+	if len(all) != len(want) {
+		t.Errorf("got %d mistakes, want one of each kind: %+v", len(all), all)
+	}
+	for _, m := range all {
+		text, positions := string(m.apply([]byte(source))), token.NewFileSet()
+		file, err := parser.ParseFile(positions, "", text, 0)
+		if err == nil {
+			_, err = new(types.Config).Check("store", positions, []*ast.File{file}, nil)
+		}
+		if err != nil || !strings.Contains(text, want[m.kind]) || strings.Count(text, "\n") != strings.Count(source, "\n") {
+			t.Errorf("%s: %v in\n%s", m.kind, err, text)
+		}
+	}
+	same := func(a, b mistake) bool { return a.kind == b.kind }
+	if few, more := draw(all, 1, 2), draw(all, 1, 9); len(more) != len(all) || !slices.EqualFunc(few, more[:2], same) {
+		t.Errorf("drew %+v, and then %+v", few, more)
+	}
+}
+
+func TestOnlyNewFindingsCount(t *testing.T) {
+	baseline := hunt{Findings: []finding{{Title: "Lost write [crash]"}}}
+	h := hunt{Findings: []finding{{Title: "Lost write [pause]"}, {Title: "Stale read", Known: &struct{}{}}}}
+	if f, found := h.news(baseline); found {
+		t.Errorf("%q counts", f.Title)
+	}
+	h.Findings = append(h.Findings, finding{Title: "Members disagree"})
+	if f, _ := h.news(baseline); f.Title != "Members disagree" {
+		t.Errorf("got %q", f.Title)
+	}
+}
