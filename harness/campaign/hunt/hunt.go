@@ -68,7 +68,7 @@ func Open(opts Options) (*Hunt, error) {
 		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{},
 	}
 	h.space = new(*opts.Space)
-	if h.space.Unknown {
+	if h.space.simulated = opts.Simulated; h.space.Unknown {
 		state.Learned = cmp.Or(state.Learned, &Learned{})
 		h.space.learned = state.Learned
 	}

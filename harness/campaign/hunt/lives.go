@@ -153,7 +153,7 @@ func (sp *Space) rest(d dice, s *scenarios.Scenario, election time.Duration) {
 	busy, idle := 3*history.Tempo(election), time.Duration(d.scale(60, 330))*time.Second
 	step, possible := sp.restart(d, busy+idle-time.Second)
 	closed := func(w workloads.Workload) bool { return w.Closed && slices.Contains(s.Load.Workloads, w.Name) }
-	if !possible || slices.ContainsFunc(sp.Workloads, closed) {
+	if !possible || !sp.simulated || slices.ContainsFunc(sp.Workloads, closed) {
 		return
 	}
 	if sp.Etcd {

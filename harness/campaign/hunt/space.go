@@ -38,7 +38,8 @@ type Space struct {
 	// PowerCuts says that file operations can be recorded, to check what a power cut at any moment would have left.
 	PowerCuts bool
 
-	learned *Learned // nil = the store isn't Unknown
+	learned   *Learned // nil = the store isn't Unknown
+	simulated bool     // so waiting costs little
 }
 
 // scenarioName is the name of every scenario of a hunt, and so of the folder with its runs.

@@ -13,7 +13,7 @@ import (
 )
 
 func wholeSpace() *Space {
-	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: Faults(), Etcd: true}
+	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: Faults(), Etcd: true, simulated: true}
 }
 
 // Every scenario can be run from its file, and none blames a store for what is unsafe by design.

@@ -19,7 +19,7 @@ const strikeShare = .3
 func (h *Hunt) strike(d dice) *scenarios.Scenario {
 	a := h.state.nextActivity()
 	ways := slices.DeleteFunc(slices.Clone(nemesis.TrapSteps), func(s nemesis.Step) bool { return !h.space.has(s.Fault) })
-	if a == nil || len(ways) == 0 || !h.opts.Simulated {
+	if a == nil || len(ways) == 0 || !h.space.simulated {
 		return nil
 	}
 	e, number := a.example, a.Strikes
