@@ -1,9 +1,7 @@
 package cause
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"time"
@@ -61,33 +59,32 @@ func (t *Trace) StackOf(op FileOperation) Stack {
 	return t.StackAt(op.Place, op.Member, op.At, op.String())
 }
 
-// Unsynced returns the last change of each file and directory that a process had made by some time, if no sync had followed it. The latest
-// comes first. A write has the bytes of all writes since the file's last sync.
-func (t *Trace) Unsynced(by Process, at time.Duration) []FileOperation {
-	changes := map[string]FileOperation{} // by what would have to be synced
+// Unsynced returns the changes that a process had made by some time, and that no sync had followed: the last write to each file, and the last
+// rename that each place has made in each directory. The latest comes first. A write has the bytes of all writes since the file's last sync.
+func (t *Trace) Unsynced(by Process, at time.Duration) (changes []FileOperation) {
+	drop := func(fits func(FileOperation) bool) { changes = slices.DeleteFunc(changes, fits) }
 	for _, op := range t.Files {
 		if op.Process != by || op.At > at {
 			continue
 		}
+		written := func(c FileOperation) bool { return c.Call == Write && c.Path == op.Path }
 		switch op.Call {
 		case Write:
-			op.Bytes += changes[op.Path].Bytes
-			changes[op.Path] = op
-		case Sync:
-			maps.DeleteFunc(changes, func(name string, c FileOperation) bool {
-				return (op.Path == "" || name == op.Path) && c.At <= op.At-op.Took
-			})
-		case Rename:
-			delete(changes, op.Path)
-			if written, has := changes[op.From]; has && written.Call == Write {
-				written.Path = op.Path
-				changes[op.Path] = written
+			if i := slices.IndexFunc(changes, written); i >= 0 {
+				op.Bytes += changes[i].Bytes
 			}
-			delete(changes, op.From)
-			changes[op.ToSync()] = op
+			drop(written)
+			changes = append(changes, op)
+		case Sync:
+			drop(func(c FileOperation) bool { return (op.Path == "" || c.ToSync() == op.Path) && c.At <= op.At-op.Took })
+		case Rename:
+			drop(func(c FileOperation) bool { return written(c) || c.Place == op.Place && c.ToSync() == op.ToSync() })
+			if i := slices.IndexFunc(changes, func(c FileOperation) bool { return c.Call == Write && c.Path == op.From }); i >= 0 {
+				changes[i].Path = op.Path
+			}
+			changes = append(changes, op)
 		}
 	}
-	return slices.SortedFunc(maps.Values(changes), func(a, b FileOperation) int {
-		return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.ToSync(), b.ToSync()))
-	})
+	slices.Reverse(changes)
+	return changes
 }

@@ -95,21 +95,32 @@ func (c *crashStudy) differ(with, without *arm) bool {
 
 // lostChange finds the file or directory whose sync avoids the violation. same has the runs with the original crash.
 func (c *crashStudy) lostChange(same *arm) (claims []cause.Claim, key string) {
-	for _, op := range c.origin.trace.Unsynced(c.death.Process, c.death.At) {
+	trace, tried := &c.origin.trace, map[string]bool{}
+	changes := trace.Unsynced(c.death.Process, c.death.At)
+	for _, op := range changes {
 		path := op.ToSync()
-		if len(path) > scenarios.LongestSyncedPath || !c.more() || c.shows(c.at, path) {
+		if tried[path] || len(path) > scenarios.LongestSyncedPath {
 			continue
 		}
-		if spared := c.arm(c.at, path); c.differ(same, spared) {
-			s := c.origin.trace.StackOf(op)
-			frame, _ := tellingFrame(&c.origin.trace, s)
-			return []cause.Claim{{
-				Kind: cause.Unsynced, Stacks: []cause.Stack{s},
-				Says: fmt.Sprintf("The violation needs the power loss to drop a change that %s had made in %s, but not synced: it %s.",
-					s.Member, frame, s.Doing),
-				Trials: []cause.Trial{trial(same.Rate, "runs that lose it"), trial(spared.Rate, "with a sync of "+path+" just before")},
-			}}, "unsynced in " + functionsOf([]cause.Stack{s})
+		tried[path] = true
+		spared := c.arm(c.at, path)
+		if c.shows(c.at, path) || !c.differ(same, spared) {
+			continue
 		}
+		claim := cause.Claim{Kind: cause.Unsynced, Trials: []cause.Trial{trial(same.Rate, "runs without a sync"), trial(spared.Rate, "with one just before")}}
+		for _, change := range slices.Backward(changes) {
+			if change.ToSync() == path && len(claim.Stacks) < mostStacks {
+				claim.Stacks = append(claim.Stacks, trace.StackOf(change))
+			}
+		}
+		first, which := claim.Stacks[0], "The change"
+		if len(claim.Stacks) > 1 {
+			which = "Of several changes, the first"
+		}
+		frame, _ := tellingFrame(trace, first)
+		claim.Says = fmt.Sprintf("The violation needs %s to lose power before it has synced %s. %s was made in %s: it %s.",
+			first.Member, path, which, frame, first.Doing)
+		return []cause.Claim{claim}, "unsynced in " + functionsOf(claim.Stacks)
 	}
 	return nil, ""
 }
