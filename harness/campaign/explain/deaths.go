@@ -43,7 +43,10 @@ func (l *lab) studyDeaths(origin *run) (c crashes) {
 // suspectDeaths returns the deaths that most likely led to the symptom: those of the accused member, and those closest to the symptom.
 // An answer may only become wrong through a later crash, so a death after the symptom counts, too.
 func suspectDeaths(origin *run) []cause.Death {
-	deaths, lead := slices.Clone(origin.trace.Deaths), origin.symptom.Lead
+	lead := origin.symptom.Lead
+	deaths := slices.DeleteFunc(slices.Clone(origin.trace.Deaths), func(d cause.Death) bool { // proxies have no files
+		return !slices.Contains(origin.meta.Nodes, history.NodeID(d.Member))
+	})
 	near := min(lead.At, origin.meta.LoadEnd) - origin.meta.LoadStart
 	rank := func(d cause.Death) []time.Duration {
 		if d.Member == string(lead.Node) {
@@ -81,7 +84,7 @@ func describe(origin *run, d cause.Death, unexplained bool) cause.Claim {
 // describeCut says what wasn't synced at the moment of a power cut that was only tried on copies of the members' files.
 func describeCut(origin *run) (claims []cause.Claim) {
 	lead := origin.symptom.Lead
-	at, running := lead.At-origin.meta.LoadStart, map[string]cause.Process{}
+	at, running := max(lead.At, origin.answered)-origin.meta.LoadStart, map[string]cause.Process{} // a write can only be lost after its answer
 	for _, op := range origin.trace.Files {
 		if op.At <= at {
 			running[op.Member] = op.Process

@@ -116,7 +116,7 @@ func (w world) crashes(crash scenarios.Crash, trace *cause.Trace) bool {
 
 func (w world) run(root string, job campaign.Job) (*reports.Summary, error) {
 	s := job.Scenario
-	meta := history.Meta{Scenario: "test", Epoch: simulation.Epoch(), LoadStart: loadStart, LoadEnd: 4 * time.Second, FinalEnd: 5 * time.Second}
+	meta := history.Meta{Scenario: "test", Nodes: []history.NodeID{"n1"}, Epoch: simulation.Epoch(), LoadStart: loadStart, LoadEnd: 4 * time.Second, FinalEnd: 5 * time.Second}
 	run, err := store.Create(root, meta.Scenario, meta)
 	if err != nil {
 		return nil, err

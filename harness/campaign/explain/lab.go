@@ -49,6 +49,7 @@ type run struct {
 	faults   []summary.Fault
 	judged   bool             // it shows the violation, or its check could have found it
 	symptom  *symptom.Symptom // nil = it doesn't show the violation
+	answered time.Duration    // when the first operation of its counterexample returned
 	exact    bool             // with the symptom that is being explained
 	trace    cause.Trace
 }
@@ -106,6 +107,11 @@ func (l *lab) try(s scenarios.Scenario) *run {
 		return tried
 	}
 	tried.dir, tried.meta, tried.faults = dirOf(r), r.Summary.Meta, r.Summary.Faults
+	for _, c := range r.Summary.Counterexamples {
+		if tried.symptom != nil && c.Check == tried.symptom.Check && c.Name == tried.symptom.Lead.Name && len(c.Ops) > 0 {
+			tried.answered = c.Ops[0].Return
+		}
+	}
 	tried.judged = tried.symptom != nil || probe.Bug{Symptom: l.bug, Checks: []string{l.bug.Check}}.In(r.Summary).Outcome != bisect.Unknown
 	if trace, err := cause.ReadTrace(tried.dir); err == nil && trace != nil { // without one, there are only fewer candidates
 		tried.trace = *trace

@@ -39,7 +39,7 @@ func suspectsOf(origin *run, c *curve) (all []suspect) {
 	from, _ := c.span()
 	for _, p := range origin.trace.Pauses {
 		stack := origin.stackOf(p)
-		if len(stack.Frames) == 0 {
+		if len(stack.Frames) == 0 || p.Member == "." { // that is a program which was only asked for its version
 			continue
 		}
 		// The last pause that matters begins at the point of no return. If the violation needs another one, that is often still going on.

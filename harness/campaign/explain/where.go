@@ -54,7 +54,7 @@ func (l *lab) studyTiming(origin *run, crashLocated bool) timing {
 	if needed != nil && l.confirm(with, base) {
 		return l.located(needed, with, base)
 	}
-	t.claims = t.curve.claims(origin, l.inThisRun(origin, suspects, base, !crashLocated))
+	t.claims = t.curve.claims(origin, []cause.Claim{notLocated(suspects, base)})
 	return t
 }
 
@@ -76,15 +76,10 @@ func (l *lab) withoutTiming(origin *run, base *arm) timing {
 // in place, so this shows it far more often than other seeds would. It returns the suspects in the order of their results.
 func (l *lab) screen(origin *run, suspects []suspect) []suspect {
 	for i := range suspects {
-		suspects[i].hits = l.fill(suspects[i].branches(origin, suspects[i]), 2).Shown
+		suspects[i].hits = l.fill(branchesOf(origin, suspects[i].from, only(suspects[i])), 2).Shown
 	}
 	slices.SortStableFunc(suspects, func(a, b suspect) int { return cmp.Compare(b.hits, a.hits) })
 	return suspects
-}
-
-// branches returns the arm that repeats a run up to just before a suspect, and goes on with some suspects.
-func (s suspect) branches(origin *run, with ...suspect) *arm {
-	return branchesOf(origin, s.from, only(with...))
 }
 
 // likeliest returns the one or two suspects with which other seeds show the violation most often, and a new arm for them. It returns nil if
@@ -161,32 +156,14 @@ func (l *lab) located(needed []suspect, with, without *arm) timing {
 	return t
 }
 
-// inThisRun is for a violation that no disturbance has made likelier with other seeds. One may still have decided this run, which
-// is only tried if a hint is wanted.
-func (l *lab) inThisRun(origin *run, suspects []suspect, base *arm, hint bool) []cause.Claim {
-	l.allow(.9)
-	nothing := cause.Claim{
+// notLocated is the claim about a violation that no disturbance has made likelier with other seeds.
+func notLocated(suspects []suspect, base *arm) cause.Claim {
+	if base.Runs == 0 {
+		return cause.Claim{Kind: cause.NotLocated, Says: "No run with another seed came to a verdict, so it isn't known whether the violation needs a disturbance."}
+	}
+	return cause.Claim{
 		Kind: cause.NotLocated, Trials: []cause.Trial{trial(base.Rate, "seeds without any disturbance")},
 		Says: fmt.Sprintf("No disturbance was found that makes the violation likelier with other seeds; the suspects were %s, late messages, and slow syncs.",
 			verdict.Count(len(suspects)-2, "place")),
 	}
-	if base.Runs == 0 {
-		nothing.Says, nothing.Trials = "No run with another seed came to a verdict, so it isn't known whether the violation needs a disturbance.", nil
-	}
-	s := suspects[0]
-	if s.hits == 0 || !hint {
-		return []cause.Claim{nothing}
-	}
-	with, without := l.fill(s.branches(origin, s), fewSeeds), l.fill(s.branches(origin), fewSeeds)
-	if !likelier(with.Rate, without.Rate) {
-		return []cause.Claim{nothing}
-	}
-	claim := cause.Claim{
-		Kind: s.kind, Says: fmt.Sprintf("In this one run, the violation depends on whether %s. That may be a coincidence of its timing.", s),
-		Trials: []cause.Trial{trial(with.Rate, "runs that go on from just before with "+s.noun()), trial(without.Rate, "without")},
-	}
-	if s.kind == cause.Pause {
-		claim.Stacks = []cause.Stack{s.stack}
-	}
-	return []cause.Claim{nothing, claim}
 }

@@ -104,7 +104,8 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	}
 	sp.live(d, s, election)
 	s.Faults.Overtime = overtime * history.Tempo(election)
-	s.Checker.PowerCuts = sp.PowerCuts && d.chance(sp.powerCutShare()) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts && s.Load.Keys.ValSize < largeValue &&
+	s.Checker.PowerCuts = sp.PowerCuts && d.chance(sp.powerCutShare()) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
+		s.Load.Keys.ValSize < largeValue && !s.Target.TLS &&
 		!harness.ExactSchedule(s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
 	return s
 }
