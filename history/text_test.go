@@ -9,7 +9,7 @@ import (
 )
 
 // Every line here is the canonical form of what it says: parsed and written again, it is the same.
-const golden = `meta run=r1 scenario=calm workload=register target=etcd version=3.7.3 nodes=(n1 n2 n3) seed=7 epoch=2026-11-22T06:15:00Z consistency=l judge=linearizable rate=2000 open clients=30 interrupted client=etcdctl client-faults=("it ended") client-notes=(slow) client-cpu=2s generators=2 lost-generators=(1) clock-error=1ms front=gateway detour=ssh unusual=(txn-past) settings=(a) lossy existing-keys=app/ data="3 keys" key-prefix=/run/ revision-offset=40 rehearsal features=2 differences=("put: refused") simulated untimed incomplete="a gap" load-start=1s load-end=9s healed=10s converged=11s final-start=12s final-end=13s unsent=(0 3) planned=2 election-timeout=1s files=(*.wal)
+const golden = `meta run=r1 scenario=calm workload=register target=etcd version=3.7.3 nodes=(n1 n2 n3) seed=7 epoch=2026-11-22T06:15:00Z consistency=l judge=linearizable rate=2000 open clients=30 interrupted client=etcdctl client-faults=("it ended") client-notes=(slow) client-cpu=2s generators=2 lost-generators=(1) clock-error=1ms front=gateway detour=ssh unusual=(txn-past) settings=(a) lossy existing-keys=app/ data="3 keys" key-prefix=/run/ revision-offset=40 rehearsal features=2 differences=("put: refused") simulated untimed incomplete="a gap" load-start=1s load-end=9s healed=10s converged=11s final-start=12s final-end=13s unsent=(0 3) planned=2 election-timeout=1s rest-start=2s rest-end=8s files=(*.wal)
 p1 n1 [1ms 2ms] get x -> 3 mod=5 rev=7
 p1 n1 [3ms 4ms] get x -> absent rev=7
 p1 n1 [5ms 6ms due=2ms] get x serializable -> 3 create=2 mod=5 version=3 lease=9 rev=7 member=81 cluster=9 term=2
