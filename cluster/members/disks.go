@@ -92,6 +92,7 @@ func (d diskLever) Break(id history.NodeID, f cluster.DiskFault) error {
 // trapper is a disk that can have traps.
 type trapper interface {
 	Catch(context.Context, levers.Trap) (*levers.Caught, error)
+	Holds() bool
 }
 
 func (d diskLever) haveTraps() bool {

@@ -49,7 +49,9 @@ func end(ctx context.Context, proc machine.Process, by func(context.Context) err
 // Kill implements cluster.Process.
 func (p Processes) Kill(ctx context.Context, id history.NodeID) error {
 	return p.do(id, func(proc machine.Process) error {
-		if proc.Pause(ctx) == nil {
+		own, hasTraps := p[id].Disk.(trapper)
+		held := hasTraps && own.Holds() // a thread that waits for its disk can't be paused
+		if !held && proc.Pause(ctx) == nil {
 			select {
 			case <-time.After(pauseBeforeKill):
 			case <-ctx.Done():

@@ -55,6 +55,13 @@ func (d *Disk) Catch(ctx context.Context, where levers.Trap) (*levers.Caught, er
 	}
 }
 
+// Holds reports whether an operation waits in a trap.
+func (d *Disk) Holds() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.trap != nil && d.trap.holdsOne
+}
+
 // restart tells a trap, which may be nil, that a new process begins.
 func (t *trap) restart() {
 	if t != nil {

@@ -64,11 +64,11 @@ func TestATrapHoldsOneOperation(t *testing.T) {
 			t.Fatal("another operation went on while one was caught")
 		}
 		caught.Pass()
-		if synctest.Wait(); len(other) == 0 || len(created) > 0 {
+		if synctest.Wait(); len(other) == 0 || len(created) > 0 || !d.Holds() {
 			t.Fatalf("%d other operations went on, and %d caught ones; want only the other one", len(other), len(created))
 		}
 		caught.Release()
-		if synctest.Wait(); len(created) != 4 {
+		if synctest.Wait(); len(created) != 4 || d.Holds() {
 			t.Errorf("%d files were created in the end", len(created))
 		}
 	})
