@@ -106,7 +106,7 @@ func faultsBefore(sum *summary.Summary, at time.Duration) (steps nemesis.Schedul
 			named.Target = nemesis.Target(f.Nodes[0])
 		}
 		for _, candidate := range []nemesis.Step{named, step} {
-			if with := append(slices.Clone(steps), candidate).Sorted(); with.Check() == nil {
+			if with, fits := withStep(steps, candidate); fits {
 				steps = with
 				break
 			}

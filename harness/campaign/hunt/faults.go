@@ -76,6 +76,20 @@ func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (step
 	return steps
 }
 
+// withStep returns a schedule with one more step, and whether that step interferes with no other.
+func withStep(steps nemesis.Schedule, step nemesis.Step) (nemesis.Schedule, bool) {
+	with := append(slices.Clone(steps), step).Sorted()
+	return with, with.Check() == nil
+}
+
+// stepsOf returns a schedule as the faults of a scenario.
+func stepsOf(schedule nemesis.Schedule) (steps []scenarios.Step) {
+	for _, step := range schedule {
+		steps = append(steps, harness.StepOf(step))
+	}
+	return steps
+}
+
 // atOwnFile aims a power loss at a file that the store has written, if its shape names one of etcd's.
 func (sp *Space) atOwnFile(d dice, step nemesis.Step) nemesis.Step {
 	if sp.learned == nil || !step.AtEtcdFile() {

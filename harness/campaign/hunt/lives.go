@@ -45,10 +45,7 @@ func schedule(s *scenarios.Scenario, steps ...nemesis.Step) {
 	for _, step := range steps {
 		p.add(step)
 	}
-	s.Faults.At, s.Target.TLS = nil, false // faults can't read encrypted messages
-	for _, step := range p.steps {
-		s.Faults.At = append(s.Faults.At, harness.StepOf(step))
-	}
+	s.Faults.At, s.Target.TLS = stepsOf(p.steps), false // faults can't read encrypted messages
 	s.Load.Stages = nil
 	lastFor(&s.Load, p.at+2*history.Tempo(s.Target.Election))
 	s.Load.Rate = min(s.Load.Rate, units.Rate(int(mostWorkWithPowerCuts/s.Load.Duration.Seconds())/s.Target.Nodes))

@@ -73,7 +73,7 @@ func (s Store) repeats(run *store.Run, f *Finding) bool {
 		return true
 	}
 	own, err := run.Read(harness.ScenarioFile)
-	original, missing := os.ReadFile(filepath.Join(s.Root, scenarioName, f.Run, harness.ScenarioFile))
+	original, missing := os.ReadFile(s.fileOf(f.Run, harness.ScenarioFile))
 	return err == nil && missing == nil && bytes.Equal(seedLine.ReplaceAll(own, nil), seedLine.ReplaceAll(original, nil))
 }
 

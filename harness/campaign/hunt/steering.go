@@ -2,8 +2,6 @@ package hunt
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -23,7 +21,7 @@ func featuresOf(s *scenarios.Scenario) []string {
 	for _, name := range s.Load.Workloads {
 		features = append(features, "workload "+name)
 	}
-	for _, operation := range slices.Sorted(maps.Keys(s.Load.Mix)) {
+	for operation := range s.Load.Mix {
 		features = append(features, "operation "+operation)
 	}
 	return union(features)

@@ -45,10 +45,7 @@ func (h *Hunt) strike(d dice) *scenarios.Scenario {
 			p.then(restart)
 		}
 	}
-	s.Faults.At, s.Checker.PowerCuts = nil, false
-	for _, step := range p.steps {
-		s.Faults.At = append(s.Faults.At, harness.StepOf(step))
-	}
+	s.Faults.At, s.Checker.PowerCuts = stepsOf(p.steps), false
 	lastFor(&s.Load, p.at+history.Tempo(s.Target.Election))
 	if s.Validate(harness.Names()) != nil {
 		return nil
@@ -103,8 +100,8 @@ type sequel struct {
 // add adds a step, unless it interferes with another one.
 func (p *sequel) add(step nemesis.Step) bool {
 	step.At = step.At.Truncate(time.Millisecond)
-	with := append(slices.Clone(p.steps), step).Sorted()
-	if with.Check() != nil {
+	with, fits := withStep(p.steps, step)
+	if !fits {
 		return false
 	}
 	if p.steps = with; step.Trapped() { // it begins at the activity
