@@ -167,6 +167,13 @@ var All = []Bug{
 		Specimen:     Specimen{Scenario: "paused-leader", Bad: "3.7.3"},
 	},
 	{
+		Issue: 21966, Title: "a member that is asked for its status just after its removal crashes",
+		Since:    "3.4",
+		Logged:   "failed to find local ID in cluster members",
+		Needs:    removal,
+		Specimen: Specimen{Scenario: "removals", Bad: "3.7.4"},
+	},
+	{
 		Issue: 22376, Title: "a compaction removes a key that a transaction deleted and put at the compacted revision",
 		// The fix for 18089 introduced this bug.
 		Since: "3.6", Affected: []Branch{{"3.4", 34, 0}, {"3.5", 16, 0}},

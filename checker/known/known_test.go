@@ -106,6 +106,7 @@ func TestRecognize(t *testing.T) {
 		revoked   = verdict.Finding{Check: "lease", Kind: "vanished-by-old-leader"}
 		noStart   = verdict.Finding{Check: "crashes", Kind: "panic", Crash: &verdict.Crash{Message: "failed to find database snapshot file (snap: not found)"}}
 		afterCut  = verdict.Finding{Check: "power-cuts", Kind: "no-start", Crash: noStart.Crash}
+		lostSelf  = verdict.Finding{Check: "crashes", Kind: "panic", Crash: &verdict.Crash{Message: "failed to find local ID in cluster members"}}
 		otherCut  = verdict.Finding{Check: "power-cuts", Kind: "no-start", Crash: &verdict.Crash{Message: "wal: crc mismatch"}}
 	)
 	for _, c := range []struct {
@@ -134,6 +135,9 @@ func TestRecognize(t *testing.T) {
 		{"after a plain kill", etcd("3.5.3") + kill, noStart, "looks like 22340"},
 		{"from the disk of a power cut", etcd("3.5.3") + kill, afterCut, "is 22340"},
 		{"with other last words", etcd("3.5.3") + kill, otherCut, ""},
+
+		{"a removed member crashes", etcd("3.7.4") + fault("remove", "n1", "removes"), lostSelf, "is 21966"},
+		{"another member was removed", etcd("3.7.4") + fault("remove", "n2", "removes"), lostSelf, "looks like 21966"},
 	} {
 		if got := recognized(t, c.history, c.finding); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.story, got, c.want)

@@ -30,6 +30,8 @@ var (
 		return f.Check == "power-cuts" || struck(h, f, func(f *history.Fault) bool { return f.Name == "power-loss" })
 	}}
 
+	removal = &Need{"a member that was removed", func(h *history.History, f *verdict.Finding) bool { return struck(h, f, does(history.Removes)) }}
+
 	// The member of these findings is the former leader. One whose disk has stalled notices that, and one that was suspended doesn't.
 	stuckLeader  = &Need{"a leader that was held up", func(h *history.History, f *verdict.Finding) bool { return struck(h, f, heldUp) }}
 	pausedLeader = &Need{"a leader that was paused", func(h *history.History, f *verdict.Finding) bool { return struck(h, f, suspends) }}
