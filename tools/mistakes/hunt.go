@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -42,10 +43,12 @@ func (f finding) symptom() string {
 	return symptom
 }
 
-// news returns the first finding that is no known bug, and that the hunt in the unchanged server doesn't have either.
-func (h hunt) news(baseline hunt) (finding, bool) {
+// news returns the first finding that is no known bug, and that the unchanged server doesn't have either. The hunt in that server misses some
+// of its rare bugs, so ignore has the titles of the others; it may be nil.
+func (h hunt) news(baseline hunt, ignore *regexp.Regexp) (finding, bool) {
 	for _, f := range h.Findings {
-		if f.Known == nil && !slices.ContainsFunc(baseline.Findings, func(old finding) bool { return old.symptom() == f.symptom() }) {
+		old := slices.ContainsFunc(baseline.Findings, func(old finding) bool { return old.symptom() == f.symptom() })
+		if f.Known == nil && !old && (ignore == nil || !ignore.MatchString(f.Title)) {
 			return f, true
 		}
 	}
@@ -101,7 +104,7 @@ func (o *options) outcomeIn(store string, baseline hunt) string {
 		return ""
 	}
 	h, _ := readHunt(dirs[0]) // it is written after the first run
-	if f, found := h.news(baseline); found && f.Seconds <= o.budget.Seconds() {
+	if f, found := h.news(baseline, o.ignore); found && f.Seconds <= o.budget.Seconds() {
 		return fmt.Sprintf("found after %.0f s: %s", f.Seconds, f.Title)
 	}
 	if h.Seconds >= o.budget.Seconds() {

@@ -22,7 +22,7 @@ import (
 
 type options struct {
 	source, main, reached, work string
-	only                        *regexp.Regexp
+	only, ignore                *regexp.Regexp
 	seed                        uint64
 	first, count                int
 	budget                      time.Duration
@@ -38,6 +38,10 @@ func main() {
 	flag.StringVar(&o.work, "work", "", "directory for the copy and the hunts; default: a new temporary one")
 	flag.Func("only", "regular expression for the files that may get a mistake, with their import paths", func(text string) (err error) {
 		o.only, err = regexp.Compile(text)
+		return err
+	})
+	flag.Func("ignore", "regular expression for the titles of further findings that the unchanged server has", func(text string) (err error) {
+		o.ignore, err = regexp.Compile(text)
 		return err
 	})
 	flag.Uint64Var(&o.seed, "seed", 1, "seed that draws the mistakes")

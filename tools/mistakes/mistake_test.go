@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -68,11 +69,14 @@ func TestMistakes(t *testing.T) {
 func TestOnlyNewFindingsCount(t *testing.T) {
 	baseline := hunt{Findings: []finding{{Title: "Lost write [crash]"}}}
 	h := hunt{Findings: []finding{{Title: "Lost write [pause]"}, {Title: "Stale read", Known: &struct{}{}}}}
-	if f, found := h.news(baseline); found {
+	if f, found := h.news(baseline, nil); found {
 		t.Errorf("%q counts", f.Title)
 	}
 	h.Findings = append(h.Findings, finding{Title: "Members disagree"})
-	if f, _ := h.news(baseline); f.Title != "Members disagree" {
+	if f, _ := h.news(baseline, nil); f.Title != "Members disagree" {
 		t.Errorf("got %q", f.Title)
+	}
+	if f, found := h.news(baseline, regexp.MustCompile("disagree")); found {
+		t.Errorf("%q counts, although it is to be ignored", f.Title)
 	}
 }
