@@ -120,6 +120,9 @@ func compactNow(ctx context.Context, c *cluster.Cluster, hit Hit) (int64, error)
 			return revision, nil
 		}
 		h, unknown := c.Admin.HashKV(ctx, hit.Nodes[0], 0)
+		if unknown == nil && above > 0 && h.Revision == above {
+			return 0, fmt.Errorf("%w: %s is compacted up to its revision, %d", errNothingToCompact, hit.Nodes[0], above)
+		}
 		if unknown != nil || h.Compact < revision || attempt == compactAttempts {
 			return 0, err
 		}
@@ -127,11 +130,13 @@ func compactNow(ctx context.Context, c *cluster.Cluster, hit Hit) (int64, error)
 	}
 }
 
+var errNothingToCompact = errors.New("nothing to compact")
+
 // compactTo returns the revision to compact to.
 func compactTo(ctx context.Context, c *cluster.Cluster, hit Hit) (int64, error) {
 	s := awaitAnswer(ctx, c, hit.Nodes[0])
 	if s.Revision <= 1 {
-		return 0, fmt.Errorf("nothing to compact: %s is at revision %d", hit.Nodes[0], s.Revision)
+		return 0, fmt.Errorf("%w: %s is at revision %d", errNothingToCompact, hit.Nodes[0], s.Revision)
 	}
 	return max(s.Revision-compactKeeps, s.Revision/2), nil
 }

@@ -163,3 +163,24 @@ func TestCompactAfterAnother(t *testing.T) {
 		}
 	})
 }
+
+// idleAdmin is that of a store that is compacted up to its revision, and gets no writes.
+type idleAdmin struct{ fakeAdmin }
+
+func (idleAdmin) Compact(context.Context, history.NodeID, int64) error {
+	return errors.New("no such revision")
+}
+
+func (idleAdmin) HashKV(context.Context, history.NodeID, int64) (history.HashKV, error) {
+	return history.HashKV{Revision: 450, Compact: 450}, nil
+}
+
+func TestNothingIsLeftToCompact(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, c := newFake(1)
+		c.Admin = idleAdmin{fakeAdmin{f}}
+		if got := newStage().run(t.Context(), c, "at 1s for 3s compact n1")[0]; !strings.Contains(got.Error, "nothing to compact: n1 is compacted up to") {
+			t.Error(line(got))
+		}
+	})
+}

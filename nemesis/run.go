@@ -75,7 +75,7 @@ func Run(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) {
 		}
 		var before []chan struct{}
 		for j, earlier := range s[:i] {
-			if earlier.At+earlier.For <= step.At && !earlier.Beside && !step.Beside && !step.Trapped() {
+			if earlier.At+earlier.For <= step.At && !earlier.Beside && !step.Beside && (!step.Trapped() || earlier.Rebuilds()) {
 				before = append(before, awaited[j])
 			}
 		}

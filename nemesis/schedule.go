@@ -107,6 +107,9 @@ func clash(a, b Step) string {
 		if a.Trapped() && b.Trapped() {
 			return "both wait for a file operation"
 		}
+		if a.Rebuilds() || b.Rebuilds() {
+			return "one could start a member that the other has given up"
+		}
 	case fa.Needs(Files) || fb.Needs(Files):
 		return "all other members are needed while one has damaged files"
 	case need(Links):

@@ -34,6 +34,10 @@ func (s Step) Trapped() bool { return strings.HasPrefix(s.On, OnCall) }
 // Trapped reports whether any step strikes at a single file operation.
 func (s Schedule) Trapped() bool { return slices.ContainsFunc(s, Step.Trapped) }
 
+// Rebuilds reports whether the step makes a new cluster of the members, without removing them from the old one. A member that was started
+// with its old data would then belong to a second cluster, so a step that strikes at a file operation must not interrupt this one.
+func (s Step) Rebuilds() bool { return s.Does(history.Replaces) && !s.Does(history.Removes) }
+
 func (s Step) trap() (t levers.Trap, ok bool) {
 	parts := callEvent.FindStringSubmatch(s.On)
 	if parts == nil || strings.ContainsFunc(s.On, breaksLine) {

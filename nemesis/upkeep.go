@@ -150,6 +150,9 @@ var quota = Fault{
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		heal := func(ctx context.Context) error {
 			_, err := compactNow(ctx, c, hit)
+			if errors.Is(err, errNothingToCompact) { // a full store gets no new revisions, so an automatic compaction can catch up
+				err = nil
+			}
 			return errors.Join(err, c.Upkeep.MakeRoom(ctx, hit.Nodes[0]))
 		}
 		awaitAnswer(ctx, c, hit.Nodes[0])

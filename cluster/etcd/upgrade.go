@@ -52,9 +52,25 @@ func programs(ctx context.Context, spec cluster.Spec) ([]server, error) {
 // upgrades is the cluster.Releases lever.
 type upgrades struct{ s *system }
 
+// inOrder returns the programs in the order of upgrades. Those of an earlier minor version than the first one can only be reached by a
+// downgrade, so they come before it.
+func (u upgrades) inOrder() []server {
+	var major, minor int
+	_, _ = fmt.Sscanf(u.s.version, "%d.%d", &major, &minor) // if it isn't known, nothing is earlier
+	var earlier, rest []server
+	for _, p := range u.s.programs {
+		if major == 0 || p.atLeast(major, minor) {
+			rest = append(rest, p)
+		} else {
+			earlier = append(earlier, p)
+		}
+	}
+	return append(earlier, rest...)
+}
+
 // Names lists the versions.
 func (u upgrades) Names() (names []string) {
-	for _, p := range u.s.programs {
+	for _, p := range u.inOrder() {
 		names = append(names, p.version)
 	}
 	return names
@@ -69,7 +85,7 @@ func (u upgrades) Use(id history.NodeID, release int) error {
 	if state := n.State(); state == "running" || state == "paused" {
 		return fmt.Errorf("%s is %s, and can't get another program", id, state)
 	}
-	return u.s.equip(context.Background(), n, u.s.programs[release]) // the program was installed at the launch
+	return u.s.equip(context.Background(), n, u.inOrder()[release]) // the program was installed at the launch
 }
 
 // Running returns the version that a member reports.
@@ -96,7 +112,7 @@ const downgradeEvery = 200 * time.Millisecond
 // AllowDowngrade tells the cluster that members with an older release will join, and waits until all members have changed their data
 // accordingly. That takes etcd a few seconds.
 func (u upgrades) AllowDowngrade(ctx context.Context, id history.NodeID, release int) error {
-	minor := u.s.programs[release].version
+	minor := u.inOrder()[release].version
 	if parts := strings.SplitN(minor, ".", 3); len(parts) == 3 {
 		minor = parts[0] + "." + parts[1] + ".0"
 	}
