@@ -149,6 +149,9 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if cfg.Scenario.Timing.Asked() {
 		r.warnings = append(r.warnings, "the scenario's timing had no effect, because only simulations control timing")
 	}
+	if len(cfg.Scenario.Target.Variables) > 0 {
+		r.warnings = append(r.warnings, "target.variables had no effect, because only simulations can set them")
+	}
 	if cfg.Streamed {
 		if err := r.readBack(context.WithoutCancel(ctx)); err != nil {
 			return nil, err

@@ -46,6 +46,7 @@ type Target struct {
 	Reveal        bool     // keys and values of that data may appear in the run's folder
 	Nodes         int
 	Args          map[string]string // extra server flags, without dashes
+	Variables     map[string]int    // initial values of a simulated server's variables, by names such as "wal.SegmentSizeBytes"
 	Heartbeat     time.Duration     // 0 = the server's default
 	Election      time.Duration
 	SnapshotCount int

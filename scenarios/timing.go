@@ -53,6 +53,9 @@ type Crash struct {
 // AllFiles is a value of Crash.Synced.
 const AllFiles = "*"
 
+// AllMembers is the Crash.Member of a power loss that spares the same files of every member.
+const AllMembers = "all"
+
 // Asked reports whether the timing is anything but the zero value.
 func (t *Timing) Asked() bool { return t.Any() || t.Branch.At > 0 || t.Crash.Member != "" || t.Trace }
 
@@ -75,7 +78,7 @@ func timingTable(t *Timing) object {
 			{"seed", "seed for the choices from then on; requests and faults stay as planned", optional{seed(&b.Seed), b.Seed > 0}},
 		}, disturbancesTable(&b.Disturbances)...)},
 		field{"crash", "change how a fault kills one process; the run stays the same until then", object{
-			{"member", "the member, such as n2", optional{text{&c.Member}, c.Member != ""}},
+			{"member", "the member, such as n2; with only `synced`, it can also be `all`", optional{text{&c.Member}, c.Member != ""}},
 			{"process", "which of its processes, counted from 1", optional{integer(&c.Process), c.Process > 0}},
 			{"at", "when the process dies, counted from the start of the simulation; default: when the fault strikes", optional{duration(&c.At), c.At > 0}},
 			{"synced", "a file or directory whose changes survive a power loss, as the process names it; `*` = all", optional{text{&c.Synced}, c.Synced != ""}},
@@ -112,7 +115,9 @@ func (t *Timing) check(say func(path, format string, args ...any)) {
 	}
 	switch c := t.Crash; {
 	case c == Crash{}:
-	case !memberName.MatchString(c.Member) || c.Process < 1:
+	case c.Member == AllMembers && c.At > 0:
+		say("timing.crash.at", "can only move the crash of one member, such as `member: n2`")
+	case !memberName.MatchString(c.Member) && c.Member != AllMembers || c.Process < 1:
 		say("timing.crash", "needs a member and the number of its process, such as `member: n2, process: 1`")
 	case c.At == 0 && c.Synced == "":
 		say("timing.crash", "changes nothing without `at` or `synced`")

@@ -316,20 +316,30 @@ func (v wordList) form() string { return "list of names" }
 type weights struct{ to *map[string]int }
 
 func (v weights) read(p *parser, n *yaml.Node) {
-	*v.to = map[string]int{}
-	before, sum := len(p.problems), 0
-	p.each(n, func(key, content *yaml.Node) {
-		weight := 0
-		p.enter(key.Value, content, func() { integer(&weight).read(p, content) })
-		(*v.to)[key.Value] = weight
-		sum += weight
-	})
-	if sum == 0 && len(p.problems) == before {
+	before := len(p.problems)
+	numbers(v).read(p, n)
+	if !slices.ContainsFunc(slices.Collect(maps.Values(*v.to)), func(weight int) bool { return weight > 0 }) && len(p.problems) == before {
 		p.problem(n, p.inside()+" needs at least one weight above 0")
 	}
 }
 
-func (v weights) write() *yaml.Node {
+func (v weights) write() *yaml.Node { return numbers(v).write() }
+
+func (v weights) form() string { return "weights by kind" }
+
+// numbers maps words to numbers.
+type numbers struct{ to *map[string]int }
+
+func (v numbers) read(p *parser, n *yaml.Node) {
+	*v.to = map[string]int{}
+	p.each(n, func(key, content *yaml.Node) {
+		number := 0
+		p.enter(key.Value, content, func() { integer(&number).read(p, content) })
+		(*v.to)[key.Value] = number
+	})
+}
+
+func (v numbers) write() *yaml.Node {
 	if len(*v.to) == 0 {
 		return nil
 	}
@@ -340,7 +350,7 @@ func (v weights) write() *yaml.Node {
 	return n
 }
 
-func (v weights) form() string { return "weights by kind" }
+func (v numbers) form() string { return "numbers by name" }
 
 // texts maps words to texts, for the server's flags.
 type texts struct{ to *map[string]string }

@@ -14,10 +14,13 @@ import (
 // longestDoom is how long a process stands still and waits for a fault to kill it.
 const longestDoom = instant(15 * time.Second)
 
+// allMembers is the Crash.Member that stands for every member.
+const allMembers = "all"
+
 // planned reports whether Plan.Crash is about the process.
 func (p *Process) planned() bool {
 	crash := &p.conductor.plan.Crash
-	return crash.Process == int64(p.number) && says(crash.Member[:], p.name)
+	return crash.Process == int64(p.number) && (says(crash.Member[:], p.name) || says(crash.Member[:], allMembers))
 }
 
 // doom stops the process whose moment to die has come. The harness must not find it dead before a fault has killed it, so it only stands still,

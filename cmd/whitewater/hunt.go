@@ -186,6 +186,9 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 	}
 	why := faultObstacles(ctx, base, described, r.sim.on)
 	space.Faults = slices.DeleteFunc(hunt.Faults(), func(f nemesis.Fault) bool { return why(&f) != nil })
+	if space.Etcd && r.sim.on {
+		space.Faults = append(space.Faults, hunt.FaultsWithOtherPrograms()...)
+	}
 	if described != nil && !r.silent() {
 		tellOmissions(a.err, base.Target.Name, omissions(described, why))
 	}
@@ -229,7 +232,7 @@ func (r *running) calm(base *scenarios.Scenario, described *target.Store) simula
 	return simulation.Config{Scenario: &calm, Target: described, Store: *r.root}
 }
 
-// codeOf returns the code of a hunt's server, or nil if it has no coverage counters.
+// codeOf returns the code of a scenario's server, or nil if it has no coverage counters.
 func (r *running) codeOf(ctx context.Context, base *scenarios.Scenario) (*coverage.Code, error) {
 	described, err := storeOf(base)
 	if err != nil || !r.sim.on {

@@ -106,7 +106,11 @@ func (a *app) shrinkSimulated(ctx context.Context, c campaign.Campaign, r *runni
 		fmt.Fprintln(a.err, "searching for the cause; that takes a few minutes, and Ctrl-C keeps what has been shrunk")
 	}
 	*r.quiet = true // there are up to hundreds of short runs
-	search := explain.New(cmp.Or(requests.Scenario(), s), bug)
+	code, err := r.codeOf(ctx, s)
+	if err != nil {
+		return listed, err
+	}
+	search := explain.New(cmp.Or(requests.Scenario(), s), bug, code)
 	defer search.Close()
 	explained, err := c.Conduct(ctx, search)
 	explained.Text = listed.Text + explained.Text

@@ -22,14 +22,15 @@ import (
 
 // program is a program that was built for simulations.
 type program struct {
-	Title    string `json:"title"`
-	Sum      string `json:"sum"`               // of everything that it was built from
-	Version  string `json:"version,omitempty"` // of the server of a target file, if it has one
-	path     string
-	goals    []history.Assertion // in a server's source
-	packages []listed            // of a server that is built from a directory
-	symbols  func() (*symbols.Table, error)
-	source   *sourceCode
+	Title     string `json:"title"`
+	Sum       string `json:"sum"`               // of everything that it was built from
+	Version   string `json:"version,omitempty"` // of the server of a target file, if it has one
+	path      string
+	goals     []history.Assertion // in a server's source
+	packages  []listed            // of a server that is built from a directory
+	symbols   func() (*symbols.Table, error)
+	variables func() (map[string][]symbols.Variable, error)
+	source    *sourceCode
 }
 
 // provideAll returns programs by their names, and the toolchain that has built them. If one needs a newer toolchain, all get that one.

@@ -38,5 +38,9 @@ func (s *Simulator) Code(ctx context.Context, cfg Config) (*coverage.Code, error
 	if err != nil {
 		return nil, fmt.Errorf("ask %s for its functions: %w", server.Title, err)
 	}
-	return coverage.Parse(bytes.NewReader(description))
+	code, err := coverage.Parse(bytes.NewReader(description))
+	if err == nil {
+		code.Source = server.linesOf
+	}
+	return code, err
 }

@@ -68,6 +68,9 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if p.programs, p.tool, err = s.provideAll(ctx, sources); err != nil {
 		return nil, err
 	}
+	if err := p.setVariables(cfg.Scenario.Target.Variables); err != nil {
+		return nil, err
+	}
 	if err := p.makePlan(&cfg.Scenario.Timing); err != nil {
 		return nil, err
 	}
@@ -100,10 +103,10 @@ func (p *prepared) checkSchedule(s *scenarios.Scenario) error {
 }
 
 // essence returns a scenario without what has no effect on a run, and without paths. Scenarios that only differ in that give the same history.
-// The timing is left out, too, because it goes into the plan.
+// The timing is left out, too, because it goes into the plan, and so are the variables, which are in the server's binary.
 func essence(s *scenarios.Scenario) *scenarios.Scenario {
 	e := *s
-	e.Doc, e.Expect, e.Timing = "", scenarios.Pass, scenarios.Timing{}
+	e.Doc, e.Expect, e.Timing, e.Target.Variables = "", scenarios.Pass, scenarios.Timing{}, nil
 	if e.Target.Name == etcdName {
 		e.Target.Binary, e.Target.Etcd = path.Join(inside.Programs, inside.Server), ""
 	}

@@ -19,10 +19,11 @@ type sourceCode struct {
 	files   sync.Map          // lines, by the names of files
 }
 
-// link gives a program that was built the means to read its symbols and its source code.
+// link gives a program that was built the means to read its symbols, its variables, and its source code.
 func (t *toolchain) link(p *program) {
 	path := p.path
 	p.symbols = sync.OnceValues(func() (*symbols.Table, error) { return symbols.Read(path) })
+	p.variables = sync.OnceValues(func() (map[string][]symbols.Variable, error) { return symbols.Variables(path) })
 	p.source = &sourceCode{modules: map[string]string{}, cache: t.modules}
 	for _, listed := range p.packages {
 		if m := listed.Module; m.Dir != "" {
@@ -68,18 +69,24 @@ func (c *sourceCode) lines(file string) []string {
 	return lines
 }
 
-// A pause comes before its line, so the lines above show what has just been done.
-const linesAbove, linesBelow = 6, 3
+// linesOf returns the lines of a file that is named by the import path of its package, or nil if it can't be read.
+func (p program) linesOf(file string) []string {
+	table, err := p.symbols()
+	if err != nil {
+		return nil
+	}
+	for _, name := range table.Files() {
+		if moduleVersion.ReplaceAllString(name, "") == file {
+			return p.source.lines(name)
+		}
+	}
+	return nil
+}
 
 // withSource returns a stack with the lines around its first frame.
 func (p program) withSource(s cause.Stack) cause.Stack {
-	if len(s.Frames) == 0 {
-		return s
-	}
-	at := s.Frames[0]
-	lines := p.source.lines(at.File)
-	for number := max(1, at.Line-linesAbove); number <= min(len(lines), at.Line+linesBelow); number++ {
-		s.Source = append(s.Source, cause.Line{Number: number, Text: lines[number-1]})
+	if len(s.Frames) > 0 {
+		s.Source = cause.Around(p.source.lines(s.Frames[0].File), s.Frames[0].Line)
 	}
 	return s
 }

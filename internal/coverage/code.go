@@ -10,12 +10,16 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"path"
 	"slices"
 	"strings"
 )
 
 // Code is the functions of a program, without those that were generated from protocol definitions.
 type Code struct {
+	// Source returns the lines of one of its files, or nil if they aren't known.
+	Source func(file string) []string
+
 	functions []*function // by file and line
 	byID      map[[2]uint32]*function
 	blocks    int
@@ -32,7 +36,7 @@ type function struct {
 
 // Parse reads the description that a program gives of itself.
 func Parse(description io.Reader) (*Code, error) {
-	c := &Code{byID: map[[2]uint32]*function{}}
+	c := &Code{Source: func(string) []string { return nil }, byID: map[[2]uint32]*function{}}
 	for lines := json.NewDecoder(description); lines.More(); {
 		f := new(function)
 		if err := lines.Decode(f); err != nil {
@@ -74,4 +78,32 @@ func (c *Code) Reached(counters []byte) (blocks []int) {
 		at += head + n
 	}
 	return blocks
+}
+
+// Block is a place where statements that always run together begin.
+type Block struct {
+	Function string // as the program's symbols name it
+	File     string // with the import path of its package
+	Line     int
+}
+
+// Blocks returns all blocks of the program, by their numbers.
+func (c *Code) Blocks() []Block {
+	all := make([]Block, 0, c.blocks)
+	for _, f := range c.functions {
+		symbol := f.symbol()
+		for _, b := range f.Blocks {
+			all = append(all, Block{symbol, f.File, b[0]})
+		}
+	}
+	return all
+}
+
+// symbol returns the name that the function has among the program's symbols.
+func (f *function) symbol() string {
+	name := f.Name
+	if receiver, method, found := strings.Cut(name, "."); found && strings.HasPrefix(receiver, "*") {
+		name = "(" + receiver + ")." + method
+	}
+	return path.Dir(f.File) + "." + name
 }

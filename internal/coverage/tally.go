@@ -3,7 +3,6 @@ package coverage
 import (
 	"bytes"
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -95,14 +94,9 @@ func (t *Tally) Rare(reached []int, runs int) (names []string) {
 		entered[block] = t.Runs[block] <= runs
 	}
 	for _, f := range t.functions {
-		if !entered[f.first] {
-			continue
+		if entered[f.first] {
+			names = append(names, f.symbol())
 		}
-		name := f.Name
-		if receiver, method, found := strings.Cut(name, "."); found && strings.HasPrefix(receiver, "*") {
-			name = "(" + receiver + ")." + method
-		}
-		names = append(names, path.Dir(f.File)+"."+name)
 	}
 	return names
 }

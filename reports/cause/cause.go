@@ -44,6 +44,7 @@ const (
 	Window     Kind = "window"      // a crash causes the violation after a certain step, and not before it
 	Harmless   Kind = "harmless"    // a crash no longer causes it after a certain step
 	Unsynced   Kind = "unsynced"    // a power loss only causes it if it drops a certain change
+	Code       Kind = "code"        // the runs with the violation reach some code, and most others don't
 	Fault      Kind = "fault"       // the violation needs a fault
 	NoTiming   Kind = "no-timing"   // it shows without any disturbance of timing
 	NoReturn   Kind = "no-return"   // the moment from which it is hard to avoid
@@ -71,7 +72,8 @@ type Trial struct {
 	Of    string `json:"of"` // follows the numbers: "seeds with this pause"
 }
 
-// Stack is the part of a goroutine's stack that is the store's own code. The innermost call comes first.
+// Stack is the part of a goroutine's stack that is the store's own code. The innermost call comes first. A stack without a member is only a
+// place in the code.
 type Stack struct {
 	Member string        `json:"member"`
 	At     time.Duration `json:"at"`
@@ -95,6 +97,17 @@ type Line struct {
 	Text   string `json:"text"`
 }
 
+// A pause comes before its line, so the lines above show what has just been done.
+const linesAbove, linesBelow = 6, 3
+
+// Around returns the lines of a file around one of them.
+func Around(file []string, line int) (lines []Line) {
+	for number := max(1, line-linesAbove); number <= min(len(file), line+linesBelow); number++ {
+		lines = append(lines, Line{Number: number, Text: file[number-1]})
+	}
+	return lines
+}
+
 // Point is one point of the curve: Shown of Runs runs that branched off at a moment had the violation.
 type Point struct {
 	At    time.Duration `json:"at"`
@@ -114,7 +127,7 @@ func (c *Cause) Decisive() (at time.Duration, member string, found bool) {
 	if c == nil {
 		return 0, "", false
 	}
-	if i := slices.IndexFunc(c.Claims, func(claim Claim) bool { return len(claim.Stacks) > 0 }); i >= 0 {
+	if i := slices.IndexFunc(c.Claims, func(claim Claim) bool { return len(claim.Stacks) > 0 && claim.Kind != Code }); i >= 0 {
 		first := c.Claims[i].Stacks[0]
 		at, member, found = first.At-time.Millisecond, first.Member, c.Claims[i].AboutCrash()
 	}

@@ -51,9 +51,11 @@ func (c *Cause) Markdown() string {
 // details returns the lines that show a claim's stacks, the first one with its source code, and what wasn't synced.
 func (c Claim) details() (lines []string) {
 	for i, s := range c.Stacks {
-		lines = append(lines, fmt.Sprintf("%s at %s: %s", s.Member, Moment(s.At), s.Doing))
-		for _, f := range s.Frames[:min(len(s.Frames), framesShown)] {
-			lines = append(lines, "    "+f.String())
+		if s.Member != "" { // otherwise, it is only a place, which the claim has named
+			lines = append(lines, fmt.Sprintf("%s at %s: %s", s.Member, Moment(s.At), s.Doing))
+			for _, f := range s.Frames[:min(len(s.Frames), framesShown)] {
+				lines = append(lines, "    "+f.String())
+			}
 		}
 		if i == 0 && len(s.Frames) > 0 {
 			lines = append(lines, s.listing()...)

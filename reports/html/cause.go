@@ -78,7 +78,10 @@ func newCauseView(c *cause.Cause) *causeView {
 func first[T any](all []T, most int) []T { return all[:min(len(all), most)] }
 
 func newCauseStack(s cause.Stack) causeStack {
-	out := causeStack{Heading: fmt.Sprintf("%s at %s: %s", s.Member, story.When(s.At), s.Doing), Frames: first(s.Frames, framesShown)}
+	out := causeStack{Heading: "Source code", Frames: first(s.Frames, framesShown)}
+	if s.Member != "" {
+		out.Heading = fmt.Sprintf("%s at %s: %s", s.Member, story.When(s.At), s.Doing)
+	}
 	for _, l := range s.Source {
 		if len(s.Frames) > 0 && max(l.Number-s.Frames[0].Line, s.Frames[0].Line-l.Number) <= sourceShown/2 {
 			out.Source = append(out.Source, sourceLine{l, l.Number == s.Frames[0].Line})

@@ -176,7 +176,7 @@ func (y *Symptom) stacks() (all []claimedStack) {
 	}
 	for i := range y.Cause.Claims {
 		for _, s := range y.Cause.Claims[i].Stacks {
-			if len(s.Frames) > 0 && y.Cause.Claims[i].Kind != cause.Harmless { // that claim is about what this run didn't get to
+			if len(s.Frames) > 0 && s.Member != "" && y.Cause.Claims[i].Kind != cause.Harmless { // that claim is about what this run didn't get to
 				all = append(all, claimedStack{s, &y.Cause.Claims[i]})
 			}
 		}

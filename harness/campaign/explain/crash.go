@@ -14,11 +14,13 @@ import (
 // crashStudy repeats a run exactly up to one of its crashes, and changes that crash: it comes a little earlier or later, or spares a file.
 type crashStudy struct {
 	*lab
-	origin *run
-	death  cause.Death
-	at     time.Duration // the first moment at which the process no longer ran
-	synced string        // in all runs that move the crash
-	shaky  bool          // not every run with the original crash has the violation
+	origin   *run
+	death    cause.Death
+	at       time.Duration // the first moment at which the process no longer ran
+	together bool          // all members keep the files that are spared
+	synced   string        // in all runs that move the crash
+	recovery []cause.Claim // about the code that only runs after a harmful crash
+	shaky    bool          // not every run with the original crash has the violation
 }
 
 const (
@@ -45,6 +47,10 @@ func (l *lab) studyCrash(origin *run, d cause.Death) (claims []cause.Claim, key 
 		if !c.shows(c.at, scenarios.AllFiles) {
 			return c.lostChange(same)
 		}
+		if c.together = origin.diedWithOthers(d); c.together && !c.shows(c.at, scenarios.AllFiles) { // one member can't make up for the others
+			return c.lostChange(same)
+		}
+		c.together = false
 		c.synced = scenarios.AllFiles // an earlier power loss would drop other changes
 	}
 	first, found := c.edge(-1)
@@ -60,7 +66,7 @@ func (l *lab) studyCrash(origin *run, d cause.Death) (claims []cause.Claim, key 
 	if len(first.Stacks) == 0 {
 		key = ""
 	}
-	return claims, key
+	return append(claims, c.recovery...), key
 }
 
 // arm returns the runs in which the process dies at a moment, and which go on from there with other choices. Undisturbed runs would
@@ -70,6 +76,9 @@ func (c *crashStudy) arm(at time.Duration, synced string) *arm {
 	d.Calm = false
 	a := branchesOf(c.origin, at, d)
 	a.scenario.Timing.Crash = scenarios.Crash{Member: c.death.Member, Process: c.death.Number, At: a.scenario.Timing.Branch.At, Synced: synced}
+	if c.together {
+		a.scenario.Timing.Crash = scenarios.Crash{Member: scenarios.AllMembers, Process: c.death.Number, Synced: synced}
+	}
 	return a
 }
 
@@ -118,9 +127,12 @@ func (c *crashStudy) lostChange(same *arm) (claims []cause.Claim, key string) {
 			which = "Of several changes, the first"
 		}
 		frame, _ := tellingFrame(trace, first)
-		claim.Says = fmt.Sprintf("The violation needs %s to lose power before it has synced %s. %s was made in %s: it %s.",
-			first.Member, path, which, frame, first.Doing)
-		return []cause.Claim{claim}, "unsynced in " + functionsOf(claim.Stacks)
+		who := first.Member + " to lose power before it has"
+		if c.together {
+			who = "the members to lose power before they have"
+		}
+		claim.Says = fmt.Sprintf("The violation needs %s synced %s. %s was made in %s: it %s.", who, path, which, frame, first.Doing)
+		return append([]cause.Claim{claim}, c.studyRecovery(same, spared)...), "unsynced in " + functionsOf(claim.Stacks)
 	}
 	return nil, ""
 }
@@ -152,12 +164,15 @@ func (c *crashStudy) edge(direction time.Duration) (claim cause.Claim, found boo
 	claim.Trials = []cause.Trial{trial(bad.Rate, "runs with a crash at "+badAt), trial(good.Rate, "at "+goodAt)}
 	ran := bad.last // the run in which the member has lived longer
 	if direction < 0 {
-		claim.Kind, claim.Stacks = cause.Window, c.lastSteps(ran, moved(inside))
+		claim.Kind, claim.Stacks = cause.Window, c.lastSteps(ran, good.last, moved(inside))
 		claim.Says = fmt.Sprintf("A crash of %s at %s causes the violation, and a crash a millisecond earlier doesn't.", c.death.Member, badAt)
 	} else {
 		ran = good.last
-		claim.Kind, claim.Stacks = cause.Harmless, c.lastSteps(ran, moved(outside))
+		claim.Kind, claim.Stacks = cause.Harmless, c.lastSteps(ran, bad.last, moved(outside))
 		claim.Says = fmt.Sprintf("A crash of %s at %s still causes the violation, and a crash a millisecond later doesn't.", c.death.Member, badAt)
+	}
+	if c.recovery == nil {
+		c.recovery = c.studyRecovery(bad, good)
 	}
 	if len(claim.Stacks) > 0 {
 		frame, uses := tellingFrame(&ran.trace, claim.Stacks[0])
@@ -170,8 +185,9 @@ func (c *crashStudy) edge(direction time.Duration) (claim cause.Claim, found boo
 }
 
 // lastSteps returns what the process of a run did in the turn before it died at some moment. Changes of files come first, the rarest one
-// first, because those that the process makes all the time say least. The goroutines that were in the middle of something follow.
-func (c *crashStudy) lastSteps(r *run, at time.Duration) (stacks []cause.Stack) {
+// first, because those that the process makes all the time say least. The goroutines that were in the middle of something follow. Those
+// that the step has held up may have gone on by then, so they are taken from the run in which the process died a turn earlier.
+func (c *crashStudy) lastSteps(r, earlier *run, at time.Duration) (stacks []cause.Stack) {
 	uses, last := map[int]int{}, []cause.FileOperation(nil)
 	for _, op := range slices.Backward(r.trace.Files) {
 		uses[op.Place]++
@@ -184,7 +200,7 @@ func (c *crashStudy) lastSteps(r *run, at time.Duration) (stacks []cause.Stack) 
 	for _, op := range last[:min(len(last), mostStacks/2)] {
 		stacks = append(stacks, r.trace.StackOf(op))
 	}
-	for _, d := range r.trace.Deaths {
+	for _, d := range slices.Concat(earlier.trace.Deaths, r.trace.Deaths) {
 		if d.Process == c.death.Process {
 			for _, s := range slices.Concat(d.Busy, d.Waiting) {
 				if !slices.ContainsFunc(stacks, func(shown cause.Stack) bool { return outermost(shown) == outermost(s) }) { // the same goroutine

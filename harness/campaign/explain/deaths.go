@@ -66,6 +66,13 @@ func (r *run) lostPower(d cause.Death) bool {
 	})
 }
 
+// diedWithOthers reports whether other members died at about the same time as one did.
+func (r *run) diedWithOthers(d cause.Death) bool {
+	return slices.ContainsFunc(r.trace.Deaths, func(other cause.Death) bool {
+		return other.Member != d.Member && other.Number == d.Number && (other.At-d.At).Abs() < time.Second
+	})
+}
+
 // describe says what a member was doing when it died. unexplained says that no experiment has shown which part of that matters.
 func describe(origin *run, d cause.Death, unexplained bool) cause.Claim {
 	unsynced, lines := origin.unsynced(d.Process, d.At)

@@ -1,8 +1,8 @@
 // Package explain is the strategy that looks for the cause of a simulated violation, by repeating its run with one thing changed.
 //
-// It asks four questions. Does the violation need any disturbance of timing? From which moment on can it hardly be avoided? Which pause
-// near that moment makes it likelier with other seeds, too? And which step must a crash interrupt? Nothing here knows a store
-// or a bug, and a claim is only made if an experiment supports it.
+// It asks five questions. Does the violation need any disturbance of timing? From which moment on can it hardly be avoided? Which pause
+// near that moment makes it likelier with other seeds, too? Which step must a crash interrupt? And which code only runs with the violation?
+// Nothing here knows a store or a bug, and a claim is only made if an experiment supports it.
 package explain
 
 import (
@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -47,9 +48,10 @@ type Search struct {
 	done    Explained
 }
 
-// New returns a search that starts from a scenario with a seed that shows a bug. All its faults are at fixed times. The caller must Close it.
-func New(s *scenarios.Scenario, bug *symptom.Symptom) *Search {
-	search := &Search{lab: lab{bug: bug, seeds: s.Seed + firstFreshSeed}}
+// New returns a search that starts from a scenario with a seed that shows a bug. All its faults are at fixed times. code is that of its
+// server, and may be nil. The caller must Close the search.
+func New(s *scenarios.Scenario, bug *symptom.Symptom, code *coverage.Code) *Search {
+	search := &Search{lab: lab{bug: bug, code: code, seeds: s.Seed + firstFreshSeed, footprints: map[string][]footprint{}}}
 	search.resume, search.stop = iter.Pull(func(yield func(campaign.Job) bool) {
 		search.lab.yield = yield
 		search.done = search.lab.explain(*s)
@@ -142,6 +144,9 @@ func (l *lab) explain(s scenarios.Scenario) (e Explained) {
 	if timing.origin != origin { // the claims must be about the run that is kept
 		origin = timing.origin
 		crash = l.studyDeaths(origin)
+	}
+	if !timing.kept && crash.located == nil { // otherwise, it would mostly name what follows from the known cause
+		timing.claims = append(l.studyCode(), timing.claims...)
 	}
 	faults := l.studyFaults(origin, timing.rate)
 	e.Cause = l.conclude(slices.Concat(crash.located, timing.claims, faults, crash.seen)...)

@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -34,6 +35,9 @@ type world struct {
 	fault string
 	salt  uint64
 	took  time.Duration
+	// code is that of the server, and may be nil. marked says that one of its blocks only runs with the violation.
+	code   *coverage.Code
+	marked bool
 }
 
 const (
@@ -127,6 +131,7 @@ func (w world) run(root string, job campaign.Job) (*reports.Summary, error) {
 		result = checker.Result{Checker: "watch", Verdict: checker.Fail, Why: c.Why, Counterexample: []checker.Counterexample{c}}
 	}
 	files := map[string][]byte{cause.File: job.Files[cause.File]}
+	files[simulation.CountersFile] = countersOf(rand.New(rand.NewPCG(s.Seed+s.Timing.Branch.Seed, 1+w.salt)), w.marked && result.Verdict == checker.Fail)
 	files[cause.TraceFile], _ = json.Marshal(trace)
 	for name, content := range files {
 		if len(content) > 0 && run.Write(name, content) != nil {
@@ -151,7 +156,7 @@ func (w world) explain(t *testing.T) *Explained {
 	if err != nil {
 		t.Fatal(err)
 	}
-	search := New(s, &first.Symptoms[0])
+	search := New(s, &first.Symptoms[0], w.code)
 	defer search.Close()
 	var now time.Duration
 	c := campaign.Campaign{Clock: func() time.Duration { return now }, Run: func(_ context.Context, job campaign.Job) (*reports.Summary, error) {

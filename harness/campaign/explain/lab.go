@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -29,6 +30,7 @@ const (
 // lab carries out the runs of experiments.
 type lab struct {
 	bug    *symptom.Symptom
+	code   *coverage.Code // of the server; nil = it has no counters
 	yield  func(campaign.Job) bool
 	result campaign.Result // of the job that was yielded last
 	closed bool
@@ -39,19 +41,22 @@ type lab struct {
 	since   time.Duration // how much was spent when the budget began
 	until   time.Duration // the present step starts no run when this much is spent
 	unshown probe.Rate    // of the attempts to reproduce the violation
+
+	footprints map[string][]footprint // by the text of a scenario without its seed and its timing
 }
 
 // run is what an experiment keeps of one run.
 type run struct {
-	scenario scenarios.Scenario // without a trace
-	dir      string             // it only exists until the next run
-	meta     history.Meta
-	faults   []summary.Fault
-	judged   bool             // it shows the violation, or its check could have found it
-	symptom  *symptom.Symptom // nil = it doesn't show the violation
-	answered time.Duration    // when the first operation of its counterexample returned
-	exact    bool             // with the symptom that is being explained
-	trace    cause.Trace
+	scenario   scenarios.Scenario // without a trace
+	dir        string             // it only exists until the next run
+	meta       history.Meta
+	faults     []summary.Fault
+	judged     bool             // it shows the violation, or its check could have found it
+	symptom    *symptom.Symptom // nil = it doesn't show the violation
+	answered   time.Duration    // when the first operation of its counterexample returned
+	exact      bool             // with the symptom that is being explained
+	trace      cause.Trace
+	footprints []footprint // one, or none if the server has no counters
 }
 
 // carryOut waits for the result of a job. The result is empty if the search has been closed.
@@ -116,6 +121,7 @@ func (l *lab) try(s scenarios.Scenario) *run {
 	if trace, err := cause.ReadTrace(tried.dir); err == nil && trace != nil { // without one, there are only fewer candidates
 		tried.trace = *trace
 	}
+	l.noteCode(tried)
 	return tried
 }
 
@@ -139,10 +145,11 @@ func (l *lab) freshSeed() uint64 {
 // arm is one side of an experiment: runs that differ only in their seeds.
 type arm struct {
 	probe.Rate
-	scenario scenarios.Scenario
-	shown    *run // one with the violation, if possible with its own symptom; nil = there is none
-	last     *run // that has a verdict
-	unjudged int
+	scenario   scenarios.Scenario
+	shown      *run // one with the violation, if possible with its own symptom; nil = there is none
+	last       *run // that has a verdict
+	unjudged   int
+	footprints []footprint
 }
 
 // seedsOf returns an arm with other seeds of a scenario, and with some disturbances.
@@ -185,6 +192,7 @@ func (l *lab) fill(a *arm, runs int) *arm {
 			a.unjudged++
 			continue
 		}
+		a.footprints = append(a.footprints, r.footprints...)
 		if a.Runs, a.last = a.Runs+1, r; r.symptom != nil {
 			a.Shown++
 		}
@@ -207,14 +215,17 @@ const convincing = .05
 // likelier reports whether the violation is convincingly more common in one arm than in another.
 func likelier(with, without probe.Rate) bool { return chanceOfLead(with, without) <= convincing }
 
-// chanceOfLead returns the probability that an arm gets at least this many of both arms' violations, if the arms don't really differ
+// chanceOfLead is a trifle less than exactChance, so that rounding doesn't decide about a chance of exactly 1 in 20.
+func chanceOfLead(with, without probe.Rate) float64 { return exactChance(with, without) - 1e-9 }
+
+// exactChance returns the probability that an arm gets at least this many of both arms' violations, if the arms don't really differ
 // (Fisher's exact test).
-func chanceOfLead(with, without probe.Rate) (chance float64) {
+func exactChance(with, without probe.Rate) (chance float64) {
 	shown := with.Shown + without.Shown
 	for n := with.Shown; n <= min(shown, with.Runs); n++ {
 		chance += math.Exp(logChoose(with.Runs, n) + logChoose(without.Runs, shown-n) - logChoose(with.Runs+without.Runs, shown))
 	}
-	return chance - 1e-9 // so that rounding doesn't decide about a chance of exactly 1 in 20
+	return chance
 }
 
 func logChoose(n, k int) float64 {

@@ -54,7 +54,8 @@ const (
 func (h *Hunt) noteActivities(r campaign.Result, rare []string) {
 	sum := r.Summary
 	note := func(name, file string, operations int, node history.NodeID, at time.Duration) {
-		if at -= sum.Meta.LoadStart; at > 0 && at < sum.Meta.LoadEnd-sum.Meta.LoadStart {
+		taken := slices.ContainsFunc(sum.Faults, func(f summary.Fault) bool { return f.Start <= at && at <= f.End && needsAlone(f, node) })
+		if at -= sum.Meta.LoadStart; !taken && at > 0 && at < sum.Meta.LoadEnd-sum.Meta.LoadStart {
 			h.state.noteActivity(name, file, operations, &example{*r.Scenario, faultsBefore(sum, at), node, at, r.Took, rare})
 		}
 	}
@@ -73,6 +74,14 @@ func (h *Hunt) noteActivities(r campaign.Result, rare []string) {
 			note(afterCode+f.Name, "*", operationsAfterFault, f.Nodes[0], f.Start)
 		}
 	}
+}
+
+// needsAlone reports whether a strike at a member would spoil a fault. One that makes a new cluster must decide when members start, and one
+// that suspends a process must find it alive to resume it.
+func needsAlone(f summary.Fault, node history.NodeID) bool {
+	step := nemesis.Step{Fault: f.Name, Shape: f.Shape}
+	suspends := nemesis.Schedule{step}.Needs(nemesis.Processes) && !f.Does(history.Kills, history.Removes)
+	return step.Rebuilds() || suspends && slices.Contains(f.Nodes, node)
 }
 
 func (s *State) noteActivity(name, file string, operations int, e *example) {

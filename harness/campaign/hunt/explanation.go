@@ -24,7 +24,7 @@ func (h *Hunt) nextExperiment(f *Finding) (campaign.Job, bool) {
 		if err != nil { // Open has reported that
 			return campaign.Job{}, false
 		}
-		h.explanations[f] = explain.New(s, new(f.Symptom))
+		h.explanations[f] = explain.New(s, new(f.Symptom), h.opts.Code)
 	}
 	return h.explanations[f].Next()
 }

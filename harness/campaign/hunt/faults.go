@@ -54,7 +54,9 @@ func (sp *Space) events(nodes int) (all events) {
 func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (steps []scenarios.Step) {
 	var possible []nemesis.Fault
 	for _, f := range sp.Faults { // one that can do several things is drawn as often as that many others
-		possible = append(possible, slices.Repeat([]nemesis.Fault{f}, f.Variety(nodes))...)
+		if !needsProgram(f) { // those take long, so they are left to a few lives
+			possible = append(possible, slices.Repeat([]nemesis.Fault{f}, f.Variety(nodes))...)
+		}
 	}
 	kinds := some(d, possible, oneOf(d, 0, 1, 1, 2, 2, 2, 3, 3, 4))
 	if len(kinds) == 0 {

@@ -143,6 +143,7 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 func (h *Hunt) draw() *scenarios.Scenario {
 	for {
 		h.state.Begun++
+		h.space.version = h.state.Version
 		d, space := dice{seed.Seed(h.state.Seed).Stream("hunt steering", h.state.Begun)}, h.space
 		anything := h.state.Begun%10 == 0 // a tenth of the scenarios may have what findings need
 		if !anything {

@@ -24,6 +24,10 @@ var lives = []struct {
 	{.06, (*Space).duringUpkeep},
 	{.03, (*Space).brokenMinority},
 	{.06, (*Space).oneRequest},
+	{.05, (*Space).tornWrites},
+	{.02, (*Space).shrinkAndGrow},
+	{.015, (*Space).otherRelease},
+	{.01, (*Space).restored},
 	{.01, (*Space).rest},
 	{.01, (*Space).largeValues},
 }
@@ -54,7 +58,7 @@ func schedule(s *scenarios.Scenario, steps ...nemesis.Step) {
 // short draws a short fault that needs nothing of the other members, and false if the space has none.
 func (sp *Space) short(d dice, nodes int, election time.Duration) (nemesis.Step, bool) {
 	possible := slices.DeleteFunc(slices.Clone(sp.Faults), func(f nemesis.Fault) bool {
-		return f.Least > nodes || f.Needs(nemesis.Admin, nemesis.Upkeep, nemesis.Files) || f.Name == "crash-loop"
+		return f.Least > nodes || f.Needs(nemesis.Admin, nemesis.Upkeep, nemesis.Files) || needsProgram(f) || f.Name == "crash-loop"
 	})
 	if len(possible) == 0 {
 		return nemesis.Step{}, false
@@ -103,6 +107,31 @@ func (sp *Space) duringUpkeep(d dice, s *scenarios.Scenario, election time.Durat
 	upkeep.At, upkeep.For = d.span(election, 3*election), d.span(2*election, 6*election)
 	other.At = d.span(upkeep.At, upkeep.At+upkeep.For-10*time.Millisecond)
 	schedule(s, upkeep, other)
+}
+
+// shrinkAndGrow removes a majority of the members, one after the other, and lets the cluster grow again. A restart may come in between.
+func (sp *Space) shrinkAndGrow(d dice, s *scenarios.Scenario, election time.Duration) {
+	if sp.has("remove") && s.Target.Nodes >= 3 {
+		step := nemesis.Step{Fault: "remove", Target: "majority", Shape: "learner", At: d.span(election, 3*election), For: d.span(election, 4*election)}
+		steps := []nemesis.Step{step}
+		if restart, possible := sp.restart(d, step.At+step.For); possible {
+			steps = append(steps, restart)
+		}
+		schedule(s, steps...)
+	}
+}
+
+// tornWrites cuts the power several times while members write values of many sectors, of which only some survive.
+func (sp *Space) tornWrites(d dice, s *scenarios.Scenario, election time.Duration) {
+	if !sp.has("power-loss") || !sp.writing(s) {
+		return
+	}
+	s.Target.Nodes, s.Load.Keys.ValSize = sp.atMost(s, oneOf(d, 1, 3)), oneOf[units.Size](d, 1<<10, 3<<10, 9<<10)
+	var steps []nemesis.Step
+	for at := d.span(election, 2*election); len(steps) < 3; at += d.span(3*election, 4*election) {
+		steps = append(steps, nemesis.Step{Fault: "power-loss", Target: "all", Shape: "torn", At: at, For: 50 * time.Millisecond})
+	}
+	schedule(s, steps...)
 }
 
 // brokenMinority keeps one member away for the whole load, while other faults strike.
@@ -168,7 +197,7 @@ func (sp *Space) largeValues(d dice, s *scenarios.Scenario, _ time.Duration) {
 	if !possible || !sp.Etcd || sp.Nodes > 1 || !sp.writing(s) {
 		return
 	}
-	s.Target.Nodes, s.Target.SnapshotCount, s.Target.Assertions, s.Target.Front = 1, 5, false, ""
+	s.Target.Nodes, s.Target.SnapshotCount, s.Target.Assertions, s.Target.Front, s.Target.Variables = 1, 5, false, "", nil
 	s.Load.Keys.ValSize, s.Load.Keys.Live, s.Load.Rate, s.Load.Clients = largeValue, 8, leastRate, units.Count{N: 4}
 	schedule(s, step)
 }

@@ -40,6 +40,7 @@ type Space struct {
 
 	learned   *Learned // nil = the store isn't Unknown
 	simulated bool     // so waiting costs little
+	version   string   // of the store; "" = no run has shown it yet
 }
 
 // scenarioName is the name of every scenario of a hunt, and so of the folder with its runs.
@@ -63,7 +64,7 @@ func Workloads() (all []workloads.Workload) {
 // Faults returns those that a correct store survives, and that need no program but the server.
 func Faults() []nemesis.Fault {
 	return slices.DeleteFunc(slices.Clone(nemesis.All), func(f nemesis.Fault) bool {
-		return f.Name == "damage" || f.Needs(nemesis.Releases, nemesis.Snapshots)
+		return f.Name == "damage" || needsProgram(f)
 	})
 }
 
@@ -102,6 +103,7 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	if sp.Etcd {
 		sp.connect(d, s)
 	}
+	sp.lowerLimits(d, s)
 	sp.live(d, s, election)
 	s.Faults.Overtime = overtime * history.Tempo(election)
 	s.Checker.PowerCuts = sp.PowerCuts && d.chance(sp.powerCutShare()) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
@@ -110,13 +112,18 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	return s
 }
 
-// connect gives some scenarios TLS, or etcd's gateway between clients and members. Faults can't read encrypted messages.
+// connect gives some scenarios TLS, or one of etcd's proxies between clients and members. Faults can't read encrypted messages.
 func (sp *Space) connect(d dice, s *scenarios.Scenario) {
 	readsMessages := slices.ContainsFunc(harness.ExactSchedule(s), func(step nemesis.Step) bool {
 		return nemesis.Schedule{step}.Needs(nemesis.Messages) || step.On != "" && !strings.Contains(step.On, ":")
 	})
 	if s.Target.TLS = d.chance(.06) && !readsMessages; d.chance(.04) {
 		s.Target.Front = "gateway"
+		// The gRPC proxy has its own code for watches, whose bugs would take the time that is meant for the members.
+		watches := func(w workloads.Workload) bool { return w.Watches != nil && slices.Contains(s.Load.Workloads, w.Name) }
+		if !slices.ContainsFunc(sp.Workloads, watches) {
+			s.Target.Front = oneOf(d, "gateway", "grpc-proxy", "grpc-proxy")
+		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 func wholeSpace() *Space {
-	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: Faults(), Etcd: true, simulated: true}
+	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: append(Faults(), FaultsWithOtherPrograms()...), Etcd: true, simulated: true, version: "3.7.3"}
 }
 
 // Every scenario can be run from its file, and none blames a store for what is unsafe by design.
@@ -54,7 +54,11 @@ func TestScenariosVary(t *testing.T) {
 		note("minutes without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.For > time.Minute }))
 		note("large values", l.Keys.ValSize == largeValue)
 		note("TLS", s.Target.TLS)
-		note("a proxy", s.Target.Fronted())
+		note("the gateway", s.Target.Front == "gateway")
+		note("the gRPC proxy", s.Target.Front == "grpc-proxy")
+		note("lower limits", len(s.Target.Variables) > 0)
+		note("the usual limits", len(s.Target.Variables) == 0)
+		note("a cluster that shrinks to a minority", len(steps) > 0 && steps[0].Do == "remove" && steps[0].Target == "majority")
 		note("no fault", len(steps) == 0)
 		note("a time without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.Rate == 0 }))
 		note("a time with one operation", len(l.Mix) > 1 && slices.ContainsFunc(l.Mixes, func(c scenarios.MixChange) bool { return len(c.Mix) == 1 }))
@@ -81,6 +85,24 @@ func TestScenariosVary(t *testing.T) {
 	}
 	if missing := sp.unreached(parts); len(missing) > 0 {
 		t.Error("no scenario has", missing)
+	}
+}
+
+func TestTheOtherReleaseIsANeighbor(t *testing.T) {
+	for version, want := range map[string]string{"3.7.4": "3.6.17 downgrade upgrade", "3.5.2": "3.6.17 upgrade", "3.4.25": "3.5.36 upgrade", "": ""} {
+		sp := wholeSpace()
+		sp.version = version
+		s := sp.blank(diceOf(1, 1))
+		sp.otherRelease(diceOf(1, 1), s, time.Second)
+		got := s.Target.Upgrades
+		for _, step := range s.Faults.At {
+			if strings.HasSuffix(step.Do, "grade") {
+				got = append(got, step.Do)
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%q: got %v, want %s", version, got, want)
+		}
 	}
 }
 

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -69,5 +71,18 @@ func TestAHuntSteersAwayFromWhatItHas(t *testing.T) {
 	}
 	if steered == 0 || 2*steered > plain {
 		t.Errorf("%d scenarios have the known bug, and %d without steering; want some, and less than half as many", steered, plain)
+	}
+}
+
+func TestFaultsThatAStrikeWouldSpoil(t *testing.T) {
+	for name, want := range map[string]bool{"duty": true, "grey-leader": true, "lost-quorum": true, "kill": false, "remove": false, "replace": false, "defrag": false} {
+		fault, err := nemesis.Find(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := summary.Fault{Fault: history.Fault{Name: name, Nodes: []history.NodeID{"n1"}, Effects: fault.Effects("")}}
+		if got := needsAlone(f, "n1"); got != want {
+			t.Errorf("%s: got %t", name, got)
+		}
 	}
 }

@@ -25,6 +25,8 @@ func (r *Requests) Test(run string) (source []byte, whyNot error) {
 	switch {
 	case len(r.found.Faults.At) > 0:
 		return nil, errors.New("the bug needs faults")
+	case len(r.found.Target.Variables) > 0:
+		return nil, errors.New("the bug needs other values for variables in the server's code")
 	case !r.calm || needsTiming(r.found):
 		return nil, errors.New("the bug depends on timing")
 	case r.seeds < listSeeds:

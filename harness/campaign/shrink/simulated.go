@@ -48,7 +48,8 @@ func (s *Simulated) Next() (campaign.Job, bool) {
 		c.steps = nil
 	}
 	if !ok && s.load == nil {
-		s.load = &lighter{best: s.faults.best(), tries: s.attempts, reductions: reductionsOf(c.scenario.Load)}
+		reductions := append(withoutVariables(c.scenario.Target), reductionsOf(c.scenario.Load)...)
+		s.load = &lighter{best: s.faults.best(), tries: s.attempts, reductions: reductions}
 	}
 	if !ok {
 		c, ok = s.load.next()

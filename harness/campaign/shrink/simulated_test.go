@@ -48,3 +48,18 @@ func TestSimulatedShrinksFaultsAndLoad(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheVariablesThatMatterStay(t *testing.T) {
+	s := scenarios.Default()
+	s.Target.Variables = map[string]int{"a.first": 1, "a.needed": 2, "a.third": 3}
+	search, smallest := NewOfScenario(s, nil, 1), s
+	for job, more := search.Next(); more; job, more = search.Next() {
+		shown := job.Scenario.Target.Variables["a.needed"] == 2
+		if search.RecordShown(shown); shown {
+			smallest = job.Scenario
+		}
+	}
+	if left := smallest.Target.Variables; len(left) != 1 || len(s.Target.Variables) != 3 {
+		t.Errorf("%v are left, and the original has %v", left, s.Target.Variables)
+	}
+}
