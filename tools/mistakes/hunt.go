@@ -55,6 +55,9 @@ func (h hunt) news(baseline hunt, ignore *regexp.Regexp) (finding, bool) {
 	return finding{}, false
 }
 
+// earlierHunt is the name that the hunt in the unchanged server has beside that for a mistake.
+const earlierHunt = "unchanged"
+
 // examine hunts for one mistake until the hunt has a new finding, or has used its budget. It says how that ended.
 func (o *options) examine(ctx context.Context, s *server, m mistake, number int, baseline hunt) (outcome string, err error) {
 	undo, err := s.plant(m)
@@ -64,6 +67,9 @@ func (o *options) examine(ctx context.Context, s *server, m mistake, number int,
 	defer func() { err = errors.Join(err, undo()) }()
 	store := filepath.Join(o.work, fmt.Sprintf("seed-%d-mistake-%d", o.seed, number))
 	if err := os.RemoveAll(store); err != nil {
+		return "", err
+	}
+	if err := os.CopyFS(filepath.Join(store, "hunts", earlierHunt), os.DirFS(o.reached)); err != nil { // so its findings aren't explained again
 		return "", err
 	}
 	var args []string
@@ -99,7 +105,7 @@ func (o *options) examine(ctx context.Context, s *server, m mistake, number int,
 
 // outcomeIn says how the hunt in a store has ended; "" = it should go on.
 func (o *options) outcomeIn(store string, baseline hunt) string {
-	dirs, _ := filepath.Glob(filepath.Join(store, "hunts", "*")) // the pattern is right
+	dirs, _ := filepath.Glob(filepath.Join(store, "hunts", "[0-9]*")) // the pattern is right
 	if len(dirs) == 0 {
 		return ""
 	}

@@ -32,9 +32,10 @@ type world struct {
 	chance func(*scenarios.Scenario, scenarios.Disturbances) float64
 	// fault kills n1 at the moment decisive; "" = there is none. In the first run, a kill causes the violation if it comes between the two
 	// writes of crashWindow, and a power loss does if it drops the first of them.
-	fault string
-	salt  uint64
-	took  time.Duration
+	fault    string
+	together bool // n2 loses power, too, and the violation only needs one of them to drop the write
+	salt     uint64
+	took     time.Duration
 	// code is that of the server, and may be nil. marked says that one of its blocks only runs with the violation.
 	code   *coverage.Code
 	marked bool
@@ -112,8 +113,11 @@ func (w world) crashes(crash scenarios.Crash, trace *cause.Trace) bool {
 	write("store.begin", "new", crashWindow[0])
 	write("store.log", "log", decisive-time.Millisecond)
 	write("store.finish", "old", crashWindow[1])
+	if w.together {
+		trace.Deaths = append(trace.Deaths, cause.Death{Process: cause.Process{Member: "n2", Number: 1}, Began: -loadStart, At: at})
+	}
 	if w.fault == "power-loss" {
-		return crash.Synced != "new" && crash.Synced != scenarios.AllFiles
+		return w.together && crash.Member != scenarios.AllMembers || crash.Synced != "new" && crash.Synced != scenarios.AllFiles
 	}
 	return crashWindow[0] < at && at < crashWindow[1]
 }
@@ -296,5 +300,25 @@ func TestChanceOfLead(t *testing.T) {
 		if got := chanceOfLead(test.with, test.without); math.Abs(got-test.want) > 1e-6 {
 			t.Errorf("%v against %v: got %g, want %g", test.with, test.without, got, test.want)
 		}
+	}
+}
+
+func TestAPauseThatSlowSyncsCanReplaceIsNotTheCause(t *testing.T) {
+	slowMember := func(s *scenarios.Scenario, d scenarios.Disturbances) float64 {
+		if d.Sync > 0 {
+			return .7
+		}
+		return ifPaused(.9, guilty)(s, d)
+	}
+	e := world{chance: slowMember}.explain(t)
+	if text := e.Cause.Text(); e.Key != "" || !strings.Contains(text, "It also shows with slow syncs instead") {
+		t.Errorf("got the key %q and\n%s", e.Key, text)
+	}
+}
+
+func TestAPowerLossOfAllMembersSparesTheFileOnEach(t *testing.T) {
+	e := world{chance: always(0), fault: "power-loss", together: true}.explain(t)
+	if text := e.Cause.Text(); e.Key != "unsynced in store.begin" || !strings.Contains(text, "the members to lose power before they have synced new") {
+		t.Errorf("got the key %q and\n%s", e.Key, text)
 	}
 }

@@ -133,20 +133,25 @@ func (l *lab) located(needed []suspect, with, without *arm) timing {
 	t := timing{origin: with.shown, rate: with.Rate, kept: true, curve: l.when(with.shown, without.Rate)}
 	var keys []string
 	common := without.Shown*fewSeeds >= without.Runs
+	other, others := l.alsoProvokedBy(needed, with, without)
 	for i, s := range needed {
 		claim := cause.Claim{
 			Kind: s.kind, Says: fmt.Sprintf("The violation is much likelier if %s.", s), Stacks: s.inRun(t.origin, t.curve),
 			Trials: []cause.Trial{trial(with.Rate, "seeds with "+s.noun()), trial(without.Rate, "without")},
 		}
 		if len(needed) > 1 {
-			other := l.fill(seedsOf(with.scenario, only(needed[1-i])), fewSeeds)
+			alone := l.fill(seedsOf(with.scenario, only(needed[1-i])), fewSeeds)
 			claim.Says = fmt.Sprintf("This is one of two disturbances that together make the violation much likelier: %s.", s)
-			claim.Trials = []cause.Trial{trial(with.Rate, "seeds with both"), trial(other.Rate, "with only the other"), trial(without.Rate, "with neither")}
+			claim.Trials = []cause.Trial{trial(with.Rate, "seeds with both"), trial(alone.Rate, "with only the other"), trial(without.Rate, "with neither")}
 		}
-		if common {
+		switch {
+		case common:
 			claim.Says += " It often shows without that, too, so this provokes the bug, but may not be where it is."
+		case others != nil:
+			claim.Says += fmt.Sprintf(" It also shows with %s instead, so this provokes the bug, but may not be where it is.", other.noun())
+			claim.Trials = append(claim.Trials, trial(others.Rate, "with "+other.noun()))
 		}
-		if t.claims = append(t.claims, claim); s.kind == cause.Pause && !common { // many bugs need late messages or slow syncs
+		if t.claims = append(t.claims, claim); s.kind == cause.Pause && !common && others == nil { // many bugs need late messages or slow syncs
 			place := s.place()
 			keys = append(keys, strings.TrimSuffix(fmt.Sprintf("pause in %s:%d from %s", place.Function, place.Line, place.Caller), " from "))
 		}
@@ -154,6 +159,22 @@ func (l *lab) located(needed []suspect, with, without *arm) timing {
 	slices.Sort(keys)
 	t.key, t.claims = strings.Join(keys, " and "), t.curve.claims(t.origin, t.claims)
 	return t
+}
+
+// alsoProvokedBy returns a disturbance that can take the place of a single pause, with its runs, or no runs if there is none. Then the violation
+// only needs a member to be slow, and not to be overtaken at that line.
+func (l *lab) alsoProvokedBy(needed []suspect, with, without *arm) (suspect, *arm) {
+	if len(needed) > 1 || needed[0].kind != cause.Pause {
+		return suspect{}, nil
+	}
+	l.extend(.15)
+	for _, kind := range []cause.Kind{cause.SlowSync, cause.Late} {
+		other := suspect{kind: kind, length: needed[0].length}
+		if a := l.fill(seedsOf(with.scenario, only(other)), fewSeeds); a.Shown >= 2 && share(a.Rate) >= share(with.Rate)/2 && share(a.Rate) > share(without.Rate) {
+			return other, a
+		}
+	}
+	return suspect{}, nil
 }
 
 // notLocated is the claim about a violation that no disturbance has made likelier with other seeds.

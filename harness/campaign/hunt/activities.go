@@ -22,6 +22,8 @@ type Activity struct {
 	Operations int    `json:"operations"` // to be struck
 	Runs       int    `json:"runs"`       // that had it without being asked to
 	Strikes    int    `json:"strikes"`    // runs that were to interrupt it
+	// PowerCuts says that a run with it has been checked for a power cut at every moment.
+	PowerCuts bool `json:"power_cuts,omitempty"`
 
 	example *example // nil = no run of this call has had it
 }
@@ -63,6 +65,9 @@ func (h *Hunt) noteActivities(r campaign.Result, rare []string) {
 	if data, err := os.ReadFile(h.opts.Store.fileOf(sum.Meta.Run, harness.ActivitiesFile)); err == nil && json.Unmarshal(data, &found) == nil {
 		for _, a := range found {
 			note(a.File, a.File, a.Operations, a.Node, a.At)
+			if noted := h.state.Activities[a.File]; noted != nil && r.Scenario.Checker.PowerCuts {
+				noted.PowerCuts = true
+			}
 		}
 	}
 	for _, f := range sum.Faults {

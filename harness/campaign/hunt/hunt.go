@@ -47,6 +47,7 @@ type Hunt struct {
 	code         *Code           // what it says at the end
 	reductions   map[*Finding]*reduction
 	explanations map[*Finding]*explain.Search
+	explained    []*Finding                       // by other hunts in the store
 	running      map[*scenarios.Scenario]*Finding // jobs that reduce or explain a finding
 	space        *Space                           // with what has been learned
 	trial        *scenarios.Scenario              // of the calibration run that is under way
@@ -66,6 +67,9 @@ func Open(opts Options) (*Hunt, error) {
 	h := &Hunt{
 		opts: opts, state: state, reductions: map[*Finding]*reduction{}, explanations: map[*Finding]*explain.Search{},
 		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{},
+	}
+	if h.explained, err = opts.Store.explainedBesides(state); err != nil {
+		return nil, err
 	}
 	h.space = new(*opts.Space)
 	if h.space.simulated = opts.Simulated; h.space.Unknown {
@@ -114,17 +118,22 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 	return campaign.Job{Scenario: s, Fleeting: true}, true
 }
 
-// knownShare is how much time known bugs get, as a share of the time of the search.
+// knownShare is how much time familiar findings get, as a share of the time of the search.
 const knownShare = .1
 
+// familiar reports whether a finding is a known bug, or one that another hunt has explained.
+func (h *Hunt) familiar(f *Finding) bool {
+	return f.Known != nil || slices.ContainsFunc(h.explained, func(old *Finding) bool { return old.shownBy(&f.Symptom) })
+}
+
 // nextForFinding returns a job that shrinks or explains a finding, with that finding; nil = there is none now. New findings are shrunk and
-// explained before known bugs are, which only get a small share of the time until the search is over.
+// explained before familiar ones are, which only get a small share of the time until the search is over.
 func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 	for _, known := range []bool{false, true} {
 		if known && !searchOver && h.state.OnKnown > knownShare*h.state.Searching {
 			break
 		}
-		findings := slices.DeleteFunc(slices.Clone(h.state.Findings), func(f *Finding) bool { return (f.Known != nil) != known })
+		findings := slices.DeleteFunc(slices.Clone(h.state.Findings), func(f *Finding) bool { return h.familiar(f) != known })
 		for _, f := range findings {
 			if r := h.reductions[f]; r != nil && !r.busy {
 				return f, r.next(f)
@@ -186,7 +195,7 @@ func (h *Hunt) Record(r campaign.Result) error {
 	var err error
 	if f := h.running[r.Scenario]; f != nil {
 		delete(h.running, r.Scenario)
-		if h.state.Shrinking += r.Took.Seconds(); f.Known != nil {
+		if h.state.Shrinking += r.Took.Seconds(); h.familiar(f) {
 			h.state.OnKnown += r.Took.Seconds()
 		}
 		if h.explanations[f] != nil {

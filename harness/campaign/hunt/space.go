@@ -106,10 +106,14 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	sp.lowerLimits(d, s)
 	sp.live(d, s, election)
 	s.Faults.Overtime = overtime * history.Tempo(election)
-	s.Checker.PowerCuts = sp.PowerCuts && d.chance(sp.powerCutShare()) && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts &&
-		s.Load.Keys.ValSize < largeValue && !s.Target.TLS &&
-		!harness.ExactSchedule(s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep)
+	s.Checker.PowerCuts = d.chance(sp.powerCutShare()) && sp.canCutPower(s)
 	return s
+}
+
+// canCutPower reports whether a scenario can have the check of power cuts, and is small enough for it.
+func (sp *Space) canCutPower(s *scenarios.Scenario) bool {
+	return sp.PowerCuts && sp.powerCutShare() > 0 && work(s.Load, s.Target.Nodes) <= mostWorkWithPowerCuts && s.Load.Keys.ValSize < largeValue &&
+		!s.Target.TLS && !harness.ExactSchedule(s).Needs(nemesis.Disks, nemesis.Files, nemesis.Upkeep, nemesis.Releases)
 }
 
 // connect gives some scenarios TLS, or one of etcd's proxies between clients and members. Faults can't read encrypted messages.

@@ -55,7 +55,7 @@ type State struct {
 	Processor float64 `json:"processor_seconds"`
 	Searching float64 `json:"searching_seconds"`
 	Shrinking float64 `json:"shrinking_seconds"`
-	OnKnown   float64 `json:"known_bugs_seconds,omitempty"` // the part of Shrinking that went to known bugs
+	OnKnown   float64 `json:"known_bugs_seconds,omitempty"` // the part of Shrinking that went to known bugs, and to findings of earlier hunts
 
 	Findings   []*Finding           `json:"findings"`
 	Numbered   int                  `json:"numbered"`  // findings, with those that turned out to be others
@@ -135,6 +135,19 @@ func (s Store) hunts() (all []*State, err error) {
 	}
 	slices.SortStableFunc(all, func(a, b *State) int { return cmp.Or(a.Began.Compare(b.Began), strings.Compare(a.name, b.name)) })
 	return all, nil
+}
+
+// explainedBesides returns the findings whose causes other hunts than one have searched for.
+func (s Store) explainedBesides(own *State) (findings []*Finding, err error) {
+	all, err := s.hunts()
+	for _, h := range all {
+		for _, f := range h.Findings {
+			if h.name != own.name && f.Cause != nil {
+				findings = append(findings, f)
+			}
+		}
+	}
+	return findings, err
 }
 
 func (s Store) folder(h *State) string { return filepath.Join(s.Root, huntsFolder, h.name) }

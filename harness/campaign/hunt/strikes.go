@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -21,6 +22,9 @@ func (h *Hunt) strike(d dice) *scenarios.Scenario {
 	ways := slices.DeleteFunc(slices.Clone(nemesis.TrapSteps), func(s nemesis.Step) bool { return !h.space.has(s.Fault) })
 	if a == nil || len(ways) == 0 || !h.space.simulated {
 		return nil
+	}
+	if s := h.cutEverywhere(); s != nil {
+		return s
 	}
 	e, number := a.example, a.Strikes
 	a.Strikes++
@@ -51,6 +55,28 @@ func (h *Hunt) strike(d dice) *scenarios.Scenario {
 		return nil
 	}
 	return &s
+}
+
+// cutEverywhere returns a scenario that repeats the rarest activity which hasn't had the check of power cuts, or nil. That check tries all
+// of an activity's operations in one run, so it comes before single strikes.
+func (h *Hunt) cutEverywhere() *scenarios.Scenario {
+	names := slices.SortedStableFunc(slices.Values(slices.Sorted(maps.Keys(h.state.Activities))), func(a, b string) int {
+		return cmp.Compare(h.state.Activities[a].Runs, h.state.Activities[b].Runs)
+	})
+	for _, name := range names {
+		a := h.state.Activities[name]
+		if a.PowerCuts || a.example == nil || a.File != name { // the others don't begin with a file of their own
+			continue
+		}
+		s, p := a.example.scenario, sequel{steps: a.example.before, at: a.example.at}
+		s.Faults.At = stepsOf(p.steps)
+		lastFor(&s.Load, p.end()+history.Tempo(s.Target.Election))
+		if s.Checker.PowerCuts = h.space.canCutPower(&s); s.Checker.PowerCuts && s.Validate(harness.Names()) == nil {
+			a.PowerCuts = true // also if the activity doesn't come again
+			return &s
+		}
+	}
+	return nil
 }
 
 // spread returns the nth of some numbers, in an order that soon has some from all over their range.
@@ -111,11 +137,18 @@ func (p *sequel) add(step nemesis.Step) bool {
 	return true
 }
 
+// end returns when the activity has begun, and all steps are over.
+func (p *sequel) end() time.Duration {
+	end := p.at
+	for _, earlier := range p.steps {
+		end = max(end, earlier.At+earlier.For)
+	}
+	return end
+}
+
 // then adds a step after all others.
 func (p *sequel) then(step nemesis.Step) {
-	for _, earlier := range p.steps {
-		p.at = max(p.at, earlier.At+earlier.For)
-	}
+	p.at = p.end()
 	step.At, step.On = p.at, ""
 	p.add(step)
 }

@@ -5,9 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -83,6 +85,36 @@ func TestFaultsThatAStrikeWouldSpoil(t *testing.T) {
 		f := summary.Fault{Fault: history.Fault{Name: name, Nodes: []history.NodeID{"n1"}, Effects: fault.Effects("")}}
 		if got := needsAlone(f, "n1"); got != want {
 			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
+
+func TestAnActivityIsCheckedForPowerCutsOnce(t *testing.T) {
+	h := huntWith(4)
+	example := &h.state.Activities["db.tmp"].example.scenario
+	h.space.PowerCuts, example.Target.TLS, example.Load.Rate, example.Load.Stages = true, false, 50, nil
+	first, second := h.strike(diceOf(1, 1)), h.strike(diceOf(1, 2))
+	if !first.Checker.PowerCuts || len(first.Faults.At) != 1 || second.Checker.PowerCuts || !harness.ExactSchedule(second).Trapped() {
+		t.Errorf("got\n%s\nand then\n%s", first.Brief(), second.Brief())
+	}
+}
+
+func TestFindingsOfEarlierHuntsAreFamiliar(t *testing.T) {
+	finding := func(identity string, c *cause.Cause) *Finding {
+		return &Finding{Symptom: symptom.Symptom{Title: identity, Identity: symptom.Identity{Subject: "watches", Key: identity}, Shrunk: true}, Cause: c}
+	}
+	store := Store{Root: t.TempDir()}
+	earlier := &State{Schema: schema, Undecided: map[string]Undecided{}, Findings: []*Finding{finding("explained", &cause.Cause{}), finding("open", nil)}, name: "earlier"}
+	if err := store.save(earlier); err != nil {
+		t.Fatal(err)
+	}
+	h, err := Open(Options{Space: wholeSpace(), Store: store})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for identity, want := range map[string]bool{"explained": true, "open": false, "new": false} {
+		if got := h.familiar(finding(identity, nil)); got != want {
+			t.Errorf("%s: got %t", identity, got)
 		}
 	}
 }
