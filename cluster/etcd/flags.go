@@ -88,7 +88,7 @@ func (s *system) common(ctx context.Context, b *binary) (*flags, error) {
 		//
 		// The other settings keep the whole log as evidence, make watches report their progress often enough to check
 		// them, and split even a small compaction into several steps, so that it can be interrupted.
-		f.add(b.first("--max-wals"), 0)
+		f.add(b.first(maxWALsFlag), 0)
 		f.add(b.first("--watch-progress-notify-interval", "--experimental-watch-progress-notify-interval"), "500ms")
 		if spec.Vary == 0 && s.source == nil { // with much data, that would take hours
 			f.add(b.first("--compaction-batch-limit", "--experimental-compaction-batch-limit"), 20)

@@ -37,6 +37,7 @@ var rareSettings = []struct {
 	{"--warning-apply-duration", between(1, 20, "ms")},
 	{"--corrupt-check-time", between(1000, 5000, "ms")},
 	{"--compact-hash-check-time", between(500, 3000, "ms")},
+	{maxWALsFlag, between(1, 4, "")},
 }
 
 // gates are the features that a run may switch the other way, if the release has them.
@@ -49,7 +50,7 @@ func between(low, high float64, unit string) func(*rand.Rand) string {
 
 func always(value string) func(*rand.Rand) string { return func(*rand.Rand) string { return value } }
 
-const catchUpFlag = "--snapshot-catchup-entries"
+const catchUpFlag, maxWALsFlag = "--snapshot-catchup-entries", "--max-wals"
 
 // paces are times between heartbeats, and without them until an election.
 var paces = []struct{ heartbeat, election time.Duration }{
@@ -83,6 +84,7 @@ func (f *flags) vary(b *binary, spec cluster.Spec) (catchUp string) {
 	for _, s := range rareSettings {
 		if value := s.value(rng); rare() && len(spec.Upgrades) == 0 { // the next release may lack the flag
 			f.add(b.first(s.name), value)
+			f.given[flagName(s.name)] = true // so it keeps this value
 		}
 	}
 	switched := slices.DeleteFunc(slices.Clone(gates), func(gate string) bool {
