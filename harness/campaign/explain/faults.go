@@ -23,7 +23,7 @@ func (l *lab) studyFaults(origin *run, rate probe.Rate) (claims []cause.Claim) {
 		d.Calm = true // as when the rate was measured
 		if without := l.fill(seedsOf(s, d), fewSeeds); likelier(rate, without.Rate) {
 			claims = append(claims, cause.Claim{
-				Kind: cause.Fault, Says: fmt.Sprintf("The violation needs the fault %q.", harness.ScheduledAs(steps[i])),
+				Kind: cause.Fault, Says: fmt.Sprintf("In this scenario, the violation needs the fault %q.", harness.ScheduledAs(steps[i])),
 				Trials: []cause.Trial{trial(rate, "seeds with it"), trial(without.Rate, "without")},
 			})
 		}

@@ -81,12 +81,12 @@ func (h *Hunt) noteActivities(r campaign.Result, rare []string) {
 	}
 }
 
-// needsAlone reports whether a strike at a member would spoil a fault. One that makes a new cluster must decide when members start, and one
-// that suspends a process must find it alive to resume it.
+// needsAlone reports whether a strike at a member would spoil a fault. One that makes a new cluster must decide when members start. One that
+// suspends a process must find it alive to resume it, and one that fills the store needs the member's answer.
 func needsAlone(f summary.Fault, node history.NodeID) bool {
 	step := nemesis.Step{Fault: f.Name, Shape: f.Shape}
 	suspends := nemesis.Schedule{step}.Needs(nemesis.Processes) && !f.Does(history.Kills, history.Removes)
-	return step.Rebuilds() || suspends && slices.Contains(f.Nodes, node)
+	return step.Rebuilds() || (suspends || f.Does(history.Fills)) && slices.Contains(f.Nodes, node)
 }
 
 func (s *State) noteActivity(name, file string, operations int, e *example) {

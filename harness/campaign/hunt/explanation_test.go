@@ -23,7 +23,7 @@ func TestFindingsAreShownAndThenExplained(t *testing.T) {
 	}
 	for _, f := range h.state.Findings {
 		issue, _ := os.ReadFile(x.store.path(h.state, f, ".md"))
-		if f.Cause == nil || !strings.Contains(string(issue), "The violation needs the fault") {
+		if f.Cause == nil || !strings.Contains(string(issue), "the violation needs the fault") {
 			t.Errorf("finding %d has the cause %v, and this text:\n%s", f.Number, f.Cause, issue)
 		}
 	}
