@@ -269,9 +269,14 @@ func (s *survey) database(at time.Duration, rng *rand.Rand) error {
 		return nil
 	}
 	received := filepath.Join(dir, filepath.FromSlash(s.folder), "snap", fmt.Sprintf("%016x.snap.db", snapshot.Index))
-	if _, err := os.Stat(received); errors.Is(err, fs.ErrNotExist) {
-		s.damage(at, fmt.Sprintf("the database ends at entry %d, before the snapshot at entry %d, whose database is missing", content.Index, snapshot.Index))
+	state := "missing"
+	if _, err := os.Stat(received); err == nil {
+		if got, err := readImage(received); err == nil && got.Index >= snapshot.Index {
+			return nil
+		}
+		state = "incomplete"
 	}
+	s.damage(at, fmt.Sprintf("the database ends at entry %d, before the snapshot at entry %d, whose database is %s", content.Index, snapshot.Index, state))
 	return nil
 }
 

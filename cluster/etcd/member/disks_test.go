@@ -318,9 +318,16 @@ func TestDisksBeforeTheStart(t *testing.T) {
 	}
 }
 
-// A member that gets the leader's database must sync its folder before the log names the snapshot.
-func TestDisksFindAFolderThatIsNotSynced(t *testing.T) {
-	for _, syncs := range []bool{false, true} {
+// A member that gets the leader's database must sync the file and its folder before the log names the snapshot.
+func TestDisksFindAReceivedDatabaseThatIsNotSynced(t *testing.T) {
+	leader := newWriter(t)
+	grow(leader.dir, 1, 99)
+	leader.close()
+	received, err := os.ReadFile(filepath.Join(leader.dir, "member", "snap", "db"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for unsynced, want := range map[string]string{"nothing": "", "file": "is incomplete", "folder": "is missing"} {
 		w := newWriter(t)
 		grow(w.dir, 1, 10)
 		tr := trace(t, w.dir)
@@ -328,9 +335,12 @@ func TestDisksFindAFolderThatIsNotSynced(t *testing.T) {
 		tr.look(0, true)
 		tr.at = 1
 		tr.add(writelog.Op{Kind: writelog.Create, Path: "member/snap/tmp"})
-		tr.add(writelog.Op{Kind: writelog.Sync, Path: "member/snap/tmp"})
+		tr.add(writelog.Op{Kind: writelog.Write, Path: "member/snap/tmp", Data: received})
+		if unsynced != "file" {
+			tr.add(writelog.Op{Kind: writelog.Sync, Path: "member/snap/tmp"})
+		}
 		tr.add(writelog.Op{Kind: writelog.Rename, Path: "member/snap/tmp", To: fmt.Sprintf("member/snap/%016x.snap.db", 100)})
-		if syncs {
+		if unsynced != "folder" {
 			tr.add(writelog.Op{Kind: writelog.SyncDir, Path: "member/snap"})
 		}
 		w.snapshot(100, 1)
@@ -338,8 +348,8 @@ func TestDisksFindAFolderThatIsNotSynced(t *testing.T) {
 		tr.look(2, true)
 		w.close()
 		damage := tr.survey(1).Damage
-		if found := len(damage) == 1 && damage[0].At == 2; syncs && len(damage) > 0 || !syncs && !found {
-			t.Errorf("folder synced: %v; damage: %v", syncs, damage)
+		if found := len(damage) == 1 && damage[0].At == 2 && strings.HasSuffix(damage[0].Why, want); want == "" && len(damage) > 0 || want != "" && !found {
+			t.Errorf("not synced: %s; damage: %v", unsynced, damage)
 		}
 	}
 }

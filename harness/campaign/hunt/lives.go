@@ -20,7 +20,7 @@ var lives = []struct {
 	change func(sp *Space, d dice, s *scenarios.Scenario, election time.Duration)
 }{
 	{.04, (*Space).outage},
-	{.06, (*Space).catchUp},
+	{.08, (*Space).catchUp},
 	{.06, (*Space).duringUpkeep},
 	{.03, (*Space).brokenMinority},
 	{.06, (*Space).oneRequest},
@@ -94,7 +94,11 @@ func (sp *Space) catchUp(d dice, s *scenarios.Scenario, election time.Duration) 
 	s.Load.Rate, s.Load.Timeout = max(s.Load.Rate, 80), 100*time.Millisecond
 	away := nemesis.Step{Fault: "partition", Shape: "isolate", Target: "n2", At: d.span(election/2, 2*election), For: time.Second + 2*election}
 	again.Target, again.At, again.On = away.Target, away.At+away.For, oneOf(d, awaited...)
-	schedule(s, away, again)
+	if s.Checker.PowerCuts = sp.PowerCuts && d.chance(.4); s.Checker.PowerCuts { // that check strikes at every moment
+		schedule(s, away)
+	} else {
+		schedule(s, away, again)
+	}
 }
 
 // duringUpkeep has a fault strike while the cluster shrinks or grows, or while the store is full.

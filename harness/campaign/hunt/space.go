@@ -106,7 +106,7 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	sp.lowerLimits(d, s)
 	sp.live(d, s, election)
 	s.Faults.Overtime = overtime * history.Tempo(election)
-	s.Checker.PowerCuts = d.chance(sp.powerCutShare()) && sp.canCutPower(s)
+	s.Checker.PowerCuts = (s.Checker.PowerCuts || d.chance(sp.powerCutShare())) && sp.canCutPower(s)
 	return s
 }
 
