@@ -17,7 +17,7 @@ var API = Workload{
 	}},
 	Share: func(Params) any { return &apiShared{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
-		g := &api{Params: p, apiShared: shared.(*apiShared), rng: rng, mix: p.chooser(), values: p.writer(worker), seen: view{}}
+		g := &api{Params: p, apiShared: shared.(*apiShared), rng: rng, mix: p.chooser(), values: p.writer(worker), seen: view{}, bold: worker%4 == 3}
 		return g.next
 	},
 }
@@ -41,9 +41,16 @@ type api struct {
 	mix    chooser
 	values writer
 	seen   view
+	bold   bool // it often uses rare options, or some combinations of them would hardly ever be sent
 }
 
-func (g *api) one(n int) bool { return g.rng.IntN(n) == 0 }
+// one is true once in n times, and for a bold worker at least once in three.
+func (g *api) one(n int) bool {
+	if g.bold {
+		n = min(n, 3)
+	}
+	return g.rng.IntN(n) == 0
+}
 
 func (g *api) key() string { return numbered("api/", g.rng.IntN(g.Keys), 1) }
 
