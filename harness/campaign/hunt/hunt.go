@@ -47,7 +47,7 @@ type Hunt struct {
 	code         *Code           // what it says at the end
 	reductions   map[*Finding]*reduction
 	explanations map[*Finding]*explain.Search
-	explained    []*Finding                       // by other hunts in the store
+	others       []*State                         // the other hunts in the store
 	running      map[*scenarios.Scenario]*Finding // jobs that reduce or explain a finding
 	space        *Space                           // with what has been learned
 	trial        *scenarios.Scenario              // of the calibration run that is under way
@@ -68,9 +68,10 @@ func Open(opts Options) (*Hunt, error) {
 		opts: opts, state: state, reductions: map[*Finding]*reduction{}, explanations: map[*Finding]*explain.Search{},
 		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{},
 	}
-	if h.explained, err = opts.Store.explainedBesides(state); err != nil {
+	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err
 	}
+	h.others = slices.DeleteFunc(h.others, func(other *State) bool { return other.name == state.name })
 	h.space = new(*opts.Space)
 	if h.space.simulated = opts.Simulated; h.space.Unknown {
 		state.Learned = cmp.Or(state.Learned, &Learned{})
@@ -121,9 +122,12 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 // knownShare is how much time familiar findings get, as a share of the time of the search.
 const knownShare = .1
 
-// familiar reports whether a finding is a known bug, or one that another hunt has explained.
+// familiar reports whether a finding is a known bug, or one that another hunt has explained in the same release of the store.
 func (h *Hunt) familiar(f *Finding) bool {
-	return f.Known != nil || slices.ContainsFunc(h.explained, func(old *Finding) bool { return old.shownBy(&f.Symptom) })
+	explains := func(old *Finding) bool { return old.Cause != nil && old.shownBy(&f.Symptom) }
+	return f.Known != nil || slices.ContainsFunc(h.others, func(other *State) bool {
+		return other.Store == h.state.Store && other.Version == h.state.Version && slices.ContainsFunc(other.Findings, explains)
+	})
 }
 
 // nextForFinding returns a job that shrinks or explains a finding, with that finding; nil = there is none now. New findings are shrunk and

@@ -34,6 +34,10 @@ var lives = []struct {
 
 // live gives some scenarios one of the lives.
 func (sp *Space) live(d dice, s *scenarios.Scenario, election time.Duration) {
+	if sp.onlyOtherPrograms() { // no ordinary scenario has those
+		oneOf(d, sp.otherRelease, sp.restored)(d, s, election)
+		return
+	}
 	left := d.Float64()
 	for _, life := range lives {
 		if left -= life.share; left < 0 {
@@ -113,9 +117,9 @@ func (sp *Space) duringUpkeep(d dice, s *scenarios.Scenario, election time.Durat
 	schedule(s, upkeep, other)
 }
 
-// shrinkAndGrow removes a majority of the members, one after the other, and lets the cluster grow again. A restart may come in between.
+// shrinkAndGrow removes a majority of the members, one after the other, and lets the cluster grow again. A restart may follow.
 func (sp *Space) shrinkAndGrow(d dice, s *scenarios.Scenario, election time.Duration) {
-	if sp.has("remove") && s.Target.Nodes >= 3 {
+	if sp.Etcd && sp.has("remove") && s.Target.Nodes >= 3 {
 		step := nemesis.Step{Fault: "remove", Target: "majority", Shape: "learner", At: d.span(election, 3*election), For: d.span(election, 4*election)}
 		steps := []nemesis.Step{step}
 		if restart, possible := sp.restart(d, step.At+step.For); possible {

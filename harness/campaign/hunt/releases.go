@@ -17,6 +17,11 @@ func FaultsWithOtherPrograms() []nemesis.Fault {
 
 func needsProgram(f nemesis.Fault) bool { return f.Needs(nemesis.Releases, nemesis.Snapshots) }
 
+// onlyOtherPrograms reports whether the space has such faults, and no others.
+func (sp *Space) onlyOtherPrograms() bool {
+	return len(sp.Faults) > 0 && !slices.ContainsFunc(sp.Faults, func(f nemesis.Fault) bool { return !needsProgram(f) })
+}
+
 // latestReleases are the last known releases of the branches that members can be upgraded or downgraded to, by their minor versions.
 var latestReleases = map[int]string{5: "3.5.36", 6: "3.6.17", 7: "3.7.4"}
 

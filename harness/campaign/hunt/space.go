@@ -75,7 +75,9 @@ func (sp *Space) names() string {
 		names += " " + w.Name
 	}
 	for _, f := range sp.Faults {
-		names += " " + f.Name
+		if !needsProgram(f) || sp.onlyOtherPrograms() { // beside others, they are too rare to count, and stored hunts lack them
+			names += " " + f.Name
+		}
 	}
 	return names
 }

@@ -127,3 +127,18 @@ func TestAHuntGoesPastItsFindings(t *testing.T) {
 		t.Error(left)
 	}
 }
+
+func TestFaultsWithOtherPrograms(t *testing.T) {
+	whole, without, only := wholeSpace(), wholeSpace(), wholeSpace()
+	without.Faults, only.Faults = Faults(), FaultsWithOtherPrograms()
+	if whole.names() != without.names() {
+		t.Errorf("a stored hunt can't be continued in %s", whole.names())
+	}
+	drawn := 0
+	for n := range 20 {
+		drawn += min(1, len(only.Scenario(1, n).Faults.At))
+	}
+	if drawn < 15 {
+		t.Errorf("only %d of 20 scenarios have one of the faults that were asked for", drawn)
+	}
+}

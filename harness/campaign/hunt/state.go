@@ -137,19 +137,6 @@ func (s Store) hunts() (all []*State, err error) {
 	return all, nil
 }
 
-// explainedBesides returns the findings whose causes other hunts than one have searched for.
-func (s Store) explainedBesides(own *State) (findings []*Finding, err error) {
-	all, err := s.hunts()
-	for _, h := range all {
-		for _, f := range h.Findings {
-			if h.name != own.name && f.Cause != nil {
-				findings = append(findings, f)
-			}
-		}
-	}
-	return findings, err
-}
-
 func (s Store) folder(h *State) string { return filepath.Join(s.Root, huntsFolder, h.name) }
 
 // fileOf returns the path of a file of a run.

@@ -117,4 +117,7 @@ func TestFindingsOfEarlierHuntsAreFamiliar(t *testing.T) {
 			t.Errorf("%s: got %t", identity, got)
 		}
 	}
+	if h.state.Version = "2.0"; h.familiar(finding("explained", nil)) {
+		t.Error("a finding of another release is familiar")
+	}
 }
