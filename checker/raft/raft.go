@@ -151,9 +151,11 @@ func (r *raft) onMajority(w *check.Window) {
 	if r.History.Meta.Front == "" { // otherwise, some of the evidence is about proxies
 		members = max(members, len(r.History.Evidence))
 	}
+	gone := r.notAddedAgain()
+	members -= len(gone)
 	last, without := r.lastCommitted(said), []history.NodeID(nil)
 	for i := range r.logs {
-		if last.exists() && !r.logs[i].has(last) {
+		if last.exists() && !r.logs[i].has(last) && !gone[r.logs[i].Node] {
 			without = append(without, r.logs[i].Node)
 		}
 	}
@@ -161,6 +163,17 @@ func (r *raft) onMajority(w *check.Window) {
 		r.Fail(verdict.Of("not-on-majority"), fmt.Sprintf("entry %d, %s, was committed but is missing on %s, %d of %d members", last.index, entryText(last.whole()),
 			verdict.NodeList(without), len(without), members), r.askedFor(w, last.whole())).Show(entriesAt(r.logs, last.index))
 	}
+}
+
+// notAddedAgain returns the members that a fault has removed from the cluster, and has failed to add again.
+func (r *raft) notAddedAgain() map[history.NodeID]bool {
+	gone := map[history.NodeID]bool{}
+	for _, f := range r.History.Faults {
+		for i := 0; i < len(f.Nodes) && f.Does(history.Removes) && f.HealFailed(); i++ {
+			gone[f.Nodes[i]] = true
+		}
+	}
+	return gone
 }
 
 // leaderCompleteness: what was committed in a term is in the log of every leader of a later term.

@@ -76,6 +76,10 @@ func (f *Files) readWAL(dir string) {
 		f.note("%s: no write-ahead log", dir)
 		return
 	}
+	if rest := afterLastGap(segments); len(rest) < len(segments) {
+		f.note("the write-ahead log lacks the segment before %s, so only the rest is read", filepath.Base(rest[0]))
+		segments = rest
+	}
 	for _, segment := range segments {
 		file, err := os.Open(segment)
 		if err != nil {
@@ -94,6 +98,20 @@ func (f *Files) readWAL(dir string) {
 	}
 	f.Member, f.Cluster, f.WAL = log.member, log.cluster, log.finish()
 	f.kept = log.kept
+}
+
+// afterLastGap returns the last segments whose numbers follow each other. A power loss can bring back some of the segments that a member
+// has removed, but not others.
+func afterLastGap(segments []string) []string {
+	number := func(segment string) (n uint64) {
+		_, _ = fmt.Sscanf(filepath.Base(segment), "%016x-", &n) // another name counts as 0, and reading it fails
+		return n
+	}
+	first := len(segments) - 1
+	for first > 0 && number(segments[first]) <= number(segments[first-1])+1 {
+		first--
+	}
+	return segments[first:]
 }
 
 // eachRecord reads the log from its beginning, until its end or the first error.

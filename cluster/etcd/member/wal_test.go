@@ -146,6 +146,13 @@ func TestReadWALSegments(t *testing.T) {
 	if f := Read(w.dir); f.WAL.First <= 1 || f.WAL.Entries[len(f.WAL.Entries)-1].Index != 200 {
 		t.Errorf("from %d: %q", f.WAL.First, f.Notes)
 	}
+	// After a gap, it is the end that counts.
+	if err := os.Remove(segments[2]); err != nil {
+		t.Fatal(err)
+	}
+	if f := Read(w.dir); f.WAL.Entries[len(f.WAL.Entries)-1].Index != 200 || len(f.Notes) != 1 || !strings.Contains(f.Notes[0], "lacks the segment before") {
+		t.Errorf("from %d: %q", f.WAL.First, f.Notes)
+	}
 }
 
 // After a crash or damage, everything before it is read, and a note names the place.
