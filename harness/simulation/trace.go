@@ -168,6 +168,8 @@ func (d descriptors) operation(n *note) (cause.FileOperation, bool) {
 		return cause.FileOperation{Call: cause.Open, Path: d[n.A]}, true
 	case wire.Wrote:
 		return cause.FileOperation{Call: cause.Write, Path: d[n.A], Bytes: n.B}, n.B > 0
+	case wire.Removed:
+		return cause.FileOperation{Call: cause.Remove, Path: cleanPath(first)}, true
 	case wire.Synced:
 		return cause.FileOperation{Call: cause.Sync, Path: d[n.A], Took: time.Duration(n.At - n.B)}, true
 	}

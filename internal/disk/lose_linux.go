@@ -15,16 +15,22 @@ import (
 // restore drops what isn't synced. With rng, some of it survives. It returns the number of changed parts of files and of changed names,
 // how many of them are lost, and the number of files with changed parts.
 func (u *undo) restore(rng *rand.Rand) (unsynced, lost, files int, err error) {
+	// Each file has its own luck, and so have the names. Otherwise, sparing one file would change what is left of everything else.
+	luckOf := func(uint64) *rand.Rand { return nil }
+	if rng != nil {
+		seed := rng.Uint64()
+		luckOf = func(number uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, number)) }
+	}
 	var errs []error
 	for _, file := range u.files {
-		changed, dropped, err := file.restore(durable.NewTear(rng))
+		changed, dropped, err := file.restore(durable.NewTear(luckOf(file.number)))
 		errs = append(errs, err)
 		if changed > 0 {
 			files++
 		}
 		unsynced, lost = unsynced+changed, lost+dropped
 	}
-	kept, dropped := u.names.Cut(rng)
+	kept, dropped := u.names.Cut(luckOf(0))
 	for _, c := range slices.Backward(dropped) {
 		errs = append(errs, c.How.revert())
 	}

@@ -1,6 +1,8 @@
 package disk
 
 import (
+	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -94,5 +96,40 @@ func TestAPowerLossSparesOneFile(t *testing.T) {
 	err := d.Lose(levers.PowerCut{})
 	if files, _ := os.ReadDir(d.Folder); err != nil || len(files) != 1 || files[0].Name() != "spared" {
 		t.Errorf("got the files %v (%v)", files, err)
+	}
+}
+
+// An experiment that spares a file must change nothing else.
+func TestSparingAFileLeavesTheLuckOfOthers(t *testing.T) {
+	left := func(spared string, seed uint64) string {
+		d := Direct{New(Options{Folder: t.TempDir(), Undo: t.TempDir()})}
+		names := []string{"first", "second"}
+		for _, name := range names {
+			create(d, name)
+		}
+		d.Settle()
+		for _, name := range names {
+			file, err := os.OpenFile(filepath.Join(d.Folder, name), os.O_RDWR, 0)
+			if err == nil {
+				err = d.undo.touch(int(file.Fd()), 0, 8192)
+			}
+			if err == nil {
+				_, err = file.Write(bytes.Repeat([]byte{'x'}, 8192))
+			}
+			if err = errors.Join(err, file.Close()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		d.Spare(filepath.Join(d.Folder, spared))
+		if err := d.Lose(levers.PowerCut{Torn: true, Seed: seed}); err != nil {
+			t.Fatal(err)
+		}
+		content, _ := os.ReadFile(filepath.Join(d.Folder, "second"))
+		return string(content)
+	}
+	for seed := range uint64(8) {
+		if left("first", seed) != left("none", seed) {
+			t.Errorf("seed %d: sparing the first file has changed what is left of the second", seed)
+		}
 	}
 }

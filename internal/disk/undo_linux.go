@@ -21,7 +21,8 @@ const pageBytes = durable.PageBytes
 // undo remembers how files and names were when they were last synced.
 type undo struct {
 	folder  string     // for removed files, which may come back
-	files   []*changed // in the order of their first changes, so that a seed repeats what a power loss leaves
+	files   []*changed // in the order of their first changes
+	touched uint64     // how many there have been
 	names   durable.Names[rename]
 	renamed bool // a name has changed since the last sync of anything
 	serial  int
@@ -29,10 +30,11 @@ type undo struct {
 
 // changed is a file with changes that aren't synced.
 type changed struct {
-	inode uint64
-	file  *os.File
-	size  int64            // when it was last synced
-	pages map[int64][]byte // how the changed pages were then; nil = beyond the end
+	number uint64 // among those, from 1
+	inode  uint64
+	file   *os.File
+	size   int64            // when it was last synced
+	pages  map[int64][]byte // how the changed pages were then; nil = beyond the end
 }
 
 // rename is a change of names: what was at from is now at to. from is "" if nothing was moved there.
@@ -55,7 +57,8 @@ func (u *undo) touch(fd int, offset, length int64) error {
 			return err
 		}
 		i = len(u.files)
-		u.files = append(u.files, &changed{inode: info.Ino, file: file, size: info.Size, pages: map[int64][]byte{}})
+		u.touched++
+		u.files = append(u.files, &changed{number: u.touched, inode: info.Ino, file: file, size: info.Size, pages: map[int64][]byte{}})
 	}
 	c := u.files[i]
 	data := int64(-1) // where the next data begins; everything before it is zeros

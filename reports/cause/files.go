@@ -28,6 +28,7 @@ const (
 	Write  Call = "write"
 	Sync   Call = "sync"
 	Rename Call = "rename"
+	Remove Call = "remove"
 )
 
 // String says what the operation did.
@@ -37,6 +38,8 @@ func (op FileOperation) String() string {
 		return fmt.Sprintf("wrote %d bytes to %s", op.Bytes, name)
 	case op.Call == Rename:
 		return fmt.Sprintf("renamed %s to %s in the directory %s", path.Base(op.From), name, path.Base(path.Dir(op.Path)))
+	case op.Call == Remove:
+		return fmt.Sprintf("removed %s from the directory %s", name, path.Base(path.Dir(op.Path)))
 	case op.Call == Open:
 		return "opened " + name
 	case op.Path == "":
@@ -46,9 +49,9 @@ func (op FileOperation) String() string {
 	}
 }
 
-// ToSync returns the file or directory whose sync makes a write or a rename durable.
+// ToSync returns the file or directory whose sync makes a change durable.
 func (op FileOperation) ToSync() string {
-	if op.Call == Rename {
+	if op.Call == Rename || op.Call == Remove {
 		return path.Dir(op.Path)
 	}
 	return op.Path
@@ -60,7 +63,8 @@ func (t *Trace) StackOf(op FileOperation) Stack {
 }
 
 // Unsynced returns the changes that a process had made by some time, and that no sync had followed: the last write to each file, and the last
-// rename that each place has made in each directory. The latest comes first. A write has the bytes of all writes since the file's last sync.
+// rename or removal that each place has made in each directory. The latest comes first. A write has the bytes of all writes since the file's
+// last sync.
 func (t *Trace) Unsynced(by Process, at time.Duration) (changes []FileOperation) {
 	drop := func(fits func(FileOperation) bool) { changes = slices.DeleteFunc(changes, fits) }
 	for _, op := range t.Files {
@@ -77,9 +81,9 @@ func (t *Trace) Unsynced(by Process, at time.Duration) (changes []FileOperation)
 			changes = append(changes, op)
 		case Sync:
 			drop(func(c FileOperation) bool { return (op.Path == "" || c.ToSync() == op.Path) && c.At <= op.At-op.Took })
-		case Rename:
+		case Rename, Remove:
 			drop(func(c FileOperation) bool { return written(c) || c.Place == op.Place && c.ToSync() == op.ToSync() })
-			if i := slices.IndexFunc(changes, func(c FileOperation) bool { return c.Call == Write && c.Path == op.From }); i >= 0 {
+			if i := slices.IndexFunc(changes, func(c FileOperation) bool { return c.Call == Write && c.Path == op.From }); i >= 0 && op.Call == Rename {
 				changes[i].Path = op.Path
 			}
 			changes = append(changes, op)

@@ -32,6 +32,7 @@ func TestUnsynced(t *testing.T) {
 		"a rename of an unsynced file":    {[]FileOperation{write("d/tmp", 1), rename}, renamed + "; d/db: wrote 10 bytes to db"},
 		"a sync after the rename":         {[]FileOperation{write("d/tmp", 1), rename, sync("d/db", 6)}, renamed},
 		"two renames":                     {[]FileOperation{{Call: Rename, Place: 1, From: "d/a", Path: "d/tmp"}, rename}, renamed + "; d: renamed a to tmp in the directory d"},
+		"a removal":                       {[]FileOperation{write("d/old", 1), {Call: Remove, At: 2, Path: "d/old"}}, "d: removed old from the directory d"},
 		"a rename and a synced directory": {[]FileOperation{rename, sync("d", 6)}, ""},
 	} {
 		var changes []string

@@ -191,7 +191,7 @@ func (c *crashStudy) lastSteps(r, earlier *run, at time.Duration) (stacks []caus
 	uses, last := map[int]int{}, []cause.FileOperation(nil)
 	for _, op := range slices.Backward(r.trace.Files) {
 		uses[op.Place]++
-		changes := op.Call == cause.Write || op.Call == cause.Rename
+		changes := op.Call == cause.Write || op.Call == cause.Rename || op.Call == cause.Remove
 		if changes && op.Process == c.death.Process && op.At >= at-step && !slices.ContainsFunc(last, func(o cause.FileOperation) bool { return o.Place == op.Place }) {
 			last = append(last, op)
 		}

@@ -52,6 +52,7 @@ const (
 	Synced                        // A: the descriptor, or -1 for all files; B: when the sync began
 	Renamed                       // the text is the old path and the new one
 	Goroutine                     // A: the Occasion; B: for how long it has waited; the text says for what
+	Removed                       // the text is the path
 )
 
 // Occasion is the reason why a process lists its goroutines.

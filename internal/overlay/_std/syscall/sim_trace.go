@@ -26,6 +26,10 @@ func (c *simCall) tracedFile() (int, Errno) {
 		runtime.SimNote(wire.Synced, -1, began, "", "")
 	case SYS_RENAMEAT, simRenameat2:
 		runtime.SimNote(wire.Renamed, 0, 0, c.borrowText(1), c.borrowText(3))
+	case SYS_UNLINKAT:
+		if c.int(0) == _AT_FDCWD { // any other path is relative to a directory that isn't known here
+			runtime.SimNote(wire.Removed, 0, 0, c.borrowText(1), "")
+		}
 	}
 	return result, 0
 }
