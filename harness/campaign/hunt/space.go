@@ -107,6 +107,9 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	}
 	sp.lowerLimits(d, s)
 	sp.live(d, s, election)
+	if s.Target.Fronted() && sp.watches(s.Load) { // the gRPC proxy has its own code for watches, whose bugs would take the members' time
+		s.Target.Front = gateway
+	}
 	s.Faults.Overtime = overtime * history.Tempo(election)
 	s.Checker.PowerCuts = (s.Checker.PowerCuts || d.chance(sp.powerCutShare())) && sp.canCutPower(s)
 	return s
@@ -124,13 +127,15 @@ func (sp *Space) connect(d dice, s *scenarios.Scenario) {
 		return nemesis.Schedule{step}.Needs(nemesis.Messages) || step.On != "" && !strings.Contains(step.On, ":")
 	})
 	if s.Target.TLS = d.chance(.06) && !readsMessages; d.chance(.04) {
-		s.Target.Front = "gateway"
-		// The gRPC proxy has its own code for watches, whose bugs would take the time that is meant for the members.
-		watches := func(w workloads.Workload) bool { return w.Watches != nil && slices.Contains(s.Load.Workloads, w.Name) }
-		if !slices.ContainsFunc(sp.Workloads, watches) {
-			s.Target.Front = oneOf(d, "gateway", "grpc-proxy", "grpc-proxy")
-		}
+		s.Target.Front = oneOf(d, gateway, "grpc-proxy", "grpc-proxy")
 	}
+}
+
+const gateway = "gateway"
+
+// watches reports whether a load opens watches.
+func (sp *Space) watches(l scenarios.Load) bool {
+	return slices.ContainsFunc(sp.Workloads, func(w workloads.Workload) bool { return w.Watches != nil && slices.Contains(l.Workloads, w.Name) })
 }
 
 // powerCutShare returns how many of the small runs check power cuts. With a store whose files can't be read, each cut takes a start of the

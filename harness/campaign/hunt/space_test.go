@@ -32,6 +32,9 @@ func TestScenariosAreValid(t *testing.T) {
 		if w := work(s.Load, s.Target.Nodes); w > mostWork || s.Checker.PowerCuts && w > mostWorkWithPowerCuts {
 			t.Fatalf("scenario %d is too much work (%.0f):\n%s", n, w, text)
 		}
+		if s.Target.Front == "grpc-proxy" && sp.watches(s.Load) {
+			t.Fatalf("scenario %d has watches through the gRPC proxy:\n%s", n, text)
+		}
 		for _, unsafe := range []string{"lying-syncs", "flipped-bits", "damage", `"exists"`, "lock-set"} {
 			if bytes.Contains(text, []byte(unsafe)) {
 				t.Fatalf("scenario %d has %s:\n%s", n, unsafe, text)
