@@ -41,8 +41,11 @@ const (
 
 // noteCode gives a run its footprint, and keeps that with those of the runs that only differ from it in their seeds and their timing.
 func (l *lab) noteCode(r *run) {
+	if l.code == nil || !r.judged {
+		return
+	}
 	counters, err := os.ReadFile(filepath.Join(r.dir, simulation.CountersFile))
-	if l.code == nil || !r.judged || err != nil {
+	if err != nil {
 		return
 	}
 	r.footprints = []footprint{{l.code.Reached(counters), r.symptom != nil, r.meta.FinalEnd}}

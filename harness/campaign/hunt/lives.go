@@ -186,8 +186,7 @@ func (sp *Space) rest(d dice, s *scenarios.Scenario, election time.Duration) {
 	}
 	busy, idle := 3*history.Tempo(election), time.Duration(d.scale(60, 330))*time.Second
 	step, possible := sp.restart(d, busy+idle-time.Second)
-	closed := func(w workloads.Workload) bool { return w.Closed && slices.Contains(s.Load.Workloads, w.Name) }
-	if !possible || !sp.simulated || slices.ContainsFunc(sp.Workloads, closed) {
+	if !possible || !sp.simulated || sp.runs(s.Load, func(w workloads.Workload) bool { return w.Closed }) {
 		return
 	}
 	if sp.Etcd {

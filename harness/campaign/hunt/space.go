@@ -135,7 +135,12 @@ const gateway = "gateway"
 
 // watches reports whether a load opens watches.
 func (sp *Space) watches(l scenarios.Load) bool {
-	return slices.ContainsFunc(sp.Workloads, func(w workloads.Workload) bool { return w.Watches != nil && slices.Contains(l.Workloads, w.Name) })
+	return sp.runs(l, func(w workloads.Workload) bool { return w.Watches != nil })
+}
+
+// runs reports whether a load has a workload that fits.
+func (sp *Space) runs(l scenarios.Load, fits func(workloads.Workload) bool) bool {
+	return slices.ContainsFunc(sp.Workloads, func(w workloads.Workload) bool { return fits(w) && slices.Contains(l.Workloads, w.Name) })
 }
 
 // powerCutShare returns how many of the small runs check power cuts. With a store whose files can't be read, each cut takes a start of the
