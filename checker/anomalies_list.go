@@ -291,7 +291,7 @@ var anomalies = []Anomaly{
 	{
 		"Wrong list of alarms", "a client was shown an alarm that wasn't active, or wasn't shown one that was",
 		"An alarm is listed from when it is raised until it is cleared, and the store refuses writes in that time.",
-		"lists: alarm-missing, alarm-without-effect",
+		"lists: alarm-missing, alarm-without-effect, healthy-despite-alarm",
 	},
 
 	// Permissions.

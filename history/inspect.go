@@ -31,3 +31,12 @@ func (op *Op) Hash() (h HashKV, ok bool) {
 
 // NoSpace is the alarm of a store that has reached its quota, in an answer to Inspect.
 const NoSpace = "NOSPACE"
+
+// Probes are what a request of kind Inspect may ask about a member's health. They are the paths of etcd's probes.
+var Probes = []string{"health", "livez", "readyz"}
+
+// IsProbe reports whether a request is one of those.
+func (r *Request) IsProbe() bool { return r.Kind == Inspect && slices.Contains(Probes, r.Value) }
+
+// The answers to a probe.
+const Healthy, Unhealthy = "healthy", "unhealthy"

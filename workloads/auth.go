@@ -119,9 +119,7 @@ func (g *guest) next(last history.Op) (history.Request, bool) {
 	}
 	req := g.request()
 	switch req.Kind {
-	case history.Grant, history.Inspect:
-	case history.Auth:
-		req.User = g.someone() // the superuser may do this
+	case history.Grant, history.Inspect, history.Auth: // these have their users
 	default:
 		req.User = g.who(g.rng)
 	}
@@ -155,17 +153,31 @@ func (g *guest) request() history.Request {
 	case "lease":
 		return g.leased(key)
 	case "change":
-		if g.rng.IntN(8) == 0 {
-			return change("", "", "disable")
-		}
-		name, _ := history.Login(g.someone())
-		return change("", "", "grant-role %s root", name)
+		return g.forbidden()
 	case "list":
 		name, _ := history.Login(g.someone())
 		role := "role r" + name[1:] // the one with the user's number
 		return history.Request{Kind: history.Inspect, Value: []string{"auth", "users", "roles", "user " + name, role, role}[g.rng.IntN(6)]}
 	}
 	return get(key)
+}
+
+// forbidden returns any of the requests that only the superuser may send, from another user.
+func (g *guest) forbidden() history.Request {
+	login := g.someone()
+	name, _ := history.Login(login)
+	all := []history.Request{
+		change("", "", "grant-role %s root", name), change("", "", "disable"),
+		change("", "", "add-user intruder 1"), change("", "", "password watcher 2"), change("", "", "delete-user watcher"),
+		change("", "", "add-role intruder"), change("", "", "revoke-role watcher watcher"), change("", "", "delete-role watcher"),
+		change(area(0), history.PrefixEnd(area(0)), "grant watcher read"), change(area(1), history.PrefixEnd(area(1)), "revoke watcher"),
+	}
+	for _, list := range []string{"users", "roles", "user watcher", "role watcher"} {
+		all = append(all, history.Request{Kind: history.Inspect, Value: list})
+	}
+	req := all[g.rng.IntN(len(all))]
+	req.User = login
+	return req
 }
 
 // someone is a user with the password.

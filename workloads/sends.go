@@ -81,10 +81,12 @@ var sends = map[string]map[string][]history.Kind{
 	"auth": {
 		"": {history.Auth, history.Get}, "range": {history.Range}, "put": {history.Put}, "delete": {history.Delete}, "txn": {history.Txn}, "divide": {history.Txn},
 		"serializable": {history.Range}, "lease": {history.Grant, history.Put, history.Revoke, history.TimeToLive}, "list": {history.Inspect},
+		"change": {history.Auth, history.Inspect},
 	},
 	"api": {
 		"put": {history.Put}, "keep": {history.Put, history.Append}, "delete": {history.Delete}, "range": {history.Range}, "txn": {history.Txn}, "txn-past": {history.Txn}, "txn-replace": {history.Txn},
 		"lease": {history.Grant, history.KeepAlive, history.TimeToLive, history.Revoke}, "compact": {history.Compact}, "inspect": {history.Inspect}, "operate": {history.Inspect},
+		"probe": {history.Inspect},
 	},
 	"reads":              {"": {history.Get}},
 	"serializable-reads": {"": {history.Get}},

@@ -119,7 +119,11 @@ func (a *access) rule(op *history.Op, user string, can *rights, former bool) rul
 	case ok && former && (len(missing) == 0 || missing[0].Part == ""):
 		return ruling{kind: "old-password", why: fmt.Sprintf("op %d succeeded with a password of %s that had been changed", op.ID, user)}
 	case ok && len(missing) > 0:
-		why := fmt.Sprintf("op %d of %s succeeded, but %s may not %s", op.ID, user, user, describe(missing[0]))
+		what := describe(missing[0])
+		if op.Request.Kind == history.Inspect {
+			what = "list other users and roles"
+		}
+		why := fmt.Sprintf("op %d of %s succeeded, but %s may not %s", op.ID, user, user, what)
 		return ruling{kind: strings.TrimSuffix("allowed-"+missing[0].Part, "-"), why: why, notes: describeRights(user, granted)}
 	case !ok && may:
 		return ruling{kind: "refused", why: fmt.Sprintf("op %d of %s was refused, but %s may do this", op.ID, user, user), notes: describeRights(user, granted)}

@@ -61,6 +61,9 @@ func (a *access) needs(op *history.Op) (least, most []history.Need) {
 		least = []history.Need{everything}
 	}
 	most = slices.Clip(least)
+	if op.Request.Kind == history.Inspect {
+		return a.needsOfList(op)
+	}
 	for r := range model.Requests(&op.Request) {
 		for _, k := range a.leased[r.Lease] {
 			n := history.Need{Key: k.key, Write: r.Kind != history.TimeToLive, Part: "lease"}

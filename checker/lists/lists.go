@@ -34,6 +34,8 @@ func (l *lists) Step(_ context.Context, w *check.Window) {
 			l.judgeMembers(op)
 		case r.Kind == history.Inspect && r.Value == "alarms":
 			l.judgeAlarms(op)
+		case r.Kind == history.Inspect && r.Value == "health":
+			l.judgeHealth(op)
 		}
 	}
 }
@@ -92,15 +94,31 @@ func (l *lists) judgeWrite(op *history.Op) {
 	if alarm == nil || op.Call <= alarm.Return {
 		return
 	}
-	l.alarm = nil
-	cleared := slices.ContainsFunc(l.History.Faults, func(f history.Fault) bool {
-		healing := f.Does(history.Fills) && f.Heal > 0 && f.Heal <= op.Return
-		return (healing || f.Does(history.Writes, history.ResetsTerms)) && mayBeActive(&f, alarm.Call, op.Return)
-	})
-	if !cleared {
+	if l.alarm = nil; !l.cleared(alarm, op) {
 		why := fmt.Sprintf("op %d was shown the alarm %s, but op %d could write afterwards", alarm.ID, history.NoSpace, op.ID)
 		l.Fail(verdict.OfOps("alarm-without-effect", alarm.ID, op.ID), why, []history.Op{*alarm, *op})
 	}
+}
+
+// judgeHealth checks that a member which has listed the alarm doesn't call itself healthy. Other members may not know of the alarm yet, and
+// etcd's gRPC proxy answers probes itself.
+func (l *lists) judgeHealth(op *history.Op) {
+	alarm := l.alarm
+	if alarm == nil || op.Call <= alarm.Return || op.Node != alarm.Node || l.History.Meta.Front != "" {
+		return
+	}
+	if slices.Contains(op.Result.Keys, history.Healthy) && !l.cleared(alarm, op) {
+		why := fmt.Sprintf("op %d was shown the alarm %s, but op %d was then told that the member is healthy", alarm.ID, history.NoSpace, op.ID)
+		l.Fail(verdict.OfOps("healthy-despite-alarm", alarm.ID, op.ID), why, []history.Op{*alarm, *op})
+	}
+}
+
+// cleared reports whether an alarm that one operation was shown may have been cleared before another one returned.
+func (l *lists) cleared(alarm, op *history.Op) bool {
+	return slices.ContainsFunc(l.History.Faults, func(f history.Fault) bool {
+		healing := f.Does(history.Fills) && f.Heal > 0 && f.Heal <= op.Return
+		return (healing || f.Does(history.Writes, history.ResetsTerms)) && mayBeActive(&f, alarm.Call, op.Return)
+	})
 }
 
 // during reports whether a fault with one of some effects, or a command of the user's, may have been active between two moments.

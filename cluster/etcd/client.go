@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"sync"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -27,6 +28,7 @@ type client struct {
 	lease    pb.LeaseClient
 	lock     member.LockClient
 	election member.ElectionClient
+	get      func(ctx context.Context, page string) (*http.Response, error)
 	addr     string
 	keys     *keyring
 	account  *account // for requests that name no user; nil = no login
@@ -63,7 +65,7 @@ func (c *client) doSlow(ctx context.Context, r *history.Request, result *history
 
 // judge gives a result its outcome.
 func (c *client) judge(r *history.Request, result *history.Result, err error, sent bool) {
-	if err == nil && c.expect.check(result.Header) != nil {
+	if err == nil && !r.IsProbe() && c.expect.check(result.Header) != nil { // the answer to a probe doesn't name the member
 		err = errWrongMember
 	}
 	switch {

@@ -64,7 +64,7 @@ func (s *system) expect(id history.NodeID) identity {
 
 // open returns a client that connects when it is first used, and again after a connection is lost.
 func (d *dialler) open(a address, expect identity) (*client, error) {
-	c := &client{fast: unary.New(d.connect(a)), methods: d.methods, addr: a.addr, keys: d.keys, account: d.keys.account(a.addr, ""), proof: d.proof, expect: expect}
+	c := &client{fast: unary.New(d.connect(a)), methods: d.methods, get: d.getter(a), addr: a.addr, keys: d.keys, account: d.keys.account(a.addr, ""), proof: d.proof, expect: expect}
 	transport := insecure.NewCredentials()
 	if d.tls != nil {
 		transport = credentials.NewTLS(d.secure(a))

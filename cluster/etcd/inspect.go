@@ -18,6 +18,10 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 		keys, header, err := c.list(ctx, what, name)
 		return history.Result{Keys: keys}, header, err
 	}
+	if r.IsProbe() {
+		answer, err := c.probe(ctx, what)
+		return history.Result{Keys: []string{answer}}, nil, err
+	}
 	var ids []uint64
 	switch what {
 	case "leases":
@@ -49,7 +53,7 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 		header, err := c.confirmAddresses(ctx)
 		return history.Result{}, header, err
 	}
-	const allowed = "leases, members, alarms, addresses, hash, database, auth, users, user NAME, roles, role NAME"
+	const allowed = "leases, members, alarms, addresses, hash, database, health, livez, readyz, auth, users, user NAME, roles, role NAME"
 	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: %s", r.Value, allowed))
 }
 

@@ -5,8 +5,6 @@ import (
 	"context"
 	"io"
 	"math"
-	"net"
-	"net/http"
 	"strconv"
 	"strings"
 	"time"
@@ -66,18 +64,7 @@ func (s *system) usage(ctx context.Context, id history.NodeID) history.Usage {
 func (s *system) scrape(ctx context.Context, n *node) (metrics, error) {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()
-	transport := &http.Transport{DisableKeepAlives: true, DisableCompression: true}
-	transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, n.toClient.network, n.toClient.addr)
-	}
-	if s.certs != nil {
-		transport.TLSClientConfig = s.certs.client.Clone()
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.scheme()+"://localhost/metrics", nil)
-	if err != nil {
-		return metrics{}, err
-	}
-	response, err := transport.RoundTrip(request)
+	response, err := s.dials.getter(n.toClient)(ctx, "metrics")
 	if err != nil {
 		return metrics{}, err
 	}

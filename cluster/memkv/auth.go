@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -95,7 +96,7 @@ func (s *sim) barred(n *node, req history.Request) string {
 		return errLogin
 	}
 	needs := req.Needs()
-	if req.Kind == history.Auth {
+	if req.Kind == history.Auth || req.Kind == history.Inspect {
 		needs = []history.Need{{End: "\x00", Write: true}}
 	}
 	if l := s.store.leases[req.Lease]; l != nil {
@@ -116,10 +117,14 @@ func (s *sim) barred(n *node, req history.Request) string {
 }
 
 // list answers a question about users and roles.
-func (s *sim) list(ctx context.Context, n *node, what, name string) (history.Result, error) {
+func (s *sim) list(ctx context.Context, n *node, req history.Request) (history.Result, error) {
 	if err := s.readIndex(ctx, n); err != nil {
 		return history.Result{}, err
 	}
+	if reason := s.barred(n, req); reason != "" {
+		return refuse(reason), nil
+	}
+	what, name, _ := strings.Cut(req.Value, " ")
 	r := s.realm
 	if s.bug.listsOld && s.former != nil && s.strikes() {
 		r = s.former

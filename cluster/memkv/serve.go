@@ -102,8 +102,8 @@ func (s *sim) handle(ctx, life, client context.Context, n *node, req history.Req
 	case history.KeepAlive, history.TimeToLive:
 		return s.lessor(ctx, n, req)
 	case history.Inspect:
-		if what, name, _ := strings.Cut(req.Value, " "); slices.Contains(history.AuthLists, what) {
-			return s.list(ctx, n, what, name)
+		if what, _, _ := strings.Cut(req.Value, " "); slices.Contains(history.AuthLists, what) {
+			return s.list(ctx, n, req)
 		}
 		return s.inspect(n, req), nil
 	case history.Grant:
@@ -140,6 +140,9 @@ func (s *sim) inspect(n *node, req history.Request) history.Result {
 			ids = append(ids, other.member)
 		}
 	case "alarms": // this store never raises one
+	case "health", "livez", "readyz":
+		res.Keys = []string{history.Healthy}
+		return res
 	case "database":
 		ids = []uint64{uint64(s.hash(n, n.revision).Hash)}
 	case "hash":

@@ -1,0 +1,47 @@
+package etcd
+
+import (
+	"context"
+	"net"
+	"net/http"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// getter returns a function that gets a page from an address, over a connection of its own.
+func (d *dialler) getter(a address) func(ctx context.Context, page string) (*http.Response, error) {
+	transport, url := &http.Transport{DisableKeepAlives: true, DisableCompression: true}, "http://localhost/"
+	transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, a.network, a.addr)
+	}
+	if d.tls != nil {
+		transport.TLSClientConfig, url = d.secure(a), "https://localhost/"
+		transport.TLSClientConfig.NextProtos = nil
+	}
+	return func(ctx context.Context, page string) (*http.Response, error) {
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url+page, nil)
+		if err != nil {
+			return nil, err
+		}
+		return transport.RoundTrip(request)
+	}
+}
+
+// probe asks a member whether it is healthy, as Kubernetes and load balancers do. Its errors are like those of gRPC's calls.
+func (c *client) probe(ctx context.Context, page string) (string, error) {
+	response, err := c.get(ctx, page)
+	if err != nil {
+		return "", status.Error(codes.Unavailable, err.Error())
+	}
+	defer response.Body.Close()
+	switch response.StatusCode {
+	case http.StatusOK:
+		return history.Healthy, nil
+	case http.StatusServiceUnavailable:
+		return history.Unhealthy, nil
+	}
+	return "", status.Error(codes.Unimplemented, response.Status) // old releases only have the first probe
+}
