@@ -17,10 +17,11 @@ type Timing struct {
 
 // Disturbances are pauses, late messages, and slow syncs.
 type Disturbances struct {
-	Calm bool // the seed adds none of its own
-	Slow []SlowPlace
-	Late time.Duration // how late every other message is on average; 0 = the seed chooses
-	Sync time.Duration // how long a sync takes on average; 0 = the seed chooses
+	Calm  bool // the seed adds none of its own
+	Races bool // goroutines pause in search of data races
+	Slow  []SlowPlace
+	Late  time.Duration // how late every other message is on average; 0 = the seed chooses
+	Sync  time.Duration // how long a sync takes on average; 0 = the seed chooses
 }
 
 // SlowPlace is a call in the store's code that takes a lock, sends on a channel, or selects. Goroutines pause just before it.
@@ -60,7 +61,9 @@ const AllMembers = "all"
 func (t *Timing) Asked() bool { return t.Any() || t.Branch.At > 0 || t.Crash.Member != "" || t.Trace }
 
 // Any reports whether anything isn't left to the seed.
-func (d *Disturbances) Any() bool { return d.Calm || len(d.Slow) > 0 || d.Late > 0 || d.Sync > 0 }
+func (d *Disturbances) Any() bool {
+	return d.Calm || d.Races || len(d.Slow) > 0 || d.Late > 0 || d.Sync > 0
+}
 
 // Limits of disturbances.
 const (
@@ -90,6 +93,7 @@ func disturbancesTable(d *Disturbances) object {
 	example := "{ function: main.(*store).put, line: 214, pause: 3ms }"
 	return object{
 		{"calm", "have no pauses, late messages, or slow syncs but those that are listed here", optional{boolean{&d.Calm}, d.Calm}},
+		{"races", "look for data races, by pausing goroutines just before they access memory that others use", optional{boolean{&d.Races}, d.Races}},
 		{"slow", "places in the store's code at which goroutines pause", rows[SlowPlace]{&d.Slow, "list of places", example, func(p *SlowPlace) object {
 			return object{
 				{"function", "the function, with the import path of its package", text{&p.Function}},

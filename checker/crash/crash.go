@@ -80,6 +80,8 @@ func (c *Crash) Quote() string {
 		return "no message"
 	case len(c.Words.Frames) == 0:
 		return strconv.Quote(c.Words.Message)
+	case c.Words.Rival != "":
+		return fmt.Sprintf("%q between %s and %s", c.Words.Message, c.Words.Frames[0], c.Words.Rival)
 	}
 	return fmt.Sprintf("%q in %s", c.Words.Message, c.Words.Frames[0])
 }

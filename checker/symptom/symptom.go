@@ -243,10 +243,16 @@ func (s *Symptom) title(named *Sighting, all bool) string {
 	switch bug := named.apart(); {
 	case bug != nil:
 		return strings.ToUpper(bug.Title[:1]) + bug.Title[1:]
-	case named.Crash != nil && s.Known != nil:
-		return title + ": " + named.Crash.Signature + " (" + s.Known.Bug + ")"
 	case named.Crash != nil:
-		return title + ": " + named.Crash.Signature
+		if rest, repeats := strings.CutPrefix(named.Crash.Signature, strings.ToLower(title)); repeats { // "Data race in …"
+			title += rest
+		} else {
+			title += ": " + named.Crash.Signature
+		}
+		if s.Known != nil {
+			title += " (" + s.Known.Bug + ")"
+		}
+		return title
 	case s.Subject != aboutData && named.Kind != "":
 		title += " (" + cmp.Or(variants[named.Variant], named.Variant, named.Kind) + ")"
 	}

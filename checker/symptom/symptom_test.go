@@ -90,6 +90,11 @@ func TestOf(t *testing.T) {
 			"Member crashed: tocommit is out of range: panic happened [Lost write]",
 		},
 		{
+			"the title of a data race doesn't say so twice", run(),
+			[]verdict.Result{found("crashes", "race", 3, saying("data race between a.F and a.G"))},
+			"Data race between a.F and a.G: race happened []",
+		},
+		{
 			"members that don't start after power cuts have different bugs if they say different things", run(),
 			[]verdict.Result{found("power-cuts", "no-start", 1, saying("a")), found("power-cuts", "no-start", 2, saying("b"))},
 			"No restart after a power cut: a: no-start happened []; No restart after a power cut: b: no-start happened []",

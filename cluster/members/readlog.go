@@ -96,7 +96,7 @@ func (l *crashList) begin(c history.LogLine) {
 // follow takes a line that doesn't begin a crash.
 func (l *crashList) follow(c history.LogLine) {
 	switch {
-	case c.Class != "", len(l.trace) > traceLines:
+	case c.Class != "", len(l.trace) > traceLines, c.Line == lastwords.RaceFrame: // the member goes on logging after a data race
 		l.finish()
 	case l.trace != nil && c.Line != "":
 		l.trace = append(l.trace, c.Line)

@@ -41,6 +41,14 @@ func TestReadLogKeepsTheStack(t *testing.T) {
 	}
 }
 
+func TestADataRaceEndsWithItsFrame(t *testing.T) {
+	e := readLines(t, &Member{}, Reading{}, "==================", "WARNING: DATA RACE", "Read by goroutine 1:", "  main.get()", "      kv/main.go:3", "",
+		"Previous write by goroutine 2:", "  main.put()", "      kv/main.go:9", "==================", "served a request")
+	if len(e.Crashes) != 1 || e.Crashes[0].Class != "race" || !strings.HasSuffix(e.Crashes[0].Stack, "kv/main.go:9") {
+		t.Errorf("got %+v", e.Crashes)
+	}
+}
+
 func TestReadLogLimits(t *testing.T) {
 	e := readLines(t, &Member{}, Reading{}, slices.Repeat([]string{"panic: " + strings.Repeat("x", 3*lineBytes)}, maxCrashes+7)...)
 	if len(e.Crashes) != maxCrashes || len(e.Crashes[0].Line) != lineBytes {

@@ -37,6 +37,10 @@ func choose(s seed.Seed, asked *Disturbances) choices {
 		lateOneIn: oneOf(rng, 4, 16, 128),
 		lateMean:  oneOf(rng, 500*time.Microsecond, time.Millisecond, 3*time.Millisecond),
 	}
+	if asked.Races {
+		c.timing.RaceOneIn, c.timing.RaceHandovers = oneOf[uint64](rng, 1, 2, 4), oneOf[uint64](rng, 2, 2, 6)
+		c.timing.RaceMean = int64(oneOf(rng, time.Millisecond, 3*time.Millisecond)) * int64(c.timing.RaceOneIn)
+	}
 	if asked.Calm {
 		c.timing.SlowOneIn, c.timing.SyncMean, c.lateOneIn = 0, int64(quickSync), 0
 	}

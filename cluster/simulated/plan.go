@@ -37,10 +37,11 @@ const Halted = `{"Halted":true}` + "\n"
 
 // Disturbances are the ways in which timing is disturbed, beside those that the seed chooses.
 type Disturbances struct {
-	Calm bool  // the seed chooses none
-	Late int64 // how late every other message is on average; 0 = the seed chooses
-	Sync int64 // how long a sync takes on average; 0 = the seed chooses
-	Slow [wire.MostPlaces]SlowPlace
+	Calm  bool  // the seed chooses none
+	Races bool  // goroutines pause in search of data races
+	Late  int64 // how late every other message is on average; 0 = the seed chooses
+	Sync  int64 // how long a sync takes on average; 0 = the seed chooses
+	Slow  [wire.MostPlaces]SlowPlace
 }
 
 // SlowPlace is a place in one program.

@@ -17,28 +17,14 @@ import (
 // Seeded sequences of system calls have the same results on the kernel and in a simulation, with and without a disk of the member's own.
 // A call that isn't simulated ends the simulation, and is named.
 func TestSystemCalls(t *testing.T) {
-	if os.Getenv("WHITEWATER_SIMULATIONS") == "" {
-		t.Skip("set WHITEWATER_SIMULATIONS=1 to build and run simulations")
-	}
 	const calls = "./testdata/calls"
+	program := buildForTest(t, recipe{folder: ".", pkg: calls})
 	want, err := runGo(t.Context(), "go", ".", []string{"CGO_ENABLED=0"}, "run", calls, t.TempDir(), "1ms")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if lines := bytes.Count(want, []byte("\n")); lines < 4000 {
 		t.Fatalf("the kernel answered only %d calls", lines)
-	}
-	settings, err := chooseGo(t.Context(), wish{}, func(text string) { t.Log(text) })
-	if err != nil {
-		t.Fatal(err)
-	}
-	tool, err := openToolchain(settings)
-	if err != nil {
-		t.Fatal(err)
-	}
-	program := filepath.Join(t.TempDir(), "calls")
-	if err := tool.build(t.Context(), recipe{folder: ".", pkg: calls}, program); err != nil {
-		t.Fatal(err)
 	}
 	for call, named := range map[string]string{"inotify": "inotify_init1", "child": "execve, to start true"} {
 		root, said := conduct(t, program, call)
@@ -53,6 +39,27 @@ func TestSystemCalls(t *testing.T) {
 			compareCalls(t, host, string(got), string(want))
 		}
 	}
+}
+
+// buildForTest builds a program for simulations, and returns its path.
+func buildForTest(t *testing.T, r recipe) string {
+	t.Helper()
+	if os.Getenv("WHITEWATER_SIMULATIONS") == "" {
+		t.Skip("set WHITEWATER_SIMULATIONS=1 to build and run simulations")
+	}
+	settings, err := chooseGo(t.Context(), wish{}, func(text string) { t.Log(text) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	tool, err := openToolchain(settings)
+	if err != nil {
+		t.Fatal(err)
+	}
+	program := filepath.Join(t.TempDir(), filepath.Base(r.pkg))
+	if err := tool.build(t.Context(), r, program); err != nil {
+		t.Fatal(err)
+	}
+	return program
 }
 
 // conduct runs testdata/calls as a conductor, and returns its root directory and its output.

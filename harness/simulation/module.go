@@ -69,7 +69,12 @@ func (t *toolchain) list(ctx context.Context, r recipe) (all []listed, err error
 // raftModule matches the paths of Raft libraries and of their log stores.
 var raftModule = regexp.MustCompile(`(?i)(^|[^d])raft|dragonboat`)
 
-// coverFlags give counters to a server's own code: that of its module, of its Raft libraries, and of etcd's modules, such as bbolt.
+// announceAccesses are the compiler's flags that have a package tell the runtime of each access to memory. In package overlay, the functions
+// that were meant for the memory sanitizer look for data races instead.
+const announceAccesses = "-msan -d=checkptr=0"
+
+// coverFlags give counters to a server's own code, and have it announce its accesses. That is the code of its module, of its Raft
+// libraries, and of etcd's modules, such as bbolt.
 func coverFlags(packages []listed) []string {
 	patterns := []string{"work", "go.etcd.io/..."}
 	for _, p := range packages {
@@ -79,7 +84,11 @@ func coverFlags(packages []listed) []string {
 			patterns = append(patterns, m.Path+"/...")
 		}
 	}
-	return []string{"-cover", "-coverpkg=" + strings.Join(patterns, ",")}
+	flags := []string{"-cover", "-coverpkg=" + strings.Join(patterns, ",")}
+	for _, pattern := range patterns {
+		flags = append(flags, "-gcflags="+pattern+"="+announceAccesses)
+	}
+	return flags
 }
 
 // versionOf names the version of a server for the result of a run, or returns "" if it has none. chosen is source.version.

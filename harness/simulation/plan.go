@@ -34,7 +34,7 @@ func (p *prepared) makePlan(t *scenarios.Timing) error {
 }
 
 func (p *prepared) translate(to *simulated.Disturbances, d scenarios.Disturbances) error {
-	to.Calm, to.Late, to.Sync = d.Calm, int64(d.Late), int64(d.Sync)
+	to.Calm, to.Races, to.Late, to.Sync = d.Calm, d.Races, int64(d.Late), int64(d.Sync)
 	var all []simulated.SlowPlace
 	for _, asked := range d.Slow {
 		found, exact := len(all), false

@@ -24,6 +24,9 @@ var (
 
 const dataRace = "WARNING: DATA RACE"
 
+// RaceFrame is the line before and after the report of a data race.
+const RaceFrame = "=================="
+
 // Class returns the class of the crash whose report begins in a line, or "". Exceptions of Java and Python have no class, because
 // healthy servers print them too, for example when a client disconnects.
 func Class(line string) string {

@@ -17,6 +17,8 @@ type Words struct {
 	// Frames are the innermost functions on the stack, such as "auth.(*authStore).isOpPermitted", without those of the runtime and of
 	// loggers. There are at most five.
 	Frames []string
+	// Rival is the innermost function of the other access, if the words report a data race.
+	Rival string
 }
 
 const (
@@ -45,7 +47,8 @@ func Of(lines []string) Words {
 	}
 	crash = crash[:min(len(crash), stackLines)]
 	frames, _ := stack(crash)
-	return Words{Message: clip(message(crash), messageBytes), Frames: frames}
+	rival, _ := rivalIn(crash)
+	return Words{Message: clip(message(crash), messageBytes), Frames: frames, Rival: rival}
 }
 
 // Excerpt returns the part of a log's last lines that is worth keeping: the errors just before the crash, its message, and its top
@@ -66,6 +69,8 @@ func Excerpt(lines []string) []string {
 	_, length := stack(plain[at:min(len(plain), at+stackLines)])
 	if isTraceback(plain[at]) {
 		length = tracebackLength(plain[at:])
+	} else if rival, both := rivalIn(plain[at:min(len(plain), at+stackLines)]); rival != "" {
+		length = both
 	}
 	return slices.Clone(lines[from:min(len(lines), at+max(length, shortest))])
 }

@@ -22,7 +22,7 @@ var logs = map[string]struct{ signature, frames string }{
 	"go-nil-pointer": {"runtime error: invalid memory address or nil pointer dereference in main.(*store).get",
 		"main.(*store).get main.main.func1 main.(*store).apply main.main"},
 	"go-no-thread": {"newosproc", ""},
-	"go-race":      {"data race in store.(*Store).Put", "store.(*Store).Put"},
+	"go-race":      {"data race between store.(*Store).Get and store.(*Store).Put", "store.(*Store).Put"},
 	"hclog":        {"raft: failed to restore snapshot: unexpected EOF", ""},
 	"java":         {"java.lang.IllegalStateException: gap at … in SegmentLog.append", "SegmentLog.append Server.main"},
 	"klog":         {"lease … has no owner", ""},
@@ -116,17 +116,20 @@ func TestSurvivedException(t *testing.T) {
 func TestSignatures(t *testing.T) {
 	seen := map[string]bool{}
 	for _, bug := range [][]Words{
-		{{"member 8e9e05c52164694d is unknown to n1", nil}, {"member abcdefabcdefabcd is unknown to n12", nil}, {"member 7 is unknown to n2", nil}},
-		{{`key "a" has no revision -1`, nil}, {`key "b \" c" has no revision 12`, nil}},
-		{{"voters [1 2] have no quorum", nil}, {"voters [a1 2b 3] have no quorum", nil}},
-		{{"get http://localhost:2380/members: no answer in 1.5s", nil}, {"get https://10.0.0.2:1/x: no answer in 20µs", nil}},
-		{{"cannot read /tmp/run-a/wal: bad crc32", nil}, {"cannot read ./data: bad crc32", nil}},
-		{{"cannot read /tmp/run-a/wal: input/output error", nil}},
-		{{"runtime error: index out of range [5] with length 3", []string{"a.F.func1", "a.G"}},
-			{"runtime error: index out of range [-1] with length 0", []string{"a.F.func2.1", "a.H"}}},
-		{{"runtime error: index out of range [5] with length 3", []string{"a.G"}}},
-		{{"unreachable", []string{"a.F"}}},
-		{{"unreachable", []string{"a.G"}}},
+		{{Message: "member 8e9e05c52164694d is unknown to n1"}, {Message: "member abcdefabcdefabcd is unknown to n12"}, {Message: "member 7 is unknown to n2"}},
+		{{Message: `key "a" has no revision -1`}, {Message: `key "b \" c" has no revision 12`}},
+		{{Message: "voters [1 2] have no quorum"}, {Message: "voters [a1 2b 3] have no quorum"}},
+		{{Message: "get http://localhost:2380/members: no answer in 1.5s"}, {Message: "get https://10.0.0.2:1/x: no answer in 20µs"}},
+		{{Message: "cannot read /tmp/run-a/wal: bad crc32"}, {Message: "cannot read ./data: bad crc32"}},
+		{{Message: "cannot read /tmp/run-a/wal: input/output error"}},
+		{{Message: "runtime error: index out of range [5] with length 3", Frames: []string{"a.F.func1", "a.G"}},
+			{Message: "runtime error: index out of range [-1] with length 0", Frames: []string{"a.F.func2.1", "a.H"}}},
+		{{Message: "runtime error: index out of range [5] with length 3", Frames: []string{"a.G"}}},
+		{{Message: "unreachable", Frames: []string{"a.F"}}},
+		{{Message: "unreachable", Frames: []string{"a.G"}}},
+		{{Message: "data race", Frames: []string{"a.F"}, Rival: "a.G"}, {Message: "data race", Frames: []string{"a.G.func1"}, Rival: "a.F"}},
+		{{Message: "data race", Frames: []string{"a.F"}, Rival: "a.H"}},
+		{{Message: "data race", Frames: []string{"a.F"}, Rival: "a.F"}},
 	} {
 		signature := bug[0].Signature()
 		if seen[signature] {

@@ -8,6 +8,12 @@ import (
 // Signature identifies the bug behind a crash, in words that can serve as its title. It is the message without what differs between
 // two crashes of one bug, and with the top frame if many bugs would give that message. It is "" if the member said nothing.
 func (w Words) Signature() string {
+	if w.Rival != "" && len(w.Frames) > 0 { // either access may come first
+		a, b := closure.ReplaceAllString(w.Frames[0], ""), closure.ReplaceAllString(w.Rival, "")
+		if a != b {
+			return w.Message + " between " + min(a, b) + " and " + max(a, b)
+		}
+	}
 	text := w.Message
 	for _, v := range varying {
 		text = v.pattern.ReplaceAllString(text, v.with)

@@ -47,9 +47,22 @@ func topFrames(lines []string) (frames []string, length int) {
 	return frames, length
 }
 
+// rivalIn returns the top frame of the second stack of a data race, and the number of lines up to the end of that stack's top frames.
+func rivalIn(crash []string) (function string, length int) {
+	second := slices.IndexFunc(crash, func(line string) bool { return strings.HasPrefix(line, "Previous ") })
+	if crash[0] != dataRace || second < 0 {
+		return "", 0
+	}
+	frames, length := topFrames(crash[second:])
+	if len(frames) == 0 {
+		return "", 0
+	}
+	return frames[0], second + length
+}
+
 func endsStack(line string) bool {
 	return goroutineHeader.MatchString(line) || strings.HasPrefix(line, "created by ") || strings.HasPrefix(line, "Previous ") ||
-		strings.HasPrefix(line, "Caused by: ")
+		strings.HasPrefix(line, "Goroutine ") || strings.HasPrefix(line, "Caused by: ")
 }
 
 // frame returns the full and the short name of the function in the first line, if it begins a frame, and the frame's number of lines.

@@ -1,7 +1,9 @@
 package overlay
 
 import (
+	"fmt"
 	"go/version"
+	"maps"
 	"slices"
 )
 
@@ -20,7 +22,7 @@ type edit struct {
 	code string // comes first in the function, or is the constant's value
 }
 
-var edits = []edit{
+var edits = append([]edit{
 	// There is one thread.
 	{"runtime/proc.go", "haveSysmon", "false"},
 	{"runtime/proc.go", "LockOSThread", "return"},
@@ -37,9 +39,21 @@ var edits = []edit{
 	{"runtime/proc.go", "runqget", "simShuffle(pp)"},
 	{"runtime/chan.go", "chansend1", "SimPlace()"},
 	{"runtime/select.go", "selectgo", "SimPlace()"},
-	{"sync/mutex.go", "Mutex.Lock", "simPlace()"},
+	{"sync/mutex.go", "Mutex.Lock", "simPlace(); m.simHold(true)"},
 	{"sync/rwmutex.go", "RWMutex.Lock", "simPlace()"},
-	{"sync/rwmutex.go", "RWMutex.RLock", "simPlace()"},
+	{"sync/rwmutex.go", "RWMutex.RLock", "simPlace(); rw.w.simHold(false)"},
+
+	// The search for data races learns which locks a goroutine holds, and which memory it is about to access. The compiler's flag -msan
+	// has a package call these three functions.
+	{"sync/mutex.go", "Mutex.Unlock", "m.simRelease()"},
+	{"sync/rwmutex.go", "RWMutex.RUnlock", "rw.w.simRelease()"},
+	{"runtime/msan0.go", "msanread", "if simRaces.words != nil { simAnnounce(addr, sz, false, simCaller()) }; return"},
+	{"runtime/msan0.go", "msanwrite", "if simRaces.words != nil { simAnnounce(addr, sz, true, simCaller()) }; return"},
+	{"runtime/msan0.go", "msanmove", "if simRaces.words != nil { call := simCaller(); simAnnounce(src, sz, false, call); simAnnounce(dst, sz, true, call+1) }; return"},
+	{"runtime/map.go", "mapIterNext", "simAnnounce(unsafe.Pointer(it.Map()), 8, false, sys.GetCallerPC())"},
+	{"runtime/map.go", "mapIterStart", "simAnnounce(unsafe.Pointer(m), 8, false, sys.GetCallerPC())"},
+	{"runtime/map.go", "mapdelete", "simAnnounce(unsafe.Pointer(m), 8, true, sys.GetCallerPC())"},
+	{"runtime/map.go", "mapclear", "simAnnounce(unsafe.Pointer(m), 8, true, sys.GetCallerPC())"},
 
 	// A trace says for how long each goroutine has waited.
 	{"runtime/proc.go", "gopark", "getg().waitsince = faketime"},
@@ -78,4 +92,22 @@ var edits = []edit{
 
 	// Coverage counters are saved however a process ends, so Go's own files for them aren't written.
 	{"internal/coverage/cfile/hooks.go", "InitHook", "simDescribe(); return"},
+}, mapEdits()...)
+
+// mapEdits have the other operations of maps announce their accesses. Each has a general form, and one for each common type of key.
+func mapEdits() (all []edit) {
+	for _, form := range []string{"", "_fast32", "_fast64", "_faststr"} {
+		writes := map[string]bool{"access1" + form: false, "access2" + form: false, "assign" + form: true}
+		if form != "" {
+			writes["delete"+form] = true
+		}
+		if form == "_fast32" || form == "_fast64" {
+			writes["assign"+form+"ptr"] = true
+		}
+		for _, name := range slices.Sorted(maps.Keys(writes)) {
+			code := fmt.Sprintf("simAnnounce(m, %t, sys.GetCallerPC())", writes[name])
+			all = append(all, edit{"internal/runtime/maps/runtime" + form + ".go", "runtime_map" + name, code})
+		}
+	}
+	return all
 }

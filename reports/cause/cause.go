@@ -45,6 +45,7 @@ const (
 	Harmless   Kind = "harmless"    // a crash no longer causes it after a certain step
 	Unsynced   Kind = "unsynced"    // a power loss only causes it if it drops a certain change
 	Code       Kind = "code"        // the runs with the violation reach some code, and most others don't
+	Race       Kind = "race"        // the violation is a data race, whose report names its two places
 	Fault      Kind = "fault"       // the violation needs a fault
 	NoTiming   Kind = "no-timing"   // it shows without any disturbance of timing
 	NoReturn   Kind = "no-return"   // the moment from which it is hard to avoid

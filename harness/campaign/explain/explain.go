@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -139,6 +140,13 @@ func (l *lab) explain(s scenarios.Scenario) (e Explained) {
 		})
 		return e
 	}
+	if origin.symptom.Lead.Kind == lastwords.Race { // its report is the cause, and no experiment could add to that
+		e.Cause = l.conclude(cause.Claim{
+			Kind: cause.Race, Says: "A goroutine was paused just before it accessed some memory, and another one accessed that memory meanwhile. " +
+				"Nothing orders these two accesses, and one of them is a write. The member's log has both stacks.",
+		})
+		return l.publish(e, origin)
+	}
 	crash := l.studyDeaths(origin)
 	timing := l.studyTiming(origin, crash.located != nil)
 	if timing.origin != origin { // the claims must be about the run that is kept
@@ -153,13 +161,19 @@ func (l *lab) explain(s scenarios.Scenario) (e Explained) {
 	if timing.kept { // what names a place comes first
 		e.Cause.Claims = slices.Concat(timing.claims, crash.located, faults, crash.seen)
 	}
-	e.Cause.Symptom, e.Cause.Curve, e.Cause.Decided = origin.symptom.Title, timing.curve.points(), timing.curve.decided
+	e.Cause.Curve, e.Cause.Decided = timing.curve.points(), timing.curve.decided
 	if e.Key = timing.key; e.Key == "" {
 		e.Key = crash.key
 	}
 	if timing.kept {
 		e.Rate = timing.rate
 	}
+	return l.publish(e, origin)
+}
+
+// publish repeats the run that a cause is about, with the cause in its directory and its report.
+func (l *lab) publish(e Explained, origin *run) Explained {
+	e.Cause.Symptom = origin.symptom.Title
 	data, err := json.MarshalIndent(e.Cause, "", "  ")
 	if err != nil {
 		panic("explain: a cause is made of plain values: " + err.Error())

@@ -39,6 +39,7 @@ type world struct {
 	// code is that of the server, and may be nil. marked says that one of its blocks only runs with the violation.
 	code   *coverage.Code
 	marked bool
+	race   bool // the violation is a data race
 }
 
 const (
@@ -133,6 +134,9 @@ func (w world) run(root string, job campaign.Job) (*reports.Summary, error) {
 	if w.shows(s, &trace) {
 		c := checker.Counterexample{Name: "unreliable", Kind: "unreliable", Why: "an event is missing", Ops: []history.Op{{Return: loadStart + 2*time.Second}}}
 		result = checker.Result{Checker: "watch", Verdict: checker.Fail, Why: c.Why, Counterexample: []checker.Counterexample{c}}
+		if w.race {
+			result.Checker, result.Counterexample[0].Name, result.Counterexample[0].Kind = "crashes", "race", "race"
+		}
 	}
 	files := map[string][]byte{cause.File: job.Files[cause.File]}
 	files[simulation.CountersFile] = countersOf(rand.New(rand.NewPCG(s.Seed+s.Timing.Branch.Seed, 1+w.salt)), w.marked && result.Verdict == checker.Fail)
@@ -238,6 +242,13 @@ func TestBlamesNoInnocentPlace(t *testing.T) {
 		if chance == 0 && (kinds(e) != "not-located no-return" || !strings.Contains(e.Cause.Text(), "store.f13")) {
 			t.Errorf("it must say that it found no place, and show the pause at the point of no return:\n%s", e.Cause.Text())
 		}
+	}
+}
+
+func TestADataRaceNeedsNoExperiments(t *testing.T) {
+	e := world{chance: always(0), race: true}.explain(t)
+	if kinds(e) != "race" || e.Cause.Runs > 2 {
+		t.Errorf("after %d runs:\n%s", e.Cause.Runs, e.Cause.Text())
 	}
 }
 

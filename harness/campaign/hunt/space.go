@@ -112,8 +112,12 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 	}
 	s.Faults.Overtime = overtime * history.Tempo(election)
 	s.Checker.PowerCuts = (s.Checker.PowerCuts || d.chance(sp.powerCutShare())) && sp.canCutPower(s)
+	s.Timing.Races = sp.simulated && d.chance(raceShare)
 	return s
 }
+
+// raceShare is the share of simulated scenarios that look for data races.
+const raceShare = .35
 
 // canCutPower reports whether a scenario can have the check of power cuts, and is small enough for it.
 func (sp *Space) canCutPower(s *scenarios.Scenario) bool {

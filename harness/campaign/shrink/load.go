@@ -21,6 +21,13 @@ type candidate struct {
 // reduction makes a candidate smaller in one way, and reports whether it could.
 type reduction func(*candidate) bool
 
+// withoutRaces ends the search for data races, whose pauses most other violations don't need.
+func (c *candidate) withoutRaces() bool {
+	had := c.scenario.Timing.Races
+	c.scenario.Timing.Races = false
+	return had
+}
+
 // withoutVariables returns reductions that give all of the server's variables their own values again, or else one after the other.
 func withoutVariables(t scenarios.Target) []reduction {
 	without := func(names ...string) reduction {

@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
@@ -48,7 +49,7 @@ func (s *Simulated) Next() (campaign.Job, bool) {
 		c.steps = nil
 	}
 	if !ok && s.load == nil {
-		reductions := append(withoutVariables(c.scenario.Target), reductionsOf(c.scenario.Load)...)
+		reductions := slices.Concat([]reduction{(*candidate).withoutRaces}, withoutVariables(c.scenario.Target), reductionsOf(c.scenario.Load))
 		s.load = &lighter{best: s.faults.best(), tries: s.attempts, reductions: reductions}
 	}
 	if !ok {

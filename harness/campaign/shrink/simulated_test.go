@@ -63,3 +63,21 @@ func TestOnlyTheVariablesThatMatterStay(t *testing.T) {
 		t.Errorf("%v are left, and the original has %v", left, s.Target.Variables)
 	}
 }
+
+
+func TestTheSearchForRacesOnlyStaysIfItMatters(t *testing.T) {
+	for _, matters := range []bool{true, false} {
+		s := scenarios.Default()
+		s.Timing.Races = true
+		search, smallest := NewOfScenario(s, nil, 1), s
+		for job, more := search.Next(); more; job, more = search.Next() {
+			shown := job.Scenario.Timing.Races || !matters
+			if search.RecordShown(shown); shown {
+				smallest = job.Scenario
+			}
+		}
+		if smallest.Timing.Races != matters {
+			t.Errorf("it matters: %t; it stays: %t", matters, smallest.Timing.Races)
+		}
+	}
+}

@@ -10,6 +10,10 @@ type Timing struct {
 	SlowSeed     uint64 // which ones are
 	SlowMean     int64  // how long a goroutine pauses there
 	SyncMean     int64  // how long a sync takes
+	// In the search for data races, one in RaceOneIn places pauses for about RaceMean, at memory that has passed from one goroutine to
+	// another RaceHandovers times. A RaceOneIn of 0 = there is no search.
+	RaceOneIn, RaceHandovers uint64
+	RaceMean                 int64
 	// Places are slow, too. The first one without a Mean ends the list.
 	Places [MostPlaces]Place
 }

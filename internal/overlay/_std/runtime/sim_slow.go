@@ -14,8 +14,13 @@ import (
 const simRest = 4
 
 var simSlow struct {
-	places [1 << 12]simPlace      // by hash
+	places simPlaces
 	asked  [wire.MostPlaces]int64 // until when each of SimStart.Places is fast
+}
+
+// simPlaces share the time for stops.
+type simPlaces struct {
+	byHash [1 << 12]simPlace
 	second int64
 	// How many places have stopped in this second, and in the one before.
 	stopped, before int64
@@ -43,33 +48,33 @@ func SimPlace() {
 		return
 	}
 	place := simMix(SimStart.SlowSeed + uint64(call)<<32 + uint64(outer))
-	if place&(1<<32-1)*SimStart.SlowOneIn >= 1<<32 {
-		return
-	}
-	p := &simSlow.places[place>>52]
-	switch {
-	case faketime < p.fastUntil || getg().m.locks != 0:
-	case !wire.Own(funcname(findfunc(call))):
-		p.fastUntil = faketime + 100*SimStart.SlowMean // looking up the name is slow
-	case SimRandom()%2 == 0:
-		p.stop()
+	if nanos := simSlow.places.pause(place, SimStart.SlowOneIn, SimStart.SlowMean, call); nanos != 0 {
+		simPause(nanos)
 	}
 }
 
-func (p *simPlace) stop() {
-	slow := &simSlow
-	if second := faketime / 1e9; second != slow.second {
-		slow.second, slow.before, slow.stopped = second, slow.stopped, 0
+// pause returns for how long the goroutine must stop at a place, or 0. place is a hash, and one in oneIn places is slow.
+func (all *simPlaces) pause(place, oneIn uint64, mean int64, call uintptr) int64 {
+	p := &all.byHash[place>>52]
+	switch {
+	case place&(1<<32-1)*oneIn >= 1<<32 || faketime < p.fastUntil || getg().m.locks != 0:
+		return 0
+	case !wire.Own(funcname(findfunc(call))):
+		p.fastUntil = faketime + 100*mean // looking up the name is slow
+		return 0
+	case SimRandom()%2 != 0:
+		return 0
 	}
-	if p.second != slow.second {
-		p.second = slow.second
-		slow.stopped++
+	if second := faketime / 1e9; second != all.second {
+		all.second, all.before, all.stopped = second, all.stopped, 0
 	}
-	rest := simRest * max(slow.stopped, slow.before, 2)
-	p.fastUntil = faketime + rest*SimStart.SlowMean // for other goroutines
-	nanos := SimAbout(SimStart.SlowMean)
-	simPause(nanos)
-	p.fastUntil = faketime + rest*nanos
+	if p.second != all.second {
+		p.second = all.second
+		all.stopped++
+	}
+	nanos := SimAbout(mean)
+	p.fastUntil = faketime + nanos + simRest*max(all.stopped, all.before, 2)*nanos
+	return nanos
 }
 
 // simPauseAsked reports whether a place is one that the scenario asks for. Such a place pauses whenever it isn't resting, and rests for as

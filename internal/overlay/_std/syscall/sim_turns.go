@@ -18,6 +18,7 @@ var (
 )
 
 func init() {
+	runtime.SimLookForRaces()
 	if !runtime.SimStart.Guest {
 		return
 	}
@@ -50,6 +51,7 @@ func simTakeTurns() {
 			case wire.Retime:
 				copy(wire.Bytes(&runtime.SimStart.Timing), data)
 				runtime.SimReseed(uint64(f.A))
+				runtime.SimLookForRaces()
 			default:
 				simArrived(f, data)
 			}

@@ -1,0 +1,50 @@
+package simulation
+
+import (
+	"bytes"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/simulated"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
+)
+
+// A process reports each kind of data race with both functions. It reports nothing if its goroutines are in order, also without a lock.
+func TestDataRaces(t *testing.T) {
+	program := buildForTest(t, recipe{folder: ".", pkg: "./testdata/races", flags: []string{"-gcflags=" + announceAccesses}})
+	run := func(sharing string, seed, oneIn uint64) string {
+		start := conductorStart(seed)
+		start.RaceOneIn, start.RaceHandovers, start.RaceMean = oneIn, 2, int64(3*time.Millisecond)
+		cmd := exec.CommandContext(t.Context(), program, sharing)
+		cmd.Dir, cmd.Env, cmd.Stdin = t.TempDir(), simulated.RuntimeEnv, bytes.NewReader(wire.Bytes(&start))
+		said, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v: %s", sharing, err, said)
+		}
+		return string(said)
+	}
+	for sharing, want := range map[string]string{
+		"locked": "", "channel": "", "atomic": "", "neighbors": "", "readers": "",
+		"racy read":      "data race between main.(*store).readUnlocked and main.(*store).write",
+		"racy map":       "data race between main.(*store).lookUp and main.(*store).write",
+		"racy read lock": "data race between main.(*store).read and main.(*store).writeShared",
+		"racy two locks": "data race between main.(*store).write and main.(*store).writeOwnLock",
+		"racy copy":      "data race between main.(*store).advance and main.(*store).copyElsewhere",
+	} {
+		for seed := range uint64(5) {
+			said := run(sharing, seed, 1)
+			if got := lastwords.Of(strings.Split(said, "\n")).Signature(); got != want {
+				t.Errorf("%s, seed %d: got %q, want %q:\n%s", sharing, seed, got, want, said)
+			}
+			if again := run(sharing, seed, 1); again != said {
+				t.Errorf("%s, seed %d: the second run differs:\n%s\n%s", sharing, seed, said, again)
+			}
+		}
+		if said := run(sharing, 1, 0); said != "" {
+			t.Errorf("%s: a process that doesn't look for races said %s", sharing, said)
+		}
+	}
+}
