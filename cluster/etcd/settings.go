@@ -41,7 +41,10 @@ var rareSettings = []struct {
 }
 
 // gates are the features that a run may switch the other way, if the release has them.
-var gates = []string{"CompactHashCheck=true", "LeaseCheckpoint=true", "FastLeaseKeepAlive=false", "PriorityRequest=true", "TxnModeWriteWithSharedBuffer=false"}
+var gates = []string{
+	"CompactHashCheck=true", "LeaseCheckpoint=true", "FastLeaseKeepAlive=false", "PriorityRequest=true", "TxnModeWriteWithSharedBuffer=false",
+	"InitialCorruptCheck=true",
+}
 
 // between draws a number so that every order of magnitude is equally likely.
 func between(low, high float64, unit string) func(*rand.Rand) string {
