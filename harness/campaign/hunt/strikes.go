@@ -37,7 +37,7 @@ func (h *Hunt) strike(d dice) *scenarios.Scenario {
 	s := e.scenario
 	p := &sequel{steps: e.before, node: step.Target, at: e.at}
 	if step.Does(history.StallsDisk) {
-		h.meet(d, p, step)
+		h.meet(d, p, step, s.Target.Nodes)
 		s.Timing.Slow = stretched(d, e.rare)
 	} else if p.add(step) && len(e.before) > 0 && d.chance(.6) { // the member lives on for a while, and does the same again
 		p.at += d.span(300*time.Millisecond, time.Second)
@@ -85,11 +85,12 @@ func spread(n, numbers int) int {
 	return n * prime % numbers
 }
 
-// meet holds an operation of one activity, and meanwhile has the member begin another one.
-func (h *Hunt) meet(d dice, p *sequel, hold nemesis.Step) {
+// meet holds an operation of one activity, and meanwhile has the member begin another one. A member that is alone only gets faults that
+// have worked on such a member.
+func (h *Hunt) meet(d dice, p *sequel, hold nemesis.Step, nodes int) {
 	var causes []nemesis.Step
 	for _, name := range slices.Sorted(maps.Keys(h.state.Activities)) {
-		if e := h.state.Activities[name].example; e != nil && len(e.before) > 0 {
+		if e := h.state.Activities[name].example; e != nil && len(e.before) > 0 && (nodes > 1 || e.scenario.Target.Nodes == 1) {
 			cause := e.before[len(e.before)-1]
 			if cause.Target == nemesis.Target(e.node) && cause.For < 3*time.Second && !cause.Does(history.Kills, history.Removes, history.StallsDisk) {
 				causes = append(causes, cause)

@@ -45,6 +45,18 @@ func TestEveryOperationIsStruckInEveryWay(t *testing.T) {
 	}
 }
 
+func TestASingleMemberMeetsNoFaultOfALargerCluster(t *testing.T) {
+	h := huntWith(4)
+	h.state.Activities["db.tmp"].example.scenario.Target.Nodes = 3
+	for nodes, want := range map[int]int{1: 1, 3: 2} {
+		p := &sequel{node: "n1", at: time.Second}
+		h.meet(diceOf(1, 1), p, nemesis.Step{Fault: "disk", Shape: "one-slow", Target: "n1", At: time.Second, For: time.Second}, nodes)
+		if len(p.steps) != want {
+			t.Errorf("%d members get %v", nodes, p.steps)
+		}
+	}
+}
+
 func TestRareActivitiesAreStruckMoreOften(t *testing.T) {
 	h := huntWith(20)
 	for range 9 {
