@@ -37,7 +37,7 @@ var (
 	pausedLeader = &Need{"a leader that was paused", func(h *history.History, f *verdict.Finding) bool { return struck(h, f, suspends) }}
 
 	compaction = &Need{"a compaction", func(h *history.History, _ *verdict.Finding) bool {
-		return fault(h, does(history.Compacts)) || request(h, compacts)
+		return fault(h, does(history.Compacts)) || request(h, compacts) || slices.ContainsFunc(h.Meta.Settings, compactsByItself)
 	}}
 	users                    = requested("requests of users", byUser)
 	transactionThatMayDivide = requested("a writing transaction with a read that a member can refuse", mayDivide)
@@ -79,6 +79,12 @@ func does(effects ...history.Effect) func(*history.Fault) bool {
 
 func heldUp(f *history.Fault) bool {
 	return f.MayDo(history.Freezes, history.Slows, history.StallsDisk)
+}
+
+// compactsByItself reports whether a server's setting turns on automatic compactions.
+func compactsByItself(setting string) bool {
+	retention, is := strings.CutPrefix(setting, "--auto-compaction-retention=")
+	return is && retention != "0"
 }
 
 // suspends reports whether a fault stops a whole process, for a long time or again and again.
