@@ -54,7 +54,7 @@ type Hunt struct {
 	begun        int                              // scenarios in this call
 	spentBefore  time.Duration                    // at the last result
 	troubles     int                              // runs in a row that couldn't be carried out
-	unstarted    map[int]int                      // by the number of members: how many clusters didn't start, or -1 if one did
+	unstarted    map[int]int                      // by the number of members: how many clusters didn't start in this call
 	signal       int                              // that ended the call
 }
 
@@ -113,7 +113,7 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 		}
 	}
 	s := h.draw()
-	for tries := 0; tries < 10 && h.unstarted[s.Target.Nodes] >= 2; tries++ {
+	for tries := 0; tries < 10 && h.givenUp(s.Target.Nodes); tries++ {
 		s = h.draw()
 	}
 	return campaign.Job{Scenario: s, Fleeting: true}, true
@@ -275,11 +275,7 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 			s.Excused = verdict.AddExcused(s.Excused, e)
 		}
 	}
-	if nodes := r.Scenario.Target.Nodes; r.Exit() != reports.ExitEnvironment {
-		h.unstarted[nodes] = -1
-	} else if h.unstarted[nodes] >= 0 {
-		h.unstarted[nodes]++
-	}
+	h.countStart(r)
 	h.state.countGoals(r)
 	rare, err := h.countCode(r)
 	if err != nil {
@@ -353,7 +349,7 @@ func (s *State) exit(signal int) int {
 			undecided += u.Runs
 		}
 	}
-	if 2*undecided >= s.Runs || s.Passed == 0 {
+	if 2*undecided >= s.Runs || s.Passed == 0 || s.onlySingleMembers() {
 		codes = append(codes, reports.ExitUnknown)
 	}
 	if slices.ContainsFunc(s.Findings, func(f *Finding) bool { return !f.SetAside }) {

@@ -281,18 +281,29 @@ func TestRetests(t *testing.T) {
 	}
 }
 
+// A hunt can pass without some sizes of clusters, but not with single members alone.
 func TestAHuntStopsDrawingClustersThatDontStart(t *testing.T) {
-	x, single := newHunting(t), 0
-	run := runner(x.store.Root, "3.7.0", noBugs)
-	_, err := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
-		if job.Scenario.Target.Nodes == 1 {
-			single++
-			return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: errors.New("it needs other members")}
+	for _, c := range []struct {
+		broken []int
+		exit   int
+		note   string
+	}{
+		{[]int{1}, reports.ExitPass, "no cluster of 1 member has started"},
+		{[]int{5}, reports.ExitPass, "no cluster of 5 members has started"},
+		{[]int{3, 5}, reports.ExitUnknown, "no cluster of 3 members has started"},
+	} {
+		x, failed := newHunting(t), 0
+		run := runner(x.store.Root, "3.7.0", noBugs)
+		o, err := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
+			if slices.Contains(c.broken, job.Scenario.Target.Nodes) {
+				failed++
+				return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: errors.New("n1 does not answer")}
+			}
+			return run(ctx, job)
+		}}.Conduct(t.Context(), x.open(2, 50))
+		if err != nil || o.Exit != c.exit || !strings.Contains(o.Text, c.note) || len(c.broken) == 1 && failed != 2 {
+			t.Errorf("sizes %v: %d clusters didn't start, exit code %d, %v\n%s", c.broken, failed, o.Exit, err, o.Text)
 		}
-		return run(ctx, job)
-	}}.Conduct(t.Context(), x.open(1, 50))
-	if err != nil || single != 2 {
-		t.Errorf("%d runs with a single member, %v", single, err)
 	}
 }
 

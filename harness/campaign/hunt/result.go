@@ -97,7 +97,7 @@ func (h *Hunt) text(doc document) string {
 // notes says what the hunt has left open.
 func (h *Hunt) notes(doc document) (rows [][]string) {
 	s := h.state
-	rows = s.undecided()
+	rows = append(s.untestedSizes(), s.undecided()...)
 	if learned := h.space.describe(); learned != "" {
 		rows = append(rows, []string{"learned", learned})
 	}

@@ -63,6 +63,7 @@ type State struct {
 	Excused    []verdict.Excused    `json:"excused,omitempty"`
 	Goals      []verdict.Goal       `json:"goals,omitempty"`           // among the server's own assertions
 	WithFault  map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
+	Started    map[int]bool         `json:"started,omitempty"`         // by the number of members: whether any such cluster has started
 	Activities map[string]*Activity `json:"activities,omitempty"`
 	Repeats    map[string]Repeats   `json:"repeats,omitempty"` // by feature
 	Situations []string             `json:"situations"`
