@@ -145,7 +145,6 @@ func TestRecognize(t *testing.T) {
 	}
 }
 
-
 func TestAnAutomaticCompactionCounts(t *testing.T) {
 	for setting, want := range map[string]bool{"--auto-compaction-retention=2s": true, "--auto-compaction-retention=0": false, "--pre-vote=true": false} {
 		h := &history.History{Meta: history.Meta{Settings: []string{setting}}}

@@ -64,7 +64,6 @@ func TestOnlyTheVariablesThatMatterStay(t *testing.T) {
 	}
 }
 
-
 func TestTheSearchForRacesOnlyStaysIfItMatters(t *testing.T) {
 	for _, matters := range []bool{true, false} {
 		s := scenarios.Default()
