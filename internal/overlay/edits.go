@@ -87,8 +87,8 @@ var edits = append([]edit{
 	{"runtime/mgcscavenge.go", "scavengerState.wake", "return"},
 
 	// What a process has sent arrives, even if it ends right after.
-	{"runtime/proc.go", "runExitHooks", "simExit()"},
-	{"runtime/panic.go", "preprintpanics", "simExit()"},
+	{"runtime/proc.go", "runExitHooks", "SimExit()"},
+	{"runtime/panic.go", "preprintpanics", "SimExit()"},
 
 	// Coverage counters are saved however a process ends, so Go's own files for them aren't written.
 	{"internal/coverage/cfile/hooks.go", "InitHook", "simDescribe(); return"},

@@ -190,7 +190,8 @@ func simHugePages(from unsafe.Pointer, bytes uintptr) {
 	}
 }
 
-func simExit() {
+// SimExit saves what would be lost if the process ended now.
+func SimExit() {
 	simSaveCounters()
 	if SimBeforeExit != nil {
 		SimBeforeExit()

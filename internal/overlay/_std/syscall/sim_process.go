@@ -79,8 +79,8 @@ func (c *simCall) kill() (int, Errno) {
 	self := pid == own || runtime.SimStart.Guest && (pid == 0 || pid == -own)
 	switch {
 	case self && (signal == SIGSTOP || signal == SIGTSTP):
-	case self:
-		simFlush()
+	case self: // this is how etcd ends after a shutdown
+		runtime.SimExit()
 		c.numbers[0], _, _ = linux.Syscall6(SYS_GETPID, 0, 0, 0, 0, 0, 0)
 		return c.real()
 	case !runtime.SimStart.Guest:
