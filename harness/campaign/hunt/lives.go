@@ -21,6 +21,7 @@ var lives = []struct {
 }{
 	{.04, (*Space).outage},
 	{.08, (*Space).catchUp},
+	{.05, (*Space).quietPowerLoss},
 	{.06, (*Space).duringUpkeep},
 	{.03, (*Space).brokenMinority},
 	{.06, (*Space).oneRequest},
@@ -92,17 +93,43 @@ func (sp *Space) catchUp(d dice, s *scenarios.Scenario, election time.Duration) 
 	if !possible || s.Target.Nodes < 3 || !sp.has("partition") || len(awaited) == 0 || d.chance(.5) && !sp.writing(s) {
 		return
 	}
-	if s.Target.Vary = true; sp.Etcd {
-		s.Target.SnapshotCount = oneOf(d, 5, 20)
-	}
-	s.Load.Rate, s.Load.Timeout = max(s.Load.Rate, 80), 100*time.Millisecond
-	away := nemesis.Step{Fault: "partition", Shape: "isolate", Target: "n2", At: d.span(election/2, 2*election), For: time.Second + 2*election}
+	away := sp.fallBehind(d, s, election)
 	again.Target, again.At, again.On = away.Target, away.At+away.For, oneOf(d, awaited...)
 	if s.Checker.PowerCuts = sp.PowerCuts && d.chance(.4); s.Checker.PowerCuts { // that check strikes at every moment
 		schedule(s, away)
 	} else {
 		schedule(s, away, again)
 	}
+}
+
+// fallBehind returns a fault after which a member needs a snapshot, and gives the scenario the settings and the load for that.
+func (sp *Space) fallBehind(d dice, s *scenarios.Scenario, election time.Duration) nemesis.Step {
+	if s.Target.Vary = true; sp.Etcd {
+		s.Target.SnapshotCount = oneOf(d, 5, 20)
+	}
+	s.Load.Rate, s.Load.Timeout = max(s.Load.Rate, 80), 100*time.Millisecond
+	return nemesis.Step{Fault: "partition", Shape: "isolate", Target: "n2", At: d.span(election/2, 2*election), For: time.Second + 2*election}
+}
+
+// quietPowerLoss has a member catch up while there are no requests, and cuts its power when they begin again. Under load, the sync of the
+// next write would make up for any that the member has left out.
+func (sp *Space) quietPowerLoss(d dice, s *scenarios.Scenario, election time.Duration) {
+	if s.Target.Nodes < 3 || !sp.has("partition") || !sp.has("power-loss") || !sp.writing(s) {
+		return
+	}
+	away := sp.fallBehind(d, s, election)
+	// Requests only begin once the member has lost its leader. Earlier ones would wait in its links, and be written when it is back.
+	first, busy := away.At+4*election, 1500*time.Millisecond
+	away.For += 4*election + time.Second
+	cut := nemesis.Step{Fault: "power-loss", Target: away.Target, At: away.At + away.For + time.Second + 2*election, For: 100 * time.Millisecond}
+	schedule(s, away, cut)
+	s.Load.Rate = 80
+	s.Load.Stages = slices.Concat(pause(first, s.Load.Rate), []scenarios.Stage{{For: busy, Rate: s.Load.Rate}}, pause(cut.At+cut.For-first-busy, s.Load.Rate))
+}
+
+// pause returns the stages of a time without requests, after which the load has a rate again.
+func pause(length time.Duration, after units.Rate) []scenarios.Stage {
+	return []scenarios.Stage{{}, {For: length}, {Rate: after}}
 }
 
 // duringUpkeep has a fault strike while the cluster shrinks or grows, or while the store is full.
@@ -194,7 +221,7 @@ func (sp *Space) rest(d dice, s *scenarios.Scenario, election time.Duration) {
 	}
 	l := &s.Load
 	l.Rate, l.Duration, l.Mixes = leastRate, 2*busy+idle, nil
-	l.Stages = []scenarios.Stage{{For: busy, Rate: l.Rate}, {}, {For: idle}, {Rate: l.Rate}}
+	l.Stages = append([]scenarios.Stage{{For: busy, Rate: l.Rate}}, pause(idle, l.Rate)...)
 	s.Faults.At = some(d, []scenarios.Step{harness.StepOf(step)}, oneOf(d, 0, 1, 1))
 }
 

@@ -72,6 +72,8 @@ func TestScenariosVary(t *testing.T) {
 				before := steps[i-1]
 				note("a fault while a member is removed", before.Do == "remove" && step.T < before.T+before.For)
 				note("a fault while the store is full", before.Do == "quota" && step.T < before.T+before.For)
+				note("a power loss at the end of a pause", before.Do == "partition" && step.Do == "power-loss" && len(l.Stages) == 7 &&
+					l.Stages[1].For+l.Stages[3].For < before.T+before.For && step.T < l.Stages[1].For+l.Stages[3].For+l.Stages[5].For)
 				note("a fault during another", step.T < before.T+before.For)
 				note("a fault during the election that another has caused", before.Target == "leader" && strings.Contains(step.On, "Vote"))
 				note("a fault during a recovery", step.T == before.T+before.For && step.Target == before.Target && strings.HasPrefix(step.Target, "n"))
