@@ -21,6 +21,8 @@ type hunt struct {
 	Passed   int       `json:"passed"`
 	Seconds  float64   `json:"processor_seconds"`
 	Findings []finding `json:"findings"`
+	// Started says, for each number of members, whether such a cluster has started.
+	Started map[int]bool `json:"started"`
 }
 
 type finding struct {
@@ -110,10 +112,18 @@ func (o *options) outcomeIn(store string, baseline hunt) string {
 		return ""
 	}
 	h, _ := readHunt(dirs[0]) // it is written after the first run
+	return o.outcomeOf(h, baseline)
+}
+
+// outcomeOf is outcomeIn for a hunt that has been read.
+func (o *options) outcomeOf(h, baseline hunt) string {
 	if f, found := h.news(baseline, o.ignore); found && f.Seconds <= o.budget.Seconds() {
 		return fmt.Sprintf("found after %.0f s: %s", f.Seconds, f.Title)
 	}
 	if h.Seconds >= o.budget.Seconds() {
+		if started, tried := h.Started[3]; tried && !started && baseline.Started[3] { // the hunt goes on with single members, and doesn't pass
+			return "found without a finding: no cluster of 3 members has started"
+		}
 		return fmt.Sprintf("survived %d runs, of which %d passed", h.Runs, h.Passed)
 	}
 	return ""

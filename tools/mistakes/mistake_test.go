@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 const source = `package store
@@ -78,5 +79,14 @@ func TestOnlyNewFindingsCount(t *testing.T) {
 	}
 	if f, found := h.news(baseline, regexp.MustCompile("disagree")); found {
 		t.Errorf("%q counts, although it is to be ignored", f.Title)
+	}
+}
+
+func TestAMistakeThatKeepsClustersFromStartingIsFound(t *testing.T) {
+	o, baseline := options{budget: time.Minute}, hunt{Started: map[int]bool{1: true, 3: true}}
+	for want, started := range map[string]map[int]bool{"found": {1: true, 3: false}, "survived": {1: true, 3: true}} {
+		if got := o.outcomeOf(hunt{Seconds: 61, Started: started}, baseline); !strings.HasPrefix(got, want) {
+			t.Errorf("%v: got %q, want %s", started, got, want)
+		}
 	}
 }
