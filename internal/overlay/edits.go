@@ -83,7 +83,7 @@ var edits = append([]edit{
 	{"runtime/netpoll_epoll.go", "netpoll", "return gList{}, 0"},
 
 	// Memory is cheaper than time.
-	{"runtime/mem_linux.go", "sysUsedOS", "simHugePages(v, n)"},
+	{"runtime/mpagealloc.go", "pageAlloc.grow", "simHugePages(base, size)"},
 	{"runtime/mgcscavenge.go", "scavengerState.wake", "return"},
 
 	// What a process has sent arrives, even if it ends right after.

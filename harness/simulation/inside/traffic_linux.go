@@ -52,15 +52,15 @@ func (t *recording) of(d cluster.Driver) cluster.Driver {
 func (t *recording) watchLogs(dir string, nodes []history.NodeID) {
 	type log struct {
 		node  history.NodeID
-		path  string
+		file  *os.File // looking up its path each time would take longer
 		bytes int64
 	}
 	var logs []log
 	for _, node := range nodes {
 		for _, name := range traffic.LogNames {
-			path := filepath.Join(dir, string(node), name)
-			if _, err := os.Stat(path); err == nil {
-				logs = append(logs, log{node: node, path: path})
+			if file, err := os.Open(filepath.Join(dir, string(node), name)); err == nil {
+				defer file.Close()
+				logs = append(logs, log{node: node, file: file})
 			}
 		}
 	}
@@ -68,7 +68,7 @@ func (t *recording) watchLogs(dir string, nodes []history.NodeID) {
 	defer tick.Stop()
 	for len(logs) > 0 {
 		for i := range logs {
-			if info, err := os.Stat(logs[i].path); err == nil && info.Size() != logs[i].bytes {
+			if info, err := logs[i].file.Stat(); err == nil && info.Size() != logs[i].bytes {
 				logs[i].bytes = info.Size()
 				t.recorder.LogSize(logs[i].node, info.Size())
 			}

@@ -40,8 +40,6 @@ var sim struct {
 	next       int64    // its result
 
 	signalled guintptr // waits for a signal
-
-	huge uintptr // the part of the heap that got huge pages last
 }
 
 // simBegin runs before anything random is drawn.
@@ -180,15 +178,9 @@ func simAwaitSignal() bool {
 	return true
 }
 
-// simHugePages asks for huge pages for the heap. Processes take turns so often that they would always find the processor's page tables cold.
-func simHugePages(from unsafe.Pointer, bytes uintptr) {
-	const part = pallocChunkBytes // the heap grows by these
-	if end := alignUp(uintptr(from)+bytes, part); end > sim.huge {
-		start := alignDown(uintptr(from), part)
-		madvise(unsafe.Pointer(start), end-start, _MADV_HUGEPAGE)
-		sim.huge = end
-	}
-}
+// simHugePages asks for huge pages for a new part of the heap. Processes take turns so often that they would always find the processor's
+// page tables cold.
+func simHugePages(from, bytes uintptr) { madvise(unsafe.Pointer(from), bytes, _MADV_HUGEPAGE) }
 
 // SimExit saves what would be lost if the process ended now.
 func SimExit() {
