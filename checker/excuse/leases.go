@@ -19,7 +19,7 @@ var ofLeases = []Excuse{
 	{
 		Name:     LeaderClock,
 		Reason:   "leases run on the leader's clock, and a fault had changed that clock; --lifetimes turns this excuse off",
-		Symptoms: "lease: vanished, vanished-by-old-leader, lease-not-found, wrong-remaining-time, never-expired; discovery: vanished, vanished-by-old-leader, never-expired",
+		Symptoms: "lease: vanished, vanished-by-old-leader, lease-not-found, lease-not-listed, wrong-remaining-time, never-expired; discovery: vanished, vanished-by-old-leader, never-expired",
 	},
 	{
 		Name:     LeaseByDate,

@@ -302,8 +302,10 @@ func (s *stream) ended() {
 	if s.w.Compacted == 0 {
 		return
 	}
-	if next := max(s.w.Start, s.rev+1, s.bookmark+1); next > s.w.Compacted {
-		idle := max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted // only progress notifications show that it was further
+	// A compaction keeps its own revision, so a watch may start there. In a store that started with data, 1 also stands for older revisions.
+	atKept := s.w.Start == s.w.Compacted && s.w.Start > 1
+	if next := max(s.w.Start, s.rev+1, s.bookmark+1); next > s.w.Compacted || atKept {
+		idle := !atKept && max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted // only progress notifications show that it was further
 		s.report(s.finding("wrongly-compacted").Unless(idle, excuse.IdleWatch), nil, "was canceled as compacted up to revision %d, yet revision %d was its next", s.w.Compacted, next)
 		return
 	}
