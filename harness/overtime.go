@@ -31,7 +31,9 @@ const (
 	servedAgain = 15
 	// lastWait is how long the load waits for that, in multiples of history.Tempo. If the election timeout isn't known, it may be long.
 	lastWait, lastWaitIfUnknown = 8, 30
-	overtimeLook                = 50 * time.Millisecond
+	// scarceWaits is how many times as long it waits if the store serves, but too few operations of some kind have succeeded.
+	scarceWaits  = 4
+	overtimeLook = 50 * time.Millisecond
 )
 
 func newOvertime(latest time.Duration) *overtime {
@@ -79,10 +81,14 @@ func (d *drive) endOvertime(ctx context.Context) {
 		patience = lastWaitIfUnknown * time.Second
 	}
 	before, _ := o.progress()
-	latest := min(max(d.rec.Now(), d.end)+patience, d.loadEnd())
+	from := max(d.rec.Now(), d.end)
+	latest := min(from+patience, d.loadEnd())
 	for next := d.end; d.until(ctx, next) == nil && d.rec.Now() < latest; next = d.rec.Now() + overtimeLook {
-		if served, enough := o.progress(); enough && served >= before+servedAgain {
-			break
+		if served, enough := o.progress(); served >= before+servedAgain {
+			if enough {
+				break
+			}
+			latest = min(from+scarceWaits*patience, d.loadEnd())
 		}
 	}
 	if ctx.Err() == nil {

@@ -49,6 +49,17 @@ func TestOvertimeIsOnlyUsedIfNeeded(t *testing.T) {
 	}
 }
 
+// Clients that hold their locks for long get few answers. The store serves them, so the load waits longer than it would for a dead one.
+func TestOvertimeWaitsForASlowLoad(t *testing.T) {
+	s := small("lock", 3)
+	s.Load.Duration, s.Faults.Random, s.Faults.Overtime = time.Second, nil, time.Minute
+	s.Load.Clients.N, s.Load.Clients.PerNode, s.Load.Hold = 1, false, 1200*time.Millisecond
+	h := rehearse(t, s, "")
+	if r, took := judge(h)["activity"], h.Meta.LoadEnd-h.Meta.LoadStart; r.Verdict != checker.Pass || took <= s.Load.Duration+lastWait*time.Second {
+		t.Errorf("after %v: %s: %s", took, r.Verdict, r.Why)
+	}
+}
+
 // flakyClient loses the answer to the second read, which is the first one after the test of its connection.
 type flakyClient struct {
 	cluster.Client
