@@ -121,9 +121,11 @@ func (h Hit) Scripted() bool { return h.course != nil }
 
 // Find returns the fault with this name.
 func Find(name string) (Fault, error) {
-	for _, f := range append(slices.Clip(All), script, userCommand) {
-		if f.Name == name {
-			return f, nil
+	for _, faults := range [][]Fault{All, {script, userCommand}} {
+		for i := range faults {
+			if faults[i].Name == name {
+				return faults[i], nil
+			}
 		}
 	}
 	return Fault{}, fmt.Errorf("unknown fault %q%s; allowed: %s", name, spelling.Meant(name, Names()), strings.Join(Names(), ", "))

@@ -22,6 +22,9 @@ const (
 	lyingSyncs = "lying-syncs"
 )
 
+// LostRename is the shape of a power loss on a file system that only saves a rename when its directory is synced.
+const LostRename = "lost-rename"
+
 // powerFiles are the ends of the names of etcd's files.
 var powerFiles = map[string]string{atLog: ".wal", atSnapshot: ".snap", atDatabase: "db"}
 
@@ -48,13 +51,14 @@ var powerLoss = Fault{
 	Doc: "Kill the processes (SIGKILL) in the middle of a sync, and discard everything that they had written but not synced. Heal by restarting " +
 		"them. torn: a random part of the unsynced sectors and directory changes survives. at-write: the power fails during a write. at-name: " +
 		"the power fails when a file is created, renamed, or removed. at-log, at-snapshot, at-database: the power fails when etcd writes or " +
-		"syncs that file (for another store, name the file with `on: file:NAME`). lying-syncs: syncs report success without making anything " +
+		"syncs that file (for another store, name the file with `on: file:NAME`). lost-rename: the last rename whose directory wasn't synced " +
+		"is undone, even if its file was synced afterwards. lying-syncs: syncs report success without making anything " +
 		"durable, and the power fails at the end of the fault. No store can protect its data from such a disk, but Whitewater reports the loss " +
 		"like any other.",
 	Proof:  "the processes are gone, and had unsynced changes; lying-syncs: some syncs were ignored",
 	Limits: "only the members' data directories lose unsynced data, not the machine's real disk",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("all"),
-	Shapes:  []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, lyingSyncs},
+	Shapes:  []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, LostRename, lyingSyncs},
 	Effects: does(history.Kills), draws: powerTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		if hit.Shape == lyingSyncs {
@@ -86,7 +90,8 @@ var powerLoss = Fault{
 // cutOf draws the moment at which the power fails.
 func cutOf(hit Hit) cluster.PowerCut {
 	rng := rand.New(rand.NewPCG(hit.Seed, 0))
-	cut := cluster.PowerCut{Before: "sync", Torn: hit.Shape != "plain", Seed: rng.Uint64()}
+	cut := cluster.PowerCut{Before: "sync", Renames: hit.Shape == LostRename, Seed: rng.Uint64()}
+	cut.Torn = hit.Shape != "plain" && !cut.Renames
 	switch cut.File = cmp.Or(hit.file, powerFiles[hit.Shape]); {
 	case hit.caught != nil:
 		cut.Before = ""

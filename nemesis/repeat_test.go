@@ -138,3 +138,17 @@ func TestAPowerLossWaitsForItsFile(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyOneShapeLosesARename(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, shape := range []string{"plain", "torn", "lost-rename"} {
+			_, c := newFake(3)
+			var cut cluster.PowerCut
+			c.Disks = watchedDisks{c.Disks, &cut}
+			newStage().run(t.Context(), c, "at 1s for 1s power-loss all "+shape)
+			if cut.Renames != (shape == "lost-rename") || cut.Torn != (shape == "torn") {
+				t.Errorf("%s: %+v", shape, cut)
+			}
+		}
+	})
+}

@@ -26,6 +26,8 @@ type PowerCut struct {
 	File   string // only operations on files whose names end with this count, where * stands for any characters; "" = all
 	Torn   bool   // any changed sectors and names may survive
 	Seed   uint64
+	// Renames says that the last rename whose directory wasn't synced is lost even if its file was synced afterwards.
+	Renames bool
 }
 
 // Covers reports whether operations on a file count for the cut.

@@ -60,7 +60,7 @@ func (d Direct) Open(path string, flags int, mode uint32) (*File, syscall.Errno)
 	if errno != 0 {
 		return nil, errno
 	}
-	file := &File{handle: &handle{gofs.NewLoopbackFile(fd).(*gofs.LoopbackFile), d.Disk}}
+	file := &File{handle: &handle{LoopbackFile: gofs.NewLoopbackFile(fd).(*gofs.LoopbackFile), disk: d.Disk}}
 	var info syscall.Stat_t
 	errno = gofs.ToErrno(syscall.Fstat(fd, &info))
 	if errno == 0 && flags&syscall.O_TRUNC != 0 && info.Size > 0 {

@@ -3,10 +3,12 @@ package disk
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
 // Without a mount, a power loss also keeps what was synced, and drops later writes, new files, and renames.
@@ -44,5 +46,70 @@ func TestDirectPowerLoss(t *testing.T) {
 	entries, _ := os.ReadDir(folder)
 	if text, err := os.ReadFile(filepath.Join(folder, "log")); string(text) != "synced" || len(entries) != 1 {
 		t.Errorf("left: %v, and the log has %q, %v", entries, text, err)
+	}
+}
+
+// A sync of a file saves its rename, unless the power cut is one that loses renames. A sync of the directory always does.
+func TestLostRename(t *testing.T) {
+	for _, c := range []struct {
+		renames bool
+		synced  string
+		want    string
+	}{{false, "db", "third"}, {true, "db", "second"}, {true, ".", "third"}} {
+		folder := t.TempDir()
+		d := Direct{New(Options{Folder: folder, Undo: t.TempDir()})}
+		writeAndSync := func(name string, flags int, text string) {
+			f, errno := d.Open(filepath.Join(folder, name), flags, 0o644)
+			if errno == 0 && text != "" {
+				_, errno = f.Write(0, []byte(text))
+			}
+			if errno != 0 || f.Sync() != 0 {
+				t.Fatalf("%s: %v", name, errno)
+			}
+			f.Close()
+		}
+		for _, text := range []string{"first", "second", "third"} {
+			writeAndSync(text, os.O_CREATE|os.O_WRONLY, text)
+			if errno := d.Rename(filepath.Join(folder, text), filepath.Join(folder, "db")); errno != 0 {
+				t.Fatal(errno)
+			}
+			writeAndSync(c.synced, os.O_RDONLY, "")
+		}
+		if err := d.Lose(levers.PowerCut{Renames: c.renames}); err != nil {
+			t.Fatal(err)
+		}
+		if text, err := os.ReadFile(filepath.Join(folder, "db")); string(text) != c.want {
+			t.Errorf("%+v: the file has %q, %v", c, text, err)
+		}
+	}
+}
+
+// A write is recorded under the name that its file has at that moment, and not at all once the file is removed.
+func TestWritesFollowRenames(t *testing.T) {
+	var written []string
+	folder := t.TempDir()
+	d := Direct{New(Options{Folder: folder, Undo: t.TempDir(), Record: func(op writelog.Op) {
+		if op.Kind == writelog.Write {
+			written = append(written, op.Path)
+		}
+	}})}
+	defer d.Close()
+	first, second := filepath.Join(folder, "first"), filepath.Join(folder, "second")
+	f, opened := d.Open(first, os.O_CREATE|os.O_WRONLY, 0o644)
+	writeAfter := func(errno syscall.Errno) {
+		t.Helper()
+		if errno == 0 {
+			_, errno = f.Write(-1, []byte("text"))
+		}
+		if errno != 0 {
+			t.Fatal(errno)
+		}
+	}
+	writeAfter(opened)
+	defer f.Close()
+	writeAfter(d.Rename(first, second))
+	writeAfter(d.Unlink(second))
+	if want := []string{"first", "second"}; !slices.Equal(written, want) {
+		t.Errorf("recorded writes to %q, want %q", written, want)
 	}
 }

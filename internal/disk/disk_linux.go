@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -21,6 +22,8 @@ const (
 // Disk is the disk of one process, which may end and be started again. It is safe for concurrent use.
 type Disk struct {
 	Options
+
+	moves atomic.Int64 // how often a name has been changed or removed
 
 	mu      sync.Mutex // held while an operation takes effect
 	undo    undo
@@ -125,6 +128,9 @@ func (d *Disk) Lose(c levers.PowerCut) error {
 	}
 	var err error
 	e, spared := &d.events, d.syncSpared()
+	if !c.Renames {
+		d.undo.keep(d.undo.names.SaveImplied())
+	}
 	e.Unsynced, e.Lost, e.Files, err = d.undo.restore(rng)
 	e.Unsynced += spared
 	return err

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"strings"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/hanwen/go-fuse/v2/fs"
@@ -18,9 +19,18 @@ import (
 type handle struct {
 	*fs.LoopbackFile
 	disk *Disk
+	last atomic.Pointer[lookup] // nil = its path hasn't been needed yet
 }
 
-func (n *node) handle(inner fs.FileHandle) *handle { return &handle{inner.(*fs.LoopbackFile), n.disk} }
+// lookup is the path that an open file had after some number of Disk.moves.
+type lookup struct {
+	path  string
+	moves int64
+}
+
+func (n *node) handle(inner fs.FileHandle) *handle {
+	return &handle{LoopbackFile: inner.(*fs.LoopbackFile), disk: n.disk}
+}
 
 // PassthroughFd is fs.FilePassthroughFder's. Without it, the kernel would read and write past this package.
 func (h *handle) PassthroughFd() (int, bool) { return -1, false }
@@ -65,11 +75,17 @@ func (h *handle) name() string {
 	return path
 }
 
+// path returns where the file is now. Asking the kernel takes longer than most writes do, so the answer is kept until a name changes.
 func (h *handle) path() string {
+	moves := h.disk.moves.Load()
+	if last := h.last.Load(); last != nil && last.moves == moves {
+		return last.path
+	}
 	path, err := os.Readlink(fmt.Sprintf("/proc/self/fd/%d", h.fd()))
 	if err != nil {
 		return ""
 	}
+	h.last.Store(&lookup{path, moves})
 	return path
 }
 

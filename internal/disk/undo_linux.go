@@ -149,10 +149,10 @@ func (u *undo) name(r rename, source string) {
 	u.keep(u.names.Add(c))
 }
 
-// syncFile makes a file durable, and the names that lead to it.
+// syncFile makes a file durable, and the names that lead to it. Whether that includes a rename is decided when the power fails.
 func (u *undo) syncFile(path string, inode uint64) {
 	u.drop(inode)
-	u.keep(u.names.SyncFile(path, inode))
+	u.keep(u.names.SyncFileStrictly(path, inode))
 	u.renamed = false
 }
 

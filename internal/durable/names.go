@@ -17,6 +17,8 @@ type Change[T any] struct {
 	To   string // its new name; "" = it gets none
 	File uint64 // identifies the file that gets a name; 0 = none does
 	How  T      // whatever the caller needs to repeat or undo it
+
+	implied bool // SyncFile would have saved it; see SyncFileStrictly
 }
 
 // Names has the changes of names that aren't durable. The zero value has none. Its methods return changes oldest first.
@@ -41,10 +43,25 @@ func (n *Names[T]) Pending() []Change[T] { return n.pending }
 
 // SyncFile returns the changes that a sync of the file at this path makes durable.
 func (n *Names[T]) SyncFile(name string, file uint64) []Change[T] {
-	return n.save(func(i int) bool {
+	return n.save(func(i int) bool { return n.pending[i].names(name, file) })
+}
+
+// SyncFileStrictly is SyncFile, but a rename of the file stays pending, as POSIX allows until its folder is synced. That only holds for the
+// last such file, because the caller has to keep whatever a pending rename has replaced.
+func (n *Names[T]) SyncFileStrictly(name string, file uint64) (saved []Change[T]) {
+	if slices.ContainsFunc(n.pending, func(c Change[T]) bool { return c.To != "" && !c.implied && c.names(name, file) }) {
+		saved = n.SaveImplied()
+	}
+	for i := range n.pending {
 		c := &n.pending[i]
-		return file != 0 && c.File == file || c.touches(func(p string) bool { return leadsTo(p, name) })
-	})
+		c.implied = c.implied || c.names(name, file)
+	}
+	return append(saved, n.save(func(i int) bool { return n.pending[i].implied && n.pending[i].To == "" })...)
+}
+
+// SaveImplied returns the changes that SyncFileStrictly has left pending, and makes them durable as SyncFile would have.
+func (n *Names[T]) SaveImplied() []Change[T] {
+	return n.save(func(i int) bool { return n.pending[i].implied })
 }
 
 // SyncFolder returns the changes that a sync of the folder makes durable.
@@ -88,6 +105,11 @@ func (n *Names[T]) split(chosen func(i int) bool) (with, rest []Change[T]) {
 	slices.Reverse(with)
 	slices.Reverse(rest)
 	return with, rest
+}
+
+// names reports whether the change is one of those that lead to the file at a path.
+func (c Change[T]) names(name string, file uint64) bool {
+	return file != 0 && c.File == file || c.touches(func(p string) bool { return leadsTo(p, name) })
 }
 
 // related reports whether the order of two changes matters.
