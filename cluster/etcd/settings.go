@@ -38,6 +38,7 @@ var rareSettings = []struct {
 	{"--corrupt-check-time", between(1000, 5000, "ms")},
 	{"--compact-hash-check-time", between(500, 3000, "ms")},
 	{maxWALsFlag, between(1, 4, "")},
+	{"--warning-unary-request-duration", between(5, 100, "ms")},
 }
 
 // gates are the features that a run may switch the other way, if the release has them.

@@ -55,6 +55,7 @@ type Hunt struct {
 	spentBefore  time.Duration                    // at the last result
 	troubles     int                              // runs in a row that couldn't be carried out
 	unstarted    map[int]int                      // by the number of members: how many clusters didn't start in this call
+	tried        map[string]int                   // by the names of partsOf: how many scenarios of this call's opening had each
 	signal       int                              // that ended the call
 }
 
@@ -66,7 +67,7 @@ func Open(opts Options) (*Hunt, error) {
 	}
 	h := &Hunt{
 		opts: opts, state: state, reductions: map[*Finding]*reduction{}, explanations: map[*Finding]*explain.Search{},
-		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{},
+		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}, tried: map[string]int{},
 	}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err
@@ -166,7 +167,9 @@ func (h *Hunt) draw() *scenarios.Scenario {
 		if d.chance(strikeShare) {
 			s = h.strike(d)
 		}
-		if s == nil {
+		if s == nil && h.opening() {
+			s = h.drawBest(space)
+		} else if s == nil {
 			s = space.Scenario(h.state.Seed, h.state.Begun)
 		}
 		if anything || d.chance(h.state.promise(s)) {
@@ -305,7 +308,10 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 		err = errors.Join(err, h.beginWith(f, seen, r))
 		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
 	}
-	s.countRepeats(r.Scenario, r.Violated() && news == nil)
+	repeated := r.Violated() && news == nil
+	if s.countRepeats(r.Scenario, repeated); repeated {
+		s.dropExamples(r.Scenario.Seed)
+	}
 	return news, err
 }
 

@@ -368,7 +368,7 @@ func TestOneBugIsOneFinding(t *testing.T) {
 
 func TestUndecidedRunsAndExcusesAreCounted(t *testing.T) {
 	x := newHunting(t)
-	o := x.conduct(x.open(1, 60), "3.7.0", func(s *scenarios.Scenario) []checker.Result {
+	o := x.conduct(x.open(1, 120), "3.7.0", func(s *scenarios.Scenario) []checker.Result {
 		switch {
 		case has(s, "pause") && !has(s, "kill"):
 			return []checker.Result{{Checker: "hashes", Doubt: "not-comparable", Why: "n1 is behind"}}

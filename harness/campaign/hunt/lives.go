@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -20,8 +21,10 @@ var lives = []struct {
 	change func(sp *Space, d dice, s *scenarios.Scenario, election time.Duration)
 }{
 	{.04, (*Space).outage},
-	{.08, (*Space).catchUp},
+	{.06, (*Space).catchUp},
+	{.03, (*Space).failedCatchUp},
 	{.05, (*Space).quietPowerLoss},
+	{.04, (*Space).lostRename},
 	{.06, (*Space).duringUpkeep},
 	{.03, (*Space).brokenMinority},
 	{.06, (*Space).oneRequest},
@@ -33,19 +36,22 @@ var lives = []struct {
 	{.01, (*Space).largeValues},
 }
 
-// live gives some scenarios one of the lives.
-func (sp *Space) live(d dice, s *scenarios.Scenario, election time.Duration) {
+// live gives some scenarios one of the lives. It returns the number of that life, from 1, or 0 if the faults have stayed the same.
+func (sp *Space) live(d dice, s *scenarios.Scenario, election time.Duration) int {
 	if sp.onlyOtherPrograms() { // no ordinary scenario has those
 		oneOf(d, sp.otherRelease, sp.restored)(d, s, election)
-		return
+		return 0
 	}
-	left := d.Float64()
-	for _, life := range lives {
+	left, before := d.Float64(), s.Faults.At
+	for i, life := range lives {
 		if left -= life.share; left < 0 {
-			life.change(sp, d, s, election)
-			return
+			if life.change(sp, d, s, election); reflect.DeepEqual(before, s.Faults.At) {
+				return 0
+			}
+			return i + 1
 		}
 	}
+	return 0
 }
 
 // schedule makes some steps the faults of a scenario, and has its load last a little longer. It leaves out steps that interfere with others.
@@ -95,11 +101,32 @@ func (sp *Space) catchUp(d dice, s *scenarios.Scenario, election time.Duration) 
 	}
 	away := sp.fallBehind(d, s, election)
 	again.Target, again.At, again.On = away.Target, away.At+away.For, oneOf(d, awaited...)
+	if again.On == "Snap" && sp.has("kill") { // that message is often sent during a partition, before the step waits for it
+		away.Fault, away.Shape = "kill", ""
+	}
 	if s.Checker.PowerCuts = sp.PowerCuts && d.chance(.4); s.Checker.PowerCuts { // that check strikes at every moment
 		schedule(s, away)
 	} else {
 		schedule(s, away, again)
 	}
+}
+
+// failedCatchUp has one of a member's first file operations fail when a snapshot arrives, and does that twice. A disk that refuses everything
+// only ever shows how the very first error is handled.
+func (sp *Space) failedCatchUp(d dice, s *scenarios.Scenario, election time.Duration) {
+	if !sp.Etcd || !sp.simulated || s.Target.Nodes < 3 || !sp.has("partition") || !sp.has("disk") || !sp.writing(s) {
+		return
+	}
+	away := sp.fallBehind(d, s, election)
+	const received = "tmp[0-9]*" // the file into which etcd writes a snapshot
+	var steps []nemesis.Step
+	for _, operation := range d.Perm(5)[:2] {
+		failure := nemesis.Step{Fault: "disk", Shape: "one-error", Target: away.Target, At: away.At + away.For - 100*time.Millisecond, For: election}
+		failure.On = nemesis.CallEvent(received, 1+operation)
+		steps = append(steps, away, failure)
+		away.At += away.For + 3*time.Second + election
+	}
+	schedule(s, steps...)
 }
 
 // fallBehind returns a fault after which a member needs a snapshot, and gives the scenario the settings and the load for that.
@@ -125,6 +152,21 @@ func (sp *Space) quietPowerLoss(d dice, s *scenarios.Scenario, election time.Dur
 	schedule(s, away, cut)
 	s.Load.Rate = 80
 	s.Load.Stages = slices.Concat(pause(first, s.Load.Rate), []scenarios.Stage{{For: busy, Rate: s.Load.Rate}}, pause(cut.At+cut.For-first-busy, s.Load.Rate))
+}
+
+// lostRename has members replace files, go on writing, and then lose power on a file system that promises no more than POSIX does. Only
+// etcd gets this, because it is written for such file systems. Other stores may rely on what the common ones add.
+func (sp *Space) lostRename(d dice, s *scenarios.Scenario, election time.Duration) {
+	if !sp.Etcd || !sp.has("power-loss") || !sp.has("defrag") || !sp.writing(s) {
+		return
+	}
+	s.Target.SnapshotCount, s.Load.Keys.ValSize = oneOf(d, 5, 20), 1<<10
+	first := nemesis.Step{Fault: "defrag", Target: "n1", At: d.span(election, 2*election), For: 100 * time.Millisecond}
+	if s.Target.Nodes >= 3 && sp.has("partition") && d.chance(.3) {
+		first = sp.fallBehind(d, s, election)
+	}
+	at := first.At + first.For + d.span(time.Second, 2*time.Second)
+	schedule(s, first, nemesis.Step{Fault: "power-loss", Target: "all", Shape: nemesis.LostRename, At: at, For: 100 * time.Millisecond})
 }
 
 // pause returns the stages of a time without requests, after which the load has a rate again.

@@ -84,8 +84,13 @@ func (sp *Space) names() string {
 
 // Scenario returns the nth scenario of a hunt. It has a seed, and all of its faults at fixed times, so the file alone is the run.
 func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
-	d := diceOf(hunt, n)
-	s := sp.blank(d)
+	s, _ := sp.draw(diceOf(hunt, n))
+	return s
+}
+
+// draw returns a scenario, and what live has returned for it.
+func (sp *Space) draw(d dice) (s *scenarios.Scenario, life int) {
+	s = sp.blank(d)
 	s.Target.Nodes = cmp.Or(sp.Nodes, oneOf(d, 1, 3, 3, 3, 3, 3, 3, 5))
 	election := cmp.Or(sp.election(), time.Second)
 	if sp.Unknown {
@@ -106,14 +111,14 @@ func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
 		sp.connect(d, s)
 	}
 	sp.lowerLimits(d, s)
-	sp.live(d, s, election)
+	life = sp.live(d, s, election)
 	if s.Target.Fronted() && sp.watches(s.Load) { // the gRPC proxy has its own code for watches, whose bugs would take the members' time
 		s.Target.Front = gateway
 	}
 	s.Faults.Overtime = overtime * history.Tempo(election)
 	s.Checker.PowerCuts = (s.Checker.PowerCuts || d.chance(sp.powerCutShare())) && sp.canCutPower(s)
 	s.Timing.Races = sp.simulated && d.chance(raceShare)
-	return s
+	return s, life
 }
 
 // raceShare is the share of simulated scenarios that look for data races.

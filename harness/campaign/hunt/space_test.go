@@ -53,6 +53,8 @@ func TestScenariosVary(t *testing.T) {
 		note("one member", s.Target.Nodes == 1)
 		note("five members", s.Target.Nodes == 5)
 		note("a patient stop", slices.ContainsFunc(steps, func(s scenarios.Step) bool { return s.Shape == "patient" }))
+		note("a lost rename", slices.ContainsFunc(steps, func(s scenarios.Step) bool { return s.Shape == "lost-rename" }))
+		note("an error while a snapshot arrives", len(steps) == 4 && steps[3].Shape == "one-error" && strings.HasPrefix(steps[3].On, "call:tmp"))
 		note("a long outage", len(steps) == 1 && steps[0].For > 20*time.Second && l.Rate <= 20)
 		note("minutes without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.For > time.Minute }))
 		note("large values", l.Keys.ValSize == largeValue)

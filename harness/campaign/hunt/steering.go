@@ -51,3 +51,13 @@ func (s *State) promise(scenario *scenarios.Scenario) float64 {
 	}
 	return max(least, (1-worst)*(1-worst)*(1-worst))
 }
+
+// dropExamples ends the strikes that repeat the run with some seed, because one of them has only shown what the hunt already had. The others
+// have the same load and settings, and would mostly do the same. Their activities go on with the next run that has them.
+func (s *State) dropExamples(seed uint64) {
+	for _, a := range s.Activities {
+		if a.example != nil && a.example.scenario.Seed == seed {
+			a.example = nil
+		}
+	}
+}

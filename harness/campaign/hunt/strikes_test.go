@@ -70,8 +70,19 @@ func TestRareActivitiesAreStruckMoreOften(t *testing.T) {
 	}
 }
 
+func TestARunThatRepeatsAFindingIsNotStruckAgain(t *testing.T) {
+	h := huntWith(4)
+	seed := h.strike(diceOf(1, 1)).Seed
+	if h.state.dropExamples(seed + 1); h.strike(diceOf(1, 2)) == nil {
+		t.Error("a violation in another run has ended the strikes")
+	}
+	if h.state.dropExamples(seed); h.strike(diceOf(1, 3)) != nil {
+		t.Error("the run is struck again")
+	}
+}
+
 func TestAHuntSteersAwayFromWhatItHas(t *testing.T) {
-	h := &Hunt{state: &State{Seed: 3}, space: wholeSpace()}
+	h := huntAfter(3, openingRuns)
 	buggy := func(s *scenarios.Scenario) bool { return s.Target.Nodes == 1 }
 	plain, steered := 0, 0
 	for n := range 600 {

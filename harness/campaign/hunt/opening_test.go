@@ -1,0 +1,51 @@
+package hunt
+
+import (
+	"bytes"
+	"maps"
+	"testing"
+)
+
+// huntAfter returns a hunt in etcd that has had some runs.
+func huntAfter(seed uint64, runs int) *Hunt {
+	return &Hunt{state: &State{Seed: seed, Runs: runs, Version: "3.7.3"}, space: wholeSpace(), tried: map[string]int{}}
+}
+
+// At the same cost, a hunt's first scenarios try more than its later ones do. They have every workload, and need no other release.
+func TestTheOpeningIsBroad(t *testing.T) {
+	for seed := range uint64(5) {
+		var parts [2]map[string]float64
+		missing := map[string]bool{}
+		for _, w := range Workloads() {
+			missing[w.Name] = true
+		}
+		for i, h := range []*Hunt{huntAfter(seed, 0), huntAfter(seed, openingRuns)} {
+			parts[i] = map[string]float64{}
+			for spent := 0.0; spent < 100; {
+				s := h.draw()
+				spent += min(cost(s), 10) // a release is only compiled once
+				if maps.Copy(parts[i], partsOf(s, 0)); !h.opening() {
+					continue
+				}
+				for _, name := range s.Load.Workloads {
+					delete(missing, name)
+				}
+				if len(s.Target.Upgrades) > 0 {
+					t.Errorf("seed %d: scenario %d needs another release", seed, h.state.Begun)
+				}
+			}
+		}
+		if len(parts[0]) <= len(parts[1]) || len(missing) > 0 {
+			t.Errorf("seed %d: the opening tries %d parts, and chance %d; it lacks the workloads %v", seed, len(parts[0]), len(parts[1]), missing)
+		}
+	}
+}
+
+func TestASeedDecidesTheOpening(t *testing.T) {
+	first, second := huntAfter(1, 0), huntAfter(1, 0)
+	for n := range 30 {
+		if !bytes.Equal(first.draw().YAML(), second.draw().YAML()) {
+			t.Fatalf("scenario %d differs", n)
+		}
+	}
+}
