@@ -140,6 +140,11 @@ var anomalies = []Anomaly{
 		"availability: member-stall",
 	},
 	{
+		"Membership change stuck", "a healthy cluster didn't remove, add, or promote a member for over a minute",
+		"A cluster with a leader must be able to change its members, or a lost machine can't be replaced.",
+		"availability: stuck-change",
+	},
+	{
 		"Shutdown hangs", "a member was still running a minute after it was asked to shut down",
 		"A member must exit when it is asked to, or a restart or an upgrade can't go on.",
 		"recovery: hung-shutdown",

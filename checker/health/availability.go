@@ -75,6 +75,7 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 	if a.stalls != nil {
 		a.stalls.judge(f)
 	}
+	judgeChanges(f)
 	if len(a.recent) == 0 {
 		return f.Done(0, "", "no fault, or no operation that succeeded")
 	}
