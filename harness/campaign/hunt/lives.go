@@ -36,22 +36,36 @@ var lives = []struct {
 	{.01, (*Space).largeValues},
 }
 
-// live gives some scenarios one of the lives. It returns the number of that life, from 1, or 0 if the faults have stayed the same.
-func (sp *Space) live(d dice, s *scenarios.Scenario, election time.Duration) int {
+// A life is known by its place in that list. These two numbers stand for none, and for one that is drawn by the shares.
+const noLife, anyLife = -1, -2
+
+// live gives a scenario a life, and returns it. That is noLife if the scenario or the space doesn't allow it, so that the faults stay the same.
+func (sp *Space) live(d dice, s *scenarios.Scenario, election time.Duration, life int) int {
 	if sp.onlyOtherPrograms() { // no ordinary scenario has those
 		oneOf(d, sp.otherRelease, sp.restored)(d, s, election)
-		return 0
+		return noLife
 	}
-	left, before := d.Float64(), s.Faults.At
+	if life == anyLife {
+		life = drawLife(d)
+	}
+	before := s.Faults.At
+	if life != noLife {
+		lives[life].change(sp, d, s, election)
+	}
+	if reflect.DeepEqual(before, s.Faults.At) {
+		return noLife
+	}
+	return life
+}
+
+func drawLife(d dice) int {
+	left := d.Float64()
 	for i, life := range lives {
 		if left -= life.share; left < 0 {
-			if life.change(sp, d, s, election); reflect.DeepEqual(before, s.Faults.At) {
-				return 0
-			}
-			return i + 1
+			return i
 		}
 	}
-	return 0
+	return noLife
 }
 
 // schedule makes some steps the faults of a scenario, and has its load last a little longer. It leaves out steps that interfere with others.

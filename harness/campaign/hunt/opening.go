@@ -14,7 +14,10 @@ import (
 // By chance alone, a short hunt leaves out whole workloads and faults, and spends much of its time on a few large scenarios. So for its first
 // runs, a hunt draws several candidates, and takes the one that tries the most new things for its cost. Later runs are left to chance, because
 // some bugs need a large scenario.
-const openingRuns, openingCandidates = 120, 12
+const openingRuns = 120
+
+// ordinaryCandidates is the number of candidates without a life. There is one more for each life.
+const ordinaryCandidates = 8
 
 // opening reports whether the hunt still chooses among candidates.
 func (h *Hunt) opening() bool { return h.state.Runs < openingRuns }
@@ -24,8 +27,8 @@ func (h *Hunt) drawBest(space *Space) (best *scenarios.Scenario) {
 	var bestParts map[string]float64
 	bestWorth := -1.0
 	d := diceOf(h.state.Seed, h.state.Begun)
-	for range openingCandidates {
-		s, life := space.draw(d)
+	for i := -ordinaryCandidates; i < len(lives); i++ {
+		s, life := space.draw(d, max(i, noLife))
 		parts, worth := partsOf(s, life), 0.0
 		for _, name := range slices.Sorted(maps.Keys(parts)) { // the order of a sum changes its last digits
 			worth += parts[name] / float64((1+h.tried[name])*(1+h.tried[name]))
@@ -40,7 +43,7 @@ func (h *Hunt) drawBest(space *Space) (best *scenarios.Scenario) {
 	return best
 }
 
-// partsOf names what a scenario tries, and says what the first try of each part is worth. life is what Space.live has returned for it.
+// partsOf names what a scenario tries, and says what the first try of each part is worth.
 func partsOf(s *scenarios.Scenario, life int) map[string]float64 {
 	parts := map[string]float64{}
 	add := func(worth float64, name ...any) {
@@ -49,7 +52,7 @@ func partsOf(s *scenarios.Scenario, life int) map[string]float64 {
 		}
 		parts[fmt.Sprintln(name...)] = worth
 	}
-	add(8, "life", life)
+	add(16, "life", life)
 	add(4, "settings", s.Checker.PowerCuts, s.Target.Variables)
 	for _, step := range s.Faults.At {
 		add(2, "fault", step.Do, s.Timing.Races)

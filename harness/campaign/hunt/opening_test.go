@@ -24,7 +24,7 @@ func TestTheOpeningIsBroad(t *testing.T) {
 			for spent := 0.0; spent < 100; {
 				s := h.draw()
 				spent += min(cost(s), 10) // a release is only compiled once
-				if maps.Copy(parts[i], partsOf(s, 0)); !h.opening() {
+				if maps.Copy(parts[i], partsOf(s, noLife)); !h.opening() {
 					continue
 				}
 				for _, name := range s.Load.Workloads {

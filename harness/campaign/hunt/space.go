@@ -84,12 +84,12 @@ func (sp *Space) names() string {
 
 // Scenario returns the nth scenario of a hunt. It has a seed, and all of its faults at fixed times, so the file alone is the run.
 func (sp *Space) Scenario(hunt uint64, n int) *scenarios.Scenario {
-	s, _ := sp.draw(diceOf(hunt, n))
+	s, _ := sp.draw(diceOf(hunt, n), anyLife)
 	return s
 }
 
-// draw returns a scenario, and what live has returned for it.
-func (sp *Space) draw(d dice) (s *scenarios.Scenario, life int) {
+// draw returns a scenario, and its life. That is the wanted one, if possible.
+func (sp *Space) draw(d dice, wanted int) (s *scenarios.Scenario, life int) {
 	s = sp.blank(d)
 	s.Target.Nodes = cmp.Or(sp.Nodes, oneOf(d, 1, 3, 3, 3, 3, 3, 3, 5))
 	election := cmp.Or(sp.election(), time.Second)
@@ -111,7 +111,7 @@ func (sp *Space) draw(d dice) (s *scenarios.Scenario, life int) {
 		sp.connect(d, s)
 	}
 	sp.lowerLimits(d, s)
-	life = sp.live(d, s, election)
+	life = sp.live(d, s, election, wanted)
 	if s.Target.Fronted() && sp.watches(s.Load) { // the gRPC proxy has its own code for watches, whose bugs would take the members' time
 		s.Target.Front = gateway
 	}
