@@ -28,7 +28,7 @@ var ofCrashes = []Excuse{
 		Name:     MachineRanOut,
 		Reason:   "the machine ran out of disk space, memory, file handles, or threads, and no fault caused that",
 		Unknown:  true,
-		Symptoms: crashKinds + "; power-cuts: no-start; availability: stall, stuck-change; " + stuckKinds,
+		Symptoms: crashKinds + "; power-cuts: no-start; " + stuckKinds + "; " + clusterKinds,
 	},
 	{
 		Name:     "injected-error",
