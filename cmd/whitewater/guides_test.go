@@ -39,7 +39,7 @@ var guideSteps = map[string][]guideStep{
 	},
 	"fault.md": {
 		{"--duration 9s --warmup 0s", []int{0, 4}, []string{`fault partition n\d \(leader\)`, `healed partition`, `1 fault, took effect`, `✓ linearizable +✓ durable`}},
-		{"--duration 9s --warmup 0s", []int{1}, []string{`VIOLATION  Stale read`, `proof +key (r\d+|probe)`, `get r\d+ serializable .*✗`, `✗ linearizable +✓ durable`}},
+		{"--duration 9s --warmup 0s", []int{1}, []string{`VIOLATION  Stale read`, `proof +key (r\d+|probe)`, `get (r\d+|probe) serializable .*✗`, `✗ linearizable +✓ durable`}},
 	},
 	"hunt.md": {
 		{"", succeeds, nil},
