@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -22,8 +21,6 @@ const (
 // Disk is the disk of one process, which may end and be started again. It is safe for concurrent use.
 type Disk struct {
 	Options
-
-	moves atomic.Int64 // how often a name has been changed or removed
 
 	mu      sync.Mutex // held while an operation takes effect
 	undo    undo

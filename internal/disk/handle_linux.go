@@ -22,7 +22,7 @@ type handle struct {
 	last atomic.Pointer[lookup] // nil = its path hasn't been needed yet
 }
 
-// lookup is the path that an open file had after some number of Disk.moves.
+// lookup is the path that an open file had after some number of undo.moves.
 type lookup struct {
 	path  string
 	moves int64
@@ -77,7 +77,7 @@ func (h *handle) name() string {
 
 // path returns where the file is now. Asking the kernel takes longer than most writes do, so the answer is kept until a name changes.
 func (h *handle) path() string {
-	moves := h.disk.moves.Load()
+	moves := h.disk.undo.moves.Load()
 	if last := h.last.Load(); last != nil && last.moves == moves {
 		return last.path
 	}

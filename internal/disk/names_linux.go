@@ -54,7 +54,6 @@ func (d *Disk) unlink(path string) syscall.Errno {
 	if err != nil {
 		return gofs.ToErrno(err)
 	}
-	d.moves.Add(1)
 	d.undo.name(rename{to: path, replaced: spare}, "")
 	d.record(writelog.Op{Kind: writelog.Unlink}, path)
 	return 0
@@ -72,7 +71,6 @@ func (d *Disk) rmdir(path string) syscall.Errno {
 	if err != nil {
 		return gofs.ToErrno(err)
 	}
-	d.moves.Add(1)
 	d.undo.name(rename{to: path, folder: info.Mode().Perm() | fs.ModeDir}, "")
 	d.record(writelog.Op{Kind: writelog.Unlink}, path)
 	return 0
@@ -104,7 +102,6 @@ func (d *Disk) move(from, to string) syscall.Errno {
 		}
 		return gofs.ToErrno(err)
 	}
-	d.moves.Add(1)
 	d.undo.name(change, "")
 	d.record(writelog.Op{Kind: writelog.Rename, To: d.relative(to)}, from)
 	return 0

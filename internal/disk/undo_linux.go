@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/whitewater-kv/whitewater/internal/durable"
@@ -26,6 +27,7 @@ type undo struct {
 	names   durable.Names[rename]
 	renamed bool // a name has changed since the last sync of anything
 	serial  int
+	moves   atomic.Int64 // how often a name has changed; it may be read without Disk.mu
 }
 
 // changed is a file with changes that aren't synced.
@@ -137,6 +139,7 @@ func (u *undo) dirty() bool {
 
 // name remembers a change of names that has taken place. source is the name that a new link was made from; "" = it isn't a link.
 func (u *undo) name(r rename, source string) {
+	u.moves.Add(1)
 	c := durable.Change[rename]{Path: r.to, How: r}
 	if from := cmp.Or(r.from, source); from != "" {
 		c.Path, c.To = from, r.to

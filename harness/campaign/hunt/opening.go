@@ -27,8 +27,12 @@ func (h *Hunt) drawBest(space *Space) (best *scenarios.Scenario) {
 	var bestParts map[string]float64
 	bestWorth := -1.0
 	d := diceOf(h.state.Seed, h.state.Begun)
-	for i := -ordinaryCandidates; i < len(lives); i++ {
-		s, life := space.draw(d, max(i, noLife))
+	candidates := slices.Repeat([]int{noLife}, ordinaryCandidates)
+	for life := range lives {
+		candidates = append(candidates, life)
+	}
+	for _, wanted := range candidates {
+		s, life := space.draw(d, wanted)
 		parts, worth := partsOf(s, life), 0.0
 		for _, name := range slices.Sorted(maps.Keys(parts)) { // the order of a sum changes its last digits
 			worth += parts[name] / float64((1+h.tried[name])*(1+h.tried[name]))
