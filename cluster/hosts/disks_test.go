@@ -18,8 +18,13 @@ func TestDisks(t *testing.T) {
 	if err := members.TryDisk(bounded(t)); err != nil {
 		t.Skip(err)
 	}
-	script := []string{"-c", "while :; do echo written >data/file; done"}
+	// Whatever a member writes during its launch is durable, so this one waits until that is over.
+	launched := filepath.Join(t.TempDir(), "launched")
+	script := []string{"-c", `until [ -e "$0" ]; do sleep 0.01; done; while :; do echo written >data/file; done`, launched}
 	c, m := launch(t, h, machine.Command{Name: "n1", Path: "/bin/sh", Args: script, Log: "member.log"}, true)
+	if err := os.WriteFile(launched, nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
 	disks := c.Disks
 	until := func(what string, ok func(cluster.DiskEvents) bool) {
 		t.Helper()
