@@ -15,7 +15,8 @@ type arena struct {
 	requests  []Request
 	text      strings.Builder
 	heard     [heardLists]heard
-	entries   []Entry // of the log that is being read
+	entries   []Entry           // of the log that is being read
+	large     map[string]string // slabs keep what they point to, also after a Journal has replaced it by its own copy
 }
 
 // heard is a list of events with its text. Every member's watches send the same ones, so most are parsed only once.
@@ -94,6 +95,9 @@ var heardSeed = maphash.MakeSeed()
 
 // string is the text as a string. Long ones stand alone, because some are kept once for all (see values).
 func (a *arena) string(text []byte) string {
+	if a != nil && len(text) >= largeBytes {
+		return a.once(text)
+	}
 	if a == nil || len(text) > slabBytes/64 {
 		return string(text)
 	}
@@ -104,4 +108,17 @@ func (a *arena) string(text []byte) string {
 	start := a.text.Len()
 	a.text.Write(text)
 	return a.text.String()[start:]
+}
+
+// once returns the same string whenever it gets the same text.
+func (a *arena) once(text []byte) string {
+	s, known := a.large[string(text)]
+	if !known {
+		if a.large == nil {
+			a.large = map[string]string{}
+		}
+		s = string(text)
+		a.large[s] = s
+	}
+	return s
 }

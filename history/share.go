@@ -82,13 +82,18 @@ func (v *values) response(r *WatchResponse) {
 	if len(r.Events) == 0 {
 		return
 	}
+	r.Events = v.ofEvents(r.Events) // first, or the recent lists would keep their own copies
 	v.events(r)
-	if !slices.ContainsFunc(r.Events, func(e Event) bool { return large(e.KV) || e.Prev != nil && large(*e.Prev) }) {
-		return
+}
+
+// ofEvents is pairs for a list of events.
+func (v *values) ofEvents(list []Event) []Event {
+	if !slices.ContainsFunc(list, func(e Event) bool { return large(e.KV) || e.Prev != nil && large(*e.Prev) }) {
+		return list
 	}
-	r.Events = slices.Clone(r.Events)
-	for i := range r.Events {
-		e := &r.Events[i]
+	list = slices.Clone(list)
+	for i := range list {
+		e := &list[i]
 		v.share(&e.KV.Value)
 		if e.Prev != nil {
 			prev := *e.Prev
@@ -96,6 +101,7 @@ func (v *values) response(r *WatchResponse) {
 			e.Prev = &prev
 		}
 	}
+	return list
 }
 
 // events gives the response the list of another watch if that says the same.

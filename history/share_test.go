@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
@@ -80,5 +81,25 @@ func TestSameEventsAndRequestsAreShared(t *testing.T) {
 	}
 	if a, b, c := log(1), log(1), log(2); a != b || a == c || c.Value != "2" {
 		t.Errorf("requests: %v, %v, %v", a, b, c)
+	}
+}
+
+// Copies that a history doesn't show take memory, too: those in the lists of recent events, and in the slabs of a parser.
+func TestNoHiddenCopiesOfLargeValues(t *testing.T) {
+	text := bytes.Repeat([]byte{'x'}, largeBytes)
+	var v values
+	first := string(text)
+	v.share(&first)
+	v.response(&WatchResponse{Events: []Event{{KV: KV{Value: string(text), Mod: 7}, Prev: &KV{Value: string(text)}}}})
+	for _, kept := range []string{v.recent[7][0].KV.Value, v.recent[7][0].Prev.Value} {
+		if unsafe.StringData(kept) != unsafe.StringData(first) {
+			t.Error("a recent event has a copy of its own")
+		}
+	}
+	var a arena
+	first, second := a.string(text), a.string(text)
+	text[0] = 'y'
+	if unsafe.StringData(first) != unsafe.StringData(second) || a.string(text) == first {
+		t.Error("an arena must return one string for equal texts, and only for those")
 	}
 }

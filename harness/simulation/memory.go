@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -35,6 +37,15 @@ func harnessEnv(memoryPerOperation int64) []string {
 		env[slices.IndexFunc(env, func(setting string) bool { return strings.HasPrefix(setting, "GOGC=") })] = "GOGC=40"
 	}
 	return env
+}
+
+// releaseMemory returns what the checks of a large run have left behind. This process hardly allocates during the next simulation, so it
+// would keep all of that beside the memory of the simulation's processes.
+func releaseMemory() {
+	var m runtime.MemStats
+	if runtime.ReadMemStats(&m); m.HeapSys-m.HeapReleased > ownBytes {
+		debug.FreeOSMemory()
+	}
 }
 
 // heap is the memory of one process, without that of files.

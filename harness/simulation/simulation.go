@@ -62,6 +62,7 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	carryOut := func(run *store.Run) error {
 		processor, release := s.processors.take(procs.Processors())
 		defer release()
+		releaseMemory()
 		return p.carryOut(ctx, run, &follower{progress: cfg.Progress, halt: cfg.Halt, processor: processor})
 	}
 	if s.Workers != nil {
