@@ -19,7 +19,7 @@ func (s *system) sendSecrets(ctx context.Context) error {
 		names = certificateNames("member")
 	}
 	if s.spec.AuthToken == "jwt" {
-		names = append(names, tokenKey)
+		names = append(names, tokenKey, publicTokenKey)
 	}
 	for _, name := range names {
 		if err := s.group.Send(ctx, name); err != nil {

@@ -19,7 +19,7 @@ var settings = []struct{ names, values []string }{
 	{[]string{catchUpFlag, "--experimental-snapshot-catchup-entries"}, []string{"10", "30", "100", "5000"}},
 	{[]string{"--compaction-batch-limit", "--experimental-compaction-batch-limit"}, []string{"10", "100", "1000"}},
 	{[]string{"--compaction-sleep-interval", "--experimental-compaction-sleep-interval"}, []string{"1ms", "10ms", "100ms"}},
-	{[]string{"--auto-compaction-retention"}, []string{"0", "2s", "10s"}},
+	{[]string{retentionFlag}, []string{"0", "2s", "10s"}},
 	{[]string{"--pre-vote"}, []string{"true", "true", "false"}},
 }
 
@@ -54,7 +54,11 @@ func between(low, high float64, unit string) func(*rand.Rand) string {
 
 func always(value string) func(*rand.Rand) string { return func(*rand.Rand) string { return value } }
 
-const catchUpFlag, maxWALsFlag = "--snapshot-catchup-entries", "--max-wals"
+const (
+	catchUpFlag   = "--snapshot-catchup-entries"
+	maxWALsFlag   = "--max-wals"
+	retentionFlag = "--auto-compaction-retention"
+)
 
 // paces are times between heartbeats, and without them until an election.
 var paces = []struct{ heartbeat, election time.Duration }{
@@ -74,6 +78,7 @@ func vary(spec cluster.Spec) cluster.Spec {
 
 // vary adds random settings, the same for every release. It returns the value for catchUpFlag if the program has no such flag.
 func (f *flags) vary(b *binary, spec cluster.Spec) (catchUp string) {
+	f.varyModes(b, spec)
 	rng := rand.New(rand.NewPCG(spec.Vary, 1))
 	for _, s := range settings {
 		flag, value := b.first(s.names...), s.values[rng.IntN(len(s.values))]
@@ -99,4 +104,20 @@ func (f *flags) vary(b *binary, spec cluster.Spec) (catchUp string) {
 		f.add(b.first("--feature-gates"), strings.Join(switched, ","))
 	}
 	return catchUp
+}
+
+// varyModes now and then has members compact by revisions, or log everything. Both are rarer than other settings, because the first takes
+// the place of frequent compactions, and the second is slow.
+func (f *flags) varyModes(b *binary, spec cluster.Spec) {
+	const modeFlag = "--auto-compaction-mode"
+	rng := rand.New(rand.NewPCG(spec.Vary, 2))
+	byRevisions, verbose := rng.IntN(10) == 0, rng.IntN(20) == 0
+	if byRevisions && b.has(modeFlag) && !f.given[flagName(modeFlag)] && !f.given[flagName(retentionFlag)] {
+		f.add(modeFlag, "revision")
+		f.add(retentionFlag, between(5, 500, "")(rng))
+		f.given[flagName(retentionFlag)] = true
+	}
+	if verbose {
+		f.add(b.first("--log-level"), "debug")
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -60,6 +61,26 @@ func TestVary(t *testing.T) {
 	got := choose(7, help, cluster.Spec{SnapshotCount: 77, Election: 3 * time.Second, Args: []string{"--pre-vote=false"}})
 	if !strings.Contains(got, "--snapshot-count=77") || strings.Count(got, "--snapshot-count") != 1 || !strings.Contains(got, "--election-timeout=3000") || strings.Contains(got, "pre-vote") {
 		t.Errorf("the caller's settings: %s", got)
+	}
+}
+
+// A retention means revisions in one mode and a time in the other, so the two are only ever chosen together.
+func TestVaryModes(t *testing.T) {
+	b := &binary{help: "--auto-compaction-retention --auto-compaction-mode --log-level "}
+	byRevisions := regexp.MustCompile(`^--auto-compaction-mode=revision --auto-compaction-retention=\d+( --log-level=debug)?$`)
+	var revisions, verbose int
+	for seed := uint64(1); seed <= 200; seed++ {
+		free, given := newFlags(nil), newFlags([]string{"--auto-compaction-retention=1h"})
+		free.vary(b, cluster.Spec{Vary: seed})
+		given.vary(b, cluster.Spec{Vary: seed})
+		chosen := strings.Join(free.args, " ")
+		if strings.Contains(chosen, "revision") != byRevisions.MatchString(chosen) || strings.Contains(fmt.Sprint(given.args), "compaction") {
+			t.Errorf("seed %d chooses %s, and %s beside the caller's retention", seed, chosen, given.args)
+		}
+		revisions, verbose = revisions+strings.Count(chosen, "revision"), verbose+strings.Count(chosen, "debug")
+	}
+	if revisions == 0 || verbose == 0 || revisions+verbose > 50 {
+		t.Errorf("of 200 seeds, %d compact by revisions, and %d log everything", revisions, verbose)
 	}
 }
 

@@ -117,7 +117,10 @@ func (u upgrades) AllowDowngrade(ctx context.Context, id history.NodeID, release
 		minor = parts[0] + "." + parts[1] + ".0"
 	}
 	err := admin(u).do(ctx, id, "allow a downgrade to "+minor+" through", func(conn *grpc.ClientConn) error {
-		_, err := maintenance(conn).Downgrade(ctx, clientv3.DowngradeEnable, minor)
+		_, err := maintenance(conn).Downgrade(ctx, clientv3.DowngradeValidate, minor) // as operators are told to
+		if err == nil {
+			_, err = maintenance(conn).Downgrade(ctx, clientv3.DowngradeEnable, minor)
+		}
 		return err
 	})
 	if err != nil {

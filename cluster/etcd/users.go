@@ -2,10 +2,7 @@ package etcd
 
 import (
 	"context"
-	"crypto/x509"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -20,39 +17,6 @@ import (
 
 // root is the user that may do everything. Whitewater uses it for everything but the requests of other users.
 const root = "root"
-
-// Tokens lists the kinds of tokens.
-var Tokens = []string{"simple", "jwt"}
-
-// tokenKey is the file with the key that signs JSON Web Tokens, in the folder of the members' folders.
-const tokenKey = "token-key.pem"
-
-// authentication adds the arguments for logins. Checking a password is made cheap, because many logins are part of the test.
-func (s *system) authentication(f *flags) error {
-	if s.spec.AuthToken == "" {
-		return nil
-	}
-	f.add("--bcrypt-cost", 4)
-	if s.spec.AuthToken != "jwt" {
-		f.add("--auth-token", s.spec.AuthToken)
-		return nil
-	}
-	f.add("--auth-token", "jwt,sign-method=ES256,priv-key=../"+tokenKey)
-	key, err := newKey()
-	if err != nil {
-		return err
-	}
-	private, err := x509.MarshalECPrivateKey(key)
-	if err != nil {
-		return err
-	}
-	if err := writePEM(s.tokenKey(), "EC PRIVATE KEY", private); err != nil {
-		return members.Environment("write the key for tokens", err)
-	}
-	return nil
-}
-
-func (s *system) tokenKey() string { return filepath.Join(s.spec.Dir, "nodes", tokenKey) }
 
 // lock makes all members require logins.
 func (s *system) lock(ctx context.Context) error {
@@ -142,11 +106,3 @@ func (c *client) list(ctx context.Context, what, name string) (keys []string, he
 }
 
 var permissions = map[string]authpb.Permission_Type{"read": authpb.Permission_READ, "write": authpb.Permission_WRITE, "readwrite": authpb.Permission_READWRITE}
-
-// forgetTokens removes the key for tokens.
-func (s *system) forgetTokens() error {
-	if s.spec.AuthToken != "jwt" || s.foreign {
-		return nil
-	}
-	return os.RemoveAll(s.tokenKey())
-}

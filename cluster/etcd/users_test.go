@@ -3,6 +3,7 @@ package etcd
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -11,10 +12,16 @@ import (
 
 // Requests are sent as the users that they name, and all others as the superuser. Everything that Whitewater itself asks works, too.
 func TestUsers(t *testing.T) {
-	for _, token := range Tokens {
-		t.Run(token, func(t *testing.T) {
-			spec := cluster.Spec{Nodes: 1, Dir: t.TempDir(), AuthToken: token}
+	for name, spec := range map[string]cluster.Spec{
+		"simple": {AuthToken: "simple"}, "jwt": {AuthToken: "jwt"},
+		"RS256": {AuthToken: "jwt", Vary: 1}, "HS256": {AuthToken: "jwt", Vary: 2}, "EdDSA": {AuthToken: "jwt", Vary: 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			spec.Nodes, spec.Dir = 1, t.TempDir()
 			c := launch(t, spec)
+			if spec.Vary != 0 && !strings.Contains(fmt.Sprint(c.Settings), "sign-method="+name) {
+				t.Errorf("the settings are %v", c.Settings)
+			}
 			client := dial(t, c, "n1")
 			for _, step := range []struct{ request, want string }{
 				{`auth "add-role r"`, "ok "},
