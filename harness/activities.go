@@ -19,13 +19,16 @@ const ActivitiesFile = "activities.json"
 
 // FileActivity is work of a member that begins by creating, renaming, or removing a file. A hunt interrupts such work at each of its steps.
 type FileActivity struct {
-	File string         `json:"file"` // a pattern for the name of that file: "db.tmp.*"
+	File string         `json:"file"` // that file, as nemesis.CallEvent takes it: "db.tmp.*", or "name:db"
 	Node history.NodeID `json:"member"`
 	At   time.Duration  `json:"at"` // on the run's clock
 	// Operations is how many operations the member has made from then on, on any files, until the work was over.
 	Operations int `json:"operations"`
+	// Own is how many of them were on the file, if the work began by creating it.
+	Own int `json:"own,omitempty"`
 
-	last time.Duration // when a name was last changed
+	created string        // the path of that file
+	last    time.Duration // when a name was last changed
 }
 
 const (
@@ -80,6 +83,9 @@ func (a *activities) add(op writelog.Op) {
 			if going.Operations++; naming {
 				going.last = op.At
 			}
+			if op.Path == going.created && !naming {
+				going.Own++
+			}
 		}
 	}
 	if !a.ready || !naming || len(a.found) == mostActivities {
@@ -90,7 +96,11 @@ func (a *activities) add(op writelog.Op) {
 		name = op.To
 	}
 	pattern, plain := patternOf(path.Base(name))
-	if plain && !slices.ContainsFunc(a.found, func(known FileActivity) bool { return known.File == pattern }) {
-		a.found = append(a.found, FileActivity{File: pattern, Node: op.Node, At: op.At, Operations: 1, last: op.At})
+	begun := FileActivity{File: nemesis.AtNaming + pattern, Node: op.Node, At: op.At, Operations: 1, last: op.At}
+	if op.Kind == writelog.Create { // otherwise, a file with that name may be written all the time
+		begun.File, begun.Own, begun.created = pattern, 1, op.Path
+	}
+	if plain && !slices.ContainsFunc(a.found, func(known FileActivity) bool { return known.File == begun.File }) {
+		a.found = append(a.found, begun)
 	}
 }

@@ -20,6 +20,12 @@ import (
 // beginning with the next one on such a file. "call:+3" counts from the member's next start.
 const OnCall = "call:"
 
+// One of these may come before the file of such an event, as in "call:name:db+1".
+const (
+	AtNaming = "name:" // the count begins when a file gets or loses that name, and not at a write or a sync
+	OnlyFile = "only:" // operations on other files don't count
+)
+
 // trapPatience is how long a step waits for its operation, in multiples of history.Tempo.
 const trapPatience = 5
 
@@ -43,13 +49,16 @@ func (s Step) trap() (t levers.Trap, ok bool) {
 	if parts == nil || strings.ContainsFunc(s.On, breaksLine) {
 		return t, false
 	}
-	t.File = parts[1]
+	if t.File, t.Naming = strings.CutPrefix(parts[1], AtNaming); !t.Naming {
+		t.File, t.Only = strings.CutPrefix(parts[1], OnlyFile)
+	}
 	t.After, _ = strconv.Atoi(parts[2]) // these are a few digits
-	return t, true
+	return t, t.File != "" || parts[1] == ""
 }
 
-// TrapSteps are the faults that can strike at a single file operation.
-var TrapSteps = []Step{{Fault: "kill"}, {Fault: "power-loss", Shape: "plain"}, {Fault: "power-loss", Shape: torn}, {Fault: "disk", Shape: oneError}, {Fault: "disk", Shape: oneSlow}}
+// TrapSteps are the faults that can strike at a single file operation, in the order in which hunts try them. Power losses come last,
+// because the check of power cuts covers much of what they would show.
+var TrapSteps = []Step{{Fault: "disk", Shape: oneError}, {Fault: "kill"}, {Fault: "disk", Shape: oneSlow}, {Fault: "power-loss", Shape: torn}, {Fault: "power-loss", Shape: "plain"}}
 
 // checkTrap returns what is wrong with a step that waits for a single file operation.
 func (s Step) checkTrap() error {

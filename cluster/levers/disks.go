@@ -63,9 +63,13 @@ type Trap struct {
 	// whichever files the later ones are about. "" = from the first operation of the member's next process.
 	File  string
 	After int // as many operations take place before
+	// Naming says that the counting only begins when such a file is created, renamed, or removed.
+	Naming bool
+	// Only says that operations on other files never count.
+	Only bool
 }
 
-// Covers reports whether the counting begins with an operation on a file.
+// Covers reports whether the counting can begin with an operation on a file.
 func (t Trap) Covers(file string) bool { return t.File != "" && (&PowerCut{File: t.File}).Covers(file) }
 
 // Caught is an operation that waits in a Trap. All other changes of its disk wait, too, until one of the functions is called.

@@ -75,7 +75,7 @@ func (d *Disk) passTrap(kind string, path func() string) syscall.Errno {
 	if t == nil {
 		return 0
 	}
-	if !closed(t.caught) && (t.counting || t.Covers(path())) {
+	if !closed(t.caught) && (t.counting && !t.Only || (kind == Name || !t.Naming) && t.Covers(path())) {
 		if t.counting, isCaught = true, t.passed == t.After; isCaught {
 			t.what, t.holdsOne, t.holdsAll = kind+" "+filepath.Base(path()), true, true
 			close(t.caught)

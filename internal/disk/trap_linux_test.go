@@ -41,7 +41,7 @@ func create(d Direct, name string) syscall.Errno {
 }
 
 func TestATrapFailsOneOperation(t *testing.T) {
-	for trap, want := range map[levers.Trap]string{{File: "b", After: 1}: "c", {After: 1}: "b"} {
+	for trap, want := range map[levers.Trap]string{{File: "b", After: 1}: "c", {After: 1}: "b", {File: "[bd]", After: 1, Only: true}: "d"} {
 		synctest.Test(t, func(t *testing.T) {
 			d, caught, created := trapped(t, trap, trap.File == "")
 			caught.Fail()
@@ -52,6 +52,35 @@ func TestATrapFailsOneOperation(t *testing.T) {
 			}
 			if caught.What != "name "+want || d.Events().Refused != 1 {
 				t.Errorf("%+v: caught %q, and %d operations failed", trap, caught.What, d.Events().Refused)
+			}
+		})
+	}
+}
+
+func TestATrapCanWaitForANameToChange(t *testing.T) {
+	for naming, want := range map[bool]string{false: "write db", true: "name db"} {
+		synctest.Test(t, func(t *testing.T) {
+			d := Direct{New(Options{Folder: t.TempDir(), Undo: t.TempDir()})}
+			path := filepath.Join(d.Folder, "db")
+			file, errno := d.Open(path, syscall.O_CREAT|syscall.O_WRONLY, 0o600)
+			if errno != 0 {
+				t.Fatal(errno)
+			}
+			done := make(chan struct{})
+			go func() {
+				defer close(done)
+				synctest.Wait()
+				file.Write(0, []byte("data"))
+				file.Close()
+				d.Unlink(path)
+			}()
+			caught, err := d.Catch(t.Context(), levers.Trap{File: "db", Naming: naming})
+			if err != nil {
+				t.Fatal(err)
+			}
+			caught.Release()
+			if <-done; caught.What != want {
+				t.Errorf("caught %q, want %q", caught.What, want)
 			}
 		})
 	}

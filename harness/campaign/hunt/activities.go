@@ -37,6 +37,7 @@ type example struct {
 	node     history.NodeID
 	at       time.Duration // after the start of the load
 	took     time.Duration
+	own      int      // operations on the file that the activity has created
 	rare     []string // functions that it has entered, and that few runs do
 }
 
@@ -54,31 +55,61 @@ const (
 
 // noteActivities takes those of a run that has passed. rare are the functions that it has entered, and that few runs do.
 func (h *Hunt) noteActivities(r campaign.Result, rare []string) {
-	sum := r.Summary
-	note := func(name, file string, operations int, node history.NodeID, at time.Duration) {
+	sum, seen := r.Summary, map[string]bool{}
+	note := func(name string, a harness.FileActivity) {
+		node, at := a.Node, a.At
 		taken := slices.ContainsFunc(sum.Faults, func(f summary.Fault) bool { return f.Start <= at && at <= f.End && needsAlone(f, node) })
-		if at -= sum.Meta.LoadStart; !taken && at > 0 && at < sum.Meta.LoadEnd-sum.Meta.LoadStart {
-			h.state.noteActivity(name, file, operations, &example{*r.Scenario, faultsBefore(sum, at), node, at, r.Took, rare})
+		if at -= sum.Meta.LoadStart; !taken && !seen[name] && at > 0 && at < sum.Meta.LoadEnd-sum.Meta.LoadStart {
+			seen[name] = true
+			h.state.noteActivity(name, a.File, a.Operations, &example{*r.Scenario, faultsBefore(sum, at), node, at, r.Took, a.Own, rare})
 		}
 	}
 	var found []harness.FileActivity
 	if data, err := os.ReadFile(h.opts.Store.fileOf(sum.Meta.Run, harness.ActivitiesFile)); err == nil && json.Unmarshal(data, &found) == nil {
 		for _, a := range found {
-			note(a.File, a.File, a.Operations, a.Node, a.At)
+			note(a.File, a)
 			if noted := h.state.Activities[a.File]; noted != nil && r.Scenario.Checker.PowerCuts {
 				noted.PowerCuts = true
 			}
 		}
 	}
+	leading := h.origins.add(rare, sum.Faults)
 	for _, f := range sum.Faults {
 		switch {
 		case !f.TookEffect || len(f.Nodes) == 0 || !slices.Contains(sum.Meta.Nodes, f.Nodes[0]):
 		case f.Does(history.Kills) && !f.Does(history.Replaces):
-			note(starting, "", operationsOfStart, f.Nodes[0], f.Heal)
-		case len(rare) > 0:
-			note(afterCode+f.Name, "*", operationsAfterFault, f.Nodes[0], f.Start)
+			note(starting, harness.FileActivity{Node: f.Nodes[0], At: f.Heal, Operations: operationsOfStart})
+		case slices.Contains(leading, f.Name):
+			note(afterCode+f.Name, harness.FileActivity{File: "*", Node: f.Nodes[0], At: f.Start, Operations: operationsAfterFault})
 		}
 	}
+}
+
+// origins says for each rare function what the runs that entered it had in common. Most rare functions belong to a workload or a
+// setting, and have nothing to do with the faults of their runs.
+type origins map[string]origin
+
+type origin struct {
+	runs   int
+	faults []string // that all of them had
+}
+
+// add takes the rare functions and the faults of a run, and returns the names of the faults that seem to lead to one of the functions.
+func (all origins) add(rare []string, faults []summary.Fault) (leading []string) {
+	const enoughRuns = 3
+	for _, function := range rare {
+		before := all[function]
+		now := origin{runs: before.runs + 1}
+		for _, f := range faults {
+			if f.TookEffect && (before.runs == 0 || slices.Contains(before.faults, f.Name)) {
+				now.faults = append(now.faults, f.Name)
+			}
+		}
+		if all[function] = now; now.runs >= enoughRuns {
+			leading = union(leading, now.faults)
+		}
+	}
+	return leading
 }
 
 // needsAlone reports whether a strike at a member would spoil a fault. One that makes a new cluster must decide when members start. One that

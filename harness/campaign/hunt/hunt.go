@@ -56,6 +56,7 @@ type Hunt struct {
 	troubles     int                              // runs in a row that couldn't be carried out
 	unstarted    map[int]int                      // by the number of members: how many clusters didn't start in this call
 	tried        map[string]int                   // by the names of partsOf: how many scenarios of this call's opening had each
+	origins      origins                          // of the rare functions in this call
 	signal       int                              // that ended the call
 }
 
@@ -67,7 +68,7 @@ func Open(opts Options) (*Hunt, error) {
 	}
 	h := &Hunt{
 		opts: opts, state: state, reductions: map[*Finding]*reduction{}, explanations: map[*Finding]*explain.Search{},
-		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}, tried: map[string]int{},
+		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}, tried: map[string]int{}, origins: origins{},
 	}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err
@@ -163,16 +164,17 @@ func (h *Hunt) draw() *scenarios.Scenario {
 		if !anything {
 			space = space.past(h.state.Findings)
 		}
-		var s *scenarios.Scenario
 		if d.chance(strikeShare) {
-			s = h.strike(d)
+			if s := h.strike(d); s != nil { // it repeats a run that has passed, so there is nothing to steer away from
+				return s
+			}
 		}
-		if s == nil && h.opening() {
-			s = h.drawBest(space)
-		} else if s == nil {
-			s = space.Scenario(h.state.Seed, h.state.Begun)
-		}
-		if anything || d.chance(h.state.promise(s)) {
+		allowed := func(s *scenarios.Scenario) bool { return anything || d.chance(h.state.promise(s)) }
+		if h.opening() {
+			if s := h.drawBest(space, allowed); s != nil {
+				return s
+			}
+		} else if s := space.Scenario(h.state.Seed, h.state.Begun); allowed(s) {
 			return s
 		}
 	}

@@ -22,7 +22,7 @@ var lives = []struct {
 }{
 	{.04, (*Space).outage},
 	{.06, (*Space).catchUp},
-	{.03, (*Space).failedCatchUp},
+	{.03, (*Space).duringElection},
 	{.05, (*Space).quietPowerLoss},
 	{.04, (*Space).lostRename},
 	{.06, (*Space).duringUpkeep},
@@ -125,24 +125,6 @@ func (sp *Space) catchUp(d dice, s *scenarios.Scenario, election time.Duration) 
 	}
 }
 
-// failedCatchUp has one of a member's first file operations fail when a snapshot arrives, and does that twice. A disk that refuses everything
-// only ever shows how the very first error is handled.
-func (sp *Space) failedCatchUp(d dice, s *scenarios.Scenario, election time.Duration) {
-	if !sp.Etcd || !sp.simulated || s.Target.Nodes < 3 || !sp.has("partition") || !sp.has("disk") || !sp.writing(s) {
-		return
-	}
-	away := sp.fallBehind(d, s, election)
-	const received = "tmp[0-9]*" // the file into which etcd writes a snapshot
-	var steps []nemesis.Step
-	for _, operation := range d.Perm(5)[:2] {
-		failure := nemesis.Step{Fault: "disk", Shape: "one-error", Target: away.Target, At: away.At + away.For - 100*time.Millisecond, For: election}
-		failure.On = nemesis.CallEvent(received, 1+operation)
-		steps = append(steps, away, failure)
-		away.At += away.For + 3*time.Second + election
-	}
-	schedule(s, steps...)
-}
-
 // fallBehind returns a fault after which a member needs a snapshot, and gives the scenario the settings and the load for that.
 func (sp *Space) fallBehind(d dice, s *scenarios.Scenario, election time.Duration) nemesis.Step {
 	if s.Target.Vary = true; sp.Etcd {
@@ -198,6 +180,23 @@ func (sp *Space) duringUpkeep(d dice, s *scenarios.Scenario, election time.Durat
 	upkeep.At, upkeep.For = d.span(election, 3*election), d.span(2*election, 6*election)
 	other.At = d.span(upkeep.At, upkeep.At+upkeep.For-10*time.Millisecond)
 	schedule(s, upkeep, other)
+}
+
+// duringElection pauses the leader twice, and has another fault strike at a different step of each election.
+func (sp *Space) duringElection(d dice, s *scenarios.Scenario, election time.Duration) {
+	awaited := sp.events(s.Target.Nodes).election
+	other, possible := sp.short(d, s.Target.Nodes, election)
+	if !possible || s.Target.Nodes < 3 || !sp.has("pause") || len(awaited) == 0 {
+		return
+	}
+	away := nemesis.Step{Fault: "pause", Target: "leader", At: d.span(election, 2*election), For: 3 * election}
+	var steps []nemesis.Step
+	for _, event := range some(d, awaited, 2) {
+		other.Target, other.At, other.On = "one", away.At+10*time.Millisecond, event
+		steps = append(steps, away, other)
+		away.At += away.For + other.For + 2*election
+	}
+	schedule(s, steps...)
 }
 
 // shrinkAndGrow removes a majority of the members, one after the other, and lets the cluster grow again. A restart may follow.

@@ -16,14 +16,17 @@ import (
 // some bugs need a large scenario.
 const openingRuns = 120
 
+// After thriftyRuns, no candidate counts as more costly than usualCost. So the opening ends with the costly lives that it has put off.
+const thriftyRuns, usualCost = 100, 3
+
 // ordinaryCandidates is the number of candidates without a life. There is one more for each life.
 const ordinaryCandidates = 8
 
 // opening reports whether the hunt still chooses among candidates.
 func (h *Hunt) opening() bool { return h.state.Runs < openingRuns }
 
-// drawBest returns the best of some new scenarios.
-func (h *Hunt) drawBest(space *Space) (best *scenarios.Scenario) {
+// drawBest returns the best of some new scenarios, or nil if none of them is allowed.
+func (h *Hunt) drawBest(space *Space, allowed func(*scenarios.Scenario) bool) (best *scenarios.Scenario) {
 	var bestParts map[string]float64
 	bestWorth := -1.0
 	d := diceOf(h.state.Seed, h.state.Begun)
@@ -37,7 +40,11 @@ func (h *Hunt) drawBest(space *Space) (best *scenarios.Scenario) {
 		for _, name := range slices.Sorted(maps.Keys(parts)) { // the order of a sum changes its last digits
 			worth += parts[name] / float64((1+h.tried[name])*(1+h.tried[name]))
 		}
-		if worth /= cost(s); worth > bestWorth {
+		price := cost(s)
+		if h.state.Runs >= thriftyRuns {
+			price = min(price, usualCost)
+		}
+		if worth /= price; worth > bestWorth && allowed(s) {
 			best, bestParts, bestWorth = s, parts, worth
 		}
 	}

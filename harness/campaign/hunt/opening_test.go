@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"maps"
 	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // huntAfter returns a hunt in etcd that has had some runs.
@@ -38,6 +41,24 @@ func TestTheOpeningIsBroad(t *testing.T) {
 		if len(parts[0]) <= len(parts[1]) || len(missing) > 0 {
 			t.Errorf("seed %d: the opening tries %d parts, and chance %d; it lacks the workloads %v", seed, len(parts[0]), len(parts[1]), missing)
 		}
+	}
+}
+
+func TestTheOpeningEndsWithTheCostlyLives(t *testing.T) {
+	h, other, rest := huntAfter(1, 0), false, false
+	for ; h.opening(); h.state.Runs++ {
+		s := h.draw()
+		other, rest = other || len(s.Target.Upgrades) > 0, rest || s.Load.Duration > time.Minute
+	}
+	if !other || !rest {
+		t.Errorf("the opening has another release: %t, and minutes without requests: %t", other, rest)
+	}
+}
+
+func TestTheOpeningOnlyCountsWhatRuns(t *testing.T) {
+	h := huntAfter(1, 0)
+	if s := h.drawBest(h.space, func(*scenarios.Scenario) bool { return false }); s != nil || len(h.tried) > 0 {
+		t.Errorf("no candidate is allowed, but got %v, and %d parts count as tried", s, len(h.tried))
 	}
 }
 

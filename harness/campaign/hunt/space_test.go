@@ -54,7 +54,6 @@ func TestScenariosVary(t *testing.T) {
 		note("five members", s.Target.Nodes == 5)
 		note("a patient stop", slices.ContainsFunc(steps, func(s scenarios.Step) bool { return s.Shape == "patient" }))
 		note("a lost rename", slices.ContainsFunc(steps, func(s scenarios.Step) bool { return s.Shape == "lost-rename" }))
-		note("an error while a snapshot arrives", len(steps) == 4 && steps[3].Shape == "one-error" && strings.HasPrefix(steps[3].On, "call:tmp"))
 		note("a long outage", len(steps) == 1 && steps[0].For > 20*time.Second && l.Rate <= 20)
 		note("minutes without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.For > time.Minute }))
 		note("large values", l.Keys.ValSize == largeValue)
@@ -147,5 +146,21 @@ func TestFaultsWithOtherPrograms(t *testing.T) {
 	}
 	if drawn < 15 {
 		t.Errorf("only %d of 20 scenarios have one of the faults that were asked for", drawn)
+	}
+}
+
+func TestFaultsStrikeAtEveryStepOfAnElection(t *testing.T) {
+	sp := wholeSpace()
+	missing := sp.events(3).election
+	for n := range 10 {
+		s := sp.Scenario(1, n)
+		s.Target.Nodes, s.Faults.At = 3, nil
+		sp.duringElection(diceOf(1, n), s, time.Second)
+		for _, step := range s.Faults.At {
+			missing = slices.DeleteFunc(missing, func(event string) bool { return event == step.On })
+		}
+	}
+	if len(missing) > 0 {
+		t.Errorf("no fault waits for %q", missing)
 	}
 }

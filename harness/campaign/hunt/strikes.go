@@ -26,10 +26,13 @@ func (h *Hunt) strike(d dice) *scenarios.Scenario {
 	if s := h.cutEverywhere(); s != nil {
 		return s
 	}
-	e, number := a.example, a.Strikes
+	operation, way := nthStrike(a.Strikes, a.Operations, len(ways))
 	a.Strikes++
-	step := ways[(number%a.Operations+number/a.Operations)%len(ways)] // each round has another way at each operation
-	step.Target, step.On = nemesis.Target(e.node), nemesis.CallEvent(a.File, spread(number, a.Operations))
+	e, step := a.example, ways[way]
+	step.Target, step.On = nemesis.Target(e.node), nemesis.CallEvent(a.File, operation)
+	if operation < e.own { // other work of the member may come in between
+		step.On = nemesis.CallEvent(nemesis.OnlyFile+a.File, operation)
+	}
 	step.At, step.For = max(0, e.at-200*time.Millisecond).Truncate(time.Millisecond), d.span(50*time.Millisecond, 400*time.Millisecond)
 	if n := len(e.before); n > 0 { // the fault that leads to the activity must not wait for this one
 		step.At = max(step.At, e.before[n-1].At)
@@ -79,10 +82,17 @@ func (h *Hunt) cutEverywhere() *scenarios.Scenario {
 	return nil
 }
 
-// spread returns the nth of some numbers, in an order that soon has some from all over their range.
-func spread(n, numbers int) int {
-	const prime = 53 // above any number of operations, so that every number has its turn
-	return n * prime % numbers
+// nthStrike returns which operation of an activity is struck in its nth turn, and in which way. The first operations get all ways before
+// the last ones get any, because the later an operation comes, the likelier it is to belong to other work of the member.
+func nthStrike(n, operations, ways int) (operation, way int) {
+	order := make([]int, operations*ways)
+	for i := range order {
+		order[i] = i
+	}
+	rank := func(i int) int { return (i/ways + 2) * (i%ways + 1) }
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
+	chosen := order[n%len(order)]
+	return chosen / ways, chosen % ways
 }
 
 // meet holds an operation of one activity, and meanwhile has the member begin another one. A member that is alone only gets faults that

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -41,6 +42,50 @@ func TestEveryOperationIsStruckInEveryWay(t *testing.T) {
 		}
 		if want := operations * len(nemesis.TrapSteps); len(struck) != want || !again || !met {
 			t.Errorf("%d of %d strikes differ; the activity is repeated: %t; it meets another one: %t", len(struck), want, again, met)
+		}
+	}
+}
+
+func TestTheFirstOperationsAreStruckFirst(t *testing.T) {
+	var ways [mostOperations]int
+	for n := range 20 {
+		operation, _ := nthStrike(n, mostOperations, len(nemesis.TrapSteps))
+		ways[operation]++
+	}
+	if ways[0] != len(nemesis.TrapSteps) || ways[8] == 0 || ways[20] > 0 {
+		t.Errorf("after 20 strikes, the operations have had %v", ways)
+	}
+}
+
+func TestOperationsOnANewFileAreCountedAlone(t *testing.T) {
+	h := huntWith(3)
+	h.state.Activities["db.tmp"].example.own = 2
+	var events []string
+	for n := range 3 * len(nemesis.TrapSteps) {
+		steps := harness.ExactSchedule(h.strike(diceOf(1, n)))
+		events = union(events, []string{steps[slices.IndexFunc(steps, nemesis.Step.Trapped)].On})
+	}
+	if got := strings.Join(events, " "); got != "call:db.tmp+2 call:only:db.tmp+0 call:only:db.tmp+1" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestRareCodeIsOnlyBlamedOnAFaultThatAlwaysCameWithIt(t *testing.T) {
+	all := origins{}
+	for _, run := range []struct{ rare, faults, want string }{
+		{"rewrite login", "defrag date", ""},
+		{"rewrite", "defrag date", ""},
+		{"login", "", ""},
+		{"login", "date", ""},
+		{"rewrite login", "clock defrag", "defrag"},
+		{"login", "defrag", ""},
+	} {
+		var faults []summary.Fault
+		for name := range strings.FieldsSeq(run.faults) {
+			faults = append(faults, summary.Fault{Fault: history.Fault{Name: name, TookEffect: true}})
+		}
+		if got := strings.Join(all.add(strings.Fields(run.rare), faults), " "); got != run.want {
+			t.Errorf("%+v: got %q", run, got)
 		}
 	}
 }
