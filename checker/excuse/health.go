@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/checker/shortage"
@@ -36,7 +37,15 @@ var ofCrashes = []Excuse{
 		Symptoms: crashKinds + "; assertions",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			log := strings.Join(f.Log, "\n")
-			return struck(h, f, refuses) && (shortage.Mentioned(log) || strings.Contains(strings.ToLower(log), "input/output error")) && !isMistake(f)
+			return struck(h, f, refuses) && (shortage.Mentioned(log) || diskError.MatchString(log)) && !isMistake(f)
+		},
+	},
+	{
+		Name:     "late-disk-error",
+		Reason:   "the last words of a process name an error that its disk gave it earlier; it may only notice an error of work in the background much later",
+		Symptoms: crashKinds,
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			return f.Crash != nil && diskError.MatchString(f.Crash.Message) && !isMistake(f) && hadDiskErrors(h, f)
 		},
 	},
 	{
@@ -115,6 +124,33 @@ func struck(h *history.History, f *verdict.Finding, fits func(*history.Fault) bo
 	return slices.ContainsFunc(h.Faults, func(fault history.Fault) bool {
 		return fits(&fault) && fault.Ends(f.Node, min(max(fault.Start, f.From), f.At))
 	})
+}
+
+// diskError matches the errors that faults have a disk return.
+var diskError = regexp.MustCompile(`(?i)input/output error|no space left on device`)
+
+// hadDiskErrors reports whether a fault has made the disk fail for the very process that the finding is about. etcd prepares the next segment
+// of its log in advance, and only looks at the error when it needs that file.
+func hadDiskErrors(h *history.History, f *verdict.Finding) bool {
+	var started time.Duration // the process is no older
+	for i := range h.Evidence {
+		for _, x := range h.Evidence[i].Exits {
+			if h.Evidence[i].Node == f.Node && x.At < f.From {
+				started = max(started, x.At)
+			}
+		}
+	}
+	failed := time.Duration(-1)
+	for _, fault := range h.Faults {
+		switch {
+		case !fault.TookEffect || fault.Start > f.From || !slices.Contains(fault.Nodes, f.Node):
+		case fault.Does(history.BreaksDisk):
+			failed = max(failed, fault.Start)
+		case fault.Does(history.Kills) && fault.Heal < f.From:
+			started = max(started, fault.Start)
+		}
+	}
+	return failed >= started
 }
 
 func refuses(f *history.Fault) bool { return f.Does(history.BreaksDisk, history.Starves) }
