@@ -69,8 +69,14 @@ type Trap struct {
 	Only bool
 }
 
-// Covers reports whether the counting can begin with an operation on a file.
-func (t Trap) Covers(file string) bool { return t.File != "" && (&PowerCut{File: t.File}).Covers(file) }
+// Covers reports whether the counting can begin with an operation on a file. With Naming or Only, File must match its whole name.
+func (t Trap) Covers(file string) bool {
+	if t.Naming || t.Only {
+		matches, _ := path.Match(t.File, path.Base(file)) // a malformed pattern matches nothing
+		return matches
+	}
+	return t.File != "" && (&PowerCut{File: t.File}).Covers(file)
+}
 
 // Caught is an operation that waits in a Trap. All other changes of its disk wait, too, until one of the functions is called.
 type Caught struct {

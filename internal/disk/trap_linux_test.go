@@ -70,6 +70,9 @@ func TestATrapCanWaitForANameToChange(t *testing.T) {
 			go func() {
 				defer close(done)
 				synctest.Wait()
+				if naming {
+					create(d, "other.db")
+				}
 				file.Write(0, []byte("data"))
 				file.Close()
 				d.Unlink(path)

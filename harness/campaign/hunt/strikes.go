@@ -32,6 +32,8 @@ func (h *Hunt) strike(d dice) *scenarios.Scenario {
 	step.Target, step.On = nemesis.Target(e.node), nemesis.CallEvent(a.File, operation)
 	if operation < e.own { // other work of the member may come in between
 		step.On = nemesis.CallEvent(nemesis.OnlyFile+a.File, operation)
+	} else if e.own > 0 {
+		step.On = nemesis.CallEvent(nemesis.AtNaming+a.File, operation)
 	}
 	step.At, step.For = max(0, e.at-200*time.Millisecond).Truncate(time.Millisecond), d.span(50*time.Millisecond, 400*time.Millisecond)
 	if n := len(e.before); n > 0 { // the fault that leads to the activity must not wait for this one

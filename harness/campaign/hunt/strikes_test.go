@@ -65,7 +65,7 @@ func TestOperationsOnANewFileAreCountedAlone(t *testing.T) {
 		steps := harness.ExactSchedule(h.strike(diceOf(1, n)))
 		events = union(events, []string{steps[slices.IndexFunc(steps, nemesis.Step.Trapped)].On})
 	}
-	if got := strings.Join(events, " "); got != "call:db.tmp+2 call:only:db.tmp+0 call:only:db.tmp+1" {
+	if got := strings.Join(events, " "); got != "call:name:db.tmp+2 call:only:db.tmp+0 call:only:db.tmp+1" {
 		t.Errorf("got %s", got)
 	}
 }
