@@ -17,6 +17,11 @@ func (p *Part) Only(key string) *Part { return p.on([]string{key}) }
 // on returns what the part says of some of its keys.
 func (p *Part) on(keys []string) *Part {
 	q := &Part{Keys: keys, store: p.store}
+	for _, key := range p.spoiled {
+		if q.has(key) {
+			q.Lost, q.spoiled = p.Lost, append(q.spoiled, key)
+		}
+	}
 	for i := range p.Ops {
 		q.add(p.Ops[i])
 	}
@@ -34,7 +39,7 @@ func (p *Part) add(o Op) {
 	}
 	ways := p.silent(o.Request)
 	if len(ways) > 1 && !o.Maybe {
-		p.lose()
+		p.lose(o.Request)
 	}
 	for _, way := range ways {
 		if way != nil {
@@ -44,8 +49,19 @@ func (p *Part) add(o Op) {
 	}
 }
 
-func (p *Part) lose() {
+// lose notes a transaction whose effect the part can't express.
+func (p *Part) lose(txn *history.Request) {
 	p.Lost = "a transaction whose answer is not known compares what cannot be judged"
+	for sub := range model.Requests(txn) {
+		if sub.Kind == history.Txn || sub.ReadOnly() {
+			continue
+		}
+		for _, key := range model.Within(p.Keys, sub.Key, sub.End) {
+			if at, known := slices.BinarySearch(p.spoiled, key); !known {
+				p.spoiled = slices.Insert(p.spoiled, at, key)
+			}
+		}
+	}
 }
 
 func (p *Part) has(key string) bool {
@@ -171,7 +187,7 @@ func (p *Part) silentSide(side []history.Request) (out []history.Request) {
 		case 1:
 			out = append(out, *ways[0])
 		default:
-			p.lose()
+			p.lose(&side[i])
 		}
 	}
 	return out
