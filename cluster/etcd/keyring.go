@@ -40,6 +40,15 @@ func (k *keyring) account(addr, user string) *account {
 	return k.accounts[of]
 }
 
+// logOut has all users log in again before their next requests.
+func (k *keyring) logOut() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, a := range k.accounts {
+		a.held.Store(nil)
+	}
+}
+
 type accountKey struct{}
 
 // as returns a context for requests of a user, or false if the cluster has no users.

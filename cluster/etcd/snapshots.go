@@ -108,6 +108,7 @@ func (x snapshots) replaceAll(ctx context.Context, file string) error {
 		x.s.nodes[id].earlier = append(x.s.nodes[id].earlier, eras[i])
 	}
 	x.s.sent.restart()
+	x.s.dials.keys.logOut() // members don't refuse an old simple token before their new log is as long as the old one was
 	return nil
 }
 

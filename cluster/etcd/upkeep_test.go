@@ -3,6 +3,7 @@ package etcd
 import (
 	"errors"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -121,6 +122,28 @@ func TestRestore(t *testing.T) {
 	}
 	if elections == 0 {
 		t.Error("the elections before the restore are missing")
+	}
+}
+
+// A simple token names an entry of the old log, which the restored cluster may never reach.
+func TestClientsLogInAgainAfterARestore(t *testing.T) {
+	if _, err := exec.LookPath("go"); err != nil {
+		t.Skip("the tool that restores snapshots is built with Go")
+	}
+	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true, AuthToken: "simple"}), bounded(t)
+	client := dial(t, c, "n1")
+	put := history.Request{Kind: history.Put, Key: "k", Value: "1"}
+	get := history.Request{Kind: history.Get, Key: "k", User: "root:root"} // it has a login of its own, which comes last
+	for _, request := range append(slices.Repeat([]history.Request{put}, 100), get) {
+		if r := client.Do(ctx, request); r.Outcome != history.OK {
+			t.Fatal(r.Error)
+		}
+	}
+	if err := c.Snapshots.Restore(ctx, c.Status(ctx, "n1").Leader); err != nil {
+		t.Fatal(err)
+	}
+	if r := dial(t, c, "n1").Do(ctx, get); r.Outcome != history.OK {
+		t.Error(r.Error)
 	}
 }
 
