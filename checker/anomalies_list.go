@@ -85,6 +85,11 @@ var anomalies = []Anomaly{
 		"durable: members differ; hashes: hash-mismatch, compaction-skipped; raft: log-matching, state-machine-safety",
 	},
 	{
+		"Corruption alarm", "the store refuses requests because it takes its own data for corrupt",
+		"Unless files were damaged, either the members have come to disagree, or the store's own check is wrong.",
+		"hashes: corruption-alarm",
+	},
+	{
 		"Two leaders", "two members led in the same term",
 		"A leader needs the votes of a majority, and each member votes once in a term. Two majorities always share a member.",
 		"leader-terms: two leaders; raft: election-safety",

@@ -17,6 +17,8 @@ import (
 type hashes struct {
 	*check.Findings
 	asked []memberHash // by clients; any revision may be asked for again
+	// refused is the first request that the store refused because it takes its data for corrupt; nil = there was none.
+	refused *history.Op
 	// differs is the first revision that the members' watches delivered differently, and excerpt what the history shows of it.
 	differs int64
 	excerpt *history.History // nil until they are needed
@@ -34,6 +36,9 @@ func (f *hashes) Step(_ context.Context, w *check.Window) {
 	for _, op := range w.Due {
 		if hash, ok := op.Hash(); ok {
 			f.asked = append(f.asked, memberHash{op.Node, hash})
+		}
+		if f.refused == nil && op.Result.Error == "corrupt" {
+			f.refused = op
 		}
 	}
 }
@@ -56,6 +61,7 @@ func (f *hashes) Result(ctx context.Context, w *check.Window) verdict.Result {
 	f.sameCompactions(ctx, w, members)
 	during := f.sameHashes(ctx, w, f.asked, false)
 	compared := f.sameHashes(ctx, w, members, len(members) > 1)
+	f.judgeAlarm()
 	switch {
 	case compared == 0:
 		return f.Done(during, fmt.Sprintf("%d hashes that clients asked for are equal", during), "fewer than two members gave a hash")
@@ -63,6 +69,23 @@ func (f *hashes) Result(ctx context.Context, w *check.Window) verdict.Result {
 		f.Note("%d hashes that clients asked for were compared", during)
 	}
 	return f.Done(compared, fmt.Sprintf("all %d members have the same hash", compared), "")
+}
+
+// judgeAlarm reports that the store has raised its alarm for corruption, unless the hashes have already shown why. Either its members disagreed
+// for a while, or it has stopped accepting writes for no reason. The alarm is right after a fault has damaged files, and it may have come
+// with the data that the run started from.
+func (f *hashes) judgeAlarm() {
+	h, op := f.History, f.refused
+	if op == nil || f.Failures > 0 || h.Meta.Data != "" {
+		return
+	}
+	damaged := slices.ContainsFunc(h.Faults, func(fault history.Fault) bool {
+		return fault.Start <= op.Return && slices.ContainsFunc(fault.Nodes, fault.MayDamage)
+	})
+	if !damaged {
+		why := fmt.Sprintf("op %d was told that the store is corrupt, although no fault had damaged any files", op.ID)
+		f.Fail(verdict.OfOps("corruption-alarm", op.ID), why, []history.Op{*op})
+	}
 }
 
 // sameHashes reports a violation for each revision at which members have different hashes, and returns how many hashes could be compared. With
