@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"context"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -19,6 +20,9 @@ type Unrecorded struct {
 func UnrecordedCompactions(ctx context.Context, s *history.Stream, compactions []*history.Op) (o Unrecorded, err error) {
 	h, asked, furthest := s.Outline, map[int64]int{}, int64(0)
 	for _, op := range compactions {
+		if strings.HasPrefix(op.Result.Error, "not sent") { // it can't account for an entry of a log
+			continue
+		}
 		asked[op.Request.Revision]++
 		if op.Result.Outcome != history.Fail {
 			furthest = max(furthest, op.Request.Revision)

@@ -36,7 +36,7 @@ type Part struct {
 	Vague int
 	// Lost says why the part cannot be searched at all.
 	Lost string
-	// spoiled are the keys of such a part whose writes Ops doesn't have as they were. Its other keys can still be searched by themselves.
+	// spoiled are the keys that a transaction may have written in a way that Ops can't express. The other keys can still be searched by themselves.
 	spoiled []string
 
 	// Due is the ID of the operation at which the last search got stuck.
