@@ -117,7 +117,7 @@ func (f *flags) varyModes(b *binary, spec cluster.Spec) {
 		f.add(retentionFlag, between(5, 500, "")(rng))
 		f.given[flagName(retentionFlag)] = true
 	}
-	if verbose {
+	if verbose && len(spec.From) == 0 { // such logs show keys
 		f.add(b.first("--log-level"), "debug")
 	}
 }

@@ -72,10 +72,10 @@ func TestVaryModes(t *testing.T) {
 	for seed := uint64(1); seed <= 200; seed++ {
 		free, given := newFlags(nil), newFlags([]string{"--auto-compaction-retention=1h"})
 		free.vary(b, cluster.Spec{Vary: seed})
-		given.vary(b, cluster.Spec{Vary: seed})
+		given.vary(b, cluster.Spec{Vary: seed, From: []string{"private.db"}})
 		chosen := strings.Join(free.args, " ")
-		if strings.Contains(chosen, "revision") != byRevisions.MatchString(chosen) || strings.Contains(fmt.Sprint(given.args), "compaction") {
-			t.Errorf("seed %d chooses %s, and %s beside the caller's retention", seed, chosen, given.args)
+		if strings.Contains(chosen, "revision") != byRevisions.MatchString(chosen) || len(given.args) > 0 {
+			t.Errorf("seed %d chooses %s, and %s beside the caller's retention and data", seed, chosen, given.args)
 		}
 		revisions, verbose = revisions+strings.Count(chosen, "revision"), verbose+strings.Count(chosen, "debug")
 	}
