@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// NotSent reports whether an error's class says that the request never left its client.
+func NotSent(reason string) bool { return strings.HasPrefix(reason, "not sent") }
+
 // reason writes an error's class: plain words as they are, anything else quoted.
 func (t *text) reason(reason string) {
 	words := strings.Split(reason, " ")

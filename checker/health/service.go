@@ -3,7 +3,6 @@ package health
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -49,7 +48,7 @@ func deservedService(op *history.Op) bool {
 	req, reason := &op.Request, op.Result.Error
 	plain := slices.Contains([]history.Kind{history.Get, history.Range, history.Put, history.Append, history.CAS, history.Delete, history.Txn}, req.Kind)
 	impatient := (reason == "deadline exceeded" || reason == "cancelled") && op.Return-op.Call < leastPatience*9/10
-	return plain && req.User == "" && req.Lease == 0 && req.Revision == 0 && !impatient && !strings.HasPrefix(reason, "not sent")
+	return plain && req.User == "" && req.Lease == 0 && req.Revision == 0 && !impatient && !history.NotSent(reason)
 }
 
 // sampled reports whether a recent failure of the same member is kept.

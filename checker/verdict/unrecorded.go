@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"context"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -20,7 +19,7 @@ type Unrecorded struct {
 func UnrecordedCompactions(ctx context.Context, s *history.Stream, compactions []*history.Op) (o Unrecorded, err error) {
 	h, asked, furthest := s.Outline, map[int64]int{}, int64(0)
 	for _, op := range compactions {
-		if strings.HasPrefix(op.Result.Error, "not sent") { // it can't account for an entry of a log
+		if history.NotSent(op.Result.Error) { // it can't account for an entry of a log
 			continue
 		}
 		asked[op.Request.Revision]++

@@ -84,7 +84,7 @@ func newTokenKey(method string) (key crypto.Signer, kind string, private []byte,
 	return key, "PRIVATE KEY", private, err
 }
 
-func (s *system) tokenFile(name string) string { return filepath.Join(s.spec.Dir, "nodes", name) }
+func (s *system) tokenFile(name string) string { return filepath.Join(s.spec.NodesDir(), name) }
 
 // forgetTokens removes the keys for tokens.
 func (s *system) forgetTokens() error {

@@ -52,7 +52,7 @@ func (s *Summary) refused(o Outcome) bool {
 	case slices.Contains(limits, o.Class), o.Class == loginRefused:
 		return true
 	}
-	return o.Outcome == history.Fail && o.Class != "" && !strings.HasPrefix(o.Class, "not sent") && len(s.Faults) == 0
+	return o.Outcome == history.Fail && o.Class != "" && !history.NotSent(o.Class) && len(s.Faults) == 0
 }
 
 const loginRefused = "not sent: login refused"

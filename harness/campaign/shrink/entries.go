@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/model"
@@ -50,7 +49,7 @@ func entriesOf(h *history.History, a accusation, origin time.Duration) (all []*e
 	reached, written, clients := revisionsOver(h), revisionsOfValues(h), map[history.NodeID][]time.Duration{}
 	for i := range h.Ops {
 		op := &h.Ops[i]
-		if op.Stage == history.Final || op.Stage == history.Probe || op.Result.Outcome == history.Fail && strings.HasPrefix(op.Result.Error, "not sent") {
+		if op.Stage == history.Final || op.Stage == history.Probe || op.Result.Outcome == history.Fail && history.NotSent(op.Result.Error) {
 			continue
 		}
 		e := &entry{result: &op.Result, accused: slices.Contains(a.ops, op.ID)}
