@@ -71,7 +71,7 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 	f.perOp = p.memoryPerOperation
 	proc, input, news, err := launch(procs.Command{
 		Name: "the simulation", Path: p.programs[harnessName].path, Dir: stage, Log: run.File(LogFile), Own: run.Own,
-		Env: append(harnessEnv(p.memoryPerOperation), "TMPDIR="+inside.Temp),
+		Env: append([]string{"TMPDIR=" + inside.Temp}, simulated.RuntimeEnv...),
 	}, wire.Bytes(&start))
 	if err != nil {
 		return err

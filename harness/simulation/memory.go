@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
@@ -27,16 +26,6 @@ const (
 // memoryPerOperation returns how much memory an operation of a scenario explains.
 func memoryPerOperation(s *scenarios.Scenario) int64 {
 	return int64(s.Target.Nodes) * (bytesPerOperation + copiesOfValue*int64(s.Load.Keys.ValSize))
-}
-
-// harnessEnv returns the settings of the harness's runtime. It keeps the history in memory, so with large values it can't afford much garbage.
-func harnessEnv(memoryPerOperation int64) []string {
-	const large = 1 << 20
-	env := slices.Clone(simulated.RuntimeEnv)
-	if memoryPerOperation > large {
-		env[slices.IndexFunc(env, func(setting string) bool { return strings.HasPrefix(setting, "GOGC=") })] = "GOGC=40"
-	}
-	return env
 }
 
 // releaseMemory returns what the checks of a large run have left behind. This process hardly allocates during the next simulation, so it

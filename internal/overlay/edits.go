@@ -82,7 +82,8 @@ var edits = append([]edit{
 	{"runtime/netpoll_epoll.go", "netpollclose", "return simUnpoll(fd)"},
 	{"runtime/netpoll_epoll.go", "netpoll", "return gList{}, 0"},
 
-	// Memory is cheaper than time.
+	// Memory is cheaper than time, up to a point.
+	{"runtime/mgcpacer.go", "gcControllerState.heapGoalInternal", "simLimitGarbage(c)"},
 	{"runtime/mpagealloc.go", "pageAlloc.grow", "simHugePages(base, size)"},
 	{"runtime/mgcscavenge.go", "scavengerState.wake", "return"},
 

@@ -233,3 +233,13 @@ func SimOnStack(address uintptr) bool {
 	stack := getg().stack
 	return stack.lo <= address && address < stack.hi
 }
+
+// simGarbageBytes is how much garbage a process may have, or half of the memory in use if that is more.
+const simGarbageBytes = 96 << 20
+
+// simLimitGarbage lowers the heap size at which garbage is collected. The high GOGC of simulations would let a large heap grow fivefold.
+func simLimitGarbage(c *gcControllerState) {
+	if limit := c.heapMarked + max(simGarbageBytes, c.heapMarked/2); c.gcPercent.Load() >= 0 && limit < c.gcPercentHeapGoal.Load() {
+		c.gcPercentHeapGoal.Store(limit)
+	}
+}
