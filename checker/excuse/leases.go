@@ -14,7 +14,7 @@ var ofLeases = []Excuse{
 		Name:     DeposedLeader,
 		Reason:   "keep-alives and remaining times don't go through Raft, so during an election or a pause, a leader that was already replaced may have answered",
 		Guess:    true,
-		Symptoms: "lease: vanished, lease-not-found, wrong-remaining-time; discovery: vanished",
+		Symptoms: "lease: vanished, lease-not-found, lease-not-listed, wrong-remaining-time; discovery: vanished",
 	},
 	{
 		Name:     LeaderClock,
