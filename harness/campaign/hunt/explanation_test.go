@@ -52,7 +52,9 @@ func TestFindingsWithOneCauseAreMerged(t *testing.T) {
 	} {
 		h := newHunting(t).open(1, 1)
 		h.state.Findings = []*Finding{test.a, test.b}
-		h.merge(test.b)
+		if news := h.merge(test.b); test.merged && (len(news) != 1 || test.a.Runs != 2) {
+			t.Errorf("%s: two runs became %d, with the news %q", name, test.a.Runs, news)
+		}
 		if merged := len(h.state.Findings) == 1; merged != test.merged {
 			t.Errorf("%s: merged is %v", name, merged)
 		}

@@ -169,8 +169,8 @@ func (h *Hunt) recordSmaller(f *Finding, result campaign.Result) (news []string)
 // merge makes one finding of all that have turned out to be the same as one that has changed. Until they are shrunk, a fault that two findings
 // have in common may be a coincidence, so at least one must be, unless their titles are equal.
 func (h *Hunt) merge(f *Finding) (news []string) {
-	for _, other := range slices.Clone(h.state.Findings) {
-		if other == f || other.Title != f.Title && !other.settles(f) && !f.settles(other) && !f.sameCause(other) {
+	for _, other := range slices.DeleteFunc(slices.Clone(h.state.Findings), func(listed *Finding) bool { return listed == f }) {
+		if other.Title != f.Title && !other.settles(f) && !f.settles(other) && !f.sameCause(other) {
 			continue
 		}
 		if other.outranks(f) {
