@@ -94,7 +94,7 @@ func TestAPICoverage(t *testing.T) {
 			}
 		}
 		if load.Watches != nil {
-			watch(t, s, load.Watches(load.Defaults(workloads.Params{}), "n1", rand.New(rand.NewPCG(1, 1))))
+			w.watch(t, s, load.Watches(load.Defaults(workloads.Params{}), "n1", rand.New(rand.NewPCG(1, 1))))
 		}
 		c.Close()
 	}
@@ -199,20 +199,45 @@ func (w *wire) serve(t *testing.T) (addr string) {
 	return listener.Addr().String()
 }
 
-// watch opens all watches at the same time, and cancels them.
-func watch(t *testing.T, s *system, all []history.Watch) {
-	ctx, cancel := context.WithTimeout(t.Context(), 3*bookmarkEvery)
-	defer cancel()
+// watch opens all watches at the same time, and keeps them open until the server has got all their requests. One that shares its stream is
+// canceled before the others, because the last one just closes the stream.
+func (w *wire) watch(t *testing.T, s *system, all []history.Watch) {
 	var wg sync.WaitGroup
-	for i, w := range all {
-		w.Node = "n1"
-		wg.Go(func() {
-			own, end := context.WithTimeout(ctx, bookmarkEvery*time.Duration(2+i%2)) // some end while others are open
-			defer end()
-			_ = s.watch(own, w, func(history.WatchResponse) {})
-		})
+	defer wg.Wait()
+	var created atomic.Int64
+	var cancelShared context.CancelFunc
+	for _, watch := range all {
+		watch.Node = "n1"
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		if watch.Stream != 0 {
+			cancelShared = cancel
+		}
+		count := sync.OnceFunc(func() { created.Add(1) })
+		wg.Go(func() { _ = s.watch(ctx, watch, func(history.WatchResponse) { count() }) })
 	}
-	wg.Wait()
+	await := func(what string, done func() bool) {
+		for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
+			if time.Now().After(deadline) {
+				t.Fatalf("the server didn't get %s of %s", what, w.by.Load())
+			}
+		}
+	}
+	await("all watches", func() bool { return int(created.Load()) == len(all) })
+	if slices.ContainsFunc(all, func(watch history.Watch) bool { return watch.Progress }) {
+		await("a request for a bookmark", func() bool { return w.got("Watch/Watch.progress_request") })
+	}
+	if cancelShared != nil {
+		cancelShared()
+		await("a cancellation", func() bool { return w.got("Watch/Watch.cancel_request.watch_id") })
+	}
+}
+
+// got reports whether the current workload has set a field.
+func (w *wire) got(field string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.sent[field][w.by.Load().(string)]
 }
 
 func methodOf(t *testing.T, path string) protoreflect.MethodDescriptor {

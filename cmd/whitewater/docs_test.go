@@ -171,7 +171,10 @@ func shell(t *testing.T, dir, line string, interrupt bool) (code int, output str
 	return cmd.ProcessState.ExitCode(), output
 }
 
-// The scenarios of the pages are valid, and the complete ones pass, apart from their claims about speed.
+// foundBugs matches the last words of the bugs that the scenarios of FOUND.md are meant to show, which they only do now and then.
+var foundBugs = regexp.MustCompile(`walpb: crc mismatch|failed to recover v3 backend from snapshot`)
+
+// The scenarios of the pages are valid, and the complete ones pass, apart from their claims about speed and the bugs that they are meant to show.
 func TestScenariosOfThePages(t *testing.T) {
 	_, files := examples(t)
 	files = slices.DeleteFunc(files, func(e printed) bool { return !regexp.MustCompile(`(?m)^(load|faults|scenarios):`).MatchString(e.text) })
@@ -196,7 +199,8 @@ func TestScenariosOfThePages(t *testing.T) {
 			for tries := 1; code == summary.ExitUnknown && tries < 3; tries++ { // on a busy machine, a fault may come too late
 				code, out = shell(t, dir, line, false)
 			}
-			if code != 0 {
+			shown := e.page == "FOUND.md" && code == summary.ExitViolation && foundBugs.MatchString(strings.Join(strings.Fields(out), " "))
+			if code != 0 && !shown {
 				t.Errorf("%s: exit code %d\n%s\n%s", line, code, e.text, out)
 			}
 		})
