@@ -22,8 +22,8 @@ const thriftyRuns, usualCost = 100, 3
 // ordinaryCandidates is the number of candidates without a life. There is one more for each life.
 const ordinaryCandidates = 8
 
-// opening reports whether the hunt still chooses among candidates.
-func (h *Hunt) opening() bool { return h.state.Runs < openingRuns }
+// opening reports whether the hunt still chooses among candidates. If all of its faults are costly, it would only choose those without a fault.
+func (h *Hunt) opening() bool { return h.state.Runs < openingRuns && !h.space.onlyOtherPrograms() }
 
 // drawBest returns the best of some new scenarios, or nil if none of them is allowed.
 func (h *Hunt) drawBest(space *Space, allowed func(*scenarios.Scenario) bool) (best *scenarios.Scenario) {

@@ -3,9 +3,11 @@ package hunt
 import (
 	"bytes"
 	"maps"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -52,6 +54,21 @@ func TestTheOpeningEndsWithTheCostlyLives(t *testing.T) {
 	}
 	if !other || !rest {
 		t.Errorf("the opening has another release: %t, and minutes without requests: %t", other, rest)
+	}
+}
+
+func TestACostlyFaultComesEarlyIfThereIsNoOther(t *testing.T) {
+	for _, name := range []string{"downgrade", "restore"} {
+		h, drawn := huntAfter(1, 0), 0
+		h.space.Faults = slices.DeleteFunc(FaultsWithOtherPrograms(), func(f nemesis.Fault) bool { return f.Name != name })
+		for range 20 {
+			if has(h.draw(), name) {
+				drawn++
+			}
+		}
+		if drawn < 5 {
+			t.Errorf("only %d of the first 20 scenarios have the fault %s", drawn, name)
+		}
 	}
 }
 

@@ -23,7 +23,7 @@ func (sp *Space) onlyOtherPrograms() bool {
 }
 
 // latestReleases are the last known releases of the branches that members can be upgraded or downgraded to, by their minor versions.
-var latestReleases = map[int]string{5: "3.5.36", 6: "3.6.17", 7: "3.7.4"}
+var latestReleases = map[int]string{5: "3.5.36", 6: "3.6.17", 7: "3.7.5"}
 
 // otherRelease downgrades the members to the previous minor version and upgrades them again. Releases that can't be downgraded are
 // upgraded instead. The load only has ordinary requests, because the other release has bugs of its own.
@@ -33,7 +33,8 @@ func (sp *Space) otherRelease(d dice, s *scenarios.Scenario, election time.Durat
 	if other == "" || !sp.has("downgrade") {
 		other, moves = latestReleases[minor+1], moves[1:]
 	}
-	if other == "" || !sp.has("upgrade") || !sp.writing(s) {
+	moves = slices.DeleteFunc(moves, func(move string) bool { return !sp.has(move) })
+	if other == "" || len(moves) == 0 || !sp.writing(s) {
 		return
 	}
 	s.Target.Upgrades, s.Target.Nodes = []string{other}, sp.atMost(s, 3)
