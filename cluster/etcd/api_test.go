@@ -216,20 +216,14 @@ func (w *wire) watch(t *testing.T, s *system, all []history.Watch) {
 		count := sync.OnceFunc(func() { created.Add(1) })
 		wg.Go(func() { _ = s.watch(ctx, watch, func(history.WatchResponse) { count() }) })
 	}
-	await := func(what string, done func() bool) {
-		for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("the server didn't get %s of %s", what, w.by.Load())
-			}
-		}
-	}
-	await("all watches", func() bool { return int(created.Load()) == len(all) })
+	sent := w.by.Load().(string) + " has sent "
+	until(t, sent+"all watches", func() bool { return int(created.Load()) == len(all) })
 	if slices.ContainsFunc(all, func(watch history.Watch) bool { return watch.Progress }) {
-		await("a request for a bookmark", func() bool { return w.got("Watch/Watch.progress_request") })
+		until(t, sent+"a request for a bookmark", func() bool { return w.got("Watch/Watch.progress_request") })
 	}
 	if cancelShared != nil {
 		cancelShared()
-		await("a cancellation", func() bool { return w.got("Watch/Watch.cancel_request.watch_id") })
+		until(t, sent+"a cancellation", func() bool { return w.got("Watch/Watch.cancel_request.watch_id") })
 	}
 }
 

@@ -62,6 +62,18 @@ func buildForTest(t *testing.T, r recipe) string {
 	return program
 }
 
+// runAlone runs a simulated program that starts no others, and returns its output.
+func runAlone(t *testing.T, program string, start wire.Start, arg string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), program, arg)
+	cmd.Dir, cmd.Env, cmd.Stdin = t.TempDir(), simulated.RuntimeEnv, bytes.NewReader(wire.Bytes(&start))
+	said, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v: %s", arg, err, said)
+	}
+	return string(said)
+}
+
 // conduct runs testdata/calls as a conductor, and returns its root directory and its output.
 func conduct(t *testing.T, program, unsimulated string) (root, output string) {
 	t.Helper()

@@ -1,15 +1,11 @@
 package simulation
 
 import (
-	"bytes"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
-	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
 )
 
 // A process reports each kind of data race with both functions. It reports nothing if its goroutines are in order, also without a lock.
@@ -18,13 +14,7 @@ func TestDataRaces(t *testing.T) {
 	run := func(sharing string, seed, oneIn uint64) string {
 		start := conductorStart(seed)
 		start.RaceOneIn, start.RaceHandovers, start.RaceMean = oneIn, 2, int64(3*time.Millisecond)
-		cmd := exec.CommandContext(t.Context(), program, sharing)
-		cmd.Dir, cmd.Env, cmd.Stdin = t.TempDir(), simulated.RuntimeEnv, bytes.NewReader(wire.Bytes(&start))
-		said, err := cmd.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s: %v: %s", sharing, err, said)
-		}
-		return string(said)
+		return runAlone(t, program, start, sharing)
 	}
 	for sharing, want := range map[string]string{
 		"locked": "", "channel": "", "atomic": "", "neighbors": "", "readers": "",
