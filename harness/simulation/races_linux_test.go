@@ -17,7 +17,8 @@ func TestDataRaces(t *testing.T) {
 		return runAlone(t, program, start, sharing)
 	}
 	for sharing, want := range map[string]string{
-		"locked": "", "channel": "", "atomic": "", "neighbors": "", "readers": "",
+		"locked": "", "channel": "", "atomic": "", "neighbors": "", "readers": "", "locked, seldom": "", "in turns, seldom": "",
+		"racy, seldom":   "data race between main.(*store).read and main.(*store).writeUnlocked",
 		"racy read":      "data race between main.(*store).readUnlocked and main.(*store).write",
 		"racy map":       "data race between main.(*store).lookUp and main.(*store).write",
 		"racy read lock": "data race between main.(*store).read and main.(*store).writeShared",

@@ -47,9 +47,9 @@ var edits = append([]edit{
 	// has a package call these three functions.
 	{"sync/mutex.go", "Mutex.Unlock", "m.simRelease()"},
 	{"sync/rwmutex.go", "RWMutex.RUnlock", "rw.w.simRelease()"},
-	{"runtime/msan0.go", "msanread", "if simRaces.words != nil { simAnnounce(addr, sz, false, simCaller()) }; return"},
-	{"runtime/msan0.go", "msanwrite", "if simRaces.words != nil { simAnnounce(addr, sz, true, simCaller()) }; return"},
-	{"runtime/msan0.go", "msanmove", "if simRaces.words != nil { call := simCaller(); simAnnounce(src, sz, false, call); simAnnounce(dst, sz, true, call+1) }; return"},
+	{"runtime/msan0.go", "msanread", "if simRaces.sharing != nil { simAnnounce(addr, sz, false, simCaller()) }; return"},
+	{"runtime/msan0.go", "msanwrite", "if simRaces.sharing != nil { simAnnounce(addr, sz, true, simCaller()) }; return"},
+	{"runtime/msan0.go", "msanmove", "if simRaces.sharing != nil { call := simCaller(); simAnnounce(src, sz, false, call); simAnnounce(dst, sz, true, call+1) }; return"},
 	{"runtime/map.go", "mapIterNext", "simAnnounce(unsafe.Pointer(it.Map()), 8, false, sys.GetCallerPC())"},
 	{"runtime/map.go", "mapIterStart", "simAnnounce(unsafe.Pointer(m), 8, false, sys.GetCallerPC())"},
 	{"runtime/map.go", "mapdelete", "simAnnounce(unsafe.Pointer(m), 8, true, sys.GetCallerPC())"},

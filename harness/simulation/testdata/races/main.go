@@ -3,6 +3,7 @@ package main
 
 import (
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -34,6 +35,8 @@ func (s *store) lookUp()        { sink.Add(int64(len(s.keys[1]))) }
 func (s *store) writeShared()   { s.mu.RLock(); s.count++; s.mu.RUnlock() }
 func (s *store) writeOwnLock()  { s.other.Lock(); s.count++; s.other.Unlock() }
 func (s *store) writeInTurn()   { s.turn <- struct{}{}; s.count++; clear(s.keys); <-s.turn }
+func (s *store) lockInTurn()    { s.turn <- struct{}{}; s.write(); <-s.turn }
+func (s *store) writeUnlocked() { s.count++ }
 func (s *store) add()           { s.total.Add(1) }
 func (s *store) flipA()         { s.a = !s.a }
 func (s *store) flipB()         { s.b = !s.b }
@@ -43,26 +46,34 @@ func (s *store) copyElsewhere() { elsewhere.position = s.position }
 var elsewhere store
 
 var pairs = map[string][2]func(*store){
-	"locked":         {(*store).write, (*store).read},
-	"channel":        {(*store).writeInTurn, (*store).writeInTurn},
-	"atomic":         {(*store).add, (*store).add},
-	"neighbors":      {(*store).flipA, (*store).flipB},
-	"readers":        {(*store).readUnlocked, (*store).lookUp},
-	"racy read":      {(*store).write, (*store).readUnlocked},
-	"racy map":       {(*store).write, (*store).lookUp},
-	"racy read lock": {(*store).writeShared, (*store).read},
-	"racy two locks": {(*store).write, (*store).writeOwnLock},
-	"racy copy":      {(*store).advance, (*store).copyElsewhere},
+	"locked":           {(*store).write, (*store).read},
+	"channel":          {(*store).writeInTurn, (*store).writeInTurn},
+	"atomic":           {(*store).add, (*store).add},
+	"neighbors":        {(*store).flipA, (*store).flipB},
+	"readers":          {(*store).readUnlocked, (*store).lookUp},
+	"racy read":        {(*store).write, (*store).readUnlocked},
+	"racy map":         {(*store).write, (*store).lookUp},
+	"racy read lock":   {(*store).writeShared, (*store).read},
+	"racy two locks":   {(*store).write, (*store).writeOwnLock},
+	"locked, seldom":   {(*store).read, (*store).write},
+	"racy, seldom":     {(*store).read, (*store).writeUnlocked},
+	"in turns, seldom": {(*store).writeInTurn, (*store).lockInTurn},
+	"racy copy":        {(*store).advance, (*store).copyElsewhere},
 }
 
 func main() {
 	s := &store{keys: map[int]string{}, turn: make(chan struct{}, 1)}
 	var all sync.WaitGroup
+	length, every := 3*time.Second, [2]time.Duration{7 * time.Millisecond, 11 * time.Millisecond}
+	if strings.HasSuffix(os.Args[1], "seldom") { // the accesses stay 50 ms apart, which is too far for a short pause
+		length, every = 12*time.Second, [2]time.Duration{100 * time.Millisecond, 2 * time.Second}
+	}
+	start := time.Now()
 	for i, step := range pairs[os.Args[1]] {
 		all.Go(func() {
-			for range 300 {
+			for at := time.Duration(i) * every[0] / 2; at < length; at += every[i] {
+				time.Sleep(time.Until(start.Add(at)))
 				step(s)
-				time.Sleep(time.Duration(7+4*i) * time.Millisecond)
 			}
 		})
 	}

@@ -3,9 +3,6 @@ package runtime
 // A process with one thread can still show its data races. The compiler has the store's code announce each access to memory. Now and then,
 // a goroutine pauses between the announcement and the access. If another one accesses the same memory meanwhile, and one of the two writes,
 // nothing can have ordered them. So every report is a real race (Erickson et al., "Effective Data-Race Detection for the Kernel").
-//
-// Pauses are only worth their time at memory that goroutines share without a common lock (Savage et al., "Eraser"). That is a guess, which
-// may be wrong in both ways, because it only decides where to look.
 
 import (
 	"internal/goarch"
@@ -14,10 +11,11 @@ import (
 )
 
 var simRaces struct {
-	words    *[1 << simWordBits]simWord // by address; nil = the process doesn't look for races
-	places   simPlaces
+	sharing  *simSharing   // nil = the process doesn't look for races
+	places   simPlaces     // of short pauses
 	waiting  [16]simAccess // of paused goroutines; a size of 0 = none
 	waiters  int
+	watched  uint64     // the simRegions of their accesses
 	reported [8]uintptr // the sums of the two places of each race
 	reports  int
 	// check is simCheckAccess. With a direct call, the allocator's tables would depend on themselves.
@@ -25,19 +23,9 @@ var simRaces struct {
 }
 
 const (
-	simWordBits    = 20
 	simNotedBytes  = 64 // of a large access
 	simShownFrames = 8  // of each stack in a report
 )
-
-// simWord is what is known about eight bytes of memory.
-type simWord struct {
-	tag       uint32 // the rest of the address, and the cycle of the garbage collector, which may have given the memory to another object
-	goroutine uint32 // that had the last access
-	locks     uint32 // held at all accesses since the first handover
-	handovers uint8  // from one goroutine to another
-	written   bool   // since the first handover
-}
 
 type simAccess struct {
 	address, size uintptr
@@ -51,10 +39,9 @@ type simAccess struct {
 func SimLookForRaces() {
 	switch {
 	case SimStart.RaceOneIn == 0:
-		simRaces.words, maps.SimAccess = nil, nil
-	case simRaces.words == nil:
-		simRaces.words = (*[1 << simWordBits]simWord)(sysAllocOS(unsafe.Sizeof(*simRaces.words), "races"))
-		madvise(unsafe.Pointer(simRaces.words), unsafe.Sizeof(*simRaces.words), _MADV_HUGEPAGE)
+		simRaces.sharing, maps.SimAccess = nil, nil
+	case simRaces.sharing == nil:
+		simRaces.sharing = simNewSharing()
 		simRaces.check, maps.SimAccess = simCheckAccess, simMapAccess
 	}
 }
@@ -71,31 +58,28 @@ func simMapAccess(m unsafe.Pointer, write bool, call uintptr) { simAnnounce(m, 8
 
 // simAnnounce is called before an access to memory. call is the place in the code.
 func simAnnounce(memory unsafe.Pointer, size uintptr, write bool, call uintptr) {
-	if simRaces.words != nil {
+	if simRaces.sharing != nil {
 		simRaces.check(noescape(memory), size, write, call)
 	}
 }
 
 func simCheckAccess(memory unsafe.Pointer, size uintptr, write bool, call uintptr) {
 	gp, address, races := getg(), uintptr(memory), &simRaces
+	watched := races.watched&simRegions(address, size) != 0
+	if !watched && races.sharing.calls.at(call).dull() {
+		return
+	}
 	counter := firstmoduledata.covctrs <= address && address < firstmoduledata.ecovctrs // the compiler only knows those of a package's own code
 	if counter || address < minLegalPointer || SimOnStack(address) || gp != gp.m.curg || gp.m.locks != 0 {
 		return
 	}
-	for i := 0; races.waiters > 0 && i < len(races.waiting); i++ {
+	for i := 0; watched && i < len(races.waiting); i++ {
 		if other := &races.waiting[i]; address < other.address+other.size && other.address < address+size && (write || other.write) {
 			simReportRace(simAccessOf(address, size, write, call), other)
 			return
 		}
 	}
-	unguarded := false
-	for word := address &^ 7; word < address+min(size, simNotedBytes); word += 8 {
-		unguarded = simUnguarded(gp, word, write) || unguarded
-	}
-	if !unguarded || races.waiters == len(races.waiting) {
-		return
-	}
-	nanos := races.places.pause(simMix(SimStart.SlowSeed+uint64(call)), SimStart.RaceOneIn, SimStart.RaceMean, call)
+	nanos := simRacePause(gp, address, size, write, call)
 	if nanos == 0 {
 		return
 	}
@@ -105,50 +89,46 @@ func simCheckAccess(memory unsafe.Pointer, size uintptr, write bool, call uintpt
 	}
 	*own = simAccessOf(address, size, write, call)
 	races.waiters++
+	races.watched |= simRegions(address, size)
 	timeSleep(nanos)
 	*own = simAccess{}
 	races.waiters--
+	races.watched = 0
+	for i := range races.waiting {
+		if other := &races.waiting[i]; other.size != 0 {
+			races.watched |= simRegions(other.address, other.size)
+		}
+	}
 	KeepAlive(memory) // or another object could get the address
 }
 
-// simUnguarded notes an access, and reports whether goroutines seem to share and change the memory without a common lock.
-func simUnguarded(gp *g, address uintptr, write bool) bool {
-	w := &simRaces.words[address>>3&(1<<simWordBits-1)]
-	tag, goroutine := uint32(address>>(3+simWordBits))^work.cycles.Load()<<20, uint32(gp.goid)
-	switch {
-	case w.tag != tag:
-		*w = simWord{tag: tag, goroutine: goroutine, locks: ^uint32(0)}
-		return false
-	case w.goroutine != goroutine:
-		w.goroutine, w.handovers = goroutine, min(w.handovers, 254)+1
-	case w.handovers == 0:
-		return false
+// simRegions returns a set of bits for a piece of memory. Two pieces that overlap have a bit in common.
+func simRegions(address, size uintptr) uint64 {
+	const regionBytes = 128
+	if size > regionBytes {
+		return ^uint64(0)
 	}
-	held := uint32(gp.racectx)
-	if write {
-		held, w.written = uint32(gp.racectx>>32), true
-	}
-	w.locks &= held
-	return w.written && w.locks == 0 && uint64(w.handovers) >= SimStart.RaceHandovers
+	return 1<<(address/regionBytes%64) | 1<<((address+size)/regionBytes%64)
 }
 
-// SimHold notes that the goroutine takes a lock. Each lock has one of 32 bits in a field that only Go's own race detector uses otherwise. The
-// upper half of that field has the locks that allow writes.
-func SimHold(lock uintptr, exclusive bool) {
-	bit := simLockBit(lock)
-	if exclusive {
-		bit |= bit << 32
+// simRacePause notes an access, and returns for how long the goroutine must pause before it, or 0.
+func simRacePause(gp *g, address, size uintptr, write bool, call uintptr) int64 {
+	races, inUse, unguarded := &simRaces, false, false
+	place := races.sharing.calls.at(call)
+	unused := place.pass()
+	for word := address &^ 7; word < address+min(size, simNotedBytes); word += 8 {
+		if w := races.sharing.note(gp, word, write, call); w != nil {
+			inUse, unguarded = true, unguarded || w.unguarded && uint64(w.handovers) >= SimStart.RaceHandovers
+		}
 	}
-	getg().racectx |= bit
+	if !inUse || races.waiters == len(races.waiting) {
+		return 0
+	}
+	if nanos := place.longPause(call, unused); nanos != 0 || !unguarded {
+		return nanos
+	}
+	return races.places.pause(simMix(SimStart.SlowSeed+uint64(call)), SimStart.RaceOneIn, SimStart.RaceMean, call)
 }
-
-// SimRelease notes that the goroutine releases a lock.
-func SimRelease(lock uintptr) {
-	bit := simLockBit(lock)
-	getg().racectx &^= bit | bit<<32
-}
-
-func simLockBit(lock uintptr) uintptr { return 1 << (lock * 0x9e3779b97f4a7c15 >> 59) }
 
 func simAccessOf(address, size uintptr, write bool, call uintptr) simAccess {
 	a := simAccess{address: address, size: size, write: write, call: call, goroutine: getg().goid}
