@@ -66,7 +66,9 @@ type diskLever struct{ members Processes }
 // disk within a minute, and a member that forgets how it was set up can't show what else it forgot.
 func (p Processes) settledDisks() diskLever {
 	for _, m := range p {
-		if m.Disk != nil {
+		if strict, ok := m.Disk.(interface{ SettleStrictly() }); ok { // the shape lost-rename also tests how a member was set up
+			strict.SettleStrictly()
+		} else if m.Disk != nil {
 			m.Disk.Settle()
 		}
 	}

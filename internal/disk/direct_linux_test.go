@@ -84,6 +84,46 @@ func TestLostRename(t *testing.T) {
 	}
 }
 
+// A directory that a member has renamed during its setup can still lose its name, but only if nothing has synced its parent.
+func TestLostRenameAfterSettling(t *testing.T) {
+	for _, c := range []struct {
+		renames bool
+		synced  string
+		want    string
+	}{{true, "log/1", "new/1"}, {false, "log/1", "log/2"}, {true, ".", "log/2"}} {
+		folder := t.TempDir()
+		in := func(name string) string { return filepath.Join(folder, name) }
+		d := Direct{New(Options{Folder: folder, Undo: t.TempDir()})}
+		open := func(name string, flags int, sync bool) {
+			f, errno := d.Open(in(name), flags, 0o644)
+			if errno != 0 || sync && f.Sync() != 0 {
+				t.Fatalf("%s: %v", name, errno)
+			}
+			f.Close()
+		}
+		if errno := d.Mkdir(in("new"), 0o755); errno != 0 {
+			t.Fatal(errno)
+		}
+		open("new/1", os.O_CREATE, true)
+		if errno := d.Rename(in("new"), in("log")); errno != 0 {
+			t.Fatal(errno)
+		}
+		open("log/2", os.O_CREATE, false)
+		open("settings", os.O_CREATE, false)
+		open(c.synced, os.O_RDONLY, true)
+		d.SettleStrictly()
+		open("log/1", os.O_RDONLY, true)
+		if err := d.Lose(levers.PowerCut{Renames: c.renames}); err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{c.want, "settings"} {
+			if _, err := os.Stat(in(name)); err != nil {
+				t.Errorf("%+v: %v", c, err)
+			}
+		}
+	}
+}
+
 // A write is recorded under the name that its file has at that moment, and not at all once the file is removed.
 func TestWritesFollowRenames(t *testing.T) {
 	var written []string

@@ -157,6 +157,13 @@ func (d *Disk) Settle() {
 	d.undo.syncAll()
 }
 
+// SettleStrictly is Settle, but a power cut that loses renames can still undo one whose directory wasn't synced.
+func (d *Disk) SettleStrictly() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.undo.syncAllStrictly()
+}
+
 // Close forgets what isn't synced. The process must have ended.
 func (d *Disk) Close() error {
 	d.mu.Lock()

@@ -171,6 +171,14 @@ func (u *undo) syncAll() {
 	u.close()
 }
 
+// syncAllStrictly makes everything durable, except for the rename that syncFile has left open.
+func (u *undo) syncAllStrictly() {
+	u.keep(u.names.SyncAllStrictly())
+	open := u.names
+	u.close()
+	u.names = open
+}
+
 // keep removes what was needed to undo changes of names that are durable now.
 func (u *undo) keep(saved []durable.Change[rename]) {
 	for _, c := range saved {

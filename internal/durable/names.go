@@ -18,7 +18,7 @@ type Change[T any] struct {
 	File uint64 // identifies the file that gets a name; 0 = none does
 	How  T      // whatever the caller needs to repeat or undo it
 
-	implied bool // SyncFile would have saved it; see SyncFileStrictly
+	implied bool // SyncFile or SyncAll would have saved it; see SyncFileStrictly
 }
 
 // Names has the changes of names that aren't durable. The zero value has none. Its methods return changes oldest first.
@@ -56,10 +56,19 @@ func (n *Names[T]) SyncFileStrictly(name string, file uint64) (saved []Change[T]
 		c := &n.pending[i]
 		c.implied = c.implied || c.names(name, file)
 	}
-	return append(saved, n.save(func(i int) bool { return n.pending[i].implied && n.pending[i].To == "" })...)
+	return append(saved, n.save(func(i int) bool { return n.pending[i].names(name, file) && n.pending[i].To == "" })...)
 }
 
-// SaveImplied returns the changes that SyncFileStrictly has left pending, and makes them durable as SyncFile would have.
+// SyncAllStrictly is SyncAll, but the renames that SyncFileStrictly has left pending stay so, and with them the changes that build on them.
+func (n *Names[T]) SyncAllStrictly() []Change[T] {
+	for i := range n.pending {
+		c := &n.pending[i]
+		c.implied = c.implied || slices.ContainsFunc(n.pending[:i], func(earlier Change[T]) bool { return earlier.implied && earlier.related(*c) })
+	}
+	return n.save(func(i int) bool { return !n.pending[i].implied })
+}
+
+// SaveImplied returns the changes that strict syncs have left pending, and makes them durable.
 func (n *Names[T]) SaveImplied() []Change[T] {
 	return n.save(func(i int) bool { return n.pending[i].implied })
 }
