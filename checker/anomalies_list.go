@@ -150,6 +150,11 @@ var anomalies = []Anomaly{
 		"availability: stuck-change",
 	},
 	{
+		"No stable leader", "the members elected one leader after another, although nothing disturbed them",
+		"A leader that can reach all members must stay in office, because every election interrupts the service.",
+		"availability: needless-elections",
+	},
+	{
 		"Shutdown hangs", "a member was still running a minute after it was asked to shut down",
 		"A member must exit when it is asked to, or a restart or an upgrade can't go on.",
 		"recovery: hung-shutdown",

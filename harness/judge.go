@@ -167,7 +167,7 @@ func (r *Recorded) complete(ctx context.Context, s *scenarios.Scenario, keep Kee
 // LimitsOf returns what a scenario says about the checks.
 func LimitsOf(s *scenarios.Scenario) checker.Limits {
 	return checker.Limits{Timeout: s.Checker.Timeout, MemoryBytes: uint64(s.Checker.Memory), NoEvidence: !s.Checker.Evidence,
-		Strict: s.Checker.Strict, Lifetimes: s.Checker.Lifetimes}
+		Strict: s.Checker.Strict, Lifetimes: s.Checker.Lifetimes, BriefPauses: !s.Timing.AddsDelays()}
 }
 
 // withinMemory lowers the checks' memory limit to what the machine or container has, so that a check is unknown before the process is

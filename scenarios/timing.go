@@ -61,8 +61,13 @@ const AllMembers = "all"
 func (t *Timing) Asked() bool { return t.Any() || t.Branch.At > 0 || t.Crash.Member != "" || t.Trace }
 
 // Any reports whether anything isn't left to the seed.
-func (d *Disturbances) Any() bool {
-	return d.Calm || d.Races || len(d.Slow) > 0 || d.Late > 0 || d.Sync > 0
+func (d *Disturbances) Any() bool { return d.Calm || d.addsDelays() }
+
+// AddsDelays reports whether any part of the run has other delays than those that the seed chooses.
+func (t *Timing) AddsDelays() bool { return t.addsDelays() || t.Branch.addsDelays() || t.Crash.At > 0 }
+
+func (d *Disturbances) addsDelays() bool {
+	return d.Races || len(d.Slow) > 0 || d.Late > 0 || d.Sync > 0
 }
 
 // Limits of disturbances.

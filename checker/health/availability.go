@@ -76,6 +76,7 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 		a.stalls.judge(f)
 	}
 	judgeChanges(f)
+	judgeElections(f, w.Limits)
 	if len(a.recent) == 0 {
 		return f.Done(0, "", "no fault, or no operation that succeeded")
 	}
