@@ -215,6 +215,8 @@ func (g *guest) txn(key, other string) history.Request {
 		return history.Request{Kind: history.Txn, Then: []history.Request{txn}}
 	case 1:
 		return history.Request{Kind: history.Txn, Then: txn.Then[:1]}
+	case 2: // only the conditions need the right to read
+		txn.Then, txn.Else = txn.Then[:1], nil
 	}
 	return txn
 }
