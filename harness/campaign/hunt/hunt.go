@@ -164,7 +164,7 @@ func (h *Hunt) draw() *scenarios.Scenario {
 		if !anything {
 			space = space.past(h.state.Findings)
 		}
-		if d.chance(strikeShare) {
+		if d.chance(h.strikeShare()) {
 			if s := h.strike(d); s != nil { // it repeats a run that has passed, so there is nothing to steer away from
 				return s
 			}

@@ -15,25 +15,29 @@ import (
 )
 
 // lives are the parts of a cluster's life that ordinary scenarios are too short or too even for. Each changes an ordinary scenario, if the
-// space allows that. share is that of the scenarios that get it.
+// space allows that. share is that of the scenarios that get it. The opening repeats a life more often if it has a high weight, which is for
+// those that need luck to show a bug that no other scenario can.
 var lives = []struct {
-	share  float64
-	change func(sp *Space, d dice, s *scenarios.Scenario, election time.Duration)
+	share, weight float64
+	change        func(sp *Space, d dice, s *scenarios.Scenario, election time.Duration)
 }{
-	{.04, (*Space).outage},
-	{.06, (*Space).catchUp},
-	{.03, (*Space).duringElection},
-	{.05, (*Space).quietPowerLoss},
-	{.04, (*Space).lostRename},
-	{.06, (*Space).duringUpkeep},
-	{.03, (*Space).brokenMinority},
-	{.06, (*Space).oneRequest},
-	{.05, (*Space).tornWrites},
-	{.02, (*Space).shrinkAndGrow},
-	{.015, (*Space).otherRelease},
-	{.01, (*Space).restored},
-	{.01, (*Space).rest},
-	{.01, (*Space).largeValues},
+	{.04, 1, (*Space).outage},
+	{.06, 2, (*Space).catchUp},
+	{.03, 1, (*Space).duringElection},
+	{.05, 3, (*Space).quietPowerLoss},
+	{.04, 3, (*Space).lostRename},
+	{.06, 1, (*Space).duringUpkeep},
+	{.03, 1, (*Space).brokenMinority},
+	{.06, 1, (*Space).oneRequest},
+	{.05, 1, (*Space).tornWrites},
+	{.03, 1, (*Space).failingCalls},
+	{.01, 4, (*Space).afterCleanup},
+	{.04, 12, (*Space).crowd},
+	{.02, 1, (*Space).shrinkAndGrow},
+	{.015, 1, (*Space).otherRelease},
+	{.01, 1, (*Space).restored},
+	{.01, 1, (*Space).rest},
+	{.01, 1, (*Space).largeValues},
 }
 
 // A life is known by its place in that list. These two numbers stand for none, and for one that is drawn by the shares.
@@ -134,37 +138,6 @@ func (sp *Space) fallBehind(d dice, s *scenarios.Scenario, election time.Duratio
 	return nemesis.Step{Fault: "partition", Shape: "isolate", Target: "n2", At: d.span(election/2, 2*election), For: time.Second + 2*election}
 }
 
-// quietPowerLoss has a member catch up while there are no requests, and cuts its power when they begin again. Under load, the sync of the
-// next write would make up for any that the member has left out.
-func (sp *Space) quietPowerLoss(d dice, s *scenarios.Scenario, election time.Duration) {
-	if s.Target.Nodes < 3 || !sp.has("partition") || !sp.has("power-loss") || !sp.writing(s) {
-		return
-	}
-	away := sp.fallBehind(d, s, election)
-	// Requests only begin once the member has lost its leader. Earlier ones would wait in its links, and be written when it is back.
-	first, busy := away.At+4*election, 1500*time.Millisecond
-	away.For += 4*election + time.Second
-	cut := nemesis.Step{Fault: "power-loss", Target: away.Target, At: away.At + away.For + time.Second + 2*election, For: 100 * time.Millisecond}
-	schedule(s, away, cut)
-	s.Load.Rate = 80
-	s.Load.Stages = slices.Concat(pause(first, s.Load.Rate), []scenarios.Stage{{For: busy, Rate: s.Load.Rate}}, pause(cut.At+cut.For-first-busy, s.Load.Rate))
-}
-
-// lostRename has members replace files, go on writing, and then lose power on a file system that promises no more than POSIX does. Only
-// etcd gets this, because it is written for such file systems. Other stores may rely on what the common ones add.
-func (sp *Space) lostRename(d dice, s *scenarios.Scenario, election time.Duration) {
-	if !sp.Etcd || !sp.has("power-loss") || !sp.has("defrag") || !sp.writing(s) {
-		return
-	}
-	s.Target.SnapshotCount, s.Load.Keys.ValSize = oneOf(d, 5, 20), 1<<10
-	first := nemesis.Step{Fault: "defrag", Target: "n1", At: d.span(election, 2*election), For: 100 * time.Millisecond}
-	if s.Target.Nodes >= 3 && sp.has("partition") && d.chance(.3) {
-		first = sp.fallBehind(d, s, election)
-	}
-	at := first.At + first.For + d.span(time.Second, 2*time.Second)
-	schedule(s, first, nemesis.Step{Fault: "power-loss", Target: "all", Shape: nemesis.LostRename, At: at, For: 100 * time.Millisecond})
-}
-
 // pause returns the stages of a time without requests, after which the load has a rate again.
 func pause(length time.Duration, after units.Rate) []scenarios.Stage {
 	return []scenarios.Stage{{}, {For: length}, {Rate: after}}
@@ -209,19 +182,6 @@ func (sp *Space) shrinkAndGrow(d dice, s *scenarios.Scenario, election time.Dura
 		}
 		schedule(s, steps...)
 	}
-}
-
-// tornWrites cuts the power several times while members write values of many sectors, of which only some survive.
-func (sp *Space) tornWrites(d dice, s *scenarios.Scenario, election time.Duration) {
-	if !sp.has("power-loss") || !sp.writing(s) {
-		return
-	}
-	s.Target.Nodes, s.Load.Keys.ValSize = sp.atMost(s, oneOf(d, 1, 3)), oneOf[units.Size](d, 1<<10, 3<<10, 9<<10)
-	var steps []nemesis.Step
-	for at := d.span(election, 2*election); len(steps) < 3; at += d.span(3*election, 4*election) {
-		steps = append(steps, nemesis.Step{Fault: "power-loss", Target: "all", Shape: "torn", At: at, For: 50 * time.Millisecond})
-	}
-	schedule(s, steps...)
 }
 
 // brokenMinority keeps one member away for the whole load, while other faults strike.

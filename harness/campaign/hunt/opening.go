@@ -63,7 +63,12 @@ func partsOf(s *scenarios.Scenario, life int) map[string]float64 {
 		}
 		parts[fmt.Sprintln(name...)] = worth
 	}
-	add(16, "life", life)
+	weight := 1.0
+	if life != noLife {
+		weight = lives[life].weight
+	}
+	add(16*weight, "life", life)
+	add(16, "members", s.Target.Nodes)
 	add(4, "settings", s.Checker.PowerCuts, s.Target.Variables)
 	for _, step := range s.Faults.At {
 		add(2, "fault", step.Do, s.Timing.Races)

@@ -116,8 +116,8 @@ func (sp *Space) draw(d dice, wanted int) (s *scenarios.Scenario, life int) {
 		s.Target.Front = gateway
 	}
 	s.Faults.Overtime = overtime * history.Tempo(election)
-	s.Checker.PowerCuts = (s.Checker.PowerCuts || d.chance(sp.powerCutShare())) && sp.canCutPower(s)
-	s.Timing.Races = sp.simulated && d.chance(raceShare)
+	s.Checker.PowerCuts = (s.Checker.PowerCuts || d.chance(sp.powerCutShare()) && !s.Timing.Races) && sp.canCutPower(s)
+	s.Timing.Races = s.Timing.Races || sp.simulated && d.chance(raceShare)
 	return s, life
 }
 

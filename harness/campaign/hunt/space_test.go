@@ -57,6 +57,9 @@ func TestScenariosVary(t *testing.T) {
 		note("a long outage", len(steps) == 1 && steps[0].For > 20*time.Second && l.Rate <= 20)
 		note("minutes without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.For > time.Minute }))
 		note("large values", l.Keys.ValSize == largeValue)
+		note("an error of the database alone", slices.ContainsFunc(steps, func(s scenarios.Step) bool { return strings.HasPrefix(s.On, "call:only:db") }))
+		note("a crash after a cleanup", s.Target.Args["max-wals"] == "1" && steps[0].T > cleanupEvery && steps[0].T < l.Stages[0].For+l.Stages[2].For)
+		note("a search for races among many features", s.Timing.Races && len(l.Workloads) == 4 && has(s, "partition") && has(s, "defrag") && has(s, "stop"))
 		note("TLS", s.Target.TLS)
 		note("the gateway", s.Target.Front == "gateway")
 		note("the gRPC proxy", s.Target.Front == "grpc-proxy")
@@ -91,6 +94,16 @@ func TestScenariosVary(t *testing.T) {
 	}
 	if missing := sp.unreached(parts); len(missing) > 0 {
 		t.Error("no scenario has", missing)
+	}
+}
+
+func TestLivesKeepTheUsersFlags(t *testing.T) {
+	sp := wholeSpace()
+	sp.Base.Target.Args = map[string]string{"max-wals": "9"}
+	s := sp.Scenario(1, 1)
+	sp.afterCleanup(diceOf(1, 1), s, time.Second)
+	if got := s.Target.Args; got["max-wals"] != "9" || got["max-snapshots"] != "1" || len(sp.Base.Target.Args) != 1 {
+		t.Errorf("the scenario has the flags %v, and all others have %v", got, sp.Base.Target.Args)
 	}
 }
 

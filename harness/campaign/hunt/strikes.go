@@ -12,8 +12,14 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// strikeShare is the share of a hunt's scenarios that repeat an earlier one, and strike one of its activities.
-const strikeShare = .3
+// strikeShare returns the share of scenarios that repeat an earlier one, and strike one of its activities. It is lower at first, because a
+// strike tries a single thing, while any other scenario still tries many.
+func (h *Hunt) strikeShare() float64 {
+	if h.state.Runs < openingRuns/2 {
+		return .2
+	}
+	return .3
+}
 
 // strike returns the scenario that strikes the next operation of an activity, or nil if there is none. It has the seed of the activity's
 // example and its faults up to the activity. So all strikes with one example are the same run until their operations come.

@@ -1,0 +1,61 @@
+package hunt
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// crowd is the opposite of an ordinary scenario. It sends many kinds of requests while members go through their rare activities, and looks for
+// data races. Both sides of a race must be in the same run, which seldom happens if each run has only a few features.
+func (sp *Space) crowd(d dice, s *scenarios.Scenario, election time.Duration) {
+	if !sp.simulated || s.Target.Nodes < 3 || !sp.has("partition") {
+		return
+	}
+	chosen := sp.variedWorkloads(d)
+	l := &s.Load
+	l.Workloads, l.Mix, l.Mixes, l.Keys.ValSize = nil, map[string]int{}, nil, 0
+	for _, w := range chosen {
+		l.Workloads = append(l.Workloads, w.Name)
+		for _, operation := range slices.Sorted(maps.Keys(w.Params.Mix)) {
+			if usual := w.Params.Mix[operation]; usual > 0 || d.chance(.6) {
+				l.Mix[operation] = max(l.Mix[operation], min(usual, 20), 4)
+			}
+		}
+	}
+	s.Target.Nodes, s.Timing.Races = sp.atMost(s, 3), true
+	l.Clients, l.Rate = units.Count{N: len(chosen) * 2 * s.Target.Nodes}, 150
+	p := sequel{steps: nemesis.Schedule{sp.fallBehind(d, s, election)}}
+	l.Timeout = oneOf(d, 200*time.Millisecond, election) // clients that wait for a member can't send it anything else
+	routine := []nemesis.Step{{Fault: "defrag", Target: "all"}, {Fault: "compact"}, {Fault: "move-leader"}, {Fault: "stop", Target: "leader"}}
+	p.at = p.end() + election // for the snapshot
+	for _, step := range some(d, routine, len(routine)) {
+		if step.For = 100 * time.Millisecond; sp.has(step.Fault) {
+			p.at += d.span(election/2, election)
+			p.then(step)
+		}
+	}
+	schedule(s, p.steps...)
+}
+
+// variedWorkloads draws one workload with many optional operations, one with watches, one whose clients hold leases, and any other.
+func (sp *Space) variedWorkloads(d dice) (chosen []workloads.Workload) {
+	left := some(d, sp.Workloads, len(sp.Workloads))
+	for _, fits := range []func(workloads.Workload) bool{
+		func(w workloads.Workload) bool { return w.Name == workloads.API.Name },
+		func(w workloads.Workload) bool { return w.Watches != nil },
+		func(w workloads.Workload) bool { return w.Closed },
+		func(workloads.Workload) bool { return true },
+	} {
+		if i := slices.IndexFunc(left, fits); i >= 0 {
+			chosen = append(chosen, left[i])
+			left = slices.Delete(left, i, i+1)
+		}
+	}
+	return chosen
+}
