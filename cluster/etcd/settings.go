@@ -36,14 +36,14 @@ var rareSettings = []struct {
 	{"--bootstrap-defrag-threshold-megabytes", always("1")},
 	{"--warning-apply-duration", between(1, 20, "ms")},
 	{"--corrupt-check-time", between(1000, 5000, "ms")},
-	{"--compact-hash-check-time", between(500, 3000, "ms")},
+	{hashCheckFlag, between(500, 3000, "ms")},
 	{maxWALsFlag, between(1, 4, "")},
 	{"--warning-unary-request-duration", between(5, 100, "ms")},
 }
 
 // gates are the features that a run may switch the other way, if the release has them.
 var gates = []string{
-	"CompactHashCheck=true", "LeaseCheckpoint=true", "FastLeaseKeepAlive=false", "PriorityRequest=true", "TxnModeWriteWithSharedBuffer=false",
+	hashCheckGate, "LeaseCheckpoint=true", "FastLeaseKeepAlive=false", "PriorityRequest=true", "TxnModeWriteWithSharedBuffer=false",
 	"InitialCorruptCheck=true",
 }
 
@@ -56,6 +56,8 @@ func always(value string) func(*rand.Rand) string { return func(*rand.Rand) stri
 
 const (
 	catchUpFlag   = "--snapshot-catchup-entries"
+	hashCheckFlag = "--compact-hash-check-time"
+	hashCheckGate = "CompactHashCheck=true"
 	maxWALsFlag   = "--max-wals"
 	retentionFlag = "--auto-compaction-retention"
 )
@@ -102,6 +104,9 @@ func (f *flags) vary(b *binary, spec cluster.Spec) (catchUp string) {
 	})
 	if len(switched) > 0 && len(spec.Upgrades) == 0 {
 		f.add(b.first("--feature-gates"), strings.Join(switched, ","))
+		if slices.Contains(switched, hashCheckGate) { // by default, its first check would come after the run
+			f.add(b.first(hashCheckFlag), "500ms")
+		}
 	}
 	return catchUp
 }

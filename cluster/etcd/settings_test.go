@@ -84,6 +84,22 @@ func TestVaryModes(t *testing.T) {
 	}
 }
 
+func TestHashChecksComeDuringTheRun(t *testing.T) {
+	b, switched := &binary{help: "--feature-gates CompactHashCheck= " + hashCheckFlag + " "}, 0
+	for seed := uint64(1); seed <= 100; seed++ {
+		f := newFlags(nil)
+		f.vary(b, cluster.Spec{Vary: seed})
+		if chosen := strings.Join(f.args, " "); strings.Contains(chosen, hashCheckGate) {
+			if switched++; strings.Count(chosen, hashCheckFlag) != 1 {
+				t.Errorf("seed %d chooses %s", seed, chosen)
+			}
+		}
+	}
+	if switched == 0 {
+		t.Error("no seed turns the check on")
+	}
+}
+
 // etcd reads from a configuration file what it would have read from the flags.
 func TestConfigFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), configName)
