@@ -44,8 +44,17 @@ func (r *Request) AuthChange() (c AuthChange, ok bool) {
 	return c, c.Permission == "" || slices.Contains([]string{"read", "write", "readwrite"}, c.Permission)
 }
 
-// AuthLists are what a request of kind Inspect may ask about authentication: whether it is on, all users or roles, or what one of them has.
-var AuthLists = []string{"auth", "users", "user", "roles", "role"}
+// AuthLists are what a request of kind Inspect may ask about authentication: whether it is on, all users or roles, what one of them has, or
+// whether the sender may make one of the MemberChanges.
+var AuthLists = []string{"auth", "users", "user", "roles", "role", "may"}
+
+// MemberChanges can follow "may" in such a request. It succeeds if the store permits the change, but it doesn't change anything.
+var MemberChanges = []string{"remove-member", "update-member", "promote-member"}
+
+// AsksPermission reports whether a request asks if its sender may make one of those changes.
+func (r *Request) AsksPermission() bool {
+	return r.Kind == Inspect && strings.HasPrefix(r.Value, "may ")
+}
 
 // Login separates the name and the password of a request's user: "u1:secret". Both are "" for the superuser.
 func Login(user string) (name, password string) {

@@ -175,6 +175,9 @@ func (g *guest) forbidden() history.Request {
 	for _, list := range []string{"users", "roles", "user watcher", "role watcher"} {
 		all = append(all, history.Request{Kind: history.Inspect, Value: list})
 	}
+	for _, what := range history.MemberChanges {
+		all = append(all, history.Request{Kind: history.Inspect, Value: "may " + what})
+	}
 	req := all[g.rng.IntN(len(all))]
 	req.User = login
 	return req

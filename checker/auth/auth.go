@@ -122,6 +122,9 @@ func (a *access) rule(op *history.Op, user string, can *rights, former bool) rul
 		what := describe(missing[0])
 		if op.Request.Kind == history.Inspect {
 			what = "list other users and roles"
+			if op.Request.AsksPermission() {
+				what = "change the members"
+			}
 		}
 		why := fmt.Sprintf("op %d of %s succeeded, but %s may not %s", op.ID, user, user, what)
 		return ruling{kind: strings.TrimSuffix("allowed-"+missing[0].Part, "-"), why: why, notes: describeRights(user, granted)}

@@ -59,13 +59,13 @@ func (a *access) judgeList(op *history.Op) {
 	}
 }
 
-// needsOfList is needs for a request that inspects something. Only the superuser may list users and roles. Other users may ask about
-// themselves and their own roles, and releases differ in what else they may ask.
+// needsOfList is needs for a request that inspects something. Only the superuser may list users and roles, or change members. Other users
+// may ask about themselves and their own roles, and releases differ in what else they may ask.
 func (a *access) needsOfList(op *history.Op) (least, most []history.Need) {
 	user, _ := history.Login(op.Request.User)
 	what, name, _ := strings.Cut(op.Request.Value, " ")
 	most = []history.Need{everything}
-	if what == "users" || what == "roles" || what == "user" && name != user || what == "role" && a.settings[fact{user: user, role: name}] == nil {
+	if what == "may" || what == "users" || what == "roles" || what == "user" && name != user || what == "role" && a.settings[fact{user: user, role: name}] == nil {
 		least = most
 	}
 	return least, most

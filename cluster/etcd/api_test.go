@@ -45,8 +45,6 @@ var unsent = map[string]string{
 	"Auth/UserChangePassword.hashedPassword": "etcd's own client doesn't send hashed passwords either",
 	"Auth/AuthEnable":                        "Whitewater calls it before the load",
 	"Cluster/MemberAdd":                      "faults that replace a member call it",
-	"Cluster/MemberRemove":                   "faults that replace a member call it",
-	"Cluster/MemberPromote":                  "faults that replace a member call it",
 	"Maintenance/Alarm.action":               "the fault `quota` raises and clears alarms",
 	"Maintenance/Alarm.alarm":                "the fault `quota` raises and clears alarms",
 	"Maintenance/Alarm.memberID":             "the fault `quota` raises and clears alarms",

@@ -53,7 +53,7 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 		header, err := c.confirmAddresses(ctx)
 		return history.Result{}, header, err
 	}
-	const allowed = "leases, members, alarms, addresses, hash, database, health, livez, readyz, auth, users, user NAME, roles, role NAME"
+	const allowed = "leases, members, alarms, addresses, hash, database, health, livez, readyz, auth, users, user NAME, roles, role NAME, may CHANGE"
 	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: %s", r.Value, allowed))
 }
 
@@ -72,4 +72,21 @@ func (c *client) confirmAddresses(ctx context.Context) (*pb.ResponseHeader, erro
 	}
 	response, err := members.MemberUpdate(ctx, update)
 	return response.GetHeader(), err
+}
+
+// mayChangeMembers asks for a change of a member that doesn't exist. etcd only looks for the member if the user may make such a change.
+func (c *client) mayChangeMembers(ctx context.Context, change string) (err error) {
+	const nobody = 1 // real IDs are hashes of 64 bits
+	members := pb.NewClusterClient(c.conn)
+	switch change {
+	case "remove-member":
+		_, err = members.MemberRemove(ctx, &pb.MemberRemoveRequest{ID: nobody})
+	case "update-member":
+		_, err = members.MemberUpdate(ctx, &pb.MemberUpdateRequest{ID: nobody, PeerURLs: []string{"http://127.0.0.1:0"}})
+	case "promote-member":
+		_, err = members.MemberPromote(ctx, &pb.MemberPromoteRequest{ID: nobody})
+	default:
+		return malformed(fmt.Errorf("unknown change of the members: %q; allowed: %s", change, strings.Join(history.MemberChanges, ", ")))
+	}
+	return ignore(err, "member not found")
 }

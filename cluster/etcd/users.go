@@ -88,6 +88,8 @@ func (c *client) list(ctx context.Context, what, name string) (keys []string, he
 	case "auth":
 		answer, err := auth.AuthStatus(ctx, &pb.AuthStatusRequest{})
 		return []string{map[bool]string{false: "off", true: "on"}[answer.GetEnabled()]}, answer.GetHeader(), err
+	case "may":
+		return nil, nil, c.mayChangeMembers(ctx, name)
 	case "users":
 		answer, err := auth.UserList(ctx, &pb.AuthUserListRequest{})
 		return answer.GetUsers(), answer.GetHeader(), err

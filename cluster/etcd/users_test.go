@@ -34,6 +34,12 @@ func TestUsers(t *testing.T) {
 				{`delete a/x user=u:1`, "fail permission denied"}, // over gRPC
 				{`get a/x user=u:2`, "fail not sent: login refused"},
 				{`auth "grant-role u root" user=u:1`, "fail permission denied"},
+				{`inspect "may remove-member"`, "ok "},
+				{`inspect "may remove-member" user=u:1`, "fail permission denied"},
+				{`inspect "may update-member"`, "ok "},
+				{`inspect "may update-member" user=u:1`, "fail permission denied"},
+				{`inspect "may promote-member"`, "ok "},
+				{`inspect "may promote-member" user=u:1`, "fail permission denied"},
 			} {
 				request, err := history.ParseRequest(step.request)
 				if err != nil {
