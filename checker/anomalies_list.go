@@ -308,6 +308,11 @@ var anomalies = []Anomaly{
 		"An alarm is listed from when it is raised until it is cleared, and the store refuses writes in that time.",
 		"lists: alarm-missing, alarm-without-effect, healthy-despite-alarm",
 	},
+	{
+		"Cleanup refused", "a full store refused a request that needs no space",
+		"A full store must still allow reads, deletions, and compactions, or nobody can make room.",
+		"lists: refused-cleanup",
+	},
 
 	// Permissions.
 	{

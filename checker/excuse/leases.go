@@ -2,11 +2,12 @@ package excuse
 
 // The excuses for leases and lists for which checks plead.
 const (
-	DeposedLeader = "deposed-leader"
-	LeaderClock   = "leader-clock"
-	LeaseByDate   = "lease-by-date"
-	OtherRevoker  = "other-revoker"
-	LocalMembers  = "local-member-list"
+	DeposedLeader    = "deposed-leader"
+	LeaderClock      = "leader-clock"
+	LeaseByDate      = "lease-by-date"
+	OtherRevoker     = "other-revoker"
+	LocalMembers     = "local-member-list"
+	FullTransactions = "transaction-over-quota"
 )
 
 var ofLeases = []Excuse{
@@ -41,5 +42,12 @@ var ofLeases = []Excuse{
 		Etcd:     true,
 		Releases: []string{"3.4"},
 		Symptoms: "lists: wrong-members",
+	},
+	{
+		Name:     FullTransactions,
+		Reason:   "early releases of etcd 3.4 and 3.5 refuse every transaction while the database is over its quota",
+		Etcd:     true,
+		Releases: []string{"3.4", "3.5"},
+		Symptoms: "lists: refused-cleanup",
 	},
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -27,6 +28,8 @@ func Lists(w *check.Window) check.Follower { return &lists{Findings: w.Findings(
 func (l *lists) Step(_ context.Context, w *check.Window) {
 	for _, op := range w.Due {
 		switch r := &op.Request; {
+		case op.Result.Error == "no space":
+			l.judgeRefusal(op)
 		case op.Result.Outcome != history.OK:
 		case r.Kind == history.Put:
 			l.judgeWrite(op)
@@ -98,6 +101,20 @@ func (l *lists) judgeWrite(op *history.Op) {
 		why := fmt.Sprintf("op %d was shown the alarm %s, but op %d could write afterwards", alarm.ID, history.NoSpace, op.ID)
 		l.Fail(verdict.OfOps("alarm-without-effect", alarm.ID, op.ID), why, []history.Op{*alarm, *op})
 	}
+}
+
+// judgeRefusal checks that a full store only refuses what needs space. Without reads, deletions, and compactions, nobody could make room.
+func (l *lists) judgeRefusal(op *history.Op) {
+	if m := &l.History.Meta; m.Target != "etcd" || m.Client != "" { // a client program may write in order to read, or mean a full disk
+		return
+	}
+	for r := range model.Requests(&op.Request) {
+		if !slices.Contains([]history.Kind{history.Get, history.Range, history.Delete, history.Txn, history.Compact, history.Revoke}, r.Kind) {
+			return
+		}
+	}
+	found := verdict.OfOps("refused-cleanup", op.ID).Unless(op.Request.Kind == history.Txn, excuse.FullTransactions)
+	l.Fail(found, fmt.Sprintf("op %d was refused for lack of space, although it only reads or removes data", op.ID), []history.Op{*op})
 }
 
 // judgeHealth checks that a member which has listed the alarm doesn't call itself healthy. Other members may not know of the alarm yet, and

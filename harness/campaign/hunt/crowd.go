@@ -40,6 +40,10 @@ func (sp *Space) crowd(d dice, s *scenarios.Scenario, election time.Duration) {
 			p.then(step)
 		}
 	}
+	if sp.has("quota") && d.chance(.4) { // it comes last, because its healing needs all members
+		p.at += 2 * election
+		p.then(nemesis.Step{Fault: "quota", For: time.Second})
+	}
 	schedule(s, p.steps...)
 }
 
