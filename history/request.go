@@ -141,5 +141,5 @@ type Result struct {
 	Key       string
 	Leader    *LeaderKey
 	Keys      []string // TimeToLive: the keys attached
-	Responses []Result // Txn: one for each request of the side taken; only their answers are set
+	Responses []Result // Txn: one for each request of the side taken; only their answers are set, and a revision if it is above the whole one's
 }

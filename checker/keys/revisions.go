@@ -91,6 +91,10 @@ func (f *revisions) operation(op *history.Op) {
 			f.Fail(verdict.OfOps("created late", op.ID).About(kv.Key), fmt.Sprintf("op %d saw %s created at revision %d and last changed at revision %d", op.ID, kv.Key, kv.Create, kv.Mod), []history.Op{*op})
 		}
 	})
+	if i := slices.IndexFunc(op.Result.Responses, func(r history.Result) bool { return r.Header.Revision > rev }); i >= 0 {
+		why := fmt.Sprintf("op %d was answered at revision %d, but one of its reads names revision %d", op.ID, rev, op.Result.Responses[i].Header.Revision)
+		f.Fail(verdict.OfOps("from the future", op.ID), why, []history.Op{*op})
+	}
 	wrote := op.Request.Kind != history.Get && rev > 0 && certificate.Wrote(&op.Request, &op.Result)
 	current := exact && (!op.Request.Local() || f.History.Meta.Judge == "linearizable")
 	known := !wrote && !current || f.w.Past.Has(f, rev)

@@ -57,7 +57,11 @@ func txnResult(q history.Request, r *pb.TxnResponse) history.Result {
 		if i < len(side) {
 			asked = side[i]
 		}
-		result.Responses = append(result.Responses, stepResult(asked, op))
+		step := stepResult(asked, op)
+		if own, whole := op.GetResponseRange().GetHeader().GetRevision(), r.GetHeader().GetRevision(); whole > 0 && own > whole {
+			step.Header.Revision = own // a right one would only make the history longer
+		}
+		result.Responses = append(result.Responses, step)
 	}
 	if q.Kind == history.CAS && len(result.Responses) == 1 {
 		result.KVs, result.Prev = result.Responses[0].KVs, result.Responses[0].Prev
