@@ -143,9 +143,9 @@ func (w *worker) load(due time.Duration, req *history.Request) {
 	w.run.overtime.count(&w.last)
 }
 
-// patience is how long an operation of a stage may take. A short timeout is only meant for the load, not for its preparation or the final reads.
+// patience is how long an operation of a stage may take. One pause of a simulation must not be enough to fail a workload's setup.
 func (p *Plan) patience(stage history.Stage) time.Duration {
-	if stage == history.Final || stage == history.Warmup {
+	if stage == history.Final || stage == history.Warmup && p.simulated {
 		return max(p.Timeout, clients.LeastFinalTimeout)
 	}
 	return p.Timeout
