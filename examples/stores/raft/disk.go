@@ -1,8 +1,10 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"math"
 	"os"
 	"path/filepath"
@@ -23,7 +25,11 @@ func (s *store) load(path string) (err error) {
 	if s.file, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644); err != nil {
 		return err
 	}
-	lines, end := json.NewDecoder(s.file), int64(0)
+	text, err := io.ReadAll(s.file) // an error of the disk must not look like an incomplete line
+	if err != nil {
+		return err
+	}
+	lines, end := json.NewDecoder(bytes.NewReader(text)), int64(0)
 	for line := (saved{}); lines.Decode(&line) == nil; line = (saved{}) {
 		if err := s.remember(line); err != nil {
 			return err
