@@ -66,11 +66,19 @@ func (s *simSharing) note(gp *g, address uintptr, write bool, call uintptr) *sim
 		return w
 	}
 	s.compare(w, use, w.write)
-	// A writer often reads first. That must not hide the read of another goroutine.
-	if w.read.call == 0 || !use.exclusive || w.read.goroutine == use.goroutine {
+	if w.read.call == 0 || use.mayReplace(w.read) {
 		w.read = use
 	}
 	return w
+}
+
+// mayReplace reports whether a read is at least as likely to be in a race as an earlier one. A writer often reads first, and a goroutine that
+// reads without a lock in one function may take it in the next. Neither must hide the earlier read.
+func (u simUse) mayReplace(earlier simUse) bool {
+	if u.goroutine == earlier.goroutine {
+		return u.locks == earlier.locks || u.locks&earlier.locks != earlier.locks
+	}
+	return !u.exclusive
 }
 
 // compare notes a conflict between two accesses, of which one is a write, if they come from different goroutines without a common lock.
