@@ -14,7 +14,7 @@ var API = Workload{
 	Prefix: "api/",
 	Params: Params{Keys: 8, TTL: 2, RangeLimit: 4, Mix: map[string]int{
 		"put": 20, "keep": 10, "delete": 8, "range": 30, "txn": 20, "txn-past": 0, "txn-replace": 0, "lease": 10, "compact": 2, "inspect": 3, "operate": 0,
-		"probe": 0,
+		"probe": 0, "maintain": 0,
 	}},
 	Share: func(Params) any { return &apiShared{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
@@ -102,6 +102,8 @@ func (g *api) next(last history.Op) (history.Request, bool) {
 		return g.inspect(), true
 	case "operate": // these make all members write to their disks
 		return history.Request{Kind: history.Inspect, Value: []string{"database", "addresses"}[g.rng.IntN(2)]}, true
+	case "maintain":
+		return history.Request{Kind: history.Inspect, Value: []string{"defragment", "status", "status"}[g.rng.IntN(3)]}, true
 	case "probe":
 		return g.probe(last), true
 	}

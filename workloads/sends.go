@@ -86,7 +86,7 @@ var sends = map[string]map[string][]history.Kind{
 	"api": {
 		"put": {history.Put}, "keep": {history.Put, history.Append}, "delete": {history.Delete}, "range": {history.Range}, "txn": {history.Txn}, "txn-past": {history.Txn}, "txn-replace": {history.Txn},
 		"lease": {history.Grant, history.KeepAlive, history.TimeToLive, history.Revoke}, "compact": {history.Compact}, "inspect": {history.Inspect}, "operate": {history.Inspect},
-		"probe": {history.Inspect},
+		"probe": {history.Inspect}, "maintain": {history.Inspect},
 	},
 	"reads":              {"": {history.Get}},
 	"serializable-reads": {"": {history.Get}},

@@ -65,7 +65,7 @@ func (c *client) doSlow(ctx context.Context, r *history.Request, result *history
 
 // judge gives a result its outcome.
 func (c *client) judge(r *history.Request, result *history.Result, err error, sent bool) {
-	if err == nil && !r.IsProbe() && !r.AsksPermission() && c.expect.check(result.Header) != nil { // those answers don't name the member
+	if err == nil && namesMember(r) && c.expect.check(result.Header) != nil {
 		err = errWrongMember
 	}
 	switch {

@@ -52,9 +52,21 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 	case "addresses":
 		header, err := c.confirmAddresses(ctx)
 		return history.Result{}, header, err
+	case "defragment":
+		_, err := pb.NewMaintenanceClient(c.conn).Defragment(ctx, &pb.DefragmentRequest{})
+		return history.Result{}, nil, err
+	case "status":
+		response, err := pb.NewMaintenanceClient(c.conn).Status(ctx, &pb.StatusRequest{})
+		return history.Result{}, response.GetHeader(), err
 	}
-	const allowed = "leases, members, alarms, addresses, hash, database, health, livez, readyz, auth, users, user NAME, roles, role NAME, may CHANGE"
+	const allowed = "leases, members, alarms, addresses, hash, database, defragment, status, health, livez, readyz, " +
+		"auth, users, user NAME, roles, role NAME, may CHANGE"
 	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: %s", r.Value, allowed))
+}
+
+// namesMember reports whether the answer to a request says which member it comes from.
+func namesMember(r *history.Request) bool {
+	return !r.IsProbe() && !r.AsksPermission() && !inspects("defragment")(r)
 }
 
 // confirmAddresses sets the member's addresses for other members to those that it has.

@@ -140,6 +140,7 @@ func (s *sim) inspect(n *node, req history.Request) history.Result {
 			ids = append(ids, other.member)
 		}
 	case "alarms": // this store never raises one
+	case "defragment", "status": // their answers have nothing to list
 	case "health", "livez", "readyz":
 		res.Keys = []string{history.Healthy}
 		return res
