@@ -145,7 +145,7 @@ var anomalies = []Anomaly{
 		"availability: member-stall",
 	},
 	{
-		"Membership change stuck", "a healthy cluster didn't remove, add, or promote a member for over a minute",
+		"Membership change stuck", "a healthy cluster didn't remove, add, promote, or downgrade a member for over a minute",
 		"A cluster with a leader must be able to change its members, or a lost machine can't be replaced.",
 		"availability: stuck-change",
 	},
@@ -302,6 +302,11 @@ var anomalies = []Anomaly{
 		"Wrong list of members", "a client was shown members that aren't those of the cluster",
 		"The members only change when one is added or removed.",
 		"lists: wrong-members",
+	},
+	{
+		"Wrong change of members", "the cluster accepted an unsafe change of its members, or didn't carry out one that it had accepted",
+		"A cluster must refuse changes that endanger its majority, and apply those that it accepts.",
+		"lists: wrong-change",
 	},
 	{
 		"Wrong list of alarms", "a client was shown an alarm that wasn't active, or wasn't shown one that was",

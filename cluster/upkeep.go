@@ -27,3 +27,10 @@ type Upkeep interface {
 	// MakeRoom makes the databases of all members smaller, and lets them accept writes again.
 	MakeRoom(context.Context, history.NodeID) error
 }
+
+// Fumbler is an Upkeep that can also make an operator's mistakes.
+type Fumbler interface {
+	// Fumble adds a learner with a wrong address in place of a removed member, asks for changes of it that are right and wrong, and removes it
+	// again. If the cluster answers wrongly, the error has history.WrongChange.
+	Fumble(context.Context, history.NodeID) error
+}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -23,10 +24,7 @@ type fileNames struct {
 // mostFileNames limits them, because a store may name its files at random.
 const mostFileNames = 32
 
-var (
-	numberInName = regexp.MustCompile(`\b[0-9a-f]*[0-9][0-9a-f]*\b|[0-9]+`)
-	plainPattern = regexp.MustCompile(`^[\w.*-]+$`)
-)
+var plainPattern = regexp.MustCompile(`^[\w.*-]+$`)
 
 // watchFileNames has the members' disks report their operations, if the run is like those of a hunt in a target file's store, and has
 // disks of its own anyway.
@@ -64,7 +62,7 @@ func (f *fileNames) add(op writelog.Op) {
 
 // patternOf returns a name with * in place of its numbers, and whether a fault can wait for that.
 func patternOf(name string) (pattern string, plain bool) {
-	pattern = numberInName.ReplaceAllString(name, "*")
+	pattern = levers.Pattern(name)
 	return pattern, plainPattern.MatchString(pattern) && strings.Trim(pattern, "*") != ""
 }
 

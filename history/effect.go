@@ -32,6 +32,7 @@ const (
 	Replaces    Effect = "replaces"
 	ResetsTerms Effect = "resets-terms"
 	Writes      Effect = "writes"
+	Migrates    Effect = "migrates"
 )
 
 // Effects lists all effects.
@@ -80,6 +81,8 @@ var Effects = []struct {
 		"`raft` and `leader-terms` judge the clusters before and after the fault separately"},
 	{Writes, "your own command may change any key",
 		"`survival` is unknown instead of violated if the data that the run started from has changed"},
+	{Migrates, "the targets are asked to convert their data for another release",
+		"`availability` expects a healthy cluster to do that within a minute"},
 }
 
 // implied has effects that these faults have always had, but didn't declare in older histories.
@@ -158,6 +161,9 @@ func (h *History) MayHave(effect Effect, node NodeID, from, to time.Duration) bo
 		return f.Start <= to && !over && slices.Contains(f.Nodes, node) && f.MayDo(effect)
 	})
 }
+
+// WrongChange comes in a fault's error before a line that says how the cluster answered a change of its members wrongly.
+const WrongChange = "wrong answer to a change of the members: "
 
 // HealFailed reports whether healing the fault ended with an error.
 func (f *Fault) HealFailed() bool { return strings.Contains(f.Error, "heal: ") }

@@ -44,6 +44,7 @@ var diskFaults = map[string]struct {
 	full:        {fault: cluster.DiskFault{Full: true}, effects: refusing},
 	flippedBits: {fault: cluster.DiskFault{FlipBits: true}, restart: true, effects: []history.Effect{history.Kills, history.BreaksDisk}},
 	oneError:    {effects: refusing},
+	EachError:   {effects: refusing},
 	oneSlow:     {effects: []history.Effect{history.StallsDisk}},
 }
 
@@ -66,13 +67,14 @@ var brokenDisk = Fault{
 		"slow: each sync takes 100 ms longer. stall: all writes and syncs block until the fault is healed. write-errors: writes and syncs fail " +
 		"with an I/O error. read-errors: reads fail with an I/O error. full: writes fail for lack of space, but files can still be renamed, " +
 		"truncated, and removed. flipped-bits: each read returns one wrong bit. one-error: a single write, sync, or change of a name fails with an I/O " +
-		"error. one-slow: a single one of these blocks until the fault is healed, and all others go on.",
+		"error. one-slow: a single one of these blocks until the fault is healed, and all others go on. each-error: each kind of these " +
+		"operations fails once, and the member crashes and restarts after each error.",
 	Proof: "syncs were slow, writes were blocked, operations failed, or reads returned a wrong bit",
 	Limits: "read-errors and flipped-bits begin with a restart of the processes, because the kernel would otherwise serve their reads from its " +
 		"cache. A full disk also refuses to overwrite data, as copy-on-write file systems do. etcd doesn't notice wrong bits in its database, so " +
 		"Whitewater may report wrong data",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("leader"),
-	Shapes:  []string{"slow", stalled, writeErrors, readErrors, full, flippedBits, oneError, oneSlow},
+	Shapes:  []string{"slow", stalled, writeErrors, readErrors, full, flippedBits, oneError, oneSlow, EachError},
 	Effects: func(shape string) []history.Effect { return diskFaults[orSlow(shape)].effects }, draws: diskTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		kind := diskFaults[hit.Shape]
@@ -96,6 +98,9 @@ var brokenDisk = Fault{
 		if hit.Shape == oneError || hit.Shape == oneSlow {
 			return breakOneCall(ctx, c, hit, heal)
 		}
+		if hit.Shape == EachError {
+			return sweepAll(ctx, c, hit)
+		}
 		if !kind.restart {
 			return heal, breakDisks(c, hit.Nodes, kind.fault)
 		}
@@ -105,6 +110,9 @@ var brokenDisk = Fault{
 		return heal, errors.Join(breakDisks(c, hit.Nodes, kind.fault), each(hit.Nodes, endProcess(ctx, "start", c.Process.Start)))
 	},
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
+		if hit.Shape == EachError {
+			return sweepBegun(hit)
+		}
 		return seen(c, hit, func(_ history.NodeID, e cluster.DiskEvents) (string, bool) {
 			switch hit.Shape {
 			case oneSlow:

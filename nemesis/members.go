@@ -35,7 +35,7 @@ var downgrade = Fault{
 	Proof:  upgradeProof,
 	Limits: "etcd can only be downgraded to 3.5 and later",
 	Levers: []Lever{Processes, Releases}, Least: 1, Target: at("all"), Can: reportsStatus,
-	Effects: does(history.Kills),
+	Effects: does(history.Kills, history.Migrates),
 	Inject:  rolling(-1), Patience: rollPatience,
 	Verify: runsRelease,
 }

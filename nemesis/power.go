@@ -54,13 +54,16 @@ var powerLoss = Fault{
 		"syncs that file (for another store, name the file with `on: file:NAME`). lost-rename: the last rename whose directory wasn't synced " +
 		"is undone, even if its file was synced afterwards. lying-syncs: syncs report success without making anything " +
 		"durable, and the power fails at the end of the fault. No store can protect its data from such a disk, but Whitewater reports the loss " +
-		"like any other.",
-	Proof:  "the processes are gone, and had unsynced changes; lying-syncs: some syncs were ignored",
+		"like any other. each-call: the member crashes and restarts once before each kind of file operation.",
+	Proof:  "the processes are gone, and had unsynced changes; lying-syncs: some syncs were ignored; each-call: a file operation was struck",
 	Limits: "only the members' data directories lose unsynced data, not the machine's real disk",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("all"),
-	Shapes:  []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, LostRename, lyingSyncs},
+	Shapes:  []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, LostRename, lyingSyncs, EachCall},
 	Effects: does(history.Kills), draws: powerTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
+		if hit.Shape == EachCall {
+			return sweepAll(ctx, c, hit)
+		}
 		if hit.Shape == lyingSyncs {
 			return func(ctx context.Context) error {
 				return errors.Join(c.Disks.CutPower(ctx, hit.Nodes, cluster.PowerCut{}), mendDisks(c, hit.Nodes), restarting(c, hit)(ctx))
@@ -69,6 +72,9 @@ var powerLoss = Fault{
 		return restarting(c, hit), c.Disks.CutPower(ctx, hit.Nodes, cutOf(hit))
 	},
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
+		if hit.Shape == EachCall {
+			return sweepBegun(hit)
+		}
 		if hit.Shape == lyingSyncs {
 			return seen(c, hit, func(_ history.NodeID, e cluster.DiskEvents) (string, bool) {
 				return fmt.Sprintf("%d syncs had no effect", e.Lied), e.Lied > 0

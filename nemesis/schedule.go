@@ -104,7 +104,7 @@ func clash(a, b Step) string {
 	need := func(l Lever) bool { return fa.Needs(l) && fb.Needs(l) }
 	switch {
 	case a.Trapped() || b.Trapped(): // it is there to interrupt others
-		if a.Trapped() && b.Trapped() {
+		if a.HoldsCalls() && b.HoldsCalls() {
 			return "both wait for a file operation"
 		}
 		if a.Rebuilds() || b.Rebuilds() {

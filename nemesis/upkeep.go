@@ -12,13 +12,17 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
+// Fumbled is the shape of a removal after which an operator makes mistakes.
+const Fumbled = "fumbled"
+
 var removeMember = Fault{
 	Name: "remove",
 	Doc: "Remove the targets from the cluster while they are running. Heal by adding them again without any data. learner: they rejoin as " +
-		"learners, and are promoted when they have caught up. voter: they rejoin as voting members at once.",
+		"learners, and are promoted when they have caught up. voter: they rejoin as voting members at once. fumbled: before they rejoin as " +
+		"learners, a learner with a wrong address is added, changed in ways that etcd must accept or refuse, and removed.",
 	Proof:  "the processes exit by themselves, as removed members do",
 	Levers: []Lever{Processes, Upkeep}, Least: 3, Target: at("follower"), Can: reportsStatus,
-	Shapes: []string{"learner", "voter"}, Effects: does(history.Removes, history.Replaces), Patience: rollPatience,
+	Shapes: []string{"learner", "voter", Fumbled}, Effects: does(history.Removes, history.Replaces), Patience: rollPatience,
 	draws: []choice{
 		{weight: 2, least: 3, target: "follower", shape: "learner"},
 		{weight: 1, least: 3, target: "follower", shape: "voter"},
@@ -26,8 +30,17 @@ var removeMember = Fault{
 	},
 	heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
+		fumbler, can := c.Upkeep.(cluster.Fumbler)
+		if hit.Shape == Fumbled && !can {
+			return nil, errors.New("the shape " + Fumbled + " only works with etcd")
+		}
 		var gone []history.NodeID
-		heal := func(ctx context.Context) error { return addAgain(ctx, c, gone, hit.Shape != "voter") }
+		heal := func(ctx context.Context) (err error) {
+			if hit.Shape == Fumbled && len(gone) > 0 {
+				err = fumbler.Fumble(ctx, gone[0])
+			}
+			return errors.Join(err, addAgain(ctx, c, gone, hit.Shape != "voter"))
+		}
 		for _, n := range hit.Nodes {
 			if err := c.Upkeep.Remove(ctx, n); err != nil {
 				return heal, err

@@ -13,7 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// judgeChanges reports a change of the members that a healthy cluster didn't carry out, although a fault asked for it again and again. Only
+// judgeChanges reports a change of the members, or of their data's version, that a fault asked for and a healthy cluster didn't carry out. Only
 // simulated runs of etcd are judged: in real time, a new member may just be slow, and other stores are asked through a client program.
 func judgeChanges(f *check.Findings) {
 	h := f.History
@@ -27,12 +27,16 @@ func judgeChanges(f *check.Findings) {
 		if fault.HealFailed() {
 			asked = period{fault.Heal, fault.End}
 		}
-		if !fault.Does(history.Removes) || !strings.Contains(fault.Error, "deadline exceeded") || asked.to-asked.from < least || !alone(h, fault) {
+		if !fault.Does(history.Removes, history.Migrates) || !strings.Contains(fault.Error, "deadline exceeded") || asked.to-asked.from < least || !alone(h, fault) {
 			continue
 		}
-		if last := byMember(h.StatusesBetween(asked.to-least, asked.to)); last.readyToChange(h.Meta.Nodes, fault.Nodes) {
-			why := fmt.Sprintf("a change of the members %v was asked for from %s on, and wasn't done %s later, although the cluster had a leader",
-				fault.Nodes, h.When(asked.from), certificate.Ago(asked.to-asked.from))
+		what, leaving := fmt.Sprintf("a change of the members %v", fault.Nodes), fault.Nodes
+		if fault.Does(history.Migrates) {
+			what, leaving = "a conversion of the members' data", nil
+		}
+		if last := byMember(h.StatusesBetween(asked.to-least, asked.to)); last.readyToChange(h.Meta.Nodes, leaving) {
+			why := fmt.Sprintf("%s was asked for from %s on, and wasn't done %s later, although the cluster had a leader",
+				what, h.When(asked.from), certificate.Ago(asked.to-asked.from))
 			found := excuse.UnlessMachineRanOut(h, verdict.OfMember("stuck-change", "", asked.to).Since(asked.from))
 			f.Fail(found, why, nil).Show(check.LinesTable("the last answer", strings.Split(fault.Error, "\n")), last.table(h, fault.Nodes...))
 		}
@@ -46,7 +50,7 @@ func alone(h *history.History, fault *history.Fault) bool {
 	})
 }
 
-// readyToChange reports whether the members that stay have always had a leader, and one of the targets has always run. The other targets
+// readyToChange reports whether the members that stay have always had a leader, and one of the targets, if any, has always run. The other targets
 // may be waiting for their turn.
 func (last statuses) readyToChange(members, targets []history.NodeID) bool {
 	leaderless := func(n history.NodeID) bool {
@@ -56,5 +60,5 @@ func (last statuses) readyToChange(members, targets []history.NodeID) bool {
 		return last.always(n, func(s history.Status) bool { return s.State == "running" })
 	}
 	staying := without(members, targets)
-	return len(staying) > 0 && !slices.ContainsFunc(staying, leaderless) && slices.ContainsFunc(targets, runs)
+	return len(staying) > 0 && !slices.ContainsFunc(staying, leaderless) && (len(targets) == 0 || slices.ContainsFunc(targets, runs))
 }

@@ -30,6 +30,9 @@ func TestStuckChanges(t *testing.T) {
 			h.Faults = append(h.Faults, history.Fault{ID: 1, Name: "pause", Nodes: []history.NodeID{"n2"}, Effects: []history.Effect{history.Freezes}, End: end})
 		}
 	}
+	downgrade := func(h *history.History) {
+		h.Faults[0].Nodes, h.Faults[0].Effects = h.Meta.Nodes, []history.Effect{history.Kills, history.Migrates}
+	}
 	for _, c := range []struct {
 		name   string
 		change func(*history.History)
@@ -39,6 +42,8 @@ func TestStuckChanges(t *testing.T) {
 		{"a promotion", func(h *history.History) {
 			h.Faults[0].Active, h.Faults[0].Heal, h.Faults[0].Error = 6*time.Second, 7*time.Second, "heal: context deadline exceeded"
 		}, true},
+		{"a downgrade", downgrade, true},
+		{"a downgrade while n3 is down", func(h *history.History) { downgrade(h); h.Statuses[3*60+2].Up = false }, false},
 		{"after another fault", pause(4 * time.Second), true},
 		{"during another fault", pause(6 * time.Second), false},
 		{"after a fault that wasn't healed", pause(0), false},

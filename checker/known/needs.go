@@ -20,14 +20,17 @@ var (
 
 	crash           = faulted("a crash", does(history.Kills, history.BreaksDisk, history.Starves))
 	slowMember      = faulted("a slow member", heldUp)
-	defragmentation = faulted("a defragmentation", func(f *history.Fault) bool { return strings.Contains(f.Name, "defrag") })
+	defragmentation = &Need{"a defragmentation", func(h *history.History, _ *verdict.Finding) bool {
+		return fault(h, func(f *history.Fault) bool { return strings.Contains(f.Name, "defrag") || sweeps(f) }) ||
+			request(h, func(r *history.Request) bool { return r.Kind == history.Inspect && r.Value == "defragment" })
+	}}
 
 	// A member that falls far behind gets a snapshot while it is running.
 	leftBehind = &Need{"a member that falls behind", func(h *history.History, _ *verdict.Finding) bool {
 		return len(h.Meta.Nodes) > 1 && (fault(h, heldUp) || fault(h, does(history.CutsLinks, history.Kills, history.Removes)))
 	}}
 	powerLoss = &Need{"a power loss", func(h *history.History, f *verdict.Finding) bool {
-		return f.Check == "power-cuts" || struck(h, f, func(f *history.Fault) bool { return f.Name == "power-loss" })
+		return f.Check == "power-cuts" || struck(h, f, func(f *history.Fault) bool { return f.Name == "power-loss" || sweeps(f) })
 	}}
 
 	removal = &Need{"a member that was removed", func(h *history.History, f *verdict.Finding) bool { return struck(h, f, does(history.Removes)) }}
@@ -76,6 +79,9 @@ func struck(h *history.History, found *verdict.Finding, fits func(*history.Fault
 func does(effects ...history.Effect) func(*history.Fault) bool {
 	return func(f *history.Fault) bool { return f.MayDo(effects...) }
 }
+
+// sweeps reports whether a fault strikes at each kind of file operation. It also cuts the power, and asks for defragmentations.
+func sweeps(f *history.Fault) bool { return strings.HasPrefix(f.Shape, "each-") }
 
 func heldUp(f *history.Fault) bool {
 	return f.MayDo(history.Freezes, history.Slows, history.StallsDisk)

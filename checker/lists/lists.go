@@ -44,7 +44,18 @@ func (l *lists) Step(_ context.Context, w *check.Window) {
 }
 
 func (l *lists) Result(context.Context, *check.Window) verdict.Result {
+	l.judgeChanges()
 	return l.Done(l.count, verdict.Count(l.count, "list")+" of members and alarms, all consistent with the faults", "no list of members or alarms was asked for")
+}
+
+// judgeChanges reports the wrong answers that faults got to their changes of the members.
+func (l *lists) judgeChanges() {
+	for _, f := range l.History.Faults {
+		if _, rest, wrong := strings.Cut(f.Error, history.WrongChange); wrong && f.Does(history.Removes) {
+			why, _, _ := strings.Cut(rest, "\n")
+			l.Fail(verdict.OfMember("wrong-change", "", f.End).Since(f.Start), why, nil).Show(check.LinesTable("the last answer", strings.Split(f.Error, "\n")))
+		}
+	}
 }
 
 // judgeMembers checks that only faults change the members. A serializable list may be from before any change, so it is only judged until the

@@ -94,7 +94,7 @@ func (c *client) mayChangeMembers(ctx context.Context, change string) (err error
 	case "remove-member":
 		_, err = members.MemberRemove(ctx, &pb.MemberRemoveRequest{ID: nobody})
 	case "update-member":
-		_, err = members.MemberUpdate(ctx, &pb.MemberUpdateRequest{ID: nobody, PeerURLs: []string{"http://127.0.0.1:0"}})
+		_, err = members.MemberUpdate(ctx, &pb.MemberUpdateRequest{ID: nobody, PeerURLs: []string{deadURL}})
 	case "promote-member":
 		_, err = members.MemberPromote(ctx, &pb.MemberPromoteRequest{ID: nobody})
 	default:

@@ -137,7 +137,7 @@ func (u upgrades) AllowDowngrade(ctx context.Context, id history.NodeID, release
 			select {
 			case <-tick.C:
 			case <-ctx.Done():
-				return errors.Join(fmt.Errorf("%s still has data of version %s, not %s", id, data, minor), err)
+				return errors.Join(fmt.Errorf("%s still has data of version %s, not %s: %w", id, data, minor, ctx.Err()), err)
 			}
 		}
 	}

@@ -58,34 +58,18 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 		return err
 	}
 	n.settle()
-	left := slices.DeleteFunc(u.s.others(id), func(other history.NodeID) bool { return u.s.nodes[other].removed.Load() })
+	left := u.staying(id)
 	if len(left) == 1 && !u.s.programs[0].atLeast(3, 4, 5) {
 		learner = false // a single member would never promote it (etcd 11640)
 	}
 	u.s.sent.away(id, func(a *history.Away) { a.Joins = u.s.spec.Since() })
-	removed := n.member.Load()
-	if err := u.ask(ctx, id, "add", func(ctx context.Context, c pb.ClusterClient) error {
-		// An earlier attempt may have added it.
-		all, err := c.MemberList(ctx, &pb.MemberListRequest{Linearizable: true})
-		if err != nil {
-			return err
-		}
-		for _, m := range all.GetMembers() {
-			if m.GetID() != removed && slices.Contains(m.GetPeerURLs(), u.s.peerURL(id)) { // a member that is behind may still have the old one
-				n.rename(m.GetID())
-				return nil
-			}
-		}
-		added, err := c.MemberAdd(ctx, &pb.MemberAddRequest{PeerURLs: []string{u.s.peerURL(id)}, IsLearner: learner})
-		if err == nil {
-			n.rename(added.GetMember().GetID())
-		}
-		return err
-	}); err != nil {
+	member, err := u.register(ctx, id, u.s.peerURL(id), learner)
+	if err != nil {
 		return err
 	}
+	n.rename(member)
 	n.removed.Store(false)
-	u.awaitListed(ctx, n.member.Load(), left)
+	u.awaitListed(ctx, member, left)
 	if err := os.RemoveAll(filepath.Join(n.Dir, dataName)); err != nil {
 		return err
 	}
@@ -109,6 +93,32 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 	}
 	u.s.sent.away(id, func(a *history.Away) { a.Votes = u.s.spec.Since() })
 	return nil
+}
+
+// staying returns the other members that haven't been removed.
+func (u upkeep) staying(id history.NodeID) []history.NodeID {
+	return slices.DeleteFunc(u.s.others(id), func(other history.NodeID) bool { return u.s.nodes[other].removed.Load() })
+}
+
+// register has the cluster add a member with an address in place of a removed one, and returns the new member's ID.
+func (u upkeep) register(ctx context.Context, id history.NodeID, url string, learner bool) (member uint64, err error) {
+	removed := u.s.nodes[id].member.Load()
+	err = u.ask(ctx, id, "add", func(ctx context.Context, c pb.ClusterClient) error {
+		// An earlier attempt may have added it.
+		all, err := c.MemberList(ctx, &pb.MemberListRequest{Linearizable: true})
+		if err != nil {
+			return err
+		}
+		for _, m := range all.GetMembers() {
+			if member = m.GetID(); member != removed && slices.Contains(m.GetPeerURLs(), url) { // a member that is behind may still have the old one
+				return nil
+			}
+		}
+		added, err := c.MemberAdd(ctx, &pb.MemberAddRequest{PeerURLs: []string{url}, IsLearner: learner})
+		member = added.GetMember().GetID()
+		return err
+	})
+	return member, err
 }
 
 // awaitListed waits a while for members to apply the addition of another one. A new member asks any of them for the list, and ends if it
@@ -149,10 +159,7 @@ func ignore(err error, text string) error {
 func (u upkeep) ask(ctx context.Context, about history.NodeID, what string, request func(context.Context, pb.ClusterClient) error) error {
 	for {
 		var err error
-		for _, id := range u.s.order {
-			if id == about || u.s.nodes[id].removed.Load() {
-				continue
-			}
+		for _, id := range u.staying(about) {
 			asking, cancel := context.WithTimeout(ctx, askPatience)
 			err = admin(u).do(asking, id, what+" "+string(about)+" through", func(conn *grpc.ClientConn) error { return request(asking, pb.NewClusterClient(conn)) })
 			cancel()

@@ -36,6 +36,9 @@ func TestUpkeep(t *testing.T) {
 	if err := c.Upkeep.Add(ctx, "n2", true); err == nil {
 		t.Error("added a member that is there")
 	}
+	if err := c.Upkeep.(cluster.Fumbler).Fumble(ctx, "n3"); err != nil {
+		t.Fatal(err)
+	}
 	if err := c.Upkeep.Add(ctx, "n3", true); err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package levers
 
 import (
 	"path"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -67,7 +68,19 @@ type Trap struct {
 	Naming bool
 	// Only says that operations on other files never count.
 	Only bool
+	// Choice takes the place of the other fields, unless it is nil.
+	Choice Choice
 }
+
+// Choice is shown each file operation of a member, one at a time, until it chooses one. The operation is "write", "sync", or "name".
+type Choice interface {
+	Chooses(operation, path string) bool
+}
+
+var numberInName = regexp.MustCompile(`\b[0-9a-f]*[0-9][0-9a-f]*\b|[0-9]+`)
+
+// Pattern returns the name of a file with * in place of its numbers.
+func Pattern(name string) string { return numberInName.ReplaceAllString(name, "*") }
 
 // Covers reports whether the counting can begin with an operation on a file. With Naming or Only, File must match its whole name.
 func (t Trap) Covers(file string) bool {

@@ -69,18 +69,28 @@ func (t *trap) restart() {
 	}
 }
 
-// passTrap counts an operation, and waits for as long as a trap holds it. It returns the operation's error. d.mu is held, except while it waits.
+// catches counts an operation, and reports whether it is the one that the trap waits for.
+func (t *trap) catches(kind string, path func() string) bool {
+	if t.Choice != nil {
+		return t.Choice.Chooses(kind, path())
+	}
+	if t.counting && !t.Only || (kind == Name || !t.Naming) && t.Covers(path()) {
+		t.counting = true
+		t.passed++
+	}
+	return t.passed > t.After
+}
+
+// passTrap waits for as long as a trap holds an operation. It returns the operation's error. d.mu is held, except while it waits.
 func (d *Disk) passTrap(kind string, path func() string) syscall.Errno {
-	t, isCaught := d.trap, false
+	t := d.trap
 	if t == nil {
 		return 0
 	}
-	if !closed(t.caught) && (t.counting && !t.Only || (kind == Name || !t.Naming) && t.Covers(path())) {
-		if t.counting, isCaught = true, t.passed == t.After; isCaught {
-			t.what, t.holdsOne, t.holdsAll = kind+" "+filepath.Base(path()), true, true
-			close(t.caught)
-		}
-		t.passed++
+	isCaught := !closed(t.caught) && t.catches(kind, path)
+	if isCaught {
+		t.what, t.holdsOne, t.holdsAll = kind+" "+filepath.Base(path()), true, true
+		close(t.caught)
 	}
 	for (t.holdsAll || t.holdsOne && isCaught) && !closed(d.dead) {
 		changed, dead := d.changed, d.dead

@@ -40,8 +40,17 @@ func create(d Direct, name string) syscall.Errno {
 	return errno
 }
 
+// chosenFile chooses the change of a name.
+type chosenFile string
+
+func (name chosenFile) Chooses(operation, path string) bool {
+	return operation == Name && filepath.Base(path) == string(name)
+}
+
 func TestATrapFailsOneOperation(t *testing.T) {
-	for trap, want := range map[levers.Trap]string{{File: "b", After: 1}: "c", {After: 1}: "b", {File: "[bd]", After: 1, Only: true}: "d"} {
+	for trap, want := range map[levers.Trap]string{
+		{File: "b", After: 1}: "c", {After: 1}: "b", {File: "[bd]", After: 1, Only: true}: "d", {Choice: chosenFile("c")}: "c",
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			d, caught, created := trapped(t, trap, trap.File == "")
 			caught.Fail()
