@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -17,6 +18,14 @@ func (sp *Space) crowd(d dice, s *scenarios.Scenario, election time.Duration) {
 	if !sp.simulated || s.Target.Nodes < 3 || !sp.has("partition") {
 		return
 	}
+	if sp.Etcd { // the run's length goes with this time
+		election = min(election, 500*time.Millisecond)
+		s.Target.Heartbeat, s.Target.Election = election/5, election
+	}
+	if sp.Etcd && scenarios.Minor(sp.version) >= 6 && d.chance(.4) { // checkpoints of leases need both of these, which chance seldom brings together
+		s.Target.Variables = lowLimits[0]
+		sp.prefer(s, map[string]string{"feature-gates": "LeaseCheckpoint=true"})
+	}
 	chosen := sp.variedWorkloads(d)
 	l := &s.Load
 	l.Workloads, l.Mix, l.Mixes, l.Keys.ValSize = nil, map[string]int{}, nil, 0
@@ -25,26 +34,39 @@ func (sp *Space) crowd(d dice, s *scenarios.Scenario, election time.Duration) {
 		for _, operation := range slices.Sorted(maps.Keys(w.Params.Mix)) {
 			if usual := w.Params.Mix[operation]; usual > 0 || d.chance(.6) {
 				l.Mix[operation] = max(l.Mix[operation], min(usual, 20), 4)
+				if usual < 4 && d.chance(.3) { // a rare request only meets a rare activity if it comes very often
+					l.Mix[operation] = 60
+				}
 			}
 		}
 	}
 	s.Target.Nodes, s.Timing.Races = sp.atMost(s, 3), true
 	l.Clients, l.Rate = units.Count{N: len(chosen) * 2 * s.Target.Nodes}, 150
-	p := sequel{steps: nemesis.Schedule{sp.fallBehind(d, s, election)}}
+	behind := sp.fallBehind(d, s, election)
 	l.Timeout = oneOf(d, 200*time.Millisecond, election) // clients that wait for a member can't send it anything else
-	routine := []nemesis.Step{{Fault: "defrag", Target: "all"}, {Fault: "compact"}, {Fault: "move-leader"}, {Fault: "stop", Target: "leader"}}
-	p.at = p.end() + election // for the snapshot
-	for _, step := range some(d, routine, len(routine)) {
-		if step.For = 100 * time.Millisecond; sp.has(step.Fault) {
+	schedule(s, sp.rareActivities(d, s, behind, election)...)
+}
+
+// rareActivities returns the faults of a crowded scenario. behind is one after which a member needs a snapshot.
+func (sp *Space) rareActivities(d dice, s *scenarios.Scenario, behind nemesis.Step, election time.Duration) nemesis.Schedule {
+	routine := []nemesis.Step{{Fault: "defrag", Target: "all"}, {Fault: "compact"}, {Fault: "move-leader"}}
+	if routine = some(d, routine, len(routine)); sp.Etcd && sp.has("lose") {
+		// This is quicker, and surer than a partition, whose messages may arrive afterwards. The second snapshot comes from the next leader.
+		s.Target.SnapshotCount, behind = 5, nemesis.Step{Fault: "lose", Shape: "appends", Target: "follower", For: 500 * time.Millisecond}
+		routine = append(routine, behind)
+	}
+	var p sequel
+	for _, step := range slices.Concat([]nemesis.Step{behind}, routine, []nemesis.Step{{Fault: "stop", Target: "leader"}}) {
+		if step.For = cmp.Or(step.For, 100*time.Millisecond); sp.has(step.Fault) {
 			p.at += d.span(election/2, election)
 			p.then(step)
 		}
 	}
-	if sp.has("quota") && d.chance(.4) { // it comes last, because its healing needs all members
+	if sp.has("quota") && d.chance(.25) { // it comes last, because its healing needs all members
 		p.at += 2 * election
 		p.then(nemesis.Step{Fault: "quota", For: time.Second})
 	}
-	schedule(s, p.steps...)
+	return p.steps
 }
 
 // variedWorkloads draws one workload with many optional operations, one with watches, one whose clients hold leases, and any other.

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // These lives test what a member's files are worth after a crash or an error.
@@ -59,38 +59,34 @@ func (sp *Space) tornWrites(d dice, s *scenarios.Scenario, election time.Duratio
 	schedule(s, steps...)
 }
 
-// failingCalls fails one everyday operation on a file of each member. A disk that fails as a whole wouldn't show what a store does about each
-// error, because the first one usually ends the member.
-func (sp *Space) failingCalls(d dice, s *scenarios.Scenario, election time.Duration) {
-	files := sp.files()
-	if len(files) == 0 || !sp.simulated || !sp.has("disk") || !sp.writing(s) {
-		return
+// sweep returns a life in which a fault strikes one member at each kind of its file operations. A member that is alone can't get back from
+// others what it has lost, and one of three also receives snapshots.
+func sweep(step nemesis.Step, nodes int) func(*Space, dice, *scenarios.Scenario, time.Duration) {
+	return func(sp *Space, d dice, s *scenarios.Scenario, election time.Duration) {
+		t, l, drawn, step := &s.Target, &s.Load, s.Load, step
+		if !sp.simulated || !sp.has(step.Fault) || !sp.writing(s) {
+			return
+		}
+		// Other workloads have other things to lose. Clients that must hold a lease hardly get anything done between the crashes.
+		if d.chance(.6) && !sp.runs(drawn, func(w workloads.Workload) bool { return w.Closed }) {
+			l.Workloads = union(l.Workloads, drawn.Workloads)
+			maps.Copy(l.Mix, drawn.Mix)
+		}
+		if t.Nodes, t.Vary = sp.atMost(s, nodes), true; sp.Etcd {
+			t.Heartbeat, t.Election, t.SnapshotCount, t.Variables = 40*time.Millisecond, 200*time.Millisecond, oneOf(d, 5, 5, 20), lowLimits[0]
+		}
+		tempo := history.Tempo(election)
+		step.Target, step.At, step.For = "n1", tempo, d.span(20*tempo, 30*tempo)
+		if t.Nodes > 1 {
+			step.For /= 2
+		}
+		schedule(s, step)
+		l.Rate, l.Clients, l.Timeout, l.Keys.ValSize = 2*leastRate, units.Count{N: 4 * len(l.Workloads)}, tempo/2, oneOf[units.Size](d, 1<<10, 2<<10)
 	}
-	var steps []nemesis.Step
-	at, first := d.span(election, 2*election), d.IntN(len(files))
-	for i := range 3 {
-		steps = append(steps, nemesis.Step{
-			Fault: "disk", Shape: "one-error", Target: nemesis.Target(fmt.Sprint("n", 1+i%s.Target.Nodes)), At: at, For: 100 * time.Millisecond,
-			On: nemesis.CallEvent(nemesis.OnlyFile+files[(first+i)%len(files)], d.IntN(8)),
-		})
-		at += history.Tempo(election)
-	}
-	if sp.has("kill") {
-		steps = append(steps, nemesis.Step{Fault: "kill", Target: "all", At: at, For: 100 * time.Millisecond})
-	}
-	schedule(s, steps...)
 }
 
-// files returns the ends of the names of those that members write.
-func (sp *Space) files() []string {
-	switch {
-	case sp.learned != nil:
-		return sp.learned.Files
-	case sp.Etcd:
-		return []string{"db", ".wal"}
-	}
-	return nil
-}
+// The faults of sweeps.
+var eachError, eachCrash = nemesis.Step{Fault: "disk", Shape: nemesis.EachError}, nemesis.Step{Fault: "power-loss", Shape: nemesis.EachCall}
 
 // cleanupEvery is how often etcd removes old segments and snapshots.
 const cleanupEvery = 30 * time.Second

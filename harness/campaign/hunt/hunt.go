@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -286,7 +287,7 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.Exit() == reports.ExitPass && !harness.ExactSchedule(r.Scenario).Trapped() {
+	if r.Exit() == reports.ExitPass && !slices.ContainsFunc(harness.ExactSchedule(r.Scenario), nemesis.Step.HoldsCalls) {
 		h.noteActivities(r, rare)
 	}
 	s.countFaults(r)

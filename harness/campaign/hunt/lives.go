@@ -30,7 +30,11 @@ var lives = []struct {
 	{.03, 1, (*Space).brokenMinority},
 	{.06, 1, (*Space).oneRequest},
 	{.05, 1, (*Space).tornWrites},
-	{.03, 1, (*Space).failingCalls},
+	{.012, 16, sweep(eachError, 1)},
+	{.006, 1, sweep(eachError, 3)},
+	{.006, 4, sweep(eachCrash, 1)},
+	{.006, 1, sweep(eachCrash, 3)},
+	{.01, 1, (*Space).fillUp},
 	{.01, 4, (*Space).afterCleanup},
 	{.04, 12, (*Space).crowd},
 	{.02, 1, (*Space).shrinkAndGrow},
@@ -155,6 +159,24 @@ func (sp *Space) duringUpkeep(d dice, s *scenarios.Scenario, election time.Durat
 	schedule(s, upkeep, other)
 }
 
+// fillUp writes until a database reaches a small quota. From then on, writes are so rare that the healed store doesn't fill up again.
+func (sp *Space) fillUp(d dice, s *scenarios.Scenario, election time.Duration) {
+	const quotaFlag, filling = "quota-backend-bytes", 3 * time.Second
+	if !sp.Etcd || !sp.simulated || !sp.has("quota") || s.Target.Args[quotaFlag] != "" || !sp.writing(s) {
+		return
+	}
+	sp.prefer(s, map[string]string{quotaFlag: "1000000", "auto-compaction-retention": "0"})
+	s.Target.Nodes = sp.atMost(s, 3)
+	steps := []nemesis.Step{{Fault: "quota", Shape: "reached", At: 500 * time.Millisecond, For: filling}}
+	if restart, possible := sp.restart(d, d.span(filling, filling+3*election)); possible {
+		steps = append(steps, restart)
+	}
+	schedule(s, steps...)
+	l := &s.Load
+	l.Rate, l.Keys.Live, l.Keys.ValSize, l.Timeout = 2*leastRate, 3, 16<<10, time.Second
+	l.Mixes = []scenarios.MixChange{{T: filling, Mix: map[string]int{"write": 5, "read": 95}}}
+}
+
 // duringElection pauses the leader twice, and has another fault strike at a different step of each election.
 func (sp *Space) duringElection(d dice, s *scenarios.Scenario, election time.Duration) {
 	awaited := sp.events(s.Target.Nodes).election
@@ -172,10 +194,11 @@ func (sp *Space) duringElection(d dice, s *scenarios.Scenario, election time.Dur
 	schedule(s, steps...)
 }
 
-// shrinkAndGrow removes a majority of the members, one after the other, and lets the cluster grow again. A restart may follow.
+// shrinkAndGrow removes a majority of the members, one after the other, and lets the cluster grow again after an operator's mistakes. A
+// restart may follow.
 func (sp *Space) shrinkAndGrow(d dice, s *scenarios.Scenario, election time.Duration) {
 	if sp.Etcd && sp.has("remove") && s.Target.Nodes >= 3 {
-		step := nemesis.Step{Fault: "remove", Target: "majority", Shape: "learner", At: d.span(election, 3*election), For: d.span(election, 4*election)}
+		step := nemesis.Step{Fault: "remove", Target: "majority", Shape: nemesis.Fumbled, At: d.span(election, 3*election), For: d.span(election, 4*election)}
 		steps := []nemesis.Step{step}
 		if restart, possible := sp.restart(d, step.At+step.For); possible {
 			steps = append(steps, restart)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -57,9 +58,11 @@ func TestScenariosVary(t *testing.T) {
 		note("a long outage", len(steps) == 1 && steps[0].For > 20*time.Second && l.Rate <= 20)
 		note("minutes without requests", slices.ContainsFunc(l.Stages, func(s scenarios.Stage) bool { return s.For > time.Minute }))
 		note("large values", l.Keys.ValSize == largeValue)
-		note("an error of the database alone", slices.ContainsFunc(steps, func(s scenarios.Step) bool { return strings.HasPrefix(s.On, "call:only:db") }))
+		note("an error of each file operation", len(steps) == 1 && steps[0].Shape == nemesis.EachError)
+		note("a crash at each file operation", len(steps) == 1 && steps[0].Shape == nemesis.EachCall)
+		note("a store that really fills up", s.Target.Args["quota-backend-bytes"] != "" && steps[0].Shape == "reached")
 		note("a crash after a cleanup", s.Target.Args["max-wals"] == "1" && steps[0].T > cleanupEvery && steps[0].T < l.Stages[0].For+l.Stages[2].For)
-		note("a search for races among many features", s.Timing.Races && len(l.Workloads) == 4 && has(s, "partition") && has(s, "defrag") && has(s, "stop"))
+		note("a search for races among many features", s.Timing.Races && len(l.Workloads) == 4 && has(s, "lose") && has(s, "defrag") && has(s, "stop"))
 		note("TLS", s.Target.TLS)
 		note("the gateway", s.Target.Front == "gateway")
 		note("the gRPC proxy", s.Target.Front == "grpc-proxy")

@@ -15,10 +15,10 @@ import (
 // strikeShare returns the share of scenarios that repeat an earlier one, and strike one of its activities. It is lower at first, because a
 // strike tries a single thing, while any other scenario still tries many.
 func (h *Hunt) strikeShare() float64 {
-	if h.state.Runs < openingRuns/2 {
-		return .2
+	if h.state.Runs < openingRuns {
+		return .1
 	}
-	return .3
+	return .2
 }
 
 // strike returns the scenario that strikes the next operation of an activity, or nil if there is none. It has the seed of the activity's
