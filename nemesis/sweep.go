@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
@@ -82,6 +81,7 @@ func (s *sweep) next(ctx context.Context, restart bool) (*levers.Caught, error) 
 	lived := make(chan error, 1)
 	go func() { lived <- s.live(waiting, restart) }()
 	clear(s.kinds.recent)
+	clear(s.kinds.named)
 	caught, err := s.c.Traps.Catch(ctx, s.node, levers.Trap{Choice: s.kinds})
 	if cancel(); ctx.Err() != nil {
 		err = nil
@@ -112,7 +112,7 @@ func (s *sweep) strike(ctx context.Context, caught *levers.Caught) (string, erro
 		return fmt.Sprintf("%s before %q", how, caught.What), err
 	}
 	caught.Fail()
-	living, cancel := context.WithTimeout(ctx, span(s.rng, 10*time.Millisecond, crashAlive))
+	living, cancel := context.WithTimeout(ctx, crashAlive>>s.rng.IntN(5)) // some damage takes time, and some is soon overwritten
 	defer cancel()
 	_ = awaitEnds(living, s.c, Hit{Nodes: []history.NodeID{s.node}}, func(history.NodeID) bool { return true }) // it only waits
 	how, err := s.crash(ctx)
@@ -131,10 +131,12 @@ func (s *sweep) crash(ctx context.Context) (string, error) {
 }
 
 // callKinds chooses each kind of file operation once. Operations are of one kind if their files have the same pattern, and had the same two
-// operations before. That tells most places in a store's code apart, without knowing the code.
+// operations before. For a change of a name and the sync of a directory, the directory's last change counts instead.
+// That tells most places in a store's code apart, without knowing the code.
 type callKinds struct {
 	rng    *rand.Rand
 	recent map[string][2]string // the current process's last operations, by their paths
+	named  map[string]string    // the pattern of its last change in each directory
 	chosen map[callKind]bool
 }
 
@@ -144,16 +146,19 @@ type callKind struct {
 }
 
 func newCallKinds(seed uint64) *callKinds {
-	return &callKinds{rand.New(rand.NewPCG(seed, 0)), map[string][2]string{}, map[callKind]bool{}}
+	return &callKinds{rand.New(rand.NewPCG(seed, 0)), map[string][2]string{}, map[string]string{}, map[callKind]bool{}}
 }
 
 // Chooses implements levers.Choice. It lets some operations of new kinds pass, so that seeds differ in the order of their strikes.
 func (k *callKinds) Chooses(operation, path string) bool {
 	kind := callKind{operation, levers.Pattern(filepath.Base(path)), k.recent[path]}
-	if k.recent[path] = [2]string{kind.before[1], operation}; operation == "name" { // the sync of a directory belongs to its last change
-		k.recent[filepath.Dir(path)] = [2]string{kind.pattern}
+	k.recent[path] = [2]string{kind.before[1], operation}
+	if dir := filepath.Dir(path); operation == "name" {
+		kind.before, k.named[dir] = [2]string{k.named[dir]}, kind.pattern
+	} else if last, isDirectory := k.named[path]; isDirectory {
+		kind.before = [2]string{last}
 	}
-	if k.chosen[kind] || k.rng.IntN(3) > 0 {
+	if k.chosen[kind] || k.rng.IntN(4) == 0 {
 		return false
 	}
 	k.chosen[kind] = true

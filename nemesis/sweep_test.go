@@ -43,16 +43,17 @@ func (s *snapshotter) Catch(ctx context.Context, n history.NodeID, t levers.Trap
 }
 
 func TestASweepStrikesEachKindOfOperationOnce(t *testing.T) {
-	for step, errors := range map[string]int{"disk n1 each-error": 7, "power-loss n1 each-call": 0} {
+	for step, errors := range map[string]int{"disk n1 each-error": 8, "power-loss n1 each-call": 0} {
 		synctest.Test(t, func(t *testing.T) {
 			f, c := newFake(3)
 			member := &snapshotter{c: c, struck: map[int]int{}}
 			c.Traps = member
 			got := newStage().run(t.Context(), c, "at 1s for 20s "+step)[0]
-			if !got.TookEffect || got.Error != "" || !strings.Contains(line(got), "strikes at n1: 7,") {
+			if !got.TookEffect || got.Error != "" || !strings.Contains(line(got), "strikes at n1: 8,") {
 				t.Error(line(got))
 			}
-			if want := map[int]int{0: 1, 1: 1, 2: 1, 3: 1, 4: 1, 5: 1, 6: 1}; !maps.Equal(member.struck, want) || member.failed != errors {
+			// The first place is struck after a start, and after another snapshot.
+			if want := map[int]int{0: 2, 1: 1, 2: 1, 3: 1, 4: 1, 5: 1, 6: 1}; !maps.Equal(member.struck, want) || member.failed != errors {
 				t.Errorf("%s: the places were struck %v times, and %d operations failed", step, member.struck, member.failed)
 			}
 			for _, move := range []string{"kill n1", "cut the power of [n1]", "defragment n1"} {
