@@ -172,7 +172,7 @@ func shell(t *testing.T, dir, line string, interrupt bool) (code int, output str
 }
 
 // foundBugs matches the last words of the bugs that the scenarios of FOUND.md are meant to show, which they only do now and then.
-var foundBugs = regexp.MustCompile(`walpb: crc mismatch|failed to recover v3 backend from snapshot`)
+var foundBugs = regexp.MustCompile(`walpb: crc mismatch|failed to recover v3 backend from snapshot|tocommit\(\d+\) is out of range`)
 
 // The scenarios of the pages are valid, and the complete ones pass, apart from their claims about speed and the bugs that they are meant to show.
 func TestScenariosOfThePages(t *testing.T) {
