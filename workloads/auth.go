@@ -270,11 +270,18 @@ func (a *administrator) found() (all []history.Request) {
 	return all
 }
 
-// foundRole makes a role that may use an area.
+// foundRole makes a role that may use an area. The first two may also only write, or only read, the area that their user otherwise lacks.
+// Many requests need both rights, and changes alone would seldom leave a user with just one.
 func (a *administrator) foundRole(i int) []history.Request {
 	key := area(1 + i)
 	a.permitted[i] = map[string]string{key: history.PrefixEnd(key)}
-	return []history.Request{change("", "", "add-role %s", a.role(i)), change(key, history.PrefixEnd(key), "grant %s readwrite", a.role(i))}
+	all := []history.Request{change("", "", "add-role %s", a.role(i)), change(key, history.PrefixEnd(key), "grant %s readwrite", a.role(i))}
+	if rights := []string{"write", "read"}; i < len(rights) {
+		other := area(1 + (i+2)%roles)
+		a.permitted[i][other] = history.PrefixEnd(other)
+		all = append(all, change(other, history.PrefixEnd(other), "grant %s %s", a.role(i), rights[i]))
+	}
+	return all
 }
 
 // foundUser makes a user with two roles.
