@@ -50,7 +50,8 @@ func (sp *Space) crowd(d dice, s *scenarios.Scenario, election time.Duration) {
 // rareActivities returns the faults of a crowded scenario. behind is one after which a member needs a snapshot.
 func (sp *Space) rareActivities(d dice, s *scenarios.Scenario, behind nemesis.Step, election time.Duration) nemesis.Schedule {
 	routine := []nemesis.Step{{Fault: "defrag", Target: "all"}, {Fault: "compact"}, {Fault: "move-leader"}}
-	if routine = some(d, routine, len(routine)); sp.Etcd && sp.has("lose") {
+	routine = some(d, routine, len(routine))
+	if sp.Etcd && sp.has("lose") {
 		// This is quicker, and surer than a partition, whose messages may arrive afterwards. The second snapshot comes from the next leader.
 		s.Target.SnapshotCount, behind = 5, nemesis.Step{Fault: "lose", Shape: "appends", Target: "follower", For: 500 * time.Millisecond}
 		routine = append(routine, behind)

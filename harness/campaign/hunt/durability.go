@@ -64,7 +64,7 @@ func (sp *Space) tornWrites(d dice, s *scenarios.Scenario, election time.Duratio
 func sweep(step nemesis.Step, nodes int) func(*Space, dice, *scenarios.Scenario, time.Duration) {
 	return func(sp *Space, d dice, s *scenarios.Scenario, election time.Duration) {
 		t, l, drawn, step := &s.Target, &s.Load, s.Load, step
-		if !sp.simulated || !sp.has(step.Fault) || !sp.writing(s) {
+		if !sp.simulated || !sp.has(step.Fault) || !sp.has("power-loss") || !sp.writing(s) { // every sweep also cuts the power
 			return
 		}
 		// Other workloads have other things to lose. Clients that must hold a lease hardly get anything done between the crashes.

@@ -180,3 +180,13 @@ func TestFaultsStrikeAtEveryStepOfAnElection(t *testing.T) {
 		t.Errorf("no fault waits for %q", missing)
 	}
 }
+
+func TestNoSweepWithoutPowerLosses(t *testing.T) {
+	sp := wholeSpace()
+	sp.Faults = slices.DeleteFunc(sp.Faults, func(f nemesis.Fault) bool { return f.Name == "power-loss" })
+	s := sp.Scenario(1, 1)
+	sweep(eachError, 1)(sp, diceOf(1, 1), s, time.Second)
+	if slices.ContainsFunc(harness.ExactSchedule(s), nemesis.Step.Sweeps) {
+		t.Errorf("the scenario has the faults %v", s.Faults.At)
+	}
+}
