@@ -38,4 +38,12 @@ func TestDataRaces(t *testing.T) {
 			t.Errorf("%s: a process that doesn't look for races said %s", sharing, said)
 		}
 	}
+	// A single write gets its pause only by chance.
+	var said string
+	for seed := range uint64(10) {
+		said += run("racy once, seldom", seed, 1)
+	}
+	if found := strings.Count(said, "DATA RACE"); found < 4 {
+		t.Errorf("%d of 10 seeds found the race of a single write with a read that a locked one follows", found)
+	}
 }

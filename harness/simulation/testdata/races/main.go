@@ -43,22 +43,34 @@ func (s *store) flipB()         { s.b = !s.b }
 func (s *store) advance()       { s.position.index++ }
 func (s *store) copyElsewhere() { elsewhere.position = s.position }
 
+// serve is like the handler of a request that forgets the lock in one of two places.
+func (s *store) serve() { go func() { s.readUnlocked(); s.read() }() }
+
+// writeLate leaves the search no second write to learn from.
+func (s *store) writeLate() {
+	time.Sleep(2 * time.Second)
+	s.write()
+	time.Sleep(time.Second)
+	os.Exit(0)
+}
+
 var elsewhere store
 
 var pairs = map[string][2]func(*store){
-	"locked":           {(*store).write, (*store).read},
-	"channel":          {(*store).writeInTurn, (*store).writeInTurn},
-	"atomic":           {(*store).add, (*store).add},
-	"neighbors":        {(*store).flipA, (*store).flipB},
-	"readers":          {(*store).readUnlocked, (*store).lookUp},
-	"racy read":        {(*store).write, (*store).readUnlocked},
-	"racy map":         {(*store).write, (*store).lookUp},
-	"racy read lock":   {(*store).writeShared, (*store).read},
-	"racy two locks":   {(*store).write, (*store).writeOwnLock},
-	"locked, seldom":   {(*store).read, (*store).write},
-	"racy, seldom":     {(*store).read, (*store).writeUnlocked},
-	"in turns, seldom": {(*store).writeInTurn, (*store).lockInTurn},
-	"racy copy":        {(*store).advance, (*store).copyElsewhere},
+	"locked":            {(*store).write, (*store).read},
+	"channel":           {(*store).writeInTurn, (*store).writeInTurn},
+	"atomic":            {(*store).add, (*store).add},
+	"neighbors":         {(*store).flipA, (*store).flipB},
+	"readers":           {(*store).readUnlocked, (*store).lookUp},
+	"racy read":         {(*store).write, (*store).readUnlocked},
+	"racy map":          {(*store).write, (*store).lookUp},
+	"racy read lock":    {(*store).writeShared, (*store).read},
+	"racy two locks":    {(*store).write, (*store).writeOwnLock},
+	"locked, seldom":    {(*store).read, (*store).write},
+	"racy, seldom":      {(*store).read, (*store).writeUnlocked},
+	"in turns, seldom":  {(*store).writeInTurn, (*store).lockInTurn},
+	"racy once, seldom": {(*store).serve, (*store).writeLate},
+	"racy copy":         {(*store).advance, (*store).copyElsewhere},
 }
 
 func main() {
