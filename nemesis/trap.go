@@ -37,9 +37,6 @@ func CallEvent(file string, after int) string { return fmt.Sprintf("%s%s+%d", On
 // Trapped reports whether the step strikes at a single file operation.
 func (s Step) Trapped() bool { return strings.HasPrefix(s.On, OnCall) }
 
-// Trapped reports whether any step strikes at a single file operation.
-func (s Schedule) Trapped() bool { return slices.ContainsFunc(s, Step.Trapped) }
-
 // Rebuilds reports whether the step makes a new cluster of the members, without removing them from the old one. A member that was started
 // with its old data would then belong to a second cluster, so a step that strikes at a file operation must not interrupt this one.
 func (s Step) Rebuilds() bool { return s.Does(history.Replaces) && !s.Does(history.Removes) }

@@ -109,8 +109,8 @@ func (u upkeep) register(ctx context.Context, id history.NodeID, url string, lea
 		if err != nil {
 			return err
 		}
-		for _, m := range all.GetMembers() {
-			if member = m.GetID(); member != removed && slices.Contains(m.GetPeerURLs(), url) { // a member that is behind may still have the old one
+		for _, member = range owners(all.GetMembers(), url) {
+			if member != removed { // a member that is behind may still have the old one
 				return nil
 			}
 		}

@@ -162,7 +162,7 @@ func TestAnActivityIsCheckedForPowerCutsOnce(t *testing.T) {
 	example := &h.state.Activities["db.tmp"].example.scenario
 	h.space.PowerCuts, example.Target.TLS, example.Load.Rate, example.Load.Stages = true, false, 50, nil
 	first, second := h.strike(diceOf(1, 1)), h.strike(diceOf(1, 2))
-	if !first.Checker.PowerCuts || len(first.Faults.At) != 1 || second.Checker.PowerCuts || !harness.ExactSchedule(second).Trapped() {
+	if !first.Checker.PowerCuts || len(first.Faults.At) != 1 || second.Checker.PowerCuts || !slices.ContainsFunc(harness.ExactSchedule(second), nemesis.Step.Trapped) {
 		t.Errorf("got\n%s\nand then\n%s", first.Brief(), second.Brief())
 	}
 }
