@@ -41,7 +41,7 @@ bench-checker:
 
 # All tests of simulated time, with etcd.
 simulations:
-	WHITEWATER_SIMULATIONS=1 go test -timeout 0 ./cmd/whitewater ./examples/stores/raft ./harness/simulation -run 'TestStories/^simulate|TestGuides/hunt|TestSimulated|TestSystemCalls|TestDataRaces|TestGarbageIsLimited'
+	WHITEWATER_SIMULATIONS=1 go test -timeout 0 ./cmd/whitewater ./examples/stores/raft ./harness/simulation -run 'TestStories/^simulate|TestGuides/hunt|TestSimulated|TestSystemCalls|TestDataRaces|TestBusyLoops|TestGarbageIsLimited'
 
 # The figures of docs/MEASUREMENTS.md. They take hours; call it again to go on.
 simulation-figures:

@@ -170,6 +170,11 @@ var anomalies = []Anomaly{
 		"crashes: race",
 	},
 	{
+		"Busy loop", "a member kept a core busy for seconds without doing any work",
+		"A member that has nothing to do must wait, so that it leaves the CPU to others.",
+		"crashes: busy-loop",
+	},
+	{
 		"Write lost in a power cut", "a write was acknowledged before it was safe on the members' disks",
 		"A write may only be acknowledged after a majority has synced it to disk.",
 		"power-cuts: lost, not-durable, skipped",
@@ -307,6 +312,11 @@ var anomalies = []Anomaly{
 		"Wrong change of members", "the cluster accepted an unsafe change of its members, or didn't carry out one that it had accepted",
 		"A cluster must refuse changes that endanger its majority, and apply those that it accepts.",
 		"lists: wrong-change",
+	},
+	{
+		"Bad backup", "a member sent a backup that is damaged, or that lacks writes",
+		"A backup must be readable, and contain every write that its member had acknowledged.",
+		"lists: damaged-backup, stale-backup",
 	},
 	{
 		"Wrong list of alarms", "a client was shown an alarm that wasn't active, or wasn't shown one that was",

@@ -97,7 +97,7 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 			limits = withinMemory(limits, m)
 		}
 	}
-	results, err := checker.JudgeFrom(ctx, stream, s.Checks, limits, func(p *history.Piece) {
+	results, err := checker.JudgeFrom(ctx, stream, checksOf(s), limits, func(p *history.Piece) {
 		tally.Add(p)
 		if read += len(p.Ops); r.Checking != nil {
 			r.Checking(read, stream.Ops)
@@ -113,6 +113,14 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 		r.Online.AgreeWith(ctx, stream, results, limits)
 	}
 	return tally, results, nil
+}
+
+// checksOf returns the names of a scenario's checks; nil = all. A held goroutine may stall its member, which isn't the store's fault.
+func checksOf(s *scenarios.Scenario) []string {
+	if len(s.Checks) == 0 && len(s.Timing.Holds) > 0 {
+		return []string{"crashes"}
+	}
+	return s.Checks
 }
 
 // options adds what the run and its checks say to a caller's options.
@@ -155,7 +163,7 @@ func (r *Recorded) complete(ctx context.Context, s *scenarios.Scenario, keep Kee
 	if err != nil {
 		return // a later check can't read it either, and says so
 	}
-	for _, result := range checker.Judge(ctx, r.History, s.Checks, LimitsOf(s)) {
+	for _, result := range checker.Judge(ctx, r.History, checksOf(s), LimitsOf(s)) {
 		if result.Verdict == checker.Fail {
 			r.warnings = append(r.warnings, "the whole history, which could not be stored, has a violation: "+summary.Clip(result.Why, 500))
 			break

@@ -3,6 +3,7 @@ package history
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // IDs returns the text form of IDs for an answer to Inspect.
@@ -27,6 +28,34 @@ func (op *Op) Hash() (h HashKV, ok bool) {
 	h.Revision = op.Request.Revision
 	_, err := fmt.Sscanf(op.Result.Keys[0]+" "+op.Result.Keys[1], "%x compacted=%d", &h.Hash, &h.Compact)
 	return h, err == nil
+}
+
+// Backup is what a client has found in a snapshot that it has downloaded from a member.
+type Backup struct {
+	Revision int64  // of its newest change
+	Damage   string // why it can't be restored; "" = it can
+}
+
+const backupRevision, backupDamage = "revision=%d", "damage="
+
+// Keys returns the text form of a backup for an answer to Inspect.
+func (b Backup) Keys() []string {
+	if b.Damage != "" {
+		return []string{backupDamage + b.Damage}
+	}
+	return []string{fmt.Sprintf(backupRevision, b.Revision)}
+}
+
+// Backup returns the backup that an operation has examined, or false if there is none.
+func (op *Op) Backup() (b Backup, ok bool) {
+	if op.Request.Kind != Inspect || op.Request.Value != "backup" || op.Result.Outcome != OK || len(op.Result.Keys) != 1 {
+		return b, false
+	}
+	if damage, damaged := strings.CutPrefix(op.Result.Keys[0], backupDamage); damaged {
+		return Backup{Damage: damage}, true
+	}
+	_, err := fmt.Sscanf(op.Result.Keys[0], backupRevision, &b.Revision)
+	return b, err == nil
 }
 
 // NoSpace is the alarm of a store that has reached its quota, in an answer to Inspect.

@@ -12,7 +12,8 @@ type Timing struct {
 	Disturbances
 	Branch Branch
 	Crash  Crash
-	Trace  bool // the run records its pauses, its file operations, and what killed members were doing
+	Holds  []Hold // they end at a branch
+	Trace  bool   // the run records its pauses, its file operations, and what killed members were doing
 }
 
 // Disturbances are pauses, late messages, and slow syncs.
@@ -31,6 +32,21 @@ type SlowPlace struct {
 	Line     int    // 0 = all such calls in the function
 	Caller   string // a function that calls Function; "" = any
 	Pause    time.Duration
+}
+
+// Access is a place in the store's code that reads or writes memory.
+type Access struct {
+	Function string `json:"function"` // with the import path of its package
+	Line     int    `json:"line"`
+	Skip     int    `json:"skip,omitempty"` // how many accesses of the line come before it
+}
+
+// Hold has goroutines wait just before an access, so that the other side of a data race has time to come.
+type Hold struct {
+	Access
+	Member      string        // "" = all
+	From, Until time.Duration // when a goroutine must get there, after the start of the simulation; an Until of 0 = at any later time
+	Pause       time.Duration
 }
 
 // Branch has a run go on with other choices from a moment on.
@@ -73,6 +89,7 @@ func (d *Disturbances) addsDelays() bool {
 // Limits of disturbances.
 const (
 	MostSlowPlaces     = 8
+	MostHolds          = 32
 	LongestSyncedPath  = 255
 	longestDisturbance = time.Minute
 )
@@ -80,6 +97,7 @@ const (
 func timingTable(t *Timing) object {
 	b, c := &t.Branch, &t.Crash
 	return append(disturbancesTable(&t.Disturbances),
+		field{"hold", "with `races`, accesses to memory before which goroutines wait for the other side of a data race; by default, such a run only has the check `crashes`", holdRows(&t.Holds)},
 		field{"trace", "write trace.json, which lists the run's pauses, its file operations, and what killed members were doing; the run stays the same", optional{boolean{&t.Trace}, t.Trace}},
 		field{"branch", "repeat the run exactly up to a moment, and go on from there with other choices", append(object{
 			{"at", "that moment, counted from the start of the simulation, which is before the start of the load", optional{duration(&b.At), b.At > 0}},
@@ -113,12 +131,27 @@ func disturbancesTable(d *Disturbances) object {
 	}
 }
 
+func holdRows(all *[]Hold) rows[Hold] {
+	return rows[Hold]{all, "list of accesses", "{ function: main.(*store).size, line: 90, pause: 1s }", func(h *Hold) object {
+		return object{
+			{"function", "the function, with the import path of its package", text{&h.Function}},
+			{"line", "the line with the access", integer(&h.Line)},
+			{"skip", "how many accesses of that line come before it", optional{integer(&h.Skip), h.Skip > 0}},
+			{"member", "the member, such as n2; default: all", optional{text{&h.Member}, h.Member != ""}},
+			{"from", "only hold goroutines from this moment on, counted from the start of the simulation", optional{duration(&h.From), h.From > 0}},
+			{"until", "only hold goroutines that come before this moment", optional{duration(&h.Until), h.Until > 0}},
+			{"pause", "how long each of them waits", duration(&h.Pause)},
+		}
+	}, []string{"function", "line", "pause"}}
+}
+
 var memberName = regexp.MustCompile(`^n[1-9]$`)
 
 // check says what is wrong with the timing.
 func (t *Timing) check(say func(path, format string, args ...any)) {
 	t.Disturbances.check("timing", say)
 	t.Branch.check("timing.branch", say)
+	t.checkHolds(say)
 	if b := t.Branch; b.At == 0 && (b.Seed > 0 || b.Any()) {
 		say("timing.branch", "needs a moment above 0, such as `at: 3.2s`")
 	}
@@ -135,15 +168,38 @@ func (t *Timing) check(say func(path, format string, args ...any)) {
 	}
 }
 
+func (t *Timing) checkHolds(say func(path, format string, args ...any)) {
+	const path = "timing.hold"
+	if len(t.Holds) > 0 && !t.Races {
+		say(path, "only works with `races: true`")
+	}
+	if len(t.Holds) > MostHolds {
+		say(path, "has %d accesses, and at most %d are allowed", len(t.Holds), MostHolds)
+	}
+	for _, h := range t.Holds {
+		checkPause(path, h.Function, h.Pause, say)
+		if h.Member != "" && !memberName.MatchString(h.Member) {
+			say(path, "%q is no name of a member, such as n2", h.Member)
+		}
+		if h.Until > 0 && h.Until <= h.From {
+			say(path, "`until` is %s in %q; it must be after `from`, which is %s", units.FormatDuration(h.Until), h.Function, units.FormatDuration(h.From))
+		}
+	}
+}
+
+func checkPause(path, function string, pause time.Duration, say func(path, format string, args ...any)) {
+	if pause <= 0 || pause > longestDisturbance {
+		say(path, "the pause in %q is %s; it must be above 0, and at most %s", function, units.FormatDuration(pause), units.FormatDuration(longestDisturbance))
+	}
+}
+
 func (d *Disturbances) check(path string, say func(path, format string, args ...any)) {
 	if len(d.Slow) > MostSlowPlaces {
 		say(path+".slow", "has %d places, and at most %d are allowed", len(d.Slow), MostSlowPlaces)
 	}
 	longest := units.FormatDuration(longestDisturbance)
 	for _, p := range d.Slow {
-		if p.Pause <= 0 || p.Pause > longestDisturbance {
-			say(path+".slow", "the pause in %q is %s; it must be above 0, and at most %s", p.Function, units.FormatDuration(p.Pause), longest)
-		}
+		checkPause(path+".slow", p.Function, p.Pause, say)
 	}
 	if d.Late > longestDisturbance {
 		say(path+".late", "%s is too long: at most %s", units.FormatDuration(d.Late), longest)

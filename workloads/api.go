@@ -103,7 +103,7 @@ func (g *api) next(last history.Op) (history.Request, bool) {
 	case "operate": // these make all members write to their disks
 		return history.Request{Kind: history.Inspect, Value: []string{"database", "addresses"}[g.rng.IntN(2)]}, true
 	case "maintain":
-		return history.Request{Kind: history.Inspect, Value: []string{"defragment", "status", "status"}[g.rng.IntN(3)]}, true
+		return history.Request{Kind: history.Inspect, Value: []string{"defragment", "status", "status", "backup", "metrics"}[g.rng.IntN(5)]}, true
 	case "probe":
 		return g.probe(last), true
 	}

@@ -99,7 +99,7 @@ const exitsWithin = time.Second
 
 // follows reports whether an exit whose last lines have no crash came just after a report.
 func (c *Crash) follows(report Crash) bool {
-	return c.Kind == Exit && report.Kind != lastwords.Race && report.From <= c.At && c.At-report.From <= exitsWithin
+	return c.Kind == Exit && !lastwords.Survives(report.Kind) && report.From <= c.At && c.At-report.From <= exitsWithin
 }
 
 // add completes an exit with the report from the log.

@@ -38,7 +38,7 @@ const (
 
 // continues reports whether a line belongs to the same crash as the crash line before it.
 func continues(c *Crash, previous, line history.LogLine) bool {
-	if c.Kind == lastwords.Race || line.Class == lastwords.Race {
+	if lastwords.Survives(c.Kind) || lastwords.Survives(line.Class) {
 		return c.Kind == line.Class && lastwords.Class(line.Line) == "" // earlier releases also recorded "Found 2 data race(s)"
 	}
 	distance := line.No - previous.No

@@ -21,7 +21,7 @@ const (
 
 var ofHealth = slices.Concat(ofCrashes, ofLiveness)
 
-// crashKinds are all kinds of crashes except data races, which nothing excuses.
+// crashKinds are all kinds of crashes except data races and busy loops, which nothing excuses.
 const crashKinds = "crashes: panic, fatal, runtime, exit"
 
 var ofCrashes = []Excuse{

@@ -1,4 +1,4 @@
-// Package lists checks what a cluster says about its own members and alarms.
+// Package lists checks what a cluster says about its own members and alarms, and the backups that it hands out.
 package lists
 
 import (
@@ -20,10 +20,15 @@ type lists struct {
 	members *history.Op // the last list of members that had to be current
 	alarm   *history.Op // the last list with the alarm that refuses writes
 	count   int
+
+	acknowledged map[history.NodeID]*acknowledged
+	backups      int // that were judged
 }
 
 // Lists starts the check "lists".
-func Lists(w *check.Window) check.Follower { return &lists{Findings: w.Findings("lists")} }
+func Lists(w *check.Window) check.Follower {
+	return &lists{Findings: w.Findings("lists"), acknowledged: map[history.NodeID]*acknowledged{}}
+}
 
 func (l *lists) Step(_ context.Context, w *check.Window) {
 	for _, op := range w.Due {
@@ -33,6 +38,9 @@ func (l *lists) Step(_ context.Context, w *check.Window) {
 		case op.Result.Outcome != history.OK:
 		case r.Kind == history.Put:
 			l.judgeWrite(op)
+			l.notePut(op)
+		case r.Kind == history.Inspect && r.Value == "backup":
+			l.judgeBackup(op)
 		case r.Kind == history.Inspect && r.Value == "members":
 			l.judgeMembers(op)
 		case r.Kind == history.Inspect && r.Value == "alarms":
@@ -45,7 +53,11 @@ func (l *lists) Step(_ context.Context, w *check.Window) {
 
 func (l *lists) Result(context.Context, *check.Window) verdict.Result {
 	l.judgeChanges()
-	return l.Done(l.count, verdict.Count(l.count, "list")+" of members and alarms, all consistent with the faults", "no list of members or alarms was asked for")
+	passed := verdict.Count(l.count, "list") + " of members and alarms, all consistent with the faults"
+	if l.backups > 0 {
+		passed += "; " + verdict.Count(l.backups, "complete backup")
+	}
+	return l.Done(l.count+l.backups, passed, "no list of members or alarms was asked for")
 }
 
 // judgeChanges reports the wrong answers that faults got to their changes of the members.

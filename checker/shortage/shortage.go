@@ -40,7 +40,7 @@ func Behind(h *history.History, node history.NodeID, c *crash.Crash) string {
 		return f.Ends(node, c.From) || f.Does(r.effect) && f.Start <= c.At && slices.Contains(f.Nodes, node)
 	}
 	switch {
-	case c.Kind == lastwords.Race:
+	case lastwords.Survives(c.Kind):
 		return ""
 	case strings.Contains(text, diskWasFull):
 		r = diskSpace

@@ -48,7 +48,6 @@ var unsent = map[string]string{
 	"Maintenance/Alarm.action":               "the fault `quota` raises and clears alarms",
 	"Maintenance/Alarm.alarm":                "the fault `quota` raises and clears alarms",
 	"Maintenance/Alarm.memberID":             "the fault `quota` raises and clears alarms",
-	"Maintenance/Snapshot":                   "the fault `restore` calls it",
 	"Maintenance/MoveLeader":                 "the fault `move-leader` calls it",
 	"Maintenance/Downgrade":                  "the fault `downgrade` calls it",
 }

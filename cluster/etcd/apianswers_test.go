@@ -42,7 +42,7 @@ var answerFields = []struct{ fields, checked string }{
 	{"StatusResponse DowngradeInfo DowngradeResponse", "none: they describe the member, and promise nothing to clients"},
 	{"HashKVResponse.hash HashKVResponse.compact_revision", "`hashes`"},
 	{"HashKVResponse.hash_revision", "none: it repeats the request, and older releases don't have it"},
-	{"SnapshotResponse.blob", "all checks, after the fault `restore`"},
+	{"SnapshotResponse.blob", "`lists`; and all checks, after the fault `restore`"},
 	{"SnapshotResponse", "none: they only describe the download"},
 }
 

@@ -2,12 +2,15 @@ package etcd
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -55,18 +58,44 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 	case "defragment":
 		_, err := pb.NewMaintenanceClient(c.conn).Defragment(ctx, &pb.DefragmentRequest{})
 		return history.Result{}, nil, err
+	case "backup":
+		keys, err := c.backUp(ctx)
+		return history.Result{Keys: keys}, nil, err
+	case "metrics": // a member collects all of them before it answers
+		_, err := c.probe(ctx, what)
+		return history.Result{}, nil, err
 	case "status":
 		response, err := pb.NewMaintenanceClient(c.conn).Status(ctx, &pb.StatusRequest{})
 		return history.Result{}, response.GetHeader(), err
 	}
-	const allowed = "leases, members, alarms, addresses, hash, database, defragment, status, health, livez, readyz, " +
+	const allowed = "leases, members, alarms, addresses, hash, database, defragment, backup, metrics, status, health, livez, readyz, " +
 		"auth, users, user NAME, roles, role NAME, may CHANGE"
 	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: %s", r.Value, allowed))
 }
 
 // namesMember reports whether the answer to a request says which member it comes from.
 func namesMember(r *history.Request) bool {
-	return !r.IsProbe() && !r.AsksPermission() && !inspects("defragment")(r)
+	return !r.IsProbe() && !r.AsksPermission() && !inspects("defragment")(r) && !inspects("backup")(r) && !inspects("metrics")(r)
+}
+
+// largestBackup is how much of a snapshot each client keeps in memory.
+const largestBackup = 16 << 20
+
+// backUp downloads a snapshot, and returns what it contains. It breaks off a download that is too large, and returns nothing then.
+func (c *client) backUp(ctx context.Context) (keys []string, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream, err := pb.NewMaintenanceClient(c.conn).Snapshot(ctx, &pb.SnapshotRequest{})
+	var snapshot []byte
+	for err == nil && len(snapshot) <= largestBackup {
+		var part *pb.SnapshotResponse
+		part, err = stream.Recv()
+		snapshot = append(snapshot, part.GetBlob()...)
+	}
+	if !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	return member.ReadBackup(snapshot).Keys(), nil
 }
 
 // confirmAddresses sets the member's addresses for other members to those that it has.

@@ -31,7 +31,7 @@ var rareSettings = []struct {
 	{"--backend-batch-interval", between(2, 1000, "ms")},
 	{"--backend-batch-limit", between(1, 300, "")},
 	{"--backend-bbolt-freelist-type", always("array")},
-	{"--max-snapshots", between(1, 4, "")},
+	{"--max-snapshots", between(.2, 4, "")}, // 0 = unlimited
 	{"--initial-election-tick-advance", always("false")},
 	{"--bootstrap-defrag-threshold-megabytes", always("1")},
 	{"--warning-apply-duration", between(1, 20, "ms")},

@@ -140,7 +140,10 @@ func (s *sim) inspect(n *node, req history.Request) history.Result {
 			ids = append(ids, other.member)
 		}
 	case "alarms": // this store never raises one
-	case "defragment", "status": // their answers have nothing to list
+	case "defragment", "status", "metrics": // their answers have nothing to list
+	case "backup":
+		res.Keys = history.Backup{Revision: n.revision}.Keys()
+		return res
 	case "health", "livez", "readyz":
 		res.Keys = []string{history.Healthy}
 		return res

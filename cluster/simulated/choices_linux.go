@@ -58,13 +58,19 @@ func (c *choices) seedOf(p *Process) uint64 {
 	return c.seed.Stream("simulation process", int(p.shownPID-firstPID)).Uint64()
 }
 
-// timingOf returns the timing of a process, with the places that are asked for in its program.
+// timingOf returns the timing of a process, with the places and holds that are asked for in its program.
 func (c *choices) timingOf(p *Process) wire.Timing {
 	timing, places := c.timing, 0
 	for i := range c.asked.Slow {
 		if slow := &c.asked.Slow[i]; says(slow.Program[:], p.program) {
 			timing.Places[places] = slow.Place
 			places++
+		}
+	}
+	holds := timing.Holds[:0]
+	for i := range c.asked.Holds {
+		if h := &c.asked.Holds[i]; says(h.Program[:], p.program) && (h.Member[0] == 0 || says(h.Member[:], p.name)) {
+			holds = append(holds, h.Hold)
 		}
 	}
 	return timing

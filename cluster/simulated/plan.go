@@ -19,6 +19,8 @@ type Plan struct {
 	HaltAt int64
 	Crash  Crash
 	Trace  bool
+	// BusyLoops has processes report such a loop in their logs.
+	BusyLoops bool
 }
 
 // Crash changes how a fault kills one process. Its texts are filled up with zeros.
@@ -42,6 +44,14 @@ type Disturbances struct {
 	Late  int64 // how late every other message is on average; 0 = the seed chooses
 	Sync  int64 // how long a sync takes on average; 0 = the seed chooses
 	Slow  [wire.MostPlaces]SlowPlace
+	Holds [wire.MostPlaces]Hold
+}
+
+// Hold is one in one program.
+type Hold struct {
+	Program [32]byte // as in SlowPlace
+	Member  [8]byte  // only zeros = any
+	wire.Hold
 }
 
 // SlowPlace is a place in one program.

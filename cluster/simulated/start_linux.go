@@ -46,6 +46,7 @@ func (m *Machine) launch(c machine.Command, own *ownDisk, stdio duplex) (*Proces
 	}
 	start := wire.Start{
 		Magic: wire.Magic, Guest: true, Streams: stdio != nil, Disk: own != nil, Trace: conductor.plan.Trace, PID: p.shownPID, IP: m.host.ip,
+		BusyLoops: conductor.plan.BusyLoops,
 	}
 	copy(start.Host[:], m.host.name)
 

@@ -29,6 +29,7 @@ type program struct {
 	goals     []history.Assertion // in a server's source
 	packages  []listed            // of a server that is built from a directory
 	symbols   func() (*symbols.Table, error)
+	accesses  func() (*accesses, error)
 	variables func() (map[string][]symbols.Variable, error)
 	source    *sourceCode
 }

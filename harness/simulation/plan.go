@@ -27,6 +27,9 @@ func (p *prepared) makePlan(t *scenarios.Timing) error {
 	}
 	copy(crash.Member[:], t.Crash.Member)
 	copy(crash.Synced[:], t.Crash.Synced)
+	if err := p.planHolds(t.Holds); err != nil {
+		return err
+	}
 	if err := p.translate(&p.plan.First, t.Disturbances); err != nil {
 		return err
 	}

@@ -92,6 +92,9 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	if cfg.Scenario.Timing.Trace {
 		err = p.writeTrace(run, &recorded.History.Meta)
 	}
+	if cfg.Scenario.Timing.Races && err == nil {
+		err = p.writeConflicts(run)
+	}
 	os.Remove(run.File(notesFile))
 	recorded.Schedule = p.schedule
 	return recorded, err

@@ -19,10 +19,18 @@ type sourceCode struct {
 	files   sync.Map          // lines, by the names of files
 }
 
-// link gives a program that was built the means to read its symbols, its variables, and its source code.
+// link gives a program that was built the means to read its symbols, its accesses, its variables, and its source code.
 func (t *toolchain) link(p *program) {
 	path := p.path
-	p.symbols = sync.OnceValues(func() (*symbols.Table, error) { return symbols.Read(path) })
+	read := sync.OnceValues(func() (*symbols.Table, error) { return symbols.Read(path) })
+	p.symbols = read
+	p.accesses = sync.OnceValues(func() (*accesses, error) {
+		table, err := read()
+		if err != nil {
+			return nil, err
+		}
+		return newAccesses(table), nil
+	})
 	p.variables = sync.OnceValues(func() (map[string][]symbols.Variable, error) { return symbols.Variables(path) })
 	p.source = &sourceCode{modules: map[string]string{}, cache: t.modules}
 	for _, listed := range p.packages {

@@ -38,7 +38,7 @@ func (p *prepared) carryOut(ctx context.Context, run *store.Run, f *follower) er
 		os.Remove(filepath.Join(stored, name))
 	}
 	_ = os.Rename(filepath.Join(stage, inside.Programs, CountersFile), filepath.Join(stored, CountersFile)) // a store in memory has none
-	if p.plan.Trace {
+	if p.plan.Trace || p.plan.First.Races {
 		_ = os.Rename(stage+simulated.TraceFile, filepath.Join(stored, notesFile)) // nor has it any notes
 	}
 	return errors.Join(err, run.Adopt(stored, f.worked))

@@ -71,7 +71,7 @@ func (t *tracer) take(n *note) {
 	switch occasion := wire.Occasion(n.A); {
 	case n.Kind == wire.Paused:
 		t.Pauses = append(t.Pauses, cause.Paused{Place: t.place(n), Member: n.by.name, At: t.since(n.At), For: time.Duration(n.A)})
-	case !n.by.server || n.At >= t.over.UnixNano():
+	case n.Kind == wire.Conflict || !n.by.server || n.At >= t.over.UnixNano():
 	case n.Kind != wire.Goroutine:
 		t.file(n)
 	case occasion == wire.AtKill:

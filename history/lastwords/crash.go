@@ -9,11 +9,15 @@ import (
 
 // The classes of lines that report a crash. They are the values of history.LogLine.Class.
 const (
-	Panic   = "panic"
-	Fatal   = "fatal"   // a message after which the logger exits
-	Runtime = "runtime" // a fatal error of the Go runtime, or a signal
-	Race    = "race"
+	Panic    = "panic"
+	Fatal    = "fatal"   // a message after which the logger exits
+	Runtime  = "runtime" // a fatal error of the Go runtime, or a signal
+	Race     = "race"
+	BusyLoop = "busy-loop" // which only a simulation reports
 )
+
+// Survives reports whether a process goes on after a report of a class.
+func Survives(class string) bool { return class == Race || class == BusyLoop }
 
 var (
 	runtimeError = regexp.MustCompile(`^(fatal error: |SIG(SEGV|BUS|FPE|ILL|ABRT|TRAP|SYS|QUIT): |unexpected fault address )`)
@@ -22,9 +26,9 @@ var (
 	recovered    = regexp.MustCompile(` \[recovered(, repanicked)?\]$`)
 )
 
-const dataRace = "WARNING: DATA RACE"
+const dataRace, busyLoop = "WARNING: DATA RACE", "WARNING: BUSY LOOP"
 
-// RaceFrame is the line before and after the report of a data race.
+// RaceFrame is the line before and after the report of a data race or a busy loop.
 const RaceFrame = "=================="
 
 // Class returns the class of the crash whose report begins in a line, or "". Exceptions of Java and Python have no class, because
@@ -38,6 +42,8 @@ func Class(line string) string {
 		return Runtime
 	case line == dataRace:
 		return Race
+	case line == busyLoop:
+		return BusyLoop
 	}
 	if !mayBeFatal(line) {
 		return ""
@@ -61,7 +67,7 @@ func endsProcess(line string) bool { return Class(line) != "" && !endsThread(lin
 
 // endsThread reports whether a line begins the report of an error that a process may survive.
 func endsThread(line string) bool {
-	return line == dataRace || isRustPanic(line) || javaUncaught.MatchString(line) || isTraceback(line)
+	return line == dataRace || line == busyLoop || isRustPanic(line) || javaUncaught.MatchString(line) || isTraceback(line)
 }
 
 func isRustPanic(line string) bool {
@@ -86,8 +92,8 @@ func message(crash []string) string {
 		}
 		return cmp.Or(m[1], line)
 	}
-	if line == dataRace {
-		return "data race"
+	if line == dataRace || line == busyLoop {
+		return strings.ToLower(strings.TrimPrefix(line, "WARNING: "))
 	}
 	return parse(line).text()
 }

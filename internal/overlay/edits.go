@@ -5,6 +5,7 @@ import (
 	"go/version"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // Toolchains has a toolchain for each release of Go that the edits are made for, oldest first. The package's documentation says how to add one.
@@ -50,6 +51,7 @@ var edits = append([]edit{
 	{"runtime/msan0.go", "msanread", "if simRaces.sharing != nil { simAnnounce(addr, sz, false, simCaller()) }; return"},
 	{"runtime/msan0.go", "msanwrite", "if simRaces.sharing != nil { simAnnounce(addr, sz, true, simCaller()) }; return"},
 	{"runtime/msan0.go", "msanmove", "if simRaces.sharing != nil { call := simCaller(); simAnnounce(src, sz, false, call); simAnnounce(dst, sz, true, call+1) }; return"},
+	{"runtime/mgc.go", "gcSweep", "simForgetGarbage()"},
 	{"runtime/map.go", "mapIterNext", "simAnnounce(unsafe.Pointer(it.Map()), 8, false, sys.GetCallerPC())"},
 	{"runtime/map.go", "mapIterStart", "simAnnounce(unsafe.Pointer(m), 8, false, sys.GetCallerPC())"},
 	{"runtime/map.go", "mapdelete", "simAnnounce(unsafe.Pointer(m), 8, true, sys.GetCallerPC())"},
@@ -111,4 +113,17 @@ func mapEdits() (all []edit) {
 		}
 	}
 	return all
+}
+
+// CopyAnnouncer is the one of the Announcers that announces two accesses. The place of the write is one byte after that of the read.
+const CopyAnnouncer = "runtime.msanmove"
+
+// Announcers returns the functions whose calls are the places of accesses to memory, by their names in a binary.
+func Announcers() (names []string) {
+	for _, e := range edits {
+		if strings.Contains(e.code, "simAnnounce(") {
+			names = append(names, "runtime."+strings.TrimPrefix(e.name, "runtime_"))
+		}
+	}
+	return names
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // HasChecksum reports whether the file ends with a checksum, by the rule that etcdutl uses. A snapshot has one, and a copy of a member's
@@ -39,4 +41,17 @@ func (d Database) CheckIntegrity(path string) error {
 		return errors.New("it is damaged, and etcdutl would refuse it: its checksum doesn't match")
 	}
 	return nil
+}
+
+// ReadBackup examines a snapshot as a member sends it: a database, and then its checksum.
+func ReadBackup(snapshot []byte) history.Backup {
+	database := snapshot[:max(0, len(snapshot)-sha256.Size)]
+	if sum := sha256.Sum256(database); !bytes.Equal(sum[:], snapshot[len(database):]) {
+		return history.Backup{Damage: "its checksum doesn't match"}
+	}
+	content, err := readDatabase(bytes.NewReader(database), true)
+	if err != nil {
+		return history.Backup{Damage: err.Error()}
+	}
+	return history.Backup{Revision: content.Revision}
 }

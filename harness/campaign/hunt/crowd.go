@@ -28,20 +28,10 @@ func (sp *Space) crowd(d dice, s *scenarios.Scenario, election time.Duration) {
 	}
 	chosen := sp.variedWorkloads(d)
 	l := &s.Load
-	l.Workloads, l.Mix, l.Mixes, l.Keys.ValSize = nil, map[string]int{}, nil, 0
-	for _, w := range chosen {
-		l.Workloads = append(l.Workloads, w.Name)
-		for _, operation := range slices.Sorted(maps.Keys(w.Params.Mix)) {
-			if usual := w.Params.Mix[operation]; usual > 0 || d.chance(.6) {
-				l.Mix[operation] = max(l.Mix[operation], min(usual, 20), 4)
-				if usual < 4 && d.chance(.3) { // a rare request only meets a rare activity if it comes very often
-					l.Mix[operation] = 60
-				}
-			}
-		}
-	}
+	sendEverything(d, l, chosen...)
 	s.Target.Nodes, s.Timing.Races = sp.atMost(s, 3), true
-	l.Clients, l.Rate = units.Count{N: len(chosen) * 2 * s.Target.Nodes}, 150
+	l.Clients, l.Rate = units.Count{N: len(chosen) * 2 * s.Target.Nodes}, 100
+	l.Hold = max(l.Hold, 200*time.Millisecond) // or the clients of locks would send most of the requests
 	behind := sp.fallBehind(d, s, election)
 	l.Timeout = oneOf(d, 200*time.Millisecond, election) // clients that wait for a member can't send it anything else
 	schedule(s, sp.rareActivities(d, s, behind, election)...)
@@ -85,4 +75,17 @@ func (sp *Space) variedWorkloads(d dice) (chosen []workloads.Workload) {
 		}
 	}
 	return chosen
+}
+
+// sendEverything gives a load all operations of some workloads, and most of the optional ones. Rare operations come as often as common ones.
+func sendEverything(d dice, l *scenarios.Load, of ...workloads.Workload) {
+	l.Workloads, l.Mix, l.Mixes, l.Keys.ValSize = nil, map[string]int{}, nil, 0
+	for _, w := range of {
+		l.Workloads = append(l.Workloads, w.Name)
+		for _, operation := range slices.Sorted(maps.Keys(w.Params.Mix)) {
+			if w.Params.Mix[operation] > 0 || d.chance(.75) {
+				l.Mix[operation] = oneOf(d, 10, 10, 30)
+			}
+		}
+	}
 }

@@ -58,6 +58,7 @@ type Hunt struct {
 	unstarted    map[int]int                      // by the number of members: how many clusters didn't start in this call
 	tried        map[string]int                   // by the names of partsOf: how many scenarios of this call's opening had each
 	origins      origins                          // of the rare functions in this call
+	suspects     suspects                         // of data races in this call
 	signal       int                              // that ended the call
 }
 
@@ -157,6 +158,10 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 
 // draw returns the next scenario.
 func (h *Hunt) draw() *scenarios.Scenario {
+	if s := h.suspects.repeat(h.begun); s != nil {
+		h.state.Begun++
+		return s
+	}
 	for {
 		h.state.Begun++
 		h.space.version = h.state.Version
@@ -287,8 +292,11 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.Exit() == reports.ExitPass && !slices.ContainsFunc(harness.ExactSchedule(r.Scenario), nemesis.Step.HoldsCalls) {
-		h.noteActivities(r, rare)
+	if r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 {
+		h.noteConflicts(r)
+		if !slices.ContainsFunc(harness.ExactSchedule(r.Scenario), nemesis.Step.HoldsCalls) {
+			h.noteActivities(r, rare)
+		}
 	}
 	s.countFaults(r)
 	if r.Violated() {
@@ -300,6 +308,7 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 		return nil, nil
 	}
 	for _, seen := range r.Summary.Symptoms {
+		h.suspects.settle(seen.Title)
 		if f := h.match(&seen); f != nil {
 			f.Runs++
 			err = errors.Join(err, h.preferQuicker(f, seen, r))

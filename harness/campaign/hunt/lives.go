@@ -36,7 +36,7 @@ var lives = []struct {
 	{.006, 1, sweep(eachCrash, 3)},
 	{.01, 1, (*Space).fillUp},
 	{.01, 4, (*Space).afterCleanup},
-	{.04, 12, (*Space).crowd},
+	{.04, 8, (*Space).crowd},
 	{.02, 1, (*Space).shrinkAndGrow},
 	{.015, 1, (*Space).otherRelease},
 	{.01, 1, (*Space).restored},

@@ -118,8 +118,14 @@ func (sp *Space) draw(d dice, wanted int) (s *scenarios.Scenario, life int) {
 	s.Faults.Overtime = overtime * history.Tempo(election)
 	s.Checker.PowerCuts = (s.Checker.PowerCuts || d.chance(sp.powerCutShare()) && !s.Timing.Races) && sp.canCutPower(s)
 	s.Timing.Races = s.Timing.Races || sp.simulated && d.chance(raceShare)
+	if !s.Checker.PowerCuts && s.Checker.Timeout == scenarios.Default().Checker.Timeout {
+		s.Checker.Timeout = checkTimeout
+	}
 	return s, life
 }
+
+// checkTimeout ends a hopeless search for an order, which would otherwise cost as much as twenty runs. Only power cuts need more time.
+const checkTimeout = 12 * time.Second
 
 // raceShare is the share of simulated scenarios that look for data races.
 const raceShare = .35

@@ -83,6 +83,7 @@ func (h *Hunt) cutEverywhere() *scenarios.Scenario {
 		s.Faults.At = stepsOf(p.steps)
 		lastFor(&s.Load, p.end()+history.Tempo(s.Target.Election))
 		if s.Checker.PowerCuts = h.space.canCutPower(&s); s.Checker.PowerCuts && s.Validate(harness.Names()) == nil {
+			s.Checker.Timeout = h.space.Base.Checker.Timeout
 			a.PowerCuts = true // also if the activity doesn't come again
 			return &s
 		}

@@ -24,8 +24,20 @@ type reduction func(*candidate) bool
 // withoutRaces ends the search for data races, whose pauses most other violations don't need.
 func (c *candidate) withoutRaces() bool {
 	had := c.scenario.Timing.Races
-	c.scenario.Timing.Races = false
+	c.scenario.Timing.Races, c.scenario.Timing.Holds = false, nil
 	return had
+}
+
+// withoutHolds returns reductions that each leave out one hold, beginning with the last.
+func withoutHolds(holds []scenarios.Hold) (all []reduction) {
+	for _, hold := range slices.Backward(holds) {
+		all = append(all, func(c *candidate) bool {
+			had := c.scenario.Timing.Holds
+			c.scenario.Timing.Holds = slices.DeleteFunc(slices.Clone(had), func(h scenarios.Hold) bool { return h == hold })
+			return len(c.scenario.Timing.Holds) < len(had)
+		})
+	}
+	return all
 }
 
 // withoutVariables returns reductions that give all of the server's variables their own values again, or else one after the other.

@@ -49,7 +49,8 @@ func (s *Simulated) Next() (campaign.Job, bool) {
 		c.steps = nil
 	}
 	if !ok && s.load == nil {
-		reductions := slices.Concat([]reduction{(*candidate).withoutRaces}, withoutVariables(c.scenario.Target), reductionsOf(c.scenario.Load))
+		reductions := slices.Concat([]reduction{(*candidate).withoutRaces}, withoutHolds(c.scenario.Timing.Holds),
+			withoutVariables(c.scenario.Target), reductionsOf(c.scenario.Load))
 		s.load = &lighter{best: s.faults.best(), tries: s.attempts, reductions: reductions}
 	}
 	if !ok {

@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -78,5 +79,20 @@ func TestTheSearchForRacesOnlyStaysIfItMatters(t *testing.T) {
 		if smallest.Timing.Races != matters {
 			t.Errorf("it matters: %t; it stays: %t", matters, smallest.Timing.Races)
 		}
+	}
+}
+
+func TestOnlyTheHoldThatMattersStays(t *testing.T) {
+	s, needed := scenarios.Default(), scenarios.Hold{Member: "n2"}
+	s.Timing.Races, s.Timing.Holds = true, []scenarios.Hold{{Member: "n1"}, needed, {Member: "n3"}}
+	search, smallest := NewOfScenario(s, nil, 1), s
+	for job, more := search.Next(); more; job, more = search.Next() {
+		shown := slices.Contains(job.Scenario.Timing.Holds, needed)
+		if search.RecordShown(shown); shown {
+			smallest = job.Scenario
+		}
+	}
+	if left := smallest.Timing; len(left.Holds) != 1 || !left.Races || len(s.Timing.Holds) != 3 {
+		t.Errorf("%+v is left, and the original has %+v", left, s.Timing.Holds)
 	}
 }

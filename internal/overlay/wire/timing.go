@@ -1,6 +1,6 @@
 package wire
 
-// MostPlaces is how many Places a Timing has.
+// MostPlaces is how many Places a Timing has, and how many Holds.
 const MostPlaces = 32
 
 // Timing says how a process is disturbed. Times are nanoseconds.
@@ -16,6 +16,15 @@ type Timing struct {
 	RaceMean                 int64
 	// Places are slow, too. The first one without a Mean ends the list.
 	Places [MostPlaces]Place
+	// Holds only work during the search for data races. The first one without a Call ends the list.
+	Holds [MostPlaces]Hold
+}
+
+// Hold is an access to memory before which goroutines wait, to see whether another one accesses the same memory meanwhile.
+type Hold struct {
+	Call        uint64 // the return address of the call that announces the access
+	From, Until int64  // when a goroutine must get there, on the conductor's clock
+	For         int64
 }
 
 // Place is a part of the program in which every call that takes a lock, sends on a channel, or selects is slow.
@@ -57,6 +66,22 @@ const (
 	Renamed                       // the text is the old path and the new one
 	Goroutine                     // A: the Occasion; B: for how long it has waited; the text says for what
 	Removed                       // the text is the path
+	// Conflict is about two accesses to the same memory without a common lock. Stack has the earlier one and the later one. A: the time
+	// between them; B: the earlier one's Guard times 256, plus the later one's. A process writes these notes even if it isn't traced.
+	Conflict
+)
+
+// Guard is a set of facts about an access to memory, and the locks that its goroutine held.
+type Guard uint8
+
+// The facts.
+const (
+	Writes    Guard = 1 << iota
+	Locked          // it held a lock
+	Exclusive       // that wasn't a read lock
+	NearLock        // one of its locks is in the same object as the memory, or was taken just above in the code
+	Lasting         // the memory is a global variable, or has outlived a garbage collection
+	Main            // the goroutine is that of the function main
 )
 
 // Occasion is the reason why a process lists its goroutines.

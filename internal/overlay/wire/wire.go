@@ -46,6 +46,8 @@ type Start struct {
 	Disk bool
 	// Describe says that the program only lists the functions that have coverage counters.
 	Describe bool
+	// BusyLoops says that the process reports such a loop in its log.
+	BusyLoops bool
 	// Trace says that a guest writes Notes.
 	Trace     bool
 	FirstPort int64 // of those that the conductor chooses for itself

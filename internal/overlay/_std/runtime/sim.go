@@ -130,6 +130,7 @@ func simFirst() *g {
 		return nil
 	}
 	faketime += simRunNanos
+	simCountSwitch()
 	var gp *g
 	switch {
 	case sim.signalled != 0 && sig.note.key != 0:

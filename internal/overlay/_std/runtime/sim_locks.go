@@ -3,6 +3,12 @@ package runtime
 // During the search for data races, each goroutine knows which locks it holds. They are in racectx, which only Go's own race detector uses
 // otherwise. Each lock sets one of its lower 32 bits, and a lock that allows writes also sets one of the upper ones.
 
+import (
+	"internal/goarch"
+	"internal/wire"
+	"unsafe"
+)
+
 // simLocks lists the locks that goroutines hold or wait for, oldest first. The bits alone wouldn't do, because two locks can have the same
 // bit, and one goroutine can release the lock of another.
 var simLocks struct {
@@ -13,9 +19,12 @@ var simLocks struct {
 type simHeld struct {
 	lock, bits uintptr
 	by         guintptr
+	calls      [3]uintptr // that have led to the lock; the first ones may be within package sync
 }
 
 // SimHold notes that the goroutine takes a lock.
+//
+//go:noinline
 func SimHold(lock uintptr, exclusive bool) {
 	if simRaces.sharing == nil || SimOnStack(lock) { // a stack can move
 		return
@@ -27,7 +36,11 @@ func SimHold(lock uintptr, exclusive bool) {
 	if exclusive {
 		bits |= bits << 32
 	}
-	simLocks.held[simLocks.count] = simHeld{lock, bits, gp.guintptr()}
+	held := &simLocks.held[simLocks.count]
+	*held = simHeld{lock: lock, bits: bits, by: gp.guintptr()}
+	for i, frame := 0, unsafe.Pointer(getfp()); i < len(held.calls) && frame != nil; i, frame = i+1, *(*unsafe.Pointer)(frame) {
+		held.calls[i] = *(*uintptr)(add(frame, goarch.PtrSize))
+	}
 	simLocks.count++
 	gp.racectx |= bits
 }
@@ -58,4 +71,32 @@ func simForgetLock(i int) {
 			gp.racectx |= h.bits
 		}
 	}
+}
+
+// simNearbyBytes is how much code may be between a lock and an access that it is meant for.
+const simNearbyBytes = 1 << 10
+
+// simGuardOf says how the locks of a goroutine relate to its access to an address.
+func simGuardOf(gp *g, address, call uintptr) (guard wire.Guard) {
+	object := simObjectAt(address)
+	if object.lasting {
+		guard |= wire.Lasting
+	}
+	if gp.goid == simMainGoroutine {
+		guard |= wire.Main
+	}
+	if gp.racectx>>32 != 0 {
+		guard |= wire.Exclusive
+	}
+	for i := 0; gp.racectx != 0 && i < simLocks.count; i++ {
+		held := &simLocks.held[i]
+		if held.by.ptr() != gp {
+			continue
+		}
+		guard |= wire.Locked
+		if held.lock-object.address < object.size || min(call-held.calls[0], call-held.calls[1], call-held.calls[2]) < simNearbyBytes {
+			guard |= wire.NearLock
+		}
+	}
+	return guard
 }

@@ -13,8 +13,9 @@ import (
 var simRaces struct {
 	sharing  *simSharing   // nil = the process doesn't look for races
 	places   simPlaces     // of short pauses
-	waiting  [16]simAccess // of paused goroutines; a size of 0 = none
+	waiting  [64]simAccess // of paused goroutines; a size of 0 = none
 	waiters  int
+	used     int        // entries of waiting, up to the last one with an access
 	watched  uint64     // the simRegions of their accesses
 	reported [8]uintptr // the sums of the two places of each race
 	reports  int
@@ -22,10 +23,7 @@ var simRaces struct {
 	check func(memory unsafe.Pointer, size uintptr, write bool, call uintptr)
 }
 
-const (
-	simNotedBytes  = 64 // of a large access
-	simShownFrames = 8  // of each stack in a report
-)
+const simNotedBytes = 64 // of a large access
 
 type simAccess struct {
 	address, size uintptr
@@ -40,9 +38,13 @@ func SimLookForRaces() {
 	switch {
 	case SimStart.RaceOneIn == 0:
 		simRaces.sharing, maps.SimAccess = nil, nil
+		return
 	case simRaces.sharing == nil:
 		simRaces.sharing = simNewSharing()
 		simRaces.check, maps.SimAccess = simCheckAccess, simMapAccess
+	}
+	for i := range SimStart.Holds {
+		simRaces.sharing.calls.at(uintptr(SimStart.Holds[i].Call)).hasHold = true
 	}
 }
 
@@ -58,48 +60,63 @@ func simMapAccess(m unsafe.Pointer, write bool, call uintptr) { simAnnounce(m, 8
 
 // simAnnounce is called before an access to memory. call is the place in the code.
 func simAnnounce(memory unsafe.Pointer, size uintptr, write bool, call uintptr) {
-	if simRaces.sharing != nil {
+	if simRaces.sharing == nil {
+		return
+	}
+	if place := simRaces.sharing.calls.at(call); !place.dull() || place.hasHold || simRaces.watched&simRegions(uintptr(memory), size) != 0 {
 		simRaces.check(noescape(memory), size, write, call)
 	}
 }
 
 func simCheckAccess(memory unsafe.Pointer, size uintptr, write bool, call uintptr) {
 	gp, address, races := getg(), uintptr(memory), &simRaces
-	watched := races.watched&simRegions(address, size) != 0
-	if !watched && races.sharing.calls.at(call).dull() {
-		return
-	}
 	counter := firstmoduledata.covctrs <= address && address < firstmoduledata.ecovctrs // the compiler only knows those of a package's own code
 	if counter || address < minLegalPointer || SimOnStack(address) || gp != gp.m.curg || gp.m.locks != 0 {
 		return
 	}
-	for i := 0; watched && i < len(races.waiting); i++ {
+	for i := range races.used {
 		if other := &races.waiting[i]; address < other.address+other.size && other.address < address+size && (write || other.write) {
 			simReportRace(simAccessOf(address, size, write, call), other)
 			return
 		}
 	}
-	nanos := simRacePause(gp, address, size, write, call)
-	if nanos == 0 {
-		return
+	place, nanos := races.sharing.calls.at(call), int64(0)
+	if place.hasHold && races.waiters < len(races.waiting) {
+		nanos = simHoldFor(address, call)
 	}
+	if nanos == 0 && !place.dull() {
+		nanos = simRacePause(gp, address, size, write, call)
+	}
+	if nanos != 0 {
+		simAwaitRival(nanos, address, size, write, call)
+		KeepAlive(memory) // or another object could get the address
+	}
+}
+
+// simAwaitRival pauses the goroutine before an access, which the accesses of all others are compared with meanwhile.
+func simAwaitRival(nanos int64, address, size uintptr, write bool, call uintptr) {
+	races := &simRaces
 	own := &races.waiting[0]
 	for i := 1; own.size != 0; i++ {
 		own = &races.waiting[i]
 	}
 	*own = simAccessOf(address, size, write, call)
-	races.waiters++
-	races.watched |= simRegions(address, size)
+	simCountWaiters()
 	timeSleep(nanos)
 	*own = simAccess{}
-	races.waiters--
-	races.watched = 0
+	simCountWaiters()
+}
+
+// simCountWaiters updates the fields of simRaces that sum up the paused goroutines.
+func simCountWaiters() {
+	races := &simRaces
+	races.waiters, races.used, races.watched = 0, 0, 0
 	for i := range races.waiting {
 		if other := &races.waiting[i]; other.size != 0 {
+			races.waiters, races.used = races.waiters+1, i+1
 			races.watched |= simRegions(other.address, other.size)
 		}
 	}
-	KeepAlive(memory) // or another object could get the address
 }
 
 // simRegions returns a set of bits for a piece of memory. Two pieces that overlap have a bit in common.
@@ -147,39 +164,12 @@ func simReportRace(this simAccess, other *simAccess) {
 	races.reported[races.reports] = places
 	races.reports++
 	paused := *other
-	report := "==================\nWARNING: DATA RACE\n" + this.describe("Read", "Write") + "\n" +
-		paused.describe("Previous read", "Previous write") + "==================\n"
-	write1(2, unsafe.Pointer(unsafe.StringData(report)), int32(len(report)))
+	simWarn("DATA RACE\n" + this.describe("Read", "Write") + "\n" + paused.describe("Previous read", "Previous write"))
 }
 
 func (a *simAccess) describe(read, write string) string {
-	var digits [20]byte
-	text := read
 	if a.write {
-		text = write
+		return write + " by " + simDescribeStack(a.goroutine, a.stack[:])
 	}
-	text += " by goroutine " + string(itoa(digits[:], a.goroutine)) + ":\n"
-	depth := 0
-	for depth < len(a.stack) && a.stack[depth] != 0 {
-		depth++
-	}
-	frames := CallersFrames(append([]uintptr(nil), a.stack[:depth]...))
-	for more, shown := true, 0; more && shown < simShownFrames; {
-		var f Frame
-		if f, more = frames.Next(); !simIsDetector(f.Function) && f.Function != "runtime.goexit" {
-			shown++
-			text += "  " + f.Function + "()\n      " + f.File + ":" + string(itoa(digits[:], uint64(f.Line))) + "\n"
-		}
-	}
-	return text
-}
-
-// simIsDetector reports whether a function only passes an announcement on.
-func simIsDetector(function string) bool {
-	for _, prefix := range [...]string{"runtime.sim", "runtime.msan", "internal/runtime/maps.sim"} {
-		if len(function) >= len(prefix) && function[:len(prefix)] == prefix {
-			return true
-		}
-	}
-	return false
+	return read + " by " + simDescribeStack(a.goroutine, a.stack[:])
 }

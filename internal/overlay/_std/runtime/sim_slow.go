@@ -35,11 +35,14 @@ type simPlace struct {
 //
 //go:noinline
 func SimPlace() {
-	if SimStart.SlowOneIn == 0 && SimStart.Places[0].Mean == 0 {
+	if SimStart.SlowOneIn == 0 && SimStart.Places[0].Mean == 0 && !simBusy.due {
 		return
 	}
 	frame := *(*unsafe.Pointer)(unsafe.Pointer(getfp()))
 	call := *(*uintptr)(add(frame, goarch.PtrSize))
+	if simBusy.due {
+		simReportBusyLoop(call)
+	}
 	outer := uintptr(0)
 	if frame = *(*unsafe.Pointer)(frame); frame != nil {
 		outer = *(*uintptr)(add(frame, goarch.PtrSize))

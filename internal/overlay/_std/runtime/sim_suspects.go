@@ -13,6 +13,7 @@ type simCall struct {
 	passed     uint32 // the tick of the last access that was noted
 	noted      uint8  // accesses in the round of that tick
 	conflicted bool
+	hasHold    bool  // one of SimStart.Holds may be here
 	suspicion  uint8 // the chance of a long pause, in parts of simCertain
 	pauses     uint8 // long ones so far; every second one halves that chance
 }

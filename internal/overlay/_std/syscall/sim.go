@@ -44,6 +44,7 @@ func simFilter(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno)
 			c.pointers[i] = unsafe.Pointer(c.numbers[i])
 		}
 	}
+	runtime.SimCountCall()
 	result, err := c.answer()
 	if err != 0 {
 		return ^uintptr(0), 0, err

@@ -1,0 +1,54 @@
+package lists
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// keptPuts is how many of each member's last puts are kept. The very last ones may not have returned when a backup begins.
+const keptPuts = 64
+
+// acknowledged has the last puts of one member.
+type acknowledged struct {
+	puts  [keptPuts]*history.Op
+	count int
+}
+
+func (l *lists) notePut(op *history.Op) {
+	a := l.acknowledged[op.Node]
+	if a == nil {
+		a = &acknowledged{}
+		l.acknowledged[op.Node] = a
+	}
+	a.puts[a.count%keptPuts] = op
+	a.count++
+}
+
+// judgeBackup checks that a backup can be read, and has the puts that its member had acknowledged. It may lack those of other members,
+// because a member takes it without asking them. Other stores have other formats.
+func (l *lists) judgeBackup(op *history.Op) {
+	backup, examined := op.Backup()
+	damaging := func(f history.Fault) bool { return f.Start <= op.Return && f.MayDamage(op.Node) }
+	if !examined || l.History.Meta.Target != "etcd" || slices.ContainsFunc(l.History.Faults, damaging) {
+		return
+	}
+	if l.backups++; backup.Damage != "" {
+		l.Fail(verdict.OfOps("damaged-backup", op.ID), fmt.Sprintf("op %d got a backup from %s that can't be restored: %s", op.ID, op.Node, backup.Damage), []history.Op{*op})
+		return
+	}
+	if l.acknowledged[op.Node] == nil || l.History.Meta.Front != "" { // a proxy may ask any member
+		return
+	}
+	for _, put := range l.acknowledged[op.Node].puts {
+		missing := put != nil && put.Return < op.Call && put.Result.Header.Revision > backup.Revision
+		if missing && !l.during(put.Call, op.Return, history.Kills, history.Replaces, history.ResetsTerms) { // a new process may still be catching up
+			why := fmt.Sprintf("op %d got a backup of revision %d from %s, which had already acknowledged op %d with revision %d",
+				op.ID, backup.Revision, op.Node, put.ID, put.Result.Header.Revision)
+			l.Fail(verdict.OfOps("stale-backup", op.ID, put.ID), why, []history.Op{*put, *op})
+			return
+		}
+	}
+}

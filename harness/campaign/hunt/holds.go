@@ -1,0 +1,147 @@
+package hunt
+
+import (
+	"cmp"
+	"encoding/json"
+	"math"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Chance rarely brings both sides of a data race into one pause. But a run that has both sides lists them as a conflict, even if they are
+// seconds apart. A hunt then repeats the run, and holds the earlier access until the later one is due. Most conflicts are in order for some
+// other reason than a lock, so it begins with those that look most like a forgotten one.
+
+const (
+	longestGap = 4 * time.Second // between the accesses of a conflict that is worth a hold
+	mostHolds  = 6               // in one run
+
+	// One scenario in holdOneIn has holds, or one in urgentOneIn while a suspect has urgentWorth. None has them for less than leastWorth.
+	holdOneIn, urgentOneIn  = 10, 4
+	urgentWorth, leastWorth = 8, 1.5
+)
+
+// suspects are the conflicts of one call's runs, with one entry for each order of two functions.
+type suspects struct {
+	all         []*suspect // in the order in which they were first seen
+	byFunctions map[[2]string]*suspect
+	runs        int // that had holds
+}
+
+type suspect struct {
+	simulation.Conflict
+	scenario *scenarios.Scenario // of the run with that conflict; nil = the run was repeated, and no other has had it since
+	tries    float64
+}
+
+// noteConflicts takes those of a run that has passed.
+func (h *Hunt) noteConflicts(r campaign.Result) {
+	if len(r.Scenario.Checks) > 0 { // a run with holds would get these checks, too, and fail them
+		return
+	}
+	var conflicts []simulation.Conflict
+	text, _ := os.ReadFile(h.opts.Store.fileOf(r.Summary.Meta.Run, simulation.ConflictsFile)) // only a search for races leaves one
+	if json.Unmarshal(text, &conflicts) == nil {
+		h.suspects.add(r.Scenario, conflicts)
+	}
+}
+
+func (ss *suspects) add(s *scenarios.Scenario, conflicts []simulation.Conflict) {
+	if ss.byFunctions == nil {
+		ss.byFunctions = map[[2]string]*suspect{}
+	}
+	for _, c := range conflicts {
+		functions := [2]string{c.Earlier.Function, c.Later.Function}
+		known := ss.byFunctions[functions]
+		if known == nil {
+			known = &suspect{}
+			ss.all, ss.byFunctions[functions] = append(ss.all, known), known
+		}
+		if gap(c) <= longestGap && (known.scenario == nil || promiseOf(c) > promiseOf(known.Conflict)) {
+			known.Conflict, known.scenario = c, s
+		}
+	}
+}
+
+// settle ends the tries for the two functions that the title of a finding names.
+func (ss *suspects) settle(title string) {
+	words := strings.Fields(title)
+	named := func(function string) bool {
+		function, _, _ = strings.Cut(path.Base(function), ".func") // a title leaves out the numbers of function literals
+		return slices.Contains(words, function)
+	}
+	for _, s := range ss.all {
+		if named(s.Earlier.Function) && named(s.Later.Function) {
+			s.tries = math.Inf(1)
+		}
+	}
+}
+
+func gap(c simulation.Conflict) time.Duration { return c.Later.At - c.Earlier.At }
+
+// promiseOf rates the chance that a hold turns a conflict into a race.
+func promiseOf(c simulation.Conflict) float64 {
+	promise := 1 / (1 + gap(c).Seconds())
+	if c.Earlier.NearLock || c.Later.NearLock {
+		promise *= 6
+	}
+	if c.Earlier.Exclusive { // the other goroutine may need that lock on its way
+		promise /= 2
+	}
+	if c.Earlier.Main { // it usually sets things up before other goroutines start
+		promise /= 4
+	}
+	return promise
+}
+
+// worth is highest for functions that come in both orders. Otherwise, the first one often only initializes the memory, or hands it over.
+func (ss *suspects) worth(s *suspect) float64 {
+	worth := promiseOf(s.Conflict) * math.Pow(.25, s.tries)
+	if ss.byFunctions[[2]string{s.Later.Function, s.Earlier.Function}] != nil {
+		worth *= 8
+	}
+	return worth
+}
+
+// repeat returns a scenario with holds, or nil if it isn't time for one after so many scenarios.
+func (ss *suspects) repeat(begun int) *scenarios.Scenario {
+	ranked := slices.DeleteFunc(slices.Clone(ss.all), func(s *suspect) bool { return s.scenario == nil || ss.worth(s) < leastWorth })
+	slices.SortStableFunc(ranked, func(a, b *suspect) int { return cmp.Compare(ss.worth(b), ss.worth(a)) })
+	if len(ranked) == 0 || ss.runs >= begun/urgentOneIn || ss.runs >= begun/holdOneIn && ss.worth(ranked[0]) < urgentWorth {
+		return nil
+	}
+	// The run stays the same up to its first hold. After that, it only resembles the earlier one, so further holds need some leeway.
+	const exact, leeway = 2 * time.Millisecond, 300 * time.Millisecond
+	first := ranked[0]
+	s := *first.scenario
+	s.Timing.Holds = []scenarios.Hold{holdOf(first.Conflict, exact)}
+	for _, other := range ranked[1:] {
+		if other.Earlier.Function == first.Earlier.Function || other.Later.Function == first.Later.Function {
+			other.tries += .5 // whatever orders one of them probably orders both
+		}
+		if other.scenario == first.scenario && other.Earlier.At > first.Later.At+2*leeway && len(s.Timing.Holds) < mostHolds {
+			s.Timing.Holds = append(s.Timing.Holds, holdOf(other.Conflict, leeway))
+			other.tries += .25
+		}
+	}
+	first.scenario = nil
+	first.tries++
+	ss.runs++
+	return &s
+}
+
+// holdOf returns a hold of a conflict's earlier access. It lasts well beyond the later one, which the hold itself may delay.
+func holdOf(c simulation.Conflict, leeway time.Duration) scenarios.Hold {
+	return scenarios.Hold{
+		Access: c.Earlier.Access, Member: c.Member,
+		From: max(0, c.Earlier.At-leeway).Round(time.Millisecond), Until: (c.Later.At + leeway).Round(time.Millisecond),
+		Pause: (gap(c)*3/2 + 500*time.Millisecond).Round(10 * time.Millisecond),
+	}
+}
