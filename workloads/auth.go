@@ -204,11 +204,14 @@ func (g *guest) span(kind history.Kind, place int) history.Request {
 	return req
 }
 
-// txn writes one key and usually reads another, possibly in a nested transaction. Both are in conditions: otherwise, members before 3.7 disagree about
-// whether the transaction is permitted (etcd issue 18667), which is the operation "divide".
+// txn puts or deletes one key and usually reads another, possibly in a nested transaction. Both are in conditions: otherwise, members before 3.7
+// disagree about whether the transaction is permitted (etcd issue 18667), which is the operation "divide".
 func (g *guest) txn(key, other string) history.Request {
 	txn := history.Request{Kind: history.Txn, If: []history.Compare{{Key: key, Target: "version", Op: ">", Number: 0}},
 		Then: []history.Request{put(key, g.values.next())}, Else: []history.Request{get(key)}}
+	if g.rng.IntN(4) == 0 {
+		txn.Then[0] = history.Request{Kind: history.Delete, Key: key}
+	}
 	if other != key {
 		txn.If = append(txn.If, history.Compare{Key: other, Target: "version", Op: ">", Number: -1})
 		txn.Then, txn.Else = append(txn.Then, get(other)), append(txn.Else, get(other))
@@ -220,6 +223,8 @@ func (g *guest) txn(key, other string) history.Request {
 		return history.Request{Kind: history.Txn, Then: txn.Then[:1]}
 	case 2: // only the conditions need the right to read
 		txn.Then, txn.Else = txn.Then[:1], nil
+	case 3:
+		txn.Then, txn.Else = txn.Else, txn.Then
 	}
 	return txn
 }

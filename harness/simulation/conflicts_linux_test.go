@@ -21,8 +21,10 @@ import (
 func TestDataRacesWithHolds(t *testing.T) {
 	server := program{path: buildForTest(t, recipe{folder: ".", pkg: "./testdata/holds", flags: []string{"-gcflags=" + announceAccesses}})}
 	new(toolchain).link(&server)
-	if got := runWithHolds(t, server, "locked"); len(got.conflicts) > 0 || got.race != "" {
-		t.Errorf("with a common lock: %+v", got)
+	for _, way := range []string{"locked", "neighbors"} {
+		if got := runWithHolds(t, server, way); len(got.conflicts) > 0 || got.race != "" {
+			t.Errorf("%s: want neither a conflict nor a race, got %+v", way, got)
+		}
 	}
 	for way, want := range map[string]string{"racy": "data race between main.(*store).add and main.(*store).room", "ordered": ""} {
 		first := runWithHolds(t, server, way)

@@ -40,9 +40,9 @@ var edits = append([]edit{
 	{"runtime/proc.go", "runqget", "simShuffle(pp)"},
 	{"runtime/chan.go", "chansend1", "SimPlace()"},
 	{"runtime/select.go", "selectgo", "SimPlace()"},
-	{"sync/mutex.go", "Mutex.Lock", "simPlace(); m.simHold(true)"},
+	{"sync/mutex.go", "Mutex.Lock", "simPlace(); defer m.simHold(true)"},
 	{"sync/rwmutex.go", "RWMutex.Lock", "simPlace()"},
-	{"sync/rwmutex.go", "RWMutex.RLock", "simPlace(); rw.w.simHold(false)"},
+	{"sync/rwmutex.go", "RWMutex.RLock", "simPlace(); defer rw.w.simHold(false)"},
 
 	// The search for data races learns which locks a goroutine holds, and which memory it is about to access. The compiler's flag -msan
 	// has a package call these three functions.

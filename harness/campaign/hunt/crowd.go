@@ -53,10 +53,6 @@ func (sp *Space) rareActivities(d dice, s *scenarios.Scenario, behind nemesis.St
 			p.then(step)
 		}
 	}
-	if sp.has("quota") && d.chance(.25) { // it comes last, because its healing needs all members
-		p.at += 2 * election
-		p.then(nemesis.Step{Fault: "quota", For: time.Second})
-	}
 	return p.steps
 }
 

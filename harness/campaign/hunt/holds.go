@@ -24,7 +24,7 @@ const (
 	mostHolds  = 6               // in one run
 
 	// One scenario in holdOneIn has holds, or one in urgentOneIn while a suspect has urgentWorth. None has them for less than leastWorth.
-	holdOneIn, urgentOneIn  = 10, 4
+	holdOneIn, urgentOneIn  = 12, 5
 	urgentWorth, leastWorth = 8, 1.5
 )
 
@@ -96,7 +96,7 @@ func promiseOf(c simulation.Conflict) float64 {
 		promise /= 2
 	}
 	if c.Earlier.Main { // it usually sets things up before other goroutines start
-		promise /= 4
+		promise /= 5
 	}
 	return promise
 }

@@ -21,7 +21,7 @@ var lives = []struct {
 	share, weight float64
 	change        func(sp *Space, d dice, s *scenarios.Scenario, election time.Duration)
 }{
-	{.04, 1, (*Space).outage},
+	{.04, 3, (*Space).outage},
 	{.06, 2, (*Space).catchUp},
 	{.03, 1, (*Space).duringElection},
 	{.05, 3, (*Space).quietPowerLoss},
@@ -42,6 +42,7 @@ var lives = []struct {
 	{.01, 1, (*Space).restored},
 	{.01, 1, (*Space).rest},
 	{.01, 1, (*Space).largeValues},
+	{.02, 1, (*Space).manyRequests},
 }
 
 // A life is known by its place in that list. These two numbers stand for none, and for one that is drawn by the shares.
@@ -243,6 +244,30 @@ func (sp *Space) oneRequest(d dice, s *scenarios.Scenario, election time.Duratio
 	l.Mixes = []scenarios.MixChange{{T: from, Mix: map[string]int{only: 1}}, {T: step.At + tempo/2, Mix: l.Mix}}
 	schedule(s, step)
 }
+
+// manyRequests sends a single member every operation of one workload, many times over. Most wrong answers need a rare combination of requests
+// rather than a cluster, and a single member answers several times as many in the same CPU time.
+func (sp *Space) manyRequests(d dice, s *scenarios.Scenario, election time.Duration) {
+	var weighted []workloads.Workload
+	for _, w := range sp.Workloads {
+		if !w.Closed { // there are combinations for each pair of operations
+			weighted = append(weighted, slices.Repeat([]workloads.Workload{w}, len(w.Params.Mix)*len(w.Params.Mix))...)
+		}
+	}
+	step, possible := sp.restart(d, 3*history.Tempo(election))
+	if !possible || len(weighted) == 0 || sp.Nodes > 1 {
+		return
+	}
+	if s.Target.Nodes = 1; sp.Etcd {
+		s.Target.SnapshotCount = 100
+	}
+	schedule(s, step)
+	l := &s.Load
+	sendEverything(d, l, oneOf(d, weighted...))
+	l.Rate, l.Clients, l.Timeout = units.Rate(int(manyOperations/l.Duration.Seconds())), units.Count{N: 12}, time.Second
+}
+
+const manyOperations = 2000
 
 // rest has minutes without requests, in which a store's long timers run out. A restart may come right after them.
 func (sp *Space) rest(d dice, s *scenarios.Scenario, election time.Duration) {

@@ -78,6 +78,9 @@ func partsOf(s *scenarios.Scenario, life int) map[string]float64 {
 	for _, name := range s.Load.Workloads {
 		add(2, "workload", name, s.Timing.Races)
 	}
+	if l := s.Load; s.Target.Nodes == 1 && len(l.Workloads) == 1 && work(l, 1) > manyOperations/2 {
+		parts["many requests of "+l.Workloads[0]] = float64(len(l.Mix)*len(l.Mix)) / 2
+	}
 	for operation := range s.Load.Mix {
 		add(1, "operation", operation)
 	}

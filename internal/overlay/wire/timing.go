@@ -76,12 +76,11 @@ type Guard uint8
 
 // The facts.
 const (
-	Writes    Guard = 1 << iota
-	Locked          // it held a lock
-	Exclusive       // that wasn't a read lock
-	NearLock        // one of its locks is in the same object as the memory, or was taken just above in the code
-	Lasting         // the memory is a global variable, or has outlived a garbage collection
-	Main            // the goroutine is that of the function main
+	Locked    Guard = 1 << iota // it held a lock
+	Exclusive                   // that wasn't a read lock
+	NearLock                    // one of its locks is in the same object as the memory, or was taken just above in the code
+	Lasting                     // the memory is a global variable, or has outlived a garbage collection
+	Main                        // the goroutine is that of the function main
 )
 
 // Occasion is the reason why a process lists its goroutines.

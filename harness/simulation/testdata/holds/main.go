@@ -1,5 +1,5 @@
 // Command holds conducts one guest, which reads a value without its lock, and writes it two seconds later. The argument "ordered" has the
-// writer wait for the reader, and "locked" has the reader take the lock.
+// writer wait for the reader, "locked" has the reader take the lock, and "neighbors" has it use another field.
 package main
 
 import (
@@ -16,11 +16,11 @@ import (
 
 type store struct {
 	mu           sync.Mutex
-	limit, count int
+	limit, count int32 // in one word
 }
 
 //go:noinline
-func (s *store) room() int { return s.limit - s.count }
+func (s *store) room() int32 { return s.limit - s.count }
 
 //go:noinline
 func (s *store) add() {
@@ -35,9 +35,17 @@ func share(way string) {
 	var all sync.WaitGroup
 	all.Go(func() {
 		time.Sleep(time.Second)
+		if way == "neighbors" {
+			s.limit++
+			return
+		}
 		if way == "locked" {
 			s.mu.Lock()
 			defer s.mu.Unlock()
+			for range 1000 { // so many waiters must not make the process forget who has the lock
+				all.Go(s.add)
+			}
+			time.Sleep(time.Second)
 		}
 		s.room()
 		close(read)

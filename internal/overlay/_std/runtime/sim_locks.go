@@ -9,7 +9,7 @@ import (
 	"unsafe"
 )
 
-// simLocks lists the locks that goroutines hold or wait for, oldest first. The bits alone wouldn't do, because two locks can have the same
+// simLocks lists the locks that goroutines hold, oldest first. The bits alone wouldn't do, because two locks can have the same
 // bit, and one goroutine can release the lock of another.
 var simLocks struct {
 	held  [256]simHeld
@@ -19,10 +19,10 @@ var simLocks struct {
 type simHeld struct {
 	lock, bits uintptr
 	by         guintptr
-	calls      [3]uintptr // that have led to the lock; the first ones may be within package sync
+	calls      [4]uintptr // that have led to the lock; at least the first two are within package sync
 }
 
-// SimHold notes that the goroutine takes a lock.
+// SimHold notes that the goroutine has taken a lock. Those that wait for one aren't listed, because there can be thousands.
 //
 //go:noinline
 func SimHold(lock uintptr, exclusive bool) {
@@ -94,7 +94,7 @@ func simGuardOf(gp *g, address, call uintptr) (guard wire.Guard) {
 			continue
 		}
 		guard |= wire.Locked
-		if held.lock-object.address < object.size || min(call-held.calls[0], call-held.calls[1], call-held.calls[2]) < simNearbyBytes {
+		if held.lock-object.address < object.size || min(call-held.calls[2], call-held.calls[3]) < simNearbyBytes {
 			guard |= wire.NearLock
 		}
 	}

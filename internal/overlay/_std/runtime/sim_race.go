@@ -134,7 +134,8 @@ func simRacePause(gp *g, address, size uintptr, write bool, call uintptr) int64 
 	place := races.sharing.calls.at(call)
 	unused := place.pass()
 	for word := address &^ 7; word < address+min(size, simNotedBytes); word += 8 {
-		if w := races.sharing.note(gp, word, write, call); w != nil {
+		from, to := max(address, word)-word, min(address+size-word, 8)
+		if w := races.sharing.note(gp, word, uint8(1<<to-1<<from), write, call); w != nil {
 			inUse, unguarded = true, unguarded || w.unguarded && uint64(w.handovers) >= SimStart.RaceHandovers
 		}
 	}

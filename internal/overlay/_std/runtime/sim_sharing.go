@@ -40,6 +40,7 @@ type simUse struct {
 	goroutine uint16
 	tick      uint16
 	guard     wire.Guard
+	bytes     uint8 // a bit for each byte of the word that it touched
 }
 
 func simNewSharing() *simSharing {
@@ -49,10 +50,10 @@ func simNewSharing() *simSharing {
 }
 
 // note records an access to a word, and returns the word, or nil if it isn't in use yet.
-func (s *simSharing) note(gp *g, address uintptr, write bool, call uintptr) *simWord {
+func (s *simSharing) note(gp *g, address uintptr, bytes uint8, write bool, call uintptr) *simWord {
 	w := &s.words[address>>3&(1<<simWordBits-1)]
 	tag := uint32(address>>(3+simWordBits)) + 1
-	use := simUse{call: uint32(call), locks: uint32(gp.racectx), goroutine: uint16(gp.goid), tick: uint16(faketime >> simTickBits)}
+	use := simUse{call: uint32(call), locks: uint32(gp.racectx), goroutine: uint16(gp.goid), tick: uint16(faketime >> simTickBits), bytes: bytes}
 	switch {
 	case w.tag != tag:
 		// A new object is less likely to matter than a lasting one, and its first access is usually its initialization.
@@ -70,7 +71,6 @@ func (s *simSharing) note(gp *g, address uintptr, write bool, call uintptr) *sim
 	}
 	w.inUse, use.guard = true, simGuardOf(gp, address, call)
 	if write {
-		use.guard |= wire.Writes
 		s.compare(w, use, w.read)
 		s.compare(w, use, w.write)
 		w.write = use
@@ -99,7 +99,8 @@ func (u simUse) mayReplace(earlier simUse) bool {
 
 // compare notes a conflict between two accesses, of which one is a write, if they come from different goroutines without a common lock.
 func (s *simSharing) compare(w *simWord, this, earlier simUse) {
-	if earlier.call == 0 || earlier.goroutine == this.goroutine || earlier.locks&this.locks != 0 && (earlier.guard|this.guard)&wire.Exclusive != 0 {
+	locked := earlier.locks&this.locks != 0 && (earlier.guard|this.guard)&wire.Exclusive != 0
+	if locked || earlier.bytes&this.bytes == 0 || earlier.goroutine == this.goroutine {
 		return
 	}
 	w.unguarded = true
