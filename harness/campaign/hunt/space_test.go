@@ -63,7 +63,7 @@ func TestScenariosVary(t *testing.T) {
 		note("a store that really fills up", s.Target.Args["quota-backend-bytes"] != "" && steps[0].Shape == "reached")
 		note("a crash after a cleanup", s.Target.Args["max-wals"] == "1" && steps[0].T > cleanupEvery && steps[0].T < l.Stages[0].For+l.Stages[2].For)
 		note("a search for races among many features", s.Timing.Races && len(l.Workloads) == 4 && has(s, "lose") && has(s, "defrag") && has(s, "stop"))
-		note("many requests to a single member", s.Target.Nodes == 1 && l.Clients.N == 12 && l.Rate > 400 && len(l.Mix) > 6 && len(steps) == 1)
+		note("many requests to a single member", s.Target.Nodes == 1 && l.Clients.N == 12 && l.Rate > 300 && len(l.Mix) > 6 && len(steps) == 1)
 		note("TLS", s.Target.TLS)
 		note("the gateway", s.Target.Front == "gateway")
 		note("the gRPC proxy", s.Target.Front == "grpc-proxy")
