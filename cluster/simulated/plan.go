@@ -47,7 +47,7 @@ type Disturbances struct {
 	Holds [wire.MostPlaces]Hold
 }
 
-// Hold is one in one program.
+// Hold is an access in one program, before which goroutines wait.
 type Hold struct {
 	Program [32]byte // as in SlowPlace
 	Member  [8]byte  // only zeros = any

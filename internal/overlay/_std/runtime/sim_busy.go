@@ -17,7 +17,7 @@ var simBusy struct {
 	second          int64
 	switches, calls int  // in that second
 	seconds         int  // that were busy, right before it
-	due             bool // a report is
+	due             bool // the loop must be reported
 }
 
 // SimCountCall counts a system call of the program.
