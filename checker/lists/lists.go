@@ -53,11 +53,14 @@ func (l *lists) Step(_ context.Context, w *check.Window) {
 
 func (l *lists) Result(context.Context, *check.Window) verdict.Result {
 	l.judgeChanges()
-	passed := verdict.Count(l.count, "list") + " of members and alarms, all consistent with the faults"
-	if l.backups > 0 {
-		passed += "; " + verdict.Count(l.backups, "complete backup")
+	var passed []string
+	if l.count > 0 {
+		passed = append(passed, verdict.Count(l.count, "list")+" of members and alarms, all consistent with the faults")
 	}
-	return l.Done(l.count+l.backups, passed, "no list of members or alarms was asked for")
+	if l.backups > 0 {
+		passed = append(passed, verdict.Count(l.backups, "complete backup"))
+	}
+	return l.Done(l.count+l.backups, strings.Join(passed, "; "), "no list of members or alarms was asked for")
 }
 
 // judgeChanges reports the wrong answers that faults got to their changes of the members.
