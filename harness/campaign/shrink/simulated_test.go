@@ -83,8 +83,8 @@ func TestTheSearchForRacesOnlyStaysIfItMatters(t *testing.T) {
 }
 
 func TestOnlyTheHoldThatMattersStays(t *testing.T) {
-	s, needed := scenarios.Default(), scenarios.Hold{Member: "n2"}
-	s.Timing.Races, s.Timing.Holds = true, []scenarios.Hold{{Member: "n1"}, needed, {Member: "n3"}}
+	s, needed := scenarios.Default(), scenarios.Hold{Member: "n2", Pause: time.Second}
+	s.Timing.Races, s.Timing.Holds = true, []scenarios.Hold{{Member: "n1", Pause: time.Second}, needed, {Member: "n3", Pause: time.Second}}
 	search, smallest := NewOfScenario(s, nil, 1), s
 	for job, more := search.Next(); more; job, more = search.Next() {
 		shown := slices.Contains(job.Scenario.Timing.Holds, needed)
