@@ -1,7 +1,6 @@
 package simulation
 
 import (
-	"maps"
 	"math"
 	"slices"
 	"sync"
@@ -89,10 +88,7 @@ func (p *prepared) planHolds(asked []scenarios.Hold) error {
 	var all []simulated.Hold
 	for _, h := range asked {
 		before := len(all)
-		for _, name := range slices.Sorted(maps.Keys(p.programs)) {
-			if name == harnessName {
-				continue
-			}
+		for _, name := range p.guests() {
 			known, err := p.programs[name].accesses()
 			if err != nil {
 				return err

@@ -41,10 +41,7 @@ func (p *prepared) translate(to *simulated.Disturbances, d scenarios.Disturbance
 	var all []simulated.SlowPlace
 	for _, asked := range d.Slow {
 		found, exact := len(all), false
-		for _, name := range slices.Sorted(maps.Keys(p.programs)) {
-			if name == harnessName {
-				continue
-			}
+		for _, name := range p.guests() {
 			table, err := p.programs[name].symbols()
 			if err != nil {
 				return err
@@ -71,6 +68,11 @@ func (p *prepared) translate(to *simulated.Disturbances, d scenarios.Disturbance
 	}
 	copy(to.Slow[:], all)
 	return nil
+}
+
+// guests returns the sorted names of the programs in which goroutines can pause, which are all but the harness.
+func (p *prepared) guests() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.programs)), func(name string) bool { return name == harnessName })
 }
 
 func (p *prepared) warn(format string, args ...any) {
