@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // goCaches lets the script's go command use this machine's module proxy and caches. Built releases stay in the script's folder.
@@ -34,8 +36,8 @@ func condition(name string) (bool, error) {
 	if name == "networks" {
 		return ownNetworks(context.Background())[0].State == fine, nil
 	}
-	if name == "simulations" { // they compile Go's standard library again
-		return os.Getenv("WHITEWATER_SIMULATIONS") != "", nil
+	if name == "slow" {
+		return tier.SlowRuns(), nil
 	}
 	if name == "fuse" {
 		f, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)

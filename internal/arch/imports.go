@@ -66,6 +66,7 @@ var layers = map[string][]string{
 	"internal/bisect":   {},
 	"internal/ddmin":    {"nemesis"},
 	"internal/output":   {},
+	"internal/tier":     {},
 	"cmd/whitewater": {"cluster", "history", "workloads", "nemesis", "checker", "reports", "scenarios", "store",
 		"harness", "internal", "serve", "examples", "cmd/whitewater", "."},
 
