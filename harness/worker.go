@@ -86,7 +86,7 @@ func (w *worker) leave(due time.Duration) {
 	}
 }
 
-// closedLoop sends the next operation when the last one has returned. take counts down a load's total.
+// closedLoop sends the next operation when the last one has returned. take counts down a load's total, of which the warm-up isn't a part.
 func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 	w.limits = &timeouts{parent: ctx, limit: w.run.plan.Timeout}
 	defer w.limits.close()
@@ -102,7 +102,7 @@ func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 			return
 		}
 		due := w.run.rec.Now()
-		if due >= w.run.loadEnd() || !take() {
+		if due >= w.run.loadEnd() || due >= w.run.loadStart && !take() {
 			return
 		}
 		w.load(due, &req)

@@ -93,6 +93,7 @@ type Meta struct {
 	Rate        float64 `json:"rate,omitempty"` // offered operations per second; 0 = closed loop
 	Open        bool    `json:"open_loop" text:"open"`
 	Clients     int     `json:"clients,omitempty"`
+	Total       int     `json:"total,omitempty"` // measured operations that were asked for; 0 = as many as fit into the time
 	Interrupted bool    `json:"interrupted,omitempty"`
 	// Client is the program that sent the load's operations; "" = Whitewater's own client. ClientFaults are its violations of
 	// the protocol, and ClientNotes what else is worth knowing of it, a sentence each.
@@ -131,6 +132,12 @@ type Meta struct {
 	Differences []string `json:"differences,omitempty"`
 	// Simulated says that the run was in simulated time, where nothing but the harness can reach the members.
 	Simulated bool `json:"simulated,omitempty"`
+	// Origin is "started" if Whitewater started the cluster, and "existing" if it was already running; "" = not known. Endpoints are the
+	// addresses of an existing cluster's members.
+	Origin    string   `json:"origin,omitempty"`
+	Endpoints []string `json:"endpoints,omitempty"`
+	// Sites say where members and clients were placed, and how far apart, a phrase each.
+	Sites []string `json:"sites,omitempty"`
 	// Untimed says that the history's source recorded an order of events and no times. Call and Return then keep that
 	// order and mean nothing else: they yield no latency, no rate and no duration.
 	Untimed bool `json:"untimed,omitempty"`

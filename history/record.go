@@ -92,6 +92,8 @@ type Fault struct {
 	Repeated bool `json:"repeated,omitempty"`
 	// Revived says that after its disk errors, each target has either served a write or been restarted.
 	Revived bool `json:"revived,omitempty"`
+	// HeldBack says that the load sent nothing to the targets during the fault.
+	HeldBack bool `json:"held_back,omitempty"`
 }
 
 // TimeToRecover is how long members have at least to catch up once all faults are healed, and then again to serve a read.

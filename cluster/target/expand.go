@@ -194,8 +194,8 @@ func (s *Store) Check() (problems []Problem) {
 			problems = append(problems, Problem{field, err.Error()})
 		}
 	}
-	if s.Nodes > mostNodes || s.Nodes > 0 && s.Nodes%2 == 0 {
-		say("nodes", fmt.Errorf("expected 1, 3, 5, 7, or 9 members, got %d", s.Nodes))
+	if s.Nodes > mostNodes {
+		say("nodes", fmt.Errorf("expected 1 to 9 members, got %d", s.Nodes))
 		return problems
 	}
 	trial := s.trial()
