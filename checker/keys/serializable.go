@@ -129,6 +129,9 @@ func (p *pastReads) neverBack(op *history.Op) {
 	if last == nil || rev == 0 || rev >= last.Result.Header.Revision {
 		return
 	}
+	if was, is := last.Result.Header.Member, op.Result.Header.Member; was != is && was != 0 && is != 0 && p.History.Meta.Detour != "" {
+		return // a load balancer has chosen another member
+	}
 	why := fmt.Sprintf("op %d (client %d at %s) read revision %d, and op %d, its last on that member, had read revision %d", op.ID, op.Process, op.Node,
 		rev, last.ID, last.Result.Header.Revision)
 	p.Fail(verdict.OfOps("went-back", op.ID, last.ID), why, []history.Op{*last, *op})
