@@ -77,7 +77,8 @@ type Load struct {
 	Stages       []Stage        // changes of the rate during the measured load
 	Arrival      string         // "poisson" or "constant"
 	Clients      units.Count
-	Conns        int // number of connections, spread over the members and shared by the clients; 0 = one per client
+	Conns        int  // number of connections, spread over the members and shared by the clients; 0 = one per client
+	TargetLeader bool // all clients connect to the member that leads when the load begins
 	Duration     time.Duration
 	Warmup       time.Duration
 	Total        int           // maximum number of operations; 0 = no limit
@@ -117,6 +118,8 @@ type Keys struct {
 	KeySpace   int // number of distinct keys in a benchmark
 	Sequential bool
 	Prefix     string // of existing keys, which a benchmark reads instead of writing its own
+	// Key is the only key that a benchmark reads, or with RangeEnd the start of the only range; "" = it reads its own keys.
+	Key, RangeEnd string
 }
 
 // Faults describes the faults during the load: random ones, and some at fixed times.

@@ -39,10 +39,10 @@ func runLine(s Snapshot, style Style) string {
 	if s.Stage != "load" {
 		return fmt.Sprintf("%s   %s ops", s.Stage, claims.Thousands(s.Ops))
 	}
-	share := 0.0
-	if s.Length > 0 {
-		share = min(1, max(0, float64(s.At)/float64(s.Length)))
+	if s.Length <= 0 { // the load ends after a number of operations
+		return fmt.Sprintf("%.0f s   %s ops", s.At.Truncate(time.Second).Seconds(), claims.Thousands(s.Ops))
 	}
+	share := min(1, max(0, float64(s.At)/float64(s.Length)))
 	return fmt.Sprintf("%.0f s / %.0f s  %s   %s ops", min(s.At, s.Length).Truncate(time.Second).Seconds(), s.Length.Seconds(), bar(share, style), claims.Thousands(s.Ops))
 }
 
