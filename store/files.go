@@ -114,28 +114,3 @@ func (r *Run) manifest() ([]byte, error) {
 	})
 	return b.Bytes(), err
 }
-
-// link points root/name and root/scenario/name at a run.
-func link(run, name string) error {
-	scenario := filepath.Dir(run)
-	id := filepath.Base(run)
-	return errors.Join(
-		replaceLink(filepath.Join(scenario, name), id),
-		replaceLink(filepath.Join(filepath.Dir(scenario), name), filepath.Join(filepath.Base(scenario), id)))
-}
-
-func replaceLink(path, target string) error {
-	if info, err := os.Lstat(path); err == nil && info.Mode()&fs.ModeSymlink == 0 {
-		return fmt.Errorf("%s exists and is not a link", path)
-	}
-	folder, err := os.MkdirTemp(filepath.Dir(path), ".partial-*") // others may be at it, too
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(folder)
-	partial := filepath.Join(folder, "link")
-	if err := os.Symlink(target, partial); err != nil {
-		return err
-	}
-	return os.Rename(partial, path)
-}

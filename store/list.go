@@ -38,25 +38,28 @@ func List(root string) ([]Entry, error) {
 		if !scenario.IsDir() {
 			continue
 		}
-		folder := filepath.Join(root, scenario.Name())
-		runs, err := os.ReadDir(folder)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue // pruned meanwhile
-		}
-		if err != nil {
+		runs, err := runsOf(filepath.Join(root, scenario.Name()))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // it may have just been pruned
 			return nil, fmt.Errorf("list runs: %w", err)
 		}
-		for _, run := range runs {
-			if !run.IsDir() {
-				continue
-			}
-			if e, ok := EntryOf(filepath.Join(folder, run.Name())); ok {
-				entries = append(entries, e)
-			}
-		}
+		entries = append(entries, runs...)
 	}
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.ID, a.ID), cmp.Compare(a.Scenario, b.Scenario)) })
 	return entries, nil
+}
+
+// runsOf returns the runs in a scenario's folder, the oldest first.
+func runsOf(folder string) (entries []Entry, err error) {
+	runs, err := os.ReadDir(folder)
+	for _, run := range runs {
+		if !run.IsDir() {
+			continue
+		}
+		if e, ok := EntryOf(filepath.Join(folder, run.Name())); ok {
+			entries = append(entries, e)
+		}
+	}
+	return entries, err
 }
 
 // EntryOf is the entry of the run in a folder; false if its name is no run's.
@@ -109,30 +112,16 @@ func Prune(root string, keep Keep, now time.Time) ([]Entry, error) {
 	}
 	var removed []Entry
 	for _, e := range Surplus(entries, keep, now) {
-		if err := os.RemoveAll(e.Path); err != nil {
+		scenario := filepath.Dir(e.Path)
+		if err := errors.Join(restoreLinks(root), restoreLinks(scenario), os.RemoveAll(e.Path)); err != nil {
 			return removed, fmt.Errorf("remove run %s: %w", e.ID, err)
 		}
 		removed = append(removed, e)
-		scenario := filepath.Dir(e.Path)
 		dropDangling(scenario)
 		os.Remove(scenario) // only if it is empty
 	}
 	dropDangling(root)
 	return removed, nil
-}
-
-// dropDangling removes links to runs that are gone.
-func dropDangling(folder string) {
-	for _, name := range []string{"latest", "current"} {
-		path := filepath.Join(folder, name)
-		info, err := os.Lstat(path)
-		if err != nil || info.Mode()&fs.ModeSymlink == 0 {
-			continue
-		}
-		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-			os.Remove(path)
-		}
-	}
 }
 
 // Size is the number of bytes in the files of a folder.

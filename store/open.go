@@ -2,11 +2,13 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"unsafe"
@@ -28,7 +30,10 @@ func Open(root, ref string) (*Run, error) {
 			return r, err
 		}
 	}
-	if ref == "latest" { // no run has finished yet
+	if r := insteadOfLink(filepath.Join(root, ref)); r != nil {
+		return r, nil
+	}
+	if ref == "latest" { // the error says that there are no runs
 		return nth(root, 1)
 	}
 	return byID(root, ref)
@@ -54,7 +59,7 @@ func count(runs int) string {
 
 // openPath is the run at a path; nil if nothing is there.
 func openPath(path string) (*Run, error) {
-	path, err := filepath.EvalSymlinks(path)
+	path, err := filepath.EvalSymlinks(cmp.Or(standsFor(path), path))
 	if err != nil {
 		return nil, nil // nothing there: it may be an ID
 	}
@@ -65,15 +70,18 @@ func openPath(path string) (*Run, error) {
 	if !info.IsDir() {
 		return &Run{path: filepath.Dir(path), id: filepath.Base(path), bare: path}, nil
 	}
-	for _, name := range []string{HistoryFile, plainHistory, ManifestFile, OwnedFile} {
-		if _, err := os.Stat(filepath.Join(path, name)); err == nil {
-			return &Run{path: path, id: filepath.Base(path)}, nil
-		}
-	}
-	if idForm.MatchString(filepath.Base(path)) {
+	if hasRunFiles(path) || idForm.MatchString(filepath.Base(path)) {
 		return &Run{path: path, id: filepath.Base(path)}, nil
 	}
 	return nil, fmt.Errorf("%s is not a run: it has no %s", path, HistoryFile)
+}
+
+// hasRunFiles reports whether a folder has any of the files by which a run is recognized.
+func hasRunFiles(folder string) bool {
+	return slices.ContainsFunc([]string{HistoryFile, plainHistory, ManifestFile, OwnedFile}, func(name string) bool {
+		_, err := os.Stat(filepath.Join(folder, name))
+		return err == nil
+	})
 }
 
 func byID(root, ref string) (*Run, error) {
