@@ -3,6 +3,7 @@ package ci
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -44,9 +45,14 @@ func violations(s *summary.Summary) (lines []string) {
 
 func missed(s *summary.Summary) (lines []string) {
 	for _, c := range s.Claims {
-		if c.Verdict == claims.Missed {
-			lines = append(lines, claimAnnotation(c, "claim missed"))
+		if c.Verdict != claims.Missed {
+			continue
 		}
+		line := claimAnnotation(c, "claim missed")
+		if slices.Contains(s.Allowed, "claim") {
+			line = strings.Replace(line, "::error", "::warning", 1)
+		}
+		lines = append(lines, line)
 	}
 	return lines
 }

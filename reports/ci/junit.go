@@ -4,84 +4,26 @@ package ci
 
 import (
 	"cmp"
-	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/internal/junit"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-type suites struct {
-	XMLName  xml.Name `xml:"testsuites"`
-	Tests    int      `xml:"tests,attr"`
-	Failures int      `xml:"failures,attr"`
-	Errors   int      `xml:"errors,attr"`
-	Skipped  int      `xml:"skipped,attr"`
-	Suites   []suite  `xml:"testsuite"`
-}
-
-type suite struct {
-	Name       string     `xml:"name,attr"`
-	Tests      int        `xml:"tests,attr"`
-	Failures   int        `xml:"failures,attr"`
-	Errors     int        `xml:"errors,attr"`
-	Skipped    int        `xml:"skipped,attr"`
-	Time       string     `xml:"time,attr"`
-	Timestamp  string     `xml:"timestamp,attr,omitempty"`
-	Properties []property `xml:"properties>property"`
-	Cases      []testCase `xml:"testcase"`
-}
-
-type property struct {
-	Name  string `xml:"name,attr"`
-	Value string `xml:"value,attr"`
-}
-
-type testCase struct {
-	Class   string  `xml:"classname,attr"`
-	Name    string  `xml:"name,attr"`
-	Time    string  `xml:"time,attr"`
-	File    string  `xml:"file,attr,omitempty"`
-	Failure *outlet `xml:"failure"`
-	Error   *outlet `xml:"error"`
-	Skipped *outlet `xml:"skipped"`
-}
-
-type outlet struct {
-	Type    string `xml:"type,attr,omitempty"`
-	Message string `xml:"message,attr"`
-	Text    string `xml:",chardata"`
-}
-
-// WriteJUnit writes runs as JUnit XML: a suite for each run, a case for each check and claim. No two cases of a file have
-// the same class and name: GitLab shows only the first of those that do, and may hide a failure.
+// WriteJUnit writes runs as JUnit XML: a suite for each run, a case for each check and claim. A suite has a failure or an error if, and only
+// if, its run's exit code isn't 0. No two cases of a file have the same class and name.
 func WriteJUnit(w io.Writer, runs ...*summary.Summary) error {
-	all, taken := suites{}, map[[2]string]int{}
+	var suites []junit.Suite
 	for _, s := range runs {
-		one := junitSuite(s, names(s, len(runs) > 1 || s.Variant != ""))
-		for i := range one.Cases {
-			c := &one.Cases[i]
-			key := [2]string{c.Class, c.Name}
-			if taken[key]++; taken[key] > 1 {
-				c.Name += fmt.Sprintf(" (%d)", taken[key])
-			}
-		}
-		all.Suites = append(all.Suites, one)
-		all.Tests += one.Tests
-		all.Failures += one.Failures
-		all.Errors += one.Errors
-		all.Skipped += one.Skipped
+		suites = append(suites, junitSuite(s, names(s, len(runs) > 1 || s.Variant != "")))
 	}
-	data, err := xml.MarshalIndent(all, "", "  ")
-	if err != nil {
-		return fmt.Errorf("encode JUnit XML: %w", err)
-	}
-	_, err = io.WriteString(w, xml.Header+string(data)+"\n")
-	return err
+	return junit.Write(w, suites...)
 }
 
 // classes are what a run's cases belong to.
@@ -96,11 +38,14 @@ func names(s *summary.Summary, several bool) classes {
 	return classes{run: run, checks: run + ".checks", claims: run + ".claims", faults: run + ".faults"}
 }
 
-func junitSuite(s *summary.Summary, names classes) suite {
-	out := suite{Name: s.Meta.Scenario, Time: xmlSeconds(s.Latency.Length), Properties: []property{
+func junitSuite(s *summary.Summary, names classes) junit.Suite {
+	out := junit.Suite{Name: s.Meta.Scenario, Time: xmlSeconds(s.Latency.Length)}
+	for _, p := range [][2]string{
 		{"run", s.Meta.Run}, {"seed", fmt.Sprint(s.Meta.Seed)}, {"target", s.Meta.Target + " " + s.Meta.Version}, {"program", s.Program},
 		{"repro", s.Reproduce.Command}, {"verdict", s.Verdict}, {"exit_code", fmt.Sprint(s.Exit)},
-	}}
+	} {
+		out.Properties = append(out.Properties, junit.Property{Name: p[0], Value: p[1]})
+	}
 	if !s.Meta.Epoch.IsZero() {
 		out.Timestamp = s.Meta.Epoch.UTC().Format("2006-01-02T15:04:05")
 	}
@@ -111,81 +56,73 @@ func junitSuite(s *summary.Summary, names classes) suite {
 		out.Cases = append(out.Cases, claimCase(c, names.claims))
 	}
 	for _, f := range s.Forbidden {
-		out.Cases = append(out.Cases, testCase{Class: names.faults, Name: f, Time: "0", Skipped: &outlet{Message: "this machine does not allow it"}})
+		out.Cases = append(out.Cases, junit.Case{Class: names.faults, Name: f, Time: "0", Skipped: &junit.Reason{Message: "this machine does not allow it"}})
 	}
-	out.count()
-	if rest := runCase(s, out.Errors, names.run); rest != nil {
+	out.Excuse(s.Exit == summary.ExitPass, s.Allowed)
+	if rest := runCase(s, &out, names.run); rest != nil {
 		out.Cases = append(out.Cases, *rest)
-		out.count()
 	}
 	return out
 }
 
-func (out *suite) count() {
-	out.Tests, out.Failures, out.Errors, out.Skipped = 0, 0, 0, 0
-	for _, c := range out.Cases {
-		out.Tests++
-		switch {
-		case c.Failure != nil:
-			out.Failures++
-		case c.Error != nil:
-			out.Errors++
-		case c.Skipped != nil:
-			out.Skipped++
-		}
-	}
-}
-
-func checkCase(s *summary.Summary, r checker.Result, class string) testCase {
-	c := testCase{Class: class, Name: r.Checker, Time: xmlSeconds(r.Took)}
+func checkCase(s *summary.Summary, r checker.Result, class string) junit.Case {
+	c := junit.Case{Class: class, Name: r.Checker, Time: xmlSeconds(r.Took)}
 	switch {
 	case s.Expect == "violation" && r.Verdict == checker.Fail:
 		// A negative control: the violation is what was asked for.
 	case r.Verdict == checker.Fail:
-		c.Failure = &outlet{Type: "violation", Message: r.Why, Text: counterexampleText(s, r.Checker)}
+		c.Failure = &junit.Reason{Type: "violation", Message: r.Why, Text: counterexampleText(s, r.Checker)}
 	case r.Verdict == checker.Skipped:
-		c.Skipped = &outlet{Message: r.Why}
+		c.Skipped = &junit.Reason{Message: r.Why}
 	case r.Verdict == checker.Unknown && !(s.Expect == "violation" && s.Exit == summary.ExitPass):
-		c.Error = &outlet{Type: "unknown", Message: r.Why}
+		c.Error = &junit.Reason{Type: "unknown", Message: r.Why}
 	}
 	return c
 }
 
-func claimCase(j claims.Judged, class string) testCase {
-	c := testCase{Class: class, Name: j.Expr, Time: "0", File: j.File}
+func claimCase(j claims.Judged, class string) junit.Case {
+	c := junit.Case{Class: class, Name: j.Expr, Time: "0", File: j.File}
 	message := strings.TrimSpace(fmt.Sprintf("measured %s %s", j.ShowValue(), j.Interval()))
 	if j.Why != "" {
 		message += ": " + j.Why
 	}
 	switch j.Verdict {
 	case claims.Missed:
-		c.Failure = &outlet{Type: "claim", Message: message}
+		c.Failure = &junit.Reason{Type: "claim", Message: message}
 	case claims.Inconclusive:
-		c.Error = &outlet{Type: "unknown", Message: strings.TrimSuffix(message+"; "+j.Advice(), "; ")}
+		c.Error = &junit.Reason{Type: "unknown", Message: strings.TrimSuffix(message+"; "+j.Advice(), "; ")}
 	}
 	return c
 }
 
-// runCase is a case for what is wrong with a run beside its checks and claims: without it, a run that did not happen
-// would read as one without failures.
-func runCase(s *summary.Summary, errors int, class string) *testCase {
-	c := &testCase{Class: class, Name: "run", Time: xmlSeconds(s.Latency.Length)}
-	kind := ""
+// runCase is a case for what a suite's checks and claims don't say about its run: without it, a run that did not happen would read as one
+// without failures.
+func runCase(s *summary.Summary, rest *junit.Suite, class string) *junit.Case {
+	c := &junit.Case{Class: class, Name: "run", Time: xmlSeconds(s.Latency.Length)}
+	why := &junit.Reason{Type: strings.ToLower(strings.Fields(summary.Word(s.Exit))[0]), Message: s.Reason, Text: strings.Join(s.Details, "\n")}
+	failures, errors := rest.Count()
 	switch s.Exit {
-	case summary.ExitEnvironment:
-		kind = "environment"
-	case summary.ExitInternal:
-		kind = "internal"
-	case summary.ExitInterrupt, summary.ExitTerminated:
-		kind = "interrupted"
-	case summary.ExitUnknown:
-		kind = "unknown"
+	case summary.ExitPass:
+		if len(s.Allowed) > 0 && !slices.ContainsFunc(rest.Cases, excused) {
+			c.Skipped = &junit.Reason{Message: s.Reason}
+		} else if len(rest.Cases) > 0 {
+			return nil
+		}
+	case summary.ExitViolation, summary.ExitClaim:
+		if c.Failure = why; failures > 0 {
+			return nil
+		}
+	default:
+		if c.Error = why; s.Exit == summary.ExitUnknown && errors > 0 {
+			return nil
+		}
 	}
-	if kind == "" || kind == "unknown" && errors > 0 { // a check or claim has said so
-		return nil
-	}
-	c.Error = &outlet{Type: kind, Message: s.Reason, Text: strings.Join(s.Details, "\n")}
 	return c
+}
+
+// excused reports whether a case only passes because of --allow.
+func excused(c junit.Case) bool {
+	return c.Skipped != nil && strings.Contains(c.Skipped.Message, "--allow")
 }
 
 func counterexampleText(s *summary.Summary, check string) string {

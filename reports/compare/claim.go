@@ -3,6 +3,7 @@ package compare
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/seed"
@@ -40,6 +41,9 @@ func (c *Comparison) judge(claim claims.Claim, i int) Judged {
 	switch {
 	case len(base) == 0 || len(other) == 0:
 		j.Why = "it was not measured on both sides"
+		if slices.ContainsFunc(slices.Concat(c.Base, c.New), func(r Run) bool { return r.Latencies == nil }) && !claim.Metric.OfMembers {
+			j.Why += "; a baseline file has the rate, p50, p99, and p99.9 of each kind of operation, and after faults only for {quiet}"
+		}
 		return j
 	case min(len(base), len(other)) < LeastRuns:
 		j.Why = fmt.Sprintf("each side needs %d runs, and there are %d and %d", LeastRuns, len(base), len(other))
@@ -60,6 +64,20 @@ func (c *Comparison) judge(claim claims.Claim, i int) Judged {
 	default:
 		j.Why = "the interval contains the limit: more runs would narrow it"
 	}
+	if j.Verdict == claims.Inconclusive || claim.Metric.OfMembers && claim.Metric.Unit != claims.Duration {
+		return j
+	}
+	missed := j.Verdict == claims.Missed
+	if j.Why = c.doubt(missed, func(base, other []Run) bool {
+		before, after := m.values(base), m.values(other)
+		if len(before) == 0 || len(after) == 0 {
+			return false
+		}
+		lo, hi := interval(before, after, seed.Seed(len(base)).Stream("compare undisturbed"))
+		return j.Holds(lo) != missed && j.Holds(hi) != missed
+	}); j.Why != "" {
+		j.Verdict = claims.Inconclusive
+	}
 	return j
 }
 
@@ -75,8 +93,19 @@ func (r Run) measured(c claims.Claim) (float64, bool) {
 		return float64(h.Quantile(c.Metric.Quantile)) / 1e6, true
 	}
 	set, ok := r.Document.Latency[c.Op]
+	if c.Op == latency.All && len(r.Document.Latency) == 1 {
+		for _, only := range r.Document.Latency {
+			set, ok = only, true
+		}
+	}
 	v, known := map[string]float64{"p50": set.P50, "p99": set.P99, "p99.9": set.P999}[c.Metric.Name]
-	return v, ok && known && set.Phase == c.Phase && set.PerSecond > 0
+	return v, ok && known && r.covers(set, c.Phase)
+}
+
+// covers reports whether the figures of verdict.json are those of a phase. Without faults, the whole load is quiet.
+func (r Run) covers(set summary.LatencySet, phase string) bool {
+	whole := set.Phase == latency.Quiet && phase == latency.All && r.Document.FaultCount() == 0
+	return set.PerSecond > 0 && (set.Phase == phase || whole)
 }
 
 // rate is known of the phase that verdict.json tells of, and of the whole load.

@@ -36,6 +36,10 @@ type Comparison struct {
 	Tolerance float64
 	Exit      int // ExitPass, ExitClaim on a regression or a claim missed, ExitUnknown if that cannot be said
 	Reason    string
+
+	machines string   // how those of the two sides differ; "" = they don't
+	allowed  []string // see Allow
+	excused  bool     // it only passes because of that
 }
 
 // Row compares one metric.
@@ -52,13 +56,15 @@ type Row struct {
 	Verdict  string  // "same", "better", "worse", "undecided", "too few runs"
 	// OfMembers marks what members use. It is shown, but only a claim about it decides a comparison.
 	OfMembers bool
+
+	doubt string // why it is undecided although the figures are clear
 }
 
 // Compare compares new runs with base runs. A metric is worse only if the rank test says that the sets differ, and the
 // whole interval of the change lies beyond the tolerance: a difference may be sure, and still too small to matter. It is
 // the same only if the interval ends before the tolerance does; otherwise the runs cannot say.
 func Compare(base, other []Run, tolerance float64) *Comparison {
-	c := &Comparison{Base: base, New: other, Tolerance: tolerance, Warnings: warnings(base, other)}
+	c := &Comparison{Base: base, New: other, Tolerance: tolerance, Warnings: warnings(base, other), machines: otherMachines(base, other)}
 	rng := seed.Seed(len(base)).Stream("compare", len(other))
 	for _, m := range metricsOf(append(slices.Clone(base), other...)) {
 		row := Row{Metric: m.name, Unit: m.unit, Higher: m.higher, Base: m.values(base), New: m.values(other), OfMembers: m.ofMembers}
@@ -69,6 +75,7 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 			continue
 		}
 		row.compare(tolerance, rng)
+		c.question(&row, m)
 		c.Rows = append(c.Rows, row)
 	}
 	c.countViolations()
@@ -82,20 +89,48 @@ func (r *Row) compare(tolerance float64, rng *rand.Rand) {
 	result := benchmath.AssumeNothing.Compare(sample(r.Base), sample(r.New))
 	r.P = result.P
 	r.Lo, r.Hi = interval(r.Base, r.New, rng)
+	if r.Verdict = r.shows(tolerance); min(len(r.Base), len(r.New)) < LeastRuns {
+		r.Verdict = "too few runs"
+	}
+}
+
+// shows returns the verdict of a row's test and interval.
+func (r *Row) shows(tolerance float64) string {
 	worse, better, within := r.Lo > tolerance, r.Hi < -tolerance, r.Hi <= tolerance
 	if r.Higher {
 		worse, better, within = better, worse, r.Lo >= -tolerance
 	}
 	switch {
-	case min(len(r.Base), len(r.New)) < LeastRuns:
-		r.Verdict = "too few runs"
 	case r.P < alpha && worse:
-		r.Verdict = "worse"
+		return "worse"
 	case r.P < alpha && better:
-		r.Verdict = "better"
+		return "better"
 	case within:
-		r.Verdict = "same"
-	default:
+		return "same"
+	}
+	return "undecided"
+}
+
+// question leaves a row about speed undecided if the machine may be the reason for its verdict.
+func (c *Comparison) question(r *Row, m metric) {
+	if r.Unit == "bytes" || r.Verdict == "too few runs" {
+		return
+	}
+	if r.Verdict == "undecided" {
+		r.doubt = c.machines
+		return
+	}
+	slower := r.Verdict == "worse"
+	r.doubt = c.doubt(slower, func(base, other []Run) bool {
+		part := Row{Higher: r.Higher, Base: m.values(base), New: m.values(other)}
+		if len(part.Base) == 0 || len(part.New) == 0 {
+			return false
+		}
+		part.compare(c.Tolerance, seed.Seed(len(base)).Stream("compare undisturbed"))
+		verdict := part.shows(c.Tolerance)
+		return verdict != "undecided" && (verdict == "worse") == slower
+	})
+	if r.doubt != "" {
 		r.Verdict = "undecided"
 	}
 }
@@ -162,6 +197,7 @@ func (c *Comparison) conclude() {
 		c.concludeClaims()
 		return
 	}
+	doubted := slices.IndexFunc(c.Rows, func(r Row) bool { return r.doubt != "" && !r.OfMembers })
 	switch {
 	case len(worse) > 0:
 		c.Exit, c.Reason = summary.ExitClaim, fmt.Sprintf("worse: %s", list(worse))
@@ -170,6 +206,9 @@ func (c *Comparison) conclude() {
 		c.Reason = fmt.Sprintf("each side needs %d runs, and there are %d and %d", LeastRuns, len(c.Base), len(c.New))
 	case len(c.Rows) == 0:
 		c.Exit, c.Reason = summary.ExitUnknown, "nothing was measured on both sides"
+	case doubted >= 0:
+		c.Exit = summary.ExitUnknown
+		c.Reason = fmt.Sprintf("undecided: %s, so the figures may say more about the machine than about the code", c.Rows[doubted].doubt)
 	case len(undecided) > 0:
 		c.Exit = summary.ExitUnknown
 		c.Reason = fmt.Sprintf("undecided: %s may be worse by more than %.3g %%, or not: more runs would narrow the intervals", list(undecided), 100*c.Tolerance)
@@ -180,6 +219,42 @@ func (c *Comparison) conclude() {
 				100*c.Tolerance, c.Rows[i].Metric)
 		}
 	}
+}
+
+// Allow lets the comparison pass with some outcomes: "unknown", or "claim" for a regression or a missed claim. A new violation never passes.
+// It is called last.
+func (c *Comparison) Allow(outcomes []string) {
+	c.allowed = outcomes
+	if slices.Contains(c.named("worse"), violations) {
+		return
+	}
+	was := c.Exit
+	if c.Exit == summary.ExitClaim && slices.Contains(outcomes, "claim") {
+		c.Exit = summary.ExitPass
+		if open := c.open(); open != "" {
+			c.Exit, c.Reason = summary.ExitUnknown, c.Reason+"; undecided: "+open
+		}
+	}
+	if c.Exit == summary.ExitUnknown && slices.Contains(outcomes, "unknown") {
+		c.Exit = summary.ExitPass
+	}
+	if c.excused = c.Exit == summary.ExitPass && was != summary.ExitPass; c.excused {
+		c.Reason = "passes only because of --allow: " + c.Reason
+	}
+}
+
+// open lists the claims, or else the metrics, that are neither good nor bad.
+func (c *Comparison) open() string {
+	if len(c.Claims) == 0 {
+		return list(slices.Concat(c.named("undecided"), c.named("too few runs")))
+	}
+	var open []string
+	for _, j := range c.Claims {
+		if j.Verdict == claims.Inconclusive {
+			open = append(open, j.Expr)
+		}
+	}
+	return list(open)
 }
 
 // named are the metrics with a verdict, of those that decide.
@@ -207,6 +282,9 @@ func list(names []string) string {
 func (c *Comparison) Word() string {
 	switch c.Exit {
 	case summary.ExitPass:
+		if c.excused {
+			return "PASS"
+		}
 		if len(c.Claims) > 0 {
 			return "CLAIMS MET"
 		}

@@ -182,13 +182,18 @@ func warnings(base, other []Run) (all []string) {
 		{"scenario", func(d summary.Document) string { return d.Scenario }},
 		{"cluster size", func(d summary.Document) string { return fmt.Sprint(d.Target.Nodes) }},
 		{"loop", func(d summary.Document) string { return d.Loop }},
-		{"machine", func(d summary.Document) string { return d.Env["machine"] }},
 		{"phase", phases},
 	} {
 		a, b := distinct(base, w.of), distinct(other, w.of)
 		if !slices.Equal(a, b) || len(a) > 1 {
 			all = append(all, fmt.Sprintf("the runs differ in %s: %s against %s", w.what, list(a), list(b)))
 		}
+	}
+	host := func(d summary.Document) string { return d.Env["host"] }
+	if machines := otherMachines(base, other); machines != "" {
+		all = append(all, machines)
+	} else if a, b := distinct(base, host), distinct(other, host); !slices.Equal(a, b) && !slices.Contains(slices.Concat(a, b), "") {
+		all = append(all, fmt.Sprintf("the runs differ in machine, although the machines look alike: %s against %s", list(a), list(b)))
 	}
 	for _, side := range [][]Run{base, other} {
 		for _, r := range side {

@@ -1,0 +1,70 @@
+package compare
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// hardware are the entries of a run's environment that say how fast its machine is. The host's name isn't among them, because a CI system
+// gives a new one to each of its equal machines.
+var hardware = []string{"platform", "processors", "cpu"}
+
+// otherMachines says how the machines of two sides differ, or returns "". It only compares the entries that all runs have.
+func otherMachines(base, other []Run) string {
+	all := slices.Concat(base, other)
+	known := slices.DeleteFunc(slices.Clone(hardware), func(name string) bool {
+		return slices.ContainsFunc(all, func(r Run) bool { return r.Document.Env[name] == "" })
+	})
+	machine := func(d summary.Document) string {
+		var words []string
+		for _, name := range known {
+			if words = append(words, d.Env[name]); name == "processors" {
+				words = append(words, name)
+			}
+		}
+		return strings.Join(words, " ")
+	}
+	a, b := distinct(base, machine), distinct(other, machine)
+	if len(a) == 0 || len(b) == 0 || slices.Equal(a, b) {
+		return ""
+	}
+	return fmt.Sprintf("the runs differ in machine: %s against %s", list(a), list(b))
+}
+
+// disturbed returns why a run may have been slower than its store, or "".
+func (r Run) disturbed() string {
+	return cmp.Or(r.Document.Fidelity.Busy, r.Document.Fidelity.Untrusted)
+}
+
+func undisturbed(runs []Run) []Run {
+	return slices.DeleteFunc(slices.Clone(runs), func(r Run) bool { return r.disturbed() != "" })
+}
+
+// doubt returns why the machine, and not the code, may have decided a verdict about speed, or "". slower is that verdict, and holds says
+// whether other runs lead to it, too.
+//
+// A busy machine only makes runs slower. So it can fake a regression if the new runs were disturbed, and hide one if only the base was.
+func (c *Comparison) doubt(slower bool, holds func(base, other []Run) bool) string {
+	if c.machines != "" {
+		return c.machines
+	}
+	base, other := undisturbed(c.Base), undisturbed(c.New)
+	enough := func(runs []Run) bool { return len(runs) >= LeastRuns/2 }
+	switch {
+	case slower && len(other) < len(c.New) && !(enough(other) && holds(c.Base, other)):
+		return busy("new", c.New)
+	case !slower && len(base) < len(c.Base) && len(other) == len(c.New) && !(enough(base) && holds(base, c.New)):
+		return busy("base", c.Base)
+	}
+	return ""
+}
+
+// busy describes the disturbed runs of a side that has some.
+func busy(side string, runs []Run) string {
+	first := runs[slices.IndexFunc(runs, func(r Run) bool { return r.disturbed() != "" })]
+	return fmt.Sprintf("the machine was busy in %d of the %d %s runs (%s)", len(runs)-len(undisturbed(runs)), len(runs), side, first.disturbed())
+}

@@ -1,0 +1,106 @@
+package compare_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/compare"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+func on(host, processors string, runs []compare.Run) []compare.Run {
+	for i := range runs {
+		runs[i].Document.Env = map[string]string{"host": host, "platform": "linux/amd64", "processors": processors}
+	}
+	return runs
+}
+
+// busyIn marks the first runs as measured on a busy machine.
+func busyIn(n int, runs []compare.Run) []compare.Run {
+	for i := range n {
+		runs[i].Document.Fidelity.Busy = "other programs used 1.8 of 2 cores"
+	}
+	return runs
+}
+
+func judged(t *testing.T, base, other []compare.Run, exprs ...string) *compare.Comparison {
+	c := compare.Compare(base, other, .2)
+	var stated []claims.Claim
+	for _, expr := range exprs {
+		claim, err := claims.ParseDifference(expr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		stated = append(stated, claim)
+	}
+	c.Judge(stated)
+	return c
+}
+
+func TestTheMachineIsNotBlamedOnTheCode(t *testing.T) {
+	base := func() []compare.Run { return quick(1, 6, 1) }
+	fresh := func(slow float64) []compare.Run { return quick(1001, 6, slow) }
+	for name, test := range map[string]struct {
+		base, other []compare.Run
+		exit        int
+		says        string
+	}{
+		"slower on a smaller machine":   {on("a", "14", base()), on("b", "2", fresh(2)), 4, "14 processors against linux/amd64 2 processors"},
+		"as fast on a larger machine":   {on("a", "2", base()), on("b", "14", fresh(1)), 4, "differ in machine"},
+		"slower on an equal machine":    {on("a", "2", base()), on("b", "2", fresh(2)), 3, ""},
+		"slower on a busy machine":      {base(), busyIn(6, fresh(2)), 4, "busy in 6 of the 6 new runs"},
+		"slower, also when not busy":    {base(), busyIn(2, fresh(2)), 3, ""},
+		"slower than a busy base":       {busyIn(6, base()), fresh(2), 3, ""},
+		"as fast, although busy":        {base(), busyIn(6, fresh(1)), 0, ""},
+		"as fast, and both are busy":    {busyIn(6, base()), busyIn(6, fresh(1)), 0, ""},
+		"only as fast as a busy base":   {busyIn(6, base()), fresh(1), 4, "busy in 6 of the 6 base runs"},
+		"as fast as a mostly calm base": {busyIn(1, base()), fresh(1), 0, ""},
+	} {
+		for _, exprs := range [][]string{nil, {"write.p99 < +20%"}} { // these runs have no histograms, like those of a baseline file
+			if c := judged(t, test.base, test.other, exprs...); c.Exit != test.exit || !strings.Contains(c.Reason, test.says) {
+				t.Errorf("%s, claims %q: exit code %d, %s", name, exprs, c.Exit, c.Reason)
+			}
+		}
+	}
+}
+
+func TestQuietFiguresDoNotStandForARunWithFaults(t *testing.T) {
+	other := quick(1001, 6, 1)
+	for i := range other {
+		other[i].Document.Faults = []summary.FaultLine{{Kind: "kill"}}
+	}
+	if c := judged(t, quick(1, 6, 1), other, "write.p99 < +20%"); c.Exit != summary.ExitUnknown || !strings.Contains(c.Reason, "{quiet}") {
+		t.Errorf("exit code %d, %s", c.Exit, c.Reason)
+	}
+}
+
+func TestJUnitAgreesWithTheExitCode(t *testing.T) {
+	violating := quick(1001, 6, 1)
+	violating[0].Document.ExitCode = summary.ExitViolation
+	for name, test := range map[string]struct {
+		other []compare.Run
+		allow []string
+		exit  int
+	}{
+		"the same":              {quick(1001, 6, 1), nil, 0},
+		"slower":                {quick(1001, 6, 2), []string{"unknown"}, 3},
+		"slower, allowed":       {quick(1001, 6, 2), []string{"claim"}, 0},
+		"too few runs":          {quick(1001, 2, 1), []string{"claim"}, 4},
+		"too few runs, allowed": {quick(1001, 2, 1), []string{"unknown"}, 0},
+		"no runs":               {nil, nil, 4},
+		"a new violation":       {violating, []string{"claim", "unknown"}, 3},
+	} {
+		for _, exprs := range [][]string{nil, {"write.p99 < +20%"}} {
+			c := judged(t, quick(1, 6, 1), test.other, exprs...)
+			c.Allow(test.allow)
+			var xml strings.Builder
+			if err := compare.WriteJUnit(&xml, c); err != nil {
+				t.Fatal(err)
+			}
+			if red := strings.Contains(xml.String(), "<failure") || strings.Contains(xml.String(), "<error"); c.Exit != test.exit || red != (c.Exit != 0) {
+				t.Errorf("%s, claims %q: exit code %d, %s\n%s", name, exprs, c.Exit, c.Reason, &xml)
+			}
+		}
+	}
+}
