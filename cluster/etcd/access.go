@@ -17,7 +17,8 @@ import (
 
 // Access describes how to reach and log in to an existing cluster. It is never stored.
 type Access struct {
-	// Endpoints are host:port, http://host:port, or https://host:port, one per member to use.
+	// Endpoints are host:port, http://host:port, https://host:port, unix://path, or unixs://path: one for each member to use, or that of a
+	// load balancer.
 	Endpoints []string
 	// TLS verifies the members and may have a client certificate; nil = trust the system's authorities if an endpoint
 	// is https://. Without a ServerName, a certificate must name the endpoint's host.
@@ -29,36 +30,61 @@ type Access struct {
 	// Prefix is a key prefix that the user may read; "" = any user may ask for a member's status. Some releases allow
 	// that only to root. The answer to a read also identifies cluster and member.
 	Prefix string
+	// Leader also connects to the leader, if no endpoint is its own.
+	Leader bool
 }
 
-// addresses returns host and port of the endpoints, and whether they use TLS. An endpoint without a scheme uses TLS if
+// addresses returns the endpoints in the form that addressOf takes, and whether they use TLS. An endpoint without a scheme uses TLS if
 // a TLS configuration is given.
 func (a Access) addresses() (addrs []string, secure bool, err error) {
 	if len(a.Endpoints) == 0 {
 		return nil, false, errors.New("no endpoints")
 	}
 	for i, endpoint := range a.Endpoints {
-		scheme, addr, found := strings.Cut(endpoint, "://")
-		if !found {
-			scheme, addr = map[bool]string{false: "http", true: "https"}[a.TLS != nil], endpoint
-		}
-		if at := strings.LastIndexByte(addr, '@'); at >= 0 { // the part before it may be a password
-			return nil, false, fmt.Errorf("endpoint %q: a user is not allowed here; use --user", addr[at+1:])
-		}
-		host, port, wrong := net.SplitHostPort(strings.TrimSuffix(addr, "/"))
-		if _, outside := strconv.ParseUint(port, 10, 16); wrong != nil || outside != nil || host == "" || scheme != "http" && scheme != "https" {
-			return nil, false, fmt.Errorf("endpoint %q: expected host:port, http://host:port, or https://host:port", endpoint)
-		}
+		addr, encrypted, err := parseEndpoint(endpoint, a.TLS != nil)
 		switch {
-		case scheme == "http" && a.TLS != nil:
+		case err != nil:
+			return nil, false, err
+		case !encrypted && a.TLS != nil:
 			return nil, false, fmt.Errorf("endpoint %q has no TLS, but certificates are given", endpoint)
-		case i > 0 && secure != (scheme == "https"):
+		case i > 0 && secure != encrypted:
 			return nil, false, fmt.Errorf("endpoints %q and %q: either all use TLS or none", a.Endpoints[0], endpoint)
 		}
-		secure = scheme == "https"
-		addrs = append(addrs, net.JoinHostPort(host, port))
+		addrs, secure = append(addrs, addr), encrypted
 	}
 	return addrs, secure, nil
+}
+
+// parseEndpoint reads an endpoint as etcd's client does. certified says whether one without a scheme uses TLS.
+func parseEndpoint(endpoint string, certified bool) (addr string, secure bool, err error) {
+	if scheme, path, _ := strings.Cut(endpoint, ":"); scheme == "unix" || scheme == "unixs" {
+		if path = strings.TrimPrefix(path, "//"); path == "" {
+			return "", false, fmt.Errorf("endpoint %q: expected the path of a socket after the scheme", endpoint)
+		}
+		return socketScheme + path, scheme == "unixs" || certified, nil
+	}
+	scheme, addr, found := strings.Cut(endpoint, "://")
+	if !found {
+		scheme, addr = map[bool]string{false: "http", true: "https"}[certified], endpoint
+	}
+	if at := strings.LastIndexByte(addr, '@'); at >= 0 { // the part before it may be a password
+		return "", false, fmt.Errorf("endpoint %q: a user is not allowed here; use --user", addr[at+1:])
+	}
+	host, port, wrong := net.SplitHostPort(strings.TrimSuffix(addr, "/"))
+	if _, outside := strconv.ParseUint(port, 10, 16); wrong != nil || outside != nil || host == "" || scheme != "http" && scheme != "https" {
+		return "", false, fmt.Errorf("endpoint %q: expected host:port, http://host:port, or https://host:port; a socket is unix://path or unixs://path", endpoint)
+	}
+	return net.JoinHostPort(host, port), scheme == "https", nil
+}
+
+const socketScheme = "unix://"
+
+// addressOf returns the address of an endpoint: host:port, or unix://path.
+func addressOf(endpoint string) address {
+	if path, ok := strings.CutPrefix(endpoint, socketScheme); ok {
+		return address{"unix", path}
+	}
+	return address{"tcp", endpoint}
 }
 
 // Check returns what is wrong with the settings, without connecting.

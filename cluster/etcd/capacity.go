@@ -59,7 +59,7 @@ func (c *capacities) fromMetrics(ctx context.Context, id history.NodeID) cluster
 		return first.(cluster.Capacity)
 	}
 	var m metrics
-	if body, err := c.system.dials.get(ctx, c.system.nodes[id].endpoint, "/metrics"); err == nil {
+	if body, err := c.system.dials.get(ctx, c.system.nodes[id].endpoint, "metrics"); err == nil {
 		defer body.Close()
 		m, _ = readMetrics(body) // what couldn't be read stays unknown
 	}

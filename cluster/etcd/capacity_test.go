@@ -14,7 +14,7 @@ func TestCapacity(t *testing.T) {
 	theirs := launch(t, cluster.Spec{Nodes: 1})
 	for _, reserved := range []bool{false, true} {
 		s := &system{foreign: true, nodes: map[history.NodeID]*node{}, probes: map[history.NodeID]*client{}, dials: Access{Prefix: "b/"}.dialler(false)}
-		if err := s.identify(bounded(t), "n1", theirs.Endpoints["n1"]); err != nil {
+		if err := s.identify(bounded(t), theirs.Endpoints["n1"]); err != nil {
 			t.Fatal(err)
 		}
 		defer s.probes["n1"].Close()

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"net/http"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -18,7 +17,8 @@ import (
 )
 
 // Connect connects to an existing cluster. It has no levers, and Close only closes the connections. Members are named
-// n1, n2, … in the order of the endpoints. Two endpoints of the same member are an error.
+// n1, n2, … in the order of the endpoints. Two endpoints of the same member are an error. A load balancer counts as one node, for which
+// any member may answer.
 func Connect(ctx context.Context, access Access, spec cluster.Spec) (*cluster.Cluster, error) {
 	addrs, secure, err := access.addresses()
 	if err != nil {
@@ -28,8 +28,13 @@ func Connect(ctx context.Context, access Access, spec cluster.Spec) (*cluster.Cl
 	spec = spec.Complete()
 	s := &system{spec: spec, foreign: true, nodes: make(map[history.NodeID]*node), probes: make(map[history.NodeID]*client),
 		epoch: time.Now().Add(-spec.Since()), dials: access.dialler(secure)}
-	for i, addr := range addrs {
-		if err := s.identify(ctx, history.NodeID(fmt.Sprintf("n%d", i+1)), addr); err != nil {
+	for _, addr := range addrs {
+		if err := s.identify(ctx, addr); err != nil {
+			return nil, errors.Join(err, s.close())
+		}
+	}
+	if access.Leader {
+		if err := s.addLeader(ctx); err != nil {
 			return nil, errors.Join(err, s.close())
 		}
 	}
@@ -40,7 +45,9 @@ func Connect(ctx context.Context, access Access, spec cluster.Spec) (*cluster.Cl
 		c.Capacity = (&capacities{system: s, prefix: access.Prefix}).of
 	}
 	for id, n := range s.nodes {
-		c.Endpoints[id] = n.endpoint
+		if c.Endpoints[id] = n.endpoint; n.balanced && !access.Leader {
+			c.Detour = "a load balancer"
+		}
 	}
 	return c, nil
 }
@@ -74,13 +81,18 @@ func (s *system) admitted(a Access, secure bool) func(history.NodeID) (cluster.W
 	}
 }
 
-// identify identifies the member at an endpoint. Later answers must come from the same member.
-func (s *system) identify(ctx context.Context, id history.NodeID, endpoint string) error {
-	probe, err := s.dials.open(address{"tcp", endpoint}, identity{})
+// identify adds the member at an endpoint as the next node. Later answers must come from the same member, unless the endpoint is a load balancer.
+func (s *system) identify(ctx context.Context, endpoint string) (err error) {
+	id := history.NodeID(fmt.Sprintf("n%d", len(s.order)+1))
+	probe, err := s.dials.open(addressOf(endpoint), identity{})
 	if err != nil {
 		return fmt.Errorf("connect to %s: %w", endpoint, err)
 	}
-	s.probes[id] = probe
+	defer func() {
+		if err != nil {
+			probe.Close()
+		}
+	}()
 	response, err := pb.NewMaintenanceClient(probe.conn).Status(ctx, &pb.StatusRequest{})
 	header, version := headerOf(response.GetHeader()), response.GetVersion()
 	if err != nil || s.dials.proof != nil {
@@ -98,15 +110,38 @@ func (s *system) identify(ctx context.Context, id history.NodeID, endpoint strin
 	if s.id != 0 && s.id != header.Cluster {
 		return fmt.Errorf("connect to %s: it belongs to cluster %x, and the others to %x", endpoint, header.Cluster, s.id)
 	}
-	if other := s.name(header.Member); other != "" {
+	n := &node{id: id, endpoint: endpoint, client: addressOf(endpoint), balanced: s.dials.balances(ctx, endpoint, header)}
+	if !n.balanced {
+		n.member.Store(header.Member)
+	}
+	if other := s.name(n.member.Load()); other != "" {
 		return fmt.Errorf("connect to %s: it is the same member as %s", endpoint, s.nodes[other].endpoint)
 	}
 	s.id, s.version = header.Cluster, version
-	s.nodes[id] = &node{id: id, endpoint: endpoint, client: address{"tcp", endpoint}}
-	s.nodes[id].member.Store(header.Member)
+	s.nodes[id], s.probes[id] = n, probe
 	probe.expect = s.expect(id)
 	s.order = append(s.order, id)
 	return nil
+}
+
+// balancerLooks is how many new connections are tried to find out whether an endpoint is a load balancer. One that chooses among three
+// members at random goes unnoticed twice in a million times.
+const balancerLooks = 12
+
+// balances reports whether different members of a cluster answer at an endpoint. first is the header of an earlier answer.
+func (d *dialler) balances(ctx context.Context, endpoint string, first history.Header) bool {
+	for range balancerLooks {
+		c, err := d.open(addressOf(endpoint), identity{})
+		if err != nil {
+			return false
+		}
+		header, _, err := c.askIdentity(ctx)
+		c.Close()
+		if err == nil && header.Cluster == first.Cluster && header.Member != first.Member {
+			return true
+		}
+	}
+	return false
 }
 
 // lost returns why no member accepts a connection, or nil if one does.
@@ -115,7 +150,8 @@ func (s *system) lost(ctx context.Context) error {
 	defer cancel()
 	var wrong []error
 	for _, id := range s.order {
-		conn, err := new(net.Dialer).DialContext(ctx, "tcp", s.nodes[id].endpoint)
+		at := s.nodes[id].client
+		conn, err := new(net.Dialer).DialContext(ctx, at.network, at.addr)
 		if err == nil {
 			return conn.Close()
 		}
@@ -126,7 +162,7 @@ func (s *system) lost(ctx context.Context) error {
 
 // release asks a member for its version over HTTP, which needs no permission; "" = unknown.
 func (d *dialler) release(ctx context.Context, endpoint string) string {
-	body, err := d.get(ctx, endpoint, "/version")
+	body, err := d.get(ctx, endpoint, "version")
 	if err != nil {
 		return ""
 	}
@@ -141,16 +177,8 @@ func (d *dialler) release(ctx context.Context, endpoint string) string {
 }
 
 // get fetches a page from a member's client port.
-func (d *dialler) get(ctx context.Context, endpoint, path string) (io.ReadCloser, error) {
-	scheme, transport := "http", &http.Transport{DisableKeepAlives: true}
-	if d.tls != nil {
-		scheme, transport.TLSClientConfig = "https", d.tls.Clone()
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, scheme+"://"+endpoint+path, nil)
-	if err != nil {
-		return nil, err
-	}
-	response, err := transport.RoundTrip(request)
+func (d *dialler) get(ctx context.Context, endpoint, page string) (io.ReadCloser, error) {
+	response, err := d.getter(addressOf(endpoint))(ctx, page)
 	if err != nil {
 		return nil, err
 	}

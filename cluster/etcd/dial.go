@@ -1,12 +1,14 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"math"
 	"net"
+	"path/filepath"
 	"sync/atomic"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -45,9 +47,12 @@ func newDialler(certs *certificates) *dialler {
 func (d *dialler) secure(a address) *tls.Config {
 	config := d.tls.Clone()
 	config.NextProtos = []string{"h2"}
-	if host, _, err := net.SplitHostPort(a.addr); err == nil && config.ServerName == "" {
-		config.ServerName = host
+	name := a.addr
+	if a.network == "unix" { // etcd's sockets are called host:port, and its client expects a certificate for that host
+		name = filepath.Base(name)
 	}
+	host, _, _ := net.SplitHostPort(name) // "" for other sockets
+	config.ServerName = cmp.Or(config.ServerName, host, "localhost")
 	return config
 }
 
@@ -123,11 +128,14 @@ func (s *system) dial(ctx context.Context, id history.NodeID) (cluster.Client, e
 }
 
 func (s *system) dialAt(ctx context.Context, id history.NodeID, endpoint string, expect identity) (cluster.Client, error) {
-	c, err := s.dials.open(address{"tcp", endpoint}, expect)
+	c, err := s.dials.open(addressOf(endpoint), expect)
 	if err != nil {
 		return nil, err
 	}
 	if err := c.await(ctx); err != nil {
+		if s.foreign && errors.Is(err, errOtherMember) {
+			err = fmt.Errorf("%w; %s may be a load balancer that has changed its choice: give --endpoints the members' own addresses", err, endpoint)
+		}
 		return nil, errors.Join(fmt.Errorf("dial %s: %w", id, err), c.Close())
 	}
 	return c, nil
@@ -164,6 +172,8 @@ func (c *client) prove(ctx context.Context) error {
 	return c.expect.check(headerOf(response.GetHeader()))
 }
 
+var errOtherMember = errors.New("not the expected member")
+
 // check compares an answer's header with the expected member. Another program, even another etcd, may use the port by now.
 func (want identity) check(h history.Header) error {
 	if want.proxied && h.Cluster == 0 && h.Member == 0 {
@@ -176,7 +186,7 @@ func (want identity) check(h history.Header) error {
 		want.member = want.current.Load()
 	}
 	if want.member != 0 && h.Member != want.member {
-		return fmt.Errorf("member %x answers instead of %x", h.Member, want.member)
+		return fmt.Errorf("%w: %x answers instead of %x", errOtherMember, h.Member, want.member)
 	}
 	return nil
 }

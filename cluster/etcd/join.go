@@ -33,7 +33,7 @@ func join(ways map[history.NodeID]cluster.Way) (func(context.Context, history.No
 		if d == nil {
 			return nil, fmt.Errorf("dial %s: no such member", id)
 		}
-		c, err := d.open(address{"tcp", ways[id].Endpoint}, identity{})
+		c, err := d.open(addressOf(ways[id].Endpoint), identity{})
 		if err != nil {
 			return nil, err
 		}

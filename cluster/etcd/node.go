@@ -25,6 +25,7 @@ type node struct {
 	toClient address // by which this machine reaches it
 	toPeer   address
 	endpoint string  // address for clients: a link, or the member itself
+	balanced bool    // its endpoint is a load balancer, so its member is 0, which means any
 	proxy    string  // for its requests to other members; "" = none
 	catchUp  string  // the setting that needs a configuration file; "" = none
 	metrics  metrics // at the last look

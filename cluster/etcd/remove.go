@@ -41,7 +41,7 @@ func Remove(ctx context.Context, access Access, l Leftover) (removed, others int
 	dials := access.dialler(secure)
 	var wrong []error
 	for _, addr := range addrs {
-		c, err := dials.open(address{"tcp", addr}, identity{cluster: l.Cluster})
+		c, err := dials.open(addressOf(addr), identity{cluster: l.Cluster})
 		if err != nil {
 			return 0, 0, err
 		}

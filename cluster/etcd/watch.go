@@ -27,7 +27,7 @@ func (s *system) watch(ctx context.Context, w history.Watch, each func(history.W
 	if f := s.fronts[w.Node]; f != nil && w.Purpose == "load" { // the others show what the member itself does
 		endpoint, expect = f.endpoint, s.expectProxied(w.Node)
 	}
-	connect := func() (*client, error) { return s.dials.open(address{"tcp", endpoint}, expect) }
+	connect := func() (*client, error) { return s.dials.open(addressOf(endpoint), expect) }
 	if w.Stream != 0 {
 		return ended(w, s.shared.watch(ctx, w, connect, each))
 	}

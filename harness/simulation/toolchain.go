@@ -33,7 +33,7 @@ func openToolchain(settings goSettings) (t *toolchain, err error) {
 	}
 	t.key = fmt.Sprintln(settings.GOVERSION, settings.GOEXPERIMENT, recipe{}.allFlags(), coverFlags(nil), t.files.Sum())
 	if err := t.openCache(settings.GOMODCACHE); err != nil {
-		return nil, cannotSimulate(err, "")
+		return nil, cannotSimulate(fmt.Errorf("make a directory for the programs that it builds: %w", err), "set XDG_CACHE_HOME to a directory that you can write to")
 	}
 	return t, nil
 }
