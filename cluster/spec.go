@@ -41,7 +41,7 @@ type FileLog struct {
 
 // Spec describes the cluster to launch. Zero fields mean the driver's default.
 type Spec struct {
-	Nodes         int      // members: 1, 3, 5, 7 or 9
+	Nodes         int      // members: 1 to 9
 	Hosts         []Host   // machines for the members, which take turns; none = this one
 	Kube          *Kube    // has the members run in pods; nil = on this machine, or on Hosts
 	Dir           string   // the run folder; members live in Dir/nodes/n1/…

@@ -39,18 +39,19 @@ func DrawSeed(s *scenarios.Scenario) {
 
 // StepOf returns a step of a schedule as a scenario has it.
 func StepOf(s nemesis.Step) scenarios.Step {
-	return scenarios.Step{T: s.At, For: s.For, Do: s.Fault, Target: string(s.Target), Shape: s.Shape, On: s.On, Command: s.Command}
+	return scenarios.Step{T: s.At, For: s.For, Do: s.Fault, Target: string(s.Target), Shape: s.Shape, On: s.On, Command: s.Command, Provoke: !s.KeepsLoad}
 }
 
 // ScheduledAs is the inverse of StepOf.
 func ScheduledAs(s scenarios.Step) nemesis.Step {
-	return nemesis.Step{At: s.T, For: s.For, Fault: s.Do, Target: nemesis.Target(s.Target), Shape: s.Shape, On: s.On, Command: s.Command}
+	return nemesis.Step{At: s.T, For: s.For, Fault: s.Do, Target: nemesis.Target(s.Target), Shape: s.Shape, On: s.On, Command: s.Command, KeepsLoad: !s.Provoke}
 }
 
-// ExactSchedule returns the faults that a scenario lists with their times. It leaves out the random ones.
+// ExactSchedule returns the faults that a scenario lists with their times. It leaves out the random ones, and replaces sites
+// with their members.
 func ExactSchedule(s *scenarios.Scenario) (steps nemesis.Schedule) {
 	for _, at := range s.Faults.At {
-		steps = append(steps, ScheduledAs(at))
+		steps = append(steps, geography(s.Sites).steps(ScheduledAs(at))...)
 	}
 	return steps
 }

@@ -1,10 +1,13 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -12,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // probes make the likeliest violations happen: a victim of a fault that may still believe itself the leader is asked
@@ -21,7 +25,11 @@ import (
 // server that answers pending reads in batches spends what it mistakes for a proof of leadership on them. So for every
 // second fault the victims' load is held back from the beginning, and the first read there is invoked after the newer
 // write was acknowledged; for the others requests queue at the victims as they come.
+//
+// A user's own fault (nemesis.Step.KeepsLoad) is an experiment, whose measurements must not depend on such choices. Its victims keep their
+// load, and its last write is like those of the load.
 type probes struct {
+	probing
 	d       *drive
 	rng     *rand.Rand
 	workers map[history.NodeID][]*worker
@@ -29,12 +37,30 @@ type probes struct {
 	pending sync.WaitGroup
 	reading sync.Map // the workers whose read is pending
 	count   int
+	refused bool // the store has refused a last write as too large
+}
+
+// probing is what a scenario says about the probes. The zero value sends them, and knows no limit.
+type probing struct {
+	off       bool
+	lastBytes int // size of the last write before a kill; 0 = scenarios.DefaultLastWrite
+}
+
+// requestOverhead is left for the key and the header of a request whose size the store limits.
+const requestOverhead = 1 << 10
+
+func probingOf(s *scenarios.Scenario) probing {
+	last := int(cmp.Or(s.Faults.LastWrite, s.Load.Keys.ValSize, scenarios.DefaultLastWrite))
+	if limit, err := strconv.Atoi(s.Target.Args["max-request-bytes"]); err == nil && limit > 0 {
+		last = min(last, max(1, limit-requestOverhead))
+	}
+	return probing{off: s.Faults.NoProbes, lastBytes: last}
 }
 
 const (
 	probeReaders  = 2                      // connections for reading at each member
 	probeWrite    = 2 * time.Second        // how long a newer write is tried for
-	probeLarge    = 1400 << 10             // size of the last write before a kill; etcd accepts 1.5 MiB
+	probeBrief    = 100 * time.Millisecond // how long a user's own kill waits for the last write
 	probeHead     = 20 * time.Millisecond  // from sending the reads until the fault ends
 	probeTail     = 300 * time.Millisecond // reads go on for so long after the fault
 	probeTailStep = 5 * time.Millisecond
@@ -82,20 +108,23 @@ func (p *probes) hook(ctx context.Context, moment nemesis.Moment, hit nemesis.Hi
 	if hit.Scripted() {
 		switch moment {
 		case nemesis.BeforeInject:
-			p.d.gates.shut(hit.Nodes, p.d.rec.Now())
+			p.holdBack(hit)
 		case nemesis.AfterHeal:
 			p.d.gates.open(hit.Nodes)
 		}
 		return
 	}
+	if p.off {
+		return
+	}
 	switch moment {
 	case nemesis.BeforeInject:
-		if p.rng.IntN(2) == 0 && len(hit.Nodes) < len(p.d.cluster.Nodes) {
-			p.d.gates.shut(hit.Nodes, p.d.rec.Now())
+		if !hit.KeepsLoad && p.rng.IntN(2) == 0 && len(hit.Nodes) < len(p.d.cluster.Nodes) {
+			p.holdBack(hit)
 		}
 		// If the load writes nothing, the member should mostly die without a write, which would make up for what other requests failed to store.
 		if slices.Contains(hit.Effects, history.Kills) && (!p.d.overtime.quietSince(p.d.rec.Now()-probeTail) || p.rng.IntN(4) == 0) {
-			p.writeLast(ctx, hit.Nodes[0])
+			p.writeLast(ctx, hit)
 		}
 	case nemesis.BeforeHeal:
 		minority := 2*len(hit.Nodes) < len(p.d.cluster.Nodes)
@@ -104,8 +133,17 @@ func (p *probes) hook(ctx context.Context, moment nemesis.Moment, hit nemesis.Hi
 			p.d.until(ctx, p.d.rec.Now()+probeHead)
 		}
 	case nemesis.AfterHeal:
-		p.tail(ctx, hit)
-		p.d.gates.open(hit.Nodes)
+		if p.tail(ctx, hit); !hit.KeepsLoad {
+			p.d.gates.open(hit.Nodes)
+		}
+	}
+}
+
+// holdBack keeps the load from the victims until they are healed. A list of requests is always sent as it is written.
+func (p *probes) holdBack(hit nemesis.Hit) {
+	if p.d.listed == nil {
+		p.d.gates.shut(hit.Nodes, p.d.rec.Now())
+		hit.NoteHeldBack()
 	}
 }
 
@@ -128,25 +166,40 @@ func (p *probes) write(ctx context.Context, hit nemesis.Hit) bool {
 
 // writeLast has a member that is about to be killed acknowledge a last write. That is when a store that answers before the data is
 // in its log can lose it. A large value takes longer to write.
-func (p *probes) writeLast(ctx context.Context, node history.NodeID) {
-	if len(p.workers[node]) == 0 {
+func (p *probes) writeLast(ctx context.Context, hit nemesis.Hit) {
+	workers, patience := p.workers[hit.Nodes[0]], probeWrite/2
+	if len(workers) == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, probeWrite/2)
+	if hit.KeepsLoad {
+		patience = probeBrief
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	p.count++
-	p.workers[node][0].now(ctx, history.Probe, history.Request{Kind: history.Put, Key: p.key + "-last",
-		Value: fmt.Sprintf("probe.%d-%s", p.count, strings.Repeat("x", p.lastBytes()))})
+	op := workers[0].now(ctx, history.Probe, history.Request{Kind: history.Put, Key: p.key + "-last", Value: p.lastValue(hit)})
+	p.refused = p.refused || op.Result.Outcome != history.OK && tooLarge.MatchString(op.Result.Error)
 }
 
-// lastBytes returns the size of a last write. In simulated time, size doesn't make a write slow, but each watch that delivers the value costs
+// tooLarge matches the ways in which stores refuse a value for its size.
+var tooLarge = regexp.MustCompile(`(?i)too[ _-]?(large|long|big)|larger than|max(imum)?[ _-]?(payload|size|value)`)
+
+// lastValue returns the value of a last write. In simulated time, size doesn't make a write slow, but each watch that delivers the value costs
 // processor time. So most values only cover a few blocks of a disk there.
-func (p *probes) lastBytes() int {
+func (p *probes) lastValue(hit nemesis.Hit) string {
 	const few, largeOneIn = 20 << 10, 16
-	if p.d.plan.simulated && p.rng.IntN(largeOneIn) != 0 {
-		return few
+	name, size := fmt.Sprintf("probe.%d-", p.count), cmp.Or(p.lastBytes, int(scenarios.DefaultLastWrite))
+	switch {
+	case hit.KeepsLoad || p.refused:
+		usual := 0
+		for _, l := range p.d.plan.Loads {
+			usual = max(usual, l.Params.ValSize)
+		}
+		size = min(size, usual)
+	case p.d.plan.simulated && p.rng.IntN(largeOneIn) != 0:
+		size = min(size, len(name)+few)
 	}
-	return probeLarge
+	return name + strings.Repeat("x", max(0, size-len(name)))
 }
 
 // read sends reads to the victims while they are still broken; they wait there on open connections.

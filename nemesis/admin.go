@@ -64,7 +64,7 @@ var compact = Fault{
 	Doc:    "Compact the store to its last 100 revisions, through the target.",
 	Proof:  "the target reports the compacted revision",
 	Levers: []Lever{Admin}, Least: 1, Can: reportsStatus, Target: at("one"),
-	Effects: does(history.Compacts),
+	Effects: does(history.Compacts), amounts: amounts{"": aRevisionCount},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		revision, err := compactNow(ctx, c, hit)
 		if err != nil {
@@ -137,6 +137,11 @@ func compactTo(ctx context.Context, c *cluster.Cluster, hit Hit) (int64, error) 
 	s := awaitAnswer(ctx, c, hit.Nodes[0])
 	if s.Revision <= 1 {
 		return 0, fmt.Errorf("%w: %s is at revision %d", errNothingToCompact, hit.Nodes[0], s.Revision)
+	}
+	if keeps := int64(aRevisionCount.in(hit.Shape, -1)); keeps >= s.Revision {
+		return 0, fmt.Errorf("%w: %s is only at revision %d", errNothingToCompact, hit.Nodes[0], s.Revision)
+	} else if keeps >= 0 {
+		return s.Revision - keeps, nil
 	}
 	return max(s.Revision-compactKeeps, s.Revision/2), nil
 }

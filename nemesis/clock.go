@@ -23,6 +23,22 @@ var (
 	dateShifts  = map[string]shift{"ahead": {jump: 24 * time.Hour, rate: 1}, "behind": {jump: -24 * time.Hour, rate: 1}, "fast": {rate: 1000}}
 )
 
+// shiftOf returns what a shape does, with its amount.
+func shiftOf(shifts map[string]shift, shape string) shift {
+	s := shifts[shapeName(shape)]
+	switch {
+	case s.jump > 0:
+		s.jump = aJump.in(shape, s.jump)
+	case s.jump < 0:
+		s.jump = -aJump.in(shape, -s.jump)
+	case s.rate > 1:
+		s.rate = aSpeedup.in(shape, s.rate)
+	default:
+		s.rate = aSlowdown.in(shape, s.rate)
+	}
+	return s
+}
+
 const clockLimits = "only the targets' own clocks change, and a thread that sleeps in the kernel still wakes up after the real duration"
 
 var clock = Fault{
@@ -34,6 +50,7 @@ var clock = Fault{
 	Limits: clockLimits,
 	Levers: []Lever{Clocks}, Least: 1, Target: at("leader"),
 	Shapes:  []string{"fast", "slow", "jump", "monotonic"},
+	amounts: amounts{"fast": aSpeedup, "slow": aSlowdown, "jump": aJump, "monotonic": aSpeedup},
 	Effects: does(history.ShiftsClock),
 	draws: []choice{
 		{weight: 3, least: 1, target: "leader", shape: "fast"},
@@ -55,6 +72,7 @@ var date = Fault{
 	Limits: clockLimits,
 	Levers: []Lever{Clocks}, Least: 1, Target: at("leader"),
 	Shapes:  []string{"ahead", "behind", "fast"},
+	amounts: amounts{"ahead": aJump, "behind": aJump, "fast": aSpeedup},
 	Effects: does(history.ShiftsDate),
 	draws: []choice{
 		{weight: 2, least: 1, target: "leader", shape: "ahead"},
@@ -70,7 +88,7 @@ var date = Fault{
 func shifting(kind cluster.ClockKind, shifts map[string]shift) func(context.Context, *cluster.Cluster, Hit) (Heal, error) {
 	return func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		heal := func(ctx context.Context) error { return each(hit.Nodes, restoreClock(ctx, c)) }
-		s := shifts[hit.Shape]
+		s := shiftOf(shifts, hit.Shape)
 		return heal, each(hit.Nodes, func(n history.NodeID) error {
 			// Without a jump, this only prepares the process, so that the lead which an earlier fault left is known.
 			if err := c.Clock.Shift(ctx, n, kind, 0, 1); err != nil {
@@ -121,7 +139,7 @@ const watched = 100 * time.Millisecond
 func shifted(kind cluster.ClockKind, shifts map[string]shift) func(context.Context, *cluster.Cluster, Hit) (string, bool) {
 	return func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		return ofAll(hit.Nodes, ", ", func(n history.NodeID) (string, bool) {
-			text, ok := shiftedAt(ctx, c, n, kind, shifts[hit.Shape])
+			text, ok := shiftedAt(ctx, c, n, kind, shiftOf(shifts, hit.Shape))
 			return fmt.Sprintf("%s's %s", n, text), ok
 		})
 	}
@@ -141,7 +159,7 @@ func shiftedAt(ctx context.Context, c *cluster.Cluster, n history.NodeID, kind c
 		return "process didn't read its " + noun(kind), false
 	}
 	rate := float64(later-shown) / float64(passed)
-	return fmt.Sprintf("%s ran %s", noun(kind), speed(rate)), math.Abs(rate/s.rate-1) < .0125
+	return fmt.Sprintf("%s ran %s", noun(kind), speed(rate)), math.Abs(rate/s.rate-1) < min(.0125, math.Abs(1/s.rate-1)/2)
 }
 
 // noun is what messages call a clock.
@@ -155,8 +173,10 @@ func noun(kind cluster.ClockKind) string {
 // speed describes a rate: "4 times too fast".
 func speed(rate float64) string {
 	switch {
-	case math.Abs(rate-1) < .01:
+	case math.Abs(rate-1) < .00005:
 		return "as usual"
+	case math.Abs(rate-1) < .5:
+		return fmt.Sprintf("%.5g times as fast as usual", rate)
 	case rate < 1:
 		return fmt.Sprintf("%.2g times too slow", 1/rate)
 	case rate < 10:

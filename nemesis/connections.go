@@ -9,13 +9,11 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
-// Connections are closed again after a random time between these.
-const (
-	leastLife = 50 * time.Millisecond
-	mostLife  = 500 * time.Millisecond
-)
+// usualLife is the range of times after which connections are closed again.
+var usualLife = units.Span{Min: 50 * time.Millisecond, Max: 500 * time.Millisecond}
 
 var reset = Fault{
 	Name: "reset",
@@ -23,9 +21,9 @@ var reset = Fault{
 		"whether their requests in flight took effect. members: connections to the other members are closed.",
 	Proof:  "connections were closed",
 	Levers: []Lever{Connections}, Least: 1, Target: at("leader"),
-	Shapes: []string{"clients", "members"},
+	Shapes: []string{"clients", "members"}, amounts: amounts{"clients": aWait, "members": aWait},
 	Effects: func(shape string) []history.Effect {
-		if shape == "members" {
+		if shapeName(shape) == "members" {
 			return []history.Effect{history.Slows}
 		}
 		return []history.Effect{history.Hides}
@@ -36,16 +34,16 @@ var reset = Fault{
 		{weight: 2, least: 2, target: "all", shape: "members"},
 	},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		if hit.Shape == "members" && len(c.Nodes) < 2 {
+		if shapeName(hit.Shape) == "members" && len(c.Nodes) < 2 {
 			return nil, fmt.Errorf("the cluster has no links between members")
 		}
 		ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 		var closing sync.WaitGroup
 		closing.Go(func() {
-			rng := rand.New(rand.NewPCG(hit.Seed, 4))
+			rng, life := rand.New(rand.NewPCG(hit.Seed, 4)), aWait.in(hit.Shape, usualLife)
 			for ctx.Err() == nil {
 				hit.Count.Add(int64(closeAll(c, hit)))
-				_ = sleep(ctx, span(rng, leastLife, mostLife))
+				_ = sleep(ctx, span(rng, life.Min, life.Max))
 			}
 		})
 		return func(context.Context) error { cancel(); closing.Wait(); return nil }, nil
@@ -58,7 +56,7 @@ var reset = Fault{
 // closeAll closes the targets' connections once, and returns how many there were.
 func closeAll(c *cluster.Cluster, hit Hit) (closed int) {
 	for _, n := range hit.Nodes {
-		if hit.Shape == "clients" {
+		if shapeName(hit.Shape) == "clients" {
 			closed += c.Connections.Reset(history.Clients, n)
 			continue
 		}
@@ -71,15 +69,13 @@ func closeAll(c *cluster.Cluster, hit Hit) (closed int) {
 	return closed
 }
 
-var bandwidths = map[string]int{"20KB": 20_000, "100KB": 100_000, "5KB": 5_000}
-
 var bandwidth = Fault{
 	Name:   "bandwidth",
 	Doc:    "Limit the bandwidth between the targets and the other members. The shape is the number of bytes per second in each direction.",
 	Proof:  "bytes wait in the links",
 	Limits: "excess data is queued and never dropped, so senders see full buffers but no packet loss",
 	Levers: []Lever{Links, Connections}, Least: 2, Target: at("leader"),
-	Shapes: []string{"20KB", "100KB", "5KB"}, Effects: does(history.Slows),
+	Shapes: []string{"20KB", "100KB", "5KB"}, Effects: does(history.Slows), amounts: amounts{"": aRate},
 	draws: []choice{
 		{weight: 2, least: 2, target: "leader", shape: "20KB"},
 		{weight: 1, least: 2, target: "follower", shape: "5KB"},
@@ -90,7 +86,7 @@ var bandwidth = Fault{
 				c.Connections.Limit(l.from, l.to, bytesPerSecond)
 			}
 		}
-		limit(bandwidths[hit.Shape])
+		limit(aRate.in(hit.Shape, 0))
 		return func(context.Context) error { limit(0); return nil }, nil
 	},
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) { return waitingBytes(c, hit) },
@@ -106,21 +102,21 @@ func waitingBytes(c *cluster.Cluster, hit Hit) (string, bool) {
 	return "no bytes wait in the links", false
 }
 
-// readerBytes is how much slow clients read in a second.
+// readerBytes is how much slow clients usually read in a second.
 const readerBytes = 20_000
 
 var slowReaders = Fault{
 	Name:   "slow-readers",
 	Doc:    "Let clients read only 20 KB per second from each target, so that watches fall behind and the member has to hold back events.",
 	Proof:  "bytes wait in the links to clients",
-	Levers: []Lever{Edges, Connections}, Least: 1, Target: at("one"), Effects: does(history.Hides),
+	Levers: []Lever{Edges, Connections}, Least: 1, Target: at("one"), Effects: does(history.Hides), amounts: amounts{"": aRate},
 	Inject: func(_ context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		limit := func(bytesPerSecond int) {
 			for _, n := range hit.Nodes {
 				c.Connections.Limit(n, history.Clients, bytesPerSecond)
 			}
 		}
-		limit(readerBytes)
+		limit(aRate.in(hit.Shape, readerBytes))
 		return func(context.Context) error { limit(0); return nil }, nil
 	},
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {

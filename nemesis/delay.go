@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
 // delayReads is the number of concurrent reads that are timed. The fastest counts, because any single read may be slow
@@ -17,12 +18,13 @@ import (
 const delayReads = 3
 
 var delay = Fault{
-	Name:   "delay",
-	Doc:    "Delay messages between the targets and the other members, in both directions. The shape is the delay, and the jitter is half of it.",
+	Name: "delay",
+	Doc: "Delay messages between the targets and the other members, in both directions. The shape is the delay in each direction: a " +
+		"range such as 35ms..55ms or 45ms±10ms, or a single duration, which has a jitter of half its length.",
 	Proof:  "the fastest of three linearizable reads at a target takes at least one delayed round trip, or bytes are waiting in the links",
 	Limits: "within a connection, bytes are only delayed, not lost or reordered",
 	Levers: []Lever{Links}, Least: 2, Target: at("leader"),
-	Shapes: []string{"50ms", "20ms", "200ms"}, Effects: does(history.Slows),
+	Shapes: []string{"50ms", "20ms", "200ms"}, Effects: does(history.Slows), amounts: amounts{"": aDelay},
 	draws: []choice{
 		{weight: 2, least: 2, target: "leader", shape: "50ms"},
 		{weight: 2, least: 2, target: "leader", shape: "200ms"},
@@ -30,16 +32,18 @@ var delay = Fault{
 		{weight: 1, least: 2, target: "all", shape: "50ms"},
 	},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		by, err := time.ParseDuration(hit.Shape)
-		if err != nil {
-			return nil, fmt.Errorf("delay by %q: %w", hit.Shape, err)
+		if err := aDelay.check(hit.Shape); err != nil {
+			return nil, err
 		}
-		return shape(c.Network, linksOf(hit), by, by/2)
+		by, jitter := centered(aDelay.in(hit.Shape, units.Span{}))
+		return shape(c.Network, linksOf(hit), by, jitter)
 	},
 	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
-		by, _ := time.ParseDuration(hit.Shape)
-		least := 2 * (by - by/2) // with the lowest jitter in both directions
+		least := 2 * aDelay.in(hit.Shape, units.Span{}).Min // with the lowest jitter in both directions
 		waiting, full := waitingBytes(c, hit)
+		if hit.listed && 2*len(hit.Nodes) > len(c.Nodes) && len(hit.Others) > 0 { // the targets can serve reads without a delayed link
+			return waiting, full
+		}
 		took, err := fastestRead(ctx, c, hit.Nodes[0])
 		if full && (err != nil || took < least) { // the target may have no leader, or answer reads without asking the others
 			return waiting, true
@@ -51,9 +55,12 @@ var delay = Fault{
 	},
 }
 
-// linksOf returns all links between the targets and other nodes, in both directions.
+// linksOf returns all links between the targets and other nodes, in both directions. Targets that a step lists are a group, like the
+// members in one data center, so the links among them are left out, unless there are no others.
 func linksOf(hit Hit) []link {
-	hit.Shape = isolate
+	if hit.Shape = isolate; hit.listed && len(hit.Others) > 0 {
+		hit.Shape = majorityMinority
+	}
 	return cuts(hit)
 }
 

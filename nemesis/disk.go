@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
 // The shapes of broken disks, other than slow ones.
@@ -25,7 +27,7 @@ const (
 // heldLong is how long a stalled disk must hold a change to prove its effect.
 const heldLong = 100 * time.Millisecond
 
-// syncDelay is how much longer each sync of a slow disk takes.
+// syncDelay is how much longer each sync of a slow disk usually takes.
 const syncDelay = 100 * time.Millisecond
 
 // refusing are the effects of a disk whose operations fail.
@@ -37,7 +39,7 @@ var diskFaults = map[string]struct {
 	restart bool
 	effects []history.Effect
 }{
-	"slow":      {fault: cluster.DiskFault{SyncDelay: syncDelay}, effects: []history.Effect{history.Slows}},
+	"slow":      {effects: []history.Effect{history.Slows}},
 	stalled:     {fault: cluster.DiskFault{Stall: true}, effects: []history.Effect{history.StallsDisk}},
 	writeErrors: {fault: cluster.DiskFault{FailWrites: true}, effects: refusing},
 	readErrors:  {fault: cluster.DiskFault{FailReads: true}, restart: true, effects: refusing},
@@ -75,9 +77,13 @@ var brokenDisk = Fault{
 		"Whitewater may report wrong data",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("leader"),
 	Shapes:  []string{"slow", stalled, writeErrors, readErrors, full, flippedBits, oneError, oneSlow, EachError},
-	Effects: func(shape string) []history.Effect { return diskFaults[orSlow(shape)].effects }, draws: diskTargets,
+	amounts: amounts{"slow": aWait},
+	Effects: func(shape string) []history.Effect { return diskFaults[cmp.Or(shapeName(shape), "slow")].effects }, draws: diskTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		kind := diskFaults[hit.Shape]
+		kind := diskFaults[shapeName(hit.Shape)]
+		if shapeName(hit.Shape) == "slow" {
+			kind.fault.SyncDelay, kind.fault.SyncJitter = centered(aWait.in(hit.Shape, units.Span{Min: syncDelay, Max: syncDelay}))
+		}
 		heal := func(ctx context.Context) error {
 			if kind.restart { // what it has read may be wrong
 				if err := each(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
@@ -114,7 +120,7 @@ var brokenDisk = Fault{
 			return sweepBegun(hit)
 		}
 		return seen(c, hit, func(_ history.NodeID, e cluster.DiskEvents) (string, bool) {
-			switch hit.Shape {
+			switch shapeName(hit.Shape) {
 			case oneSlow:
 				return "one operation waits", true // or Inject would have failed
 			case stalled:
@@ -179,13 +185,6 @@ func restartUnserving(ctx context.Context, c *cluster.Cluster, hit Hit, n histor
 		return err
 	}
 	return restarting(c, Hit{Nodes: []history.NodeID{n}})(ctx)
-}
-
-func orSlow(shape string) string {
-	if shape == "" {
-		return "slow"
-	}
-	return shape
 }
 
 // seen describes what the targets' disks have done. ok must hold for each.

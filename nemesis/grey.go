@@ -70,6 +70,7 @@ func planGrey(hit Hit, ms time.Duration) greyPlan {
 	rng := rand.New(rand.NewPCG(hit.Seed, 1))
 	within := func(n int) time.Duration { return time.Duration(rng.IntN(n+1)) * ms }
 	p := greyPlan{nodes: hit.Nodes}
+	hit.listed = false                                        // each target is isolated, also from the other targets
 	window := []int{greyWindow, greyWindow / 10}[rng.IntN(2)] // one by one, or almost at the same time
 	for _, l := range linksOf(hit) {
 		p.cuts = append(p.cuts, slowCut{link: l, delay: within(greyDelay), at: greySlow*ms + within(window)})

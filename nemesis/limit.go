@@ -17,9 +17,10 @@ var limit = Fault{
 	Proof:  "the processes have reached the limit, or have exited; cpu: the kernel has throttled them",
 	Limits: "the memory limit applies to the address space, so an allocation fails, and the kernel doesn't kill the process",
 	Levers: []Lever{Processes, Limits}, Least: 1, Target: at("leader"),
-	Shapes: []string{string(cluster.OpenFiles), string(cluster.Memory), string(cluster.Processor)},
+	Shapes:  []string{string(cluster.OpenFiles), string(cluster.Memory), string(cluster.Processor)},
+	amounts: amounts{string(cluster.Processor): aCPUShare},
 	Effects: func(shape string) []history.Effect {
-		switch cluster.Resource(shape) {
+		switch cluster.Resource(shapeName(shape)) {
 		case cluster.Memory:
 			return []history.Effect{history.Kills, history.Starves}
 		case cluster.Processor:
@@ -44,7 +45,7 @@ var limit = Fault{
 		})
 	},
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
-		return ofAll(hit.Nodes, ", ", func(n history.NodeID) (string, bool) { return exhausted(c, n, cluster.Resource(hit.Shape)) })
+		return ofAll(hit.Nodes, ", ", func(n history.NodeID) (string, bool) { return exhausted(c, n, cluster.Resource(shapeName(hit.Shape))) })
 	},
 }
 

@@ -35,9 +35,9 @@ var crashLoop = Fault{
 	Proof:  "the processes were seen to be gone at least once",
 	Limits: "written data stays in the machine's page cache. The number of crashes depends on how fast the members start",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
-	Shapes: []string{"plain", overloaded},
+	Shapes: []string{"plain", overloaded}, amounts: amounts{overloaded: aCPUShare},
 	Effects: func(shape string) []history.Effect {
-		if shape == overloaded {
+		if shapeName(shape) == overloaded {
 			return []history.Effect{history.Kills, history.Slows}
 		}
 		return []history.Effect{history.Kills}
@@ -81,11 +81,11 @@ func crashAgain(ctx context.Context, c *cluster.Cluster, n history.NodeID, rng *
 func live(ctx context.Context, c *cluster.Cluster, n history.NodeID, rng *rand.Rand, shape string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(rng.Int64N(int64(crashAlive))))
 	defer cancel()
-	if shape != overloaded {
+	if shapeName(shape) != overloaded {
 		<-ctx.Done()
 		return nil
 	}
-	return errors.Join(cycle(ctx, c.Process, []history.NodeID{n}, rng), endProcess(ctx, "resume", c.Process.Resume)(n))
+	return errors.Join(cycle(ctx, c.Process, []history.NodeID{n}, rng, aCPUShare.in(shape, usualDuty)), endProcess(ctx, "resume", c.Process.Resume)(n))
 }
 
 // repeating runs a loop in the background and returns a Heal that ends it, waits for it, and then heals what it left.

@@ -22,6 +22,7 @@ var lose = Fault{
 	Limits: "this only works with etcd. Messages that a member sends as separate HTTP requests, outside of its streams, are never dropped",
 	Levers: []Lever{Messages}, Least: 2, Target: at("follower"),
 	Shapes: []string{"some", "appends", "heartbeats", "answers"}, Effects: does(history.Slows, history.CutsLinks),
+	amounts: amounts{"some": aShare},
 	draws: []choice{
 		{weight: 2, least: 2, target: "all", shape: "some"},
 		{weight: 1, least: 2, target: "follower", shape: "appends"},
@@ -47,8 +48,11 @@ var lose = Fault{
 // lost decides about one message.
 func lost(hit Hit, m *history.Message, rng *rand.Rand) bool {
 	from, to := slices.Contains(hit.Nodes, m.From), slices.Contains(hit.Nodes, m.To)
-	switch hit.Shape {
+	switch name, share := splitShape(hit.Shape); name {
 	case "some":
+		if share != "" {
+			return (from || to) && 100*rng.Float64() < aShare.in(hit.Shape, 0)
+		}
 		return (from || to) && rng.IntN(lossOneIn) == 0
 	case "appends":
 		return to && m.Type == "App" && len(m.Entries) > 0

@@ -43,6 +43,8 @@ type Fault struct {
 	Effects func(shape string) []history.Effect
 	// Target returns the default target for a shape; nil = one member.
 	Target func(shape string) Target
+	// amounts are the numbers that the user may choose. They are a part of the shape.
+	amounts amounts
 	// draws are the targets and shapes of random schedules; none = the default target and shape.
 	draws []choice
 	// heals is the usual time until the fault is healed, if that takes long. Random schedules wait for it.
@@ -90,12 +92,15 @@ type Hit struct {
 	Effects []history.Effect // what the fault does to the nodes
 	Shape   string
 	Seed    uint64 // for other random choices of the fault
+	// KeepsLoad is that of the step.
+	KeepsLoad bool
 	// Count is a number that Inject leaves for Verify, such as how often the fault has done something.
 	Count  *atomic.Int64
 	file   string         // the end of the name of the file that the step waits for; "" = none
 	caught *levers.Caught // the file operation at which the fault strikes; nil = none
 	course *course        // of a script; nil = another fault
 	beside bool           // routine work beside other faults
+	listed bool           // the step names its nodes
 	notes  *notes
 	// serves sends a write through a node, and reports whether it was acknowledged; nil = not possible.
 	serves func(context.Context, history.NodeID) bool
@@ -106,7 +111,8 @@ type notes struct {
 	mu    sync.Mutex
 	lines []string
 	// revived is set by the Heal of a fault; see history.Fault.
-	revived bool
+	revived  bool
+	heldBack bool
 }
 
 // say adds a note.
@@ -114,6 +120,13 @@ func (h Hit) say(format string, args ...any) {
 	h.notes.mu.Lock()
 	defer h.notes.mu.Unlock()
 	h.notes.lines = append(h.notes.lines, fmt.Sprintf(format, args...))
+}
+
+// NoteHeldBack puts into the fault's record that its nodes get no load while it lasts.
+func (h Hit) NoteHeldBack() {
+	if h.notes != nil {
+		h.notes.heldBack = true
+	}
 }
 
 // Scripted reports whether the fault sends requests of its own, at the right moments. Others would disturb it.

@@ -11,8 +11,17 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-var disturbances = map[string]cluster.Disturbance{
-	"loss": {Lose: .1}, "cut": {Lose: 1}, "repeat": {Repeat: .3}, "reorder": {Reorder: .3},
+// disturbanceOf returns what a shape does to packets.
+func disturbanceOf(shape string) cluster.Disturbance {
+	switch shapeName(shape) {
+	case "loss":
+		return cluster.Disturbance{Lose: aShare.in(shape, 10) / 100}
+	case "repeat":
+		return cluster.Disturbance{Repeat: aShare.in(shape, 30) / 100}
+	case "reorder":
+		return cluster.Disturbance{Reorder: aShare.in(shape, 30) / 100}
+	}
+	return cluster.Disturbance{Lose: 1}
 }
 
 var packets = Fault{
@@ -24,7 +33,8 @@ var packets = Fault{
 	Limits: "this only works with etcd. It needs Linux with access to /dev/net/tun, or Kubernetes with Chaos Mesh. With /dev/net/tun, all messages " +
 		"between members are slower for the whole run",
 	Levers: []Lever{Links, Packets}, Least: 2, Target: at("leader"),
-	Shapes: []string{"loss", "cut", "repeat", "reorder"},
+	Shapes:  []string{"loss", "cut", "repeat", "reorder"},
+	amounts: amounts{"loss": aShare, "repeat": aShare, "reorder": aShare},
 	Effects: func(shape string) []history.Effect {
 		if shape == "cut" {
 			return []history.Effect{history.CutsLinks, history.Isolates}
@@ -41,7 +51,7 @@ var packets = Fault{
 	Inject: func(_ context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		hit.Count.Store(disturbed(c, hit))
 		set := func(d cluster.Disturbance) error { // at the same time: in a cluster of machines, each change may take seconds
-			links := linksOf(hit)
+			links := packetLinks(hit)
 			errs := make([]error, len(links))
 			var wg sync.WaitGroup
 			for i, l := range links {
@@ -50,7 +60,7 @@ var packets = Fault{
 			wg.Wait()
 			return errors.Join(slices.CompactFunc(errs, alike)...)
 		}
-		return func(context.Context) error { return set(cluster.Disturbance{}) }, set(disturbances[hit.Shape])
+		return func(context.Context) error { return set(cluster.Disturbance{}) }, set(disturbanceOf(hit.Shape))
 	},
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		n := disturbed(c, hit) - hit.Count.Load()
@@ -58,12 +68,18 @@ var packets = Fault{
 	},
 }
 
+// packetLinks returns the links of a fault. A cut isolates each target, also from the other targets.
+func packetLinks(hit Hit) []link {
+	hit.listed = hit.listed && hit.Shape != "cut"
+	return linksOf(hit)
+}
+
 // alike reports whether two links have the same error, because both were changed together.
 func alike(a, b error) bool { return a != nil && b != nil && a.Error() == b.Error() }
 
 // disturbed counts the packets of all links of a fault.
 func disturbed(c *cluster.Cluster, hit Hit) (n int64) {
-	for _, l := range linksOf(hit) {
+	for _, l := range packetLinks(hit) {
 		n += c.Packets.Disturbed(l.from, l.to)
 	}
 	return n

@@ -53,10 +53,10 @@ var stop = Fault{
 		"still runs after a second is killed. patient: a process gets a minute to exit, so that `recovery` can report a shutdown that hangs.",
 	Proof:  "the operating system no longer has the processes",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
-	Shapes:  []string{"brief", patient},
+	Shapes: []string{"brief", patient}, amounts: amounts{"brief": aDuration},
 	Effects: does(history.Kills), draws: killTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		patience := stopPatience
+		patience := aDuration.in(hit.Shape, stopPatience)
 		if hit.Shape == patient {
 			patience += history.TimeToShutDown
 		}
@@ -89,8 +89,9 @@ var pause = Fault{
 	Verify: inState("paused"),
 }
 
-// A slowed process runs for a random time between these, and is then paused for nine times as long.
+// A slowed process runs for a random time between these, and is then paused for so long that it runs for its share of the time.
 const (
+	usualDuty  = 10 // percent
 	leastSlice = 5 * time.Millisecond
 	mostSlice  = 25 * time.Millisecond
 )
@@ -101,17 +102,17 @@ var duty = Fault{
 	Proof:  "the operating system reports the processes as stopped at least once",
 	Limits: "the processes run at full speed between pauses, whereas an overloaded machine would slow them down all the time",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
-	Effects: does(history.Slows), draws: pauseTargets,
+	Effects: does(history.Slows), draws: pauseTargets, amounts: amounts{"": aCPUShare},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		return repeating(ctx, hit, resuming(c, hit), func(ctx context.Context) error {
-			return cycle(ctx, c.Process, hit.Nodes, rand.New(rand.NewPCG(hit.Seed, 3)))
+			return cycle(ctx, c.Process, hit.Nodes, rand.New(rand.NewPCG(hit.Seed, 3)), aCPUShare.in(hit.Shape, usualDuty))
 		}), nil
 	},
 	Verify: inState("paused"),
 }
 
 // cycle slows the nodes down by pausing and resuming them until the context ends or an error occurs. The nodes may be paused when it returns.
-func cycle(ctx context.Context, p cluster.Process, nodes []history.NodeID, rng *rand.Rand) error {
+func cycle(ctx context.Context, p cluster.Process, nodes []history.NodeID, rng *rand.Rand, percent float64) error {
 	move := func(lever func(context.Context, history.NodeID) error) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), injectTimeout)
 		defer cancel()
@@ -122,7 +123,7 @@ func cycle(ctx context.Context, p cluster.Process, nodes []history.NodeID, rng *
 		if err := move(p.Pause); err != nil {
 			return err
 		}
-		if sleep(ctx, 9*slice) != nil {
+		if sleep(ctx, time.Duration(float64(slice)*(100-percent)/percent)) != nil {
 			return nil
 		}
 		if err := move(p.Resume); err != nil {

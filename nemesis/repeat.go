@@ -23,7 +23,7 @@ func (r *run) repeatMisses(ctx context.Context, s Schedule, records []*history.F
 			if step.At = (r.Now() - r.Start).Truncate(time.Millisecond); step.waits() { // its event belonged to another fault
 				step.On = ""
 			}
-			if named(step.Target) && !step.Target.proxied() { // the member may have the wrong role
+			if named(step.Target) && !step.Target.proxied() && !step.KeepsLoad { // the member may have the wrong role, but a user has asked for it
 				step.Target = ""
 			}
 			next := r.step(ctx, id, step, r.Rand.Uint64(), func() {})

@@ -22,6 +22,8 @@ const (
 	askTimeout    = 500 * time.Millisecond
 	askEvery      = 50 * time.Millisecond
 	verifyEvery   = 20 * time.Millisecond
+	// probeLead is how long before the end of a fault that keeps the load its last probes begin, at most.
+	probeLead = 300 * time.Millisecond
 )
 
 // These limits are multiples of history.Tempo.
@@ -36,7 +38,8 @@ type Moment string
 
 // The moments, in order. BeforeInject and AfterHeal come for every fault whose target was found, even if it failed, but
 // BeforeInject not for one that waits for a message. Active comes only if the effect was seen, and BeforeHeal only if the run hasn't ended.
-// The fault lasts until its probes return.
+// The fault lasts until its probes return, unless its step keeps the load. Then BeforeHeal comes a little earlier and may overlap the
+// healing, and BeforeInject and Active are left out while the probes of another fault run.
 const (
 	BeforeInject Moment = "before-inject"
 	Active       Moment = "active"
@@ -70,7 +73,7 @@ func Run(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) {
 	for i, step := range s {
 		healed[i], ended[i] = make(chan struct{}), make(chan struct{})
 		awaited := ended
-		if step.waits() { // the message may come while the probes after an earlier fault still run
+		if step.waits() || step.KeepsLoad { // its moment may come while the probes after an earlier fault still run
 			awaited = healed
 		}
 		var before []chan struct{}
@@ -170,7 +173,9 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	if !step.waits() { // the moment would be over after a probe
 		r.probe(ctx, BeforeInject, hit)
 	}
+	f.HeldBack = hit.notes.heldBack
 	r.Record(f)
+	var probing sync.WaitGroup
 	heal, err := r.inject(ctx, patience, fault, hit)
 	acting.Unlock()
 	if hit.caught != nil && step.Shape != oneSlow { // the process is gone, or its operation has failed
@@ -184,10 +189,10 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		r.execute(ctx, step, hit, &f)
 	default:
 		length := step.For
-		if id < r.last && !r.Insist { // on a busy machine, faults take longer than planned; later ones should still be complete before the run ends
+		if id < r.last && !r.Insist && !step.KeepsLoad { // on a busy machine, faults take longer than planned; later ones should still be complete before the run ends
 			length -= min(max(f.Start-r.Start-step.At, 0), step.For/3)
 		}
-		r.hold(ctx, fault, hit, f.Active+length, &f)
+		r.hold(ctx, fault, hit, f.Active+length, &f, &probing)
 	}
 	f.Heal = r.Now()
 	if heal != nil {
@@ -197,6 +202,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	}
 	f.End, f.Evidence, f.Revived = r.Now(), append(f.Evidence, hit.notes.lines...), hit.notes.revived
 	healed()
+	probing.Wait()
 	r.probe(ctx, AfterHeal, hit)
 	return
 }
@@ -222,8 +228,16 @@ func (r *run) heal(ctx context.Context, limit time.Duration, heal Heal) error {
 }
 
 // hold waits until the fault's time is up and checks for its effect. It checks once more after the probes, because some
-// effects show only when clients send requests.
-func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration, f *history.Fault) {
+// effects show only when clients send requests. Probes that may outlast it are added to the group.
+func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration, f *history.Fault, probing *sync.WaitGroup) {
+	if hit.KeepsLoad {
+		early := end - min(probeLead, (end-r.Now())/2)
+		probing.Go(func() {
+			if r.Until(ctx, early) == nil {
+				r.probe(ctx, BeforeHeal, hit)
+			}
+		})
+	}
 	last := "its effect was not checked"
 	verify := func(limit time.Duration) bool {
 		if fault.Verify == nil {
@@ -252,7 +266,7 @@ func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration,
 		}
 		_ = r.Until(ctx, min(r.Now()+verifyEvery, latest))
 	}
-	if r.Until(ctx, end) == nil {
+	if r.Until(ctx, end) == nil && !hit.KeepsLoad {
 		r.probe(ctx, BeforeHeal, hit)
 	}
 	if !f.TookEffect && !verify(askTimeout) {
@@ -285,7 +299,7 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 			others := slices.DeleteFunc(slices.Clone(among), func(n history.NodeID) bool { return slices.Contains(nodes, n) })
 			return Hit{
 				Nodes: nodes, Others: others, Leader: leader, Shape: step.Shape, Seed: rng.Uint64(), Count: new(atomic.Int64),
-				file: step.file(), beside: step.Beside,
+				file: step.file(), beside: step.Beside, listed: named(step.Target), KeepsLoad: step.KeepsLoad,
 			}, nil
 		}
 		if !errors.Is(err, ErrNoLeader) && !(r.Insist && errors.Is(err, errNotRunning)) {
@@ -301,11 +315,16 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 }
 
 func (r *run) probe(ctx context.Context, m Moment, hit Hit) {
-	if r.Probe != nil && !hit.beside {
-		r.probing.Lock()
-		defer r.probing.Unlock()
-		r.Probe(ctx, m, hit)
+	if r.Probe == nil || hit.beside {
+		return
 	}
+	if !hit.KeepsLoad || m == BeforeHeal || m == AfterHeal {
+		r.probing.Lock()
+	} else if !r.probing.TryLock() { // the fault doesn't wait
+		return
+	}
+	defer r.probing.Unlock()
+	r.Probe(ctx, m, hit)
 }
 
 // throughProxy returns what a fault of a proxy does: the members go on, but clients can't reach them.

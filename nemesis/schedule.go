@@ -124,12 +124,13 @@ func clash(a, b Step) string {
 	return ""
 }
 
-// named reports whether the target is the name of a node and not a role.
+// named reports whether the target has names of nodes and not a role.
 func named(t Target) bool { return nodeName.MatchString(string(t)) }
 
 // overlap reports whether the second target may include a node that the first one hit. Roles are chosen among running
 // nodes, which excludes it; a name refers to its node in any state.
 func overlap(first, second Target) bool {
 	whole := func(t Target) bool { return t == "all" || t == allProxies }
-	return whole(first) || whole(second) || named(second) && (first == second || !named(first))
+	shared := slices.ContainsFunc(first.names(), func(n history.NodeID) bool { return slices.Contains(second.names(), n) })
+	return whole(first) || whole(second) || named(second) && (shared || !named(first))
 }

@@ -1,15 +1,14 @@
 package nemesis
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/spelling"
 )
 
 // DefaultHold is the length of a fault if none is given.
@@ -20,7 +19,9 @@ type Step struct {
 	At, For time.Duration // start, counted from the start of the load, and length
 	Fault   string
 	Target  Target // "" = the fault's default for the shape
-	Shape   string // "" = the fault's first shape
+	Shape   string // "" = the fault's first shape; it may have an amount: "slow=35ms"
+	// KeepsLoad marks a user's own fault: all members keep their load, and probes don't make it last longer. Other steps provoke violations.
+	KeepsLoad bool
 	// Beside marks routine work that goes on while other faults are active, and may fail because of them.
 	Beside bool
 	// On is the type of a Raft message, or several with "|" between them. The fault waits for one from or to a target; "" = it doesn't wait.
@@ -41,6 +42,9 @@ func (s Step) String() string {
 	if s.On != "" {
 		text += " " + onMessage + " " + s.On
 	}
+	if s.KeepsLoad {
+		text += " " + keepLoadWord
+	}
 	if s.Beside {
 		text += " " + besideWord
 	}
@@ -52,6 +56,12 @@ func (s Step) String() string {
 
 // besideWord is the last one of a line with routine work.
 const besideWord = "beside"
+
+// A line says so if its step keeps the load. In a flag, that is the default, and the opposite has a word.
+const (
+	keepLoadWord = "keep-load"
+	provokeWord  = "provoke"
+)
 
 // ParseStep reads a line as String writes it.
 func ParseStep(text string) (Step, error) {
@@ -68,6 +78,10 @@ func ParseStep(text string) (Step, error) {
 	if beside {
 		words = words[:len(words)-1]
 	}
+	keepsLoad := len(words) > 5 && words[len(words)-1] == keepLoadWord
+	if keepsLoad {
+		words = words[:len(words)-1]
+	}
 	on := ""
 	if n := len(words); n > 6 && words[n-2] == onMessage {
 		on, words = words[n-1], words[:n-2]
@@ -79,14 +93,15 @@ func ParseStep(text string) (Step, error) {
 	if err != nil {
 		return Step{}, fmt.Errorf("step %q: %w", text, err)
 	}
-	s.Beside, s.On = beside, on
+	s.Beside, s.On, s.KeepsLoad = beside, on, keepsLoad
 	return s, s.check()
 }
 
-// ParseFaultFlag reads the form used by flags, FAULT[:TARGET][:SHAPE]@TIME[+TIME]: "kill:leader@20s+4s",
+// ParseFaultFlag reads the form used by flags, FAULT[:TARGET][:SHAPE][:provoke]@TIME[+TIME]: "kill:leader@20s+4s",
 // "partition:majority-minority@20s+4s". A command follows an equals sign: "run:leader@20s+1m=etcdctl defrag".
 func ParseFaultFlag(text string) (Step, error) {
 	what, when, ok := strings.Cut(text, "@")
+	what, provokes := strings.CutSuffix(what, ":"+provokeWord)
 	words := strings.Split(what, ":")
 	if !ok || len(words) > 3 {
 		return Step{}, fmt.Errorf("fault %q: expected FAULT[:TARGET][:SHAPE]@TIME[+TIME], such as kill:leader@20s+4s", text)
@@ -100,6 +115,7 @@ func ParseFaultFlag(text string) (Step, error) {
 	if err != nil {
 		return Step{}, fmt.Errorf("fault %q: %w", text, err)
 	}
+	s.KeepsLoad = !provokes
 	return s, nil
 }
 
@@ -119,14 +135,14 @@ func step(at, length, fault string, words []string, command string) (Step, error
 	}
 	for i, word := range words {
 		switch {
-		case slices.Contains(f.Shapes, word) && s.Shape == "":
+		case word != "" && f.knows(word) && s.Shape == "":
 			s.Shape = word
 		case i == 0 && Target(word).check() == nil:
 			s.Target = Target(word)
-		case len(f.Shapes) == 0:
-			return s, Target(word).check()
+		case len(f.Shapes) == 0 && (i == 0 || f.amounts == nil), i == 0 && strings.Contains(word, ","):
+			return s, cmp.Or(Target(word).check(), fmt.Errorf("%q is a second target; list several members with commas, such as n1,n3", word))
 		default:
-			return s, fmt.Errorf("%q is neither a target nor a shape of %s; allowed shapes: %s", word, fault, strings.Join(f.Shapes, ", "))
+			return s, fmt.Errorf("%q is neither a target nor a shape of %s; allowed shapes: %s", word, fault, f.allowedShapes())
 		}
 	}
 	return s, s.check()
@@ -153,8 +169,8 @@ func (s Step) check() error {
 	if s.At < 0 || s.For <= 0 {
 		return fmt.Errorf("%s at %v for %v: the time must not be negative, and the length must be above 0", s.Fault, s.At, s.For)
 	}
-	if s.Shape != "" && !slices.Contains(f.Shapes, s.Shape) {
-		return fmt.Errorf("%s has no shape %q%s; allowed: %s", s.Fault, s.Shape, spelling.Meant(s.Shape, f.Shapes), strings.Join(f.Shapes, ", "))
+	if err := f.checkShape(s.Shape); err != nil {
+		return err
 	}
 	if err := s.checkEvent(); err != nil {
 		return err
@@ -167,6 +183,9 @@ func (s Step) check() error {
 	}
 	if f.Needs(Files) && (s.Target == "majority" || s.Target == "all") {
 		return fmt.Errorf("%s can't hit %s: only a minority can be damaged without a loss of data", s.Fault, s.Target)
+	}
+	if len(s.Target.names()) > 1 && (s.Shape == bridge || s.Fault == moveLeader.Name) {
+		return fmt.Errorf("%s can only hit one member, not %s", strings.TrimSpace(s.Fault+" "+s.Shape), s.Target)
 	}
 	if s.Target.proxied() && f.Needs(Links, Admin, Disks, Files) {
 		return fmt.Errorf("%s can't hit %s, which has no %s; proxies can have %s", s.Fault, s.Target, f.Levers[len(f.Levers)-1], strings.Join(ofProxies(), ", "))

@@ -31,12 +31,13 @@ func TestStepText(t *testing.T) {
 
 func TestFaultFlag(t *testing.T) {
 	for flag, want := range map[string]string{
-		"kill:leader@20s+4s":                 "at 20s for 4s kill leader",
-		"kill:leader@20s":                    "at 20s for 3s kill leader",
-		"pause@1.5s+2s":                      "at 1.5s for 2s pause",
-		"partition:majority-minority@20s+4s": "at 20s for 4s partition majority-minority",
-		"partition:leader:one-way@20s+4s":    "at 20s for 4s partition leader one-way",
-		"clients:n2:replies@5s+1s":           "at 5s for 1s clients n2 replies",
+		"kill:leader@20s+4s":                 "at 20s for 4s kill leader keep-load",
+		"kill:n1,n3:provoke@20s":             "at 20s for 3s kill n1,n3",
+		"kill:leader@20s":                    "at 20s for 3s kill leader keep-load",
+		"pause@1.5s+2s":                      "at 1.5s for 2s pause keep-load",
+		"partition:majority-minority@20s+4s": "at 20s for 4s partition majority-minority keep-load",
+		"partition:leader:one-way@20s+4s":    "at 20s for 4s partition leader one-way keep-load",
+		"clients:n2:replies@5s+1s":           "at 5s for 1s clients n2 replies keep-load",
 	} {
 		s, err := nemesis.ParseFaultFlag(flag)
 		if err != nil || s.String() != want {

@@ -6,13 +6,15 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/spelling"
 )
 
-// Target selects the nodes that a step hits: "leader", "follower", "one", "minority", "majority", "all", or "n2"; or proxies between
-// clients and members: "proxy", "proxies", or "p2". It is resolved among the running nodes when the step starts.
+// Target selects the nodes that a step hits: "leader", "follower", "one", "minority", "majority", "all", "n2", or "n1,n3"; or proxies between
+// clients and members: "proxy", "proxies", or "p2". It is resolved among the running nodes when the step starts. The harness
+// replaces a site, "site=east", with its members before that.
 type Target string
 
 // Targets lists all targets except names of nodes and proxies.
@@ -24,9 +26,21 @@ const (
 )
 
 var (
-	nodeName  = regexp.MustCompile(`^[np][1-9][0-9]*$`)
-	proxyName = regexp.MustCompile(`^p[1-9][0-9]*$`)
+	nodeName  = regexp.MustCompile(`^(n[1-9][0-9]*(,n[1-9][0-9]*)*|p[1-9][0-9]*(,p[1-9][0-9]*)*)$`)
+	proxyName = regexp.MustCompile(`^p[1-9][0-9]*(,|$)`)
+	siteName  = regexp.MustCompile(`^site=[\w.-]+$`)
 )
+
+// names returns the nodes that the target lists, or nil if it is a role.
+func (t Target) names() (nodes []history.NodeID) {
+	if !nodeName.MatchString(string(t)) {
+		return nil
+	}
+	for name := range strings.SplitSeq(string(t), ",") {
+		nodes = append(nodes, history.NodeID(name))
+	}
+	return nodes
+}
 
 // proxied reports whether the target is one or more proxies, and not members.
 func (t Target) proxied() bool {
@@ -52,14 +66,17 @@ func (s shortage) Error() string {
 func (shortage) Unwrap() error { return errNotRunning }
 
 func (t Target) check() error {
-	if slices.Contains(Targets, t) || nodeName.MatchString(string(t)) {
+	if names := t.names(); len(slices.Compact(slices.Sorted(slices.Values(names)))) < len(names) {
+		return fmt.Errorf("target %q names a node twice", t)
+	}
+	if slices.Contains(Targets, t) || siteName.MatchString(string(t)) || nodeName.MatchString(string(t)) {
 		return nil
 	}
 	var known []string
 	for _, target := range Targets {
 		known = append(known, string(target))
 	}
-	return fmt.Errorf("unknown target %q%s; allowed: %s, or a node such as n2 or p2", t, spelling.Meant(string(t), known), join(Targets))
+	return fmt.Errorf("unknown target %q%s; allowed: %s, nodes such as n2, p2, or n1,n3, or site=NAME", t, spelling.Meant(string(t), known), join(Targets))
 }
 
 // Pick chooses the nodes. Sizes refer to the whole cluster: the minority of 3 nodes is 1, and of 5 is 2. Only running nodes
@@ -91,14 +108,18 @@ func (t Target) Pick(rng *rand.Rand, nodes []history.NodeID, leader history.Node
 	case "all", allProxies:
 		return choose(rng, up, max(len(up), 1), t)
 	}
-	switch n := history.NodeID(t); {
-	case !slices.Contains(nodes, n):
-		return nil, fmt.Errorf("unknown node %s; allowed: %s", n, join(nodes))
-	case !slices.Contains(up, n):
-		return nil, fmt.Errorf("%s is %w", n, errNotRunning)
-	default:
-		return []history.NodeID{n}, nil
+	if !named(t) {
+		return nil, fmt.Errorf("unknown target %s: the cluster has no such site", t)
 	}
+	for _, n := range t.names() {
+		switch {
+		case !slices.Contains(nodes, n):
+			return nil, fmt.Errorf("unknown node %s; allowed: %s", n, join(nodes))
+		case !slices.Contains(up, n):
+			return nil, fmt.Errorf("%s is %w", n, errNotRunning)
+		}
+	}
+	return t.names(), nil
 }
 
 // choose returns k of the nodes at random, in their original order.

@@ -92,7 +92,7 @@ func TestTargetErrors(t *testing.T) {
 		{"all", "n1", nil, 3, "not enough running nodes for target all: need 1, have 0"},
 		{"n2", "n1", ids[:1], 3, "n2 is not running"},
 		{"n9", "n1", ids, 3, "unknown node n9; allowed: n1, n2, n3"},
-		{"boss", "n1", ids, 3, `unknown target "boss"; allowed: leader, follower, one, minority, majority, all, proxy, proxies, or a node such as n2 or p2`},
+		{"boss", "n1", ids, 3, `unknown target "boss"; allowed: leader, follower, one, minority, majority, all, proxy, proxies, nodes such as n2, p2, or n1,n3, or site=NAME`},
 	} {
 		got, err := tt.target.Pick(rng(1), nodes(tt.of), tt.leader, tt.up)
 		if err == nil || err.Error() != tt.want {

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -68,14 +69,35 @@ func steps(to *[]Step, faults []string) rows[Step] {
 		return object{
 			{"t", "when the fault starts, counted from the start of the load", duration(&s.T)},
 			{"do", "name of the fault", choice{&s.Do, faults}},
-			{"target", "members to hit: " + targetDoc + "; default: the fault's own", text{&s.Target}},
-			{"shape", "variant of the fault, if it has any", text{&s.Shape}},
+			{"target", "members to hit: " + targetDoc + "; default: the fault's own", stepTarget{text{&s.Target}}},
+			{"shape", "variant of the fault, or its amount: one-way, 35ms..55ms, slow=20ms (docs/FAULTS.md#your-own-numbers)", text{&s.Shape}},
 			{"on", "what the fault waits for: a Raft message from or to a target, such as Snap, a line in its log, such as log:snapshot, a single file operation, such as call:.snap+3, or for power-loss a file, such as file:.wal (docs/FAULTS.md#faults-at-events)", text{&s.On}},
 			{"for", "how long the fault lasts; for run, the time limit of its command", duration(&s.For)},
 			{"command", "what the shell runs for the fault run (docs/REHEARSALS.md#your-own-commands)", text{&s.Command}},
+			{"provoke", "treat the fault like a random one: its targets may get no load, and it may last longer (docs/FAULTS.md#what-whitewater-adds)", optional{boolean{&s.Provoke}, s.Provoke}},
 		}
 	}, []string{"do", "for"}}
 }
+
+// stepTarget is the target of a step. Several nodes may be written as a list.
+type stepTarget struct{ text }
+
+func (v stepTarget) read(p *parser, n *yaml.Node) {
+	if n.Kind != yaml.SequenceNode {
+		v.text.read(p, n)
+		return
+	}
+	if len(n.Content) == 0 {
+		p.problem(n, p.inside()+" needs at least one member, such as [n1, n3]")
+	}
+	var nodes []string
+	wordList{&nodes, "member", nil}.read(p, n)
+	*v.to = strings.Join(nodes, ",")
+}
+
+func (v stepTarget) schema() schema { return wordList{}.schema() }
+
+func (v stepTarget) form() string { return "name or list" }
 
 // stages is the list of changes of the load's rate.
 func stages(to *[]Stage) rows[Stage] {

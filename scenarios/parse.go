@@ -33,6 +33,7 @@ func Parse(file string, data []byte, names Names) (*Scenario, error) {
 	if p.nodes[formatVersion] == nil && len(p.problems) == 0 {
 		p.problem(root, fmt.Sprintf("missing version: begin the file with %s: %d", formatVersion, Version))
 	}
+	s.restoreHunted()
 	if s.Name == "" {
 		s.Name = notInName.ReplaceAllString(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), "-")
 	}
@@ -40,6 +41,18 @@ func Parse(file string, data []byte, names Names) (*Scenario, error) {
 		p.problem(p.closest("name", root), fmt.Sprintf("name %q: only letters, digits, dots, and dashes are allowed, since a directory gets this name", s.Name))
 	}
 	return s, p.err()
+}
+
+// restoreHunted keeps the meaning of a scenario that a hunt saved before steps could say that they provoke violations. Hunts give their
+// scenarios this name, a seed, and overtime, and now also the size of the last write.
+func (s *Scenario) restoreHunted() {
+	if s.Name != "hunt" || s.Seed == 0 || s.Faults.Overtime == 0 || s.Faults.LastWrite > 0 {
+		return
+	}
+	s.Faults.LastWrite = DefaultLastWrite
+	for i := range s.Faults.At {
+		s.Faults.At[i].Provoke = true
+	}
 }
 
 const formatVersion = "version"

@@ -26,6 +26,7 @@ type Scenario struct {
 	Expect  string
 	Seed    uint64 // for everything random; 0 = chosen when the run starts
 	Target  Target
+	Sites   []Site // where members and clients are; none = all in one place
 	Load    Load
 	Faults  Faults
 	Timing  Timing
@@ -133,7 +134,14 @@ type Faults struct {
 	Script   []string // lines of a fault that waits for messages
 	// Overtime is how much longer the load may go on, so that every fault takes effect; 0 = it ends on time.
 	Overtime time.Duration
+	// NoProbes turns off the requests that Whitewater adds around faults.
+	NoProbes bool
+	// LastWrite limits the value that a member gets just before a provoking fault kills it; 0 = Keys.ValSize, or else DefaultLastWrite.
+	LastWrite units.Size
 }
+
+// DefaultLastWrite is a little less than the 1.5 MiB that etcd accepts.
+const DefaultLastWrite units.Size = 1400 << 10
 
 // Step is a fault at a fixed time after the start of the load.
 type Step struct {
@@ -144,6 +152,8 @@ type Step struct {
 	On     string // the Raft message, the line of a log, or the file that the fault waits for; "" = none
 	// Command is what the shell runs for the fault "run"; For is its time limit.
 	Command string
+	// Provoke treats the fault like a random one: its targets may get no load, and probes may make it last longer.
+	Provoke bool
 }
 
 // commandFault can only be done at fixed times, so it isn't among Names.Faults.

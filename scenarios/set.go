@@ -51,7 +51,7 @@ func node(v value, text string) (*yaml.Node, error) {
 		}
 		return list, nil
 	}
-	if _, ok := v.(boolean); !ok {
+	if v.form() != (boolean{}).form() {
 		return quoted(text), nil
 	}
 	var doc yaml.Node

@@ -9,6 +9,7 @@ func table(s *Scenario, n Names) object {
 		{"expect", "expected result; with violation, the run passes only if a violation is found", choice{&s.Expect, []string{Pass, Violation}}},
 		{"seed", "seed for everything random; 0 = choose one when the run starts", seed(&s.Seed)},
 		{"target", "the system under test", targetTable(&s.Target, n)},
+		{"sites", "places of members and clients, such as data centers, with the latencies between them (docs/SCENARIOS.md#sites)", sites(&s.Sites)},
 		{"load", "the load that clients generate", loadTable(&s.Load, n)},
 		{"faults", "faults to inject during the load", faultsTable(&s.Faults, n)},
 		{"timing", "how a simulation disturbs timing (docs/CAUSES.md); default: as the seed chooses", timingTable(&s.Timing)},
@@ -39,7 +40,7 @@ func targetTable(t *Target, n Names) object {
 		{"from", "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data directories of all voting members (docs/REHEARSALS.md)", textList{&t.From}},
 		{"reveal", "allow keys and values of that data in the run's directory: whole logs, the output of commands, and the members' data", optional{boolean{&t.Reveal}, t.Reveal}},
 		{"version", "version that the members must report: 3.7.3, or 3.7 for any 3.7 release", text{&t.Version}},
-		{"nodes", "number of members: 1, 3, 5, 7, or 9", integer(&t.Nodes)},
+		{"nodes", "number of members: 1 to 9", integer(&t.Nodes)},
 		{"args", "extra server flags, without their dashes", texts{&t.Args}},
 		{"variables", "initial values for integer variables in the code of a simulated server, such as { wal.SegmentSizeBytes: 16384 } (docs/SIMULATION.md#limits-that-have-no-flag)", numbers{&t.Variables}},
 		{"heartbeat-interval", "time between the leader's heartbeats; 0 = the server's default", duration(&t.Heartbeat)},
@@ -108,5 +109,7 @@ func faultsTable(f *Faults, n Names) object {
 		{"at", "faults at fixed times, in addition to the random ones", steps(&f.At, withCommand(n.Faults))},
 		{"script", "a fault that waits for Raft messages between members, step by step (docs/FAULTS.md#scripts); it is repeated like a random fault", textList{&f.Script}},
 		{"overtime", "how much longer the load may go on, so that late faults still run and those without effect are repeated (docs/FAULTS.md#overtime); 0s = it ends on time", duration(&f.Overtime)},
+		{"probes", "add a few requests of Whitewater's own around each fault (docs/FAULTS.md#what-whitewater-adds)", inverted{boolean{&f.NoProbes}}},
+		{"last-write", "largest value that a member gets just before a random or provoking fault kills it; default: load.keys.val-size if that is set, or else 1400KiB", optional{size(&f.LastWrite), f.LastWrite > 0}},
 	}
 }

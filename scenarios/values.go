@@ -168,6 +168,17 @@ func (v boolean) write() *yaml.Node { return scalar(strconv.FormatBool(*v.to)) }
 
 func (v boolean) form() string { return "true or false" }
 
+// inverted is a boolean that is true by default, and is kept as its opposite.
+type inverted struct{ boolean }
+
+func (v inverted) read(p *parser, n *yaml.Node) {
+	on := true
+	boolean{&on}.read(p, n)
+	*v.to = !on
+}
+
+func (v inverted) write() *yaml.Node { return boolean{new(!*v.to)}.write() }
+
 // settable is implemented by the quantities of package units.
 type settable interface {
 	Set(string) error

@@ -32,9 +32,8 @@ func powerCuts(ctx context.Context, l cluster.FileLog) (map[history.NodeID]*hist
 	return member.Disks(ctx, l.Log, l.Scratch, l.Seed, l.Since)
 }
 
-// Sizes are the possible numbers of members. An even number tolerates no more failures than one member less, so it is only
-// allowed with the user's data.
-var Sizes = []int{1, 3, 5, 7, 9}
+// Sizes are the possible numbers of members. An even number tolerates no more failures than one member less.
+var Sizes = []int{1, 2, 3, 4, 5, 6, 7, 8, 9}
 
 // launches limits the attempts to find free ports.
 const launches = 5
@@ -102,8 +101,8 @@ func defaults(spec cluster.Spec) (cluster.Spec, error) {
 	if spec.Nodes == 0 {
 		spec.Nodes = 3
 	}
-	if copied := len(spec.From) > 0 && spec.Nodes > 0 && spec.Nodes <= slices.Max(Sizes); !copied && !slices.Contains(Sizes, spec.Nodes) {
-		return spec, fmt.Errorf("launch: expected one of %[2]v nodes, got %[1]d", spec.Nodes, Sizes)
+	if !slices.Contains(Sizes, spec.Nodes) {
+		return spec, fmt.Errorf("launch: expected 1 to %d nodes, got %d", slices.Max(Sizes), spec.Nodes)
 	}
 	if spec.Front != "" && !slices.Contains(Fronts, spec.Front) {
 		return spec, fmt.Errorf("launch: unknown proxy %q; allowed: %s", spec.Front, strings.Join(Fronts, ", "))

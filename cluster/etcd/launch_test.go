@@ -83,7 +83,7 @@ func TestSpecErrors(t *testing.T) {
 		spec cluster.Spec
 		want string
 	}{
-		{cluster.Spec{Dir: "x", Nodes: 2}, "expected one of [1 3 5 7 9] nodes, got 2"},
+		{cluster.Spec{Dir: "x", Nodes: 10}, "expected 1 to 9 nodes, got 10"},
 		{cluster.Spec{Dir: "x", Nodes: 11}, "nodes, got 11"},
 		{cluster.Spec{}, "missing directory"},
 		{cluster.Spec{Dir: "x", Heartbeat: 100e6, Election: 200e6}, "at least five heartbeats"},

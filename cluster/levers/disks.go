@@ -10,6 +10,7 @@ import (
 // DiskFault is how a disk misbehaves. The zero value is a healthy disk.
 type DiskFault struct {
 	SyncDelay  time.Duration // each sync takes this much longer
+	SyncJitter time.Duration // by how much that time varies to each side
 	Stall      bool          // changes and syncs wait until the fault ends
 	LoseSyncs  bool          // syncs report success and make nothing durable
 	FailWrites bool          // changes and syncs fail with an I/O error

@@ -1,6 +1,10 @@
 package levers
 
-import "time"
+import (
+	"strconv"
+	"strings"
+	"time"
+)
 
 // ClockKind is one of the two clocks that programs read.
 type ClockKind string
@@ -18,8 +22,19 @@ type Resource string
 const (
 	Memory    Resource = "memory" // address space, in bytes
 	OpenFiles Resource = "files"  // open files and connections
-	Processor Resource = "cpu"    // limited to a twentieth of a processor
+	Processor Resource = "cpu"    // limited to a twentieth of a processor, or to another share: "cpu=25%"
 )
+
+// ProcessorShare returns the share of one processor to which the resource limits a process, or 0 if it is another resource.
+func (r Resource) ProcessorShare() float64 {
+	percent := 0.0
+	if r == Processor {
+		percent = 5
+	} else if text, ok := strings.CutPrefix(string(r), string(Processor)+"="); ok {
+		percent, _ = strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64) // 0 after an error
+	}
+	return percent / 100
+}
 
 // Share is how long a process ran, how long it had to wait for a processor, and how often another process took its place.
 type Share struct {

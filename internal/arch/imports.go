@@ -30,7 +30,7 @@ var layers = map[string][]string{
 	"cluster/clients":     {"cluster", "history", "internal/procs", "internal/units"},
 	"cluster/target":      {"cluster", "history", "internal/antithesis", "internal/images", "internal/writelog", "internal/links"},
 	"workloads":           {"history", "internal/seed"},
-	"nemesis":             {"cluster", "history", "internal/seed", "internal/spelling"},
+	"nemesis":             {"cluster", "history", "internal/seed", "internal/spelling", "internal/units"},
 	"checker":             {"checker", "history", "internal/escape", "internal/units"},
 	"reports":             {"reports", "checker", "history", "internal/seed", "internal/escape", "internal/spelling", "internal/units"},
 	"store":               {"history"},

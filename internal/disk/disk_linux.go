@@ -262,8 +262,10 @@ func (d *Disk) decide(kind string, late bool) (wait func(), errno syscall.Errno)
 		return func() { either(changed, dead, nil) }, 0
 	case f.SyncDelay > 0 && kind == Sync && !late:
 		d.events.Delayed++
+		draw := rand.New(rand.NewPCG(uint64(d.events.Delayed), 0)) // so that a simulation is the same each time
+		takes := f.SyncDelay - f.SyncJitter + time.Duration(draw.Int64N(2*int64(f.SyncJitter)+1))
 		return func() {
-			delay := time.NewTimer(f.SyncDelay)
+			delay := time.NewTimer(takes)
 			defer delay.Stop()
 			either(changed, dead, delay.C)
 		}, 0

@@ -4,16 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 )
 
-const (
-	// A throttled process gets a twentieth of one processor: 5 of 100 ms.
-	quotaMicros, periodMicros = 5_000, 100_000
-)
+// periodMicros is the time in which a throttled process gets its share of a processor.
+const periodMicros = 100_000
 
 // control is a control group that was made for one process.
 type control struct {
@@ -21,8 +20,8 @@ type control struct {
 	home string // the group that the process was in
 }
 
-// throttle moves the process into a control group of its own, in which it gets little processor time.
-func (p *Process) throttle() error {
+// throttle moves the process into a control group of its own, in which it gets a share of one processor.
+func (p *Process) throttle(share float64) error {
 	parents, err := processorGroups(p.group)
 	if err != nil {
 		return err
@@ -37,7 +36,7 @@ func (p *Process) throttle() error {
 		}
 		made := os.Mkdir(c.dir, 0o755)
 		if made == nil {
-			made = c.take(p.group)
+			made = c.take(p.group, int(math.Round(share*periodMicros)))
 		}
 		if made == nil {
 			p.restraints.control = c
@@ -49,7 +48,7 @@ func (p *Process) throttle() error {
 }
 
 // take sets the limit and moves the process.
-func (c *control) take(pid int) error {
+func (c *control) take(pid, quotaMicros int) error {
 	limit := map[string]string{"cpu.cfs_period_us": strconv.Itoa(periodMicros), "cpu.cfs_quota_us": strconv.Itoa(quotaMicros)}
 	if _, err := os.Stat(filepath.Join(c.dir, "cpu.max")); err == nil { // version 2
 		limit = map[string]string{"cpu.max": fmt.Sprintf("%d %d", quotaMicros, periodMicros)}

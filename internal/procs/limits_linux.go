@@ -24,12 +24,12 @@ type restraints struct {
 }
 
 // Limit allows the process no more of a resource than it has now: "memory" (address space) or "files" (open files and connections).
-// With "cpu", it gets a twentieth of a processor.
+// With "cpu", it gets a share of a processor.
 func (p *Process) Limit(resource levers.Resource) error {
-	if resource == levers.Processor {
+	if share := resource.ProcessorShare(); share > 0 {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		return p.throttle()
+		return p.throttle(share)
 	}
 	has, before, err := p.limits(resource)
 	if err != nil {

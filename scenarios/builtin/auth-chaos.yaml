@@ -14,4 +14,4 @@ faults:
   random: [kill, pause, partition]
   interval: 5s
   at:
-    - { t: 34s, do: replace, for: 9s } # last, because it can take long
+    - { t: 34s, do: replace, for: 9s, provoke: true } # last, because it can take long

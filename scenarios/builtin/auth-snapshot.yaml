@@ -12,4 +12,4 @@ load:
   warmup: 1s
 faults:
   at:
-    - { t: 2s, do: partition, target: n3, shape: isolate, for: 24s }
+    - { t: 2s, do: partition, target: n3, shape: isolate, for: 24s, provoke: true }

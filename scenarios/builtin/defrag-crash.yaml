@@ -16,4 +16,5 @@ faults:
   interval: 2500ms
   hold: 200ms..500ms
   gap: 2s
+  last-write: 1400KiB
 checks: [linearizable, durable, revisions, leader-terms, crashes, activity, raft, hashes, availability]

@@ -14,5 +14,5 @@ load:
   ttl: 5s
 faults:
   at:
-    - { t: 2s, do: clock, shape: fast, target: leader, for: 8s }
+    - { t: 2s, do: clock, shape: fast, target: leader, for: 8s, provoke: true }
 checker: { lifetimes: true }

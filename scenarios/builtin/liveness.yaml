@@ -13,5 +13,5 @@ faults:
   random: [kill, pause, partition]
   interval: 5s
   at:
-    - { t: 25s, do: partition, target: follower, shape: one-way-out, for: 19s }
-    - { t: 26s, do: pause, target: follower, for: 17s }
+    - { t: 25s, do: partition, target: follower, shape: one-way-out, for: 19s, provoke: true }
+    - { t: 26s, do: pause, target: follower, for: 17s, provoke: true }

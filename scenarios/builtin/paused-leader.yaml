@@ -12,7 +12,7 @@ load:
   timeout: 100ms
 faults:
   at:
-    - { t: 1s, do: pause, target: leader, for: 4s }
-    - { t: 8s, do: pause, target: leader, for: 4s }
-    - { t: 15s, do: pause, target: leader, for: 4s }
-    - { t: 22s, do: pause, target: leader, for: 4s }
+    - { t: 1s, do: pause, target: leader, for: 4s, provoke: true }
+    - { t: 8s, do: pause, target: leader, for: 4s, provoke: true }
+    - { t: 15s, do: pause, target: leader, for: 4s, provoke: true }
+    - { t: 22s, do: pause, target: leader, for: 4s, provoke: true }

@@ -12,9 +12,9 @@ load:
   warmup: 1s
 faults:
   at:
-    - { t: 2s, do: pause, target: n1, for: 5s }
-    - { t: 4s, do: power-loss, target: n2, for: 1s }
-    - { t: 13s, do: pause, target: n2, for: 5s }
-    - { t: 15s, do: power-loss, target: n3, for: 1s }
-    - { t: 24s, do: pause, target: n3, for: 5s }
-    - { t: 26s, do: power-loss, target: n1, for: 1s }
+    - { t: 2s, do: pause, target: n1, for: 5s, provoke: true }
+    - { t: 4s, do: power-loss, target: n2, for: 1s, provoke: true }
+    - { t: 13s, do: pause, target: n2, for: 5s, provoke: true }
+    - { t: 15s, do: power-loss, target: n3, for: 1s, provoke: true }
+    - { t: 24s, do: pause, target: n3, for: 5s, provoke: true }
+    - { t: 26s, do: power-loss, target: n1, for: 1s, provoke: true }

@@ -12,7 +12,7 @@ load:
   warmup: 1s
 faults:
   at:
-    - { t: 5s, for: 1s, do: defrag, target: all }
-    - { t: 9s, for: 1s, do: compact }
+    - { t: 5s, for: 1s, do: defrag, target: all, provoke: true }
+    - { t: 9s, for: 1s, do: compact, provoke: true }
 checks: [power-cuts, linearizable, revisions, raft, hashes, leader-terms, crashes, activity]
 checker: { power-cuts: true }

@@ -17,6 +17,6 @@ load:
   keys: { live: 3, ops-per-key: 400 }
 faults:
   at:
-    - { t: 2s, do: partition, shape: isolate, target: leader, for: 4s }
-    - { t: 8s, do: pause, target: leader, for: 3s }
-    - { t: 13s, do: partition, shape: isolate, target: follower, for: 4s }
+    - { t: 2s, do: partition, shape: isolate, target: leader, for: 4s, provoke: true }
+    - { t: 8s, do: pause, target: leader, for: 3s, provoke: true }
+    - { t: 13s, do: partition, shape: isolate, target: follower, for: 4s, provoke: true }

@@ -12,4 +12,4 @@ load:
   ttl: 4s
 faults:
   at:
-    - { t: 6s, do: disk, shape: stall, target: leader, for: 8s }
+    - { t: 6s, do: disk, shape: stall, target: leader, for: 8s, provoke: true }

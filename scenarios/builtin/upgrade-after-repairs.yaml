@@ -12,6 +12,6 @@ load:
   warmup: 1s
 faults:
   at:
-    - { t: 3s, do: replace, target: n1, for: 1s }
-    - { t: 12s, do: replace, target: n2, for: 1s }
-    - { t: 22s, do: upgrade, for: 1s }
+    - { t: 3s, do: replace, target: n1, for: 1s, provoke: true }
+    - { t: 12s, do: replace, target: n2, for: 1s, provoke: true }
+    - { t: 22s, do: upgrade, for: 1s, provoke: true }

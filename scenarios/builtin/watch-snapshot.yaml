@@ -13,4 +13,4 @@ load:
   warmup: 1s
 faults:
   at:
-    - { t: 2s, do: partition, target: follower, shape: isolate, for: 24s }
+    - { t: 2s, do: partition, target: follower, shape: isolate, for: 24s, provoke: true }

@@ -14,4 +14,4 @@ load:
   keys: { live: 10, ops-per-key: 50 }
 faults:
   at:
-    - { t: 4s, do: damage, shape: value, target: follower, for: 1s }
+    - { t: 4s, do: damage, shape: value, target: follower, for: 1s, provoke: true }

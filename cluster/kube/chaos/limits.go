@@ -3,6 +3,7 @@ package chaos
 import (
 	"context"
 	"errors"
+	"math"
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -27,22 +28,22 @@ type stress struct {
 	before levers.Share
 }
 
-// rivals returns a fault that starts 19 other processes for each processor, so that the member gets about a twentieth.
-func (l *Limits) rivals(id history.NodeID, processors int) fault {
+// rivals returns a fault that starts so many other processes that the member gets about a share of a processor: 19 for each processor, for a twentieth.
+func (l *Limits) rivals(id history.NodeID, processors int, share float64) fault {
 	return fault{stressChaos, map[string]any{"mode": "all", "selector": l.Mesh.these([]history.NodeID{id}),
-		"stressors": map[string]any{"cpu": map[string]any{"workers": int64(19 * processors), "load": int64(100)}}}}
+		"stressors": map[string]any{"cpu": map[string]any{"workers": int64(max(1, math.Round((1/share-1)*float64(processors)))), "load": int64(100)}}}}
 }
 
 // Limit implements cluster.Limits.
 func (l *Limits) Limit(id history.NodeID, r cluster.Resource) error {
-	if r != cluster.Processor {
+	if r.ProcessorShare() == 0 {
 		return l.Limits.Limit(id, r)
 	}
 	before, err := l.share(id)
 	if err != nil {
 		return err
 	}
-	wanted := l.rivals(id, before.Processors)
+	wanted := l.rivals(id, before.Processors, r.ProcessorShare())
 	name, err := l.Mesh.start(context.Background(), wanted) // it has its own time limit
 	if err != nil {
 		return err

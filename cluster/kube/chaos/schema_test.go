@@ -123,7 +123,7 @@ func faults() (all []fault) {
 		f, _ := disks.files("n1", d)
 		all = append(all, f)
 	}
-	return append(all, limits.rivals("n1", 4))
+	return append(all, limits.rivals("n1", 4, .05))
 }
 
 // Chaos Mesh's own definitions accept every resource that this package can create.

@@ -86,7 +86,7 @@ func (sp *Space) trial(d dice) *scenarios.Scenario {
 // trialFault returns the fault of the next calibration run, if the space has it.
 func (sp *Space) trialFault(nodes int) (scenarios.Step, bool) {
 	l := sp.learned
-	step := scenarios.Step{T: time.Second, For: 3 * time.Second, Do: "kill", Target: "leader"}
+	step := scenarios.Step{T: time.Second, For: 3 * time.Second, Do: "kill", Target: "leader", Provoke: true}
 	switch {
 	case nodes < 3 || l.Leaderless: // only this is sure to cause an election that can be timed
 		step.For, step.Target = 100*time.Millisecond, "all"

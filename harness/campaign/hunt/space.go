@@ -174,6 +174,8 @@ func (sp *Space) powerCutShare() float64 {
 func (sp *Space) blank(d dice) *scenarios.Scenario {
 	s := *sp.Base
 	s.Name, s.Seed, s.Faults = scenarioName, 1+d.Uint64N(999_999_999), scenarios.Default().Faults
+	// The size of values that the hunt draws for its loads doesn't limit the last write, but the user's does.
+	s.Faults.LastWrite = cmp.Or(sp.Base.Faults.LastWrite, sp.Base.Load.Keys.ValSize, scenarios.DefaultLastWrite)
 	return &s
 }
 

@@ -52,7 +52,7 @@ func scenarioFor(b memkv.Bug, length time.Duration) *scenarios.Scenario {
 	s.Load.Timeout = 3 * time.Second
 	s.Faults.Random = []string{"kill", "pause", "partition"}
 	if slices.Contains(b.Caught, "recovery") { // these bugs need a follower that was restarted, which random faults don't always leave
-		s.Faults.Random, s.Faults.At = nil, []scenarios.Step{{T: length / 3, For: length / 6, Do: "kill", Target: "follower"}}
+		s.Faults.Random, s.Faults.At = nil, []scenarios.Step{{T: length / 3, For: length / 6, Do: "kill", Target: "follower", Provoke: true}}
 	}
 	return s
 }

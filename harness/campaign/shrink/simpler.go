@@ -26,7 +26,7 @@ func (l listing) onOneMember() listing {
 	if l.timed && len(l.base.Faults.At) > 0 || scenarios.IsTargetFile(l.base.Target.Name) { // the file may fix the number of members
 		return l
 	}
-	l.base.Target.Nodes = 1
+	l.base.Target.Nodes, l.base.Sites = 1, nil
 	return l.edited(func(e *entry) { e.Node = "n1" })
 }
 

@@ -1,0 +1,173 @@
+package harness
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// place notes in the history which cluster the run has, and moves its members and clients to their sites.
+func (d *drive) place(sites geography) error {
+	c := *d.cluster
+	d.rec.UpdateMeta(func(m *history.Meta) {
+		if m.Origin = "started"; c.Lost != nil {
+			m.Origin, m.Endpoints = "existing", endpointsOf(&c)
+		}
+		m.Sites = sites.describe()
+	})
+	if len(sites) == 0 {
+		return nil
+	}
+	if c.Network == nil || c.Unlinked != "" {
+		return fmt.Errorf("sites: not possible on this cluster: %s", cmp.Or(c.Unlinked, "it gives no control over its links"))
+	}
+	network := distantNetwork{c.Network, sites, c.Nodes}
+	c.Network, d.cluster = network, &c
+	return network.MendAll()
+}
+
+// endpointsOf returns the addresses of a cluster's members, each once.
+func endpointsOf(c *cluster.Cluster) (all []string) {
+	for _, node := range c.Nodes {
+		if address := c.Endpoints[node]; address != "" && !slices.Contains(all, address) {
+			all = append(all, address)
+		}
+	}
+	return all
+}
+
+// geography is the sites of a valid scenario.
+type geography []scenarios.Site
+
+// home returns the site of a member, or nil.
+func (g geography) home(node history.NodeID) *scenarios.Site {
+	for i := range g {
+		if slices.Contains(g[i].Members, string(node)) {
+			return &g[i]
+		}
+	}
+	return nil
+}
+
+// clientsOf returns the site from which a member gets its load: the nearest one with clients. If none has any, that is its own.
+func (g geography) clientsOf(node history.NodeID) *scenarios.Site {
+	home := g.home(node)
+	if home == nil || home.Clients {
+		return home
+	}
+	nearest := home
+	for i := range g {
+		if there := rtt(home, &g[i]); g[i].Clients && (nearest == home || there.Min+there.Max < rtt(home, nearest).Min+rtt(home, nearest).Max) {
+			nearest = &g[i]
+		}
+	}
+	return nearest
+}
+
+func rtt(a, b *scenarios.Site) units.Span {
+	if a == nil || b == nil {
+		return units.Span{}
+	}
+	return cmp.Or(a.RTT[b.Name], b.RTT[a.Name])
+}
+
+// delay returns the delay and jitter of one direction of a link: half of a round trip's.
+func (g geography) delay(from, to history.NodeID) (delay, jitter time.Duration) {
+	a, b := g.home(from), g.home(to)
+	switch history.Clients {
+	case from:
+		a = g.clientsOf(to)
+	case to:
+		b = g.clientsOf(from)
+	}
+	trip := rtt(a, b)
+	return (trip.Min + trip.Max) / 4, (trip.Max - trip.Min) / 4
+}
+
+// describe returns a phrase for each site, and for each round trip.
+func (g geography) describe() (phrases []string) {
+	for _, site := range g {
+		there := slices.Clone(site.Members)
+		if site.Clients {
+			there = append(there, "clients")
+		}
+		phrases = append(phrases, site.Name+": "+strings.Join(there, ", "))
+	}
+	for i := range g {
+		for j := i; j < len(g); j++ {
+			if trip := rtt(&g[i], &g[j]); trip.Max > 0 {
+				phrases = append(phrases, fmt.Sprintf("round trip %s to %s: %s", g[i].Name, g[j].Name, trip))
+			}
+		}
+	}
+	return phrases
+}
+
+// steps returns a step with the members of its site as the target. A partition without a shape cuts the site off. That may take two steps,
+// because members also lose their clients if those are on the other side.
+func (g geography) steps(step nemesis.Step) (steps nemesis.Schedule) {
+	at := slices.IndexFunc(g, func(s scenarios.Site) bool { return string(step.Target) == "site="+s.Name })
+	if at < 0 {
+		return nemesis.Schedule{step}
+	}
+	site := &g[at]
+	step.Target = nemesis.Target(strings.Join(site.Members, ","))
+	if step.Fault != "partition" || step.Shape != "" {
+		return nemesis.Schedule{step}
+	}
+	var hidden []string
+	others := 0
+	for i := range g {
+		for _, member := range g[i].Members {
+			if (i == at) != (g.clientsOf(history.NodeID(member)) == site) {
+				hidden = append(hidden, member)
+			}
+			if i != at {
+				others++
+			}
+		}
+	}
+	if step.Shape = "majority-minority"; len(site.Members) > 0 && others > 0 {
+		steps = append(steps, step)
+	}
+	if step.Fault, step.Target, step.Shape = "clients", nemesis.Target(strings.Join(hidden, ",")), "both"; len(hidden) > 0 {
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+// distantNetwork adds the latencies between sites to the delays of faults, so that healing a fault leaves them in place.
+type distantNetwork struct {
+	cluster.Network
+	sites geography
+	nodes []history.NodeID
+}
+
+// Delay implements cluster.Network.
+func (n distantNetwork) Delay(from, to history.NodeID, delay, jitter time.Duration) error {
+	far, uneven := n.sites.delay(from, to)
+	return n.Network.Delay(from, to, far+delay, uneven+jitter)
+}
+
+// MendAll implements cluster.Network.
+func (n distantNetwork) MendAll() error {
+	errs := []error{n.Network.MendAll()}
+	ends := append(slices.Clone(n.nodes), history.Clients)
+	for _, from := range ends {
+		for _, to := range ends {
+			if from != to {
+				errs = append(errs, n.Delay(from, to, 0, 0))
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
