@@ -23,6 +23,8 @@ var (
 	runtimeError = regexp.MustCompile(`^(fatal error: |SIG(SEGV|BUS|FPE|ILL|ABRT|TRAP|SYS|QUIT): |unexpected fault address )`)
 	rustPanic    = regexp.MustCompile(`^thread '.*?'(?: \(\d+\))? panicked at (?:'(.*)', \S+|.*)$`)
 	javaUncaught = regexp.MustCompile(`^Exception in thread ".*?" (.*)`)
+	// Go's net/http logs the panic of a handler, closes the connection, and goes on serving.
+	handlerPanic = regexp.MustCompile(`\bhttp2?: panic serving \S+: (.*)`)
 	recovered    = regexp.MustCompile(` \[recovered(, repanicked)?\]$`)
 )
 
@@ -36,7 +38,7 @@ const RaceFrame = "=================="
 func Class(line string) string {
 	line = clean(line)
 	switch {
-	case strings.HasPrefix(line, "panic: "), isRustPanic(line):
+	case strings.HasPrefix(line, "panic: "), isRustPanic(line), isHandlerPanic(line):
 		return Panic
 	case runtimeError.MatchString(line):
 		return Runtime
@@ -67,11 +69,15 @@ func endsProcess(line string) bool { return Class(line) != "" && !endsThread(lin
 
 // endsThread reports whether a line begins the report of an error that a process may survive.
 func endsThread(line string) bool {
-	return line == dataRace || line == busyLoop || isRustPanic(line) || javaUncaught.MatchString(line) || isTraceback(line)
+	return line == dataRace || line == busyLoop || isRustPanic(line) || isHandlerPanic(line) || javaUncaught.MatchString(line) || isTraceback(line)
 }
 
 func isRustPanic(line string) bool {
 	return strings.HasPrefix(line, "thread '") && rustPanic.MatchString(line)
+}
+
+func isHandlerPanic(line string) bool {
+	return strings.Contains(line, ": panic serving ") && handlerPanic.MatchString(line)
 }
 
 // message returns the message of the crash that begins in the first line.
@@ -82,6 +88,9 @@ func message(crash []string) string {
 	}
 	if text, ok := strings.CutPrefix(line, "fatal error: "); ok {
 		return text
+	}
+	if m := handlerPanic.FindStringSubmatch(parse(line).message); m != nil { // a logger may have put the stack after a line break
+		return m[1]
 	}
 	if m := javaUncaught.FindStringSubmatch(line); m != nil {
 		return m[1]

@@ -24,6 +24,7 @@ var logs = map[string]struct{ signature, frames string }{
 	"go-no-thread": {"newosproc", ""},
 	"go-race":      {"data race between store.(*Store).Get and store.(*Store).Put", "store.(*Store).Put"},
 	"hclog":        {"raft: failed to restore snapshot: unexpected EOF", ""},
+	"http-handler": {"value of … bytes doesn't fit into a log entry", "main.(*store).persist main.(*store).ServeHTTP"},
 	"java":         {"java.lang.IllegalStateException: gap at … in SegmentLog.append", "SegmentLog.append Server.main"},
 	"klog":         {"lease … has no owner", ""},
 	"log-fatal":    {"open …: no such file or directory", ""},

@@ -17,6 +17,7 @@ var (
 	// plumbing matches the full names of functions that only report a crash: those of runtimes, loggers, and assertions.
 	plumbing = regexp.MustCompile(`^(?:panic$|(?:runtime|internal|sync|log)[./]|<?(?:std|core|alloc)::|_*rust|(?:java|jdk|sun)\.)` +
 		`|/(?:zap|zapcore|zapgrpc|grpclog|logrus|zerolog|capnslog|go-hclog|klog|glog)(?:/v\d+)?\.` +
+		`|^net/http\.\(\*conn\)\.serve\.func1$|[sS]erverConn\)\.runHandler\.func1$` +
 		`|\.(?:D?Panic|Fatal)(?:f|ln|w)?$|\.(?:_assert|[Aa]ssert)$`)
 )
 
