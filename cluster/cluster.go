@@ -42,6 +42,8 @@ type Cluster struct {
 	Unlinked string
 	// Lossy says that the store doesn't claim to keep acknowledged writes.
 	Lossy bool
+	// StaleReads says that the store has no linearizable reads, so even a read through Dial may return an old value.
+	StaleReads bool
 
 	// Dial opens a client of one member. It returns when the member has been reached and identified, or with an error. nil = only
 	// client programs can reach the members, by Reach.
@@ -140,6 +142,15 @@ type Way struct {
 	Traffic func() (sent, heard int64)
 	// Refused returns how many of the client's connections the members didn't accept, and how many others are open. nil = not known.
 	Refused func() (refused, open int64)
+	// Contacts returns the client's traffic with each of Members, always in the same order. nil = not known.
+	Contacts func() []Contact
+}
+
+// Contact is the traffic between a client program and one member so far.
+type Contact struct {
+	Node        history.NodeID
+	Sent, Heard int64 // bytes
+	Last        int64 // it is highest for the member with the most recent traffic
 }
 
 // Process starts, stops, and pauses members.

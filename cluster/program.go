@@ -24,6 +24,8 @@ type Program struct {
 	Supports []string
 	// Open starts a process of the program for one member. The process isn't the driver's to end.
 	Open func(context.Context, history.NodeID, Way) (Asker, error)
+	// Dial starts a process for operations that aren't part of the history. The driver closes it.
+	Dial func(context.Context, history.NodeID, Way) (Client, error)
 }
 
 // Asker sends a request to a client program. The error is the program's, or says that it didn't answer.

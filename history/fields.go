@@ -48,6 +48,7 @@ var resultFields = tableOf([]field[Result]{
 	{"term", "term", func(r *Result) any { return &r.Header.Term }},
 	{"more", "more", func(r *Result) any { return &r.More }},
 	{"unasked", "unasked", func(r *Result) any { return &r.Unasked }},
+	{"by", "by", func(r *Result) any { return &r.By }},
 	{"", "error", func(r *Result) any { return &r.Error }},
 	{"", "responses", func(r *Result) any { return &r.Responses }},
 })

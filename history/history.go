@@ -5,6 +5,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -56,12 +57,16 @@ type Op struct {
 	Return  time.Duration // when the client had its answer or gave up waiting
 }
 
+// Answerer returns the member that answered the operation, or that was asked last if none did. That isn't Node if a client program went
+// to another member, such as the leader. If it may have been one of several, the result is not a member's name, but "n1 or n3".
+func (op *Op) Answerer() NodeID { return cmp.Or(op.Result.By, op.Node) }
+
 // Name is how a sentence speaks of the operation: "op 24 (get by client 0 at n1)".
 func (op *Op) Name() string {
 	if op.Node == "" {
 		return fmt.Sprintf("op %d (%s by client %d)", op.ID, op.Request.Kind, op.Process)
 	}
-	return fmt.Sprintf("op %d (%s by client %d at %s)", op.ID, op.Request.Kind, op.Process, op.Node)
+	return fmt.Sprintf("op %d (%s by client %d at %s)", op.ID, op.Request.Kind, op.Process, op.Answerer())
 }
 
 // History is everything recorded in a run: what checkers judge and reports summarise.

@@ -166,20 +166,22 @@ type Message struct {
 
 // Evidence is what was read from one member's files and from the member itself after the run.
 type Evidence struct {
-	Node     NodeID     `json:"node" text:"-"`
-	Member   uint64     `json:"member,omitempty"`
-	Restarts int        `json:"restarts,omitempty"`
-	Received int        `json:"received,omitempty"`         // snapshots, because it was too far behind the leader
-	Crashes  []LogLine  `json:"crashes,omitempty" text:"-"` // panics, fatal errors, Go runtime errors, data races
-	Leads    []Lead     `json:"leads,omitempty" text:"-"`   // "became leader at term" in its log
-	Hash     *HashKV    `json:"hash,omitempty"`
-	Survival *Survival  `json:"survival,omitempty"` // nil = the run didn't start from the user's data, or it couldn't be read
-	Hung     *Shutdown  `json:"hung,omitempty"`     // its first shutdown that took longer than TimeToShutDown
-	WAL      *WAL       `json:"wal,omitempty" text:"-"`
-	Exits    []Exit     `json:"exits,omitempty" text:"-"` // ends of its process that were not requested
-	Notes    []string   `json:"notes,omitempty"`          // what could not be read, and why
-	Snaps    []Snapshot `json:"snapshots,omitempty" text:"-"`
-	Sent     *Sent      `json:"sent,omitempty" text:"-"` // nil = its messages to other members couldn't be read
+	Node     NodeID    `json:"node" text:"-"`
+	Member   uint64    `json:"member,omitempty"`
+	Restarts int       `json:"restarts,omitempty"`
+	Received int       `json:"received,omitempty"`         // snapshots, because it was too far behind the leader
+	Crashes  []LogLine `json:"crashes,omitempty" text:"-"` // panics, fatal errors, Go runtime errors, data races
+	Leads    []Lead    `json:"leads,omitempty" text:"-"`   // "became leader at term" in its log
+	Hash     *HashKV   `json:"hash,omitempty"`
+	Survival *Survival `json:"survival,omitempty"` // nil = the run didn't start from the user's data, or it couldn't be read
+	Hung     *Shutdown `json:"hung,omitempty"`     // its first shutdown that took longer than TimeToShutDown
+	WAL      *WAL      `json:"wal,omitempty" text:"-"`
+	Exits    []Exit    `json:"exits,omitempty" text:"-"` // ends of its process that were not requested
+	Notes    []string  `json:"notes,omitempty"`          // what could not be read, and why
+	// Outside says where the member of a target file has written instead of {data}: "raft.db is outside of {data}"; "" = nothing shows that.
+	Outside string     `json:"outside,omitempty"`
+	Snaps   []Snapshot `json:"snapshots,omitempty" text:"-"`
+	Sent    *Sent      `json:"sent,omitempty" text:"-"` // nil = its messages to other members couldn't be read
 	// Assertions are what the member reported about those in its own code.
 	Assertions []Assertion `json:"assertions,omitempty" text:"-"`
 	// Disk says what power cuts would have left. nil = the member's file operations weren't recorded.

@@ -130,6 +130,7 @@ type Result struct {
 	More      bool
 	Unasked   bool   // the client program sent or heard nothing between call and return, so the answer is its own
 	Error     string // the reason's class from the driver's error table, for Fail and Unknown: "deadline exceeded"
+	By        NodeID // the member that got the request, if a client program sent it elsewhere than to Op.Node; see Op.Answerer
 	Header    Header
 	KVs       []KV
 	Prev      []KV // what a put or delete replaced; what a won CAS replaced

@@ -256,14 +256,14 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 		i := slices.IndexFunc(a.reads, func(op *history.Op) bool { return op.Call > k.last.returned })
 		switch {
 		case a.absent && (removed || a.over == verdict.Forever):
-		case a.hiddenBehind(shown) != nil && (!a.absent && a.over < 0 || i >= 0 && k.last.later(a.rev, a.over)):
-			d.differ(name, a.hiddenBehind(shown), a, finals)
+		case a.hiddenBehind(shown, finals) != nil && (!a.absent && a.over < 0 || i >= 0 && k.last.later(a.rev, a.over)):
+			d.differ(name, a.hiddenBehind(shown, finals), a, finals)
 			return len(finals)
 		case !a.absent && a.over < 0:
-			d.Fail(verdict.OfOps("never written", a.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end op %d found %s at %s, which was never written", name, a.reads[0].ID, a, a.reads[0].Node), copied(finals))
+			d.Fail(verdict.OfOps("never written", a.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end op %d found %s at %s, which was never written", name, a.reads[0].ID, a, a.reads[0].Answerer()), copied(finals))
 			return len(finals)
 		case i >= 0 && k.last.later(a.rev, a.over):
-			d.Fail(verdict.OfOps("lost", a.reads[i].ID, k.last.id).About(name), fmt.Sprintf("key %s: at the end op %d found %s at %s, but op %d had been acknowledged (%s)", name, a.reads[i].ID, a, a.reads[i].Node,
+			d.Fail(verdict.OfOps("lost", a.reads[i].ID, k.last.id).About(name), fmt.Sprintf("key %s: at the end op %d found %s at %s, but op %d had been acknowledged (%s)", name, a.reads[i].ID, a, a.reads[i].Answerer(),
 				k.last.id, k.last), append(copied(finals), check.Forgotten(k.last.id)))
 			return len(finals)
 		}
@@ -277,19 +277,27 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 
 func (d *durable) differ(name string, a, b *answer, finals []*history.Op) {
 	d.Fail(verdict.OfOps("members differ", a.reads[0].ID, b.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end %s answered %s to op %d and %s answered %s to op %d", name,
-		a.reads[0].Node, a, a.reads[0].ID, b.reads[0].Node, b, b.reads[0].ID), copied(finals))
+		a.reads[0].Answerer(), a, a.reads[0].ID, b.reads[0].Answerer(), b, b.reads[0].ID), copied(finals))
 }
 
 // hiddenBehind returns the answer of the usual reads, if only reads of a member's own state gave this one. The store hasn't lost anything
 // then, but that member has other data.
-func (a *answer) hiddenBehind(shown []*answer) *answer {
+func (a *answer) hiddenBehind(shown []*answer, finals []*history.Op) *answer {
 	usual := func(a *answer) bool {
-		return slices.ContainsFunc(a.reads, func(op *history.Op) bool { return !op.Request.Serializable })
+		return slices.ContainsFunc(a.reads, func(op *history.Op) bool { return !ofOwnState(op, finals) })
 	}
 	if i := slices.IndexFunc(shown, usual); i >= 0 && !usual(a) {
 		return shown[i]
 	}
 	return nil
+}
+
+// ofOwnState reports whether one of a key's final reads asked for a member's own state. If a store only has stale reads, all are
+// serializable, and the usual one is the first through each member.
+func ofOwnState(read *history.Op, finals []*history.Op) bool {
+	return read.Request.Serializable && slices.ContainsFunc(finals, func(other *history.Op) bool {
+		return !other.Request.Serializable || other.Node == read.Node && other.Call < read.Call
+	})
 }
 
 func (a *answer) String() string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/excuse"
@@ -22,19 +23,19 @@ import (
 type pastReads struct {
 	*check.Findings
 	c     *check.Chronicle
-	last  map[seat]*history.Op
+	last  map[history.Process]map[history.NodeID]*history.Op // by the member that answered
 	count int
 }
 
 // Serializable starts the check "serializable".
 func Serializable(w *check.Window) check.Follower {
-	return &pastReads{Findings: w.Findings("serializable"), c: w.Chronicle(), last: map[seat]*history.Op{}}
+	return &pastReads{Findings: w.Findings("serializable"), c: w.Chronicle(), last: map[history.Process]map[history.NodeID]*history.Op{}}
 }
 
 func (p *pastReads) Step(ctx context.Context, w *check.Window) {
 	for i, op := range w.Due {
 		if op.Result.Outcome == history.Unknown {
-			delete(p.last, seat{op.Process, op.Node}) // the process has ended
+			delete(p.last, op.Process) // it has ended
 		}
 		if op.Result.Outcome == history.OK && p.past(&op.Request) && (op.Result.Header.Revision > 0 || op.Request.Revision > 0) {
 			p.count++
@@ -55,12 +56,6 @@ func (p *pastReads) Step(ctx context.Context, w *check.Window) {
 func (p *pastReads) Result(context.Context, *check.Window) verdict.Result {
 	return p.Done(p.count, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client saw the revision go back", verdict.Count(p.count, "read")),
 		"no serializable reads, and no reads of past revisions")
-}
-
-// seat is one client on one member.
-type seat struct {
-	process history.Process
-	node    history.NodeID
 }
 
 // past reports whether the request reads a past state that this check judges.
@@ -123,16 +118,22 @@ func (p *pastReads) shown(op *history.Op, kv *history.KV, keysOnly bool, rev int
 
 // neverBack compares the revision with that of the client's last such read on the member.
 func (p *pastReads) neverBack(op *history.Op) {
-	at := seat{op.Process, op.Node}
-	last, rev := p.last[at], op.Result.Header.Revision
-	p.last[at] = op
+	member := op.Answerer()
+	if member != op.Node && !slices.Contains(p.History.Meta.Nodes, member) {
+		return // it may have been one of several
+	}
+	if p.last[op.Process] == nil {
+		p.last[op.Process] = map[history.NodeID]*history.Op{}
+	}
+	last, rev := p.last[op.Process][member], op.Result.Header.Revision
+	p.last[op.Process][member] = op
 	if last == nil || rev == 0 || rev >= last.Result.Header.Revision {
 		return
 	}
 	if was, is := last.Result.Header.Member, op.Result.Header.Member; was != is && was != 0 && is != 0 && p.History.Meta.Detour != "" {
 		return // a load balancer has chosen another member
 	}
-	why := fmt.Sprintf("op %d (client %d at %s) read revision %d, and op %d, its last on that member, had read revision %d", op.ID, op.Process, op.Node,
+	why := fmt.Sprintf("op %d (client %d at %s) read revision %d, and op %d, its last on that member, had read revision %d", op.ID, op.Process, member,
 		rev, last.ID, last.Result.Header.Revision)
 	p.Fail(verdict.OfOps("went-back", op.ID, last.ID), why, []history.Op{*last, *op})
 }

@@ -64,7 +64,7 @@ func staleReads(ops []history.Op, rules certificate.Rules) (worst *history.Op, n
 		reads += len(r.reads)
 		r.stale(func(op *history.Op, by time.Duration, later []*history.Op) {
 			stale++
-			at[op.Node]++
+			at[op.Answerer()]++
 			if by > late || by == late && op.ID < worst.ID {
 				late, worst, behind = by, op, 0
 				for _, w := range later {

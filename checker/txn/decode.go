@@ -132,7 +132,7 @@ func mayShowAppends(op *history.Op) bool {
 func (c *check) decode(place int, op *history.Op) {
 	txn, unknown := int32(len(c.txns)), op.Result.Outcome == history.Unknown
 	c.txns, c.touched = append(c.txns, transaction{
-		place: place, id: op.ID, process: op.Process, node: op.Node, call: op.Call, back: op.Return, unknown: unknown, open: unknown,
+		place: place, id: op.ID, process: op.Process, node: op.Answerer(), call: op.Call, back: op.Return, unknown: unknown, open: unknown,
 	}), false
 	switch {
 	case op.Result.Outcome == history.Fail:

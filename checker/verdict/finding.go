@@ -113,7 +113,7 @@ func (f *Finding) Complete(ops []history.Op) {
 	for i := range ops {
 		if op := &ops[i]; f.Accuses(op) {
 			if f.At = max(op.Call, op.Return); f.Node == "" {
-				f.Node = op.Node
+				f.Node = op.Answerer()
 			}
 		}
 	}

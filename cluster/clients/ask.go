@@ -14,13 +14,22 @@ import (
 
 // ForDriver returns the program for cluster.Spec. CloseIdle ends the processes that the driver opens.
 func (p *Pool) ForDriver() *cluster.Program {
-	return &cluster.Program{Supports: p.Program.Supports, Open: func(ctx context.Context, node history.NodeID, way cluster.Way) (cluster.Asker, error) {
+	open := func(ctx context.Context, node history.NodeID, way cluster.Way) (cluster.Asker, error) {
 		c, err := p.openForQuestions(ctx, node, way)
 		if err != nil {
 			return nil, err
 		}
 		return c.ask, nil
-	}}
+	}
+	dial := func(ctx context.Context, node history.NodeID, way cluster.Way) (cluster.Client, error) {
+		c, err := p.newClient(node, way, p.Program.Best)
+		if err != nil {
+			return nil, err
+		}
+		c.target.TimeoutMS = LeastFinalTimeout.Milliseconds()
+		return c, c.open(ctx)
+	}
+	return &cluster.Program{Supports: p.Program.Supports, Open: open, Dial: dial}
 }
 
 // openForQuestions starts a process that gets no operations, and that lasts until CloseIdle.

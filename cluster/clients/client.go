@@ -43,8 +43,10 @@ type client struct {
 // call is a request that has no answer yet.
 type call struct {
 	request     history.Request
-	sent, heard int64 // traffic before the call
-	refused     int64 // connections before the call
+	sent, heard int64             // traffic before the call
+	refused     int64             // connections before the call
+	contacts    []cluster.Contact // before the call
+	crowded     bool              // the process had another request at the same time
 	answer      chan history.Result
 }
 
@@ -139,6 +141,7 @@ func (c *client) send(ctx context.Context, r history.Request, encode func(id int
 	if c.way.Refused != nil {
 		waiting.refused, _ = c.way.Refused()
 	}
+	c.noteContacts(waiting)
 	c.pending[id] = waiting
 	c.mu.Unlock()
 	line := encode(id)
@@ -168,10 +171,11 @@ func (c *client) send(ctx context.Context, r history.Request, encode func(id int
 	}
 	delete(c.pending, id)
 	c.late[id] = true
+	result := history.Result{Error: "cancelled"}
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return history.Result{Error: "deadline exceeded"}
+		result.Error = "deadline exceeded"
 	}
-	return history.Result{Error: "cancelled"}
+	return c.attribute(waiting, result)
 }
 
 // write writes one line. A program that waits for a slow store may not read it in time. If it has got a part, the rest comes before the next line.
@@ -298,6 +302,7 @@ func (c *client) answer(line []byte) {
 	waiting := c.pending[id]
 	if err == nil {
 		delete(c.long, id)
+		err = c.checkMember(result.By)
 	}
 	switch {
 	case err != nil:
@@ -314,7 +319,7 @@ func (c *client) answer(line []byte) {
 		if !slices.Contains(c.pool.Program.Supports, prevFeature) {
 			result = withoutPrev(result)
 		}
-		waiting.answer <- result
+		waiting.answer <- c.attribute(waiting, result)
 	case c.late[id]:
 		delete(c.late, id)
 		c.pool.note(c.name, "answered after the operation's timeout")

@@ -87,8 +87,8 @@ func (h *halting) find(ctx context.Context, stored *harness.Recorded) error {
 	err := stored.Stream.EachOp(ctx, func(op *history.Op) {
 		if ops++; wrong == nil && op.ID == id {
 			h.at, found = op.Call-stored.History.Meta.LoadStart, true
-			if h.member == "" && slices.Contains(stored.History.Meta.Nodes, op.Node) {
-				h.member = string(op.Node)
+			if h.member == "" && slices.Contains(stored.History.Meta.Nodes, op.Answerer()) {
+				h.member = string(op.Answerer())
 			}
 		}
 	})

@@ -108,7 +108,21 @@ func (f *Fabric) Tap(src, dst history.NodeID, network, addr string) (local strin
 }
 
 // Tally counts what passes a link.
-type Tally struct{ sent, heard, open, refused atomic.Int64 }
+type Tally struct{ sent, heard, last, open, refused atomic.Int64 }
+
+// deliveries numbers the deliveries of all tallies. Clocks can't order them, because simulated time may stand still between two.
+var deliveries atomic.Int64
+
+// counter returns a function that counts the bytes of one direction.
+func (t *Tally) counter(bytes *atomic.Int64) func(int64) {
+	return func(n int64) {
+		t.last.Store(deliveries.Add(1))
+		bytes.Add(n)
+	}
+}
+
+// Last returns a number that is higher for the tally that has counted bytes more recently.
+func (t *Tally) Last() int64 { return t.last.Load() }
 
 // Traffic returns how many bytes both sides have sent, each counted before the other can receive it.
 func (t *Tally) Traffic() (sent, heard int64) { return t.sent.Load(), t.heard.Load() }

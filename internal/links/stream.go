@@ -42,11 +42,11 @@ type stream struct {
 	seen func(*chunk) (drop bool) // is told of messages, and numbers their chunks
 
 	queue   chan chunk
-	queued  atomic.Int64  // chunks in the queue, including the one that is being delivered
-	broken  atomic.Bool   // dst accepts no more bytes: further ones are dropped, as by a closed socket
-	ended   atomic.Bool   // the end of the source has been delivered
-	peer    *stream       // the other direction
-	count   *atomic.Int64 // of the bytes that are about to be delivered; nil = nobody asks
+	queued  atomic.Int64      // chunks in the queue, including the one that is being delivered
+	broken  atomic.Bool       // dst accepts no more bytes: further ones are dropped, as by a closed socket
+	ended   atomic.Bool       // the end of the source has been delivered
+	peer    *stream           // the other direction
+	count   func(bytes int64) // is told what is about to be delivered; nil = not needed
 	witness *witness
 }
 
@@ -150,7 +150,7 @@ func (s *stream) pass(c chunk) traffic.Fate {
 	}
 	s.edge.passed.Add(n) // first, so that whoever sees an answer to these bytes sees them counted
 	if s.count != nil {
-		s.count.Add(n)
+		s.count(n)
 	}
 	if _, err := s.dst.Write(c.data); err != nil {
 		// Don't close the source here: that would inform the other end at once, even across a cut link. It learns of

@@ -112,7 +112,7 @@ func newCounterexample(s *summary.Summary, c summary.Counterexample, folder stri
 		row := exampleOp{
 			ID:     op.ID,
 			When:   s.Span(op.Call, op.Return),
-			Client: op.Process, Node: string(op.Node), Asked: asked, Told: told, Outcome: summary.OutcomeWord(op.Result.Outcome),
+			Client: op.Process, Node: string(op.Answerer()), Asked: asked, Told: told, Outcome: summary.OutcomeWord(op.Result.Outcome),
 			Accused: c.Accused(op), From: share(op.Call), Width: max(.6, share(op.Return)-share(op.Call)),
 			Revision: op.Result.Header.Revision,
 		}

@@ -104,7 +104,7 @@ func (s *Summary) line(op history.Op, asked, told string) string {
 	if when != "" {
 		when += "  "
 	}
-	return fmt.Sprintf("op %d  %sclient %d  %s  %s → %s", op.ID, when, op.Process, Clip(string(op.Node), 60), Clip(asked, 120), Clip(told, 120))
+	return fmt.Sprintf("op %d  %sclient %d  %s  %s → %s", op.ID, when, op.Process, Clip(string(op.Answerer()), 60), Clip(asked, 120), Clip(told, 120))
 }
 
 // Clock names the moment from which all times count, in checkers' sentences too.

@@ -12,6 +12,7 @@ import (
 
 // Say returns the request and the answer of an operation as text, without client, time, revision, and member.
 func Say(op history.Op) (asked, told string) {
+	op.Result.By = "" // reports show the member beside these
 	text := op.String()
 	if _, rest, ok := strings.Cut(text, "] "); ok {
 		text = rest

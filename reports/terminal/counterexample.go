@@ -143,9 +143,12 @@ func place(op history.Op) string {
 	if op.Return == 0 { // package exchange puts it before everything that was recorded
 		return "initial value"
 	}
-	text := string(op.Node)
+	text := string(op.Answerer())
 	if op.Result.Header.Revision > 0 {
 		text += fmt.Sprintf(", revision %d", op.Result.Header.Revision)
+	}
+	if op.Stage == history.Probe {
+		text += ", sent by Whitewater"
 	}
 	return text
 }

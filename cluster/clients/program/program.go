@@ -81,6 +81,10 @@ type Result struct {
 	// Modified is the number of the last change of the key that was read. Both are optional. A CAS that didn't swap may only set Revision if
 	// it also sets the other fields as Get does.
 	Revision, Modified int64
+
+	// By is the name of the member that answered, such as "n3". It is optional, because Whitewater sees which of Target.Members was asked.
+	// Set it if a member passes requests on and says to whom, or if the client asks several members at once.
+	By string
 }
 
 // Event is a change of a key.

@@ -119,10 +119,13 @@ func (r request) decodeValue(to any) error {
 	return Failed(json.Unmarshal(r.Value, to))
 }
 
-// with adds the store's revision to an answer.
+// with adds the store's revision and the member that answered.
 func (r Result) with(answer line) line {
 	if r.Revision != 0 {
 		answer["rev"] = r.Revision
+	}
+	if r.By != "" {
+		answer["by"] = r.By
 	}
 	return answer
 }
@@ -143,7 +146,7 @@ func (r Result) ofCAS(key string) line {
 	case r.Swapped:
 		return r.with(line{"won": true})
 	case r.Revision == 0:
-		return nil
+		return r.with(line{})
 	case !r.Found:
 		return r.with(line{"kvs": []line{}})
 	}
