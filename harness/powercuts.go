@@ -15,6 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/images"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -141,6 +142,13 @@ func (c *powerCuts) restore(cut images.Cut) (spec cluster.Spec, err error) {
 	spec = SpecOf(c.scenario)
 	spec.Own = c.run.Run.Own
 	if spec.Dir, err = os.MkdirTemp(c.dir, ""); err != nil {
+		return spec, err
+	}
+	addresses, err := c.run.Run.Read(target.AddressesFile)
+	if err == nil {
+		err = os.WriteFile(filepath.Join(spec.Dir, target.AddressesFile), addresses, 0o644)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // only the members of target files need their old addresses
 		return spec, err
 	}
 	return spec, images.Restore(log, cut, c.dir, func(node history.NodeID) string { return filepath.Join(spec.Dir, "nodes", string(node), "data") })

@@ -96,7 +96,7 @@ func (c *powerCuts) steps() (all []powercuts.FileStep, err error) {
 }
 
 // blameCut marks the disk of a member that didn't start as damaged, if the members do start when the power cut loses nothing. Otherwise, the
-// cause may be that they were started in another directory, and with other ports.
+// cause may be that they were started in another directory.
 func (c *powerCuts) blameCut(ctx context.Context, disk *history.Disk, at time.Duration) error {
 	starts, err := c.startAfter(ctx, images.Cut{Since: at + 1, At: at}, nil)
 	for _, e := range c.run.History.Evidence {

@@ -162,7 +162,10 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"doc", "what the store is", text{&s.Doc}},
 		{"nodes", "number of members, if the store needs a certain one; 0 = any", integer(&s.Nodes)},
 		{"command", "program that runs a member, and its arguments; it must not go into the background", wordsOf{&s.Command}},
-		{"join-args", "arguments in place of those of `command`, for a member that was removed and joins again without its data; default: the same ones", wordsOf{&s.JoinArgs}},
+		{"first-args", "arguments in place of those of `command`, for the first member, which creates the cluster that the others join", argumentsOf{wordsOf{&s.FirstArgs}}},
+		{"restart-args", "arguments in place of those of `command`, for any member that is started again with its data; default: those that it had", argumentsOf{wordsOf{&s.RestartArgs}}},
+		{"join-args", "arguments in place of those of `command`, for a member that was removed and joins again without its data; default: those of `command`", argumentsOf{wordsOf{&s.JoinArgs}}},
+		{"start", "how the members of a new cluster are started: all at once, or each when the one before it is ready; default: in order if the file has `first-args`", choice{&s.Start, []string{target.Together, target.InOrder}}},
 		{"settings", "values that runs may choose for `{setting.name}`, such as snapshot thresholds; the first one is the default, and `target.vary` draws one from the seed, as hunts do", storeSettings{&s.Settings}},
 		{"env", "environment variables of the members; they also get PATH, HOME, and TMPDIR", variables{texts{&s.Env}}},
 		{"files", "texts of files to write into a member's working directory before its first start", textFiles{texts{&s.Files}}},
@@ -179,6 +182,7 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"api", "the API that the first port serves, in place of `client`: the built-in client then sends the operations", choice{&s.API, []string{target.EtcdAPI}}},
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
+		{"max-value", "size of the largest value that the store accepts; hunts, and the writes that Whitewater adds around faults, stay within it; 0 = no limit is known", size(&s.MaxValue)},
 		{"election-timeout", "how long the members need to replace a leader that has failed; hunts and the checks of liveness scale their times with it; 0 = a hunt measures it", duration(&s.Election)},
 		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's directory; runs in real time also build them if `command` or `client` names a missing file below `{here}`", object{
 			{"server", "replaces the first word of `command`", text{&s.Simulate.Server}},
@@ -250,6 +254,22 @@ func (v wordsOf) write() *yaml.Node { return wordList{to: v.to}.write() }
 func (v wordsOf) schema() schema { return schema{"type": "array", "items": schema{"type": "string"}} }
 
 func (v wordsOf) form() string { return "list of words" }
+
+// argumentsOf are the words after a program's name. There may be none.
+type argumentsOf struct{ wordsOf }
+
+func (v argumentsOf) read(p *parser, n *yaml.Node) {
+	if n.Kind != yaml.SequenceNode {
+		p.problem(n, p.inside()+" must be a list of words, without the program: [--id, \"{id}\", \"{data}\"]")
+		return
+	}
+	*v.to = []string{}
+	for _, item := range n.Content {
+		if item = resolve(item); p.isScalar(item, "word") {
+			*v.to = append(*v.to, item.Value)
+		}
+	}
+}
 
 // storeSettings maps the names of settings to their values. Their order counts.
 type storeSettings struct{ to *[]target.Setting }

@@ -18,17 +18,24 @@ const socketPathBytes = 100
 
 // Reserve implements machine.Machine. It prefers a Unix socket, because no other program can take that.
 func (m *Machine) Reserve(_ context.Context, socket string) (machine.Port, error) {
+	if socket == "" {
+		return m.Reclaim(0)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if socket != "" {
-		path, err := m.socketPath(socket)
-		if err != nil {
-			return machine.Port{}, err
-		}
-		m.sockets = append(m.sockets, socket)
-		return machine.Port{Network: "unix", Addr: path, Near: path}, nil
+	path, err := m.socketPath(socket)
+	if err != nil {
+		return machine.Port{}, err
 	}
-	addr, held, err := reservePort(m.IP.As4())
+	m.sockets = append(m.sockets, socket)
+	return machine.Port{Network: "unix", Addr: path, Near: path}, nil
+}
+
+// Reclaim implements machine.Reclaimer. Port 0 is any that is free.
+func (m *Machine) Reclaim(port uint16) (machine.Port, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	addr, held, err := reservePort(m.IP.As4(), port)
 	if err != nil {
 		return machine.Port{}, fmt.Errorf("reserve a port at %s: %w", m.IP, err)
 	}

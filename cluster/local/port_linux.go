@@ -7,10 +7,10 @@ import (
 	"syscall"
 )
 
-// reservePort reserves a free port at an address of this machine. On Linux, a socket that is bound but doesn't listen keeps the port
+// reservePort reserves a port at an address of this machine; 0 = a free one. On Linux, a socket that is bound but doesn't listen keeps the port
 // from other programs. Because both sides allow reuse, as Go's listeners do, the member can listen on the port, also
 // after a restart.
-func reservePort(ip [4]byte) (addr string, held io.Closer, err error) {
+func reservePort(ip [4]byte, port uint16) (addr string, held io.Closer, err error) {
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return "", nil, os.NewSyscallError("socket", err)
@@ -20,7 +20,7 @@ func reservePort(ip [4]byte) (addr string, held io.Closer, err error) {
 		held.Close()
 		return "", nil, os.NewSyscallError("setsockopt", err)
 	}
-	if err := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: ip}); err != nil {
+	if err := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: ip, Port: int(port)}); err != nil {
 		held.Close()
 		return "", nil, os.NewSyscallError("bind", err)
 	}

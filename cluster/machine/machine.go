@@ -49,6 +49,12 @@ type Hosts interface {
 	Host(member string) (Machine, error)
 }
 
+// Reclaimer is a machine that can give a member a port that it had in an earlier cluster.
+type Reclaimer interface {
+	// Reclaim is Reserve for a certain TCP port.
+	Reclaim(port uint16) (Port, error)
+}
+
 // Description has the facts about a machine that don't change.
 type Description struct {
 	Name   string     // for messages

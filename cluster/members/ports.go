@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/netip"
 	"path/filepath"
 	"slices"
 
@@ -19,6 +20,22 @@ func (m *Member) Reserve(ctx context.Context, socket string) (machine.Port, erro
 	port, err := m.Machine.Reserve(ctx, socket)
 	if err != nil {
 		return port, Environment("launch "+m.Name, err)
+	}
+	m.ports = append(m.ports, port)
+	return port, nil
+}
+
+// ReserveAgain reserves the TCP port at an address that the member has had before. It reserves any port if the address is empty or that of
+// another machine, or if the machine can't be asked for a certain one.
+func (m *Member) ReserveAgain(ctx context.Context, addr string) (machine.Port, error) {
+	earlier, err := netip.ParseAddrPort(addr)
+	reclaimer, can := m.Machine.(machine.Reclaimer)
+	if err != nil || !can || earlier.Addr() != m.Machine.Describe().IP {
+		return m.Reserve(ctx, "")
+	}
+	port, err := reclaimer.Reclaim(earlier.Port())
+	if err != nil {
+		return port, Environment("give "+m.Name+" its earlier address "+addr, err)
 	}
 	m.ports = append(m.ports, port)
 	return port, nil

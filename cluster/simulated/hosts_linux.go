@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
 	"os"
@@ -44,8 +45,12 @@ func newNetwork() network {
 	return network{own: &host{name: HostName, ip: wire.Loopback}, reserved: map[int]*host{}, links: map[route]string{}}
 }
 
-// add makes a member's host.
+// add makes a member's host. After a power cut, the member gets the one that it had, without the links of the cluster that has ended.
 func (n *network) add(name string) (*host, error) {
+	if i := slices.IndexFunc(n.members, func(h *host) bool { return h.name == name }); i >= 0 {
+		maps.DeleteFunc(n.links, func(way route, _ string) bool { return way.from == n.members[i] })
+		return n.members[i], nil
+	}
 	h := &host{name: name, ip: firstHost + wire.IP(len(n.members))}
 	n.members = append(n.members, h)
 	names, err := os.OpenFile(HostsFile, os.O_APPEND|os.O_WRONLY, 0)

@@ -85,12 +85,18 @@ const firstReserved = 20_000
 
 // Reserve implements machine.Machine. It is always a TCP port, because this program has no Unix sockets.
 func (m *Machine) Reserve(context.Context, string) (machine.Port, error) {
-	port := firstReserved + m.conductor.number()
+	return m.reserve(firstReserved + m.conductor.number()), nil
+}
+
+// Reclaim implements machine.Reclaimer.
+func (m *Machine) Reclaim(port uint16) (machine.Port, error) { return m.reserve(int(port)), nil }
+
+func (m *Machine) reserve(port int) machine.Port {
 	m.conductor.mu.Lock()
 	defer m.conductor.mu.Unlock()
 	m.conductor.network.reserved[port] = m.host
 	addr := toTCP(m.host.ip.At(port)).String()
-	return machine.Port{Network: "tcp", Addr: addr, Near: addr}, nil
+	return machine.Port{Network: "tcp", Addr: addr, Near: addr}
 }
 
 // Close implements machine.Machine.

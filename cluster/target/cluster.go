@@ -70,6 +70,14 @@ func (r *system) reach(id history.NodeID) (cluster.Way, error) {
 		}
 		return sent, heard
 	}
+	way.Contacts = func() []cluster.Contact {
+		all := make([]cluster.Contact, len(counts))
+		for i, count := range counts {
+			all[i].Node, all[i].Last = r.addresses.all[i].id, count.Last()
+			all[i].Sent, all[i].Heard = count.Traffic()
+		}
+		return all
+	}
 	way.Refused = func() (refused, open int64) {
 		for _, count := range counts {
 			r, o := count.Refused()
@@ -86,6 +94,9 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 		m, e := r.group.Processes[p.id], history.Evidence{Node: p.id}
 		m.Record(r.epoch, &e)
 		e.Assertions = r.probes[p.id].assertions.all(ctx)
+		if r.spec.Disks && r.group.FilesInPlace() {
+			e.Outside = r.elsewhere(m)
+		}
 		epoch, err := m.Machine.Time(ctx, r.epoch)
 		if err == nil {
 			err = m.Machine.Fetch(ctx, filepath.Join(m.Name, m.Log))
@@ -98,6 +109,14 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 		all = append(all, e)
 	}
 	return all, nil
+}
+
+// elsewhere says what shows that a member's files aren't on the disk that faults can break, or returns "".
+func (r *system) elsewhere(m *members.Member) string {
+	if stray := r.stray(m.Dir); stray != "" || hasData(m.Dir) {
+		return stray
+	}
+	return "{data} is empty"
 }
 
 // isFatal reports whether a line is a fatal message and not a panic. Some stores log one whenever they are asked to stop. If a member

@@ -21,6 +21,7 @@ var (
 	Placeholders = []Placeholder{
 		{"id", "the member's name: `n1`, `n2`, …"},
 		{"number", "its number: `1`, `2`, …"},
+		{"index", "the same, counted from 0: `0`, `1`, …"},
 		{"nodes", "the number of members"},
 		{"here", "the directory of the target file"},
 		{"data", "an empty directory for the member's data, which stays the same when the member is started again"},
@@ -32,7 +33,7 @@ var (
 		{"setting.name", "the value that the setting with this name has in the run"},
 	}
 	PeerPlaceholders = []Placeholder{
-		{"peer.id", "in `peers.each`, the name of the other member; also `{peer.number}`"},
+		{"peer.id", "in `peers.each`, the name of the other member; also `{peer.number}`, `{peer.index}`"},
 		{"peer.link", "an address at which only this member reaches the other one; faults can cut and delay it; `{peer.link.PORT}`"},
 		{"peer.address", "the address at which the other member listens, which faults can't cut; `{peer.address.PORT}`; also `{peer.port}`, `{peer.host}`"},
 	}
@@ -103,7 +104,7 @@ func (a *addresses) value(of *place, name string) (string, error) {
 	return a.own(&a.all[i], name, rest)
 }
 
-// own returns what a placeholder says of one member: id, number, or one of its ports.
+// own returns what a placeholder says of one member: id, number, index, or one of its ports.
 func (a *addresses) own(of *place, name, what string) (string, error) {
 	kind, port, named := strings.Cut(what, ".")
 	if !named {
@@ -115,6 +116,8 @@ func (a *addresses) own(of *place, name, what string) (string, error) {
 		return string(of.id), nil
 	case what == "number":
 		return strings.TrimPrefix(string(of.id), "n"), nil
+	case what == "index":
+		return strconv.Itoa(slices.IndexFunc(a.all, func(p place) bool { return p.id == of.id })), nil
 	case what == "host":
 		return address[:strings.LastIndexByte(address, ':')], nil
 	case kind != "port" && kind != "address":
@@ -216,6 +219,8 @@ func (s *Store) Check() (problems []Problem) {
 	_, err := expand(s.Peers.Each, func(name string) (string, error) { return trial.peer(&trial.all[0], &trial.all[0], name) })
 	say("peers.each", err)
 	check("command", s.Command...)
+	check("first-args", s.FirstArgs...)
+	check("restart-args", s.RestartArgs...)
 	check("join-args", s.JoinArgs...)
 	check("setup", s.Setup...)
 	for name, text := range s.Env {

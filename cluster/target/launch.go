@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -36,7 +35,8 @@ func (s *Store) Driver(level string) cluster.Driver {
 		}
 		c, err := s.launch(ctx, spec)
 		if err == nil {
-			c.Lossy = claimed.Writes == Lossy
+			best, _ := s.Level("") // there always is a default
+			c.Lossy, c.StaleReads = claimed.Writes == Lossy, best.Reads == Stale
 		}
 		return c, err
 	}}
@@ -52,6 +52,8 @@ type system struct {
 	probes    map[history.NodeID]*prober
 	setup     Probe // the program that prepares the cluster; the zero value after it has succeeded
 	prepared  bool  // the client program's setup has succeeded
+	resumed   bool  // the members start with the files that a power cut has left
+	started   int   // how many members have been started
 
 	saysLeader   atomic.Bool   // the statuses of the client program say which member leads
 	namesLeader  atomic.Bool   // they also do that at followers
@@ -88,10 +90,9 @@ func (r *system) start(ctx context.Context, all []*members.Member) error {
 			return members.Environment("copy the target file", err)
 		}
 	}
-	for _, m := range all {
-		if err := r.reserve(ctx, m); err != nil {
-			return err
-		}
+	r.resumed = slices.ContainsFunc(all, func(m *members.Member) bool { return hasData(m.Dir) })
+	if err := r.reserveAll(ctx, all); err != nil {
+		return err
 	}
 	if r.spec.Net {
 		if err := r.separate(ctx); err != nil {
@@ -108,33 +109,10 @@ func (r *system) start(ctx context.Context, all []*members.Member) error {
 	}
 	ctx, cancel := members.Launching(ctx, 0)
 	defer cancel()
-	for _, m := range all {
-		if err := m.Start(); err != nil {
-			if e := new(cluster.EnvironmentError); errors.As(err, &e) && strings.Contains(err.Error(), exec.ErrNotFound.Error()) {
-				e.Hint = "programs outside of {here} must be installed where the members run"
-			}
-			return err
-		}
+	if err := r.startMembers(ctx); err != nil {
+		return err
 	}
-	return r.await(ctx)
-}
-
-// reserve chooses a member's ports.
-func (r *system) reserve(ctx context.Context, m *members.Member) error {
-	p := place{id: m.ID(), data: filepath.Join(m.Machine.Describe().Folder, m.Name, machine.Data), ports: map[string]string{},
-		nearPorts: map[string]string{}}
-	for i, name := range r.Ports {
-		port, err := m.Reserve(ctx, "")
-		if err != nil {
-			return err
-		}
-		p.ports[name], p.nearPorts[name] = port.Addr, port.Near
-		if i == 0 {
-			p.near, p.endpoint = port.Near, port.Near
-		}
-	}
-	r.addresses.all = append(r.addresses.all, p)
-	return nil
+	return r.await(ctx, r.missing)
 }
 
 // separate gives each member a network of its own. Other programs can then only reach it through a link.
@@ -175,9 +153,8 @@ func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error
 		return text
 	}
 	m.Path = full(r.Command[0])
-	for _, arg := range r.Command[1:] {
-		m.Args = append(m.Args, full(arg))
-	}
+	args := r.argumentsOf(len(r.probes) == 0, full)
+	m.Args = args.first
 	for _, name := range slices.Sorted(maps.Keys(r.Env)) {
 		m.Env = append(m.Env, name+"="+full(r.Env[name]))
 	}
@@ -186,9 +163,7 @@ func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error
 	}
 	r.probes[p.id] = &prober{member: m, address: p.ports[r.Ports[0]], ready: r.Ready.with(full), leader: r.Leader.with(full)}
 	r.probes[p.id].assertions = r.followAssertions(m)
-	for _, arg := range r.JoinArgs {
-		r.probes[p.id].joinArgs = append(r.probes[p.id].joinArgs, full(arg))
-	}
+	r.probes[p.id].joinArgs, r.probes[p.id].restartArgs = args.join, args.restart
 	files := map[string]string{"args": m.Script()}
 	for name, text := range r.Files {
 		files[name] = full(text)
@@ -211,15 +186,14 @@ func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error
 	return nil
 }
 
-// await waits until all members are ready and, if they say which one leads, until one does. It ends when a member dies, or
-// doesn't listen and has nothing to do.
-func (r *system) await(ctx context.Context) error {
+// await waits until nothing is missing. It ends when a member dies, or doesn't listen and has nothing to do.
+func (r *system) await(ctx context.Context, missing func(context.Context) error) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	var what error
 	wait := r.newWait(usualPatience)
 	for {
-		now := r.missing(ctx)
+		now := missing(ctx)
 		if now == nil {
 			return nil
 		}
@@ -239,14 +213,24 @@ func (r *system) await(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			return &cluster.EnvironmentError{Doing: "launch " + r.Name, Err: fmt.Errorf("%w: %w", what, ctx.Err()), Tail: r.tails(),
-				Hint: "ready and leader in the target file, or the client program, say what is waited for"}
+			return &cluster.EnvironmentError{Doing: "launch " + r.Name, Err: fmt.Errorf("%w: %w", what, ctx.Err()), Tail: r.tails(), Hint: r.hint()}
 		case <-tick.C:
 		}
 	}
 }
 
-// missing returns what the cluster still lacks, or nil.
+// hint says where to look if a launch takes too long.
+func (r *system) hint() string {
+	switch {
+	case r.resumed:
+		return "the members were started all at once, with the files that a power cut had left"
+	case r.started < len(r.addresses.all):
+		return "the members are started in order; if they can't work before all have started, the target file needs start: together"
+	}
+	return "ready and leader in the target file, or the client program, say what is waited for"
+}
+
+// missing returns what the cluster still lacks, or nil: all members must be ready and, if they say which one leads, one must.
 func (r *system) missing(ctx context.Context) error {
 	for _, p := range r.addresses.all {
 		if err := r.probes[p.id].isReady(ctx); err != nil {

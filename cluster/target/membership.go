@@ -129,10 +129,8 @@ func (o operator) restartEmpty(ctx context.Context, p *prober) error {
 	if err != nil {
 		return err
 	}
-	if p.joinArgs != nil {
-		m.SetArgs(p.joinArgs)
-	}
-	return m.Start()
+	m.SetArgs(p.joinArgs)
+	return p.start()
 }
 
 // askLeader sends a request to the leader, and returns its name.

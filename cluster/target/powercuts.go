@@ -58,12 +58,8 @@ func (s *Store) powerCuts(ctx context.Context, l cluster.FileLog) (found map[his
 
 // unrecorded describes a file in a member's directory that its rebuilt disk doesn't have as it is, or returns "".
 func (s *Store) unrecorded(rebuilt *images.Disk, member, scratch string) (string, error) {
-	entries, _ := os.ReadDir(member) // a stored run may have lost it
-	for _, entry := range entries {
-		_, given := s.Files[entry.Name()]
-		if !given && !slices.Contains([]string{machine.Data, logName, assertionsName, "args"}, entry.Name()) {
-			return entry.Name() + " is outside of {data}", nil
-		}
+	if stray := s.stray(member); stray != "" {
+		return stray, nil
 	}
 	data := filepath.Join(member, machine.Data)
 	if _, err := os.Stat(data); err != nil {
@@ -90,6 +86,18 @@ func (s *Store) unrecorded(rebuilt *images.Disk, member, scratch string) (string
 	return "", err
 }
 
+// stray describes a file that a member has made in its directory, beside its data, or returns "".
+func (s *Store) stray(member string) string {
+	entries, _ := os.ReadDir(member) // a stored run may have lost it
+	for _, entry := range entries {
+		_, given := s.Files[entry.Name()]
+		if !given && !slices.Contains([]string{machine.Data, logName, assertionsName, "args"}, entry.Name()) {
+			return entry.Name() + " is outside of {data}"
+		}
+	}
+	return ""
+}
+
 // sums returns a hash of each file below a directory. Symbolic links, which are never recorded, have an empty one.
 func sums(dir string) (map[string]string, error) {
 	all, root := map[string]string{}, os.DirFS(dir)
@@ -112,7 +120,7 @@ func sums(dir string) (map[string]string, error) {
 	})
 }
 
-// hasData reports whether a member starts with the files that a power cut has left.
+// hasData reports whether a member's directory for data has any files.
 func hasData(member string) bool {
 	files, _ := os.ReadDir(filepath.Join(member, machine.Data)) // a new member has no such directory
 	return len(files) > 0

@@ -30,7 +30,9 @@ type prober struct {
 
 	asker    cluster.Asker // its process of the client program; nil = there is none
 	supports []string      // the requests of that
-	joinArgs []string      // nil = it joins with its usual arguments
+
+	joinArgs    []string // with which it joins again without its data
+	restartArgs []string // nil = it is started again as it was
 
 	removal     atomic.Pointer[removal] // nil = it is part of the cluster
 	maintenance atomic.Pointer[string]  // what its last maintenance request did

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
 // Store describes a store. Texts may contain placeholders, which Placeholders lists.
@@ -21,8 +22,13 @@ type Store struct {
 
 	Nodes   int      // number of members; 0 = any
 	Command []string // the program and its arguments, for one member
-	// JoinArgs replace the arguments of Command for a member that is added again; nil = they stay.
-	JoinArgs []string
+	// These replace the arguments of Command: FirstArgs for the first member, JoinArgs for a member that is added again, and RestartArgs for
+	// any member that is started again with its data. nil = they stay.
+	FirstArgs   []string `json:",omitzero"`
+	JoinArgs    []string
+	RestartArgs []string `json:",omitzero"`
+	// Start is how the members of a new cluster are started: Together or InOrder; "" = in order if there are FirstArgs.
+	Start    string `json:",omitempty"`
 	Settings []Setting
 	Env      map[string]string // in addition to PATH, HOME, and TMPDIR
 	Files    map[string]string // texts by path in the member's folder, written before its first start
@@ -35,6 +41,8 @@ type Store struct {
 	API      string   // EtcdAPI has the built-in client send the operations; "" = Client does
 	Levels   []Level  // the first one is the strictest, and the default
 	Faults   []string // that the store is made for; empty = all that are possible
+	// MaxValue is the size of the largest value that the store accepts; 0 = not known.
+	MaxValue units.Size `json:"-"`
 	// Election is how long members need to replace a leader that has failed; 0 = a hunt measures it.
 	Election time.Duration
 	// Simulate says what a simulation builds in place of the first word of Command, and of Client.
@@ -47,6 +55,12 @@ type Store struct {
 	// Supports is what the client program offers; nil = it hasn't been asked.
 	Supports []string `json:"-"`
 }
+
+// The values of Store.Start.
+const (
+	Together = "together" // all members at once
+	InOrder  = "in-order" // each member when the one before it is ready
+)
 
 // EtcdAPI is the Store.API of a server that speaks etcd's API.
 const EtcdAPI = "etcd"

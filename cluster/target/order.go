@@ -1,0 +1,135 @@
+package target
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// arguments are those of one member on each occasion.
+type arguments struct {
+	first   []string // for its first start in this launch
+	join    []string // when it has been removed, and comes back without its data
+	restart []string // nil = those of the start before
+}
+
+// argumentsOf returns the arguments of a member, whose placeholders full replaces.
+func (r *system) argumentsOf(firstMember bool, full func(string) string) arguments {
+	or := func(words, otherwise []string) []string {
+		if words == nil {
+			return otherwise
+		}
+		expanded := make([]string, len(words))
+		for i, word := range words {
+			expanded[i] = full(word)
+		}
+		return expanded
+	}
+	usual := or(r.Command[1:], nil)
+	a := arguments{first: usual, join: or(r.JoinArgs, usual), restart: or(r.RestartArgs, nil)}
+	switch {
+	case r.resumed && a.restart != nil:
+		a.first = a.restart
+	case firstMember:
+		a.first = or(r.FirstArgs, usual)
+	}
+	return a
+}
+
+// startMembers starts all members. Those of a cluster that already exists are started at once, because none of them can work alone.
+func (r *system) startMembers(ctx context.Context) error {
+	inOrder := !r.resumed && (r.Start == InOrder || r.Start == "" && r.FirstArgs != nil)
+	for i, p := range r.addresses.all {
+		if i > 0 && inOrder {
+			if err := r.awaitTurn(ctx); err != nil {
+				return err
+			}
+		}
+		if err := r.probes[p.id].start(); err != nil {
+			if e := new(cluster.EnvironmentError); errors.As(err, &e) && strings.Contains(err.Error(), exec.ErrNotFound.Error()) {
+				e.Hint = "programs outside of {here} must be installed where the members run"
+			}
+			return err
+		}
+		r.started++
+	}
+	return nil
+}
+
+// start starts a member, and gives it the arguments for all later starts.
+func (p *prober) start() error {
+	err := p.member.Start()
+	if p.restartArgs != nil {
+		p.member.SetArgs(p.restartArgs)
+	}
+	return err
+}
+
+// awaitTurn waits until the next member can join: the last one is ready, and there is a leader to take it in. If members don't say which
+// one leads, only a write shows that.
+func (r *system) awaitTurn(ctx context.Context) error {
+	started := r.addresses.all[:r.started]
+	last := started[len(started)-1].id
+	err := r.await(ctx, func(ctx context.Context) error {
+		if err := r.probes[last].isReady(ctx); err != nil {
+			return fmt.Errorf("%s isn't ready: %w", last, err)
+		}
+		var unanswered error
+		for _, p := range started {
+			if _, err := r.explainedStatus(ctx, p.id); err != nil && !r.needsSetup() { // a status may need the setup, which comes last
+				unanswered = fmt.Errorf("the status of %s: %w", p.id, err)
+			}
+		}
+		if unanswered == nil && !r.leaderless() && r.leader() == "" {
+			return errors.New("no member leads, or several do")
+		}
+		return unanswered
+	})
+	if err != nil || len(started) > 1 || !r.leaderless() {
+		return err
+	}
+	return r.awaitWrite(ctx)
+}
+
+func (r *system) needsSetup() bool {
+	return r.Setup != nil || r.spec.Program != nil && slices.Contains(r.spec.Program.Supports, cluster.AskSetup)
+}
+
+// scratchKey is the key that the harness also writes before the load. No workload has it.
+const scratchKey = "whitewater-revision"
+
+// awaitWrite waits until the first member acknowledges a write. It doesn't if the store can't take one before its setup, or if ranges would
+// show the key.
+func (r *system) awaitWrite(ctx context.Context) error {
+	program, first := r.spec.Program, r.addresses.all[0]
+	if program == nil || program.Dial == nil || r.needsSetup() || slices.Contains(program.Supports, history.Range.Function()) {
+		return nil
+	}
+	endpoints := map[history.NodeID]string{}
+	for _, p := range r.addresses.all {
+		endpoint, err := r.bypass(p.id, p.near)
+		if err != nil {
+			return err
+		}
+		endpoints[p.id] = endpoint
+	}
+	client, err := program.Dial(ctx, first.id, cluster.Way{Endpoint: endpoints[first.id], Members: endpoints})
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	return r.await(ctx, func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+		if result := client.Do(ctx, history.Request{Kind: history.Put, Key: scratchKey, Value: "1"}); result.Outcome != history.OK {
+			return fmt.Errorf("%s acknowledges no write: %s", first.id, result.Error)
+		}
+		return nil
+	})
+}

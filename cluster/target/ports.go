@@ -1,0 +1,64 @@
+package target
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// AddressesFile has the members' addresses in a run that checks power cuts. Many stores keep these in their data, so a launch in a folder
+// that already has the file uses them again.
+const AddressesFile = "addresses.json"
+
+// reserveAll chooses the ports of all members.
+func (r *system) reserveAll(ctx context.Context, all []*members.Member) error {
+	path, known := filepath.Join(r.spec.Dir, AddressesFile), map[history.NodeID]map[string]string{}
+	data, err := os.ReadFile(path)
+	if err == nil {
+		err = json.Unmarshal(data, &known)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("read %s: %w", path, err)
+	}
+	chosen := map[history.NodeID]map[string]string{}
+	for _, m := range all {
+		p, err := r.reserve(ctx, m, known[m.ID()])
+		if err != nil {
+			return err
+		}
+		r.addresses.all, chosen[p.id] = append(r.addresses.all, p), p.ports
+	}
+	if r.spec.Written == nil {
+		return nil
+	}
+	data, _ = json.Marshal(chosen) // it can't fail
+	if err := os.WriteFile(path, append(data, '\n'), 0o644); err != nil {
+		return members.Environment("record the members' addresses", err)
+	}
+	return nil
+}
+
+// reserve chooses a member's ports. earlier has the addresses that it had before, by name.
+func (r *system) reserve(ctx context.Context, m *members.Member, earlier map[string]string) (place, error) {
+	p := place{id: m.ID(), data: filepath.Join(m.Machine.Describe().Folder, m.Name, machine.Data), ports: map[string]string{},
+		nearPorts: map[string]string{}}
+	for i, name := range r.Ports {
+		port, err := m.ReserveAgain(ctx, earlier[name])
+		if err != nil {
+			return p, err
+		}
+		p.ports[name], p.nearPorts[name] = port.Addr, port.Near
+		if i == 0 {
+			p.near, p.endpoint = port.Near, port.Near
+		}
+	}
+	return p, nil
+}
