@@ -192,6 +192,7 @@ func faults(f *check.Findings, met map[*history.Fault]bool) {
 		switch {
 		case fault.Beside: // it may fail
 		case fault.Repeated && !fault.MayRemain(): // the next attempt is judged
+		case doubtOutside(f, fault):
 		case fault.Error != "":
 			f.Doubt(failureOf(fault), "fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
 		case !fault.TookEffect:

@@ -17,6 +17,8 @@ import (
 type stalls struct {
 	cluster service
 	members map[history.NodeID]*service
+	// brief has the shorter stalls of a store whose election timeout isn't known, which would count with a usual one; nil = it is known.
+	brief *service
 }
 
 // newStalls returns nil for a history that doesn't show what disturbed the members, or when.
@@ -26,6 +28,9 @@ func newStalls(h *history.History) *stalls {
 		return nil
 	}
 	s := &stalls{cluster: service{shortest: shortestStall(m)}, members: map[history.NodeID]*service{}}
+	if m.ElectionTimeout == 0 {
+		s.brief = &service{shortest: shortestStall(&history.Meta{ElectionTimeout: history.Tempo(0), Simulated: m.Simulated})}
+	}
 	if !indirect(m) { // other stores may only serve through their leader
 		for _, node := range m.Nodes {
 			s.members[node] = &service{shortest: max(history.TimeToRecover, s.cluster.shortest)}
@@ -59,8 +64,13 @@ func (s *stalls) step(w *check.Window) {
 		if s.cluster.add(op); s.members[op.Node] != nil {
 			s.members[op.Node].add(op)
 		}
+		if s.brief != nil {
+			s.brief.add(op)
+		}
 	}
-	s.cluster.reach(w.Until)
+	if s.cluster.reach(w.Until); s.brief != nil {
+		s.brief.reach(w.Until)
+	}
 	for _, m := range s.members {
 		m.reach(w.Until)
 	}
@@ -70,19 +80,31 @@ func (s *stalls) step(w *check.Window) {
 func (s *stalls) judge(f *check.Findings) {
 	h := f.History
 	disturbed := disturbancesIn(h)
-	s.cluster.endSilence(h.Meta.LoadEnd)
-	for _, silence := range s.cluster.silences {
-		for _, calm := range disturbed.calm(silence, h.Meta.Nodes, len(h.Meta.Nodes)/2+1) {
-			if series := s.cluster.refused(calm); series != nil {
-				fileStall(f, disturbed, calm.members, series)
-				break
+	s.cluster.eachStall(h, disturbed, func(majority []history.NodeID, series []failure) { fileStall(f, disturbed, majority, series) })
+	if s.brief != nil {
+		s.brief.eachStall(h, disturbed, func(majority []history.NodeID, series []failure) {
+			if during := spanOf(series); during.to-during.from < s.cluster.shortest {
+				f.Doubt("unknown-election-timeout", "%s; without election-timeout, it isn't known whether that is too long", describeStall(h, majority, during))
 			}
-		}
+		})
 	}
 	for _, node := range h.Meta.Nodes {
 		if m := s.members[node]; m != nil {
 			m.endSilence(h.Meta.LoadEnd)
 			s.judgeMember(f, disturbed, node)
+		}
+	}
+}
+
+// eachStall calls found for each silence in which an undisturbed majority refused requests for long enough.
+func (s *service) eachStall(h *history.History, disturbed disturbances, found func(majority []history.NodeID, series []failure)) {
+	s.endSilence(h.Meta.LoadEnd)
+	for _, silence := range s.silences {
+		for _, calm := range disturbed.calm(silence, h.Meta.Nodes, len(h.Meta.Nodes)/2+1) {
+			if series := s.refused(calm); series != nil {
+				found(calm.members, series)
+				break
+			}
 		}
 	}
 }
@@ -123,9 +145,12 @@ func fileStall(f *check.Findings, disturbed disturbances, majority []history.Nod
 		Unless(view.revisionsRose, excuse.Overloaded).
 		Unless(anyDamaged(h, majority, during.to), excuse.DamagedMember).
 		Unless(indirect(&h.Meta) && (len(view.leaders) > 0 || !leadersKnown), excuse.ClientOrProxy)
-	why := fmt.Sprintf("no request succeeded for %s from %s on, although nothing disturbed the majority %v",
+	fileRefusals(f, excuse.UnlessMachineRanOut(h, found), describeStall(h, majority, during), series, majority...)
+}
+
+func describeStall(h *history.History, majority []history.NodeID, during period) string {
+	return fmt.Sprintf("no request succeeded for %s from %s on, although nothing disturbed the majority %v",
 		certificate.Ago(during.to-during.from), h.When(during.from), majority)
-	fileRefusals(f, excuse.UnlessMachineRanOut(h, found), why, series, majority...)
 }
 
 // fileRefusals files a stall with the first and the last request that failed.

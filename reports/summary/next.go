@@ -158,6 +158,11 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.check("--checker-timeout " + limit), "checks the same history again, with a higher time limit"}}
 	case unknown(func(r *checker.Result) bool { return r.OtherWriters }):
 		return []Step{{c.Replay, "tries again; first stop the other clients that write to the store"}}
+	case unknown(func(r *checker.Result) bool { return r.Doubt == "files-outside-data" }):
+		return []Step{{c.Replay, "tries again, once the target file makes the store keep its files in {data}"}}
+	case s.Meta.ElectionTimeout == 0 && s.Meta.Client != "" && c.Changed != "" &&
+		unknown(func(r *checker.Result) bool { return r.Doubt == "unknown-election-timeout" || r.Doubt == "no-service" }):
+		return []Step{{c.changed("--election-timeout 1s"), "judges the outage; use your store's own value, and add it to the target file as election-timeout"}}
 	case s.Expect == "violation" && s.findings.Safety != checker.Fail:
 		return []Step{{c.Several, "tries several times; timing differs between runs"}}
 	case slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Does(history.Writes) && !f.TookEffect }):

@@ -17,12 +17,15 @@ import (
 func TestNext(t *testing.T) {
 	commands := summary.Commands{
 		Program: "ww", Replay: "replay", Several: "several", UntilFail: "until-fail", Shrink: "shrink", Longer: "run", FindMax: "find-max",
-		Doctor: "doctor", Check: []string{"check X", "--checker-timeout 2m", "--strict=true"},
+		Changed: "run", Doctor: "doctor", Check: []string{"check X", "--checker-timeout 2m", "--strict=true"},
 		Limits: checker.Limits{Timeout: 2 * time.Minute, MemoryBytes: 8 << 30},
 	}
 	calm, faulty := example.Run(example.Options{Seed: 1, Length: 10 * time.Second}), example.Run(example.Options{Seed: 1, Faults: true})
 	late := *faulty
 	late.Meta.Planned = len(late.Faults) + 1
+	own := *calm
+	own.Meta.Client, own.Meta.ElectionTimeout = "client.py", 0
+	doubt := func(name string) []checker.Result { return []checker.Result{{Checker: "activity", Doubt: name}} }
 	unknown := func(why string) []checker.Result { return []checker.Result{{Checker: "linearizable", Why: why}} }
 	claim := func(text string) summary.Options {
 		c, err := claims.Parse(text)
@@ -51,6 +54,9 @@ func TestNext(t *testing.T) {
 		{calm, unknown("the memory limit of 8GiB was reached"), summary.Options{}, "check X --checker-timeout 2m --strict=true --checker-memory 16GiB"},
 		{calm, unknown("something else"), summary.Options{}, "replay"},
 		{calm, []checker.Result{{Verdict: checker.Skipped}}, summary.Options{}, "ww list checks"},
+		{&own, doubt("no-service"), summary.Options{}, "run --election-timeout 1s"},
+		{calm, doubt("no-service"), summary.Options{}, "replay"},
+		{&own, doubt("files-outside-data"), summary.Options{}, "replay"},
 		{&late, example.Passed(faulty), summary.Options{}, "replay"},
 		{&history.History{}, nil, summary.Options{Environment: "no disk"}, "doctor"},
 		{calm, example.Passed(calm), summary.Options{Internal: "a bug"}, "ww version"},

@@ -1,0 +1,20 @@
+package health
+
+import (
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// doubtOutside files a doubt, and reports that it did, if a fault of a disk had no effect on a member that keeps its files elsewhere.
+func doubtOutside(f *check.Findings, fault *history.Fault) bool {
+	all := f.History.Evidence
+	i := slices.IndexFunc(all, func(e history.Evidence) bool { return e.Outside != "" && slices.Contains(fault.Nodes, e.Node) })
+	if i < 0 || fault.TookEffect || fault.Name != "disk" && fault.Name != "power-loss" {
+		return false
+	}
+	f.Doubt("files-outside-data", "fault %s on %v took no effect, because faults of disks only reach the files in {data}; on %s, %s",
+		fault.Name, fault.Nodes, all[i].Node, all[i].Outside)
+	return true
+}
