@@ -58,6 +58,41 @@ func Sendable(store *target.Store, all []workloads.Workload) (left []workloads.W
 	return left
 }
 
+// optionalOperations are those that a store's client program may lack, although a workload's usual mix has them.
+var optionalOperations = []history.Kind{history.CAS, history.Delete}
+
+// fitMix returns a scenario for a target file without the optional operations that its client program doesn't support, and their names. It
+// only changes a workload's usual mix, and only if reads and writes remain: a mix that was asked for is sent as it is, or refused.
+func fitMix(s *scenarios.Scenario, supports []string) (fitted *scenarios.Scenario, left []string) {
+	l := &s.Load
+	if !scenarios.IsTargetFile(s.Target.Name) || len(l.Mix)+len(l.Mixes)+len(l.Requests) > 0 || len(l.Workloads) != 1 {
+		return s, nil
+	}
+	w, err := workloads.Find(l.Workloads[0])
+	if err != nil {
+		return s, nil // Resolve reports it
+	}
+	lacks := func(k history.Kind) bool {
+		return slices.Contains(optionalOperations, k) && !slices.Contains(supports, k.Function())
+	}
+	mix := map[string]int{}
+	for _, operation := range slices.Sorted(maps.Keys(w.Params.Mix)) {
+		switch weight := w.Params.Mix[operation]; {
+		case weight == 0:
+		case slices.ContainsFunc(w.Sends(map[string]int{operation: 1}), lacks):
+			left = append(left, operation)
+		default:
+			mix[operation] = weight
+		}
+	}
+	if sent := w.Sends(mix); len(left) == 0 || len(mix) == 0 || !slices.Contains(sent, history.Get) || !slices.Contains(sent, history.Put) {
+		return s, nil
+	}
+	fitted = new(*s)
+	fitted.Load.Mix = mix
+	return fitted, left
+}
+
 // unwatchable returns why a client program can't open a workload's watches, or nil.
 func unwatchable(w workloads.Workload, supports []string) error {
 	switch {

@@ -101,7 +101,7 @@ func (d *drive) heal(ctx context.Context) error {
 // finalReads reads every key that a client ever wrote, and the whole store, through some members. It returns the revision of
 // each member of the cluster, or 0 if it isn't known, and whether all that were asked serve.
 func (d *drive) finalReads(ctx context.Context, through []history.NodeID) (revisions []int64, served bool) {
-	ctx, cancel := context.WithTimeout(ctx, d.afterLoad(finalTimeout)+d.recoveryTime()-history.TimeToRecover)
+	ctx, cancel := context.WithTimeout(ctx, d.afterLoad(finalTimeout)+d.recoveryTime()-history.TimeToRecover+d.timeToCatchUp())
 	defer cancel()
 	keys := d.written.all()
 	if d.written.tooMany.Load() {
@@ -110,48 +110,80 @@ func (d *drive) finalReads(ctx context.Context, through []history.NodeID) (revis
 	var reading sync.WaitGroup
 	var failed atomic.Bool
 	revisions = make([]int64, len(d.cluster.Nodes))
+	waiting := make([]cluster.Client, len(d.cluster.Nodes))
 	for i, node := range d.cluster.Nodes {
 		if !slices.Contains(through, node) {
 			continue
 		}
 		reading.Go(func() {
-			if err := d.finalReadsAt(ctx, node, keys, &revisions[i]); errors.Is(err, errUnserved) {
+			switch client, err := d.dialFinal(ctx, node, keys); {
+			case errors.Is(err, errUnserved):
 				failed.Store(true)
-			} else if err != nil {
+			case err != nil:
 				d.log.Warn("final reads", "node", node, "err", err)
+			case d.cluster.StaleReads:
+				waiting[i] = client
+			default:
+				defer client.Close()
+				d.finalReadsAt(ctx, node, client, keys)
+				revisions[i] = d.finalRanges(ctx, node, client)
 			}
 		})
 	}
 	reading.Wait()
+	if d.cluster.StaleReads {
+		d.staleFinalReads(ctx, waiting, keys, revisions)
+	}
 	return revisions, !failed.Load()
 }
 
-func (d *drive) finalReadsAt(ctx context.Context, node history.NodeID, keys []string, revision *int64) (err error) {
-	var client cluster.Client
-	if len(keys) > 0 {
-		client, err = d.awaitService(ctx, node, keys[0])
-	} else {
-		client, err = d.cluster.Dial(ctx, node)
+// dialFinal returns a client of a member that serves reads.
+func (d *drive) dialFinal(ctx context.Context, node history.NodeID, keys []string) (cluster.Client, error) {
+	if len(keys) == 0 {
+		return d.cluster.Dial(ctx, node)
 	}
-	if err != nil {
-		return err
-	}
-	defer client.Close()
+	return d.awaitService(ctx, node, keys[0])
+}
+
+func (d *drive) finalReadsAt(ctx context.Context, node history.NodeID, client cluster.Client, keys []string) {
+	workers, end := d.finalWorkers(ctx, node, client, len(keys))
+	defer end()
 	var reading sync.WaitGroup
-	for i := range finalReaders {
-		w := &worker{run: d, node: node, client: client, log: d.rec.Log(), process: d.rec.Process()}
+	for i, w := range workers {
 		reading.Go(func() {
-			for k := i; k < len(keys) && ctx.Err() == nil; k += finalReaders {
+			for k := i; k < len(keys) && ctx.Err() == nil; k += len(workers) {
 				w.finalRead(ctx, history.Request{Kind: history.Get, Key: keys[k]})
 			}
 		})
 	}
 	reading.Wait()
-	w := &worker{run: d, node: node, client: client, log: d.rec.Log(), process: d.rec.Process()}
-	if !d.plan.NoRanges {
-		*revision = d.finalRanges(ctx, w)
+}
+
+// keysPerProgram is how many final reads make another process of a client program worth starting.
+const keysPerProgram = 256
+
+// finalWorkers returns the workers that read some keys through a member, and a function that ends them. They share its client, unless that
+// is the client program of a store: its traffic only shows which member has answered if it has one request at a time.
+func (d *drive) finalWorkers(ctx context.Context, node history.NodeID, client cluster.Client, keys int) (workers []*worker, end func()) {
+	apart, readers := d.plan.DialProbe != nil && len(d.cluster.Nodes) > 1, finalReaders
+	if apart {
+		readers = min(finalReaders, 1+keys/keysPerProgram)
 	}
-	return nil
+	var further []cluster.Client
+	for i := range readers {
+		w := &worker{run: d, node: node, client: client, log: d.rec.Log(), process: d.rec.Process()}
+		if apart && i > 0 {
+			if own, err := d.cluster.Dial(ctx, node); err == nil { // otherwise, it shares the first one
+				w.client, further = own, append(further, own)
+			}
+		}
+		workers = append(workers, w)
+	}
+	return workers, func() {
+		for _, client := range further {
+			client.Close()
+		}
+	}
 }
 
 // finalRead sends a read until it is answered, because an election may come between. Each attempt is an operation of its own. A worker has
@@ -168,8 +200,12 @@ func (w *worker) finalRead(ctx context.Context, req history.Request) history.Op 
 
 // finalRanges reads the whole store page by page, as it is: nobody writes any more. Of a store that is not ours it reads
 // what is ours.
-func (d *drive) finalRanges(ctx context.Context, w *worker) (revision int64) {
-	req := history.Request{Kind: history.Range, Key: "\x00", End: "\x00", Limit: rangePage}
+func (d *drive) finalRanges(ctx context.Context, node history.NodeID, client cluster.Client) (revision int64) {
+	w := &worker{run: d, node: node, client: client, log: d.rec.Log(), process: d.rec.Process()}
+	if d.plan.NoRanges {
+		return 0
+	}
+	req := history.Request{Kind: history.Range, Key: "\x00", End: "\x00", Limit: rangePage, Serializable: d.cluster.StaleReads}
 	if prefix := d.cluster.Prefix; prefix != "" {
 		req.Key, req.End = prefix, prefix[:len(prefix)-1]+string(rune(prefix[len(prefix)-1]+1))
 		req.Limit = min(rangePage, 1+existingPageBytes/max(1, largestPair(d.plan.Loads)))

@@ -95,6 +95,13 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
+	var warnings []string
+	if cfg.Client != nil {
+		if fitted, left := fitMix(cfg.Scenario, cfg.Client.Supports); left != nil {
+			cfg.Scenario = fitted
+			warnings = append(warnings, "the load leaves out what the client program doesn't support: "+strings.Join(left, ", "))
+		}
+	}
 	plan, err := Resolve(cfg.Scenario, "")
 	if err != nil {
 		return nil, err
@@ -136,7 +143,7 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if cfg.Began != nil {
 		cfg.Began(run)
 	}
-	r := &Recorded{Run: run, Schedule: plan.Schedule, Client: cfg.Client}
+	r := &Recorded{Run: run, Schedule: plan.Schedule, Client: cfg.Client, warnings: warnings}
 	if err := cfg.begin(r); err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -42,6 +43,7 @@ func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []s
 	if scenarios.IsTargetFile(old.Name) {
 		s.Target.Election, s.Target.Vary = old.Election, old.Vary
 	}
+	limitLastWrite(s, store)
 	if slices.ContainsFunc(s.Faults.Random, func(fault string) bool { return target.Requests(fault) != nil }) {
 		// Only the client program knows whether these are possible. If it doesn't start, the run will say why.
 		if Greet(context.Background(), s, store, false) != nil {
@@ -63,13 +65,38 @@ func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []s
 	return left, nil
 }
 
-// FollowLevel marks the load's reads if they may return old values at the scenario's level of the store.
+// FollowLevel marks the load's reads if they may return old values at the scenario's level of the store. It also keeps Whitewater's own
+// writes within the store's limit, and returns an error if those of the load aren't.
 func FollowLevel(s *scenarios.Scenario, store *target.Store) error {
 	level, err := store.Level(s.Load.Level)
-	if err == nil && level.Reads == target.Stale {
+	if err != nil {
+		return err
+	}
+	if level.Reads == target.Stale {
 		s.Load.Consistency = "s"
 	}
-	return err
+	limitLastWrite(s, store)
+	if size := largestValue(s.Load); store.MaxValue > 0 && size > store.MaxValue {
+		return fmt.Errorf("load.keys.val-size: values of %s are larger than the max-value of %s, which is %s", size, store.Name, store.MaxValue)
+	}
+	return nil
+}
+
+// limitLastWrite keeps the write before a kill within the store's limit.
+func limitLastWrite(s *scenarios.Scenario, store *target.Store) {
+	if store.MaxValue > 0 && cmp.Or(s.Faults.LastWrite, s.Load.Keys.ValSize, scenarios.DefaultLastWrite) > store.MaxValue {
+		s.Faults.LastWrite = store.MaxValue
+	}
+}
+
+// largestValue returns the size to which a load pads its values.
+func largestValue(l scenarios.Load) (size units.Size) {
+	for _, name := range running(l) {
+		if w, err := workloads.Find(name); err == nil {
+			size = max(size, cmp.Or(l.Keys.ValSize, units.Size(w.Params.ValSize)))
+		}
+	}
+	return size
 }
 
 // ShellClient is any program that follows the protocol of client programs.
@@ -93,13 +120,15 @@ func ClientOf(s *scenarios.Scenario, store *target.Store) (clients.Program, erro
 	return p, err
 }
 
-// Needs are the requests that a client program must support to send a scenario's load, and more, each once.
+// Needs are the requests that a client program must support to send a scenario's load, and more, each once. They don't include the
+// optional operations that fitMix would leave out.
 func Needs(s *scenarios.Scenario, more ...history.Kind) ([]history.Kind, error) {
 	lines, err := history.ParseLines(s.Load.Requests)
 	if err != nil {
 		return nil, fmt.Errorf("load.requests: %w", err)
 	}
 	more = append(more, kindsOf(lines)...)
+	s, _ = fitMix(s, nil)
 	for _, name := range running(s.Load) {
 		w, err := workloads.Find(name)
 		if err != nil {

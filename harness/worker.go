@@ -39,6 +39,9 @@ func (w *worker) openLoop(ctx context.Context, pace workloads.Pace, first, strid
 		if !w.sendAt(ctx, due) {
 			return
 		}
+		if total > 0 && due >= w.run.loadStart && w.last.Due != due && ctx.Err() == nil && w.run.rec.Now() < w.run.loadEnd() {
+			total += stride // a later operation takes the place of one that was held back
+		}
 		if ctx.Err() != nil && due >= w.run.interruption() {
 			return
 		}
@@ -163,8 +166,15 @@ func (w *worker) now(ctx context.Context, stage history.Stage, req history.Reque
 // somewhere for its effect, so its number is retired and the worker goes on as a new process.
 func (w *worker) do(ctx context.Context, stage history.Stage, due time.Duration, req *history.Request) {
 	w.log.Invoke(w.process, w.node, stage, due, *req)
-	w.last = w.log.Complete(w.client.Do(ctx, *req))
-	w.run.noteWrites(req)
+	w.complete(req, w.client.Do(ctx, *req))
+}
+
+// complete records the result of the operation that the worker has invoked.
+func (w *worker) complete(req *history.Request, result history.Result) {
+	w.last = w.log.Complete(result)
+	if w.run.noteWrites(req); w.run.cluster.StaleReads && w.run.plan.Observe {
+		w.run.written.newest.add(&w.last)
+	}
 	if req.Kind == history.Get && w.last.Result.Outcome == history.OK && !w.run.readsWork.Load() {
 		w.run.readsWork.Store(true)
 	}

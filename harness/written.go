@@ -15,6 +15,8 @@ type writtenKeys struct {
 
 	mu   sync.Mutex
 	keys map[string]struct{}
+
+	newest newestWrites // only if the store has nothing but stale reads
 }
 
 // noteWrites notes the keys that a request may write, if they will be read one by one.

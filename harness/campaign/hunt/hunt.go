@@ -120,6 +120,7 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 	for tries := 0; tries < 10 && h.givenUp(s.Target.Nodes); tries++ {
 		s = h.draw()
 	}
+	s.Load.Keys.ValSize = min(s.Load.Keys.ValSize, s.Faults.LastWrite) // that is within a target file's max-value
 	return campaign.Job{Scenario: s, Fleeting: true}, true
 }
 
