@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -45,6 +46,18 @@ func (r *Recorded) sources() story.Sources {
 		file.Close()
 	}
 	note(traffic.File, err)
+	probe := func(op *history.Op) {
+		if op.Stage == history.Probe {
+			s.Probes = append(s.Probes, *op)
+		}
+	}
+	for i := range r.History.Ops {
+		probe(&r.History.Ops[i])
+	}
+	if r.Stream != nil && len(r.History.Faults) > 0 {
+		s.Probes = nil
+		note("with the history", r.Stream.EachOp(context.Background(), probe))
+	}
 	for _, node := range r.History.Meta.Nodes {
 		for _, name := range traffic.LogNames {
 			name = path.Join("nodes", string(node), name)

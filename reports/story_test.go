@@ -249,3 +249,47 @@ func TestLongStory(t *testing.T) {
 		}
 	}
 }
+
+// What Whitewater has written by itself is part of the story, and so is a snapshot that the member restored. Lines that it logs all the time
+// aren't quoted. The timeline begins with the writes and the restart in view.
+func TestStoryOfOwnStore(t *testing.T) {
+	h, _ := forgetful(t)
+	h.Evidence, h.Ops[2].Node, h.Ops[2].Result.By = nil, "n3", "n1"
+	var log bytes.Buffer
+	for at := 1000 * ms; at < 5000*ms; at += 50 * ms {
+		stamp := h.Meta.Epoch.Add(at).Format("2006-01-02T15:04:05.000Z")
+		if fmt.Fprintf(&log, "%s WARN heartbeat %d took long\n", stamp, at/ms); at == 4050*ms {
+			fmt.Fprintf(&log, "%s INFO restored from snapshot 2-41\n", stamp)
+		}
+	}
+	s := told(h, story.Sources{Logs: map[history.NodeID][]byte{"n1": log.Bytes()}, Probes: []history.Op{{
+		ID: 7, Node: "n1", Stage: history.Probe, Call: 1990 * ms, Return: 1995 * ms, Result: history.Result{Error: "EOF"},
+		Request: history.Request{Kind: history.Put, Key: "probe-last", Value: strings.Repeat("x", 20<<10)},
+	}}}, nil)
+	var got []string
+	for _, step := range s.Steps {
+		got = append(got, strings.TrimSpace(step.Text()+" "+step.Quote))
+		for _, text := range append([]string{step.Says}, step.Notes...) {
+			if _, ok := chinese.Translate(text); !ok {
+				t.Errorf("no translation: %q", text)
+			}
+		}
+	}
+	want := []string{
+		"The workload register begins on 3 members. Whitewater adds 1 request of its own around the faults.",
+		"Client 1 sends op 0 to n2, and has the answer 10.0 ms later. put x 1 → ok",
+		"Whitewater itself sends op 7 to n1, and is left without a definite answer 5.00 ms later. put probe-last (20.0 KiB) → unknown: EOF",
+		"The fault kill takes n1 down. n1 was the leader.",
+		"Client 1 sends op 1 to n2, and has the answer 10.0 ms later. put x 2 → ok",
+		"n1 is started again.",
+		"n1 logs this about restoring a snapshot: restored from snapshot 2-41",
+		"Client 2 sends op 2 to n1, and has the answer 2.00 ms later. This is the accused operation. get x → 1",
+		"Stale read: " + s.Headline().Seen + ".",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+	if view := s.Timeline.View; view.From > 100*ms || view.To < 4002*ms {
+		t.Errorf("the timeline begins with %v", view)
+	}
+}

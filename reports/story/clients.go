@@ -77,7 +77,7 @@ const opsTold = 4
 // operations adds the accused operation, and those that prove it wrong.
 func (t *teller) operations() {
 	for i, op := range t.y.foremost(opsTold) {
-		s, weight := Step{At: op.Call, Member: op.Node, Kind: Operation, Says: op.sentence(), Quote: op.quote()}, important+involved-2*earlier*i
+		s, weight := Step{At: op.Call, Member: op.Answerer(), Kind: Operation, Says: op.sentence(), Quote: op.quote()}, important+involved-2*earlier*i
 		switch {
 		case t.y.Finding.Accuses(&op.Op):
 			s.Notes, weight = []string{"This is the accused operation."}, essential
@@ -112,7 +112,11 @@ func (op *Op) sentence() string {
 	case history.Fail:
 		end = "learns that it failed"
 	}
-	return fmt.Sprintf("Client %d sends op %d to %s, and %s %s later.", op.Process, op.ID, op.Node, end, claims.ShowDuration(op.Return-op.Call))
+	sender := fmt.Sprint("Client ", op.Process)
+	if op.Stage == history.Probe {
+		sender = "Whitewater itself"
+	}
+	return fmt.Sprintf("%s sends op %d to %s, and %s %s later.", sender, op.ID, op.Answerer(), end, claims.ShowDuration(op.Return-op.Call))
 }
 
 func (op *Op) quote() string {

@@ -136,7 +136,8 @@ func (t *teller) interrupted(f *history.Fault) (notes []string, quote string) {
 	if f.Heal > 0 {
 		until = min(until, f.Heal)
 	}
-	if l := t.lastLine(node, f.Start-recent, until, func(*line) bool { return true }); l != nil {
+	telling := func(l *line) bool { return l.aboutSnapshot() || !t.routine(node, l) }
+	if l := t.lastLine(node, max(t.start, f.Start-recent), until, telling); l != nil {
 		return append(notes, fmt.Sprintf("%s had just logged:", node)), l.text()
 	}
 	return notes, ""

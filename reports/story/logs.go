@@ -3,6 +3,7 @@ package story
 import (
 	"regexp"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -14,8 +15,9 @@ import (
 
 // line is a line of a member's log. It is only taken apart if it is shown, because hunts tell the stories of thousands of runs.
 type line struct {
-	at  time.Duration
-	raw string
+	at    time.Duration
+	raw   string
+	known string // its gist, once that has been needed
 }
 
 // lineBytes is how much of a line is looked at.
@@ -36,6 +38,37 @@ func (l *line) message() string {
 // aboutSnapshot reports whether the line's message mentions a snapshot. Its fields don't count: many have one among their settings.
 func (l *line) aboutSnapshot() bool {
 	return strings.Contains(l.raw, "napshot") && strings.Contains(l.message(), "napshot")
+}
+
+// restoring matches the words with which stores say that they take their state from a snapshot.
+var restoring = regexp.MustCompile(`(?i)\b(?:restor|install|recover|load|appl[yi])`)
+
+func (l *line) aboutRestore() bool { return l.aboutSnapshot() && restoring.MatchString(l.message()) }
+
+// A message is routine if a member has logged it more often than usualLines times within its last routineLines lines.
+const usualLines, routineLines = 5, 400
+
+// digits matches words with digits: the IDs, addresses, and counts that differ between lines with the same message.
+var digits = regexp.MustCompile(`\S*\d\S*`)
+
+// gist returns the line's message without what varies.
+func (l *line) gist() string {
+	if l.known == "" {
+		l.known = digits.ReplaceAllString(l.message(), "…") + "."
+	}
+	return l.known
+}
+
+// routine reports whether a member logs lines like this one all the time, so that it says nothing about its moment.
+func (r *Run) routine(node history.NodeID, l *line) bool {
+	lines, alike := r.logs[node], 0
+	end := sort.Search(len(lines), func(i int) bool { return lines[i].at > l.at })
+	for i := end - 1; i >= max(0, end-routineLines) && alike <= usualLines; i-- {
+		if lines[i].gist() == l.gist() {
+			alike++
+		}
+	}
+	return alike > usualLines
 }
 
 // lastLine returns a member's last line of some kind between two moments, or nil.
@@ -70,7 +103,7 @@ func (r *Run) readLog(node history.NodeID, text []byte, sizes []traffic.LogSize)
 		}
 		if raw = strings.TrimSpace(raw); dated && at <= r.end && raw != "" {
 			last = max(last, at)
-			lines = append(lines, line{last, strings.ToValidUTF8(raw[:min(len(raw), lineBytes)], "")})
+			lines = append(lines, line{at: last, raw: strings.ToValidUTF8(raw[:min(len(raw), lineBytes)], "")})
 		}
 	}
 	return lines

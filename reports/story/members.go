@@ -126,8 +126,22 @@ func (t *teller) snapshots() {
 	if len(t.members) == 0 || slices.Contains(receivers, t.members[0]) {
 		return
 	}
-	if l := t.lastLine(t.members[0], t.start, t.at, (*line).aboutSnapshot); l != nil {
+	if l := t.lastLine(t.members[0], t.start, t.at, (*line).aboutSnapshot); l != nil && !l.aboutRestore() {
 		t.add(useful, Step{At: l.at, Member: t.members[0], Kind: Snapshot, Says: fmt.Sprintf("%s logs this about a snapshot:", t.members[0]), Quote: l.text()})
+	}
+}
+
+// restores adds the last time that each member of the symptom loaded a snapshot, unless it had just been sent one. Its data may have changed
+// there without any write.
+func (t *teller) restores() {
+	for _, node := range t.members {
+		l := t.lastLine(node, t.start, t.at, (*line).aboutRestore)
+		if l == nil || slices.ContainsFunc(t.messages, func(m traffic.Message) bool {
+			return m.To == node && m.Snapshot() && m.Sent <= l.at && l.at-m.Sent <= 2*recent
+		}) {
+			continue
+		}
+		t.add(important+involved, Step{At: l.at, Member: node, Kind: Snapshot, Says: fmt.Sprintf("%s logs this about restoring a snapshot:", node), Quote: l.text()})
 	}
 }
 
@@ -149,22 +163,11 @@ func (t *teller) warning() {
 		return
 	}
 	node := t.members[0]
-	l := t.lastLine(node, max(t.start, t.at-2*recent), t.at, (*line).alarming)
+	l := t.lastLine(node, max(t.start, t.at-2*recent), t.at, func(l *line) bool { return l.alarming() && !t.routine(node, l) })
 	if l == nil || slices.ContainsFunc(t.candidates, func(c candidate) bool { return c.Quote == l.text() }) {
 		return
 	}
-	const usual = 5
-	weight, alike, message := useful, 0, l.message()
-	enough := func(other *line) bool {
-		if other.alarming() && other.message() == message {
-			alike++
-		}
-		return alike > usual
-	}
-	if t.lastLine(node, 0, t.at, enough) != nil {
-		weight = filler
-	}
-	t.add(weight, Step{At: l.at, Member: node, Kind: Logged, Says: fmt.Sprintf("%s logs a warning or an error:", node), Quote: l.text()})
+	t.add(useful, Step{At: l.at, Member: node, Kind: Logged, Says: fmt.Sprintf("%s logs a warning or an error:", node), Quote: l.text()})
 }
 
 // background adds the load, and what the members last said about themselves.
@@ -174,7 +177,7 @@ func (t *teller) background() {
 	if !slices.ContainsFunc(t.h.Faults, func(f history.Fault) bool { return !f.Beside && f.Start <= t.at }) {
 		s.Notes = []string{"No fault comes before the first symptom."}
 	}
-	if t.start <= t.at {
+	if s.Notes = append(s.Notes, t.added()...); t.start <= t.at {
 		t.add(essential, s)
 	}
 	if meta.LoadEnd > 0 && meta.LoadEnd < t.shown {

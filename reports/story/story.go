@@ -58,6 +58,8 @@ const (
 type Sources struct {
 	Traffic *traffic.Record
 	Logs    map[history.NodeID][]byte
+	// Probes are the requests that Whitewater itself has sent around faults, in the order of their calls. An outline doesn't have them.
+	Probes []history.Op
 	// Gaps are sentences about what couldn't be read.
 	Gaps []string
 }
@@ -88,12 +90,13 @@ type Run struct {
 	messages   []traffic.Message
 	logs       map[history.NodeID][]line
 	elections  []election
+	probes     []history.Op
 	gaps       []string
 }
 
 // NewRun prepares a run. Of the history, it needs the outline.
 func NewRun(h *history.History, from Sources) *Run {
-	r := &Run{h: h, start: h.Start(), end: endOf(h), logs: map[history.NodeID][]line{}, gaps: slices.Clone(from.Gaps)}
+	r := &Run{h: h, start: h.Start(), end: endOf(h), logs: map[history.NodeID][]line{}, probes: from.Probes, gaps: slices.Clone(from.Gaps)}
 	var sizes map[history.NodeID][]traffic.LogSize
 	if t := from.Traffic; t == nil {
 		r.gaps = append(r.gaps, "This run has no record of its messages.")
@@ -124,7 +127,9 @@ func endOf(h *history.History) time.Duration {
 // Tell returns the story of a symptom.
 func (r *Run) Tell(y Symptom) Story {
 	t := &teller{Run: r, y: y, at: r.first(&y), shown: r.moment(&y.Finding), members: y.members()}
-	for _, add := range []func(){t.symptom, t.cause, t.operations, t.watch, t.faults, t.exits, t.leaders, t.oldLeader, t.snapshots, t.warning, t.background} {
+	for _, add := range []func(){
+		t.symptom, t.cause, t.operations, t.ownWrites, t.watch, t.faults, t.exits, t.leaders, t.oldLeader, t.snapshots, t.restores, t.warning, t.background,
+	} {
 		add()
 	}
 	return Story{Symptom: y.Name, Steps: t.choose()}

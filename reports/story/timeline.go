@@ -72,7 +72,8 @@ func (r *Run) Draw(y Symptom, story Story) *Timeline {
 // span turns times of the history into those of a timeline.
 func (r *Run) span(from, to time.Duration) Span { return Span{from - r.start, to - r.start} }
 
-// The first view is at least narrowest wide. It also includes what the symptom is about, as far as that is within reach of the decisive moment.
+// The first view is at least narrowest wide. It includes the operations of the proof, and the last restart of a member that the symptom is
+// about. Other moments are only included if they are within reach of the decisive one.
 const (
 	narrowest = 20 * time.Millisecond
 	reach     = 2 * time.Second
@@ -89,16 +90,21 @@ func (r *Run) aim(t *Timeline, y *Symptom) {
 		return
 	}
 	moments := []time.Duration{shown, y.Finding.From}
+	var needed []time.Duration
 	for _, op := range y.foremost(opsTold) {
-		moments = append(moments, op.Call, op.Return)
+		needed = append(needed, op.Call, op.Return)
 	}
 	if t.Decided && first < shown { // the proof is of a later occurrence than the one that was decided there
-		moments = []time.Duration{first}
+		moments, needed = nil, []time.Duration{first}
 	}
+	needed = append(needed, r.lastRestart(y.members(), first)...)
 	for _, s := range y.stacks() {
 		moments = append(moments, r.start+s.At)
 	}
 	view := t.Decisive
+	for _, at := range needed {
+		view = Span{min(view.From, at-r.start), max(view.To, at-r.start)}
+	}
 	for _, at := range moments {
 		if at -= r.start; at >= t.Decisive.From-reach && at <= t.Decisive.To+reach {
 			view = Span{min(view.From, at), max(view.To, at)}
@@ -109,6 +115,16 @@ func (r *Run) aim(t *Timeline, y *Symptom) {
 	}
 	margin := max((view.To-view.From)/5, (narrowest-(view.To-view.From))/2)
 	t.View = Span{view.From - margin, view.To + margin}
+}
+
+// lastRestart returns when the last fault that took one of some members down before a moment began, and when it was healed by then.
+func (r *Run) lastRestart(members []history.NodeID, before time.Duration) []time.Duration {
+	for _, f := range slices.Backward(r.faultsUntil(before)) {
+		if f.Does(history.Kills) && slices.ContainsFunc(f.Nodes, func(n history.NodeID) bool { return slices.Contains(members, n) }) {
+			return []time.Duration{verdict.FaultBegin(*f), min(before, verdict.FaultEnd(*f))}
+		}
+	}
+	return nil
 }
 
 // focus decides what a timeline keeps if there is too much of something: that which is closest to the decisive moment or to a step.
@@ -245,7 +261,7 @@ func (r *Run) drawClients(t *Timeline, y *Symptom) {
 		}
 	}
 	for _, op := range y.foremost(opsDrawn) {
-		i, member, label := lane(fmt.Sprint("client ", op.Process)), slices.Index(r.h.Meta.Nodes, op.Node), fmt.Sprint("op ", op.ID)
+		i, member, label := lane(fmt.Sprint("client ", op.Process)), slices.Index(r.h.Meta.Nodes, op.Answerer()), fmt.Sprint("op ", op.ID)
 		kind := "request"
 		if y.Finding.Accuses(&op.Op) {
 			kind = "accused"

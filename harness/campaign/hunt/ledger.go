@@ -75,7 +75,7 @@ func (e *entry) judge(later []*State) {
 	missed, last := 0, ""
 	for _, h := range later {
 		if h.Store == e.hunt.Store && h.Space == e.hunt.Space { // others may not have tried what it needs
-			missed, last = missed+h.Runs, h.Target
+			missed, last = missed+h.Runs, h.tested()
 		}
 	}
 	switch chance := (probe.Rate{Shown: e.shown, Runs: e.runs}).ChanceOfMissing(missed); {

@@ -42,7 +42,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	for _, e := range entries {
 		steps := s.steps(e)
 		f := html.Finding{
-			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.Target, First: summary.Clip(e.First, 400), Consequences: e.Consequences,
+			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.tested(), First: summary.Clip(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
 			Cause: e.Cause, Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
 			Command: s.replay(&e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(steps), Steps: steps,
@@ -57,7 +57,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	}
 	for _, h := range hunts {
 		page.Hunts = append(page.Hunts, html.Hunt{
-			Target: h.Target, Began: h.Began, Seed: h.Seed, Runs: h.Runs, Tested: seconds(h.Tested), Situations: len(h.Situations), Findings: len(h.Findings),
+			Target: h.tested(), Began: h.Began, Seed: h.Seed, Runs: h.Runs, Tested: seconds(h.Tested), Situations: len(h.Situations), Findings: len(h.Findings),
 		})
 	}
 	return html.WriteFindings(w, page, folder)

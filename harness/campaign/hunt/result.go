@@ -89,7 +89,7 @@ func (h *Hunt) text(doc document) string {
 			}
 		}
 	}
-	fmt.Fprintf(&b, "\n%s  hunt in %s, seed %d: %s\n", reports.Word(doc.ExitCode), s.Target, s.Seed, s.progress())
+	fmt.Fprintf(&b, "\n%s  hunt in %s, seed %d: %s\n", reports.Word(doc.ExitCode), s.tested(), s.Seed, s.progress())
 	b.WriteString(output.Columns(append(h.notes(doc), []string{"page", doc.Page})))
 	return b.String()
 }
@@ -184,7 +184,7 @@ const findingsInMarkdown = 100
 func (h *Hunt) markdown(doc document) string {
 	var b strings.Builder
 	s := h.state
-	fmt.Fprintf(&b, "### %s hunt in %s, seed %d\n\n%s\n", campaign.Mark(doc.ExitCode), escape.Markdown(s.Target), s.Seed, s.progress())
+	fmt.Fprintf(&b, "### %s hunt in %s, seed %d\n\n%s\n", campaign.Mark(doc.ExitCode), escape.Markdown(s.tested()), s.Seed, s.progress())
 	if len(s.Findings) > 0 {
 		b.WriteString("\n| finding | first | runs | known | repeat |\n|---|---|--:|---|---|\n")
 	}

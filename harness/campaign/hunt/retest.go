@@ -122,7 +122,7 @@ func (t *Retest) Conclude(signal int) (campaign.Outcome, error) {
 	if trial.Run != "" {
 		text += "run " + trial.Run + " shows it\n"
 	} else {
-		text += fmt.Sprintf("on %s, %d of %d other seeds showed it\n", t.hunt.Target, f.Shown, f.Seeds)
+		text += fmt.Sprintf("on %s, %d of %d other seeds showed it\n", t.hunt.tested(), f.Shown, f.Seeds)
 	}
 	if t.Unjudged > 0 {
 		text += fmt.Sprintf("%s had no verdict on it, such as run %s\n", verdict.Count(t.Unjudged, "seed"), t.unjudged)

@@ -183,3 +183,11 @@ func (s Store) removeRuns(ids, except []string) error {
 	}
 	return nil
 }
+
+// tested names the hunt's store for a reader. Target has the path of a target file, which says little: "raft (whitewater/target.yaml)".
+func (s *State) tested() string {
+	if !scenarios.IsTargetFile(s.Target) || s.Store == "" || s.Store == s.Target || s.Store+filepath.Ext(s.Target) == filepath.Base(s.Target) {
+		return s.Target
+	}
+	return s.Store + " (" + s.Target + ")"
+}

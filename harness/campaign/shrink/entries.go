@@ -20,6 +20,7 @@ type entry struct {
 	wrote    bool            // it made that revision
 	moment   time.Duration   // orders the entries that made no revision
 	accused  bool            // the finding names it
+	probe    bool            // Whitewater sent it around a fault
 }
 
 // accusation is what a symptom says about the requests that led to it.
@@ -49,11 +50,16 @@ func entriesOf(h *history.History, a accusation, origin time.Duration) (all []*e
 	reached, written, clients := revisionsOver(h), revisionsOfValues(h), map[history.NodeID][]time.Duration{}
 	for i := range h.Ops {
 		op := &h.Ops[i]
-		if op.Stage == history.Final || op.Stage == history.Probe || op.Result.Outcome == history.Fail && history.NotSent(op.Result.Error) {
+		if op.Stage == history.Final || op.Result.Outcome == history.Fail && history.NotSent(op.Result.Error) {
 			continue
 		}
-		e := &entry{result: &op.Result, accused: slices.Contains(a.ops, op.ID)}
-		e.Line = history.Line{Client: idleClient(clients, op.Node, op.Call, op.Return), Node: op.Node, At: op.Call - origin, Request: op.Request}
+		e := &entry{result: &op.Result, accused: slices.Contains(a.ops, op.ID), probe: op.Stage == history.Probe}
+		e.Line = history.Line{Node: op.Node, At: op.Call - origin, Request: op.Request}
+		if e.probe {
+			e.Client, e.At = firstProbeClient+op.Process, max(0, e.At-headStart(op))
+		} else {
+			e.Client = idleClient(clients, op.Node, op.Call, op.Return)
+		}
 		if op.Request.Kind == history.Grant { // later requests name the lease, so it must get the same ID again
 			e.Request.Lease = cmp.Or(op.Request.Lease, op.Result.Lease)
 		}
@@ -73,10 +79,24 @@ func entriesOf(h *history.History, a accusation, origin time.Duration) (all []*e
 		e.revision = reached(e.moment)
 		all = append(all, e)
 	}
-	slices.SortStableFunc(all, func(a, b *entry) int {
-		return cmp.Or(cmp.Compare(a.revision, b.revision), cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.moment, b.moment))
-	})
+	slices.SortStableFunc(all, inOrder)
 	return all
+}
+
+// inOrder compares entries by when the store has carried them out.
+func inOrder(a, b *entry) int {
+	return cmp.Or(cmp.Compare(a.revision, b.revision), cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.moment, b.moment))
+}
+
+// firstProbeClient keeps the clients of probes apart from those of the load.
+const firstProbeClient = 1 << 24
+
+// headStart returns how much earlier a probe is sent as part of a list. A fault waits for the writes of probes, but not for those of a list.
+func headStart(op *history.Op) time.Duration {
+	if op.Request.ReadOnly() {
+		return 0
+	}
+	return 2*min(op.Return-op.Call, usualLatency) + time.Millisecond
 }
 
 // probedAt returns the revisions that faults have made with requests of their own, in order.

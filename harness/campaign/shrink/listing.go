@@ -2,12 +2,15 @@ package shrink
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/shrink/sequential"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -18,7 +21,33 @@ type listing struct {
 	entries []*entry // in the order of their revisions
 	// timed says that the entries keep their clients and times, and the scenario its faults. Otherwise, one client sends them in their order.
 	timed  bool
-	probed []int64 // revisions that the faults make by themselves
+	probed []int64  // revisions that the faults make by themselves
+	probes []*entry // the requests that the faults have sent by themselves, and will send again
+}
+
+// hidesProbes reports whether a run of the listing sends requests that aren't among its entries.
+func (l listing) hidesProbes() bool { return l.timed && len(l.probes) > 0 }
+
+// withoutProbes returns the listing with faults that send no requests of their own.
+func (l listing) withoutProbes() listing {
+	l.base.Faults.NoProbes, l.base.Faults.LastWrite, l.probed, l.probes = true, 0, nil, nil
+	return l
+}
+
+// withListedProbes returns the listing with the faults' own requests among its entries, where a reader sees them and they can be left out.
+func (l listing) withListedProbes() listing {
+	l.entries = slices.SortedStableFunc(slices.Values(slices.Concat(l.entries, l.probes)), inOrder)
+	return l.withoutProbes()
+}
+
+// describeProbes says what the faults send that the list doesn't show.
+func (l listing) describeProbes() string {
+	largest := slices.MaxFunc(l.probes, func(a, b *entry) int { return len(a.Request.Value) - len(b.Request.Value) })
+	text := "The bug also needs the requests that Whitewater itself sends around faults"
+	if size := len(largest.Request.Value); size > 0 {
+		text += fmt.Sprintf(", such as a write of %s to the key %s", units.Approximate(int64(size)), largest.Request.Key)
+	}
+	return text + "."
 }
 
 // baseOf returns a scenario without all that only shapes a generated load. Its faults come later by shift, because a list has no warm-up.
@@ -48,6 +77,9 @@ func (l listing) scenario() *scenarios.Scenario {
 	s := l.base
 	if !l.timed {
 		s.Faults = scenarios.Default().Faults
+	}
+	if l.hidesProbes() {
+		s.Doc = l.describeProbes()
 	}
 	s.Load.Requests = nil
 	for _, line := range l.lines() {
@@ -170,4 +202,21 @@ func (l listing) edited(edit func(*entry)) listing {
 		edit(l.entries[i])
 	}
 	return l
+}
+
+// longValue is the size from which a value is tiresome to read.
+const longValue = 128
+
+// withShorterValues halves the long values, for a bug that needs a certain size, and reports whether there were any.
+func (l listing) withShorterValues() (shorter listing, changed bool) {
+	halve := func(value *string) {
+		if len(*value) >= longValue {
+			*value, changed = strings.ToValidUTF8((*value)[:len(*value)/2], ""), true
+		}
+	}
+	shorter = l.editedRequests(func(req *history.Request) {
+		halve(&req.Expect)
+		halve(&req.Value)
+	})
+	return shorter, changed
 }

@@ -52,6 +52,7 @@ type Requests struct {
 
 	found   *scenarios.Scenario // the result; nil = there is none
 	calm    bool                // one client sends it, without faults
+	hidden  bool                // it needs requests that its faults send by themselves
 	seeds   int                 // of listSeeds others, how many showed the bug
 	whyNone string
 	result  campaign.Result // of the last run, for Conclude
@@ -89,9 +90,16 @@ func readHistory(root, ref string) (*history.History, error) {
 func startsOf(s *scenarios.Scenario, h *history.History, a accusation) (starts []listing, requests int) {
 	shift := (max(0, h.Meta.LoadStart-h.Ops[0].Call) + time.Millisecond - 1).Truncate(time.Millisecond)
 	origin := h.Meta.LoadStart - shift
-	all := listing{base: baseOf(s, shift), entries: entriesOf(h, a, origin), probed: probedAt(h)}
-	early := all
-	early.entries = slices.DeleteFunc(slices.Clone(all.entries), func(e *entry) bool { return origin+e.At > a.until })
+	all := listing{base: baseOf(s, shift), probed: probedAt(h)}
+	for _, e := range entriesOf(h, a, origin) {
+		if e.probe {
+			all.probes = append(all.probes, e)
+		} else {
+			all.entries = append(all.entries, e)
+		}
+	}
+	early, late := all, func(e *entry) bool { return origin+e.At > a.until }
+	early.entries, early.probes = slices.DeleteFunc(slices.Clone(all.entries), late), slices.DeleteFunc(slices.Clone(all.probes), late)
 	writes := early.only(func(e *entry) bool { return !e.idle() }).edited(func(e *entry) {
 		if e.result != nil && e.result.Outcome == history.OK && !e.accused {
 			e.Request = decided(e.Request, e.result)
@@ -150,11 +158,11 @@ func (r *Requests) search() (found *scenarios.Scenario, whyNone string) {
 	if best = r.fewest(best); len(best.entries) > longestList {
 		return nil, fmt.Sprintf("the shortest list that showed it has %d requests, and at most %d are kept", len(best.entries), longestList)
 	}
-	best = r.fewest(r.simplest(best))
+	best = r.fewest(r.simplest(r.openly(best)))
 	if !best.timed && !needsTiming(&best.base) && !r.always(best) {
 		best = r.withoutLuck(best)
 	}
-	r.calm, r.seeds, found = !best.timed, 0, best.scenario()
+	r.calm, r.hidden, r.seeds, found = !best.timed, best.hidesProbes(), 0, best.scenario()
 	for n := range listSeeds {
 		if r.showsWith(best, n+1, true) {
 			r.seeds++
@@ -167,6 +175,24 @@ func (r *Requests) search() (found *scenarios.Scenario, whyNone string) {
 		return nil, "the shortest list didn't show it a second time"
 	}
 	return found, ""
+}
+
+// openly returns a listing that shows all requests that the bug needs, if there is one: without those that faults send by themselves, or
+// with the fewest of them among its entries.
+func (r *Requests) openly(l listing) listing {
+	if !l.hidesProbes() {
+		return l
+	}
+	shows := func(l listing) bool { return r.showsWith(l, 0, true) } // the search may have used up its runs
+	if without := l.withoutProbes(); shows(without) {
+		return without
+	}
+	if listed := l.withListedProbes(); shows(listed) {
+		if listed = r.fewest(listed); len(listed.entries) <= longestList {
+			return listed
+		}
+	}
+	return l
 }
 
 // withoutLuck is for a list that only shows the bug with some seeds. The search may have left out a request that isn't needed if the timing is
@@ -230,6 +256,9 @@ func (r *Requests) simplest(l listing) listing {
 	}
 	for _, change := range plainer {
 		l = r.prefer(l, change(l))
+	}
+	for shorter, changed := l.withShorterValues(); changed && r.shows(shorter); shorter, changed = l.withShorterValues() {
+		l = shorter
 	}
 	return l
 }

@@ -3,6 +3,7 @@ package shrink
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -59,11 +60,17 @@ func (r *Requests) Conclude(signal int) (campaign.Outcome, error) {
 		o.Text = fmt.Sprintf("\nthere is no list of requests, after %s: %s\n", verdict.Count(r.runs, "more run"), r.whyNone)
 		return o, nil
 	}
-	sum, requests := r.result.Summary, r.found.Load.Requests
+	sum, requests := r.result.Summary, slices.Clone(r.found.Load.Requests)
+	for i, line := range requests {
+		requests[i] = verdict.ClipText(line, 2*longValue)
+	}
 	o.Text = fmt.Sprintf("\n%d of %d requests still show it, after %d more runs, and also with %d of %d other seeds:\n   %s\n",
 		len(requests), r.of, r.runs, r.seeds, listSeeds, strings.Join(requests, "\n   "))
 	for _, step := range r.found.Faults.At {
 		o.Text += fmt.Sprintf("   with the fault %s\n", step)
+	}
+	if r.hidden {
+		o.Text += r.found.Doc + "\n"
 	}
 	o.Text += fmt.Sprintf("\nthis sends them, in about %s:\n   %s\n", r.result.Took.Round(100*time.Millisecond), sum.Reproduce.Command)
 	run, err := store.Open(r.root, sum.Meta.Run)
