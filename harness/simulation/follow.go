@@ -59,6 +59,7 @@ type follower struct {
 	unwatched atomic.Bool       // simulated time may stand still
 	heard     atomic.Int64      // how many lines
 	ops       atomic.Int64      // so far
+	at        atomic.Int64      // the simulated time of the last event
 	perOp     int64             // bytes of memory that each explains
 	stored    string            // the run's folder, as the simulation sees it; "" = it has none
 	worked    bool              // an operation was recorded
@@ -167,6 +168,7 @@ func (f *follower) read(from io.Reader, halted func()) {
 		case news.Snapshot != nil:
 			f.progress.Show(*news.Snapshot)
 		case news.Event != "":
+			f.at.Store(int64(news.At))
 			f.progress.Event(news.At, news.Event)
 		}
 	}
@@ -204,8 +206,22 @@ func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func
 		}
 		if quiet.stuck(f.heard.Load(), spent) || ctx.Err() != nil && quiet.length >= stuckInterrupted {
 			dumpStacks(proc)
-			return fmt.Errorf("simulated time stood still for %v: a process computes without end, or waits for something outside of the "+
-				"simulation; the logs end with the stacks of all goroutines", quiet.length)
+			return quiet.suspect.stuck(quiet.length)
+		}
+		f.findSuspect(&quiet, proc.PID())
+	}
+}
+
+// findSuspect looks for the process that causes a silence, and says so as soon as there is one.
+func (f *follower) findSuspect(quiet *silence, harness int) {
+	switch {
+	case quiet.length == 0 || quiet.length%suspectEvery != 0:
+	case quiet.length == suspectEvery:
+		quiet.usage, _ = procs.ReadUsage() // without it, there is no suspect
+	default:
+		known := quiet.suspect.name != ""
+		if quiet.suspect = busiest(harness, quiet.usage); !known && quiet.suspect.name != "" && f.progress != nil {
+			f.progress.Event(time.Duration(f.at.Load()), quiet.suspect.name+" computes while simulated time hardly passes; it may be in a loop that never sleeps")
 		}
 	}
 }
@@ -215,6 +231,9 @@ type silence struct {
 	heard  int64         // how many lines came before
 	length time.Duration // in real time
 	spent  time.Duration // the simulation's processor time after the first spentEvery
+
+	usage   procs.Usage // after the first suspectEvery
+	suspect suspect
 }
 
 // stuck is called every lookEvery, with the number of lines so far. It reports whether the silence has lasted too long.
