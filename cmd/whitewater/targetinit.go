@@ -23,25 +23,37 @@ func targetInit(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init [FOLDER]",
 		Short: "Create a target file to edit, with a small store and its client in Python or Go",
-		Args:  cobra.MaximumNArgs(1),
+		Long: "Create a target file to edit, with a small store and its client in Python or Go. If FOLDER already has a go.mod, --go adds only the\n" +
+			"target file and a client for your own server, in FOLDER/" + ownFolder + ", and changes none of the module's files.",
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			dir := "."
 			if len(args) > 0 {
 				dir = args[0]
 			}
-			files, err := starterFiles(inGo)
-			if err == nil {
-				err = a.writeAllNew(dir, files)
-			}
-			if err != nil {
+			if err := a.initTarget(dir, inGo); err != nil {
 				return environment(err)
 			}
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&inGo, "go", false, "create a Go module, which can also be hunted in simulated time")
+	cmd.Flags().BoolVar(&inGo, "go", false, "create a Go module, or add to an existing one; Go stores can also be hunted in simulated time")
 	return cmd
 }
+
+func (a *app) initTarget(dir string, inGo bool) error {
+	if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil && inGo {
+		return a.addToModule(dir)
+	}
+	files, err := starterFiles(inGo)
+	if err != nil {
+		return err
+	}
+	return a.writeAllNew(dir, files)
+}
+
+// The package for client programs, and the place of its copy.
+const programPackage, programCopy = "cluster/clients/program", "client/program"
 
 // starterFiles returns the files of a new store by their paths. The Go module gets a copy of the package for client programs, so that it
 // depends on nothing.
@@ -50,13 +62,13 @@ func starterFiles(inGo bool) (map[string][]byte, error) {
 	if !inGo {
 		return files, addFiles(files, python.Files, ".", ".")
 	}
-	const module, original, copied = "mystore", "cluster/clients/program", "client/program"
+	const module = "mystore"
 	if err := addFiles(files, starter.Files, ".", "."); err != nil {
 		return nil, err
 	}
 	files["go.mod"] = []byte("module " + module + "\n\ngo 1.26\n")
-	files["client/main.go"] = bytes.ReplaceAll(files["client/main.go"], []byte("github.com/whitewater-kv/whitewater/"+original), []byte(module+"/"+copied))
-	return files, addFiles(files, whitewater.Source(), original, copied)
+	files["client/main.go"] = bytes.ReplaceAll(files["client/main.go"], []byte("github.com/whitewater-kv/whitewater/"+programPackage), []byte(module+"/"+programCopy))
+	return files, addFiles(files, whitewater.Source(), programPackage, programCopy)
 }
 
 // addFiles adds the files below a directory, without tests, as files below another one.
