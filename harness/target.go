@@ -76,16 +76,16 @@ func FollowLevel(s *scenarios.Scenario, store *target.Store) error {
 		s.Load.Consistency = "s"
 	}
 	limitLastWrite(s, store)
-	if size := largestValue(s.Load); store.MaxValue > 0 && size > store.MaxValue {
-		return fmt.Errorf("load.keys.val-size: values of %s are larger than the max-value of %s, which is %s", size, store.Name, store.MaxValue)
+	if size, limit := largestValue(s.Load), units.Size(store.MaxValue); limit > 0 && size > limit {
+		return fmt.Errorf("load.keys.val-size: values of %s are larger than the max-value of %s, which is %s", size, store.Name, limit)
 	}
 	return nil
 }
 
 // limitLastWrite keeps the write before a kill within the store's limit.
 func limitLastWrite(s *scenarios.Scenario, store *target.Store) {
-	if store.MaxValue > 0 && cmp.Or(s.Faults.LastWrite, s.Load.Keys.ValSize, scenarios.DefaultLastWrite) > store.MaxValue {
-		s.Faults.LastWrite = store.MaxValue
+	if limit := units.Size(store.MaxValue); limit > 0 && cmp.Or(s.Faults.LastWrite, s.Load.Keys.ValSize, scenarios.DefaultLastWrite) > limit {
+		s.Faults.LastWrite = limit
 	}
 }
 

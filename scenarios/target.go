@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
 // IsTargetFile reports whether the name of a target is the path of a file that describes one.
@@ -182,7 +183,7 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"api", "the API that the first port serves, in place of `client`: the built-in client then sends the operations", choice{&s.API, []string{target.EtcdAPI}}},
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
-		{"max-value", "size of the largest value that the store accepts; hunts, and the writes that Whitewater adds around faults, stay within it; 0 = no limit is known", size(&s.MaxValue)},
+		{"max-value", "size of the largest value that the store accepts; hunts, and the writes that Whitewater adds around faults, stay within it; 0 = no limit is known", size((*units.Size)(&s.MaxValue))},
 		{"election-timeout", "how long the members need to replace a leader that has failed; hunts and the checks of liveness scale their times with it; 0 = a hunt measures it", duration(&s.Election)},
 		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's directory; runs in real time also build them if `command` or `client` names a missing file below `{here}`", object{
 			{"server", "replaces the first word of `command`", text{&s.Simulate.Server}},

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
 // Store describes a store. Texts may contain placeholders, which Placeholders lists.
@@ -41,8 +40,8 @@ type Store struct {
 	API      string   // EtcdAPI has the built-in client send the operations; "" = Client does
 	Levels   []Level  // the first one is the strictest, and the default
 	Faults   []string // that the store is made for; empty = all that are possible
-	// MaxValue is the size of the largest value that the store accepts; 0 = not known.
-	MaxValue units.Size `json:"-"`
+	// MaxValue is the size in bytes of the largest value that the store accepts; 0 = not known.
+	MaxValue uint64 `json:"-"`
 	// Election is how long members need to replace a leader that has failed; 0 = a hunt measures it.
 	Election time.Duration
 	// Simulate says what a simulation builds in place of the first word of Command, and of Client.
