@@ -28,8 +28,8 @@ func Divisible(s *scenarios.Scenario, generators int) error {
 	if s.Faults.Overtime > 0 {
 		return errors.New("faults.overtime: only possible with one load generator")
 	}
-	if s.Load.Keys.Prefix != "" {
-		return errors.New("load.keys.prefix: existing keys can only be read by one load generator")
+	if s.Load.Keys.Prefix != "" || s.Load.Keys.Key != "" {
+		return errors.New("load.keys: existing keys can only be read by one load generator")
 	}
 	for _, l := range loads {
 		if _, err := l.Workload.Divide(l.Params, 0, generators); err != nil {

@@ -71,6 +71,9 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 	if err := d.useExistingKeys(ctx); err != nil {
 		return err
 	}
+	if err := d.aim(ctx); err != nil {
+		return err
+	}
 	workers, err := d.connect(ctx)
 	if err != nil {
 		return err
@@ -147,8 +150,9 @@ func (d *drive) connect(ctx context.Context) ([]*loadWorkers, error) {
 func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int) error {
 	load, conns := group.load, d.conns(group.load)
 	var nodes []history.NodeID
+	targets := d.plan.targets(d.cluster)
 	for i := range conns {
-		nodes = append(nodes, d.cluster.Nodes[(d.plan.part+i)%len(d.cluster.Nodes)])
+		nodes = append(nodes, targets[(d.plan.part+i)%len(targets)])
 	}
 	clients, errs := d.dialEach(ctx, d.loadDialler(), nodes)
 	for i, client := range clients {
@@ -251,7 +255,7 @@ func (d *drive) prepare(ctx context.Context, groups []*loadWorkers) error {
 		if load.Workload.Setup == nil {
 			continue
 		}
-		w := &worker{run: d, node: d.cluster.Nodes[0], log: d.rec.Log(), process: d.rec.Process()}
+		w := &worker{run: d, node: d.plan.targets(d.cluster)[0], log: d.rec.Log(), process: d.rec.Process()}
 		if d.plan.generators == nil {
 			w.client = groups[i].clients[0]
 		} else {
@@ -365,8 +369,12 @@ func (d *drive) startWorkers(ctx context.Context, working *sync.WaitGroup, group
 	load := group.load
 	if load.open() {
 		pace := load.pace(d.plan.Warmup, d.plan.Seed.Stream("pace", number))
+		total := load.Total
+		for n := 0; total > 0 && pace(n) < d.plan.Warmup; n++ { // the warm-up comes on top
+			total++
+		}
 		for _, w := range group.workers {
-			working.Go(func() { w.openLoop(ctx, pace, w.place, load.Clients, load.Total) })
+			working.Go(func() { w.openLoop(ctx, pace, w.place, load.Clients, total) })
 		}
 		return
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -15,29 +16,51 @@ import (
 // an existing one. The history has only these stand-ins and no values, so nothing of the user's data is stored.
 
 // onExistingKeys changes loads so that they write nothing, or says why they can't do without.
-func onExistingKeys(loads []Load) error {
+func onExistingKeys(loads []Load, keys scenarios.Keys) error {
+	field := "load.keys.prefix"
+	if keys.Key != "" {
+		field = "load.keys.key"
+	}
 	for i := range loads {
 		w := &loads[i].Workload
 		if !w.OnlyReads() {
-			return fmt.Errorf("load.keys.prefix: workload %s can't read existing keys; allowed: reads, serializable-reads, ranges", w.Name)
+			return fmt.Errorf("%s: workload %s can't read existing keys; allowed: reads, serializable-reads, ranges", field, w.Name)
+		}
+		if ranges := w.Name == workloads.Ranges.Name; keys.Key != "" && ranges != (keys.RangeEnd != "") {
+			return fmt.Errorf("%s: the workload ranges, and no other, needs load.keys.range-end", field)
 		}
 		w.Setup = nil
 	}
 	return nil
 }
 
-// useExistingKeys lists the keys under the plan's prefix, if it has one, and directs the load to them.
+// onlyRead returns the one request that a load with load.keys.key sends, or nil.
+func onlyRead(l scenarios.Load) *history.Request {
+	switch {
+	case l.Keys.RangeEnd != "":
+		return &history.Request{Kind: history.Range, Key: l.Keys.Key, End: l.Keys.RangeEnd, Limit: int64(l.Limit)}
+	case l.Keys.Key != "":
+		return &history.Request{Kind: history.Get, Key: l.Keys.Key}
+	}
+	return nil
+}
+
+// useExistingKeys directs the load to the plan's one key, or to the keys under its prefix, if it has either.
 func (d *drive) useExistingKeys(ctx context.Context) error {
 	prefix := d.plan.Meta.ExistingKeys
 	if prefix == "" {
 		return nil
 	}
-	keys, err := d.listKeys(ctx, prefix, d.plan.Loads[0].Params.KeySpace)
-	if err == nil && len(keys) == 0 {
-		err = errors.New("there are none")
-	}
-	if err != nil {
-		return &cluster.EnvironmentError{Doing: fmt.Sprintf("list the keys that begin with %q", prefix), Err: err}
+	redirect := func(c cluster.Client) cluster.Client { return oneRead{c, *d.plan.only} }
+	if d.plan.only == nil {
+		keys, err := d.listKeys(ctx, prefix, d.plan.Loads[0].Params.KeySpace)
+		if err == nil && len(keys) == 0 {
+			err = errors.New("there are none")
+		}
+		if err != nil {
+			return &cluster.EnvironmentError{Doing: fmt.Sprintf("list the keys that begin with %q", prefix), Err: err}
+		}
+		redirect = func(c cluster.Client) cluster.Client { return existingKeys{c, keys} }
 	}
 	dial := d.plan.Dial
 	if dial == nil {
@@ -48,7 +71,7 @@ func (d *drive) useExistingKeys(ctx context.Context) error {
 		if err != nil {
 			return nil, err
 		}
-		return existingKeys{client, keys}, nil
+		return redirect(client), nil
 	}
 	d.plan.Observe, d.plan.NoRanges = false, true // watches and final reads would record the data
 	return nil
@@ -104,6 +127,25 @@ func (c existingKeys) Do(ctx context.Context, req history.Request) history.Resul
 			kv.Key, kv.Value = workloads.WithNumber(req.Key, number+at-first), ""
 			res.KVs = append(res.KVs, kv)
 		}
+	}
+	return res
+}
+
+// oneRead is a client that sends the same read for every request. Of a range, the history only gets the number of keys.
+type oneRead struct {
+	cluster.Client
+	read history.Request
+}
+
+// Do implements cluster.Client.
+func (c oneRead) Do(ctx context.Context, req history.Request) history.Result {
+	c.read.Serializable = req.Serializable
+	res := c.Client.Do(ctx, c.read)
+	found := res.KVs
+	if res.KVs = nil; c.read.Kind == history.Get && len(found) > 0 {
+		kv := found[0]
+		kv.Key, kv.Value = req.Key, ""
+		res.KVs = []history.KV{kv}
 	}
 	return res
 }

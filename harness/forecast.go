@@ -76,6 +76,9 @@ func (f forecast) fittingValueBytes(room int64) int64 {
 func connectionsFor(plan *Plan, endpoint string, member cluster.Capacity) error {
 	const socketsPerClient = 2 // Whitewater's own client has a second connection for requests about leases
 	members, generators := len(plan.Meta.Nodes), max(plan.Meta.Generators, 1)
+	if plan.toLeader {
+		members = 1
+	}
 	var needed int64
 	for _, l := range plan.Loads {
 		conns := min(cmp.Or(l.Conns, l.Clients), l.Clients)

@@ -106,7 +106,7 @@ func (g *generators) prepare(ctx context.Context, plan *Plan, c *cluster.Cluster
 	errs := make([]error, len(g.all))
 	var preparing sync.WaitGroup
 	for i, r := range g.all {
-		t := task{Part: i, Parts: len(g.all), Driver: c.Driver, Nodes: c.Nodes, Ways: r.ways, Loads: plan.Loads,
+		t := task{Part: i, Parts: len(g.all), Driver: c.Driver, Nodes: plan.targets(c), Ways: r.ways, Loads: plan.Loads,
 			Warmup: plan.Warmup, Duration: plan.Duration, Timeout: plan.Timeout, Seed: uint64(plan.Seed), View: plan.view, Limited: plan.allowance != nil}
 		preparing.Go(func() {
 			epoch, err := r.epoch(ctx, g.rec)

@@ -47,13 +47,16 @@ type Plan struct {
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 
-	view        view.View       // hides the data that the store started with
-	generators  *generators     // send the load in place of this process; nil = it does so itself
-	allowance   *allowance      // limits the writes to an existing cluster; nil = no limit
-	simulated   bool            // the run is in simulated time
-	execute     nemesis.Execute // runs the commands of faults; nil = not possible
-	others      *others         // measures other programs during the load; nil = not needed
-	part, parts int             // in a generator: which part of the load it sends, from 0, and of how many; parts 0 = all of it
+	view        view.View        // hides the data that the store started with
+	generators  *generators      // send the load in place of this process; nil = it does so itself
+	allowance   *allowance       // limits the writes to an existing cluster; nil = no limit
+	simulated   bool             // the run is in simulated time
+	execute     nemesis.Execute  // runs the commands of faults; nil = not possible
+	others      *others          // measures other programs during the load; nil = not needed
+	toLeader    bool             // all clients connect to the leader
+	leader      history.NodeID   // which is this member, once aim has found it
+	only        *history.Request // the Get or Range that is sent in the place of each request of the load; nil = none
+	part, parts int              // in a generator: which part of the load it sends, from 0, and of how many; parts 0 = all of it
 }
 
 // Load is one workload of a run and how hard it is driven.
@@ -65,8 +68,11 @@ type Load struct {
 	Rate     float64           // operations per second of all workers together; 0 = closed loop
 	Stages   []workloads.Stage // changes of the rate, from the start of the measured part
 	Poisson  bool              // arrivals at random instead of evenly spaced
-	Total    int               // operations in all; 0 = until the time is up
+	Total    int               // measured operations in all; 0 = until the time is up
 }
+
+// noTimeLimit is the duration of a load that only its total ends.
+const noTimeLimit = 10 * 365 * 24 * time.Hour
 
 // open reports whether operations are sent when due, whatever became of earlier ones.
 func (l Load) open() bool { return (l.Rate > 0 || len(l.Stages) > 0) && !l.Workload.Closed }

@@ -27,7 +27,9 @@ type progressView struct {
 
 func newProgressView(plan Plan, p terminal.Progress, certified *checker.Certified) *progressView {
 	v := &progressView{progress: p, certified: certified, states: map[history.NodeID]history.Status{}, faults: map[int]string{}}
-	v.snap.Length, v.snap.Offered = plan.Duration, plan.Meta.Rate
+	if v.snap.Offered = plan.Meta.Rate; plan.Duration != noTimeLimit {
+		v.snap.Length = plan.Duration
+	}
 	for _, node := range plan.Meta.Nodes {
 		v.snap.Nodes = append(v.snap.Nodes, terminal.Node{ID: node, Up: true})
 	}

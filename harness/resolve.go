@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -37,10 +38,14 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		Meta: history.Meta{
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,
 			Consistency: s.Load.Consistency, Judge: s.Load.Judge, Rate: MeanRate(s.Load),
-			Open: slices.ContainsFunc(loads, Load.open), Planned: schedule.Faults(), ExistingKeys: s.Load.Keys.Prefix,
+			Open: slices.ContainsFunc(loads, Load.open), Planned: schedule.Faults(), ExistingKeys: cmp.Or(s.Load.Keys.Prefix, s.Load.Keys.Key), Total: s.Load.Total,
 			Unusual: workloads.Unusual(s.Load.Workloads, s.Load.Mix),
 		},
 	}
+	if s.Load.Total > 0 {
+		plan.Duration = cmp.Or(plan.Duration, noTimeLimit)
+	}
+	plan.toLeader, plan.only = s.Load.TargetLeader, onlyRead(s.Load)
 	for i, load := range loads {
 		if i > 0 {
 			plan.Meta.Workload += "+"
@@ -70,7 +75,7 @@ func stagesOf(l scenarios.Load, share int) (stages []workloads.Stage) {
 	return stages
 }
 
-// loadsOf divides the clients evenly among the workloads, and the rate among those that have one.
+// loadsOf divides the clients and the total evenly among the workloads, and the rate among those that have one.
 func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 	var loads []Load
 	open := 0
@@ -93,7 +98,7 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 	}
 	for i := range loads {
 		l := &loads[i]
-		l.Clients, l.Poisson, l.Total = clients, s.Load.Arrival == "poisson", s.Load.Total
+		l.Clients, l.Poisson, l.Total = clients, s.Load.Arrival == "poisson", share(s.Load.Total, i, len(loads))
 		l.Conns = s.Load.Conns
 		if !l.Workload.Closed {
 			l.Rate = float64(s.Load.Rate) / float64(open)
@@ -107,8 +112,8 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps, Changes: changesOf(s.Load, l.Workload), Shared: len(loads) > 1,
 		})
 	}
-	if s.Load.Keys.Prefix != "" {
-		return loads, onExistingKeys(loads)
+	if s.Load.Keys.Prefix != "" || s.Load.Keys.Key != "" {
+		return loads, onExistingKeys(loads, s.Load.Keys)
 	}
 	return loads, nil
 }
@@ -150,7 +155,7 @@ func SpecOf(s *scenarios.Scenario) cluster.Spec {
 			spec.Fill.Sizes = []int64{int64(scenarios.DefaultObjectSize)}
 		}
 	}
-	spec.AuthToken, spec.NoQuota = s.Target.AuthToken, s.Load.Duration > time.Minute
+	spec.AuthToken, spec.NoQuota = s.Target.AuthToken, s.Load.Duration > time.Minute || s.Load.Duration == 0
 	if spec.AuthToken == "" && slices.Contains(s.Load.Workloads, workloads.Auth.Name) {
 		spec.AuthToken = "simple"
 	}

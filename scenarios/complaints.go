@@ -75,8 +75,18 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	if s.Load.Clients.For(s.Target.Nodes) < 1 {
 		say("load.clients", "at least one client is needed")
 	}
-	if s.Load.Duration <= 0 {
+	switch l := &s.Load; {
+	case l.Duration < 0 || l.Duration == 0 && l.Total == 0:
 		say("load.duration", "must be above 0")
+	case l.Duration == 0 && len(l.Stages)+len(s.Faults.Random)+len(s.Faults.Script)+len(s.Faults.Beside) > 0:
+		say("load.duration", "must be above 0 for faults and stages")
+	case l.Total > 0 && l.Total < len(l.Workloads):
+		say("load.total", "%d is too few for %d workloads", l.Total, len(l.Workloads))
+	}
+	if k := &s.Load.Keys; k.Key != "" && k.Prefix != "" {
+		say("load.keys.key", "can't be combined with load.keys.prefix")
+	} else if k.RangeEnd != "" && (k.Key == "" || k.RangeEnd <= k.Key) {
+		say("load.keys.range-end", "needs a load.keys.key that comes before %q", k.RangeEnd)
 	}
 	var staged time.Duration
 	for _, stage := range s.Load.Stages {

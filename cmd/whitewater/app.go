@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -25,7 +26,11 @@ import (
 type app struct {
 	out, err io.Writer
 	getenv   func(string) string
-	args     []string // what was typed
+	args     []string   // what was typed
+	flags    []argument // among args
+	files    *ciFiles   // that they ask for
+	// carryOut takes the place of building a server and running it, in tests; nil = it doesn't.
+	carryOut func(context.Context, *running, campaign.Job) (*summary.Summary, error)
 }
 
 // printed is stdout for a report in one of reports.Formats. What people read in a terminal must not steer it, whoever
@@ -43,22 +48,30 @@ func (a *app) printed(format string) io.Writer {
 
 // execute carries out one command line and returns the exit code.
 func execute(args []string, a app) (code int) {
+	why := ""
+	defer func() { a.settleFiles(code, why) }()
 	defer func() {
 		if p := recover(); p != nil {
 			fmt.Fprintf(a.err, "whitewater: internal error: %v\n%s", p, debug.Stack())
-			code = summary.ExitInternal
+			code, why = summary.ExitInternal, fmt.Sprint("internal error: ", p)
 		}
 	}()
 	a.args = args
 	root := newRoot(&a)
-	root.SetArgs(ordinals(root, args))
+	marked := ordinals(root, args)
+	if cmd, rest, err := root.Find(marked); err == nil {
+		a.flags = typedFlags(cmd, rest)
+		a.files = askedFiles(cmd, a.flags, a.getenv)
+		a.files.clear()
+	}
+	root.SetArgs(marked)
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	err := misuse(root, root.Execute())
 	if err == nil {
 		return summary.ExitPass
 	}
-	if text := err.Error(); text != "" {
+	if why = err.Error(); why != "" {
 		fmt.Fprintln(escape.Lines(a.err), shown(err)) // it may quote a file
 	}
 	return codeOf(err)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,22 +22,25 @@ const (
 var benchFlags = []override{
 	{flag: "rw-ratio", path: "load.rw-ratio"},
 	{flag: "txn-ops", path: "load.txn-ops"},
+	{flag: "target-leader", path: "load.target-leader"},
 	{flag: "prefix", path: "load.keys.prefix"},
 }
 
 func benchCommand(a *app) *cobra.Command {
 	flags := newOverrides(names())
 	cmd := &cobra.Command{
-		Use:   "bench [SCENARIO]",
+		Use:   "bench [SCENARIO | put | range KEY [END]]",
 		Short: "Measure throughput and latency without faults",
 		Long: "Measure throughput and latency without faults. The default scenario is " + benchDefault + ", or " + benchExisting + " with\n" +
 			"--endpoints; `whitewater list scenarios` shows the others.\n\n" +
 			"The load is an open loop: operations have planned start times, and latency counts from those. With --rate 0 it is a\n" +
 			"closed loop, and every report says so. --find-max searches for the highest rate at which all claims are met.\n\n" +
+			"put and range are the commands of etcd's benchmark, with its defaults. With them, and with --total and a built-in\n" +
+			"scenario, the load is a closed loop without a warm-up, unless you give --rate or --warmup.\n\n" +
 			"On an existing cluster, --prefix reads keys that are already there, and writes nothing. With --allow-writes, the\n" +
 			"benchmark writes keys of its own, and removes them afterwards. It stops before a database reaches 80% of its quota,\n" +
 			"and says how much the database grew and how to get that space back.",
-		Args:              cobra.MaximumNArgs(1),
+		Args:              cobra.MaximumNArgs(3),
 		ValidArgsFunction: completeScenarios,
 	}
 	flags.add(cmd, targetFlags...)
@@ -51,29 +55,35 @@ func benchCommand(a *app) *cobra.Command {
 	findMax := cmd.Flags().Bool("find-max", false, "find the highest rate at which all claims are met")
 	elsewhere := addEndpoints(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		name := benchDefault
-		if len(*elsewhere.list) > 0 {
-			name = benchExisting
+		benchmark, err := parseBenchmark(args)
+		if err != nil {
+			return err
 		}
-		if preset.value != "" {
-			name = "bench-puts"
+		name, err := chooseBenchmark(flags, args, benchmark, preset.value, len(*elsewhere.list) > 0)
+		if err != nil {
+			return err
 		}
-		if len(args) > 0 {
-			name = args[0]
+		if preset.value != "" && *r.noClaims { // those of the preset are the scenario's
+			flags.set = slices.Insert(flags.set, 1, func(s *scenarios.Scenario) error { s.Claims = nil; return nil })
 		}
-		if preset.value != "" {
-			flags.set = append([]func(*scenarios.Scenario) error{perf(preset.value)}, flags.set...)
-		}
-		flags.set = append(flags.set, func(s *scenarios.Scenario) error {
+		flags.adapt = func(s *scenarios.Scenario) {
+			if hasFaults(s) {
+				r.note(fmt.Sprintf("the faults of %s were left out, because bench measures without faults; run injects them", s.Name))
+			}
 			s.Faults = scenarios.Faults{Interval: s.Faults.Interval}
-			return nil
-		})
+			if s.Load.Total > 0 && builtIn(name) && preset.value == "" && !*findMax {
+				flags.unpace(&s.Load)
+			}
+		}
 		s, err := r.scenario(flags, name)
 		if err != nil {
 			return err
 		}
-		if err := elsewhere.use(cmd, r, s); err != nil {
+		if err := elsewhere.use(cmd, r, s, !builtIn(name)); err != nil {
 			return err
+		}
+		if benchmark != nil {
+			r.note(benchmark.notes(s, r.elsewhere != "")...)
 		}
 		if *findMax || !rep.once() {
 			defer a.reportSpace(r)
@@ -82,11 +92,57 @@ func benchCommand(a *app) *cobra.Command {
 			if err := given(cmd, "cannot be used with --find-max", "repeat", "until-fail", "budget"); err != nil {
 				return err
 			}
+			if err := refuse(cmd, "cannot be used with --find-max; "+eachHasItsOwn, ofOneRun...); err != nil {
+				return err
+			}
+			if err := refuse(cmd, "cannot be used with --find-max, which needs to know at which rates the claims are missed", "allow"); err != nil {
+				return err
+			}
 			return a.findMax(cmd.Context(), r, s)
 		}
 		return a.repeat(cmd.Context(), r, rep, s)
 	}
 	return cmd
+}
+
+// chooseBenchmark returns the name of the scenario, and puts the settings of a command of etcd's benchmark, or of a size of --load, before those
+// of the flags.
+func chooseBenchmark(flags *overrides, args []string, benchmark *benchmarkCommand, size string, existing bool) (string, error) {
+	name := benchDefault
+	switch {
+	case len(args) > 0:
+		name = args[0]
+	case size != "":
+		name = "bench-puts"
+	case existing:
+		name = benchExisting
+	}
+	switch {
+	case size != "" && (benchmark != nil || builtIn(name) && name != "bench-puts"):
+		return "", usagef("--load cannot be used with %s: it has a load of its own", name)
+	case size != "":
+		flags.set = slices.Insert(flags.set, 0, perf(size))
+	case benchmark != nil:
+		name = benchmark.scenario
+		flags.set = slices.Insert(flags.set, 0, func(s *scenarios.Scenario) error {
+			benchmark.defaults(s, flags.has("load.duration"))
+			return nil
+		})
+	}
+	return name, nil
+}
+
+// unpace makes a load with a total what it is in etcd's benchmark, unless flags say otherwise: a closed loop without a warm-up.
+func (o *overrides) unpace(l *scenarios.Load) {
+	if !o.has("load.rate") && len(l.Stages) == 0 {
+		l.Rate = 0
+	}
+	if l.Rate == 0 && len(l.Stages) == 0 && !o.has("load.arrival") {
+		l.Arrival = scenarios.Default().Load.Arrival
+	}
+	if !o.has("load.warmup") {
+		l.Warmup = 0
+	}
 }
 
 // reportSpace says what several runs together have done to the database of an existing cluster.

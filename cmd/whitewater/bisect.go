@@ -39,13 +39,9 @@ func bisectCommand(a *app) *cobra.Command {
 	}
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
-	single := []string{"open", "no-github", "allow"} // flags for the result of a single run
-	for _, c := range copyFlags {
-		single = append(single, c.flag)
-	}
-	for _, name := range append(single, "no-claims") { // the scenario's claims never count here
-		must(cmd.Flags().MarkHidden(name))
-	}
+	withhold(cmd, eachHasItsOwn, ofOneRun...)
+	withhold(cmd, "runs that are unknown count for neither side", "allow")
+	must(cmd.Flags().MarkHidden("no-claims")) // the scenario's claims never count here
 	good := cmd.Flags().String("good", "", "etcd release without the bug")
 	bad := cmd.Flags().String("bad", "", "etcd release with the bug")
 	checks := cmd.Flags().StringSlice("check", nil, "count only violations of this check; may be repeated")
@@ -62,9 +58,6 @@ func bisectCommand(a *app) *cobra.Command {
 		}
 		if *wrong < .0001 || *wrong > .4 || *most < 1 {
 			return usagef("--error %g --max-runs %d: expected an error from 0.0001 to 0.4, and at least 1 run", *wrong, *most)
-		}
-		if err := given(cmd, "is not available for bisect; each run has its own report in its directory", single...); err != nil {
-			return err
 		}
 		if r.out.format.value == "markdown" {
 			return usagef("-o markdown: not available for bisect; allowed: text, json")
@@ -127,6 +120,6 @@ func (a *app) bisect(parent context.Context, r *running, opts bisection.Options,
 			}
 			return nil
 		}
-		return a.conduct(ctx, c, b, r.out)
+		return a.conduct(ctx, c, b, r)
 	})
 }

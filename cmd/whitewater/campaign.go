@@ -6,6 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -18,6 +19,7 @@ func (a *app) campaign(parent context.Context, r *running, work func(context.Con
 	if !r.silent() {
 		r.sim.simulator.Building = a.building
 	}
+	r.noteUnusedEndpoints(a.getenv)
 	ctx, i, stop := a.hearing(parent)
 	defer stop()
 	stopServing, err := r.serveMetrics(a)
@@ -26,6 +28,9 @@ func (a *app) campaign(parent context.Context, r *running, work func(context.Con
 	}
 	defer stopServing()
 	run := func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
+		if a.carryOut != nil {
+			return a.carryOut(ctx, r, job)
+		}
 		sum, err := a.one(ctx, r, job, i)
 		if err != nil {
 			return nil, &campaign.Error{Exit: codeOf(err), Err: err}
@@ -37,6 +42,9 @@ func (a *app) campaign(parent context.Context, r *running, work func(context.Con
 
 // buildRelease builds the release of etcd that a job names, for real or for simulated time.
 func (a *app) buildRelease(ctx context.Context, r *running, job campaign.Job) error {
+	if a.carryOut != nil {
+		return nil
+	}
 	if r.sim.on {
 		return simulationError(ctx, r.sim.simulator.Build(ctx, simulation.Config{Scenario: job.Scenario, Store: *r.root}))
 	}
@@ -46,22 +54,42 @@ func (a *app) buildRelease(ctx context.Context, r *running, job campaign.Job) er
 // follow is a whole command for a strategy that needs nothing special of its campaign.
 func (a *app) follow(parent context.Context, r *running, s campaign.Strategy) error {
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-		return a.conduct(ctx, c, s, r.out)
+		return a.conduct(ctx, c, s, r)
 	})
 }
 
 // conduct carries out a campaign, presents its outcome, and ends the command with its exit code.
-func (a *app) conduct(ctx context.Context, c campaign.Campaign, s campaign.Strategy, flags *outputs) error {
+func (a *app) conduct(ctx context.Context, c campaign.Campaign, s campaign.Strategy, r *running) error {
 	o, err := c.Conduct(ctx, s)
 	if err != nil {
 		return err
 	}
-	return finish(o.Exit, a.presentOutcome(flags, o))
+	return a.endWith(r, o, nil)
 }
 
-func (a *app) presentOutcome(flags *outputs, o campaign.Outcome) error {
+// endWith ends a command with its outcome: on stdout, in the files that it asks for, and in GitHub. all has the outcome's runs; nil = it is
+// that of a single run, or of a search.
+func (a *app) endWith(r *running, o campaign.Outcome, all several) error {
 	if o.Run != nil {
-		return a.present(flags, o.Run)
+		return finish(o.Exit, a.present(r.out, o.Run))
 	}
+	if all == nil {
+		all = searchResult{o, commandName(r.out.cmd)}
+	}
+	for _, note := range r.allNotes() {
+		o.Text += "warning  " + note + "\n"
+		if o.Markdown != "" {
+			o.Markdown += "\n" + escape.Markdown(note) + "\n"
+		}
+		if r.out.format.value == "json" && o.Document != nil {
+			a.notes([]string{note})
+		}
+	}
+	a.files.present(o.Exit, nil)
+	return finish(o.Exit, errors.Join(a.showOutcome(r.out, o), r.out.copySeries(all), a.githubSeries(r.out, all, o)))
+}
+
+// showOutcome writes an outcome that isn't that of a single run to stdout.
+func (a *app) showOutcome(flags *outputs, o campaign.Outcome) error {
 	return errors.Join(o.Problem, heard(o.Write(a.out, flags.format.value)))
 }

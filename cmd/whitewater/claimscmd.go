@@ -23,12 +23,11 @@ func claimsCommand(a *app) *cobra.Command {
 	}
 	flags.add(cmd, targetFlags...)
 	r := addRunning(cmd)
+	withhold(cmd, "the claims are what it tests", "no-claims")
+	withhold(cmd, eachHasItsOwn, "html", "open")
 	list := cmd.Flags().Bool("list", false, "list the claims without running them")
 	budget := durationFlag(cmd, "budget", 0, "start no new claim after this time")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if *list {
-			return a.listCatalogue()
-		}
 		all := scenarios.Catalogue()
 		for _, name := range args {
 			if !slices.Contains(all, name) {
@@ -37,6 +36,12 @@ func claimsCommand(a *app) *cobra.Command {
 		}
 		if len(args) > 0 {
 			all = args
+		}
+		if *list {
+			if at := slices.IndexFunc(a.flags, func(f argument) bool { return f.flag != "list" }); at >= 0 {
+				return usagef("--%s cannot be used with --list, which runs nothing", a.flags[at].flag)
+			}
+			return a.listCatalogue(all)
 		}
 		var jobs []campaign.Job
 		for _, name := range all {
@@ -51,9 +56,9 @@ func claimsCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-func (a *app) listCatalogue() error {
+func (a *app) listCatalogue(names []string) error {
 	var rows [][]string
-	for _, name := range scenarios.Catalogue() {
+	for _, name := range names {
 		s, err := load(name)
 		if err != nil {
 			return err

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -27,7 +28,8 @@ func compareCommand(a *app) *cobra.Command {
 			fmt.Sprintf("Each side needs %d runs. On a shared machine, alternate between the sides (matrix run --interleave). A metric is undecided\n"+
 				"(exit 4) if its interval reaches beyond the tolerance: add runs, or raise --tolerance.\n\n", compare.LeastRuns) +
 			"A claim about the difference, such as --claim 'read.p99{quiet} < +5%' or 'all.rate > -2%', is met if the whole confidence\n" +
-			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.",
+			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.\n\n" +
+			"The result is also undecided if the sides were measured on different hardware, or if a busy machine may have decided it.",
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -36,6 +38,8 @@ func compareCommand(a *app) *cobra.Command {
 	tolerance := cmd.Flags().String("tolerance", "5%", "ignore changes up to this size")
 	stated := cmd.Flags().StringArray("claim", nil, "claim about the difference, such as 'read.p99{quiet} < +5%'; may be repeated")
 	page := cmd.Flags().String("html", "", "also write the comparison as an HTML page to this file")
+	junit := cmd.Flags().String("junit", "", "also write JUnit XML to this file")
+	allow := allowFlag(cmd, "outcomes that also exit 0: unknown (undecided), claim (a regression, or a missed claim)")
 	baseline := cmd.Flags().String("write-baseline", "", "write the runs of BASE to this baseline file, and compare nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		limit, err := percent(*tolerance)
@@ -46,7 +50,13 @@ func compareCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if err := checkAllowed(*allow); err != nil {
+			return err
+		}
 		if *baseline != "" {
+			if err := refuse(cmd, "cannot be used with --write-baseline, which compares nothing", "output", "tolerance", "claim", "html", "junit", "allow"); err != nil {
+				return err
+			}
 			return writeBaseline(*root, args, *baseline)
 		}
 		old, fresh, err := sides(args, cmd.ArgsLenAtDash())
@@ -58,12 +68,9 @@ func compareCommand(a *app) *cobra.Command {
 			return err
 		}
 		c.Judge(differences)
-		var unwritten error
-		if *page != "" {
-			if err := writeComparison(*page, c); err != nil {
-				unwritten = environment(fmt.Errorf("--html: %w", err))
-			}
-		}
+		c.Allow(*allow)
+		a.files.present(c.Exit, nil)
+		unwritten := errors.Join(writeComparison("html", *page, c, html.WriteComparison), writeComparison("junit", *junit, c, compare.WriteJUnit))
 		write := compare.WriteText
 		if output.value == "json" {
 			write = compare.WriteJSON
@@ -223,17 +230,19 @@ func writeBaseline(root string, refs []string, file string) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.Create(file)
-	if err != nil {
+	if err := writeFile(file, func(w io.Writer) error { return compare.WriteBaseline(w, runs) }); err != nil {
 		return environment(err)
 	}
-	return errors.Join(compare.WriteBaseline(f, runs), f.Close())
+	return nil
 }
 
-func writeComparison(file string, c *compare.Comparison) error {
-	f, err := os.Create(file)
-	if err != nil {
-		return err
+// writeComparison writes the file of a flag, if it has one.
+func writeComparison(flag, file string, c *compare.Comparison, write func(io.Writer, *compare.Comparison) error) error {
+	if file == "" {
+		return nil
 	}
-	return errors.Join(html.WriteComparison(f, c), f.Close())
+	if err := writeFile(file, func(w io.Writer) error { return write(w, c) }); err != nil {
+		return environment(fmt.Errorf("--%s: %w", flag, err))
+	}
+	return nil
 }

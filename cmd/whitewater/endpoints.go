@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,7 +35,7 @@ type endpoints struct {
 
 func addEndpoints(cmd *cobra.Command) *endpoints {
 	e := addAccess(cmd)
-	e.list = cmd.Flags().StringSlice("endpoints", nil, "endpoints of an existing cluster to measure: host:port, or https://host:port")
+	e.list = cmd.Flags().StringSlice("endpoints", nil, "endpoints of an existing cluster to measure: host:port, https://host:port, or unix://path; one for each member, or a load balancer")
 	e.write = cmd.Flags().Bool("allow-writes", false,
 		"allow writes to the cluster at --endpoints, to keys that begin with "+benchPrefix+" (there must be none yet; they are removed afterwards)")
 	cmd.Flags().Var(&e.quota, "quota", "storage quota of the cluster at --endpoints, such as 8GiB; default: what its members report, or else 2GiB")
@@ -58,26 +60,19 @@ func addAccess(cmd *cobra.Command) *endpoints {
 const benchPrefix = "b/"
 
 // use makes the runs those of the flags' cluster, if there is one. Nothing of it is broken, and nothing is written
-// but keys with the benchmarks' prefix, if that is allowed.
-func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) error {
+// but keys with the benchmarks' prefix, if that is allowed. fromFile says that the scenario is the user's.
+func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario, fromFile bool) error {
 	if len(*e.list) == 0 {
-		return given(cmd, "needs --endpoints", "prefix", "quota", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
+		return e.unused(cmd)
 	}
-	for _, f := range targetFlags {
-		if f.flag == "client" {
-			continue
-		}
-		if err := given(cmd, "cannot be used with --endpoints: that cluster is already running", f.flag); err != nil {
-			return err
-		}
-	}
-	if err := given(cmd, "cannot be used with --endpoints: that cluster is already running", "hosts", "kube", "namespace", "image"); err != nil {
+	if err := e.check(cmd, s); err != nil {
 		return err
 	}
 	access, err := e.access()
 	if err != nil {
 		return usagef("--endpoints: %w", err)
 	}
+	access.Leader = s.Load.TargetLeader
 	launch := func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		c, l, err := e.borrow(ctx, access, spec, cmd.ErrOrStderr())
 		if err == nil && r.borrowed != nil {
@@ -86,11 +81,13 @@ func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) e
 		return c, err
 	}
 	switch {
-	case s.Load.Keys.Prefix != "": // the harness makes sure that nothing is written
-		access.Prefix = s.Load.Keys.Prefix
+	case onlyReads(s): // the harness makes sure that nothing is written
+		access.Prefix = cmp.Or(s.Load.Keys.Prefix, s.Load.Keys.Key)
 		launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
-			return connectToRead(ctx, access, spec)
+			return r.connectToRead(ctx, access, spec, s.Load.Keys)
 		}
+	case !*e.write && !slices.ContainsFunc(s.Load.Workloads, readsOnly):
+		return usagef("--endpoints needs --allow-writes, because this benchmark writes keys that begin with %s, and removes them afterwards", benchPrefix)
 	case !*e.write:
 		return usagef("--endpoints needs --prefix PREFIX, to read keys that the cluster already has, or --allow-writes, to write keys that begin with %s and remove them afterwards", benchPrefix)
 	}
@@ -102,11 +99,84 @@ func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario) e
 	if n := len(access.Endpoints); n%2 == 1 && n <= 9 { // what a scenario may say
 		target.Nodes = n
 	}
-	s.Target = target
+	own := s.Target
+	if own.Nodes, own.Direct = target.Nodes, true; fromFile && !sameTarget(own, target) {
+		r.note(fmt.Sprintf("the settings under target in %s had no effect, because the cluster at --endpoints is already running", s.Name))
+	}
+	s.Target, r.endpoints = target, access.Endpoints
 	s.Load.Clients = units.Count{N: s.Load.Clients.For(len(access.Endpoints))}
 	r.elsewhere, r.etcdctl, r.quota = e.again(access), e.etcdctl(access), int64(min(e.quota, math.MaxInt64))
 	r.driver = &cluster.Driver{Name: "etcd", Launch: launch}
 	return nil
+}
+
+func sameTarget(a, b scenarios.Target) bool {
+	return bytes.Equal((&scenarios.Scenario{Target: a}).YAML(), (&scenarios.Scenario{Target: b}).YAML())
+}
+
+// onlyReads reports whether a scenario reads keys that it hasn't written.
+func onlyReads(s *scenarios.Scenario) bool { return s.Load.Keys.Prefix != "" || s.Load.Keys.Key != "" }
+
+// readsOnly reports whether a workload can read such keys.
+func readsOnly(workload string) bool {
+	w, err := workloads.Find(workload)
+	return err == nil && w.OnlyReads()
+}
+
+// endpointsVariable is where etcdctl looks for its cluster. Whitewater doesn't, because a benchmark must not reach a cluster by accident.
+const endpointsVariable = "ETCDCTL_ENDPOINTS"
+
+// unused returns an error if there are flags for an existing cluster, but no endpoints.
+func (e *endpoints) unused(cmd *cobra.Command) error {
+	why := fmt.Sprintf(`needs --endpoints; to use the cluster of etcdctl, pass --endpoints "$%s"`, endpointsVariable)
+	if *e.write {
+		return usagef("--allow-writes %s", why)
+	}
+	return given(cmd, why, "prefix", "quota", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
+}
+
+// noteUnusedEndpoints has the results say so if the environment names a cluster that isn't the one under test.
+func (r *running) noteUnusedEndpoints(getenv func(string) string) {
+	named := strings.Split(getenv(endpointsVariable), ",")
+	switch {
+	case named[0] == "":
+	case r.endpoints == nil:
+		r.note(fmt.Sprintf(`%s is set, but wasn't used: Whitewater started a cluster of its own. To measure that one, use bench --endpoints "$%[1]s"`, endpointsVariable))
+	case slices.ContainsFunc(r.endpoints, func(e string) bool { return !slices.Contains(named, e) }):
+		r.note(endpointsVariable + " is set, but wasn't used: --endpoints names other addresses")
+	}
+}
+
+// check returns an error if flags or the scenario ask for something that an existing cluster rules out.
+func (e *endpoints) check(cmd *cobra.Command, s *scenarios.Scenario) error {
+	launching := []string{"hosts", "kube", "namespace", "image", "fill"}
+	for _, f := range targetFlags {
+		if f.flag != "client" {
+			launching = append(launching, f.flag)
+		}
+	}
+	const running = "cannot be used with --endpoints: that cluster is already running"
+	if err := cmp.Or(given(cmd, running, launching...), refuse(cmd, running, "keep")); err != nil {
+		return err
+	}
+	socket := slices.ContainsFunc(*e.list, func(endpoint string) bool { return socketOf(endpoint) != "" })
+	switch other := s.Target.Client; {
+	case s.Seeded():
+		return usagef("load.fill and target.from %s", running)
+	case socket && other != "" && other != ownClient:
+		return usagef("--client %s cannot be used with a Unix socket: client programs get host:port", other)
+	case onlyReads(s):
+		return refuse(cmd, "would have no effect: this benchmark writes nothing", "quota")
+	}
+	return nil
+}
+
+// socketOf returns the path of an endpoint that is a Unix socket, or "".
+func socketOf(endpoint string) string {
+	if scheme, path, _ := strings.Cut(endpoint, ":"); scheme == "unix" || scheme == "unixs" {
+		return strings.TrimPrefix(path, "//")
+	}
+	return ""
 }
 
 // removable returns an error if a scenario would leave something on an existing cluster that can't be removed afterwards.
@@ -241,12 +311,19 @@ func quoted(word string) string {
 }
 
 // connectToRead connects to an existing cluster, of which only keys with the access's prefix are read.
-func connectToRead(ctx context.Context, access etcd.Access, spec cluster.Spec) (*cluster.Cluster, error) {
+func (r *running) connectToRead(ctx context.Context, access etcd.Access, spec cluster.Spec, keys scenarios.Keys) (*cluster.Cluster, error) {
 	c, err := etcd.Connect(ctx, access, spec)
-	if err == nil {
-		c.Prefix = access.Prefix
+	if err != nil {
+		return nil, err
 	}
-	return c, err
+	if c.Prefix = access.Prefix; keys.Key == "" {
+		return c, nil
+	}
+	res, err := ask(ctx, c, history.Request{Kind: history.Range, Key: keys.Key, End: cmp.Or(keys.RangeEnd, keys.Key+"\x00"), CountOnly: true, Serializable: true})
+	if note := fmt.Sprintf("the reads of %q found nothing: the cluster had no such key", keys.Key); err == nil && res.Count == 0 && !slices.Contains(r.notes[""], note) {
+		r.note(note)
+	}
+	return c, nil // if the member refuses, the load shows that
 }
 
 // borrow connects to an existing cluster, for as long as a benchmark takes. What it takes to clean up there is

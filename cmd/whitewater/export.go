@@ -100,6 +100,9 @@ func (a *app) history(ctx context.Context, root string, args []string, foreign *
 			return h.Stream(), nil
 		}
 	}
+	if len(args) == 0 {
+		a.notes(foreign.unused())
+	}
 	run, err := a.open(root, args)
 	if err != nil {
 		return nil, err

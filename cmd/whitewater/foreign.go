@@ -40,7 +40,7 @@ func addForeignFlags(cmd *cobra.Command) *foreignFlags {
 		cas: wordFlag(cmd, "failed-cas", "", "for another tool's history: ignore failed compare-and-swaps (dropped), or read them as \"the value differed\" (differed)",
 			"dropped", "differed"),
 		order:   wordFlag(cmd, "order", "", "for another tool's history: order events by line (lines), by timestamp (time), or by :index, else by line if the timestamps agree (checked)", "checked", "lines", "time"),
-		initial: cmd.Flags().String("initial", "", "for another tool's history: initial value of registers and counters, such as 0, or {x 0, y 1} by key; nil = none"),
+		initial: cmd.Flags().String("initial", "", "for another tool's history: initial value of registers and counters, such as 0, or {x 0, y 1} by key; nil = none, and '\"\"' = an empty text"),
 	}
 }
 
@@ -80,9 +80,6 @@ const foreignBytes = 512 << 20
 // foreign reads a history that another tool recorded: a file, also a packed one, the folder of a Jepsen test, or that of
 // a report of etcd's robustness tests. It is false if the name is none of these.
 func (a *app) foreign(name string, flags *foreignFlags) (*history.History, bool, error) {
-	if flags.cmd.Flags().Changed("initial") && strings.TrimSpace(*flags.initial) == "" {
-		return nil, true, usagef(`--initial is empty: expected a value such as 0, nil for none, or '""' for an empty text`)
-	}
 	unused := flags.unused()
 	defer func() { a.notes(unused) }()
 	info, err := os.Stat(name)

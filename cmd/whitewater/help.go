@@ -34,7 +34,7 @@ var firstFlags = map[string]string{
 
 // flagGroups has every flag of the commands with many. A test checks that none is missing.
 var flagGroups = []group{
-	{"Load", "workload load rate duration warmup total stage arrival clients conns timeout mix rw-ratio txn-ops consistency " +
+	{"Load", "workload load rate duration warmup total stage arrival clients conns target-leader timeout mix rw-ratio txn-ops consistency " +
 		"live-keys ops-per-key key-space-size sequential-keys key-size val-size limit ttl hold client generators"},
 	{"Faults", "nemesis fault nemesis-interval nemesis-hold power-cuts"},
 	{"Cluster", "nodes etcd upgrades from reveal fill fill-sizes fill-versions binary target simulate level node-arg tls auth-token election-timeout heartbeat-interval snapshot-count vary " +
@@ -153,7 +153,7 @@ func nameArguments(cmd *cobra.Command) {
 		if count(cmd, args) == nil {
 			return nil
 		}
-		name := strings.TrimPrefix(cmd.CommandPath(), cmd.Root().Name()+" ")
+		name := commandName(cmd)
 		if len(args) == 0 {
 			return usagef("%s needs %s\n   see: %s --help", name, wanted, cmd.CommandPath())
 		}

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -55,18 +54,14 @@ func huntCommand(a *app) *cobra.Command {
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
 	cmd.Flags().Lookup(simulateFlag).Usage = "run in simulated time; default: where that is possible"
-	for _, name := range []string{"no-claims", "allow", "bench", "metrics-file"} {
-		must(cmd.Flags().MarkHidden(name))
-	}
+	withhold(cmd, "a hunt has no claims and measures nothing", "no-claims", "bench", "metrics-file")
+	withhold(cmd, "runs that are unknown don't fail a hunt", "allow")
 	spread := addSpreading(cmd)
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time; 0 = no limit")
 	runs := cmd.Flags().Int("runs", 0, "try at most this many scenarios, and stop when their findings are shrunk; 0 = no limit")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *runs < 0 {
 			return usagef("--runs %d: must not be negative", *runs)
-		}
-		if *r.out.copies["bench"] != "" || *r.out.copies["metrics"] != "" || len(*r.out.allow) > 0 {
-			return usagef("--allow, --bench, and --metrics-file can't be used with hunt")
 		}
 		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
 			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
@@ -115,8 +110,8 @@ func huntCommand(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			err = errors.Join(a.presentOutcome(r.out, o), r.out.copySeries(h), a.githubSeries(r.out, h, o), a.browse(r.out, huntStore(*r.root).Page()))
-			return finish(o.Exit, err)
+			defer a.browse(r.out, huntStore(*r.root).Page())
+			return a.endWith(r, o, h)
 		})
 	}
 	return cmd
@@ -197,7 +192,7 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 	if cmd.Flags().Changed("workload") {
 		space.Workloads, err = narrow("--workload", space.Workloads, base.Load.Workloads, func(w workloads.Workload) string { return w.Name })
 	}
-	if err == nil && cmd.Flags().Changed("nemesis") && len(base.Faults.Random) < len(space.Faults) { // "all" also names impossible ones
+	if err == nil && cmd.Flags().Changed("nemesis") && cmd.Flags().Lookup("nemesis").Value.(*overrideValue).list != "all" { // "all" also names impossible ones
 		space.Faults, err = narrow("--nemesis", space.Faults, base.Faults.Random, func(f nemesis.Fault) string { return f.Name })
 	}
 	return space, err

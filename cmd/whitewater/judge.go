@@ -72,6 +72,9 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 		if err != nil {
 			return nil, err
 		}
+		if ok && how.powerCuts {
+			return nil, usagef("--power-cuts needs a run that has recorded its members' file operations, and %s is only a history", args[0])
+		}
 		if ok {
 			s := scenarios.Default()
 			if err := flags.apply(s); err != nil {
@@ -82,6 +85,9 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 			commands.Check = append(commands.Check, foreign.given()...)
 			return a.checkForeign(ctx, h, s, how.allow, commands)
 		}
+	}
+	if len(args) == 0 {
+		a.notes(foreign.unused())
 	}
 	run, err := a.open(root, args)
 	if err != nil {
@@ -190,7 +196,8 @@ func (a *app) recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario
 		}
 	}
 	r.Checking = progress.Show
-	opts := reports.Options{Program: program(), Allow: how.allow, Reproduce: readMachine(run).reproduce(run, s, r.Schedule.String())}
+	m := readMachine(run)
+	opts := reports.Options{Program: program(), Allow: how.allow, Warnings: m.Notes, Reproduce: m.reproduce(run, s, r.Schedule.String())}
 	var sum *reports.Summary
 	if how.quick {
 		sum, err = r.Summarise(ctx, s, opts)

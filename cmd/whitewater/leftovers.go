@@ -99,7 +99,13 @@ func (l *loan) note(e *endpoints) error {
 	for _, path := range []*string{&files.CA, &files.Cert, &files.Key} {
 		*path = absolute(*path)
 	}
-	data, err := json.Marshal(debt{Endpoints: l.access.Endpoints, Files: files,
+	endpoints := slices.Clone(l.access.Endpoints)
+	for i, endpoint := range endpoints {
+		if path := socketOf(endpoint); path != "" {
+			endpoints[i] = strings.TrimSuffix(endpoint, path) + absolute(path)
+		}
+	}
+	data, err := json.Marshal(debt{Endpoints: endpoints, Files: files,
 		User: l.access.User, PasswordFile: absolute(e.passwordFile), Cluster: l.cluster})
 	if err != nil {
 		return err

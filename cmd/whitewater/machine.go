@@ -27,11 +27,13 @@ type machineRecord struct {
 	placement
 	// Generators is the number of processes that sent the load, if there were several.
 	Generators int `json:"generators,omitempty"`
+	// Notes say what of the command line, the environment, or the scenario's file had no effect.
+	Notes []string `json:"notes,omitempty"`
 }
 
 // writeMachine stores what the program and the machine are, and the script that does the run again.
-func writeMachine(run *store.Run, elsewhere, etcdctl string, place placement, generators int) (machineRecord, error) {
-	m := machineRecord{Build: builds(), System: system(), Elsewhere: elsewhere, Etcdctl: etcdctl, placement: place, Generators: generators}
+func writeMachine(run *store.Run, m machineRecord) (machineRecord, error) {
+	m.Build, m.System = builds(), system()
 	data, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
 		return m, err
@@ -39,9 +41,9 @@ func writeMachine(run *store.Run, elsewhere, etcdctl string, place placement, ge
 	if err := run.Write(machineFile, append(data, '\n')); err != nil {
 		return m, environment(err)
 	}
-	script := fmt.Sprintf(reproScript, place.options()+generatorsOption(generators))
-	if elsewhere != "" {
-		script = fmt.Sprintf(reproElsewhere, harness.ScenarioFile, elsewhere+generatorsOption(generators))
+	script := fmt.Sprintf(reproScript, m.options()+generatorsOption(m.Generators))
+	if m.Elsewhere != "" {
+		script = fmt.Sprintf(reproElsewhere, harness.ScenarioFile, m.Elsewhere+generatorsOption(m.Generators))
 	}
 	if err := run.Write("repro.sh", []byte(script)); err != nil {
 		return m, environment(err)
@@ -90,6 +92,9 @@ func system() []summary.Pair {
 		{Name: "platform", Value: runtime.GOOS + "/" + runtime.GOARCH},
 		{Name: "processors", Value: fmt.Sprint(runtime.NumCPU())},
 	}
+	if model := processorModel(); model != "" {
+		pairs = append(pairs, summary.Pair{Name: "cpu", Value: model})
+	}
 	if data, err := os.ReadFile("/proc/sys/kernel/osrelease"); err == nil {
 		pairs = append(pairs, summary.Pair{Name: "kernel", Value: strings.TrimSpace(string(data))})
 	}
@@ -97,4 +102,15 @@ func system() []summary.Pair {
 		pairs = append(pairs, summary.Pair{Name: "host", Value: name})
 	}
 	return pairs
+}
+
+// processorModel returns the name of the machine's CPUs, or "" if the system doesn't show it.
+func processorModel() string {
+	data, _ := os.ReadFile("/proc/cpuinfo") // only Linux has it
+	for line := range strings.Lines(string(data)) {
+		if name, model, _ := strings.Cut(line, ":"); strings.TrimSpace(name) == "model name" {
+			return strings.TrimSpace(model)
+		}
+	}
+	return ""
 }

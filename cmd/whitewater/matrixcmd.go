@@ -126,8 +126,13 @@ func matrixRun(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if *budget == 0 {
+		if !cmd.Flags().Changed("budget") {
 			*budget = m.Budget
+		}
+		for _, c := range all {
+			if *r.noClaims {
+				c.Scenario.Claims = nil
+			}
 		}
 		if *interleave {
 			series.Interleave(all)
@@ -139,10 +144,14 @@ func matrixRun(a *app) *cobra.Command {
 			name = strings.Join(args, " ")
 		}
 		page := &series.Page{Store: *r.root, File: name, Shard: *shard, Axes: m.Axes, Cells: all}
+		planned := len(all)
 		if r.sim.on {
 			all = a.simulable(all)
 		} else {
 			all = a.possible(cmd.Context(), all)
+		}
+		if left := planned - len(all); left > 0 {
+			r.note(fmt.Sprintf("%d of the %d cells were left out, because they aren't possible here", left, planned))
 		}
 		return a.series(cmd.Context(), r, series.Matrix(page, all), *budget)
 	}

@@ -63,7 +63,7 @@ var loadFlags = []override{
 	{flag: "conns", path: "load.conns"},
 	{flag: "duration", path: "load.duration", alias: "time-limit"},
 	{flag: "warmup", path: "load.warmup"},
-	{flag: "total", path: "load.total"},
+	{flag: "total", path: "load.total", doc: "measure exactly this many operations; the run is unknown if --duration ends it first"},
 	{flag: "timeout", path: "load.timeout"},
 	{flag: "consistency", path: "load.consistency"},
 	{flag: "judge", path: "load.judge"},
@@ -113,21 +113,28 @@ var judgeFlags = []override{
 
 // overrides are the flags of one command that change its scenario, in the order in which they were given.
 type overrides struct {
+	cmd       *cobra.Command
 	simulated bool // the scenario will be
 
 	names scenarios.Names
 	// A target file is applied first, but after target.net, which decides what is possible with it. random comes before the others,
 	// wherever they stood: "none" leaves out the file's faults, never a flag's.
 	target, random, set []func(*scenarios.Scenario) error
-	from                []string // the paths of --from
-	left                []string // what a target file left out of the scenario
-	late                []string // what a shorter load did
+	from                []string                  // the paths of --from
+	left                []string                  // what a target file left out of the scenario
+	late                []string                  // what a shorter load did
+	ineffective         []string                  // fields and variables that have no effect
+	given               map[string]string         // the flags that were given, by the paths of their fields
+	adapt               func(*scenarios.Scenario) // the command's own changes, after those of flags; nil = none
 }
 
-func newOverrides(names scenarios.Names) *overrides { return &overrides{names: names} }
+func newOverrides(names scenarios.Names) *overrides {
+	return &overrides{names: names, given: map[string]string{}}
+}
 
 // add gives the flags to a command.
 func (o *overrides) add(cmd *cobra.Command, list ...override) {
+	o.cmd = cmd
 	for _, f := range list {
 		form, doc := scenarios.Describe(f.path)
 		if f.doc != "" {
@@ -139,13 +146,13 @@ func (o *overrides) add(cmd *cobra.Command, list ...override) {
 		if list, ok := map[string]string{"target.upgrades": "releases", "target.from": "path"}[f.path]; ok {
 			form = list
 		}
-		v := &overrideValue{o: o, path: f.path, form: form}
+		v := &overrideValue{o: o, flag: f.flag, path: f.path, form: form}
 		flag := cmd.Flags().VarPF(v, f.flag, f.short, doc)
 		if form == "true or false" {
 			flag.NoOptDefVal = "true"
 		}
 		if f.alias != "" {
-			cmd.Flags().VarPF(&overrideValue{o: o, path: f.path, form: form, seconds: f.alias == "time-limit"}, f.alias, "", "the same as --"+f.flag).Hidden = true
+			cmd.Flags().VarPF(&overrideValue{o: o, flag: f.alias, path: f.path, form: form, seconds: f.alias == "time-limit"}, f.alias, "", "the same as --"+f.flag).Hidden = true
 		}
 		o.complete(cmd, f)
 	}
@@ -177,8 +184,21 @@ func (o *overrides) scenario(name string, noClaims bool) (*scenarios.Scenario, e
 		s.Claims = nil
 	}
 	planned, own := slices.Clone(s.Faults.At), s.Target
+	var file *scenarios.Scenario
+	if name != "" && !builtIn(name) {
+		file = new(*s)
+	}
+	if o.has("target.etcd") || o.has("target.binary") { // either takes the place of the scenario's server
+		s.Target.Etcd, s.Target.Binary = "", ""
+	}
 	if err := o.apply(s); err != nil {
 		return nil, err
+	}
+	if o.adapt != nil {
+		o.adapt(s)
+	}
+	if o.has("load.total") && s.Load.Total > 0 && !o.has("load.duration") && !hasFaults(s) && len(s.Load.Stages) == 0 && !o.simulated {
+		s.Load.Duration = 0
 	}
 	if o.simulated && scenarios.IsTargetFile(s.Target.Name) {
 		store, _ := scenarios.LoadTarget(s.Target.Name, vetting(o.names)) // storeOf reports an error
@@ -195,7 +215,16 @@ func (o *overrides) scenario(name string, noClaims bool) (*scenarios.Scenario, e
 		return nil, usage(err)
 	}
 	_, err := storeOf(s)
+	if err == nil {
+		o.ineffective, err = o.idle(s, file)
+	}
 	return s, err
+}
+
+// has reports whether a flag or its variable sets the field with a path.
+func (o *overrides) has(path string) bool {
+	_, given := o.given[path]
+	return given
 }
 
 // dropLate leaves out the scenario's own faults that no longer fit into a load that a flag has shortened, if any fault is left.
@@ -249,9 +278,10 @@ func limitsOf(cmd *cobra.Command) checker.Limits {
 
 // overrideValue is the value of a flag that sets a field.
 type overrideValue struct {
-	o          *overrides
-	path, form string
-	seconds    bool // bare numbers are seconds
+	o                *overrides
+	flag, path, form string
+	list             string // the names so far, if the field is a list of names
+	seconds          bool   // bare numbers are seconds
 }
 
 func (v *overrideValue) String() string { return "" }
@@ -262,14 +292,19 @@ func (v *overrideValue) Type() string {
 
 // Set tries the value on a scenario of its own, so that what is wrong with it is said as a wrong flag, and keeps it.
 func (v *overrideValue) Set(text string) error {
-	if text == "" && v.path == "checks" { // as from an empty variable: it must not silently mean all of them
-		return errors.New("empty: expected names of checks; without the flag, all checks run")
+	if strings.TrimSpace(text) == "" {
+		return errors.New("it is empty: give the flag a value, or leave it out")
 	}
+	v.o.given[v.path] = v.flag
 	if v.path == "target.from" {
-		if v.o.from = append(v.o.from, text); text == "" {
-			return errors.New("empty: expected a snapshot or a data directory")
-		}
+		v.o.from = append(v.o.from, text)
 		return nil
+	}
+	if slices.Contains([]string{"load.workload", "load.mix", "checks", "faults.random", "target.upgrades"}, v.path) { // a repeated flag adds names
+		if whole := []string{"", "none", "all"}; !slices.Contains(whole, v.list) && !slices.Contains(whole, text) {
+			text = v.list + "," + text
+		}
+		v.list = text
 	}
 	if v.seconds {
 		var s units.Seconds

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +21,7 @@ import (
 
 // outputs are the flags that say where the result of runs goes.
 type outputs struct {
+	cmd      *cobra.Command
 	format   *word
 	copies   map[string]*string // by the format's name: a file for a further copy
 	noGitHub *bool
@@ -39,7 +41,7 @@ var copyFlags = []struct{ flag, format, doc string }{
 }
 
 func addOutputs(cmd *cobra.Command) *outputs {
-	o := &outputs{copies: map[string]*string{}}
+	o := &outputs{cmd: cmd, copies: map[string]*string{}}
 	o.format = wordFlag(cmd, "output", "o", "output format", "text", "json", "markdown")
 	for _, c := range copyFlags {
 		o.copies[c.format] = cmd.Flags().String(c.flag, "", c.doc)
@@ -47,14 +49,21 @@ func addOutputs(cmd *cobra.Command) *outputs {
 	o.noGitHub = cmd.Flags().Bool("no-github", false, "in a GitHub workflow, write no step summary, outputs, or annotations")
 	o.color = wordFlag(cmd, "color", "", "when to use colors", "auto", "always", "never")
 	o.open = cmd.Flags().Bool("open", false, "open the report in a browser")
-	o.allow = cmd.Flags().StringSlice("allow", nil, "outcomes that also exit 0: unknown, claim (a missed claim)")
-	must(cmd.RegisterFlagCompletionFunc("allow", cobra.FixedCompletions([]string{"unknown", "claim"}, cobra.ShellCompDirectiveNoFileComp)))
+	o.allow = allowFlag(cmd, "outcomes that also exit 0: unknown, claim (a missed claim)")
 	return o
 }
 
-// check refuses outcomes that cannot be allowed. A violation is expected by a scenario, never allowed by a call.
-func (o *outputs) check() error {
-	for _, name := range *o.allow {
+func allowFlag(cmd *cobra.Command, doc string) *[]string {
+	allow := cmd.Flags().StringSlice("allow", nil, doc)
+	must(cmd.RegisterFlagCompletionFunc("allow", cobra.FixedCompletions([]string{"unknown", "claim"}, cobra.ShellCompDirectiveNoFileComp)))
+	return allow
+}
+
+func (o *outputs) check() error { return checkAllowed(*o.allow) }
+
+// checkAllowed refuses outcomes that cannot be allowed. A violation is expected by a scenario, never allowed by a call.
+func checkAllowed(outcomes []string) error {
+	for _, name := range outcomes {
 		switch name {
 		case "unknown", "claim":
 		case "violation":
@@ -68,7 +77,9 @@ func (o *outputs) check() error {
 
 // present writes a run's result: to stdout, to the copies, to GitHub, to the browser.
 func (a *app) present(o *outputs, s *reports.Summary) error {
-	return errors.Join(heard(a.result(o, s)), o.writeCopies(s), a.github(o, s), a.browse(o, s.Report))
+	defer a.browse(o, s.Report)
+	a.files.present(s.Exit, s)
+	return errors.Join(heard(a.result(o, s)), o.writeCopies(s), a.github(o, s))
 }
 
 // heard ignores that stdout is closed, as when a terminal was closed: the result is in the run's folder.
@@ -87,21 +98,26 @@ func (a *app) result(o *outputs, s *reports.Summary) error {
 	return f.Write(a.printed(f.Name), s)
 }
 
-func (o *outputs) writeCopies(s *reports.Summary) error {
+func (o *outputs) writeCopies(s *reports.Summary) (all error) {
 	for _, c := range copyFlags {
 		path := *o.copies[c.format]
 		if path == "" {
 			continue
 		}
-		f, _ := reports.Find(c.format)
-		if c.format == "html" {
-			f = pageAt(path)
-		}
-		if err := writeFormat(f, path, s); err != nil {
-			return environment(fmt.Errorf("--%s: %w", c.flag, err))
+		if err := writeFormat(formatAt(c.format, path), path, s); err != nil {
+			all = errors.Join(all, environment(fmt.Errorf("--%s: %w", c.flag, err)))
 		}
 	}
-	return nil
+	return all
+}
+
+// formatAt is the format of a copy at a path.
+func formatAt(name, path string) reports.Format {
+	if name == "html" {
+		return pageAt(path)
+	}
+	f, _ := reports.Find(name)
+	return f
 }
 
 // pageAt is the report page for a place of its own: its links lead from there to the run's folder, if there is one.
@@ -132,6 +148,11 @@ func between(from, to string) (string, error) {
 
 // writeFormat writes one report to a file, making its folder.
 func writeFormat(f reports.Format, path string, s *reports.Summary) error {
+	return writeFile(path, func(w io.Writer) error { return f.Write(w, s) })
+}
+
+// writeFile writes a file that a call has asked for, making its folder.
+func writeFile(path string, write func(io.Writer) error) error {
 	if err := makeFolder(filepath.Dir(path)); err != nil {
 		return err
 	}
@@ -139,7 +160,7 @@ func writeFormat(f reports.Format, path string, s *reports.Summary) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(f.Write(file, s), file.Close())
+	return errors.Join(write(file), file.Close())
 }
 
 // makeFolder makes a folder for a file that a call asked for, but none at the root of the file system: there it is a typing
@@ -165,7 +186,10 @@ func (a *app) github(o *outputs, s *reports.Summary) error {
 	if a.getenv("GITHUB_ACTIONS") != "true" || *o.noGitHub {
 		return nil
 	}
-	var all error
+	return a.tellGitHub(s)
+}
+
+func (a *app) tellGitHub(s *reports.Summary) (all error) {
 	if path := a.getenv("GITHUB_STEP_SUMMARY"); path != "" {
 		all = errors.Join(all, appendTo(path, func(f *os.File) error { return ci.WriteMarkdown(f, s) }))
 	}
@@ -189,9 +213,9 @@ func appendTo(path string, write func(*os.File) error) error {
 }
 
 // browse opens a report, if asked to.
-func (a *app) browse(o *outputs, path string) error {
+func (a *app) browse(o *outputs, path string) {
 	if !*o.open || path == "" {
-		return nil
+		return
 	}
 	opener := map[string]string{"darwin": "open", "windows": "explorer"}[runtime.GOOS]
 	if opener == "" {
@@ -200,5 +224,4 @@ func (a *app) browse(o *outputs, path string) error {
 	if err := exec.Command(opener, path).Start(); err != nil {
 		fmt.Fprintf(a.err, "whitewater: --open: %v\n", err)
 	}
-	return nil
 }

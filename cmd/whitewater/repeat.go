@@ -18,6 +18,7 @@ type repeating struct {
 	times     *int
 	untilFail *bool
 	budget    *time.Duration
+	cmd       *cobra.Command
 	// Set by replay, not by flags:
 	schedule nemesis.Schedule // in place of the scenario's faults
 	replays  string           // the run whose violation is expected to show again; "" = none
@@ -25,6 +26,7 @@ type repeating struct {
 
 func addRepeating(cmd *cobra.Command) *repeating {
 	return &repeating{
+		cmd:       cmd,
 		times:     cmd.Flags().Int("repeat", 1, "number of runs; the seed goes up by one each time"),
 		untilFail: cmd.Flags().Bool("until-fail", false, "stop after the first run that does not pass"),
 		budget:    durationFlag(cmd, "budget", 0, "start no new run after this time"),
@@ -41,7 +43,7 @@ func (a *app) repeat(ctx context.Context, r *running, rep *repeating, s *scenari
 	if rep.once() {
 		return a.follow(ctx, r, &series.Once{Job: job, Replays: rep.replays})
 	}
-	if times == 1 {
+	if !rep.cmd.Flags().Changed("repeat") { // --until-fail or --budget ends it
 		times = series.MaxRuns
 	}
 	all := series.Repeat(job, times)

@@ -119,12 +119,15 @@ func (a *app) replay(cmd *cobra.Command, r *running, rep *repeating, run *store.
 	if err := checkRepeat(*rep.times); err != nil {
 		return err
 	}
+	if err := refuse(cmd, "is not available when a finding is tried with several seeds; "+eachHasItsOwn, append([]string{"allow"}, ofOneRun...)...); err != nil {
+		return err
+	}
 	r.sim.original, retest.Scenario = nil, s
 	retest.Trial.Target, retest.Trial.At = huntTarget(s), time.Now()
 	return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 		c.Budget = *rep.budget
 		r.useAllProcessors(&c)
-		return a.conduct(ctx, c, retest, r.out)
+		return a.conduct(ctx, c, retest, r)
 	})
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -37,11 +38,8 @@ func newRoot(a *app) *cobra.Command {
 			_, err := fmt.Fprint(a.out, start)
 			return err
 		},
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			if err := fromEnvironment(cmd.Flags(), a.getenv); err != nil {
-				return err
-			}
-			return sensible(cmd.Flags())
+		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
+			return cmp.Or(complete(cmd, a.flags, args), available(cmd, a.flags), fromEnvironment(cmd.Flags(), a.getenv), sensible(cmd))
 		},
 	}
 	root.SetVersionTemplate(program() + "\n")
@@ -131,13 +129,14 @@ func variable(flag string) string {
 func fromEnvironment(flags *pflag.FlagSet, getenv func(string) string) (err error) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		value := getenv(variable(f.Name))
-		if f.Changed || value == "" || f.Name == "help" || f.Name == "version" || err != nil {
+		if f.Changed || value == "" || f.Name == "help" || f.Name == "version" || f.Annotations[unavailable] != nil || err != nil {
 			return
 		}
 		if bad := f.Value.Set(value); bad != nil {
 			err = usagef("%s=%s: %s", variable(f.Name), value, plainly(bad))
 		}
 		f.Changed = true
+		must(flags.SetAnnotation(f.Name, fromVariable, []string{value}))
 	})
 	return err
 }
@@ -153,9 +152,19 @@ func visit(cmd *cobra.Command, f func(*cobra.Command)) {
 }
 
 // sensible refuses what a flag's type allows but makes no sense.
-func sensible(flags *pflag.FlagSet) error {
-	if f := flags.Lookup("store"); f != nil && f.Value.String() == "" {
-		return usagef("--store is empty: expected the directory with the stored runs")
+func sensible(cmd *cobra.Command) error {
+	flags := cmd.Flags()
+	is := func(name, value string) bool { return typed(cmd, name) && flags.Lookup(name).Value.String() == value }
+	if is("quiet", "true") && typed(cmd, "progress") && !is("progress", "none") {
+		return usagef("--progress cannot be used with --quiet, which shows no progress")
+	}
+	if typed(cmd, "password") && typed(cmd, "password-file") {
+		return usagef("--password cannot be used with --password-file")
+	}
+	if user := flags.Lookup("user"); user != nil && strings.Contains(user.Value.String(), ":") {
+		if err := refuse(cmd, "cannot be used with --user NAME:PASSWORD", "password", "password-file"); err != nil {
+			return err
+		}
 	}
 	for _, name := range []string{"budget", "keep", "younger", "attempts"} {
 		if f := flags.Lookup(name); f != nil && strings.HasPrefix(f.Value.String(), "-") {

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 
@@ -57,9 +59,6 @@ func runCommand(a *app) *cobra.Command {
 		if len(args) > 0 {
 			name = args[0]
 		}
-		if name == "" {
-			return usagef("the scenario's name is empty: expected a file, or a name from `whitewater list scenarios`")
-		}
 		s, err := r.scenario(flags, name)
 		if err != nil {
 			return err
@@ -85,9 +84,11 @@ type running struct {
 	place       placement
 	generators  *int // nil = the command has no such flag
 	sim         simulating
+	notes       map[string][]string // for the results of a scenario, by its name; under "" are those for all
 	// Set by commands, not by flags:
 	driver    *cluster.Driver // in place of the scenario's
 	elsewhere string          // the flags that reach its cluster, if that existed before; nothing secret
+	endpoints []string        // of that cluster
 	etcdctl   string          // etcdctl with the flags that reach that cluster
 	quota     int64           // that cluster's quota in bytes, if the user has given one
 	space     *summary.Space  // what all runs so far have done to that cluster's database; nil = nothing
@@ -103,6 +104,7 @@ func addRunning(cmd *cobra.Command) *running {
 		noClaims:    cmd.Flags().Bool("no-claims", false, "ignore the scenario's claims; claims given with --claim still count"),
 		metricsAddr: cmd.Flags().String("metrics-addr", "", "serve live OpenMetrics at this address, such as 127.0.0.1:9464"),
 		out:         addOutputs(cmd),
+		notes:       map[string][]string{},
 	}
 }
 
@@ -119,10 +121,26 @@ func (r *running) scenario(flags *overrides, name string) (*scenarios.Scenario, 
 	if err := sound(s); err != nil {
 		return s, err
 	}
+	r.notes[s.Name] = slices.Concat(flags.left, flags.late, flags.ineffective)
 	if r.sim.on {
 		return s, canSimulate(s)
 	}
 	return s, r.divisible(s)
+}
+
+// note adds sentences to the results of all of the command's runs.
+func (r *running) note(sentences ...string) { r.notes[""] = append(r.notes[""], sentences...) }
+
+// allNotes returns the notes of all scenarios, each once.
+func (r *running) allNotes() (all []string) {
+	for _, name := range slices.Sorted(maps.Keys(r.notes)) {
+		for _, note := range r.notes[name] {
+			if !slices.Contains(all, note) {
+				all = append(all, note)
+			}
+		}
+	}
+	return all
 }
 
 // runnable refuses to begin a run where members could be neither stopped nor frozen.
@@ -224,12 +242,18 @@ func (r *running) silent() bool {
 
 // conclude judges what was recorded, also when the load was ended early.
 func (r *running) conclude(ctx context.Context, recorded *harness.Recorded, s *scenarios.Scenario, i *interrupts) (*reports.Summary, error) {
-	m, err := writeMachine(recorded.Run, r.elsewhere, r.etcdctl, r.place.stored(), r.loadGenerators())
+	notes := slices.Clone(r.notes[""])
+	if s.Name != "" {
+		notes = append(notes, r.notes[s.Name]...)
+	}
+	m, err := writeMachine(recorded.Run, machineRecord{
+		Elsewhere: r.elsewhere, Etcdctl: r.etcdctl, placement: r.place.stored(), Generators: r.loadGenerators(), Notes: notes,
+	})
 	if err != nil && recorded.Environment == "" { // what was recorded can be judged
 		recorded.Environment = err.Error()
 	}
 	sum, err := harness.Judge(context.WithoutCancel(ctx), recorded, s, harness.Keep(r.keep.value), reports.Options{
-		Program: program(), Allow: *r.out.allow, Signal: i.signal(),
+		Program: program(), Allow: *r.out.allow, Signal: i.signal(), Warnings: notes,
 		Reproduce: m.reproduce(recorded.Run, s, recorded.Schedule.String()),
 	})
 	if err != nil {

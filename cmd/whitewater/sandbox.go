@@ -36,6 +36,7 @@ func clusterUp(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 	}
 	o.add(cmd, targetFlags...)
+	withhold(cmd, "it sends no load and injects no faults", "client", "upgrades")
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	store := storeFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -46,6 +47,7 @@ func clusterUp(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		harness.DrawSeed(s) // for --vary
 		described, err := storeOf(s)
 		if err != nil {
 			return err

@@ -20,13 +20,18 @@ func selftestCommand(a *app) *cobra.Command {
 			"with one error planted in each. Exits 4 if a planted bug was missed.",
 	}
 	r := addRunning(cmd)
+	withhold(cmd, eachHasItsOwn, ofOneRun...)
+	withhold(cmd, "it only asks whether the planted bugs are found", "allow", "no-claims")
 	real := cmd.Flags().Bool("controls", true, "run the negative controls: scenarios on a real cluster that must find a violation")
 	bugs := cmd.Flags().Bool("bugs", true, "look for the planted bugs of the in-memory store")
 	mutated := cmd.Flags().Bool("mutations", true, "check valid histories with one error planted in each")
 	length := durationFlag(cmd, "duration", 15*time.Second, "length of each run that looks for a planted bug (at most three runs per bug)")
 	parallel := cmd.Flags().Int("parallel", 8, "number of planted bugs to look for at the same time")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := r.out.check(); err != nil {
+		if *parallel < 1 || *length <= 0 {
+			return usagef("--parallel %d --duration %v: both must be above 0", *parallel, *length)
+		}
+		if err := refuse(cmd, "cannot be used with --bugs=false", "parallel", "duration"); err != nil && !*bugs {
 			return err
 		}
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, i *interrupts) error {
@@ -44,7 +49,7 @@ func selftestCommand(a *app) *cobra.Command {
 				return usage(err)
 			}
 			c.Parallel = *parallel
-			return a.conduct(ctx, c, trials, r.out)
+			return a.conduct(ctx, c, trials, r)
 		})
 	}
 	return cmd

@@ -21,18 +21,22 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 	if s.Page == nil && *r.out.copies["html"] != "" {
 		return usagef("--html: %w", series.ErrOneRunOnly)
 	}
+	if s.Page == nil && *r.out.open {
+		if err := refuse(r.out.cmd, "is not available for several runs; `whitewater serve` shows them all", "open"); err != nil {
+			return err
+		}
+	}
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-		c.Budget, s.Again = budget, callWith(withoutFlag(a.args, "--budget"))
+		c.Budget, s.Allow, s.Again = budget, *r.out.allow, callWith(withoutFlag(a.args, "--budget"))
 		r.useAllProcessors(&c)
 		o, err := c.Conduct(ctx, s)
 		if err != nil {
 			return err
 		}
-		err = errors.Join(a.presentOutcome(r.out, o), r.out.copySeries(s), a.githubSeries(r.out, s, o))
 		if s.Page != nil {
-			err = errors.Join(err, a.browse(r.out, s.Page.Path))
+			defer a.browse(r.out, s.Page.Path)
 		}
-		return finish(o.Exit, err)
+		return a.endWith(r, o, s)
 	})
 }
 
@@ -49,22 +53,11 @@ func (o *outputs) copySeries(s several) (all error) {
 		if path == "" {
 			continue
 		}
-		if err := exportSeries(s, c.format, path); err != nil {
+		if err := writeFile(path, func(w io.Writer) error { return s.Export(w, c.format, filepath.Dir(path)) }); err != nil {
 			all = errors.Join(all, environment(fmt.Errorf("--%s: %w", c.flag, err)))
 		}
 	}
 	return all
-}
-
-func exportSeries(s several, format, path string) error {
-	if err := makeFolder(filepath.Dir(path)); err != nil {
-		return err
-	}
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(s.Export(f, format, filepath.Dir(path)), f.Close())
 }
 
 // githubSeries writes a GitHub workflow's step summary, outputs, and annotations.

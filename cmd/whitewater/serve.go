@@ -25,6 +25,11 @@ func serveCommand(a *app) *cobra.Command {
 		if err := serve.Allowed(*addr, *remote); err != nil {
 			return usagef("--addr: %w", err)
 		}
+		if serve.Allowed(*addr, false) == nil && *remote {
+			if err := refuse(cmd, "needs an --addr that other machines can reach, such as :8080", "remote"); err != nil {
+				return err
+			}
+		}
 		hosts := slices.Clone(*names)
 		if host, _, err := net.SplitHostPort(*addr); err == nil && host != "" {
 			hosts = append(hosts, host)

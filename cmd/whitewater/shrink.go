@@ -33,12 +33,18 @@ func shrinkCommand(a *app) *cobra.Command {
 	}
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
+	withhold(cmd, eachHasItsOwn, ofOneRun...)
+	withhold(cmd, "it only asks whether the violation shows", "allow", "no-claims")
 	schedule := cmd.Flags().Bool("schedule", false, "also shrink the schedule of faults, by repeating the run with fewer faults")
 	attempts := cmd.Flags().Int("attempts", 3, "number of runs with a smaller schedule; if none of them shows the violation, the search goes back to the larger one")
 	budget := durationFlag(cmd, "budget", 0, "end the search after this time, and keep the smallest schedule so far")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := r.out.check(); err != nil {
+		repeats := *schedule || r.sim.on
+		if err := refuse(cmd, "needs --schedule or --simulate, which repeat the run", "attempts", "budget", "keep", "metrics-addr"); err != nil && !repeats {
 			return err
+		}
+		if r.out.format.value == "json" {
+			return usagef("-o json: not available for shrink; the run's directory has its counterexamples, and --json FILE writes the verdict")
 		}
 		run, err := a.open(*r.root, args)
 		if err != nil {
@@ -56,7 +62,7 @@ func shrinkCommand(a *app) *cobra.Command {
 			return &ended{reports.ExitUnknown, fmt.Errorf("run %s shows no violation: there is nothing to shrink", run.ID())}
 		}
 		smallest(a.out, sum)
-		if !*schedule && !r.sim.on {
+		if !repeats {
 			return nil
 		}
 		if run.Bare() {
@@ -72,13 +78,13 @@ func shrinkCommand(a *app) *cobra.Command {
 		r.followStored(cmd, run)
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 			if c.Timeout = *budget; !r.sim.on {
-				return a.conduct(ctx, c, shrink.New(s, stored.Schedule, *attempts, &sum.Symptoms[0]), r.out)
+				return a.conduct(ctx, c, shrink.New(s, stored.Schedule, *attempts, &sum.Symptoms[0]), r)
 			}
 			o, err := a.shrinkSimulated(ctx, c, r, shrink.NewSimulated(s, stored.Schedule, max(1, *attempts), sum), run.Path())
 			if err != nil {
 				return err
 			}
-			return finish(o.Exit, a.presentOutcome(r.out, o))
+			return a.endWith(r, o, nil)
 		})
 	}
 	return cmd

@@ -71,6 +71,8 @@ func specimensRun(a *app) *cobra.Command {
 	}
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
+	withhold(cmd, eachHasItsOwn, ofOneRun...)
+	withhold(cmd, "it only asks whether the bugs are found", "allow", "no-claims")
 	budget := durationFlag(cmd, "budget", 10*time.Minute, "give up a search after this time")
 	times := cmd.Flags().Int("repeat", 1, "number of searches for each bug")
 	seed := cmd.Flags().Uint64("seed", 0, "seed of the first run; it goes up by one with each; 0 = choose one")
@@ -85,7 +87,7 @@ func specimensRun(a *app) *cobra.Command {
 		searches, err := specimens.New(specimens.Options{
 			Bugs: bugs, Repeat: *times, Seed: *seed, Budget: *budget, Store: *r.root, Program: program(), Load: load,
 			Simulated: r.sim.on,
-			Show:      func(o campaign.Outcome) error { return a.presentOutcome(r.out, o) },
+			Show:      func(o campaign.Outcome) error { return a.showOutcome(r.out, o) },
 		})
 		if err != nil {
 			return err
@@ -95,7 +97,7 @@ func specimensRun(a *app) *cobra.Command {
 			if r.sim.on {
 				c.Clock = r.sim.simulator.Spent
 			}
-			return a.conduct(ctx, c, searches, r.out)
+			return a.conduct(ctx, c, searches, r)
 		})
 	}
 	return cmd
@@ -129,9 +131,12 @@ func specimensTable(a *app) *cobra.Command {
 		Args:  cobra.MaximumNArgs(1),
 	}
 	root := storeFlag(cmd)
-	cmd.RunE = func(_ *cobra.Command, args []string) error {
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := filepath.Join(*root, specimens.File)
 		if len(args) > 0 {
+			if err := refuse(cmd, "cannot be used with a file", "store"); err != nil {
+				return err
+			}
 			path = args[0]
 		}
 		all, err := specimens.Read(path)

@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // The exit codes. 2 is not among them: it is Go's own for an uncaught panic, which must not read as a verdict.
@@ -264,6 +265,21 @@ func (s *Summary) undecided(h *history.History) string {
 	}
 	if missing := h.Meta.Planned - len(s.Faults); missing > 0 {
 		return fmt.Sprintf("%d of %d planned faults never ran", missing, h.Meta.Planned)
+	}
+	return s.shortfall(h)
+}
+
+// shortfall says that a load has measured fewer operations than were asked for, or none at all, or returns "".
+func (s *Summary) shortfall(h *history.History) string {
+	if h.Meta.LoadEnd == 0 || h.Meta.Workload == "" || h.Meta.Listed() || s.Counted {
+		return ""
+	}
+	switch sent := s.Latency.Count(latency.Filter{Outcomes: latency.Every}); {
+	case sent < int64(h.Meta.Total):
+		return fmt.Sprintf("the load ended after %s, with only %s of its %s operations: raise --duration, or lower --total",
+			claims.ShowDuration(s.Latency.Length), claims.Thousands(sent), claims.Thousands(int64(h.Meta.Total)))
+	case sent == 0:
+		return "no operation was measured: the load ended before its first one was sent"
 	}
 	return ""
 }

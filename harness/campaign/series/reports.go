@@ -46,7 +46,7 @@ var ErrOneRunOnly = errors.New("not available for several runs; each run has its
 func (s *Series) withMissing() (all []*summary.Summary) {
 	missing := func(name, environment string) *summary.Summary {
 		scenario, variant := splitName(name)
-		sum := reports.Summarise(&history.History{Meta: history.Meta{Scenario: scenario}}, nil, reports.Options{Environment: environment})
+		sum := reports.Summarise(&history.History{Meta: history.Meta{Scenario: scenario}}, nil, reports.Options{Environment: environment, Allow: s.Allow})
 		sum.Variant = variant
 		return sum
 	}
@@ -61,6 +61,11 @@ func (s *Series) withMissing() (all []*summary.Summary) {
 	for _, name := range s.left() {
 		sum := missing(name, "")
 		sum.Reason = "not started: the budget ran out, or the command was interrupted"
+		all = append(all, sum)
+	}
+	if len(all) == 0 {
+		sum := missing(s.What, "")
+		sum.Reason = "no run was carried out"
 		all = append(all, sum)
 	}
 	return all

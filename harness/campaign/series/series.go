@@ -16,10 +16,11 @@ const MaxRuns = 10_000
 type Series struct {
 	What      string // "matrix m.yaml"
 	Jobs      []campaign.Job
-	UntilFail bool   // stop after the first run that doesn't pass
-	Replays   string // the run whose violation is expected to show again; "" = none
-	Again     string // the command that runs the series again, without a budget; "" = there is none
-	Page      *Page  // shows all cells of a matrix; nil = there is none
+	UntilFail bool     // stop after the first run that doesn't pass
+	Replays   string   // the run whose violation is expected to show again; "" = none
+	Again     string   // the command that runs the series again, without a budget; "" = there is none
+	Allow     []string // with "unknown", jobs that were not begun don't keep the series from passing
+	Page      *Page    // shows all cells of a matrix; nil = there is none
 
 	endless bool // jobs that were not begun are not missing
 	begun   int
@@ -107,7 +108,7 @@ func (s *Series) exit() int {
 		}
 		codes = append(codes, code)
 	}
-	if len(s.left()) > 0 || len(s.results) == 0 {
+	if (len(s.left()) > 0 || len(s.results) == 0) && !slices.Contains(s.Allow, "unknown") {
 		codes = append(codes, reports.ExitUnknown)
 	}
 	return reports.Worst(codes...)
