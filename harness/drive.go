@@ -44,6 +44,9 @@ type drive struct {
 // carried out; what was recorded until then can be judged.
 func Drive(ctx context.Context, c *cluster.Cluster, plan Plan, rec *history.Recorder, log *slog.Logger) error {
 	d := &drive{plan: plan, cluster: c, rec: rec, log: log}
+	if err := d.place(plan.sites); err != nil {
+		return err
+	}
 	watching, stopWatching := context.WithCancel(context.WithoutCancel(ctx))
 	defer d.background.Wait()
 	defer stopWatching()

@@ -47,6 +47,8 @@ type Plan struct {
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 
+	probing     probing          // what the scenario says about the probes of faults
+	sites       geography        // nil = members and clients are in one place
 	view        view.View        // hides the data that the store started with
 	generators  *generators      // send the load in place of this process; nil = it does so itself
 	allowance   *allowance       // limits the writes to an existing cluster; nil = no limit

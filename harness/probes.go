@@ -68,7 +68,7 @@ const (
 
 // newProbes opens the connections before the first fault: a read must wait on an open one.
 func (d *drive) newProbes(ctx context.Context) *probes {
-	p := &probes{d: d, rng: d.plan.Seed.Stream("probes"), workers: map[history.NodeID][]*worker{}, key: "probe"}
+	p := &probes{probing: d.plan.probing, d: d, rng: d.plan.Seed.Stream("probes"), workers: map[history.NodeID][]*worker{}, key: "probe"}
 	dial := d.cluster.Dial
 	if d.plan.DialProbe != nil {
 		dial = d.plan.DialProbe

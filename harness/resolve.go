@@ -46,6 +46,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		plan.Duration = cmp.Or(plan.Duration, noTimeLimit)
 	}
 	plan.toLeader, plan.only = s.Load.TargetLeader, onlyRead(s.Load)
+	plan.probing, plan.sites = probingOf(s), s.Sites
 	for i, load := range loads {
 		if i > 0 {
 			plan.Meta.Workload += "+"

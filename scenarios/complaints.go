@@ -66,8 +66,8 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	say := func(path, format string, args ...any) {
 		all = append(all, complaint{path, fmt.Sprintf(format, args...)})
 	}
-	if n := s.Target.Nodes; n%2 == 0 && len(s.Target.From) == 0 || n < 1 || n > 9 { // a copy of a real cluster may have an even number
-		say("target.nodes", "expected 1, 3, 5, 7, or 9 members, got %d", n)
+	if n := s.Target.Nodes; n < 1 || n > 9 {
+		say("target.nodes", "expected 1 to 9 members, got %d", n)
 	}
 	if h, e := s.Target.Heartbeat, s.Target.Election; h > 0 && e > 0 && e < heartbeatsPerElection*h {
 		say("target.election-timeout", "%v is too short: the server needs at least %d heartbeats of %v", e, heartbeatsPerElection, h)
@@ -109,7 +109,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	if s.Load.Keys.ValSize > maxValSize {
 		say("load.keys.val-size", "%v is too large: at most %v", s.Load.Keys.ValSize, maxValSize)
 	}
-	all = slices.Concat(all, s.misfits(), s.requestComplaints(), s.dataComplaints())
+	all = slices.Concat(all, s.misfits(), s.requestComplaints(), s.dataComplaints(), s.siteComplaints())
 	if s.Target.Client != "" && s.Abort.On != "" {
 		say("abort.on", "can't be combined with target.client: only the checks after the run can tell whether the client or the store is at fault")
 	}
@@ -121,6 +121,9 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	}
 	if linked := s.linked(names); s.Target.Direct && len(linked) > 0 {
 		say("target.direct", "network faults need the proxies that direct turns off: leave out %s, or direct", strings.Join(linked, ", "))
+	}
+	if s.Faults.LastWrite > maxValSize {
+		say("faults.last-write", "%v is too large: at most %v", s.Faults.LastWrite, maxValSize)
 	}
 	if len(s.Faults.Random) > 0 && s.Faults.Interval <= 0 {
 		say("faults.interval", "must be above 0 for random faults")
@@ -147,8 +150,13 @@ func (s *Scenario) checkStep(step Step, say func(path, format string, args ...an
 	if step.Target != "" && !targetForm.MatchString(step.Target) {
 		say("faults.at", "%s: unknown target %q%s; allowed: %s", step, step.Target, spelling.Meant(step.Target, targets), targetDoc)
 	}
-	if n, err := strconv.Atoi(strings.TrimLeft(step.Target, "np")); err == nil && n > s.Target.Nodes {
-		say("faults.at", "%s: unknown node %s; the cluster has %d members", step, step.Target, s.Target.Nodes)
+	for node := range strings.SplitSeq(step.Target, ",") {
+		if n, err := strconv.Atoi(strings.TrimLeft(node, "np")); err == nil && n > s.Target.Nodes {
+			say("faults.at", "%s: unknown node %s; the cluster has %d members", step, node, s.Target.Nodes)
+		}
+	}
+	if why := s.whyNotAtSite(step); why != "" {
+		say("faults.at", "%s: %s", step, why)
 	}
 	if strings.HasPrefix(step.Target, "p") && !s.Target.Fronted() {
 		say("faults.at", "%s: there are no proxies to hit; target.front adds them", step)
@@ -167,6 +175,6 @@ func (s *Scenario) linked(names Names) (faults []string) {
 
 var targets = []string{"leader", "follower", "one", "minority", "majority", "all", "proxy", "proxies"}
 
-var targetDoc = strings.Join(targets, ", ") + ", or a node such as n2 or p2"
+var targetDoc = strings.Join(targets, ", ") + ", nodes such as n2, p2, or n1,n3, or site=NAME"
 
-var targetForm = regexp.MustCompile(`^(` + strings.Join(targets, "|") + `|[np][1-9][0-9]*)$`)
+var targetForm = regexp.MustCompile(`^(` + strings.Join(targets, "|") + `|site=.+|n[1-9][0-9]*(,n[1-9][0-9]*)*|p[1-9][0-9]*(,p[1-9][0-9]*)*)$`)

@@ -77,8 +77,8 @@ func TestMatrixProblems(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"version: 1\nscenarios: [clam]\n":                            `did you mean "calm"?`,
-		"version: 1\nscenarios: [calm]\naxes: { target.nodes: [4] }": "matrix: cell calm target.nodes=4: target.nodes: expected 1, 3, 5, 7, or 9 members, got 4",
+		"version: 1\nscenarios: [clam]\n":                             `did you mean "calm"?`,
+		"version: 1\nscenarios: [calm]\naxes: { target.nodes: [10] }": "matrix: cell calm target.nodes=10: target.nodes: expected 1 to 9 members, got 10",
 	} {
 		m, err := ParseMatrix("m.yaml", []byte(text), known)
 		if err != nil {

@@ -206,12 +206,12 @@ func TestDefault(t *testing.T) {
 // If flags make a scenario invalid, errors name the fields.
 func TestValidate(t *testing.T) {
 	s := Default()
-	s.Target.Nodes = 4
+	s.Target.Nodes = 10
 	s.Load.Workloads = []string{"regster"}
 	s.Faults.At = []Step{{T: 29 * time.Second, For: 4 * time.Second, Do: "kil", Target: "leeder"}}
-	want := `target.nodes: expected 1, 3, 5, 7, or 9 members, got 4
+	want := `target.nodes: expected 1 to 9 members, got 10
 faults.at: kil:leeder@29s+4s ends after the load, which lasts 30s; it needs a load.duration of 33s, or an earlier time
-faults.at: kil:leeder@29s+4s: unknown target "leeder" (did you mean "leader"?); allowed: leader, follower, one, minority, majority, all, proxy, proxies, or a node such as n2 or p2
+faults.at: kil:leeder@29s+4s: unknown target "leeder" (did you mean "leader"?); allowed: leader, follower, one, minority, majority, all, proxy, proxies, nodes such as n2, p2, or n1,n3, or site=NAME
 unknown load.workload "regster" (did you mean "register"?)
    allowed: register, kv, append, wr, bank, set, watch, lease, discovery, lock, lock-set, lock-etcd-set, election, kubernetes, mixed, auth, api, reads, serializable-reads, puts, ranges, txn-mixed, txn-put, watch-latency, lease-keepalive, stm
 unknown faults.at "kil" (did you mean "kill"?)
