@@ -163,6 +163,8 @@ func (e *endpoints) check(cmd *cobra.Command, s *scenarios.Scenario) error {
 	switch other := s.Target.Client; {
 	case s.Seeded():
 		return usagef("load.fill and target.from %s", running)
+	case len(s.Sites) > 0:
+		return usagef("sites %s", running)
 	case socket && other != "" && other != ownClient:
 		return usagef("--client %s cannot be used with a Unix socket: client programs get host:port", other)
 	case onlyReads(s):

@@ -11,23 +11,23 @@ import (
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
-// condition is something that a field of a scenario needs in order to take effect. Scenario.Validate has the combinations that are invalid.
-type condition struct {
+// prerequisite is something that a field of a scenario needs in order to take effect. Scenario.Validate has the combinations that are invalid.
+type prerequisite struct {
 	path  string
 	value any    // the field's, in a form that can be compared
 	unmet string // why the field has no effect; "" = it has
 }
 
-// conditions returns the same list for every scenario, with its values and reasons.
-func conditions(s *scenarios.Scenario) []condition {
-	return slices.Concat(targetConditions(s), paceConditions(s), workloadConditions(s), faultConditions(s))
+// prerequisites returns the same list for every scenario, with its values and reasons.
+func prerequisites(s *scenarios.Scenario) []prerequisite {
+	return slices.Concat(targetPrerequisites(s), pacePrerequisites(s), workloadPrerequisites(s), faultPrerequisites(s))
 }
 
 // idle returns an error if a flag has no effect on a scenario. It returns a note for each such field of a file, which was as in file before
 // flags changed it; nil = it is built in. Files aren't refused, because flags may need their fields, and stored runs have all of them.
 func (o *overrides) idle(s, file *scenarios.Scenario) (notes []string, err error) {
-	zero, usual := conditions(&scenarios.Scenario{}), conditions(scenarios.Default())
-	for i, c := range conditions(s) {
+	zero, usual := prerequisites(&scenarios.Scenario{}), prerequisites(scenarios.Default())
+	for i, c := range prerequisites(s) {
 		flag, given := o.given[c.path]
 		switch {
 		case c.unmet == "" || c.value == zero[i].value:
@@ -35,7 +35,7 @@ func (o *overrides) idle(s, file *scenarios.Scenario) (notes []string, err error
 			return nil, usagef("--%s would have no effect: %s", flag, c.unmet)
 		case given:
 			notes = append(notes, fmt.Sprintf("%s had no effect: %s", variable(flag), c.unmet))
-		case file != nil && len(s.Load.Requests) == 0 && c.value != usual[i].value && conditions(file)[i].unmet != "":
+		case file != nil && len(s.Load.Requests) == 0 && c.value != usual[i].value && prerequisites(file)[i].unmet != "":
 			notes = append(notes, fmt.Sprintf("%s had no effect: %s", c.path, c.unmet))
 		}
 	}
@@ -50,20 +50,20 @@ func when(holds bool, format string, args ...any) string {
 	return fmt.Sprintf(format, args...)
 }
 
-func targetConditions(s *scenarios.Scenario) (all []condition) {
+func targetPrerequisites(s *scenarios.Scenario) (all []prerequisite) {
 	t := &s.Target
-	for _, c := range []condition{
+	for _, c := range []prerequisite{
 		{path: "heartbeat-interval", value: t.Heartbeat}, {path: "election-timeout", value: t.Election}, {path: "snapshot-count", value: t.SnapshotCount},
 		{path: "unsafe-no-fsync", value: t.UnsafeNoFsync}, {path: "auth-token", value: t.AuthToken}, {path: "tls", value: t.TLS},
 		{path: "vary", value: t.Vary}, {path: "assertions", value: t.Assertions}, {path: "upgrades", value: len(t.Upgrades)},
 	} {
 		_, replaced := t.Args[c.path]
 		all = append(all,
-			condition{"target." + c.path, c.value, when(t.Name == memkv.Driver.Name && c.path != "election-timeout", "%s has no such setting", t.Name)},
-			condition{"target." + c.path, c.value, when(replaced, "the server's flag %s of --node-arg or target.args replaces it", c.path)})
+			prerequisite{"target." + c.path, c.value, when(t.Name == memkv.Driver.Name && c.path != "election-timeout", "%s has no such setting", t.Name)},
+			prerequisite{"target." + c.path, c.value, when(replaced, "the server's flag %s of --node-arg or target.args replaces it", c.path)})
 	}
 	changes := slices.ContainsFunc(faultsOf(s), func(fault string) bool { return fault == "upgrade" || fault == "downgrade" })
-	return append(all, condition{"target.upgrades", len(t.Upgrades), when(!changes, "it needs the fault upgrade or downgrade")})
+	return append(all, prerequisite{"target.upgrades", len(t.Upgrades), when(!changes, "it needs the fault upgrade or downgrade")})
 }
 
 // faultsOf returns the names of a scenario's random and fixed faults.
@@ -79,11 +79,11 @@ func hasFaults(s *scenarios.Scenario) bool {
 	return len(faultsOf(s))+len(s.Faults.Script)+len(s.Faults.Beside) > 0
 }
 
-func faultConditions(s *scenarios.Scenario) []condition {
+func faultPrerequisites(s *scenarios.Scenario) []prerequisite {
 	f := &s.Faults
 	drawn := len(f.Random)+len(f.Script) > 0
 	const none = "there are no random faults; --nemesis chooses them"
-	return []condition{
+	return []prerequisite{
 		{"faults.interval", f.Interval, when(!drawn && len(f.Beside) == 0, none)},
 		{"faults.hold", f.Hold, when(!drawn, none)},
 		{"faults.gap", f.Gap, when(!drawn, none)},
@@ -94,11 +94,11 @@ func faultConditions(s *scenarios.Scenario) []condition {
 
 const listedLoad = "the scenario has a list of requests (load.requests)"
 
-func paceConditions(s *scenarios.Scenario) []condition {
+func pacePrerequisites(s *scenarios.Scenario) []prerequisite {
 	l := &s.Load
 	listed, clients := len(l.Requests) > 0, l.Clients.For(s.Target.Nodes)
 	unpaced := unusedBy(l, "have no rate, because clients wait for locks or leases", func(w workloads.Workload) bool { return !w.Closed })
-	return []condition{
+	return []prerequisite{
 		{"load.workload", len(l.Workloads), when(listed, listedLoad)},
 		{"load.mix", len(l.Mix), when(listed, listedLoad)},
 		{"load.clients", l.Clients, when(listed, listedLoad)},
@@ -118,7 +118,7 @@ var (
 	withoutReads  = []string{"watch", "watch-many", "lock", "election", "auth", "puts", "txn-put", "watch-latency", "lease-keepalive", "stm"}
 )
 
-func workloadConditions(s *scenarios.Scenario) []condition {
+func workloadPrerequisites(s *scenarios.Scenario) []prerequisite {
 	l := &s.Load
 	unused := func(uses func(w workloads.Workload) bool) string { return unusedBy(l, "have no such setting", uses) }
 	benchKeys := func(w workloads.Workload) bool {
@@ -128,7 +128,7 @@ func workloadConditions(s *scenarios.Scenario) []condition {
 	existing := when(l.Keys.Prefix != "" || l.Keys.Key != "", "the benchmark writes no keys of its own")
 	oneKey := when(l.Keys.Key != "", "the benchmark only reads %q", l.Keys.Key)
 	stale := l.Consistency == "s"
-	return []condition{
+	return []prerequisite{
 		{"load.keys.live", l.Keys.Live, unused(func(w workloads.Workload) bool { return w.Params.Keys > 0 })},
 		{"load.keys.ops-per-key", l.Keys.OpsPerKey, unused(func(w workloads.Workload) bool { return w.Params.OpsPerKey > 0 })},
 		{"load.keys.key-size", l.Keys.KeySize, unused(func(w workloads.Workload) bool { return benchKeys(w) || mixed(w) || w.Name == workloads.Register.Name })},

@@ -92,7 +92,8 @@ func TestShards(t *testing.T) {
 // Every flag that sets a field of the scenario sets it, beats the file, and is described by the field itself.
 func TestOverrides(t *testing.T) {
 	values := map[string]string{
-		"target.name": "memkv", "target.binary": "/bin/x", "target.etcd": "3.4.3", "target.nodes": "5", "target.tls": "true", "target.auth-token": "jwt", "target.vary": "true",
+		"load.target-leader": "true",
+		"target.name":        "memkv", "target.binary": "/bin/x", "target.etcd": "3.4.3", "target.nodes": "5", "target.tls": "true", "target.auth-token": "jwt", "target.vary": "true",
 		"target.heartbeat-interval": "50ms", "target.election-timeout": "500ms", "target.snapshot-count": "100",
 		"target.unsafe-no-fsync": "true", "target.assertions": "true", "target.args": "--max-txn-ops=7", "target.direct": "true", "target.client": "python3 x.py", "target.front": "gateway", "target.net": "true",
 		"load.workload": "kv,watch", "load.mix": "read=1,write=2", "load.rate": "120k/m", "load.stages": "10s:900/s", "load.arrival": "constant",
