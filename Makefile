@@ -1,8 +1,12 @@
 # make check is exactly what continuous integration runs.
-.PHONY: check lint race fuzz golden bench bench-checker simulations simulation-figures soak soak-tests
+.PHONY: check slow lint race fuzz golden bench bench-checker simulation-figures soak soak-tests
 
 check:
 	.ci/run
+
+# Both tiers of tests.
+slow:
+	WHITEWATER_SLOW=1 go test -timeout 0 ./...
 
 lint:
 	go tool -modfile=tools/go.mod staticcheck ./...
@@ -23,10 +27,9 @@ fuzz:
 		done || exit 1; \
 	done
 
-# Rewrite the golden files; look at the difference before you commit it.
+# Rewrite the golden files and the generated parts of the docs; look at the difference before you commit it.
 golden:
-	grep -rl 'flag.Bool("update"' --include='*_test.go' . | xargs -n 1 dirname | sort -u | xargs -I '{}' go test '{}' -update
-	WHITEWATER_UPDATE=1 go test ./cmd/whitewater
+	WHITEWATER_UPDATE=1 go test ./...
 	git diff --stat
 
 bench:
@@ -38,10 +41,6 @@ OPS ?= 1000000
 bench-checker:
 	{ WHITEWATER_BENCH_OPS=$(OPS) go test -run '^$$' -bench 'Checkers|Others|Judge' -benchtime 1x -timeout 0 ./checker; \
 	go test -run '^$$' -bench Check -benchtime 1x -timeout 0 ./checker/txn; } | tee /dev/stderr | awk -f checker/testdata/rows.awk
-
-# All tests of simulated time, with etcd.
-simulations:
-	WHITEWATER_SIMULATIONS=1 go test -timeout 0 ./cmd/whitewater ./examples/stores/raft ./harness/simulation -run 'TestStories/^simulate|TestGuides/hunt|TestSimulated|TestSystemCalls|TestDataRaces|TestBusyLoops|TestGarbageIsLimited'
 
 # The figures of docs/MEASUREMENTS.md. They take hours; call it again to go on.
 simulation-figures:

@@ -9,10 +9,11 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // runCases judges every history of testdata/NAME.txt and compares what is said with the lines "=> …" after it. A case
-// begins with a line "== what it shows". WHITEWATER_GOLDEN=write rewrites the expectations: read the difference.
+// begins with a line "== what it shows". WHITEWATER_UPDATE=1 rewrites the expectations: read the difference.
 func runCases(t *testing.T, name string, judge check.Func) {
 	t.Helper()
 	file := "testdata/" + name + ".txt"
@@ -47,13 +48,13 @@ func runCases(t *testing.T, name string, judge check.Func) {
 					t.Errorf("%s is a bare sentence: %s", c.Name, c.Why)
 				}
 			}
-			if g, w := strings.Join(got, "\n"), strings.Join(want, "\n"); g != w && os.Getenv("WHITEWATER_GOLDEN") == "" {
+			if g, w := strings.Join(got, "\n"), strings.Join(want, "\n"); g != w && !tier.Updating() {
 				t.Errorf("got:\n%s\nwant:\n%s", g, w)
 			}
 		})
 		out += "== " + title + "\n" + strings.TrimRight(strings.Join(lines, "\n"), "\n") + "\n" + strings.Join(got, "\n") + "\n\n"
 	}
-	if os.Getenv("WHITEWATER_GOLDEN") == "write" {
+	if tier.Updating() {
 		if err := os.WriteFile(file, []byte(strings.TrimRight(out, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/checker/keys"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 func TestDurable(t *testing.T) { runCases(t, "durable", check.Alone(keys.Durable)) }
@@ -16,7 +17,7 @@ func TestDurable(t *testing.T) { runCases(t, "durable", check.Alone(keys.Durable
 // Final reads that come while others still write raise no alarm.
 func TestDurableAtAnyTime(t *testing.T) {
 	verdicts := map[Verdict]int{}
-	for seed := range uint64(rounds(500, 50_000)) {
+	for seed := range uint64(tier.Rounds(500, 50_000)) {
 		rng := rand.New(rand.NewPCG(seed, 51))
 		h := generate.History(rng, anyOptions(rng))
 		for i := range h.Ops {

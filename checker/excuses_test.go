@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 func TestExcuses(t *testing.T) {
@@ -90,7 +91,7 @@ response 1 [2ms] rev=2 put (x 1 create=2 mod=2 version=1) delete (x "" mod=2)`
 	}
 }
 
-// The list of excuses in docs/CHECKING.md is generated. WHITEWATER_GOLDEN=write rewrites it.
+// The list of excuses in docs/CHECKING.md is generated. WHITEWATER_UPDATE=1 rewrites it.
 func TestExcusesAreListed(t *testing.T) {
 	const page, begin, end = "../docs/CHECKING.md", "<!-- excuses -->\n", "<!-- /excuses -->"
 	table := "| excuse | check | only for | verdict | reason |\n|---|---|---|---|---|\n"
@@ -121,10 +122,10 @@ func TestExcusesAreListed(t *testing.T) {
 	}
 	before, rest, _ := strings.Cut(string(data), begin)
 	listed, after, found := strings.Cut(rest, end)
-	if found && os.Getenv("WHITEWATER_GOLDEN") == "write" {
+	if found && tier.Updating() {
 		err = os.WriteFile(page, []byte(before+begin+table+end+after), 0o644)
 	} else if listed != table {
-		t.Errorf("the excuses in %s are out of date; run this test with WHITEWATER_GOLDEN=write", page)
+		t.Errorf("the excuses in %s are out of date; run this test with WHITEWATER_UPDATE=1", page)
 	}
 	if err != nil {
 		t.Fatal(err)

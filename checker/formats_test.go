@@ -14,6 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/exchange"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // word is a keyword where a form has keywords, and a string elsewhere.
@@ -275,7 +276,8 @@ func TestFormatsTwin(t *testing.T) {
 		t.Run(form.name, func(t *testing.T) {
 			t.Parallel()
 			verdicts := map[Verdict]int{}
-			for seed := range uint64(1000) {
+			n := tier.Rounds(1000, 20_000)
+			for seed := range uint64(n) {
 				s := &loadSorts[seed%uint64(len(loadSorts))]
 				calls := drawn(rand.New(rand.NewPCG(seed, 31)), s)
 				lines := make([]string, 3*len(calls))
@@ -295,7 +297,7 @@ func TestFormatsTwin(t *testing.T) {
 				}
 				verdicts[agree(t, s, seed, calls, h, text)]++
 			}
-			if verdicts[Pass] < 200 || verdicts[Fail] < 100 || verdicts[Unknown] > 250 {
+			if verdicts[Pass] < n/5 || verdicts[Fail] < n/10 || verdicts[Unknown] > n/4 {
 				t.Errorf("too few of one kind: %v", verdicts)
 			}
 		})

@@ -15,6 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // legal are the recorded Jepsen histories that hold, by number; number 95 is empty and the other 79 violate. The
@@ -29,7 +30,7 @@ func jepsenDir(t testing.TB) string {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine").Output()
 	dir := filepath.Join(strings.TrimSpace(string(out)), "test_data", "jepsen")
 	if _, statErr := os.Stat(dir); err != nil || statErr != nil {
-		t.Skip("Porcupine's recorded histories are not in the module cache")
+		tier.Lacks(t, "Porcupine's recordings in the module cache")
 	}
 	return dir
 }
@@ -90,6 +91,7 @@ func readJepsen(t testing.TB, file string) *history.History {
 }
 
 func TestJepsenHistories(t *testing.T) {
+	tier.Slow(t, "it searches 103 histories without revisions")
 	files, _ := filepath.Glob(filepath.Join(jepsenDir(t), "etcd_*.log"))
 	if len(files) != 103 {
 		t.Fatalf("found %d histories", len(files))

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 func checker(check check.Func) Checker { return Checker{Name: "probe", Check: check} }
@@ -66,7 +67,7 @@ func TestLimits(t *testing.T) {
 // What earlier checks left behind doesn't count against it either.
 func TestMemoryIsNotShared(t *testing.T) {
 	if runtime.GOMAXPROCS(0) == 1 {
-		t.Skip("one processor runs one check at a time")
+		tier.Lacks(t, "two processors, to run two checks at once")
 	}
 	var calls atomic.Int32
 	together, full := make(chan struct{}), make(chan struct{})

@@ -7,12 +7,13 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Every planted violation is caught by the checkers that should, and by no others than may; before it was planted,
 // nothing was.
 func TestMutationsAreCaught(t *testing.T) {
-	want := rounds(6, 200)
+	want := tier.Rounds(6, 200)
 	mutations := generate.Mutations()
 	if len(mutations) < 40 {
 		t.Errorf("%d mutations", len(mutations))

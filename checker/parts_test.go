@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // strip takes from a history what a store without revisions doesn't answer. Some of what a write replaced stays.
@@ -49,7 +50,7 @@ func wholeStore(rng *rand.Rand) generate.Options {
 // Without revisions nothing fires on what is right either, and most of it is decided.
 func TestNoFalseAlarmWithoutRevisions(t *testing.T) {
 	verdicts := map[string]int{}
-	for seed := range uint64(rounds(100, 10_000)) {
+	for seed := range uint64(tier.Rounds(100, 10_000)) {
 		rng := rand.New(rand.NewPCG(seed, 31))
 		h := generate.History(rng, wholeStore(rng))
 		res := Judge(context.Background(), h, []string{"linearizable"}, Limits{Timeout: 3 * time.Second})[0]
@@ -67,7 +68,7 @@ func TestNoFalseAlarmWithoutRevisions(t *testing.T) {
 // Compactions and what they refuse raise no alarm.
 func TestNoFalseAlarmOfCompactions(t *testing.T) {
 	refused := 0
-	for seed := range uint64(rounds(100, 5_000)) {
+	for seed := range uint64(tier.Rounds(100, 5_000)) {
 		rng := rand.New(rand.NewPCG(seed, 35))
 		o := generate.Options{Ops: 20 + rng.IntN(200), Clients: 1 + rng.IntN(8), Keys: 1 + rng.IntN(4), Nodes: 3, Past: rng.Float64(),
 			Unknown: []float64{0, 0.1}[rng.IntN(2)], Plain: rng.IntN(4) == 0, Mix: generate.Everything()}
@@ -90,7 +91,7 @@ func TestNoFalseAlarmOfCompactions(t *testing.T) {
 // What a broken store leaves behind is caught without its revisions too, but for what only revisions show: a transaction
 // that compared with one.
 func TestMutationsAreCaughtWithoutRevisions(t *testing.T) {
-	want, examples, long := rounds(4, 100), 0, 0
+	want, examples, long := tier.Rounds(4, 100), 0, 0
 	for _, m := range generate.Mutations() {
 		if !slices.Contains(m.Caught, "linearizable") {
 			continue

@@ -9,11 +9,12 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Forgetting raises no false alarm, and leaves nothing undecided.
 func TestValidHistoriesInPieces(t *testing.T) {
-	for seed := range uint64(rounds(150, 5000)) {
+	for seed := range uint64(tier.Rounds(150, 5000)) {
 		rng := rand.New(rand.NewPCG(seed, 31))
 		if sameInPieces(t, generate.History(rng, anyOptions(rng)), nil, generous, 1+rng.IntN(12)); t.Failed() {
 			t.Fatalf("seed %d", seed)
@@ -24,7 +25,7 @@ func TestValidHistoriesInPieces(t *testing.T) {
 // Forgetting hides no mistake from the checks that are meant to find it. What else a mistake upsets may differ.
 func TestMutationsInPieces(t *testing.T) {
 	for i, m := range generate.Mutations() {
-		for seed := range uint64(rounds(2, 50)) {
+		for seed := range uint64(tier.Rounds(2, 50)) {
 			rng := rand.New(rand.NewPCG(seed, uint64(i)))
 			h := generate.History(rng, m.Base)
 			if !m.Apply(h, rng) {

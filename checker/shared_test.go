@@ -6,16 +6,22 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // What checkers share in one Judge changes nothing, and none changes the history: each says alone what it says among all
 // others, of histories that are right and of those that are broken, in whatever order they run.
 func TestSharingChangesNoVerdict(t *testing.T) {
+	synctest.Test(t, sharingChangesNoVerdict) // in virtual time, no search is cut short
+}
+
+func sharingChangesNoVerdict(t *testing.T) {
 	mutations := generate.Mutations()
-	for seed := range uint64(rounds(300, 3000)) {
+	for seed := range uint64(tier.Rounds(300, 3000)) {
 		rng := rand.New(rand.NewPCG(seed, 14))
 		var h *history.History
 		if m := mutations[int(seed)%len(mutations)]; seed%4 > 0 {
@@ -34,9 +40,6 @@ func TestSharingChangesNoVerdict(t *testing.T) {
 			c, _ := Find(res.Checker)
 			single := judge(context.Background(), c, h, lim)
 			alone, among := judgement(t, single), judgement(t, res)
-			if strings.Contains(alone+among, "confirmed in time") && single.Verdict == res.Verdict {
-				continue // once a violation is certain, the search for more has two seconds, which a busy machine uses up
-			}
 			if alone != among {
 				t.Fatalf("seed %d, in the order %s: among others\n%s\nalone\n%s", seed, strings.Join(names, " "), among, alone)
 			}

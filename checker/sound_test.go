@@ -4,19 +4,11 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
-
-// rounds is how many random histories a test looks at.
-func rounds(n, soak int) int {
-	if os.Getenv("WHITEWATER_SOAK") != "" {
-		return soak
-	}
-	return n
-}
 
 // anyOptions are those of a valid history, of one kind or another.
 func anyOptions(rng *rand.Rand) generate.Options {
@@ -40,7 +32,7 @@ func anyOptions(rng *rand.Rand) generate.Options {
 // Nothing fires on what is right: no checker fails, and none finds a bug in itself.
 func TestNoFalseAlarm(t *testing.T) {
 	verdicts := map[string]int{}
-	for seed := range uint64(rounds(300, 10_000)) {
+	for seed := range uint64(tier.Rounds(300, 10_000)) {
 		rng := rand.New(rand.NewPCG(seed, 6))
 		h := generate.History(rng, anyOptions(rng))
 		for _, res := range Judge(context.Background(), h, nil, Limits{}) {

@@ -17,7 +17,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -51,7 +50,6 @@ func (m mishap) agree(t *testing.T) *reports.Summary {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Fidelity = summary.Fidelity{} // it means nothing on a fake clock
 		if m.after != nil {
 			m.after(r)
 		}

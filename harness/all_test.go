@@ -6,6 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -18,9 +19,12 @@ func TestEveryWorkloadPasses(t *testing.T) {
 		if unsafe[w.Name] {
 			continue
 		}
-		for seed := range seeds(t, 2) {
+		for seed := range seeds(2) {
 			t.Run(fmt.Sprintf("%s, seed %d", w.Name, seed), func(t *testing.T) {
 				t.Parallel()
+				if w.Name == "watch-many" {
+					tier.Slow(t, "it delivers each change to hundreds of watches")
+				}
 				s := small(w.Name, seed)
 				s.Load.Keys.Live = 0
 				for name, r := range judge(rehearse(t, s, "")) {

@@ -25,7 +25,17 @@ type gauge struct {
 	pauses  *metrics.Float64Histogram
 }
 
+// virtualTime reports whether the clock is that of testing/synctest, the only one without a monotonic reading. The machine's load has
+// no effect on what happens in that time.
+func virtualTime() bool {
+	now := time.Now()
+	return now == now.Round(0)
+}
+
 func takeGauge() gauge {
+	if virtualTime() {
+		return gauge{}
+	}
 	g := gauge{at: time.Now(), cpu: cpuTime()}
 	g.steal, g.jiffies = procStat()
 	sample := []metrics.Sample{{Name: "/sched/pauses/total/gc:seconds"}}

@@ -48,7 +48,7 @@ func recordedOn(t *testing.T, s *scenarios.Scenario, driver cluster.Driver) (*Re
 // says how far it is.
 func TestOnlineCertifies(t *testing.T) {
 	for _, w := range workloads.All {
-		for seed := range seeds(t, 1) {
+		for seed := range seeds(1) {
 			s := small(w.Name, seed)
 			s.Load.Duration = 9 * time.Second
 			r, said := recorded(t, s)
@@ -128,10 +128,10 @@ func TestStopOnCrash(t *testing.T) {
 // With a grace the load goes on that long.
 func TestStopGrace(t *testing.T) {
 	s := small("register", 3)
-	s.Load.Duration, s.Abort.On, s.Abort.Grace = 10*time.Minute, scenarios.Violation, 2*time.Minute
+	s.Load.Duration, s.Abort.On, s.Abort.Grace = 10*time.Minute, scenarios.Violation, 30*time.Second
 	s.Target.Binary = "stale-read"
 	r, _ := recorded(t, s)
-	if took := r.History.Meta.LoadEnd - r.History.Meta.LoadStart; took < 2*time.Minute || took > 7*time.Minute {
+	if took := r.History.Meta.LoadEnd - r.History.Meta.LoadStart; took < 30*time.Second || took > 5*time.Minute {
 		t.Errorf("the load lasted %v", took)
 	}
 }

@@ -23,7 +23,7 @@ type others struct {
 // othersBeside returns what measures other programs, or nil if the members aren't processes of this one. They then run on other machines, or would
 // count as other programs themselves.
 func othersBeside(c *cluster.Cluster) *others {
-	if c.Post != nil || c.Prefix != "" {
+	if c.Post != nil || c.Prefix != "" || virtualTime() {
 		return nil
 	}
 	return &others{}

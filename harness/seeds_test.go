@@ -2,18 +2,15 @@ package harness
 
 import (
 	"iter"
-	"os"
-	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
-// seeds are as many seeds as a test can afford; WHITEWATER_SOAK makes them twenty-five times as many.
-func seeds(t *testing.T, n uint64) iter.Seq[uint64] {
-	t.Helper()
-	if os.Getenv("WHITEWATER_SOAK") != "" {
-		n *= 25
-	}
+// seeds are as many seeds as a test can afford in the current tier.
+func seeds(n int) iter.Seq[uint64] {
+	last := uint64(tier.Rounds(n, 25*n))
 	return func(yield func(uint64) bool) {
-		for seed := uint64(1); seed <= n; seed++ {
+		for seed := uint64(1); seed <= last; seed++ {
 			if !yield(seed) {
 				return
 			}

@@ -62,7 +62,7 @@ func judge(h *history.History) map[string]checker.Result {
 
 // On a right store no seed and no workload ever fails, every fault takes effect, and something is proved.
 func TestRightStorePasses(t *testing.T) {
-	for seed := range seeds(t, 12) {
+	for seed := range seeds(12) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			h := rehearse(t, small("register", seed), "")
 			for name, r := range judge(h) {
@@ -80,7 +80,7 @@ func TestRightStorePasses(t *testing.T) {
 // Every planted bug that registers can show is found, on every seed.
 func TestPlantedBugsFail(t *testing.T) {
 	for _, bug := range []string{"stale-read", "lost-write", "dirty-read", "lost-update", "resurrected", "reordered"} {
-		for seed := range seeds(t, 3) {
+		for seed := range seeds(3) {
 			t.Run(fmt.Sprintf("%s, seed %d", bug, seed), func(t *testing.T) {
 				r := judge(rehearse(t, small("register", seed), bug))["linearizable"]
 				if r.Verdict != checker.Fail || len(r.Counterexample) == 0 {
@@ -112,7 +112,7 @@ func TestWhoEndedALeaseEarly(t *testing.T) {
 // Serializable reads judged as linearizable are a violation; the same load with linearizable reads is none. The two
 // differ in what the members were asked for alone.
 func TestNegativeControl(t *testing.T) {
-	for seed := range seeds(t, 3) {
+	for seed := range seeds(3) {
 		s := small("register", seed)
 		s.Load.Consistency, s.Load.Judge = "s", "linearizable"
 		s.Load.Mix = map[string]int{"read": 50, "write": 50}

@@ -1,7 +1,6 @@
 package nemesis_test
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"regexp"
@@ -9,10 +8,9 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
-
-var update = flag.Bool("update", false, "write the catalogue into docs/FAULTS.md")
 
 const (
 	page  = "../docs/FAULTS.md"
@@ -35,8 +33,8 @@ func TestDocsFollowTheCatalogue(t *testing.T) {
 	if got == want {
 		return
 	}
-	if !*update {
-		t.Fatalf("%s is behind the catalogue; run go test ./nemesis -update", page)
+	if !tier.Updating() {
+		t.Fatalf("%s is behind the catalogue; run WHITEWATER_UPDATE=1 go test ./nemesis", page)
 	}
 	if err := os.WriteFile(page, []byte(head+begin+want+end+tail), 0o644); err != nil {
 		t.Fatal(err)

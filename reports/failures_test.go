@@ -3,7 +3,6 @@ package reports_test
 import (
 	"bytes"
 	"context"
-	"flag"
 	"html"
 	"os"
 	"strings"
@@ -11,13 +10,12 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
-
-var update = flag.Bool("update", false, "write the golden files anew")
 
 // What a person is told when a check fails, family by family: a small history that shows the failure, and what becomes of
 // it on a terminal of 100 columns and in Markdown. testdata/failures.txt has the histories, failures.golden.txt the texts.
@@ -41,7 +39,7 @@ func TestFailures(t *testing.T) {
 		out.WriteString("== " + title + "\n" + onTerminal(t, title, sum) + "--- Markdown\n" + inMarkdown(t, title, sum) + "\n")
 		everywhere(t, title, sum)
 	}
-	if *update {
+	if tier.Updating() {
 		if err := os.WriteFile(golden, []byte(out.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +49,7 @@ func TestFailures(t *testing.T) {
 		t.Fatal(err)
 	}
 	if out.String() != string(want) {
-		t.Errorf("%s differs (go test ./reports -update writes it anew):\n%s", golden, out.String())
+		t.Errorf("%s differs (WHITEWATER_UPDATE=1 go test ./reports rewrites it):\n%s", golden, out.String())
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // docs/SCENARIOS.md has the current table of fields.
@@ -52,13 +54,13 @@ func upToDate(t *testing.T, path, begin, end, want string) {
 	if !ok || !ok2 {
 		t.Fatalf("%s has no marks for the table", path)
 	}
-	if *update {
+	if tier.Updating() {
 		if err := os.WriteFile(path, []byte(before+begin+want+end+after), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return
 	}
 	if have != want {
-		t.Errorf("%s is not up to date: go test ./scenarios -update", path)
+		t.Errorf("%s is not up to date: WHITEWATER_UPDATE=1 go test ./scenarios", path)
 	}
 }

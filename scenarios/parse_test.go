@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -11,10 +10,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/internal/units"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // known are some names, for tests that don't use the built-in scenarios.
 var known = Names{
@@ -47,7 +45,7 @@ func TestProblems(t *testing.T) {
 				t.Fatalf("accepted as %+v", s)
 			}
 			got := err.Error() + "\n"
-			if *update {
+			if tier.Updating() {
 				archive.Files = append(archive.Files[:1], txtar.File{Name: "want", Data: []byte(got)})
 				if err := os.WriteFile(path, txtar.Format(archive), 0o644); err != nil {
 					t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Each file in testdata/targets has an invalid target file and its errors.
@@ -31,7 +32,7 @@ func TestTargetProblems(t *testing.T) {
 			continue
 		}
 		got := err.Error() + "\n"
-		if *update {
+		if tier.Updating() {
 			archive.Files = append(archive.Files[:1], txtar.File{Name: "want", Data: []byte(got)})
 			if err := os.WriteFile(path, txtar.Format(archive), 0o644); err != nil {
 				t.Fatal(err)

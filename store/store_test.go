@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // told is a small history as it is told to the store, in three parts.
@@ -251,9 +252,7 @@ func TestZeroTail(t *testing.T) {
 // A disk that was full and is not any more: nothing is lost, and no part of a frame stays in the middle.
 func TestFullDisk(t *testing.T) {
 	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
-	if err != nil {
-		t.Skip("this machine has no /dev/full to write to")
-	}
+	tier.Needs(t, "a device that is always full", err)
 	defer full.Close()
 	r := create(t, t.TempDir(), "2026-11-22T06:15:00Z")
 	parts, want := told(t)

@@ -1,22 +1,20 @@
 package workloads_test
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
-
-var update = flag.Bool("update", false, "write the golden files anew")
 
 // golden compares a text with a file in testdata or docs.
 func golden(t *testing.T, file, got string) {
 	t.Helper()
-	if *update {
+	if tier.Updating() {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -28,11 +26,11 @@ func golden(t *testing.T, file, got string) {
 	old, now := strings.Split(string(want), "\n"), strings.Split(got, "\n")
 	for i, line := range now {
 		if i >= len(old) || old[i] != line {
-			t.Fatalf("%s is not up to date (go test ./workloads -update): line %d should be\n%s", file, i+1, line)
+			t.Fatalf("%s is not up to date (WHITEWATER_UPDATE=1 go test ./workloads): line %d should be\n%s", file, i+1, line)
 		}
 	}
 	if len(old) > len(now) {
-		t.Fatalf("%s is not up to date (go test ./workloads -update): it should end at line %d", file, len(now))
+		t.Fatalf("%s is not up to date (WHITEWATER_UPDATE=1 go test ./workloads): it should end at line %d", file, len(now))
 	}
 }
 

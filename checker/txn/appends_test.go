@@ -4,12 +4,12 @@ import (
 	"context"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // blindly makes of guarded puts of whole lists, as our own load has them, appends of their last elements, as Jepsen has
@@ -49,7 +49,7 @@ func TestAppendsSound(t *testing.T) {
 // On small histories of appends the check is right both ways, but for the little that cannot be told from lists.
 func TestAppendsTwin(t *testing.T) {
 	rounds := uint64(1500)
-	if os.Getenv("WHITEWATER_SOAK") != "" {
+	if tier.Soaking() {
 		rounds *= 100
 	}
 	invalid, missed := 0, 0

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // serializable tries every order that real time allows: the definition of strict serializability, for small histories.
@@ -127,7 +127,7 @@ func withoutOrder(h *history.History) bool {
 // together, but a search does.
 func TestTwin(t *testing.T) {
 	rounds := uint64(1500)
-	if os.Getenv("WHITEWATER_SOAK") != "" {
+	if tier.Soaking() {
 		rounds *= 100
 	}
 	for _, lists := range []bool{true, false} {

@@ -177,9 +177,6 @@ func BenchmarkCheck(b *testing.B) {
 	for _, lists := range []bool{true, false} {
 		for _, n := range []int{1000, 10_000, 100_000, 1_000_000} {
 			b.Run(fmt.Sprintf("lists=%v/txns=%d", lists, n), func(b *testing.B) {
-				if n > 100_000 && testing.Short() {
-					b.Skip("short")
-				}
 				h := simulated(1, lists, n, 20)
 				b.ReportAllocs()
 				began := cpu()

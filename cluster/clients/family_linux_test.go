@@ -2,7 +2,6 @@ package clients
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,13 +10,12 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A process that a client program starts in a session of its own ends with the program, or by what the run has recorded.
 func TestDetachedChild(t *testing.T) {
-	if _, err := exec.LookPath("setsid"); err != nil {
-		t.Skip("setsid is not installed")
-	}
+	tier.NeedsProgram(t, "setsid")
 	for _, how := range []string{"close", "cleanup"} {
 		file := filepath.Join(t.TempDir(), "pid")
 		const script = `setsid sh -c 'echo $$ >"$0"; exec sleep 600' "$0" </dev/null &

@@ -64,7 +64,13 @@ func (s *stream) events(base int64) string {
 
 // watches writes and deletes keys with watches of every kind on every member. Some of them share a stream.
 func watches(r *rig) {
-	base := r.put(r.c.Nodes[0], "w0", "0").Header.Revision
+	// Each write has a condition that is only true once, so that it can be repeated after a change of the leader.
+	write := func(node int, text string) (revision int64) {
+		request, err := history.ParseRequest(text)
+		r.must(err)
+		return r.ok(r.c.Nodes[node], request).Header.Revision
+	}
+	base := write(0, "txn if {create w0 = 0} then {put w0 0}")
 	cases := []struct {
 		watch history.Watch
 		want  string
@@ -89,15 +95,11 @@ func watches(r *rig) {
 			r.until(fmt.Sprintf("watch %d on %s is created", i, id), s.created)
 		}
 	}
-	r.put(r.c.Nodes[1], "w1", "a")
-	r.put(r.c.Nodes[2], "w1", "b")
-	r.put(r.c.Nodes[0], "w2", "c")
-	r.ok(r.c.Nodes[1], history.Request{Kind: history.Delete, Key: "w1"})
-	last := r.ok(r.c.Nodes[2], history.Request{Kind: history.Txn, Then: []history.Request{
-		{Kind: history.Put, Key: "w1", Value: "d"}, {Kind: history.Put, Key: "w2", Value: "e"}}}).Header.Revision
-	if last != base+5 {
-		r.t.Skipf("a request was repeated or lost: revision %d instead of %d", last, base+5)
-	}
+	write(1, "txn if {create w1 = 0; create w2 = 0} then {put w1 a}")
+	write(2, "txn if {value w1 = a} then {put w1 b}")
+	write(0, "txn if {create w2 = 0} then {put w2 c}")
+	write(1, "txn if {value w1 = b} then {delete w1}")
+	last := write(2, "txn if {value w2 = c} then {put w1 d; put w2 e}")
 	for _, id := range r.c.Nodes {
 		for i, test := range cases {
 			s := streams[id][i]

@@ -145,6 +145,7 @@ func guarded(t *testing.T, spec cluster.Spec) (c *cluster.Cluster, admin pb.Auth
 
 // A failed login names the member, the reason, and what to do.
 func TestConnectRefused(t *testing.T) {
+	t.Parallel()
 	c, _, dir := guarded(t, cluster.Spec{TLS: true})
 	open, _, _ := guarded(t, cluster.Spec{})
 	plain := launch(t, cluster.Spec{Nodes: 1})

@@ -25,6 +25,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -95,7 +96,7 @@ func TestAPICoverage(t *testing.T) {
 	}
 	const file = "../../docs/API.md"
 	got := apiIntroduction + w.table(t) + answersTable(t)
-	if os.Getenv("WHITEWATER_UPDATE") != "" {
+	if tier.Updating() {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -10,6 +10,7 @@ import (
 
 // A watch with bookmarks requests them after it was created. This member sends its own only every ten minutes.
 func TestBookmarksAreAskedFor(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1, Direct: true})
 	put := dial(t, c, "n1").Do(bounded(t), history.Request{Kind: history.Put, Key: "x", Value: "1"})
 	if put.Outcome != history.OK {

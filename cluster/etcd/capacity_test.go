@@ -11,6 +11,7 @@ import (
 
 // A member's size and quota are known from its status, and from its metrics if the user may not ask for the status.
 func TestCapacity(t *testing.T) {
+	t.Parallel()
 	theirs := launch(t, cluster.Spec{Nodes: 1})
 	for _, reserved := range []bool{false, true} {
 		s := &system{foreign: true, nodes: map[history.NodeID]*node{}, probes: map[history.NodeID]*client{}, dials: Access{Prefix: "b/"}.dialler(false)}
@@ -36,6 +37,7 @@ func TestCapacityInMetrics(t *testing.T) {
 
 // Large values are removed in several transactions, and a key of another client among them stays.
 func TestRemoveInPages(t *testing.T) {
+	t.Parallel()
 	const keys, foreign = 40, 25
 	theirs := launch(t, cluster.Spec{Nodes: 1})
 	client := dial(t, theirs, "n1")

@@ -1,23 +1,31 @@
 package etcd
 
 import (
-	"os"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // oldEtcd is Debian's etcd, the oldest supported version.
 const oldEtcd = "/usr/bin/etcd"
 
 func TestConformance(t *testing.T) {
-	t.Run("embedded", func(t *testing.T) { clustertest.Run(t, Driver, cluster.Spec{}) })
-	t.Run("embedded TLS", func(t *testing.T) { clustertest.Run(t, Driver, cluster.Spec{TLS: true}) })
+	t.Parallel()
+	t.Run("embedded", func(t *testing.T) {
+		t.Parallel()
+		clustertest.Run(t, Driver, cluster.Spec{})
+	})
+	t.Run("embedded TLS", func(t *testing.T) {
+		t.Parallel()
+		tier.Slow(t, "it repeats the whole suite")
+		clustertest.Run(t, Driver, cluster.Spec{TLS: true})
+	})
 	t.Run("old", func(t *testing.T) {
-		if _, err := os.Stat(oldEtcd); err != nil {
-			t.Skipf("SKIPPED, NOT TESTED: another etcd than the embedded one: %v", err)
-		}
+		t.Parallel()
+		tier.Slow(t, "it repeats the whole suite")
+		tier.NeedsProgram(t, oldEtcd)
 		clustertest.Run(t, Driver, cluster.Spec{Binary: oldEtcd})
 	})
 }

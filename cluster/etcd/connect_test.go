@@ -15,6 +15,7 @@ import (
 
 // An existing cluster can get load, but no faults.
 func TestConnect(t *testing.T) {
+	t.Parallel()
 	theirs := launch(t, cluster.Spec{Nodes: 1})
 	other := launch(t, cluster.Spec{Nodes: 1})
 	c, err := Connect(bounded(t), Access{Endpoints: []string{theirs.Endpoints["n1"]}}, cluster.Spec{})
@@ -74,6 +75,7 @@ func TestConnectToNobody(t *testing.T) {
 
 // A client accepts only its own member, not another one of this or another cluster.
 func TestStranger(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1})
 	at := address{"tcp", c.Endpoints["n1"]}
 	s := c.Status(bounded(t), "n1")
@@ -98,6 +100,7 @@ func TestStranger(t *testing.T) {
 
 // A client gives up when its context ends, and names the member that didn't answer.
 func TestDialBounded(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1})
 	if err := c.Process.Pause(bounded(t), "n1"); err != nil {
 		t.Fatal(err)
@@ -114,6 +117,7 @@ func TestDialBounded(t *testing.T) {
 
 // With TLS, only clients with a certificate of the cluster's authority can connect.
 func TestMutualTLS(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1, TLS: true})
 	other := launch(t, cluster.Spec{Nodes: 1, TLS: true, KeepData: true})
 	dial(t, other, "n1")

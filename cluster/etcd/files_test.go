@@ -13,6 +13,7 @@ import (
 // A member starts with a wrong value, which its hash and its answers show. Then it is replaced: clients that knew it go on, and it has
 // the right data, under another ID.
 func TestDamageAndReplace(t *testing.T) {
+	t.Parallel()
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, SnapshotCount: 10}), bounded(t)
 	old := dial(t, c, "n2")
 	read := func() string {
@@ -59,6 +60,7 @@ func TestDamageAndReplace(t *testing.T) {
 
 // Each damage is noticed when the member starts, or repaired.
 func TestDamagedFiles(t *testing.T) {
+	t.Parallel()
 	c, ctx := launch(t, cluster.Spec{Nodes: 1, SnapshotCount: 5}), bounded(t)
 	client := dial(t, c, "n1")
 	// One value fills most of the log, so that the flipped bit is in it, and not in padding, which no checksum covers.

@@ -13,6 +13,7 @@ import (
 // Each of etcd's proxies passes on requests to its own member, counts as a process of the cluster, and can be killed and started
 // again while the members go on.
 func TestFronts(t *testing.T) {
+	t.Parallel()
 	for name, spec := range map[string]cluster.Spec{
 		"grpc-proxy": {Front: "grpc-proxy"}, "grpc-proxy, TLS": {Front: "grpc-proxy", TLS: true}, "grpc-proxy, direct": {Front: "grpc-proxy", Direct: true},
 		"gateway": {Front: "gateway"}, "gateway, TLS": {Front: "gateway", TLS: true},
@@ -51,6 +52,7 @@ func TestFronts(t *testing.T) {
 
 // A client program reaches the member through the proxy, on a link that counts what it sends.
 func TestReachThroughProxy(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1, Front: "grpc-proxy"})
 	way, err := c.Reach("n1")
 	if err != nil {

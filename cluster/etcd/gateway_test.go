@@ -4,21 +4,22 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"testing"
 
 	"golang.org/x/net/http/httpproxy"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A member's JSON gateway connects to the member itself, and must not use the proxy for peers.
 func TestGateway(t *testing.T) {
+	t.Parallel()
 	for name, binary := range map[string]string{"embedded": "", "old": oldEtcd} {
 		t.Run(name, func(t *testing.T) {
-			if _, err := os.Stat(binary); binary != "" && err != nil {
-				t.Skipf("SKIPPED, NOT TESTED: another etcd than the embedded one: %v", err)
+			if binary != "" {
+				tier.NeedsProgram(t, binary)
 			}
 			c, err := Launch(bounded(t), cluster.Spec{Nodes: 1, Dir: t.TempDir(), Binary: binary})
 			if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
 	"github.com/whitewater-kv/whitewater/cluster/sites"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // inHosts is the folder of the test's hosts, for programs that run in their network.
@@ -34,13 +35,12 @@ type testHosts struct {
 }
 
 func newHosts(t *testing.T) testHosts {
-	for _, program := range []string{"/usr/sbin/sshd", "/usr/bin/ssh", "/usr/bin/unshare"} {
-		if _, err := os.Stat(program); err != nil {
-			t.Skipf("SKIPPED, NOT TESTED: members on other hosts: %v", err)
-		}
-	}
+	tier.Slow(t, "it copies the test's program to hosts")
+	tier.NeedsProgram(t, "/usr/sbin/sshd")
+	tier.NeedsProgram(t, "ssh")
+	tier.NeedsProgram(t, "ip")
 	if out, err := exec.Command("unshare", "--net", "--mount", "true").CombinedOutput(); err != nil || os.Geteuid() != 0 {
-		t.Skipf("SKIPPED, NOT TESTED: members on other hosts: no right to make network namespaces: %s", out)
+		tier.Lacks(t, "the right to make network namespaces "+string(out))
 	}
 	h := testHosts{t, filepath.Join(t.TempDir(), fmt.Sprintf("whitewater-%d-%s", os.Getpid(), t.Name()))}
 	h.script("up", "2")

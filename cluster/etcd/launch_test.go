@@ -28,6 +28,7 @@ func program(t *testing.T, version, body string) string {
 
 // Problems of the machine are reported as such, with the reason and what to do.
 func TestEnvironmentErrors(t *testing.T) {
+	t.Parallel()
 	const etcd = "echo 'etcd Version: 3.5.1'"
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
@@ -79,6 +80,7 @@ func TestEnvironmentErrors(t *testing.T) {
 }
 
 func TestSpecErrors(t *testing.T) {
+	t.Parallel()
 	for _, test := range []struct {
 		spec cluster.Spec
 		want string
@@ -96,6 +98,7 @@ func TestSpecErrors(t *testing.T) {
 
 // The path of a run folder may be longer than a Unix socket's path.
 func TestDeepFolder(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), strings.Repeat("deep/", 40))
 	c := launch(t, cluster.Spec{Nodes: 1, Dir: dir})
 	if result := dial(t, c, "n1").Do(bounded(t), history.Request{Kind: history.Put, Key: "x", Value: "1"}); result.Outcome != history.OK {
@@ -108,6 +111,7 @@ func TestDeepFolder(t *testing.T) {
 
 // Without links, members listen on ports and keep them after a restart. Other options reach the members too.
 func TestDirect(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1, Direct: true, TLS: true, UnsafeNoFsync: true, SnapshotCount: 10,
 		Args: []string{"--max-txn-ops=2"}})
 	if c.Network != nil || !strings.HasPrefix(c.Endpoints["n1"], "127.0.0.1:") {
@@ -135,6 +139,7 @@ func TestDirect(t *testing.T) {
 
 // The evidence distinguishes a member that crashed from one that was killed, and has the last lines of its log.
 func TestUnaskedExit(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	pids := make(chan int, 10)
 	c := launch(t, cluster.Spec{Nodes: 1, Dir: dir, Own: func(_, what string) error {
@@ -172,6 +177,7 @@ func TestUnaskedExit(t *testing.T) {
 
 // If a member is started immediately after a crash, the evidence still has the last lines from before the restart.
 func TestStartedAtOnce(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	pids := make(chan int, 10)
 	c := launch(t, cluster.Spec{Nodes: 1, Dir: dir, Own: func(_, what string) error {

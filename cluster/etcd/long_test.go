@@ -13,16 +13,10 @@ import (
 // Requests around the maximum size of the fast path, and larger answers, behave the same. A request that is too large
 // for etcd fails without effect.
 func TestLong(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1, UnsafeNoFsync: true})
 	client := dial(t, c, "n1")
-	do := func(r history.Request) history.Result {
-		t.Helper()
-		result := client.Do(bounded(t), r)
-		if result.Outcome == history.Unknown {
-			t.Skipf("the machine is too busy for etcd to answer: %s", result.Error)
-		}
-		return result
-	}
+	do := func(r history.Request) history.Result { return client.Do(bounded(t), r) }
 	value := func(length int, fill string) string { return strings.Repeat(fill, length) }
 	before := ""
 	for _, length := range []int{unary.MaxRequest - 40, unary.MaxRequest - 10, unary.MaxRequest, unary.MaxRequest + 1, 100_000, 1_000_000} {
@@ -65,6 +59,7 @@ func TestLong(t *testing.T) {
 
 // The fast path, which encodes and decodes by hand, gives the same answers as gRPC.
 func TestBothWays(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1, UnsafeNoFsync: true})
 	both := dial(t, c, "n1").(*client)
 	both.Do(bounded(t), history.Request{Kind: history.Put, Key: "x", Value: "0"})
@@ -81,9 +76,6 @@ func TestBothWays(t *testing.T) {
 		var fast, slow history.Result
 		ok := both.doFast(bounded(t), &r, &fast)
 		both.doSlow(bounded(t), &r, &slow)
-		if fast.Error == "timed out at server" || slow.Error == "timed out at server" {
-			t.Skip("the machine is too busy for etcd to answer")
-		}
 		if i < 2 || strings.HasPrefix(text, "cas") || strings.HasPrefix(text, "txn then {put x 2") { // it changed something
 			fast, slow = bare(fast), bare(slow)
 		}

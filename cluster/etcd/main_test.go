@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // The test binary also runs as a member, and as a harness that is killed.
@@ -35,6 +36,7 @@ func TestMain(m *testing.M) {
 		harnessToKill(dir)
 		return
 	}
+	tier.MostlyWaiting()
 	os.Exit(m.Run())
 }
 

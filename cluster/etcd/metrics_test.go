@@ -32,6 +32,7 @@ etcd_disk_wal_fsync_duration_seconds_count %[2]d
 
 // A real member's writes show in what it uses, also with TLS.
 func TestUsage(t *testing.T) {
+	t.Parallel()
 	c, ctx := launch(t, cluster.Spec{Nodes: 1, TLS: true}), bounded(t)
 	client := dial(t, c, "n1")
 	for ctx.Err() == nil {

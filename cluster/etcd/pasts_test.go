@@ -5,20 +5,23 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"syscall"
 	"testing"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A rehearsal passes on the directories of any cluster that starts again and has equal hashes, and it sees the same keys and revision as
 // that cluster. A seed fixes what the operator does, but not the timing.
 func TestRandomPasts(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it builds etcdutl, and restarts members many times")
 	seeds := 3
-	if os.Getenv("WHITEWATER_SOAK") != "" {
+	if tier.Soaking() {
 		seeds = 100
 	}
 	for seed := 1; seed <= seeds; seed++ {
@@ -33,8 +36,10 @@ func TestRandomPasts(t *testing.T) {
 			p.rng.Shuffle(len(from), func(i, j int) { from[i], from[j] = from[j], from[i] })
 			sum := rehearsal(t, from)
 			keys, revision, err := p.restart()
-			if err != nil {
-				t.Skip("the original cluster isn't healthy: ", err)
+			if err != nil && tier.Soaking() {
+				return // some pasts break etcd itself, but those of the first seeds don't
+			} else if err != nil {
+				t.Fatal("the original cluster isn't healthy: ", err)
 			}
 			wantPass(t, sum)
 			if p.unsure {

@@ -59,6 +59,7 @@ func askWays(ctx context.Context, p cluster.Partner, ways map[history.NodeID]clu
 
 // A load generator on a host without members reaches the member of another one, with TLS and a login, over a link that can be cut.
 func TestPost(t *testing.T) {
+	t.Parallel()
 	use := hostsToUse()
 	if use == nil {
 		h := newHosts(t)

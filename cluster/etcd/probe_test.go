@@ -10,6 +10,7 @@ import (
 
 // A member is healthy until it has lost its quorum. It then still counts as alive.
 func TestProbes(t *testing.T) {
+	t.Parallel()
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, TLS: true}), bounded(t)
 	client := dial(t, c, "n1")
 	answers := func(probe, want string) bool {

@@ -7,10 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/version"
+
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // What each client program must answer, one after the other, without revisions. Only what a program supports is sent, and pairs that
@@ -38,6 +40,7 @@ p0 n1 [1ms 2ms] delete "a b" -> ok deleted=1 prev=("a b" 3)
 p0 n1 [1ms 2ms] delete "" end="\x00" -> ok`
 
 func TestClientPrograms(t *testing.T) {
+	t.Parallel()
 	story, err := history.ParseHistory(programsStory)
 	if err != nil {
 		t.Fatal(err)
@@ -56,16 +59,11 @@ func TestClientPrograms(t *testing.T) {
 func tellStory(t *testing.T, c *cluster.Cluster, p ClientProgram, ops []history.Op) {
 	name := p.Name
 	if name == "etcdctl" {
-		cache, err := releases.User()
-		if err != nil {
-			t.Skip(err)
+		tier.Slow(t, "it builds etcdctl")
+		if _, err := Etcdctl(t.Context(), []string{version.Version}, nil); err != nil {
+			t.Fatal(err)
 		}
-		built, _ := cache.List()
-		built = slices.DeleteFunc(built, func(v releases.Version) bool { return !cache.Has(v, releases.Etcdctl) })
-		if len(built) == 0 {
-			t.Skip("no release of etcdctl has been built: `whitewater etcd build` does it")
-		}
-		name += " " + string(built[0])
+		name += " " + version.Version
 	}
 	program, ok := FindClient(name)
 	if !ok {

@@ -21,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -79,6 +80,8 @@ func threeKeys(o *origin) *origin {
 }
 
 func TestFromBumpedRevision(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it builds etcdutl")
 	o := threeKeys(newOrigin(t, "", 1))
 	o.restore(1, "--bump-revision=1000000", "--mark-compacted")
 	o.do(putKey("/app/4", 0))
@@ -87,10 +90,11 @@ func TestFromBumpedRevision(t *testing.T) {
 
 // etcd logs requests before it decides to refuse them. A member that was stopped early must refuse them in the copy, too.
 func TestFromRefusedRequests(t *testing.T) {
+	t.Parallel()
 	for name, binary := range map[string]string{"built-in": "", "old": oldEtcd} {
 		t.Run(name, func(t *testing.T) {
-			if _, err := os.Stat(binary); binary != "" && err != nil {
-				t.Skipf("SKIPPED, NOT TESTED: another etcd than the embedded one: %v", err)
+			if binary != "" {
+				tier.NeedsProgram(t, binary)
 			}
 			o := threeKeys(newOrigin(t, binary, 3))
 			o.stop(o.members[2], syscall.SIGTERM)
@@ -113,6 +117,7 @@ func TestFromRefusedRequests(t *testing.T) {
 
 // root has no password if it uses a client certificate. The scenario's own certificates and users must work all the same.
 func TestFromRootWithoutPassword(t *testing.T) {
+	t.Parallel()
 	o := threeKeys(newOrigin(t, "", 1))
 	o.do(addRootWithoutPassword, enableAuth)
 	o.stopAll(syscall.SIGTERM)
@@ -120,6 +125,7 @@ func TestFromRootWithoutPassword(t *testing.T) {
 }
 
 func TestFromAlarms(t *testing.T) {
+	t.Parallel()
 	o := threeKeys(newOrigin(t, "", 1))
 	o.do(enableAuth, alarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_NOSPACE), alarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_CORRUPT))
 	o.stopAll(syscall.SIGTERM)
@@ -129,6 +135,7 @@ func TestFromAlarms(t *testing.T) {
 
 // Two voters, a learner whose directory comes first, and a learner that never started. That is more learners than etcd allows by default.
 func TestFromLearners(t *testing.T) {
+	t.Parallel()
 	o := threeKeys(newOrigin(t, "", 2, "--max-learners=2"))
 	started := o.add(true)
 	o.join(started)
@@ -144,6 +151,7 @@ func TestFromLearners(t *testing.T) {
 
 // etcd 3.5.1 to 3.5.19 leave promoted members marked as learners in the database. A rehearsal shows that, and doesn't repair it.
 func TestFromStaleLearner(t *testing.T) {
+	t.Parallel()
 	o := newOrigin(t, "", 2)
 	stale := fmt.Appendf(nil, "%x", o.idOf(o.members[0]))
 	o.stopAll(syscall.SIGTERM)
@@ -162,6 +170,7 @@ func TestFromStaleLearner(t *testing.T) {
 }
 
 func TestFromFourMembersAndOneThatNeverStarted(t *testing.T) {
+	t.Parallel()
 	o := threeKeys(newOrigin(t, "", 4))
 	o.add(false)
 	o.stopAll(syscall.SIGKILL)
@@ -173,6 +182,7 @@ func TestFromFourMembersAndOneThatNeverStarted(t *testing.T) {
 
 // A vendor's server restores a compressed snapshot with the etcdutl next to it, and that tool checks the checksum.
 func TestFromVendorBuild(t *testing.T) {
+	t.Parallel()
 	o := threeKeys(newOrigin(t, "", 1))
 	snapshot, err := os.ReadFile(o.snapshot())
 	if err != nil {

@@ -22,6 +22,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // original is a cluster that a user had: on real ports, with logins, a lease, and secrets.
@@ -76,10 +77,11 @@ func (o original) listen(t *testing.T) *atomic.Int64 {
 	var accepting sync.WaitGroup
 	t.Cleanup(accepting.Wait)
 	for _, addr := range o.ports {
-		l, err := net.Listen("tcp", addr)
-		if err != nil {
-			t.Skip("another program has taken a port: ", err)
-		}
+		var l net.Listener
+		until(t, "no other program uses "+addr, func() bool {
+			l, _ = net.Listen("tcp", addr)
+			return l != nil
+		})
 		t.Cleanup(func() { l.Close() })
 		accepting.Go(func() {
 			for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
@@ -115,6 +117,7 @@ func (o original) state(t *testing.T) (text string) {
 
 // Members start from copies. They never call the original's addresses, the original stays as it is, and no secret is kept.
 func TestFrom(t *testing.T) {
+	t.Parallel()
 	o := makeOriginal(t)
 	before, calls := o.state(t), o.listen(t)
 	for name, spec := range map[string]cluster.Spec{"folders": {From: o.folders, Direct: true}, "snapshot": {From: []string{o.snapshot}, Nodes: 1}} {
@@ -198,7 +201,7 @@ func wrongSources(t *testing.T, o original) {
 			t.Fatal(err)
 		}
 		if size > 0 && (os.Chmod(path, 0o600) != nil || os.Truncate(path, size) != nil) {
-			t.Skip("the file system has no sparse files of that size")
+			tier.Lacks(t, "a file system with large sparse files")
 		}
 		return []string{path}
 	}

@@ -10,6 +10,7 @@ import (
 
 // Watches of a member that is gone end when they are told to, also if they share a stream.
 func TestSharedWatchOfNobody(t *testing.T) {
+	t.Parallel()
 	c, ctx := launch(t, cluster.Spec{Nodes: 3}), bounded(t)
 	if err := c.Process.Kill(ctx, "n2"); err != nil {
 		t.Fatal(err)

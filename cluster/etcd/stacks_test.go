@@ -8,6 +8,7 @@ import (
 )
 
 func TestStacks(t *testing.T) {
+	t.Parallel()
 	c := launch(t, cluster.Spec{Nodes: 1})
 	stacks, err := c.Logs.Stacks(bounded(t), "n1")
 	if all := strings.Join(stacks, "\n"); err != nil || !strings.Contains(all, "etcdserver.(*EtcdServer)") {

@@ -12,6 +12,7 @@ import (
 
 // Kept data contains the member's log, but not the 128 MB that the member had reserved.
 func TestTrim(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	c := launch(t, cluster.Spec{Nodes: 1, Dir: dir, KeepData: true})
 	if result := dial(t, c, "n1").Do(bounded(t), history.Request{Kind: history.Put, Key: "x", Value: "1"}); result.Outcome != history.OK {

@@ -5,37 +5,26 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // For random programs, etcd and memkv give the same answers and errors, and refused requests have no effect. So what
 // other tests show with memkv also holds for etcd.
 func TestTwin(t *testing.T) {
-	seeds := uint64(3)
-	if os.Getenv("WHITEWATER_SOAK") != "" {
-		seeds = 100
-	}
-	for seed := range seeds {
-		known := false
-		for range 5 { // on a very busy machine etcd itself may give up
-			if known = playTwins(t, seed); known || t.Failed() {
-				break
-			}
-		}
-		if !known {
-			t.Fatalf("seed %d: a request was left unknown in each attempt", seed)
-		}
+	t.Parallel()
+	for seed := range uint64(tier.Rounds(3, 100)) {
+		playTwins(t, seed)
 	}
 }
 
-// playTwins sends the same requests to both stores until their answers differ or an outcome is unknown.
-func playTwins(t *testing.T, seed uint64) (known bool) {
+// playTwins sends the same requests to both stores, and compares the answers.
+func playTwins(t *testing.T, seed uint64) {
 	theirs := launch(t, cluster.Spec{Nodes: 1, Direct: true, UnsafeNoFsync: true})
 	ours, err := memkv.New(memkv.Options{Nodes: 1, Latency: 1})
 	if err != nil {
@@ -48,8 +37,7 @@ func playTwins(t *testing.T, seed uint64) (known bool) {
 		got, want := a.Do(bounded(t), r), b.Do(bounded(t), r)
 		if got.Outcome == history.Unknown {
 			if want.Outcome != history.Fail || r.Kind != history.Txn || got.Error != want.Error {
-				t.Logf("seed %d, request %d: %v: %s", seed, i, r, got.Error)
-				return false
+				t.Fatalf("seed %d, request %d: %v: %s", seed, i, r, got.Error)
 			}
 			got.Outcome = history.Fail // the error table is careful; that it had no effect shows in what follows
 		}
@@ -67,7 +55,6 @@ func playTwins(t *testing.T, seed uint64) (known bool) {
 	if failed < 50 || failed > 300 {
 		t.Errorf("seed %d: %d requests failed: too few, or too many, to mean something", seed, failed)
 	}
-	return true
 }
 
 // compareWatches compares the history of both stores since their compaction, with several kinds of watches, up to one
@@ -85,7 +72,7 @@ func compareWatches(t *testing.T, theirs, ours *cluster.Cluster, compacted int64
 		for _, c := range []*cluster.Cluster{theirs, ours} {
 			for _, r := range []history.Request{{Kind: history.Put, Key: last, Value: "last"}, {Kind: history.Delete, Key: last}} {
 				if result := dial(t, c, "n1").Do(bounded(t), r); result.Outcome != history.OK {
-					t.Skipf("%v: %s", r, result.Error)
+					t.Fatalf("%v: %s", r, result.Error)
 				}
 			}
 		}

@@ -2,7 +2,6 @@ package etcd
 
 import (
 	"errors"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -10,10 +9,12 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A member leaves and joins again, the store becomes full, and a cluster that has lost its majority is saved. What was written stays.
 func TestUpkeep(t *testing.T) {
+	t.Parallel()
 	c, ctx := launch(t, cluster.Spec{Nodes: 3}), bounded(t)
 	n1 := dial(t, c, "n1")
 	put := func(value string) history.Result {
@@ -89,9 +90,8 @@ func TestUpkeep(t *testing.T) {
 
 // A store goes on in a new cluster from a snapshot, with everything that was acknowledged.
 func TestRestore(t *testing.T) {
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("the tool that restores snapshots is built with Go")
-	}
+	t.Parallel()
+	tier.Slow(t, "it builds etcdutl")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true}), bounded(t)
 	client := dial(t, c, "n1")
 	var last history.Result
@@ -130,9 +130,8 @@ func TestRestore(t *testing.T) {
 
 // A simple token names an entry of the old log, which the restored cluster may never reach.
 func TestClientsLogInAgainAfterARestore(t *testing.T) {
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("the tool that restores snapshots is built with Go")
-	}
+	t.Parallel()
+	tier.Slow(t, "it builds etcdutl")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true, AuthToken: "simple"}), bounded(t)
 	client := dial(t, c, "n1")
 	put := history.Request{Kind: history.Put, Key: "k", Value: "1"}
@@ -152,9 +151,8 @@ func TestClientsLogInAgainAfterARestore(t *testing.T) {
 
 // A follower may not know of the last commits, so no new cluster is made from it, and the old one goes on.
 func TestNoNewClusterFromAFollower(t *testing.T) {
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("the tool that restores snapshots is built with Go")
-	}
+	t.Parallel()
+	tier.Slow(t, "it builds etcdutl")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true}), bounded(t)
 	put := func() bool {
 		return dial(t, c, "n1").Do(ctx, history.Request{Kind: history.Put, Key: "k", Value: "1"}).Outcome == history.OK
@@ -190,6 +188,7 @@ func TestNoNewClusterFromAFollower(t *testing.T) {
 
 // A member that loses its leader ends the watches that need one.
 func TestWatchNeedsLeader(t *testing.T) {
+	t.Parallel()
 	c, ctx := launch(t, cluster.Spec{Nodes: 3}), bounded(t)
 	if err := errors.Join(c.Process.Kill(ctx, "n2"), c.Process.Kill(ctx, "n3")); err != nil {
 		t.Fatal(err)
@@ -202,6 +201,7 @@ func TestWatchNeedsLeader(t *testing.T) {
 
 // A new member ends if the member that it asks hasn't applied its addition yet.
 func TestNewMemberWaitsUntilAllListIt(t *testing.T) {
+	t.Parallel()
 	c, ctx := launch(t, cluster.Spec{Nodes: 5, Heartbeat: 100 * time.Millisecond, Election: time.Second}), bounded(t)
 	if err := c.Upkeep.Remove(ctx, "n5"); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 // Requests are sent as the users that they name, and all others as the superuser. Everything that Whitewater itself asks works, too.
 func TestUsers(t *testing.T) {
+	t.Parallel()
 	for name, spec := range map[string]cluster.Spec{
 		"simple": {AuthToken: "simple"}, "jwt": {AuthToken: "jwt"},
 		"RS256": {AuthToken: "jwt", Vary: 1}, "HS256": {AuthToken: "jwt", Vary: 2}, "EdDSA": {AuthToken: "jwt", Vary: 3},

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // launch starts a member on a host, and returns its levers.
@@ -46,9 +47,7 @@ func member(t *testing.T, h *Host) (*cluster.Cluster, *members.Member) {
 
 // The clock of a member on a host changes as here, and its next process has the machine's.
 func TestClocks(t *testing.T) {
-	if err := clocks.Supported(); err != nil {
-		t.Skip(err)
-	}
+	tier.Needs(t, "clocks that can be set", clocks.Supported())
 	h, _ := dial(t, cluster.Host{})
 	all, m := member(t, h)
 	c, ctx := all.Clock, bounded(t)

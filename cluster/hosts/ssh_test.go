@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Every login shell passes a script on as it is.
@@ -26,9 +27,7 @@ func TestLoginShells(t *testing.T) {
 
 // ssh refuses a command if the user's configuration has one, too.
 func TestRemoteCommand(t *testing.T) {
-	if _, err := exec.LookPath("ssh"); err != nil {
-		t.Skip("ssh is not installed")
-	}
+	tier.NeedsProgram(t, "ssh")
 	config := filepath.Join(t.TempDir(), "config")
 	if err := os.WriteFile(config, []byte("RemoteCommand tmux attach\n"), 0o600); err != nil {
 		t.Fatal(err)

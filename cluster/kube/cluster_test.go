@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // The test binary is also the agent.
@@ -36,7 +37,7 @@ func TestMain(m *testing.M) {
 func real(t *testing.T) (*Client, cluster.Kube) {
 	at := cluster.Kube{Context: os.Getenv("WHITEWATER_TEST_KUBE"), Namespace: "default"}
 	if at.Context == "" {
-		t.Skip("SKIPPED, NOT TESTED: pods: WHITEWATER_TEST_KUBE doesn't name a context of the kubeconfig")
+		tier.Lacks(t, "a Kubernetes cluster, whose context WHITEWATER_TEST_KUBE names")
 	}
 	c, err := Open(at.Context, at.Namespace)
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"sync"
 	"testing"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // driven is what clients, and one watch from revision 1, saw of a store.
@@ -164,7 +164,7 @@ func (d driven) judge() (wrong []string) {
 // Without a bug, the store stays correct under all faults.
 func TestRight(t *testing.T) {
 	seeds := uint64(3)
-	if os.Getenv("WHITEWATER_SOAK") != "" {
+	if tier.Soaking() {
 		seeds = 300
 	}
 	for seed := range seeds {

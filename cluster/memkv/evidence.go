@@ -18,13 +18,15 @@ func (s *sim) evidence(context.Context) ([]history.Evidence, error) {
 	for _, n := range s.nodes {
 		common = min(common, n.revision)
 	}
+	var entries []history.Entry
+	for i, e := range s.log {
+		entries = append(entries, walEntry(uint64(i+1), e))
+	}
 	var all []history.Evidence
 	for _, n := range s.nodes {
 		hash := s.hash(n, common)
 		wal := &history.WAL{First: 1, Commit: uint64(n.applied), Term: n.term, States: slices.Clone(n.states)}
-		for i, e := range s.log[:n.applied] {
-			wal.Entries = append(wal.Entries, walEntry(uint64(i+1), e))
-		}
+		wal.Entries = append(wal.Entries, entries[:n.applied]...)
 		wal.States = append(wal.States, history.HardState{Term: n.term, Vote: vote(n), Commit: wal.Commit})
 		all = append(all, history.Evidence{
 			Node: n.id, Member: n.member, Restarts: n.restarts, Leads: slices.Clone(n.leads), Hash: &hash, WAL: wal,

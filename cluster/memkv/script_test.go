@@ -2,7 +2,6 @@ package memkv
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,9 +13,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
-
-var update = flag.Bool("update", false, "write the scripts' answers anew")
 
 // Each script is a sequence of requests and faults, one per line, with their results.
 func TestScripts(t *testing.T) {
@@ -32,7 +30,7 @@ func TestScripts(t *testing.T) {
 			}
 			var got []string
 			synctest.Test(t, func(t *testing.T) { got = play(t, strings.Split(string(want), "\n")) })
-			if *update {
+			if tier.Updating() {
 				if err := os.WriteFile(file, []byte(strings.Join(got, "\n")), 0o644); err != nil {
 					t.Fatal(err)
 				}

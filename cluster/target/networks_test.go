@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A store whose members connect to each other directly can be partitioned all the same, if each has a network of its own: one way, too.
@@ -20,9 +21,7 @@ func TestNetworks(t *testing.T) {
 	s.Peers.Each = "{peer.address}"
 	s.Ready = Probe{Command: []string{"/bin/sh", "-c", "cat /proc/net/dev"}, Contains: "lo:"}
 	space, err := netns.Open(t.Context(), procs.Command{Name: "trial", Log: filepath.Join(t.TempDir(), "log")})
-	if err != nil {
-		t.Skip(err)
-	}
+	tier.Needs(t, "network namespaces", err)
 	if err := space.Close(); err != nil {
 		t.Error(err)
 	}

@@ -45,12 +45,11 @@ var damages = map[string]func(path string) error{
 // A run of which a part is gone or was changed is never judged by what is left of it; what does not matter for a verdict
 // does not stand in its way; and every command that meets it ends with a code of its own and a sentence.
 func TestDamage(t *testing.T) {
-	root := t.TempDir()
-	code, _, stderr := call("run", "calm", "--target", "memkv", "--duration", "2s", "--warmup", "0s", "--rate", "100", "--seed", "5", "-q", "--store", root)
-	if code != reports.ExitPass {
-		t.Fatalf("exit code %d: %s", code, stderr)
+	dir := t.TempDir()
+	if code, out := shell(t, dir, "whitewater run calm --target memkv --duration 1s --warmup 0s --rate 100 --seed 5 -q", inVirtualTime(dir)); code != 0 {
+		t.Fatalf("exit code %d: %s", code, out)
 	}
-	run, err := store.Open(root, "latest")
+	run, err := store.Open(filepath.Join(dir, "runs"), "latest")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -61,20 +60,21 @@ var (
 	// needsMore matches commands that need what a test doesn't have: another machine, another release, a simulated run, the reader's files, or a reader.
 	needsMore = regexp.MustCompile(`--simulate|--endpoints|--hosts|--kube|--etcd|--binary|--target|--client |upgrades|baseline|base new|chaos\.yaml|` +
 		`--stop-at|stale\.txt|store/latest|` +
-		`^whitewater (bisect|hunt|specimens (run|table)|etcd|serve|cluster|selftest|matrix run|target validate)|--power-cuts|power-cuts|[|>] *[a-z]`)
+		`^whitewater (bisect|doctor|hunt|specimens (run|table)|etcd|serve|cluster|selftest|matrix run|target validate)|--power-cuts|power-cuts|[|>] *[a-z]`)
 	launches = regexp.MustCompile(`^whitewater (run|bench|claims|replay)\b`)
 )
 
-// Every command of the pages is run as it is printed, in a folder with one stored run. One that starts a cluster is interrupted once that
-// is up, unless WHITEWATER_SOAK is set. Of one that needs more than this machine, the command, flags, and scenario must exist.
+// Every command of the pages is run as it is printed, in a directory with one stored run. One that starts a cluster must get as far as
+// the launch. Of one that needs more than this machine, the command, flags, and scenario must exist.
 func TestCommandsOfThePages(t *testing.T) {
+	t.Parallel()
 	commands, _ := examples(t)
 	if len(commands) < 80 {
 		t.Fatalf("only %d commands were found", len(commands))
 	}
 	dir := t.TempDir()
-	for _, line := range []string{"whitewater run calm --nodes 1 --duration 1s --warmup 0s -q --allow unknown", "whitewater scenario init mine.yaml"} {
-		if code, out := shell(t, dir, line, false); code != 0 {
+	for _, line := range []string{"whitewater run calm --target memkv --duration 2s --warmup 0s --rate 100 -q", "whitewater scenario init mine.yaml"} {
+		if code, out := shell(t, dir, line, inVirtualTime(dir)); code != 0 {
 			t.Fatalf("%s: exit code %d\n%s", line, code, out)
 		}
 	}
@@ -85,18 +85,32 @@ func TestCommandsOfThePages(t *testing.T) {
 			}
 			t.Parallel()
 			here := t.TempDir()
-			if err := exec.Command("cp", "-RP", dir+"/.", here).Run(); err != nil {
-				t.Fatal(err)
+			if !strings.Contains(e.text, "scenario init") {
+				if err := exec.Command("cp", "-RP", dir+"/.", here).Run(); err != nil {
+					t.Fatal(err)
+				}
 			}
-			if strings.Contains(e.text, "scenario init") {
-				here = t.TempDir()
+			if launches.MatchString(e.text) {
+				reachesLaunch(t, here, e.text)
+				return
 			}
-			code, out := shell(t, here, e.text, launches.MatchString(e.text) && os.Getenv("WHITEWATER_SOAK") == "")
-			lacking := code == summary.ExitEnvironment && strings.Contains(e.text, "doctor")
-			if !lacking && !slices.Contains([]int{summary.ExitPass, summary.ExitViolation, summary.ExitClaim, summary.ExitUnknown, 130}, code) {
-				t.Errorf("%s: exit code %d\n%s", e.text, code, out)
+			want := summary.ExitPass
+			if strings.HasPrefix(e.text, "whitewater shrink") {
+				want = summary.ExitUnknown // the stored run has no violation
+			}
+			if code, out := shell(t, here, e.text); code != want {
+				t.Errorf("%s: exit code %d, want %d\n%s", e.text, code, want, out)
 			}
 		})
+	}
+}
+
+// reachesLaunch checks that a command makes its plan and would start a cluster.
+func reachesLaunch(t *testing.T, dir, line string) {
+	t.Helper()
+	code, out := shell(t, dir, line, noLaunch+"=1")
+	if code != summary.ExitEnvironment || !strings.Contains(strings.Join(strings.Fields(out), " "), errLaunched.Error()) {
+		t.Errorf("%s: exit code %d before its launch\n%s", line, code, out)
 	}
 }
 
@@ -150,57 +164,51 @@ func accepted(t *testing.T, line string) (complete bool) {
 	return true
 }
 
-// shell runs a command line, and returns its exit code and what it printed. With interrupt, Ctrl-C follows when a cluster is up.
-func shell(t *testing.T, dir, line string, interrupt bool) (code int, output string) {
+// shell runs a command line with further environment variables, and returns its exit code and what it printed.
+func shell(t *testing.T, dir, line string, env ...string) (code int, output string) {
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "exec "+line)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GITHUB_ACTIONS=")
-	out, err := cmd.StdoutPipe()
-	if err != nil {
+	cmd.Dir, cmd.Env = dir, slices.Concat(os.Environ(), []string{"GITHUB_ACTIONS="}, env)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
-	cmd.Stderr = cmd.Stdout
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	for lines := bufio.NewScanner(out); lines.Scan(); {
-		if output += lines.Text() + "\n"; interrupt && strings.Contains(lines.Text(), "up after") {
-			interrupt = cmd.Process.Signal(os.Interrupt) != nil
-		}
-	}
-	_ = cmd.Wait() // the exit code says it
-	return cmd.ProcessState.ExitCode(), output
+	return cmd.ProcessState.ExitCode(), string(out)
 }
 
-// foundBugs matches the last words of the bugs that the scenarios of FOUND.md are meant to show, which they only do now and then.
-var foundBugs = regexp.MustCompile(`walpb: crc mismatch|failed to recover v3 backend from snapshot|tocommit\(\d+\) is out of range`)
+// dirWith returns a new directory with one file.
+func dirWith(t *testing.T, name, text string) (dir string) {
+	dir = t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
 
-// The scenarios of the pages are valid, and the complete ones pass, apart from their claims about speed and the bugs that they are meant to show.
+// The scenarios of the pages are valid, and the complete ones pass on etcd in simulated time. Those of FOUND.md have a test of their own.
 func TestScenariosOfThePages(t *testing.T) {
+	t.Parallel()
 	_, files := examples(t)
-	files = slices.DeleteFunc(files, func(e printed) bool { return !regexp.MustCompile(`(?m)^(load|faults|scenarios):`).MatchString(e.text) })
+	files = slices.DeleteFunc(files, func(e printed) bool {
+		return e.page == "FOUND.md" || !regexp.MustCompile(`(?m)^(load|faults|scenarios):`).MatchString(e.text)
+	})
 	if len(files) < 4 {
 		t.Fatalf("only %d scenarios were found", len(files))
 	}
 	for _, e := range files {
 		t.Run(e.page, func(t *testing.T) {
 			t.Parallel()
-			dir, line := t.TempDir(), "whitewater run example.yaml -q --no-claims"
+			dir, line := dirWith(t, "example.yaml", e.text), "whitewater run example.yaml --simulate --seed 1 -q --no-claims"
 			switch {
 			case strings.Contains(e.text, "scenarios:"):
-				shell(t, dir, "whitewater scenario init mine.yaml", false)
+				shell(t, dir, "whitewater scenario init mine.yaml")
 				line = "whitewater matrix list example.yaml"
 			case !strings.Contains(e.text, "version:"):
-				e.text, line = "version: 1\n"+e.text, "whitewater scenario validate example.yaml"
+				dir, line = dirWith(t, "example.yaml", "version: 1\n"+e.text), "whitewater scenario validate example.yaml"
+			default:
+				reachesLaunch(t, dir, "whitewater run example.yaml")
+				simulates(t)
 			}
-			if err := os.WriteFile(filepath.Join(dir, "example.yaml"), []byte(e.text), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			code, out := shell(t, dir, line, false)
-			for tries := 1; code == summary.ExitUnknown && tries < 3; tries++ { // on a busy machine, a fault may come too late
-				code, out = shell(t, dir, line, false)
-			}
-			shown := e.page == "FOUND.md" && code == summary.ExitViolation && foundBugs.MatchString(strings.Join(strings.Fields(out), " "))
-			if code != 0 && !shown {
+			if code, out := shell(t, dir, line); code != 0 {
 				t.Errorf("%s: exit code %d\n%s\n%s", line, code, e.text, out)
 			}
 		})

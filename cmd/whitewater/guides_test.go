@@ -4,55 +4,51 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
 
 // guideStep says what must come of one command of a guide.
 type guideStep struct {
-	shorter string   // flags that are added to save time
-	exits   []int    // the exit codes that are right
-	shows   []string // patterns that both the guide's output and the real one must match
+	flags string   // that are added to save time, and to make the result independent of the machine
+	exit  int      // the exit code
+	shows []string // patterns that both the guide's output and the real one must match
 }
 
-var (
-	succeeds = []int{0}
-	anySpeed = []int{0, 3, 4} // a claim about speed may be met, missed, or inconclusive
-)
-
-// guideSteps has one step for each command of a guide, in order. No step depends on the speed of the machine.
+// guideSteps has one step for each command of a guide, in order. Speed depends on the machine, so the guides that make claims about
+// it are followed with memkv in virtual time. The others are followed in simulated time.
 var guideSteps = map[string][]guideStep{
 	"throughput.md": {
-		{"", []int{0, 5}, []string{`fsync +p50`, `✓  loopback`}},
-		{"--rate 200/s --duration 2s --warmup 0s --key-space-size 100", anySpeed, []string{`✓ linearizable`, `claims +. read\.sustained >= 2000/s`}},
-		{"", anySpeed, []string{`claims +. read\.sustained >= 2000/s.*\n +. read\.p99 < 25ms`}},
-		{"", anySpeed, []string{`claims +. read\.sustained >= 5000/s`}},
+		{"", 0, []string{`fsync +p50`, `✓  loopback`}},
+		{"--target memkv --seed 1 --duration 10s --warmup 0s --key-space-size 100", 0, []string{`✓ linearizable`, `claims +✓ read\.sustained >= 2000/s`}},
+		{"", 0, []string{`claims +✓ read\.sustained >= 2000/s.*\n +. read\.p99 < 25ms`}},
+		{"", 4, []string{`claims +\? read\.sustained >= 5000/s .*only 2000/s were offered`}},
 	},
 	"ci.md": {
-		{"", succeeds, []string{`failover\.yaml is valid`}},
-		{"--duration 6s --warmup 0s", anySpeed, []string{`1 fault, took effect`, `✓ linearizable +✓ durable`, `claims +. recovery\.max < 8s`}},
-		{"--duration 6s --warmup 0s", []int{3}, []string{`CLAIM MISSED`, `✗ leader_changes == 0`}},
-		{"", succeeds, []string{`<failure type="claim" message="measured \d+"`}},
-		{"", succeeds, []string{`^\S+ +failover +CLAIM MISSED`}},
-		{"", succeeds, []string{`CLAIM MISSED`, `next +whitewater replay \S+ --repeat 5`}},
+		{"", 0, []string{`failover\.yaml is valid`}},
+		{"--target memkv --seed 1", 0, []string{`1 fault, took effect`, `✓ linearizable +✓ durable`, `claims +✓ recovery\.max < 8s`}},
+		{"--target memkv --seed 1", 3, []string{`CLAIM MISSED`, `✗ leader_changes == 0`}},
+		{"", 0, []string{`<failure type="claim" message="measured \d+"`}},
+		{"", 0, []string{`^\S+ +failover +CLAIM MISSED`}},
+		{"", 0, []string{`CLAIM MISSED`, `next +whitewater replay \S+ --repeat 5`}},
 	},
 	"fault.md": {
-		{"--duration 9s --warmup 0s", []int{0, 4}, []string{`fault partition n\d \(leader\)`, `healed partition`, `1 fault, took effect`, `✓ linearizable +✓ durable`}},
-		{"--duration 9s --warmup 0s", []int{1}, []string{`VIOLATION  Stale read`, `proof +key (r\d+|probe)`, `get (r\d+|probe) serializable .*✗`, `✗ linearizable +✓ durable`}},
+		{"--simulate --seed 1", 0, []string{`fault partition n\d \(leader\)`, `healed partition`, `1 fault, took effect`, `✓ linearizable +✓ durable`}},
+		{"--simulate --seed 1", 1, []string{`VIOLATION  Stale read`, `proof +key (r\d+|probe)`, `get (r\d+|probe) serializable .*✗`, `✗ linearizable +✓ durable`}},
 	},
 	"hunt.md": {
-		{"", succeeds, nil},
-		{"", []int{1}, []string{`✗ 1 `, `pauses for about \d+ ms in main\.\(\*store\)\.put \(mystore/store\.go:214\)`, `> +214 +s\.mu\.Lock\(\)`}},
-		{"", succeeds, []string{`function: main\.\(\*store\)\.put, file: store\.go, line: 214`}},
-		{"", []int{1}, []string{`VIOLATION`, `proof `}},
-		{"", succeeds, []string{`GONE: `, `didn't show it with \d+ seeds`}},
+		{"", 0, nil},
+		{"", 1, []string{`✗ 1 `, `pauses for about \d+ ms in main\.\(\*store\)\.put \(mystore/store\.go:214\)`, `> +214 +s\.mu\.Lock\(\)`}},
+		{"", 0, []string{`function: main\.\(\*store\)\.put, file: store\.go, line: 214`}},
+		{"", 1, []string{`VIOLATION`, `proof `}},
+		{"", 0, []string{`GONE: `, `didn't show it with \d+ seeds`}},
 	},
 }
 
 // Each guide is followed as a reader would: its files are saved, its diffs are applied, and the commands of its console blocks are run.
 // Of the commands that it only mentions, the flags and the scenario must exist.
 func TestGuides(t *testing.T) {
+	t.Parallel()
 	pages, err := filepath.Glob("../../docs/guides/*.md")
 	if err != nil || len(pages) != len(guideSteps) {
 		t.Fatalf("there are steps for %d guides, and the guides are %v: %v", len(guideSteps), pages, err)
@@ -69,11 +65,12 @@ func TestGuides(t *testing.T) {
 				accepted(t, m[1])
 			}
 			r := guideReader{t: t, dir: t.TempDir(), steps: guideSteps[name]}
-			if name == "hunt.md" {
-				if os.Getenv("WHITEWATER_SIMULATIONS") == "" {
-					t.Skip("set WHITEWATER_SIMULATIONS=1 to build and run simulations")
-				}
+			switch name {
+			case "hunt.md":
+				simulates(t)
 				r.clone()
+			case "fault.md":
+				simulates(t)
 			}
 			r.follow(string(text))
 		})
@@ -120,7 +117,7 @@ func (r *guideReader) follow(guide string) {
 	}
 }
 
-// run runs a command. On a busy machine, a fault may come too late to have its effect, so a run that has found nothing gets three tries.
+// run runs a command, and compares its result and the output that the guide shows with the next step.
 func (r *guideReader) run(command, shown string) {
 	if len(r.steps) == 0 {
 		r.t.Fatalf("%s: guideSteps has no step for this command", command)
@@ -130,15 +127,13 @@ func (r *guideReader) run(command, shown string) {
 	if missing := step.missing(shown); missing != "" {
 		r.t.Errorf("%s: the guide doesn't show %s", command, missing)
 	}
-	for tries := 1; ; tries++ {
-		code, out := shell(r.t, r.dir, command+" "+step.shorter, false)
-		missing := step.missing(out)
-		if missing == "" && slices.Contains(step.exits, code) {
-			return
-		}
-		if tries == 3 || !strings.HasPrefix(command, "whitewater run ") || !slices.Contains(anySpeed, code) {
-			r.t.Fatalf("%s: exit code %d, want one of %v; missing pattern: %q\n%s", command, code, step.exits, missing, out)
-		}
+	var env []string
+	if strings.Contains(step.flags, "memkv") {
+		env = append(env, inVirtualTime(r.dir))
+	}
+	code, out := shell(r.t, r.dir, command+" "+step.flags, env...)
+	if missing := step.missing(out); missing != "" || code != step.exit {
+		r.t.Fatalf("%s: exit code %d, want %d; missing pattern: %q\n%s", command, code, step.exit, missing, out)
 	}
 }
 

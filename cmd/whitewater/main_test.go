@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/netns"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // TestMain lets the test's own program be a member of a cluster, and the whitewater that the stories call.
@@ -31,15 +32,17 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	testscript.Main(m, map[string]func(){"whitewater": main, "etcdctl": etcdctl})
+	tier.MostlyWaiting()
+	testscript.Main(m, map[string]func(){"whitewater": testedMain, "etcdctl": etcdctl})
 }
 
 // The stories of testdata/script: what a person types, and what comes of it, exit codes included. Those whose name
 // begins with "etcd" launch real members.
 func TestStories(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
-		UpdateScripts:       os.Getenv("WHITEWATER_UPDATE") != "",
+		UpdateScripts:       tier.Updating(),
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		Condition:           condition,
@@ -54,13 +57,14 @@ func TestStories(t *testing.T) {
 				return err
 			}
 			env.Setenv("EXAMPLES", examples)
+			env.Setenv("PATIENT", filepath.Join(examples, "../../cmd/whitewater/testdata/patient.yaml"))
 			env.Setenv("REAL_ETCDCTL", builtEtcdctl())
 			env.Setenv("NO_COLOR", "1")
 			env.Setenv("GITHUB_ACTIONS", "")
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "awaits": awaits, "guards": guards, "nowhere": nowhere,
-			"endpoint": endpoint, "puts": puts, "keeps": keeps, "fills": fills, "gocaches": goCaches},
+			"endpoint": endpoint, "puts": puts, "keeps": keeps, "fills": fills, "gocaches": goCaches, "clock": setClock},
 	})
 }
 

@@ -4,13 +4,14 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // The archives of a release carry the licence of every module in the program, of Go, and of the scripts in reports.
 func TestNotices(t *testing.T) {
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("needs bash")
-	}
+	tier.Slow(t, "it reads the licenses of all modules")
+	tier.NeedsProgram(t, "bash")
 	script := exec.CommandContext(t.Context(), "bash", "../../tools/notices.sh")
 	var problems strings.Builder
 	script.Stderr = &problems

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/specimens"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // The table of bugs is made from checker/known, and that of searches from docs/specimens.jsonl. WHITEWATER_UPDATE=1 writes them again.
@@ -35,7 +36,7 @@ func compareBugTable(t *testing.T, page, mark string, write func(io.Writer) erro
 	if !ok || !ok2 {
 		t.Fatalf("%s has no marks for the table", page)
 	}
-	if os.Getenv("WHITEWATER_UPDATE") != "" {
+	if tier.Updating() {
 		if err := os.WriteFile(page, []byte(before+begin+table.String()+end+after), 0o644); err != nil {
 			t.Fatal(err)
 		}

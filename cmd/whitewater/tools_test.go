@@ -6,14 +6,14 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // The comparison with etcd's benchmark runs through, here with a stand-in for that program, and fails loudly if one of the
 // two does.
 func TestCompareBenchmark(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the program and launches a member")
-	}
+	tier.Slow(t, "it builds the program")
 	run := func(benchmark string) (string, error) {
 		program := filepath.Join(t.TempDir(), "benchmark")
 		if err := os.WriteFile(program, []byte("#!/bin/sh\n"+benchmark+"\n"), 0o755); err != nil {

@@ -6,13 +6,13 @@ import (
 	"context"
 	"net"
 	"net/netip"
-	"os/exec"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/local"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -29,9 +29,7 @@ func TestOtherAddress(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, err := exec.LookPath(program); err != nil {
-				t.Skipf("SKIPPED, NOT TESTED: %v", err)
-			}
+			tier.NeedsProgram(t, program)
 			c, err := store.Driver("").Launch(t.Context(), cluster.Spec{Nodes: store.Nodes, Dir: t.TempDir(), Site: secondLoopback})
 			if err != nil {
 				t.Fatal(err)

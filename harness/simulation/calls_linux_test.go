@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/internal/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Seeded sequences of system calls have the same results on the kernel and in a simulation, with and without a disk of the member's own.
@@ -44,9 +45,7 @@ func TestSystemCalls(t *testing.T) {
 // buildForTest builds a program for simulations, and returns its path.
 func buildForTest(t *testing.T, r recipe) string {
 	t.Helper()
-	if os.Getenv("WHITEWATER_SIMULATIONS") == "" {
-		t.Skip("set WHITEWATER_SIMULATIONS=1 to build and run simulations")
-	}
+	tier.Slow(t, "it builds a simulation")
 	settings, err := chooseGo(t.Context(), wish{}, func(text string) { t.Log(text) })
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/overlay"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // fakeGo answers go env as the release INSTALLED does, with the setting MODE. Without a NETWORK, it can't switch to another one.
@@ -25,7 +26,7 @@ echo "{\"GOVERSION\": \"$version\", \"GOTOOLCHAIN\": \"$MODE\"}"
 
 func TestChooseGo(t *testing.T) {
 	if runtime.GOOS == "windows" {
-		t.Skip("it needs a shell")
+		tier.Lacks(t, "a shell")
 	}
 	folder := t.TempDir()
 	t.Setenv("PATH", folder)

@@ -14,6 +14,7 @@ import (
 	"testing/fstest"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // serveModules makes a module proxy in a directory, with two releases of a server and of its Raft library, and has the go command use it.
@@ -57,13 +58,9 @@ func directoryWith(t *testing.T, files fstest.MapFS) string {
 
 // A server that is a dependency can be had in any version, with the libraries of that version, and go.mod stays as it is.
 func TestVersions(t *testing.T) {
-	if err := checkPlatform(runtime.GOOS, runtime.GOARCH); err != nil {
-		t.Skip(err)
-	}
+	tier.Needs(t, "simulations", checkPlatform(runtime.GOOS, runtime.GOARCH))
 	settings, err := chooseGo(t.Context(), wish{}, func(string) {})
-	if err != nil {
-		t.Skip(err)
-	}
+	tier.Needs(t, "simulations", err)
 	tool, err := openToolchain(settings)
 	if err != nil {
 		t.Fatal(err)

@@ -13,15 +13,14 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
 func TestCheck(t *testing.T) {
-	if err := checkPlatform(runtime.GOOS, runtime.GOARCH); err != nil {
-		t.Skip(err)
-	}
+	tier.Needs(t, "simulations", checkPlatform(runtime.GOOS, runtime.GOARCH))
 	goStore := target.Store{Name: "mine", Command: []string{"{here}/server"}, Simulate: target.Packages{Server: ".", Client: "./client"}}
 	withSetup, withOwnSetup := goStore, goStore
 	withSetup.Setup, withOwnSetup.Setup = []string{"curl"}, []string{"{here}/server", "init"}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Each file in testdata is a story: what another tool wrote, what it means in our words, and what is said about it.
@@ -165,7 +166,7 @@ func recorded(t *testing.T) string {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine").Output()
 	dir := filepath.Join(strings.TrimSpace(string(out)), "test_data")
 	if _, statErr := os.Stat(dir); err != nil || statErr != nil {
-		t.Skip("NOT TESTED on real recordings: Porcupine's test data is not in the module cache")
+		tier.Lacks(t, "Porcupine's recordings in the module cache")
 	}
 	return dir
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/durable"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
@@ -170,9 +171,7 @@ func (tr *trial) startBy(start func(*trial, procs.Command) (*procs.Process, erro
 		tr.t.Fatal(err)
 	}
 	proc, err := start(tr, procs.Command{Name: "script", Path: self, Args: append([]string{"script"}, lines...), Dir: tr.folder, Log: filepath.Join(tr.folder, "log")})
-	if err != nil {
-		tr.t.Skip(err)
-	}
+	tier.Needs(tr.t, "FUSE", err)
 	tr.proc = proc
 	tr.t.Cleanup(tr.kill)
 }

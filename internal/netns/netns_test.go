@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 const address = "127.0.0.1:4000"
@@ -38,9 +39,7 @@ func TestMain(m *testing.M) {
 func open(t *testing.T) *Space {
 	t.Helper()
 	s, err := Open(t.Context(), procs.Command{Name: "network", Log: filepath.Join(t.TempDir(), "log")})
-	if err != nil {
-		t.Skip(err)
-	}
+	tier.Needs(t, "network namespaces", err)
 	t.Cleanup(func() { s.Close() })
 	return s
 }

@@ -8,7 +8,7 @@
 //  1. Add it to Toolchains, and run this package's tests with GOTOOLCHAIN set to it. They name an edit whose function has gone.
 //  2. Each edit puts one statement at the start of a function, or sets a constant. Read those functions again, and look for new threads, new
 //     sources of randomness, and new system calls in the packages os and net.
-//  3. Run make simulations. The compiler names what the files in _std lack, and the tests compare histories and system calls.
+//  3. Run make slow. The compiler names what the files in _std lack, and the tests compare histories and system calls.
 //  4. If two runs of a seed differ, compare their members' logs: the first line that differs is near the cause. Usually, something of the
 //     real machine has changed what a process allocates, and with that the order of a map.
 package overlay

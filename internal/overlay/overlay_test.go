@@ -2,6 +2,7 @@ package overlay
 
 import (
 	"bytes"
+	"fmt"
 	"go/parser"
 	"go/token"
 	"os"
@@ -11,13 +12,15 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // All edits apply to the installed Go, give valid code, and move no line.
 func TestApplyToInstalledGo(t *testing.T) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil || !Supports(runtime.Version()) {
-		t.Skipf("it needs one of %s: %v", Toolchains, err)
+		tier.Lacks(t, fmt.Sprint("one of ", Toolchains))
 	}
 	src := filepath.Join(strings.TrimSpace(string(root)), "src")
 	files, err := Apply(os.DirFS(src))

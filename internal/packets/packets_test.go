@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -26,9 +27,7 @@ func TestMain(m *testing.M) {
 // Connections arrive whole, whatever happens to their packets, and nothing passes when all of them are lost.
 func TestNetwork(t *testing.T) {
 	n, err := Open(t.Context(), []history.NodeID{"n1", "n2"}, procs.Command{Log: filepath.Join(t.TempDir(), "log")})
-	if err != nil {
-		t.Skip(err)
-	}
+	tier.Needs(t, "network namespaces", err)
 	defer n.Close()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

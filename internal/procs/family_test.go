@@ -13,7 +13,7 @@ import (
 // parent starts a process that starts another one and ends. It returns the other one.
 func parent(t *testing.T, role, folder string, env ...string) string {
 	t.Helper()
-	p, err := Start(Command{Name: role, Path: os.Args[0], Dir: folder, Env: append(env, "PROCS_TEST="+role), Log: filepath.Join(t.TempDir(), "log")})
+	p, err := Start(Command{Name: role, Path: os.Args[0], Dir: folder, Env: append(env, "PROCS_TEST="+role, "GOCOVERDIR="+t.TempDir()), Log: filepath.Join(t.TempDir(), "log")})
 	if err != nil {
 		t.Fatal(err)
 	}

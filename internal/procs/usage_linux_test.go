@@ -4,6 +4,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 func TestProcessors(t *testing.T) {
@@ -17,7 +19,7 @@ func TestProcessors(t *testing.T) {
 func TestSpent(t *testing.T) {
 	before, ok := ReadUsage()
 	if !ok {
-		t.Skip("this system doesn't count processor time")
+		tier.Lacks(t, "a system that counts processor time")
 	}
 	p := shell(t, "while :; do :; done", 0)
 	until(t, "it has worked", func() bool {

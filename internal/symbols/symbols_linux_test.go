@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 //go:noinline
@@ -24,7 +26,7 @@ func nameOf(f any) string { return runtime.FuncForPC(reflect.ValueOf(f).Pointer(
 
 func TestCalls(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
-		t.Skip("only calls of amd64 are recognized")
+		tier.Lacks(t, "amd64, whose calls are the only ones that are recognized")
 	}
 	self, err := os.Executable()
 	if err != nil {

@@ -5,8 +5,11 @@
 package tier
 
 import (
+	"flag"
 	"os"
 	"os/exec"
+	"runtime"
+	"strconv"
 	"testing"
 )
 
@@ -24,12 +27,18 @@ func Slow(t testing.TB, reason string) {
 	}
 }
 
-// Needs skips the calling test if err isn't nil, because this machine lacks a program, a device, or a right. It is not for
-// anything that can differ between two runs on one machine, such as its load.
+// Lacks skips the calling test, because this machine lacks a program, a device, or a right. It is not for anything that can
+// differ between two runs on one machine, such as its load.
+func Lacks(t testing.TB, what string) {
+	t.Helper()
+	t.Skip("NOT TESTED: it needs " + what)
+}
+
+// Needs calls Lacks if the attempt to get something has ended with an error.
 func Needs(t testing.TB, what string, err error) {
 	t.Helper()
 	if err != nil {
-		t.Skipf("NOT TESTED: it needs %s: %v", what, err)
+		Lacks(t, what+": "+err.Error())
 	}
 }
 
@@ -43,3 +52,23 @@ func NeedsProgram(t testing.TB, name string) string {
 
 // Updating reports whether tests should rewrite their golden files and the generated parts of the docs, as "make golden" asks them to.
 func Updating() bool { return os.Getenv("WHITEWATER_UPDATE") != "" }
+
+// Soaking reports whether tests with random inputs should try many more seeds, as "make soak-tests" asks them to.
+func Soaking() bool { return os.Getenv("WHITEWATER_SOAK") != "" }
+
+// Rounds returns how many random inputs a test should try: n in the slow tier, a quarter of that in the fast one, and soak when soaking.
+func Rounds(n, soak int) int {
+	switch {
+	case Soaking():
+		return soak
+	case SlowRuns():
+		return n
+	}
+	return (n + 3) / 4
+}
+
+// MostlyWaiting lets twice as many parallel tests run at once as go test would, unless its flag -parallel is given. TestMain calls it
+// in packages whose tests spend most of their time waiting for servers.
+func MostlyWaiting() {
+	_ = flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0))) // the flag exists, and the command line is read later
+}

@@ -3,13 +3,13 @@ package claims_test
 import (
 	"math"
 	"math/rand/v2"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -172,7 +172,7 @@ func TestReproducible(t *testing.T) {
 // they do so for longer than a part of the phase lasts (φ = 0.9, for 10 s), intervals are known to be too narrow.
 func TestCoverage(t *testing.T) {
 	runs, lengths, phis := 100, []int{5, 10, 15, 20, 30}, []float64{.5}
-	if os.Getenv("WHITEWATER_SOAK") != "" {
+	if tier.Soaking() {
 		runs, lengths, phis = 400, []int{5, 7, 10, 12, 15, 19, 20, 30, 45, 60, 120, 300}, []float64{0, .5, .9}
 	}
 	const ofOperations, ofSeconds = .5, .3 // standard deviations of the logarithm

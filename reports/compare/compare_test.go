@@ -3,7 +3,6 @@ package compare_test
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io/fs"
 	"math"
@@ -14,13 +13,12 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
-
-var update = flag.Bool("update", false, "write the golden files anew")
 
 // set makes a set of runs, slower by a factor, as they are read back from their folders. Like real ones, they differ
 // among themselves: each run is a few per cent faster or slower as a whole, beside what its operations do.
@@ -231,7 +229,7 @@ func TestLoad(t *testing.T) {
 func golden(t *testing.T, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
-	if *update {
+	if tier.Updating() {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -241,6 +239,6 @@ func golden(t *testing.T, name, got string) {
 		t.Fatal(err)
 	}
 	if got != string(want) {
-		t.Errorf("%s differs (go test -update writes it anew):\n%s", path, got)
+		t.Errorf("%s differs (make golden rewrites it):\n%s", path, got)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/metrics"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -19,10 +20,7 @@ var counters = regexp.MustCompile(`(?m)^# (HELP|TYPE) (whitewater_(?:ops|leader_
 // Prometheus's own checker finds nothing to say. It knows the older text format alone, in which a counter's family has
 // the name of its samples.
 func TestPromtool(t *testing.T) {
-	promtool, err := exec.LookPath("promtool")
-	if err != nil {
-		t.Skip("SKIPPED, NOT CHECKED: promtool is not on this machine (Debian's package is called prometheus)")
-	}
+	promtool := tier.NeedsProgram(t, "promtool")
 	h := example.Run(example.Options{Seed: 1, Length: 30 * time.Second, Faults: true})
 	live := metrics.NewLive()
 	live.Add(h.Records())

@@ -3,16 +3,16 @@ package certificate_test
 import (
 	"context"
 	"math/rand/v2"
-	"os"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 func rounds(n int) int {
-	if os.Getenv("WHITEWATER_SOAK") != "" {
+	if tier.Soaking() {
 		return n * 30
 	}
 	return n

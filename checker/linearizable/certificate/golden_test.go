@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // order is an outcome as lines.
@@ -34,7 +35,7 @@ func order(out ordered) []string {
 	return lines
 }
 
-// WHITEWATER_GOLDEN=write rewrites the expectations: read the difference.
+// WHITEWATER_UPDATE=1 rewrites the expectations: read the difference.
 func TestOrders(t *testing.T) {
 	const file = "testdata/orders.txt"
 	data, err := os.ReadFile(file)
@@ -63,11 +64,11 @@ func TestOrders(t *testing.T) {
 		}
 		said := strings.TrimRight(strings.Join(lines, "\n"), "\n") + "\n" + strings.Join(order(out), "\n")
 		all += "== " + title + "\n" + said + "\n\n"
-		if want := strings.TrimRight(body, "\n"); said != want && os.Getenv("WHITEWATER_GOLDEN") == "" {
+		if want := strings.TrimRight(body, "\n"); said != want && !tier.Updating() {
 			t.Errorf("%s\ngot:\n%s\nwant:\n%s", title, said, want)
 		}
 	}
-	if os.Getenv("WHITEWATER_GOLDEN") == "write" {
+	if tier.Updating() {
 		if err := os.WriteFile(file, []byte(strings.TrimRight(all, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -49,12 +50,12 @@ func TestWalk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := ""
+	var want, got strings.Builder
 	err = db.Update(func(tx *bbolt.Tx) error {
 		b, err := tx.CreateBucket([]byte("b"))
 		for i := range 3000 {
 			value := bytes.Repeat([]byte{byte(i)}, i%1500)
-			want += fmt.Sprintf("%05d %x\n", i, value)
+			fmt.Fprintf(&want, "%05d %x\n", i, value)
 			if err == nil {
 				err = b.Put(fmt.Appendf(nil, "%05d", i), value)
 			}
@@ -77,16 +78,15 @@ func TestWalk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := ""
 	err = b.walk(root, func(bucket pair) error {
 		page, err := b.bucket(bucket.value)
 		if err != nil {
 			return err
 		}
-		return b.walk(page, func(p pair) error { got += fmt.Sprintf("%s %x\n", p.key, p.value); return nil })
+		return b.walk(page, func(p pair) error { fmt.Fprintf(&got, "%s %x\n", p.key, p.value); return nil })
 	})
-	if err != nil || got != want {
-		t.Errorf("%v: %d bytes of text, want %d", err, len(got), len(want))
+	if err != nil || got.String() != want.String() {
+		t.Errorf("%v: %d bytes of text, want %d", err, got.Len(), want.Len())
 	}
 }
 

@@ -2,6 +2,7 @@
 package hoststest
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 const sshd = "/usr/sbin/sshd"
@@ -19,9 +21,7 @@ const sshd = "/usr/sbin/sshd"
 func Serve(t *testing.T) cluster.Host {
 	t.Helper()
 	for _, program := range []string{sshd, "ssh", "ssh-keygen"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("SKIPPED, NOT TESTED: members on other hosts: %v", err)
-		}
+		tier.NeedsProgram(t, program)
 	}
 	dir := t.TempDir()
 	key := filepath.Join(dir, "key") // of both the server and the user
@@ -47,7 +47,7 @@ func Serve(t *testing.T) cluster.Host {
 		command = append([]string{"unshare", "--mount", "sh", "-c", script, "sh"}, command...)
 	}
 	if out, err := exec.Command(command[0], append(command[1:], "-t")...).CombinedOutput(); err != nil {
-		t.Skipf("SKIPPED, NOT TESTED: members on other hosts: sshd can't run: %v: %s", err, out)
+		tier.Lacks(t, fmt.Sprintf("the right to run sshd (%v: %s)", err, out))
 	}
 	return cluster.Host{Address: "127.0.0.1", Port: listen(t, append(command, "-i")), Key: key, Config: config, Folder: t.TempDir()}
 }

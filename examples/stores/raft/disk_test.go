@@ -10,6 +10,7 @@ import (
 
 // A member that can't read its log must not take that for the log's end.
 func TestAReadErrorLosesNothing(t *testing.T) {
+	t.Parallel()
 	whitewater.Test(t, whitewater.Config{Simulate: 1, Change: func(s *scenarios.Scenario) {
 		brief(t)(s)
 		s.Target.Nodes, s.Faults = 1, scenarios.Faults{Overtime: 10 * time.Second}

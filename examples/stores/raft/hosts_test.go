@@ -13,12 +13,15 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // The store runs on hosts that SSH reaches, from the same target file. Its program is copied there, each fault proves its effect, and
 // nothing stays behind.
 func TestOnHosts(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it copies the store to hosts, and breaks it there")
 	host := hoststest.Serve(t)
 	store, err := scenarios.LoadTarget("target.yaml", harness.Names())
 	if err != nil {
@@ -36,13 +39,12 @@ func TestOnHosts(t *testing.T) {
 		return launch(ctx, spec)
 	}
 	summary := whitewater.Test(t, whitewater.Config{Driver: driver, Change: func(s *scenarios.Scenario) {
-		gentle(s)
-		s.Target.Client = store.Built.Client
-		s.Faults = scenarios.Faults{At: []scenarios.Step{
+		gentle(s, 8*time.Second, []scenarios.Step{
 			{T: time.Second, For: time.Second, Do: "kill", Target: "n1"},
 			{T: 4 * time.Second, For: time.Second, Do: "pause", Target: "n2"},
 			{T: 7 * time.Second, For: time.Second, Do: "partition", Target: "leader"},
-		}}
+		}...)
+		s.Target.Client = store.Built.Client
 	}})
 	var proven []string
 	for _, f := range summary.Faults {

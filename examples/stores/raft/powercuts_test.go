@@ -6,18 +6,19 @@ import (
 
 	"github.com/whitewater-kv/whitewater"
 	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // Without any fault, the disks that power cuts would have left show which members don't make their writes durable.
 func TestPowerCuts(t *testing.T) {
-	if err := members.TryDisk(t.Context()); err != nil {
-		t.Skip(err)
-	}
+	t.Parallel()
+	tier.Slow(t, "it starts the members after many power cuts")
+	tier.Needs(t, "FUSE", members.TryDisk(t.Context()))
 	for _, bug := range []string{"forget", "no-folder-sync"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": bug}, Change: func(s *scenarios.Scenario) {
-				gentle(s)
+				gentle(s, time.Second)
 				cutPower(s, bug)
 			}})
 		})
@@ -26,6 +27,7 @@ func TestPowerCuts(t *testing.T) {
 
 // In simulated time, starting the members again and again costs little, so the store without a bug is tested, too.
 func TestSimulatedPowerCuts(t *testing.T) {
+	t.Parallel()
 	for _, bug := range []string{"", "forget", "no-folder-sync"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			whitewater.Test(t, whitewater.Config{Simulate: 1, Env: map[string]string{"BUG": bug}, Change: func(s *scenarios.Scenario) {

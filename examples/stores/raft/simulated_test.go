@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -9,11 +8,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater"
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // In simulated time, the store keeps its promises, too.
 func TestSimulated(t *testing.T) {
+	t.Parallel()
 	whitewater.Test(t, whitewater.Config{Simulate: 2, Change: func(s *scenarios.Scenario) {
 		brief(t)(s)
 		s.Faults = scenarios.Faults{At: []scenarios.Step{
@@ -27,6 +28,7 @@ func TestSimulated(t *testing.T) {
 // Two writes get the same name if one overtakes the other within a few nanoseconds. Real time hardly ever shows that, but some seeds make
 // that place slow.
 func TestSimulatedRace(t *testing.T) {
+	t.Parallel()
 	whitewater.Test(t, whitewater.Config{Simulate: 40, Env: map[string]string{"BUG": "same-name"}, Change: func(s *scenarios.Scenario) {
 		brief(t)(s)
 		s.Expect, s.Faults, s.Load.Duration = scenarios.Violation, scenarios.Faults{}, 3*time.Second
@@ -35,6 +37,7 @@ func TestSimulatedRace(t *testing.T) {
 
 // If all operations go to the leader, the hashes and the final reads of each member's own state still show a follower with wrong data.
 func TestSimulatedDivergedFollower(t *testing.T) {
+	t.Parallel()
 	bug := map[string]string{"BUG": "diverge"}
 	summary := whitewater.Test(t, whitewater.Config{Target: "testdata/leader.yaml", Simulate: 1, Env: bug, Change: func(s *scenarios.Scenario) {
 		brief(t)(s)
@@ -47,10 +50,8 @@ func TestSimulatedDivergedFollower(t *testing.T) {
 	}
 }
 
-// brief is a short load. The first simulation compiles Go's standard library again, so these tests only run on request.
+// brief is a short load. The first simulation compiles Go's standard library again, so it puts a test into the slow tier.
 func brief(t *testing.T) func(*scenarios.Scenario) {
-	if os.Getenv("WHITEWATER_SIMULATIONS") == "" {
-		t.Skip("set WHITEWATER_SIMULATIONS=1 to build and run simulations")
-	}
+	tier.Slow(t, "it builds a simulation")
 	return func(s *scenarios.Scenario) { s.Seed, s.Load.Clients.N, s.Load.Duration = 1, 3, 10*time.Second }
 }

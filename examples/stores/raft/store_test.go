@@ -11,39 +11,46 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 func TestMain(m *testing.M) {
 	if !members.MaybeEnter() && !hosts.MaybeServe() {
+		tier.MostlyWaiting()
 		os.Exit(m.Run())
 	}
 }
 
 // The store keeps its promises while members are killed, paused, and cut off.
 func TestStore(t *testing.T) {
-	whitewater.Test(t, whitewater.Config{Build: ".", Change: gentle})
+	t.Parallel()
+	whitewater.Test(t, whitewater.Config{Build: ".", Change: func(s *scenarios.Scenario) {
+		gentle(s, 5*time.Second,
+			scenarios.Step{T: 500 * time.Millisecond, For: 500 * time.Millisecond, Do: "kill", Target: "leader"},
+			scenarios.Step{T: 2 * time.Second, For: 500 * time.Millisecond, Do: "pause", Target: "follower"},
+			scenarios.Step{T: 3 * time.Second, For: time.Second, Do: "partition", Target: "leader"})
+	}})
 }
 
 // A member that answers reads without asking the leader is found out when it's cut off from the others.
 func TestStaleRead(t *testing.T) {
+	t.Parallel()
 	whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": "stale-read"}, Change: func(s *scenarios.Scenario) {
-		gentle(s)
+		gentle(s, 4*time.Second, scenarios.Step{T: 500 * time.Millisecond, For: 3 * time.Second, Do: "partition", Target: "leader"})
 		s.Expect = scenarios.Violation
-		s.Faults = scenarios.Faults{At: []scenarios.Step{{T: time.Second, For: 3 * time.Second, Do: "partition", Target: "leader"}}}
 	}})
 }
 
 // A power loss takes nothing from members that sync, and acknowledged writes from those that forget to sync their folder.
 func TestPowerLoss(t *testing.T) {
-	if err := members.TryDisk(t.Context()); err != nil {
-		t.Skip(err)
-	}
+	t.Parallel()
+	tier.Slow(t, "its members have simulated disks in real time")
+	tier.Needs(t, "FUSE", members.TryDisk(t.Context()))
 	for _, bug := range []string{"", "no-folder-sync"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": bug}, Change: func(s *scenarios.Scenario) {
-				gentle(s)
-				s.Faults = scenarios.Faults{At: []scenarios.Step{{T: 3 * time.Second, For: time.Second, Do: "power-loss", Target: "all"}}}
+				gentle(s, 2*time.Second, scenarios.Step{T: time.Second, For: 200 * time.Millisecond, Do: "power-loss", Target: "all"})
 				if bug != "" {
 					s.Expect = scenarios.Violation
 				}
@@ -54,14 +61,14 @@ func TestPowerLoss(t *testing.T) {
 
 // The requests of operators take effect, and a member that joins catches up with a snapshot. The client's statuses and watches are judged.
 func TestOperators(t *testing.T) {
+	t.Parallel()
 	summary := whitewater.Test(t, whitewater.Config{Env: map[string]string{"SNAPSHOT_ENTRIES": "50"}, Change: func(s *scenarios.Scenario) {
-		gentle(s)
-		s.Load.Workloads, s.Load.Mix, s.Load.Rate, s.Load.Warmup = []string{"watch"}, map[string]int{"put": 4, "delete": 1}, 40, 0
-		s.Faults = scenarios.Faults{At: []scenarios.Step{
+		gentle(s, 5*time.Second, []scenarios.Step{
 			{T: time.Second, For: 500 * time.Millisecond, Do: "move-leader"},
 			{T: 2500 * time.Millisecond, For: 500 * time.Millisecond, Do: "defrag"},
 			{T: 4 * time.Second, For: time.Second, Do: "remove", Target: "follower"},
-		}}
+		}...)
+		s.Load.Workloads, s.Load.Mix, s.Load.Rate = []string{"watch"}, map[string]int{"put": 4, "delete": 1}, 40
 	}})
 	var evidence []string
 	for _, f := range summary.Faults {
@@ -79,7 +86,8 @@ func TestOperators(t *testing.T) {
 	}
 }
 
-// gentle is a load for a few cores.
-func gentle(s *scenarios.Scenario) {
-	s.Load.Rate, s.Load.Clients.N, s.Load.Duration = 120, 2, 10*time.Second
+// gentle is a load for a few cores. It goes on until the faults have taken effect and enough has happened, however slow the machine is.
+func gentle(s *scenarios.Scenario, duration time.Duration, faults ...scenarios.Step) {
+	s.Load.Rate, s.Load.Clients.N, s.Load.Duration, s.Load.Warmup = 120, 2, duration, 0
+	s.Faults = scenarios.Faults{At: faults, Overtime: time.Minute}
 }

@@ -12,6 +12,7 @@ import (
 
 // Whitewater knows neither this store's protocol nor exact times of its log lines, and still draws both.
 func TestSimulatedStory(t *testing.T) {
+	t.Parallel()
 	summary := whitewater.Test(t, whitewater.Config{Simulate: 1, Env: map[string]string{"BUG": "stale-read"}, Change: func(s *scenarios.Scenario) {
 		brief(t)(s)
 		s.Expect, s.Load.Duration = scenarios.Violation, 4*time.Second

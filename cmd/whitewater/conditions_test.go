@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"strings"
+	"runtime"
+	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
@@ -30,8 +30,8 @@ func goCaches(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv("XDG_CACHE_HOME", ts.MkAbs("cache"))
 }
 
-// condition adds conditions to those of scripts. [sources]: the source code of etcd 3.4.3 can be downloaded. [built:nats/nats-server]:
-// this program is in examples/stores. [networks]: members can have networks of their own. [fuse]: they can have disks of their own.
+// condition adds conditions to those of stories. [slow]: the slow tier runs. [sources]: the source code of etcd 3.4.3 can be downloaded.
+// [networks]: members can have networks of their own. [fuse]: they can have disks of their own.
 func condition(name string) (bool, error) {
 	if name == "networks" {
 		return ownNetworks(context.Background())[0].State == fine, nil
@@ -44,12 +44,17 @@ func condition(name string) (bool, error) {
 		f.Close() // nil can be closed
 		return err == nil, nil
 	}
-	if program, ok := strings.CutPrefix(name, "built:"); ok {
-		_, err := os.Stat(filepath.Join("../../examples/stores", program))
-		return err == nil, nil
-	}
 	if name != "sources" {
 		return false, fmt.Errorf("unknown condition %q", name)
 	}
 	return exec.Command("go", "mod", "download", "go.etcd.io/etcd@v0.0.0-20191023171146-3cf2f69b5738").Run() == nil, nil
+}
+
+// simulates puts a test that runs simulations into the slow tier.
+func simulates(t *testing.T) {
+	t.Helper()
+	tier.Slow(t, "it builds a simulation")
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		tier.Lacks(t, "Linux on amd64")
+	}
 }
