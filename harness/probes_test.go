@@ -22,7 +22,7 @@ func (mute) Do(ctx context.Context, _ history.Request) history.Result {
 // The reads that one fault has sent to a member may still wait when the next fault of that member ends.
 func TestProbesOfFaultsInQuickSuccession(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := &drive{rec: history.NewRecorder(history.Meta{}), plan: Plan{Timeout: time.Second}}
+		d := &drive{cluster: &cluster.Cluster{}, rec: history.NewRecorder(history.Meta{}), plan: Plan{Timeout: time.Second}}
 		p := &probes{d: d, workers: map[history.NodeID][]*worker{"n1": {d.probe("n1", mute{}), d.probe("n1", mute{})}}}
 		hit := nemesis.Hit{Nodes: []history.NodeID{"n1"}}
 		for range 2 {

@@ -96,11 +96,14 @@ func (g geography) delay(from, to history.NodeID) (delay, jitter time.Duration) 
 // describe returns a phrase for each site, and for each round trip.
 func (g geography) describe() (phrases []string) {
 	for _, site := range g {
-		there := slices.Clone(site.Members)
-		if site.Clients {
-			there = append(there, "clients")
+		phrase := site.Name
+		if len(site.Members) > 0 {
+			phrase += " (" + strings.Join(site.Members, ", ") + ")"
 		}
-		phrases = append(phrases, site.Name+": "+strings.Join(there, ", "))
+		if site.Clients {
+			phrase += " with clients"
+		}
+		phrases = append(phrases, phrase)
 	}
 	for i := range g {
 		for j := i; j < len(g); j++ {

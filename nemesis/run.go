@@ -66,7 +66,7 @@ type Deps struct {
 // Run carries out the schedule and returns when every fault is healed. When ctx ends, it heals active faults at once and
 // skips the rest. Steps that don't overlap in the schedule never overlap in time, even if one takes longer than planned.
 func Run(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) {
-	r := &run{c: c, Deps: deps, last: len(s) - 1, tempo: history.Tempo(c.ElectionTimeout)}
+	r := &run{c: c, Deps: deps, last: len(s) - 1, tempo: history.Tempo(c.ElectionTimeout), acting: newTurn(), probing: newTurn()}
 	records := make([]*history.Fault, len(s))
 	healed, ended := make([]chan struct{}, len(s)), make([]chan struct{}, len(s))
 	var wg sync.WaitGroup
@@ -103,8 +103,25 @@ type run struct {
 	tempo   time.Duration
 	last    int // the number of the last step
 	c       *cluster.Cluster
-	acting  sync.Mutex // held from choosing nodes until they are hit, so that two steps don't choose the same
-	probing sync.Mutex // one probe at a time
+	acting  turn // held from choosing nodes until they are hit, so that two steps don't choose the same
+	probing turn // one probe at a time
+}
+
+// turn is a lock that may be held while time passes. In the virtual time of tests, a wait for a sync.Mutex would keep it from passing.
+type turn chan struct{}
+
+func newTurn() turn { return make(turn, 1) }
+
+func (t turn) Lock()   { t <- struct{}{} }
+func (t turn) Unlock() { <-t }
+
+func (t turn) TryLock() bool {
+	select {
+	case t <- struct{}{}:
+		return true
+	default:
+		return false
+	}
 }
 
 // wait waits for earlier steps and for the step's time. It returns false if the run ends first.
@@ -144,12 +161,12 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		f.Effects = throughProxy(f.Effects)
 	}
 	rng := rand.New(rand.NewPCG(seed, 0))
-	patience, acting := cmp.Or(fault.Patience, injectTimeout), &r.acting
+	patience, acting := cmp.Or(fault.Patience, injectTimeout), r.acting
 	if step.Beside { // other faults don't wait for it
-		patience, acting = routinePatience, new(sync.Mutex)
+		patience, acting = routinePatience, newTurn()
 	}
 	if step.Trapped() { // its operation may be part of another fault
-		acting = new(sync.Mutex)
+		acting = newTurn()
 	}
 	acting.Lock()
 	hit, err := r.chooser(step)(ctx, rng, step, &f)

@@ -23,7 +23,7 @@ const MarkdownBytes = 60 << 10
 // left out from the end, with a note.
 func WriteMarkdown(w io.Writer, s *summary.Summary) error {
 	_, err := io.WriteString(w, capped([]string{
-		head(s), NextStep(s.Next()), storyBlock(s), counterexampleBlock(s), claimTable(s), checkTable(s),
+		head(s), scopeList(s), NextStep(s.Next()), storyBlock(s), counterexampleBlock(s), claimTable(s), checkTable(s),
 		throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
 	}))
 	return err
@@ -71,6 +71,17 @@ func head(s *summary.Summary) string {
 		reason += "\n> " + escape.Markdown(line) + "  "
 	}
 	return title + "\n\n" + reason + "\n\n" + facts + "\n\n"
+}
+
+// scopeList says what the run measured.
+func scopeList(s *summary.Summary) (list string) {
+	for _, line := range s.Scope() {
+		list += "- " + line.Name + ": " + escape.Markdown(strings.Join(line.Parts, " · ")) + "\n"
+	}
+	if list == "" {
+		return ""
+	}
+	return list + "\n"
 }
 
 // NextStep is the next step in Markdown; "" if there is none.

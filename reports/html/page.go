@@ -33,6 +33,7 @@ type page struct {
 	Faults       []faultRow
 	SomeFaults   string // says that these aren't all
 	Percentiles  []percentileRow
+	ByMember     []shareRow
 	Omission     string
 	Outcomes     []outcomeRow
 	Members      []memberRow
@@ -109,7 +110,7 @@ func newPage(s *summary.Summary, folder string) *page {
 		p.SomeFaults = fmt.Sprintf("The charts and the table show %d of %d faults: those that had no effect or took longest to recover from. faults.jsonl has all.",
 			len(p.Faults), len(s.Faults))
 	}
-	p.Percentiles = percentileRows(s)
+	p.Percentiles, p.ByMember = percentileRows(s), shareRows(s)
 	p.Outcomes = outcomeRows(s)
 	p.Members, p.UsageCharts = memberRows(s), usageCharts(s)
 	p.Leaders, p.Elections = leaders(s), electionRows(s)
@@ -184,6 +185,9 @@ func facts(s *summary.Summary) (all []fact) {
 			all = append(all, fact{"recorded", count(s.Total)})
 		}
 		all = append(all, fact{"fault count", count(len(s.Faults))}, fact{"leader changes", count(max(0, len(s.Leaders)-1))})
+		if s.Elected != nil {
+			all = append(all, fact{"election count", count(s.Elected.Count)})
+		}
 	}
 	all = append(all, fact{"seed", fmt.Sprint(s.Meta.Seed)}, fact{"exit code", fmt.Sprint(s.Exit)})
 	if !s.Meta.Epoch.IsZero() {

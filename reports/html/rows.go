@@ -78,6 +78,16 @@ func percentileRows(s *summary.Summary) (rows []percentileRow) {
 	return rows
 }
 
+// shareRow is the latency of one member.
+type shareRow struct{ Node, Sent, Quiet, Faulty string }
+
+func shareRows(s *summary.Summary) (rows []shareRow) {
+	for _, m := range s.ByMember() {
+		rows = append(rows, shareRow{string(m.Node), claims.Thousands(m.Sent), summary.ShowShare(m.Quiet), summary.ShowShare(m.Faulty)})
+	}
+	return rows
+}
+
 type outcomeRow struct{ Op, Outcome, Class, Count, Share, First, Last string }
 
 func outcomeRows(s *summary.Summary) (rows []outcomeRow) {

@@ -94,6 +94,7 @@ type Recording struct {
 	Ops     []string   // the operations seen, in order of frequency
 	Offered float64    // operations due per second of the load
 	Unsent  []int64    // by second: due, and still waiting for their client when the load ended
+	Members []Member   // only of a whole load that has ended
 
 	totals  []Slice             // the sums over all seconds
 	crossed map[int]bool        // seconds of one phase in which an operation of another was due: it waited while a fault began

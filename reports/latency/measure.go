@@ -62,6 +62,7 @@ type Meter struct {
 // timing is what a measurement needs of an operation.
 type timing struct {
 	due, call, ret time.Duration
+	node           history.NodeID
 	kind           history.Kind
 	outcome        history.Outcome
 	stage          history.Stage
@@ -73,6 +74,7 @@ func NewMeter(s *history.Stream, windows ...Window) *Meter {
 	for _, p := range m.all {
 		p.fit(s.Ops)
 	}
+	m.parts[Window{}].members = membersOf(&s.Outline.Meta)
 	return m
 }
 
@@ -111,7 +113,7 @@ func (m *Meter) Add(piece *history.Piece) {
 		if op.Stage != history.Load && op.Stage != history.Warmup {
 			continue
 		}
-		t := timing{due: op.Due, call: op.Call, ret: op.Return, kind: op.Request.Kind, outcome: op.Result.Outcome, stage: op.Stage}
+		t := timing{due: op.Due, call: op.Call, ret: op.Return, node: op.Node, kind: op.Request.Kind, outcome: op.Result.Outcome, stage: op.Stage}
 		for _, p := range m.all {
 			p.pace(t, op.Process)
 		}
@@ -144,7 +146,9 @@ func (m *Meter) Phases() (phases []history.Phase, known time.Duration) {
 func (m *Meter) Recording(w Window) *Recording {
 	p := m.parts[w]
 	if p.done == nil {
-		*p = part{done: p.recording(p.end, m.phaser.Phases())}
+		done := p.recording(p.end, m.phaser.Phases())
+		done.Members = p.members
+		*p = part{done: done}
 		m.all = slices.DeleteFunc(m.all, func(other *part) bool { return other == p })
 	}
 	return p.done

@@ -35,6 +35,7 @@ type part struct {
 	fresh     []*latencies        // that have something to pack
 	packer    *packer
 	crossed   map[int]bool
+	members   []Member // nil = they aren't measured apart
 	ended     []Ended
 	answers   [len(names)]*answers
 	mix       [len(names)]int64 // of what was under way during the load
@@ -161,6 +162,11 @@ func (p *part) addDue(t timing, phases []history.Phase) {
 	phase := history.PhaseAt(phases, due)
 	if phase != Faulty && history.Disturbed(phases, due, t.ret) {
 		phase, p.crossed[p.second(due)] = Faulty, true
+	}
+	for i := range p.members {
+		if m := &p.members[i]; m.Node == t.node {
+			m.add(phase, t.ret-t.due, t.outcome)
+		}
 	}
 	at := cell{second: int32(p.second(due)), phase: phaseNumber(phase), kind: t.kind, outcome: t.outcome}
 	c := p.countOf(at)

@@ -111,7 +111,8 @@ func agreed(latest map[history.NodeID]history.Status, nodes int) (Leader, bool) 
 func cutOff(faults []*history.Fault, members int, node history.NodeID, at time.Duration) bool {
 	return slices.ContainsFunc(faults, func(f *history.Fault) bool {
 		alone := f.Does(history.Isolates) || f.Does(history.Splits) && len(f.Nodes) <= members/2
-		return alone && f.TookEffect && slices.Contains(f.Nodes, node) && at >= f.Active
+		even := f.Does(history.Splits) && 2*len(f.Nodes) == members // neither half is a majority
+		return (even || alone && slices.Contains(f.Nodes, node)) && f.TookEffect && at >= f.Active
 	})
 }
 

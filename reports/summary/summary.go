@@ -52,7 +52,8 @@ type Summary struct {
 	Beside     []string // routine work beside the faults
 	Lanes      []Lane
 	Leaders    []Leader
-	Elections  []Election // by the members' messages
+	Elections  []Election     // by the members' messages
+	Elected    *ElectionsLine // by the members' statuses; nil = not known
 	Leaderless []Span
 	WriteGap   Span          // the longest time without an acknowledged write; zero = not measured
 	LeaderPoll time.Duration // how far apart the looks at the leader were: the error of leaderless times
@@ -75,7 +76,8 @@ type Summary struct {
 	Kept       int64 // bytes of the members' data in the run's folder
 	Unwritten  error // why the run's folder does not have these reports; nil = it has them, or there is no folder
 
-	cut      string   // see CutOff
+	cut      string // see CutOff
+	sent     sentTally
 	findings Findings // what Exit is made of
 }
 
@@ -178,7 +180,9 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		Baseline: opts.Baseline, Forbidden: opts.Forbidden, Report: opts.Report, Files: opts.Files,
 	}
 	s.watchLeaders(h)
-	s.Elections = elections(h)
+	s.Elections, s.Elected = elections(h), s.countElections(h)
+	s.sent = t.sent
+	s.sent.added.Watches = observed(h)
 	s.Lanes = lanes(h)
 	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless), beside(h)
 	s.Outcomes = s.outcomes(&t.outcomes)

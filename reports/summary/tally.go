@@ -24,6 +24,7 @@ type Tally struct {
 	lastReturn time.Duration
 	outcomes   outcomeTally
 	points     pointTally
+	sent       sentTally
 	answers    moments.Sorter
 	silences   silences
 	faults     *faultTally
@@ -73,6 +74,7 @@ func (t *Tally) Add(p *history.Piece) {
 		}
 		t.lastReturn = max(t.lastReturn, op.Return)
 		t.requests.Add(op)
+		t.sent.add(op)
 		if op.Stage == history.Warmup && op.Result.Error != "" && t.stream.Outline.Meta.LoadStart == 0 { // the preload failed, and ended the run
 			t.outcomes.add(op)
 		}

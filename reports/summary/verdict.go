@@ -41,22 +41,26 @@ type Document struct {
 	WriteGap   float64  `json:"write_gap_s,omitempty"` // longest time without an acknowledged write, in a rehearsal
 	Untimed    bool     `json:"untimed,omitempty"`     // the history has no times: nothing was measured
 
-	Checks   []CheckLine           `json:"checks"`
-	Known    []verdict.KnownBug    `json:"known,omitempty"`   // known bugs of the tested release; they don't count as violations
-	Excused  map[string]int        `json:"excused,omitempty"` // broken rules that don't count as violations, by the names of their excuses
-	Claims   []ClaimLine           `json:"claims"`
-	Ops      map[string]OpLine     `json:"ops"`
-	Latency  map[string]LatencySet `json:"latency_ms"`
-	Members  map[string]float64    `json:"members,omitempty"` // what they used, by the metric's name, in seconds or bytes
-	Space    *Space                `json:"space,omitempty"`   // in the database of an existing cluster
-	Faults   []FaultLine           `json:"faults"`
-	Fidelity FidelityLine          `json:"fidelity"`
-	Target   TargetLine            `json:"target"`
-	Env      map[string]string     `json:"env"`
-	Files    []File                `json:"files"`
-	Repro    string                `json:"repro"`
-	Next     *Step                 `json:"next,omitempty"`    // what to do now; missing after a pass
-	Omitted  []string              `json:"omitted,omitempty"` // what was left out to keep the file small
+	Checks    []CheckLine           `json:"checks"`
+	Known     []verdict.KnownBug    `json:"known,omitempty"`   // known bugs of the tested release; they don't count as violations
+	Excused   map[string]int        `json:"excused,omitempty"` // broken rules that don't count as violations, by the names of their excuses
+	Claims    []ClaimLine           `json:"claims"`
+	Ops       map[string]OpLine     `json:"ops"`
+	Latency   map[string]LatencySet `json:"latency_ms"`
+	ByMember  map[string]MemberLine `json:"by_member,omitempty"`
+	Elections *ElectionsLine        `json:"elections,omitempty"` // missing if the members don't say which one leads
+	Members   map[string]float64    `json:"members,omitempty"`   // what they used, by the metric's name, in seconds or bytes
+	Space     *Space                `json:"space,omitempty"`     // in the database of an existing cluster
+	Faults    []FaultLine           `json:"faults"`
+	Fidelity  FidelityLine          `json:"fidelity"`
+	Target    TargetLine            `json:"target"`
+	Load      *LoadLine             `json:"load,omitempty"`
+	Added     *AddedLine            `json:"added,omitempty"`
+	Env       map[string]string     `json:"env"`
+	Files     []File                `json:"files"`
+	Repro     string                `json:"repro"`
+	Next      *Step                 `json:"next,omitempty"`    // what to do now; missing after a pass
+	Omitted   []string              `json:"omitted,omitempty"` // what was left out to keep the file small
 }
 
 // CheckLine is a check's result: "pass", "fail", "unknown", "skipped".
@@ -120,6 +124,8 @@ type FaultLine struct {
 	Active     float64          `json:"active"` // when it took effect
 	End        float64          `json:"end"`
 	TookEffect bool             `json:"took_effect"`
+	Shape      string           `json:"shape,omitempty"`
+	HeldBack   bool             `json:"held_back,omitempty"` // its nodes got no load
 	LeaderGap  float64          `json:"leader_gap_s"`
 	FirstOK    *float64         `json:"first_ok_s"`
 	Recovered  *float64         `json:"recovered_s"`
@@ -145,6 +151,11 @@ type TargetLine struct {
 	Version string `json:"version"`
 	SHA256  string `json:"sha256,omitempty"`
 	Nodes   int    `json:"nodes"`
+	// Origin is "started" if Whitewater started the cluster, or "existing", which has Endpoints; "" = not known.
+	Origin    string   `json:"origin,omitempty"`
+	Endpoints []string `json:"endpoints,omitempty"`
+	Simulated bool     `json:"simulated,omitempty"`
+	Sites     []string `json:"sites,omitempty"`
 	// Differences are the parts of etcd's API that another server lacks.
 	Differences []string `json:"differences,omitempty"`
 }
@@ -213,11 +224,12 @@ func (s *Summary) Document() Document {
 		d.Faults = append(d.Faults, FaultLine{
 			Kind: f.Name, Target: f.Target, Nodes: f.Nodes, Start: s.Since(f.Start).Seconds(),
 			Active: s.Since(f.Begin()).Seconds(), End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect, LeaderGap: f.LeaderGap.Seconds(),
-			FirstOK: reached(f.FirstOK), Recovered: reached(f.Back),
+			FirstOK: reached(f.FirstOK), Recovered: reached(f.Back), Shape: f.Shape, HeldBack: f.HeldBack,
 		})
 	}
 	d.Title = s.Title()
 	d.fill(s)
+	d.fillScope(s)
 	return d
 }
 
@@ -337,7 +349,7 @@ func (d *Document) FaultCount() int {
 }
 
 func (d *Document) dropDetails() {
-	d.Env, d.Details = nil, nil
+	d.Env, d.Details, d.ByMember, d.Target.Sites = nil, nil, nil, nil
 	checks, claims := make([]CheckLine, len(d.Checks)), make([]ClaimLine, len(d.Claims))
 	for i, c := range d.Checks {
 		c.Detail = Clip(c.Detail, 60)

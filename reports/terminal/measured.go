@@ -20,9 +20,12 @@ func (b *block) measured() {
 	if b.neverBegan() {
 		return
 	}
+	b.scope()
 	b.ran()
 	b.checked()
 	b.latency()
+	b.byMember()
+	b.elections()
 	b.recovery()
 	b.usage()
 	b.data()
@@ -33,6 +36,13 @@ func (b *block) measured() {
 // neverBegan reports whether the run ended before there was anything to measure or to check.
 func (b *block) neverBegan() bool {
 	return b.s.Total == 0 && b.s.Exit != summary.ExitUnknown && len(b.s.Skipped()) == len(b.s.Checks)
+}
+
+// scope says which cluster and load were measured, and what Whitewater added or held back.
+func (b *block) scope() {
+	for _, line := range b.s.Scope() {
+		b.row(line.Name, "%s", escape.Terminal(strings.Join(line.Parts, " · ")))
+	}
 }
 
 func (b *block) ran() {
@@ -51,7 +61,7 @@ func (b *block) ran() {
 
 func (b *block) throughput() {
 	r := b.s.Latency
-	if !b.s.Timed() || r.Length < time.Second { // less says nothing about a second
+	if !b.s.Timed() || r.Length < time.Second && b.s.Meta.Total == 0 { // less says nothing about a second, unless the user has asked for no more
 		return
 	}
 	pace := "closed loop"
@@ -213,6 +223,39 @@ func (b *block) latency() {
 	}
 	if more := len(r.Ops) - len(ops); more > 0 && len(rows) > 0 {
 		b.row("", "%s", b.style.paint(fmt.Sprintf("%d rarer kinds of operations %s", more, b.elsewhere()), dim))
+	}
+}
+
+// byMember compares the members' latencies, in a line for the time without faults and one for the faults.
+func (b *block) byMember() {
+	var quiet, faulty []string
+	var sentQuiet, sentFaulty int64
+	for _, m := range b.s.ByMember() {
+		name := escape.Terminal(summary.Clip(string(m.Node), 40))
+		quiet, faulty = append(quiet, name+" "+summary.ShowShare(m.Quiet)), append(faulty, name+" "+summary.ShowShare(m.Faulty))
+		sentQuiet, sentFaulty = sentQuiet+m.Quiet.Sent, sentFaulty+m.Faulty.Sent
+	}
+	label, when := "by member", ""
+	if len(b.s.Faults) > 0 {
+		when = " without faults"
+	}
+	if sentQuiet > 0 {
+		b.row(label, "p50 / p99%s: %s", when, strings.Join(quiet, " · "))
+		label = ""
+	}
+	if sentFaulty > 0 {
+		b.row(label, "p50 / p99 during faults: %s", strings.Join(faulty, " · "))
+	}
+}
+
+// elections says how often the members voted after they had their first leader.
+func (b *block) elections() {
+	switch e := b.s.Elected; {
+	case e == nil:
+	case e.Count == 0:
+		b.row("elections", "none; %s was the leader", escape.Terminal(string(b.s.Leaders[0].Node)))
+	default:
+		b.row("elections", "%s, with %s", claims.Thousands(int64(e.Count)), plural(e.LeaderChanges, "leader change"))
 	}
 }
 

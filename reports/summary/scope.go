@@ -1,0 +1,247 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// Scope is a line that says what a run measured: "cluster", "sites", "load", "added", or "held back".
+type Scope struct {
+	Name  string
+	Parts []string
+}
+
+// AddedLine is what Whitewater sent during the load, apart from the load itself and its requests for the members' status.
+type AddedLine struct {
+	Probes       int `json:"probes"`
+	LargestBytes int `json:"largest_probe_bytes"` // of their values
+	Watches      int `json:"watches"`             // members with a watch of all keys
+}
+
+// sentTally measures what was sent.
+type sentTally struct {
+	added      AddedLine
+	largestKey string // of the largest probe
+	valueBytes int    // of the load's largest value
+}
+
+func (t *sentTally) add(op *history.Op) {
+	switch op.Stage {
+	case history.Load:
+		t.valueBytes = max(t.valueBytes, largestValue(&op.Request))
+	case history.Probe:
+		if t.added.Probes++; len(op.Request.Value) > t.added.LargestBytes {
+			t.added.LargestBytes, t.largestKey = len(op.Request.Value), op.Request.Key
+		}
+	}
+}
+
+func largestValue(req *history.Request) (bytes int) {
+	if req.Kind == history.Put || req.Kind == history.CAS {
+		return len(req.Value)
+	}
+	for i := range req.Then {
+		bytes = max(bytes, largestValue(&req.Then[i]))
+	}
+	return bytes
+}
+
+// observed returns the number of members that had a watch for the checks.
+func observed(h *history.History) int {
+	nodes := map[history.NodeID]bool{}
+	for i := range h.Watches {
+		if w := &h.Watches[i]; w.Purpose == "observer" {
+			nodes[w.Node] = true
+		}
+	}
+	return len(nodes)
+}
+
+// Scope says what the run measured, and what Whitewater added or held back. It leaves out what the history doesn't say.
+func (s *Summary) Scope() []Scope {
+	all := []Scope{{"cluster", s.clusterParts()}, {"sites", s.Meta.Sites}, {"load", s.loadParts()}, {"added", s.addedParts()}, {"held back", s.heldBackParts()}}
+	return slices.DeleteFunc(all, func(line Scope) bool { return len(line.Parts) == 0 })
+}
+
+func (s *Summary) clusterParts() []string {
+	m := &s.Meta
+	if m.Origin == "" && !m.Simulated {
+		return nil
+	}
+	parts := []string{Clip(m.System(), 80), plural(len(m.Nodes), "member")}
+	switch {
+	case m.Origin == "existing":
+		return append(parts, "already running at "+Clip(strings.Join(m.Endpoints, ", "), 300))
+	case m.Simulated:
+		return append(parts, "started by Whitewater in simulated time")
+	}
+	return append(parts, "started by Whitewater")
+}
+
+func (s *Summary) loadParts() []string {
+	m := &s.Meta
+	if m.Workload == "" || m.Clients == 0 {
+		return nil
+	}
+	parts := []string{"workload " + Clip(m.Workload, 200), plural(m.Clients, "client")}
+	if m.Client != "" {
+		parts = append(parts, "sent by "+Clip(m.Client, 60))
+	}
+	if m.Consistency == "s" {
+		parts = append(parts, "serializable reads")
+	}
+	if s.sent.valueBytes > 0 {
+		parts = append(parts, "values of up to "+units.Approximate(int64(s.sent.valueBytes)))
+	}
+	return parts
+}
+
+func (s *Summary) addedParts() (parts []string) {
+	added := s.sent.added
+	if added.Probes > 0 {
+		parts = append(parts, plural(added.Probes, "request")+" of Whitewater's own around faults")
+	}
+	if added.LargestBytes > max(s.sent.valueBytes, smallProbe) {
+		parts = append(parts, fmt.Sprintf("the largest wrote %s to %s", units.Approximate(int64(added.LargestBytes)), Clip(s.sent.largestKey, 40)))
+	}
+	if added.Watches > 0 {
+		parts = append(parts, "a watch of all keys at "+plural(added.Watches, "member"))
+	}
+	return parts
+}
+
+// smallProbe is the size of a value that only has a probe's number, at most.
+const smallProbe = 16
+
+func (s *Summary) heldBackParts() (parts []string) {
+	for _, node := range s.Meta.Nodes {
+		faults := 0
+		for i := range s.Faults {
+			if f := &s.Faults[i]; f.HeldBack && slices.Contains(f.Nodes, node) {
+				faults++
+			}
+		}
+		if slices.Contains(s.unloaded(), node) {
+			parts = append(parts, fmt.Sprintf("%s got no load", node))
+		} else if faults > 0 {
+			parts = append(parts, fmt.Sprintf("%s got no load during %s", node, plural(faults, "fault")))
+		}
+	}
+	return parts
+}
+
+// unloaded returns the members to which the load sent nothing, although it sent something to others.
+func (s *Summary) unloaded() (nodes []history.NodeID) {
+	for _, m := range s.ByMember() {
+		if m.Sent == 0 {
+			nodes = append(nodes, m.Node)
+		}
+	}
+	return nodes
+}
+
+// ByMember returns the latencies of each member, or nil if there aren't several to compare.
+func (s *Summary) ByMember() []latency.Member {
+	if !s.Timed() || len(s.Latency.Members) < 2 || !slices.ContainsFunc(s.Latency.Members, func(m latency.Member) bool { return m.Sent > 0 }) {
+		return nil
+	}
+	return s.Latency.Members
+}
+
+// ShowShare writes the median and the 99th percentile of a member's operations, or why there are none.
+func ShowShare(share latency.Share) string {
+	switch {
+	case share.Sent == 0:
+		return "no load"
+	case share.Latency == nil:
+		return "all refused"
+	}
+	return claims.ShowQuantile(share.Latency, .5) + " / " + claims.ShowQuantile(share.Latency, .99)
+}
+
+// ElectionsLine counts the elections after the first leader was known.
+type ElectionsLine struct {
+	Count         int `json:"count"` // also those that no candidate won
+	LeaderChanges int `json:"leader_changes"`
+}
+
+// countElections returns nil if the members don't say which of them leads. Each election begins a new term.
+func (s *Summary) countElections(h *history.History) *ElectionsLine {
+	if len(s.Leaders) == 0 {
+		return nil
+	}
+	line := &ElectionsLine{LeaderChanges: len(s.Leaders) - 1}
+	term, clusters := s.Leaders[0].Term, h.Clusters()
+	for i := range h.Statuses {
+		status := &h.Statuses[i]
+		for status.At > clusters[0].Until { // after a restore, terms begin again
+			clusters, term = clusters[1:], 0
+		}
+		if status.Up && status.At >= s.Leaders[0].At && status.Term > term {
+			line.Count, term = line.Count+int(min(status.Term-cmp.Or(term, status.Term-1), mostTerms)), status.Term
+		}
+	}
+	line.Count = max(line.Count, line.LeaderChanges) // some stores have no terms
+	return line
+}
+
+// mostTerms limits by how much one wrong status can raise the count.
+const mostTerms = 1 << 20
+
+// LoadLine is what the clients sent.
+type LoadLine struct {
+	Workload     string           `json:"workload"`
+	Clients      int              `json:"clients"`
+	Client       string           `json:"client,omitempty"` // the program; "" = Whitewater's own client
+	Consistency  string           `json:"consistency,omitempty"`
+	LargestBytes int              `json:"largest_value_bytes"`
+	Unloaded     []history.NodeID `json:"members_without_load,omitempty"`
+}
+
+// MemberLine is what one member's clients have measured.
+type MemberLine struct {
+	Operations int64      `json:"operations"`
+	Quiet      *ShareLine `json:"quiet,omitempty"` // missing if no operation of that phase has a latency
+	Faulty     *ShareLine `json:"faulty,omitempty"`
+}
+
+// ShareLine is the latency of some operations, from their planned start.
+type ShareLine struct {
+	Count   int64   `json:"count"`
+	P50     float64 `json:"p50_ms"`
+	P99     float64 `json:"p99_ms"`
+	AtLeast bool    `json:"at_least,omitempty"` // unanswered operations make P99 a lower bound
+}
+
+// fillScope adds to verdict.json what Scope and ByMember say.
+func (d *Document) fillScope(s *Summary) {
+	m := &s.Meta
+	d.Target.Origin, d.Target.Endpoints, d.Target.Simulated, d.Target.Sites = m.Origin, m.Endpoints, m.Simulated, m.Sites
+	if d.Elections = s.Elected; m.Workload != "" {
+		d.Load = &LoadLine{Clip(m.Workload, 200), m.Clients, Clip(m.Client, 200), Clip(m.Consistency, 20), s.sent.valueBytes, s.unloaded()}
+	}
+	if added := s.sent.added; added != (AddedLine{}) {
+		d.Added = &added
+	}
+	if len(s.ByMember()) > 0 {
+		d.ByMember = map[string]MemberLine{}
+	}
+	for _, member := range s.ByMember() {
+		d.ByMember[Clip(string(member.Node), 40)] = MemberLine{member.Sent, shareLine(member.Quiet), shareLine(member.Faulty)}
+	}
+}
+
+func shareLine(share latency.Share) *ShareLine {
+	h := share.Latency
+	if h == nil {
+		return nil
+	}
+	return &ShareLine{Count: h.Count(), P50: float64(h.Quantile(.5)) / 1e6, P99: float64(h.Quantile(.99)) / 1e6, AtLeast: !h.Exact(.99)}
+}
