@@ -11,7 +11,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // What an append found and left is known from a text that was read, from its own answer, or not at all.
@@ -139,7 +138,7 @@ func TestAppendsTwin(t *testing.T) {
 	ctx := context.Background()
 	for _, again := range []bool{false, true} {
 		counts := map[bool]int{}
-		for seed := range uint64(tier.Rounds(8_000, 400_000)) {
+		for seed := range uint64(rounds(8_000, 400_000)) {
 			h := texted(rand.New(rand.NewPCG(seed, 5)), again)
 			got := true
 			for _, p := range Split(h, certificate.RulesOf(h)) {

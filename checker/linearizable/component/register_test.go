@@ -12,7 +12,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // register describes a history of one key in a store without revisions.
@@ -138,7 +137,7 @@ func bruteForce(ops []history.Op, value string) bool {
 // Zones and the search agree with trying every order, with timeouts, late writes, and wrong answers at the end.
 func TestBruteForce(t *testing.T) {
 	seen := map[string]int{}
-	for seed := range uint64(tier.Rounds(6_000, 300_000)) {
+	for seed := range uint64(rounds(6_000, 300_000)) {
 		rng := rand.New(rand.NewPCG(seed, 31))
 		h := register{
 			ops: 3 + rng.IntN(8), clients: 1 + rng.IntN(4), values: rng.IntN(2) * (2 + rng.IntN(2)),
@@ -172,7 +171,7 @@ func TestBruteForce(t *testing.T) {
 func TestLongerAgreeWithPorcupine(t *testing.T) {
 	ctx := context.Background()
 	seen := map[Verdict]int{}
-	for seed := range uint64(tier.Rounds(100, 10_000)) {
+	for seed := range uint64(rounds(100, 10_000)) {
 		rng := rand.New(rand.NewPCG(seed, 32))
 		h := register{ops: 40, clients: 3, values: 6, swaps: true, timeouts: 12, lies: 8}.history(rng)
 		p := onlyPart(h)

@@ -13,6 +13,14 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
+// rounds is how many random histories a test looks at.
+func rounds(n, soak int) int {
+	if tier.Soaking() {
+		return soak
+	}
+	return n
+}
+
 // tiny is a history of at most nine operations on two or three keys, answered by a store that carries them out in some
 // order, and then, mostly, distorted.
 func tiny(rng *rand.Rand) *history.History {
@@ -53,7 +61,7 @@ func allAgree(p *Part, want Verdict) error {
 func TestTwins(t *testing.T) {
 	ctx := context.Background()
 	verdicts := map[string]int{}
-	for seed := range uint64(tier.Rounds(8_000, 400_000)) {
+	for seed := range uint64(rounds(8_000, 400_000)) {
 		h := tiny(rand.New(rand.NewPCG(seed, 21)))
 		for _, p := range Split(h, certificate.RulesOf(h)) {
 			if p.Lost != "" {
@@ -73,7 +81,7 @@ func TestTwins(t *testing.T) {
 func TestShrinkKeepsLegal(t *testing.T) {
 	ctx := context.Background()
 	shrunk := 0
-	for seed := range uint64(tier.Rounds(2_000, 60_000)) {
+	for seed := range uint64(rounds(2_000, 60_000)) {
 		h := tiny(rand.New(rand.NewPCG(seed, 22)))
 		for _, p := range Split(h, certificate.RulesOf(h)) {
 			if p.Lost != "" {
@@ -105,7 +113,7 @@ func TestShrinkKeepsLegal(t *testing.T) {
 func TestSingleKeysKeepLegal(t *testing.T) {
 	ctx := context.Background()
 	illegal, proofs := 0, 0
-	for seed := range uint64(tier.Rounds(4_000, 200_000)) {
+	for seed := range uint64(rounds(4_000, 200_000)) {
 		h := tiny(rand.New(rand.NewPCG(seed, 24)))
 		rules := certificate.RulesOf(h)
 		legal, alone := map[string]bool{}, []*Part{}
