@@ -2,6 +2,7 @@ package leases
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -23,15 +24,21 @@ const manyLeases = 1000
 
 // crowd notices whether there were ever many leases at once.
 type crowd struct {
-	live
-	many bool
+	until map[*lease]time.Duration // how long leases were last promised to last
+	many  bool
 }
 
-// add takes an acknowledged grant.
-func (c *crowd) add(grant *history.Op) {
-	if !c.many {
-		c.live.add(grant)
-		c.many = len(c.grants) >= manyLeases && len(c.at(grant.Call)) >= manyLeases
+// add takes the promise of a grant or a keep-alive.
+func (c *crowd) add(l *lease, p promise) {
+	if c.many {
+		return
+	}
+	if c.until == nil {
+		c.until = map[*lease]time.Duration{}
+	}
+	if c.until[l] = p.until; len(c.until) >= manyLeases {
+		maps.DeleteFunc(c.until, func(_ *lease, until time.Duration) bool { return until < p.op.Call })
+		c.many = len(c.until) >= manyLeases
 	}
 }
 

@@ -147,7 +147,6 @@ func (t *tenancy) learn(op *history.Op) {
 		l = t.lease(op.Result.Lease)
 		l.grant = op
 		l.grants++
-		t.crowd.add(op)
 		t.promised(l, op)
 	case op.Request.Kind == history.Grant && op.Request.Lease != 0:
 		l = t.lease(op.Request.Lease)
@@ -187,7 +186,9 @@ func (t *tenancy) lease(id int64) *lease {
 func (t *tenancy) promised(l *lease, op *history.Op) {
 	t.count++
 	if op.Result.TTL > 0 {
-		l.promises = append(l.promises, promise{op, op.Call + time.Duration(op.Result.TTL)*time.Second})
+		p := promise{op, op.Call + time.Duration(op.Result.TTL)*time.Second}
+		l.promises = append(l.promises, p)
+		t.crowd.add(l, p)
 		l.attempted = max(l.attempted, op.Return)
 	}
 }
