@@ -204,8 +204,8 @@ func (g *guest) span(kind history.Kind, place int) history.Request {
 	return req
 }
 
-// txn puts or deletes one key and usually reads another, possibly in a nested transaction. Both are in conditions: otherwise, members before 3.7
-// disagree about whether the transaction is permitted (etcd issue 18667), which is the operation "divide".
+// txn puts or deletes one key and usually reads another, possibly in a nested transaction. Both are in conditions; the operation "divide" has a
+// key that isn't.
 func (g *guest) txn(key, other string) history.Request {
 	txn := history.Request{Kind: history.Txn, If: []history.Compare{{Key: key, Target: "version", Op: ">", Number: 0}},
 		Then: []history.Request{put(key, g.values.next())}, Else: []history.Request{get(key)}}
