@@ -87,7 +87,7 @@ func runningIn(log string) string {
 				continue
 			}
 			for _, frame := range stackFrame.FindAllStringSubmatch(g, -1) {
-				if wire.Own(frame[1]) {
+				if strings.Contains(frame[1], ".") && wire.Own(frame[1]) { // the runtime's assembly has no package
 					return fmt.Sprintf("%s (%s)", path.Base(frame[1]), path.Base(frame[2]))
 				}
 			}

@@ -19,6 +19,8 @@ main.main()
 	example.com/kv/main.go:20 +0x1d
 
 goroutine 7 gp=0xc000003180 m=0 mp=0x9a0 [running]:
+aeshashbody()
+	runtime/asm_amd64.s:1349
 sync.(*Mutex).Lock(...)
 	sync/mutex.go:46
 example.com/kv/raft.(*Server).loop(0xc0000a0000)

@@ -167,6 +167,8 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.Several, "tries several times; timing differs between runs"}}
 	case slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Does(history.Writes) && !f.TookEffect }):
 		return []Step{{c.Replay, "tries again, once the command works"}}
+	case s.Meta.Total > s.Operations() && c.Changed != "" && len(s.Faults) == 0:
+		return []Step{{fmt.Sprintf("%s --total %d", c.Changed, s.Meta.Total), "sends all operations, without a time limit"}}
 	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect && !f.Repeated }):
 		return []Step{c.again("tries the same faults again; on a busy machine, a fault may come too late or have no effect")}
 	case unknown(func(r *checker.Result) bool { return r.Doubt == "too-few-operations" }):

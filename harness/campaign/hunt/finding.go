@@ -52,7 +52,10 @@ func (f *Finding) adopt(seen symptom.Symptom, r campaign.Result) {
 	for _, step := range harness.ExactSchedule(&s) {
 		f.Faults = append(f.Faults, step.String())
 	}
-	s.Doc = f.Title
+	_, remark, _ := strings.Cut(s.Doc, "\n") // shrinking says there what a list of requests doesn't show
+	if s.Doc = f.Title; remark != "" && len(s.Load.Requests) > 0 {
+		s.Doc += "\n" + remark
+	}
 	s.Checker.Strict = s.Checker.Strict || f.SetAside
 	f.Scenario, f.Requests, f.Test, f.NoTest = string(s.Brief()), len(s.Load.Requests), "", ""
 }

@@ -79,7 +79,7 @@ func (l listing) scenario() *scenarios.Scenario {
 		s.Faults = scenarios.Default().Faults
 	}
 	if l.hidesProbes() {
-		s.Doc = l.describeProbes()
+		s.Doc = strings.TrimSpace(cmp.Or(s.Doc, s.Name)) + "\n" + l.describeProbes()
 	}
 	s.Load.Requests = nil
 	for _, line := range l.lines() {

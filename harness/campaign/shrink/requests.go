@@ -52,7 +52,7 @@ type Requests struct {
 
 	found   *scenarios.Scenario // the result; nil = there is none
 	calm    bool                // one client sends it, without faults
-	hidden  bool                // it needs requests that its faults send by themselves
+	hidden  string              // a line about the requests that its faults send by themselves, if it needs any
 	seeds   int                 // of listSeeds others, how many showed the bug
 	whyNone string
 	result  campaign.Result // of the last run, for Conclude
@@ -162,7 +162,10 @@ func (r *Requests) search() (found *scenarios.Scenario, whyNone string) {
 	if !best.timed && !needsTiming(&best.base) && !r.always(best) {
 		best = r.withoutLuck(best)
 	}
-	r.calm, r.hidden, r.seeds, found = !best.timed, best.hidesProbes(), 0, best.scenario()
+	r.calm, r.hidden, r.seeds, found = !best.timed, "", 0, best.scenario()
+	if best.hidesProbes() {
+		r.hidden = best.describeProbes() + "\n"
+	}
 	for n := range listSeeds {
 		if r.showsWith(best, n+1, true) {
 			r.seeds++

@@ -69,9 +69,7 @@ func (r *Requests) Conclude(signal int) (campaign.Outcome, error) {
 	for _, step := range r.found.Faults.At {
 		o.Text += fmt.Sprintf("   with the fault %s\n", step)
 	}
-	if r.hidden {
-		o.Text += r.found.Doc + "\n"
-	}
+	o.Text += r.hidden
 	o.Text += fmt.Sprintf("\nthis sends them, in about %s:\n   %s\n", r.result.Took.Round(100*time.Millisecond), sum.Reproduce.Command)
 	run, err := store.Open(r.root, sum.Meta.Run)
 	if err != nil {
