@@ -82,6 +82,13 @@ func (e *edge) holds(chunk int64) <-chan struct{} {
 	return e.raised
 }
 
+// onlyDelays reports whether the edge has a delay, and is neither cut nor limited.
+func (e *edge) onlyDelays() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.delay > 0 && e.limit == everything && e.rate == 0
+}
+
 // isCut reports whether the edge is cut at present. No connection is made then.
 func (e *edge) isCut() bool { return e.holds(everything) != nil }
 

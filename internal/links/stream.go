@@ -42,6 +42,7 @@ type stream struct {
 	seen func(*chunk) (drop bool) // is told of messages, and numbers their chunks
 
 	queue   chan chunk
+	longer  chan chunk        // takes the place of a queue that was too short for a delay; nil = none has
 	queued  atomic.Int64      // chunks in the queue, including the one that is being delivered
 	broken  atomic.Bool       // dst accepts no more bytes: further ones are dropped, as by a closed socket
 	ended   atomic.Bool       // the end of the source has been delivered
@@ -61,15 +62,32 @@ func (c *conn) stream(e *edge, src source, dst net.Conn) *stream {
 // run returns when the source has ended and its end was delivered, or when the connection has ended.
 func (s *stream) run() {
 	var wg sync.WaitGroup
+	first := s.queue
 	wg.Go(func() {
-		for c := range s.queue {
-			s.deliver(c)
-			s.queued.Add(-1)
+		if s.drain(first); s.longer != nil {
+			s.drain(s.longer)
 		}
 	})
 	s.read()
 	close(s.queue)
 	wg.Wait()
+}
+
+func (s *stream) drain(queue <-chan chunk) {
+	for c := range queue {
+		s.deliver(c)
+		s.queued.Add(-1)
+	}
+}
+
+// lengthen replaces a full queue whose chunks only wait for their delay. Otherwise the next ones would first wait for room, and a busy
+// connection would be slower than its delay says. Few streams need that much memory.
+func (s *stream) lengthen() {
+	if short := s.queue; len(short) == cap(short) && cap(short) < queueMessages && s.edge.onlyDelays() {
+		s.longer = make(chan chunk, queueMessages)
+		s.queue = s.longer
+		close(short)
+	}
 }
 
 func (s *stream) read() {
@@ -107,6 +125,7 @@ func (s *stream) arrive(c chunk) {
 	c.data = bytes.Clone(c.data)
 	c.due, c.lifted = s.edge.due(len(c.data), time.Now())
 	s.queued.Add(1)
+	s.lengthen()
 	select {
 	case s.queue <- c:
 	case <-s.conn.over:
