@@ -70,8 +70,9 @@ func closeAll(c *cluster.Cluster, hit Hit) (closed int) {
 }
 
 var bandwidth = Fault{
-	Name:   "bandwidth",
-	Doc:    "Limit the bandwidth between the targets and the other members. The shape is the number of bytes per second in each direction.",
+	Name: "bandwidth",
+	Doc: "Limit the bandwidth between the targets and the other members. The shape is the number of bytes per second in each " +
+		"direction, and can be any size.",
 	Proof:  "bytes wait in the links",
 	Limits: "excess data is queued and never dropped, so senders see full buffers but no packet loss",
 	Levers: []Lever{Links, Connections}, Least: 2, Target: at("leader"),
@@ -106,8 +107,9 @@ func waitingBytes(c *cluster.Cluster, hit Hit) (string, bool) {
 const readerBytes = 20_000
 
 var slowReaders = Fault{
-	Name:   "slow-readers",
-	Doc:    "Let clients read only 20 KB per second from each target, so that watches fall behind and the member has to hold back events.",
+	Name: "slow-readers",
+	Doc: "Let clients read only 20 KB per second from each target, so that watches fall behind and the member has to hold back events. " +
+		"A shape such as 500KB sets another rate.",
 	Proof:  "bytes wait in the links to clients",
 	Levers: []Lever{Edges, Connections}, Least: 1, Target: at("one"), Effects: does(history.Hides), amounts: amounts{"": aRate},
 	Inject: func(_ context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {

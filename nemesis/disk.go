@@ -66,7 +66,8 @@ var diskTargets = []choice{
 var brokenDisk = Fault{
 	Name: "disk",
 	Doc: "Make the targets' disks misbehave. Heal by repairing the disks, and restarting the members that have exited or no longer serve writes. " +
-		"slow: each sync takes 100 ms longer. stall: all writes and syncs block until the fault is healed. write-errors: writes and syncs fail " +
+		"slow: each sync takes 100 ms longer, or as much as in slow=35ms or slow=5ms..80ms. " +
+		"stall: all writes and syncs block until the fault is healed. write-errors: writes and syncs fail " +
 		"with an I/O error. read-errors: reads fail with an I/O error. full: writes fail for lack of space, but files can still be renamed, " +
 		"truncated, and removed. flipped-bits: each read returns one wrong bit. one-error: a single write, sync, or change of a name fails with an I/O " +
 		"error. one-slow: a single one of these blocks until the fault is healed, and all others go on. each-error: each kind of these " +

@@ -13,7 +13,7 @@ var limit = Fault{
 	Name: "limit",
 	Doc: "Limit the processes' resources. Heal by removing the limit, and restarting the processes that have exited. files: the processes can't " +
 		"open any more files, or accept connections. memory: the processes can't get any more memory, and exit as soon as they need it. cpu: a " +
-		"control group limits the processes to 5% of one CPU (use `duty` if you may not create control groups).",
+		"control group limits the processes to 5% of one CPU, or as in cpu=25% (use `duty` if you may not create control groups).",
 	Proof:  "the processes have reached the limit, or have exited; cpu: the kernel has throttled them",
 	Limits: "the memory limit applies to the address space, so an allocation fails, and the kernel doesn't kill the process",
 	Levers: []Lever{Processes, Limits}, Least: 1, Target: at("leader"),

@@ -26,7 +26,8 @@ func disturbanceOf(shape string) cluster.Disturbance {
 
 var packets = Fault{
 	Name: "packets",
-	Doc: "Disturb the IP packets between the targets and the other members, in both directions. loss: one packet in ten is lost. cut: all packets " +
+	Doc: "Disturb the IP packets between the targets and the other members, in both directions. A shape can have its own share, as in " +
+		"loss=2%. loss: one packet in ten is lost. cut: all packets " +
 		"are lost, so TCP needs seconds to recover. repeat: three packets in ten arrive twice. reorder: three packets in ten arrive out of " +
 		"order.",
 	Proof: "packets were lost, repeated, or reordered",

@@ -97,8 +97,9 @@ const (
 )
 
 var duty = Fault{
-	Name:   "duty",
-	Doc:    "Let the processes run only a tenth of the time, in slices of 5 to 25 ms, as on an overloaded machine.",
+	Name: "duty",
+	Doc: "Let the processes run only a tenth of the time, in slices of 5 to 25 ms, as on an overloaded machine. A shape such as 50% sets " +
+		"another share.",
 	Proof:  "the operating system reports the processes as stopped at least once",
 	Limits: "the processes run at full speed between pauses, whereas an overloaded machine would slow them down all the time",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),

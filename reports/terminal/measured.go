@@ -252,6 +252,8 @@ func (b *block) byMember() {
 func (b *block) elections() {
 	switch e := b.s.Elected; {
 	case e == nil:
+	case b.s.Leaders[0].Term == 0:
+		b.row("elections", "%s; the members report no terms, so other elections can't be seen", plural(e.LeaderChanges, "leader change"))
 	case e.Count == 0:
 		b.row("elections", "none; %s was the leader", escape.Terminal(string(b.s.Leaders[0].Node)))
 	default:
