@@ -187,7 +187,7 @@ func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base 
 	if described != nil && !r.silent() {
 		tellOmissions(a.err, base.Target.Name, omissions(described, why))
 	}
-	restartable := described != nil && r.sim.on && described.API == "" // in real time, members would come back with other ports
+	restartable := described != nil && r.sim.on && described.API == "" // in real time, starting the members again and again takes too long
 	space.PowerCuts = (space.Etcd || restartable) && slices.ContainsFunc(space.Faults, func(f nemesis.Fault) bool { return f.Needs(nemesis.Disks) })
 	if cmd.Flags().Changed("workload") {
 		space.Workloads, err = narrow("--workload", space.Workloads, base.Load.Workloads, func(w workloads.Workload) string { return w.Name })

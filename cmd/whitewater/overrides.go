@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -87,7 +88,8 @@ var faultFlags = []override{
 	{flag: "nemesis", path: "faults.random", doc: "faults to choose from at random, separated by commas; or none, or all"},
 	{flag: "nemesis-interval", path: "faults.interval"},
 	{flag: "nemesis-hold", path: "faults.hold"},
-	{flag: "fault", path: "faults.at", doc: "fault at a fixed time: kill:leader@20s+4s kills the leader after 20 s, for 4 s; run@20s+1m=COMMAND runs a command; may be repeated"},
+	{flag: "fault", path: "faults.at", doc: "fault at a fixed time: kill:leader@20s+4s kills the leader after 20 s, for 4 s; " +
+		"delay:n2,n3:35ms..55ms@5s+10s has its own members and amount; run@20s+1m=COMMAND runs a command; may be repeated"},
 }
 
 // abortFlags say what ends the load early.
@@ -136,7 +138,7 @@ func newOverrides(names scenarios.Names) *overrides {
 func (o *overrides) add(cmd *cobra.Command, list ...override) {
 	o.cmd = cmd
 	for _, f := range list {
-		form, doc := scenarios.Describe(f.path)
+		form, doc := describeField(f.path)
 		if f.doc != "" {
 			doc = f.doc
 		}
@@ -156,6 +158,18 @@ func (o *overrides) add(cmd *cobra.Command, list ...override) {
 		}
 		o.complete(cmd, f)
 	}
+}
+
+// fieldHelp has the results of scenarios.Describe, which builds the whole table of fields each time. Many commands have the same flags.
+var fieldHelp sync.Map
+
+func describeField(path string) (form, doc string) {
+	if known, ok := fieldHelp.Load(path); ok {
+		return known.([2]string)[0], known.([2]string)[1]
+	}
+	form, doc = scenarios.Describe(path)
+	fieldHelp.Store(path, [2]string{form, doc})
+	return form, doc
 }
 
 // complete offers the words that a flag may be, where they are known.

@@ -1,0 +1,85 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// A setting of workloads is refused if, and only if, it changes nothing that the workload sends.
+func TestIdleSettingsChangeNoRequest(t *testing.T) {
+	settings := map[string]string{
+		"load.keys.live": "3", "load.keys.ops-per-key": "2", "load.keys.key-size": "70", "load.keys.val-size": "70", "load.keys.key-space": "7",
+		"load.keys.sequential": "true", "load.ttl": "7s", "load.hold": "7s", "load.limit": "7", "load.rw-ratio": "7", "load.txn-ops": "7", "load.consistency": "s",
+	}
+	for _, w := range workloads.All {
+		usual := func() *scenarios.Scenario {
+			s := scenarios.Default()
+			s.Load.Workloads, s.Load.Keys.KeySpace = []string{w.Name}, 5
+			return s
+		}
+		before := sample(t, usual())
+		for path, value := range settings {
+			s := usual()
+			if err := s.Set(path, value, names()); err != nil {
+				t.Fatal(err)
+			}
+			zero := prerequisites(&scenarios.Scenario{})
+			refused := false
+			for i, p := range prerequisites(s) {
+				refused = refused || p.path == path && p.unmet != "" && p.value != zero[i].value
+			}
+			// The one workload always reads in that way, and the other only reads once it has seen its accounts.
+			unseen := path == "load.consistency" && (w.Name == workloads.SerializableReads.Name || w.Name == workloads.Bank.Name)
+			if changes := !slices.Equal(before, sample(t, s)); refused == changes && !unseen {
+				t.Errorf("%s of workload %s: refused: %v, changes requests: %v", path, w.Name, refused, changes)
+			}
+		}
+	}
+}
+
+// sample returns what the clients of a scenario send to a store that accepts everything.
+func sample(t *testing.T, s *scenarios.Scenario) (sent []string) {
+	plan, err := harness.Resolve(s, "run")
+	if err != nil {
+		t.Fatal(err)
+	}
+	load := plan.Loads[0]
+	if load.Workload.Setup != nil {
+		for _, req := range load.Workload.Setup(load.Params) {
+			sent = append(sent, req.String())
+		}
+	}
+	var shared any
+	if load.Workload.Share != nil {
+		shared = load.Workload.Share(load.Params)
+	}
+	for client := range load.Clients {
+		next, last := load.Workload.New(load.Params, client, shared, rand.New(rand.NewPCG(1, uint64(client)))), history.Op{}
+		for range 30 {
+			req, _ := next(last)
+			sent = append(sent, req.String())
+			if req.Kind != history.Pause {
+				last = history.Op{Request: req, Result: history.Result{Outcome: history.OK, Succeeded: true, Lease: 1, TTL: 5, Key: "lock"}}
+				last.Result.Leader = &history.LeaderKey{}
+			}
+		}
+	}
+	return sent
+}
+
+func TestFieldsWithoutEffectAreNoted(t *testing.T) {
+	file := scenarios.Default()
+	file.Load.RWRatio = 3
+	notes, err := newOverrides(names()).idle(file, file)
+	if got := fmt.Sprint(notes, err); !strings.Contains(got, "load.rw-ratio had no effect") || len(notes) != 1 {
+		t.Error(got)
+	}
+}
