@@ -81,6 +81,7 @@ func (c Campaign) Conduct(ctx context.Context, s Strategy) (Outcome, error) {
 	}
 	began := time.Now()
 	results := make(chan Result, max(1, c.Parallel))
+	var measured scope
 	for busy := 0; ; {
 		spent := c.Budget > 0 && time.Since(began) >= c.Budget
 		if busy < cap(results) && !spent && ctx.Err() == nil {
@@ -91,13 +92,18 @@ func (c Campaign) Conduct(ctx context.Context, s Strategy) (Outcome, error) {
 			}
 		}
 		if busy == 0 {
-			return s.Conclude(c.signal())
+			o, err := s.Conclude(c.signal())
+			if len(o.Table) > 0 {
+				o.scope = measured.text()
+			}
+			return o, err
 		}
 		busy--
 		r := <-results
 		if errors.Is(r.Err, errPanic) {
 			return Outcome{}, r.Err
 		}
+		measured.add(r.Summary)
 		if err := s.Record(r); err != nil {
 			return Outcome{}, err
 		}

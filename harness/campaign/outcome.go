@@ -19,6 +19,8 @@ type Outcome struct {
 	Run *reports.Summary
 	// Problem says what is missing from the outcome, such as a file that couldn't be written. The rest holds even so.
 	Problem error
+
+	scope string // stands above the table
 }
 
 // Write presents the outcome as "text", "markdown", or "json". Text can't steer a terminal, whatever a store or a file put into it.
@@ -26,7 +28,7 @@ func (o Outcome) Write(w io.Writer, format string) error {
 	if format == "json" && o.Document != nil {
 		return output.JSON(w, o.Document)
 	}
-	text := output.Columns(o.Table) + o.Text
+	text := o.scope + output.Columns(o.Table) + o.Text
 	if format == "markdown" && o.Markdown != "" {
 		text = o.Markdown
 	}
