@@ -14,7 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
-// goCaches lets the script's go command use this machine's module proxy and caches. Built releases stay in the script's folder.
+// goCaches lets the script's go command use this machine's module proxy and caches, and shares the programs that Whitewater builds.
 func goCaches(ts *testscript.TestScript, neg bool, args []string) {
 	out, err := exec.Command("go", "env", "-json", "GOCACHE", "GOMODCACHE", "GOPROXY", "GOSUMDB", "GONOSUMDB", "GOPRIVATE").Output()
 	ts.Check(err)
@@ -27,7 +27,9 @@ func goCaches(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Setenv(name, os.Getenv(name))
 	}
 	ts.Setenv("HOME", ts.Getenv("WORK"))
-	ts.Setenv("XDG_CACHE_HOME", ts.MkAbs("cache"))
+	cache, err := os.UserCacheDir()
+	ts.Check(err)
+	ts.Setenv("XDG_CACHE_HOME", cache)
 }
 
 // condition adds conditions to those of stories. [slow]: the slow tier runs. [sources]: the source code of etcd 3.4.3 can be downloaded.

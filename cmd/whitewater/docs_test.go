@@ -133,6 +133,7 @@ func accepted(t *testing.T, line string) (complete bool) {
 	}
 	if placeholder.MatchString(line) {
 		for _, word := range rest {
+			word, _, _ = strings.Cut(word, "=")
 			if name, isFlag := strings.CutPrefix(word, "--"); isFlag && name != "help" && cmd.Flags().Lookup(name) == nil {
 				t.Errorf("%s: no flag %s", line, word)
 			}

@@ -38,16 +38,17 @@ func TestGroupEndsWithItsProcess(t *testing.T) {
 
 // A process that left its group is found by its family, and no other process is.
 func TestFamily(t *testing.T) {
-	child := parent(t, "deserter", "", FamilyVariable+"=one")
+	one := "one" + strconv.Itoa(os.Getpid()) // another run of this test has another family
+	child := parent(t, "deserter", "", FamilyVariable+"="+one)
 	if !Alive(child) {
 		t.Fatalf("%q has ended", child)
 	}
-	for _, other := range []string{"", "on", "one1", "two"} {
+	for _, other := range []string{"", "on", one + "x", "two"} {
 		if ended, err := Cleanup(bounded(t), []Owned{{Family, other}}); len(ended) > 0 || err != nil {
 			t.Errorf("family %q: %q, %v", other, ended, err)
 		}
 	}
-	if ended, err := Cleanup(bounded(t), []Owned{{Family, "one"}}); len(ended) != 1 || err != nil || Alive(child) {
+	if ended, err := Cleanup(bounded(t), []Owned{{Family, one}}); len(ended) != 1 || err != nil || Alive(child) {
 		t.Errorf("ended %q, %v", ended, err)
 	}
 }
