@@ -208,6 +208,7 @@ func TestScenariosOfThePages(t *testing.T) {
 			default:
 				reachesLaunch(t, dir, "whitewater run example.yaml")
 				simulates(t)
+				dir = dirWith(t, "example.yaml", e.text+"timing: { calm: true }\n") // pauses could provoke the real races of etcd
 			}
 			if code, out := shell(t, dir, line); code != 0 {
 				t.Errorf("%s: exit code %d\n%s\n%s", line, code, e.text, out)
