@@ -96,7 +96,7 @@ var shownElsewhere = map[string]string{
 	"doctor --output": "testdata/script/flags.txtar", "doctor --store": "testdata/script/flags.txtar",
 	"cluster up --output": "testdata/script/etcd-benchmark.txtar", "cluster up --store": "testdata/script/etcd-benchmark.txtar",
 	"selftest --bugs": "testdata/script/selftest.txtar", "selftest --mutations": "testdata/script/selftest.txtar",
-	"selftest --duration": "testdata/script/selftest.txtar",
+	"selftest --duration": "testdata/script/selftest.txtar", "hunt --until-fail": "testdata/script/target-go.txtar",
 }
 
 const here = "flags_other_test.go"

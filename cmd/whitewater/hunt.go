@@ -59,6 +59,7 @@ func huntCommand(a *app) *cobra.Command {
 	spread := addSpreading(cmd)
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time; 0 = no limit")
 	runs := cmd.Flags().Int("runs", 0, "try at most this many scenarios, and stop when their findings are shrunk; 0 = no limit")
+	untilFail := cmd.Flags().Bool("until-fail", false, "try no more scenarios after the first finding, and stop when that is shrunk")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *runs < 0 {
 			return usagef("--runs %d: must not be negative", *runs)
@@ -98,7 +99,7 @@ func huntCommand(a *app) *cobra.Command {
 			display := a.huntDisplay(r)
 			h, err := hunt.Open(hunt.Options{
 				Space: space, Store: huntStore(*r.root), Target: huntTarget(base), Simulated: r.sim.on, Code: code, Seed: base.Seed, Runs: *runs,
-				Again: callWith(withoutFlag(a.args, "--seed")), Now: time.Now(), Spent: r.sim.simulator.Spent, Show: display.show,
+				UntilFail: *untilFail, Again: callWith(withoutFlag(a.args, "--seed")), Now: time.Now(), Spent: r.sim.simulator.Spent, Show: display.show,
 			})
 			if err != nil {
 				return err

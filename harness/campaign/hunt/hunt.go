@@ -34,6 +34,8 @@ type Options struct {
 	Runs  int    // scenarios to try in this call; 0 = no limit
 	Again string // the command of this call, without a seed
 	Now   time.Time
+	// UntilFail has the hunt try no more scenarios once it has a violation.
+	UntilFail bool
 	// Spent returns the processor time that the program and its processes have used; nil = not known.
 	Spent func() time.Duration
 	// Show is called after each run, with a sentence for each piece of news; nil = not needed.
@@ -100,7 +102,7 @@ func (h *Hunt) Progress() Progress { return h.state.progress() }
 
 // Next implements campaign.Strategy.
 func (h *Hunt) Next() (campaign.Job, bool) {
-	more := h.opts.Runs == 0 || h.begun < h.opts.Runs
+	more := (h.opts.Runs == 0 || h.begun < h.opts.Runs) && !(h.opts.UntilFail && h.state.violated())
 	if !more || h.state.Shrinking <= h.state.Searching {
 		if f, job := h.nextForFinding(!more); f != nil {
 			h.running[job.Scenario] = f
@@ -371,8 +373,13 @@ func (s *State) exit(signal int) int {
 	if 2*undecided >= s.Runs || s.Passed == 0 || s.onlySingleMembers() {
 		codes = append(codes, reports.ExitUnknown)
 	}
-	if slices.ContainsFunc(s.Findings, func(f *Finding) bool { return !f.SetAside }) {
+	if s.violated() {
 		codes = append(codes, reports.ExitViolation)
 	}
 	return summary.Worst(codes...)
+}
+
+// violated reports whether a finding counts as a violation.
+func (s *State) violated() bool {
+	return slices.ContainsFunc(s.Findings, func(f *Finding) bool { return !f.SetAside })
 }

@@ -165,6 +165,16 @@ func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
 	}
 }
 
+func TestUntilFail(t *testing.T) {
+	x := newHunting(t)
+	h := x.open(1, 1000)
+	h.opts.UntilFail = true
+	o := x.conduct(h, "3.7.3", twoBugs)
+	if found := h.state.Findings; o.Exit != reports.ExitViolation || len(found) != 1 || !found[0].Shrunk || h.begun == 1000 {
+		t.Errorf("exit code %d after %d scenarios, want one finding that is shrunk:\n%s", o.Exit, h.begun, o.Text)
+	}
+}
+
 func TestAnInterruptedHuntGoesOn(t *testing.T) {
 	x := newHunting(t)
 	ctx, interrupt := context.WithCancel(t.Context())
