@@ -141,6 +141,8 @@ type Meta struct {
 	// addresses of an existing cluster's members.
 	Origin    string   `json:"origin,omitempty"`
 	Endpoints []string `json:"endpoints,omitempty"`
+	// Setup has the settings of the servers that the user chose, a phrase each: "TLS", "election timeout 5s".
+	Setup []string `json:"setup,omitempty"`
 	// Sites say where members and clients were placed, and how far apart, a phrase each.
 	Sites []string `json:"sites,omitempty"`
 	// Untimed says that the history's source recorded an order of events and no times. Call and Return then keep that
@@ -170,8 +172,13 @@ type Meta struct {
 	Files []string `json:"files,omitempty"`
 }
 
-// System is the store with its version, if that is known: "etcd 3.7.3".
-func (m *Meta) System() string { return strings.TrimSpace(m.Target + " " + m.Version) }
+// System is the store with its version, if that is known: "etcd 3.7.3". A version may begin with the store's name itself.
+func (m *Meta) System() string {
+	if strings.HasPrefix(m.Version+" ", m.Target+" ") {
+		return m.Version
+	}
+	return strings.TrimSpace(m.Target + " " + m.Version)
+}
 
 // IsEtcd reports whether the store is known to be etcd.
 func (m *Meta) IsEtcd() bool { return m.Target == "etcd" || m.Workload == EtcdRobustness }

@@ -94,6 +94,8 @@ type Fault struct {
 	Revived bool `json:"revived,omitempty"`
 	// HeldBack says that the load sent nothing to the targets during the fault.
 	HeldBack bool `json:"held_back,omitempty"`
+	// Killed are the targets that were asked to shut down, and were killed because they didn't exit in time.
+	Killed []NodeID `json:"killed,omitempty"`
 }
 
 // TimeToRecover is how long members have at least to catch up once all faults are healed, and then again to serve a read.

@@ -41,7 +41,7 @@ func names(s *summary.Summary, several bool) classes {
 func junitSuite(s *summary.Summary, names classes) junit.Suite {
 	out := junit.Suite{Name: s.Meta.Scenario, Time: xmlSeconds(s.Latency.Length)}
 	for _, p := range [][2]string{
-		{"run", s.Meta.Run}, {"seed", fmt.Sprint(s.Meta.Seed)}, {"target", s.Meta.Target + " " + s.Meta.Version}, {"program", s.Program},
+		{"run", s.Meta.Run}, {"seed", fmt.Sprint(s.Meta.Seed)}, {"target", s.Meta.System()}, {"program", s.Program},
 		{"repro", s.Reproduce.Command}, {"verdict", s.Verdict}, {"exit_code", fmt.Sprint(s.Exit)},
 	} {
 		out.Properties = append(out.Properties, junit.Property{Name: p[0], Value: p[1]})

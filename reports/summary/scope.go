@@ -78,11 +78,16 @@ func (s *Summary) clusterParts() []string {
 	parts := []string{Clip(m.System(), 80), plural(len(m.Nodes), "member")}
 	switch {
 	case m.Origin == "existing":
-		return append(parts, "already running at "+Clip(strings.Join(m.Endpoints, ", "), 300))
+		parts = append(parts, "already running at "+Clip(strings.Join(m.Endpoints, ", "), 300))
 	case m.Simulated:
-		return append(parts, "started by Whitewater in simulated time")
+		parts = append(parts, "started by Whitewater in simulated time")
+	default:
+		parts = append(parts, "started by Whitewater")
 	}
-	return append(parts, "started by Whitewater")
+	for _, setting := range m.Setup {
+		parts = append(parts, Clip(setting, 80))
+	}
+	return parts
 }
 
 func (s *Summary) loadParts() []string {
