@@ -33,6 +33,7 @@ const (
 	ResetsTerms Effect = "resets-terms"
 	Writes      Effect = "writes"
 	Migrates    Effect = "migrates"
+	Finishes    Effect = "finishes"
 )
 
 // Effects lists all effects.
@@ -83,15 +84,22 @@ var Effects = []struct {
 		"`survival` is unknown instead of violated if the data that the run started from has changed"},
 	{Migrates, "the targets are asked to convert their data for another release",
 		"`availability` expects a healthy cluster to do that within a minute"},
+	{Finishes, "the fault is a piece of work that is over when it is done, and leaves nothing to heal",
+		"verdicts aren't affected. Reports show how long the work took as the fault's length"},
 }
 
 // implied has effects that these faults have always had, but didn't declare in older histories.
 var implied = map[string][]Effect{
 	"remove":      {Replaces},
-	"replace":     {Replaces},
+	"replace":     {Replaces, Finishes},
 	"damage":      {Replaces},
 	"lost-quorum": {Replaces},
 	"restore":     {Replaces, ResetsTerms},
+	"move-leader": {Finishes},
+	"defrag":      {Finishes},
+	"compact":     {Finishes},
+	"upgrade":     {Finishes},
+	"downgrade":   {Finishes},
 }
 
 // known has the effects of faults in old histories, which don't contain them, and of other tools' faults: by name and shape,

@@ -23,7 +23,7 @@ var upgrade = Fault{
 		"the fault is healed.",
 	Proof:  upgradeProof,
 	Levers: []Lever{Processes, Releases}, Least: 1, Target: at("all"), Can: reportsStatus,
-	Effects: does(history.Kills),
+	Effects: does(history.Kills, history.Finishes),
 	Inject:  rolling(1), Patience: rollPatience,
 	Verify: runsRelease,
 }
@@ -35,7 +35,7 @@ var downgrade = Fault{
 	Proof:  upgradeProof,
 	Limits: "etcd can only be downgraded to 3.5 and later",
 	Levers: []Lever{Processes, Releases}, Least: 1, Target: at("all"), Can: reportsStatus,
-	Effects: does(history.Kills, history.Migrates),
+	Effects: does(history.Kills, history.Migrates, history.Finishes),
 	Inject:  rolling(-1), Patience: rollPatience,
 	Verify: runsRelease,
 }
@@ -47,7 +47,7 @@ var replaceMember = Fault{
 	Proof:  "the member answers with another ID",
 	Limits: "the new member has the same address as the old one",
 	Levers: []Lever{Processes, Files}, Least: 3, Target: at("follower"), Can: reportsStatus, Patience: rollPatience,
-	Effects: does(history.Kills, history.Removes, history.Replaces), heals: 8 * time.Second,
+	Effects: does(history.Kills, history.Removes, history.Replaces, history.Finishes), heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		hit.Count.Store(int64(c.Status(ctx, hit.Nodes[0]).Member))
 		for _, n := range hit.Nodes { // never two at once, which could cost the majority
@@ -89,7 +89,7 @@ func rolling(by int) func(context.Context, *cluster.Cluster, Hit) (Heal, error) 
 			order = append(order, hit.Leader)
 		}
 		for _, n := range order {
-			if err := replace(ctx, c, n, next); err != nil {
+			if err := replace(ctx, c, hit, n, next); err != nil {
 				return func(ctx context.Context) error { return back(ctx, c, n, now) }, err
 			}
 		}
@@ -119,8 +119,8 @@ func releaseOf(ctx context.Context, c *cluster.Cluster, n history.NodeID) (int, 
 }
 
 // replace restarts a member with another release, and waits until it answers and knows a leader.
-func replace(ctx context.Context, c *cluster.Cluster, n history.NodeID, release int) error {
-	if err := shutDown(ctx, c, n, stopPatience); err != nil {
+func replace(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID, release int) error {
+	if err := shutDown(ctx, c, hit, n, stopPatience); err != nil {
 		return err
 	}
 	if err := errors.Join(c.Releases.Use(n, release), c.Process.Start(ctx, n)); err != nil {

@@ -113,6 +113,7 @@ type notes struct {
 	// revived is set by the Heal of a fault; see history.Fault.
 	revived  bool
 	heldBack bool
+	killed   []history.NodeID
 }
 
 // say adds a note.
@@ -120,6 +121,14 @@ func (h Hit) say(format string, args ...any) {
 	h.notes.mu.Lock()
 	defer h.notes.mu.Unlock()
 	h.notes.lines = append(h.notes.lines, fmt.Sprintf(format, args...))
+}
+
+// noteKilled puts into the fault's record that a node didn't shut down in time.
+func (h Hit) noteKilled(n history.NodeID) {
+	h.notes.mu.Lock()
+	defer h.notes.mu.Unlock()
+	h.notes.killed = append(h.notes.killed, n)
+	slices.Sort(h.notes.killed)
 }
 
 // NoteHeldBack puts into the fault's record that its nodes get no load while it lasts.

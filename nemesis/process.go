@@ -60,18 +60,19 @@ var stop = Fault{
 		if hit.Shape == patient {
 			patience += history.TimeToShutDown
 		}
-		return restarting(c, hit), each(hit.Nodes, func(n history.NodeID) error { return shutDown(ctx, c, n, patience) })
+		return restarting(c, hit), each(hit.Nodes, func(n history.NodeID) error { return shutDown(ctx, c, hit, n, patience) })
 	},
 	Verify: inState("stopped", "killed"),
 }
 
 // shutDown stops a process, and kills it if that takes too long. Like endProcess, it goes on when the run ends.
-func shutDown(ctx context.Context, c *cluster.Cluster, n history.NodeID, patience time.Duration) error {
+func shutDown(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID, patience time.Duration) error {
 	waiting, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
 	if err := c.Process.Stop(waiting, n); waiting.Err() == nil {
 		return doing("stop", n, err)
 	}
+	hit.noteKilled(n)
 	return endProcess(ctx, "stop", c.Process.Kill)(n)
 }
 

@@ -198,7 +198,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	if hit.caught != nil && step.Shape != oneSlow { // the process is gone, or its operation has failed
 		hit.caught.Release()
 	}
-	f.Active = r.Now()
+	f.Active, f.Killed = r.Now(), hit.notes.killed
 	switch {
 	case err != nil:
 		f.Error = "inject: " + err.Error()

@@ -28,10 +28,13 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 	if len(silent) > 0 && len(h.Evidence) > 0 {
 		f.Doubt("missing-logs", "no logs were read from %v", silent)
 	}
+	var crashes []string
 	for i := range h.Evidence {
 		e := &h.Evidence[i]
 		for _, c := range crash.In(e) {
-			fileCrash(f, e.Node, &c)
+			why := describeCrash(h, e.Node, &c)
+			fileCrash(f, e.Node, &c, why)
+			crashes = append(crashes, why)
 		}
 		for _, note := range e.Notes {
 			f.Note("%s: %s", e.Node, note)
@@ -41,10 +44,14 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 	if h.Meta.Front != "" {
 		logs = fmt.Sprintf("%d members and their proxies", len(h.Meta.Nodes))
 	}
-	return f.Done(len(h.Evidence), "no crashes in the logs of "+logs, "no member's log was read")
+	pass := "no crashes in the logs of " + logs
+	if len(crashes) > 0 {
+		pass = "only excused crashes in the logs of " + logs + ": " + verdict.FirstOf(crashes[0], len(crashes))
+	}
+	return f.Done(len(h.Evidence), pass, "no member's log was read")
 }
 
-func fileCrash(f *check.Findings, node history.NodeID, c *crash.Crash) {
+func fileCrash(f *check.Findings, node history.NodeID, c *crash.Crash, why string) {
 	h, found := f.History, c.Finding(c.Kind, node)
 	if why := shortage.Behind(h, node, c); why != "" {
 		found = found.Pleading(excuse.MachineRanOut, why)
@@ -53,7 +60,7 @@ func fileCrash(f *check.Findings, node history.NodeID, c *crash.Crash) {
 	if c.Line > 0 {
 		title += fmt.Sprintf(", from line %d", c.Line)
 	}
-	f.Fail(found, describeCrash(h, node, c), nil).
+	f.Fail(found, why, nil).
 		Show(check.LinesTable(title, c.Log[:min(len(c.Log), verdict.TableRows)])).During(h, c.From, c.From)
 }
 

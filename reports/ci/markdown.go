@@ -73,9 +73,9 @@ func head(s *summary.Summary) string {
 	return title + "\n\n" + reason + "\n\n" + facts + "\n\n"
 }
 
-// scopeList says what the run measured.
+// scopeList says what the run measured, and what it observed.
 func scopeList(s *summary.Summary) (list string) {
-	for _, line := range s.Scope() {
+	for _, line := range append(s.Scope(), s.Observed()...) {
 		list += "- " + line.Name + ": " + escape.Markdown(strings.Join(line.Parts, " · ")) + "\n"
 	}
 	if list == "" {
@@ -219,7 +219,7 @@ func faultTable(s *summary.Summary) string {
 			effect = "✗ **no**"
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s |\n", escape.Markdown(s.Describe(f.Fault)), s.Moment(f.Begin()),
-			claims.ShowDuration(max(0, f.End-f.Begin())), effect, claims.ShowDuration(f.LeaderGap), reached(f.FirstOK), reached(f.Back))
+			claims.ShowDuration(f.Over()-f.Begin()), effect, claims.ShowDuration(f.LeaderGap), reached(f.FirstOK), reached(f.Back))
 	}
 	if more := len(s.Faults) - summary.FaultsShown; more > 0 {
 		fmt.Fprintf(&b, "\nThese had no effect or took longest to recover from; faults.jsonl has %s more.\n", claims.Thousands(int64(more)))

@@ -63,7 +63,7 @@ var Metrics = []Metric{
 	{Name: "max", Unit: Duration, PerOp: true, Doc: "the longest latency from the planned start, waits without an answer included"},
 	{Name: "unknown_rate", Unit: Share, PerOp: true, Doc: "operations whose effect is not known, of all"},
 	{Name: "fail_rate", Unit: Share, PerOp: true, Doc: "operations that were refused, of all; they have no latency"},
-	{Name: "recovery.max", Unit: Duration, Doc: "longest time from a fault's start to the first write that was sent after it and acknowledged"},
+	{Name: "recovery.max", Unit: Duration, Doc: "longest time from a fault, or from any moment of its injection, until a later write was acknowledged"},
 	{Name: "leader_gap.max", Unit: Duration, Doc: "longest time without a leader that a majority agrees on; also in elections"},
 	{Name: "leader_changes", Unit: Number, Doc: "how often the leader changed"},
 	{Name: "unavailable.max", Unit: Duration, Doc: "longest time in which no operation was answered"},

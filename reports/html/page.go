@@ -23,6 +23,7 @@ type page struct {
 	Cause        *causeView
 	Tested       []string
 	Facts        []fact
+	Lines        []summary.Scope // what was measured and observed
 	Checks       []checkRow
 	Claims       []claimRow
 	Findings     []finding
@@ -84,6 +85,7 @@ func newPage(s *summary.Summary, folder string) *page {
 		p.Clock = "clock of the run"
 	}
 	p.Tested, p.Facts, p.Cause = tested(s), facts(s), newCauseView(s.Cause)
+	p.Lines = append(s.Scope(), s.Observed()...)
 	for _, r := range s.Checks {
 		if r.Verdict == checker.Skipped {
 			continue

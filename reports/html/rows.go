@@ -20,7 +20,7 @@ type faultRow struct {
 
 func faultRows(s *summary.Summary) (rows []faultRow) {
 	for _, f := range s.Notable() {
-		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: s.Moment(f.Begin()), For: claims.ShowDuration(max(0, f.End-f.Begin())), Effect: "no",
+		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: s.Moment(f.Begin()), For: claims.ShowDuration(f.Over() - f.Begin()), Effect: "no",
 			Evidence: summary.Clip(strings.Join(f.Evidence, "; "), 200), Leaderless: claims.ShowDuration(f.LeaderGap), FirstOK: reached(f.FirstOK), Back: reached(f.Back)}
 		row.Step, row.Output = f.Step, f.Output
 		if f.TookEffect {

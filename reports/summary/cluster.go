@@ -51,9 +51,11 @@ type Member struct {
 
 // watchLeaders follows what the members say of their leader. There is one when a majority names it, and it answers and
 // names itself: a paused leader whose followers have not noticed is none, and neither is one that is cut off from them.
+// A leader that is only too busy to answer, as during a defragmentation, stays one if a majority names it until it answers in the same term.
 func (s *Summary) watchLeaders(h *history.History) {
 	latest := map[history.NodeID]history.Status{}
 	var none time.Duration = -1
+	var busy Leader // who may have led since then
 	var active []*history.Fault
 	later := h.Faults
 	clusters, earlier := h.Clusters(), 0 // the leaders of clusters before a restore, after which terms begin again
@@ -70,17 +72,24 @@ func (s *Summary) watchLeaders(h *history.History) {
 			active, later = append(active, &later[0]), later[1:]
 		}
 		active = slices.DeleteFunc(active, func(f *history.Fault) bool { return f.End != 0 && f.End <= status.At })
+		s.noteMajority(h.Meta.Nodes, latest, active, status.At)
 		ok = ok && !cutOff(active, len(h.Meta.Nodes), leader.Node, status.At)
 		switch {
 		case !ok && none < 0 && len(latest) == len(h.Meta.Nodes):
 			none = status.At
 		case ok && none >= 0:
-			s.Leaderless = append(s.Leaderless, Span{none, status.At})
+			if leader != busy {
+				s.Leaderless = append(s.Leaderless, Span{none, status.At})
+			}
 			none = -1
 		}
 		if !ok {
+			if !followed(latest, len(h.Meta.Nodes), busy.Node) || cutOff(active, len(h.Meta.Nodes), busy.Node, status.At) {
+				busy = Leader{}
+			}
 			continue
 		}
+		busy = leader
 		leader.At = status.At
 		if last := len(s.Leaders) - 1; last < earlier || s.Leaders[last].Term < leader.Term || s.Leaders[last].Node != leader.Node && s.Leaders[last].Term == leader.Term {
 			s.Leaders = append(s.Leaders, leader)
@@ -105,6 +114,18 @@ func agreed(latest map[history.NodeID]history.Status, nodes int) (Leader, bool) 
 		}
 	}
 	return Leader{}, false
+}
+
+// followed reports whether a member runs without answering, and is the leader of enough others to have a majority.
+func followed(latest map[history.NodeID]history.Status, nodes int, leader history.NodeID) bool {
+	votes := 1
+	for _, status := range latest {
+		if alive(status) && status.Leader == leader {
+			votes++
+		}
+	}
+	own, known := latest[leader]
+	return known && stateOf(own) == "silent" && votes > 1 && votes > nodes/2
 }
 
 // cutOff reports whether one of the faults that aren't over kept a member from the majority at that time.

@@ -8,22 +8,28 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
-// Fault is a fault as carried out, and what it took to recover from it. Times count from its start; a negative one was
-// not reached before the load ended.
+// Fault is a fault as carried out, and what it took to recover from it. A negative time was not reached before the load ended.
 type Fault struct {
 	history.Fault
 	LeaderGap time.Duration // longest time without a leader, until the next fault
-	FirstOK   time.Duration // until the first write sent after it was acknowledged
-	Back      time.Duration // until the rate was back at 90 % of what it was; 0: it never fell
+	FirstOK   time.Duration // longest time from a moment of its injection until a write that was sent later was acknowledged
+	Back      time.Duration // from its start until the rate was back at 90 % of what it was; 0: it never fell
 }
 
-// Begin is when the fault took effect.
-func (f Fault) Begin() time.Duration { return verdict.FaultBegin(f.Fault) }
+// Begin is when the fault struck. Clients may feel it from then on, even if its injection takes a while.
+func (f Fault) Begin() time.Duration { return f.Start }
+
+// Over is when the fault was healed, or when its work was done if it leaves nothing to heal.
+func (f Fault) Over() time.Duration {
+	if f.Does(history.Finishes) && f.Error == "" && f.Active > 0 {
+		return f.Active
+	}
+	return max(f.Start, f.End)
+}
 
 // Never marks a time that was not reached.
 const Never = time.Duration(-1)
@@ -127,7 +133,7 @@ func (t *faultTally) list(end time.Duration, leaderless []Span) []Fault {
 			until = max(f.End, t.faults[i+1].Start)
 		}
 		out = append(out, Fault{
-			Fault: *f, FirstOK: t.firstOK(f), Back: t.comebacks[i].back(f.Start),
+			Fault: *f, FirstOK: t.firstOK(f, end), Back: t.comebacks[i].back(f.Start),
 			LeaderGap: longestBetween(leaderless, f.Start, until),
 		})
 	}
@@ -152,7 +158,7 @@ func throughputStory(s *Summary, worst Span) string {
 		return "no operation was answered"
 	}
 	text := PerSecond(s.Throughput()) + " over the whole load"
-	if worst.Length() < 500*time.Millisecond {
+	if worst.Length() < leastSilence {
 		return text + ", with no gap of half a second or more"
 	}
 	text += fmt.Sprintf(", with no answer for %s from %s on", claims.ShowDuration(worst.Length()), s.Moment(worst.From))

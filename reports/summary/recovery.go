@@ -33,13 +33,34 @@ func newFaultTally(h *history.History) *faultTally {
 	var begins []time.Duration
 	for i := range h.Faults {
 		if f := &h.Faults[i]; !f.Beside {
-			begin := verdict.FaultBegin(*f)
-			t.faults, begins = append(t.faults, f), append(begins, begin)
-			t.comebacks = append(t.comebacks, comeback{begin: begin, tenths: min(mostTenths, int((max(0, f.End-begin)+usualComeback)/tenth))})
+			t.faults, begins = append(t.faults, f), append(begins, injection(f)[1:]...)
+			active := verdict.FaultBegin(*f)
+			lead := int((active - f.Start) / tenth)
+			begin := active - time.Duration(lead)*tenth
+			t.comebacks = append(t.comebacks, comeback{begin: begin, lead: lead, tenths: min(mostTenths, int((max(0, f.End-begin)+usualComeback)/tenth))})
 		}
 	}
 	t.any, t.writes = moments.NewFirsts(begins), moments.NewFirsts(begins)
 	return t
+}
+
+// An injection is divided into steps of this length, or into mostSteps longer ones.
+const (
+	injectionStep = 25 * time.Millisecond
+	mostSteps     = 1000
+)
+
+// injection returns moments from a fault's start until it has taken effect, both included. Which of them hurts isn't known: a shutdown
+// may stop writes at once or at its end, and a rolling upgrade when it reaches the leader.
+func injection(f *history.Fault) []time.Duration {
+	active := verdict.FaultBegin(*f)
+	step := max(injectionStep, (active-f.Start)/mostSteps)
+	all := []time.Duration{f.Start}
+	for at := f.Start; active-at > step; {
+		at += step
+		all = append(all, at)
+	}
+	return append(all, active)
 }
 
 // add takes an operation of the load.
@@ -76,7 +97,7 @@ func (t *faultTally) finish(ctx context.Context, of *Tally) error {
 		c := &t.comebacks[i]
 		c.before = rateBefore(r, quiet, t.faults[i])
 		if all := int((of.end - c.begin) / tenth); c.before > 0 && !c.search(min(c.tenths, all)) && c.tenths < all {
-			*c = comeback{begin: c.begin, tenths: all, before: c.before}
+			*c = comeback{begin: c.begin, lead: c.lead, tenths: all, before: c.before}
 			slow = append(slow, c)
 		}
 	}
@@ -106,24 +127,34 @@ func (t *faultTally) finish(ctx context.Context, of *Tally) error {
 	return err
 }
 
-// firstOK is the time from a fault's start to the first acknowledgement of a write that was sent while it was
-// active or later; of any operation, where the load has no writes.
-func (t *faultTally) firstOK(f *history.Fault) time.Duration {
+// firstOK is the longest time from a step of a fault's injection to the first acknowledgement of a write that was sent after that step;
+// of any operation, where the load has no writes. The load ended at end.
+func (t *faultTally) firstOK(f *history.Fault, end time.Duration) (longest time.Duration) {
 	of := t.any
 	if t.hasWrites {
 		of = t.writes
 	}
-	if at, ok := of.After(verdict.FaultBegin(*f)); ok {
-		return at - f.Start
+	steps := injection(f)
+	for i, from := range steps[:len(steps)-1] {
+		at, ok := of.After(steps[i+1])
+		switch {
+		case ok:
+			longest = max(longest, at-from)
+		case i > 0 && steps[len(steps)-1] > end && end-from < leastSilence: // writes went on until the load ended, in the middle of the injection
+			return max(longest, end-from)
+		default:
+			return Never
+		}
 	}
-	return Never
+	return longest
 }
 
-// comeback looks for the first second-long window after a fault began, moved by a tenth, in which as many operations were
+// comeback looks for the first second-long window after a fault took effect, moved by a tenth, in which as many operations were
 // answered as 90 % of the rate before. A tenth counts for one and a half times its share at most: the burst in which a
 // backlog is answered does not make up for the silence before it.
 type comeback struct {
 	begin  time.Duration
+	lead   int     // tenths from then until the fault had taken effect
 	tenths int     // that are counted
 	before float64 // the rate
 
@@ -131,6 +162,7 @@ type comeback struct {
 	searched int
 	last     *[10]float64 // what the tenths of the window count for
 	window   float64
+	low      int  // windows up to the last one with too few answers
 	found    bool // the window ends with the last tenth that was searched
 }
 
@@ -168,7 +200,11 @@ func (c *comeback) search(until int) bool {
 		}
 		oldest := &c.last[c.searched%10]
 		c.window, *oldest = c.window+n-*oldest, n
-		c.found = c.searched >= 9 && c.window >= .9*c.before
+		if first := c.searched - 9; first >= 0 && c.window < .9*c.before {
+			c.low = first + 1
+		} else {
+			c.found = first >= c.lead
+		}
 	}
 	if c.found || len(c.counts) == 0 {
 		c.counts = nil
@@ -176,15 +212,15 @@ func (c *comeback) search(until int) bool {
 	return c.found
 }
 
-// back is the time from a fault's start until the window; 0 if it is the first one.
+// back is the time from a fault's start until the rate was back for good; 0 if it never fell.
 func (c *comeback) back(start time.Duration) time.Duration {
 	switch {
 	case !c.found:
 		return Never
-	case c.searched == 10:
+	case c.low == 0:
 		return 0
 	}
-	return c.begin - start + time.Duration(c.searched-10)*tenth
+	return c.begin - start + time.Duration(c.low)*tenth
 }
 
 // rateBefore is the rate of answers in the last of the quiet seconds before a fault, five at most; in all of them, where

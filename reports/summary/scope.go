@@ -12,7 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// Scope is a line that says what a run measured: "cluster", "sites", "load", "added", or "held back".
+// Scope is a named line. It says what a run measured ("cluster", "sites", "load", "added", "held back"), or what it has observed.
 type Scope struct {
 	Name  string
 	Parts []string
@@ -30,6 +30,7 @@ type sentTally struct {
 	added      AddedLine
 	largestKey string // of the largest probe
 	valueBytes int    // of the load's largest value
+	watches    int    // of the load
 }
 
 func (t *sentTally) add(op *history.Op) {
@@ -62,6 +63,16 @@ func observed(h *history.History) int {
 		}
 	}
 	return len(nodes)
+}
+
+// loadWatches returns how many watches the load opened, without those that resume another.
+func loadWatches(h *history.History) (n int) {
+	for i := range h.Watches {
+		if w := &h.Watches[i]; w.Purpose == "load" && w.Resumes < 0 {
+			n++
+		}
+	}
+	return n
 }
 
 // Scope says what the run measured, and what Whitewater added or held back. It leaves out what the history doesn't say.
@@ -104,6 +115,11 @@ func (s *Summary) loadParts() []string {
 	}
 	if s.sent.valueBytes > 0 {
 		parts = append(parts, "values of up to "+units.Approximate(int64(s.sent.valueBytes)))
+	}
+	if n := s.sent.watches; n == 1 {
+		parts = append(parts, "1 watch")
+	} else if n > 1 {
+		parts = append(parts, claims.Thousands(int64(n))+" watches")
 	}
 	return parts
 }

@@ -78,7 +78,10 @@ type Summary struct {
 
 	cut      string // see CutOff
 	sent     sentTally
-	findings Findings // what Exit is made of
+	silence  Span // the longest time without an answer; zero = it was short, or the load was too thin to show one
+	outages  []outage
+	watchLag *latency.Histogram // nil = not measured
+	findings Findings           // what Exit is made of
 }
 
 // Options are what a summary needs beside the history and the checks. The zero value will do.
@@ -183,6 +186,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Elections, s.Elected = elections(h), s.countElections(h)
 	s.sent = t.sent
 	s.sent.added.Watches = observed(h)
+	s.sent.watches = loadWatches(h)
 	s.Lanes = lanes(h)
 	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless), beside(h)
 	s.Outcomes = s.outcomes(&t.outcomes)
@@ -192,6 +196,10 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Cluster = members(h)
 	s.Trust = trust(s.Latency, opts.Fidelity)
 	s.Story = throughputStory(s, t.silences.longest)
+	s.silence = s.notable(t.silences.longest)
+	if t.lag != nil {
+		s.watchLag = t.lag.lag
+	}
 	s.Counterexamples = counterexamples(results)
 	s.Known, s.Excused = knownBugs(results), excused(results)
 	s.judgeClaims(t)

@@ -28,8 +28,8 @@ type Tally struct {
 	answers    moments.Sorter
 	silences   silences
 	faults     *faultTally
-	lag        *lagTally   // nil = no claim asks for it
-	writes     *writeTally // nil = neither a claim nor a rehearsal does
+	lag        *lagTally   // nil = the load has no watches, and no claim asks for it
+	writes     *writeTally // nil = neither a claim nor a rehearsal asks for it
 	requests   known.Requests
 
 	recording *latency.Recording // after Finish
@@ -44,7 +44,7 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 		t.silences.at = h.Start()
 		t.end = max(h.Start(), h.End())
 	}
-	if slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == "watch.lag.p99" }) {
+	if loadWatches(h) > 0 || slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == "watch.lag.p99" }) {
 		t.lag = newLagTally(recentRevisions)
 	}
 	if h.Meta.Rehearsal || slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == "write_gap.max" }) {

@@ -106,6 +106,9 @@ func (s *Summary) Backlog() string {
 	if r.LeftShare() <= 1-achievedMin || s.Counted {
 		return ""
 	}
+	if s.stuckInOutage() {
+		return fmt.Sprintf("%s operations were never sent, because their clients were still waiting after the majority was lost", claims.Thousands(r.LeftCount()))
+	}
 	planned, handled := int64(r.Offered+.5), int64(s.Throughput()+.5)
 	if handled >= planned { // it worked off what the warm-up had left, and was still late at the end
 		return fmt.Sprintf("the store did not keep up with the planned %s/s: %s operations were never sent", claims.Thousands(planned), claims.Thousands(r.LeftCount()))

@@ -20,11 +20,12 @@ func (b *block) measured() {
 	if b.neverBegan() {
 		return
 	}
-	b.scope()
+	b.lines(b.s.Scope())
 	b.ran()
 	b.checked()
 	b.latency()
 	b.byMember()
+	b.lines(b.s.Observed())
 	b.elections()
 	b.recovery()
 	b.usage()
@@ -38,9 +39,9 @@ func (b *block) neverBegan() bool {
 	return b.s.Total == 0 && b.s.Exit != summary.ExitUnknown && len(b.s.Skipped()) == len(b.s.Checks)
 }
 
-// scope says which cluster and load were measured, and what Whitewater added or held back.
-func (b *block) scope() {
-	for _, line := range b.s.Scope() {
+// lines writes named lines of the summary.
+func (b *block) lines(all []summary.Scope) {
+	for _, line := range all {
 		b.row(line.Name, "%s", escape.Terminal(strings.Join(line.Parts, " · ")))
 	}
 }

@@ -1,0 +1,172 @@
+package reports_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/html/chinese"
+)
+
+// experiment is a load of 100 writes a second for 10 s on three members, of which n1 leads. Its times count from the start of the load.
+type experiment struct {
+	faults   string                   // in the text format of histories
+	refused  [2]time.Duration         // from when until when all writes fail
+	statuses func(s *history.Status)  // changes what a member says
+	change   func(h *history.History) // changes the rest
+	want     map[string][]string      // by format
+	absent   []string                 // from the text
+}
+
+func (e experiment) history(t *testing.T) *history.History {
+	const ms = time.Millisecond
+	h, err := history.ParseHistory("meta target=etcd nodes=(n1 n2 n3) open load-start=1ns load-end=10s\n" + e.faults)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for at := 10 * ms; at < h.Meta.LoadEnd; at += 10 * ms {
+		op := history.Op{ID: len(h.Ops), Node: "n3", Due: at, Call: at, Return: at + ms, Request: history.Request{Kind: history.Put, Key: "k"}}
+		op.Result = history.Result{Outcome: history.OK, Header: history.Header{Revision: int64(op.ID + 2)}}
+		if at >= e.refused[0] && at < e.refused[1] {
+			op.Result = history.Result{Outcome: history.Fail}
+		}
+		h.Ops = append(h.Ops, op)
+	}
+	for at := time.Duration(0); at <= 11*time.Second; at += 200 * ms {
+		for _, node := range h.Meta.Nodes {
+			s := history.Status{At: at, Node: node, Up: true, State: "running", Leader: "n1", Term: 2}
+			if e.statuses != nil {
+				e.statuses(&s)
+			}
+			h.Statuses = append(h.Statuses, s)
+		}
+	}
+	if e.change != nil {
+		e.change(h)
+	}
+	return h
+}
+
+// silent makes members stop answering between two seconds.
+func silent(state string, from, to time.Duration, nodes string) func(*history.Status) {
+	return func(s *history.Status) {
+		if s.At >= from*time.Second && s.At < to*time.Second && strings.Contains(nodes, string(s.Node)) {
+			*s = history.Status{At: s.At, Node: s.Node, State: state}
+		}
+	}
+}
+
+func TestResultsSayWhatFaultsDid(t *testing.T) {
+	const ms, sec = time.Millisecond, time.Second
+	const defrag = "fault 0 [3s 6s 9s 9s] defrag leader nodes=(n1) took-effect"
+	for name, e := range map[string]experiment{
+		"a long injection hardly stops writes": {
+			faults: defrag, refused: [2]time.Duration{4 * sec, 4200 * ms}, statuses: silent("running", 3, 6, "n1"),
+			want: map[string][]string{
+				"text":     {"next successful write: 226 ms, after defrag n1 at 3.00 s"},
+				"markdown": {"| defrag n1 | 3.00 s | 3.00 s | ✓ | 0 | 226 ms | 1.10 s |"},
+				"json":     {`"active": 5.99`},
+			},
+			absent: []string{"silence", "majority"},
+		},
+		"writes stop in the middle of a long injection": {
+			faults: defrag, refused: [2]time.Duration{3500 * ms, 5500 * ms},
+			want: map[string][]string{"text": {"next successful write: 2.03 s"}},
+		},
+		"the load ends during an injection": {
+			faults: "fault 0 [8s 11s 11s 11s] defrag leader nodes=(n1) took-effect", absent: []string{"no successful write"},
+		},
+		"a silent leader loses its term": {
+			faults: defrag,
+			statuses: func(s *history.Status) {
+				if silent("running", 3, 6, "n1")(s); s.At >= 6*sec {
+					s.Term = 3
+				}
+			},
+			want: map[string][]string{"markdown": {"| ✓ | 3.00 s |"}},
+		},
+		"a paused leader leads nobody": {
+			faults: "fault 0 [3s 3s 4s 4s] pause leader nodes=(n1) took-effect", statuses: silent("paused", 3, 4, "n1"),
+			want: map[string][]string{"markdown": {"| pause n1 | 3.00 s | 1.00 s | ✓ | 1.00 s |"}}, absent: []string{"majority"},
+		},
+		"a majority is stopped": {
+			faults:  "fault 0 [4s 5s 11s 11s] stop n2,n3 nodes=(n2 n3) took-effect killed=(n2)",
+			refused: [2]time.Duration{5 * sec, 10 * sec}, statuses: silent("killed", 5, 11, "n2 n3"),
+			change: func(h *history.History) { h.Meta.Unsent = []int64{6: 100, 7: 100} },
+			want: map[string][]string{
+				"text": {
+					"killed n2 did not shut down in time after stop at 4.00 s",
+					"majority none for 5.00 s, from 5.00 s until the load ended: 2 of 3 members down or cut off (n2, n3)",
+					"silence no operation was answered for 5.01 s, from 4.99 s until the load ended",
+					"no successful write after stop n2 n3 at 4.00 s", "200 operations were never sent, because",
+				},
+				"markdown": {"- majority: none for 5.00 s"}, "html": {"none for 5.00 s"},
+			},
+			absent: []string{"did not keep up"},
+		},
+		"the store falls behind long after an outage": {
+			faults: "fault 0 [1s 1s 2s 2s] partition n2,n3 nodes=(n2 n3) took-effect",
+			change: func(h *history.History) { h.Meta.Unsent = []int64{8: 100} },
+			want:   map[string][]string{"text": {"majority none for 1.00 s, from 1.00 s until 2.00 s", "did not keep up"}},
+		},
+		"a rest is not a silence": {
+			refused: [2]time.Duration{2 * sec, 8 * sec}, absent: []string{"silence"},
+			change: func(h *history.History) { h.Meta.RestStart, h.Meta.RestEnd = 2*sec, 8*sec },
+		},
+		"a member exits": {
+			change: func(h *history.History) {
+				h.Evidence = []history.Evidence{{Node: "n1", Exits: []history.Exit{{At: 2 * sec, Status: "exit status 1", Tail: []string{"panic: ENOSPC"}}}}}
+			},
+			want: map[string][]string{"text": {`exited n1 at 2.00 s with "ENOSPC" (exit status 1)`}},
+		},
+		"the load has a watch": {
+			change: func(h *history.History) {
+				late := history.WatchResponse{At: 17 * ms, Events: []history.Event{{KV: history.KV{Key: "k", Mod: 2}}}}
+				h.Watches = []history.Watch{{Node: "n1", Purpose: "load", Resumes: -1, Responses: []history.WatchResponse{late}}}
+				h.Meta.Workload, h.Meta.Clients = "watch-latency", 1
+			},
+			want: map[string][]string{"text": {"1 client · 1 watch", "watch lag p50 7.00 ms, p99 7.00 ms from sending a write to its event"}},
+		},
+		"the user chose settings": {
+			change: func(h *history.History) {
+				h.Meta.Target, h.Meta.Version, h.Meta.Origin, h.Meta.Setup = "memkv", "memkv", "started", []string{"TLS", "fsync off"}
+			},
+			want: map[string][]string{"text": {"cluster memkv · 3 members · started by Whitewater · TLS · fsync off"}},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := reports.Summarise(e.history(t), nil, reports.Options{})
+			write := func(name string) string {
+				format, _ := reports.Find(name)
+				var out strings.Builder
+				if err := format.Write(&out, s); err != nil {
+					t.Fatal(err)
+				}
+				return strings.Join(strings.Fields(out.String()), " ")
+			}
+			for format, wants := range e.want {
+				for _, want := range wants {
+					if text := write(format); !strings.Contains(text, want) {
+						t.Errorf("%s doesn't have %q:\n%.3000s", format, want, text)
+					}
+				}
+			}
+			for _, absent := range e.absent {
+				if text := write("text"); strings.Contains(text, absent) {
+					t.Errorf("the text has %q:\n%s", absent, text)
+				}
+			}
+			english := regexp.MustCompile(`[a-z]{3,} [a-z]{2,}`)
+			for _, line := range s.Observed() {
+				for _, part := range line.Parts {
+					if translated, ok := chinese.Translate(part); !ok || english.MatchString(strings.ReplaceAll(translated, "exit status", "")) {
+						t.Errorf("%q is translated as %q", part, translated)
+					}
+				}
+			}
+		})
+	}
+}

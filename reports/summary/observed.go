@@ -1,0 +1,119 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/crash"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+)
+
+// Observed says what the latencies of operations don't show: how late watches were, which members exited or had to be killed, and when
+// there was no majority or no answer. It leaves out what didn't happen.
+func (s *Summary) Observed() []Scope {
+	if s.Latency.Untimed {
+		return nil
+	}
+	all := []Scope{
+		{"watch lag", s.lagParts()}, {"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
+		{"majority", s.majorityParts()}, {"silence", s.silenceParts()},
+	}
+	return slices.DeleteFunc(all, func(line Scope) bool { return len(line.Parts) == 0 })
+}
+
+// firstFew keeps a line short.
+func firstFew(parts []string) []string {
+	const most = 2
+	if len(parts) <= most {
+		return parts
+	}
+	return append(parts[:most], fmt.Sprintf("%d more of these", len(parts)-most))
+}
+
+func (s *Summary) lagParts() []string {
+	if s.watchLag == nil || s.watchLag.Count() == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("p50 %s, p99 %s from sending a write to its event", claims.ShowQuantile(s.watchLag, .5), claims.ShowQuantile(s.watchLag, .99))}
+}
+
+// exitParts has the processes that ended by themselves, with their last words, whether or not that is a violation.
+func (s *Summary) exitParts() (parts []string) {
+	type exit struct {
+		node history.NodeID
+		crash.Crash
+	}
+	var exits []exit
+	for _, m := range s.Cluster {
+		for _, c := range crash.In(&history.Evidence{Crashes: m.Crashes, Exits: m.Exits}) {
+			if c.Status != "" {
+				exits = append(exits, exit{m.Node, c})
+			}
+		}
+	}
+	slices.SortStableFunc(exits, func(a, b exit) int { return cmp.Compare(a.At, b.At) })
+	for _, x := range exits {
+		x.Words.Message, x.Words.Frames = Clip(x.Words.Message, 200), nil
+		parts = append(parts, fmt.Sprintf("%s at %s with %s (%s)", x.node, s.Moment(x.At), x.Quote(), Clip(x.Status, 60)))
+	}
+	return parts
+}
+
+func (s *Summary) killedParts() (parts []string) {
+	for _, f := range s.Faults {
+		if len(f.Killed) > 0 {
+			parts = append(parts, fmt.Sprintf("%s did not shut down in time after %s at %s", verdict.NodeList(f.Killed), f.Name, s.Moment(f.Begin())))
+		}
+	}
+	return parts
+}
+
+func (s *Summary) majorityParts() []string {
+	all := s.outagesOfLoad()
+	if len(all) == 0 {
+		return nil
+	}
+	worst := slices.MaxFunc(all, func(a, b outage) int { return cmp.Compare(a.Length(), b.Length()) })
+	parts := []string{fmt.Sprintf("none for %s, %s: %d of %s down or cut off (%s)",
+		claims.ShowDuration(worst.Length()), s.fromUntil(worst.Span), len(worst.out), plural(len(s.Meta.Nodes), "member"), verdict.NodeList(worst.out))}
+	if len(all) > 1 {
+		parts = append(parts, fmt.Sprintf("the longest of %d such times", len(all)))
+	}
+	return parts
+}
+
+func (s *Summary) silenceParts() []string {
+	if s.silence.Length() == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("no operation was answered for %s, %s", claims.ShowDuration(s.silence.Length()), s.fromUntil(s.silence))}
+}
+
+func (s *Summary) fromUntil(span Span) string {
+	if span.To >= s.loadEnd() {
+		return fmt.Sprintf("from %s until the load ended", s.Moment(span.From))
+	}
+	return fmt.Sprintf("from %s until %s", s.Moment(span.From), s.Moment(span.To))
+}
+
+func (s *Summary) loadEnd() time.Duration { return s.Latency.Start + s.Latency.Length }
+
+// A time without answers is worth a line if it is this long, and if this many operations were planned for it on average.
+const (
+	leastSilence = 500 * time.Millisecond
+	leastMissed  = 20
+)
+
+// notable returns a time without answers, or the zero Span if it is short or the load may have planned nothing for it.
+func (s *Summary) notable(gap Span) Span {
+	rest := max(0, min(gap.To, s.Meta.RestEnd)-max(gap.From, s.Meta.RestStart))
+	busy := gap.Length() - rest
+	if !s.Timed() || busy < leastSilence || s.Latency.Open && s.Latency.Offered*busy.Seconds() < leastMissed {
+		return Span{}
+	}
+	return gap
+}
