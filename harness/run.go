@@ -303,7 +303,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	plan.followAPI(c.API, rec)
 	rec.UpdateMeta(func(m *history.Meta) {
 		m.Target, m.Version, m.Nodes = c.Driver, c.Version, c.Nodes
-		m.ElectionTimeout, m.Settings = c.ElectionTimeout, c.Settings
+		m.ElectionTimeout, m.Settings, m.Setup = c.ElectionTimeout, c.Settings, setupOf(&cfg.Scenario.Target)
 		m.Lossy, m.Front, m.Detour = c.Lossy, spec.Front, cfg.detour(c)
 	})
 	plan.Meta.Nodes, plan.others = c.Nodes, othersBeside(c)
