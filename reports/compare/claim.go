@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -26,15 +25,30 @@ type Judged struct {
 // whole of it is on the wrong one. They then decide the comparison, in place of its tolerance; a violation that was not
 // there before still does.
 func (c *Comparison) Judge(all []claims.Claim) {
-	for i, claim := range all {
-		c.Claims = append(c.Claims, c.judge(claim, i))
+	for _, claim := range all {
+		j := c.judge(claim)
+		c.Claims = append(c.Claims, j)
+		c.explainRow(j)
 	}
 	if len(all) > 0 {
 		c.conclude()
 	}
 }
 
-func (c *Comparison) judge(claim claims.Claim, i int) Judged {
+// explainRow says why a claim has other figures than the row of the same metric, if it has.
+func (c *Comparison) explainRow(j Judged) {
+	at := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Metric == j.Op+" "+j.Metric.Name })
+	if at < 0 || math.IsNaN(j.Lo) || j.ShowChange()+j.ShowInterval() == c.Rows[at].ShowChange()+c.Rows[at].ShowInterval() {
+		return
+	}
+	why := "the table leaves out runs in which that figure is unknown"
+	if shown := distinct(slices.Concat(c.Base, c.New), func(d summary.Document) string { return d.Latency[j.Op].Phase }); !slices.Equal(shown, []string{j.Phase}) {
+		why = fmt.Sprintf("the claim is about the phase {%s}, and the table about {%s}", j.Phase, list(shown))
+	}
+	c.Warnings = append(c.Warnings, fmt.Sprintf("%s has other figures than the row %s: %s", j.Expr, c.Rows[at].Metric, why))
+}
+
+func (c *Comparison) judge(claim claims.Claim) Judged {
 	j := Judged{Claim: claim, From: math.NaN(), To: math.NaN(), Change: math.NaN(), Lo: math.NaN(), Hi: math.NaN()}
 	m := metric{value: func(r Run) (float64, bool) { return r.measured(claim) }}
 	base, other := m.values(c.Base), m.values(c.New)
@@ -50,7 +64,7 @@ func (c *Comparison) judge(claim claims.Claim, i int) Judged {
 	}
 	j.From, j.To = median(base), median(other)
 	j.Change = j.To/j.From - 1
-	j.Lo, j.Hi = interval(base, other, seed.Seed(len(base)).Stream("compare claim", i))
+	j.Lo, j.Hi = interval(base, other)
 	if j.Why != "" {
 		return j
 	}
@@ -73,7 +87,7 @@ func (c *Comparison) judge(claim claims.Claim, i int) Judged {
 		if len(before) == 0 || len(after) == 0 {
 			return false
 		}
-		lo, hi := interval(before, after, seed.Seed(len(base)).Stream("compare undisturbed"))
+		lo, hi := interval(before, after)
 		return j.Holds(lo) != missed && j.Holds(hi) != missed
 	}); j.Why != "" {
 		j.Verdict = claims.Inconclusive
@@ -89,9 +103,6 @@ func (r Run) measured(c claims.Claim) (float64, bool) {
 	if c.Metric.Name == "rate" {
 		return r.rate(c.Op, c.Phase)
 	}
-	if h := r.Histogram(c.Op, c.Phase); h.Count() > 0 {
-		return float64(h.Quantile(c.Metric.Quantile)) / 1e6, true
-	}
 	set, ok := r.Document.Latency[c.Op]
 	if c.Op == latency.All && len(r.Document.Latency) == 1 {
 		for _, only := range r.Document.Latency {
@@ -99,7 +110,13 @@ func (r Run) measured(c claims.Claim) (float64, bool) {
 		}
 	}
 	v, known := map[string]float64{"p50": set.P50, "p99": set.P99, "p99.9": set.P999}[c.Metric.Name]
-	return v, ok && known && r.covers(set, c.Phase)
+	if ok && known && r.covers(set, c.Phase) { // the figure of the table, which the log has with another precision
+		return v, true
+	}
+	if h := r.Histogram(c.Op, c.Phase); h.Count() > 0 {
+		return float64(h.Quantile(c.Metric.Quantile)) / 1e6, true
+	}
+	return 0, false
 }
 
 // covers reports whether the figures of verdict.json are those of a phase. Without faults, the whole load is quiet.
@@ -111,7 +128,7 @@ func (r Run) covers(set summary.LatencySet, phase string) bool {
 // rate is known of the phase that verdict.json tells of, and of the whole load.
 func (r Run) rate(op, phase string) (sum float64, ok bool) {
 	for name, set := range r.Document.Latency {
-		if (op == latency.All || op == name) && set.Phase == phase && set.PerSecond > 0 {
+		if (op == latency.All || op == name) && r.covers(set, phase) {
 			sum, ok = sum+set.PerSecond, true
 		}
 	}

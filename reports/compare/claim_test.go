@@ -108,7 +108,7 @@ func TestClaimsNeedRuns(t *testing.T) {
 func TestClaimsOnLogs(t *testing.T) {
 	logged := func(slow float64) (runs []compare.Run) {
 		for _, r := range quick(1, 6, 1) {
-			r.Document.Seconds = 10
+			r.Document.Seconds, r.Document.Faults = 10, []summary.FaultLine{{}}
 			r.Document.Ops = map[string]summary.OpLine{"read": {OK: 200}, "write": {OK: 100}}
 			r.Latencies = map[string]*latency.Histogram{}
 			for i, tag := range []string{"read", "read.send", "read.faulty", "read.send.faulty", "write.recovery"} {

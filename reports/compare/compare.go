@@ -5,7 +5,6 @@ package compare
 import (
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"sort"
 
@@ -65,7 +64,6 @@ type Row struct {
 // the same only if the interval ends before the tolerance does; otherwise the runs cannot say.
 func Compare(base, other []Run, tolerance float64) *Comparison {
 	c := &Comparison{Base: base, New: other, Tolerance: tolerance, Warnings: warnings(base, other), machines: otherMachines(base, other)}
-	rng := seed.Seed(len(base)).Stream("compare", len(other))
 	for _, m := range metricsOf(append(slices.Clone(base), other...)) {
 		row := Row{Metric: m.name, Unit: m.unit, Higher: m.higher, Base: m.values(base), New: m.values(other), OfMembers: m.ofMembers}
 		if len(row.Base) == 0 || len(row.New) == 0 {
@@ -74,7 +72,7 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 			}
 			continue
 		}
-		row.compare(tolerance, rng)
+		row.compare(tolerance)
 		c.question(&row, m)
 		c.Rows = append(c.Rows, row)
 	}
@@ -83,12 +81,12 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 	return c
 }
 
-func (r *Row) compare(tolerance float64, rng *rand.Rand) {
+func (r *Row) compare(tolerance float64) {
 	r.From, r.To = median(r.Base), median(r.New)
 	r.Change = r.To/r.From - 1
 	result := benchmath.AssumeNothing.Compare(sample(r.Base), sample(r.New))
 	r.P = result.P
-	r.Lo, r.Hi = interval(r.Base, r.New, rng)
+	r.Lo, r.Hi = interval(r.Base, r.New)
 	if r.Verdict = r.shows(tolerance); min(len(r.Base), len(r.New)) < LeastRuns {
 		r.Verdict = "too few runs"
 	}
@@ -126,7 +124,7 @@ func (c *Comparison) question(r *Row, m metric) {
 		if len(part.Base) == 0 || len(part.New) == 0 {
 			return false
 		}
-		part.compare(c.Tolerance, seed.Seed(len(base)).Stream("compare undisturbed"))
+		part.compare(c.Tolerance)
 		verdict := part.shows(c.Tolerance)
 		return verdict != "undecided" && (verdict == "worse") == slower
 	})
@@ -139,8 +137,11 @@ func sample(values []float64) *benchmath.Sample {
 	return benchmath.NewSample(slices.Clone(values), &benchmath.Thresholds{CompareAlpha: alpha})
 }
 
-// interval is the bootstrap interval of the ratio of the medians, less one.
-func interval(base, other []float64, rng *rand.Rand) (lo, hi float64) {
+// interval is the bootstrap interval of the ratio of the medians, less one. The same figures always get the same interval, in any order, and
+// whether a row or a claim asks for it.
+func interval(base, other []float64) (lo, hi float64) {
+	base, other = slices.Sorted(slices.Values(base)), slices.Sorted(slices.Values(other))
+	rng := seed.Seed(len(base)).Stream("compare", len(other))
 	draws := make([]float64, resamples)
 	a, b := make([]float64, len(base)), make([]float64, len(other))
 	for i := range draws {

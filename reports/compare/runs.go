@@ -23,6 +23,8 @@ type Run struct {
 	Document summary.Document
 	// Latencies are the run's histograms by tag, as latency.ReadLog has them; nil if its folder has no log.
 	Latencies map[string]*latency.Histogram
+	// Settings are the fields of its scenario, by their paths; nil = they aren't known.
+	Settings map[string]string
 }
 
 // Files are what Load reads of a run's folder.
@@ -35,7 +37,7 @@ func Load(read func(name string) ([]byte, error)) (Run, error) {
 		return Run{}, fmt.Errorf("read verdict.json: %w", err)
 	}
 	run := Run{}
-	if err := decode(data, &run.Document); err != nil {
+	if err := decode(data, &run.Document, &run.Document); err != nil {
 		return Run{}, err
 	}
 	log, err := read("latency.hlog")
@@ -49,8 +51,9 @@ func Load(read func(name string) ([]byte, error)) (Run, error) {
 	return run, err
 }
 
-func decode(data []byte, d *summary.Document) error {
-	if err := json.Unmarshal(data, d); err != nil {
+// decode reads a verdict into a value that is d, or contains it.
+func decode(data []byte, into any, d *summary.Document) error {
+	if err := json.Unmarshal(data, into); err != nil {
 		return fmt.Errorf("decode verdict.json: %w", err)
 	}
 	if d.Schema != summary.VerdictSchema {
@@ -59,10 +62,16 @@ func decode(data []byte, d *summary.Document) error {
 	return nil
 }
 
+// baselineLine is a run in a baseline.
+type baselineLine struct {
+	summary.Document
+	Settings map[string]string `json:"settings,omitempty"`
+}
+
 // WriteBaseline writes runs as a baseline, for a CI job to compare with: a verdict a line.
 func WriteBaseline(w io.Writer, runs []Run) error {
 	for _, r := range runs {
-		data, err := json.Marshal(r.Document)
+		data, err := json.Marshal(baselineLine{r.Document, r.Settings})
 		if err != nil {
 			return fmt.Errorf("encode baseline: %w", err)
 		}
@@ -99,11 +108,11 @@ func ReadBaseline(r io.Reader) (runs []Run, err error) {
 		} else if err != nil {
 			return nil, fmt.Errorf("decode baseline, run %d: %w", len(runs)+1, err)
 		}
-		var run Run
-		if err := decode(raw, &run.Document); err != nil {
+		var line baselineLine
+		if err := decode(raw, &line, &line.Document); err != nil {
 			return nil, fmt.Errorf("baseline, run %d: %w", len(runs)+1, err)
 		}
-		runs = append(runs, run)
+		runs = append(runs, Run{Document: line.Document, Settings: line.Settings})
 	}
 }
 
@@ -189,6 +198,7 @@ func warnings(base, other []Run) (all []string) {
 			all = append(all, fmt.Sprintf("the runs differ in %s: %s against %s", w.what, list(a), list(b)))
 		}
 	}
+	all = append(all, otherSettings(base, other)...)
 	host := func(d summary.Document) string { return d.Env["host"] }
 	if machines := otherMachines(base, other); machines != "" {
 		all = append(all, machines)
