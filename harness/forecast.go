@@ -79,10 +79,14 @@ func connectionsFor(plan *Plan, endpoint string, member cluster.Capacity) error 
 	if plan.toLeader {
 		members = 1
 	}
-	var needed int64
+	needed, hint := int64(0), "let the clients share fewer connections with --conns"
 	for _, l := range plan.Loads {
 		conns := min(cmp.Or(l.Conns, l.Clients), l.Clients)
 		needed += int64(socketsPerClient * max((conns+members-1)/members, generators))
+	}
+	needed += int64(share(plan.watchers, 0, len(plan.Meta.Nodes)))
+	if plan.watchers > 0 {
+		hint += ", or ask for fewer --watchers"
 	}
 	if member.MaxFiles == 0 || member.OpenFiles+needed <= member.MaxFiles/100*usablePercent {
 		return nil
@@ -90,6 +94,6 @@ func connectionsFor(plan *Plan, endpoint string, member cluster.Capacity) error 
 	return &cluster.EnvironmentError{
 		Doing: fmt.Sprintf("open up to %d connections to %s", needed, endpoint),
 		Err:   fmt.Errorf("it uses %d of its %d file descriptors, and a benchmark stays below %d%%", member.OpenFiles, member.MaxFiles, usablePercent),
-		Hint:  "let the clients share fewer connections with --conns",
+		Hint:  hint,
 	}
 }

@@ -55,6 +55,7 @@ type Plan struct {
 	simulated   bool             // the run is in simulated time
 	execute     nemesis.Execute  // runs the commands of faults; nil = not possible
 	others      *others          // measures other programs during the load; nil = not needed
+	watchers    int              // of the workload watch-latency, on all members together; 0 = one on each
 	toLeader    bool             // all clients connect to the leader
 	leader      history.NodeID   // which is this member, once aim has found it
 	only        *history.Request // the Get or Range that is sent in the place of each request of the load; nil = none

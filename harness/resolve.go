@@ -45,7 +45,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	if s.Load.Total > 0 {
 		plan.Duration = cmp.Or(plan.Duration, noTimeLimit)
 	}
-	plan.toLeader, plan.only = s.Load.TargetLeader, onlyRead(s.Load)
+	plan.toLeader, plan.only, plan.watchers = s.Load.TargetLeader, onlyRead(s.Load), s.Load.Watchers
 	plan.probing, plan.sites = probingOf(s), s.Sites
 	for i, load := range loads {
 		if i > 0 {

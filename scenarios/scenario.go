@@ -96,6 +96,7 @@ type Load struct {
 	Limit        int           // maximum number of pairs that a range returns; 0 = the workload's default
 	RWRatio      float64       // reads per write in benchmarks that mix them; 0 = the workload's default
 	TxnOps       int           // operations per transaction in a benchmark; 0 = the workload's default
+	Watchers     int           // of the workload watch-latency, spread over the members; 0 = one for each member
 }
 
 // MixChange replaces the mix at a time after the start of the load.

@@ -96,6 +96,8 @@ func loadTable(l *Load, n Names) object {
 		{"limit", "maximum number of keys that a range returns; 0 = the workload's default", integer(&l.Limit)},
 		{"rw-ratio", "number of reads per write in benchmarks that mix them; 0 = the workload's default", ratio(&l.RWRatio)},
 		{"txn-ops", "number of operations per transaction in benchmarks, and the maximum number in append and wr; 0 = the workload's default", integer(&l.TxnOps)},
+		{"watchers", "number of watchers in the workload watch-latency, spread over the members; each has its own connection, and gets every write; default: one per member",
+			optional{vetted{integer(&l.Watchers), checkWatchers}, l.Watchers > 0}},
 	}
 }
 
