@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -26,6 +27,7 @@ import (
 type app struct {
 	out, err io.Writer
 	getenv   func(string) string
+	environ  []string   // NAME=VALUE of all variables
 	args     []string   // what was typed
 	flags    []argument // among args
 	files    *ciFiles   // that they ask for
@@ -78,7 +80,7 @@ func execute(args []string, a app) (code int) {
 }
 
 // ordinals marks "-1", "-2", which name runs counted from the newest, so that they are not taken for flags: where a
-// command takes runs, and no flag waits for its value.
+// command takes runs, and no flag waits for its value. It marks the "--" between the sides of a comparison, too, so that flags can follow it.
 func ordinals(root *cobra.Command, args []string) []string {
 	marked := slices.Clone(args)
 	cmd, _, err := root.Find(args)
@@ -86,10 +88,14 @@ func ordinals(root *cobra.Command, args []string) []string {
 		return marked
 	}
 	for i, arg := range marked {
-		if arg == "--" {
+		if arg == "--" && !strings.Contains(cmd.Use, "[--]") {
 			break
 		}
-		if n, err := strconv.Atoi(arg); err == nil && n < 0 && (i == 0 || !awaitsValue(cmd, args[i-1])) {
+		if i > 0 && awaitsValue(cmd, args[i-1]) || !strings.HasPrefix(arg, "-") {
+			continue
+		}
+		_, missing := os.Stat(arg)
+		if n, err := strconv.Atoi(arg); err == nil && n < 0 || arg == "--" || missing == nil && slices.Contains(args[:i], "--") {
 			marked[i] = ordinalMark + arg
 		}
 	}

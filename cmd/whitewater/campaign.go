@@ -20,6 +20,9 @@ func (a *app) campaign(parent context.Context, r *running, work func(context.Con
 		r.sim.simulator.Building = a.building
 	}
 	r.noteUnusedEndpoints(a.getenv)
+	if r.endpoints == nil {
+		r.note(unusedServerVariables(a.environ)...)
+	}
 	ctx, i, stop := a.hearing(parent)
 	defer stop()
 	stopServing, err := r.serveMetrics(a)

@@ -25,11 +25,15 @@ func compareCommand(a *app) *cobra.Command {
 		Long: "Compare two sets of runs with the Mann-Whitney rank test, and show the difference of the medians with its confidence\n" +
 			"interval. Each side is a store, a run, a baseline file, or several of them. With more than two arguments, put -- between\n" +
 			"the sides.\n\n" +
+			"A side can also be FIELD=VALUE: all runs in --store whose scenario has that setting. Join several settings with commas.\n" +
+			"This compares along an axis of a matrix. `whitewater ls` shows the settings in which runs differ.\n\n" +
 			fmt.Sprintf("Each side needs %d runs. On a shared machine, alternate between the sides (matrix run --interleave). A metric is undecided\n"+
 				"(exit 4) if its interval reaches beyond the tolerance: add runs, or raise --tolerance.\n\n", compare.LeastRuns) +
 			"A claim about the difference, such as --claim 'read.p99{quiet} < +5%' or 'all.rate > -2%', is met if the whole confidence\n" +
 			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.\n\n" +
 			"The result is also undecided if the sides were measured on different hardware, or if a busy machine may have decided it.",
+		Example: "  whitewater compare base new --claim 'write.p50 < +10%'\n" +
+			"  whitewater compare name=calm,target.snapshot-count=75000 name=calm,target.snapshot-count=100",
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -57,9 +61,9 @@ func compareCommand(a *app) *cobra.Command {
 			if err := refuse(cmd, "cannot be used with --write-baseline, which compares nothing", "output", "tolerance", "claim", "html", "junit", "allow"); err != nil {
 				return err
 			}
-			return writeBaseline(*root, args, *baseline)
+			return writeBaseline(*root, slices.DeleteFunc(args, func(arg string) bool { return arg == divider }), *baseline)
 		}
-		old, fresh, err := sides(args, cmd.ArgsLenAtDash())
+		old, fresh, err := sides(args)
 		if err != nil {
 			return err
 		}
@@ -91,12 +95,18 @@ func differenceClaims(stated []string) (all []claims.Claim, err error) {
 	return all, nil
 }
 
-// sides splits the arguments at the dash, or in the middle of two.
-func sides(args []string, dash int) (base, fresh []string, err error) {
-	if dash < 0 && len(args) == 2 {
+// divider is what ordinals makes of the "--" between the sides.
+const divider = ordinalMark + "--"
+
+// sides splits the arguments at the divider, or in the middle of two.
+func sides(args []string) (base, fresh []string, err error) {
+	dash := slices.Index(args, divider)
+	if dash >= 0 {
+		args = slices.Concat(args[:dash], args[dash+1:])
+	} else if len(args) == 2 {
 		dash = 1
 	}
-	if dash < 1 || dash >= len(args) {
+	if dash < 1 || dash >= len(args) || slices.Contains(args, divider) {
 		return nil, nil, usagef("expected two sides: compare BASE NEW, or compare BASE... -- NEW...")
 	}
 	return args[:dash], args[dash:], nil
@@ -123,7 +133,7 @@ func percent(text string) (float64, error) {
 	return n / 100, nil
 }
 
-// gather loads a side: stores, runs, baseline files.
+// gather loads a side: stores, runs, baseline files, and settings.
 func gather(root string, refs []string) (runs []compare.Run, err error) {
 	for _, ref := range refs {
 		found, err := gatherOne(root, strings.TrimPrefix(ref, ordinalMark))
@@ -167,6 +177,10 @@ func gatherOne(root, ref string) ([]compare.Run, error) {
 		if folders, err = stored(ref); err != nil {
 			return nil, err
 		}
+	} else if err != nil && selector.MatchString(ref) {
+		if folders, err = selected(root, ref); err != nil {
+			return nil, err
+		}
 	} else {
 		run, err := store.Open(root, ref)
 		if err != nil {
@@ -187,6 +201,7 @@ func gatherOne(root, ref string) ([]compare.Run, error) {
 		if err != nil {
 			return nil, usagef("run %s: %w", folder, err)
 		}
+		run.Settings = settingsOf(folder)
 		runs = append(runs, run)
 	}
 	return runs, nil

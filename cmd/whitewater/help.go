@@ -34,7 +34,7 @@ var firstFlags = map[string]string{
 
 // flagGroups has every flag of the commands with many. A test checks that none is missing.
 var flagGroups = []group{
-	{"Load", "workload load rate duration warmup total stage arrival clients conns target-leader timeout mix rw-ratio txn-ops consistency " +
+	{"Load", "workload load rate duration warmup total stage arrival clients conns watchers target-leader timeout mix rw-ratio txn-ops consistency " +
 		"live-keys ops-per-key key-space-size sequential-keys key-size val-size limit ttl hold client generators"},
 	{"Faults", "nemesis fault nemesis-interval nemesis-hold power-cuts"},
 	{"Cluster", "nodes etcd upgrades from reveal fill fill-sizes fill-versions binary target simulate level node-arg tls auth-token election-timeout heartbeat-interval snapshot-count vary " +

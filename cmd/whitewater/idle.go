@@ -140,6 +140,7 @@ func workloadPrerequisites(s *scenarios.Scenario) []prerequisite {
 		{"load.limit", l.Limit, unused(func(w workloads.Workload) bool { return w.Params.RangeLimit > 0 })},
 		{"load.rw-ratio", l.RWRatio, unused(func(w workloads.Workload) bool { return w.Params.RWRatio > 0 })},
 		{"load.txn-ops", l.TxnOps, unused(func(w workloads.Workload) bool { return w.Params.TxnOps > 0 })},
+		{"load.watchers", l.Watchers, unused(func(w workloads.Workload) bool { return w.Name == workloads.WatchLatency.Name })},
 		{"load.consistency", stale, unused(func(w workloads.Workload) bool { return !slices.Contains(withoutReads, w.Name) })},
 		{"load.consistency", l.Consistency == "l", when(slices.Equal(l.Workloads, []string{workloads.SerializableReads.Name}),
 			"the workload serializable-reads only sends serializable reads; use the workload reads")},

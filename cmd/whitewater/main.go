@@ -27,5 +27,5 @@ func main() {
 	} else if ran {
 		return
 	}
-	os.Exit(execute(os.Args[1:], app{out: os.Stdout, err: os.Stderr, getenv: os.Getenv}))
+	os.Exit(execute(os.Args[1:], app{out: os.Stdout, err: os.Stderr, getenv: os.Getenv, environ: os.Environ()}))
 }

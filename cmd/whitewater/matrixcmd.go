@@ -24,8 +24,8 @@ func matrixCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// cells are the cells of a matrix, or a shard of them.
-func cells(args, etcd []string, shard string) (*scenarios.Matrix, []scenarios.Cell, error) {
+// cells are the cells of a matrix, or a shard of them. note is told what was left out of their scenarios.
+func cells(args, etcd []string, shard string, note func(...string)) (*scenarios.Matrix, []scenarios.Cell, error) {
 	m, err := readMatrix(args, etcd)
 	if err != nil {
 		return nil, nil, usage(err)
@@ -35,6 +35,11 @@ func cells(args, etcd []string, shard string) (*scenarios.Matrix, []scenarios.Ce
 		return nil, nil, usage(err)
 	}
 	for _, c := range all {
+		if asked := func(path string) bool { _, set := c.Settings[path]; return set }; asked("load.workload") {
+			if notes := dropForeignMixes(&c.Scenario.Load, asked); !builtIn(c.File) {
+				note(notes...)
+			}
+		}
 		if err := sound(c.Scenario); err != nil {
 			return nil, nil, usage(fmt.Errorf("matrix %s: cell %s: %w", strings.Join(args, " "), c.Name, err))
 		}
@@ -84,7 +89,7 @@ func matrixList(a *app) *cobra.Command {
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	shard := cmd.Flags().String("shard", "", "run only a part of the cells: 2/6 = the second of six parts")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		_, all, err := cells(args, *etcd, *shard)
+		_, all, err := cells(args, *etcd, *shard, func(...string) {})
 		if err != nil {
 			return err
 		}
@@ -106,7 +111,8 @@ func matrixRun(a *app) *cobra.Command {
 		Long: "Run all cells of a matrix, one after the other, so that they don't disturb each other's measurements. Scenarios whose\n" +
 			"last stored run did not pass come first. Cells that the budget doesn't reach are reported as unknown. With --simulate, each\n" +
 			"CPU runs a cell.\n\n" +
-			"The result is a table, and an HTML page in the store with links to the report of each run.\n\n" +
+			"The result is a table, and an HTML page in the store with links to the report of each run. To compare the speed along\n" +
+			"an axis, use six seeds, and then `whitewater compare FIELD=VALUE FIELD=OTHER`.\n\n" +
 			"--etcd compares releases. It needs no file: without one, it runs the named scenarios (default: " + scenarios.DefaultName + ").",
 		Example: "  whitewater matrix run chaos.yaml\n" +
 			"  whitewater matrix run calm watch-chaos --etcd 3.4.3,3.5.21,3.6.8",
@@ -122,7 +128,7 @@ func matrixRun(a *app) *cobra.Command {
 		if err := r.out.check(); err != nil {
 			return err
 		}
-		m, all, err := cells(args, *etcd, *shard)
+		m, all, err := cells(args, *etcd, *shard, r.note)
 		if err != nil {
 			return err
 		}
@@ -134,6 +140,7 @@ func matrixRun(a *app) *cobra.Command {
 				c.Scenario.Claims = nil
 			}
 		}
+		command := comparing(all, *r.root) // while the cells are in the order of the axes
 		if *interleave {
 			series.Interleave(all)
 		} else if err := series.FailedFirst(all, *r.root); err != nil {
@@ -144,6 +151,9 @@ func matrixRun(a *app) *cobra.Command {
 			name = strings.Join(args, " ")
 		}
 		page := &series.Page{Store: *r.root, File: name, Shard: *shard, Axes: m.Axes, Cells: all}
+		if !r.sim.on && *shard == "" {
+			page.Compare = command
+		}
 		planned := len(all)
 		if r.sim.on {
 			all = a.simulable(all)

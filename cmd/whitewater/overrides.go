@@ -81,6 +81,7 @@ var loadFlags = []override{
 	{flag: "ttl", path: "load.ttl"},
 	{flag: "hold", path: "load.hold"},
 	{flag: "limit", path: "load.limit"},
+	{flag: "watchers", path: "load.watchers"},
 }
 
 // faultFlags say what breaks.
@@ -124,7 +125,7 @@ type overrides struct {
 	target, random, set []func(*scenarios.Scenario) error
 	from                []string                  // the paths of --from
 	left                []string                  // what a target file left out of the scenario
-	late                []string                  // what a shorter load did
+	late                []string                  // what no longer fits the scenario that flags have changed
 	ineffective         []string                  // fields and variables that have no effect
 	given               map[string]string         // the flags that were given, by the paths of their fields
 	adapt               func(*scenarios.Scenario) // the command's own changes, after those of flags; nil = none
@@ -197,7 +198,7 @@ func (o *overrides) scenario(name string, noClaims bool) (*scenarios.Scenario, e
 	if noClaims {
 		s.Claims = nil
 	}
-	planned, own := slices.Clone(s.Faults.At), s.Target
+	planned, own, ownWorkloads := slices.Clone(s.Faults.At), s.Target, slices.Clone(s.Load.Workloads)
 	var file *scenarios.Scenario
 	if name != "" && !builtIn(name) {
 		file = new(*s)
@@ -219,6 +220,11 @@ func (o *overrides) scenario(name string, noClaims bool) (*scenarios.Scenario, e
 		harness.Separate(s, store)
 	}
 	o.dropLate(s, planned)
+	if !slices.Equal(ownWorkloads, s.Load.Workloads) {
+		if notes := dropForeignMixes(&s.Load, o.has); file != nil {
+			o.late = append(o.late, notes...)
+		}
+	}
 	if err := o.followData(s, own); err != nil {
 		return nil, err
 	}

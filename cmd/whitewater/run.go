@@ -129,7 +129,13 @@ func (r *running) scenario(flags *overrides, name string) (*scenarios.Scenario, 
 }
 
 // note adds sentences to the results of all of the command's runs.
-func (r *running) note(sentences ...string) { r.notes[""] = append(r.notes[""], sentences...) }
+func (r *running) note(sentences ...string) {
+	for _, sentence := range sentences {
+		if !slices.Contains(r.notes[""], sentence) {
+			r.notes[""] = append(r.notes[""], sentence)
+		}
+	}
+}
 
 // allNotes returns the notes of all scenarios, each once.
 func (r *running) allNotes() (all []string) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
@@ -24,6 +25,8 @@ type listed struct {
 	Verdict  string    `json:"verdict"`
 	ExitCode int       `json:"exit_code"`
 	Finished bool      `json:"finished"`
+	// Settings are those in which the runs of this scenario differ.
+	Settings map[string]string `json:"settings,omitempty"`
 }
 
 func lsCommand(a *app) *cobra.Command {
@@ -42,14 +45,15 @@ func lsCommand(a *app) *cobra.Command {
 					Time: e.Time, Verdict: verdictOf(e), ExitCode: e.ExitCode, Finished: e.Finished})
 			}
 		}
+		tellApart(all)
 		if format.value == "json" {
 			return output.JSON(a.out, all)
 		}
 		var rows [][]string
 		for _, e := range all {
-			rows = append(rows, []string{e.ID, e.Scenario, e.Verdict, e.Time.Local().Format(time.DateTime)})
+			rows = append(rows, []string{e.ID, e.Scenario, e.Verdict, e.Time.Local().Format(time.DateTime), brieflySet(e.Settings)})
 		}
-		fmt.Fprint(a.out, output.Columns(rows))
+		fmt.Fprint(escape.Lines(a.out), output.Columns(rows))
 		return nil
 	}
 	return cmd

@@ -64,6 +64,9 @@ func clusterUp(a *app) *cobra.Command {
 		if err := a.provide(ctx, s, false); err != nil {
 			return err
 		}
+		for _, note := range unusedServerVariables(a.environ) {
+			fmt.Fprintln(a.err, "whitewater:", note)
+		}
 		return a.stay(ctx, d, s, *store, format.value)
 	}
 	return cmd

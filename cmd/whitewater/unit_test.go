@@ -101,7 +101,7 @@ func TestOverrides(t *testing.T) {
 		"load.timeout": "3s", "load.consistency": "s", "load.judge": "linearizable", "load.level": "fast", "load.keys.live": "4",
 		"load.keys.ops-per-key": "40", "load.keys.key-size": "16", "load.keys.val-size": "1KiB", "load.keys.key-space": "77",
 		"load.keys.sequential": "true", "load.ttl": "3s", "load.hold": "2s", "load.limit": "9", "load.rw-ratio": "2.5",
-		"load.txn-ops": "6", "load.keys.prefix": "app/", "faults.random": "kill,pause", "faults.interval": "9s", "faults.hold": "1s..2s",
+		"load.txn-ops": "6", "load.watchers": "8", "load.keys.prefix": "app/", "faults.random": "kill,pause", "faults.interval": "9s", "faults.hold": "1s..2s",
 		"faults.at": "kill:leader@20s+4s", "seed": "42", "expect": "violation", "checks": "durable",
 		"checker.timeout": "9s", "checker.memory": "2GiB", "checker.evidence": "false", "checker.strict": "true", "checker.lifetimes": "true", "checker.power-cuts": "true", "claims": "read.p99 < 5ms",
 		"abort.on": "true", "abort.grace": "3s", "abort.claims": "true",
@@ -221,7 +221,7 @@ func TestNamesExist(t *testing.T) {
 		}
 	}
 	matrix := filepath.Join("..", "..", ".github", "chaos.yaml")
-	if _, _, err := cells([]string{matrix}, nil, "1/4"); err != nil {
+	if _, _, err := cells([]string{matrix}, nil, "1/4", func(...string) {}); err != nil {
 		t.Error(err)
 	}
 	for _, size := range []string{"s", "m", "l", "xl"} {

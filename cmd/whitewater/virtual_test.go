@@ -48,7 +48,7 @@ func testedMain() {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	call := func(t *testing.T) {
 		time.Sleep(time.Until(began) + time.Second) // runs are ordered by the second in which they began
-		code := execute(args, app{out: os.Stdout, err: os.Stderr, getenv: os.Getenv})
+		code := execute(args, app{out: os.Stdout, err: os.Stderr, getenv: os.Getenv, environ: os.Environ()})
 		if err := os.WriteFile(clock, []byte(time.Now().Format(time.RFC3339)), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -24,6 +24,8 @@ type Page struct {
 	Axes  []scenarios.Axis
 	Cells []scenarios.Cell // also those without a job
 	Path  string           // is set when the page is in the store; "" = nothing was begun
+	// Compare is a command that compares two values of an axis; "" = there is none.
+	Compare string
 }
 
 // Matrix returns the series that runs these cells of a page.

@@ -148,6 +148,9 @@ func (s *Series) text() string {
 	}
 	if s.Page != nil && s.Page.Path != "" {
 		text += "index  " + s.Page.Path + "\n"
+		if s.Page.Compare != "" {
+			text += "compare  " + s.Page.Compare + "\n         compares the speed of all stored runs that have these settings\n"
+		}
 	}
 	if next := s.nextStep(); next != nil {
 		text += "next  " + next.Command + "\n      " + next.Purpose + "\n"
