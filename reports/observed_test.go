@@ -95,7 +95,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 		"a majority is stopped": {
 			faults:  "fault 0 [4s 5s 11s 11s] stop n2,n3 nodes=(n2 n3) took-effect killed=(n2)",
 			refused: [2]time.Duration{5 * sec, 10 * sec}, statuses: silent("killed", 5, 11, "n2 n3"),
-			change: func(h *history.History) { h.Meta.Unsent = []int64{6: 100, 7: 100} },
+			change: func(h *history.History) { h.Meta.Unsent = []int64{3: 20, 6: 80, 7: 100} },
 			want: map[string][]string{
 				"text": {
 					"killed n2 did not shut down in time after stop at 4.00 s",

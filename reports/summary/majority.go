@@ -45,12 +45,15 @@ func (s *Summary) outagesOfLoad() (all []outage) {
 	return all
 }
 
-// stuckInOutage reports whether the operations that were never sent began to pile up in an outage, and the store had no time afterwards to
-// elect a leader and work them off.
+// stuckInOutage reports whether most of the operations that were never sent fell due after an outage began, and the store had no time
+// after it to elect a leader and work them off.
 func (s *Summary) stuckInOutage() bool {
-	second := slices.IndexFunc(s.Latency.Unsent, func(n int64) bool { return n > 0 })
-	until := s.Latency.Start + time.Duration(second+1)*time.Second
-	return second >= 0 && slices.ContainsFunc(s.outagesOfLoad(), func(o outage) bool {
-		return o.From-s.LeaderPoll < until && s.loadEnd()-o.To < 3*history.Tempo(s.Meta.ElectionTimeout)
+	r := s.Latency
+	return slices.ContainsFunc(s.outagesOfLoad(), func(o outage) bool {
+		var since int64
+		for _, n := range r.Unsent[min(len(r.Unsent), int(s.Since(o.From)/time.Second)):] {
+			since += n
+		}
+		return 2*since > r.LeftCount() && s.loadEnd()-o.To < 3*history.Tempo(s.Meta.ElectionTimeout)
 	})
 }
