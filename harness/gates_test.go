@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -29,7 +30,7 @@ func (b *busy) Close() error { return nil }
 // Those that fall due while it is shut are left out.
 func TestShutGate(t *testing.T) {
 	rec := history.NewRecorder(history.Meta{})
-	d := &drive{plan: Plan{Timeout: time.Minute}, rec: rec, end: time.Hour}
+	d := &drive{plan: Plan{Timeout: time.Minute}, cluster: &cluster.Cluster{}, rec: rec, end: time.Hour}
 	client := &busy{called: make(chan struct{}), released: make(chan struct{})}
 	w := &worker{run: d, node: "n1", client: client, log: rec.Log(), process: rec.Process(),
 		next: func(history.Op) (history.Request, bool) { return history.Request{Key: "k"}, true }}
@@ -52,7 +53,8 @@ func TestShutGate(t *testing.T) {
 	}
 
 	d.gates.shut([]history.NodeID{"n1"}, shut)
-	w.openLoop(t.Context(), func(int) time.Duration { return shut }, 0, 1, 4)
+	d.end = shut + 4
+	w.openLoop(t.Context(), func(n int) time.Duration { return shut + time.Duration(n) }, 0, 1, 4)
 	if client.calls != 4 {
 		t.Errorf("%d operations were sent that fell due while the gate was shut", client.calls-4)
 	}

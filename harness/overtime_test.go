@@ -20,9 +20,9 @@ func TestOvertimeLetsLateFaultsRun(t *testing.T) {
 	s := small("register", 3)
 	s.Load.Duration, s.Faults.Random = 4*time.Second, nil
 	s.Faults.At = []scenarios.Step{
-		{T: 2 * time.Second, For: 1500 * time.Millisecond, Do: "kill", Target: "all"},
-		{T: 3500 * time.Millisecond, For: 400 * time.Millisecond, Do: "pause", Target: "leader"},
-		{T: 3900 * time.Millisecond, For: 100 * time.Millisecond, Do: "kill", Target: "leader"},
+		{T: 2 * time.Second, For: 1500 * time.Millisecond, Do: "kill", Target: "all", Provoke: true},
+		{T: 3500 * time.Millisecond, For: 400 * time.Millisecond, Do: "pause", Target: "leader", Provoke: true},
+		{T: 3900 * time.Millisecond, For: 100 * time.Millisecond, Do: "kill", Target: "leader", Provoke: true},
 	}
 	if r := judge(rehearse(t, s, ""))["activity"]; r.Verdict != checker.Unknown {
 		t.Errorf("without overtime: %s: %s", r.Verdict, r.Why)

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 func newRandom(seed uint64) random { return random{rand.New(rand.NewPCG(seed, 1))} }
@@ -112,7 +114,7 @@ func TestJSONGolden(t *testing.T) {
 	}
 	const file = "testdata/golden.jsonl"
 	got := string(lines(h))
-	if os.Getenv("UPDATE") != "" {
+	if tier.Updating() {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}

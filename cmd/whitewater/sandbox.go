@@ -103,7 +103,7 @@ func (a *app) announce(up sandboxCluster, run *store.Run, nodes int, format stri
 			return err
 		}
 	} else {
-		fmt.Fprintf(a.out, "%s × %d\n", strings.TrimSpace(up.Target+" "+up.Version), nodes)
+		fmt.Fprintf(a.out, "%s × %d\n", (&history.Meta{Target: up.Target, Version: up.Version}).System(), nodes)
 		if len(up.Endpoints) > 0 && up.Target != etcd.Driver.Name {
 			fmt.Fprintln(a.out, strings.Join(up.Endpoints, "\n"))
 		} else if len(up.Endpoints) > 0 {

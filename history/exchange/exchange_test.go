@@ -15,7 +15,7 @@ import (
 )
 
 // Each file in testdata is a story: what another tool wrote, what it means in our words, and what is said about it.
-// UPDATE=1 rewrites the latter two: read the difference.
+// WHITEWATER_UPDATE=1 rewrites the latter two: read the difference.
 func TestImport(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
@@ -38,7 +38,7 @@ func TestImport(t *testing.T) {
 			t.Errorf("%s: %v", file, err)
 			continue
 		}
-		if os.Getenv("UPDATE") != "" {
+		if tier.Updating() {
 			text := story + "-- input --\n" + input + "-- history --\n" + h.String() + "-- notes --\n"
 			for _, note := range notes {
 				text += note + "\n"
@@ -107,7 +107,7 @@ func TestWriteEDN(t *testing.T) {
 	}
 	for file, got := range map[string]string{"history.edn": edn.String(), "history.text": text.String(), "history.csv": csv.String()} {
 		file = filepath.Join("testdata", file)
-		if os.Getenv("UPDATE") != "" {
+		if tier.Updating() {
 			if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 				t.Fatal(err)
 			}

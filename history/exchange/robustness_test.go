@@ -8,10 +8,11 @@ import (
 	"testing/fstest"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // The reports in testdata/robustness have the form that etcd's tests write, from their own types; what they mean stands
-// beside them. UPDATE=1 rewrites it: read the difference.
+// beside them. WHITEWATER_UPDATE=1 rewrites it: read the difference.
 func TestRobustness(t *testing.T) {
 	for _, name := range []string{"ok", "bad"} {
 		report := os.DirFS("testdata/robustness/" + name)
@@ -26,7 +27,7 @@ func TestRobustness(t *testing.T) {
 			t.Errorf("%s: %s", name, strings.Join(wrong, "\n"))
 		}
 		got, file := h.String()+"-- notes --\n"+strings.Join(notes, "\n")+"\n", "testdata/robustness/"+name+".text"
-		if os.Getenv("UPDATE") != "" {
+		if tier.Updating() {
 			if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 				t.Fatal(err)
 			}
