@@ -33,6 +33,9 @@ func TestNetworks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, err := ask(t.Context(), way.Endpoint, "/"); err != nil; _, err = ask(t.Context(), way.Endpoint, "/") {
+		time.Sleep(time.Millisecond) // the probe above doesn't wait until a member listens
+	}
 	answer, err := ask(t.Context(), way.Endpoint, "/ask")
 	if err != nil || !strings.HasPrefix(answer, "n2 ") {
 		t.Fatalf("n1 heard %q from n2, %v", answer, err)
