@@ -37,7 +37,7 @@ type Tally struct {
 // Add counts an operation that has returned.
 func (t *Tally) Add(op *history.Op) {
 	if op.Request.User != "" && op.Result.Outcome == history.Fail {
-		return // many requests of users are meant to be refused; see checkAuth
+		return // many requests of users are meant to be refused; see auth.Check
 	}
 	if op.Result.Outcome == history.OK {
 		t.total++
