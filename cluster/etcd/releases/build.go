@@ -25,10 +25,9 @@ func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)
 	if _, _, err := v.source(p); err != nil {
 		return failed(err)
 	}
-	if err := os.MkdirAll(filepath.Dir(c.Path(v, p)), 0o755); err != nil {
+	if err := os.MkdirAll(c.Dir, 0o755); err != nil {
 		return failed(err)
 	}
-	defer os.Remove(filepath.Dir(c.Path(v, p))) // only if it is still empty
 	c.sweep()
 	scratch, err := os.MkdirTemp(c.Dir, unfinished)
 	if err != nil {
@@ -49,6 +48,9 @@ func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)
 	done = step("compiling (the first time takes minutes)")
 	_, err = goCommand(ctx, scratch, "build", "-trimpath", "-buildvcs=false", "-o", string(p), pkg)
 	if done(); err != nil {
+		return failed(err)
+	}
+	if err := os.MkdirAll(filepath.Dir(c.Path(v, p)), 0o755); err != nil {
 		return failed(err)
 	}
 	if err := os.Rename(filepath.Join(scratch, string(p)), c.Path(v, p)); err != nil {

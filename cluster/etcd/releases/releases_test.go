@@ -137,3 +137,19 @@ func TestNearest(t *testing.T) {
 		}
 	}
 }
+
+// A build isn't disturbed if another one of the same release is given up in the meantime.
+func TestBuildBesideFailedOne(t *testing.T) {
+	fakeGo(t, `echo built >"$5"`)
+	cache := Cache{t.TempDir()}
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err := cache.Provide(t.Context(), "3.5.2", Etcdutl, func(string) {
+		if _, err := cache.Provide(canceled, "3.5.2", Etcd, nil); err == nil {
+			t.Error("the canceled build succeeded")
+		}
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
