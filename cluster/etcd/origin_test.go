@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -24,6 +25,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // origin is an operator's cluster, whose data a test rehearses on. It doesn't use the driver, so it can do what the driver never would. Its
@@ -332,14 +334,20 @@ func (o *origin) restore(size int, flags ...string) {
 	o.startAll()
 }
 
-// builtInEtcdutl returns the etcdutl that goes with the built-in server.
+// builtInEtcdutl returns the etcdutl that goes with the built-in server. A test that restores a snapshot calls it first, so that the
+// build doesn't count against a deadline.
 func builtInEtcdutl(t *testing.T) string {
-	path, err := releases.Get(t.Context(), member.Version(), releases.Etcdutl, func(string) {})
+	tier.Slow(t, "it builds etcdutl")
+	path, err := buildEtcdutl()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return path
 }
+
+var buildEtcdutl = sync.OnceValues(func() (string, error) {
+	return releases.Get(context.Background(), member.Version(), releases.Etcdutl, nil)
+})
 
 func memberStatus(ctx context.Context, conn *grpc.ClientConn) error {
 	_, err := pb.NewMaintenanceClient(conn).Status(ctx, &pb.StatusRequest{})

@@ -19,7 +19,8 @@ import (
 // that cluster. A seed fixes what the operator does, but not the timing.
 func TestRandomPasts(t *testing.T) {
 	t.Parallel()
-	tier.Slow(t, "it builds etcdutl, and restarts members many times")
+	tier.Slow(t, "it restarts members many times")
+	builtInEtcdutl(t)
 	seeds := 3
 	if tier.Soaking() {
 		seeds = 100

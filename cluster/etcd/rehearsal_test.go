@@ -81,7 +81,7 @@ func threeKeys(o *origin) *origin {
 
 func TestFromBumpedRevision(t *testing.T) {
 	t.Parallel()
-	tier.Slow(t, "it builds etcdutl")
+	builtInEtcdutl(t)
 	o := threeKeys(newOrigin(t, "", 1))
 	o.restore(1, "--bump-revision=1000000", "--mark-compacted")
 	o.do(putKey("/app/4", 0))
@@ -126,6 +126,7 @@ func TestFromRootWithoutPassword(t *testing.T) {
 
 func TestFromAlarms(t *testing.T) {
 	t.Parallel()
+	builtInEtcdutl(t)
 	o := threeKeys(newOrigin(t, "", 1))
 	o.do(enableAuth, alarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_NOSPACE), alarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_CORRUPT))
 	o.stopAll(syscall.SIGTERM)
@@ -183,6 +184,7 @@ func TestFromFourMembersAndOneThatNeverStarted(t *testing.T) {
 // A vendor's server restores a compressed snapshot with the etcdutl next to it, and that tool checks the checksum.
 func TestFromVendorBuild(t *testing.T) {
 	t.Parallel()
+	etcdutl := builtInEtcdutl(t)
 	o := threeKeys(newOrigin(t, "", 1))
 	snapshot, err := os.ReadFile(o.snapshot())
 	if err != nil {
@@ -197,7 +199,7 @@ func TestFromVendorBuild(t *testing.T) {
 	for name, script := range map[string]string{
 		"etcd": fmt.Sprintf(`[ "$1" = --version ] && { echo "etcd Version: %s-vendor1"; exit; }; export %s=1; exec '%s' "$@"`,
 			member.Version(), member.Env, self),
-		"etcdutl": fmt.Sprintf(`echo "$@" >> '%s'; exec '%s' "$@"`, calls, builtInEtcdutl(t)),
+		"etcdutl": fmt.Sprintf(`echo "$@" >> '%s'; exec '%s' "$@"`, calls, etcdutl),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 			t.Fatal(err)

@@ -122,6 +122,9 @@ func TestFrom(t *testing.T) {
 	before, calls := o.state(t), o.listen(t)
 	for name, spec := range map[string]cluster.Spec{"folders": {From: o.folders, Direct: true}, "snapshot": {From: []string{o.snapshot}, Nodes: 1}} {
 		t.Run(name, func(t *testing.T) {
+			if name == "snapshot" {
+				builtInEtcdutl(t)
+			}
 			spec.Dir, spec.KeepData, spec.Args = t.TempDir(), true, []string{"--warning-apply-duration=1ns"} // it logs the key of every request
 			rehearse(t, spec)
 			eachFile(t, spec.Dir, func(path string, _ fs.FileInfo, data []byte) {

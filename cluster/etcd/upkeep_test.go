@@ -9,7 +9,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A member leaves and joins again, the store becomes full, and a cluster that has lost its majority is saved. What was written stays.
@@ -91,7 +90,7 @@ func TestUpkeep(t *testing.T) {
 // A store goes on in a new cluster from a snapshot, with everything that was acknowledged.
 func TestRestore(t *testing.T) {
 	t.Parallel()
-	tier.Slow(t, "it builds etcdutl")
+	builtInEtcdutl(t)
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true}), bounded(t)
 	client := dial(t, c, "n1")
 	var last history.Result
@@ -131,7 +130,7 @@ func TestRestore(t *testing.T) {
 // A simple token names an entry of the old log, which the restored cluster may never reach.
 func TestClientsLogInAgainAfterARestore(t *testing.T) {
 	t.Parallel()
-	tier.Slow(t, "it builds etcdutl")
+	builtInEtcdutl(t)
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true, AuthToken: "simple"}), bounded(t)
 	client := dial(t, c, "n1")
 	put := history.Request{Kind: history.Put, Key: "k", Value: "1"}
@@ -152,7 +151,7 @@ func TestClientsLogInAgainAfterARestore(t *testing.T) {
 // A follower may not know of the last commits, so no new cluster is made from it, and the old one goes on.
 func TestNoNewClusterFromAFollower(t *testing.T) {
 	t.Parallel()
-	tier.Slow(t, "it builds etcdutl")
+	builtInEtcdutl(t)
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true}), bounded(t)
 	put := func() bool {
 		return dial(t, c, "n1").Do(ctx, history.Request{Kind: history.Put, Key: "k", Value: "1"}).Outcome == history.OK

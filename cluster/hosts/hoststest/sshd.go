@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"testing"
 
@@ -17,7 +18,7 @@ import (
 const sshd = "/usr/sbin/sshd"
 
 // Serve starts OpenSSH's server at a free port of 127.0.0.1 until the test ends, and returns how to reach it. The host's folder is a
-// new one. The test is skipped if OpenSSH isn't installed.
+// new one. The test is skipped if OpenSSH isn't installed, or doesn't let this account log in.
 func Serve(t *testing.T) cluster.Host {
 	t.Helper()
 	for _, program := range []string{sshd, "ssh", "ssh-keygen"} {
@@ -49,7 +50,12 @@ func Serve(t *testing.T) cluster.Host {
 	if out, err := exec.Command(command[0], append(command[1:], "-t")...).CombinedOutput(); err != nil {
 		tier.Lacks(t, fmt.Sprintf("the right to run sshd (%v: %s)", err, out))
 	}
-	return cluster.Host{Address: "127.0.0.1", Port: listen(t, append(command, "-i")), Key: key, Config: config, Folder: t.TempDir()}
+	port := listen(t, append(command, "-i"))
+	login := exec.Command("ssh", "-F", config, "-i", key, "-o", "BatchMode=yes", "-p", strconv.Itoa(port), "127.0.0.1", "true")
+	if out, err := login.CombinedOutput(); err != nil { // sshd refuses a locked account, for example
+		tier.Lacks(t, fmt.Sprintf("an account that may log in (%v: %s)", err, out))
+	}
+	return cluster.Host{Address: "127.0.0.1", Port: port, Key: key, Config: config, Folder: t.TempDir()}
 }
 
 // listen runs a command for each connection, as inetd does. So no other program can take the port first.
