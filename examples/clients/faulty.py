@@ -17,11 +17,14 @@ class Repeat(Gateway):
     def __init__(self, target):
         super().__init__(target)
         self.connection.timeout = 0.3
+        self.abandoned = None
 
     def send(self, request):
         try:
             return super().send(request)
         except (OSError, http.client.HTTPException):
+            # The first socket stays open, because etcd may drop a request whose sender has hung up.
+            self.abandoned, self.connection.sock = self.connection.sock, None
             self.connection.close()
             self.connection.timeout = self.timeout
             return super().send(request)
