@@ -28,7 +28,7 @@ func Divisible(s *scenarios.Scenario, generators int) error {
 	if s.Faults.Overtime > 0 {
 		return errors.New("faults.overtime: only possible with one load generator")
 	}
-	if s.Load.Keys.Prefix != "" || s.Load.Keys.Key != "" {
+	if existingKeysOf(s) != "" {
 		return errors.New("load.keys: existing keys can only be read by one load generator")
 	}
 	for _, l := range loads {

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,9 @@ import (
 
 // A benchmark with load.keys.prefix reads keys that the cluster already has. Its workload asks for its usual keys, and each stands for
 // an existing one. The history has only these stand-ins and no values, so nothing of the user's data is stored.
+
+// existingKeysOf returns the prefix or the one key that a scenario reads instead of writing keys of its own, or "".
+func existingKeysOf(s *scenarios.Scenario) string { return cmp.Or(s.Load.Keys.Prefix, s.Load.Keys.Key) }
 
 // onExistingKeys changes loads so that they write nothing, or says why they can't do without.
 func onExistingKeys(loads []Load, keys scenarios.Keys) error {

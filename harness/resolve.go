@@ -38,7 +38,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		Meta: history.Meta{
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,
 			Consistency: s.Load.Consistency, Judge: s.Load.Judge, Rate: MeanRate(s.Load),
-			Open: slices.ContainsFunc(loads, Load.open), Planned: schedule.Faults(), ExistingKeys: cmp.Or(s.Load.Keys.Prefix, s.Load.Keys.Key), Total: s.Load.Total,
+			Open: slices.ContainsFunc(loads, Load.open), Planned: schedule.Faults(), ExistingKeys: existingKeysOf(s), Total: s.Load.Total,
 			Unusual: workloads.Unusual(s.Load.Workloads, s.Load.Mix),
 		},
 	}
@@ -113,7 +113,7 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps, Changes: changesOf(s.Load, l.Workload), Shared: len(loads) > 1,
 		})
 	}
-	if s.Load.Keys.Prefix != "" || s.Load.Keys.Key != "" {
+	if existingKeysOf(s) != "" {
 		return loads, onExistingKeys(loads, s.Load.Keys)
 	}
 	return loads, nil

@@ -51,12 +51,12 @@ func (r *Recorded) sources() story.Sources {
 			s.Probes = append(s.Probes, *op)
 		}
 	}
-	for i := range r.History.Ops {
-		probe(&r.History.Ops[i])
-	}
 	if r.Stream != nil && len(r.History.Faults) > 0 {
-		s.Probes = nil
 		note("with the history", r.Stream.EachOp(context.Background(), probe))
+	} else {
+		for i := range r.History.Ops {
+			probe(&r.History.Ops[i])
+		}
 	}
 	for _, node := range r.History.Meta.Nodes {
 		for _, name := range traffic.LogNames {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -63,12 +64,15 @@ func node(v value, text string) (*yaml.Node, error) {
 
 // Describe returns the form and the description of a field, from the table of fields.
 func Describe(path string) (form, doc string) {
-	f := table(Default(), Names{}).at(path)
+	f := describedFields().at(path)
 	if f == nil {
 		panic("scenarios: there is no field " + path)
 	}
 	return f.value.form(), f.doc
 }
+
+// describedFields is built once, because every start of the program describes hundreds of flags. It is only read.
+var describedFields = sync.OnceValue(func() object { return table(Default(), Names{}) })
 
 // at returns the field with this path, or nil.
 func (o object) at(path string) *field {

@@ -240,13 +240,18 @@ func (v wordsOf) read(p *parser, n *yaml.Node) {
 		return
 	}
 	*v.to = nil
-	for _, item := range n.Content {
+	v.addWords(p, n)
+	if len(*v.to) > 0 && (*v.to)[0] == "" {
+		p.problem(n, p.inside()+": the name of the program is empty")
+	}
+}
+
+// addWords appends the items of a list.
+func (v wordsOf) addWords(p *parser, list *yaml.Node) {
+	for _, item := range list.Content {
 		if item = resolve(item); p.isScalar(item, "word") {
 			*v.to = append(*v.to, item.Value)
 		}
-	}
-	if len(*v.to) > 0 && (*v.to)[0] == "" {
-		p.problem(n, p.inside()+": the name of the program is empty")
 	}
 }
 
@@ -265,11 +270,7 @@ func (v argumentsOf) read(p *parser, n *yaml.Node) {
 		return
 	}
 	*v.to = []string{}
-	for _, item := range n.Content {
-		if item = resolve(item); p.isScalar(item, "word") {
-			*v.to = append(*v.to, item.Value)
-		}
-	}
+	v.addWords(p, n)
 }
 
 // storeSettings maps the names of settings to their values. Their order counts.

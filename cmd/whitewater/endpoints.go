@@ -322,8 +322,8 @@ func (r *running) connectToRead(ctx context.Context, access etcd.Access, spec cl
 		return c, nil
 	}
 	res, err := ask(ctx, c, history.Request{Kind: history.Range, Key: keys.Key, End: cmp.Or(keys.RangeEnd, keys.Key+"\x00"), CountOnly: true, Serializable: true})
-	if note := fmt.Sprintf("the reads of %q found nothing: the cluster had no such key", keys.Key); err == nil && res.Count == 0 && !slices.Contains(r.notes[""], note) {
-		r.note(note)
+	if err == nil && res.Count == 0 {
+		r.note(fmt.Sprintf("the reads of %q found nothing: the cluster had no such key", keys.Key))
 	}
 	return c, nil // if the member refuses, the load shows that
 }

@@ -125,7 +125,7 @@ func workloadPrerequisites(s *scenarios.Scenario) []prerequisite {
 		return w.Prefix == benchPrefix && w.Name != workloads.LeaseKeepalive.Name
 	}
 	mixed := func(w workloads.Workload) bool { return w.Name == workloads.Mixed.Name }
-	existing := when(l.Keys.Prefix != "" || l.Keys.Key != "", "the benchmark writes no keys of its own")
+	existing := when(onlyReads(s), "the benchmark writes no keys of its own")
 	oneKey := when(l.Keys.Key != "", "the benchmark only reads %q", l.Keys.Key)
 	stale := l.Consistency == "s"
 	return []prerequisite{

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -139,7 +138,7 @@ func newOverrides(names scenarios.Names) *overrides {
 func (o *overrides) add(cmd *cobra.Command, list ...override) {
 	o.cmd = cmd
 	for _, f := range list {
-		form, doc := describeField(f.path)
+		form, doc := scenarios.Describe(f.path)
 		if f.doc != "" {
 			doc = f.doc
 		}
@@ -159,18 +158,6 @@ func (o *overrides) add(cmd *cobra.Command, list ...override) {
 		}
 		o.complete(cmd, f)
 	}
-}
-
-// fieldHelp has the results of scenarios.Describe, which builds the whole table of fields each time. Many commands have the same flags.
-var fieldHelp sync.Map
-
-func describeField(path string) (form, doc string) {
-	if known, ok := fieldHelp.Load(path); ok {
-		return known.([2]string)[0], known.([2]string)[1]
-	}
-	form, doc = scenarios.Describe(path)
-	fieldHelp.Store(path, [2]string{form, doc})
-	return form, doc
 }
 
 // complete offers the words that a flag may be, where they are known.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -17,12 +18,11 @@ import (
 
 // settingsOf returns the settings of the scenario of a stored run; nil = it has none that this version can read.
 func settingsOf(folder string) map[string]string {
-	const file = "scenario.yaml"
-	data, err := os.ReadFile(filepath.Join(folder, file))
+	data, err := os.ReadFile(filepath.Join(folder, harness.ScenarioFile))
 	if err != nil {
 		return nil
 	}
-	s, err := scenarios.Parse(file, data, scenarios.Names{})
+	s, err := scenarios.Parse(harness.ScenarioFile, data, scenarios.Names{})
 	if err != nil {
 		return nil
 	}

@@ -223,7 +223,7 @@ func (s *Summary) Document() Document {
 	for _, f := range s.Faults {
 		d.Faults = append(d.Faults, FaultLine{
 			Kind: f.Name, Target: f.Target, Nodes: f.Nodes, Start: s.Since(f.Start).Seconds(),
-			Active: s.Since(max(f.Start, f.Active)).Seconds(), End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect, LeaderGap: f.LeaderGap.Seconds(),
+			Active: s.Since(verdict.FaultBegin(f.Fault)).Seconds(), End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect, LeaderGap: f.LeaderGap.Seconds(),
 			FirstOK: reached(f.FirstOK), Recovered: reached(f.Back), Shape: f.Shape, HeldBack: f.HeldBack,
 		})
 	}
