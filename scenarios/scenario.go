@@ -60,6 +60,7 @@ type Target struct {
 	Front         string // etcd's proxies between clients and members: "grpc-proxy" or "gateway"; "none" or "" = none
 	Net           bool   // a network for each member, for stores whose members can't reach each other through links otherwise
 	Direct        bool   // no proxies between clients and members, for benchmarks; no partitions are possible then
+	FileSystem    string // whose rules decide what a power failure leaves: "ext4", "xfs", or "posix"; "" = none in particular
 }
 
 // Fronted reports whether there are proxies of the store's own between clients and members.

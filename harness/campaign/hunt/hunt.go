@@ -11,12 +11,9 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
-	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
-	"github.com/whitewater-kv/whitewater/internal/seed"
-	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -44,6 +41,8 @@ type Options struct {
 
 // Hunt tries one new scenario after the other. Up to half of its time goes to shrinking and explaining what it has found.
 type Hunt struct {
+	search
+	begun        int // scenarios in this call
 	opts         Options
 	state        *State
 	tally        *coverage.Tally // nil = there is no Code
@@ -52,15 +51,9 @@ type Hunt struct {
 	explanations map[*Finding]*explain.Search
 	others       []*State                         // the other hunts in the store
 	running      map[*scenarios.Scenario]*Finding // jobs that reduce or explain a finding
-	space        *Space                           // with what has been learned
-	trial        *scenarios.Scenario              // of the calibration run that is under way
-	begun        int                              // scenarios in this call
 	spentBefore  time.Duration                    // at the last result
 	troubles     int                              // runs in a row that couldn't be carried out
 	unstarted    map[int]int                      // by the number of members: how many clusters didn't start in this call
-	tried        map[string]int                   // by the names of partsOf: how many scenarios of this call's opening had each
-	origins      origins                          // of the rare functions in this call
-	suspects     suspects                         // of data races in this call
 	signal       int                              // that ended the call
 }
 
@@ -72,16 +65,14 @@ func Open(opts Options) (*Hunt, error) {
 	}
 	h := &Hunt{
 		opts: opts, state: state, reductions: map[*Finding]*reduction{}, explanations: map[*Finding]*explain.Search{},
-		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}, tried: map[string]int{}, origins: origins{},
+		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{},
 	}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err
 	}
 	h.others = slices.DeleteFunc(h.others, func(other *State) bool { return other.name == state.name })
-	h.space = new(*opts.Space)
-	if h.space.simulated = opts.Simulated; h.space.Unknown {
-		state.Learned = cmp.Or(state.Learned, &Learned{})
-		h.space.learned = state.Learned
+	if err := h.openSearch(); err != nil {
+		return nil, err
 	}
 	h.countTime()
 	h.state.Interrupted = false
@@ -109,21 +100,10 @@ func (h *Hunt) Next() (campaign.Job, bool) {
 			return job, true
 		}
 	}
-	if !more || h.trial != nil {
+	if !more {
 		return campaign.Job{}, false
 	}
-	if h.begun++; h.space.Unknown {
-		if h.trial = h.space.trial(diceOf(h.state.Seed, h.state.Begun+1)); h.trial != nil {
-			h.state.Begun++
-			return campaign.Job{Scenario: h.trial}, true
-		}
-	}
-	s := h.draw()
-	for tries := 0; tries < 10 && h.givenUp(s.Target.Nodes); tries++ {
-		s = h.draw()
-	}
-	s.Load.Keys.ValSize = min(s.Load.Keys.ValSize, s.Faults.LastWrite) // that is within a target file's max-value
-	return campaign.Job{Scenario: s, Fleeting: true}, true
+	return h.nextScenario()
 }
 
 // knownShare is how much time familiar findings get, as a share of the time of the search.
@@ -157,36 +137,6 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 		}
 	}
 	return nil, campaign.Job{}
-}
-
-// draw returns the next scenario.
-func (h *Hunt) draw() *scenarios.Scenario {
-	if s := h.suspects.repeat(h.begun); s != nil {
-		h.state.Begun++
-		return s
-	}
-	for {
-		h.state.Begun++
-		h.space.version = h.state.Version
-		d, space := dice{seed.Seed(h.state.Seed).Stream("hunt steering", h.state.Begun)}, h.space
-		anything := h.state.Begun%10 == 0 // a tenth of the scenarios may have what findings need
-		if !anything {
-			space = space.past(h.state.Findings)
-		}
-		if d.chance(h.strikeShare()) {
-			if s := h.strike(d); s != nil { // it repeats a run that has passed, so there is nothing to steer away from
-				return s
-			}
-		}
-		allowed := func(s *scenarios.Scenario) bool { return anything || d.chance(h.state.promise(s)) }
-		if h.opening() {
-			if s := h.drawBest(space, allowed); s != nil {
-				return s
-			}
-		} else if s := space.Scenario(h.state.Seed, h.state.Begun); allowed(s) {
-			return s
-		}
-	}
 }
 
 // byUrgency returns the findings, with known bugs after the others.
@@ -226,9 +176,7 @@ func (h *Hunt) Record(r campaign.Result) error {
 		news, err = h.recordNew(r)
 		news = append(news, h.learn(r)...)
 	}
-	if r.Scenario == h.trial {
-		h.trial = nil
-	}
+	h.ended(r)
 	if r.Summary != nil {
 		kept = append(kept, r.Summary.Meta.Run)
 	}
@@ -240,28 +188,6 @@ func (h *Hunt) Record(r campaign.Result) error {
 		h.opts.Show(h.Progress(), news)
 	}
 	return err
-}
-
-// learn takes what the run of a new scenario shows about a store that isn't known.
-func (h *Hunt) learn(r campaign.Result) (news []string) {
-	l := h.space.learned
-	if l == nil {
-		return nil
-	}
-	var logs memberLogs
-	if r.Summary != nil && !r.Violated() && (r.Scenario == h.trial || h.state.Runs <= learningRuns) { // others may be full of stacks
-		logs = h.opts.Store.logs(r.Summary.Meta.Run)
-	}
-	if r.Scenario == h.trial {
-		if l.calibrate(r, logs); l.Trials == trials {
-			news = append(news, h.space.describe())
-		}
-	}
-	if r.Summary != nil {
-		l.readLater(r.Summary.Faults, logs)
-		l.follow(r.Summary)
-	}
-	return news
 }
 
 func (h *Hunt) countTime() {
@@ -291,15 +217,8 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	}
 	h.countStart(r)
 	h.state.countGoals(r)
-	rare, err := h.countCode(r)
-	if err != nil {
+	if err := h.observe(r); err != nil {
 		return nil, err
-	}
-	if r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 {
-		h.noteConflicts(r)
-		if !slices.ContainsFunc(harness.ExactSchedule(r.Scenario), nemesis.Step.HoldsCalls) {
-			h.noteActivities(r, rare)
-		}
 	}
 	s.countFaults(r)
 	if r.Violated() {

@@ -13,7 +13,7 @@ import (
 
 // huntAfter returns a hunt in etcd that has had some runs.
 func huntAfter(seed uint64, runs int) *Hunt {
-	return &Hunt{state: &State{Seed: seed, Runs: runs, Version: "3.7.3"}, space: wholeSpace(), tried: map[string]int{}}
+	return &Hunt{state: &State{Seed: seed, Runs: runs, Version: "3.7.3"}, search: search{space: wholeSpace(), tried: map[string]int{}}}
 }
 
 // At the same cost, a hunt's first scenarios try more than its later ones do. They have every workload, and need no other release.

@@ -17,7 +17,7 @@ import (
 
 // huntWith returns a hunt that has seen a member rewrite a file during a defragmentation.
 func huntWith(operations int) *Hunt {
-	h := &Hunt{state: &State{Seed: 1, Runs: 10}, space: wholeSpace()}
+	h := &Hunt{state: &State{Seed: 1, Runs: 10}, search: search{space: wholeSpace()}}
 	defrag := nemesis.Step{At: time.Second, For: 100 * time.Millisecond, Fault: "defrag", Target: "n1"}
 	h.state.noteActivity("db.tmp", "db.tmp", operations, &example{
 		scenario: *h.space.Scenario(1, 1), before: nemesis.Schedule{defrag}, node: "n1", at: 1010 * time.Millisecond, rare: []string{"store.rewrite"},
