@@ -30,8 +30,7 @@ func huntCommand(a *app) *cobra.Command {
 		Example: "  whitewater hunt --etcd 3.5.12 --budget 8h\n  whitewater hunt --target target.yaml\n  whitewater hunt --hosts hosts.yaml",
 		Args:    cobra.NoArgs,
 	}
-	flags := newOverrides(names())
-	flags.add(cmd, huntFlags...)
+	search := addSearching(cmd)
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
 	cmd.Flags().Lookup(simulateFlag).Usage = "run in simulated time; default: where that is possible"
@@ -49,7 +48,7 @@ func huntCommand(a *app) *cobra.Command {
 			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
 		}
 		r.sim.on = r.sim.on || spread.on()
-		base, err := r.huntScenario(flags, cmd.Flags().Changed(simulateFlag))
+		base, err := r.huntScenario(search.flags, cmd.Flags().Changed(simulateFlag))
 		if err != nil {
 			return err
 		}
@@ -58,7 +57,7 @@ func huntCommand(a *app) *cobra.Command {
 			return err
 		}
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-			space, err := a.spaceOf(ctx, cmd, r, base)
+			space, err := search.space(ctx, a, r, base)
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}

@@ -31,8 +31,21 @@ var huntFlags = []override{
 	{flag: "seed", path: "seed", doc: "seed of the hunt; a stored hunt with this seed is continued"},
 }
 
-// spaceOf returns what a hunt can draw for a store. It decides whether the hunt is simulated, and builds its programs.
-func (a *app) spaceOf(ctx context.Context, cmd *cobra.Command, r *running, base *scenarios.Scenario) (*hunt.Space, error) {
+// searching has the flags that decide which scenarios a hunt tries.
+type searching struct {
+	cmd   *cobra.Command
+	flags *overrides
+}
+
+func addSearching(cmd *cobra.Command) *searching {
+	s := &searching{cmd: cmd, flags: newOverrides(names())}
+	s.flags.add(cmd, huntFlags...)
+	return s
+}
+
+// space returns what a hunt can draw for a store. It decides whether the hunt is simulated, and builds its programs.
+func (s *searching) space(ctx context.Context, a *app, r *running, base *scenarios.Scenario) (*hunt.Space, error) {
+	cmd := s.cmd
 	described, err := storeOf(base)
 	if err != nil {
 		return nil, err

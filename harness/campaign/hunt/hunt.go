@@ -31,6 +31,8 @@ type Options struct {
 	Runs  int    // scenarios to try in this call; 0 = no limit
 	Again string // the command of this call, without a seed
 	Now   time.Time
+	// Left returns how much of the call's budget is left; nil = it has none.
+	Left func() time.Duration
 	// UntilFail has the hunt try no more scenarios once it has a violation.
 	UntilFail bool
 	// Spent returns the processor time that the program and its processes have used; nil = not known.
@@ -45,8 +47,6 @@ type Hunt struct {
 	begun        int // scenarios in this call
 	opts         Options
 	state        *State
-	tally        *coverage.Tally // nil = there is no Code
-	code         *Code           // what it says at the end
 	reductions   map[*Finding]*reduction
 	explanations map[*Finding]*explain.Search
 	others       []*State                         // the other hunts in the store
@@ -71,14 +71,9 @@ func Open(opts Options) (*Hunt, error) {
 		return nil, err
 	}
 	h.others = slices.DeleteFunc(h.others, func(other *State) bool { return other.name == state.name })
-	if err := h.openSearch(); err != nil {
-		return nil, err
-	}
+	err = h.openSearch()
 	h.countTime()
 	h.state.Interrupted = false
-	if opts.Code != nil {
-		h.tally, err = opts.Store.tally(state, opts.Code)
-	}
 	for _, f := range state.Findings {
 		err = cmp.Or(err, h.reduce(f))
 	}
@@ -210,13 +205,10 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	if sum := r.Summary; sum != nil {
 		s.Store, s.Version = cmp.Or(s.Store, sum.Meta.Target), cmp.Or(s.Version, sum.Meta.Version)
 		s.Tested += max(0, sum.Meta.FinalEnd).Seconds()
-		s.reach(situationsOf(r))
 		for _, e := range sum.Excused {
 			s.Excused = verdict.AddExcused(s.Excused, e)
 		}
 	}
-	h.countStart(r)
-	h.state.countGoals(r)
 	if err := h.observe(r); err != nil {
 		return nil, err
 	}
@@ -230,7 +222,6 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 		return nil, nil
 	}
 	for _, seen := range r.Summary.Symptoms {
-		h.suspects.settle(seen.Title)
 		if f := h.match(&seen); f != nil {
 			f.Runs++
 			err = errors.Join(err, h.preferQuicker(f, seen, r))
@@ -242,10 +233,7 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 		err = errors.Join(err, h.beginWith(f, seen, r))
 		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
 	}
-	repeated := r.Violated() && news == nil
-	if s.countRepeats(r.Scenario, repeated); repeated {
-		s.dropExamples(r.Scenario.Seed)
-	}
+	h.judged(r, r.Violated() && news == nil)
 	return news, err
 }
 
@@ -271,8 +259,7 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	for _, search := range h.explanations {
 		search.Close()
 	}
-	var err error
-	h.code, err = h.saveCode()
+	err := h.concludeSearch()
 	o := h.outcome()
 	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())
 	return o, nil

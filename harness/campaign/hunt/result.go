@@ -98,19 +98,10 @@ func (h *Hunt) text(doc document) string {
 func (h *Hunt) notes(doc document) (rows [][]string) {
 	s := h.state
 	rows = append(s.untestedSizes(), s.undecided()...)
-	if learned := h.space.describe(); learned != "" {
-		rows = append(rows, []string{"learned", learned})
-	}
 	if len(s.Excused) > 0 {
 		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
 	}
-	if len(doc.Unreached) > 0 {
-		rows = append(rows, []string{"not reached", strings.Join(doc.Unreached, ", ")})
-	}
-	if doc.Code != nil {
-		rows = append(rows, []string{"code", doc.Code.String()})
-	}
-	rows = append(rows, s.goalNotes()...)
+	rows = append(rows, h.searchNotes(doc)...)
 	if s.Interrupted || len(h.reductions) > 0 || slices.ContainsFunc(s.Findings, h.unexplained) {
 		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
 	}

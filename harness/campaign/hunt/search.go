@@ -2,10 +2,13 @@ package hunt
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -19,6 +22,21 @@ type search struct {
 	tried    map[string]int      // by the names of partsOf: how many scenarios of this call's opening had each
 	origins  origins             // of the rare functions in this call
 	suspects suspects            // of data races in this call
+	tally    *coverage.Tally     // nil = there is no Code
+	code     *Code               // what it says at the end
+}
+
+// searchState is what the search keeps in the state of a hunt.
+type searchState struct {
+	Activities map[string]*Activity `json:"activities,omitempty"`
+	Repeats    map[string]Repeats   `json:"repeats,omitempty"` // by feature
+	Situations []string             `json:"situations"`
+	Learned    *Learned             `json:"learned,omitempty"` // nil = the store needs no learning
+}
+
+// broken reports whether a stored state has values that no hunt writes.
+func (s *searchState) broken() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(s.Activities)), (*Activity).broken) || s.Learned != nil && slices.Contains(s.Learned.Lines, nil)
 }
 
 // openSearch prepares the search for this call.
@@ -30,7 +48,31 @@ func (h *Hunt) openSearch() error {
 		state.Learned = cmp.Or(state.Learned, &Learned{})
 		h.space.learned = state.Learned
 	}
-	return nil
+	var err error
+	if opts.Code != nil {
+		h.tally, err = opts.Store.tally(state, opts.Code)
+	}
+	return err
+}
+
+// concludeSearch saves what the search has learned in this call.
+func (h *Hunt) concludeSearch() (err error) {
+	h.code, err = h.saveCode()
+	return err
+}
+
+// searchNotes returns the rows of the result that are about the search.
+func (h *Hunt) searchNotes(doc document) (rows [][]string) {
+	if learned := h.space.describe(); learned != "" {
+		rows = append(rows, []string{"learned", learned})
+	}
+	if len(doc.Unreached) > 0 {
+		rows = append(rows, []string{"not reached", strings.Join(doc.Unreached, ", ")})
+	}
+	if doc.Code != nil {
+		rows = append(rows, []string{"code", doc.Code.String()})
+	}
+	return append(rows, h.state.goalNotes()...)
 }
 
 // nextScenario returns the next job of the search, or false if there is none now.
@@ -84,6 +126,11 @@ func (h *Hunt) draw() *scenarios.Scenario {
 
 // observe takes what the run of a new scenario has reached.
 func (h *Hunt) observe(r campaign.Result) error {
+	if r.Summary != nil {
+		h.state.reach(situationsOf(r))
+	}
+	h.countStart(r)
+	h.state.countGoals(r)
 	rare, err := h.countCode(r)
 	if err != nil {
 		return err
@@ -95,6 +142,17 @@ func (h *Hunt) observe(r campaign.Result) error {
 		}
 	}
 	return nil
+}
+
+// judged takes the run of a new scenario again, once its symptoms have been filed. It is a repeat if it only has violations that the hunt
+// already had.
+func (h *Hunt) judged(r campaign.Result, repeat bool) {
+	for _, seen := range r.Summary.Symptoms {
+		h.suspects.settle(seen.Title)
+	}
+	if h.state.countRepeats(r.Scenario, repeat); repeat {
+		h.state.dropExamples(r.Scenario.Seed)
+	}
 }
 
 // ended takes the end of any job.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -57,17 +56,14 @@ type State struct {
 	Shrinking float64 `json:"shrinking_seconds"`
 	OnKnown   float64 `json:"known_bugs_seconds,omitempty"` // the part of Shrinking that went to known bugs, and to findings of earlier hunts
 
-	Findings   []*Finding           `json:"findings"`
-	Numbered   int                  `json:"numbered"`  // findings, with those that turned out to be others
-	Undecided  map[string]Undecided `json:"undecided"` // by reason
-	Excused    []verdict.Excused    `json:"excused,omitempty"`
-	Goals      []verdict.Goal       `json:"goals,omitempty"`           // among the server's own assertions
-	WithFault  map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
-	Started    map[int]bool         `json:"started,omitempty"`         // by the number of members: whether any such cluster has started
-	Activities map[string]*Activity `json:"activities,omitempty"`
-	Repeats    map[string]Repeats   `json:"repeats,omitempty"` // by feature
-	Situations []string             `json:"situations"`
-	Learned    *Learned             `json:"learned,omitempty"` // nil = the store needs no learning
+	Findings  []*Finding           `json:"findings"`
+	Numbered  int                  `json:"numbered"`  // findings, with those that turned out to be others
+	Undecided map[string]Undecided `json:"undecided"` // by reason
+	Excused   []verdict.Excused    `json:"excused,omitempty"`
+	Goals     []verdict.Goal       `json:"goals,omitempty"`           // among the server's own assertions
+	WithFault map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
+	Started   map[int]bool         `json:"started,omitempty"`         // by the number of members: whether any such cluster has started
+	searchState
 
 	name string // of its folder
 }
@@ -123,7 +119,7 @@ func (s Store) hunts() (all []*State, err error) {
 		if err == nil {
 			err = json.Unmarshal(data, h)
 		}
-		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.Findings, nil) || slices.ContainsFunc(slices.Collect(maps.Values(h.Activities)), (*Activity).broken) || h.Learned != nil && slices.Contains(h.Learned.Lines, nil)) {
+		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.Findings, nil) || h.searchState.broken()) {
 			err = fmt.Errorf("expected a hunt in the format %s", schema)
 		}
 		if err != nil {
