@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
@@ -24,6 +25,8 @@ type Driver struct {
 	// Join returns how another process opens clients of a cluster that this driver launched, or an error if it can't. The ways are those of
 	// Cluster.Reach. nil = not supported.
 	Join func(map[history.NodeID]Way) (func(context.Context, history.NodeID) (Client, error), error)
+	// Profile returns what the store says about itself, for one of its versions or for ""; nil = it says nothing.
+	Profile func(version string) profile.Profile
 	// PowerCuts finds out what power cuts would have left of each member's data, from a log of what Spec.Written reported. nil = not
 	// supported.
 	PowerCuts func(context.Context, FileLog) (map[history.NodeID]*history.Disk, error)

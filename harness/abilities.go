@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
@@ -142,6 +143,10 @@ func Gaps(store *target.Store) (gaps []Gap) {
 	client := func(request, field string) string {
 		return fmt.Sprintf("the client program must support %s (%s in Go)", request, field)
 	}
+	unpromised := slices.DeleteFunc(slices.Clone(history.Promises), func(promise string) bool {
+		onlyWithAPI := promise == history.Backups || promise == history.CleanupWhenFull
+		return slices.Contains(store.Promises, promise) || onlyWithAPI && store.API == ""
+	})
 	for _, g := range []struct {
 		missing bool
 		Gap
@@ -154,6 +159,7 @@ func Gaps(store *target.Store) (gaps []Gap) {
 			Gap{"faults that aim at the leader", client(cluster.AskStatus, "Status") + ", or the target file needs leader"}},
 		{lacks(cluster.AskLocalRead) && store.Nodes != 1, Gap{"final reads of each member's own state", client(cluster.AskLocalRead, "GetLocal")}},
 		{len(store.Settings) == 0, Gap{"settings that vary", "the target file needs settings, such as { snapshot-entries: [8192, 20] }"}},
+		{len(unpromised) > 0, Gap{"rules that the store doesn't promise", "the target file needs promises: [" + strings.Join(unpromised, ", ") + "], or those of them that hold"}},
 	} {
 		if g.missing {
 			gaps = append(gaps, g.Gap)

@@ -305,6 +305,9 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		m.Target, m.Version, m.Nodes = c.Driver, c.Version, c.Nodes
 		m.ElectionTimeout, m.Settings, m.Setup = c.ElectionTimeout, c.Settings, setupOf(&cfg.Scenario.Target)
 		m.Lossy, m.Front, m.Detour = c.Lossy, spec.Front, cfg.detour(c)
+		if describe := cfg.Driver.Profile; describe != nil {
+			m.Promised = describe(c.Version).Promises
+		}
 	})
 	plan.Meta.Nodes, plan.others = c.Nodes, othersBeside(c)
 	plan.execute = commands{cluster: c, run: r.Run, discard: c.Data != nil && c.Data.Private}.execute

@@ -39,9 +39,9 @@ func Separate(s *scenarios.Scenario, store *target.Store) {
 // that aren't possible. It returns what it left out.
 func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []string, err error) {
 	old := s.Target
-	s.Target = scenarios.Target{Name: file, Nodes: cmp.Or(store.Nodes, s.Target.Nodes), Direct: s.Target.Direct, Net: s.Target.Net}
+	s.Target = scenarios.Target{Name: file, Nodes: cmp.Or(store.Nodes, s.Target.Nodes), Direct: s.Target.Direct, Net: s.Target.Net, FileSystem: s.Target.FileSystem}
 	if scenarios.IsTargetFile(old.Name) {
-		s.Target.Election, s.Target.Vary = old.Election, old.Vary
+		s.Target.Election, s.Target.Vary, s.Target.Args = old.Election, old.Vary, old.Args
 	}
 	limitLastWrite(s, store)
 	if slices.ContainsFunc(s.Faults.Random, func(fault string) bool { return target.Requests(fault) != nil }) {
@@ -66,11 +66,14 @@ func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []s
 }
 
 // FollowLevel marks the load's reads if they may return old values at the scenario's level of the store. It also keeps Whitewater's own
-// writes within the store's limit, and returns an error if those of the load aren't.
+// writes within the store's limit, and returns an error if those of the load aren't, or if the scenario has a setting that the store lacks.
 func FollowLevel(s *scenarios.Scenario, store *target.Store) error {
 	level, err := store.Level(s.Load.Level)
 	if err != nil {
 		return err
+	}
+	if err := store.CheckSettings(s.Target.Args); err != nil {
+		return fmt.Errorf("target.args: %w", err)
 	}
 	if level.Reads == target.Stale {
 		s.Load.Consistency = "s"

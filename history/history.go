@@ -122,6 +122,8 @@ type Meta struct {
 	Unusual []string `json:"unusual,omitempty"`
 	// Settings are the server's settings that were chosen at random.
 	Settings []string `json:"settings,omitempty"`
+	// Promised has the store's promises; see Promises.
+	Promised []string `json:"promises,omitempty"`
 	// Lossy says that the store doesn't claim to keep acknowledged writes, so its answers can't be judged; see Judge.
 	Lossy bool `json:"lossy,omitempty"`
 	// ExistingKeys is the prefix of the keys that the load read, if it wrote none itself. The history has stand-ins for them, without values.

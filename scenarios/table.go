@@ -41,7 +41,7 @@ func targetTable(t *Target, n Names) object {
 		{"reveal", "allow keys and values of that data in the run's directory: whole logs, the output of commands, and the members' data", optional{boolean{&t.Reveal}, t.Reveal}},
 		{"version", "version that the members must report: 3.7.3, or 3.7 for any 3.7 release", text{&t.Version}},
 		{"nodes", "number of members: 1 to 9", integer(&t.Nodes)},
-		{"args", "extra server flags, without their dashes", texts{&t.Args}},
+		{"args", "extra server flags, without their dashes; with a target file, values for its `settings`", texts{&t.Args}},
 		{"variables", "initial values for integer variables in the code of a simulated server, such as { wal.SegmentSizeBytes: 16384 } (docs/SIMULATION.md#limits-that-have-no-flag)", numbers{&t.Variables}},
 		{"heartbeat-interval", "time between the leader's heartbeats; 0 = the server's default", duration(&t.Heartbeat)},
 		{"election-timeout", "time without a heartbeat before a member starts an election; 0 = the server's default. With a target file, it replaces the file's `election-timeout` and doesn't change the server", duration(&t.Election)},

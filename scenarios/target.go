@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
@@ -83,7 +84,7 @@ func (t *Target) ofEtcd() string {
 		name  string
 		given bool
 	}{
-		{"upgrades", len(t.Upgrades) > 0}, {"version", t.Version != ""}, {"args", len(t.Args) > 0}, {"heartbeat-interval", t.Heartbeat != 0},
+		{"upgrades", len(t.Upgrades) > 0}, {"version", t.Version != ""}, {"heartbeat-interval", t.Heartbeat != 0},
 		{"snapshot-count", t.SnapshotCount != 0}, {"tls", t.TLS}, {"auth-token", t.AuthToken != ""},
 		{"unsafe-no-fsync", t.UnsafeNoFsync}, {"assertions", t.Assertions}, {"front", t.Fronted()},
 	} {
@@ -185,6 +186,10 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
 		{"max-value", "size of the largest value that the store accepts; hunts, and the writes that Whitewater adds around faults, stay within it; 0 = no limit is known", size((*units.Size)(&s.MaxValue))},
 		{"election-timeout", "how long the members need to replace a leader that has failed; hunts and the checks of liveness scale their times with it; 0 = a hunt measures it", duration(&s.Election)},
+		{"presets", "settings for a purpose, which hunts use (see below): `settings` and `variables`, or a list of such choices", presets{&s.Presets}},
+		{"snapshot-after", "how many writes a member must miss, with the default settings, to need a snapshot; 0 = not known", integer(&s.SnapshotAfter)},
+		{"events", "lines of the log that a hunt's faults can wait for, such as `log:installed.snapshot`, by when they come: `steady`, `election`, `restart`, or `catch-up`; a hunt also learns some", events{&s.Events}},
+		{"promises", "further rules that the store keeps (see below): " + strings.Join(history.Promises, ", "), wordList{&s.Promises, "promise", history.Promises}},
 		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's directory; runs in real time also build them if `command` or `client` names a missing file below `{here}`", object{
 			{"server", "replaces the first word of `command`", text{&s.Simulate.Server}},
 			{"client", "replaces `client`", text{&s.Simulate.Client}},

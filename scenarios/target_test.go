@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -101,12 +102,44 @@ func TestScenarioWithTargetFile(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"target: { name: kv.yaml, tls: true }":                "target.tls: can't be combined with a target file",
-		"target: { name: kv.yaml, args: { a: b } }":           "target.args: can't be combined with a target file",
+		"target: { name: kv.yaml, snapshot-count: 5 }":        "target.snapshot-count: can't be combined with a target file",
 		"target: { name: kv.yaml }\nabort: { on: violation }": "abort.on: can't be combined with a target file",
 		"target: { name: kv.yml2 }":                           `unknown value "kv.yml2" in name`,
 	} {
 		if _, err := Parse("s.yaml", []byte("version: 1\n"+text), known); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestAStoreDescribesItself(t *testing.T) {
+	const head = "version: 1\ncommand: [kv]\nclient: ./client\nsettings: { entries: [8192, 20] }\n"
+	store, err := ParseTarget("kv.yaml", []byte(head+`
+presets:
+  frequent-snapshots: [{ settings: { entries: 5 } }, { settings: { entries: 20 } }]
+  small-segments: { variables: { wal.size: 4096 } }
+snapshot-after: 9000
+events: { catch-up: ["log:installed.snapshot"] }
+promises: [posix]`), Names{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := store.Profile("")
+	got := fmt.Sprint(p.Choices("frequent-snapshots")[1].Args, p.Choices("small-segments")[0].Variables, p.Defaults.Args, p.SnapshotAfter, p.Events["catch-up"], p.FileSystems())
+	if want := "map[entries:20] map[wal.size:4096] map[entries:8192] 9000 [log:installed.snapshot] [ext4 xfs posix]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	for text, want := range map[string]string{
+		"presets: { tiny: { settings: { entry: 5 } } }": `presets.tiny: unknown setting "entry" of kv; allowed: entries`,
+		"presets: { tiny: { entries: 5 } }":             `unknown field "entries"`,
+		"presets: { tiny: [] }":                         "tiny must have fields",
+		"events: { restart: [Snap] }":                   "expected log: and a regular expression",
+		"events: { restart: ['log:('] }":                "missing closing )",
+		"events: { later: ['log:x'] }":                  `unknown field "later"`,
+		"promises: [speed]":                             `unknown promise "speed"`,
+	} {
+		if _, err := ParseTarget("kv.yaml", []byte(head+text), Names{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", text, err, want)
 		}
 	}
 }

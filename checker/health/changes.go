@@ -14,10 +14,10 @@ import (
 )
 
 // judgeChanges reports a change of the members, or of their data's version, that a fault asked for and a healthy cluster didn't carry out. Only
-// simulated runs of etcd are judged: in real time, a new member may just be slow, and other stores are asked through a client program.
+// simulated runs are judged, because a new member may just be slow in real time. The store must have promised it.
 func judgeChanges(f *check.Findings) {
 	h := f.History
-	if !h.Meta.Simulated || h.Meta.Target != "etcd" {
+	if !h.Meta.Simulated || !h.Meta.Promises(history.TimelyChanges) {
 		return
 	}
 	least := max(time.Minute, shortestStall(&h.Meta))

@@ -16,11 +16,11 @@ const (
 	safeElectionTimeout = 300 * time.Millisecond
 )
 
-// judgeElections reports a cluster that keeps electing leaders while no member is disturbed. Only simulated runs of etcd are judged: in real
-// time, a busy machine causes elections, and other stores may move their leader on purpose.
+// judgeElections reports a cluster that keeps electing leaders while no member is disturbed. Only simulated runs are judged, because a busy
+// machine causes elections in real time. The store must have promised it, because some move their leader on purpose.
 func judgeElections(f *check.Findings, lim verdict.Limits) {
 	h, m := f.History, &f.History.Meta
-	if !m.Simulated || !lim.BriefPauses || m.Target != "etcd" || m.ElectionTimeout < safeElectionTimeout || len(m.Nodes) == 0 {
+	if !m.Simulated || !lim.BriefPauses || !m.Promises(history.StableLeader) || m.ElectionTimeout < safeElectionTimeout || len(m.Nodes) == 0 {
 		return
 	}
 	for _, calm := range disturbancesIn(h).calm(period{m.LoadStart, m.LoadEnd}, m.Nodes, len(m.Nodes)) {

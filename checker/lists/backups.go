@@ -28,11 +28,11 @@ func (l *lists) notePut(op *history.Op) {
 }
 
 // judgeBackup checks that a backup can be read, and has the puts that its member had acknowledged. It may lack those of other members,
-// because a member takes it without asking them. Other stores have other formats.
+// because a member takes it without asking them. A store that hasn't promised this may have another format.
 func (l *lists) judgeBackup(op *history.Op) {
 	backup, examined := op.Backup()
 	damaging := func(f history.Fault) bool { return f.Start <= op.Return && f.MayDamage(op.Node) }
-	if !examined || l.History.Meta.Target != "etcd" || slices.ContainsFunc(l.History.Faults, damaging) {
+	if !examined || !l.History.Meta.Promises(history.Backups) || slices.ContainsFunc(l.History.Faults, damaging) {
 		return
 	}
 	if l.backups++; backup.Damage != "" {

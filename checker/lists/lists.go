@@ -131,7 +131,7 @@ func (l *lists) judgeWrite(op *history.Op) {
 
 // judgeRefusal checks that a full store only refuses what needs space. Without reads, deletions, and compactions, nobody could make room.
 func (l *lists) judgeRefusal(op *history.Op) {
-	if m := &l.History.Meta; m.Target != "etcd" || m.Client != "" { // a client program may write in order to read, or mean a full disk
+	if m := &l.History.Meta; !m.Promises(history.CleanupWhenFull) || m.Client != "" { // a client program may write in order to read, or mean a full disk
 		return
 	}
 	for r := range model.Requests(&op.Request) {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/etcdprofile"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
@@ -26,7 +27,10 @@ import (
 )
 
 // Driver launches etcd.
-var Driver = cluster.Driver{Name: "etcd", Doc: "etcd: the one built in, or any server program from 3.4 on", Launch: Launch, Join: join, PowerCuts: powerCuts}
+var Driver = cluster.Driver{
+	Name: "etcd", Doc: "etcd: the one built in, or any server program from 3.4 on",
+	Launch: Launch, Join: join, PowerCuts: powerCuts, Profile: etcdprofile.Of,
+}
 
 func powerCuts(ctx context.Context, l cluster.FileLog) (map[history.NodeID]*history.Disk, error) {
 	return member.Disks(ctx, l.Log, l.Scratch, l.Seed, l.Since)

@@ -201,6 +201,11 @@ func (s *Store) Check() (problems []Problem) {
 		say("nodes", fmt.Errorf("expected 1 to 9 members, got %d", s.Nodes))
 		return problems
 	}
+	for _, preset := range s.Presets {
+		for _, choice := range preset.Choices {
+			say("presets."+preset.Name, s.CheckSettings(choice.Args))
+		}
+	}
 	trial := s.trial()
 	value := func(name string) (string, error) {
 		if name == "peers" && s.Peers.Each != "" {

@@ -28,7 +28,7 @@ const (
 
 // Driver returns the driver of the store, used at one of its levels; "" = the default one.
 func (s *Store) Driver(level string) cluster.Driver {
-	return cluster.Driver{Name: s.Name, Doc: s.Doc, PowerCuts: s.powerCuts, Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+	return cluster.Driver{Name: s.Name, Doc: s.Doc, PowerCuts: s.powerCuts, Profile: s.Profile, Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		claimed, err := s.Level(level)
 		if err != nil {
 			return nil, err
@@ -65,12 +65,16 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 		spec.Nodes = max(s.Nodes, 1)
 	}
 	spec.KeepData = spec.KeepData || spec.Written != nil // powerCuts compares it with the record
-	spec, err := members.Prepared(spec)
+	settings, err := s.settingsOf(spec)
+	if err != nil {
+		return nil, err
+	}
+	spec, err = members.Prepared(spec)
 	if err != nil {
 		return nil, err
 	}
 	r := &system{Store: s, spec: spec, epoch: time.Now().Add(-spec.Since()), probes: map[history.NodeID]*prober{}}
-	r.addresses = addresses{store: s, here: rand.Text(), link: r.link, settings: s.draw(spec.Vary)}
+	r.addresses = addresses{store: s, here: rand.Text(), link: r.link, settings: settings}
 	var all []*members.Member
 	for i := range spec.Nodes {
 		all = append(all, &members.Member{Command: machine.Command{Name: fmt.Sprintf("n%d", i+1), Log: logName, Forks: true}})

@@ -5,6 +5,8 @@ import (
 	"hash/fnv"
 	"math/rand/v2"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster"
 )
 
 // Setting is a value of the store's configuration that runs may vary. It is {setting.NAME} in the texts of a Store.
@@ -29,6 +31,24 @@ func (s *Store) draw(seed uint64) map[string]string {
 	return values
 }
 
+// settingsOf returns the values of a run's settings. Those in Spec.Args take the place of the drawn ones.
+func (s *Store) settingsOf(spec cluster.Spec) (map[string]string, error) {
+	values := s.draw(spec.Vary)
+	for _, arg := range spec.Args {
+		name, value, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
+		values[name] = value
+	}
+	return values, s.CheckSettings(values)
+}
+
+func (s *Store) settingNames() string {
+	var names []string
+	for _, setting := range s.Settings {
+		names = append(names, setting.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
 // drawn lists the settings that Spec.Vary has chosen, as NAME=VALUE.
 func (r *system) drawn() (list []string) {
 	if r.spec.Vary == 0 {
@@ -48,9 +68,5 @@ func (a *addresses) setting(name string) (string, error) {
 	if len(a.store.Settings) == 0 {
 		return "", fmt.Errorf("{setting.%s} needs settings, which lists its values", name)
 	}
-	var names []string
-	for _, setting := range a.store.Settings {
-		names = append(names, setting.Name)
-	}
-	return "", fmt.Errorf("{setting.%s}: unknown setting %q; allowed: %s", name, name, strings.Join(names, ", "))
+	return "", fmt.Errorf("{setting.%s}: unknown setting %q; allowed: %s", name, name, a.store.settingNames())
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -44,6 +45,11 @@ type Store struct {
 	MaxValue uint64 `json:"-"`
 	// Election is how long members need to replace a leader that has failed; 0 = a hunt measures it.
 	Election time.Duration
+	// SnapshotAfter, Presets, Events, and Promises are those of the store's profile.
+	SnapshotAfter int              `json:"-"`
+	Presets       []profile.Preset `json:"-"`
+	Events        profile.Events   `json:"-"`
+	Promises      []string         `json:",omitempty"`
 	// Simulate says what a simulation builds in place of the first word of Command, and of Client.
 	Simulate Packages
 	// Goals are the "sometimes" and "reachable" assertions that a simulation has found in the server's source.

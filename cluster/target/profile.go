@@ -1,0 +1,43 @@
+package target
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/cluster/profile"
+)
+
+// The shares of a hunt's scenarios in which all settings are drawn, and in which one of the file's presets is used without a reason.
+const variedShare, presetShare = .8, .1
+
+// Profile returns what the file says about the store. It is the same for every version.
+func (s *Store) Profile(string) profile.Profile {
+	p := profile.Profile{Election: s.Election, SnapshotAfter: s.SnapshotAfter, Events: s.Events, Promises: s.Promises}
+	p.Defaults.Args = s.draw(0)
+	varied := []profile.Settings{{Fields: map[string]string{"vary": "true"}}}
+	p.Presets = []profile.Preset{{Name: "varied", Share: variedShare, Choices: varied}}
+	for _, preset := range s.Presets {
+		preset.Share = presetShare
+		p.Presets = append(p.Presets, preset)
+	}
+	if len(s.Settings) > 0 && p.Choices(profile.FrequentSnapshots) == nil { // one of them is usually a threshold for snapshots
+		p.Presets = append(p.Presets, profile.Preset{Name: profile.FrequentSnapshots, Choices: varied})
+	}
+	return p
+}
+
+// CheckSettings returns an error if one of the names isn't a setting of the store. Any value is allowed.
+func (s *Store) CheckSettings(values map[string]string) error {
+	known := s.draw(0)
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if _, has := known[name]; has {
+			continue
+		}
+		if len(known) == 0 {
+			return fmt.Errorf("unknown setting %q: the target file of %s has no settings", name, s.Name)
+		}
+		return fmt.Errorf("unknown setting %q of %s; allowed: %s", name, s.Name, s.settingNames())
+	}
+	return nil
+}

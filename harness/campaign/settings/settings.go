@@ -1,0 +1,62 @@
+// Package settings gives scenarios the settings of a store's profile, and spells out those that a seed has chosen.
+package settings
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster/profile"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Apply changes some settings of a scenario. It changes no map or list that the scenario may share with others.
+func Apply(s *scenarios.Scenario, to profile.Settings) error {
+	for _, name := range slices.Sorted(maps.Keys(to.Fields)) {
+		if err := s.Set("target."+name, to.Fields[name], scenarios.Names{}); err != nil {
+			return err
+		}
+	}
+	t := &s.Target
+	if len(to.Args) > 0 {
+		args := map[string]string{}
+		maps.Copy(args, t.Args)
+		maps.Copy(args, to.Args)
+		t.Args = args
+	}
+	if to.Variables != nil {
+		t.Variables = to.Variables
+	}
+	if to.Release != "" {
+		t.Upgrades = []string{to.Release}
+	}
+	return nil
+}
+
+// SpellOut returns a scenario without target.vary that has the settings which a run of s had, so that another seed doesn't change them.
+// chosen is the run's Meta.Settings. Values that the profile knows to be defaults are spelled out too, because a driver may have defaults
+// of its own. It returns false if a setting has no field or flag, as in old releases of etcd.
+func SpellOut(s *scenarios.Scenario, chosen []string) (*scenarios.Scenario, bool) {
+	spelled := *s
+	spelled.Target.Vary = false
+	to := profile.Settings{Fields: map[string]string{}, Args: map[string]string{}}
+	for _, setting := range chosen {
+		setting, isFlag := strings.CutPrefix(setting, "--")
+		switch name, value, _ := strings.Cut(setting, "="); {
+		case scenarios.IsTargetFile(s.Target.Name):
+			to.Args[name] = value
+		case !isFlag:
+			return s, false
+		case name == "heartbeat-interval" || name == "election-timeout":
+			to.Fields[name] = value + "ms"
+		case name == "snapshot-count":
+			to.Fields[name] = value
+		case name != "auth-token": // the driver makes the keys for its own choice of a signing method
+			to.Args[name] = value
+		}
+	}
+	if Apply(&spelled, to) != nil {
+		return s, false
+	}
+	return &spelled, true
+}

@@ -1,0 +1,26 @@
+package history
+
+import "slices"
+
+// What a store may promise beyond the rules that hold for every store. A check only applies such a rule if the store has promised it.
+const (
+	// SurvivesPOSIX says that the store keeps its data on any file system that POSIX allows, and not only on the common ones.
+	SurvivesPOSIX = "posix"
+	// StableLeader says that the members keep their leader while nothing disturbs them.
+	StableLeader = "stable-leader"
+	// TimelyChanges says that a healthy cluster carries out a change of its members within a minute.
+	TimelyChanges = "timely-changes"
+	// Backups says that a backup through etcd's API has etcd's format, and every write that its member had acknowledged.
+	Backups = "backups"
+	// CleanupWhenFull says that a store which has reached its quota still allows reads, deletions, and compactions.
+	CleanupWhenFull = "cleanup-when-full"
+)
+
+// Promises lists them.
+var Promises = []string{SurvivesPOSIX, StableLeader, TimelyChanges, Backups, CleanupWhenFull}
+
+// Promises reports whether the store has made a promise. Histories of earlier releases and of existing clusters have no list of them, and
+// only etcd was held to any there.
+func (m *Meta) Promises(promise string) bool {
+	return slices.Contains(m.Promised, promise) || len(m.Promised) == 0 && m.Target == "etcd"
+}
