@@ -23,29 +23,44 @@ type Shrunk struct {
 // been lucky, since a schedule doesn't decide the timing inside the members; so each candidate gets as many tries
 // before its steps count as needed. It ends early, with the best so far, when ctx does.
 func Shrink(ctx context.Context, schedule nemesis.Schedule, duration time.Duration, tries int, attempt Attempt) (Shrunk, error) {
-	search := ddmin.Schedule(schedule, tries)
-	err := fewest(ctx, search, func(ctx context.Context, rest []nemesis.Step) (bool, error) {
+	a := attempts[nemesis.Step]{tries: tries, once: func(ctx context.Context, rest []nemesis.Step) (bool, error) {
 		return attempt(ctx, rest, ddmin.Length(rest, schedule, duration))
-	})
-	return Shrunk{Schedule: search.Left, Duration: ddmin.Length(search.Left, schedule, duration), Runs: search.Runs, Whole: search.Done()}, err
+	}}
+	left := ddmin.Sweep(schedule, a.until(ctx))
+	return Shrunk{Schedule: left, Duration: ddmin.Length(left, schedule, duration), Runs: a.runs, Whole: !a.ended}, a.err
 }
 
 // ShrinkScript does the same for the lines of a script. Candidates that are not a script aren't tried.
 func ShrinkScript(ctx context.Context, lines []string, tries int, attempt func(context.Context, []string) (bool, error)) (left []string, runs int, whole bool, err error) {
-	search := ddmin.Script(lines, tries)
-	err = fewest(ctx, search, attempt)
-	return search.Left, search.Runs, search.Done(), err
+	a := attempts[string]{tries: tries, once: attempt}
+	left = ddmin.Script(lines, a.until(ctx))
+	return left, a.runs, !a.ended, a.err
 }
 
-// fewest makes the attempts of a search until it is done or ctx ends.
-func fewest[T any](ctx context.Context, search *ddmin.Search[T], attempt func(context.Context, []T) (bool, error)) error {
-	for rest, ok := search.Next(); ok && ctx.Err() == nil; rest, ok = search.Next() {
-		fails, err := attempt(ctx, rest)
-		if err == nil {
-			search.Record(fails)
-		} else if ctx.Err() == nil {
-			return err
+// attempts gives each candidate of a search its tries.
+type attempts[T any] struct {
+	once        func(context.Context, []T) (bool, error)
+	tries, runs int
+	ended       bool // early
+	err         error
+}
+
+// until returns the search's test, which goes on until ctx ends or an attempt has an error.
+func (a *attempts[T]) until(ctx context.Context) func([]T) (fails, more bool) {
+	return func(some []T) (fails, more bool) {
+		for try := 0; try < a.tries && !fails; try++ {
+			err := ctx.Err()
+			if err == nil {
+				fails, err = a.once(ctx, some)
+			}
+			if a.ended = err != nil; a.ended {
+				if ctx.Err() == nil {
+					a.err = err
+				}
+				return false, false
+			}
+			a.runs++
 		}
+		return fails, true
 	}
-	return nil
 }

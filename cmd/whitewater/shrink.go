@@ -11,8 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
-	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
+	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -77,50 +76,22 @@ func shrinkCommand(a *app) *cobra.Command {
 		}
 		r.followStored(cmd, run)
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-			if c.Timeout = *budget; !r.sim.on {
-				return a.conduct(ctx, c, shrink.New(s, stored.Schedule, *attempts, &sum.Symptoms[0]), r)
-			}
-			o, err := a.shrinkSimulated(ctx, c, r, shrink.NewSimulated(s, stored.Schedule, max(1, *attempts), sum), run.Path())
+			code, err := r.codeOf(ctx, s)
 			if err != nil {
-				return err
+				return cmp.Or(exit(c.Signal()), err)
 			}
-			return a.endWith(r, o, nil)
+			single := study.OfRun(run.Path(), s, stored.Schedule, sum, *attempts, study.Options{Root: *r.root, Simulated: r.sim.on, Code: code})
+			single.Explaining = func() {
+				if !r.silent() {
+					fmt.Fprintln(a.err, "searching for the cause; that takes a few minutes, and Ctrl-C keeps what has been shrunk")
+				}
+				*r.quiet = true // there are up to hundreds of short runs
+			}
+			c.Timeout = *budget
+			return a.conduct(ctx, c, single, r)
 		})
 	}
 	return cmd
-}
-
-// shrinkSimulated shrinks the faults and the load of the run at a path, makes a list of its requests, and searches for the cause. The
-// campaign's timeout is for all of that together.
-func (a *app) shrinkSimulated(ctx context.Context, c campaign.Campaign, r *running, load *shrink.Simulated, path string) (campaign.Outcome, error) {
-	if c.Timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, c.Timeout)
-		defer cancel()
-	}
-	o, err := c.Conduct(ctx, load)
-	if err != nil || o.Problem != nil || ctx.Err() != nil {
-		return o, err
-	}
-	run, s, bug := load.Smallest()
-	requests := shrink.NewRequests(*r.root, cmp.Or(run, path), s, bug)
-	listed, err := c.Conduct(ctx, requests)
-	if listed.Text = o.Text + listed.Text; err != nil || listed.Problem != nil || ctx.Err() != nil {
-		return listed, err
-	}
-	if !r.silent() {
-		fmt.Fprintln(a.err, "searching for the cause; that takes a few minutes, and Ctrl-C keeps what has been shrunk")
-	}
-	*r.quiet = true // there are up to hundreds of short runs
-	code, err := r.codeOf(ctx, s)
-	if err != nil {
-		return listed, err
-	}
-	search := explain.New(cmp.Or(requests.Scenario(), s), bug, code)
-	defer search.Close()
-	explained, err := c.Conduct(ctx, search)
-	explained.Text = listed.Text + explained.Text
-	return explained, err
 }
 
 // smallest prints the counterexamples, as the checks shrank them.

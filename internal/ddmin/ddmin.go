@@ -1,75 +1,63 @@
-// Package ddmin looks for the fewest faults with which a run still fails (Zeller and Hildebrandt, "Simplifying and Isolating
+// Package ddmin looks for the fewest items with which a run still fails (Zeller and Hildebrandt, "Simplifying and Isolating
 // Failure-Inducing Input").
 package ddmin
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
-// Search leaves out items as long as attempts still fail: first half of them, then a quarter, and in the end each one.
-type Search[T any] struct {
-	Left []T // the fewest items that are known to fail
-	Runs int // attempts made
-
-	tries     int            // of each candidate: an attempt that doesn't fail may have been lucky
-	valid     func([]T) bool // other candidates are not tried
-	parts     int            // into which Left is divided
-	part      int            // that the candidate lacks
-	tried     int            // attempts with the candidate
-	candidate []T
-}
-
-// Schedule returns a search among the steps of a schedule.
-func Schedule(steps nemesis.Schedule, tries int) *Search[nemesis.Step] {
-	return &Search[nemesis.Step]{Left: steps, tries: tries, parts: 2, valid: func([]nemesis.Step) bool { return true }}
-}
-
-// Script returns a search among the lines of a script.
-func Script(lines []string, tries int) *Search[string] {
-	return &Search[string]{Left: lines, tries: tries, parts: 2, valid: func(lines []string) bool {
-		_, err := nemesis.ParseScript(lines)
-		return err == nil && len(lines) > 0
-	}}
-}
-
-// Next returns the items for the next attempt, which are never nil, or false if every item that is left is needed. The answer is the
-// same until Record is called.
-func (s *Search[T]) Next() ([]T, bool) {
-	for n := len(s.Left); n > 0; {
-		s.parts = min(s.parts, n)
-		switch {
-		case s.part < s.parts:
-			s.candidate = slices.Delete(slices.Clone(s.Left), s.part*n/s.parts, (s.part+1)*n/s.parts)
-			if s.tried < s.tries && s.valid(s.candidate) {
-				return s.candidate, true
+// Sweep returns the fewest items with which try still fails. It leaves out each half in turn, then each quarter, and in the end each item,
+// until none can go. It doesn't start over after a success, so k items among n take about 2k·log(n/k) attempts. try never gets nil, or the
+// same items twice. The search ends early when try says that it can't go on.
+func Sweep[T any](items []T, try func([]T) (fails, more bool)) []T {
+	left, tried := make([]int, len(items)), map[[sha256.Size]byte]bool{}
+	for i := range left {
+		left[i] = i
+	}
+	at := func(indexes []int) []T {
+		some := make([]T, len(indexes))
+		for i, index := range indexes {
+			some[i] = items[index]
+		}
+		return some
+	}
+	for size := (len(left) + 1) / 2; size > 0; size = (min(size, len(left)) + 1) / 2 {
+		before := len(left)
+		for from := 0; from < len(left); from += size {
+			rest := slices.Concat(left[:from], left[min(from+size, len(left)):])
+			key := sha256.Sum256(fmt.Append(nil, rest))
+			if tried[key] {
+				continue
 			}
-			s.part, s.tried = s.part+1, 0
-		case s.parts < n:
-			s.parts, s.part = 2*s.parts, 0
-		default:
-			return nil, false
+			tried[key] = true
+			fails, more := try(at(rest))
+			if fails {
+				left, from = rest, from-size
+			}
+			if !more {
+				return at(left)
+			}
+		}
+		if size == 1 && len(left) == before {
+			break
 		}
 	}
-	return nil, false
+	return at(left)
 }
 
-// Record takes the result of an attempt with what Next returned.
-func (s *Search[T]) Record(fails bool) {
-	s.Runs++
-	s.tried++
-	if fails {
-		s.Left, s.parts = s.candidate, max(s.parts-1, 2)
-		s.part, s.tried = 0, 0
-	}
-}
-
-// Done reports whether every item that is left is needed.
-func (s *Search[T]) Done() bool {
-	_, more := s.Next()
-	return !more
+// Script is Sweep for the lines of a script. Lines that aren't a script aren't tried.
+func Script(lines []string, try func([]string) (fails, more bool)) []string {
+	return Sweep(lines, func(some []string) (fails, more bool) {
+		if _, err := nemesis.ParseScript(some); err != nil || len(some) == 0 {
+			return false, true
+		}
+		return try(some)
+	})
 }
 
 // tail is how long the load goes on after the last step.

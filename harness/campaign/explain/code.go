@@ -40,7 +40,7 @@ const (
 )
 
 // noteCode gives a run its footprint, and keeps that with those of the runs that only differ from it in their seeds and their timing.
-func (l *lab) noteCode(r *run) {
+func (l *inquiry) noteCode(r *run) {
 	if l.code == nil || !r.judged {
 		return
 	}
@@ -56,7 +56,7 @@ func (l *lab) noteCode(r *run) {
 }
 
 // studyCode names the code that tells the runs with the violation from the others. It needs no further runs.
-func (l *lab) studyCode() []cause.Claim {
+func (l *inquiry) studyCode() []cause.Claim {
 	for _, key := range slices.Sorted(maps.Keys(l.footprints)) {
 		if found := l.markers(l.footprints[key], convincing); found != nil {
 			return claimsOf(found, l.code, "The runs with the violation reach %s, and most others don't. That code may cause it, or only follow from it.")
@@ -66,7 +66,7 @@ func (l *lab) studyCode() []cause.Claim {
 }
 
 // studyRecovery names the code that only runs after the harmful one of two nearly equal crashes.
-func (l *lab) studyRecovery(harmful, harmless *arm) []cause.Claim {
+func (l *inquiry) studyRecovery(harmful, harmless *arm) []cause.Claim {
 	both := func() []footprint { return slices.Concat(harmful.footprints, harmless.footprints) }
 	if l.markers(both(), anyChance) == nil {
 		return nil
@@ -82,7 +82,7 @@ const anyChance = 1e9
 
 // markers returns the clearest marker of each function, the clearest first. Among so many blocks, some go with the violation by luck, so
 // chance is the probability with which any of them may.
-func (l *lab) markers(runs []footprint, chance float64) (found []marker) {
+func (l *inquiry) markers(runs []footprint, chance float64) (found []marker) {
 	if !fitToCompare(runs) {
 		return nil
 	}

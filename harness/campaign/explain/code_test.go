@@ -55,7 +55,7 @@ func TestNamesNoCodeThatOnlyRunsByChance(t *testing.T) {
 func TestRunsThatTakeLongerWithTheViolationAreNotCompared(t *testing.T) {
 	for length, want := range map[time.Duration]int{5 * time.Second: 1, 15 * time.Second: 0} {
 		runs := slices.Repeat([]footprint{{[]int{0, 3}, true, length}, {[]int{0}, false, 5 * time.Second}}, 10)
-		if found := (&lab{code: codeOfStore(t)}).markers(runs, convincing); len(found) != want {
+		if found := (&inquiry{code: codeOfStore(t)}).markers(runs, convincing); len(found) != want {
 			t.Errorf("with runs of %v, got %v", length, found)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 // crashStudy repeats a run exactly up to one of its crashes, and changes that crash: it comes a little earlier or later, or spares a file.
 type crashStudy struct {
-	*lab
+	*inquiry
 	origin   *run
 	death    cause.Death
 	at       time.Duration // the first moment at which the process no longer ran
@@ -34,8 +34,8 @@ const (
 
 // studyCrash finds out which unsynced change a power loss must drop, or else between which steps a member must die. It returns no claims
 // if it finds neither.
-func (l *lab) studyCrash(origin *run, d cause.Death) (claims []cause.Claim, key string) {
-	c := &crashStudy{lab: l, origin: origin, death: d}
+func (l *inquiry) studyCrash(origin *run, d cause.Death) (claims []cause.Claim, key string) {
+	c := &crashStudy{inquiry: l, origin: origin, death: d}
 	c.at = (d.At + origin.loadStart()).Truncate(step) + step - origin.loadStart()
 	same := l.fill(c.arm(c.at, ""), 2)
 	if same.Shown == 0 || l.fill(same, confirmations).Shown < confirmations-1 {

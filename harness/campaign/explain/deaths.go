@@ -22,7 +22,7 @@ type crashes struct {
 }
 
 // studyDeaths says what the members were doing when they died, and which part of that matters.
-func (l *lab) studyDeaths(origin *run) (c crashes) {
+func (l *inquiry) studyDeaths(origin *run) (c crashes) {
 	if origin.symptom.Check == "power-cuts" {
 		return crashes{seen: describeCut(origin)}
 	}

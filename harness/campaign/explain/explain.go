@@ -1,4 +1,4 @@
-// Package explain is the strategy that looks for the cause of a simulated violation, by repeating its run with one thing changed.
+// Package explain looks for the cause of a simulated violation, by repeating its run with one thing changed.
 //
 // It asks five questions. Does the violation need any disturbance of timing? From which moment on can it hardly be avoided? Which pause
 // near that moment makes it likelier with other seeds, too? Which step must a crash interrupt? And which code only runs with the violation?
@@ -7,22 +7,17 @@ package explain
 
 import (
 	"encoding/json"
-	"fmt"
-	"iter"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/store"
 )
 
 // Explained is the result of a search.
@@ -38,100 +33,10 @@ type Explained struct {
 	Symptom *symptom.Symptom
 }
 
-// Search carries out the experiments for one violation, one run at a time. They are written as plain functions, which wait in lab.carryOut
-// until Record has the result of their run.
-type Search struct {
-	lab     lab
-	resume  func() (campaign.Job, bool)
-	stop    func()
-	pending *campaign.Job // nil = the search is over
-	busy    bool
-	done    Explained
-}
-
-// New returns a search that starts from a scenario with a seed that shows a bug. All its faults are at fixed times. code is that of its
-// server, and may be nil. The caller must Close the search.
-func New(s *scenarios.Scenario, bug *symptom.Symptom, code *coverage.Code) *Search {
-	search := &Search{lab: lab{bug: bug, code: code, seeds: s.Seed + firstFreshSeed, footprints: map[string][]footprint{}}}
-	search.resume, search.stop = iter.Pull(func(yield func(campaign.Job) bool) {
-		search.lab.yield = yield
-		search.done = search.lab.explain(*s)
-	})
-	search.advance()
-	return search
-}
-
-func (s *Search) advance() {
-	s.pending = nil
-	if job, more := s.resume(); more {
-		s.pending = &job
-	}
-}
-
-// Next implements campaign.Strategy.
-func (s *Search) Next() (campaign.Job, bool) {
-	if s.pending == nil || s.busy {
-		return campaign.Job{}, false
-	}
-	s.busy = true
-	job := *s.pending
-	job.Scenario = new(*job.Scenario)
-	return job, true
-}
-
-// Take takes the result of the job that Next returned. The run's directory must still be there. An interrupted job is returned again.
-func (s *Search) Take(r campaign.Result) {
-	if s.busy = false; !r.Interrupted {
-		s.lab.result = r
-		s.advance()
-	}
-}
-
-// Result returns what the search has found, or nil while it goes on.
-func (s *Search) Result() *Explained {
-	if s.pending != nil {
-		return nil
-	}
-	return &s.done
-}
-
-// Close ends the search.
-func (s *Search) Close() { s.stop() }
-
-// Record implements campaign.Strategy. It removes every run but the last one, which has the cause.
-func (s *Search) Record(r campaign.Result) error {
-	if r.Summary == nil && !r.Interrupted {
-		return r.Err
-	}
-	if s.Take(r); r.Summary == nil || s.pending == nil && s.done.Symptom != nil {
-		return nil
-	}
-	return store.Remove(dirOf(r))
-}
-
-func dirOf(r campaign.Result) string { return filepath.Dir(r.Summary.Report) }
-
-// Conclude implements campaign.Strategy.
-func (s *Search) Conclude(signal int) (campaign.Outcome, error) {
-	e := s.Result()
-	if e == nil {
-		text := fmt.Sprintf("\nthe search for the cause was ended after %s, before it had a result\n", verdict.Count(s.lab.runs, "run"))
-		return campaign.Outcome{Exit: signal, Text: text}, nil
-	}
-	var b strings.Builder
-	took := time.Duration(e.Cause.Seconds * float64(time.Second)).Round(time.Second)
-	fmt.Fprintf(&b, "\nwhat %s in %v have shown about the cause:\n\n%s", verdict.Count(e.Cause.Runs, "run"), took, e.Cause.Text())
-	if sum := e.Run.Summary; e.Symptom != nil {
-		fmt.Fprintf(&b, "\nreport    %s\nrepeat    %s\n", sum.Report, sum.Reproduce.Command)
-		if next := sum.Next(); next != nil {
-			fmt.Fprintf(&b, "next      %s\n          %s\n", next.Command, next.Purpose)
-		}
-	}
-	return campaign.Outcome{Exit: signal, Text: b.String(), Document: e.Cause}, nil
-}
-
-// explain is the whole search.
-func (l *lab) explain(s scenarios.Scenario) (e Explained) {
+// Cause carries out the experiments for a scenario with a seed that shows a bug. All its faults are at fixed times. code is that of its
+// server, and may be nil.
+func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *coverage.Code) (e Explained) {
+	l := &inquiry{Lab: in, bug: bug, code: code, before: *in, since: in.Spent, seeds: s.Seed + firstFreshSeed, footprints: map[string][]footprint{}}
 	origin := l.reproduce(s)
 	if origin == nil {
 		e.Cause = l.conclude(cause.Claim{
@@ -172,18 +77,18 @@ func (l *lab) explain(s scenarios.Scenario) (e Explained) {
 }
 
 // publish repeats the run that a cause is about, with the cause in its directory and its report.
-func (l *lab) publish(e Explained, origin *run) Explained {
+func (l *inquiry) publish(e Explained, origin *run) Explained {
 	e.Cause.Symptom = origin.symptom.Title
 	data, err := json.MarshalIndent(e.Cause, "", "  ")
 	if err != nil {
 		panic("explain: a cause is made of plain values: " + err.Error())
 	}
-	e.Run = l.carryOut(campaign.Job{Scenario: &origin.scenario, Files: map[string][]byte{cause.File: append(data, '\n')}})
+	e.Run = l.Run(campaign.Job{Scenario: &origin.scenario, Files: map[string][]byte{cause.File: append(data, '\n')}})
 	e.Symptom = l.signIn(e.Run)
 	return e
 }
 
 // conclude returns a cause with some claims.
-func (l *lab) conclude(claims ...cause.Claim) cause.Cause {
-	return cause.Cause{Claims: claims, Runs: l.runs, Seconds: l.spent.Round(time.Millisecond).Seconds()}
+func (l *inquiry) conclude(claims ...cause.Claim) cause.Cause {
+	return cause.Cause{Claims: claims, Runs: l.Runs - l.before.Runs, Seconds: (l.Spent - l.before.Spent).Round(time.Millisecond).Seconds()}
 }

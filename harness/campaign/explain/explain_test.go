@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -16,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
@@ -164,17 +164,17 @@ func (w world) explain(t *testing.T) *Explained {
 	if err != nil {
 		t.Fatal(err)
 	}
-	search := New(s, &first.Symptoms[0], w.code)
-	defer search.Close()
-	var now time.Duration
-	c := campaign.Campaign{Clock: func() time.Duration { return now }, Run: func(_ context.Context, job campaign.Job) (*reports.Summary, error) {
-		now += w.took
-		return w.run(root, job)
-	}}
-	if _, err := c.Conduct(t.Context(), search); err != nil {
-		t.Fatal(err)
-	}
-	e := search.Result()
+	var last string
+	l := lab.New(func(job campaign.Job) campaign.Result {
+		_ = os.RemoveAll(last)
+		sum, err := w.run(root, job)
+		if err != nil {
+			t.Fatal(err)
+		}
+		last = filepath.Dir(sum.Report)
+		return campaign.Result{Job: job, Summary: sum, Took: w.took}
+	})
+	e := new(Cause(l, *s, &first.Symptoms[0], w.code))
 	if kept, _ := filepath.Glob(filepath.Join(root, "test", "2*")); len(kept) != 1 {
 		t.Fatalf("%d runs are left, want only the one with the cause", len(kept))
 	} else if stored, err := cause.Read(kept[0]); err != nil || stored == nil || stored.Text() != e.Cause.Text() {
@@ -280,7 +280,7 @@ func TestNamesTheChangeThatAPowerLossMustDrop(t *testing.T) {
 func TestDoubtsAPauseThatIsNotNeeded(t *testing.T) {
 	with := probe.Rate{Shown: 12, Runs: 12}
 	for without, want := range map[int]bool{0: false, 1: false, 3: true} {
-		l := &lab{closed: true}
+		l := &inquiry{Lab: lab.New(func(campaign.Job) campaign.Result { return campaign.Result{} })}
 		origin := &run{symptom: &symptom.Symptom{Lead: &symptom.Sighting{}}}
 		origin.scenario.Load.Requests = []string{"p1 n1 get x"}
 		got := l.located([]suspect{{kind: cause.Pause, stack: stackIn("store.f")}}, &arm{Rate: with, shown: origin}, &arm{Rate: probe.Rate{Shown: without, Runs: 12}})

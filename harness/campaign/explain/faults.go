@@ -13,7 +13,7 @@ import (
 const mostFaults = 3
 
 // studyFaults says which faults a violation needs. rate is that of the run's scenario with other seeds.
-func (l *lab) studyFaults(origin *run, rate probe.Rate) (claims []cause.Claim) {
+func (l *inquiry) studyFaults(origin *run, rate probe.Rate) (claims []cause.Claim) {
 	l.extend(.15)
 	steps := origin.scenario.Faults.At
 	for i := 0; i < len(steps) && len(steps) <= mostFaults && likelier(rate, probe.Rate{Runs: fewSeeds}); i++ {

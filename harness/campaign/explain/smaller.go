@@ -14,7 +14,7 @@ const mostShrinkRuns = 20
 
 // smaller shrinks a scenario again, now that its disturbances make the violation common. It returns the arms of the smallest scenario in
 // which they still convincingly matter.
-func (l *lab) smaller(with, without *arm) (_, _ *arm) {
+func (l *inquiry) smaller(with, without *arm) (_, _ *arm) {
 	s := with.shown.scenario
 	if len(s.Load.Requests) > 0 {
 		return with, without
@@ -36,23 +36,21 @@ func (l *lab) smaller(with, without *arm) (_, _ *arm) {
 }
 
 // lighter returns a scenario with the fewest faults and the lightest load that still show the violation.
-func (l *lab) lighter(s scenarios.Scenario) scenarios.Scenario {
-	search := shrink.NewOfScenario(new(s), harness.ExactSchedule(&s), 1)
-	for range mostShrinkRuns {
-		job, more := search.Next()
-		if !more || !l.more() {
-			break
-		}
-		shown := l.shows(job)
-		if search.RecordShown(shown); shown {
-			s = *job.Scenario
-		}
+func (l *inquiry) lighter(s scenarios.Scenario) scenarios.Scenario {
+	last := l.Runs + mostShrinkRuns
+	search := shrink.Search{
+		Lab: l.Lab, Scenario: s, Steps: harness.ExactSchedule(&s), Attempts: 1,
+		Shows: func(r campaign.Result) bool { return l.symptomIn(r) != nil },
+		More:  func() bool { return l.more() && l.Runs < last },
 	}
-	return s
+	search.Faults()
+	search.Script()
+	search.Load()
+	return *search.Smallest()
 }
 
 // listed returns the scenario with the shortest list of requests that shows the violation, or none.
-func (l *lab) listed(s scenarios.Scenario) []scenarios.Scenario {
+func (l *inquiry) listed(s scenarios.Scenario) []scenarios.Scenario {
 	if !l.more() {
 		return nil
 	}
@@ -60,15 +58,8 @@ func (l *lab) listed(s scenarios.Scenario) []scenarios.Scenario {
 	if !r.exact {
 		return nil
 	}
-	search := shrink.NewRequests(filepath.Dir(filepath.Dir(r.dir)), r.dir, &s, r.symptom)
-	for job, more := search.Next(); more && l.more(); job, more = search.Next() {
-		if search.RecordShown(l.shows(job)); search.Found() {
-			return []scenarios.Scenario{*job.Scenario}
-		}
+	if list := shrink.Requests(l.Lab, filepath.Dir(filepath.Dir(r.dir)), r.dir, &s, r.symptom, l.more); list.Scenario != nil {
+		return []scenarios.Scenario{*list.Scenario}
 	}
 	return nil
-}
-
-func (l *lab) shows(job campaign.Job) bool {
-	return l.symptomIn(l.carryOut(job)) != nil
 }

@@ -39,7 +39,7 @@ const (
 )
 
 // when searches for the point of no return. base is how often the violation shows without any disturbance.
-func (l *lab) when(origin *run, base probe.Rate) *curve {
+func (l *inquiry) when(origin *run, base probe.Rate) *curve {
 	c := newCurve(origin)
 	for probes := 0; probes < mostProbes && l.more(); probes++ {
 		if from, to := c.span(); to-from <= narrow {
@@ -141,7 +141,7 @@ func (c *curve) span() (from, to time.Duration) {
 }
 
 // probe carries out one run from a moment, and weighs the moments by its result.
-func (c *curve) probe(l *lab, origin *run, at time.Duration, base probe.Rate) {
+func (c *curve) probe(l *inquiry, origin *run, at time.Duration, base probe.Rate) {
 	r := c.confirmWith(l, origin, at, 1)
 	if r.Runs == 0 {
 		return
@@ -158,12 +158,12 @@ func (c *curve) probe(l *lab, origin *run, at time.Duration, base probe.Rate) {
 	}
 }
 
-func (c *curve) confirm(l *lab, origin *run, at time.Duration) probe.Rate {
+func (c *curve) confirm(l *inquiry, origin *run, at time.Duration) probe.Rate {
 	return c.confirmWith(l, origin, at, confirmations)
 }
 
 // confirmWith carries out some more runs from a moment, and returns the rate of these alone.
-func (c *curve) confirmWith(l *lab, origin *run, at time.Duration, runs int) probe.Rate {
+func (c *curve) confirmWith(l *inquiry, origin *run, at time.Duration, runs int) probe.Rate {
 	a := cmp.Or(c.arms[at], branchesOf(origin, at, calm))
 	had := a.Rate
 	c.arms[at] = l.fill(a, had.Runs+runs)

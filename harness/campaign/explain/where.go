@@ -30,8 +30,8 @@ const (
 
 // studyTiming finds out which disturbances a violation needs, and from when on it can hardly be avoided. If it is known which step a
 // crash must interrupt, only a disturbance that is really needed adds to that. Others just move the crash into that step.
-func (l *lab) studyTiming(origin *run, crashLocated bool) timing {
-	l.since = l.spent
+func (l *inquiry) studyTiming(origin *run, crashLocated bool) timing {
+	l.since = l.Spent
 	l.allow(.25)
 	base := l.fill(seedsOf(origin.scenario, calm), fewSeeds)
 	if base.Shown >= fewSeeds/2 {
@@ -59,7 +59,7 @@ func (l *lab) studyTiming(origin *run, crashLocated bool) timing {
 }
 
 // withoutTiming describes a violation that is common without any disturbance. Its curve shows whether that is so from the start.
-func (l *lab) withoutTiming(origin *run, base *arm) timing {
+func (l *inquiry) withoutTiming(origin *run, base *arm) timing {
 	t := timing{origin: origin, rate: base.Rate, curve: newCurve(origin)}
 	for i := range 4 {
 		t.curve.confirmWith(l, origin, t.curve.moment(i*(len(t.curve.weights)-1)/3), 1)
@@ -74,7 +74,7 @@ func (l *lab) withoutTiming(origin *run, base *arm) timing {
 
 // screen repeats the run up to each suspect, and goes on with that suspect alone. Everything else that the violation needs is then already
 // in place, so this shows it far more often than other seeds would. It returns the suspects in the order of their results.
-func (l *lab) screen(origin *run, suspects []suspect) []suspect {
+func (l *inquiry) screen(origin *run, suspects []suspect) []suspect {
 	for i := range suspects {
 		suspects[i].hits = l.fill(branchesOf(origin, suspects[i].from, only(suspects[i])), 2).Shown
 	}
@@ -84,7 +84,7 @@ func (l *lab) screen(origin *run, suspects []suspect) []suspect {
 
 // likeliest returns the one or two suspects with which other seeds show the violation most often, and a new arm for them. It returns nil if
 // none seems to beat the base.
-func (l *lab) likeliest(origin *run, suspects []suspect, base *arm) (best []suspect, _ *arm) {
+func (l *inquiry) likeliest(origin *run, suspects []suspect, base *arm) (best []suspect, _ *arm) {
 	bestShare := share(base.Rate)
 	try := func(some ...suspect) (enough bool) {
 		a := l.fill(seedsOf(origin.scenario, only(some...)), fewSeeds/2)
@@ -111,7 +111,7 @@ func (l *lab) likeliest(origin *run, suspects []suspect, base *arm) (best []susp
 }
 
 // confirm reports whether the violation is likelier in one arm than in another. If that is close, both get more seeds.
-func (l *lab) confirm(with, without *arm) bool {
+func (l *inquiry) confirm(with, without *arm) bool {
 	for _, seeds := range []int{fewSeeds, someSeeds, manySeeds} {
 		l.fill(with, seeds)
 		if with.Runs >= someSeeds && share(with.Rate) <= share(without.Rate) {
@@ -126,7 +126,7 @@ func (l *lab) confirm(with, without *arm) bool {
 }
 
 // located makes the claims about disturbances that a violation needs. They are about a new run, which has those disturbances and no others.
-func (l *lab) located(needed []suspect, with, without *arm) timing {
+func (l *inquiry) located(needed []suspect, with, without *arm) timing {
 	l.allow(.9)
 	with, without = l.smaller(with, without)
 	l.allow(1)
@@ -163,7 +163,7 @@ func (l *lab) located(needed []suspect, with, without *arm) timing {
 
 // alsoProvokedBy returns a disturbance that can take the place of a single pause, with its runs, or no runs if there is none. Then the violation
 // only needs a member to be slow, and not to be overtaken at that line.
-func (l *lab) alsoProvokedBy(needed []suspect, with, without *arm) (suspect, *arm) {
+func (l *inquiry) alsoProvokedBy(needed []suspect, with, without *arm) (suspect, *arm) {
 	if len(needed) > 1 || needed[0].kind != cause.Pause {
 		return suspect{}, nil
 	}

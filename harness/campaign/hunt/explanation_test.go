@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
@@ -34,7 +35,7 @@ func TestFindingsAreShownAndThenExplained(t *testing.T) {
 
 func TestFindingsWithOneCauseAreMerged(t *testing.T) {
 	explained := func(number int, kind, key, bug string) *Finding {
-		f := &Finding{Number: number, Runs: 1, Cause: &cause.Cause{}, CauseKey: key}
+		f := &Finding{Number: number, Runs: 1, Case: study.Case{Cause: &cause.Cause{}, CauseKey: key}}
 		f.Symptom = symptom.Symptom{Title: kind, Identity: symptom.Identity{Subject: "watches", Key: kind}, Shrunk: true}
 		if bug != "" {
 			f.Known = &verdict.KnownBug{Bug: bug}
@@ -61,5 +62,28 @@ func TestFindingsWithOneCauseAreMerged(t *testing.T) {
 		if test.merged && h.match(&test.b.Symptom) != test.a {
 			t.Errorf("%s: a later run with the second symptom would be a new finding", name)
 		}
+	}
+}
+
+func TestFindingsOfEarlierHuntsAreFamiliar(t *testing.T) {
+	finding := func(identity string, c *cause.Cause) *Finding {
+		return &Finding{Case: study.Case{Symptom: symptom.Symptom{Title: identity, Identity: symptom.Identity{Subject: "watches", Key: identity}, Shrunk: true}, Cause: c}}
+	}
+	store := Store{Root: t.TempDir()}
+	earlier := &State{Schema: schema, Undecided: map[string]Undecided{}, Findings: []*Finding{finding("explained", &cause.Cause{}), finding("open", nil)}, name: "earlier"}
+	if err := store.save(earlier); err != nil {
+		t.Fatal(err)
+	}
+	h, err := Open(Options{Space: wholeSpace(), Store: store})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for identity, want := range map[string]bool{"explained": true, "open": false, "new": false} {
+		if got := h.familiar(finding(identity, nil)); got != want {
+			t.Errorf("%s: got %t", identity, got)
+		}
+	}
+	if h.state.Version = "2.0"; h.familiar(finding("explained", nil)) {
+		t.Error("a finding of another release is familiar")
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -44,17 +43,15 @@ type Options struct {
 // Hunt tries one new scenario after the other. Up to half of its time goes to shrinking and explaining what it has found.
 type Hunt struct {
 	search
-	begun        int // scenarios in this call
-	opts         Options
-	state        *State
-	reductions   map[*Finding]*reduction
-	explanations map[*Finding]*explain.Search
-	others       []*State                         // the other hunts in the store
-	running      map[*scenarios.Scenario]*Finding // jobs that reduce or explain a finding
-	spentBefore  time.Duration                    // at the last result
-	troubles     int                              // runs in a row that couldn't be carried out
-	unstarted    map[int]int                      // by the number of members: how many clusters didn't start in this call
-	signal       int                              // that ended the call
+	begun       int // scenarios in this call
+	opts        Options
+	state       *State
+	others      []*State                         // the other hunts in the store
+	running     map[*scenarios.Scenario]*Finding // jobs that reduce or explain a finding
+	spentBefore time.Duration                    // at the last result
+	troubles    int                              // runs in a row that couldn't be carried out
+	unstarted   map[int]int                      // by the number of members: how many clusters didn't start in this call
+	signal      int                              // that ended the call
 }
 
 // Open begins a hunt, or continues a stored one.
@@ -63,10 +60,7 @@ func Open(opts Options) (*Hunt, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &Hunt{
-		opts: opts, state: state, reductions: map[*Finding]*reduction{}, explanations: map[*Finding]*explain.Search{},
-		running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{},
-	}
+	h := &Hunt{opts: opts, state: state, running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err
 	}
@@ -75,7 +69,8 @@ func Open(opts Options) (*Hunt, error) {
 	h.countTime()
 	h.state.Interrupted = false
 	for _, f := range state.Findings {
-		err = cmp.Or(err, h.reduce(f))
+		_, unreadable := f.Parse()
+		err = cmp.Or(err, unreadable)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
@@ -106,7 +101,7 @@ const knownShare = .1
 
 // familiar reports whether a finding is a known bug, or one that another hunt has explained in the same release of the store.
 func (h *Hunt) familiar(f *Finding) bool {
-	explains := func(old *Finding) bool { return old.Cause != nil && old.shownBy(&f.Symptom) }
+	explains := func(old *Finding) bool { return old.Cause != nil && old.ShownBy(&f.Symptom) }
 	return f.Known != nil || slices.ContainsFunc(h.others, func(other *State) bool {
 		return other.Store == h.state.Store && other.Version == h.state.Version && slices.ContainsFunc(other.Findings, explains)
 	})
@@ -120,13 +115,10 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 			break
 		}
 		findings := slices.DeleteFunc(slices.Clone(h.state.Findings), func(f *Finding) bool { return h.familiar(f) != known })
+		// All are shrunk before any is explained.
+		slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(a.Seeds, b.Seeds) })
 		for _, f := range findings {
-			if r := h.reductions[f]; r != nil && !r.busy {
-				return f, r.next(f)
-			}
-		}
-		for _, f := range findings {
-			if job, ok := h.nextExperiment(f); ok {
+			if job, ok := h.nextOf(f); ok {
 				return f, job
 			}
 		}
@@ -161,11 +153,7 @@ func (h *Hunt) Record(r campaign.Result) error {
 		if h.state.Shrinking += r.Took.Seconds(); h.familiar(f) {
 			h.state.OnKnown += r.Took.Seconds()
 		}
-		if h.explanations[f] != nil {
-			news = h.recordExperiment(f, r)
-		} else {
-			news = h.recordSmaller(f, r)
-		}
+		news = h.recordStudied(f, r)
 	} else if !r.Interrupted || r.Violated() {
 		h.state.Searching += r.Took.Seconds()
 		news, err = h.recordNew(r)
@@ -224,13 +212,13 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	for _, seen := range r.Summary.Symptoms {
 		if f := h.match(&seen); f != nil {
 			f.Runs++
-			err = errors.Join(err, h.preferQuicker(f, seen, r))
+			f.preferQuicker(seen, r)
 			continue
 		}
 		s.Numbered++
 		f := &Finding{Number: s.Numbered, Runs: 1, FoundIn: s.Runs, FoundAt: s.Processor}
 		s.Findings = append(s.Findings, f)
-		err = errors.Join(err, h.beginWith(f, seen, r))
+		f.beginWith(seen, r)
 		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
 	}
 	h.judged(r, r.Violated() && news == nil)
@@ -246,7 +234,7 @@ func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
 		return inCommon(f.Needs, seen.Needs)
 	}
 	for _, f := range h.state.Findings {
-		if f.shownBy(seen) && (best == nil || fit(f) > fit(best)) {
+		if f.ShownBy(seen) && (best == nil || fit(f) > fit(best)) {
 			best = f
 		}
 	}
@@ -256,8 +244,8 @@ func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
 // Conclude implements campaign.Strategy.
 func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	h.signal, h.state.Interrupted = signal, signal != 0
-	for _, search := range h.explanations {
-		search.Close()
+	for _, f := range h.state.Findings {
+		f.stop()
 	}
 	err := h.concludeSearch()
 	o := h.outcome()

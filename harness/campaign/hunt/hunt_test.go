@@ -282,7 +282,7 @@ func TestRetests(t *testing.T) {
 			t.Fatal(err)
 		}
 		x.now = x.now.Add(time.Hour)
-		retest.Scenario, _ = f.scenario()
+		retest.Scenario, _ = f.Parse()
 		retest.Seeds, retest.Trial.Target, retest.Trial.At = c.seeds, "etcd "+c.version, x.now
 		o := x.conduct(retest, c.version, c.found)
 		if o.Exit != c.exit || x.statuses()[0] != c.status || !strings.Contains(o.Text, c.text) || strings.Contains(o.Text, "it is") != (c.version == "3.5.13") {
@@ -352,11 +352,13 @@ func TestKnownBugKeepsItsQuickestRunUntilItIsShrunk(t *testing.T) {
 		return campaign.Result{Job: campaign.Job{Scenario: h.draw()}, Summary: &reports.Summary{Meta: history.Meta{Run: id}}, Took: took}
 	}
 	f := &Finding{}
-	err := errors.Join(h.beginWith(f, seen, run("slow", 9*time.Second)), h.preferQuicker(f, seen, run("quick", time.Second)),
-		h.preferQuicker(f, seen, run("later", 2*time.Second)))
-	h.reductions[f].next(f)
-	if err = errors.Join(err, h.preferQuicker(f, seen, run("too late", time.Millisecond))); f.Run != "quick" || err != nil {
-		t.Errorf("it has the run %q, %v", f.Run, err)
+	f.beginWith(seen, run("slow", 9*time.Second))
+	f.preferQuicker(seen, run("quick", time.Second))
+	f.preferQuicker(seen, run("later", 2*time.Second))
+	h.nextOf(f)
+	defer f.stop()
+	if f.preferQuicker(seen, run("too late", time.Millisecond)); f.Run != "quick" {
+		t.Errorf("it has the run %q", f.Run)
 	}
 }
 

@@ -122,7 +122,7 @@ func (e *entry) issue(steps []story.Step) string {
 	b.WriteString(" Save the scenario as `finding.yaml`:\n")
 	fence("sh", []string{"whitewater run finding.yaml" + e.hunt.options()})
 	scenario := e.Scenario
-	if s, err := e.scenario(); err == nil { // hunts of earlier releases have stored all fields
+	if s, err := e.Parse(); err == nil { // hunts of earlier releases have stored all fields
 		scenario = string(s.Brief())
 	}
 	fence("yaml", strings.Split(strings.TrimSpace(scenario), "\n"))

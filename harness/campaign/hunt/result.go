@@ -102,7 +102,7 @@ func (h *Hunt) notes(doc document) (rows [][]string) {
 		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
 	}
 	rows = append(rows, h.searchNotes(doc)...)
-	if s.Interrupted || len(h.reductions) > 0 || slices.ContainsFunc(s.Findings, h.unexplained) {
+	if s.Interrupted || slices.ContainsFunc(s.Findings, func(f *Finding) bool { return f.Unfinished(s.Simulated) }) {
 		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
 	}
 	return rows

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -131,7 +132,7 @@ func TestTheOtherReleaseIsANeighbor(t *testing.T) {
 
 func TestAHuntGoesPastItsFindings(t *testing.T) {
 	needing := func(shrunk bool, needs ...string) *Finding {
-		return &Finding{Symptom: symptom.Symptom{Shrunk: shrunk, Needs: needs}}
+		return &Finding{Case: study.Case{Symptom: symptom.Symptom{Shrunk: shrunk, Needs: needs}}}
 	}
 	whole := wholeSpace()
 	rest := whole.past([]*Finding{

@@ -26,7 +26,7 @@ func TestAHuntWithoutIdentities(t *testing.T) {
 		t.Fatal(hunts, err, listErr)
 	}
 	for _, f := range hunts[0].Findings {
-		if _, err := f.scenario(); err != nil || !strings.Contains(string(page), f.Title) {
+		if _, err := f.Parse(); err != nil || !strings.Contains(string(page), f.Title) {
 			t.Errorf("%s isn't listed, or has no scenario: %v", f.Title, err)
 		}
 	}

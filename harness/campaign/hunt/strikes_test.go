@@ -6,11 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
-	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -164,28 +162,5 @@ func TestAnActivityIsCheckedForPowerCutsOnce(t *testing.T) {
 	first, second := h.strike(diceOf(1, 1)), h.strike(diceOf(1, 2))
 	if !first.Checker.PowerCuts || len(first.Faults.At) != 1 || second.Checker.PowerCuts || !slices.ContainsFunc(harness.ExactSchedule(second), nemesis.Step.Trapped) {
 		t.Errorf("got\n%s\nand then\n%s", first.Brief(), second.Brief())
-	}
-}
-
-func TestFindingsOfEarlierHuntsAreFamiliar(t *testing.T) {
-	finding := func(identity string, c *cause.Cause) *Finding {
-		return &Finding{Symptom: symptom.Symptom{Title: identity, Identity: symptom.Identity{Subject: "watches", Key: identity}, Shrunk: true}, Cause: c}
-	}
-	store := Store{Root: t.TempDir()}
-	earlier := &State{Schema: schema, Undecided: map[string]Undecided{}, Findings: []*Finding{finding("explained", &cause.Cause{}), finding("open", nil)}, name: "earlier"}
-	if err := store.save(earlier); err != nil {
-		t.Fatal(err)
-	}
-	h, err := Open(Options{Space: wholeSpace(), Store: store})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for identity, want := range map[string]bool{"explained": true, "open": false, "new": false} {
-		if got := h.familiar(finding(identity, nil)); got != want {
-			t.Errorf("%s: got %t", identity, got)
-		}
-	}
-	if h.state.Version = "2.0"; h.familiar(finding("explained", nil)) {
-		t.Error("a finding of another release is familiar")
 	}
 }

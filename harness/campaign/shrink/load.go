@@ -133,33 +133,3 @@ func (c *candidate) settled() *scenarios.Scenario {
 	}
 	return &s
 }
-
-// lighter is the search for a smaller load. It tries each reduction again and again, until the violation no longer shows.
-type lighter struct {
-	best       candidate
-	tries      int // of each candidate
-	reductions []reduction
-	reduction  int
-	tried      int
-	runs       int
-}
-
-// next returns the candidate to try, or false if there is none. The answer is the same until record is called.
-func (l *lighter) next() (candidate, bool) {
-	for ; l.reduction < len(l.reductions); l.reduction, l.tried = l.reduction+1, 0 {
-		c := candidate{l.best.scenario, slices.Clone(l.best.steps)}
-		if l.tried < l.tries && l.reductions[l.reduction](&c) && c.settled().Validate(harness.Names()) == nil {
-			return c, true
-		}
-	}
-	return candidate{}, false
-}
-
-func (l *lighter) record(violated bool) {
-	c, _ := l.next()
-	l.runs++
-	l.tried++
-	if violated {
-		l.best, l.tried = c, 0
-	}
-}

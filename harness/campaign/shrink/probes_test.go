@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -71,16 +72,14 @@ func TestListShowsProbes(t *testing.T) {
 	if len(first.Symptoms) == 0 {
 		t.Fatal("no violation: ", first.Reason)
 	}
-	search := NewRequests(root, first.Meta.Run, s, &first.Symptoms[0])
-	for job, more := search.Next(); more; job, more = search.Next() {
-		_ = search.Record(campaign.Result{Job: job, Summary: run(job.Scenario)})
+	l := lab.New(func(job campaign.Job) campaign.Result { return campaign.Result{Job: job, Summary: run(job.Scenario)} })
+	list := listOf(l, root, first.Meta.Run, s, &first.Symptoms[0])
+	if list.Scenario == nil {
+		t.Fatal(list.WhyNone)
 	}
-	if !search.Found() {
-		t.Fatal(search.whyNone)
-	}
-	requests := search.found.Load.Requests
+	requests := list.Scenario.Load.Requests
 	i := slices.IndexFunc(requests, func(line string) bool { return strings.Contains(line, "put probe-last") })
-	if i < 0 || len(requests[i]) > 700 || len(search.found.Faults.At) > 0 && !search.found.Faults.NoProbes {
-		t.Errorf("got\n%s", search.found.Brief())
+	if i < 0 || len(requests[i]) > 700 || len(list.Scenario.Faults.At) > 0 && !list.Scenario.Faults.NoProbes {
+		t.Errorf("got\n%s", list.Scenario.Brief())
 	}
 }

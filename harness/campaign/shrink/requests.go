@@ -8,6 +8,8 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/ddmin"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -31,48 +33,34 @@ const (
 	mostListBytes    = 768 << 10
 )
 
-// Requests is the search for the shortest list of requests that shows the bug of a run. It begins with what the finding accuses, sent by one
-// client and without faults. If that doesn't show the bug, it takes more of the run, and in the end all of it, with its times and faults. It
-// then leaves out requests, and simplifies those that remain.
+// Requests returns the shortest list of requests that shows the bug of a run. It begins with what the finding accuses, sent by one client
+// and without faults. If that doesn't show the bug, it takes more of the run, and in the end all of it, with its times and faults. It then
+// leaves out requests, and simplifies those that remain.
 //
-// The search is written as one function, which runs again after every result, and stops at the first candidate whose result isn't known yet.
-type Requests struct {
-	root   string // of all runs
-	bug    *symptom.Symptom
-	starts []listing
-	of     int // requests in the run
-
-	answers []bool          // of the search's questions so far
-	tried   map[string]bool // by the text of the scenario
-	runs    int
-	pending *scenarios.Scenario // nil = the search is over
-	asked   int                 // questions in this pass
-	shown   []listing           // in this pass, the longest first
-	strict  bool                // a listing must show the bug with every seed
-
-	found   *scenarios.Scenario // the result; nil = there is none
-	calm    bool                // one client sends it, without faults
-	hidden  string              // a line about the requests that its faults send by themselves, if it needs any
-	seeds   int                 // of listSeeds others, how many showed the bug
-	whyNone string
-	result  campaign.Result // of the last run, for Conclude
-}
-
-// NewRequests returns a search that starts from a run of a scenario, all of whose faults are at fixed times. run is its ID in the directory
-// root, or its path. bug is a symptom of this run.
-func NewRequests(root, run string, s *scenarios.Scenario, bug *symptom.Symptom) *Requests {
-	r := &Requests{root: root, bug: bug, tried: map[string]bool{}}
+// run is the run's ID in the directory root, or its path. s is its scenario, all of whose faults are at fixed times, and bug is one of its
+// symptoms. Once more reports false, the search makes do with the list that it has.
+func Requests(l *lab.Lab, root, run string, s *scenarios.Scenario, bug *symptom.Symptom, more func() bool) List {
 	h, err := readHistory(root, run)
 	switch {
 	case err != nil:
-		r.whyNone = err.Error()
+		return List{WhyNone: err.Error()}
 	case len(h.Ops) == 0:
-		r.whyNone = "the run has no requests"
-	default:
-		r.starts, r.of = startsOf(s, h, accusationOf(bug))
-		r.advance()
+		return List{WhyNone: "the run has no requests"}
 	}
-	return r
+	starts, of := startsOf(s, h, accusationOf(bug))
+	list := (&lister{lab: l, bug: bug, more: more, tried: map[string]bool{}}).search(starts)
+	list.root, list.of = root, of
+	return list
+}
+
+// lister is the search for such a list.
+type lister struct {
+	lab    *lab.Lab
+	bug    *symptom.Symptom
+	more   func() bool
+	tried  map[string]bool // whether it showed the bug, by the text of each scenario that was run
+	shown  []listing       // the longest first
+	strict bool            // a listing must show the bug with every seed
 }
 
 func readHistory(root, ref string) (*history.History, error) {
@@ -117,72 +105,42 @@ func startsOf(s *scenarios.Scenario, h *history.History, a accusation) (starts [
 	return append(starts, early, all), len(all.entries)
 }
 
-// Next implements campaign.Strategy. The answer is the same until the result is recorded.
-func (r *Requests) Next() (campaign.Job, bool) {
-	if r.pending == nil {
-		return campaign.Job{}, false
-	}
-	return campaign.Job{Scenario: new(*r.pending)}, true
-}
-
-// RecordShown takes whether the job that Next returned showed the bug.
-func (r *Requests) RecordShown(shown bool) {
-	r.tried[string(r.pending.YAML())], r.answers = shown, append(r.answers, shown)
-	r.runs++
-	r.advance()
-}
-
-// Found reports whether the search is over and has found a list. The last job was then a run of this list, and showed the bug. Otherwise,
-// the scenario that the search began with stays the smallest, whatever jobs have shown.
-func (r *Requests) Found() bool { return r.found != nil }
-
-// Scenario returns the one with the list that was found, or nil.
-func (r *Requests) Scenario() *scenarios.Scenario { return r.found }
-
-// advance finds out which run comes next, or what the result is.
-func (r *Requests) advance() {
-	r.pending, r.asked, r.shown, r.strict = nil, 0, nil, false
-	if found, whyNone := r.search(); r.pending == nil {
-		r.found, r.whyNone = found, whyNone
-	}
-}
-
-func (r *Requests) search() (found *scenarios.Scenario, whyNone string) {
-	i := slices.IndexFunc(r.starts, r.shows)
+func (r *lister) search(starts []listing) List {
+	i := slices.IndexFunc(starts, r.shows)
 	if i < 0 {
-		return nil, "no list of the run's requests showed it"
+		return List{WhyNone: "no list of the run's requests showed it"}
 	}
-	best := r.starts[i]
+	best := starts[i]
 	best = r.prefer(best, best.onPlainTarget())
 	best = r.prefer(best, best.onOneMember()) // these runs are quicker
 	if best = r.fewest(best); len(best.entries) > longestList {
-		return nil, fmt.Sprintf("the shortest list that showed it has %d requests, and at most %d are kept", len(best.entries), longestList)
+		return List{WhyNone: fmt.Sprintf("the shortest list that showed it has %d requests, and at most %d are kept", len(best.entries), longestList)}
 	}
 	best = r.fewest(r.simplest(r.openly(best)))
 	if !best.timed && !needsTiming(&best.base) && !r.always(best) {
 		best = r.withoutLuck(best)
 	}
-	r.calm, r.hidden, r.seeds, found = !best.timed, "", 0, best.scenario()
+	list := List{Scenario: best.scenario(), calm: !best.timed}
 	if best.hidesProbes() {
-		r.hidden = best.describeProbes() + "\n"
+		list.hidden = best.describeProbes() + "\n"
 	}
 	for n := range listSeeds {
 		if r.showsWith(best, n+1, true) {
-			r.seeds++
+			list.seeds++
 		}
 	}
-	if r.seeds == 0 && needsTiming(found) {
-		return nil, "a list only showed it with one seed, so it would be a worse test of a fix than the scenario"
+	if list.seeds == 0 && needsTiming(list.Scenario) {
+		return List{WhyNone: "a list only showed it with one seed, so it would be a worse test of a fix than the scenario"}
 	}
-	if !r.ask(best.scenario) { // the last run must be one of the result
-		return nil, "the shortest list didn't show it a second time"
+	if list.Run = r.lab.Try(campaign.Job{Scenario: list.Scenario}); !r.in(list.Run) { // its earlier run may have been removed
+		return List{WhyNone: "the shortest list didn't show it a second time"}
 	}
-	return found, ""
+	return list
 }
 
 // openly returns a listing that shows all requests that the bug needs, if there is one: without those that faults send by themselves, or
 // with the fewest of them among its entries.
-func (r *Requests) openly(l listing) listing {
+func (r *lister) openly(l listing) listing {
 	if !l.hidesProbes() {
 		return l
 	}
@@ -200,7 +158,7 @@ func (r *Requests) openly(l listing) listing {
 
 // withoutLuck is for a list that only shows the bug with some seeds. The search may have left out a request that isn't needed if the timing is
 // lucky. So it goes back to a longer list that shows the bug with every seed, if there was one, and goes on from there with all seeds.
-func (r *Requests) withoutLuck(lucky listing) listing {
+func (r *lister) withoutLuck(lucky listing) listing {
 	length, tries := len(lucky.entries), 0
 	for _, l := range slices.Backward(r.shown) {
 		if l.timed || len(l.entries) <= length || len(l.entries) > longestList || tries == mostStepsBack {
@@ -215,7 +173,7 @@ func (r *Requests) withoutLuck(lucky listing) listing {
 }
 
 // fewest leaves out entries. A watch that the finding accuses stays: the harness's own watches may show the same, but a reader doesn't see those.
-func (r *Requests) fewest(l listing) listing {
+func (r *lister) fewest(l listing) listing {
 	optional := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.accused && e.Watch != nil })
 	with := func(some []*entry) listing {
 		fewer := l
@@ -235,12 +193,12 @@ func (r *Requests) fewest(l listing) listing {
 		if shown, misses = r.shows(with(some)), misses+1; shown {
 			left, misses = len(some), 0
 		}
-		return shown, r.pending == nil && (left <= longestList || misses < mostListMisses && r.asked < mostListRuns)
+		return shown, left <= longestList || misses < mostListMisses && len(r.tried) < mostListRuns && r.more()
 	}))
 }
 
 // simplest makes a listing and each of its entries as plain as the bug allows.
-func (r *Requests) simplest(l listing) listing {
+func (r *lister) simplest(l listing) listing {
 	calm := l
 	calm.timed = false
 	l = r.prefer(l, calm)
@@ -266,7 +224,7 @@ func (r *Requests) simplest(l listing) listing {
 	return l
 }
 
-func (r *Requests) prefer(l, other listing) listing {
+func (r *lister) prefer(l, other listing) listing {
 	if r.shows(other) {
 		return other
 	}
@@ -274,12 +232,12 @@ func (r *Requests) prefer(l, other listing) listing {
 }
 
 // shows reports whether a listing is known to show the bug.
-func (r *Requests) shows(l listing) bool {
+func (r *lister) shows(l listing) bool {
 	limit := mostListRuns
 	if r.strict {
 		limit += mostStrictRuns
 	}
-	shown := r.showsWith(l, 0, r.runs < limit) && (!r.strict || r.always(l))
+	shown := r.showsWith(l, 0, len(r.tried) < limit && r.more()) && (!r.strict || r.always(l))
 	if shown {
 		r.shown = append(r.shown, l)
 	}
@@ -287,7 +245,7 @@ func (r *Requests) shows(l listing) bool {
 }
 
 // always reports whether a listing shows the bug with all other seeds.
-func (r *Requests) always(l listing) bool {
+func (r *lister) always(l listing) bool {
 	for n := range listSeeds {
 		if !r.showsWith(l, n+1, true) {
 			return false
@@ -297,31 +255,18 @@ func (r *Requests) always(l listing) bool {
 }
 
 // showsWith reports whether a listing shows the bug with the nth seed after its own. Unless it may be run, only earlier results count.
-func (r *Requests) showsWith(l listing, n int, mayRun bool) bool {
-	scenario := func() *scenarios.Scenario { return campaign.Nth(l.scenario(), n) }
-	if r.pending == nil && r.asked == len(r.answers) { // a new question, which may need no run
-		s := scenario()
-		text := s.YAML()
-		shown, known := r.tried[string(text)]
-		if known || !mayRun || len(l.entries) == 0 || len(text) > mostListBytes || s.Validate(harness.Names()) != nil {
-			r.answers = append(r.answers, shown)
-		}
+func (r *lister) showsWith(l listing, n int, mayRun bool) bool {
+	s := campaign.Nth(l.scenario(), n)
+	text := string(s.YAML())
+	if _, known := r.tried[text]; !known && mayRun && len(l.entries) > 0 && len(text) <= mostListBytes && s.Validate(harness.Names()) == nil {
+		r.tried[text] = r.in(r.lab.Try(campaign.Job{Scenario: s}))
 	}
-	return r.ask(scenario)
+	return r.tried[text]
 }
 
-// ask returns the answer to the search's next question. If it isn't known, the scenario is the one to run next, and the rest of this pass
-// through the search counts for nothing.
-func (r *Requests) ask(scenario func() *scenarios.Scenario) bool {
-	switch {
-	case r.pending != nil:
-		return false
-	case r.asked == len(r.answers):
-		r.pending = scenario()
-		return false
-	}
-	r.asked++
-	return r.answers[r.asked-1]
+// in reports whether a run has the bug.
+func (r *lister) in(result campaign.Result) bool {
+	return result.Summary != nil && probe.Bug{Symptom: r.bug}.In(result.Summary).Symptom != nil
 }
 
 // needsTiming reports whether a scenario asks for pauses, late messages, or slow syncs.

@@ -2,17 +2,17 @@ package shrink
 
 import (
 	"context"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -41,44 +41,31 @@ func planted(bug string, requests ...string) *scenarios.Scenario {
 	return s
 }
 
-// listed returns the list of requests that a search makes of a scenario's run, and what it prints.
-func listed(t *testing.T, s *scenarios.Scenario) (*Requests, string) {
-	t.Helper()
-	root := t.TempDir()
-	run := inMemory(t, root)
-	sum, err := run(t.Context(), campaign.Job{Scenario: s})
-	if err != nil || len(sum.Symptoms) == 0 {
-		t.Fatalf("no violation: %v", err)
-	}
-	search := NewRequests(root, sum.Meta.Run, s, &sum.Symptoms[0])
-	for job, more := search.Next(); more; job, more = search.Next() {
-		sum, err := run(t.Context(), job)
-		if err != nil {
-			t.Fatalf("%v\n%s", err, job.Scenario.Brief())
-		}
-		_ = search.Record(campaign.Result{Job: job, Summary: sum})
-	}
-	o, err := search.Conclude(0)
-	if err != nil || o.Problem != nil {
-		t.Fatal(err, o.Problem)
-	}
-	return search, o.Text
+// listOf returns the list of requests that a search makes of a run.
+func listOf(l *lab.Lab, root, run string, s *scenarios.Scenario, bug *symptom.Symptom) List {
+	return Requests(l, root, run, s, bug, func() bool { return true })
 }
 
 // The store omits the first revision of a watch from the past. The watch's revision changes when earlier writes are left out.
 func TestRequestsAreShrunkAndWrittenAsATest(t *testing.T) {
-	search, text := listed(t, planted("watch-resume-gap",
+	s := planted("watch-resume-gap",
 		"p1 n1 put a 1", "p2 n2 [10ms] put b 2", "p1 n1 [20ms] get b", "p2 n2 [30ms] txn if {mod b = 3} then {put c 3; put x 4} else {get b}",
-		"p1 n1 [40ms] put x 5", "p3 n3 [50ms] watch key=x start=4 prev-kv"))
+		"p1 n1 [40ms] put x 5", "p3 n3 [50ms] watch key=x start=4 prev-kv")
+	root := t.TempDir()
+	l := lab.New(func(job campaign.Job) campaign.Result {
+		sum, err := inMemory(t, root)(t.Context(), job)
+		if err != nil {
+			t.Fatalf("%v\n%s", err, job.Scenario.Brief())
+		}
+		return campaign.Result{Job: job, Summary: sum}
+	})
+	first := l.Run(campaign.Job{Scenario: s}).Summary
+	list := listOf(l, root, first.Meta.Run, s, &first.Symptoms[0])
 	want := []string{"p1 n1 put x v1", "p1 n1 put x v2", "p1 n1 watch key=x start=2"}
-	if !search.Found() || !slices.Equal(search.found.Load.Requests, want) || search.found.Target.Nodes != 1 {
-		t.Fatalf("want %q on one member, got%s", want, text)
+	if list.Scenario == nil || !slices.Equal(list.Scenario.Load.Requests, want) || list.Scenario.Target.Nodes != 1 {
+		t.Fatalf("want %q on one member, got %+v", want, list)
 	}
-	path := regexp.MustCompile(`without Whitewater is in (.*)`).FindStringSubmatch(text)
-	if path == nil {
-		t.Fatalf("no test is named:%s", text)
-	}
-	if test, err := os.ReadFile(path[1]); err != nil || !strings.Contains(string(test), `put ("x" "v1" create=2 mod=2 version=1 lease=0)`) {
+	if test, err := list.Test("A missed event"); err != nil || !strings.Contains(string(test), `put ("x" "v1" create=2 mod=2 version=1 lease=0)`) {
 		t.Errorf("the test doesn't expect the event that the store omits: %v\n%s", err, test)
 	}
 }
@@ -139,23 +126,17 @@ func TestListsThatNeedMore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	search := func(shows func(*scenarios.Scenario) bool) *Requests {
-		r := NewRequests(root, sum.Meta.Run, s, &violated("unreliable").Symptoms[0])
-		for job, more := r.Next(); more; job, more = r.Next() {
-			r.RecordShown(shows(job.Scenario))
-		}
-		return r
+	bug, never := &violated("unreliable").Symptoms[0], labOf(func(*scenarios.Scenario) bool { return false })
+	if r := listOf(never, root, sum.Meta.Run, s, bug); r.Scenario != nil || never.Runs > 5 {
+		t.Errorf("found %+v after %d runs", r.Scenario, never.Runs)
 	}
-	if r := search(func(*scenarios.Scenario) bool { return false }); r.Found() || r.runs > 5 {
-		t.Errorf("found: %t, after %d runs", r.Found(), r.runs)
-	}
-	r := search(func(s *scenarios.Scenario) bool {
+	r := listOf(labOf(func(s *scenarios.Scenario) bool {
 		return len(s.Faults.At) > 0 && strings.Contains(strings.Join(s.Load.Requests, ""), "put y")
-	})
-	if !r.Found() || !slices.Equal(r.found.Load.Requests, []string{"p1 n2 [100ms] put y v1"}) {
-		t.Fatalf("got %+v after %d runs: %s", r.found, r.runs, r.whyNone)
+	}), root, sum.Meta.Run, s, bug)
+	if r.Scenario == nil || !slices.Equal(r.Scenario.Load.Requests, []string{"p1 n2 [100ms] put y v1"}) {
+		t.Fatalf("got %+v", r)
 	}
-	if _, whyNot := r.Test(sum.Meta.Run); whyNot == nil || whyNot.Error() != "the bug needs faults" {
+	if _, whyNot := r.Test(""); whyNot == nil || whyNot.Error() != "the bug needs faults" {
 		t.Errorf("got %v", whyNot)
 	}
 }
@@ -167,12 +148,11 @@ func TestALongerListThatNeedsNoLuckIsPreferred(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := NewRequests(root, sum.Meta.Run, s, &violated("unreliable").Symptoms[0])
-	for job, more := r.Next(); more; job, more = r.Next() {
-		text := strings.Join(job.Scenario.Load.Requests, "\n")
-		r.RecordShown(strings.Contains(text, "put x") && (job.Scenario.Seed == s.Seed || strings.Contains(text, "put y")))
-	}
-	if want := []string{"p1 n1 put x v1", "p1 n1 put y v2"}; !r.Found() || !slices.Equal(r.found.Load.Requests, want) || r.seeds != listSeeds {
-		t.Errorf("got %+v with %d seeds", r.found, r.seeds)
+	r := listOf(labOf(func(tried *scenarios.Scenario) bool {
+		text := strings.Join(tried.Load.Requests, "\n")
+		return strings.Contains(text, "put x") && (tried.Seed == s.Seed || strings.Contains(text, "put y"))
+	}), root, sum.Meta.Run, s, &violated("unreliable").Symptoms[0])
+	if want := []string{"p1 n1 put x v1", "p1 n1 put y v2"}; r.Scenario == nil || !slices.Equal(r.Scenario.Load.Requests, want) || r.seeds != listSeeds {
+		t.Errorf("got %+v with %d seeds", r.Scenario, r.seeds)
 	}
 }

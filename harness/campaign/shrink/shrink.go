@@ -1,110 +1,99 @@
-// Package shrink is the strategy that repeats a run with fewer and fewer faults, as long as it still shows the same bug.
+// Package shrink makes a run smaller, as long as it still shows the same bug: its faults, its load, and in the end its requests.
 package shrink
 
 import (
-	"fmt"
-	"time"
+	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/ddmin"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// Search leaves out steps of the schedule first, and then lines of the script. All runs have the same seed.
+// Search has the smallest run that is known to show a bug. Each of its steps makes that run smaller in one way.
 type Search struct {
-	scenario  *scenarios.Scenario
-	bug       probe.Bug
-	schedule  nemesis.Schedule // of the original run
-	steps     *ddmin.Search[nemesis.Step]
-	lines     *ddmin.Search[string]
-	problem   error // that ended the search in the script
-	wholeLoad bool  // the load doesn't end soon after the last fault
+	Lab *lab.Lab
+	// Scenario and Steps are the run. The steps take the place of the scenario's own faults.
+	Scenario scenarios.Scenario
+	Steps    nemesis.Schedule
+	// Shows reports whether a run has the bug. If it does, that run is the smallest from then on.
+	Shows func(campaign.Result) bool
+	// More reports whether the search may start another run; nil = always.
+	More func() bool
+	// Attempts is how many runs a candidate gets. A simulation would only repeat itself, so each has the next seed, unless SameSeed is set.
+	Attempts int
+	SameSeed bool
+	// Trim ends the load soon after the last fault that is left. That is quicker, but a fault may then only stay for the time before it.
+	Trim bool
 }
 
-// New returns a search that starts from a run with a symptom. Timing differs between runs, so each candidate gets several attempts.
-func New(s *scenarios.Scenario, schedule nemesis.Schedule, attempts int, bug *symptom.Symptom) *Search {
-	return &Search{
-		scenario: s, bug: probe.Bug{Symptom: bug}, schedule: schedule,
-		steps: ddmin.Schedule(schedule, attempts), lines: ddmin.Script(s.Faults.Script, attempts),
+// Faults leaves out steps of the schedule.
+func (s *Search) Faults() {
+	whole := s.best()
+	try := func(some []nemesis.Step) (shown, more bool) {
+		c := candidate{s.Scenario, some}
+		if s.Trim {
+			c.scenario.Load.Duration = ddmin.Length(some, whole.steps, whole.scenario.Load.Duration)
+		}
+		return s.try(c), s.more()
 	}
-}
-
-// Next implements campaign.Strategy.
-func (s *Search) Next() (campaign.Job, bool) {
-	again := campaign.Nth(s.scenario, 0)
-	steps, ok := s.steps.Next()
-	if !ok && s.scripted() && s.problem == nil {
-		steps = s.steps.Left
-		again.Faults.Script, ok = s.lines.Next()
+	if !s.Trim && len(s.Steps) > 1 { // many bugs need no fault at all
+		try(nil)
 	}
-	again.Load.Duration = s.length(steps)
-	return campaign.Job{Scenario: again, Schedule: steps}, ok
+	ddmin.Sweep(s.Steps, try)
 }
 
-// Record implements campaign.Strategy.
-func (s *Search) Record(r campaign.Result) error { return s.record(r, s.shows(r)) }
+// Scripted reports whether there is a script, and a step left that can run it.
+func (s *Search) Scripted() bool { return len(s.Scenario.Faults.Script) > 0 && len(s.Steps) > 0 }
 
-// shows reports whether a run has the bug of the original one. Any other violation would lead the search to another bug.
-func (s *Search) shows(r campaign.Result) bool {
-	return r.Summary != nil && s.bug.In(r.Summary).Symptom != nil
-}
-
-func (s *Search) record(r campaign.Result, violated bool) error {
-	switch {
-	case r.Interrupted && !violated:
-	case r.Err != nil && s.steps.Done():
-		s.problem = r.Err // the schedule is still worth showing
-	case r.Err != nil:
-		return r.Err
-	case !s.steps.Done():
-		s.steps.Record(violated)
-	default:
-		s.lines.Record(violated)
+// Script leaves out lines of the script.
+func (s *Search) Script() {
+	if !s.Scripted() {
+		return
 	}
-	return nil
+	ddmin.Script(s.Scenario.Faults.Script, func(some []string) (shown, more bool) {
+		c := s.best()
+		c.scenario.Faults.Script = some
+		return s.try(c), s.more()
+	})
 }
 
-// Conclude implements campaign.Strategy.
-func (s *Search) Conclude(signal int) (campaign.Outcome, error) {
-	left := nemesis.Schedule(s.steps.Left)
-	text := fmt.Sprintf("\n%d of %d faults still show the violation, in a load of %s, after %d runs%s:\n%s",
-		len(left), len(s.schedule), s.length(left), s.steps.Runs, caveat(s.steps.Done()), left)
-	if s.scripted() && s.problem == nil {
-		text += fmt.Sprintf("\n%d of %d lines of the script still show the violation, after %d runs%s:\n",
-			len(s.lines.Left), len(s.scenario.Faults.Script), s.lines.Runs, caveat(s.lines.Done()))
-		for _, line := range s.lines.Left {
-			text += "    - " + line + "\n"
+// Load makes everything else lighter. It tries each reduction again and again, until the bug no longer shows.
+func (s *Search) Load() {
+	of := s.Scenario
+	for _, reduce := range slices.Concat([]reduction{(*candidate).withoutRaces}, withoutHolds(of.Timing.Holds), withoutVariables(of.Target), reductionsOf(of.Load)) {
+		for s.tryWith(reduce) {
 		}
 	}
-	return campaign.Outcome{Exit: signal, Text: text, Problem: s.problem}, nil
 }
 
-// best returns the smallest run that is known to show the violation.
-func (s *Search) best() candidate {
-	c := candidate{*s.scenario, s.steps.Left}
-	c.scenario.Load.Duration = s.length(c.steps)
-	if s.scripted() {
-		c.scenario.Faults.Script = s.lines.Left
-	}
-	return c
+// Smallest returns the run as a scenario, with all of its faults at fixed times.
+func (s *Search) Smallest() *scenarios.Scenario { return new(s.best()).settled() }
+
+func (s *Search) best() candidate { return candidate{s.Scenario, slices.Clone(s.Steps)} }
+
+func (s *Search) more() bool { return s.More == nil || s.More() }
+
+// tryWith reports whether a reduction is possible, and the bug still shows with it.
+func (s *Search) tryWith(reduce reduction) bool {
+	c := s.best()
+	return reduce(&c) && c.settled().Validate(harness.Names()) == nil && s.try(c)
 }
 
-// scripted reports whether there is a script, and a step left that can run it.
-func (s *Search) scripted() bool { return len(s.scenario.Faults.Script) > 0 && len(s.steps.Left) > 0 }
-
-func (s *Search) length(steps nemesis.Schedule) time.Duration {
-	if s.wholeLoad || len(s.scenario.Load.Requests) > 0 { // a list ends by itself
-		return s.scenario.Load.Duration
+// try makes a candidate the smallest run if it shows the bug, and reports whether it did.
+func (s *Search) try(c candidate) bool {
+	for n := 0; n < s.Attempts && s.more(); n++ {
+		job := campaign.Job{Scenario: new(c.scenario), Schedule: append(nemesis.Schedule{}, c.steps...)}
+		if !s.SameSeed {
+			c.scenario.Seed = s.Scenario.Seed + uint64(n)
+			job.Scenario = c.settled()
+		}
+		if s.Shows(s.Lab.Run(job)) {
+			s.Scenario, s.Steps = c.scenario, c.steps
+			return true
+		}
 	}
-	return ddmin.Length(steps, s.schedule, s.scenario.Load.Duration)
-}
-
-func caveat(done bool) string {
-	if done {
-		return ""
-	}
-	return "; the budget ran out, so fewer may be enough"
+	return false
 }

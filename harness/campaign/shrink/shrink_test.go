@@ -1,48 +1,71 @@
 package shrink
 
 import (
-	"context"
-	"errors"
 	"slices"
-	"strings"
 	"testing"
+	"time"
 
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// The schedule is shrunk first, then the script. What was found is shown even if the search can't go on.
-func TestSearch(t *testing.T) {
-	schedule, err := nemesis.ParseSchedule("at 2s for 2s kill leader\nat 5s for 2s pause follower\nat 8s for 2s kill follower\n")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := scenarios.Default()
-	s.Faults.Script = []string{"write L", "on Heartbeat L>N then pause L", "write N", "resume L"}
-	const steps = "\n1 of 3 faults still show the violation, in a load of 10s, after 4 runs:\nat 5s for 2s pause follower\n"
-	noPort := errors.New("no port")
-	for problem, want := range map[error]string{
-		nil:    steps + "\n2 of 4 lines of the script still show the violation, after 5 runs:\n    - on Heartbeat L>N then pause L\n    - write N\n",
-		noPort: steps,
-	} {
-		c := campaign.Campaign{Run: func(_ context.Context, job campaign.Job) (*reports.Summary, error) {
-			script := job.Scenario.Faults.Script
-			if job.Schedule == nil {
-				t.Error("a run with all faults of the scenario")
-			}
-			if len(script) < 4 && problem != nil {
-				return nil, problem
-			}
-			if strings.Contains(job.Schedule.String(), "pause") && slices.Contains(script, "write N") {
-				return violated("unreliable"), nil
-			}
-			return violated("duplicate"), nil // another bug, to which the search must not drift
-		}}
-		o, err := c.Conduct(t.Context(), New(s, schedule, 1, &violated("unreliable").Symptoms[0]))
-		if err != nil || o.Text != want || o.Problem != problem {
-			t.Errorf("%v, %v: %q", err, o.Problem, o.Text)
+// violated is the summary of a run in which a watch broke a rule.
+func violated(kind string) *reports.Summary {
+	found := checker.Result{Checker: "watch", Verdict: checker.Fail, Counterexample: []checker.Counterexample{{Name: kind, Kind: kind}}}
+	return reports.Summarise(&history.History{}, []checker.Result{found}, reports.Options{})
+}
+
+// labOf returns a lab whose runs show a bug if their scenarios pass a test.
+func labOf(shows func(*scenarios.Scenario) bool) *lab.Lab {
+	return lab.New(func(job campaign.Job) campaign.Result {
+		if shows(job.Scenario) {
+			return campaign.Result{Job: job, Summary: violated("unreliable")}
 		}
+		return campaign.Result{Job: job}
+	})
+}
+
+func searchOf(s *scenarios.Scenario, shows func(*scenarios.Scenario) bool) *Search {
+	return &Search{Lab: labOf(shows), Scenario: *s, Steps: harness.ExactSchedule(s), Attempts: 1, Shows: campaign.Result.Violated}
+}
+
+// lightest returns what is left of a scenario when its load has been shrunk.
+func lightest(s *scenarios.Scenario, shows func(*scenarios.Scenario) bool) *scenarios.Scenario {
+	search := searchOf(s, shows)
+	search.Load()
+	return search.Smallest()
+}
+
+func TestOnlyTheVariablesThatMatterStay(t *testing.T) {
+	s := scenarios.Default()
+	s.Target.Variables = map[string]int{"a.first": 1, "a.needed": 2, "a.third": 3}
+	smallest := lightest(s, func(s *scenarios.Scenario) bool { return s.Target.Variables["a.needed"] == 2 })
+	if left := smallest.Target.Variables; len(left) != 1 || len(s.Target.Variables) != 3 {
+		t.Errorf("%v are left, and the original has %v", left, s.Target.Variables)
+	}
+}
+
+func TestTheSearchForRacesOnlyStaysIfItMatters(t *testing.T) {
+	for _, matters := range []bool{true, false} {
+		s := scenarios.Default()
+		s.Timing.Races = true
+		smallest := lightest(s, func(s *scenarios.Scenario) bool { return s.Timing.Races || !matters })
+		if smallest.Timing.Races != matters {
+			t.Errorf("it matters: %t; it stays: %t", matters, smallest.Timing.Races)
+		}
+	}
+}
+
+func TestOnlyTheHoldThatMattersStays(t *testing.T) {
+	s, needed := scenarios.Default(), scenarios.Hold{Member: "n2", Pause: time.Second}
+	s.Timing.Races, s.Timing.Holds = true, []scenarios.Hold{{Member: "n1", Pause: time.Second}, needed, {Member: "n3", Pause: time.Second}}
+	smallest := lightest(s, func(s *scenarios.Scenario) bool { return slices.Contains(s.Timing.Holds, needed) })
+	if left := smallest.Timing; len(left.Holds) != 1 || !left.Races || len(s.Timing.Holds) != 3 {
+		t.Errorf("%+v is left, and the original has %+v", left, s.Timing.Holds)
 	}
 }

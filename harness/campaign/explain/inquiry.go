@@ -3,10 +3,12 @@ package explain
 import (
 	"cmp"
 	"math"
+	"path/filepath"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
@@ -27,17 +29,14 @@ const (
 	mostAttempts = 20
 )
 
-// lab carries out the runs of experiments.
-type lab struct {
+// inquiry is the search for one cause.
+type inquiry struct {
+	*lab.Lab
 	bug    *symptom.Symptom
 	code   *coverage.Code // of the server; nil = it has no counters
-	yield  func(campaign.Job) bool
-	result campaign.Result // of the job that was yielded last
-	closed bool
+	before lab.Lab        // as it was when the search began
 
-	seeds   uint64 // the last one that was used
-	runs    int
-	spent   time.Duration
+	seeds   uint64        // the last one that was used
 	since   time.Duration // how much was spent when the budget began
 	until   time.Duration // the present step starts no run when this much is spent
 	unshown probe.Rate    // of the attempts to reproduce the violation
@@ -59,41 +58,32 @@ type run struct {
 	footprints []footprint // one, or none if the server has no counters
 }
 
-// carryOut waits for the result of a job. The result is empty if the search has been closed.
-func (l *lab) carryOut(job campaign.Job) campaign.Result {
-	if l.closed = l.closed || !l.yield(job); l.closed {
-		return campaign.Result{}
-	}
-	l.runs, l.spent = l.runs+1, l.spent+l.result.Took
-	return l.result
-}
-
 // allow gives the next step the time until a share of the budget is spent.
-func (l *lab) allow(share float64) { l.until = l.since + time.Duration(share*float64(budget)) }
+func (l *inquiry) allow(share float64) { l.until = l.since + time.Duration(share*float64(budget)) }
 
 // extend gives the next step time of its own, as a share of the budget.
-func (l *lab) extend(share float64) { l.until = l.spent + time.Duration(share*float64(budget)) }
+func (l *inquiry) extend(share float64) { l.until = l.Spent + time.Duration(share*float64(budget)) }
 
 // more reports whether the present step may start another run.
-func (l *lab) more() bool { return !l.closed && l.spent < l.until }
+func (l *inquiry) more() bool { return l.Spent < l.until }
 
 // symptomIn returns the violation in a run, or nil. It also accepts the same symptom without the fault that it is thought to need, or an
 // experiment that leaves out this fault could never show it.
-func (l *lab) symptomIn(r campaign.Result) *symptom.Symptom {
+func (l *inquiry) symptomIn(r campaign.Result) *symptom.Symptom {
 	return l.find(r, func(s *symptom.Symptom) bool {
 		return symptom.Same(l.bug, s) || s.Identity == l.bug.Identity && l.mayBe(s)
 	})
 }
 
 // signIn is symptomIn for counting. One mistake in a store's data shows in many ways, so any wrong data is a sign of wrong data.
-func (l *lab) signIn(r campaign.Result) *symptom.Symptom {
+func (l *inquiry) signIn(r campaign.Result) *symptom.Symptom {
 	return cmp.Or(l.symptomIn(r), l.find(r, func(s *symptom.Symptom) bool { return s.OfData() && l.bug.OfData() && s.Known == nil }))
 }
 
 // mayBe reports whether a symptom isn't known to be another bug.
-func (l *lab) mayBe(s *symptom.Symptom) bool { return s.Known == nil || l.bug.Known == nil }
+func (l *inquiry) mayBe(s *symptom.Symptom) bool { return s.Known == nil || l.bug.Known == nil }
 
-func (l *lab) find(r campaign.Result, fits func(*symptom.Symptom) bool) *symptom.Symptom {
+func (l *inquiry) find(r campaign.Result, fits func(*symptom.Symptom) bool) *symptom.Symptom {
 	for i := 0; r.Summary != nil && i < len(r.Summary.Symptoms); i++ {
 		if s := &r.Summary.Symptoms[i]; fits(s) {
 			return s
@@ -103,15 +93,15 @@ func (l *lab) find(r campaign.Result, fits func(*symptom.Symptom) bool) *symptom
 }
 
 // try carries out a scenario, with a trace.
-func (l *lab) try(s scenarios.Scenario) *run {
+func (l *inquiry) try(s scenarios.Scenario) *run {
 	traced := s
 	traced.Timing.Trace = true
-	r := l.carryOut(campaign.Job{Scenario: &traced, Fleeting: true})
+	r := l.Run(campaign.Job{Scenario: &traced, Fleeting: true})
 	tried := &run{scenario: s, symptom: l.signIn(r), exact: l.symptomIn(r) != nil}
 	if r.Summary == nil {
 		return tried
 	}
-	tried.dir, tried.meta, tried.faults = dirOf(r), r.Summary.Meta, r.Summary.Faults
+	tried.dir, tried.meta, tried.faults = filepath.Dir(r.Summary.Report), r.Summary.Meta, r.Summary.Faults
 	for _, c := range r.Summary.Counterexamples {
 		if tried.symptom != nil && c.Check == tried.symptom.Check && c.Name == tried.symptom.Lead.Name && len(c.Ops) > 0 {
 			tried.answered = c.Ops[0].Return
@@ -126,7 +116,7 @@ func (l *lab) try(s scenarios.Scenario) *run {
 }
 
 // reproduce returns a run with the violation, or nil.
-func (l *lab) reproduce(s scenarios.Scenario) *run {
+func (l *inquiry) reproduce(s scenarios.Scenario) *run {
 	s.Timing.Trace = false
 	for l.allow(.5); l.more() && l.unshown.Runs < mostAttempts; l.unshown.Runs++ {
 		if r := l.try(s); r.exact {
@@ -137,7 +127,7 @@ func (l *lab) reproduce(s scenarios.Scenario) *run {
 	return nil
 }
 
-func (l *lab) freshSeed() uint64 {
+func (l *inquiry) freshSeed() uint64 {
 	l.seeds++
 	return l.seeds
 }
@@ -179,7 +169,7 @@ func (r *run) stackOf(p cause.Paused) cause.Stack {
 const mostUnjudged = 4
 
 // fill gives an arm runs until it has so many, and returns it.
-func (l *lab) fill(a *arm, runs int) *arm {
+func (l *inquiry) fill(a *arm, runs int) *arm {
 	for a.Runs < runs && a.unjudged < mostUnjudged && l.more() {
 		s := a.scenario
 		if s.Timing.Branch.At > 0 {

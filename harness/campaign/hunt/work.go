@@ -1,0 +1,127 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+)
+
+// nextOf returns the next job of a finding's study, or false if it has none now.
+func (h *Hunt) nextOf(f *Finding) (campaign.Job, bool) {
+	if f.study == nil && f.Unfinished(h.opts.Simulated) {
+		// Open has reported a scenario that can't be read.
+		f.study, _ = study.Start(&f.Case, study.Options{Root: h.opts.Store.Root, Simulated: h.opts.Simulated, Code: h.opts.Code})
+	}
+	if f.study == nil {
+		return campaign.Job{}, false
+	}
+	return f.study.Next()
+}
+
+// recordStudied takes a run of a finding's study.
+func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string) {
+	if !slices.Contains(h.state.Findings, f) {
+		return nil // it has been merged while this run was under way
+	}
+	was := f.Case
+	switch f.study.Take(result); {
+	case f.Cause != was.Cause:
+		news = []string{fmt.Sprintf("finding %d: %s", f.Number, inBrief(f.Cause))}
+	case f.Shrunk && (!was.Shrunk || f.Run != was.Run):
+		news = []string{fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size())}
+	}
+	return append(news, h.merge(f)...)
+}
+
+// stop ends all work on a finding.
+func (f *Finding) stop() {
+	if f.study != nil {
+		f.study.Close()
+	}
+}
+
+// beginWith makes a run the one from which a finding is shrunk.
+func (f *Finding) beginWith(seen symptom.Symptom, result campaign.Result) {
+	f.Adopt(seen, result)
+	f.took = result.Took
+}
+
+// preferQuicker takes another run of a known bug. Those are shrunk last, so until then they keep the quickest run that names them.
+func (f *Finding) preferQuicker(seen symptom.Symptom, result campaign.Result) {
+	if seen.Known != nil && f.Known != nil && !f.Shrunk && f.study == nil && (f.took == 0 || result.Took < f.took) {
+		f.beginWith(seen, result)
+	}
+}
+
+// inBrief returns the first claim about a cause, as a part of a sentence.
+func inBrief(c *cause.Cause) string {
+	if len(c.Claims) == 0 || c.Claims[0].Says == "" {
+		return "nothing is known about its cause"
+	}
+	claim := c.Claims[0]
+	text := strings.TrimSuffix(strings.ToLower(claim.Says[:1])+claim.Says[1:], ".")
+	if evidence := claim.Evidence(); evidence != "" {
+		text += " (" + evidence + ")"
+	}
+	return text
+}
+
+// merge makes one finding of all that have turned out to be the same as one that has changed. Until they are shrunk, a fault that two findings
+// have in common may be a coincidence, so at least one must be, unless their titles are equal.
+func (h *Hunt) merge(f *Finding) (news []string) {
+	for _, other := range slices.DeleteFunc(slices.Clone(h.state.Findings), func(listed *Finding) bool { return listed == f }) {
+		if other.Title != f.Title && !other.settles(f) && !f.settles(other) && !f.sameCause(other) {
+			continue
+		}
+		if other.outranks(f) {
+			f, other = other, f
+		}
+		if f.OtherSymptoms = append(f.OtherSymptoms, other.OtherSymptoms...); f.sameCause(other) && !f.ShownBy(&other.Symptom) {
+			f.OtherSymptoms = append(f.OtherSymptoms, other.Symptom)
+		}
+		f.Runs += other.Runs
+		f.OtherTitles = slices.DeleteFunc(union(f.OtherTitles, other.OtherTitles, []string{other.Title}), func(title string) bool { return title == f.Title })
+		f.FoundIn, f.FoundAt = min(f.FoundIn, other.FoundIn), min(f.FoundAt, other.FoundAt)
+		f.Workloads = union(f.Workloads, other.Workloads)
+		h.state.Findings = slices.DeleteFunc(h.state.Findings, func(listed *Finding) bool { return listed == other })
+		other.stop()
+		h.opts.Store.removeFiles(h.state, other)
+		news = append(news, fmt.Sprintf("finding %d is the same as finding %d", other.Number, f.Number))
+	}
+	return news
+}
+
+// sameCause reports whether experiments have found one cause for two findings. Different known bugs stay apart, whatever they share.
+func (f *Finding) sameCause(other *Finding) bool {
+	apart := f.Known != nil && other.Known != nil && f.Known.Bug != other.Known.Bug
+	return f.CauseKey != "" && f.CauseKey == other.CauseKey && !apart
+}
+
+// settles reports whether a shrunk finding accounts for another one. That one is shrunk too, or had everything that this one needs.
+func (f *Finding) settles(other *Finding) bool {
+	return f.Shrunk && symptom.Same(&f.Symptom, &other.Symptom) && (other.Shrunk || other.HadAllOf(&f.Symptom))
+}
+
+// outranks reports whether a finding says more than another one of the same bug, and so is the one to keep.
+func (f *Finding) outranks(other *Finding) bool {
+	switch {
+	case (f.Known == nil) != (other.Known == nil):
+		return f.Known != nil
+	case f.Shrunk != other.Shrunk:
+		return f.Shrunk
+	case (f.Cause == nil) != (other.Cause == nil):
+		return f.Cause != nil
+	case len(f.Needs) != len(other.Needs):
+		return len(f.Needs) < len(other.Needs)
+	}
+	return f.Number < other.Number
+}
+
+func union(lists ...[]string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
+}

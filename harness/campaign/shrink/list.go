@@ -1,0 +1,62 @@
+package shrink
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/shrink/gotest"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// List is the result of the search for a list of requests.
+type List struct {
+	Scenario *scenarios.Scenario // nil = there is none
+	WhyNone  string
+	Run      campaign.Result // of the scenario; it was the lab's last run
+
+	root   string // of all runs
+	of     int    // requests in the run that the search began with
+	calm   bool   // one client sends it, without faults
+	hidden string // a line about the requests that its faults send by themselves, if it needs any
+	seeds  int    // of listSeeds others, how many showed the bug
+}
+
+// Test returns a Go test that shows the bug without Whitewater, or says why there is none.
+func (l *List) Test(title string) (source []byte, whyNot error) {
+	switch {
+	case len(l.Scenario.Faults.At) > 0:
+		return nil, errors.New("the bug needs faults")
+	case len(l.Scenario.Target.Variables) > 0:
+		return nil, errors.New("the bug needs other values for variables in the server's code")
+	case needsTiming(l.Scenario):
+		return nil, errors.New("the bug needs pauses, late messages, or slow syncs")
+	case !l.calm:
+		return nil, errors.New("the bug doesn't show if one client sends the requests one after the other")
+	case l.seeds < listSeeds:
+		return nil, fmt.Errorf("only %d of %d other seeds showed the bug with these requests, so a test would often miss it", l.seeds, listSeeds)
+	}
+	h, err := readHistory(l.root, l.Run.Summary.Meta.Run)
+	if err != nil {
+		return nil, err
+	}
+	return gotest.Write(title, l.Scenario, h)
+}
+
+// Text shows the list that some runs have found.
+func (l *List) Text(runs int) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n%d of %d requests still show it, after %d more runs, and also with %d of %d other seeds:\n",
+		len(l.Scenario.Load.Requests), l.of, runs, l.seeds, listSeeds)
+	for _, line := range l.Scenario.Load.Requests {
+		fmt.Fprintf(&b, "   %s\n", verdict.ClipText(line, 2*longValue))
+	}
+	for _, step := range l.Scenario.Faults.At {
+		fmt.Fprintf(&b, "   with the fault %s\n", step)
+	}
+	fmt.Fprintf(&b, "%s\nthis sends them, in about %s:\n   %s\n", l.hidden, l.Run.Took.Round(100*time.Millisecond), l.Run.Summary.Reproduce.Command)
+	return b.String()
+}
