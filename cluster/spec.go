@@ -40,6 +40,8 @@ type FileLog struct {
 	Members string        // the folder that has the members' folders
 	Seed    uint64        // for the choice of what survives a power cut
 	Since   time.Duration // when the cluster was ready; what members had written before is durable
+	// FileSystem is that of the Spec.
+	FileSystem string
 }
 
 // Spec describes the cluster to launch. Zero fields mean the driver's default.
@@ -87,6 +89,8 @@ type Spec struct {
 	Net bool
 	// Disks puts a file layer below each member's data, so that its disk can break and lose power. It makes members slower.
 	Disks bool
+	// FileSystem has the rules of that layer: "ext4", "xfs", or "posix"; "" = none in particular.
+	FileSystem string
 	// Packets sends what members tell each other as packets through a network of its own, which can lose them. It makes messages slower.
 	Packets bool
 	// Snapshots asks for the lever of this name, which needs the store's tools.

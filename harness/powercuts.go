@@ -105,6 +105,7 @@ func (c *powerCuts) read(ctx context.Context) error {
 	h, began := c.run.History, time.Now()
 	disks, err := c.driver.PowerCuts(ctx, cluster.FileLog{
 		Log: log, Scratch: c.dir, Nodes: h.Meta.Nodes, Members: c.run.Run.File("nodes"), Seed: h.Meta.Seed, Since: ready(h),
+		FileSystem: c.scenario.Target.FileSystem,
 	})
 	if err != nil {
 		return fmt.Errorf("read %s: %w", c.run.Run.File(FileLogFile), err)
@@ -151,6 +152,7 @@ func (c *powerCuts) restore(cut images.Cut) (spec cluster.Spec, err error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // only the members of target files need their old addresses
 		return spec, err
 	}
+	cut.FileSystem = spec.FileSystem
 	return spec, images.Restore(log, cut, c.dir, func(node history.NodeID) string { return filepath.Join(spec.Dir, "nodes", string(node), "data") })
 }
 

@@ -144,7 +144,7 @@ func SpecOf(s *scenarios.Scenario) cluster.Spec {
 	spec := cluster.Spec{
 		Nodes: s.Target.Nodes, Binary: s.Target.Binary, Release: s.Target.Etcd, Upgrades: s.Target.Upgrades, Heartbeat: s.Target.Heartbeat, Election: s.Target.Election,
 		SnapshotCount: s.Target.SnapshotCount, TLS: s.Target.TLS, UnsafeNoFsync: s.Target.UnsafeNoFsync,
-		Assertions: s.Target.Assertions, Direct: s.Target.Direct, Net: s.Target.Net,
+		Assertions: s.Target.Assertions, Direct: s.Target.Direct, Net: s.Target.Net, FileSystem: s.Target.FileSystem,
 	}
 	spec.From, spec.Reveal = s.Target.From, s.Target.Reveal
 	if s.Load.Fill > 0 {

@@ -23,7 +23,7 @@ var All = []Fault{
 	partition, clients, delay, greyLeader,
 	reset, bandwidth, slowReaders, lose, packets,
 	moveLeader, defrag, compact, killDefrag, killCompact, upgrade, downgrade, replaceMember, removeMember, lostQuorum, restore, quota,
-	powerLoss, brokenDisk,
+	powerLoss, deadMachine, brokenDisk,
 	clock, date, damage, limit,
 }
 

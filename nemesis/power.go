@@ -52,7 +52,7 @@ var powerLoss = Fault{
 		"them. torn: a random part of the unsynced sectors and directory changes survives. at-write: the power fails during a write. at-name: " +
 		"the power fails when a file is created, renamed, or removed. at-log, at-snapshot, at-database: the power fails when etcd writes or " +
 		"syncs that file (for another store, name the file with `on: file:NAME`). lost-rename: the last rename whose directory wasn't synced " +
-		"is undone, even if its file was synced afterwards. lying-syncs: syncs report success without making anything " +
+		"is undone, even if its file was synced afterwards; on ext4 and XFS, only if that file system could lose it. lying-syncs: syncs report success without making anything " +
 		"durable, and the power fails at the end of the fault. No store can protect its data from such a disk, but Whitewater reports the loss " +
 		"like any other. each-call: the member crashes and restarts once before each kind of file operation.",
 	Proof:  "the processes are gone, and had unsynced changes; lying-syncs: some syncs were ignored; each-call: a file operation was struck",

@@ -33,7 +33,7 @@ var Driver = cluster.Driver{
 }
 
 func powerCuts(ctx context.Context, l cluster.FileLog) (map[history.NodeID]*history.Disk, error) {
-	return member.Disks(ctx, l.Log, l.Scratch, l.Seed, l.Since)
+	return member.Disks(ctx, l.Log, l.Scratch, l.FileSystem, l.Seed, l.Since)
 }
 
 // Sizes are the possible numbers of members. An even number tolerates no more failures than one member less.

@@ -34,6 +34,10 @@ func (d hostDisk) Start(c machine.Command) (machine.Process, error) {
 	return d.host.start(Command{Command: c, OnDisk: true})
 }
 
+func (d hostDisk) UseFileSystem(name string) {
+	_, _ = callDisk[None](d, "UseFileSystem", Power{FileSystem: name}) // if the host is gone, the member can't start
+}
+
 func (d hostDisk) Break(f levers.DiskFault) { _, _ = callDisk[None](d, "BreakDisk", Power{Fault: f}) }
 
 func (d hostDisk) Events() levers.DiskEvents {
@@ -84,10 +88,11 @@ func (d hostDisk) Darken(ctx context.Context, c levers.PowerCut, others <-chan s
 
 // Power is a question about a member's disk, or a change of it.
 type Power struct {
-	Member string
-	Fault  levers.DiskFault
-	Cut    levers.PowerCut
-	Within time.Duration
+	Member     string
+	FileSystem string
+	Fault      levers.DiskFault
+	Cut        levers.PowerCut
+	Within     time.Duration
 }
 
 // OpenDisk gives a member a disk of its own, after trying whether the host allows that.
@@ -114,6 +119,15 @@ func (a *Agent) disk(member string) (machine.Disk, error) {
 		return nil, fmt.Errorf("%s has no disk of its own", member)
 	}
 	return a.disks[member], nil
+}
+
+// UseFileSystem chooses the rules of a disk.
+func (a *Agent) UseFileSystem(p Power, _ *None) error {
+	own, err := a.disk(p.Member)
+	if err == nil {
+		own.UseFileSystem(p.FileSystem)
+	}
+	return err
 }
 
 // BreakDisk makes a disk misbehave from now on.

@@ -15,7 +15,7 @@ type DiskFault struct {
 	LoseSyncs  bool          // syncs report success and make nothing durable
 	FailWrites bool          // changes and syncs fail with an I/O error
 	FailReads  bool          // reads fail with an I/O error
-	Full       bool          // writes and new names fail because the disk is full; renaming, removing, and shortening work
+	Full       bool          // new names, and writes that need space, fail because the disk is full; renaming, removing, and shortening work
 	FlipBits   bool          // each read has one wrong bit
 }
 
@@ -30,6 +30,8 @@ type PowerCut struct {
 	Seed   uint64
 	// Renames says that the last rename whose directory wasn't synced is lost even if its file was synced afterwards.
 	Renames bool
+	// Silent says that the caller has cut the member's links, and that a simulated machine must not tell others that its connections end.
+	Silent bool
 }
 
 // Covers reports whether operations on a file count for the cut.
@@ -49,7 +51,7 @@ type DiskEvents struct {
 
 	// At is the operation before which the power failed last: "write db"; "" = at any time.
 	At string
-	// When the power failed last: changed parts of files and names that weren't synced, those of them that were lost, and the files.
+	// When the power failed last: writes and changes of names that weren't synced, those of them that were lost, and the files.
 	Unsynced, Lost, Files int
 }
 

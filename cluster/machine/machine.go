@@ -119,6 +119,8 @@ type Limits interface {
 type Disk interface {
 	// Start starts a process that sees its Data folder through the disk.
 	Start(Command) (Process, error)
+	// UseFileSystem chooses the rules of the disk, as cluster.Spec.FileSystem does. It is called before the first Start.
+	UseFileSystem(name string)
 	// Break makes the disk misbehave from now on. The zero value heals it.
 	Break(levers.DiskFault)
 	Events() levers.DiskEvents

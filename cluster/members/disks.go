@@ -41,6 +41,7 @@ func (g *Group) addDisks(ctx context.Context) error {
 	}
 	for i, m := range g.order {
 		m.Disk = disks[i]
+		m.Disk.UseFileSystem(g.spec.FileSystem)
 	}
 	return nil
 }

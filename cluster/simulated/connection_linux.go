@@ -30,12 +30,13 @@ type connection struct {
 	queued     []byte    // from the process
 	ended      bool      // the process sends no more
 	closed     bool      // and reads no more
+	silence    *silence  // nil = the other end hasn't lost its power
 }
 
 // serveConnection carries out a frame about a connection.
 func (p *Process) serveConnection(f wire.Frame, data []byte) {
 	c := p.sockets[f.ID]
-	if c == nil {
+	if c == nil || c.silence != nil && c.serveSilent(f, data) {
 		return
 	}
 	switch f.Kind {
@@ -83,7 +84,7 @@ func (c *connection) arrive(data []byte, err error) bool {
 	c.room.L.Lock()
 	defer c.room.L.Unlock()
 	switch {
-	case c.closed:
+	case c.closed, c.silence != nil:
 	case errors.Is(err, io.EOF):
 		c.post(wire.Frame{Kind: wire.End}, nil)
 	case err != nil:
@@ -109,7 +110,7 @@ func (c *connection) copyFromProcess() {
 			c.work.L.Unlock()
 			_, err := c.standIn.Write(data)
 			c.work.L.Lock()
-			if unacked += len(data); err != nil {
+			if unacked += len(data); err != nil && c.silence == nil {
 				c.post(wire.Frame{Kind: wire.Reset}, nil)
 			} else if unacked >= wire.AckBytes {
 				c.post(wire.Frame{Kind: wire.Ack, A: int64(unacked)}, nil)

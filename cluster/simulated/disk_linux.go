@@ -40,10 +40,15 @@ func (d *ownDisk) Start(c machine.Command) (machine.Process, error) {
 	if err := os.MkdirAll(d.Folder, 0o700); err != nil {
 		return nil, err
 	}
+	if err := d.Attach(); err != nil {
+		return nil, err
+	}
 	if err := filepath.WalkDir(d.Folder, stamp); err != nil {
 		return nil, err
 	}
-	d.Attach()
+	d.on.conductor.mu.Lock()
+	d.on.host.dead = false
+	d.on.conductor.mu.Unlock()
 	return d.on.start(c, d, nil)
 }
 
@@ -75,7 +80,7 @@ func (p *Process) serveFile(f wire.Frame, data []byte) {
 		switch f.Kind {
 		case wire.Read, wire.Write, wire.Resize, wire.Allocate, wire.Sync:
 			var errno syscall.Errno
-			answer.B, content, errno = serveContent(file, f, data)
+			content, errno = serveContent(file, f, data, &answer)
 			answer.A = int64(errno)
 		case wire.SyncAll:
 			p.disk.Settle()
@@ -92,20 +97,20 @@ func (p *Process) serveFile(f wire.Frame, data []byte) {
 	})
 }
 
-func serveContent(file *disk.File, f wire.Frame, data []byte) (result int64, content []byte, errno syscall.Errno) {
+func serveContent(file *disk.File, f wire.Frame, data []byte, answer *wire.Frame) (content []byte, errno syscall.Errno) {
 	switch f.Kind {
 	case wire.Read:
 		content, errno = file.Read(f.B, int(f.C))
 	case wire.Write:
-		result, errno = file.Write(f.B, data)
+		answer.C, answer.B, errno = file.Write(f.B, data)
 	case wire.Resize:
 		errno = file.Resize(f.B)
 	case wire.Allocate:
 		errno = file.Allocate(f.B, f.C)
 	default:
-		errno = file.Sync()
+		errno = file.Sync(f.B != 0)
 	}
-	return result, content, errno
+	return content, errno
 }
 
 // serveName returns the file if one was opened, and the field A of the answer.

@@ -23,6 +23,7 @@ type host struct {
 	name     string
 	ip       wire.IP
 	bindings []*binding // of its processes, the newest last
+	dead     bool       // it has lost its power, and its member hasn't been started since
 }
 
 // network has all hosts. It is guarded by conductor.mu.

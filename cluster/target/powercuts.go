@@ -28,7 +28,7 @@ func (s *Store) powerCuts(ctx context.Context, l cluster.FileLog) (found map[his
 		}
 	}()
 	for _, node := range l.Nodes {
-		d, err := images.New(l.Scratch)
+		d, err := images.New(l.Scratch, l.FileSystem)
 		if err != nil {
 			return nil, err
 		}

@@ -36,7 +36,7 @@ var firstFlags = map[string]string{
 var flagGroups = []group{
 	{"Load", "workload load rate duration warmup total stage arrival clients conns watchers target-leader timeout mix rw-ratio txn-ops consistency " +
 		"live-keys ops-per-key key-space-size sequential-keys key-size val-size limit ttl hold client generators"},
-	{"Faults", "nemesis fault nemesis-interval nemesis-hold power-cuts"},
+	{"Faults", "nemesis fault nemesis-interval nemesis-hold power-cuts file-system"},
 	{"Cluster", "nodes etcd upgrades from reveal fill fill-sizes fill-versions binary target simulate level node-arg tls auth-token election-timeout heartbeat-interval snapshot-count vary " +
 		"assertions unsafe-no-fsync direct front net hosts kube namespace image pods"},
 	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -83,7 +84,13 @@ func faultPrerequisites(s *scenarios.Scenario) []prerequisite {
 	f := &s.Faults
 	drawn := len(f.Random)+len(f.Script) > 0
 	const none = "there are no random faults; --nemesis chooses them"
+	disks := s.Checker.PowerCuts || len(f.Script) > 0 ||
+		slices.ContainsFunc(f.At, func(step scenarios.Step) bool { return strings.HasPrefix(step.On, nemesis.OnCall) }) ||
+		slices.ContainsFunc(nemesis.All, func(fault nemesis.Fault) bool {
+			return fault.Needs(nemesis.Disks) && slices.Contains(faultsOf(s), fault.Name)
+		})
 	return []prerequisite{
+		{"target.file-system", s.Target.FileSystem, when(!disks, "it needs --power-cuts, or a fault of disks such as power-loss")},
 		{"faults.interval", f.Interval, when(!drawn && len(f.Beside) == 0, none)},
 		{"faults.hold", f.Hold, when(!drawn, none)},
 		{"faults.gap", f.Gap, when(!drawn, none)},

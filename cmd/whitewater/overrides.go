@@ -90,6 +90,7 @@ var faultFlags = []override{
 	{flag: "nemesis-hold", path: "faults.hold"},
 	{flag: "fault", path: "faults.at", doc: "fault at a fixed time: kill:leader@20s+4s kills the leader after 20 s, for 4 s; " +
 		"delay:n2,n3:35ms..55ms@5s+10s has its own members and amount; run@20s+1m=COMMAND runs a command; may be repeated"},
+	{flag: "file-system", path: "target.file-system"},
 }
 
 // abortFlags say what ends the load early.

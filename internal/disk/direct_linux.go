@@ -15,7 +15,7 @@ import (
 type Direct struct{ *Disk }
 
 // Attach prepares for a new process.
-func (d Direct) Attach() { d.revive() }
+func (d Direct) Attach() error { return d.revive() }
 
 // Detach refuses all operations until the next Attach, because the process has ended.
 func (d Direct) Detach() { d.killed() }
@@ -123,20 +123,17 @@ func (f *File) Read(offset int64, length int) ([]byte, syscall.Errno) {
 	return content, syscall.Errno(status)
 }
 
-// Write writes at an offset, or at the end if that is negative. It returns the offset after the data.
-func (f *File) Write(offset int64, data []byte) (int64, syscall.Errno) {
+// Write writes at an offset, or at the end if that is negative. It returns how much it has written, and the offset after that.
+func (f *File) Write(offset int64, data []byte) (written, end int64, errno syscall.Errno) {
 	if offset < 0 {
 		var info syscall.Stat_t
 		if err := syscall.Fstat(f.handle.fd(), &info); err != nil {
-			return 0, gofs.ToErrno(err)
+			return 0, 0, gofs.ToErrno(err)
 		}
 		offset = info.Size
 	}
 	n, errno := f.handle.Write(context.Background(), data, offset)
-	if errno == 0 && int(n) < len(data) {
-		errno = syscall.ENOSPC
-	}
-	return offset + int64(n), errno
+	return int64(n), offset + int64(n), errno
 }
 
 // Resize makes the file shorter or longer.
@@ -147,12 +144,12 @@ func (f *File) Allocate(offset, length int64) syscall.Errno {
 	return f.handle.Allocate(context.Background(), uint64(offset), uint64(length), 0)
 }
 
-// Sync makes the file or folder durable.
-func (f *File) Sync() syscall.Errno {
+// Sync does what fsync does, or with dataOnly, what fdatasync does.
+func (f *File) Sync(dataOnly bool) syscall.Errno {
 	if f.folder {
-		return f.handle.disk.sync(f.handle.path(), nil)
+		return f.handle.disk.sync(f.handle.path(), nil, dataOnly)
 	}
-	return f.handle.disk.sync(f.handle.path(), f.handle)
+	return f.handle.disk.sync(f.handle.path(), f.handle, dataOnly)
 }
 
 // Close releases the file.

@@ -26,11 +26,11 @@ func TestDirectPowerLoss(t *testing.T) {
 		f, errno := d.Open(filepath.Join(folder, name), os.O_CREATE|os.O_WRONLY, 0o644)
 		done(errno)
 		t.Cleanup(f.Close)
-		_, errno = f.Write(-1, []byte(text))
+		_, _, errno = f.Write(-1, []byte(text))
 		done(errno)
 		return f
 	}
-	done(write("log", "synced").Sync())
+	done(write("log", "synced").Sync(false))
 	write("log", " and not")
 	write("new", "text")
 	done(d.Rename(filepath.Join(folder, "new"), filepath.Join(folder, "log")))
@@ -61,9 +61,9 @@ func TestLostRename(t *testing.T) {
 		writeAndSync := func(name string, flags int, text string) {
 			f, errno := d.Open(filepath.Join(folder, name), flags, 0o644)
 			if errno == 0 && text != "" {
-				_, errno = f.Write(0, []byte(text))
+				_, _, errno = f.Write(0, []byte(text))
 			}
-			if errno != 0 || f.Sync() != 0 {
+			if errno != 0 || f.Sync(false) != 0 {
 				t.Fatalf("%s: %v", name, errno)
 			}
 			f.Close()
@@ -96,7 +96,7 @@ func TestLostRenameAfterSettling(t *testing.T) {
 		d := Direct{New(Options{Folder: folder, Undo: t.TempDir()})}
 		open := func(name string, flags int, sync bool) {
 			f, errno := d.Open(in(name), flags, 0o644)
-			if errno != 0 || sync && f.Sync() != 0 {
+			if errno != 0 || sync && f.Sync(false) != 0 {
 				t.Fatalf("%s: %v", name, errno)
 			}
 			f.Close()
@@ -139,7 +139,7 @@ func TestWritesFollowRenames(t *testing.T) {
 	writeAfter := func(errno syscall.Errno) {
 		t.Helper()
 		if errno == 0 {
-			_, errno = f.Write(-1, []byte("text"))
+			_, _, errno = f.Write(-1, []byte("text"))
 		}
 		if errno != 0 {
 			t.Fatal(errno)

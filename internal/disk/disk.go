@@ -1,7 +1,7 @@
 // Package disk puts a file layer below a process, which can lose power and have a broken disk.
 //
-// The process sees a folder through FUSE. Everything that it writes goes to the real folder at once, and the layer remembers how files
-// and names were when they were last synced. A power loss restores that. The folder is mounted in the process's own mount namespace, so
+// The process sees a folder through FUSE. Everything that it writes goes to the real folder at once, and the layer remembers how to undo
+// whatever package durable doesn't count as certain. A power loss undoes that. The folder is mounted in the process's own mount namespace, so
 // nobody else sees the mount, and it ends with the process. Syncs aren't passed on, because the machine itself doesn't lose its power.
 package disk
 
@@ -17,7 +17,7 @@ const (
 	Name  = "name" // a file is created, renamed, or removed
 )
 
-// Options are a disk's folders.
+// Options describe a disk.
 type Options struct {
 	Folder string // what the process sees; it is created if it doesn't exist
 	Undo   string // for removed files that may come back, on the same file system; it is created when it is needed

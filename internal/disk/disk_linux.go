@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/internal/durable"
 )
 
 const (
@@ -21,6 +22,7 @@ const (
 // Disk is the disk of one process, which may end and be started again. It is safe for concurrent use.
 type Disk struct {
 	Options
+	began time.Time
 
 	mu      sync.Mutex // held while an operation takes effect
 	undo    undo
@@ -38,14 +40,31 @@ type Disk struct {
 
 // New returns the disk for a folder.
 func New(o Options) *Disk {
-	return &Disk{Options: o, undo: undo{folder: o.Undo}, waiting: map[int]time.Time{},
+	d := &Disk{Options: o, began: time.Now(), waiting: map[int]time.Time{},
 		changed: make(chan struct{}), dead: make(chan struct{}), dark: make(chan struct{})}
+	d.undo.init(o)
+	return d
+}
+
+// UseFileSystem chooses the rules of a durable.FileSystem, before the first process is started.
+func (d *Disk) UseFileSystem(name string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.undo.FileSystem = durable.FileSystem(name)
+}
+
+// advance tells the model the time. A broken disk saves nothing by itself. d.mu is held.
+func (d *Disk) advance() {
+	broken := d.fault.Stall || d.fault.LoseSyncs || d.fault.FailWrites || closed(d.dark)
+	d.undo.Advance(time.Since(d.began), !broken)
+	d.undo.tidy()
 }
 
 // Break makes the disk misbehave from now on; the zero Fault heals it.
 func (d *Disk) Break(f levers.DiskFault) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.advance()
 	if f != (levers.DiskFault{}) {
 		d.events = levers.DiskEvents{}
 	}
@@ -110,6 +129,7 @@ func (d *Disk) failsAt(ctx context.Context, c levers.PowerCut, others <-chan str
 // fail makes the power fail now.
 func (d *Disk) fail() {
 	if d.cut != nil {
+		d.advance()
 		d.cut = nil
 		close(d.dark)
 	}
@@ -123,10 +143,11 @@ func (d *Disk) Lose(c levers.PowerCut) error {
 	if c.Torn {
 		rng = rand.New(rand.NewPCG(c.Seed, 0))
 	}
+	d.advance()
 	var err error
 	e, spared := &d.events, d.syncSpared()
 	if !c.Renames {
-		d.undo.keep(d.undo.names.SaveImplied())
+		d.undo.CloseRenames()
 	}
 	e.Unsynced, e.Lost, e.Files, err = d.undo.restore(rng)
 	e.Unsynced += spared
@@ -140,12 +161,9 @@ func (d *Disk) syncSpared() (changes int) {
 	case d.spared == "":
 		return 0
 	case d.spared == Everything:
-		d.undo.syncAll()
-	case syscall.Stat(d.spared, &info) != nil: // it has been removed
-	case info.Mode&syscall.S_IFMT == syscall.S_IFDIR:
-		d.undo.syncFolder(d.spared)
-	default:
-		d.undo.syncFile(d.spared, info.Ino)
+		d.undo.settle(false)
+	case syscall.Stat(d.spared, &info) == nil: // otherwise, it has been removed
+		d.undo.sync(d.spared, &info, false)
 	}
 	return 1
 }
@@ -154,21 +172,23 @@ func (d *Disk) syncSpared() (changes int) {
 func (d *Disk) Settle() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.undo.syncAll()
+	d.undo.settle(false)
 }
 
 // SettleStrictly is Settle, but a power cut that loses renames can still undo one whose directory wasn't synced.
 func (d *Disk) SettleStrictly() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.undo.syncAllStrictly()
+	d.undo.settle(true)
 }
 
 // Close forgets what isn't synced. The process must have ended.
 func (d *Disk) Close() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.undo.close()
+	for inode := range d.undo.files {
+		d.undo.drop(inode)
+	}
 	return os.RemoveAll(d.Undo)
 }
 
@@ -183,12 +203,13 @@ func (d *Disk) killed() {
 	}
 }
 
-// revive prepares for a new process.
-func (d *Disk) revive() {
+// revive prepares for a new process, which no longer sees the data that failed syncs have dropped.
+func (d *Disk) revive() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.dead, d.dark, d.cut, d.spared = make(chan struct{}), make(chan struct{}), nil, ""
 	d.trap.restart()
+	return d.undo.evict()
 }
 
 // begin waits until an operation on a file may take effect, and returns with d.mu locked; or it returns why the operation fails.
@@ -202,12 +223,22 @@ func (d *Disk) begin(kind string, path func() string) syscall.Errno {
 	return errno
 }
 
-// beginWithoutSpace is begin for what a full disk still does: syncing, renaming, removing, and shortening.
+// beginWithoutSpace is begin for what a full disk still does, such as renaming and removing.
 func (d *Disk) beginWithoutSpace(kind string, path func() string) syscall.Errno {
 	d.mu.Lock()
-	if errno := d.passTrap(kind, path); errno != 0 {
+	errno, _ := d.await(kind, path)
+	if errno != 0 {
 		d.mu.Unlock()
-		return errno
+	}
+	return errno
+}
+
+// await waits until an operation may take effect, or returns why it fails. It also reports whether a trap has caught it. d.mu is held, except
+// while it waits.
+func (d *Disk) await(kind string, path func() string) (errno syscall.Errno, caught bool) {
+	defer d.advance()
+	if errno, caught = d.passTrap(kind, path); errno != 0 {
+		return errno, caught
 	}
 	serial := 0
 	for {
@@ -217,10 +248,7 @@ func (d *Disk) beginWithoutSpace(kind string, path func() string) syscall.Errno 
 		wait, errno := d.decide(kind, serial > 0)
 		if wait == nil {
 			delete(d.waiting, serial)
-			if errno != 0 {
-				d.mu.Unlock()
-			}
-			return errno
+			return errno, caught
 		}
 		if serial == 0 {
 			d.serial++

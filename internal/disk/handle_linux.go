@@ -12,6 +12,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
 
+	"github.com/whitewater-kv/whitewater/internal/durable"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
@@ -40,25 +41,18 @@ func (h *handle) fd() int {
 	return fd
 }
 
-// change carries out an operation on the file, which changes what is in a part of it.
-func (h *handle) change(op writelog.Op, offset, length int64, effect func() syscall.Errno) syscall.Errno {
+// change carries out an operation on the file, once the disk lets it.
+func (h *handle) change(effect func(*file) error) syscall.Errno {
 	d := h.disk
-	begin := d.begin
-	if op.Kind == writelog.Truncate { // a longer file only gets a hole
-		begin = d.beginWithoutSpace
-	}
-	if errno := begin(Write, h.path); errno != 0 {
+	if errno := d.beginWithoutSpace(Write, h.path); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
-	if err := d.undo.touch(h.fd(), offset, length); err != nil {
-		return fs.ToErrno(err)
+	f, err := d.undo.prepare(h.fd())
+	if err == nil {
+		err = effect(f)
 	}
-	errno := effect()
-	if errno == 0 {
-		d.record(op, h.name())
-	}
-	return errno
+	return fs.ToErrno(err)
 }
 
 // name returns the current path of the file for the record, if there is one; "" = it was removed.
@@ -89,31 +83,92 @@ func (h *handle) path() string {
 	return path
 }
 
-// Write is fs.FileWriter's.
-func (h *handle) Write(ctx context.Context, data []byte, offset int64) (n uint32, errno syscall.Errno) {
-	errno = h.change(writelog.Op{Kind: writelog.Write, Offset: offset, Data: data}, offset, int64(len(data)), func() (errno syscall.Errno) {
-		n, errno = h.LoopbackFile.Write(ctx, data, offset)
-		return errno
-	})
-	return n, errno
+// Write is fs.FileWriter's. A full disk may take only a part of the data.
+func (h *handle) Write(_ context.Context, data []byte, offset int64) (uint32, syscall.Errno) {
+	d := h.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	errno, caught := d.await(Write, h.path)
+	if errno == 0 {
+		n, err := h.write(data, offset)
+		return uint32(n), fs.ToErrno(err)
+	}
+	if caught && closed(d.dead) && d.undo.FileSystem != durable.Generic {
+		_, _ = h.write(data[:beforeKill(offset, int64(len(data)))], offset) // nobody waits for the result
+	}
+	return 0, errno
+}
+
+// beforeKill draws how much of a write takes place if its process is killed meanwhile. Linux looks for that signal before each page.
+func beforeKill(offset, length int64) int64 {
+	first, last := offset/pageBytes, (offset+max(length, 1)-1)/pageBytes
+	page := first + rand.New(rand.NewPCG(uint64(offset), uint64(length))).Int64N(last-first+1)
+	return max(0, page*pageBytes-offset)
+}
+
+// write writes as much as there is room for. The disk's mutex is held.
+func (h *handle) write(data []byte, offset int64) (int, error) {
+	d := h.disk
+	f, err := d.undo.prepare(h.fd())
+	if err != nil {
+		return 0, err
+	}
+	length := int64(len(data))
+	if length == 0 {
+		return 0, nil
+	}
+	if d.fault.Full {
+		if length = d.undo.Room(f.model, offset, length); length == 0 {
+			d.events.Refused++
+			return 0, syscall.ENOSPC
+		}
+	}
+	old, err := f.read(offset, offset+length)
+	if err != nil {
+		return 0, err
+	}
+	n, err := syscall.Pwrite(h.fd(), data[:length], offset)
+	if err != nil {
+		return 0, err
+	}
+	d.undo.Write(f.model, offset, int64(n), old)
+	d.record(writelog.Op{Kind: writelog.Write, Offset: offset, Data: data[:n]}, h.name())
+	return n, nil
 }
 
 // Allocate is fs.FileAllocater's. It refuses to remove anything from the file, which not all file systems can.
-func (h *handle) Allocate(ctx context.Context, offset, length uint64, mode uint32) syscall.Errno {
-	op := writelog.Op{Kind: writelog.Allocate, Offset: int64(offset), Size: int64(length)}
+func (h *handle) Allocate(_ context.Context, from, size uint64, mode uint32) syscall.Errno {
 	if mode != 0 {
 		return syscall.EOPNOTSUPP
 	}
-	return h.change(op, 0, 0, func() syscall.Errno { return h.LoopbackFile.Allocate(ctx, offset, length, mode) })
+	d, offset, length := h.disk, int64(from), int64(size)
+	return h.change(func(f *file) error {
+		if d.fault.Full && d.undo.Room(f.model, offset, length) < length {
+			d.events.Refused++
+			return syscall.ENOSPC
+		}
+		if err := syscall.Fallocate(h.fd(), 0, offset, length); err != nil {
+			return err
+		}
+		d.undo.Allocate(f.model, offset, length)
+		d.record(writelog.Op{Kind: writelog.Allocate, Offset: offset, Size: length}, h.name())
+		return nil
+	})
 }
 
+// resize also works on a full disk, because a longer file only gets a hole.
 func (h *handle) resize(size int64) syscall.Errno {
-	var info syscall.Stat_t
-	if err := syscall.Fstat(h.fd(), &info); err != nil {
-		return fs.ToErrno(err)
-	}
-	op := writelog.Op{Kind: writelog.Truncate, Size: size}
-	return h.change(op, size, max(info.Size-size, 0), func() syscall.Errno { return fs.ToErrno(syscall.Ftruncate(h.fd(), size)) })
+	return h.change(func(f *file) error {
+		old, err := f.read(size, f.model.Size())
+		if err == nil {
+			err = syscall.Ftruncate(h.fd(), size)
+		}
+		if err == nil {
+			h.disk.undo.Resize(f.model, size, old)
+			h.disk.record(writelog.Op{Kind: writelog.Truncate, Size: size}, h.name())
+		}
+		return err
+	})
 }
 
 // Read is fs.FileReader's.

@@ -1,10 +1,7 @@
 package disk
 
 import (
-	"bytes"
 	"errors"
-	"io"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -12,80 +9,83 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/durable"
 )
 
-// restore drops what isn't synced. With rng, some of it survives. It returns the number of changed parts of files and of changed names,
-// how many of them are lost, and the number of files with changed parts.
+// restore drops what isn't certain. With rng, some of it survives. It returns the number of pending writes and changes of names, how many
+// of them are lost at least in part, and the number of files with pending writes.
 func (u *undo) restore(rng *rand.Rand) (unsynced, lost, files int, err error) {
-	// Each file has its own luck, and so have the names. Otherwise, sparing one file would change what is left of everything else.
-	luckOf := func(uint64) *rand.Rand { return nil }
-	if rng != nil {
-		seed := rng.Uint64()
-		luckOf = func(number uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, number)) }
+	errs := []error{u.evict()}
+	cut := u.Cut(rng)
+	for _, model := range u.Changed() {
+		f, left := u.files[model.ID], cut.Of(model)
+		errs = append(errs, f.revert(left.Parts, left.Size), f.own.Truncate(left.Size))
+		writes, broken := count(left)
+		unsynced, lost, files = unsynced+writes, lost+broken, files+1
 	}
-	var errs []error
-	for _, file := range u.files {
-		changed, dropped, err := file.restore(durable.NewTear(luckOf(file.number)))
-		errs = append(errs, err)
-		if changed > 0 {
-			files++
-		}
-		unsynced, lost = unsynced+changed, lost+dropped
-	}
-	kept, dropped := u.names.Cut(luckOf(0))
-	for _, c := range slices.Backward(dropped) {
+	for _, c := range slices.Backward(cut.Lost) {
 		errs = append(errs, c.How.revert())
 	}
-	u.keep(kept)
-	u.close()
-	return unsynced + len(kept) + len(dropped), lost + len(dropped), files, errors.Join(errs...)
+	u.Restart(cut)
+	u.renamed = false
+	u.tidy()
+	return unsynced + len(cut.Kept) + len(cut.Lost), lost + len(cut.Lost), files, errors.Join(errs...)
 }
 
-// restore returns the number of parts that differ from the synced ones, and how many of them are lost.
-func (c *changed) restore(tear durable.Tear) (differ, lost int, err error) {
-	info, err := c.file.Stat()
-	if err != nil {
-		return 0, 0, err
-	}
-	written, unit := info.Size(), tear.UnitBytes
-	size := c.sizeAfter(tear, written)
-	var old, now [pageBytes]byte
-	for _, page := range slices.Sorted(maps.Keys(c.pages)) {
-		clear(old[copy(old[:], c.pages[page]):])
-		n, err := c.file.ReadAt(now[:], page*pageBytes)
-		if err != nil && !errors.Is(err, io.EOF) {
-			return differ, lost, err
+// count returns the number of a file's pending writes, and how many of them haven't survived completely.
+func count(left durable.Remains[earlier]) (writes, broken int) {
+	var last, lastBroken *durable.Write[earlier]
+	for _, p := range left.Parts {
+		if p.Of.Kind == durable.Zeros {
+			continue
 		}
-		clear(now[n:])
-		for from := int64(0); from < pageBytes; from += unit {
-			synced, at := old[from:from+unit], page*pageBytes+from
-			if bytes.Equal(synced, now[from:from+unit]) {
-				continue
-			}
-			differ++
-			cutOff := at >= size && size < written
-			comesBack := at+unit > written && size > written // with the length that the file had
-			if !cutOff && !comesBack && (at >= size || tear.Keeps(1) == 1) {
-				continue
-			}
-			lost++
-			if _, err := c.file.WriteAt(synced, at); err != nil {
-				return differ, lost, err
-			}
+		if p.Of != last {
+			writes, last = writes+1, p.Of
+		}
+		if cutOff := p.Of.Kind == durable.Data && p.Offset+p.Length > left.Size; (!p.Kept || cutOff) && p.Of != lastBroken {
+			broken, lastBroken = broken+1, p.Of
 		}
 	}
-	return differ, lost, c.file.Truncate(size)
+	return writes, broken
 }
 
-// sizeAfter draws the size that a power loss leaves of a file that has this size now. A file grows unit by unit, and shrinks at once.
-func (c *changed) sizeAfter(tear durable.Tear, written int64) int64 {
-	if written <= c.size {
-		if tear.Keeps(1) == 1 {
-			return written
-		}
-		return c.size
+// evict takes back the data that failed syncs have dropped.
+func (u *undo) evict() (err error) {
+	for _, f := range u.open {
+		err = errors.Join(err, f.revert(f.model.Evict(), f.model.Size()))
 	}
-	first, last := c.size/tear.UnitBytes, (written-1)/tear.UnitBytes
-	kept := int64(tear.Keeps(int(last - first + 1)))
-	return max(c.size, min(written, (first+kept)*tear.UnitBytes))
+	u.tidy()
+	return err
+}
+
+// revert undoes the parts that are lost, as far as they lie before the end of the file.
+func (f *file) revert(parts []durable.Part[earlier], end int64) error {
+	for _, p := range slices.Backward(parts) {
+		if p.Kept {
+			if p.Of.Kind == durable.Resize && p.Of.After < p.Of.Before {
+				end = min(end, p.Of.After)
+			}
+			continue
+		}
+		if err := f.put(p.Of.How, p.Offset, min(end, p.Offset+p.Length), p.Of.Kind == durable.Data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// put restores a part of the file. If nothing has been written there, its zeros are still in place.
+func (f *file) put(old earlier, from, to int64, written bool) error {
+	for at := from; written && at < to; at += pageBytes {
+		if _, err := f.own.WriteAt(zeros[:min(pageBytes, to-at)], at); err != nil {
+			return err
+		}
+	}
+	for _, e := range old {
+		if first, end := max(from, e.offset), min(to, e.offset+int64(len(e.data))); first < end {
+			if _, err := f.own.WriteAt(e.data[first-e.offset:end-e.offset], first); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // revert undoes a change of names.

@@ -124,30 +124,32 @@ func (d *Disk) relative(path string) string {
 	return filepath.ToSlash(name)
 }
 
-// sync makes a file or folder durable. h is nil for a folder.
-func (d *Disk) sync(path string, h *handle) syscall.Errno {
-	name := fixed(path)
+// sync does what fsync or fdatasync does. h is nil for a directory.
+func (d *Disk) sync(path string, h *handle, dataOnly bool) syscall.Errno {
+	name, info := fixed(path), syscall.Stat_t{Mode: syscall.S_IFDIR}
 	if h != nil {
 		name = h.path
 	}
-	if errno := d.beginWithoutSpace(Sync, name); errno != 0 {
-		return errno
-	}
+	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.fault.LoseSyncs {
+	errno, _ := d.await(Sync, name)
+	if h != nil {
+		if err := syscall.Fstat(h.fd(), &info); err != nil {
+			return gofs.ToErrno(err)
+		}
+	}
+	switch {
+	case errno != 0 && h != nil && !closed(d.dead):
+		d.undo.FailSync(d.undo.fileOf(&info).model)
+	case errno != 0:
+	case d.fault.LoseSyncs:
 		d.events.Lied++
-		return 0
-	}
-	if h == nil {
-		d.undo.syncFolder(path)
+	case h == nil:
+		d.undo.sync(path, &info, false)
 		d.record(writelog.Op{Kind: writelog.SyncDir}, path)
-		return 0
+	default:
+		d.undo.sync(path, &info, dataOnly)
+		d.record(writelog.Op{Kind: writelog.Sync, DataOnly: dataOnly}, h.name())
 	}
-	var info syscall.Stat_t
-	if err := syscall.Fstat(h.fd(), &info); err != nil {
-		return gofs.ToErrno(err)
-	}
-	d.undo.syncFile(path, info.Ino)
-	d.record(writelog.Op{Kind: writelog.Sync}, h.name())
-	return 0
+	return errno
 }

@@ -145,9 +145,10 @@ func (n *node) resize(ctx context.Context, f fs.FileHandle, size int64) syscall.
 }
 
 // Fsync is fs.NodeFsyncer's.
-func (n *node) Fsync(_ context.Context, f fs.FileHandle, _ uint32) syscall.Errno {
+func (n *node) Fsync(_ context.Context, f fs.FileHandle, flags uint32) syscall.Errno {
+	const dataOnly = 1 // FUSE_FSYNC_FDATASYNC
 	h, _ := f.(*handle)
-	return n.disk.sync(n.path(), h)
+	return n.disk.sync(n.path(), h, flags&dataOnly != 0)
 }
 
 // OpendirHandle is fs.NodeOpendirHandler's.

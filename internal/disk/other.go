@@ -24,6 +24,9 @@ func New(o Options) *Disk { return &Disk{o} }
 // Start returns an error.
 func (*Disk) Start(procs.Command) (*procs.Process, error) { return nil, errSystem }
 
+// UseFileSystem does nothing.
+func (*Disk) UseFileSystem(string) {}
+
 // Break does nothing.
 func (*Disk) Break(levers.DiskFault) {}
 

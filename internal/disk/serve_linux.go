@@ -41,12 +41,14 @@ func (d *Disk) Start(c procs.Command) (*procs.Process, error) {
 	if err := os.MkdirAll(d.Folder, 0o700); err != nil {
 		return nil, err
 	}
+	if err := d.revive(); err != nil {
+		return nil, err
+	}
 	ours, theirs, err := procs.Pair()
 	if err != nil {
 		return nil, err
 	}
 	defer ours.Close()
-	d.revive()
 	c.Args = append([]string{d.Folder, program}, c.Args...)
 	c.Path, c.Env, c.Stdin, c.Mounts, c.Killed = self, append([]string{Env + "=1"}, c.Env...), theirs, true, d.killed
 	proc, err := procs.Start(c)

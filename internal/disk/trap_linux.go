@@ -81,13 +81,14 @@ func (t *trap) catches(kind string, path func() string) bool {
 	return t.passed > t.After
 }
 
-// passTrap waits for as long as a trap holds an operation. It returns the operation's error. d.mu is held, except while it waits.
-func (d *Disk) passTrap(kind string, path func() string) syscall.Errno {
+// passTrap waits for as long as a trap holds an operation. It returns the operation's error, and whether it is the one that was caught.
+// d.mu is held, except while it waits.
+func (d *Disk) passTrap(kind string, path func() string) (errno syscall.Errno, isCaught bool) {
 	t := d.trap
 	if t == nil {
-		return 0
+		return 0, false
 	}
-	isCaught := !closed(t.caught) && t.catches(kind, path)
+	isCaught = !closed(t.caught) && t.catches(kind, path)
 	if isCaught {
 		t.what, t.holdsOne, t.holdsAll = kind+" "+filepath.Base(path()), true, true
 		close(t.caught)
@@ -99,7 +100,7 @@ func (d *Disk) passTrap(kind string, path func() string) syscall.Errno {
 		d.mu.Lock()
 	}
 	if isCaught {
-		return t.errno
+		return t.errno, true
 	}
-	return 0
+	return 0, false
 }

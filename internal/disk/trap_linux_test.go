@@ -2,7 +2,6 @@ package disk
 
 import (
 	"bytes"
-	"errors"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -150,15 +149,13 @@ func TestSparingAFileLeavesTheLuckOfOthers(t *testing.T) {
 		}
 		d.Settle()
 		for _, name := range names {
-			file, err := os.OpenFile(filepath.Join(d.Folder, name), os.O_RDWR, 0)
-			if err == nil {
-				err = d.undo.touch(int(file.Fd()), 0, 8192)
+			file, errno := d.Open(filepath.Join(d.Folder, name), os.O_RDWR, 0)
+			if errno == 0 {
+				_, _, errno = file.Write(0, bytes.Repeat([]byte{'x'}, 8192))
+				file.Close()
 			}
-			if err == nil {
-				_, err = file.Write(bytes.Repeat([]byte{'x'}, 8192))
-			}
-			if err = errors.Join(err, file.Close()); err != nil {
-				t.Fatal(err)
+			if errno != 0 {
+				t.Fatal(errno)
 			}
 		}
 		d.Spare(filepath.Join(d.Folder, spared))

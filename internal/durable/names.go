@@ -1,111 +1,115 @@
-// Package durable decides what a power cut leaves of changes to files. It does no I/O, so every simulated disk can use it.
-//
-// A sync of a file saves its content and the names that lead to it. A sync of a folder saves the names in it, and those that lead to it.
-// Anything else may survive or not, drawn from a seed. That is what POSIX promises, and what ext4, XFS, and btrfs add to it.
 package durable
 
 import (
 	"math/rand/v2"
-	"path"
 	"slices"
 	"strings"
+	"time"
 )
 
-// Change is a change of names, which survives as a whole or not at all. Paths are clean and have slashes.
-type Change[T any] struct {
-	Path string // what is created, removed, renamed, or linked
+// Change is a change of names, which survives as a whole or not at all.
+//
+// It only survives with the earlier changes that it builds on: those of the same names, of the directories above them, and, for a directory,
+// of the names below it. So the survivors can be repeated without the rest, and the rest can be undone.
+type Change[N any] struct {
+	Path string // what is created, removed, renamed, or linked; "" = the change is a file's new size, in a journal
 	To   string // its new name; "" = it gets none
+	Link bool   // Path stays as it is
 	File uint64 // identifies the file that gets a name; 0 = none does
-	How  T      // whatever the caller needs to repeat or undo it
+	How  N
 
-	implied bool // SyncFile or SyncAll would have saved it; see SyncFileStrictly
+	serial   uint64
+	at       time.Duration
+	followed bool // it is a rename on POSIX, and its file was synced afterwards
+	open     bool // it is certain after CloseRenames
 }
 
-// Names has the changes of names that aren't durable. The zero value has none. Its methods return changes oldest first.
-//
-// A change only survives with the earlier changes that it builds on: those of the same names, of the folders above them, and, for a folder,
-// of the names below it. All others are independent, so the survivors can be repeated without the rest, and the rest can be undone.
-type Names[T any] struct{ pending []Change[T] }
-
-// maxPending is how many changes can wait. Older ones become durable, as when a file system's journal is full.
+// maxPending is how many changes of names can be pending. Older ones become certain, as when a file system's journal is full.
 const maxPending = 256
 
-// Add takes the next change, and returns those that become durable because too many wait.
-func (n *Names[T]) Add(c Change[T]) []Change[T] {
-	if n.pending = append(n.pending, c); len(n.pending) <= maxPending {
-		return nil
+// Name takes the next change of names.
+func (d *Disk[N, W]) Name(c Change[N]) {
+	d.serial++
+	c.serial, c.at = d.serial, d.now
+	if d.names = append(d.names, c); len(d.names) > maxPending {
+		d.commit(d.names[0].serial)
 	}
-	return n.save(func(i int) bool { return i == 0 })
 }
 
-// Pending returns the changes that aren't durable. They may only be read, until the next call.
-func (n *Names[T]) Pending() []Change[T] { return n.pending }
+// Names returns the pending changes of names. They may only be read, until the next call.
+func (d *Disk[N, W]) Names() []Change[N] { return d.names }
 
-// SyncFile returns the changes that a sync of the file at this path makes durable.
-func (n *Names[T]) SyncFile(name string, file uint64) []Change[T] {
-	return n.save(func(i int) bool { return n.pending[i].names(name, file) })
-}
+// CloseRenames makes the renames certain that OpenRenames and Settle have left open.
+func (d *Disk[N, W]) CloseRenames() { d.saveNames(func(c Change[N]) bool { return c.open }) }
 
-// SyncFileStrictly is SyncFile, but a rename of the file stays pending, as POSIX allows until its folder is synced. That only holds for the
-// last such file, because the caller has to keep whatever a pending rename has replaced.
-func (n *Names[T]) SyncFileStrictly(name string, file uint64) (saved []Change[T]) {
-	if slices.ContainsFunc(n.pending, func(c Change[T]) bool { return c.To != "" && !c.implied && c.names(name, file) }) {
-		saved = n.SaveImplied()
+// syncNameOf does to the names what a sync of a file does without a journal.
+func (d *Disk[N, W]) syncNameOf(file uint64, name string) {
+	leads := func(c Change[N]) bool {
+		return file != 0 && c.File == file || c.touches(func(p string) bool { return leadsTo(p, name) })
 	}
-	for i := range n.pending {
-		c := &n.pending[i]
-		c.implied = c.implied || c.names(name, file)
+	switch {
+	case d.FileSystem == POSIX:
+		for i := range d.names {
+			c := &d.names[i]
+			c.followed = c.followed || c.To != "" && leads(*c)
+		}
+	case d.OpenRenames:
+		// Only the last file's rename stays open, because the caller has to keep whatever a pending rename has replaced.
+		if slices.ContainsFunc(d.names, func(c Change[N]) bool { return c.To != "" && !c.open && leads(c) }) {
+			d.CloseRenames()
+		}
+		for i := range d.names {
+			c := &d.names[i]
+			c.open = c.open || leads(*c)
+		}
+		d.saveNames(func(c Change[N]) bool { return leads(c) && c.To == "" })
+	default:
+		d.saveNames(leads)
 	}
-	return append(saved, n.save(func(i int) bool { return n.pending[i].names(name, file) && n.pending[i].To == "" })...)
 }
 
-// SyncAllStrictly is SyncAll, but the renames that SyncFileStrictly has left pending stay so, and with them the changes that build on them.
-func (n *Names[T]) SyncAllStrictly() []Change[T] {
-	for i := range n.pending {
-		c := &n.pending[i]
-		c.implied = c.implied || slices.ContainsFunc(n.pending[:i], func(earlier Change[T]) bool { return earlier.implied && earlier.related(*c) })
+// holdBehindOpen leaves the changes open that build on open ones, so that saving the rest doesn't save those.
+func (d *Disk[N, W]) holdBehindOpen() {
+	for i := range d.names {
+		c := &d.names[i]
+		c.open = c.open || slices.ContainsFunc(d.names[:i], func(earlier Change[N]) bool { return earlier.open && earlier.related(*c) })
 	}
-	return n.save(func(i int) bool { return !n.pending[i].implied })
 }
 
-// SaveImplied returns the changes that strict syncs have left pending, and makes them durable.
-func (n *Names[T]) SaveImplied() []Change[T] {
-	return n.save(func(i int) bool { return n.pending[i].implied })
+// commit saves the changes of names up to a serial number.
+func (d *Disk[N, W]) commit(serial uint64) {
+	d.saveNames(func(c Change[N]) bool { return c.serial <= serial })
 }
 
-// SyncFolder returns the changes that a sync of the folder makes durable.
-func (n *Names[T]) SyncFolder(name string) []Change[T] {
-	return n.save(func(i int) bool {
-		return n.pending[i].touches(func(p string) bool { return path.Dir(p) == name || leadsTo(p, name) })
+// saveNames makes the chosen changes certain, with all that they build on.
+func (d *Disk[N, W]) saveNames(chosen func(Change[N]) bool) {
+	if !slices.ContainsFunc(d.names, chosen) {
+		return
+	}
+	var saved []Change[N]
+	saved, d.names = d.split(chosen)
+	for _, c := range saved {
+		if c.Path != "" {
+			d.SavedName(c)
+		}
+	}
+}
+
+// cutNames draws the changes that survive: all of them up to some moment, or, without a journal, also any of those.
+func (d *Disk[N, W]) cutNames(rng *rand.Rand) (kept, lost []Change[N]) {
+	if rng == nil || len(d.names) == 0 {
+		return nil, slices.Clone(d.names)
+	}
+	count, inOrder := rng.IntN(len(d.names)+1), rng.IntN(2) == 0 || d.FileSystem.hasJournal()
+	return d.split(func(c Change[N]) bool {
+		return count > 0 && c.serial <= d.names[count-1].serial && (inOrder || rng.IntN(2) == 0)
 	})
 }
 
-// SyncAll makes all changes durable, and returns them.
-func (n *Names[T]) SyncAll() []Change[T] {
-	all := n.pending
-	n.pending = nil
-	return all
-}
-
-// Cut draws what a power cut at this moment leaves, and changes nothing. Without rng, everything is lost. Otherwise, the changes up to
-// some moment survive: all of them, as with a journal, or any of them.
-func (n *Names[T]) Cut(rng *rand.Rand) (kept, lost []Change[T]) {
-	if rng == nil || len(n.pending) == 0 {
-		return nil, slices.Clone(n.pending)
-	}
-	first, inOrder := rng.IntN(len(n.pending)+1), rng.IntN(2) == 0
-	return n.split(func(i int) bool { return i < first && (inOrder || rng.IntN(2) == 0) })
-}
-
-func (n *Names[T]) save(chosen func(i int) bool) (saved []Change[T]) {
-	saved, n.pending = n.split(chosen)
-	return saved
-}
-
 // split separates the chosen changes, with all that they build on, from the rest.
-func (n *Names[T]) split(chosen func(i int) bool) (with, rest []Change[T]) {
-	for i, c := range slices.Backward(n.pending) {
-		if chosen(i) || slices.ContainsFunc(with, c.related) {
+func (d *Disk[N, W]) split(chosen func(Change[N]) bool) (with, rest []Change[N]) {
+	for _, c := range slices.Backward(d.names) {
+		if chosen(c) || len(with) > 0 && d.FileSystem.hasJournal() || slices.ContainsFunc(with, c.related) {
 			with = append(with, c)
 		} else {
 			rest = append(rest, c)
@@ -116,23 +120,18 @@ func (n *Names[T]) split(chosen func(i int) bool) (with, rest []Change[T]) {
 	return with, rest
 }
 
-// names reports whether the change is one of those that lead to the file at a path.
-func (c Change[T]) names(name string, file uint64) bool {
-	return file != 0 && c.File == file || c.touches(func(p string) bool { return leadsTo(p, name) })
-}
-
 // related reports whether the order of two changes matters.
-func (c Change[T]) related(other Change[T]) bool {
+func (c Change[N]) related(other Change[N]) bool {
 	return c.touches(func(a string) bool {
 		return other.touches(func(b string) bool { return leadsTo(a, b) || leadsTo(b, a) })
 	})
 }
 
-func (c Change[T]) touches(is func(name string) bool) bool {
-	return is(c.Path) || c.To != "" && is(c.To)
+func (c Change[N]) touches(is func(name string) bool) bool {
+	return c.Path != "" && is(c.Path) || c.To != "" && is(c.To)
 }
 
-// leadsTo reports whether a is b, or a folder above it.
+// leadsTo reports whether a is b, or a directory above it.
 func leadsTo(a, b string) bool {
 	rest, ok := strings.CutPrefix(b, a)
 	return ok && (rest == "" || rest[0] == '/')

@@ -12,18 +12,13 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/durable"
-	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
 // Write makes the folder dir as a power cut at this moment could have left the member's. With rng, a random part of what isn't
 // durable survives; without, nothing of it. Paths limits the folder to files below these; none = all.
 func (d *Disk) Write(dir string, rng *rand.Rand, paths ...string) error {
-	names := maps.Clone(d.sure)
-	kept, _ := d.journal.Cut(rng)
-	for _, c := range kept {
-		names.apply(c.How)
-	}
-	links := map[*file]string{}
+	cut := d.model.Cut(rng)
+	names, links := d.namesAfter(cut), map[*file]string{}
 	for _, name := range slices.Sorted(maps.Keys(names)) {
 		f, to := names[name], image(dir, name)
 		if len(paths) > 0 && !slices.ContainsFunc(paths, func(p string) bool { return name == p || strings.HasPrefix(name, p+"/") }) {
@@ -40,7 +35,7 @@ func (d *Disk) Write(dir string, rng *rand.Rand, paths ...string) error {
 			err = os.Link(links[f], to)
 		default:
 			links[f] = to
-			err = f.write(to, d.spool, survivors(f.pending, rng))
+			err = f.write(to, d.spool, cut.Of(f.model))
 		}
 		if err != nil {
 			return fmt.Errorf("write a disk's image: %w", err)
@@ -49,8 +44,17 @@ func (d *Disk) Write(dir string, rng *rand.Rand, paths ...string) error {
 	return nil
 }
 
-// write makes a file with the durable content and the writes that survive.
-func (f *file) write(path string, spool io.ReaderAt, survive []write) error {
+// namesAfter returns the names that a power cut leaves.
+func (d *Disk) namesAfter(cut *durable.Cut[change, spooled]) tree {
+	names := maps.Clone(d.sure)
+	for _, c := range cut.Kept {
+		names.apply(c.How)
+	}
+	return names
+}
+
+// write makes a file with the certain content and the writes that survive.
+func (f *file) write(path string, spool io.ReaderAt, left durable.Remains[spooled]) error {
 	out, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
 	if err != nil {
 		return err
@@ -58,99 +62,56 @@ func (f *file) write(path string, spool io.ReaderAt, survive []write) error {
 	if f.end > 0 {
 		_, err = io.Copy(out, io.NewSectionReader(f.data, 0, f.end))
 	}
-	copied := &file{data: out, size: f.size, end: f.end}
-	for _, w := range survive {
-		err = errors.Join(err, copied.do(w, spool))
+	copied := content{data: out, size: f.size, end: f.end}
+	for _, p := range left.Parts {
+		if p.Kept {
+			err = errors.Join(err, copied.repeat(p, spool))
+		}
 	}
-	return errors.Join(err, out.Truncate(copied.size), out.Close())
+	return errors.Join(err, out.Truncate(left.Size), out.Close())
 }
 
-// Tail returns the content of a file from an offset on, without the zeros at its end, and the file's size, as a power cut at this
-// moment could leave it. rng is as for Write.
+// Tail returns the content of a file from an offset on, and the file's size, as a power cut at this moment could leave it. It leaves out
+// zeros at the end that were never written. rng is as for Write.
 func (d *Disk) Tail(name string, from int64, rng *rand.Rand) (data []byte, size int64, err error) {
 	f := d.sure[name]
-	if f == nil {
+	if f == nil || f.folder {
 		return nil, 0, nil
 	}
-	size = f.size
+	left := d.model.Cut(rng).Of(f.model)
+	if data, err = f.tail(from, d.spool, left); err != nil {
+		return nil, 0, fmt.Errorf("read %s again: %w", name, err)
+	}
+	return data, left.Size, nil
+}
+
+func (f *file) tail(from int64, spool io.ReaderAt, left durable.Remains[spooled]) (data []byte, err error) {
 	if f.end > from {
 		data = make([]byte, f.end-from)
 		if _, err := f.data.ReadAt(data, from); err != nil {
-			return nil, 0, fmt.Errorf("read %s again: %w", name, err)
+			return nil, err
 		}
 	}
-	for _, w := range survivors(f.pending, rng) {
-		switch w.kind {
-		case writelog.Allocate:
-			size = max(size, w.offset+w.size)
-		case writelog.Truncate:
-			size = w.size
-			data = data[:min(int64(len(data)), max(0, size-from))]
-		case writelog.Write:
-			size = max(size, w.offset+w.size)
-			skip := min(max(0, from-w.offset), w.size)
-			w.offset, w.at, w.size = w.offset+skip-from, w.at+skip, w.size-skip
-			if more := w.offset + w.size - int64(len(data)); more > 0 {
-				data = append(data, make([]byte, more)...)
-			}
-			if _, err := d.spool.ReadAt(data[max(0, w.offset):max(0, w.offset+w.size)], w.at); err != nil {
-				return nil, 0, fmt.Errorf("read %s again: %w", name, err)
+	upTo := func(size int64) []byte { return data[:min(int64(len(data)), max(0, size-from))] }
+	for _, p := range left.Parts {
+		end := p.Offset + p.Length
+		switch {
+		case p.Kept && p.Of.Kind == durable.Resize:
+			data = upTo(p.Of.After)
+		case p.Kept && end > from:
+			p.Offset = max(p.Offset, from)
+			p.Length = end - p.Offset
+			data = append(data, make([]byte, max(0, end-from-int64(len(data))))...)
+			if _, err := io.ReadFull(dataOf(p, spool), data[p.Offset-from:end-from]); err != nil {
+				return nil, err
 			}
 		}
 	}
-	return data, size, nil
+	return upTo(left.Size), nil
 }
 
-// Pending reports whether a file has writes that aren't durable.
-func (d *Disk) Pending(name string) bool { f := d.now[name]; return f != nil && len(f.pending) > 0 }
-
-// survivors returns what of the pending writes a power cut could leave: each part of the file in any of its versions. Changes of the
-// size survive in order.
-func survivors(pending []write, rng *rand.Rand) []write {
-	if rng == nil || len(pending) == 0 {
-		return nil
-	}
-	tear := durable.NewTear(rng)
-	unit := tear.UnitBytes
-	versions, sizes := map[int64]int{}, 0
-	for _, w := range pending {
-		if w.kind != writelog.Write {
-			sizes++
-		}
-		w.divide(unit, func(part write) { versions[part.offset/unit]++ })
-	}
-	sizes = tear.Keeps(sizes)
-	left := map[int64]int{} // the versions of a unit that come before the one that survives, and this one
-	var all []write
-	for _, w := range pending {
-		if w.kind != writelog.Write {
-			if sizes--; sizes >= 0 {
-				all = append(all, w)
-			}
-			continue
-		}
-		w.divide(unit, func(part write) {
-			n := part.offset / unit
-			if _, chosen := left[n]; !chosen {
-				left[n] = tear.Keeps(versions[n])
-			}
-			if left[n]--; left[n] >= 0 {
-				all = append(all, part)
-			}
-		})
-	}
-	return all
-}
-
-// divide divides a write at the multiples of unit.
-func (w write) divide(unit int64, each func(write)) {
-	if w.kind != writelog.Write {
-		return
-	}
-	for end, at := w.offset+w.size, w.offset; at < end; {
-		part := w
-		part.offset, part.at, part.size = at, w.at+at-w.offset, min(end-at, unit-at%unit)
-		each(part)
-		at += part.size
-	}
+// Pending reports whether a file has writes that aren't certain.
+func (d *Disk) Pending(name string) bool {
+	f := d.now[name]
+	return f != nil && !f.folder && f.model.Pending()
 }

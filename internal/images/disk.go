@@ -4,6 +4,8 @@
 package images
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -13,57 +15,66 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/durable"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
-// Disk is the folder of one member. Contents are in scratch files, so memory doesn't grow with them.
+// Disk is the directory of one member. Contents are in scratch files, so memory doesn't grow with them.
 type Disk struct {
-	scratch string
+	model   durable.Disk[change, spooled]
+	err     error // the first one of saving what the model has made certain
 	created uint64
-	files   map[*file]bool // those whose content is still needed
-	spool   *os.File       // data of writes that aren't durable
-	spooled int64
-	pending int // number of these writes
+	files   map[uint64]*file // those whose content is still needed
+	removed bool             // a file has lost a name for certain since the last operation
+	spool   *os.File         // data of writes that aren't certain
+	spooled spooled
 
 	now  tree // as the member sees it
 	sure tree // what a power cut leaves at least
-	// journal has the changes of names that aren't durable.
-	journal durable.Names[change]
 }
 
-// file is a file's durable content, and what was done to it since. Folders have neither.
+// spooled is where the spool has the data of a write.
+type spooled = int64
+
+// file is a file's certain content, and what was done to it since. Directories have neither.
 type file struct {
-	folder  bool
-	id      uint64
-	data    *os.File
-	size    int64
-	end     int64 // there are only zeros from here on, which data doesn't have
-	pending []write
+	folder bool
+	model  *durable.File[spooled]
+	content
 }
 
-// write is a write, or a new size, that isn't durable.
-type write struct {
-	kind         writelog.Kind
-	offset, size int64
-	at           int64 // where the spool has the data
+// content is that of a file.
+type content struct {
+	data *os.File
+	size int64
+	end  int64 // there are only zeros from here on, which data doesn't have
 }
 
-// New returns an empty folder. It keeps its files in the folder scratch, which must exist.
-func New(scratch string) (*Disk, error) {
+// New returns an empty directory on a durable.FileSystem. It keeps its files in the directory scratch, which must exist.
+func New(scratch, fileSystem string) (*Disk, error) {
 	spool, err := os.CreateTemp(scratch, "disk-*")
 	if err != nil {
 		return nil, fmt.Errorf("rebuild a disk: %w", err)
 	}
 	root := &file{folder: true}
-	return &Disk{scratch: scratch, spool: spool, files: map[*file]bool{}, now: tree{".": root}, sure: tree{".": root}}, nil
+	d := &Disk{spool: spool, files: map[uint64]*file{}, now: tree{".": root}, sure: tree{".": root}}
+	d.model.FileSystem = durable.FileSystem(fileSystem)
+	d.model.SavedName = func(c durable.Change[change]) {
+		d.sure.apply(c.How)
+		d.removed = d.removed || c.How.kind == writelog.Unlink || c.How.kind == writelog.Rename
+	}
+	d.model.SavedWrite = func(f *durable.File[spooled], w durable.Write[spooled]) {
+		d.err = cmp.Or(d.err, d.files[f.ID].repeat(durable.Part[spooled]{Of: &w, Offset: w.Offset, Length: w.Length}, spool))
+	}
+	return d, nil
 }
 
 // Close removes the scratch files.
 func (d *Disk) Close() error {
 	errs := []error{remove(d.spool)}
-	for f := range d.files {
+	for _, f := range d.files {
 		errs = append(errs, remove(f.data))
 	}
 	return errors.Join(errs...)
@@ -73,7 +84,8 @@ func remove(f *os.File) error { return errors.Join(f.Close(), os.Remove(f.Name()
 
 // Apply does what the member did.
 func (d *Disk) Apply(op writelog.Op) error {
-	if err := d.apply(op); err != nil {
+	d.model.Advance(op.At, true)
+	if err := cmp.Or(d.apply(op), d.tidy()); err != nil {
 		return fmt.Errorf("rebuild the disk of %s: %s of %s: %w", op.Node, op.Kind, op.Path, err)
 	}
 	return nil
@@ -81,40 +93,44 @@ func (d *Disk) Apply(op writelog.Op) error {
 
 func (d *Disk) apply(op writelog.Op) (err error) {
 	name := path.Clean(op.Path)
-	f := d.now[name]
-	switch op.Kind {
-	case writelog.Create, writelog.Mkdir:
-		if f != nil {
-			f.pending = append(f.pending, write{kind: writelog.Truncate})
-			return nil
+	f, creates := d.now[name], op.Kind == writelog.Create || op.Kind == writelog.Mkdir
+	switch {
+	case f == nil && creates:
+		if f, err = d.create(op.Kind == writelog.Mkdir); err == nil {
+			d.change(change{kind: op.Kind, path: name, file: f})
 		}
-		if f, err = d.create(op.Kind == writelog.Mkdir); err != nil {
-			return err
-		}
-		return d.change(change{kind: op.Kind, path: name, file: f})
-	}
-	if f == nil {
+		return err
+	case f == nil:
 		return errors.New("it doesn't exist")
+	case op.Kind == writelog.Unlink:
+		d.change(change{kind: op.Kind, path: name, file: f})
+	case op.Kind == writelog.Rename, op.Kind == writelog.Link:
+		d.change(change{kind: op.Kind, path: name, to: path.Clean(op.To), file: f})
+	case f.folder && (op.Kind == writelog.Sync || op.Kind == writelog.SyncDir):
+		d.model.SyncDirectory(name)
+	case f.folder && !creates:
+		return errors.New("it is a directory")
+	case !f.folder:
+		return d.edit(f.model, name, op)
 	}
+	return nil
+}
+
+// edit applies an operation on the content of a file.
+func (d *Disk) edit(f *durable.File[spooled], name string, op writelog.Op) error {
 	switch op.Kind {
-	case writelog.Unlink:
-		return d.change(change{kind: op.Kind, path: name, file: f})
-	case writelog.Rename, writelog.Link:
-		return d.change(change{kind: op.Kind, path: name, to: path.Clean(op.To), file: f})
 	case writelog.Write:
-		if _, err := d.spool.WriteAt(op.Data, d.spooled); err != nil {
+		if _, err := d.spool.WriteAt(op.Data, d.spooled); err != nil || len(op.Data) == 0 {
 			return err
 		}
-		f.pending = append(f.pending, write{kind: op.Kind, offset: op.Offset, size: int64(len(op.Data)), at: d.spooled})
+		d.model.Write(f, op.Offset, int64(len(op.Data)), d.spooled)
 		d.spooled += int64(len(op.Data))
-		d.pending++
-	case writelog.Truncate, writelog.Allocate:
-		f.pending = append(f.pending, write{kind: op.Kind, offset: op.Offset, size: op.Size})
+	case writelog.Create, writelog.Truncate:
+		d.model.Resize(f, op.Size, 0)
+	case writelog.Allocate:
+		d.model.Allocate(f, op.Offset, op.Size)
 	case writelog.Sync, writelog.SyncDir:
-		if f.folder {
-			return d.commit(d.journal.SyncFolder(name))
-		}
-		return errors.Join(d.flush(f), d.commit(d.journal.SyncFile(name, f.id)))
+		d.model.Sync(f, name, op.DataOnly)
 	}
 	return nil
 }
@@ -128,67 +144,43 @@ func (d *Disk) create(folder bool) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{id: d.created, data: data}
-	d.files[f] = true
-	return f, nil
+	d.files[d.created] = &file{model: durable.NewFile[spooled](d.created, 0), content: content{data: data}}
+	return d.files[d.created], nil
 }
 
-func (d *Disk) change(c change) error {
+func (d *Disk) change(c change) {
 	d.now.apply(c)
-	pending := durable.Change[change]{Path: c.path, To: c.to, How: c}
-	if c.kind != writelog.Unlink {
-		pending.File = c.file.id
+	pending := durable.Change[change]{Path: c.path, To: c.to, Link: c.kind == writelog.Link, How: c}
+	if c.kind != writelog.Unlink && !c.file.folder {
+		pending.File = c.file.model.ID
 	}
-	return d.commit(d.journal.Add(pending))
+	d.model.Name(pending)
 }
 
-// Settle makes everything durable. Disks do that by themselves within a minute.
+// Wait lets the time pass until a moment, by which the file system may have saved more.
+func (d *Disk) Wait(until time.Duration) error {
+	d.model.Advance(until, true)
+	return d.tidy()
+}
+
+// Settle makes everything certain.
 func (d *Disk) Settle() error {
-	var errs []error
-	for f := range d.files {
-		errs = append(errs, d.flush(f))
-	}
-	if err := errors.Join(append(errs, d.commit(d.journal.SyncAll()))...); err != nil {
+	d.model.Settle(false)
+	if err := d.tidy(); err != nil {
 		return fmt.Errorf("rebuild a disk: %w", err)
 	}
 	return nil
 }
 
-// flush makes a file's content durable.
-func (d *Disk) flush(f *file) error {
-	for _, w := range f.pending {
-		if err := f.do(w, d.spool); err != nil {
-			return err
-		}
+// tidy frees the space of what is no longer needed, after the model has made changes certain. It returns the error of saving those.
+func (d *Disk) tidy() error {
+	if d.removed {
+		d.removed, d.err = false, cmp.Or(d.err, d.forget())
 	}
-	d.settle(f)
-	return nil
-}
-
-// commit makes changes of names durable.
-func (d *Disk) commit(saved []durable.Change[change]) error {
-	gone := false
-	for _, c := range saved {
-		d.sure.apply(c.How)
-		gone = gone || c.How.kind == writelog.Unlink || c.How.kind == writelog.Rename
-	}
-	if gone {
-		return d.forget()
-	}
-	return nil
-}
-
-// settle drops the pending writes of a file.
-func (d *Disk) settle(f *file) {
-	for _, w := range f.pending {
-		if w.kind == writelog.Write {
-			d.pending--
-		}
-	}
-	f.pending = f.pending[:0]
-	if d.pending == 0 {
+	if len(d.model.Changed()) == 0 {
 		d.spooled = 0
 	}
+	return d.err
 }
 
 // forget removes the contents of files that no power cut can leave a name for.
@@ -197,34 +189,38 @@ func (d *Disk) forget() error {
 	for _, f := range d.sure {
 		named[f] = true
 	}
-	for _, c := range d.journal.Pending() {
+	for _, c := range d.model.Names() {
 		named[c.How.file] = true
 	}
 	var errs []error
-	for f := range d.files {
+	for id, f := range d.files {
 		if !named[f] {
-			d.settle(f)
-			delete(d.files, f)
+			d.model.Forget(f.model)
+			delete(d.files, id)
 			errs = append(errs, remove(f.data))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// do repeats a write on the durable content.
-func (f *file) do(w write, spool io.ReaderAt) error {
-	switch w.kind {
-	case writelog.Write:
-		f.end = max(f.end, w.offset+w.size)
-		f.size = max(f.size, f.end)
-		_, err := io.Copy(io.NewOffsetWriter(f.data, w.offset), io.NewSectionReader(spool, w.at, w.size))
-		return err
-	case writelog.Truncate:
-		f.size, f.end = w.size, min(f.end, w.size)
-		return f.data.Truncate(f.end)
+// repeat carries out a part of a write.
+func (c *content) repeat(p durable.Part[spooled], spool io.ReaderAt) error {
+	if p.Of.Kind == durable.Resize {
+		c.size, c.end = p.Of.After, min(c.end, p.Of.After)
+		return c.data.Truncate(c.end)
 	}
-	f.size = max(f.size, w.offset+w.size)
-	return nil
+	c.end = max(c.end, p.Offset+p.Length)
+	c.size = max(c.size, c.end)
+	_, err := io.Copy(io.NewOffsetWriter(c.data, p.Offset), dataOf(p, spool))
+	return err
+}
+
+// dataOf returns the bytes of a part that isn't a change of the size.
+func dataOf(p durable.Part[spooled], spool io.ReaderAt) io.Reader {
+	if p.Of.Kind == durable.Zeros {
+		return bytes.NewReader(make([]byte, p.Length))
+	}
+	return io.NewSectionReader(spool, p.Of.How+p.Offset-p.Of.Offset, p.Length)
 }
 
 // Files returns the paths of the files in a folder that a power cut leaves in any case, in order.

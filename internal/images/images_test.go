@@ -20,7 +20,8 @@ import (
 // play makes a disk and does what the lines say: "write a 0 hello", "sync a", "rename a b".
 func play(t *testing.T, script string) *Disk {
 	t.Helper()
-	d, err := New(t.TempDir())
+	scratch := t.TempDir()
+	d, err := New(scratch, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +29,7 @@ func play(t *testing.T, script string) *Disk {
 		if err := d.Close(); err != nil {
 			t.Error(err)
 		}
-		if left, _ := os.ReadDir(d.scratch); len(left) > 0 {
+		if left, _ := os.ReadDir(scratch); len(left) > 0 {
 			t.Errorf("left behind: %v", left)
 		}
 	})
@@ -131,18 +132,18 @@ func TestCertain(t *testing.T) {
 
 // Of what isn't durable, every combination may be left that a disk can leave, and no other.
 func TestPossible(t *testing.T) {
-	long := strings.Repeat("x", durable.SectorBytes)
+	long, hole := strings.Repeat("x", durable.SectorBytes), strings.Repeat(".", durable.SectorBytes)
 	for _, test := range []struct {
 		name, script string
 		want         []string
 	}{
 		{"each version of a sector", "create a\nwrite a 0 1\nsync a\nwrite a 0 2\nwrite a 0 3", []string{"a=1", "a=2", "a=3"}},
 		{"a later sector without an earlier one", "create a\nsync a\nwrite a 0 " + long + "y",
-			[]string{"a=", "a=" + long, "a=" + long + "y", "a=" + text(make([]byte, durable.SectorBytes)) + "y"}},
+			[]string{"a=", "a=" + long, "a=" + long + "y", "a=" + long + ".", "a=" + hole, "a=" + hole + "y", "a=" + hole + "."}},
 		{"names in their order", "create a\nsync a\nrename a b\nrename b c", []string{"a=", "b=", "c="}},
 		{"a later name without an earlier one", "create a\ncreate b", []string{"", "a=", "b=", "a= b="}},
-		{"a name without its content", "create a\nwrite a 0 1\nrename a b", []string{"", "a=", "a=1", "b=", "b=1"}},
-		{"a new size without the data", "create a\nsync a\nallocate a 0 2\nwrite a 0 1", []string{"a=", "a=..", "a=1", "a=1."}},
+		{"a name without its content", "create a\nwrite a 0 1\nrename a b", []string{"", "a=", "a=.", "a=1", "b=", "b=.", "b=1"}},
+		{"a new size without the data", "create a\nsync a\nallocate a 0 2\nwrite a 0 1", []string{"a=", "a=..", "a=1."}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			d, rng, seen := play(t, test.script), rand.New(rand.NewPCG(1, 2)), map[string]bool{}
@@ -200,9 +201,9 @@ func TestScratch(t *testing.T) {
 			}
 		}
 	}
-	left, err := os.ReadDir(d.scratch)
-	if err != nil || len(left) != 2 || d.spooled != 0 || d.pending != 0 {
-		t.Errorf("%v files, %d bytes of %d writes, %v", left, d.spooled, d.pending, err)
+	left, err := os.ReadDir(filepath.Dir(d.spool.Name()))
+	if err != nil || len(left) != 2 || d.spooled != 0 {
+		t.Errorf("%v files, %d bytes of writes, %v", left, d.spooled, err)
 	}
 }
 

@@ -17,6 +17,8 @@ type Cut struct {
 	At    time.Duration
 	Since time.Duration // what members did before this moment is durable
 	Rng   *rand.Rand    // chooses what survives of the rest; nil = only what is certain
+
+	FileSystem string // as for New
 }
 
 // Restore makes each member's folder as a power cut leaves it. It keeps temporary files in the folder scratch.
@@ -34,7 +36,7 @@ func Restore(log io.Reader, cut Cut, scratch string, folder func(history.NodeID)
 		d := disks[op.Node]
 		if d == nil {
 			var err error
-			if d, err = New(scratch); err != nil {
+			if d, err = New(scratch, cut.FileSystem); err != nil {
 				return err
 			}
 			disks[op.Node] = d
@@ -45,6 +47,9 @@ func Restore(log io.Reader, cut Cut, scratch string, folder func(history.NodeID)
 		return d.Settle()
 	})
 	for _, node := range slices.Sorted(maps.Keys(disks)) {
+		if err == nil {
+			err = disks[node].Wait(cut.At)
+		}
 		if err == nil {
 			err = disks[node].Write(folder(node), cut.Rng)
 		}

@@ -204,6 +204,21 @@ func (f *Fabric) Reset(a, b history.NodeID) (closed int) {
 	return closed
 }
 
+// Leads reports whether the other end of a connection is a link that leads on to a node.
+func (f *Fabric) Leads(from net.Conn, to history.NodeID) bool {
+	faces := func(own net.Conn) bool {
+		return own.LocalAddr().String() == from.RemoteAddr().String() && own.RemoteAddr().String() == from.LocalAddr().String()
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for c := range f.conns {
+		if dst := c.to(); dst == to && faces(c.a) || dst != "" && c.src == to && faces(c.b) {
+			return true
+		}
+	}
+	return false
+}
+
 // MendAll opens every edge, and ends every delay and limit.
 func (f *Fabric) MendAll() error {
 	f.mu.Lock()

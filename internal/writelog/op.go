@@ -27,6 +27,9 @@ const (
 	kinds                    // the number of kinds, with the zero value
 )
 
+// dataSync is the kind that a log has for a Sync with DataOnly.
+const dataSync = 0x80 | Sync
+
 var names = [kinds]string{"", "create", "write", "truncate", "allocate", "sync", "sync-dir", "rename", "link", "unlink", "mkdir"}
 
 func (k Kind) String() string {
@@ -52,4 +55,6 @@ type Op struct {
 	Offset int64  // only of Write and Allocate
 	Size   int64  // only of Truncate and Allocate
 	Data   []byte // only of Write
+	// DataOnly says that a Sync was made with fdatasync, which may leave more unsaved. Older logs never say so.
+	DataOnly bool
 }

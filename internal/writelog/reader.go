@@ -58,7 +58,9 @@ func (r *reader) next() (op Op, err error) {
 	if err != nil || kind == 0 {
 		return op, err
 	}
-	if op.Kind = Kind(kind); op.Kind >= kinds {
+	if op.Kind = Kind(kind); op.Kind == dataSync {
+		op.Kind, op.DataOnly = Sync, true
+	} else if op.Kind >= kinds {
 		return op, fmt.Errorf("unknown kind %d: damaged, or from a newer release", kind)
 	}
 	since, err := binary.ReadVarint(r.in)

@@ -47,6 +47,9 @@ func (w *Writer) Add(op Op) {
 		return
 	}
 	b := append(w.scratch[:0], byte(op.Kind))
+	if op.Kind == Sync && op.DataOnly {
+		b[0] = byte(dataSync)
+	}
 	b = binary.AppendVarint(b, int64(op.At-w.at))
 	w.at = op.At
 	b = w.appendString(b, string(op.Node))

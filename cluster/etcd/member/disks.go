@@ -21,7 +21,7 @@ import (
 
 // Disks repeats the members' file operations, as cluster.Driver.PowerCuts says. What members did before the moment since is durable. An
 // error says what is wrong with the log.
-func Disks(ctx context.Context, log io.Reader, scratch string, seed uint64, since time.Duration) (disks map[history.NodeID]*history.Disk, err error) {
+func Disks(ctx context.Context, log io.Reader, scratch, fileSystem string, seed uint64, since time.Duration) (disks map[history.NodeID]*history.Disk, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	var working sync.WaitGroup
@@ -31,7 +31,7 @@ func Disks(ctx context.Context, log io.Reader, scratch string, seed uint64, sinc
 		last = op.At
 		queue := queues[op.Node]
 		if queue == nil {
-			s, err := newSurvey(scratch, op.Node, seed, since)
+			s, err := newSurvey(scratch, fileSystem, op.Node, seed, since)
 			if err != nil {
 				return err
 			}
@@ -95,8 +95,8 @@ type survey struct {
 	log     saved
 }
 
-func newSurvey(scratch string, node history.NodeID, seed uint64, since time.Duration) (*survey, error) {
-	disk, err := images.New(scratch)
+func newSurvey(scratch, fileSystem string, node history.NodeID, seed uint64, since time.Duration) (*survey, error) {
+	disk, err := images.New(scratch, fileSystem)
 	name := fnv.New64a()
 	name.Write([]byte(node))
 	return &survey{disk: disk, rng: rand.New(rand.NewPCG(seed, name.Sum64())), scratch: scratch, since: since, image: since}, err

@@ -95,7 +95,7 @@ func (tr *tracer) survey(since time.Duration) *history.Disk {
 		tr.t.Fatal(err)
 	}
 	scratch := tr.t.TempDir()
-	disks, err := Disks(tr.t.Context(), &tr.log, scratch, 1, since)
+	disks, err := Disks(tr.t.Context(), &tr.log, scratch, "", 1, since)
 	if err != nil || len(disks) != 1 || disks["n1"].Ends != 0 {
 		tr.t.Fatalf("%d disks, %v", len(disks), err)
 	}
@@ -267,7 +267,7 @@ func TestDisksOfAllMembers(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	disks, err := Disks(t.Context(), &log, t.TempDir(), 1, 0)
+	disks, err := Disks(t.Context(), &log, t.TempDir(), "", 1, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -96,12 +96,19 @@ const (
 	Connect                   // A: address; B: this side's
 	Connected                 // A: 0, or the error number
 	Data
-	Ack   // A: bytes that were read
-	End   // no more data follows
-	Close // End, and no more is read
-	Reset
+	Ack      // A: bytes that were read
+	End      // no more data follows
+	Close    // End, and no more is read
+	Reset    // A: for a stream, the error number; 0 = ECONNRESET
 	Datagram // A: the other side's address; from a guest, B: its own
+	Patience // from the conductor, a question; from a guest, the data is a TCPPatience
 )
+
+// TCPPatience has the options of a socket that decide when TCP gives up. Times are nanoseconds.
+type TCPPatience struct {
+	Idle, Interval, Probes int64 // of keep-alive; zeros = it is off
+	UserTimeout            int64 // 0 = there is none
+}
 
 // Frames about processes.
 const (
@@ -115,10 +122,10 @@ const (
 	Open     Kind = iota + 100 // A: flags; B: mode; the result is a handle
 	Release                    // A: handle; it gets no answer
 	Read                       // A: handle; B: offset; C: length
-	Write                      // A: handle; B: offset, or -1 for the end; the result is the offset after it
+	Write                      // A: handle; B: offset, or -1 for the end; the result is the offset after it, and C the bytes written
 	Resize                     // A: handle; B: size
 	Allocate                   // A: handle; B: offset; C: length
-	Sync                       // A: handle
+	Sync                       // A: handle; B: 1 for fdatasync
 	Mkdir                      // B: mode
 	Unlink
 	Rmdir
@@ -142,7 +149,7 @@ const (
 )
 
 // Bytes returns the memory of a value. Both sides run on the same machine, so that is its form on the wire.
-func Bytes[T Start | Timing | Turn | Report | Frame | Note](value *T) []byte {
+func Bytes[T Start | Timing | Turn | Report | Frame | Note | TCPPatience](value *T) []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(value)), unsafe.Sizeof(*value))
 }
 

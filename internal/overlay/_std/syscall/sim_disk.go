@@ -148,5 +148,5 @@ func (c *simCall) writeDisk(file *simFile, data []byte) (int, Errno) {
 	if !c.positioned() {
 		Seek(c.int(0), a.B, simFromStart)
 	}
-	return len(data), 0
+	return int(a.C), 0
 }

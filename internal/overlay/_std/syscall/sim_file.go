@@ -269,7 +269,7 @@ func (c *simCall) change(file *simFile) (n int, err Errno) {
 		simStamp(c.int(0), "")
 	}
 	if err == 0 && n > 0 && file.flags&O_DSYNC != 0 {
-		err = file.sync()
+		err = file.sync(file.flags&O_SYNC != O_SYNC)
 	}
 	return n, err
 }
@@ -284,23 +284,27 @@ func (c *simCall) sync() Errno {
 		if file.mapped {
 			simStampChanged(c.int(0), "")
 		}
-		return file.sync()
+		return file.sync(c.trap == SYS_FDATASYNC)
 	}
-	simOther.sync()
+	simOther.sync(false)
 	if runtime.SimStart.Disk && (c.trap == SYS_SYNC || c.trap == simSyncfs && c.opened(0).handle != 0) {
 		return Errno(simAsk(wire.Frame{Kind: wire.SyncAll}, nil).A)
 	}
 	return 0
 }
 
-func (f *simFile) sync() Errno {
+func (f *simFile) sync(dataOnly bool) Errno {
 	if mean := runtime.SimStart.SyncMean; mean > 0 {
 		runtime.SimSleep(runtime.SimAbout(mean))
 	}
 	if f.handle == 0 {
 		return 0
 	}
-	return Errno(simAsk(wire.Frame{Kind: wire.Sync, A: f.handle}, nil).A)
+	request := wire.Frame{Kind: wire.Sync, A: f.handle}
+	if dataOnly {
+		request.B = 1
+	}
+	return Errno(simAsk(request, nil).A)
 }
 
 func (c *simCall) mmap() (int, Errno) {

@@ -243,6 +243,22 @@ func (s *simSocket) send(kind wire.Kind, a int, data []byte) {
 	}
 }
 
+// patience returns the options that decide when TCP gives up, with Linux's defaults.
+func (s *simSocket) patience() (p wire.TCPPatience) {
+	const userTimeout, second = 18, 1e9 // TCP_USER_TIMEOUT
+	option := func(name, usual int) int64 {
+		if value := s.option(IPPROTO_TCP, name); value > 0 {
+			return int64(value)
+		}
+		return int64(usual)
+	}
+	if s.option(SOL_SOCKET, SO_KEEPALIVE) != 0 {
+		p.Idle, p.Interval, p.Probes = option(TCP_KEEPIDLE, 7200)*second, option(TCP_KEEPINTVL, 75)*second, option(TCP_KEEPCNT, 9)
+	}
+	p.UserTimeout = option(userTimeout, 0) * second / 1000
+	return p
+}
+
 // simArrived takes a frame from the conductor.
 func simArrived(f wire.Frame, data []byte) {
 	if f.Kind != wire.Incoming {
@@ -285,13 +301,19 @@ func (s *simSocket) take(f wire.Frame, data []byte) {
 		s.ended = true
 		s.wake('r')
 		return
+	case wire.Patience:
+		patience := s.patience()
+		s.send(wire.Patience, 0, wire.Bytes(&patience))
+		return
 	case wire.Connected:
 		s.connecting, s.connected, s.err = false, f.A == 0, Errno(f.A)
 	case wire.Close: // with TCP, only the next write shows that nobody reads
 		s.ended, s.inFlight, s.shut = true, 0, s.shut || s.family != AF_INET
 	case wire.Reset:
 		if !s.shut || !s.ended {
-			s.err = ECONNRESET
+			if s.err = Errno(f.A); s.err == 0 {
+				s.err = ECONNRESET
+			}
 		}
 		s.shut = true
 	}
