@@ -265,7 +265,7 @@ var anomalies = []Anomaly{
 	{
 		"Wrong answer about a lease", "a client was told something about a lease that contradicts its grant, renewal, or revocation",
 		"A lease exists from its grant until it expires or is revoked, and its remaining time follows from its last renewal.",
-		"lease: lease-not-found, exists-after-revoke, wrong-remaining-time, lease-not-listed, listed-after-revoke",
+		"lease: lease-not-found, exists-after-revoke, renewed-after-revoke, wrong-remaining-time, lease-not-listed, listed-after-revoke",
 	},
 	{
 		"Lease changed its length", "a client was told another time to live than the lease was granted with",

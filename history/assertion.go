@@ -14,8 +14,10 @@ type Assertion struct {
 	Message string        `json:"message" text:"-"`
 	From    time.Duration `json:"from,omitempty"`
 	// Held says that it was reached with a true condition. Failed says that it broke its rule, which a goal can't.
-	Held     bool   `json:"held,omitempty"`
-	Failed   bool   `json:"failed,omitempty"`
+	Held   bool `json:"held,omitempty"`
+	Failed bool `json:"failed,omitempty"`
+	// MustRun says that an "always" has to be reached, unlike the SDK's AlwaysOrUnreachable.
+	MustRun  bool   `json:"must_run,omitempty"`
 	File     string `json:"file,omitempty"`
 	Line     int    `json:"line,omitempty"`
 	Function string `json:"function,omitempty"`

@@ -21,26 +21,37 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 		return f.Done(0, "", "the members' logs are not used")
 	}
 	known := map[string]bool{}
+	var extent, muted []string
 	for _, e := range h.Evidence {
 		for _, a := range e.Assertions {
+			if a.Goal() || a.MustRun {
+				f.Filed.Goals = verdict.AddGoal(f.Filed.Goals, verdict.Goal{Message: a.Message, Place: a.Place(), Reached: a.Held || a.Failed})
+			}
 			switch {
 			case a.Kind == history.AssertUnread:
 				f.Doubt("unread-assertions", "not all reports of %s about its assertions were read: %s", e.Node, a.Message)
 				continue
 			case a.Failed:
-				fileFailure(f, e.Node, a)
-			case a.Goal():
-				f.Filed.Goals = verdict.AddGoal(f.Filed.Goals, verdict.Goal{Message: a.Message, Place: a.Place(), Reached: a.Held})
+				counted := f.Failures
+				if fileFailure(f, e.Node, a); f.Failures == counted {
+					muted = append(muted, fmt.Sprintf("%q on %s", a.Message, e.Node))
+				}
 			}
 			known[a.Message] = true
 		}
 	}
 	if missed := verdict.MissedGoals(f.Filed.Goals); len(missed) > 0 {
-		f.Filed.Extent = fmt.Sprintf("%d of %d goals were never reached: %s", len(missed), len(f.Filed.Goals), verdict.ClipText(strings.Join(missed, ", "), 400))
+		extent = append(extent, fmt.Sprintf("%d of %d goals were never reached: %s", len(missed), len(f.Filed.Goals), verdict.ClipText(strings.Join(missed, ", "), 400)))
 		for _, goal := range missed {
 			f.Note("never reached: %s", goal)
 		}
 	}
+	if len(muted) > 0 { // the SDK only reports the first failure in each process
+		unseen := "not checked from an excused failure until the member's next start: " + verdict.ClipText(strings.Join(slices.Compact(muted), ", "), 400)
+		extent = append(extent, unseen)
+		f.Note("%s", unseen)
+	}
+	f.Filed.Extent = strings.Join(extent, "; ")
 	return f.Done(len(known), fmt.Sprintf("no failures among the server's %s", verdict.Count(len(known), "assertion")), "no member reported an assertion")
 }
 

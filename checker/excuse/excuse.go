@@ -13,6 +13,7 @@
 package excuse
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -31,7 +32,7 @@ type Excuse struct {
 
 	// Etcd limits the excuse to etcd. For another server with etcd's API, it is a guess that the server has copied the quirk.
 	Etcd     bool
-	Releases []string // or branches of the store; none = all
+	Releases []string // branches of the store, or ranges within one: "3.4", "3.5.0–3.5.6"; none = all
 	// Symptoms are the kinds of findings, by check: "watch: filter, duplicate; lock". A check without kinds stands for all of them.
 	Symptoms string
 	// Covers reports whether the finding's member and time are within the scope; nil = the check pleads if they are.
@@ -70,12 +71,26 @@ func For(h *history.History, f *verdict.Finding, lim verdict.Limits) (e *Excuse,
 // Available reports whether the excuse can apply to a run's store and release, within the limits of a check.
 func (e *Excuse) Available(m *history.Meta, lim verdict.Limits) bool {
 	switch {
-	case len(e.Releases) > 0 && !slices.ContainsFunc(e.Releases, func(r string) bool { return strings.HasPrefix(m.Version+".", r+".") }):
+	case len(e.Releases) > 0 && !slices.ContainsFunc(e.Releases, func(r string) bool { return includes(r, m.Version) }):
 		return false
 	case e.Etcd && !m.IsEtcd():
 		return m.ImitatesEtcd() && !lim.Strict
 	}
 	return !e.Guess || !lim.Strict
+}
+
+// includes reports whether a version is on a branch, or in a range of its releases.
+func includes(releases, version string) bool {
+	first, last, isRange := strings.Cut(releases, "–")
+	if !isRange {
+		return strings.HasPrefix(version+".", releases+".")
+	}
+	numbers := func(version string) []int {
+		n := make([]int, 3)
+		_, _ = fmt.Sscanf(version, "%d.%d.%d", &n[0], &n[1], &n[2]) // what can't be read is before every release
+		return n
+	}
+	return slices.Compare(numbers(first), numbers(version)) <= 0 && slices.Compare(numbers(version), numbers(last)) <= 0
 }
 
 func (e *Excuse) fits(f *verdict.Finding) bool {

@@ -15,7 +15,7 @@ var ofLeases = []Excuse{
 		Name:     DeposedLeader,
 		Reason:   "keep-alives and remaining times don't go through Raft, so during an election or a pause, a leader that was already replaced may have answered",
 		Guess:    true,
-		Symptoms: "lease: vanished, lease-not-found, lease-not-listed, wrong-remaining-time; discovery: vanished",
+		Symptoms: "lease: vanished, lease-not-found, lease-not-listed, wrong-remaining-time, renewed-after-revoke; discovery: vanished",
 	},
 	{
 		Name:     LeaderClock,
@@ -45,9 +45,9 @@ var ofLeases = []Excuse{
 	},
 	{
 		Name:     FullTransactions,
-		Reason:   "early releases of etcd 3.4 and 3.5 refuse every transaction while the database is over its quota",
+		Reason:   "these releases refuse every transaction while the database is over its quota",
 		Etcd:     true,
-		Releases: []string{"3.4", "3.5"},
+		Releases: []string{"3.4.0–3.4.19", "3.5.0–3.5.6"},
 		Symptoms: "lists: refused-cleanup",
 	},
 }

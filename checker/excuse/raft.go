@@ -20,7 +20,7 @@ var ofRaft = []Excuse{
 		Reason:   "these releases propose a request again if they have refused it because permissions changed (etcd 10468); other checks notice if both take effect",
 		Guess:    true,
 		Etcd:     true,
-		Releases: []string{"3.4.0", "3.4.1", "3.4.2", "3.4.3"},
+		Releases: []string{"3.4.0–3.4.3"},
 		Symptoms: "raft: twice-in-log",
 	},
 	{

@@ -15,6 +15,10 @@ import (
 // applyLag is how long a leader may lack a lease that another member has already applied and acknowledged.
 const applyLag = time.Second
 
+// revokeLag is how long a leader may still have a lease whose revocation another member has acknowledged. It is generous, because a leader
+// that is busy, for example with a defragmentation, goes on answering keep-alives.
+const revokeLag = 4 * time.Second
+
 // judgeAnswers judges what the store said about leases themselves, and not about their keys.
 func (t *tenancy) judgeAnswers(ctx context.Context) {
 	for _, op := range t.w.Due {
@@ -32,6 +36,8 @@ func (t *tenancy) judgeAnswers(ctx context.Context) {
 		case kind != history.KeepAlive && kind != history.TimeToLive:
 		case op.Result.Error == "lease not found" || ok && op.Result.TTL <= 0 && (kind == history.KeepAlive || op.Result.TTL < 0 && op.Result.Granted == 0):
 			t.judgeNotFound(ctx, op, l, true)
+		case ok && l.ended != nil && l.grant.Return < l.ended.Call && l.ended.Return+revokeLag < op.Call:
+			t.judgeRevoked(op, l)
 		case kind == history.TimeToLive && ok:
 			t.judgeRemaining(ctx, op, l)
 		}
@@ -62,10 +68,20 @@ func (t *tenancy) judgeExists(op *history.Op, l *lease) {
 	}
 }
 
+// judgeRevoked reports a lease that was renewed, or had time left, long after its revocation was acknowledged.
+func (t *tenancy) judgeRevoked(op *history.Op, l *lease) {
+	behind := slices.ContainsFunc(t.History.Faults, func(f history.Fault) bool { return f.Start <= op.Return && verdict.FaultEnd(f) >= l.ended.Call })
+	seen := absence{at: op.Return, term: l.ended.Result.Header.Term}
+	found := verdict.OfOps("renewed-after-revoke", op.ID, l.ended.ID).Unless(behind || t.inDoubt(op, seen), excuse.DeposedLeader)
+	why := fmt.Sprintf("op %d was told at %s that lease %x has %d s left, although its revocation was acknowledged at %s",
+		op.ID, t.History.When(op.Return), uint64(op.Request.Lease), op.Result.TTL, t.History.When(l.ended.Return))
+	t.Fail(found, why, []history.Op{*l.ended, *op})
+}
+
 // judgeRemaining judges the times in the answer to TimeToLive. The remaining one is rounded down to seconds.
 func (t *tenancy) judgeRemaining(ctx context.Context, op *history.Op, l *lease) {
 	if granted := l.grant.Result.TTL; op.Result.Granted != 0 && granted > 0 && granted != op.Result.Granted {
-		why := fmt.Sprintf("lease %x was granted with %d s, and op %d was answered %d s", op.Request.Lease, granted, op.ID, op.Result.Granted)
+		why := fmt.Sprintf("lease %x was granted with %d s, and op %d was answered %d s", uint64(op.Request.Lease), granted, op.ID, op.Result.Granted)
 		t.Fail(verdict.OfOps("granted-changed", op.ID, l.grant.ID), why, []history.Op{*l.grant, *op})
 		return
 	}
@@ -88,7 +104,7 @@ func (t *tenancy) judgeList(ctx context.Context, op *history.Op) {
 		id, err := strconv.ParseUint(text, 16, 64)
 		listed[int64(id)] = err == nil
 		if l := t.leases[int64(id)]; l != nil && !l.again() && l.ended != nil && l.ended.Node == op.Node && l.ended.Return < op.Call {
-			why := fmt.Sprintf("op %d was shown lease %x, whose revocation the same member had acknowledged at %s", op.ID, id, t.History.When(l.ended.Return))
+			why := fmt.Sprintf("op %d was shown lease %x, whose revocation the same member had acknowledged at %s", op.ID, uint64(id), t.History.When(l.ended.Return))
 			t.Fail(verdict.OfOps("listed-after-revoke", op.ID, l.ended.ID), why, []history.Op{*l.ended, *op})
 		}
 	}

@@ -39,7 +39,7 @@ func (l *lists) judgeBackup(op *history.Op) {
 		l.Fail(verdict.OfOps("damaged-backup", op.ID), fmt.Sprintf("op %d got a backup from %s that can't be restored: %s", op.ID, op.Node, backup.Damage), []history.Op{*op})
 		return
 	}
-	if l.acknowledged[op.Node] == nil || l.History.Meta.Front != "" { // a proxy may ask any member
+	if l.acknowledged[op.Node] == nil {
 		return
 	}
 	for _, put := range l.acknowledged[op.Node].puts {

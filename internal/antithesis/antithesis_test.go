@@ -90,13 +90,15 @@ func f() {
 	sdk.Sometimes(len(log) > 9, "long log", nil)
 	sdk.SometimesGreaterThan(a, b, "ahead", map[string]any{"a": "b"})
 	sdk.Reachable("restored", nil)
-	sdk.Always(true, "not a goal", nil)
+	sdk.Always(true, "sorted", nil)
+	sdk.AlwaysOrUnreachable(true, "not a goal", nil)
 	sdk.Reachable(computed, nil)
 	assert.Reachable("of another package", nil)
 }`))
 	const want = `sometimes long log held=false failed=false raft.go:4 
 sometimes ahead held=false failed=false raft.go:5 
 reachable restored held=false failed=false raft.go:6 
+always sorted held=false failed=false raft.go:7 
 `
 	if got := describe(all); got != want || err != nil {
 		t.Errorf("got %v\n%s", err, got)

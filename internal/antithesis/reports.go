@@ -105,6 +105,7 @@ func (r *Reports) addLine(text []byte, since, now time.Duration) {
 		a.Kind, a.Failed = history.AssertUnreachable, said.Hit
 	case said.Type == history.AssertAlways, said.Type == history.AssertSometimes:
 		a.Held, a.Failed = said.Hit && said.Condition, said.Hit && !said.Condition && !a.Goal()
+		a.MustRun = said.MustHit && !a.Goal()
 	default:
 		r.Miss(now, fmt.Sprintf("unknown type of assertion %q", clip(said.Type)))
 		return

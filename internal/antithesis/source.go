@@ -17,7 +17,7 @@ const (
 	Package = Module + "/assert"
 )
 
-// Goals returns the "sometimes" and "reachable" assertions in a Go file, if their messages are literals. A program reports nothing of an
+// Goals returns the assertions in a Go file that have to be reached, if their messages are literals. A program reports nothing of an
 // assertion that it never reaches, so only its source shows that there is one.
 func Goals(name string, source []byte) (all []history.Assertion, err error) {
 	positions := token.NewFileSet()
@@ -41,7 +41,7 @@ func Goals(name string, source []byte) (all []history.Assertion, err error) {
 		// In all of the SDK's functions, the message is followed by the details.
 		a := history.Assertion{Kind: goalOf(call.Fun, imported), Message: clip(literal(call.Args[len(call.Args)-2])), File: name}
 		if a.Kind != "" && a.Message != "" {
-			a.Line = positions.Position(call.Pos()).Line
+			a.Line, a.MustRun = positions.Position(call.Pos()).Line, !a.Goal()
 			all = append(all, a)
 		}
 	}
@@ -60,6 +60,8 @@ func goalOf(function ast.Expr, imported string) string {
 		return history.AssertReachable
 	case strings.HasPrefix(selector.Sel.Name, "Sometimes"):
 		return history.AssertSometimes
+	case strings.HasPrefix(selector.Sel.Name, "Always") && selector.Sel.Name != "AlwaysOrUnreachable":
+		return history.AssertAlways
 	}
 	return ""
 }

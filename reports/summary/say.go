@@ -42,7 +42,7 @@ func shorten(text string) string {
 
 // leases are a lease's number where it is named as one: etcd's tools, its keys and checkers' sentences write it in
 // hexadecimal digits.
-var leases = regexp.MustCompile(`\blease=-?\d+|^(?:keepalive|revoke|ttl) -?\d+|(\(\S+ \S+ \d+ )-?\d+\)`)
+var leases = regexp.MustCompile(`\blease=-?\d+|^(?:keepalive|revoke|ttl|timetolive) -?\d+|(\(\S+ \S+ \d+ )-?\d+\)`)
 
 func hex(found string) string {
 	i := strings.LastIndexAny(found, "= ") + 1
