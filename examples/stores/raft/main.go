@@ -11,6 +11,8 @@
 //	no-folder-sync   a member renames a synced copy over its log and doesn't sync the folder, so a power loss can bring back the old log
 //	same-name        a race of a few nanoseconds gives two writes one name, so a client gets the answer to another one's write
 //	diverge          a follower doesn't store the new value of a compare-and-swap
+//	one-connection   a member only reads a peer's new connection once the old one has ended, which after a power failure takes a keep-alive probe
+//	waits-forever    the same, and keep-alive is off
 package main
 
 import (

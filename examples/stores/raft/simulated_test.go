@@ -50,6 +50,25 @@ func TestSimulatedDivergedFollower(t *testing.T) {
 	}
 }
 
+// A machine without power closes no connection. Keep-alive gets a member over that, and a kill never shows that it is missing.
+func TestSimulatedDeadMachine(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		bug, fault string
+		violation  bool
+	}{{"waits-forever", "dead-machine", true}, {"waits-forever", "kill", false}, {"one-connection", "dead-machine", false}} {
+		t.Run(c.bug+"/"+c.fault, func(t *testing.T) {
+			whitewater.Test(t, whitewater.Config{Simulate: 1, Env: map[string]string{"BUG": c.bug}, Change: func(s *scenarios.Scenario) {
+				brief(t)(s)
+				s.Faults = scenarios.Faults{At: []scenarios.Step{{T: time.Second, For: 2 * time.Second, Do: c.fault, Target: "leader"}}}
+				if s.Load.Rate = 30; c.violation {
+					s.Expect = scenarios.Violation
+				}
+			}})
+		})
+	}
+}
+
 // brief is a short load. The first simulation compiles Go's standard library again, so it puts a test into the slow tier.
 func brief(t *testing.T) func(*scenarios.Scenario) {
 	tier.Slow(t, "it builds a simulation")

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"net"
+	"sync"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -43,6 +44,7 @@ func send(address string, messages <-chan *raftpb.Message) {
 
 // receive passes on what peers send.
 func (s *store) receive(listener net.Listener) {
+	var turns sync.Map // a mutex for each peer
 	for {
 		conn, err := listener.Accept()
 		if err != nil {
@@ -50,11 +52,19 @@ func (s *store) receive(listener net.Listener) {
 		}
 		go func() {
 			defer conn.Close()
+			if s.bug == "waits-forever" {
+				_ = conn.(*net.TCPConn).SetKeepAlive(false) // it only fails if the connection has ended
+			}
 			lines := json.NewDecoder(conn)
-			for {
+			for first := true; ; first = false {
 				m := new(raftpb.Message)
 				if lines.Decode(m) != nil {
 					return
+				}
+				if first && (s.bug == "one-connection" || s.bug == "waits-forever") {
+					turn, _ := turns.LoadOrStore(m.GetFrom(), new(sync.Mutex))
+					turn.(*sync.Mutex).Lock()
+					defer turn.(*sync.Mutex).Unlock()
 				}
 				if last, _ := s.log.LastIndex(); s.joins && m.GetType() == raftpb.MsgHeartbeat && m.GetCommit() > last {
 					continue // it was sent before this member lost its data
