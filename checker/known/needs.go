@@ -30,7 +30,7 @@ var (
 		return len(h.Meta.Nodes) > 1 && (fault(h, heldUp) || fault(h, does(history.CutsLinks, history.Kills, history.Removes)))
 	}}
 	powerLoss = &Need{"a power loss", func(h *history.History, f *verdict.Finding) bool {
-		return f.Check == "power-cuts" || struck(h, f, func(f *history.Fault) bool { return f.Name == "power-loss" || sweeps(f) })
+		return f.Check == "power-cuts" || struck(h, f, func(f *history.Fault) bool { return f.Name == "power-loss" || f.Name == "dead-machine" || sweeps(f) })
 	}}
 
 	removal = &Need{"a member that was removed", func(h *history.History, f *verdict.Finding) bool { return struck(h, f, does(history.Removes)) }}

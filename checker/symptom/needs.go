@@ -23,7 +23,7 @@ var kinds = []faultKind{
 	{"disturbed clients", []history.Effect{history.Hides}},
 	{"new leader", []history.Effect{history.MovesLeader}},
 	{"wrong time", []history.Effect{history.ShiftsClock, history.ShiftsDate}},
-	{"disk errors", []history.Effect{history.BreaksDisk}},
+	{DiskErrors, []history.Effect{history.BreaksDisk}},
 	{"new members", []history.Effect{history.Removes, history.Replaces}},
 	{"full store", []history.Effect{history.Fills}},
 }
@@ -49,28 +49,38 @@ func common(need string) bool {
 	return need == snapshot || need == slowness || slices.ContainsFunc(kinds, func(k faultKind) bool { return k.name == need })
 }
 
-// needs returns what may have caused a finding. An answer can seem wrong only because of what happened after it, so if nothing before the
-// finding can have caused it, later faults count, too. They also do if the finding's time is only that of the events that it is about.
-func needs(h *history.History, s *Sighting) []string {
-	timed := s.Crash != nil || s.Watch != nil || len(s.Ops) > 0
-	if before := needsUntil(h, s.At); len(before) > 0 && timed {
-		return before
+// needs returns what may have caused a finding.
+func needs(h *history.History, s *Sighting) []string { return needsUntil(h, relevantUntil(h, s)) }
+
+// relevantUntil returns the time until which faults may have caused a finding. An answer can seem wrong only because of what happened after
+// it, so if nothing before the finding can have caused it, later faults count, too. They also do if the finding's time is only that of the
+// events that it is about.
+func relevantUntil(h *history.History, s *Sighting) time.Duration {
+	if timed := s.Crash != nil || s.Watch != nil || len(s.Ops) > 0; timed && len(needsUntil(h, s.At)) > 0 {
+		return s.At
 	}
-	return needsUntil(h, verdict.Forever)
+	return verdict.Forever
 }
 
 // needsUntil returns the kinds of the faults that struck until some time, a snapshot that a member got, and the operations that are usually off.
 func needsUntil(h *history.History, at time.Duration) []string {
 	all := slices.Clone(h.Meta.Unusual)
-	for i := range h.Faults {
-		if f := &h.Faults[i]; len(f.Nodes) > 0 && f.Start <= at {
-			all = append(all, kindsOf(f)...)
-		}
+	for _, f := range faultsUntil(h, at) {
+		all = append(all, kindsOf(f)...)
 	}
 	if slices.ContainsFunc(h.Evidence, func(e history.Evidence) bool { return e.Received > 0 }) {
 		all = append(all, snapshot)
 	}
-	return slices.Compact(slices.Sorted(slices.Values(all)))
+	return sorted(all)
+}
+
+func faultsUntil(h *history.History, at time.Duration) (struck []*history.Fault) {
+	for i := range h.Faults {
+		if f := &h.Faults[i]; len(f.Nodes) > 0 && f.Start <= at {
+			struck = append(struck, f)
+		}
+	}
+	return struck
 }
 
 // allCrashed reports whether one fault has ended the processes of all members, of which there are several.

@@ -27,9 +27,15 @@ var formerTitles = map[string]string{
 // formerCrash matches the sentences of crashes in those hunts.
 var formerCrash = regexp.MustCompile(`logged at .*, line \d+: (.*)`)
 
-// Upgrade gives an identity to a symptom that was stored without one. Release 0.2.0 only stored words, so this is the one place that reads
+// Upgrade gives circumstances and an identity to a symptom that was stored without them.
+// Release 0.2.0 only stored words, so this is the one place that reads
 // them, and it expects exactly the words of that release.
 func (s *Symptom) Upgrade() {
+	if s.Had == nil {
+		for _, need := range s.Needs {
+			s.Had = append(s.Had, wordFor(need))
+		}
+	}
 	if s.Subject != "" {
 		return
 	}

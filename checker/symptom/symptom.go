@@ -16,7 +16,7 @@ import (
 
 // Symptom is the first thing that went wrong in a run for one cause, with what followed from it.
 type Symptom struct {
-	// Title names the symptom and what it needs: "Members disagree [crash, snapshot]". Two symptoms with one title are the same.
+	// Title names the symptom and what it needs: "Members disagree [kill, snapshot]".
 	Title string `json:"title"`
 	Identity
 	Check        string   `json:"check"`
@@ -29,6 +29,8 @@ type Symptom struct {
 
 	// Needs are the kinds of faults and the unusual operations that may have caused it: "crash", "outlast".
 	Needs []string `json:"needs,omitempty"`
+	// Had says the same in plain words, and more exactly: these are the Circumstances of its run.
+	Had []string `json:"had,omitempty"`
 	// Shrunk says that a search has left out what the symptom doesn't need. Elusive says that no other seed showed it, so that the search
 	// may have failed to.
 	Shrunk  bool `json:"shrunk"`
@@ -190,7 +192,8 @@ func describe(h *history.History, results []verdict.Result, group []Sighting) Sy
 	lead := leadOf(results, group, named)
 	s := Symptom{
 		Identity: identityOf(named), Check: lead.Check, First: lead.Why, Rule: lead.anomaly.Rule, Log: lead.Log,
-		SetAside: first.SetAside || first.apart() != nil && first.apart().Unmistakable, Needs: needs(h, first), Sightings: group, Lead: lead,
+		SetAside: first.SetAside || first.apart() != nil && first.apart().Unmistakable, Needs: needs(h, first),
+		Had: circumstances(h, first), Sightings: group, Lead: lead,
 	}
 	for _, other := range group {
 		if title := other.anomaly.Title; title != named.anomaly.Title && !slices.Contains(s.Consequences, title) {
@@ -234,10 +237,7 @@ func (s *Symptom) recognize(h *history.History, cause *Sighting) {
 	}
 }
 
-// variants say how a variant of a kind differs, in a title.
-var variants = map[string]string{verdict.OfDeletion: "a deletion", verdict.AfterProgress: "only a progress notification came"}
-
-// title says everything that Same looks at. all says that it should mention a crash of all members.
+// title names the symptom, and its circumstances if they matter. all says that it should mention that a fault ended all members.
 func (s *Symptom) title(named *Sighting, all bool) string {
 	title := named.anomaly.Title
 	switch bug := named.apart(); {
@@ -253,17 +253,17 @@ func (s *Symptom) title(named *Sighting, all bool) string {
 			title += " (" + s.Known.Bug + ")"
 		}
 		return title
-	case s.Subject != aboutData && named.Kind != "":
-		title += " (" + cmp.Or(variants[named.Variant], named.Variant, named.Kind) + ")"
+	case s.Subject != aboutData && named.variant() != "":
+		title += " (" + named.variant() + ")"
 	}
-	if len(s.Needs) == 0 || s.namesItsCause() {
+	words := s.Brief()
+	if len(words) == 0 || s.namesItsCause() {
 		return title
 	}
-	needs := slices.Clone(s.Needs)
-	if i := slices.Index(needs, crash); i >= 0 && all {
-		needs[i] += " of all members"
+	if i := slices.IndexFunc(words, func(word string) bool { return word == kill || word == PowerFailure || word == restart }); i >= 0 && all {
+		words[i] += " of all members"
 	}
-	return title + " [" + strings.Join(needs, ", ") + "]"
+	return title + " [" + strings.Join(words, ", ") + "]"
 }
 
 // Resemblance says which known bug the symptom only looks like, and what that bug needs; "" = there is none.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // found is a check with one finding, at a second of the run; 0 = it only showed at the end.
@@ -67,12 +68,12 @@ func TestOf(t *testing.T) {
 		{
 			"a watch can't cause a wrong permission", run(),
 			[]verdict.Result{found("watch", "unreliable", 1), found("watch", "duplicate", 2), found("auth", "refused", 3)},
-			"Missed watch event (unreliable): unreliable happened [Duplicate watch event]; Access wrongly denied (refused): refused happened []",
+			"Missed watch event: unreliable happened [Duplicate watch event]; Access wrongly denied: refused happened []",
 		},
 		{
 			"a wrong permission can make members differ", run(),
 			[]verdict.Result{found("auth", "allowed", 1), found("hashes", "hash-mismatch", 0)},
-			"Permission bypassed (allowed): allowed happened [Members disagree]",
+			"Permission bypassed: allowed happened [Members disagree]",
 		},
 		{
 			"a missed deletion names its cause", run("kill"),
@@ -102,7 +103,7 @@ func TestOf(t *testing.T) {
 		{
 			"faults after an answer haven't caused it", run("kill-defrag", "pause", "kill", "txn-past"),
 			[]verdict.Result{found("linearizable", "stale", 1)},
-			"Stale read [crash in a defragmentation, pause, txn-past]: stale happened []",
+			"Stale read [kill in a defragmentation, pause, transactions that read the past]: stale happened []",
 		},
 	} {
 		var got []string
@@ -164,7 +165,7 @@ func TestARefusalNamesTheSymptom(t *testing.T) {
 	h.Faults[0].Nodes = h.Meta.Nodes
 	refusing := found("recovery", "no-leader", 90, func(f *verdict.Finding) { f.Variant = verdict.Refusing + `"stream not found"` })
 	alone := Of(h, []verdict.Result{refusing})[0]
-	if want := `No recovery (reads fail with "stream not found") [crash of all members]`; alone.Title != want {
+	if want := `No recovery (reads fail with "stream not found") [kill of all members]`; alone.Title != want {
 		t.Error(alone.Title)
 	}
 	if stalled := Of(h, []verdict.Result{found("availability", "stall", 20), refusing})[0]; !Same(&alone, &stalled) {
@@ -172,5 +173,47 @@ func TestARefusalNamesTheSymptom(t *testing.T) {
 	}
 	if silent := Of(h, []verdict.Result{found("recovery", "no-leader", 90)})[0]; Same(&alone, &silent) {
 		t.Error("a store that gives no reason has the same symptom")
+	}
+}
+
+func TestTitlesHaveNoNamesOfOurs(t *testing.T) {
+	for want, s := range map[string]Symptom{
+		"Stale read [power failure]":                               Of(run("power-loss"), []verdict.Result{found("linearizable", "stale", 9)})[0],
+		"Stale read [kill, unusual requests]":                      Of(run("kill", "divide", "operate", "outlast"), []verdict.Result{found("linearizable", "stale", 9)})[0],
+		"Wrong watch event (without its previous value) [restart]": Of(run("stop"), []verdict.Result{found("watch", "no-previous", 9)})[0],
+	} {
+		if s.Title != want {
+			t.Errorf("got %q, want %q", s.Title, want)
+		}
+	}
+	for _, w := range workloads.All {
+		for operation, weight := range w.Params.Mix {
+			if weight == 0 && requestWords[operation] == "" {
+				t.Errorf("requestWords lacks plain words for the optional operation %s", operation)
+			}
+		}
+	}
+}
+
+func TestHarm(t *testing.T) {
+	race := found("crashes", "race", 9, saying("data race"))
+	race.Counterexample[0].Why = "race: n1 reported it"
+	for i, c := range []struct {
+		run   *history.History
+		found verdict.Result
+		want  Harm
+	}{
+		{run("kill"), race, Latent},
+		{run(), found("watch", "unreliable", 9), WrongAnswer},
+		{run("pause"), found("crashes", "panic", 9, saying("a")), Crash},
+		{run("kill"), found("crashes", "panic", 9, saying("a")), Outage},
+		{run(), found("power-cuts", "no-start", 9, saying("a")), Outage},
+		{run(), found("power-cuts", "lost", 9), WrongData},
+		{run(), found("auth", "allowed", 9), WrongData},
+		{run(), found("linearizable", "stale", 9), WrongData},
+	} {
+		if got := Of(c.run, []verdict.Result{c.found})[0].Harm(); got != c.want {
+			t.Errorf("case %d: got %d, want %d", i, got, c.want)
+		}
 	}
 }

@@ -17,8 +17,10 @@ type Profile struct {
 	SnapshotAfter int
 	// Defaults has the values that settings have if nothing chooses them, as far as those are known.
 	Defaults Settings
-	Presets  []Preset
-	Events   Events
+	// Own has the flags that the driver sets to other values than those, unless the scenario chooses them or lets settings vary.
+	Own     Settings
+	Presets []Preset
+	Events  Events
 	// Files are the ends of the names of the files that members write, in which * stands for any characters.
 	Files []string
 	// Promises are some of history.Promises.

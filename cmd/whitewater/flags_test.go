@@ -61,7 +61,7 @@ var trials = map[string]string{
 	"schedule": "true", "attempts": "7 with --schedule", "shrink --budget": "1ns with --schedule", "shrink --keep": "always with --schedule",
 	"shrink --metrics-addr": "127.0.0.1:0 with --schedule", "shrink --quiet": "true beside --schedule", "shrink --progress": "json beside --schedule",
 	"shrink --color": "always beside --schedule", "shrink --output": "json", "shrink --no-github": "true beside --schedule",
-	"hunt --target": "none", "check --allow": "unknown beside --checks=bank",
+	"hunt --accepted": "$IN/none.yaml", "hunt --target": "none", "check --allow": "unknown beside --checks=bank",
 	"controls": "false", "bugs": "false", "mutations": "false", "parallel": "1 beside --bugs=false", "stop-at": "1s", "member": "n1", "debug": "true",
 	// Output
 	"store": "$OUT/other", "keep": "always", "progress": "json", "quiet": "true", "output": "json", "color": "always", "open": "true", "no-github": "true",

@@ -41,7 +41,7 @@ var flagGroups = []group{
 		"assertions unsafe-no-fsync direct front net hosts kube namespace image pods"},
 	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},
 	{"Checks", "checks claim no-claims find-max expect judge strict lifetimes evidence checker-timeout checker-memory stream " +
-		"stop-on-violation stop-grace stop-on-missed-claim allow"},
+		"stop-on-violation stop-grace stop-on-missed-claim allow accepted"},
 	{"Several runs", "seed repeat runs until-fail budget"},
 	{"Output", "store keep open quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
 }

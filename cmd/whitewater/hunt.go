@@ -5,18 +5,21 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
+	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	acceptance "github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 func huntCommand(a *app) *cobra.Command {
@@ -26,7 +29,7 @@ func huntCommand(a *app) *cobra.Command {
 		Long: "Generate short scenarios from a seed and run them: simulated on every CPU where that is possible, and in real time\n" +
 			"otherwise. Violations with one cause become one finding, which is shrunk and saved as a scenario file. Only the runs of\n" +
 			"findings are kept, and findings.html in the store lists those of all hunts.\n\n" +
-			"After Ctrl-C, the same command continues the hunt. docs/HUNT.md has the details.",
+			"After Ctrl-C, the same command continues the hunt. docs/HUNT.md and docs/FINDINGS.md have the details.",
 		Example: "  whitewater hunt --etcd 3.5.12 --budget 8h\n  whitewater hunt --target target.yaml\n  whitewater hunt --hosts hosts.yaml",
 		Args:    cobra.NoArgs,
 	}
@@ -40,9 +43,15 @@ func huntCommand(a *app) *cobra.Command {
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time; 0 = no limit")
 	runs := cmd.Flags().Int("runs", 0, "try at most this many scenarios, and stop when their findings are shrunk; 0 = no limit")
 	untilFail := cmd.Flags().Bool("until-fail", false, "try no more scenarios after the first finding, and stop when that is shrunk")
+	acceptedFiles := cmd.Flags().StringArray("accepted", nil,
+		"file with findings that are known, which get no time and don't fail the hunt; may be repeated; none = don't accept the bugs of docs/FOUND.md")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *runs < 0 {
 			return usagef("--runs %d: must not be negative", *runs)
+		}
+		entries, err := acceptedIn(*acceptedFiles)
+		if err != nil {
+			return err
 		}
 		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
 			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
@@ -72,15 +81,14 @@ func huntCommand(a *app) *cobra.Command {
 					}
 				}()
 			}
-			code, err := r.codeOf(ctx, base)
+			opts, err := r.huntOptions(ctx, base, *budget)
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
 			display := a.huntDisplay(r)
-			h, err := hunt.Open(hunt.Options{
-				Space: space, Store: huntStore(*r.root), Target: huntTarget(base), Simulated: r.sim.on, Code: code, Seed: base.Seed, Runs: *runs,
-				UntilFail: *untilFail, Again: callWith(withoutFlag(a.args, "--seed")), Now: time.Now(), Spent: r.sim.simulator.Spent, Show: display.show,
-			})
+			opts.Space, opts.Runs, opts.UntilFail, opts.Accepted = space, *runs, *untilFail, entries
+			opts.Again, opts.Show = callWith(withoutFlag(a.args, "--seed")), display.show
+			h, err := hunt.Open(opts)
 			if err != nil {
 				return err
 			}
@@ -96,6 +104,59 @@ func huntCommand(a *app) *cobra.Command {
 		})
 	}
 	return cmd
+}
+
+// huntOptions returns those that follow from the store and the budget, which begins now.
+func (r *running) huntOptions(ctx context.Context, base *scenarios.Scenario, budget time.Duration) (opts hunt.Options, err error) {
+	described, err := storeOf(base)
+	if err != nil {
+		return opts, err
+	}
+	opts = hunt.Options{Store: huntStore(*r.root), Target: huntTarget(base), Simulated: r.sim.on, Seed: base.Seed, Spent: r.sim.simulator.Spent}
+	if r.sim.on {
+		opts.Unbuilt = func(s *scenarios.Scenario) []string {
+			return r.sim.simulator.Unbuilt(simulation.Config{Scenario: s, Target: described})
+		}
+	}
+	opts.Code, err = r.codeOf(ctx, base)
+	opts.Profile, opts.Now, opts.Left = profileOf(base), time.Now(), timeLeft(budget)
+	return opts, err
+}
+
+// profileOf returns what the store of a scenario says about its versions.
+func profileOf(s *scenarios.Scenario) func(version string) profile.Profile {
+	described, _ := storeOf(s) // a run reports a store that can't be found
+	if d, err := driver(s, described); err == nil && d.Profile != nil {
+		return d.Profile
+	}
+	return func(string) profile.Profile { return profile.Profile{} }
+}
+
+// timeLeft returns a function that says how much is left of a budget that begins now, or nil if there is no limit.
+func timeLeft(budget time.Duration) func() time.Duration {
+	if budget == 0 {
+		return nil
+	}
+	end := time.Now().Add(budget)
+	return func() time.Duration { return max(0, time.Until(end)) }
+}
+
+// acceptedIn returns the entries of some files, and the built-in ones unless one of the names is "none".
+func acceptedIn(files []string) (entries []acceptance.Entry, err error) {
+	for _, file := range files {
+		if file == "none" {
+			continue
+		}
+		more, err := acceptance.Load(file)
+		if err != nil {
+			return nil, usagef("--accepted: %v", err)
+		}
+		entries = append(entries, more...)
+	}
+	if !slices.Contains(files, "none") {
+		entries = append(entries, acceptance.BuiltIn()...)
+	}
+	return entries, nil
 }
 
 // huntScenario returns what all scenarios of a hunt share. If the flags ask for something that only a simulation can do, such as partitions

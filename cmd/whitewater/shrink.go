@@ -25,8 +25,9 @@ func shrinkCommand(a *app) *cobra.Command {
 			"is no violation.\n\n" +
 			"With --simulate, or --schedule for a simulated run, the load is made smaller too. The result is a short run that shows the\n" +
 			"violation whenever it is replayed, if possible with an explicit list of requests. If that list needs no faults and no\n" +
-			"timing, it is also written as a Go test that needs nothing of Whitewater. Experiments then search for the cause: the\n" +
-			"line at which a goroutine must pause, the point of no return, and the step that a crash must interrupt (docs/CAUSES.md).",
+			"timing, it is also written as a Go test that needs nothing of Whitewater. Experiments then show which faults, file systems,\n" +
+			"and settings it takes, and search for the cause: the line at which a goroutine must pause, the point of no return, and\n" +
+			"the step that a crash must interrupt (docs/CAUSES.md).",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -80,7 +81,9 @@ func shrinkCommand(a *app) *cobra.Command {
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
-			single := study.OfRun(run.Path(), s, stored.Schedule, sum, *attempts, study.Options{Root: *r.root, Simulated: r.sim.on, Code: code})
+			single := study.OfRun(run.Path(), s, stored.Schedule, sum, *attempts, study.Options{
+				Root: *r.root, Simulated: r.sim.on, Code: code, Profile: profileOf(s)(sum.Meta.Version), Left: timeLeft(*budget),
+			})
 			single.Explaining = func() {
 				if !r.silent() {
 					fmt.Fprintln(a.err, "searching for the cause; that takes a few minutes, and Ctrl-C keeps what has been shrunk")

@@ -13,6 +13,7 @@ import (
 // Findings is what hunts have found, for their page.
 type Findings struct {
 	Findings []Finding
+	Accepted []Accepted
 	Hunts    []Hunt
 }
 
@@ -23,6 +24,7 @@ type Finding struct {
 	Why          string // it has this status; "" = the status says it all
 	Target       string // that showed it last
 	First        string
+	Takes        string // what it takes, in one line
 	Consequences []string
 	Known        *verdict.KnownBug
 	Evidence     string // for Known
@@ -42,6 +44,13 @@ type Finding struct {
 	Issue            string // a bug report in Markdown
 }
 
+// Accepted is a finding that its users know of. All its texts are theirs.
+type Accepted struct {
+	Title, Reason, Link string
+	Target              string // that showed it last
+	Shown, Runs         int
+}
+
 // Hunt is a row of the table of hunts.
 type Hunt struct {
 	Target                     string
@@ -53,10 +62,11 @@ type Hunt struct {
 
 // findingsPage is the page as its template sees it.
 type findingsPage struct {
-	Rows   []findingRow
-	Hunts  []Hunt
-	Counts []fact // by status
-	Tone   string
+	Rows     []findingRow
+	Accepted []Accepted
+	Hunts    []Hunt
+	Counts   []fact // by status
+	Tone     string
 }
 
 type findingRow struct {
@@ -68,7 +78,7 @@ type findingRow struct {
 
 // WriteFindings writes the page of findings that is kept in a folder: from there it leads to their files.
 func WriteFindings(w io.Writer, all Findings, folder string) error {
-	page := findingsPage{Hunts: all.Hunts, Tone: "good"}
+	page := findingsPage{Accepted: all.Accepted, Hunts: all.Hunts, Tone: "good"}
 	counts := map[string]int{}
 	for i, f := range all.Findings {
 		row := findingRow{Finding: f, Number: i + 1, Result: "fail", Cause: newCauseView(f.Cause)}

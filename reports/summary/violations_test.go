@@ -55,7 +55,7 @@ func TestTitle(t *testing.T) {
 	}{
 		{"calm", []checker.Result{stale, lost}, "Stale read: stale"},
 		{"calm", []checker.Result{stale, failed("crashes", panicked)}, "Member crashed: panic"},
-		{"hunt", []checker.Result{stale, lost}, "Lost write [txn-past]: lost"},
+		{"hunt", []checker.Result{stale, lost}, "Lost write [transactions that read the past]: lost"},
 		{"hunt", []checker.Result{stale, failed("crashes", panicked)}, "Member crashed: boom: panic"},
 	} {
 		h := &history.History{Meta: history.Meta{Scenario: c.scenario, Unusual: []string{"txn-past"}}}

@@ -24,8 +24,10 @@ func Of(version string) profile.Profile {
 			profile.CatchUp:  {"App", "Snap", "Snap", "log:snapshot"},
 		},
 	}
-	if minor == 4 || minor == 5 { // these only drop entries when they take a snapshot
-		p.SnapshotAfter = 105_000
+	if minor == 4 || minor == 5 { // these only drop entries when they take a snapshot on the disk
+		p.SnapshotAfter, p.Own.Args = 105_000, values{"experimental-compaction-batch-limit": "20"}
+	} else if minor > 5 {
+		p.Own.Args = values{"compaction-batch-limit": "20"}
 	}
 	return p
 }

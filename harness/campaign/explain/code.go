@@ -71,7 +71,7 @@ func (l *inquiry) studyRecovery(harmful, harmless *arm) []cause.Claim {
 	if l.markers(both(), anyChance) == nil {
 		return nil
 	}
-	l.until += budget / 8
+	l.until += l.budget / 8
 	l.fill(harmful, recoveryRuns)
 	l.fill(harmless, recoveryRuns)
 	return claimsOf(l.markers(both(), convincing), l.code, "After the crash that causes the violation, runs reach %s. That code may recover wrongly, or only react to the damage.")

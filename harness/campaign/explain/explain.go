@@ -27,6 +27,8 @@ type Explained struct {
 	Key string
 	// Rate is how many seeds of the run's scenario show the violation; it is the zero value if that scenario is the one that was given.
 	Rate probe.Rate
+	// Hurried says that some experiments were left out for lack of time.
+	Hurried bool
 	// Run shows the violation, and has the cause in its directory and its report. Its scenario has the timing that the violation needs.
 	// Symptom is nil if there is no such run.
 	Run     campaign.Result
@@ -34,15 +36,19 @@ type Explained struct {
 }
 
 // Cause carries out the experiments for a scenario with a seed that shows a bug. All its faults are at fixed times. code is that of its
-// server, and may be nil.
-func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *coverage.Code) (e Explained) {
+// server, and may be nil. left returns the time in which runs can still be started, and is nil if there is no limit.
+func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *coverage.Code, left func() time.Duration) (e Explained) {
 	l := &inquiry{Lab: in, bug: bug, code: code, before: *in, since: in.Spent, seeds: s.Seed + firstFreshSeed, footprints: map[string][]footprint{}}
+	if l.left, l.budget = left, usualBudget; left != nil {
+		l.budget = min(usualBudget, left()*3/4) // the runs about crashes and faults come on top
+	}
 	origin := l.reproduce(s)
 	if origin == nil {
 		e.Cause = l.conclude(cause.Claim{
 			Kind: cause.NotLocated, Says: "The violation didn't show again, so there was nothing to experiment with.",
 			Trials: []cause.Trial{trial(l.unshown, "seeds")},
 		})
+		e.Hurried = l.hurried
 		return e
 	}
 	if origin.symptom.Lead.Kind == lastwords.Race { // its report is the cause, and no experiment could add to that
@@ -78,7 +84,7 @@ func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *covera
 
 // publish repeats the run that a cause is about, with the cause in its directory and its report.
 func (l *inquiry) publish(e Explained, origin *run) Explained {
-	e.Cause.Symptom = origin.symptom.Title
+	e.Cause.Symptom, e.Hurried = origin.symptom.Title, l.hurried
 	data, err := json.MarshalIndent(e.Cause, "", "  ")
 	if err != nil {
 		panic("explain: a cause is made of plain values: " + err.Error())

@@ -174,7 +174,7 @@ func (w world) explain(t *testing.T) *Explained {
 		last = filepath.Dir(sum.Report)
 		return campaign.Result{Job: job, Summary: sum, Took: w.took}
 	})
-	e := new(Cause(l, *s, &first.Symptoms[0], w.code))
+	e := new(Cause(l, *s, &first.Symptoms[0], w.code, nil))
 	if kept, _ := filepath.Glob(filepath.Join(root, "test", "2*")); len(kept) != 1 {
 		t.Fatalf("%d runs are left, want only the one with the cause", len(kept))
 	} else if stored, err := cause.Read(kept[0]); err != nil || stored == nil || stored.Text() != e.Cause.Text() {
@@ -292,7 +292,7 @@ func TestDoubtsAPauseThatIsNotNeeded(t *testing.T) {
 
 func TestKeepsToItsBudget(t *testing.T) {
 	w := world{chance: ifPaused(.7, guilty), took: 20 * time.Second}
-	if e := w.explain(t); e.Cause.Seconds > (budget+2*w.took).Seconds() || len(e.Cause.Claims) == 0 {
+	if e := w.explain(t); e.Cause.Seconds > (usualBudget+2*w.took).Seconds() || len(e.Cause.Claims) == 0 {
 		t.Errorf("it took %g s:\n%s", e.Cause.Seconds, e.Cause.Text())
 	}
 }

@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	// budget is how long the runs about timing may take together. Each step of the search gets a share of it, and then goes on with what it has.
+	// usualBudget is how long the runs about timing may take together. Each step of the search gets a share of it, and then goes on with what it has.
 	// The runs about faults and crashes have time of their own.
-	budget = 4 * time.Minute
+	usualBudget = 4 * time.Minute
 	// firstFreshSeed keeps the seeds of experiments apart from those that shrinking has tried, and has kept because they show the violation.
 	firstFreshSeed = 1000
 	// mostAttempts is how many seeds are tried if the given one doesn't show the violation any more.
@@ -35,6 +35,10 @@ type inquiry struct {
 	bug    *symptom.Symptom
 	code   *coverage.Code // of the server; nil = it has no counters
 	before lab.Lab        // as it was when the search began
+
+	left    func() time.Duration // in which runs can still be started; nil = there is no limit
+	budget  time.Duration        // usualBudget, or less if little time is left
+	hurried bool                 // a step has ended early because of that
 
 	seeds   uint64        // the last one that was used
 	since   time.Duration // how much was spent when the budget began
@@ -59,13 +63,17 @@ type run struct {
 }
 
 // allow gives the next step the time until a share of the budget is spent.
-func (l *inquiry) allow(share float64) { l.until = l.since + time.Duration(share*float64(budget)) }
+func (l *inquiry) allow(share float64) { l.until = l.since + time.Duration(share*float64(l.budget)) }
 
 // extend gives the next step time of its own, as a share of the budget.
-func (l *inquiry) extend(share float64) { l.until = l.Spent + time.Duration(share*float64(budget)) }
+func (l *inquiry) extend(share float64) { l.until = l.Spent + time.Duration(share*float64(l.budget)) }
 
 // more reports whether the present step may start another run.
-func (l *inquiry) more() bool { return l.Spent < l.until }
+func (l *inquiry) more() bool {
+	closing := l.left != nil && l.left() < 3*l.Last // the last run must still publish the result
+	l.hurried = l.hurried || closing || l.Spent >= l.until && l.budget < usualBudget
+	return !closing && l.Spent < l.until
+}
 
 // symptomIn returns the violation in a run, or nil. It also accepts the same symptom without the fault that it is thought to need, or an
 // experiment that leaves out this fault could never show it.
@@ -118,7 +126,7 @@ func (l *inquiry) try(s scenarios.Scenario) *run {
 // reproduce returns a run with the violation, or nil.
 func (l *inquiry) reproduce(s scenarios.Scenario) *run {
 	s.Timing.Trace = false
-	for l.allow(.5); l.more() && l.unshown.Runs < mostAttempts; l.unshown.Runs++ {
+	for l.allow(.5); l.unshown.Runs == 0 || l.more() && l.unshown.Runs < mostAttempts; l.unshown.Runs++ {
 		if r := l.try(s); r.exact {
 			return r
 		}

@@ -24,7 +24,7 @@ func (l *inquiry) smaller(with, without *arm) (_, _ *arm) {
 		if string(s.YAML()) == string(with.shown.scenario.YAML()) {
 			break
 		}
-		l.until += budget / 20
+		l.until += l.budget / 20
 		// A smaller scenario must not make it much harder to check a fix.
 		if small := l.fill(seedsOf(s, s.Timing.Disturbances), fewSeeds); share(small.Rate) >= share(with.Rate)*.6 {
 			if control := seedsOf(s, calm); l.confirm(small, control) {

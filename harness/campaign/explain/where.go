@@ -54,7 +54,7 @@ func (l *inquiry) studyTiming(origin *run, crashLocated bool) timing {
 	if needed != nil && l.confirm(with, base) {
 		return l.located(needed, with, base)
 	}
-	t.claims = t.curve.claims(origin, []cause.Claim{notLocated(suspects, base)})
+	t.claims = t.curve.claims(origin, []cause.Claim{l.notLocated(suspects, base)})
 	return t
 }
 
@@ -178,7 +178,10 @@ func (l *inquiry) alsoProvokedBy(needed []suspect, with, without *arm) (suspect,
 }
 
 // notLocated is the claim about a violation that no disturbance has made likelier with other seeds.
-func notLocated(suspects []suspect, base *arm) cause.Claim {
+func (l *inquiry) notLocated(suspects []suspect, base *arm) cause.Claim {
+	if l.hurried {
+		return cause.Claim{Kind: cause.NotLocated, Says: "There was too little time to find out which timing the violation needs."}
+	}
 	if base.Runs == 0 {
 		return cause.Claim{Kind: cause.NotLocated, Says: "No run with another seed came to a verdict, so it isn't known whether the violation needs a disturbance."}
 	}

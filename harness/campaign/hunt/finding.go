@@ -20,9 +20,12 @@ type Finding struct {
 	Runs        int      `json:"runs"`        // of the search that showed it
 	FoundIn     int      `json:"found_in"`    // the first of them, from 1
 	FoundAt     float64  `json:"found_after"` // seconds of processor time until then, shrinking included
+	// Accepted is set if an entry covers the finding. It then gets no time, and doesn't count as a violation.
+	Accepted *Acceptance `json:"accepted,omitempty"`
 
-	study *lab.Session  // nil = it hasn't begun in this call
-	took  time.Duration // the run from which the study starts; 0 = not known
+	urgent bool          // see Hunt.urgent
+	study  *lab.Session  // nil = it hasn't begun in this call
+	took   time.Duration // the run from which the study starts; 0 = not known
 }
 
 func inCommon[T comparable](a, b []T) (n int) {

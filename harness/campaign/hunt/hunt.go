@@ -11,11 +11,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 // Options say what to hunt in, and where to keep the results. Space and Store are required.
@@ -32,6 +34,12 @@ type Options struct {
 	Now   time.Time
 	// Left returns how much of the call's budget is left; nil = it has none.
 	Left func() time.Duration
+	// Unbuilt returns the programs that would have to be compiled for a scenario; nil = there are none.
+	Unbuilt func(*scenarios.Scenario) []string
+	// Profile returns that of a version of the store; nil = it has none.
+	Profile func(version string) profile.Profile
+	// Accepted are the findings that are known.
+	Accepted []accepted.Entry
 	// UntilFail has the hunt try no more scenarios once it has a violation.
 	UntilFail bool
 	// Spent returns the processor time that the program and its processes have used; nil = not known.
@@ -51,6 +59,8 @@ type Hunt struct {
 	spentBefore time.Duration                    // at the last result
 	troubles    int                              // runs in a row that couldn't be carried out
 	unstarted   map[int]int                      // by the number of members: how many clusters didn't start in this call
+	passedOver  int                              // scenarios whose programs there was no time to build
+	unbuilt     []string                         // those programs
 	signal      int                              // that ended the call
 }
 
@@ -69,8 +79,10 @@ func Open(opts Options) (*Hunt, error) {
 	h.countTime()
 	h.state.Interrupted = false
 	for _, f := range state.Findings {
-		_, unreadable := f.Parse()
-		err = cmp.Or(err, unreadable)
+		if _, unreadable := f.Parse(); unreadable != nil && err == nil {
+			err = fmt.Errorf("the scenario of finding %d: %w", f.Number, unreadable)
+		}
+		f.Accepted = h.acceptanceOf(&f.Case) // the entries may have changed
 	}
 	if err != nil {
 		return nil, fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
@@ -84,59 +96,22 @@ func (h *Hunt) Progress() Progress { return h.state.progress() }
 // Next implements campaign.Strategy.
 func (h *Hunt) Next() (campaign.Job, bool) {
 	more := (h.opts.Runs == 0 || h.begun < h.opts.Runs) && !(h.opts.UntilFail && h.state.violated())
-	if !more || h.state.Shrinking <= h.state.Searching {
-		if f, job := h.nextForFinding(!more); f != nil {
-			h.running[job.Scenario] = f
-			return job, true
-		}
+	if f, job := h.nextForFinding(!more); f != nil {
+		h.running[job.Scenario] = f
+		return job, true
 	}
 	if !more {
 		return campaign.Job{}, false
 	}
-	return h.nextScenario()
+	return h.nextAffordable()
 }
 
-// knownShare is how much time familiar findings get, as a share of the time of the search.
-const knownShare = .1
-
-// familiar reports whether a finding is a known bug, or one that another hunt has explained in the same release of the store.
-func (h *Hunt) familiar(f *Finding) bool {
-	explains := func(old *Finding) bool { return old.Cause != nil && old.ShownBy(&f.Symptom) }
-	return f.Known != nil || slices.ContainsFunc(h.others, func(other *State) bool {
-		return other.Store == h.state.Store && other.Version == h.state.Version && slices.ContainsFunc(other.Findings, explains)
-	})
-}
-
-// nextForFinding returns a job that shrinks or explains a finding, with that finding; nil = there is none now. New findings are shrunk and
-// explained before familiar ones are, which only get a small share of the time until the search is over.
-func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
-	for _, known := range []bool{false, true} {
-		if known && !searchOver && h.state.OnKnown > knownShare*h.state.Searching {
-			break
-		}
-		findings := slices.DeleteFunc(slices.Clone(h.state.Findings), func(f *Finding) bool { return h.familiar(f) != known })
-		// All are shrunk before any is explained.
-		slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(a.Seeds, b.Seeds) })
-		for _, f := range findings {
-			if job, ok := h.nextOf(f); ok {
-				return f, job
-			}
-		}
+// storeProfile returns what the store says about itself.
+func (h *Hunt) storeProfile() profile.Profile {
+	if h.opts.Profile == nil {
+		return profile.Profile{}
 	}
-	return nil, campaign.Job{}
-}
-
-// byUrgency returns the findings, with known bugs after the others.
-func (s *State) byUrgency() []*Finding {
-	var unknown, known []*Finding
-	for _, f := range s.Findings {
-		if f.Known == nil {
-			unknown = append(unknown, f)
-		} else {
-			known = append(known, f)
-		}
-	}
-	return append(unknown, known...)
+	return h.opts.Profile(h.state.Version)
 }
 
 // mostTroubles is how many runs in a row may fail for reasons of the environment before the hunt gives up.
@@ -210,22 +185,39 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 		return nil, nil
 	}
 	for _, seen := range r.Summary.Symptoms {
-		if f := h.match(&seen); f != nil {
-			f.Runs++
-			f.preferQuicker(seen, r)
-			continue
+		if f := h.file(seen, r); f != nil {
+			news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
 		}
-		s.Numbered++
-		f := &Finding{Number: s.Numbered, Runs: 1, FoundIn: s.Runs, FoundAt: s.Processor}
-		s.Findings = append(s.Findings, f)
-		f.beginWith(seen, r)
-		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
 	}
 	h.judged(r, r.Violated() && news == nil)
 	return news, err
 }
 
-// match returns the finding that a symptom is, or nil. If it can be several, the one with the most needs is the likeliest.
+// file counts a symptom of a new scenario's run. It returns its finding if that is a new one, and isn't accepted.
+func (h *Hunt) file(seen symptom.Symptom, r campaign.Result) *Finding {
+	s := h.state
+	f := &Finding{Number: s.Numbered + 1, Runs: 1, FoundIn: s.Runs, FoundAt: s.Processor}
+	f.beginWith(seen, r)
+	old := h.match(&seen)
+	if f.Accepted = h.acceptanceOf(&f.Case); f.Accepted != nil {
+		old = nil
+		if i := slices.IndexFunc(s.Findings, func(old *Finding) bool { return old.Accepted != nil && *old.Accepted == *f.Accepted }); i >= 0 {
+			old = s.Findings[i]
+		}
+	}
+	if old != nil {
+		old.Runs++
+		old.preferQuicker(seen, r)
+		return nil
+	}
+	if s.Numbered, s.Findings = f.Number, append(s.Findings, f); f.Accepted != nil {
+		return nil
+	}
+	return f
+}
+
+// match returns the finding that a symptom is, among those that aren't accepted, or nil.
+// If it can be several, the one with the most needs is the likeliest.
 func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
 	fit := func(f *Finding) int {
 		if f.Title == seen.Title {
@@ -234,7 +226,7 @@ func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
 		return inCommon(f.Needs, seen.Needs)
 	}
 	for _, f := range h.state.Findings {
-		if f.ShownBy(seen) && (best == nil || fit(f) > fit(best)) {
+		if f.Accepted == nil && f.ShownBy(seen) && (best == nil || fit(f) > fit(best)) {
 			best = f
 		}
 	}
@@ -275,5 +267,5 @@ func (s *State) exit(signal int) int {
 
 // violated reports whether a finding counts as a violation.
 func (s *State) violated() bool {
-	return slices.ContainsFunc(s.Findings, func(f *Finding) bool { return !f.SetAside })
+	return slices.ContainsFunc(s.Findings, func(f *Finding) bool { return !f.SetAside && f.Accepted == nil })
 }

@@ -67,6 +67,9 @@ func runner(root, version string, found bugs) campaign.Runner {
 		}
 		for i, step := range s.Faults.At {
 			h.Faults = append(h.Faults, history.Fault{ID: i, Name: step.Do, Nodes: []history.NodeID{"n1"}, TookEffect: true})
+			if step.Do == "power-loss" {
+				h.Faults[i].Effects = []history.Effect{history.Kills}
+			}
 		}
 		h.Meta.Run = run.ID()
 		return reports.Summarise(h, found(s), reports.Options{}), run.Finish()
@@ -135,7 +138,7 @@ func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
 	if want := "[[crash] 1 [watch] 1 6 true [partition] 1 [bank] 1 6 true]"; fmt.Sprint(got) != want || o.Exit != reports.ExitViolation {
 		t.Fatalf("exit %d, findings %v, want %s\n%s", o.Exit, got, want, o.Text)
 	}
-	if a, b := h.state.Findings[0].Title, h.state.Findings[1].Title; a == b || !strings.Contains(a+b, "Missed watch event (unreliable) [crash]") {
+	if a, b := h.state.Findings[0].Title, h.state.Findings[1].Title; a == b || !strings.Contains(a+b, "Missed watch event [kill]") {
 		t.Errorf("titles: %q and %q", a, b)
 	}
 	if runs, err := store.List(x.store.Root); len(runs) != 2 {
@@ -365,14 +368,20 @@ func TestKnownBugKeepsItsQuickestRunUntilItIsShrunk(t *testing.T) {
 // Wrong data shows in many ways. Once a finding is known to need one rare operation, the others that had it are merged into it.
 func TestOneBugIsOneFinding(t *testing.T) {
 	x := newHunting(t)
-	h := x.open(1, 60)
-	h.space.Workloads = []workloads.Workload{workloads.API, workloads.Auth}
-	o := x.conduct(h, "3.7.0", func(s *scenarios.Scenario) []checker.Result {
-		if s.Load.Mix["txn-past"]+s.Load.Mix["divide"] == 0 {
+	h := x.open(1, 0)
+	ways := []checker.Result{failed("hashes", "hash-mismatch", 1), failed("revisions", "used twice", 1), failed("durable", "lost", 1)}
+	found := func(s *scenarios.Scenario) []checker.Result {
+		if s.Load.Mix["txn-past"] == 0 {
 			return noBugs(s)
 		}
-		return []checker.Result{[]checker.Result{failed("hashes", "hash-mismatch", 1), failed("revisions", "used twice", 1), failed("durable", "lost", 1)}[s.Seed%1000/334]}
-	})
+		return []checker.Result{ways[s.Seed%3]}
+	}
+	for seed := range uint64(3) {
+		s := scenarios.Default()
+		s.Name, s.Seed, s.Load.Workloads, s.Load.Mix = scenarioName, 1+seed, []string{workloads.API.Name}, map[string]int{"put": 1, "txn-past": 1, "operate": 1}
+		x.carryOut(h, campaign.Job{Scenario: s}, found)
+	}
+	o := x.finishes(h, found)
 	if len(h.state.Findings) != 1 || h.state.Numbered < 2 {
 		t.Errorf("%d findings are left of %d\n%s", len(h.state.Findings), h.state.Numbered, o.Text)
 	}

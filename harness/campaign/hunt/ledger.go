@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -11,13 +12,14 @@ import (
 
 // What has become of a finding.
 const (
-	statusNew    = "new"
-	statusThere  = "still there"
-	statusUnsure = "not seen again"
-	statusGone   = "gone"
+	statusNew      = "new"
+	statusThere    = "still there"
+	statusUnsure   = "not seen again"
+	statusGone     = "gone"
+	statusAccepted = "accepted"
 )
 
-var statusOrder = []string{statusNew, statusThere, statusUnsure, statusGone}
+var statusOrder = []string{statusNew, statusThere, statusUnsure, statusGone, statusAccepted}
 
 // goneBelow is the highest chance of having missed a finding at which it counts as gone.
 const goneBelow = .05
@@ -56,10 +58,12 @@ func (s Store) ledger() (entries []*entry, hunts []*State, err error) {
 		}
 	}
 	for _, e := range entries {
-		e.judge(hunts[slices.Index(hunts, e.hunt)+1:])
+		if e.judge(hunts[slices.Index(hunts, e.hunt)+1:]); e.Accepted != nil {
+			e.status, e.why = statusAccepted, ""
+		}
 	}
 	slices.SortStableFunc(entries, func(a, b *entry) int {
-		return slices.Index(statusOrder, a.status) - slices.Index(statusOrder, b.status)
+		return cmp.Or(slices.Index(statusOrder, a.status)-slices.Index(statusOrder, b.status), bySeriousness(&a.Finding, &b.Finding))
 	})
 	return entries, hunts, nil
 }

@@ -27,7 +27,9 @@ func (s Store) Publish() error {
 	}
 	entries, _, err := s.ledger()
 	for _, e := range entries {
-		err = errors.Join(err, campaign.Save(s.path(e.hunt, &e.Finding, ".md"), []byte(e.issue(s.steps(e)))))
+		if e.Accepted == nil {
+			err = errors.Join(err, campaign.Save(s.path(e.hunt, &e.Finding, ".md"), []byte(e.issue(s.steps(e)))))
+		}
 	}
 	return errors.Join(err, campaign.Save(s.Page(), page.Bytes()))
 }
@@ -40,11 +42,15 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	}
 	var page html.Findings
 	for _, e := range entries {
+		if a := e.Accepted; a != nil {
+			page.Accepted = append(page.Accepted, html.Accepted{Title: a.Title, Reason: a.Reason, Link: a.Link, Target: e.hunt.tested(), Shown: e.shown, Runs: e.runs})
+			continue
+		}
 		steps := s.steps(e)
 		f := html.Finding{
 			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.tested(), First: summary.Clip(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
-			Cause: e.Cause, Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
+			Takes: e.TakesLine(), Cause: e.Cause, Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
 			Command: s.replay(&e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(steps), Steps: steps,
 		}
 		report := filepath.Join(s.Root, scenarioName, e.Run, "report.html")
@@ -57,7 +63,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	}
 	for _, h := range hunts {
 		page.Hunts = append(page.Hunts, html.Hunt{
-			Target: h.tested(), Began: h.Began, Seed: h.Seed, Runs: h.Runs, Tested: seconds(h.Tested), Situations: len(h.Situations), Findings: len(h.Findings),
+			Target: h.tested(), Began: h.Began, Seed: h.Seed, Runs: h.Runs, Tested: seconds(h.Tested), Situations: len(h.Situations), Findings: len(h.open()),
 		})
 	}
 	return html.WriteFindings(w, page, folder)
@@ -90,6 +96,7 @@ func (e *entry) issue(steps []story.Step) string {
 	tested := escape.Markdown(strings.TrimSpace(e.hunt.Store + " " + e.hunt.Version))
 	fmt.Fprintf(&b, "# %s\n\n## What happened\n\nWhitewater's check %s found this in %s:\n", escape.Markdown(e.Title), escape.Code(e.Check), tested)
 	fence("", []string{e.First})
+	fmt.Fprintf(&b, "\nWhat it takes: %s.\n", escape.Markdown(e.TakesLine()))
 	if len(steps) > 0 {
 		b.WriteString("\nThese steps led to it, in simulated time since the start of the load:\n\n" + story.Markdown(steps))
 	}
@@ -112,7 +119,7 @@ func (e *entry) issue(steps []story.Step) string {
 	if e.Cause != nil {
 		b.WriteString("\n## What experiments have shown about the cause\n" + e.Cause.Markdown())
 	}
-	fmt.Fprintf(&b, "\n## How to reproduce it\n\nIt takes %s.", e.size())
+	fmt.Fprintf(&b, "\n## How to reproduce it\n\nThe scenario has %s.", e.size())
 	if e.hunt.Simulated {
 		b.WriteString(" With the same builds, the simulation shows it every time.")
 	}

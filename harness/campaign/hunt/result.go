@@ -31,7 +31,7 @@ type Progress struct {
 }
 
 func (s *State) progress() Progress {
-	return Progress{s.Seed, s.Runs, s.Tested, s.Simulated, len(s.Situations), len(s.Findings)}
+	return Progress{s.Seed, s.Runs, s.Tested, s.Simulated, len(s.Situations), len(s.open())}
 }
 
 // String returns the progress on one line.
@@ -68,7 +68,7 @@ func (h *Hunt) outcome() campaign.Outcome {
 func (h *Hunt) text(doc document) string {
 	var b strings.Builder
 	s, store := h.state, h.opts.Store
-	for _, f := range s.byUrgency() {
+	for _, f := range s.open() {
 		mark := campaign.Tick(false)
 		if f.SetAside {
 			mark = "!"
@@ -97,12 +97,15 @@ func (h *Hunt) text(doc document) string {
 // notes says what the hunt has left open.
 func (h *Hunt) notes(doc document) (rows [][]string) {
 	s := h.state
-	rows = append(s.untestedSizes(), s.undecided()...)
+	rows = slices.Concat(s.acceptedNotes(), s.untestedSizes(), s.undecided(), h.budgetNotes())
 	if len(s.Excused) > 0 {
 		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
 	}
 	rows = append(rows, h.searchNotes(doc)...)
-	if s.Interrupted || slices.ContainsFunc(s.Findings, func(f *Finding) bool { return f.Unfinished(s.Simulated) }) {
+	if s.violated() {
+		rows = append(rows, []string{"to accept", "copy a finding's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
+	}
+	if s.Interrupted || slices.ContainsFunc(s.open(), func(f *Finding) bool { return f.Unfinished(s.Simulated) }) {
 		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
 	}
 	return rows
@@ -110,7 +113,7 @@ func (h *Hunt) notes(doc document) (rows [][]string) {
 
 // facts describes a finding, a label and a sentence each.
 func (f *Finding) facts(in *State) [][]string {
-	rows := [][]string{{"first", summary.Clip(f.First, 400)}}
+	rows := [][]string{{"first", summary.Clip(f.First, 400)}, {"takes", f.TakesLine()}}
 	if len(f.Consequences) > 0 {
 		rows = append(rows, []string{"then", strings.Join(f.Consequences, ", ")})
 	}
@@ -133,7 +136,10 @@ func (f *Finding) facts(in *State) [][]string {
 	if f.Seeds > 0 {
 		size[1] += fmt.Sprintf("; %d of %d other seeds show it, too", f.Shown, f.Seeds)
 	}
-	return append(rows, []string{"shown", shown}, size)
+	if rows = append(rows, []string{"shown", shown}, size); f.Hurried {
+		rows = append(rows, []string{"hurried", "some experiments were left out to keep the budget; they are repeated if you continue the hunt"})
+	}
+	return rows
 }
 
 func (f *Finding) known() string {
@@ -160,9 +166,6 @@ func (f *Finding) size() string {
 	if f.Requests > 0 {
 		text = verdict.Count(f.Requests, "request") + " and " + verdict.Count(len(f.Faults), "fault")
 	}
-	if len(f.Needs) > 0 {
-		text += " (" + strings.Join(f.Needs, ", ") + ")"
-	}
 	return text
 }
 
@@ -176,18 +179,19 @@ func (h *Hunt) markdown(doc document) string {
 	var b strings.Builder
 	s := h.state
 	fmt.Fprintf(&b, "### %s hunt in %s, seed %d\n\n%s\n", campaign.Mark(doc.ExitCode), escape.Markdown(s.tested()), s.Seed, s.progress())
-	if len(s.Findings) > 0 {
-		b.WriteString("\n| finding | first | runs | known | repeat |\n|---|---|--:|---|---|\n")
+	open := s.open()
+	if len(open) > 0 {
+		b.WriteString("\n| finding | first | takes | runs | known | repeat |\n|---|---|---|--:|---|---|\n")
 	}
-	for _, f := range s.Findings[:min(len(s.Findings), findingsInMarkdown)] {
+	for _, f := range open[:min(len(open), findingsInMarkdown)] {
 		bug := ""
 		if f.Known != nil {
 			bug = f.Known.Bug
 		}
-		fmt.Fprintf(&b, "| %s | %s | %d | %s | %s |\n",
-			escape.Markdown(f.Title), escape.Markdown(summary.Clip(f.First, 300)), f.Runs, escape.Markdown(bug), escape.Code(h.opts.Store.replay(f)))
+		fmt.Fprintf(&b, "| %s | %s | %s | %d | %s | %s |\n", escape.Markdown(f.Title), escape.Markdown(summary.Clip(f.First, 300)),
+			escape.Markdown(f.TakesLine()), f.Runs, escape.Markdown(bug), escape.Code(h.opts.Store.replay(f)))
 	}
-	if more := len(s.Findings) - findingsInMarkdown; more > 0 {
+	if more := len(open) - findingsInMarkdown; more > 0 {
 		fmt.Fprintf(&b, "\n… and %d more\n", more)
 	}
 	for _, note := range h.notes(doc) {
@@ -206,8 +210,10 @@ func (h *Hunt) Runs() []*summary.Summary {
 	}
 	checks := []checker.Result{search}
 	for _, f := range s.Findings {
-		c := checker.Result{Checker: f.Title, Verdict: checker.Fail, Why: f.First, Details: []string{h.opts.Store.replay(f)}}
-		if f.SetAside && f.Known != nil {
+		c := checker.Result{Checker: f.Title, Verdict: checker.Fail, Why: f.First, Details: []string{"takes: " + f.TakesLine(), h.opts.Store.replay(f)}}
+		if f.Accepted != nil {
+			c.Checker, c.Verdict, c.Why = f.Accepted.Title, checker.Skipped, "accepted: "+f.Accepted.Reason
+		} else if f.SetAside && f.Known != nil {
 			c.Verdict, c.Why = checker.Skipped, f.known()
 		}
 		checks = append(checks, c)

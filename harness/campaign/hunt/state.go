@@ -151,6 +151,9 @@ func (s Store) save(h *State) error {
 		return err
 	}
 	errs := []error{campaign.Save(filepath.Join(s.folder(h), stateFile), append(data, '\n'))}
+	if len(h.Findings) > 0 {
+		errs = append(errs, campaign.Save(s.acceptPath(h), []byte(h.proposals())))
+	}
 	for _, f := range h.Findings {
 		errs = append(errs, campaign.Save(s.path(h, f, ".yaml"), []byte(f.Scenario)))
 		if f.Test != "" {

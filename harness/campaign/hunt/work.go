@@ -15,7 +15,9 @@ import (
 func (h *Hunt) nextOf(f *Finding) (campaign.Job, bool) {
 	if f.study == nil && f.Unfinished(h.opts.Simulated) {
 		// Open has reported a scenario that can't be read.
-		f.study, _ = study.Start(&f.Case, study.Options{Root: h.opts.Store.Root, Simulated: h.opts.Simulated, Code: h.opts.Code})
+		f.study, _ = study.Start(&f.Case, study.Options{
+			Root: h.opts.Store.Root, Simulated: h.opts.Simulated, Code: h.opts.Code, Profile: h.storeProfile(), Left: h.opts.Left, Took: f.took,
+		})
 	}
 	if f.study == nil {
 		return campaign.Job{}, false
@@ -29,11 +31,19 @@ func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string)
 		return nil // it has been merged while this run was under way
 	}
 	was := f.Case
-	switch f.study.Take(result); {
-	case f.Cause != was.Cause:
-		news = []string{fmt.Sprintf("finding %d: %s", f.Number, inBrief(f.Cause))}
-	case f.Shrunk && (!was.Shrunk || f.Run != was.Run):
-		news = []string{fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size())}
+	if f.study.Take(result); f.Run != was.Run {
+		if news = h.acceptLate(f, &was); news != nil {
+			return news
+		}
+	}
+	if f.Shrunk && (!was.Shrunk || f.Requests != was.Requests) {
+		news = append(news, fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size()))
+	}
+	if f.Takes != nil && f.Takes != was.Takes {
+		news = append(news, fmt.Sprintf("finding %d takes %s", f.Number, f.TakesLine()))
+	}
+	if f.Cause != was.Cause {
+		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, inBrief(f.Cause)))
 	}
 	return append(news, h.merge(f)...)
 }
@@ -74,13 +84,15 @@ func inBrief(c *cause.Cause) string {
 // merge makes one finding of all that have turned out to be the same as one that has changed. Until they are shrunk, a fault that two findings
 // have in common may be a coincidence, so at least one must be, unless their titles are equal.
 func (h *Hunt) merge(f *Finding) (news []string) {
-	for _, other := range slices.DeleteFunc(slices.Clone(h.state.Findings), func(listed *Finding) bool { return listed == f }) {
-		if other.Title != f.Title && !other.settles(f) && !f.settles(other) && !f.sameCause(other) {
+	for _, other := range slices.DeleteFunc(h.state.open(), func(listed *Finding) bool { return listed == f }) {
+		alike := other.Title == f.Title && (slices.Equal(other.Needs, f.Needs) || symptom.Same(&f.Symptom, &other.Symptom))
+		if !alike && !other.settles(f) && !f.settles(other) && !f.sameCause(other) {
 			continue
 		}
 		if other.outranks(f) {
 			f, other = other, f
 		}
+		f.urgent = f.urgent || other.urgent
 		if f.OtherSymptoms = append(f.OtherSymptoms, other.OtherSymptoms...); f.sameCause(other) && !f.ShownBy(&other.Symptom) {
 			f.OtherSymptoms = append(f.OtherSymptoms, other.Symptom)
 		}

@@ -40,24 +40,6 @@ func withoutHolds(holds []scenarios.Hold) (all []reduction) {
 	return all
 }
 
-// withoutVariables returns reductions that give all of the server's variables their own values again, or else one after the other.
-func withoutVariables(t scenarios.Target) []reduction {
-	without := func(names ...string) reduction {
-		return func(c *candidate) bool {
-			had, left := c.scenario.Target.Variables, maps.Clone(c.scenario.Target.Variables)
-			maps.DeleteFunc(left, func(name string, _ int) bool { return slices.Contains(names, name) })
-			c.scenario.Target.Variables = left
-			return len(left) < len(had)
-		}
-	}
-	names := slices.Sorted(maps.Keys(t.Variables))
-	all := []reduction{without(names...)}
-	for i := 0; i < len(names) && len(names) > 1; i++ {
-		all = append(all, without(names[i]))
-	}
-	return all
-}
-
 // reductionsOf returns those of a load. The ones that save the most time come first, after those that say the most about the cause:
 // a small load may miss the violation by chance.
 func reductionsOf(l scenarios.Load) []reduction {

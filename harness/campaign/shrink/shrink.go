@@ -1,4 +1,4 @@
-// Package shrink makes a run smaller, as long as it still shows the same bug: its faults, its load, and in the end its requests.
+// Package shrink makes a run smaller, as long as it still shows the same bug: its faults, its load, its settings, and in the end its requests.
 package shrink
 
 import (
@@ -63,7 +63,7 @@ func (s *Search) Script() {
 // Load makes everything else lighter. It tries each reduction again and again, until the bug no longer shows.
 func (s *Search) Load() {
 	of := s.Scenario
-	for _, reduce := range slices.Concat([]reduction{(*candidate).withoutRaces}, withoutHolds(of.Timing.Holds), withoutVariables(of.Target), reductionsOf(of.Load)) {
+	for _, reduce := range slices.Concat([]reduction{(*candidate).withoutRaces}, withoutHolds(of.Timing.Holds), reductionsOf(of.Load)) {
 		for s.tryWith(reduce) {
 		}
 	}
@@ -79,18 +79,25 @@ func (s *Search) more() bool { return s.More == nil || s.More() }
 // tryWith reports whether a reduction is possible, and the bug still shows with it.
 func (s *Search) tryWith(reduce reduction) bool {
 	c := s.best()
-	return reduce(&c) && c.settled().Validate(harness.Names()) == nil && s.try(c)
+	return reduce(&c) && s.tryDoubtful(c)
+}
+
+// tryDoubtful is try for a candidate that may not be valid, or that the store may refuse.
+func (s *Search) tryDoubtful(c candidate) bool {
+	return c.settled().Validate(harness.Names()) == nil && s.attempt(c, s.Lab.Try)
 }
 
 // try makes a candidate the smallest run if it shows the bug, and reports whether it did.
-func (s *Search) try(c candidate) bool {
+func (s *Search) try(c candidate) bool { return s.attempt(c, s.Lab.Run) }
+
+func (s *Search) attempt(c candidate, run func(campaign.Job) campaign.Result) bool {
 	for n := 0; n < s.Attempts && s.more(); n++ {
 		job := campaign.Job{Scenario: new(c.scenario), Schedule: append(nemesis.Schedule{}, c.steps...)}
 		if !s.SameSeed {
 			c.scenario.Seed = s.Scenario.Seed + uint64(n)
 			job.Scenario = c.settled()
 		}
-		if s.Shows(s.Lab.Run(job)) {
+		if s.Shows(run(job)) {
 			s.Scenario, s.Steps = c.scenario, c.steps
 			return true
 		}

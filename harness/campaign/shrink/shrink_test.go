@@ -1,11 +1,14 @@
 package shrink
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
@@ -41,12 +44,31 @@ func lightest(s *scenarios.Scenario, shows func(*scenarios.Scenario) bool) *scen
 	return search.Smallest()
 }
 
-func TestOnlyTheVariablesThatMatterStay(t *testing.T) {
+func TestOnlyTheSettingsThatMatterStay(t *testing.T) {
 	s := scenarios.Default()
+	s.Target.TLS, s.Target.SnapshotCount, s.Target.Args = true, 20, map[string]string{"needed": "1", "other": "2", "usual": "3"}
 	s.Target.Variables = map[string]int{"a.first": 1, "a.needed": 2, "a.third": 3}
-	smallest := lightest(s, func(s *scenarios.Scenario) bool { return s.Target.Variables["a.needed"] == 2 })
-	if left := smallest.Target.Variables; len(left) != 1 || len(s.Target.Variables) != 3 {
-		t.Errorf("%v are left, and the original has %v", left, s.Target.Variables)
+	p := &profile.Profile{Defaults: profile.Settings{Args: map[string]string{"usual": "3"}}}
+	search := searchOf(s, func(s *scenarios.Scenario) bool {
+		return s.Target.Variables["a.needed"] == 2 && s.Target.Args["needed"] == "1"
+	})
+	search.Settings(p, false)
+	if left := fmt.Sprint(SettingsOf(search.Scenario.Target, p)); left != "[needed=1 a.needed=2]" || len(s.Target.Variables)+len(s.Target.Args) != 6 {
+		t.Errorf("%v are left, and the original has %+v", left, s.Target)
+	}
+}
+
+// The bug needs a pause of three election timeouts. That isn't a reason to blame the short timeout.
+func TestShortTimeoutsThatOnlySaveTimeAreNotNeeded(t *testing.T) {
+	s := scenarios.Default()
+	s.Target.Election, s.Target.Heartbeat, s.Load.Duration = 200*time.Millisecond, 20*time.Millisecond, 2*time.Second
+	s.Faults.At = []scenarios.Step{{T: time.Second, For: 600 * time.Millisecond, Do: "pause"}}
+	search := searchOf(s, func(s *scenarios.Scenario) bool {
+		return s.Faults.At[0].For >= 3*cmp.Or(s.Target.Election, time.Second)
+	})
+	search.Settings(&profile.Profile{Election: time.Second}, false)
+	if got := search.Smallest(); got.Target.Election+got.Target.Heartbeat != 0 || got.Faults.At[0].T != 5*time.Second || got.Load.Duration != 10*time.Second {
+		t.Errorf("got\n%s", got.Brief())
 	}
 }
 

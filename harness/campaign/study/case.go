@@ -21,6 +21,7 @@ type Case struct {
 	Scenario string   `json:"scenario"` // as YAML
 	Faults   []string `json:"faults,omitempty"`
 	Ops      int      `json:"operations"`
+	Chosen   []string `json:"chosen_settings,omitempty"` // by its seed
 	// Requests is the length of the scenario's list of requests; 0 = it has none. Test is then a Go test that shows the violation, or NoTest
 	// says why there is none.
 	Requests int    `json:"requests,omitempty"`
@@ -29,6 +30,11 @@ type Case struct {
 	// Of Seeds other seeds of the shrunk scenario, Shown showed it.
 	Seeds int `json:"other_seeds"`
 	Shown int `json:"shown_by_other_seeds"`
+
+	// Takes is what it takes; nil = that hasn't been tested yet.
+	Takes *Conditions `json:"takes,omitempty"`
+	// Hurried says that its study has left something out for lack of time.
+	Hurried bool `json:"hurried,omitempty"`
 
 	// Cause is what experiments with that run have shown; nil = there were none yet. Violations with the same CauseKey are one bug, and
 	// OtherSymptoms are the symptoms of those.
@@ -41,7 +47,7 @@ type Case struct {
 func (c *Case) Adopt(seen symptom.Symptom, r campaign.Result) {
 	s, sum := *r.Scenario, r.Summary
 	c.Symptom, c.Run, c.Ops = seen, sum.Meta.Run, sum.Total
-	c.Workloads, c.Faults = slices.Clone(s.Load.Workloads), nil
+	c.Workloads, c.Faults, c.Chosen, c.Takes = slices.Clone(s.Load.Workloads), nil, sum.Meta.Settings, nil
 	for _, step := range harness.ExactSchedule(&s) {
 		c.Faults = append(c.Faults, step.String())
 	}
@@ -55,7 +61,7 @@ func (c *Case) Adopt(seen symptom.Symptom, r campaign.Result) {
 
 // Parse returns the case's scenario.
 func (c *Case) Parse() (*scenarios.Scenario, error) {
-	return scenarios.Parse("of the finding "+c.Title, []byte(c.Scenario), scenarios.Names{})
+	return scenarios.Parse("finding.yaml", []byte(c.Scenario), scenarios.Names{})
 }
 
 // ShownBy reports whether a symptom is that of the case, or that of one with the same cause.

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -23,21 +24,25 @@ type Single struct {
 	Explaining func()
 
 	*study
-	session  *lab.Session
-	original struct{ faults, lines, operations int }
-	step     string // that is under way
-	began    int    // the number of runs before it
-	short    bool   // the short runs have begun
-	text     strings.Builder
-	problem  error
+	session   *lab.Session
+	original  struct{ faults, lines, operations int }
+	step      string // that is under way
+	described int    // the runs that the text has counted
+	short     bool   // the short runs have begun
+	stopped   bool   // before the last step was done
+	text      strings.Builder
+	problem   error
 }
 
 // OfRun returns the study of the run at a path, which had a scenario and a schedule. Each smaller run gets some attempts.
 func OfRun(path string, s *scenarios.Scenario, schedule nemesis.Schedule, sum *reports.Summary, attempts int, opts Options) *Single {
-	t := &Single{study: newStudy(&Case{Symptom: sum.Symptoms[0], Run: path}, opts, s)}
+	t := &Single{study: newStudy(&Case{Symptom: sum.Symptoms[0], Run: path, Chosen: sum.Meta.Settings}, opts, s)}
 	t.original.faults, t.original.lines, t.original.operations = len(schedule), len(s.Faults.Script), sum.Total
 	t.search.Steps, t.search.Attempts, t.search.SameSeed, t.search.Trim = schedule, max(1, attempts), !opts.Simulated, true
-	t.scenario = t.search.Smallest()
+	original := shrink.Search{Scenario: *t.scenario, Steps: schedule}
+	if t.scenario = original.Smallest(); !opts.Simulated { // its seed stays, and with it its settings
+		t.search.Scenario = original.Scenario
+	}
 	return t
 }
 
@@ -55,8 +60,11 @@ func (t *Single) Next() (campaign.Job, bool) {
 
 // begin ends one step, and begins another one.
 func (t *Single) begin(step string) {
-	t.describe("")
-	if t.step, t.began = step, t.search.Lab.Runs; step == "seeds" {
+	t.describe(t.cut)
+	if step != "settings" { // it is described together with the load
+		t.described = t.search.Lab.Runs
+	}
+	if t.step = step; step == "seeds" {
 		if t.short = true; t.Explaining != nil {
 			t.Explaining()
 		}
@@ -83,11 +91,17 @@ func (t *Single) Record(r campaign.Result) error {
 func (t *Single) Conclude(signal int) (campaign.Outcome, error) {
 	t.Next() // the time may have been up at once
 	t.session.Close()
-	switch {
-	case t.session.Done():
-		t.describe("")
-	case t.problem == nil:
-		t.describe("; the budget ran out, so fewer may be enough")
+	if t.stopped = !t.session.Done(); !t.stopped || t.problem == nil {
+		t.describe(t.cut || t.stopped)
+	}
+	if t.Takes != nil {
+		fmt.Fprintf(&t.text, "\ntakes     %s\n", t.TakesLine())
+	}
+	if sum := t.smallest.Summary; t.Cause != nil && sum != nil {
+		fmt.Fprintf(&t.text, "report    %s\nrepeat    %s\n", sum.Report, sum.Reproduce.Command)
+		if next := sum.Next(); next != nil {
+			fmt.Fprintf(&t.text, "next      %s\n          %s\n", next.Command, next.Purpose)
+		}
 	}
 	o := campaign.Outcome{Exit: signal, Text: t.text.String(), Problem: t.problem}
 	if t.Cause != nil {
@@ -96,10 +110,15 @@ func (t *Single) Conclude(signal int) (campaign.Outcome, error) {
 	return o, nil
 }
 
-// describe says what the present step has achieved. caveat is "" if that step is complete.
-func (t *Single) describe(caveat string) {
+// describe says what the present step has achieved. early says that it didn't come to its end.
+func (t *Single) describe(early bool) {
+	caveat := ""
+	if early {
+		caveat = "; the budget ran out, so fewer may be enough"
+	}
 	say := func(format string, args ...any) { fmt.Fprintf(&t.text, format, args...) }
-	runs, s, sum := t.search.Lab.Runs-t.began, &t.search.Scenario, t.smallest.Summary
+	runs, s, sum := t.search.Lab.Runs-t.described, &t.search.Scenario, t.smallest.Summary
+	shrunk := t.step == "settings" || t.step == "load" && t.stopped
 	switch {
 	case t.step == "faults":
 		say("\n%d of %d faults still show the violation, in a load of %s, after %d runs%s:\n%s",
@@ -107,9 +126,9 @@ func (t *Single) describe(caveat string) {
 	case t.step == "script" && t.search.Scripted():
 		say("\n%d of %d lines of the script still show the violation, after %d runs%s:\n    - %s\n",
 			len(s.Faults.Script), t.original.lines, runs, caveat, strings.Join(s.Faults.Script, "\n    - "))
-	case t.step == "load" && sum == nil:
+	case shrunk && sum == nil:
 		say("\nno smaller run showed the violation; more --attempts may find one\n")
-	case t.step == "load":
+	case shrunk:
 		say("\n%d of %d operations still show it, from %d clients in a load of %s, after %d more runs%s:\n%s",
 			sum.Total, t.original.operations, s.Load.Clients.For(s.Target.Nodes), s.Load.Duration, runs, caveat, t.search.Steps)
 		say("\nthis shows it every time, in about %s:\n   %s\n", t.smallest.Took.Round(100*time.Millisecond), sum.Reproduce.Command)
@@ -120,13 +139,7 @@ func (t *Single) describe(caveat string) {
 	case t.step == "cause" && t.Cause != nil:
 		took := time.Duration(t.Cause.Seconds * float64(time.Second)).Round(time.Second)
 		say("\nwhat %s in %v have shown about the cause:\n\n%s", verdict.Count(t.Cause.Runs, "run"), took, t.Cause.Text())
-		if sum != nil {
-			say("\nreport    %s\nrepeat    %s\n", sum.Report, sum.Reproduce.Command)
-			if next := sum.Next(); next != nil {
-				say("next      %s\n          %s\n", next.Command, next.Purpose)
-			}
-		}
-	case t.short && caveat != "":
+	case t.short && t.Cause == nil && t.stopped:
 		say("\nthe search for the cause was ended after %s, before it had a result\n", verdict.Count(runs, "run"))
 	}
 }

@@ -1,7 +1,14 @@
 // Package study is the one way from a violation to its cause, for the findings of hunts and for the command shrink.
+//
+// Its steps make the run smaller and more ordinary, list its requests, measure how often other seeds show it, find out what it takes, and
+// search for the cause. If time is short, each step gets a share of what is left, so that the last one still has a result.
 package study
 
 import (
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
@@ -15,19 +22,27 @@ import (
 const (
 	// huntAttempts is how many seeds a smaller scenario of a hunt gets to show a finding.
 	huntAttempts = 2
-	// mostShrinkRuns ends the shrinking of one finding in one call of a hunt.
-	mostShrinkRuns = 60
-	// mostMisses ends it earlier. After so many runs in a row without the finding, further ones would only find it by luck.
+	// mostShrinkRuns ends one step of the shrinking in a hunt.
+	mostShrinkRuns = 40
+	// mostMisses ends all of them. After so many runs in a row without the finding, further ones would only find it by luck.
 	mostMisses = 20
 	// otherSeeds is how many further seeds of a shrunk scenario are tried. Their rate says what a run without the finding is worth later.
 	otherSeeds = 6
+	// fewestRuns is how many runs a study needs at least to come to a cause. With less time, it does its first steps properly instead.
+	fewestRuns = 25
+	// fewestForList is how many it takes to find a list of requests.
+	fewestForList = 20
 )
 
 // Options say where a study takes place.
 type Options struct {
-	Root      string         // the directory of all runs
-	Simulated bool           // only then can the cause be searched for
-	Code      *coverage.Code // of the server; nil = it has no coverage counters
+	Root      string          // the directory of all runs
+	Simulated bool            // only then can the cause be searched for
+	Code      *coverage.Code  // of the server; nil = it has no coverage counters
+	Profile   profile.Profile // of the store
+	// Left returns the time in which runs can still be started; nil = there is no limit. Took is that of the case's run, if it is known.
+	Left func() time.Duration
+	Took time.Duration
 }
 
 // study is the work on one case. It changes the case after each run, so that it can be stopped at any time.
@@ -39,23 +54,32 @@ type study struct {
 	misses   int                 // runs in a row without the violation, while it is shrunk
 	smallest campaign.Result     // the case's run, if this study has carried it out
 	list     shrink.List
+
+	// These are about the step that is under way.
+	began int           // the lab's runs before it
+	until time.Duration // it starts no run once the lab has spent this much; 0 = no limit
+	cut   bool          // that has ended it early
 }
 
 // step is one part of a study.
 type step struct {
-	name string
-	due  func(*study) bool
-	do   func(*study, *lab.Lab)
+	name  string
+	share float64 // of the time that is left when it begins
+	due   func(*study) bool
+	do    func(*study, *lab.Lab)
 }
 
 // steps are the way from a violation to its cause.
 var steps = []step{
-	{"faults", unshrunk, func(s *study, _ *lab.Lab) { s.search.Faults() }},
-	{"script", unshrunk, func(s *study, _ *lab.Lab) { s.search.Script() }},
-	{"load", unshrunk, func(s *study, _ *lab.Lab) { s.search.Load(); s.Shrunk = true }},
-	{"requests", func(s *study) bool { return s.Seeds == 0 && s.Test+s.NoTest == "" }, (*study).listRequests},
-	{"seeds", func(s *study) bool { return s.Seeds < otherSeeds && s.Cause == nil }, (*study).tryOtherSeeds},
-	{"cause", func(s *study) bool { return s.Simulated && s.Cause == nil }, (*study).findCause},
+	{"faults", .2, unshrunk, func(s *study, _ *lab.Lab) { s.search.Faults() }},
+	{"script", .1, unshrunk, func(s *study, _ *lab.Lab) { s.search.Script() }},
+	{"load", .2, unshrunk, func(s *study, _ *lab.Lab) { s.search.Load() }},
+	{"settings", .25, unshrunk, (*study).makeOrdinary},
+	{"requests", .25, func(s *study) bool { return s.Seeds == 0 && s.Test+s.NoTest == "" }, (*study).listRequests},
+	{"seeds", 1, func(s *study) bool { return s.Seeds < otherSeeds && s.Cause == nil }, (*study).tryOtherSeeds},
+	{"conditions", .25, conditionsOpen, (*study).findConditions},
+	{"cause", 1, func(s *study) bool { return s.Simulated && s.Cause == nil }, (*study).findCause},
+	{"conditions", 1, conditionsOpen, (*study).findConditions}, // the timing that was found can make a rare violation common
 }
 
 func unshrunk(s *study) bool { return !s.Shrunk }
@@ -63,23 +87,22 @@ func unshrunk(s *study) bool { return !s.Shrunk }
 // Unfinished reports whether a study could add to the case.
 func (c *Case) Unfinished(simulated bool) bool {
 	s := &study{Case: c, Options: Options{Simulated: simulated}}
-	for _, step := range steps {
-		if step.due(s) {
-			return true
-		}
-	}
-	return false
+	return c.Hurried || slices.ContainsFunc(steps, func(step step) bool { return step.due(s) })
 }
 
-// Start begins the study of a hunt's case, or continues it. The caller must Close the session.
+// Start begins the study of a hunt's case, or continues it. One that had too little time begins again, from its smallest run. The caller
+// must Close the session.
 func Start(c *Case, opts Options) (*lab.Session, error) {
 	scenario, err := c.Parse()
 	if err != nil {
 		return nil, err
 	}
+	if c.Hurried {
+		c.Hurried, c.Shrunk, c.Seeds, c.Shown, c.Takes, c.Cause = false, false, 0, 0, nil, nil
+	}
 	s := newStudy(c, opts, scenario)
 	s.search.Steps, s.search.Attempts = harness.ExactSchedule(scenario), huntAttempts
-	s.search.More = func() bool { return s.search.Lab.Runs < mostShrinkRuns && s.misses < mostMisses }
+	s.search.More = func() bool { return s.search.Lab.Runs < s.began+mostShrinkRuns && s.misses < mostMisses && s.inTime() }
 	return lab.Start(func(l *lab.Lab) { s.follow(l, steps, func(string) {}) }), nil
 }
 
@@ -87,19 +110,36 @@ func newStudy(c *Case, opts Options, scenario *scenarios.Scenario) *study {
 	s := &study{Case: c, Options: opts, scenario: new(*scenario)}
 	// The check of power cuts takes longer than the run.
 	s.scenario.Checker.PowerCuts = scenario.Checker.PowerCuts && c.Check == "power-cuts"
-	s.search = shrink.Search{Scenario: *s.scenario, Shows: s.keepIfShown}
+	s.search = shrink.Search{Scenario: *spelledOut(s.scenario, c.Chosen, &s.Profile), Shows: s.keepIfShown, More: s.inTime}
 	return s
 }
 
 // follow takes the steps that are due, and calls begin before each.
 func (s *study) follow(l *lab.Lab, steps []step, begin func(name string)) {
-	s.search.Lab = l
-	for _, step := range steps {
-		if step.due(s) {
-			begin(step.name)
-			step.do(s, l)
-		}
+	if s.search.Lab = l; !s.Simulated || s.Left != nil && s.Left() < fewestRuns*s.Took {
+		s.Left = nil
 	}
+	for _, step := range steps {
+		if !step.due(s) {
+			continue
+		}
+		begin(step.name)
+		if s.began, s.cut = l.Runs, false; s.Left != nil {
+			s.until = l.Spent + max(1, time.Duration(step.share*float64(s.Left())))
+		}
+		step.do(s, l)
+	}
+}
+
+// inTime reports whether the step that is under way may start another run.
+func (s *study) inTime() bool { return s.hasTimeFor(0) }
+
+// hasTimeFor reports whether that step could still start a run after some others. If it can't, the case is marked as hurried.
+func (s *study) hasTimeFor(runs time.Duration) bool {
+	if l := s.search.Lab; s.until > 0 && l.Spent+runs*l.Last >= s.until {
+		s.cut, s.Hurried = true, true
+	}
+	return !s.cut
 }
 
 // in says whether a run has the case's violation. Any other one would lead the study to another bug.
@@ -121,7 +161,10 @@ func (s *study) keepIfShown(r campaign.Result) bool {
 }
 
 func (s *study) listRequests(l *lab.Lab) {
-	s.list = shrink.Requests(l, s.Root, s.Run, s.scenario, new(s.Symptom), func() bool { return true })
+	if !s.hasTimeFor(fewestForList) {
+		return
+	}
+	s.list = shrink.Requests(l, s.Root, s.Run, s.scenario, new(s.Symptom), s.inTime)
 	if s.list.Scenario == nil || !s.keepIfShown(s.list.Run) {
 		return
 	}
@@ -135,7 +178,8 @@ func (s *study) listRequests(l *lab.Lab) {
 
 func (s *study) tryOtherSeeds(l *lab.Lab) {
 	for ; s.Seeds < otherSeeds; s.Seeds++ {
-		job := campaign.Job{Scenario: campaign.Nth(s.scenario, s.search.Attempts+s.Seeds), Fleeting: true} // shrinking has tried the seeds before these
+		// Shrinking has tried the seeds before these.
+		job := campaign.Job{Scenario: campaign.Nth(spelledOut(s.scenario, s.Chosen, &s.Profile), s.search.Attempts+s.Seeds), Fleeting: true}
 		if s.in(l.Run(job)).Symptom != nil {
 			s.Shown++
 		}
@@ -144,17 +188,20 @@ func (s *study) tryOtherSeeds(l *lab.Lab) {
 }
 
 func (s *study) findCause(l *lab.Lab) {
-	e := explain.Cause(l, *s.scenario, new(s.Symptom), s.Code)
+	e := explain.Cause(l, *s.scenario, new(s.Symptom), s.Code, s.Left)
 	if was := *s.Case; e.Symptom != nil {
 		s.Adopt(*e.Symptom, e.Run)
 		if s.scenario, s.smallest = e.Run.Scenario, e.Run; !s.ShownBy(&was.Symptom) {
 			s.OtherSymptoms = append(s.OtherSymptoms, was.Symptom)
 		}
-		if s.Shrunk, s.Elusive = true, was.Elusive; e.Rate.Runs > 0 {
+		if s.Shrunk, s.Elusive, s.Takes = true, was.Elusive, was.Takes; e.Rate.Runs > 0 {
 			s.Shown, s.Seeds, s.Elusive = e.Rate.Shown, e.Rate.Runs, false
 		} else { // the scenario is the same
 			s.Test, s.NoTest = was.Test, was.NoTest
 		}
+		if s.Takes != nil && len(s.Faults) < len(was.Faults) { // with that timing, it needs less
+			s.Takes.Sure = false
+		}
 	}
-	s.Cause, s.CauseKey = &e.Cause, e.Key
+	s.Cause, s.CauseKey, s.Hurried = &e.Cause, e.Key, s.Hurried || e.Hurried
 }

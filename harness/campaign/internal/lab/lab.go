@@ -15,6 +15,7 @@ import (
 type Lab struct {
 	Runs  int           // so far
 	Spent time.Duration // that they took together
+	Last  time.Duration // that the last one took
 
 	carryOut func(campaign.Job) campaign.Result
 	mayFail  bool // the job that is under way
@@ -27,7 +28,7 @@ func New(carryOut func(campaign.Job) campaign.Result) *Lab { return &Lab{carryOu
 // meanwhile, Run doesn't return, so an experiment never draws a conclusion from a run that didn't happen.
 func (l *Lab) Run(job campaign.Job) campaign.Result {
 	r := l.carryOut(job)
-	l.Runs, l.Spent = l.Runs+1, l.Spent+r.Took
+	l.Runs, l.Spent, l.Last = l.Runs+1, l.Spent+r.Took, r.Took
 	return r
 }
 

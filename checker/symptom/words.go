@@ -1,0 +1,167 @@
+package symptom
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// A circumstance is something that a run had, in words that need no knowledge of Whitewater. Titles and accepted findings are made of them,
+// and people keep those in files, so a word must never change. These are the ones that aren't simply the name of a kind of faults.
+const (
+	PowerFailure = "power failure"
+	DiskErrors   = "disk errors"
+
+	kill                  = "kill"
+	restart               = "restart"
+	shortage              = "lack of resources"
+	defragmentation       = "defragmentation"
+	killInDefragmentation = "kill in a defragmentation"
+	killInCompaction      = "kill in a compaction"
+	// lostSnapshot is too long for a title, which has both of its parts.
+	lostSnapshot = "snapshot and power failure on one member"
+)
+
+// requestWords has the circumstances for the operations that are usually off.
+var requestWords = map[string]string{
+	"delete":      "deletes",
+	"divide":      "partly forbidden transactions",
+	"exists":      "weakly fenced writes",
+	"maintain":    "defragmentations and backups",
+	"observe":     "observed elections",
+	"operate":     "hash requests and member updates",
+	"outlast":     "waiters whose leases expire",
+	"probe":       "health probes",
+	"txn-past":    "transactions that read the past",
+	"txn-replace": "transactions that delete and put a key",
+}
+
+// includes has what else happens in a circumstance. A power failure doesn't include a kill, because a bug that needs the first is
+// another one than a bug for which the second is enough.
+var includes = map[string][]string{
+	kill: {restart}, PowerFailure: {restart}, shortage: {restart}, DiskErrors: {restart},
+	killInDefragmentation: {kill, restart, defragmentation}, killInCompaction: {kill, restart},
+	requestWords["maintain"]: {defragmentation},
+}
+
+// Circumstances returns all that a run can have.
+func Circumstances() []string {
+	all := slices.Concat(slices.Collect(maps.Keys(includes)), slices.Collect(maps.Values(requestWords)))
+	for _, kind := range kinds[1:] {
+		all = append(all, kind.name)
+	}
+	return sorted(append(all, restart, defragmentation, lostSnapshot, snapshot, slowness))
+}
+
+// Met reports whether the symptom's run had a circumstance.
+func (s *Symptom) Met(circumstance string) bool {
+	return slices.ContainsFunc(s.Had, func(had string) bool { return had == circumstance || slices.Contains(includes[had], circumstance) })
+}
+
+// UnusualRequests returns the circumstances of the symptom's run that are unusual requests.
+func (s *Symptom) UnusualRequests() []string {
+	return slices.DeleteFunc(slices.Clone(s.Had), func(word string) bool { return !isRequest(word) })
+}
+
+func isRequest(word string) bool {
+	return slices.Contains(slices.Collect(maps.Values(requestWords)), word)
+}
+
+// mostRequests is how many kinds of unusual requests are named. A run that has more says little about what its bug needs.
+const mostRequests = 2
+
+// Brief returns the circumstances for a reader.
+func (s *Symptom) Brief() []string {
+	words := slices.DeleteFunc(slices.Clone(s.Had), func(word string) bool { return word == lostSnapshot || isRequest(word) })
+	if len(s.UnusualRequests()) > mostRequests {
+		return append(words, "unusual requests")
+	}
+	return append(words, s.UnusualRequests()...)
+}
+
+// circumstances returns those that may have caused a finding.
+func circumstances(h *history.History, s *Sighting) (all []string) {
+	for _, operation := range h.Meta.Unusual {
+		all = append(all, wordFor(operation))
+	}
+	cutAnywhere := s.Check == "power-cuts"
+	if cutAnywhere {
+		all = append(all, PowerFailure)
+	}
+	faults := faultsUntil(h, relevantUntil(h, s))
+	for _, f := range faults {
+		all = append(all, WordsFor(f)...)
+	}
+	for _, e := range h.Evidence {
+		if e.Received == 0 {
+			continue
+		}
+		cut := func(f *history.Fault) bool {
+			return slices.Contains(f.Nodes, e.Node) && slices.Contains(WordsFor(f), PowerFailure)
+		}
+		if all = append(all, snapshot); cutAnywhere || slices.ContainsFunc(faults, cut) {
+			all = append(all, lostSnapshot)
+		}
+	}
+	return sorted(all)
+}
+
+// wordFor returns the circumstance for a need, as far as the need alone says which one it was.
+func wordFor(need string) string {
+	others := map[string]string{crash: restart, ownKinds["kill-defrag"]: killInDefragmentation, ownKinds["kill-compact"]: killInCompaction}
+	return cmp.Or(others[need], requestWords[need], need)
+}
+
+// WordsFor returns the circumstances that a fault brings about.
+func WordsFor(f *history.Fault) []string {
+	words := kindsOf(f)
+	others := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word == crash })
+	switch {
+	case f.Name == "defrag":
+		return []string{defragmentation}
+	case ownKinds[f.Name] != "":
+		return []string{wordFor(ownKinds[f.Name])}
+	case strings.HasPrefix(f.Shape, "each-"): // a sweep also cuts the power, and asks for defragmentations
+		return append(others, PowerFailure, defragmentation)
+	case f.Name == "power-loss" || f.Name == "dead-machine":
+		return append([]string{PowerFailure}, others...)
+	case len(others) == len(words) || slices.Contains(others, DiskErrors):
+		return others
+	case f.Name == "kill" || f.Name == "crash-loop" || f.Name == "script":
+		return append([]string{kill}, others...)
+	case f.Does(history.Starves):
+		return append([]string{shortage}, others...)
+	}
+	return append(others, restart)
+}
+
+// variants say in a title how a finding differs from others of its anomaly, by its variant or its kind.
+var variants = map[string]string{
+	verdict.OfDeletion: "a deletion", verdict.AfterProgress: "only a progress notification came",
+	"no-answer": "a member doesn't answer", "no-leader": "there is no leader", "behind": "a member stays behind", "no-service": "a member serves no reads",
+	"not-durable": "not on a majority of the disks", "skipped": "a part is left out", "silent": "the watch went silent",
+	"behind-bookmark": "after a later progress notification", "bookmark-went-back": "a progress notification went back",
+	"filter": "it wasn't asked for", "before-start": "from before the watch's start", "wrong-version": "with a wrong version",
+	"no-previous": "without its previous value", "wrong-previous": "with a wrong previous value",
+	"vanished-by-old-leader": "ended by a former leader", "ended-in-parts": "its keys were deleted in several steps",
+	"allowed-nested": "in a nested transaction", "allowed-previous": "through a previous value", "allowed-lease": "through a lease", "allowed-watch": "through a watch",
+}
+
+// variant returns the words that tell a finding from others of its anomaly. The first kind of an anomaly needs none.
+func (s *Sighting) variant() string {
+	switch words := cmp.Or(variants[s.Variant], s.Variant, variants[s.Kind]); {
+	case words != "":
+		return words
+	case s.anomaly.ID() == "": // the check is the user's own, and so are its words
+		return s.Kind
+	case strings.HasSuffix(s.anomaly.ID(), ": "+s.Kind):
+		return ""
+	}
+	return strings.ReplaceAll(s.Kind, "-", " ")
+}
+
+func sorted(words []string) []string { return slices.Compact(slices.Sorted(slices.Values(words))) }

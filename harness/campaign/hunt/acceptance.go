@@ -1,0 +1,113 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
+	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/scenarios/accepted"
+)
+
+// Acceptance is what an entry for an accepted finding says about it.
+type Acceptance struct {
+	Title  string `json:"title"`
+	Reason string `json:"reason"`
+	Link   string `json:"link,omitempty"`
+}
+
+// acceptFile has an entry for each finding of a hunt that isn't accepted yet.
+const acceptFile = "accept.yaml"
+
+// entryFor returns the entry that covers the run of a case, or nil.
+func (h *Hunt) entryFor(c *study.Case) *accepted.Entry {
+	if len(h.opts.Accepted) == 0 {
+		return nil
+	}
+	seen := accepted.Seen{Symptom: &c.Symptom, Store: h.state.Store, Version: h.state.Version}
+	seen.Settings, seen.FileSystem = c.Setup(new(h.storeProfile()))
+	return accepted.Find(h.opts.Accepted, seen)
+}
+
+// acceptanceOf returns nil if no entry covers the run of a case.
+func (h *Hunt) acceptanceOf(c *study.Case) *Acceptance {
+	if e := h.entryFor(c); e != nil {
+		return &Acceptance{e.Title, e.Reason, e.Link}
+	}
+	return nil
+}
+
+// acceptLate accepts a finding if its study has led to a run that an entry covers, as when a kill has taken the place of a power failure.
+// The runs that are like the one before are then covered too, for the rest of this call, so that the study isn't repeated for each of them.
+func (h *Hunt) acceptLate(f *Finding, before *study.Case) (news []string) {
+	e := h.entryFor(&f.Case)
+	if e == nil {
+		return nil
+	}
+	like := accepted.Entry{Title: e.Title, Reason: e.Reason, Link: e.Link, Symptoms: []string{accepted.NameOf(&before.Symptom)}, Says: e.Says, Needs: before.Had, Settings: e.Settings}
+	h.opts.Accepted = append(slices.Clip(h.opts.Accepted), like)
+	f.Accepted = h.acceptanceOf(&f.Case)
+	f.stop()
+	return []string{fmt.Sprintf("finding %d is accepted: %s", f.Number, e.Title)}
+}
+
+// acceptedNotes returns a row for each accepted finding.
+func (s *State) acceptedNotes() (rows [][]string) {
+	var all []Acceptance
+	runs := map[Acceptance]int{}
+	for _, f := range s.Findings {
+		if a := f.Accepted; a != nil {
+			if !slices.Contains(all, *a) {
+				all = append(all, *a)
+			}
+			runs[*a] += f.Runs
+		}
+	}
+	for _, a := range all {
+		rows = append(rows, []string{"accepted", fmt.Sprintf("%s, in %s: %s", a.Title, verdict.Count(runs[a], "run"), strings.Join(strings.Fields(cmp.Or(a.Link, a.Reason)), " "))})
+	}
+	return rows
+}
+
+func (s Store) acceptPath(h *State) string { return filepath.Join(s.folder(h), acceptFile) }
+
+// proposals returns the text of the hunt's acceptFile.
+func (s *State) proposals() string {
+	text := "# To accept a finding, copy its entry into a file of yours, write down the reason, and hunt with --accepted FILE.\n"
+	for _, f := range s.open() {
+		comment := fmt.Sprintf("Finding %d takes: %s.", f.Number, f.TakesLine())
+		if !f.Shrunk {
+			comment = fmt.Sprintf("Finding %d isn't shrunk yet, so it may need less than this entry says. The entry then misses some of its runs.", f.Number)
+		}
+		text += "\n" + f.proposal(s.Store).Text(comment)
+	}
+	return text
+}
+
+// proposal returns an entry that covers the finding's run, without a reason.
+func (f *Finding) proposal(store string) *accepted.Entry {
+	e := &accepted.Entry{Title: f.Title, Store: store, Symptoms: []string{accepted.NameOf(&f.Symptom)}}
+	for _, other := range f.OtherSymptoms {
+		e.Symptoms = union(e.Symptoms, []string{accepted.NameOf(&other)})
+	}
+	if f.Known != nil { // it is only named if its run had what it needs
+		e.Link = f.Known.URL
+		return e
+	}
+	if e.Needs = f.Had; f.Takes == nil || !f.Takes.Sure {
+		return e
+	}
+	for _, setting := range slices.Concat(f.Takes.Settings, f.Takes.Limits) {
+		if name, _, _ := strings.Cut(setting, "="); name != shrink.Varied {
+			e.Settings = append(e.Settings, name)
+		}
+	}
+	if len(f.Takes.NotOn) > 0 {
+		e.FileSystems = union(f.Takes.On, []string{"posix"})
+	}
+	return e
+}

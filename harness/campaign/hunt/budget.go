@@ -1,0 +1,100 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+)
+
+// knownShare is how much time familiar findings get, as a share of the time of the search.
+const knownShare = .1
+
+// nextForFinding returns a job of the study of a finding, with that finding; nil = there is none now. The most serious finding that can go
+// on gets it. Findings get as much time as the search, and familiar ones a small share of that, until the search is over.
+func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
+	s := h.state
+	for _, familiar := range []bool{false, true} {
+		for _, f := range s.open() {
+			if h.familiar(f) != familiar {
+				continue
+			}
+			inShare := s.Shrinking <= s.Searching && (!familiar || s.OnKnown <= knownShare*s.Searching)
+			if urgent := !familiar && h.urgent(f); !searchOver && !inShare && !urgent {
+				continue
+			}
+			if job, ok := h.nextOf(f); ok {
+				return f, job
+			}
+		}
+	}
+	return nil, campaign.Job{}
+}
+
+// urgent reports whether a new finding is studied before anything else. That is so if it does more harm than every earlier one that was,
+// or that has a cause. A short hunt then ends with one explanation, and not with many findings that are half shrunk.
+func (h *Hunt) urgent(f *Finding) bool {
+	f.urgent = f.urgent || !slices.ContainsFunc(h.state.open(), func(other *Finding) bool {
+		return other != f && (other.urgent || other.Cause != nil && !other.Hurried) && !h.familiar(other) && other.Harm() >= f.Harm()
+	})
+	return f.urgent
+}
+
+// familiar reports whether a finding is a known bug, or one that another hunt has explained in the same release of the store.
+func (h *Hunt) familiar(f *Finding) bool {
+	explains := func(old *Finding) bool { return old.Cause != nil && !old.Hurried && old.ShownBy(&f.Symptom) }
+	return f.Known != nil || slices.ContainsFunc(h.others, func(other *State) bool {
+		return other.Store == h.state.Store && other.Version == h.state.Version && slices.ContainsFunc(other.Findings, explains)
+	})
+}
+
+// open returns the findings that aren't accepted, the most serious first.
+func (s *State) open() []*Finding {
+	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return f.Accepted != nil })
+	slices.SortStableFunc(open, bySeriousness)
+	return open
+}
+
+// bySeriousness puts new findings before known bugs, and then orders them by their harm, and by how ordinary their conditions are.
+func bySeriousness(a, b *Finding) int {
+	news := func(f *Finding) int { return slices.Index([]bool{f.SetAside, f.Known != nil, true}, true) }
+	return cmp.Or(cmp.Compare(news(b), news(a)), cmp.Compare(b.Harm(), a.Harm()), slices.Compare(a.Rarity(), b.Rarity()))
+}
+
+const (
+	// timeForBuild is how much of the budget must be left for a scenario whose programs have to be compiled first. That takes minutes, in
+	// which no other run can start.
+	timeForBuild = 10 * time.Minute
+	// mostPassedOver is after how many such scenarios in a row one is run anyway. The user has probably asked for no others.
+	mostPassedOver = 50
+)
+
+// nextAffordable returns the next job of the search that the budget allows.
+func (h *Hunt) nextAffordable() (campaign.Job, bool) {
+	for passed := 0; ; passed++ {
+		job, ok := h.nextScenario()
+		if !ok || h.opts.Left == nil || h.opts.Unbuilt == nil || h.opts.Left() > timeForBuild || passed == mostPassedOver {
+			return job, ok
+		}
+		programs := h.opts.Unbuilt(job.Scenario)
+		if len(programs) == 0 {
+			return job, true
+		}
+		h.begun--
+		h.passedOver, h.unbuilt = h.passedOver+1, union(h.unbuilt, programs)
+		h.ended(campaign.Result{Job: job, Interrupted: true})
+	}
+}
+
+// budgetNotes says what the budget was too short for.
+func (h *Hunt) budgetNotes() [][]string {
+	if h.passedOver == 0 {
+		return nil
+	}
+	return [][]string{{"left out", fmt.Sprintf("%s, because there was no time to compile %s; a hunt does that while more than %.0f minutes are left",
+		verdict.Count(h.passedOver, "scenario"), strings.Join(h.unbuilt, " and "), timeForBuild.Minutes())}}
+}

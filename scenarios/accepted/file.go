@@ -1,0 +1,181 @@
+package accepted
+
+import (
+	"bytes"
+	_ "embed"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+)
+
+//go:embed found.yaml
+var found []byte
+
+// BuiltIn returns the entries for the bugs of docs/FOUND.md that current releases still have.
+func BuiltIn() []Entry {
+	entries, err := Parse("found.yaml", found)
+	if err != nil {
+		panic("accepted: the built-in entries are valid: " + err.Error())
+	}
+	return entries
+}
+
+// largestFile keeps a wrong path, such as that of a device, from filling the memory.
+const largestFile = 4 << 20
+
+// Load returns the entries of a file.
+func Load(path string) ([]Entry, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	data, err := io.ReadAll(io.LimitReader(file, largestFile+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(data) > largestFile {
+		return nil, fmt.Errorf("%s is larger than %d MiB", path, largestFile>>20)
+	}
+	return Parse(path, data)
+}
+
+// Parse returns the entries in the text of a file. An error names the file and the line.
+func Parse(file string, data []byte) (entries []Entry, err error) {
+	for documents := yaml.NewDecoder(bytes.NewReader(data)); ; {
+		var document yaml.Node
+		if err := documents.Decode(&document); errors.Is(err, io.EOF) {
+			return entries, nil
+		} else if err != nil {
+			return nil, fmt.Errorf("%s: %s", file, strings.TrimPrefix(err.Error(), "yaml: "))
+		}
+		list := document.Content[0]
+		if list.Kind != yaml.SequenceNode && list.Tag != "!!null" {
+			return nil, fmt.Errorf("%s:%d: expected a list of findings, each of which begins with \"- title:\"", file, list.Line)
+		}
+		for _, item := range list.Content {
+			e, line, err := entryOf(item)
+			if err != nil {
+				return nil, fmt.Errorf("%s:%d: %w", file, line, err)
+			}
+			entries = append(entries, e)
+		}
+	}
+}
+
+// field is one that an entry may have. It is either a text or a list.
+type field struct {
+	name  string
+	text  *string
+	list  *[]string
+	check func(value string) error // nil = any value is allowed
+}
+
+func (e *Entry) fields() []field {
+	return []field{
+		{name: "title", text: &e.Title}, {name: "reason", text: &e.Reason}, {name: "link", text: &e.Link}, {name: "store", text: &e.Store},
+		{name: "since", text: &e.Since, check: checkVersion}, {name: "fixed-in", text: &e.FixedIn, check: checkVersion},
+		{name: "symptoms", list: &e.Symptoms, check: checkSymptom}, {name: "says", text: &e.Says},
+		{name: "needs", list: &e.Needs, check: oneOf(symptom.Circumstances())}, {name: "settings", list: &e.Settings},
+		{name: "file-systems", list: &e.FileSystems, check: oneOf([]string{"ext4", "xfs", "posix"})},
+	}
+}
+
+// entryOf reads an entry. line is that of the error.
+func entryOf(item *yaml.Node) (e Entry, line int, err error) {
+	if item.Kind != yaml.MappingNode {
+		return e, item.Line, errors.New("expected a finding with the fields title, reason, and symptoms")
+	}
+	var names, given []string
+	for _, f := range e.fields() {
+		names = append(names, f.name)
+	}
+	for pair := range slices.Chunk(item.Content, 2) {
+		name := pair[0].Value
+		if slices.Contains(given, name) {
+			return e, pair[0].Line, fmt.Errorf("%s is given twice; each finding begins with a dash", name)
+		}
+		if given = append(given, name); !slices.Contains(names, name) {
+			return e, pair[0].Line, fmt.Errorf("unknown field %q; allowed: %s", name, strings.Join(names, ", "))
+		}
+		if err := e.fields()[slices.Index(names, name)].read(pair[1]); err != nil {
+			return e, pair[0].Line, fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	switch {
+	case e.Title == "":
+		err = errors.New("this finding needs a title")
+	case e.Reason == "":
+		err = fmt.Errorf("%q needs a reason: say why it is accepted", e.Title)
+	case len(e.Symptoms) == 0:
+		err = fmt.Errorf("%q needs symptoms", e.Title)
+	}
+	return e, item.Line, err
+}
+
+func (f field) read(content *yaml.Node) error {
+	items := []*yaml.Node{content}
+	if f.list != nil && content.Kind == yaml.SequenceNode {
+		items = content.Content
+	}
+	for _, item := range items {
+		value := strings.TrimSpace(item.Value)
+		switch {
+		case item.Kind != yaml.ScalarNode:
+			return errors.New("expected a text; put it in quotes if it has a colon or brackets")
+		case item.Tag == "!!null" || value == "":
+			continue
+		case f.check != nil && f.check(value) != nil:
+			return f.check(value)
+		case f.list != nil:
+			*f.list = append(*f.list, value)
+		default:
+			*f.text = value
+		}
+	}
+	return nil
+}
+
+func oneOf(allowed []string) func(string) error {
+	return func(value string) error {
+		if slices.Contains(allowed, value) {
+			return nil
+		}
+		return fmt.Errorf("unknown value %q; allowed: %s", value, strings.Join(allowed, ", "))
+	}
+}
+
+func checkVersion(value string) error {
+	if isVersion(value) {
+		return nil
+	}
+	return fmt.Errorf("%q is not a version such as 3.7 or 3.7.4", value)
+}
+
+func checkSymptom(value string) error {
+	if subject, key, _ := strings.Cut(value, ": "); key != "" && !strings.Contains(subject, "*") {
+		return nil
+	}
+	return fmt.Errorf("%q is not a symptom such as \"crash: its last words\"; copy it from the accept.yaml of a hunt", value)
+}
+
+// Text returns an entry as a file has it, below a comment.
+func (e *Entry) Text(comment string) string {
+	var b strings.Builder
+	for line := range strings.Lines(comment) {
+		b.WriteString("# " + strings.TrimSpace(line) + "\n")
+	}
+	encoder := yaml.NewEncoder(&b)
+	encoder.SetIndent(2)
+	if err := errors.Join(encoder.Encode([]*Entry{e}), encoder.Close()); err != nil {
+		panic("accepted: an entry is made of texts: " + err.Error())
+	}
+	return b.String()
+}
