@@ -80,16 +80,20 @@ var powerLoss = Fault{
 				return fmt.Sprintf("%d syncs had no effect", e.Lied), e.Lied > 0
 			})
 		}
-		unsynced := 0
+		unsynced := false
 		text, ok := seen(c, hit, func(n history.NodeID, e cluster.DiskEvents) (string, bool) {
-			unsynced += e.Unsynced
+			unsynced = unsynced || e.Unsynced > 0 || e.WrittenBack
 			state := c.Process.State(n)
 			if e.At != "" {
 				state += " before " + e.At
 			}
-			return fmt.Sprintf("%s, lost %d of %d changes that weren't synced, in %d files", state, e.Lost, e.Unsynced, e.Files), c.Process.State(n) == "killed"
+			state += fmt.Sprintf(", lost %d of %d changes that weren't synced, in %d files", e.Lost, e.Unsynced, e.Files)
+			if e.WrittenBack {
+				state += ", and kept older ones that the file system had saved by itself"
+			}
+			return state, c.Process.State(n) == "killed"
 		})
-		return text, ok && (unsynced > 0 || hit.caught != nil) // before some operations, there is nothing to lose
+		return text, ok && (unsynced || hit.caught != nil) // before some operations, there is nothing to lose
 	},
 }
 

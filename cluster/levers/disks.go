@@ -53,6 +53,8 @@ type DiskEvents struct {
 	At string
 	// When the power failed last: writes and changes of names that weren't synced, those of them that were lost, and the files.
 	Unsynced, Lost, Files int
+	// WrittenBack says that other changes weren't synced either, but were old enough to be on the disk.
+	WrittenBack bool
 }
 
 // Trial is what happened to a file.

@@ -12,6 +12,7 @@ import (
 // foundBugs has, for each scenario of docs/FOUND.md, what the proof of its bug says.
 var foundBugs = map[string]string{
 	"gap.yaml":      `walpb: crc mismatch`,
+	"silent.yaml":   `Lost (update|write)|Stale read|differ`,
 	"rename.yaml":   `failed to recover v3 backend from snapshot`,
 	"segment.yaml":  `Lost write`,
 	"unsynced.yaml": `tocommit\(\d+\) is out of range`,

@@ -36,6 +36,7 @@ type Disk struct {
 	dark    chan struct{}    // closed when the power has failed
 	trap    *trap            // nil = there is none
 	spared  string           // what the next power loss leaves intact; see Direct.Spare
+	waited  bool             // something has become durable without a sync, since the last power loss
 }
 
 // New returns the disk for a folder.
@@ -56,8 +57,10 @@ func (d *Disk) UseFileSystem(name string) {
 // advance tells the model the time. A broken disk saves nothing by itself. d.mu is held.
 func (d *Disk) advance() {
 	broken := d.fault.Stall || d.fault.LoseSyncs || d.fault.FailWrites || closed(d.dark)
-	d.undo.Advance(time.Since(d.began), !broken)
-	d.undo.tidy()
+	if d.undo.Advance(time.Since(d.began), !broken) {
+		d.waited = true
+		d.undo.tidy()
+	}
 }
 
 // Break makes the disk misbehave from now on; the zero Fault heals it.
@@ -151,6 +154,7 @@ func (d *Disk) Lose(c levers.PowerCut) error {
 	}
 	e.Unsynced, e.Lost, e.Files, err = d.undo.restore(rng)
 	e.Unsynced += spared
+	e.WrittenBack, d.waited = d.waited, false
 	return err
 }
 

@@ -24,20 +24,25 @@ type Disk[N, W any] struct {
 	numbered uint64
 }
 
-// Advance sets the time of the following changes. If the disk has been working, those that have waited long enough become certain.
-func (d *Disk[N, W]) Advance(now time.Duration, working bool) {
+// Advance sets the time of the following changes. If the disk has been working, those that have waited long enough become certain. It
+// reports whether there were any.
+func (d *Disk[N, W]) Advance(now time.Duration, working bool) (saved bool) {
 	d.now = now
 	interval := d.FileSystem.commitInterval()
 	if interval == 0 || !working {
-		return
+		return false
 	}
 	if old := func(c Change[N]) bool { return c.at+interval <= now && !c.open }; slices.ContainsFunc(d.names, old) {
 		d.holdBehindOpen()
 		d.saveNames(old)
+		saved = true
 	}
 	for _, f := range slices.Backward(d.files) { // flush only removes f
-		d.flush(f, func(w Write[W]) bool { return w.at+writeBack+interval <= now })
+		due := func(w Write[W]) bool { return w.at+writeBack+interval <= now }
+		saved = saved || due(f.pending[0])
+		d.flush(f, due)
 	}
+	return saved
 }
 
 // Sync does what fsync does to the file at a path, or with dataOnly, what fdatasync does.
