@@ -47,7 +47,7 @@ simulation-figures:
 	tools/simulations.sh
 
 # Every workload with every kind of fault on the newest release of each etcd branch. It takes hours; call it again to go on
-# where docs/soak.tsv ends: make soak HOURS=2
+# where docs/maintainers/soak.tsv ends: make soak HOURS=2
 soak:
 	tools/soak.sh
 

@@ -91,9 +91,9 @@ response 1 [2ms] rev=2 put (x 1 create=2 mod=2 version=1) delete (x "" mod=2)`
 	}
 }
 
-// The list of excuses in docs/CHECKING.md is generated. WHITEWATER_UPDATE=1 rewrites it.
+// The list of excuses in docs/maintainers/EXCUSES.md is generated. WHITEWATER_UPDATE=1 rewrites it.
 func TestExcusesAreListed(t *testing.T) {
-	const page, begin, end = "../docs/CHECKING.md", "<!-- excuses -->\n", "<!-- /excuses -->"
+	const page, begin, end = "../docs/maintainers/EXCUSES.md", "<!-- excuses -->\n", "<!-- /excuses -->"
 	table := "| excuse | check | only for | verdict | reason |\n|---|---|---|---|---|\n"
 	for _, e := range excuse.All {
 		var checks []string

@@ -3,7 +3,7 @@
 #
 #   HOURS=3 tools/soak.sh      go on where the last call ended, for at most three hours (default: until all cells have run)
 #
-# Results are in docs/soak.tsv, one line per cell: release, scenario, fault, seed, exit code, seconds, and reason. To run a cell
+# Results are in docs/maintainers/soak.tsv, one line per cell: release, scenario, fault, seed, exit code, seconds, and reason. To run a cell
 # again, delete its line. At the end, it prints a table of the results. Settings: STORE (for the runs), CELLS (the results),
 # RELEASES, DURATION of each load, and WHITEWATER, the program.
 set -eu
@@ -13,7 +13,7 @@ store=${STORE:-runs/soak}
 duration=${DURATION:-20s}
 end=$(($(date +%s) + $(awk "BEGIN { printf \"%d\", ${HOURS:-8760} * 3600 }")))
 mkdir -p "$store"
-cells=${CELLS:-docs/soak.tsv}
+cells=${CELLS:-docs/maintainers/soak.tsv}
 touch "$cells"
 
 program=${WHITEWATER:-$store/whitewater}

@@ -53,18 +53,18 @@ var unsent = map[string]string{
 	"Maintenance/Downgrade":                  "the fault `downgrade` calls it",
 }
 
-// apiIntroduction is the beginning of docs/API.md.
+// apiIntroduction is the beginning of docs/maintainers/API.md.
 const apiIntroduction = "# Coverage of etcd's API\n\n" +
 	"This page shows which parts of etcd's API Whitewater tests. Use it to find a workload that sends the requests that your application depends on.\n" +
 	"For example, only the workload `api` sorts a range (`Range.sort_order`), so this command tests sorting:\n\n" +
 	"```\n" +
 	"whitewater run --workload api\n" +
 	"```\n\n" +
-	"The tables of requests list every method and field, with the [workloads](WORKLOADS.md) that set it to a value other than its default. The\n" +
-	"[last table](#answers) lists the fields of responses, with the [checks](CHECKING.md) that judge them. Where an entry says \"none\", it gives the\n" +
+	"The tables of requests list every method and field, with the [workloads](../WORKLOADS.md) that set it to a value other than its default. The\n" +
+	"[last table](#answers) lists the fields of responses, with the [checks](../CHECKING.md) that judge them. Where an entry says \"none\", it gives the\n" +
 	"reason. A test generates this page from the requests that the workloads really send.\n"
 
-// docs/API.md lists every field of every request, and the workloads that send it. The client sends what the workloads ask for to a server
+// docs/maintainers/API.md lists every field of every request, and the workloads that send it. The client sends what the workloads ask for to a server
 // that notes which fields are set.
 func TestAPICoverage(t *testing.T) {
 	w := &wire{sent: map[string]map[string]bool{}}
@@ -94,7 +94,7 @@ func TestAPICoverage(t *testing.T) {
 		}
 		c.Close()
 	}
-	const file = "../../docs/API.md"
+	const file = "../../docs/maintainers/API.md"
 	got := apiIntroduction + w.table(t) + answersTable(t)
 	if tier.Updating() {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {

@@ -17,7 +17,7 @@ import (
 // The page of dependencies lists all imported modules, and the packages that import them.
 func TestDependenciesPage(t *testing.T) {
 	tree := os.DirFS("../..")
-	page := contents(t, tree, "docs/decisions/0001-dependencies.md")
+	page := contents(t, tree, "docs/maintainers/decisions/0001-dependencies.md")
 	named := map[string]string{} // by module: its door
 	for _, row := range regexp.MustCompile("(?m)^\\| `(\\S+)` \\| `?([a-z/]+)`? \\|").FindAllStringSubmatch(page, -1) {
 		named[row[1]] = row[2]
