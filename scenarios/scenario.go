@@ -34,6 +34,7 @@ type Scenario struct {
 	Checker Limits
 	Abort   Abort
 	Claims  []Claim
+	Hunt    Hunting
 }
 
 // Target is the system under test.

@@ -12,7 +12,12 @@ import (
 // Set sets the field with this path, such as "load.rate", to a value in the form of a scenario file. Elements of lists
 // are separated by commas. Flags use it, so they accept the same values as files.
 func (s *Scenario) Set(path, text string, names Names) error {
-	f := table(s, names).at(path)
+	var f *field
+	if name, ofTarget := strings.CutPrefix(path, "target."); ofTarget { // a hunt sets hundreds of these for each run, and the whole table is large
+		f = targetTable(&s.Target, names).at(name)
+	} else {
+		f = table(s, names).at(path)
+	}
 	if f == nil {
 		return Unknown("field", path, table(s, names).paths(""))
 	}

@@ -23,6 +23,10 @@ type Profile struct {
 	Events  Events
 	// Files are the ends of the names of the files that members write, in which * stands for any characters.
 	Files []string
+	// Tools says that a simulation can build other releases of the store, and its program that restores snapshots.
+	Tools bool
+	// Fumbles says that the driver can make the mistakes of an operator who adds a member (cluster.Fumbler).
+	Fumbles bool
 	// Promises are some of history.Promises.
 	Promises []string
 }
@@ -44,6 +48,9 @@ type Preset struct {
 	Share   float64
 	Choices []Settings
 }
+
+// Varied is the preset that has the seed of a run choose the server's settings.
+var Varied = Preset{Name: "varied", Share: .8, Choices: []Settings{{Fields: map[string]string{"vary": "true"}}}}
 
 // The presets that a hunt's own seeds ask for. A store has those that make sense for it, and may have others.
 const (

@@ -8,21 +8,20 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 )
 
-// The shares of a hunt's scenarios in which all settings are drawn, and in which one of the file's presets is used without a reason.
-const variedShare, presetShare = .8, .1
+// presetShare is the share of a hunt's scenarios that get one of the file's presets without asking for it.
+const presetShare = .1
 
 // Profile returns what the file says about the store. It is the same for every version.
 func (s *Store) Profile(string) profile.Profile {
 	p := profile.Profile{Election: s.Election, SnapshotAfter: s.SnapshotAfter, Events: s.Events, Promises: s.Promises}
 	p.Defaults.Args = s.draw(0)
-	varied := []profile.Settings{{Fields: map[string]string{"vary": "true"}}}
-	p.Presets = []profile.Preset{{Name: "varied", Share: variedShare, Choices: varied}}
+	p.Presets = []profile.Preset{profile.Varied}
 	for _, preset := range s.Presets {
 		preset.Share = presetShare
 		p.Presets = append(p.Presets, preset)
 	}
 	if len(s.Settings) > 0 && p.Choices(profile.FrequentSnapshots) == nil { // one of them is usually a threshold for snapshots
-		p.Presets = append(p.Presets, profile.Preset{Name: profile.FrequentSnapshots, Choices: varied})
+		p.Presets = append(p.Presets, profile.Preset{Name: profile.FrequentSnapshots, Choices: profile.Varied.Choices})
 	}
 	return p
 }

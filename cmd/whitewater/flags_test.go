@@ -61,6 +61,7 @@ var trials = map[string]string{
 	"schedule": "true", "attempts": "7 with --schedule", "shrink --budget": "1ns with --schedule", "shrink --keep": "always with --schedule",
 	"shrink --metrics-addr": "127.0.0.1:0 with --schedule", "shrink --quiet": "true beside --schedule", "shrink --progress": "json beside --schedule",
 	"shrink --color": "always beside --schedule", "shrink --output": "json", "shrink --no-github": "true beside --schedule",
+	"hunt --settings": "default", "hunt --file-system": "xfs",
 	"hunt --accepted": "$IN/none.yaml", "hunt --target": "none", "check --allow": "unknown beside --checks=bank",
 	"controls": "false", "bugs": "false", "mutations": "false", "parallel": "1 beside --bugs=false", "stop-at": "1s", "member": "n1", "debug": "true",
 	// Output
@@ -97,6 +98,7 @@ var shownElsewhere = map[string]string{
 	"doctor --output": "testdata/script/flags.txtar", "doctor --store": "testdata/script/flags.txtar",
 	"cluster up --output": "testdata/script/etcd-benchmark.txtar", "cluster up --store": "testdata/script/etcd-benchmark.txtar",
 	"selftest --bugs": "testdata/script/selftest.txtar", "selftest --mutations": "testdata/script/selftest.txtar",
+	"hunt --corpus":       "testdata/script/hunt.txtar",
 	"selftest --duration": "testdata/script/selftest.txtar", "hunt --until-fail": "testdata/script/target-go.txtar",
 }
 

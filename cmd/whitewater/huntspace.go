@@ -1,13 +1,16 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd"
+	"github.com/whitewater-kv/whitewater/cluster/drivers"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
@@ -23,7 +26,10 @@ var huntFlags = []override{
 	{flag: "etcd", path: "target.etcd"},
 	{flag: "net", path: "target.net"},
 	{flag: "level", path: "load.level"},
-	{flag: "node-arg", path: "target.args", doc: "extra server flag, NAME=VALUE; may be repeated"},
+	{flag: "node-arg", path: "target.args", doc: "extra server flag, or a setting of a target file, NAME=VALUE; may be repeated"},
+	{flag: "snapshot-count", path: "target.snapshot-count", doc: "number of log entries between snapshots; default: drawn for each run"},
+	{flag: "heartbeat-interval", path: "target.heartbeat-interval", doc: "time between the leader's heartbeats; default: drawn for each run"},
+	{flag: "election-timeout", path: "target.election-timeout", doc: "time without a heartbeat before an election; default: drawn for each run"},
 	{flag: "nodes", path: "target.nodes", doc: "number of members; default: drawn for each run"},
 	{flag: "workload", short: "w", path: "load.workload", doc: "workloads to draw from, separated by commas; default: all that the store can take"},
 	{flag: "nemesis", path: "faults.random", doc: "faults to draw from, separated by commas, or none; default: all that are possible"},
@@ -33,13 +39,18 @@ var huntFlags = []override{
 
 // searching has the flags that decide which scenarios a hunt tries.
 type searching struct {
-	cmd   *cobra.Command
-	flags *overrides
+	cmd                  *cobra.Command
+	flags                *overrides
+	settings, fileSystem *word
+	corpus               *string
 }
 
 func addSearching(cmd *cobra.Command) *searching {
 	s := &searching{cmd: cmd, flags: newOverrides(names())}
 	s.flags.add(cmd, huntFlags...)
+	s.settings = wordFlag(cmd, "settings", "", "vary the server's settings and lower its limits, or keep its defaults apart from those that other flags give", "varied", "default")
+	s.fileSystem = wordFlag(cmd, "file-system", "", "file system whose rules decide what a power failure leaves; all = those that the store is made for", "all", "ext4", "xfs", "posix")
+	s.corpus = cmd.Flags().String("corpus", "", "directory with seeds of your own, in which hunts also keep the scenarios that reached rare code; default: corpus/NAME in the store")
 	return s
 }
 
@@ -56,10 +67,15 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 	if r.sim.on {
 		harness.Separate(base, described)
 	}
-	space := &hunt.Space{Base: base, Etcd: base.Target.Name == etcd.Driver.Name, Unknown: described != nil}
-	if described != nil {
-		space.Election = described.Election
+	if name := s.fileSystem.String(); name != "all" {
+		base.Target.FileSystem = name
 	}
+	driver, _ := drivers.Find(base.Target.Name) // the scenario is valid
+	if described != nil {
+		driver = described.Driver(base.Load.Level)
+	}
+	space := &hunt.Space{Base: base, Profile: driver.Profile, Unknown: described != nil, DefaultSettings: s.settings.String() == "default"}
+	space.Corpus = cmp.Or(*s.corpus, filepath.Join(*r.root, "corpus", notInPath.ReplaceAllString(driver.Name, "-")))
 	if cmd.Flags().Changed("nodes") || described != nil && described.Nodes > 0 {
 		space.Nodes = base.Target.Nodes
 	}
@@ -68,22 +84,32 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 	}
 	why := faultObstacles(ctx, base, described, r.sim.on)
 	space.Faults = slices.DeleteFunc(hunt.Faults(), func(f nemesis.Fault) bool { return why(&f) != nil })
-	if space.Etcd && r.sim.on {
+	if r.sim.on && driver.Profile != nil && driver.Profile("").Tools {
 		space.Faults = append(space.Faults, hunt.FaultsWithOtherPrograms()...)
 	}
 	if described != nil && !r.silent() {
 		tellOmissions(a.err, base.Target.Name, omissions(described, why))
 	}
-	restartable := described != nil && r.sim.on && described.API == "" // in real time, starting the members again and again takes too long
-	space.PowerCuts = (space.Etcd || restartable) && slices.ContainsFunc(space.Faults, func(f nemesis.Fault) bool { return f.Needs(nemesis.Disks) })
+	// The check starts the members of a target file again and again, which takes too long in real time.
+	space.PowerCuts = driver.PowerCuts != nil && (described == nil || r.sim.on && described.API == "") && space.UsesDisks()
 	if cmd.Flags().Changed("workload") {
 		space.Workloads, err = narrow("--workload", space.Workloads, base.Load.Workloads, func(w workloads.Workload) string { return w.Name })
 	}
 	if err == nil && cmd.Flags().Changed("nemesis") && cmd.Flags().Lookup("nemesis").Value.(*overrideValue).list != "all" { // "all" also names impossible ones
 		space.Faults, err = narrow("--nemesis", space.Faults, base.Faults.Random, func(f nemesis.Fault) string { return f.Name })
 	}
+	switch {
+	case err != nil:
+	case base.Target.FileSystem != "" && !space.UsesDisks():
+		err = usagef("--file-system would have no effect: this hunt has no faults of disks, and no check of power cuts")
+	case space.DefaultSettings && driver.Profile == nil:
+		err = usagef("--settings would have no effect: %s has no settings", driver.Name)
+	}
 	return space, err
 }
+
+// notInPath matches what the name of a store may have, but the name of its directory shouldn't.
+var notInPath = regexp.MustCompile(`^\.|[^\pL\pN._-]+`)
 
 // sendable returns the workloads for a hunt, with the operations that the store's client can send.
 func sendable(ctx context.Context, base *scenarios.Scenario, described *target.Store, simulated bool) ([]workloads.Workload, error) {

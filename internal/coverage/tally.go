@@ -87,6 +87,16 @@ func (t *Tally) Unreached() (s Share, list []byte) {
 	return s, list
 }
 
+// Entered returns how many runs have entered each function, by the names of the program's symbols.
+func (t *Tally) Entered() map[string]int {
+	runs := make(map[string]int, len(t.functions))
+	for _, f := range t.functions {
+		name := f.symbol()
+		runs[name] = max(runs[name], t.Runs[f.first]) // a package may have several functions named init
+	}
+	return runs
+}
+
 // Rare returns the functions that a run has entered, and at most so many runs have. Their names are those of the program's symbols.
 func (t *Tally) Rare(reached []int, runs int) (names []string) {
 	entered := map[int]bool{}

@@ -16,7 +16,7 @@ func Of(version string) profile.Profile {
 	_, _ = fmt.Sscanf(strings.TrimPrefix(version, "v"), "3.%d", &minor) // otherwise it stays 0
 	p := profile.Profile{
 		Election: time.Second, SnapshotAfter: 5_100, // the leader keeps 5,000 entries, and drops older ones after every 100
-		Defaults: defaults(minor), Presets: presets(minor), Files: []string{".wal", ".snap", "db"}, Promises: history.Promises,
+		Defaults: defaults(minor), Presets: presets(minor), Files: []string{".wal", ".snap", "db"}, Tools: true, Fumbles: true, Promises: history.Promises,
 		Events: profile.Events{
 			profile.Steady:   {"App", "AppResp", "Heartbeat", "HeartbeatResp", "ReadIndex", "ReadIndexResp", "Prop", "log:.", "log:snapshot", "log:compact"},
 			profile.Election: {"Vote|PreVote", "VoteResp|PreVoteResp", "log:leader"},
@@ -41,7 +41,7 @@ func presets(minor int) []profile.Preset {
 	all := []profile.Preset{
 		{Name: "timeouts", Share: 1, Choices: choices{pace("30ms", "300ms"), pace("50ms", "500ms"), pace("50ms", "500ms"), pace("100ms", "1s")}},
 		{Name: "snapshots", Share: 1, Choices: each("snapshot-count", "5", "20", "100", "10000")},
-		{Name: "varied", Share: .8, Choices: each("vary", "true")},
+		profile.Varied,
 		{Name: "low-limits", Share: .5, Choices: choices{{Variables: lowestLimits}, {Variables: lowLimits}}},
 		{Name: "assertions", Share: .1, Choices: each("assertions", "true")},
 		{Name: "tls", Share: .06, Choices: each("tls", "true")},

@@ -13,6 +13,17 @@ settings:
   trailing-logs: [10240, 50, 0]
   max-append-entries: [64, 3]
   batch: [false, true]
+presets:                              # the settings that a hunt's seeds ask for
+  frequent-snapshots:
+    - settings: { snapshot-threshold: 20, trailing-logs: 0 }
+    - settings: { snapshot-threshold: 20, trailing-logs: 20 }
+  occasional-snapshots: { settings: { snapshot-threshold: 200 } }
+  small-segments: { settings: { log: wal } }
+snapshot-after: 16400                 # by default, only the second snapshot drops entries
+events:
+  steady: ["log:starting.snapshot", "log:compacting.logs"]
+  election: ["log:entering.candidate.state", "log:entering.leader.state"]
+  catch-up: ["log:copied.to.local.snapshot", "log:installed.remote.snapshot"]
 election-timeout: 1s                  # followers wait for one to two times the flag
 simulate: { server: ., client: ./client, tags: [enable_antithesis_sdk] }
 

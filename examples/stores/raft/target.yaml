@@ -9,6 +9,10 @@ env:
   SNAPSHOT_ENTRIES: "{setting.snapshot-entries}"
 settings:
   snapshot-entries: [10000, 300, 60]
+presets:
+  frequent-snapshots: { settings: { snapshot-entries: 20 } }
+  occasional-snapshots: { settings: { snapshot-entries: 100 } }
+snapshot-after: 10000
 ports: [client, raft]
 peers: { each: "{peer.number}={peer.link.raft}", self: true }
 levels:

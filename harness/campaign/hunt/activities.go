@@ -13,7 +13,6 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // Activity is something that members do now and then, and that the hunt interrupts at one file operation after the other.
@@ -32,13 +31,12 @@ func (a *Activity) broken() bool { return a == nil || a.Strikes < 0 }
 
 // example is a run with an activity, as far as that is needed to repeat it.
 type example struct {
-	scenario scenarios.Scenario
-	before   nemesis.Schedule // the faults that began before the activity, aimed at the members that they hit
-	node     history.NodeID
-	at       time.Duration // after the start of the load
-	took     time.Duration
-	own      int      // operations on the file that the activity has created
-	rare     []string // functions that it has entered, and that few runs do
+	draft // with the faults that began before the activity, aimed at the members that they hit
+	node  history.NodeID
+	at    time.Duration // after the start of the load
+	took  time.Duration
+	own   int      // operations on the file that the activity has created
+	rare  []string // functions that it has entered, and that few runs do
 }
 
 // The activities that don't begin with a file of their own.
@@ -48,6 +46,7 @@ const (
 )
 
 const (
+	rareOneIn      = 20 // at most one of so many runs enters a function that is rare enough for strikes
 	mostActivities = 64
 	// The numbers of operations that are struck: at most, in a start, and after a fault that led to rare code.
 	mostOperations, operationsOfStart, operationsAfterFault = 48, 24, 16
@@ -61,7 +60,7 @@ func (h *Hunt) noteActivities(r campaign.Result, rare []string) {
 		taken := slices.ContainsFunc(sum.Faults, func(f summary.Fault) bool { return f.Start <= at && at <= f.End && needsAlone(f, node) })
 		if at -= sum.Meta.LoadStart; !taken && !seen[name] && at > 0 && at < sum.Meta.LoadEnd-sum.Meta.LoadStart {
 			seen[name] = true
-			h.state.noteActivity(name, a.File, a.Operations, &example{*r.Scenario, faultsBefore(sum, at), node, at, r.Took, a.Own, rare})
+			h.state.noteActivity(name, a.File, a.Operations, &example{upTo(r, at), node, at, r.Took, a.Own, rare})
 		}
 	}
 	var found []harness.FileActivity
@@ -139,25 +138,30 @@ func (s *State) noteActivity(name, file string, operations int, e *example) {
 // quickExample is how long a run may take to replace a quicker example.
 const quickExample = 3 * time.Second
 
-// faultsBefore returns the steps of a run that began up to some time after the start of its load.
-func faultsBefore(sum *summary.Summary, at time.Duration) (steps nemesis.Schedule) {
-	for _, f := range sum.Faults {
-		step, err := nemesis.ParseStep(f.Step)
-		if err != nil || !f.TookEffect || f.Start-sum.Meta.LoadStart > at || step.Trapped() {
-			continue
-		}
+// upTo returns a run with the steps that began up to some time after the start of its load.
+func upTo(r campaign.Result, at time.Duration) draft {
+	s := draft{Scenario: *r.Scenario}
+	for _, f := range r.Summary.Faults {
+		step := stepOf(r, &f)
 		named := step
 		if len(f.Nodes) == 1 && !step.Does(history.MovesLeader) {
 			named.Target = nemesis.Target(f.Nodes[0])
 		}
-		for _, candidate := range []nemesis.Step{named, step} {
-			if with, fits := withStep(steps, candidate); fits {
-				steps = with
-				break
-			}
+		if f.TookEffect && f.Start-r.Summary.Meta.LoadStart <= at && !step.Trapped() && !s.add(named) {
+			s.add(step)
 		}
 	}
-	return steps
+	return s
+}
+
+// dropExamples ends the strikes that repeat the run with some seed, because one of them has only shown what the hunt already had. The others
+// have the same load and settings, and would mostly do the same. Their activities go on with the next run that has them.
+func (s *State) dropExamples(seed uint64) {
+	for _, a := range s.Activities {
+		if a.example != nil && a.example.Seed == seed {
+			a.example = nil
+		}
+	}
 }
 
 // nextActivity returns the activity to strike next, or nil. The fewer runs have one, the more of its operations are struck.

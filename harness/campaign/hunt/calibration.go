@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -53,51 +54,54 @@ const (
 // leastElection keeps scenarios from having only tiny faults. A store may notice a crash at once, and still need a timeout in other cases.
 const leastElection = 300 * time.Millisecond
 
-// election returns the election timeout that the target file states or that was measured, or 0. An election takes one to two timeouts.
+// election returns the election timeout that was given or that was measured, or 0. An election takes one to two timeouts.
 func (sp *Space) election() time.Duration {
-	if sp.Election > 0 || sp.learned == nil || sp.learned.Failover == 0 {
-		return sp.Election
+	if given := sp.givenElection(); given > 0 || sp.learned == nil || sp.learned.Failover == 0 {
+		return given
 	}
 	return max(leastElection, time.Duration(sp.learned.Failover*float64(time.Second)*2/3).Round(100*time.Millisecond))
+}
+
+func (sp *Space) givenElection() time.Duration {
+	return cmp.Or(sp.Base.Target.Election, sp.Election, sp.profile().Election)
 }
 
 // trial returns the scenario of the next calibration run, or nil if there is none left that the space allows.
 func (sp *Space) trial(d dice) *scenarios.Scenario {
 	l, s := sp.learned, sp.blank(d)
-	s.Target.Nodes, s.Target.Election = cmp.Or(sp.Nodes, 3), sp.Election
+	s.Target.Nodes = cmp.Or(sp.Nodes, 3)
 	w := sp.Workloads[0]
 	s.Load.Workloads, s.Load.Mix = []string{w.Name}, maps.Clone(w.Params.Mix)
 	maps.DeleteFunc(s.Load.Mix, func(_ string, weight int) bool { return weight == 0 })
-	s.Load.Warmup, s.Load.Duration, s.Load.Rate, s.Load.Timeout = 0, 3*time.Second, 50, 500*time.Millisecond
-	s.Faults.Overtime = overtime * time.Second
+	s.Load.Duration, s.Load.Rate, s.Load.Timeout = 3*time.Second, 50, 500*time.Millisecond
 	for ; l.Trials < trials; l.Trials++ {
 		if l.Trials == calmTrial {
 			s.Load.Rate = 200 // so that the store may take a snapshot
-			return s
+			return sp.finish(s)
 		}
 		if step, ok := sp.trialFault(s.Target.Nodes); ok {
-			s.Faults.At, s.Load.Duration = []scenarios.Step{step}, step.T+step.For+time.Second
-			return s
+			s.steps, s.Load.Duration = nemesis.Schedule{step}, step.At+step.For+time.Second
+			return sp.finish(s)
 		}
 	}
 	return nil
 }
 
 // trialFault returns the fault of the next calibration run, if the space has it.
-func (sp *Space) trialFault(nodes int) (scenarios.Step, bool) {
+func (sp *Space) trialFault(nodes int) (nemesis.Step, bool) {
 	l := sp.learned
-	step := scenarios.Step{T: time.Second, For: 3 * time.Second, Do: "kill", Target: "leader", Provoke: true}
+	step := nemesis.Step{At: time.Second, For: 3 * time.Second, Fault: "kill", Target: "leader"}
 	switch {
 	case nodes < 3 || l.Leaderless: // only this is sure to cause an election that can be timed
 		step.For, step.Target = 100*time.Millisecond, "all"
-		return step, sp.has(step.Do) && (nodes >= 3 || l.Trials == crashTrial)
+		return step, sp.has(step.Fault) && (nodes >= 3 || l.Trials == crashTrial)
 	case l.Trials == outageTrial:
 		faults := []string{"partition", "pause"}
 		i := slices.IndexFunc(faults, sp.has)
-		step.Do, step.For = faults[max(i, 0)], max(step.For, 4*sp.election())
+		step.Fault, step.For = faults[max(i, 0)], max(step.For, 4*sp.election())
 		return step, i >= 0
 	}
-	return step, sp.has(step.Do)
+	return step, sp.has(step.Fault)
 }
 
 // calibrate takes the result of a calibration run, and the members' logs.
@@ -125,8 +129,8 @@ func (sp *Space) describe() string {
 		return ""
 	}
 	text := "the election timeout isn't known, so scenarios assume 1s"
-	if sp.Election > 0 {
-		text = fmt.Sprintf("the election timeout is given as %s", units.FormatDuration(sp.Election))
+	if given := sp.givenElection(); given > 0 {
+		text = fmt.Sprintf("the election timeout is given as %s", units.FormatDuration(given))
 	} else if l.Failover > 0 {
 		text = fmt.Sprintf("writes resumed up to %.1f s after a leader was lost, so scenarios assume an election timeout of %s",
 			l.Failover, units.FormatDuration(sp.election()))

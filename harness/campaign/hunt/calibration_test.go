@@ -27,8 +27,8 @@ func slowStore(t *testing.T, root string, ran *[]*scenarios.Scenario) campaign.R
 		const start = "[7] 12:00:01 [INF] Opening the store in /data/n1\n[7] 12:00:01 [INF] Listening for clients on 10.0.0.1:4222\n"
 		logs := map[string]string{"n1": start, "n2": start}
 		sum.Meta.Files, sum.Faults = []string{"*.blk"}, nil
-		for _, step := range harness.ExactSchedule(job.Scenario) {
-			f := history.Fault{Name: step.Fault, Nodes: []history.NodeID{"n1"}, Step: step.String(), TookEffect: true, Unprompted: step.On == "log:opening.the.store.in"}
+		for i, step := range harness.ExactSchedule(job.Scenario) {
+			f := history.Fault{ID: i, Name: step.Fault, Nodes: []history.NodeID{"n1"}, TookEffect: true, Unprompted: step.On == "log:opening.the.store.in"}
 			sum.Faults = append(sum.Faults, summary.Fault{Fault: f, FirstOK: 6 * time.Second})
 			logs["n2"] += "[8] 12:00:07 [INF] Became the leader in term 3\n"
 			if step.Fault == "kill" {
@@ -97,14 +97,15 @@ func TestAGivenElectionTimeoutCounts(t *testing.T) {
 }
 
 func TestPowerCutsAreGivenUpIfTheyAreNeverJudged(t *testing.T) {
-	sp := &Space{learned: &Learned{}}
+	sp := &Space{PowerCuts: true, learned: &Learned{}}
+	s := &draft{}
 	for range 2 {
-		if sp.powerCutShare() == 0 {
+		if !sp.canCutPower(s) {
 			t.Error("they were given up too soon")
 		}
-		sp.learned.follow(&reports.Summary{Checks: []checker.Result{{Checker: "power-cuts", Verdict: checker.Unknown}}})
+		sp.learned.follow(campaign.Result{Summary: &reports.Summary{Checks: []checker.Result{{Checker: "power-cuts", Verdict: checker.Unknown}}}})
 	}
-	if sp.powerCutShare() > 0 {
+	if sp.canCutPower(s) {
 		t.Error("they are still checked")
 	}
 }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
@@ -18,7 +20,7 @@ const (
 	unreachedFile = "unreached.txt"
 )
 
-// saveCodeEvery is after how many runs these files are saved. They are large, and only a crash of the hunt loses the runs since.
+// saveCodeEvery is after how many runs these files and the corpus are saved. They are large, and only a crash of the hunt loses the runs since.
 const saveCodeEvery = 100
 
 // Code is how much of the server's code the scenarios of a hunt have reached.
@@ -41,20 +43,16 @@ func (s Store) tally(h *State, code *coverage.Code) (*coverage.Tally, error) {
 	return code.Tally(profile), nil
 }
 
-// rareOneIn is the number of runs of which at most one enters a rare function.
-const rareOneIn = 20
-
-// countCode adds what a run has reached, and returns the rare functions among that.
-func (h *Hunt) countCode(r campaign.Result) (rare []string, err error) {
+// countCode adds what a run has reached, and returns the functions that it has entered.
+func (h *Hunt) countCode(r campaign.Result) (entered []string) {
 	if h.tally == nil || r.Summary == nil {
-		return nil, nil
+		return nil
 	}
 	counters, _ := os.ReadFile(h.opts.Store.fileOf(r.Summary.Meta.Run, simulation.CountersFile)) // missing if no member started
 	reached := h.tally.Reached(counters)
-	if h.tally.Add(reached); h.state.Runs%saveCodeEvery == 0 {
-		_, err = h.saveCode()
-	}
-	return h.tally.Rare(reached, h.state.Runs/rareOneIn), err
+	h.tally.Add(reached)
+	h.corpus.entered, h.corpus.total = h.tally.Entered(), h.state.Runs
+	return slices.Compact(slices.Sorted(slices.Values(h.tally.Rare(reached, math.MaxInt))))
 }
 
 // saveCode writes the files. It returns nil if the server has no counters.

@@ -1,124 +1,125 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// events are those at which faults strike: the ones of a cluster at work, of one that has lost its leader, of a member that starts again, and
-// of one that was away for long.
-type events struct{ steady, election, restart, catchUp []string }
-
-var (
-	raftEvents = events{
-		steady:   []string{"App", "AppResp", "Heartbeat", "HeartbeatResp", "ReadIndex", "ReadIndexResp", "Prop"},
-		election: []string{"Vote|PreVote", "VoteResp|PreVoteResp"},
-		restart:  []string{"App", "AppResp"},
-		catchUp:  []string{"App", "Snap", "Snap"},
-	}
-	// Any line, or one about a rare step of etcd. Those of other stores are learned.
-	logEvents = events{
-		steady:   []string{nemesis.OnLog + ".", nemesis.OnLog + "snapshot", nemesis.OnLog + "compact"},
-		election: []string{nemesis.OnLog + "leader"},
-		restart:  []string{nemesis.OnLog + "recover|restor|replay"},
-		catchUp:  []string{nemesis.OnLog + "snapshot"},
-	}
-)
-
-// all returns each event once, in order.
-func (e events) all() []string { return union(e.steady, e.election, e.restart, e.catchUp) }
-
-// events returns those that a cluster of the space shows; nodes is 0 for any size.
-func (sp *Space) events(nodes int) (all events) {
-	if sp.learned != nil {
-		return sp.learned.events()
-	}
-	if sp.Etcd && nodes != 1 {
-		all = raftEvents
-	}
-	if sp.Etcd {
-		all = events{slices.Concat(all.steady, logEvents.steady), slices.Concat(all.election, logEvents.election),
-			slices.Concat(all.restart, logEvents.restart), slices.Concat(all.catchUp, logEvents.catchUp)}
+// events returns what faults can wait for in a cluster of some size, or of any size for 0.
+func (sp *Space) events(nodes int) profile.Events {
+	all := profile.Events{}
+	for _, occasion := range profile.Occasions {
+		all[occasion] = slices.DeleteFunc(slices.Concat(sp.profile().Events[occasion], sp.learned.events(occasion)), func(event string) bool {
+			return nodes == 1 && isMessage(event)
+		})
 	}
 	return all
 }
 
-// faults draws a schedule from a few kinds of faults. A fault comes after a pause, during the one before it, or while that one's member
-// recovers.
-func (sp *Space) faults(d dice, nodes int, election, length time.Duration) (steps []scenarios.Step) {
-	var possible []nemesis.Fault
-	for _, f := range sp.Faults { // one that can do several things is drawn as often as that many others
-		if !needsProgram(f) { // those take long, so they are left to a few lives
-			possible = append(possible, slices.Repeat([]nemesis.Fault{f}, f.Variety(nodes))...)
+// kindsOfFaults returns those that ordinary scenarios draw from. One that can do several things is in the list as many times. Faults that
+// need other programs take long, so they are left to seeds.
+func (sp *Space) kindsOfFaults(nodes int) (kinds []nemesis.Fault) {
+	for _, f := range sp.Faults {
+		if !needsProgram(f) {
+			kinds = append(kinds, slices.Repeat([]nemesis.Fault{f}, f.Variety(nodes))...)
 		}
 	}
-	kinds := some(d, possible, oneOf(d, 0, 1, 1, 2, 2, 2, 3, 3, 4))
-	if len(kinds) == 0 {
-		return nil
+	return kinds
+}
+
+// drawFaults draws a schedule from a few kinds of faults.
+func (sp *Space) drawFaults(d dice, s *draft) {
+	kinds, length := some(d, sp.kindsOfFaults(s.Target.Nodes), oneOf(d, 0, 1, 1, 2, 2, 2, 3, 3, 4)), s.Load.Duration
+	p := sp.planner(d, s)
+	p.free = d.span(300*time.Millisecond, length/4)
+	for end := length - 500*time.Millisecond; len(kinds) > 0 && p.free < end; {
+		p.draw(oneOf(d, kinds...), length, end)
 	}
-	p := planner{dice: d, nodes: nodes, election: election, events: sp.events(nodes), free: d.span(300*time.Millisecond, length/4)}
-	for end := length - 500*time.Millisecond; p.free < end; {
-		fault := oneOf(d, kinds...)
-		step, healing := fault.Draw(d.Rand, nodes)
-		step.At, step.For = p.free, p.hold(length)
-		if step.Fault == "stop" && d.chance(.2) {
-			step.Shape = "patient"
+	s.steps = p.steps.Sorted()
+}
+
+// fit returns a step of a seed as the hunt can have it, or false if it can't. It draws what the step leaves open.
+func (sp *Space) fit(d dice, step nemesis.Step, nodes int) (nemesis.Step, bool) {
+	events := sp.events(nodes)
+	if list, isOccasion := events[step.On]; isOccasion && len(list) > 0 {
+		step.On = oneOf(d, list...)
+	} else if isOccasion || isMessage(step.On) && !slices.ContainsFunc(events[profile.Steady], isMessage) {
+		step.On = ""
+	}
+	if step.Fault == scenarios.AnyFault { // it is a short one that needs nothing of the other members, because one may already be missing
+		short := slices.DeleteFunc(slices.Clone(sp.Faults), func(f nemesis.Fault) bool {
+			return f.Least > nodes || f.Needs(nemesis.Admin, nemesis.Upkeep, nemesis.Files) || needsProgram(f) || f.Name == "crash-loop"
+		})
+		if len(short) == 0 {
+			return step, false
 		}
-		p.add(step, healing, end)
+		drawn, _ := new(oneOf(d, short...)).Draw(d.Rand, nodes)
+		if drawn.Target == "all" || drawn.Target == "majority" {
+			drawn.Target, drawn.Shape = "one", ""
+		}
+		step.Fault, step.Shape, step.Target = drawn.Fault, drawn.Shape, cmp.Or(step.Target, drawn.Target)
 	}
-	for _, step := range p.steps.Sorted() {
-		steps = append(steps, harness.StepOf(sp.atOwnFile(d, step)))
+	if step.Shape == nemesis.Fumbled && !sp.profile().Fumbles {
+		step.Shape = ""
 	}
-	return steps
+	f, _ := nemesis.Find(step.Fault)
+	impossible := step.HoldsCalls() && !sp.simulated || step.Shape == nemesis.LostRename && !sp.offers(history.SurvivesPOSIX)
+	return sp.atOwnFile(d, step), sp.has(step.Fault) && f.Least <= nodes && !impossible
 }
 
-// withStep returns a schedule with one more step, and whether that step interferes with no other.
-func withStep(steps nemesis.Schedule, step nemesis.Step) (nemesis.Schedule, bool) {
-	with := append(slices.Clone(steps), step).Sorted()
-	return with, with.Check() == nil
-}
-
-// stepsOf returns a schedule as the faults of a scenario.
-func stepsOf(schedule nemesis.Schedule) (steps []scenarios.Step) {
-	for _, step := range schedule {
-		steps = append(steps, harness.StepOf(step))
-	}
-	return steps
-}
-
-// atOwnFile aims a power loss at a file that the store has written, if its shape names one of etcd's.
+// atOwnFile aims a power loss at one of the store's files, if its shape asks for a file.
 func (sp *Space) atOwnFile(d dice, step nemesis.Step) nemesis.Step {
-	if sp.learned == nil || !step.AtEtcdFile() {
+	if !step.AtEtcdFile() {
 		return step
 	}
-	if step.Shape = "torn"; step.On == "" && len(sp.learned.Files) > 0 {
-		step.On = nemesis.OnFile + oneOf(d, sp.learned.Files...)
+	files := sp.profile().Files
+	if sp.learned != nil {
+		files = slices.Concat(files, sp.learned.Files)
+	}
+	if step.Shape = "torn"; step.On == "" && len(files) > 0 {
+		step.On = nemesis.OnFile + oneOf(d, files...)
 	}
 	return step
 }
 
-// planner adds one step after the other to a schedule.
+// planner adds one step after the other to a schedule. A fault comes after a pause, during the one before it, or while that one's member
+// recovers.
 type planner struct {
 	dice
+	space    *Space
 	nodes    int
 	election time.Duration // the timeout
-	events   events
+	events   profile.Events
 	steps    nemesis.Schedule
 	free     time.Duration // when all steps so far are healed
 	slow     bool          // the last one changes the members or fills the store, and needs the cluster for itself
+}
+
+func (sp *Space) planner(d dice, s *draft) *planner {
+	return &planner{dice: d, space: sp, nodes: s.Target.Nodes, election: sp.electionOf(s), events: sp.events(s.Target.Nodes), steps: s.steps}
+}
+
+// draw adds a step of a fault to a load of some length, so that it is over by the end.
+func (p *planner) draw(fault nemesis.Fault, length, end time.Duration) {
+	step, healing := fault.Draw(p.Rand, p.nodes)
+	if step.At, step.For = p.free, p.hold(length); step.Fault == "stop" && p.chance(.2) {
+		step.Shape = "patient"
+	}
+	p.add(step, healing, end)
 }
 
 // hold draws the length of a fault: too short to be noticed, long enough for an election, or a large part of the load.
 func (p *planner) hold(length time.Duration) time.Duration {
 	switch p.IntN(5) {
 	case 0, 1:
-		return p.span(50*time.Millisecond, p.election/2)
+		return p.span(50*time.Millisecond, max(50*time.Millisecond, p.election/2))
 	case 2, 3:
 		return p.span(3*p.election/2, 4*p.election)
 	}
@@ -134,8 +135,8 @@ func (p *planner) add(step nemesis.Step, healing, end time.Duration) {
 		last = &steps[len(steps)-1]
 	}
 	switch way := p.IntN(10); {
-	case last != nil && last.Target == "leader" && p.away(last) && p.events.election != nil && !byRole && p.chance(.35):
-		step.At, step.On = last.At+10*time.Millisecond, oneOf(p.dice, p.events.election...)
+	case last != nil && last.Target == "leader" && p.away(last) && len(p.events[profile.Election]) > 0 && !byRole && p.chance(.35):
+		step.At, step.On = last.At+10*time.Millisecond, oneOf(p.dice, p.events[profile.Election]...)
 		if step.Target == "leader" || step.Target == "follower" { // these are only known after the election
 			step.Target = "one"
 		}
@@ -147,12 +148,12 @@ func (p *planner) add(step nemesis.Step, healing, end time.Duration) {
 		if len(steps) > 0 {
 			step.At += p.span(200*time.Millisecond, history.Tempo(p.election)*3/2)
 		}
-		if p.events.steady != nil && p.chance(.2) {
-			step.On = oneOf(p.dice, p.events.steady...)
+		if len(p.events[profile.Steady]) > 0 && p.chance(.2) {
+			step.On = oneOf(p.dice, p.events[profile.Steady]...)
 		}
 	}
 	step.For = min(step.For, end-step.At)
-	if steps = append(steps, step); steps.Sorted().Check() != nil || p.crowded(steps) {
+	if steps = append(steps, p.space.atOwnFile(p.dice, step)); steps.Sorted().Check() != nil || p.crowded(steps) {
 		p.free += 100 * time.Millisecond
 		return
 	}
@@ -195,10 +196,10 @@ func (p *planner) strikeAgain(first, second *nemesis.Step) {
 	second.Target = first.Target
 	var expected []string // waiting for an event that doesn't come would hold up the later faults
 	if first.Does(history.Kills) {
-		expected = p.events.restart
+		expected = p.events[profile.Restart]
 	}
 	if p.away(first) {
-		expected = slices.Concat(expected, p.events.catchUp)
+		expected = slices.Concat(expected, p.events[profile.CatchUp])
 	}
 	if len(expected) > 0 && p.chance(.6) {
 		second.On = oneOf(p.dice, expected...)

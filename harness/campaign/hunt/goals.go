@@ -29,7 +29,7 @@ func (s *State) goalNotes() [][]string {
 		return nil
 	}
 	missed := verdict.MissedGoals(s.Goals)
-	text := fmt.Sprintf("%d of %d \"sometimes\" and \"reachable\" assertions were reached", len(s.Goals)-len(missed), len(s.Goals))
+	text := fmt.Sprintf("%d of %d assertions that should be reached were reached", len(s.Goals)-len(missed), len(s.Goals))
 	if more := len(missed) - shownGoals; more > 0 {
 		missed = append(missed[:shownGoals], fmt.Sprintf("and %d more", more))
 	}

@@ -22,17 +22,13 @@ import (
 const (
 	longestGap = 4 * time.Second // between the accesses of a conflict that is worth a hold
 	mostHolds  = 6               // in one run
-
-	// One scenario in holdOneIn has holds, or one in urgentOneIn while a suspect has urgentWorth. None has them for less than leastWorth.
-	holdOneIn, urgentOneIn  = 12, 5
-	urgentWorth, leastWorth = 8, 1.5
+	leastWorth = 1.5             // of a suspect that gets a hold
 )
 
 // suspects are the conflicts of one call's runs, with one entry for each order of two functions.
 type suspects struct {
 	all         []*suspect // in the order in which they were first seen
 	byFunctions map[[2]string]*suspect
-	runs        int // that had holds
 }
 
 type suspect struct {
@@ -110,31 +106,33 @@ func (ss *suspects) worth(s *suspect) float64 {
 	return worth
 }
 
-// repeat returns a scenario with holds, or nil if it isn't time for one after so many scenarios.
-func (ss *suspects) repeat(begun int) *scenarios.Scenario {
+// repeat returns a draft with holds and the worth of its first suspect, or nil if none is worth a run.
+func (ss *suspects) repeat() (_ *draft, worth float64, taken func()) {
 	ranked := slices.DeleteFunc(slices.Clone(ss.all), func(s *suspect) bool { return s.scenario == nil || ss.worth(s) < leastWorth })
 	slices.SortStableFunc(ranked, func(a, b *suspect) int { return cmp.Compare(ss.worth(b), ss.worth(a)) })
-	if len(ranked) == 0 || ss.runs >= begun/urgentOneIn || ss.runs >= begun/holdOneIn && ss.worth(ranked[0]) < urgentWorth {
-		return nil
+	if len(ranked) == 0 {
+		return nil, 0, nil
 	}
 	// The run stays the same up to its first hold. After that, it only resembles the earlier one, so further holds need some leeway.
 	const exact, leeway = 2 * time.Millisecond, 300 * time.Millisecond
 	first := ranked[0]
-	s := *first.scenario
+	s, tries := draftOf(first.scenario), map[*suspect]float64{first: 1}
 	s.Timing.Holds = []scenarios.Hold{holdOf(first.Conflict, exact)}
 	for _, other := range ranked[1:] {
 		if other.Earlier.Function == first.Earlier.Function || other.Later.Function == first.Later.Function {
-			other.tries += .5 // whatever orders one of them probably orders both
+			tries[other] += .5 // whatever orders one of them probably orders both
 		}
 		if other.scenario == first.scenario && other.Earlier.At > first.Later.At+2*leeway && len(s.Timing.Holds) < mostHolds {
 			s.Timing.Holds = append(s.Timing.Holds, holdOf(other.Conflict, leeway))
-			other.tries += .25
+			tries[other] += .25
 		}
 	}
-	first.scenario = nil
-	first.tries++
-	ss.runs++
-	return &s
+	return s, ss.worth(first), func() {
+		first.scenario = nil
+		for suspect, more := range tries {
+			suspect.tries += more
+		}
+	}
 }
 
 // holdOf returns a hold of a conflict's earlier access. It lasts well beyond the later one, which the hold itself may delay.

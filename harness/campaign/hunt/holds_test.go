@@ -19,6 +19,15 @@ func conflictAt(earlier, later string, from, to time.Duration, nearLock bool) si
 	}
 }
 
+// next takes the next run with holds, or returns nil.
+func next(ss *suspects) *draft {
+	s, _, taken := ss.repeat()
+	if s != nil {
+		taken()
+	}
+	return s
+}
+
 func TestHoldsBeginWithTheLikeliestRace(t *testing.T) {
 	run := scenarios.Default()
 	run.Timing.Races = true
@@ -31,10 +40,7 @@ func TestHoldsBeginWithTheLikeliestRace(t *testing.T) {
 		conflictAt("send", "receive", 5000, 5001, false),
 		conflictAt("use", "close", 7000, 7200, true),
 	})
-	if ss.repeat(urgentOneIn-1) != nil {
-		t.Error("holds got more than their share of the first scenarios")
-	}
-	s := ss.repeat(urgentOneIn)
+	s := next(&ss)
 	if s == nil || len(s.Timing.Holds) != 2 || len(run.Timing.Holds) > 0 {
 		t.Fatalf("got %+v, want a copy of the run with two holds", s)
 	}
@@ -45,11 +51,8 @@ func TestHoldsBeginWithTheLikeliestRace(t *testing.T) {
 	if first.Function != "size" || first.Member != "n2" || first.From != 2998*time.Millisecond || first.Pause <= 400*time.Millisecond {
 		t.Errorf("the first hold is %+v, want the closer one of the functions that come in both orders", first)
 	}
-	if ss.repeat(2*urgentOneIn) != nil {
-		t.Error("conflicts with only one order got the share of urgent ones")
-	}
 	var rest []string
-	for s := ss.repeat(1000); s != nil; s = ss.repeat(1000) {
+	for s := next(&ss); s != nil; s = next(&ss) {
 		rest = append(rest, s.Timing.Holds[0].Function)
 	}
 	if want := []string{"start", "use"}; !slices.Equal(rest, want) {
@@ -59,12 +62,15 @@ func TestHoldsBeginWithTheLikeliestRace(t *testing.T) {
 
 func TestAConflictThatIsNeverARaceIsGivenUp(t *testing.T) {
 	var ss suspects
+	runs := 0
 	for range 50 {
 		ss.add(scenarios.Default(), []simulation.Conflict{conflictAt("swap", "swap", 1000, 1010, true)})
-		ss.repeat(1000)
+		if next(&ss) != nil {
+			runs++
+		}
 	}
-	if ss.runs != 3 {
-		t.Errorf("it got %d runs, want 3", ss.runs)
+	if runs != 3 {
+		t.Errorf("it got %d runs, want 3", runs)
 	}
 }
 
@@ -73,7 +79,7 @@ func TestARaceThatWasFoundGetsNoMoreHolds(t *testing.T) {
 	var ss suspects
 	ss.add(scenarios.Default(), []simulation.Conflict{conflictAt(size, grow, 1, 2, true), conflictAt(grow, size, 2, 3, true), conflictAt(other, size, 3, 4, true)})
 	ss.settle("Data race between kv.(*store).size and kv.grow")
-	if s := ss.repeat(1000); s == nil || s.Timing.Holds[0].Function != other || ss.repeat(1000) != nil {
+	if s := next(&ss); s == nil || s.Timing.Holds[0].Function != other || next(&ss) != nil {
 		t.Errorf("want only a run for %s, got %+v", other, s)
 	}
 }

@@ -1,4 +1,3 @@
-// Package hunt is the strategy that makes up short scenarios, and reduces their violations to a list of distinct findings.
 package hunt
 
 import (
@@ -75,7 +74,9 @@ func Open(opts Options) (*Hunt, error) {
 		return nil, err
 	}
 	h.others = slices.DeleteFunc(h.others, func(other *State) bool { return other.name == state.name })
-	err = h.openSearch()
+	if err := h.openSearch(); err != nil {
+		return nil, err
+	}
 	h.countTime()
 	h.state.Interrupted = false
 	for _, f := range state.Findings {

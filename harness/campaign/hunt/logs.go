@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"io"
 	"maps"
 	"os"
@@ -11,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/cluster/profile"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -19,17 +20,9 @@ import (
 // Line is a message in the store's logs for which faults can wait.
 type Line struct {
 	Pattern string `json:"pattern"`
-	When    string `json:"when"` // one of the occasions below
+	When    string `json:"when"` // one of profile.Occasions
 	Tries          // of faults to wait for it
 }
-
-// The occasions on which a member logs a line. They correspond to the fields of events.
-const (
-	whenSteady   = "steady"
-	whenElection = "election"
-	whenRestart  = "restart"
-	whenCatchUp  = "catch-up"
-)
 
 const (
 	mostLines    = 10      // for each occasion
@@ -100,7 +93,7 @@ func (l *Learned) readCalm(logs memberLogs) {
 	l.Usual = map[string]int{}
 	logs.each(func(_ history.NodeID, m string, times int) {
 		if l.Usual[m] = max(l.Usual[m], times); times >= recurring {
-			l.add(m, whenSteady)
+			l.add(m, profile.Steady)
 		}
 	})
 }
@@ -111,11 +104,11 @@ func (l *Learned) readAfter(f *history.Fault, logs memberLogs) {
 		switch {
 		case times <= l.Usual[m] || l.Usual[m] >= recurring:
 		case !slices.Contains(f.Nodes, node):
-			l.add(m, whenElection)
+			l.add(m, profile.Election)
 		case f.Does(history.Kills):
-			l.add(m, whenRestart)
+			l.add(m, profile.Restart)
 		default:
-			l.add(m, whenCatchUp)
+			l.add(m, profile.CatchUp)
 		}
 	})
 }
@@ -129,9 +122,9 @@ func (l *Learned) readLater(faults []summary.Fault, logs memberLogs) {
 		if !rareStep.MatchString(m) || slices.ContainsFunc(l.Lines, func(known *Line) bool { return known.Pattern == m }) {
 			return
 		}
-		when := whenSteady
+		when := profile.Steady
 		if slices.ContainsFunc(faults, func(f summary.Fault) bool { return slices.Contains(f.Nodes, node) }) {
-			when = whenCatchUp
+			when = profile.CatchUp
 		}
 		l.Lines = append(l.Lines, &Line{Pattern: m, When: when})
 	})
@@ -146,16 +139,17 @@ func (l *Learned) add(message, when string) {
 }
 
 // follow takes the files that a run's members wrote, whether the lines came for which its faults waited, and whether power cuts were judged.
-func (l *Learned) follow(sum *summary.Summary) {
+func (l *Learned) follow(r campaign.Result) {
+	sum := r.Summary
 	for _, name := range sum.Meta.Files {
 		if len(l.Files) < mostFiles && !slices.Contains(l.Files, name) {
 			l.Files = append(l.Files, name)
 		}
 	}
 	for _, f := range sum.Faults {
-		step, err := nemesis.ParseStep(f.Step)
+		step := stepOf(r, &f)
 		for _, line := range l.Lines {
-			if err == nil && step.On == line.event() && len(f.Nodes) > 0 {
+			if step.On == line.event() && len(f.Nodes) > 0 {
 				line.count(!f.Unprompted)
 			}
 		}
@@ -169,12 +163,14 @@ func (l *Learned) follow(sum *summary.Summary) {
 
 func (line *Line) event() string { return nemesis.OnLog + line.Pattern }
 
-// events returns the lines that are worth waiting for.
-func (l *Learned) events() (all events) {
-	lists := map[string]*[]string{whenElection: &all.election, whenRestart: &all.restart, whenCatchUp: &all.catchUp}
+// events returns the lines of an occasion that are worth waiting for, or those of all occasions for "". l may be nil.
+func (l *Learned) events(occasion string) (all []string) {
+	if l == nil {
+		return nil
+	}
 	for _, line := range l.Lines {
-		if list := cmp.Or(lists[line.When], &all.steady); !line.futile() {
-			*list = append(*list, line.event())
+		if (line.When == occasion || occasion == "") && !line.futile() {
+			all = append(all, line.event())
 		}
 	}
 	return all
@@ -182,7 +178,7 @@ func (l *Learned) events() (all events) {
 
 // counts says how many lines and files faults can wait for.
 func (l *Learned) counts() string {
-	text := verdict.Count(len(l.events().all()), "log message")
+	text := verdict.Count(len(union(l.events(""))), "log message")
 	if len(l.Files) > 0 {
 		text += " and the files " + strings.Join(l.Files, ", ")
 	}

@@ -2,14 +2,14 @@ package hunt
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
-	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -17,13 +17,16 @@ import (
 
 // search is the part of a hunt that chooses new scenarios.
 type search struct {
-	space    *Space              // with what has been learned
-	trial    *scenarios.Scenario // of the calibration run that is under way
-	tried    map[string]int      // by the names of partsOf: how many scenarios of this call's opening had each
-	origins  origins             // of the rare functions in this call
-	suspects suspects            // of data races in this call
-	tally    *coverage.Tally     // nil = there is no Code
-	code     *Code               // what it says at the end
+	space    *Space // with what has been learned
+	seeds    []*source
+	ownSeeds []string // the names of those that the user has added
+	corpus   corpus
+	pending  map[*scenarios.Scenario][]feature // of the scenarios that are under way
+	trial    *scenarios.Scenario               // of the calibration run that is under way
+	origins  origins                           // of the rare functions in this call
+	suspects suspects                          // of data races in this call
+	tally    *coverage.Tally                   // nil = there is no Code
+	code     *Code                             // what it says at the end
 }
 
 // searchState is what the search keeps in the state of a hunt.
@@ -42,23 +45,31 @@ func (s *searchState) broken() bool {
 // openSearch prepares the search for this call.
 func (h *Hunt) openSearch() error {
 	opts, state := h.opts, h.state
-	h.tried, h.origins = map[string]int{}, origins{}
+	h.pending, h.origins = map[*scenarios.Scenario][]feature{}, origins{}
 	h.space = new(*opts.Space)
+	h.space.version, h.space.described = state.Version, nil
 	if h.space.simulated = opts.Simulated; h.space.Unknown {
 		state.Learned = cmp.Or(state.Learned, &Learned{})
 		h.space.learned = state.Learned
 	}
-	var err error
-	if opts.Code != nil {
-		h.tally, err = opts.Store.tally(state, opts.Code)
+	if err := h.openCorpus(); err != nil {
+		return &campaign.Error{Exit: reports.ExitUsage, Err: err}
 	}
-	return err
+	if opts.Code == nil {
+		return nil
+	}
+	tally, err := opts.Store.tally(state, opts.Code)
+	if err != nil {
+		return fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
+	}
+	h.tally, h.corpus.entered, h.corpus.total = tally, tally.Entered(), state.Runs
+	return nil
 }
 
 // concludeSearch saves what the search has learned in this call.
 func (h *Hunt) concludeSearch() (err error) {
 	h.code, err = h.saveCode()
-	return err
+	return errors.Join(err, h.corpus.save())
 }
 
 // searchNotes returns the rows of the result that are about the search.
@@ -71,6 +82,9 @@ func (h *Hunt) searchNotes(doc document) (rows [][]string) {
 	}
 	if doc.Code != nil {
 		rows = append(rows, []string{"code", doc.Code.String()})
+	}
+	if note := h.corpusNote(); note != "" {
+		rows = append(rows, []string{"corpus", note})
 	}
 	return append(rows, h.state.goalNotes()...)
 }
@@ -86,60 +100,28 @@ func (h *Hunt) nextScenario() (campaign.Job, bool) {
 			return campaign.Job{Scenario: h.trial}, true
 		}
 	}
-	s := h.draw()
-	for tries := 0; tries < 10 && h.givenUp(s.Target.Nodes); tries++ {
-		s = h.draw()
-	}
-	s.Load.Keys.ValSize = min(s.Load.Keys.ValSize, s.Faults.LastWrite) // that is within a target file's max-value
-	return campaign.Job{Scenario: s, Fleeting: true}, true
-}
-
-// draw returns the next scenario.
-func (h *Hunt) draw() *scenarios.Scenario {
-	if s := h.suspects.repeat(h.begun); s != nil {
-		h.state.Begun++
-		return s
-	}
-	for {
-		h.state.Begun++
-		h.space.version = h.state.Version
-		d, space := dice{seed.Seed(h.state.Seed).Stream("hunt steering", h.state.Begun)}, h.space
-		anything := h.state.Begun%10 == 0 // a tenth of the scenarios may have what findings need
-		if !anything {
-			space = space.past(h.state.Findings)
-		}
-		if d.chance(h.strikeShare()) {
-			if s := h.strike(d); s != nil { // it repeats a run that has passed, so there is nothing to steer away from
-				return s
-			}
-		}
-		allowed := func(s *scenarios.Scenario) bool { return anything || d.chance(h.state.promise(s)) }
-		if h.opening() {
-			if s := h.drawBest(space, allowed); s != nil {
-				return s
-			}
-		} else if s := space.Scenario(h.state.Seed, h.state.Begun); allowed(s) {
-			return s
-		}
-	}
+	return campaign.Job{Scenario: h.draw(), Fleeting: true}, true
 }
 
 // observe takes what the run of a new scenario has reached.
 func (h *Hunt) observe(r campaign.Result) error {
 	if r.Summary != nil {
-		h.state.reach(situationsOf(r))
+		h.state.reach(r)
 	}
 	h.countStart(r)
 	h.state.countGoals(r)
-	rare, err := h.countCode(r)
-	if err != nil {
-		return err
-	}
-	if r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 {
-		h.noteConflicts(r)
-		if !slices.ContainsFunc(harness.ExactSchedule(r.Scenario), nemesis.Step.HoldsCalls) {
-			h.noteActivities(r, rare)
+	if entered := h.countCode(r); r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 {
+		s := draftOf(r.Scenario)
+		if name := h.corpus.offer(s, entered); name != "" {
+			h.state.count([]feature{{name: name}}, Repeats{Runs: 1})
 		}
+		h.noteConflicts(r)
+		if !slices.ContainsFunc(s.steps, nemesis.Step.HoldsCalls) {
+			h.noteActivities(r, slices.DeleteFunc(slices.Clone(entered), func(f string) bool { return h.corpus.entered[f] > h.state.Runs/rareOneIn }))
+		}
+	}
+	if h.state.Runs%saveCodeEvery == 0 {
+		return h.concludeSearch()
 	}
 	return nil
 }
@@ -150,14 +132,15 @@ func (h *Hunt) judged(r campaign.Result, repeat bool) {
 	for _, seen := range r.Summary.Symptoms {
 		h.suspects.settle(seen.Title)
 	}
-	if h.state.countRepeats(r.Scenario, repeat); repeat {
+	if repeat {
+		h.state.count(h.pending[r.Scenario], Repeats{Repeated: 1})
 		h.state.dropExamples(r.Scenario.Seed)
 	}
 }
 
 // ended takes the end of any job.
 func (h *Hunt) ended(r campaign.Result) {
-	if r.Scenario == h.trial {
+	if delete(h.pending, r.Scenario); r.Scenario == h.trial {
 		h.trial = nil
 	}
 }
@@ -179,7 +162,7 @@ func (h *Hunt) learn(r campaign.Result) (news []string) {
 	}
 	if r.Summary != nil {
 		l.readLater(r.Summary.Faults, logs)
-		l.follow(r.Summary)
+		l.follow(r)
 	}
 	return news
 }

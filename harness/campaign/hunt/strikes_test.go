@@ -18,9 +18,19 @@ func huntWith(operations int) *Hunt {
 	h := &Hunt{state: &State{Seed: 1, Runs: 10}, search: search{space: wholeSpace()}}
 	defrag := nemesis.Step{At: time.Second, For: 100 * time.Millisecond, Fault: "defrag", Target: "n1"}
 	h.state.noteActivity("db.tmp", "db.tmp", operations, &example{
-		scenario: *h.space.Scenario(1, 1), before: nemesis.Schedule{defrag}, node: "n1", at: 1010 * time.Millisecond, rare: []string{"store.rewrite"},
+		draft: draft{h.space.ordinary(diceOf(1, 1)).Scenario, nemesis.Schedule{defrag}}, node: "n1", at: 1010 * time.Millisecond, rare: []string{"store.rewrite"},
 	})
 	return h
+}
+
+// strike takes the next strike, or returns nil.
+func strike(h *Hunt, d dice) *scenarios.Scenario {
+	s, taken := h.strike(d)
+	if s == nil {
+		return nil
+	}
+	taken()
+	return h.space.finish(s)
 }
 
 func TestEveryOperationIsStruckInEveryWay(t *testing.T) {
@@ -28,15 +38,15 @@ func TestEveryOperationIsStruckInEveryWay(t *testing.T) {
 		h, struck := huntWith(operations), map[nemesis.Step]bool{}
 		var again, met bool
 		for n := range operations * len(nemesis.TrapSteps) {
-			s := h.strike(diceOf(1, n))
-			if s == nil || s.Seed != h.space.Scenario(1, 1).Seed {
+			s := strike(h, diceOf(1, n))
+			if s == nil || s.Seed != h.state.Activities["db.tmp"].example.Seed || !valid(s) {
 				t.Fatalf("strike %d doesn't repeat the example: %+v", n, s)
 			}
 			steps := harness.ExactSchedule(s)
-			strike := steps[slices.IndexFunc(steps, nemesis.Step.Trapped)]
-			struck[nemesis.Step{Fault: strike.Fault, Shape: strike.Shape, On: strike.On}] = true
+			trapped := steps[slices.IndexFunc(steps, nemesis.Step.Trapped)]
+			struck[nemesis.Step{Fault: trapped.Fault, Shape: trapped.Shape, On: trapped.On}] = true
 			repeated := slices.ContainsFunc(steps[1:], func(s nemesis.Step) bool { return s.Fault == "defrag" })
-			again, met = again || repeated && strike.Shape != "one-slow", met || repeated && strike.Shape == "one-slow" && len(s.Timing.Slow) == 1
+			again, met = again || repeated && trapped.Shape != "one-slow", met || repeated && trapped.Shape == "one-slow" && len(s.Timing.Slow) == 1
 		}
 		if want := operations * len(nemesis.TrapSteps); len(struck) != want || !again || !met {
 			t.Errorf("%d of %d strikes differ; the activity is repeated: %t; it meets another one: %t", len(struck), want, again, met)
@@ -60,7 +70,7 @@ func TestOperationsOnANewFileAreCountedAlone(t *testing.T) {
 	h.state.Activities["db.tmp"].example.own = 2
 	var events []string
 	for n := range 3 * len(nemesis.TrapSteps) {
-		steps := harness.ExactSchedule(h.strike(diceOf(1, n)))
+		steps := harness.ExactSchedule(strike(h, diceOf(1, n)))
 		events = union(events, []string{steps[slices.IndexFunc(steps, nemesis.Step.Trapped)].On})
 	}
 	if got := strings.Join(events, " "); got != "call:name:db.tmp+2 call:only:db.tmp+0 call:only:db.tmp+1" {
@@ -90,10 +100,11 @@ func TestRareCodeIsOnlyBlamedOnAFaultThatAlwaysCameWithIt(t *testing.T) {
 
 func TestASingleMemberMeetsNoFaultOfALargerCluster(t *testing.T) {
 	h := huntWith(4)
-	h.state.Activities["db.tmp"].example.scenario.Target.Nodes = 3
+	h.state.Activities["db.tmp"].example.Target.Nodes = 3
 	for nodes, want := range map[int]int{1: 1, 3: 2} {
-		p := &sequel{node: "n1", at: time.Second}
-		h.meet(diceOf(1, 1), p, nemesis.Step{Fault: "disk", Shape: "one-slow", Target: "n1", At: time.Second, For: time.Second}, nodes)
+		p := &draft{}
+		p.Target.Nodes = nodes
+		h.meet(diceOf(1, 1), p, nemesis.Step{Fault: "disk", Shape: "one-slow", Target: "n1", At: time.Second, For: time.Second}, time.Second)
 		if len(p.steps) != want {
 			t.Errorf("%d members get %v", nodes, p.steps)
 		}
@@ -106,7 +117,7 @@ func TestRareActivitiesAreStruckMoreOften(t *testing.T) {
 		h.state.noteActivity("common", "common", 20, h.state.Activities["db.tmp"].example)
 	}
 	for n := range 50 {
-		h.strike(diceOf(1, n))
+		strike(h, diceOf(1, n))
 	}
 	if rare, common := h.state.Activities["db.tmp"].Strikes, h.state.Activities["common"].Strikes; common == 0 || rare < 2*common {
 		t.Errorf("%d strikes at the rare activity, and %d at the common one", rare, common)
@@ -115,30 +126,12 @@ func TestRareActivitiesAreStruckMoreOften(t *testing.T) {
 
 func TestARunThatRepeatsAFindingIsNotStruckAgain(t *testing.T) {
 	h := huntWith(4)
-	seed := h.strike(diceOf(1, 1)).Seed
-	if h.state.dropExamples(seed + 1); h.strike(diceOf(1, 2)) == nil {
+	seed := strike(h, diceOf(1, 1)).Seed
+	if h.state.dropExamples(seed + 1); strike(h, diceOf(1, 2)) == nil {
 		t.Error("a violation in another run has ended the strikes")
 	}
-	if h.state.dropExamples(seed); h.strike(diceOf(1, 3)) != nil {
+	if h.state.dropExamples(seed); strike(h, diceOf(1, 3)) != nil {
 		t.Error("the run is struck again")
-	}
-}
-
-func TestAHuntSteersAwayFromWhatItHas(t *testing.T) {
-	h := huntAfter(3, openingRuns)
-	buggy := func(s *scenarios.Scenario) bool { return s.Target.Nodes == 1 }
-	plain, steered := 0, 0
-	for n := range 600 {
-		s := h.draw()
-		if h.state.countRepeats(s, buggy(s)); buggy(s) {
-			steered++
-		}
-		if buggy(h.space.Scenario(3, n)) {
-			plain++
-		}
-	}
-	if steered == 0 || 2*steered > plain {
-		t.Errorf("%d scenarios have the known bug, and %d without steering; want some, and less than half as many", steered, plain)
 	}
 }
 
@@ -157,9 +150,9 @@ func TestFaultsThatAStrikeWouldSpoil(t *testing.T) {
 
 func TestAnActivityIsCheckedForPowerCutsOnce(t *testing.T) {
 	h := huntWith(4)
-	example := &h.state.Activities["db.tmp"].example.scenario
-	h.space.PowerCuts, example.Target.TLS, example.Load.Rate, example.Load.Stages = true, false, 50, nil
-	first, second := h.strike(diceOf(1, 1)), h.strike(diceOf(1, 2))
+	example := h.state.Activities["db.tmp"].example
+	h.space.PowerCuts, example.Target.TLS, example.Load.Rate, example.Load.Stages, example.Load.Mixes = true, false, 50, nil, nil
+	first, second := strike(h, diceOf(1, 1)), strike(h, diceOf(1, 2))
 	if !first.Checker.PowerCuts || len(first.Faults.At) != 1 || second.Checker.PowerCuts || !slices.ContainsFunc(harness.ExactSchedule(second), nemesis.Step.Trapped) {
 		t.Errorf("got\n%s\nand then\n%s", first.Brief(), second.Brief())
 	}

@@ -1,0 +1,329 @@
+package hunt
+
+import (
+	"cmp"
+	"embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/profile"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/spelling"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+//go:embed seeds corpus
+var builtIn embed.FS
+
+// source is a seed, or a run of the corpus.
+type source struct {
+	name string
+	file *scenarios.Seed // nil = it was run in this call
+	// first is the file with the first of each choice. If it has a seed, it is the record of a run, and leaves nothing to be drawn.
+	first   *scenarios.Scenario
+	reached []string // the functions that the run of the corpus has entered, sorted; nil = it is a seed
+}
+
+func builtInSeeds() []*source {
+	all, err := readSources(builtIn, "seeds", "", &profile.Profile{})
+	if err != nil {
+		panic("hunt: a built-in seed is invalid: " + err.Error())
+	}
+	return all
+}
+
+// readSources reads the files of a directory, which need not exist. Errors name them as if they were below shown.
+func readSources(files fs.FS, dir, shown string, store *profile.Profile) (all []*source, err error) {
+	entries, err := fs.ReadDir(files, dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("read the corpus in %s: %w", shown, err)
+	}
+	for _, entry := range entries {
+		if !scenarios.IsTargetFile(entry.Name()) || strings.HasPrefix(entry.Name(), ".") { // that asks for the extension of YAML
+			continue
+		}
+		s := &source{first: scenarios.Default()}
+		data, err := fs.ReadFile(files, filepath.ToSlash(filepath.Join(dir, entry.Name())))
+		if err == nil {
+			s.file, err = scenarios.ParseSeed(filepath.Join(shown, entry.Name()), data, harness.Names(), func(s *scenarios.Scenario) map[string]error { return checkSeed(s, store) })
+		}
+		if err != nil && strings.HasPrefix(entry.Name(), keptPrefix) { // another hunt has just removed it, or a newer release has written it
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		s.file.Draw(s.first, func(int) int { return 0 })
+		if s.name = s.file.Name; strings.HasPrefix(s.name, keptPrefix) {
+			s.reached = functionsIn(s.first.Hunt.Reached)
+		}
+		all = append(all, s)
+	}
+	return all, nil
+}
+
+// What a seed may need, apart from faults and presets.
+const needsSimulation, needsPowerCuts = "simulation", "power-cuts"
+
+// checkSeed returns what is wrong with a seed, by the paths of its fields.
+func checkSeed(s *scenarios.Scenario, store *profile.Profile) map[string]error {
+	wrong, presets := map[string]error{}, slices.Clone(profile.Usual)
+	for _, preset := range store.Presets {
+		presets = union(presets, []string{preset.Name})
+	}
+	among := func(path string, names, allowed []string) {
+		if i := slices.IndexFunc(names, func(name string) bool { return !slices.Contains(allowed, name) }); i >= 0 {
+			wrong[path] = fmt.Errorf("unknown name %q%s; allowed: %s", names[i], spelling.Meant(names[i], allowed), strings.Join(allowed, ", "))
+		}
+	}
+	among("hunt.presets", s.Hunt.Presets, presets)
+	among("hunt.needs", s.Hunt.Needs, slices.Concat([]string{needsSimulation, needsPowerCuts, history.SurvivesPOSIX}, nemesis.Names(), presets))
+	for path, n := range map[string]int{"sites": len(s.Sites), "faults.script": len(s.Faults.Script), "faults.beside": len(s.Faults.Beside), "load.total": s.Load.Total} {
+		if n > 0 {
+			wrong[path] = errors.New("a hunt can't use this field")
+		}
+	}
+	if n := s.Target.Nodes; n < 1 || n > 9 {
+		wrong["target.nodes"] = fmt.Errorf("expected 1 to 9 members, got %d", n)
+	}
+	for _, step := range harness.ExactSchedule(s) {
+		if slices.Contains(profile.Occasions, step.On) {
+			step.On = ""
+		}
+		if step.Fault == scenarios.AnyFault {
+			step.Fault = "pause" // it stands in for a fault without shapes
+		}
+		if err := (nemesis.Schedule{step}).Check(); err != nil {
+			wrong["faults.at"] = err
+		}
+	}
+	return wrong
+}
+
+// offers reports whether the hunt has something that a seed needs.
+func (sp *Space) offers(need string) bool {
+	return sp.has(need) || len(sp.choices(need)) > 0 || slices.Contains(sp.fileSystems(), need) ||
+		need == needsSimulation && sp.simulated || need == needsPowerCuts && sp.PowerCuts
+}
+
+// grow draws a scenario from a source, or returns nil if the hunt can't have what the source is for.
+func (sp *Space) grow(d dice, from *source) *draft {
+	if from.first.Seed != 0 {
+		return sp.repeat(d, from)
+	}
+	s := sp.blank(d)
+	s.Target.Nodes = oneOf(d, 1, 3, 3, 3, 3, 3, 3, 5)
+	sp.drawSettings(d, s)
+	sp.drawLoad(d, s)
+	l, drawn := &s.Load, s.Load
+	l.Workloads, l.Mix, l.Stages, l.Rate, l.Duration, l.Clients = nil, nil, nil, 0, 0, units.Count{}
+	from.file.Draw(&s.Scenario, d.IntN)
+	for i := range s.Faults.At {
+		s.Faults.At[i].Provoke = true
+	}
+	if !sp.adapt(d, s) {
+		return nil
+	}
+	var staged time.Duration
+	for _, stage := range l.Stages {
+		staged += stage.For
+	}
+	if len(s.steps)+len(l.Stages) > 0 {
+		drawn.Duration = max(s.end()+2*time.Second, staged+time.Second)
+	}
+	l.Duration = max(cmp.Or(l.Duration, drawn.Duration), s.end(), staged)
+	clients, most := l.Clients, float64(mostWork)
+	if l.Rate == 0 {
+		l.Rate, most = drawn.Rate, mostWorkWithPowerCuts
+	}
+	sizing := s.Hunt.FallBehind && !sp.offers(profile.FrequentSnapshots) && sp.profile().SnapshotAfter > 0 && len(s.steps) > 0
+	sp.chooseRequests(d, s, sizing)
+	l.Clients = units.Count{N: max(4*len(l.Workloads), cmp.Or(clients.For(s.Target.Nodes), l.Clients.N))}
+	sp.pace(d, s)
+	if s.limitWork(most); sizing {
+		sp.passThreshold(s)
+	}
+	sp.drawChecks(d, s)
+	return s
+}
+
+// repeat returns the record of a run with slightly other times, so that it is another run even with the same build.
+func (sp *Space) repeat(d dice, from *source) *draft {
+	s := &draft{Scenario: *from.first}
+	s.Timing = scenarios.Timing{Disturbances: s.Timing.Disturbances}
+	nodes, steps := s.Target.Nodes, len(s.Faults.At)
+	if !sp.adapt(d, s) || from.reached != nil && (s.Target.Nodes != nodes || len(s.steps) < steps || !sp.canSend(s.Load) || !sp.knows(s.Target.Args)) {
+		return nil
+	}
+	if !sp.canSend(s.Load) {
+		sp.drawRequests(d, s, sp.Workloads)
+	}
+	s.stretch(func(gap time.Duration) time.Duration {
+		return gap + time.Duration(float64(min(gap/10, 300*time.Millisecond))*(2*d.Float64()-1))
+	})
+	return s
+}
+
+// knows reports whether the profile names all of some flags. A run of the corpus may be one of another release, which had others.
+func (sp *Space) knows(args map[string]string) bool {
+	unknown := maps.Clone(args)
+	forget := func(known map[string]string) {
+		maps.DeleteFunc(unknown, func(name, _ string) bool { _, has := known[name]; return has })
+	}
+	forget(sp.profile().Defaults.Args)
+	for _, preset := range sp.profile().Presets {
+		for _, choice := range preset.Choices {
+			forget(choice.Args)
+		}
+	}
+	return len(unknown) == 0
+}
+
+// adapt gives the draft of a file its presets and its steps, as far as the hunt has them. It reports whether enough is left.
+func (sp *Space) adapt(d dice, s *draft) bool {
+	if slices.ContainsFunc(s.Hunt.Needs, func(need string) bool { return !sp.offers(need) }) || sp.Nodes > 0 && sp.Nodes < min(3, s.Target.Nodes) {
+		return false
+	}
+	if !slices.Contains(sp.fileSystems(), s.Target.FileSystem) {
+		s.Target.FileSystem = oneOf(d, sp.fileSystems()...)
+	}
+	if s.Hunt.FallBehind {
+		sp.use(d, s, profile.FrequentSnapshots)
+	}
+	sp.use(d, s, slices.Concat(s.Hunt.Presets, s.Hunt.Needs)...)
+	wanted := harness.ExactSchedule(&s.Scenario)
+	if f := s.Faults; len(f.Random) > 0 {
+		wanted = append(wanted, nemesis.Plan(d.Rand, nemesis.PlanOptions{
+			Faults: f.Random, Duration: cmp.Or(s.Load.Duration, 10*time.Second), Nodes: s.Target.Nodes, Interval: f.Interval, Around: wanted,
+			HoldMin: f.Hold.Min, HoldMax: f.Hold.Max, GapMin: f.Gap,
+		})...)
+	}
+	for _, step := range wanted {
+		if step, possible := sp.fit(d, step, s.Target.Nodes); possible {
+			s.add(step)
+		}
+	}
+	return len(s.steps) > 0 || len(wanted) == 0
+}
+
+// pace stretches the times of a seed, which are written for an election timeout of a second, and are the shortest that make sense.
+func (sp *Space) pace(d dice, s *draft) {
+	tempo := history.Tempo(sp.election())
+	scale := tempo.Seconds()
+	if election := sp.electionOf(s); s.Hunt.Elastic && election < time.Second {
+		scale = max(.5, election.Seconds()) // members take some time to connect, however quick their elections are
+	}
+	s.stretch(func(gap time.Duration) time.Duration {
+		gap = time.Duration(float64(gap) * scale)
+		return gap + time.Duration(float64(min(gap*6/10, 2*tempo))*d.Float64())
+	})
+	s.speedUp(max(1, 1/scale))
+}
+
+// passThreshold raises the rate during the first fault, so that its target needs a snapshot with the store's default settings.
+func (sp *Space) passThreshold(s *draft) {
+	const margin = 1.25 // for reads, and for the time in which the others elect a leader
+	due := func(until time.Duration) float64 {
+		part := s.Load
+		part.Duration = max(until, time.Millisecond)
+		return harness.MeanRate(part) * part.Duration.Seconds()
+	}
+	l, back, nodes := &s.Load, s.steps[0].At+s.steps[0].For, float64(s.Target.Nodes)
+	served := (due(back) - due(s.steps[0].At)) * (nodes - 1) / nodes
+	needed := margin * float64(sp.profile().SnapshotAfter)
+	if served <= 0 || served >= needed {
+		return
+	}
+	if len(l.Stages) == 0 {
+		l.Stages = []scenarios.Stage{{For: back, Rate: l.Rate}, {For: time.Millisecond, Rate: l.Rate}}
+	}
+	usual, end := l.Stages, time.Duration(0)
+	s.speedUp(needed / served)
+	for i, stage := range usual {
+		if end += stage.For; end > back {
+			l.Stages[i] = stage
+		}
+	}
+	l.Clients, l.Keys.ValSize, l.Keys.Live = units.Count{N: 8 * s.Target.Nodes}, 0, 40
+}
+
+// canSend reports whether the space has all workloads and operations of a load.
+func (sp *Space) canSend(l scenarios.Load) bool {
+	missing, found := maps.Clone(l.Mix), 0
+	for _, w := range sp.Workloads {
+		if slices.Contains(l.Workloads, w.Name) {
+			found++
+			maps.DeleteFunc(missing, func(operation string, _ int) bool { _, has := w.Params.Mix[operation]; return has })
+		}
+	}
+	return found > 0 && found == len(l.Workloads) && len(missing) == 0
+}
+
+// chooseRequests gives a seed its workloads and operations. counted says that most of its own requests must be writes.
+func (sp *Space) chooseRequests(d dice, s *draft, counted bool) {
+	l, given := &s.Load, s.Load
+	open := slices.DeleteFunc(slices.Clone(sp.Workloads), isClosed) // the others can't be paused, and hardly get anything done between crashes
+	if len(open) == 0 {
+		open = sp.Workloads
+	}
+	switch how := s.Hunt.Requests; {
+	case sp.canSend(given) && (how == "" || how == "given" || counted):
+		l.Clients = units.Count{N: max(4, s.Target.Nodes*oneOf(d, 1, 2, 2, 4))}
+	case sp.canSend(given) && how == "added":
+		s.send(d, some(d, open, oneOf(d, 1, 1, 2))...)
+		l.Workloads = union(l.Workloads, given.Workloads)
+		maps.Copy(l.Mix, given.Mix)
+	case how == "one-kind" && len(s.steps) > 0: // other requests would make up for what that one fails to store
+		s.send(d, oneOf(d, open...))
+		only, at := map[string]int{oneOf(d, slices.Sorted(maps.Keys(l.Mix))...): 1}, s.steps[0].At
+		l.Mixes = []scenarios.MixChange{{T: at / 2, Mix: only}, {T: at + 500*time.Millisecond, Mix: l.Mix}}
+	case how == "all-kinds":
+		var weighted []workloads.Workload
+		for _, w := range open { // there are combinations for each pair of operations
+			weighted = append(weighted, slices.Repeat([]workloads.Workload{w}, len(w.Params.Mix)*len(w.Params.Mix))...)
+		}
+		s.sendEverything(d, oneOf(d, weighted...))
+	case how == "crowd":
+		s.sendEverything(d, sp.variedWorkloads(d)...)
+		l.Clients.N = len(l.Workloads) * 2 * s.Target.Nodes
+	case len(l.Stages) > 0:
+		sp.drawRequests(d, s, open)
+	default:
+		sp.drawRequests(d, s, sp.Workloads)
+	}
+}
+
+// variedWorkloads draws one workload with many optional operations, one with watches, one whose clients hold leases, and any other.
+func (sp *Space) variedWorkloads(d dice) (chosen []workloads.Workload) {
+	left := some(d, sp.Workloads, len(sp.Workloads))
+	isAPI, isAny := func(w workloads.Workload) bool { return w.Name == workloads.API.Name }, func(workloads.Workload) bool { return true }
+	for _, fits := range []func(workloads.Workload) bool{isAPI, hasWatches, isClosed, isAny} {
+		if i := slices.IndexFunc(left, fits); i >= 0 {
+			chosen = append(chosen, left[i])
+			left = slices.Delete(left, i, i+1)
+		}
+	}
+	return chosen
+}
+
+// sendEverything gives a draft all operations of some workloads, and most of the optional ones. Rare operations come as often as common ones.
+func (s *draft) sendEverything(d dice, of ...workloads.Workload) {
+	s.send(d, of...)
+	s.Load.Mix, s.Load.Keys.ValSize = map[string]int{}, 0
+	for _, w := range of {
+		for _, operation := range slices.Sorted(maps.Keys(w.Params.Mix)) {
+			if w.Params.Mix[operation] > 0 || d.chance(.75) {
+				s.Load.Mix[operation] = oneOf(d, 10, 10, 30)
+			}
+		}
+	}
+}

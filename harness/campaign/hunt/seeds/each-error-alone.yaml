@@ -1,0 +1,8 @@
+# Each kind of file operation fails once. A member that is alone can't get back from others what it has lost.
+version: 1
+hunt: { weight: 2, needs: [simulation, power-loss], presets: [frequent-snapshots, small-segments, quickest-elections], requests: given | added | added }
+target: { nodes: 1 }
+load: { workload: register, mix: { write: 90, read: 10 }, rate: 40/s, clients: 4, timeout: 500ms, keys: { val-size: 1KiB | 2KiB } }
+faults:
+  at:
+    - { t: 1s, do: disk, shape: each-error, target: n1, for: 20s | 24s | 28s }

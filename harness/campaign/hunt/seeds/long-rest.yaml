@@ -1,0 +1,10 @@
+# There are no requests for over five minutes, so that the store's long timers run out, and then members restart.
+version: 1
+hunt: { weight: 0.5, needs: [simulation], presets: [slow-elections] }
+load:
+  rate: 20/s
+  duration: 325s
+  stages: [{ for: 10s, rate: 20/s }, { rate: 0 }, { for: 305s, rate: 0 }, { rate: 20/s }]
+faults:
+  at:
+    - { t: 314s, do: kill | kill | stop, target: one | leader | all, for: 200ms }
