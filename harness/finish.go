@@ -48,15 +48,16 @@ func (d *drive) finish(ctx context.Context) error {
 
 // recordStacks records what the members are doing. That may end them, so it comes last.
 func (d *drive) recordStacks(ctx context.Context) {
-	for _, s := range d.statuses(ctx) {
-		if s.State != "running" {
-			continue
-		}
+	running := slices.DeleteFunc(d.statuses(ctx), func(s history.Status) bool { return s.State != "running" })
+	stacks := make([][]string, len(running))
+	for i, s := range running {
 		var err error
-		if s.Stacks, err = d.cluster.Logs.Stacks(ctx, s.Node); err != nil {
+		if stacks[i], err = d.cluster.Logs.Stacks(ctx, s.Node); err != nil {
 			d.log.Warn("ask for stacks", "node", s.Node, "err", err)
 		}
-		s.At = d.rec.Now()
+	}
+	for i, s := range running {
+		s.At, s.Stacks = d.rec.Now(), unusualFirst(stacks[i], stacks)
 		d.rec.AddStatus(s)
 	}
 }

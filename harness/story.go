@@ -14,10 +14,14 @@ import (
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/story"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // storyLogBytes is how much of a member's log is read for a story.
 const storyLogBytes = 16 << 20
+
+// storyRequests is how many requests of a list a story can have. Shrinking keeps no longer lists.
+const storyRequests = 50
 
 // withStory adds what the reports of a simulated run need from its directory. None of it decides the verdict, so a file that can't be read
 // is only mentioned.
@@ -46,16 +50,20 @@ func (r *Recorded) sources() story.Sources {
 		file.Close()
 	}
 	note(traffic.File, err)
-	probe := func(op *history.Op) {
+	listed := r.History.Meta.Listed()
+	keep := func(op *history.Op) {
 		if op.Stage == history.Probe {
 			s.Probes = append(s.Probes, *op)
+		} else if listed && op.Stage == history.Load && len(s.Requests) < storyRequests {
+			asked, told := summary.Say(*op)
+			s.Requests = append(s.Requests, story.Op{Op: *op, Asked: asked, Told: told})
 		}
 	}
-	if r.Stream != nil && len(r.History.Faults) > 0 {
-		note("with the history", r.Stream.EachOp(context.Background(), probe))
+	if r.Stream != nil && (listed || len(r.History.Faults) > 0) {
+		note("with the history", r.Stream.EachOp(context.Background(), keep))
 	} else {
 		for i := range r.History.Ops {
-			probe(&r.History.Ops[i])
+			keep(&r.History.Ops[i])
 		}
 	}
 	for _, node := range r.History.Meta.Nodes {

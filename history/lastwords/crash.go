@@ -104,5 +104,8 @@ func message(crash []string) string {
 	if line == dataRace || line == busyLoop {
 		return strings.ToLower(strings.TrimPrefix(line, "WARNING: "))
 	}
+	if e := parse(line); e.recovered != "" { // the wrapper's own message is the same for every bug
+		return entry{message: e.recovered}.text()
+	}
 	return parse(line).text()
 }

@@ -14,6 +14,8 @@ type entry struct {
 	message string
 	err     string
 	stack   string
+	// recovered is the panic that the line only passes on.
+	recovered string
 }
 
 // text returns the message with its error, in one line.
@@ -145,6 +147,8 @@ func (e *entry) set(name, value string) {
 		e.message = cmp.Or(e.message, value)
 	case "error", "err":
 		e.err = cmp.Or(e.err, value)
+	case "panic", "recovered":
+		e.recovered = cmp.Or(e.recovered, value)
 	case "stacktrace", "stack":
 		e.stack = cmp.Or(e.stack, value)
 	}

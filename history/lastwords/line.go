@@ -42,3 +42,16 @@ func Alarming(line string) bool {
 	level := parse(head).level
 	return level != "" && level != "info"
 }
+
+// Error returns the message of a line that a logger has marked as an error, without what differs from one time to the next. It returns ""
+// for other lines.
+func Error(line string) string {
+	head := strings.ToLower(line[:min(len(line), levelBytes)])
+	if !strings.Contains(head, "err") && !strings.HasPrefix(head, "e") && !strings.Contains(head, " e | ") { // that saves parsing most lines
+		return ""
+	}
+	if e := parse(clean(line)); e.level == "error" {
+		return Words{Message: e.text()}.Signature()
+	}
+	return ""
+}

@@ -35,13 +35,16 @@ func stack(crash []string) (frames []string, length int) {
 	return frames, 1
 }
 
-// topFrames reads the first stack in some lines.
+// topFrames reads the first stack in some lines. If one panic has led to another, it returns the frames of the original one.
 func topFrames(lines []string) (frames []string, length int) {
 	for i, line := range lines {
 		if len(frames) == maxFrames || len(frames) > 0 && endsStack(line) {
 			break
 		}
-		if full, short, lines := frame(lines[i:]); full != "" && !plumbing.MatchString(full) {
+		switch full, short, lines := frame(lines[i:]); {
+		case full == "panic" || full == "runtime.gopanic": // what came before has only been deferred, and ran because of this panic
+			frames = nil
+		case full != "" && !plumbing.MatchString(full):
 			frames, length = append(frames, short), i+lines
 		}
 	}

@@ -90,6 +90,20 @@ func (t *teller) operations() {
 	}
 }
 
+// neededRequests adds the other requests of a run that was shrunk to a few.
+func (t *teller) neededRequests() {
+	for _, op := range t.requests {
+		told := slices.IndexFunc(t.candidates, func(c candidate) bool { return c.Kind == Operation && c.Says == op.sentence() })
+		switch {
+		case t.y.Cause == nil:
+		case told >= 0:
+			t.candidates[told].needed = true
+		case op.Call <= t.shown:
+			t.add(important, Step{At: op.Call, Member: op.Answerer(), Kind: Operation, Says: op.sentence(), Quote: op.quote()}).needed = true
+		}
+	}
+}
+
 // foremost returns some of the operations: those that the finding names, in its order, and then the last ones.
 func (y *Symptom) foremost(most int) []Op {
 	ops := slices.Clone(y.Ops)

@@ -45,7 +45,8 @@ func (t *teller) faults() {
 		} else if !healed {
 			s.Notes = slices.Insert(s.Notes, 0, "It still lasts when the first symptom shows.")
 		}
-		t.add(weight+1, s).fault = i + 1
+		c := t.add(weight+1, s)
+		c.fault, c.needed = i+1, t.y.Cause != nil
 	}
 }
 

@@ -20,10 +20,10 @@ import (
 type Story struct {
 	// Symptom is the check's sentence about it, by which a hunt finds the story of a finding.
 	Symptom string `json:"symptom"`
-	Steps   []Step `json:"steps"` // in order of time; at most MostSteps
+	Steps   []Step `json:"steps"` // in order of time
 }
 
-// MostSteps is the length of the longest story.
+// MostSteps is the length of the longest story, unless a shrunk run has more faults and requests than that leaves room for.
 const MostSteps = 10
 
 // Step is one thing that happened.
@@ -60,6 +60,8 @@ type Sources struct {
 	Logs    map[history.NodeID][]byte
 	// Probes are the requests that Whitewater itself has sent around faults, in the order of their calls. An outline doesn't have them.
 	Probes []history.Op
+	// Requests are those of the load, if that is a short list.
+	Requests []Op
 	// Gaps are sentences about what couldn't be read.
 	Gaps []string
 }
@@ -91,12 +93,13 @@ type Run struct {
 	logs       map[history.NodeID][]line
 	elections  []election
 	probes     []history.Op
+	requests   []Op
 	gaps       []string
 }
 
 // NewRun prepares a run. Of the history, it needs the outline.
 func NewRun(h *history.History, from Sources) *Run {
-	r := &Run{h: h, start: h.Start(), end: endOf(h), logs: map[history.NodeID][]line{}, probes: from.Probes, gaps: slices.Clone(from.Gaps)}
+	r := &Run{h: h, start: h.Start(), end: endOf(h), logs: map[history.NodeID][]line{}, probes: from.Probes, requests: from.Requests, gaps: slices.Clone(from.Gaps)}
 	var sizes map[history.NodeID][]traffic.LogSize
 	if t := from.Traffic; t == nil {
 		r.gaps = append(r.gaps, "This run has no record of its messages.")
@@ -128,7 +131,7 @@ func endOf(h *history.History) time.Duration {
 func (r *Run) Tell(y Symptom) Story {
 	t := &teller{Run: r, y: y, at: r.first(&y), shown: r.moment(&y.Finding), members: y.members()}
 	for _, add := range []func(){
-		t.symptom, t.cause, t.operations, t.ownWrites, t.watch, t.faults, t.exits, t.leaders, t.oldLeader, t.snapshots, t.restores, t.warning, t.background,
+		t.symptom, t.cause, t.operations, t.neededRequests, t.ownWrites, t.watch, t.faults, t.exits, t.leaders, t.oldLeader, t.snapshots, t.restores, t.warning, t.background,
 	} {
 		add()
 	}
@@ -202,7 +205,8 @@ type teller struct {
 type candidate struct {
 	Step
 	weight int
-	fault  int // the number of the fault that it belongs to, from 1; 0 = none
+	needed bool // the run was shrunk, and this step is left, so it is told in addition to the others
+	fault  int  // the number of the fault that it belongs to, from 1; 0 = none
 }
 
 // The weights of steps. If a story has too many, the lightest are left out. Among those of one kind, each counts less than the next one.
@@ -239,10 +243,12 @@ func (t *teller) choose() []Step {
 	slices.SortStableFunc(all, func(a, b candidate) int { return b.weight - a.weight })
 	var steps []Step
 	told := map[int]bool{}
-	untold := 0
+	untold, needed := 0, 0
 	for _, c := range all {
-		room := len(steps) < MostSteps && (c.weight > filler || len(steps) < fewestSteps)
+		room := len(steps)-needed < MostSteps && (c.weight > filler || len(steps) < fewestSteps)
 		switch {
+		case c.needed:
+			steps, told[c.fault], needed = append(steps, c.Step), true, needed+1
 		case room && (c.Kind != Heal || told[c.fault]):
 			steps, told[c.fault] = append(steps, c.Step), true
 		case c.Kind == Fault && c.fault > 0:

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -41,11 +42,11 @@ func (l *inquiry) studyDeaths(origin *run) (c crashes) {
 }
 
 // suspectDeaths returns the deaths that most likely led to the symptom: those of the accused member, and those closest to the symptom.
-// An answer may only become wrong through a later crash, so a death after the symptom counts, too.
+// An answer may only become wrong through a later crash, so a death counts until the violation is proven.
 func suspectDeaths(origin *run) []cause.Death {
 	lead := origin.symptom.Lead
-	deaths := slices.DeleteFunc(slices.Clone(origin.trace.Deaths), func(d cause.Death) bool { // proxies have no files
-		return !slices.Contains(origin.meta.Nodes, history.NodeID(d.Member))
+	deaths := slices.DeleteFunc(slices.Clone(origin.trace.Deaths), func(d cause.Death) bool {
+		return d.At > origin.proven-origin.meta.LoadStart || !slices.Contains(origin.meta.Nodes, history.NodeID(d.Member)) // proxies have no files
 	})
 	near := min(lead.At, origin.meta.LoadEnd) - origin.meta.LoadStart
 	rank := func(d cause.Death) []time.Duration {
@@ -62,7 +63,7 @@ func suspectDeaths(origin *run) []cause.Death {
 func (r *run) lostPower(d cause.Death) bool {
 	at := r.meta.LoadStart + d.At
 	return slices.ContainsFunc(r.faults, func(f summary.Fault) bool {
-		return f.Name == "power-loss" && slices.Contains(f.Nodes, history.NodeID(d.Member)) && f.Start-time.Second <= at && at <= f.End
+		return slices.Contains(symptom.WordsFor(&f.Fault), symptom.PowerFailure) && slices.Contains(f.Nodes, history.NodeID(d.Member)) && f.Start-time.Second <= at && at <= f.End
 	})
 }
 
@@ -75,13 +76,19 @@ func (r *run) diedWithOthers(d cause.Death) bool {
 
 // describe says what a member was doing when it died. unexplained says that no experiment has shown which part of that matters.
 func describe(origin *run, d cause.Death, unexplained bool) cause.Claim {
-	unsynced, lines := origin.unsynced(d.Process, d.At)
+	var unsynced []cause.Stack
+	var lines []string
+	idle := "%s was idle when it died at %s."
+	if origin.lostPower(d) { // a kill loses nothing that was written
+		unsynced, lines = origin.unsynced(d.Process, d.At)
+		idle = "%s was idle when it died at %s, and had synced everything."
+	}
 	stacks := slices.Concat(d.Busy, unsynced, d.Waiting)
 	claim := cause.Claim{Kind: cause.Crash, Stacks: stacks[:min(len(stacks), mostStacks)], Unsynced: lines}
 	claim.Says = fmt.Sprintf("This is what %s was doing when it died at %s.", d.Member, cause.Moment(d.At))
 	switch {
 	case len(stacks) == 0:
-		claim.Says = fmt.Sprintf("%s was idle when it died at %s, and had synced everything.", d.Member, cause.Moment(d.At))
+		claim.Says = fmt.Sprintf(idle, d.Member, cause.Moment(d.At))
 	case unexplained:
 		claim.Says += " No experiment has shown which part of it matters."
 	}

@@ -65,7 +65,7 @@ func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *covera
 		crash = l.studyDeaths(origin)
 	}
 	if !timing.kept && crash.located == nil { // otherwise, it would mostly name what follows from the known cause
-		timing.claims = append(l.studyCode(), timing.claims...)
+		timing.claims = slices.Concat(l.studyCode(), timing.claims, l.studyLogic(timing.plain))
 	}
 	faults := l.studyFaults(origin, timing.rate)
 	e.Cause = l.conclude(slices.Concat(crash.located, timing.claims, faults, crash.seen)...)

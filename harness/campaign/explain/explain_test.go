@@ -14,6 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
@@ -22,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -37,9 +39,10 @@ type world struct {
 	salt     uint64
 	took     time.Duration
 	// code is that of the server, and may be nil. marked says that one of its blocks only runs with the violation.
-	code   *coverage.Code
-	marked bool
-	race   bool // the violation is a data race
+	code     *coverage.Code
+	marked   bool
+	requests []string // of the scenario
+	race     bool     // the violation is a data race
 }
 
 const (
@@ -157,7 +160,7 @@ func (w world) explain(t *testing.T) *Explained {
 	t.Helper()
 	root, s := t.TempDir(), scenarios.Default()
 	s.Seed, s.Faults, s.Load.Duration = firstSeed, scenarios.Faults{}, 3*time.Second
-	if w.fault != "" {
+	if s.Load.Requests = w.requests; w.fault != "" {
 		s.Faults.At = []scenarios.Step{{T: time.Second, For: time.Second, Do: w.fault}}
 	}
 	first, err := w.run(t.TempDir(), campaign.Job{Scenario: s})
@@ -331,5 +334,50 @@ func TestAPowerLossOfAllMembersSparesTheFileOnEach(t *testing.T) {
 	e := world{chance: always(0), fault: "power-loss", together: true}.explain(t)
 	if text := e.Cause.Text(); e.Key != "unsynced in store.begin" || !strings.Contains(text, "the members to lose power before they have synced new") {
 		t.Errorf("got the key %q and\n%s", e.Key, text)
+	}
+}
+
+func TestACauseMustBePossible(t *testing.T) {
+	n1 := cause.Process{Member: "n1", Number: 1}
+	origin := &run{meta: history.Meta{Nodes: []history.NodeID{"n1"}, LoadEnd: time.Minute}}
+	origin.trace = cause.Trace{
+		Deaths: []cause.Death{{Process: n1, At: time.Second}, {Process: n1, At: 3 * time.Second}}, Places: []cause.Stack{stackIn("store.log")},
+		Files: []cause.FileOperation{{Process: n1, Call: cause.Write, Path: "log"}},
+	}
+	laterRead := []history.Op{{Return: 4 * time.Second}}
+	for _, c := range []struct {
+		story  string
+		found  verdict.Finding
+		proof  []history.Op
+		deaths int
+	}{
+		{"a wrong answer", verdict.Finding{Check: "linearizable"}, nil, 1},
+		{"an answer that a later one contradicts", verdict.Finding{Check: "linearizable"}, laterRead, 2},
+		{"a write that is missing in the end", verdict.Finding{Check: "raft"}, nil, 2},
+		{"a panic", verdict.Finding{Check: "crashes", Crash: &verdict.Crash{}}, laterRead, 1},
+	} {
+		c.found.At = 2 * time.Second
+		origin.symptom = &symptom.Symptom{Lead: &symptom.Sighting{Finding: c.found}}
+		if origin.proven = provenAt(origin.symptom.Lead, c.proof); len(suspectDeaths(origin)) != c.deaths {
+			t.Errorf("%s: the suspects are %v", c.story, suspectDeaths(origin))
+		}
+	}
+	for fault, blamed := range map[string]bool{"kill": false, "power-loss": true, "dead-machine": true} {
+		origin.faults = []summary.Fault{{Fault: history.Fault{Name: fault, Nodes: origin.meta.Nodes, Start: time.Second, End: time.Minute}}}
+		if claim := describe(origin, origin.trace.Deaths[0], true); (len(claim.Unsynced) > 0) != blamed {
+			t.Errorf("after the fault %s: %+v", fault, claim)
+		}
+	}
+}
+
+// The violation needs both requests, and one block only runs with it.
+func TestABugOfLogicShowsItsRareCode(t *testing.T) {
+	w := world{code: codeOfStore(t), marked: true, requests: []string{"p1 n1 put x 1", "p1 n1 compact 2"}}
+	w.chance = func(s *scenarios.Scenario, _ scenarios.Disturbances) float64 {
+		return float64(len(s.Load.Requests) / 2)
+	}
+	e := w.explain(t)
+	if text := e.Cause.Text(); kinds(e) != "no-timing code" || !strings.Contains(text, "Timing plays no part") || !strings.Contains(text, "reach kv.(*log).truncate") {
+		t.Errorf("got\n%s", text)
 	}
 }

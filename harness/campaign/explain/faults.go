@@ -17,6 +17,9 @@ func (l *inquiry) studyFaults(origin *run, rate probe.Rate) (claims []cause.Clai
 	l.extend(.15)
 	steps := origin.scenario.Faults.At
 	for i := 0; i < len(steps) && len(steps) <= mostFaults && likelier(rate, probe.Rate{Runs: fewSeeds}); i++ {
+		if steps[i].T > origin.proven-origin.meta.LoadStart { // it may keep the run going, but can't be a cause
+			continue
+		}
 		s := origin.scenario
 		s.Faults.At = slices.Delete(slices.Clone(steps), i, i+1)
 		d := s.Timing.Disturbances

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"math"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
@@ -57,6 +59,7 @@ type run struct {
 	judged     bool             // it shows the violation, or its check could have found it
 	symptom    *symptom.Symptom // nil = it doesn't show the violation
 	answered   time.Duration    // when the first operation of its counterexample returned
+	proven     time.Duration    // nothing after this time can have caused the violation
 	exact      bool             // with the symptom that is being explained
 	trace      cause.Trace
 	footprints []footprint // one, or none if the server has no counters
@@ -110,8 +113,12 @@ func (l *inquiry) try(s scenarios.Scenario) *run {
 		return tried
 	}
 	tried.dir, tried.meta, tried.faults = filepath.Dir(r.Summary.Report), r.Summary.Meta, r.Summary.Faults
+	tried.proven = verdict.Forever
 	for _, c := range r.Summary.Counterexamples {
-		if tried.symptom != nil && c.Check == tried.symptom.Check && c.Name == tried.symptom.Lead.Name && len(c.Ops) > 0 {
+		if tried.symptom == nil || c.Check != tried.symptom.Check || c.Name != tried.symptom.Lead.Name {
+			continue
+		}
+		if tried.proven = provenAt(tried.symptom.Lead, c.Ops); len(c.Ops) > 0 {
 			tried.answered = c.Ops[0].Return
 		}
 	}
@@ -121,6 +128,21 @@ func (l *inquiry) try(s scenarios.Scenario) *run {
 	}
 	l.noteCode(tried)
 	return tried
+}
+
+// ofFiles are the checks that compare an answer with what the members have when the run is over.
+var ofFiles = []string{"raft", "durable", "hashes", "survival", "power-cuts"}
+
+// provenAt returns when all had happened that shows a finding: the finding itself, and the operations of its proof.
+func provenAt(found *symptom.Sighting, proof []history.Op) time.Duration {
+	if found.Crash == nil && slices.Contains(ofFiles, found.Check) {
+		return verdict.Forever
+	}
+	at := found.At
+	for i := 0; i < len(proof) && found.Crash == nil; i++ {
+		at = max(at, proof[i].Return)
+	}
+	return at
 }
 
 // reproduce returns a run with the violation, or nil.

@@ -66,7 +66,8 @@ func newCurve(origin *run) *curve {
 	c := &curve{first: step - origin.loadStart(), arms: map[time.Duration]*arm{}}
 	const afterSymptom = 200 * time.Millisecond // a symptom's time may be that of a request, which comes before what goes wrong with it
 	last := max(symptomAt, c.first) + afterSymptom
-	for _, d := range origin.trace.Deaths { // an answer may only become wrong through a later crash
+	deaths := suspectDeaths(origin)
+	for _, d := range deaths { // an answer may only become wrong through a later crash
 		last = max(last, d.At+afterSymptom)
 	}
 	c.weights = make([]float64, (last-c.first)/step+1)
@@ -75,8 +76,8 @@ func newCurve(origin *run) *curve {
 	}
 	c.add(.3, func(int) float64 { return 1 })
 	near(symptomAt, .5)
-	for _, d := range origin.trace.Deaths {
-		near(d.At, .4/float64(len(origin.trace.Deaths)))
+	for _, d := range deaths {
+		near(d.At, .4/float64(len(deaths)))
 	}
 	begins := map[int]bool{}
 	for _, p := range origin.trace.Pauses {

@@ -16,6 +16,7 @@ type timing struct {
 	origin *run       // the run that the claims are about
 	rate   probe.Rate // of other seeds of its scenario; the zero value if it wasn't measured
 	kept   bool       // that scenario asks for the disturbances that were found
+	plain  *arm       // its runs without any disturbance, if every one of them has the violation
 	curve  *curve
 	claims []cause.Claim
 	key    string // see Explained.Key
@@ -65,6 +66,12 @@ func (l *inquiry) withoutTiming(origin *run, base *arm) timing {
 		t.curve.confirmWith(l, origin, t.curve.moment(i*(len(t.curve.weights)-1)/3), 1)
 	}
 	says := "The violation needs no pause, no late message, and no slow sync."
+	if base.Shown == base.Runs {
+		t.plain = base
+	}
+	if t.plain != nil && base.Runs >= fewSeeds && len(origin.faults) == 0 && len(origin.scenario.Load.Requests) > 0 {
+		says = "Timing plays no part: the violation follows from the requests alone."
+	}
 	if len(origin.faults) > 0 { // a fault may pause a member, or hold back messages
 		says = "Apart from its faults, the violation needs no pause, no late message, and no slow sync."
 	}

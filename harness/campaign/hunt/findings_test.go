@@ -1,8 +1,10 @@
 package hunt
 
 import (
+	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +14,8 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
@@ -187,6 +191,37 @@ func TestNoBuildIsStartedThatThereIsNoTimeFor(t *testing.T) {
 		})
 		if built != wanted || h.state.Runs != 30 || strings.Contains(o.Text, "no time to compile etcd 3.6.17") == wanted {
 			t.Errorf("with %v left, built: %t\n%s", left, built, o.Text)
+		}
+	}
+}
+
+func TestFailedHealsAndRepeatedErrorsAreWorthALook(t *testing.T) {
+	x := newHunting(t)
+	h := x.open(1, 0)
+	for _, level := range []string{"warn", "error"} {
+		job := campaign.Job{Scenario: scenarios.Default()}
+		job.Scenario.Name, job.Scenario.Faults.At = scenarioName, []scenarios.Step{{T: time.Second, For: time.Second, Do: "remove"}}
+		sum, err := runner(x.store.Root, "3.7.0", func(*scenarios.Scenario) []checker.Result { return []checker.Result{{Checker: "activity"}} })(t.Context(), job)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var log []byte
+		for i := range floodLines {
+			log = fmt.Appendf(log, `{"level":%q,"msg":"failed to send snapshot %d"}`+"\n", level, i)
+		}
+		sum.Meta.Nodes, sum.Faults[0].Error = []history.NodeID{"n1"}, "heal: n1 doesn't join"
+		path := x.store.fileOf(sum.Meta.Run, "nodes/n1/"+traffic.LogNames[0])
+		if err := errors.Join(campaign.Save(path, log), h.Record(campaign.Result{Job: job, Summary: sum})); err != nil {
+			t.Fatal(err)
+		}
+	}
+	o, _ := h.Conclude(0)
+	for _, want := range []string{
+		`worth a look +a member kept logging one error in 1 run, such as 1000 times in \S+: failed to send snapshot …`,
+		`worth a look +no recovery from remove in 2 runs, such as \S+: heal: n1 doesn't join`,
+	} {
+		if !regexp.MustCompile(want).MatchString(o.Text) {
+			t.Errorf("no line matches %s in\n%s", want, o.Text)
 		}
 	}
 }

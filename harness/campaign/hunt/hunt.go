@@ -185,6 +185,9 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	if r.Summary == nil {
 		return nil, nil
 	}
+	if !r.Violated() {
+		h.countFloods(r)
+	}
 	for _, seen := range r.Summary.Symptoms {
 		if f := h.file(seen, r); f != nil {
 			news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))

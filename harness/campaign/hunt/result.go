@@ -97,7 +97,7 @@ func (h *Hunt) text(doc document) string {
 // notes says what the hunt has left open.
 func (h *Hunt) notes(doc document) (rows [][]string) {
 	s := h.state
-	rows = slices.Concat(s.acceptedNotes(), s.untestedSizes(), s.undecided(), h.budgetNotes())
+	rows = slices.Concat(s.acceptedNotes(), s.untestedSizes(), s.floodNotes(), s.undecided(), h.budgetNotes())
 	if len(s.Excused) > 0 {
 		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
 	}

@@ -57,8 +57,9 @@ type State struct {
 	OnKnown   float64 `json:"known_bugs_seconds,omitempty"` // the part of Shrinking that went to known bugs, and to findings of earlier hunts
 
 	Findings  []*Finding           `json:"findings"`
-	Numbered  int                  `json:"numbered"`  // findings, with those that turned out to be others
-	Undecided map[string]Undecided `json:"undecided"` // by reason
+	Numbered  int                  `json:"numbered"`                  // findings, with those that turned out to be others
+	Undecided map[string]Undecided `json:"undecided"`                 // by reason
+	Floods    map[string]Flood     `json:"repeated_errors,omitempty"` // by message
 	Excused   []verdict.Excused    `json:"excused,omitempty"`
 	Goals     []verdict.Goal       `json:"goals,omitempty"`           // among the server's own assertions
 	WithFault map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
@@ -75,6 +76,9 @@ func (s *State) kept() (runs []string) {
 	}
 	for _, u := range s.Undecided {
 		runs = append(runs, u.Run)
+	}
+	for _, f := range s.Floods {
+		runs = append(runs, f.Run)
 	}
 	return runs
 }

@@ -23,6 +23,8 @@ type Undecided struct {
 	Run    string `json:"run,omitempty"`
 	// Idle says that too little happened in these runs. That is to be expected of random scenarios, so it doesn't keep the hunt from passing.
 	Idle bool `json:"idle,omitempty"`
+	// Unhealed says that a fault couldn't be healed.
+	Unhealed bool `json:"unhealed,omitempty"`
 	// Faults are those that all of these runs had.
 	Faults []string `json:"faults,omitempty"`
 }
@@ -40,6 +42,11 @@ func (h *Hunt) recordUndecided(r campaign.Result) error {
 	name, first := reasonOf(r)
 	if name == "" {
 		return nil
+	}
+	for i := 0; r.Summary != nil && i < len(r.Summary.Faults) && !first.Unhealed; i++ {
+		if f := &r.Summary.Faults[i]; f.HealFailed() { // that may be the store's fault, so it isn't counted with other reasons
+			name, first.Reason, first.Unhealed = "no recovery from "+f.Name, f.Error, true
+		}
 	}
 	u, seen := h.state.Undecided[name]
 	faults := faultsOf(r)
@@ -103,7 +110,8 @@ func (s *State) culprits(u Undecided) []string {
 	})
 }
 
-// undecided lists the reasons for runs without a verdict. Those that only appear after certain faults may be bugs, so they come first.
+// undecided lists the reasons for runs without a verdict. Failed heals, and reasons that only appear after certain faults, may be bugs,
+// so they come first.
 func (s *State) undecided() (rows [][]string) {
 	names := slices.SortedFunc(maps.Keys(s.Undecided), func(a, b string) int {
 		return cmp.Or(cmp.Compare(s.Undecided[b].Runs, s.Undecided[a].Runs), strings.Compare(a, b))
@@ -113,13 +121,13 @@ func (s *State) undecided() (rows [][]string) {
 		u := s.Undecided[name]
 		text := name + " in " + verdict.Count(u.Runs, "run")
 		culprits := s.culprits(u)
-		if len(culprits) > 0 {
+		if len(culprits) > 0 && !u.Unhealed {
 			text += ", all with the fault " + strings.Join(culprits, " and ")
 		}
 		if u.Run != "" {
 			text += ", such as " + u.Run
 		}
-		if text += ": " + u.Reason; len(culprits) > 0 {
+		if text += ": " + u.Reason; len(culprits) > 0 || u.Unhealed {
 			rows = append(rows, []string{"worth a look", text})
 		} else {
 			rest = append(rest, []string{"no verdict", text})

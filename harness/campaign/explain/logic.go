@@ -1,0 +1,75 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/reports/cause"
+)
+
+// mostParts is how many requests and faults a scenario may have so that each is left out in turn.
+const mostParts = 12
+
+// studyLogic names the rare code behind a violation that every seed shows. There are no runs without it to compare with, so it makes some:
+// each lacks one request or one fault. The code that none of them reaches only runs if all parts come together.
+func (l *inquiry) studyLogic(plain *arm) []cause.Claim {
+	if plain == nil || len(plain.footprints) == 0 {
+		return nil
+	}
+	requests, faults := plain.scenario.Load.Requests, plain.scenario.Faults.At
+	if parts := len(requests) + len(faults); len(requests) < 2 || parts > mostParts {
+		return nil
+	}
+	l.extend(.2)
+	var misses []footprint
+	for i := range len(requests) + len(faults) {
+		s := plain.scenario
+		if i < len(requests) {
+			s.Load.Requests = slices.Delete(slices.Clone(requests), i, i+1)
+		} else {
+			s.Faults.At = slices.Delete(slices.Clone(faults), i-len(requests), i-len(requests)+1)
+		}
+		if near := l.fill(&arm{scenario: s}, 2); near.Shown == 0 {
+			misses = append(misses, near.footprints...)
+		}
+	}
+	if len(misses) == 0 || !l.more() { // code that a missing run would have reached isn't rare
+		return nil
+	}
+	return l.rareCode(plain.footprints, misses)
+}
+
+// rareCode returns a claim for each function with code that all of some runs reach, and none of some others. If there are many, it only names
+// the rare branches in functions that the others reach, too. Whole functions mostly follow from those.
+func (l *inquiry) rareCode(shown, misses []footprint) (claims []cause.Claim) {
+	with, without := l.code.Tally(nil), l.code.Tally(nil)
+	for _, r := range shown {
+		with.Add(r.blocks)
+	}
+	for _, r := range misses {
+		without.Add(r.blocks)
+	}
+	var first []coverage.Block
+	common, named := map[string]bool{}, map[string]bool{}
+	for i, b := range l.code.Blocks() {
+		common[b.Function] = common[b.Function] || without.Runs[i] > 0
+		if with.Runs[i] == len(shown) && without.Runs[i] == 0 && !named[b.Function] {
+			first, named[b.Function] = append(first, b), true
+		}
+	}
+	if branches := slices.DeleteFunc(slices.Clone(first), func(b coverage.Block) bool { return !common[b.Function] }); len(first) > mostMarked {
+		first = branches
+	}
+	slices.SortStableFunc(first, func(a, b coverage.Block) int { return cmp.Compare(a.File, b.File) })
+	for i := 0; i < len(first) && len(first) <= mostMarked; i++ {
+		at := cause.Frame{Function: first[i].Function, File: first[i].File, Line: first[i].Line}
+		claims = append(claims, cause.Claim{
+			Kind: cause.Code, Says: fmt.Sprintf("Only the runs with all requests and faults reach %s. That code may cause the violation, or only follow from it.", at),
+			Trials: []cause.Trial{{Shown: len(shown), Runs: len(shown), Of: "runs that reached it"}, {Runs: len(misses), Of: "that didn't"}},
+			Stacks: []cause.Stack{{Frames: []cause.Frame{at}, Source: cause.Around(l.code.Source(at.File), at.Line)}},
+		})
+	}
+	return claims
+}
