@@ -1,0 +1,97 @@
+// Package revision finds the source code that a change is compared with: a Git revision, a release, or a directory.
+//
+// It never changes the user's checkout, its index, or its list of worktrees. The files of a revision are copied to the user's cache.
+package revision
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// Base is what a change is compared with. Either Path or Release is set.
+type Base struct {
+	// Path is the file or directory that the user has named. For a revision, it is the copy of the directory that Resolve was given, which
+	// the revision may lack.
+	Path    string
+	Root    string // the copy of the whole repository; "" = it isn't a revision
+	Commit  string // the full hash of that revision
+	Release string // a version, such as 3.6.4 or v1.7.0, or MODULE@VERSION
+}
+
+// ErrUnknown marks the error of a name that stands for nothing.
+var ErrUnknown = errors.New("not a Git revision, a release, or a directory")
+
+var release = regexp.MustCompile(`^(v?\d+\.\d+\.\d+[\w.+-]*|\w[\w~-]*\.[\w.~/-]+@\w[\w.+-]*)$`)
+
+// Resolve finds out what a name stands for. dir is a directory in the user's checkout; "" = there is none. A revision comes before a path,
+// and that before a release, so ./main names a directory even if there is a branch main.
+func Resolve(ctx context.Context, name, dir string) (Base, error) {
+	var why error
+	if dir != "" && !filepath.IsAbs(name) && !strings.HasPrefix(name, ".") {
+		var commit string
+		if commit, why = commitOf(ctx, dir, name); why == nil {
+			return copyOf(ctx, dir, commit)
+		}
+	}
+	if _, err := os.Stat(name); err == nil {
+		path, err := filepath.Abs(name)
+		return Base{Path: path}, err
+	}
+	switch {
+	case ctx.Err() != nil:
+		return Base{}, ctx.Err()
+	case release.MatchString(name):
+		return Base{Release: name}, nil
+	case why != nil:
+		return Base{}, fmt.Errorf("%w: %w", ErrUnknown, why)
+	}
+	return Base{}, ErrUnknown
+}
+
+func commitOf(ctx context.Context, dir, name string) (string, error) {
+	if _, err := git(ctx, dir, nil, "rev-parse", "--git-dir"); err != nil {
+		return "", fmt.Errorf("in %s: %w", dir, err)
+	}
+	find := func(name string) (string, error) {
+		return git(ctx, dir, nil, "rev-parse", "--verify", "--quiet", "--end-of-options", name+"^{commit}")
+	}
+	commit, err := find(name)
+	if err != nil { // a CI job's checkout only has a local branch for the change
+		commit, err = find("refs/remotes/origin/" + name)
+	}
+	if err != nil {
+		return "", fmt.Errorf("the repository of %s has no such commit; a shallow clone needs git fetch first", dir)
+	}
+	return commit, nil
+}
+
+// git returns what a command of Git has written, without the last line break.
+func git(ctx context.Context, dir string, env []string, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, "git", args...)
+	var said bytes.Buffer
+	cmd.Dir, cmd.Env, cmd.Stderr = dir, append(withoutRepository(os.Environ()), env...), &said
+	out, err := cmd.Output()
+	if line, _, _ := strings.Cut(strings.TrimSpace(said.String()), "\n"); err != nil && line != "" {
+		err = errors.New(strings.TrimPrefix(line, "fatal: "))
+	}
+	return strings.TrimSuffix(string(out), "\n"), err
+}
+
+// withoutRepository removes the variables with which Git tells a hook about its repository. They would lead each command to that one.
+func withoutRepository(env []string) (rest []string) {
+	for _, variable := range env {
+		switch name, _, _ := strings.Cut(variable, "="); name {
+		case "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_PREFIX":
+		default:
+			rest = append(rest, variable)
+		}
+	}
+	return rest
+}
