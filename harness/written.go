@@ -19,9 +19,9 @@ type writtenKeys struct {
 	newest newestWrites // only if the store has nothing but stale reads
 }
 
-// noteWrites notes the keys that a request may write, if they will be read one by one.
+// noteWrites notes the keys that a request may write, if they will be read one by one. A benchmark only needs that without ranges.
 func (d *drive) noteWrites(r *history.Request) {
-	if d.plan.Observe {
+	if d.plan.Observe || d.plan.NoRanges {
 		d.written.add(r, d.plan.NoRanges)
 	}
 }
