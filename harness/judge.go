@@ -134,7 +134,7 @@ func (r *Recorded) options(s *scenarios.Scenario, results []checker.Result, opts
 	if way := r.History.Meta.Detour; way != "" {
 		opts.Warnings = append(opts.Warnings, "latencies are higher than those of the store: all requests passed "+way)
 	}
-	return r.withStory(opts)
+	return r.withWork(r.withStory(opts))
 }
 
 // complete stores what a new run has only in memory so far. A history comes before the members' data. If the disk has no room for all of it

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -26,20 +27,28 @@ var benchFlags = []override{
 	{flag: "prefix", path: "load.keys.prefix"},
 }
 
+const benchHelp = "Measure throughput and latency without faults. The default scenario is " + benchDefault + ", or " + benchExisting + " with\n" +
+	"--endpoints; `whitewater list scenarios` shows the others.\n\n" +
+	"The load is an open loop: operations have planned start times, and latency counts from those. With --rate 0 it is a\n" +
+	"closed loop, and every report says so. --find-max searches for the highest rate at which all claims are met.\n\n" +
+	"put and range are the commands of etcd's benchmark, with its defaults. With them, and with --total and a built-in\n" +
+	"scenario, the load is a closed loop without a warm-up, unless you give --rate or --warmup.\n\n" +
+	"On an existing cluster, --prefix reads keys that are already there, and writes nothing. With --allow-writes, the\n" +
+	"benchmark writes keys of its own, and removes them afterwards. It stops before a database reaches 80% of its quota,\n" +
+	"and says how much the database grew and how to get that space back.\n\n" +
+	"--simulate counts the work for each operation instead, such as instructions, allocations, and syncs, with six seeds. Those\n" +
+	"counts are the same on any machine, however busy it is.\n\n" +
+	"--base measures another build, too, until it is decided whether the new one is worse, or --budget ends (default: 5m with\n" +
+	"--simulate, and 15m without). Claims are then about the difference, as for compare."
+
 func benchCommand(a *app) *cobra.Command {
 	flags := newOverrides(names())
 	cmd := &cobra.Command{
 		Use:   "bench [SCENARIO | put | range KEY [END]]",
 		Short: "Measure throughput and latency without faults",
-		Long: "Measure throughput and latency without faults. The default scenario is " + benchDefault + ", or " + benchExisting + " with\n" +
-			"--endpoints; `whitewater list scenarios` shows the others.\n\n" +
-			"The load is an open loop: operations have planned start times, and latency counts from those. With --rate 0 it is a\n" +
-			"closed loop, and every report says so. --find-max searches for the highest rate at which all claims are met.\n\n" +
-			"put and range are the commands of etcd's benchmark, with its defaults. With them, and with --total and a built-in\n" +
-			"scenario, the load is a closed loop without a warm-up, unless you give --rate or --warmup.\n\n" +
-			"On an existing cluster, --prefix reads keys that are already there, and writes nothing. With --allow-writes, the\n" +
-			"benchmark writes keys of its own, and removes them afterwards. It stops before a database reaches 80% of its quota,\n" +
-			"and says how much the database grew and how to get that space back.",
+		Long:  benchHelp,
+		Example: "  whitewater bench bench-reads --rate 2000/s --claim 'read.p99 < 25ms'\n" +
+			"  whitewater bench bench-puts --simulate --base main",
 		Args:              cobra.MaximumNArgs(3),
 		ValidArgsFunction: completeScenarios,
 	}
@@ -50,11 +59,16 @@ func benchCommand(a *app) *cobra.Command {
 	r := addRunning(cmd)
 	r.addHosts(cmd)
 	r.addGenerators(cmd)
-	rep := addRepeating(cmd)
+	r.addSimulate(cmd)
+	cmd.Flags().Lookup(simulateFlag).Usage = "count the work for each operation in a simulation, instead of measuring time; builds the server with Go"
+	rep, against := addRepeating(cmd), addBase(cmd)
 	preset := wordFlag(cmd, "load", "", "use the load and limits of etcdctl check perf, in size s, m, l, or xl", "", "s", "m", "l", "xl")
 	findMax := cmd.Flags().Bool("find-max", false, "find the highest rate at which all claims are met")
 	elsewhere := addEndpoints(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := cmp.Or(against.check(), r.prepareCounting(cmd, rep)); err != nil {
+			return err
+		}
 		benchmark, err := parseBenchmark(args)
 		if err != nil {
 			return err
@@ -71,9 +85,15 @@ func benchCommand(a *app) *cobra.Command {
 				r.note(fmt.Sprintf("the faults of %s were left out, because bench measures without faults; run injects them", s.Name))
 			}
 			s.Faults = scenarios.Faults{Interval: s.Faults.Interval}
-			if s.Load.Total > 0 && builtIn(name) && preset.value == "" && !*findMax {
+			if r.sim.on {
+				flags.forCounting(s, builtIn(name))
+			} else if s.Load.Total > 0 && builtIn(name) && preset.value == "" && !*findMax {
 				flags.unpace(&s.Load)
 			}
+			against.adapt(r, s)
+		}
+		if *against.base != "" {
+			flags.differences = &against.claims
 		}
 		s, err := r.scenario(flags, name)
 		if err != nil {
@@ -85,17 +105,14 @@ func benchCommand(a *app) *cobra.Command {
 		if benchmark != nil {
 			r.note(benchmark.notes(s, r.elsewhere != "")...)
 		}
+		if *against.base != "" {
+			return a.compareBuilds(cmd.Context(), r, against, rep, s)
+		}
 		if *findMax || !rep.once() {
 			defer a.reportSpace(r)
 		}
 		if *findMax {
-			if err := given(cmd, "cannot be used with --find-max", "repeat", "until-fail", "budget"); err != nil {
-				return err
-			}
-			if err := refuse(cmd, "cannot be used with --find-max; "+eachHasItsOwn, ofOneRun...); err != nil {
-				return err
-			}
-			if err := refuse(cmd, "cannot be used with --find-max, which needs to know at which rates the claims are missed", "allow"); err != nil {
+			if err := checkFindMax(cmd); err != nil {
 				return err
 			}
 			return a.findMax(cmd.Context(), r, s)
@@ -103,6 +120,13 @@ func benchCommand(a *app) *cobra.Command {
 		return a.repeat(cmd.Context(), r, rep, s)
 	}
 	return cmd
+}
+
+func checkFindMax(cmd *cobra.Command) error {
+	return cmp.Or(
+		given(cmd, "cannot be used with --find-max", "repeat", "until-fail", "budget"),
+		refuse(cmd, "cannot be used with --find-max; "+eachHasItsOwn, ofOneRun...),
+		refuse(cmd, "cannot be used with --find-max, which needs to know at which rates the claims are missed", "allow"))
 }
 
 // chooseBenchmark returns the name of the scenario, and puts the settings of a command of etcd's benchmark, or of a size of --load, before those

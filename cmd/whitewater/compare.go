@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/html"
@@ -31,7 +33,8 @@ func compareCommand(a *app) *cobra.Command {
 				"(exit 4) if its interval reaches beyond the tolerance: add runs, or raise --tolerance.\n\n", compare.LeastRuns) +
 			"A claim about the difference, such as --claim 'read.p99{quiet} < +5%' or 'all.rate > -2%', is met if the whole confidence\n" +
 			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.\n\n" +
-			"The result is also undecided if the sides were measured on different hardware, or if a busy machine may have decided it.",
+			"The result is also undecided if the sides were measured on different hardware, or if a busy machine may have decided it.\n\n" +
+			"Runs of bench --simulate are compared by their counted work, on any machine, and the result names the functions that differ.",
 		Example: "  whitewater compare base new --claim 'write.p50 < +10%'\n" +
 			"  whitewater compare name=calm,target.snapshot-count=75000 name=calm,target.snapshot-count=100",
 		Args:              cobra.MinimumNArgs(1),
@@ -39,14 +42,14 @@ func compareCommand(a *app) *cobra.Command {
 	}
 	root := storeFlag(cmd)
 	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
-	tolerance := cmd.Flags().String("tolerance", "5%", "ignore changes up to this size")
+	tolerance := toleranceFlag(cmd)
 	stated := cmd.Flags().StringArray("claim", nil, "claim about the difference, such as 'read.p99{quiet} < +5%'; may be repeated")
 	page := cmd.Flags().String("html", "", "also write the comparison as an HTML page to this file")
 	junit := cmd.Flags().String("junit", "", "also write JUnit XML to this file")
 	allow := allowFlag(cmd, "outcomes that also exit 0: unknown (undecided), claim (a regression, or a missed claim)")
 	baseline := cmd.Flags().String("write-baseline", "", "write the runs of BASE to this baseline file, and compare nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		limit, err := percent(*tolerance)
+		limit, err := toleranceOf(cmd, *tolerance)
 		if err != nil {
 			return err
 		}
@@ -75,13 +78,29 @@ func compareCommand(a *app) *cobra.Command {
 		c.Allow(*allow)
 		a.files.present(c.Exit, nil)
 		unwritten := errors.Join(writeComparison("html", *page, c, html.WriteComparison), writeComparison("junit", *junit, c, compare.WriteJUnit))
-		write := compare.WriteText
+		write := writeWithProfiles
 		if output.value == "json" {
 			write = compare.WriteJSON
 		}
 		return finish(c.Exit, errors.Join(write(a.out, c), unwritten))
 	}
 	return cmd
+}
+
+// writeWithProfiles writes a comparison as text, followed by the command for the profiles of two runs with the same seed, if there are such.
+func writeWithProfiles(w io.Writer, c *compare.Comparison) error {
+	if err := compare.WriteText(w, c); err != nil {
+		return err
+	}
+	for _, base := range c.Base {
+		for _, other := range c.New {
+			if base.Profile != nil && other.Profile != nil && base.Dir != "" && other.Dir != "" && base.Document.Seed == other.Document.Seed {
+				_, err := io.WriteString(escape.Lines(w), profileHint(filepath.Join(base.Dir, work.ProfileFile), filepath.Join(other.Dir, work.ProfileFile)))
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func differenceClaims(stated []string) (all []claims.Claim, err error) {
@@ -122,6 +141,22 @@ func comparison(root string, base, fresh []string, tolerance float64) (*compare.
 		return nil, err
 	}
 	return compare.Compare(old, other, tolerance), nil
+}
+
+func toleranceFlag(cmd *cobra.Command) *string {
+	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5% in rates and latencies, and 1% or 3% in counted work")
+}
+
+func toleranceOf(cmd *cobra.Command, text string) (float64, error) {
+	if text == "" && !cmd.Flags().Changed("tolerance") {
+		return compare.UsualTolerance, nil
+	}
+	return percent(text)
+}
+
+// profileHint is the line with the command that shows the difference between two profiles.
+func profileHint(base, other string) string {
+	return fmt.Sprintf("  profile  go tool pprof -diff_base %s %s\n", quoted(base), quoted(other))
 }
 
 // percent reads "5%" as a share.
@@ -201,7 +236,7 @@ func gatherOne(root, ref string) ([]compare.Run, error) {
 		if err != nil {
 			return nil, usagef("run %s: %w", folder, err)
 		}
-		run.Settings = settingsOf(folder)
+		run.Settings, run.Dir = settingsOf(folder), folder
 		runs = append(runs, run)
 	}
 	return runs, nil

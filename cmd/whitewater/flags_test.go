@@ -56,6 +56,7 @@ var trials = map[string]string{
 	"stop-on-violation": "true", "stop-grace": "7s with --stop-on-violation", "stop-on-missed-claim": "true",
 	"failed-cas": "differed", "initial": "0", "order": "time",
 	// Several runs
+	"bench --base": "3.6.4", "bench --tolerance": "7% with --base=3.6.4",
 	"repeat": "2", "until-fail": "true", "budget": "1ns", "runs": "2", "shard": "1/2", "interleave": "true", "list": "true",
 	"good": "3.5.20", "bad": "3.5.11", "check": "watch", "finding": "lost", "max-runs": "1",
 	"schedule": "true", "attempts": "7 with --schedule", "shrink --budget": "1ns with --schedule", "shrink --keep": "always with --schedule",

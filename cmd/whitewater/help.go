@@ -42,7 +42,7 @@ var flagGroups = []group{
 	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},
 	{"Checks", "checks claim no-claims find-max expect judge strict lifetimes evidence checker-timeout checker-memory stream " +
 		"stop-on-violation stop-grace stop-on-missed-claim allow accepted"},
-	{"Several runs", "seed repeat runs until-fail budget"},
+	{"Several runs", "seed repeat runs until-fail budget base tolerance"},
 	{"Output", "store keep open quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
 }
 

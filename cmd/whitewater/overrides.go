@@ -129,6 +129,7 @@ type overrides struct {
 	ineffective         []string                  // fields and variables that have no effect
 	given               map[string]string         // the flags that were given, by the paths of their fields
 	adapt               func(*scenarios.Scenario) // the command's own changes, after those of flags; nil = none
+	differences         *[]string                 // takes the claims of flags if they compare two builds; nil = the scenario does
 }
 
 func newOverrides(names scenarios.Names) *overrides {
@@ -322,7 +323,7 @@ func (v *overrideValue) Set(text string) error {
 		text = s.String()
 	}
 	set := func(s *scenarios.Scenario) error { return v.apply(s, text) }
-	if err := set(scenarios.Default()); err != nil {
+	if err := set(scenarios.Default()); err != nil && !v.mayCompare(text) {
 		return err
 	}
 	switch v.path {
@@ -390,6 +391,10 @@ func (v *overrideValue) apply(s *scenarios.Scenario, text string) error {
 		s.Load.Stages = append(slices.Clone(s.Load.Stages), stage)
 		return err
 	case "claims":
+		if v.o.differences != nil {
+			*v.o.differences = append(*v.o.differences, text)
+			return nil
+		}
 		s.Claims = append(slices.Clone(s.Claims), scenarios.Claim{Expr: text})
 		_, err := parseClaims(s.Claims[len(s.Claims)-1:])
 		return err

@@ -86,13 +86,14 @@ type running struct {
 	sim         simulating
 	notes       map[string][]string // for the results of a scenario, by its name; under "" are those for all
 	// Set by commands, not by flags:
-	driver    *cluster.Driver // in place of the scenario's
-	elsewhere string          // the flags that reach its cluster, if that existed before; nothing secret
-	endpoints []string        // of that cluster
-	etcdctl   string          // etcdctl with the flags that reach that cluster
-	quota     int64           // that cluster's quota in bytes, if the user has given one
-	space     *summary.Space  // what all runs so far have done to that cluster's database; nil = nothing
-	borrowed  func(*loan)     // is given the cluster that a benchmark borrowed; nil = not needed
+	driver    *cluster.Driver   // in place of the scenario's
+	elsewhere string            // the flags that reach its cluster, if that existed before; nothing secret
+	endpoints []string          // of that cluster
+	etcdctl   string            // etcdctl with the flags that reach that cluster
+	quota     int64             // that cluster's quota in bytes, if the user has given one
+	space     *summary.Space    // what all runs so far have done to that cluster's database; nil = nothing
+	titles    map[string]string // what jobs test, by their names, if the scenario's target doesn't say that well
+	borrowed  func(*loan)       // is given the cluster that a benchmark borrowed; nil = not needed
 }
 
 func addRunning(cmd *cobra.Command) *running {
@@ -125,7 +126,7 @@ func (r *running) scenario(flags *overrides, name string) (*scenarios.Scenario, 
 	if r.sim.on {
 		return s, canSimulate(s)
 	}
-	return s, r.divisible(s)
+	return s, errors.Join(checkWorkClaims(s), r.divisible(s))
 }
 
 // note adds sentences to the results of all of the command's runs.
@@ -186,7 +187,7 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	}
 	silent := r.silent()
 	if !silent {
-		fmt.Fprintf(a.err, "%s · %s · %s · seed %d\n", program(), s.Name, r.targetName(s), s.Seed)
+		fmt.Fprintf(a.err, "%s · %s · %s · seed %d\n", program(), s.Name, cmp.Or(r.titles[job.Name], r.targetName(s)), s.Seed)
 	}
 	if r.sim.on {
 		return a.simulated(ctx, r, job, described, progress, i)

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/counting"
 	"github.com/whitewater-kv/whitewater/internal/symbols"
 )
 
@@ -31,6 +32,7 @@ type program struct {
 	symbols   func() (*symbols.Table, error)
 	accesses  func() (*accesses, error)
 	variables func() (map[string][]symbols.Variable, error)
+	counter   func() (*counting.Server, error)
 	source    *sourceCode
 }
 
@@ -105,19 +107,19 @@ func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) 
 	if err != nil {
 		return program{}, err
 	}
-	return s.tool.cached(s.tool.sum(from.own, string(sum.Sum(nil))), func(scratch, out string) error {
+	return s.cached(from, s.tool.sum(from.own, string(sum.Sum(nil))), func(scratch, out string) error {
 		module := filepath.Join(scratch, "module")
 		if err := os.CopyFS(module, s.Source); err != nil {
 			return err
 		}
 		defer s.announce(from)()
-		return s.tool.build(ctx, recipe{folder: module, pkg: from.own, flags: from.flags(), server: from.server, env: []string{"GOWORK=off"}}, out)
+		return s.tool.build(ctx, recipe{folder: module, pkg: from.own, flags: from.flags(), server: from.server, counted: from.counted, env: []string{"GOWORK=off"}}, out)
 	})
 }
 
 // needs reports whether a file of Whitewater's source may be part of one of its programs.
 func (from source) needs(file string) bool {
-	if from == builtInEtcd {
+	if from.own == builtInEtcd.own {
 		return file == "go.mod" || "./"+path.Dir(file) == from.own
 	}
 	return !strings.HasSuffix(file, "_test.go") && !strings.Contains(file, "/testdata/")
@@ -142,13 +144,15 @@ func (s *Simulator) buildPackage(ctx context.Context, from source) (program, err
 		if packages, err = s.tool.list(ctx, r); err != nil {
 			return program{}, err
 		}
-		r.flags = append(r.flags, coverFlags(packages)...)
+		if !from.counted {
+			r.flags = append(r.flags, coverFlags(packages)...)
+		}
 	}
 	compiled, err := s.tool.compile(ctx, r)
 	if err != nil {
 		return program{}, err
 	}
-	p, err := s.tool.cached(s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, r, out) })
+	p, err := s.cached(from, s.tool.sum(compiled), func(_, out string) error { return s.tool.build(ctx, r, out) })
 	if from.server && err == nil {
 		p.Version, p.packages = versionOf(packages, from.version), packages
 		p.goals, err = goalsOf(packages)
@@ -168,13 +172,14 @@ func (s *Simulator) buildRelease(ctx context.Context, from source) (program, err
 		}
 		v = releases.Version(found[1])
 	}
-	return s.tool.cached(s.tool.sum(string(v), string(from.program)), func(scratch, out string) error {
+	return s.cached(from, s.tool.sum(string(v), string(from.program)), func(scratch, out string) error {
 		defer s.announce(from)()
 		pkg, err := releases.Download(ctx, v, from.program, scratch)
 		if err != nil {
 			return err
 		}
-		return s.tool.build(ctx, recipe{folder: scratch, pkg: pkg, flags: from.flags(), server: from.server, env: []string{"GOWORK=off", "GOFLAGS=-mod=mod"}}, out)
+		env := []string{"GOWORK=off", "GOFLAGS=-mod=mod"}
+		return s.tool.build(ctx, recipe{folder: scratch, pkg: pkg, flags: from.flags(), server: from.server, counted: from.counted, env: env}, out)
 	})
 }
 

@@ -25,11 +25,12 @@ type recipe struct {
 	tags        string // besides the overlay's, with commas between them
 	flags, env  []string
 	server      bool // it gets what debuggers need
+	counted     bool // it gets the overlay for counting instead
 }
 
 // recipe returns how a package is built as its module has it. A package that is given by its directory may be in a module of its own.
 func (from source) recipe() recipe {
-	r := recipe{folder: from.folder, pkg: from.pkg, tags: from.tags, server: from.server}
+	r := recipe{folder: from.folder, pkg: from.pkg, tags: from.tags, server: from.server, counted: from.counted}
 	if dir := filepath.Join(r.folder, r.pkg); build.IsLocalImport(r.pkg) && isDir(dir) {
 		r.folder, r.pkg = dir, "."
 	}

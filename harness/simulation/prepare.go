@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/counting"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -28,6 +29,7 @@ type prepared struct {
 	version  string             // simulate.version
 	programs map[string]program // by their names in the simulation
 	here     string             // the folder of the target file; "" = there is none
+	orders   *counting.Orders   // nil = work isn't counted
 
 	memoryPerOperation int64
 }
@@ -65,6 +67,11 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if err != nil {
 		return nil, err
 	}
+	if s.counts(cfg.Scenario) {
+		if err := p.planCounting(cfg, sources, s.Workers != nil); err != nil {
+			return nil, err
+		}
+	}
 	if p.programs, p.tool, err = s.provideAll(ctx, sources); err != nil {
 		return nil, err
 	}
@@ -79,6 +86,7 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 		p.plan.HaltAt, p.plan.Trace = cfg.Halt.At.UnixNano(), true
 	}
 	job := inside.Job{Scenario: string(essence(cfg.Scenario).YAML()), Schedule: p.schedule.String(), Store: simulatedStore(cfg.Target)}
+	job.Counted = p.orders != nil && !p.orders.Probe
 	if job.Store != nil {
 		server := p.programs[inside.Server]
 		job.Store.Simulate.Version, job.Store.Goals = server.Version, server.goals

@@ -26,6 +26,7 @@ type record struct {
 	Go       string             `json:"go"`
 	Version  string             `json:"version,omitempty"` // simulate.version of the target file
 	Job      string             `json:"job"`               // the sum of scenario, schedule, and target file
+	Counted  bool               `json:"counted,omitempty"` // the server counted its work
 	Programs map[string]program `json:"programs"`
 }
 
@@ -33,7 +34,7 @@ func (p *prepared) record() record {
 	plan := p.plan
 	plan.HaltAt, plan.Trace = 0, false // they don't change the run
 	job := short(sha256.Sum256(slices.Concat(p.job, plan.Bytes())))
-	return record{Seed: p.meta.Seed, Go: p.tool.version, Version: p.version, Job: job, Programs: p.programs}
+	return record{Seed: p.meta.Seed, Go: p.tool.version, Version: p.version, Job: job, Counted: p.orders != nil, Programs: p.programs}
 }
 
 // describe writes down what is about to happen.
@@ -72,10 +73,10 @@ func readRecord(stored *store.Run) (was record, err error) {
 }
 
 // Follow has the simulator build with the toolchain of a simulated run that is stored, and with the version of the server that its target
-// file chose. It must be called before anything is built.
+// file chose. It counts work if that run did. It must be called before anything is built.
 func (s *Simulator) Follow(stored *store.Run) error {
 	was, err := readRecord(stored)
-	s.wish.exactly, s.version = was.Go, was.Version
+	s.wish.exactly, s.version, s.Count = was.Go, was.Version, was.Counted
 	return err
 }
 

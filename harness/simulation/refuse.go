@@ -89,7 +89,7 @@ func checkClaims(stated []scenarios.Claim) error {
 	if err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return !slices.Contains(timeless, c.Metric.Name) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return !c.Metric.Counted && !slices.Contains(timeless, c.Metric.Name) }); i >= 0 {
 		return impossible(fmt.Sprintf("the claim %q", all[i].Expr), "computing takes no simulated time, so speed can't be measured; leave it out (--no-claims)")
 	}
 	return nil

@@ -29,6 +29,9 @@ type Simulator struct {
 	Building func(step string)
 	// Workers carry out the runs, without showing their progress; nil = this machine does.
 	Workers *Workers
+	// Count has the members count their work. That takes a build of its own, and a scenario without faults. A scenario with a claim about
+	// work is always counted.
+	Count bool
 
 	mu    sync.Mutex // one build at a time
 	wish  wish
@@ -50,6 +53,8 @@ type Config struct {
 	Halt     *Halt               // nil = the run isn't halted; workers can't halt one
 	// Began is called with the run's folder before anything is started in it.
 	Began func(*store.Run)
+
+	probe bool // it probes what operations wait for
 }
 
 // Run is harness.Run in simulated time. It builds the programs first if necessary. What a simulation can't do is refused with an error that
@@ -59,12 +64,7 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	if err != nil {
 		return nil, err
 	}
-	carryOut := func(run *store.Run) error {
-		processor, release := s.processors.take(procs.Processors())
-		defer release()
-		releaseMemory()
-		return p.carryOut(ctx, run, &follower{progress: cfg.Progress, halt: cfg.Halt, processor: processor})
-	}
+	carryOut := func(run *store.Run) error { return s.carryOut(ctx, p, run, cfg) }
 	if s.Workers != nil {
 		delivered, err := s.Workers.carryOut(ctx, p)
 		if err != nil {
@@ -82,12 +82,19 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	if err := p.describe(run, cfg); err != nil {
 		return nil, err
 	}
-	recorded, err := harness.Adopt(run, carryOut(run), warning)
+	caution := warning
+	if p.orders != nil {
+		caution = countedWarning
+	}
+	recorded, err := harness.Adopt(run, carryOut(run), caution)
 	if err != nil {
 		return nil, fmt.Errorf("read the simulated run: %w", err)
 	}
 	for _, text := range p.warnings {
 		recorded.Warn(text)
+	}
+	if p.orders != nil {
+		s.writeWork(ctx, p, cfg, recorded)
 	}
 	if cfg.Scenario.Timing.Trace {
 		err = p.writeTrace(run, &recorded.History.Meta)
@@ -100,10 +107,21 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 	return recorded, err
 }
 
+// carryOut runs a simulation on a processor of this machine.
+func (s *Simulator) carryOut(ctx context.Context, p *prepared, run *store.Run, cfg Config) error {
+	processor, release := s.processors.take(procs.Processors())
+	defer release()
+	releaseMemory()
+	return p.carryOut(ctx, run, &follower{progress: cfg.Progress, halt: cfg.Halt, processor: processor})
+}
+
 // Build builds the programs that a run needs, so that Run needn't.
 func (s *Simulator) Build(ctx context.Context, cfg Config) error {
 	_, err := s.prepare(ctx, cfg)
 	return err
 }
 
-const warning = "time was simulated: rates and latencies say nothing about the store's speed"
+const (
+	warning        = "time was simulated: rates and latencies say nothing about the store's speed"
+	countedWarning = "work was counted in simulated time: it doesn't show waits for locks, cache misses, or the speed of disks and networks"
+)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/whitewater-kv/whitewater/internal/counting"
 	"github.com/whitewater-kv/whitewater/internal/symbols"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
@@ -19,7 +20,7 @@ type sourceCode struct {
 	files   sync.Map          // lines, by the names of files
 }
 
-// link gives a program that was built the means to read its symbols, its accesses, its variables, and its source code.
+// link gives a program that was built the means to read its symbols, its accesses, its variables, its samples of work, and its source code.
 func (t *toolchain) link(p *program) {
 	path := p.path
 	read := sync.OnceValues(func() (*symbols.Table, error) { return symbols.Read(path) })
@@ -32,6 +33,7 @@ func (t *toolchain) link(p *program) {
 		return newAccesses(table), nil
 	})
 	p.variables = sync.OnceValues(func() (map[string][]symbols.Variable, error) { return symbols.Variables(path) })
+	p.counter = sync.OnceValues(func() (*counting.Server, error) { return counting.Open(path) })
 	p.source = &sourceCode{modules: map[string]string{}, cache: t.modules}
 	for _, listed := range p.packages {
 		if m := listed.Module; m.Dir != "" {

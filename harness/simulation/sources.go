@@ -27,6 +27,7 @@ type source struct {
 	release releases.Version // builtIn = that of the built-in etcd
 	program releases.Program
 	server  bool // it gets coverage counters, and what debuggers need
+	counted bool // it is a server that counts its work instead
 }
 
 const (

@@ -55,6 +55,9 @@ func (p *prepared) setUp(stage string) error {
 	for name, built := range p.programs {
 		errs = append(errs, os.Symlink(built.path, filepath.Join(stage, inside.Programs, name)))
 	}
+	if p.orders != nil {
+		errs = append(errs, os.WriteFile(stage+inside.Samples, p.orders.Bytes(), 0o644))
+	}
 	if p.here != "" {
 		errs = append(errs, os.Symlink(p.here, stage+inside.Here))
 	}

@@ -70,7 +70,7 @@ func (t *toolchain) sum(from ...string) string {
 func (r recipe) allFlags() []string {
 	tags := strings.TrimSuffix(overlay.Tag+","+r.tags, ",")
 	link := "-ldflags=-w"
-	if r.server {
+	if r.server && !r.counted {
 		link = "-ldflags=-compressdwarf=false" // compressing takes longer than linking
 	}
 	return append([]string{"-tags=" + tags, "-trimpath", "-buildvcs=false", link}, r.flags...)
@@ -78,7 +78,7 @@ func (r recipe) allFlags() []string {
 
 // flags returns those of the go command for one of Whitewater's own programs, or one of a release of etcd.
 func (from source) flags() []string {
-	if from.server {
+	if from.server && !from.counted {
 		return coverFlags(nil)
 	}
 	return nil
@@ -106,7 +106,13 @@ func (t *toolchain) run(ctx context.Context, r recipe, command string, args ...s
 		return nil, err
 	}
 	defer os.RemoveAll(scratch)
-	list, err := t.files.Write(scratch, filepath.Join(t.root, "src"))
+	files := t.files
+	if r.counted {
+		if files, err = files.Counting(); err != nil {
+			return nil, err
+		}
+	}
+	list, err := files.Write(scratch, filepath.Join(t.root, "src"))
 	if err != nil {
 		return nil, err
 	}

@@ -11,11 +11,15 @@ import (
 )
 
 // WriteBench writes runs in the Go benchmark format (golang.org/design/14313-benchmark-format), which benchstat reads:
-// a line for each run, operation and phase. Repeated runs are repeated lines.
+// a line for each run, operation and phase, or for each role if the run has counted work. Repeated runs are repeated lines.
 func WriteBench(w io.Writer, runs ...*summary.Summary) error {
 	var b strings.Builder
 	b.WriteString("Unit ok-ops/s better=higher assume=nothing\nUnit violations better=lower assume=exact\n")
 	for _, s := range runs {
+		if s.Work != nil {
+			b.WriteString(workLines(s))
+			continue
+		}
 		violations := 0
 		for _, r := range s.Checks {
 			if r.Verdict == checker.Fail {

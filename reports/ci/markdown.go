@@ -24,7 +24,7 @@ const MarkdownBytes = 60 << 10
 func WriteMarkdown(w io.Writer, s *summary.Summary) error {
 	_, err := io.WriteString(w, capped([]string{
 		head(s), scopeList(s), NextStep(s.Next()), storyBlock(s), counterexampleBlock(s), claimTable(s), checkTable(s),
-		throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
+		WorkTable(s), throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
 	}))
 	return err
 }
@@ -179,13 +179,16 @@ func throughput(s *summary.Summary) string {
 		}
 		rates = half
 	}
-	if len(rates) == 0 {
+	if len(rates) == 0 || s.Work != nil {
 		return ""
 	}
 	return fmt.Sprintf("`%s`\n\nThroughput: %s.\n\n", terminal.Sparkline(rates), escape.Markdown(s.Story))
 }
 
 func latencyTable(s *summary.Summary) string {
+	if s.Work != nil {
+		return ""
+	}
 	var b strings.Builder
 	for _, op := range s.Latency.Ops {
 		for _, phase := range []string{latency.Quiet, latency.Faulty, latency.Recovery} {

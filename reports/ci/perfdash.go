@@ -22,7 +22,7 @@ func WritePerfdash(w io.Writer, s *summary.Summary) error {
 	for _, op := range s.Latency.Ops {
 		for _, phase := range []string{latency.Quiet, latency.Faulty, latency.Recovery} {
 			h := s.Latency.Latency(op, phase, latency.Due)
-			if h.Count() == 0 {
+			if h.Count() == 0 || s.Work != nil {
 				continue
 			}
 			data := map[string]float64{}

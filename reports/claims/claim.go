@@ -5,12 +5,14 @@ package claims
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/spelling"
 	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -53,10 +55,11 @@ type Metric struct {
 	PerOp     bool    // an operation's name stands before it
 	Quantile  float64 // of the percentiles
 	OfMembers bool    // it is about what the members use
+	Counted   bool    // it is work that only a simulation counts
 }
 
 // Metrics are all of them. The percentiles p50 to p99.99 stand for any percentile.
-var Metrics = []Metric{
+var Metrics = slices.Concat([]Metric{
 	{Name: "sustained", Unit: Rate, PerOp: true, Doc: "the rate that every full second of the phase held: 99 % of what was due, or as much as is claimed, with at most 0.1 % errors"},
 	{Name: "rate", Unit: Rate, PerOp: true, Doc: "operations answered per second"},
 	{Name: "p50", Unit: Duration, PerOp: true, Quantile: .5, Doc: "latency from the planned start, at least as long as its client waited where no answer came; p90, p99, p99.9, p99.99 likewise"},
@@ -78,8 +81,9 @@ var Metrics = []Metric{
 	{Name: "members.fsync.p99", Unit: Duration, OfMembers: true, Quantile: .99, Doc: "the slowest member's 99th percentile of the same"},
 	{Name: "members.commit.mean", Unit: Duration, OfMembers: true, Doc: "average time of a commit of etcd's database, by its /metrics"},
 	{Name: "members.commit.p99", Unit: Duration, OfMembers: true, Quantile: .99, Doc: "the slowest member's 99th percentile of the same"},
+}, workMetrics(), []Metric{
 	{Name: "checks", Unit: Truth, Doc: "every check passes; checks.NAME: that one"},
-}
+})
 
 // Error says what is wrong with a claim and where.
 type Error struct {
@@ -141,6 +145,9 @@ func (p *parser) word(stops string) (text string, at int) {
 
 func (p *parser) metric() *Error {
 	text, at := p.word("{<>=! ")
+	if strings.HasPrefix(text, work.Prefix) {
+		return p.work(text, at)
+	}
 	for _, m := range Metrics {
 		if !m.PerOp && m.Name == text {
 			p.claim.Metric, p.claim.Unit = m, m.Unit
@@ -193,6 +200,9 @@ func (p *parser) phase() *Error {
 		return nil
 	}
 	begin := p.at
+	if p.claim.Metric.Counted {
+		return &Error{At: begin, Len: 1, Problem: "work is counted over the whole load; remove the phase"}
+	}
 	for p.expr[p.at] != '}' {
 		p.at++ // the brace or the comma
 		text, at := p.word(",}")
@@ -316,11 +326,11 @@ func (p *parser) number(text string, scale float64, wrong *Error) *Error {
 
 func specials() (names []string) {
 	for _, m := range Metrics {
-		if !m.PerOp {
+		if !m.PerOp && !m.Counted {
 			names = append(names, m.Name)
 		}
 	}
-	return names
+	return append(names, work.Metric{Kind: work.Instructions}.Name())
 }
 
 func statistics() (names []string) {

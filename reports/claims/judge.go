@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -60,6 +61,7 @@ type Facts struct {
 	ElectionTimeout time.Duration
 	Checks          []checker.Result
 	Statuses        []history.Status // with what the members used
+	Work            *work.Counts     // nil = it wasn't counted
 	// Untrusted says why the latencies of this run cannot be trusted: the generator was late, the machine was busy.
 	Untrusted string
 	// Busy says what took processor time from the store. A claim about speed may then be met, but isn't missed.
@@ -81,6 +83,8 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		j.checks(f.Checks)
 	case f.Recording.Untimed:
 		j.inconclusive("the history has no times")
+	case c.Metric.Counted:
+		j.counted(f)
 	case c.Unit == Ratio:
 		j.ratio(whole)
 	case c.Metric.OfMembers:

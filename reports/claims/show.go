@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -13,6 +14,9 @@ import (
 func (c Claim) Show(v float64) string {
 	if math.IsNaN(v) || math.IsInf(v, 0) {
 		return "–"
+	}
+	if m, counted := work.Find(c.Metric.Name); counted && c.Unit == c.Metric.Unit {
+		return m.Kind.Show(v)
 	}
 	switch c.Unit {
 	case Duration:

@@ -49,13 +49,16 @@ func (c *Comparison) explainRow(j Judged) {
 }
 
 func (c *Comparison) judge(claim claims.Claim) Judged {
+	if claim.Metric.Counted {
+		return c.judgeWork(claim)
+	}
 	j := Judged{Claim: claim, From: math.NaN(), To: math.NaN(), Change: math.NaN(), Lo: math.NaN(), Hi: math.NaN()}
 	m := metric{value: func(r Run) (float64, bool) { return r.measured(claim) }}
 	base, other := m.values(c.Base), m.values(c.New)
 	switch {
 	case len(base) == 0 || len(other) == 0:
 		j.Why = "it was not measured on both sides"
-		if slices.ContainsFunc(slices.Concat(c.Base, c.New), func(r Run) bool { return r.Latencies == nil }) && !claim.Metric.OfMembers {
+		if slices.ContainsFunc(slices.Concat(c.Base, c.New), func(r Run) bool { return r.Latencies == nil }) && !claim.Metric.OfMembers && !c.Counted() {
 			j.Why += "; a baseline file has the rate, p50, p99, and p99.9 of each kind of operation, and after faults only for {quiet}"
 		}
 		return j
@@ -97,6 +100,9 @@ func (c *Comparison) judge(claim claims.Claim) Judged {
 
 // measured is what a run says of a claim's metric: a percentile in milliseconds, or a rate per second.
 func (r Run) measured(c claims.Claim) (float64, bool) {
+	if r.Document.Work != nil { // its times are simulated
+		return 0, false
+	}
 	if c.Metric.OfMembers {
 		return memberMetric(c.Metric).value(r)
 	}

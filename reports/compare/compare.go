@@ -11,6 +11,7 @@ import (
 	"golang.org/x/perf/benchmath"
 
 	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -26,6 +27,9 @@ const (
 	confidence = .95
 )
 
+// UsualTolerance stands for 5 % in rates and latencies, and for the tolerance that each kind of counted work has.
+const UsualTolerance = -1
+
 // Comparison is what the comparison of two sets of runs came to.
 type Comparison struct {
 	Base, New []Run
@@ -35,7 +39,12 @@ type Comparison struct {
 	Tolerance float64
 	Exit      int // ExitPass, ExitClaim on a regression or a claim missed, ExitUnknown if that cannot be said
 	Reason    string
+	Against   string // names the base; "" = its runs do
+	// Explanations say where counted work has changed, the most important first.
+	Explanations []Explanation
 
+	usual    bool     // see UsualTolerance
+	releases string   // how those of Go differ, for counted work; "" = they don't
 	machines string   // how those of the two sides differ; "" = they don't
 	allowed  []string // see Allow
 	excused  bool     // it only passes because of that
@@ -44,41 +53,66 @@ type Comparison struct {
 // Row compares one metric.
 type Row struct {
 	Metric   string // "read p99"
-	Unit     string // "ms", "/s", "bytes", "runs"
+	Unit     string // "ms", "/s", "bytes", "runs", "count"
 	Higher   bool   // more is better
 	Base     []float64
 	New      []float64
-	From, To float64 // medians
+	From, To float64 // medians, or means for counted work
 	Change   float64 // of the median, as a share: .12 is 12 % more
 	Lo, Hi   float64 // the change's 95 % interval
-	P        float64 // Mann-Whitney
+	P        float64 // Mann-Whitney; NaN for counted work
 	Verdict  string  // "same", "better", "worse", "undecided", "too few runs"
 	// OfMembers marks what members use. It is shown, but only a claim about it decides a comparison.
 	OfMembers bool
+	Tolerance float64 // only of counted work
 
-	doubt string // why it is undecided although the figures are clear
+	counted *work.Metric // nil = it isn't work
+	doubt   string       // why it is undecided although the figures are clear
 }
 
 // Compare compares new runs with base runs. A metric is worse only if the rank test says that the sets differ, and the
 // whole interval of the change lies beyond the tolerance: a difference may be sure, and still too small to matter. It is
 // the same only if the interval ends before the tolerance does; otherwise the runs cannot say.
+//
+// Runs that have counted work are only compared by that, with the interval of Student's t.
 func Compare(base, other []Run, tolerance float64) *Comparison {
-	c := &Comparison{Base: base, New: other, Tolerance: tolerance, Warnings: warnings(base, other), machines: otherMachines(base, other)}
-	for _, m := range metricsOf(append(slices.Clone(base), other...)) {
-		row := Row{Metric: m.name, Unit: m.unit, Higher: m.higher, Base: m.values(base), New: m.values(other), OfMembers: m.ofMembers}
+	c := &Comparison{Base: base, New: other, Tolerance: tolerance, usual: tolerance == UsualTolerance, Warnings: warnings(base, other)}
+	if c.Counted() {
+		if c.releases = otherReleases(base, other); c.usual {
+			c.Tolerance = work.Kinds[work.Instructions].Tolerance
+		}
+		c.Warnings = append(c.Warnings, c.workWarnings()...)
+		c.compareWork()
+	} else {
+		if c.machines = otherMachines(base, other); c.usual {
+			c.Tolerance = .05
+		}
+		c.Warnings = append(c.Warnings, timeWarnings(base, other)...)
+		c.compareTimes()
+	}
+	for _, r := range c.Rows {
+		if r.counted != nil && (r.Verdict == "worse" || r.Verdict == "better" || r.doubt != "") {
+			c.explain(r)
+		}
+	}
+	c.countViolations()
+	c.conclude()
+	return c
+}
+
+func (c *Comparison) compareTimes() {
+	for _, m := range metricsOf(slices.Concat(c.Base, c.New)) {
+		row := Row{Metric: m.name, Unit: m.unit, Higher: m.higher, Base: m.values(c.Base), New: m.values(c.New), OfMembers: m.ofMembers}
 		if len(row.Base) == 0 || len(row.New) == 0 {
 			if !m.ofMembers {
 				c.Warnings = append(c.Warnings, fmt.Sprintf("%s was measured on one side only", m.name))
 			}
 			continue
 		}
-		row.compare(tolerance)
+		row.compare(c.Tolerance)
 		c.question(&row, m)
 		c.Rows = append(c.Rows, row)
 	}
-	c.countViolations()
-	c.conclude()
-	return c
 }
 
 func (r *Row) compare(tolerance float64) {
@@ -201,12 +235,14 @@ func (c *Comparison) conclude() {
 	doubted := slices.IndexFunc(c.Rows, func(r Row) bool { return r.doubt != "" && !r.OfMembers })
 	switch {
 	case len(worse) > 0:
-		c.Exit, c.Reason = summary.ExitClaim, fmt.Sprintf("worse: %s", list(worse))
+		c.Exit, c.Reason = summary.ExitClaim, c.blame(worse)
 	case len(c.Base) < LeastRuns || len(c.New) < LeastRuns:
 		c.Exit = summary.ExitUnknown
 		c.Reason = fmt.Sprintf("each side needs %d runs, and there are %d and %d", LeastRuns, len(c.Base), len(c.New))
 	case len(c.Rows) == 0:
 		c.Exit, c.Reason = summary.ExitUnknown, "nothing was measured on both sides"
+	case c.Counted():
+		c.concludeWork(undecided)
 	case doubted >= 0:
 		c.Exit = summary.ExitUnknown
 		c.Reason = fmt.Sprintf("undecided: %s, so the figures may say more about the machine than about the code", c.Rows[doubted].doubt)
@@ -301,6 +337,9 @@ func (c *Comparison) Word() string {
 
 // Show writes a value of the row.
 func (r Row) Show(v float64) string {
+	if r.counted != nil {
+		return r.counted.Kind.Show(v)
+	}
 	switch r.Unit {
 	case "ms":
 		return claims.ShowDuration(millis(v))
@@ -317,7 +356,7 @@ func (r Row) ShowChange() string { return percent(r.Change) }
 
 // ShowInterval writes the interval of the change.
 func (r Row) ShowInterval() string {
-	if math.IsNaN(r.Lo) {
+	if math.IsNaN(r.Lo) || math.IsInf(r.Lo, 0) {
 		return ""
 	}
 	return percent(r.Lo) + " … " + percent(r.Hi)

@@ -29,7 +29,7 @@ func WriteJUnit(w io.Writer, c *Comparison) error {
 			add("compare.metrics", r.Metric, reason("violation", change), nil)
 		case r.OfMembers || len(c.Claims) > 0:
 		case r.Verdict == "worse":
-			add("compare.metrics", r.Metric, reason("claim", change, r.ShowInterval()), nil)
+			add("compare.metrics", r.Metric, reason("claim", change, r.ShowInterval(), c.where(r.Metric)), nil)
 		case r.Verdict == "same" || r.Verdict == "better":
 			add("compare.metrics", r.Metric, nil, nil)
 		default:
@@ -41,7 +41,7 @@ func WriteJUnit(w io.Writer, c *Comparison) error {
 		case claims.Met:
 			add("compare.claims", j.Expr, nil, nil)
 		case claims.Missed:
-			add("compare.claims", j.Expr, reason("claim", "measured "+j.ShowChange(), j.ShowInterval()), nil)
+			add("compare.claims", j.Expr, reason("claim", "measured "+j.ShowChange(), j.ShowInterval(), c.where(j.Metric.Name)), nil)
 		default:
 			add("compare.claims", j.Expr, nil, reason("unknown", j.Why))
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -25,12 +26,16 @@ type Run struct {
 	Latencies map[string]*latency.Histogram
 	// Settings are the fields of its scenario, by their paths; nil = they aren't known.
 	Settings map[string]string
+	Profile  *work.Profile // of the work that it has counted; nil = there is none
+	Dir      string        // "" = it isn't known
+
+	coarse bool // the profile is from a baseline
 }
 
 // Files are what Load reads of a run's folder.
-var Files = []string{"verdict.json", "latency.hlog"}
+var Files = []string{"verdict.json", "latency.hlog", work.ProfileFile}
 
-// Load reads a run by way of its folder's reader: verdict.json, and latency.hlog if it is there.
+// Load reads a run by way of its folder's reader: verdict.json, and latency.hlog or the profile of its work if that is there.
 func Load(read func(name string) ([]byte, error)) (Run, error) {
 	data, err := read("verdict.json")
 	if err != nil {
@@ -39,6 +44,10 @@ func Load(read func(name string) ([]byte, error)) (Run, error) {
 	run := Run{}
 	if err := decode(data, &run.Document, &run.Document); err != nil {
 		return Run{}, err
+	}
+	if run.Document.Work != nil {
+		err = run.loadProfile(read)
+		return run, err
 	}
 	log, err := read("latency.hlog")
 	if errors.Is(err, fs.ErrNotExist) {
@@ -49,6 +58,17 @@ func Load(read func(name string) ([]byte, error)) (Run, error) {
 	}
 	run.Latencies, err = latency.ReadLog(bytes.NewReader(log))
 	return run, err
+}
+
+func (r *Run) loadProfile(read func(name string) ([]byte, error)) error {
+	data, err := read(work.ProfileFile)
+	if err == nil {
+		r.Profile, err = work.Decode(data)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("read %s: %w", work.ProfileFile, err)
+	}
+	return nil
 }
 
 // decode reads a verdict into a value that is d, or contains it.
@@ -66,12 +86,17 @@ func decode(data []byte, into any, d *summary.Document) error {
 type baselineLine struct {
 	summary.Document
 	Settings map[string]string `json:"settings,omitempty"`
+	Profile  []byte            `json:"profile,omitempty"` // a coarse one, in the format of pprof
 }
 
 // WriteBaseline writes runs as a baseline, for a CI job to compare with: a verdict a line.
 func WriteBaseline(w io.Writer, runs []Run) error {
 	for _, r := range runs {
-		data, err := json.Marshal(baselineLine{r.Document, r.Settings})
+		line := baselineLine{Document: r.Document, Settings: r.Settings}
+		if r.Profile != nil {
+			line.Profile = r.Profile.Coarse().Encode()
+		}
+		data, err := json.Marshal(line)
 		if err != nil {
 			return fmt.Errorf("encode baseline: %w", err)
 		}
@@ -112,7 +137,13 @@ func ReadBaseline(r io.Reader) (runs []Run, err error) {
 		if err := decode(raw, &line, &line.Document); err != nil {
 			return nil, fmt.Errorf("baseline, run %d: %w", len(runs)+1, err)
 		}
-		runs = append(runs, Run{Document: line.Document, Settings: line.Settings})
+		run := Run{Document: line.Document, Settings: line.Settings, coarse: line.Profile != nil}
+		if line.Profile != nil {
+			if run.Profile, err = work.Decode(line.Profile); err != nil {
+				return nil, fmt.Errorf("baseline, run %d: profile: %w", len(runs)+1, err)
+			}
+		}
+		runs = append(runs, run)
 	}
 }
 
@@ -198,7 +229,11 @@ func warnings(base, other []Run) (all []string) {
 			all = append(all, fmt.Sprintf("the runs differ in %s: %s against %s", w.what, list(a), list(b)))
 		}
 	}
-	all = append(all, otherSettings(base, other)...)
+	return append(all, otherSettings(base, other)...)
+}
+
+// timeWarnings say what makes the rates and latencies of two sets hard to compare.
+func timeWarnings(base, other []Run) (all []string) {
 	host := func(d summary.Document) string { return d.Env["host"] }
 	if machines := otherMachines(base, other); machines != "" {
 		all = append(all, machines)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
@@ -16,11 +18,8 @@ var marks = map[string]string{"same": "~", "better": "✓", "worse": "✗", "und
 // WriteText writes the comparison for a terminal.
 func WriteText(w io.Writer, c *Comparison) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "compare  %s with %s · tolerance %.3g %%\n\n", runs(len(c.New)), runs(len(c.Base)), 100*c.Tolerance)
-	rows := [][]string{{"metric", "base", "new", "change", "95 % interval", "p", ""}}
-	for _, r := range c.Rows {
-		rows = append(rows, []string{r.Metric, r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), ShowP(r.P), marks[r.Verdict] + " " + r.Verdict})
-	}
+	fmt.Fprintf(&b, "compare  %s\n\n", c.heading())
+	rows := c.table()
 	wide := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, cell := range row {
@@ -41,13 +40,61 @@ func WriteText(w io.Writer, c *Comparison) error {
 	}
 	b.WriteString("\n")
 	writeClaims(&b, c.Claims)
+	writeExplanations(&b, c.Explanations)
 	for _, warning := range c.Warnings {
 		fmt.Fprintf(&b, "  warning  %s\n", warning)
 	}
 	fmt.Fprintf(&b, "%s  %s  (exit %d)\n", c.Word(), c.Reason, c.Exit)
-	_, err := io.WriteString(w, b.String())
+	_, err := io.WriteString(escape.Lines(w), b.String())
 	return err
 }
+
+// heading says what is compared.
+func (c *Comparison) heading() string {
+	text := runs(len(c.New)) + " with " + runs(len(c.Base))
+	if c.Against != "" {
+		text += " of " + c.Against
+	}
+	if c.Counted() {
+		return text + " · work for each operation, counted in simulations"
+	}
+	return fmt.Sprintf("%s · tolerance %.3g %%", text, 100*c.Tolerance)
+}
+
+// table returns the heads of the columns, and the rows.
+func (c *Comparison) table() [][]string {
+	rows := [][]string{{"metric", "base", "new", "change", "95 % interval", "p", ""}}
+	if c.Counted() {
+		rows[0][5] = "tolerance"
+	}
+	for _, r := range c.Rows {
+		rows = append(rows, []string{r.Metric, r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict] + " " + r.Verdict})
+	}
+	return rows
+}
+
+// ShowTest writes the probability of the rank test, or the tolerance of counted work.
+func (r Row) ShowTest() string {
+	if r.counted != nil {
+		return fmt.Sprintf("%.3g %%", 100*r.Tolerance)
+	}
+	return ShowP(r.P)
+}
+
+// shownExplanations is how many a terminal gets. The other formats have all.
+const shownExplanations = 4
+
+func writeExplanations(b *strings.Builder, all []Explanation) {
+	for _, e := range all[:min(len(all), shownExplanations)] {
+		fmt.Fprintf(b, "  %s\n", e.Title())
+		for _, cause := range e.Causes {
+			fmt.Fprintf(b, "  %7s  %s, %s\n", showShare(cause.Share), work.ShortName(cause.Function), Describe(cause))
+		}
+		b.WriteString("\n")
+	}
+}
+
+func showShare(share float64) string { return fmt.Sprintf("%.0f %%", 100*share) }
 
 func runs(n int) string {
 	if n == 1 {
@@ -105,6 +152,8 @@ type document struct {
 	Rows      []rowLine   `json:"rows"`
 	Claims    []claimLine `json:"claims,omitempty"`
 	Warnings  []string    `json:"warnings"`
+	Against   string      `json:"against,omitempty"`
+	Where     []whereLine `json:"where,omitempty"`
 }
 
 type rowLine struct {
@@ -120,6 +169,13 @@ type rowLine struct {
 	Base    []float64 `json:"base"`
 	New     []float64 `json:"new"`
 	Verdict string    `json:"verdict"`
+	Limit   float64   `json:"tolerance,omitempty"` // only counted work has its own; its "medians" are means
+}
+
+// whereLine has the functions that account for the change of a metric.
+type whereLine struct {
+	Metric string       `json:"metric"`
+	Causes []work.Cause `json:"causes"`
 }
 
 type claimLine struct {
@@ -133,12 +189,15 @@ type claimLine struct {
 
 // WriteJSON writes the comparison as one JSON document.
 func WriteJSON(w io.Writer, c *Comparison) error {
-	d := document{Schema, c.Word(), c.Exit, c.Reason, c.Tolerance, Names(c.Base), Names(c.New), []rowLine{}, nil, c.Warnings}
+	d := document{Schema, c.Word(), c.Exit, c.Reason, c.Tolerance, Names(c.Base), Names(c.New), []rowLine{}, nil, c.Warnings, c.Against, nil}
+	for _, e := range c.Explanations {
+		d.Where = append(d.Where, whereLine{e.Row.Metric, e.Causes})
+	}
 	for _, j := range c.Claims {
 		d.Claims = append(d.Claims, claimLine{j.Expr, j.Verdict.String(), number(j.Change), number(j.Lo), number(j.Hi), j.Why})
 	}
 	for _, r := range c.Rows {
-		d.Rows = append(d.Rows, rowLine{r.Metric, r.Unit, r.Higher, r.From, r.To, number(r.Change), number(r.Lo), number(r.Hi), number(r.P), r.Base, r.New, r.Verdict})
+		d.Rows = append(d.Rows, rowLine{r.Metric, r.Unit, r.Higher, r.From, r.To, number(r.Change), number(r.Lo), number(r.Hi), number(r.P), r.Base, r.New, r.Verdict, r.Tolerance})
 	}
 	data, err := json.MarshalIndent(d, "", "  ")
 	if err != nil {

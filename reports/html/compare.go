@@ -19,6 +19,7 @@ type comparison struct {
 	Sides         []side
 	Claims        []claimRow
 	Curves        []curveChart
+	Flames        []flame
 }
 
 type comparedRow struct {
@@ -42,19 +43,23 @@ type comparedRun struct {
 func WriteComparison(w io.Writer, c *compare.Comparison) error {
 	page := comparison{Comparison: c, Verdict: c.Word(), Tone: tone(c.Exit), Tolerance: fmt.Sprintf("%.3g %%", 100*c.Tolerance),
 		Sides:  []side{{"base", comparedRuns(c.Base)}, {"new", comparedRuns(c.New)}},
-		Claims: comparedClaims(c.Claims), Curves: curveCharts(c)}
+		Claims: comparedClaims(c.Claims), Curves: curveCharts(c), Flames: flamesOf(c)}
 	for _, r := range c.Rows {
 		page.Rows = append(page.Rows, compared(r))
 	}
-	return write(w, "compare.gohtml", "", page, []byte("null"))
+	var more []string
+	if page.Flames != nil {
+		more = []string{"work.css"}
+	}
+	return write(w, "compare.gohtml", "", page, []byte("null"), more...)
 }
 
 func compared(r compare.Row) comparedRow {
 	row := comparedRow{Metric: r.Metric, Verdict: r.Verdict, Base: r.Show(r.From), New: r.Show(r.To), Change: r.ShowChange(), Interval: r.ShowInterval()}
-	if math.IsNaN(r.P) {
+	if row.P = r.ShowTest(); row.P == "" {
 		return row
 	}
-	row.P, row.Strip = compare.ShowP(r.P), true
+	row.Strip = true
 	all := slices.Concat(r.Base, r.New)
 	low, high := slices.Min(all), slices.Max(all)
 	room := max((high-low)*.06, 1e-12)

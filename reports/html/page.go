@@ -18,7 +18,8 @@ import (
 // page is the report as the template sees it: text, ready to be shown.
 type page struct {
 	*summary.Summary
-	Tone         string // "good", "bad", "open": the verdict's colour
+	WorkSection  *workSection // nil = the run has counted no work
+	Tone         string       // "good", "bad", "open": the verdict's colour
 	TimelineData template.JS
 	Cause        *causeView
 	Tested       []string

@@ -14,6 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -146,6 +147,11 @@ func (e *exposition) run(s *summary.Summary) {
 			}
 		}
 	}
+	if s.Work != nil {
+		e.work(s.Work)
+		e.verdicts(s)
+		return
+	}
 	latencyFamily(e)
 	for _, op := range s.Latency.Ops {
 		for _, phase := range phases {
@@ -157,6 +163,15 @@ func (e *exposition) run(s *summary.Summary) {
 	e.pace(s)
 	e.cluster(s)
 	e.verdicts(s)
+}
+
+func (e *exposition) work(counts *work.Counts) {
+	e.family("whitewater_work", "gauge", "", "Work for each operation, as a simulation has counted it. Memory is that at the end of the load.")
+	for _, m := range work.Metrics() {
+		if value, known := counts.Value(m); known {
+			e.sample("whitewater_work", value, "kind", work.Kinds[m.Kind].Name, "members", cmp.Or(string(m.Role), "all"))
+		}
+	}
 }
 
 func (e *exposition) pace(s *summary.Summary) {

@@ -21,8 +21,8 @@ func (s *Summary) Measured() bool {
 	return !s.Counted && s.Latency != nil && s.Latency.Count(latency.Filter{Outcomes: latency.Every})+s.Latency.LeftCount() > 0
 }
 
-// Timed reports whether the run has a throughput and latencies.
-func (s *Summary) Timed() bool { return s.Measured() && !s.Latency.Untimed }
+// Timed reports whether the run has a throughput and latencies. One that has counted work shows that instead.
+func (s *Summary) Timed() bool { return s.Measured() && !s.Latency.Untimed && s.Work == nil }
 
 // Throughput is the run's throughput, the same in every report: successful answers per second over the whole load, faults included.
 func (s *Summary) Throughput() float64 { return s.Latency.Rate(latency.All, latency.All) }

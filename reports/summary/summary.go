@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -65,6 +66,8 @@ type Summary struct {
 	Cluster    []Member
 	Uses       []Use         // of the members, over the whole load
 	Used       []claims.Used // second by second
+	Work       *work.Counts  // nil = it wasn't counted
+	Profile    *work.Profile // of that work; nil = there is none
 	Gauges     []Gauge
 	Space      *Space // nil = the run wrote to no existing cluster
 	Reproduce  Reproduce
@@ -107,6 +110,8 @@ type Options struct {
 	// Sources reads the logs and the traffic of a simulated run. It is only called if the run has a symptom; nil = there are none.
 	Sources func() story.Sources
 	Cause   *cause.Cause // what experiments have shown about a simulated violation
+	Work    *work.Counts // what a simulation has counted; nil = nothing
+	Profile *work.Profile
 }
 
 // Fidelity is what the harness measured of itself and of the machine.
@@ -180,7 +185,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		Program: opts.Program, Meta: h.Meta, Expect: cmp.Or(opts.Expect, "pass"), Checks: results, Latency: t.recording,
 		Total: cmp.Or(opts.Counted, t.recorded), Counted: opts.Counted > 0,
 		Fidelity: opts.Fidelity, Gauges: opts.Gauges, Space: opts.Space, Reproduce: opts.Reproduce, Compared: opts.Compared,
-		Baseline: opts.Baseline, Forbidden: opts.Forbidden, Report: opts.Report, Files: opts.Files,
+		Baseline: opts.Baseline, Forbidden: opts.Forbidden, Report: opts.Report, Files: opts.Files, Work: opts.Work, Profile: opts.Profile,
 	}
 	s.watchLeaders(h)
 	s.Elections, s.Elected = elections(h), s.countElections(h)
@@ -214,7 +219,7 @@ func (s *Summary) judgeClaims(t *Tally) {
 	h := t.stream.Outline
 	facts := claims.Facts{
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
-		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses,
+		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -50,6 +51,7 @@ type Document struct {
 	ByMember  map[string]MemberLine `json:"by_member,omitempty"`
 	Elections *ElectionsLine        `json:"elections,omitempty"` // missing if the members don't say which one leads
 	Members   map[string]float64    `json:"members,omitempty"`   // what they used, by the metric's name, in seconds or bytes
+	Work      *work.Counts          `json:"work,omitempty"`      // for each operation, if a simulation has counted it
 	Space     *Space                `json:"space,omitempty"`     // in the database of an existing cluster
 	Faults    []FaultLine           `json:"faults"`
 	Fidelity  FidelityLine          `json:"fidelity"`
@@ -179,7 +181,7 @@ func (s *Summary) Document() Document {
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
-		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Space: s.Space,
+		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space,
 		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}
@@ -216,7 +218,7 @@ func (s *Summary) Document() Document {
 			s.Latency.Count(latency.Filter{Op: op, Outcomes: []history.Outcome{history.Fail}}),
 			s.Latency.Count(latency.Filter{Op: op, Outcomes: []history.Outcome{history.Unknown}}),
 		}
-		if !s.Latency.Untimed {
+		if !s.Latency.Untimed && s.Work == nil {
 			d.Latency[op] = s.latencySet(op)
 		}
 	}

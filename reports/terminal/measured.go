@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -23,12 +24,15 @@ func (b *block) measured() {
 	b.lines(b.s.Scope())
 	b.ran()
 	b.checked()
-	b.latency()
+	if b.s.Work == nil {
+		b.latency()
+	}
 	b.byMember()
 	b.lines(b.s.Observed())
 	b.elections()
 	b.recovery()
 	b.usage()
+	b.work()
 	b.data()
 	b.differences()
 	b.line("")
@@ -301,6 +305,18 @@ func (b *block) usage() {
 	}
 	if len(parts) > 0 {
 		b.row("members", "%s", strings.Join(parts, " · "))
+	}
+}
+
+// work is a table of the work that a simulation has counted.
+func (b *block) work() {
+	if b.s.Work == nil {
+		return
+	}
+	rows := append([][]string{summary.WorkHeads}, summary.WorkRows(b.s)...)
+	b.gap()
+	for line := range strings.Lines(output.Columns(rows)) {
+		b.text.WriteString("  " + line)
 	}
 }
 

@@ -89,15 +89,16 @@ func (s *Series) Runs() (all []*summary.Summary) {
 
 // document is a series for programs.
 type document struct {
-	Schema   string        `json:"schema"`
-	What     string        `json:"what"`
-	Verdict  string        `json:"verdict"`
-	ExitCode int           `json:"exit_code"`
-	Runs     []line        `json:"runs"`
-	Left     []string      `json:"left,omitempty"`  // not begun
-	Index    string        `json:"index,omitempty"` // the page that shows all
-	Warning  string        `json:"warning,omitempty"`
-	Next     *summary.Step `json:"next,omitempty"`
+	Schema   string              `json:"schema"`
+	What     string              `json:"what"`
+	Verdict  string              `json:"verdict"`
+	ExitCode int                 `json:"exit_code"`
+	Runs     []line              `json:"runs"`
+	Work     map[string]workLine `json:"work,omitempty"`  // by the names of the metrics
+	Left     []string            `json:"left,omitempty"`  // not begun
+	Index    string              `json:"index,omitempty"` // the page that shows all
+	Warning  string              `json:"warning,omitempty"`
+	Next     *summary.Step       `json:"next,omitempty"`
 }
 
 type line struct {
@@ -113,7 +114,7 @@ type line struct {
 func (s *Series) document() document {
 	doc := document{
 		Schema: "whitewater/series/1", What: s.What, Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit(),
-		Left: s.left(), Runs: []line{}, Warning: s.warning(), Next: s.nextStep(),
+		Work: s.workLines(), Left: s.left(), Runs: []line{}, Warning: s.warning(), Next: s.nextStep(),
 	}
 	for _, r := range s.results {
 		l := line{
@@ -142,7 +143,7 @@ func (s *Series) table() (rows [][]string) {
 }
 
 func (s *Series) text() string {
-	text := fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
+	text := s.workText() + fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
 	if s.warning() != "" {
 		text += "warning  " + s.warning() + "\n"
 	}
@@ -208,5 +209,5 @@ func (s *Series) markdown() string {
 	if s.warning() != "" {
 		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(s.warning()))
 	}
-	return b.String() + "\n" + ci.NextStep(s.nextStep())
+	return b.String() + "\n" + ci.WorkTable(s.counted()...) + ci.NextStep(s.nextStep())
 }

@@ -23,13 +23,14 @@ type Series struct {
 	Page      *Page    // shows all cells of a matrix; nil = there is none
 
 	endless bool // jobs that were not begun are not missing
+	repeats bool // the jobs only differ in their seeds
 	begun   int
 	results []campaign.Result
 }
 
 // Repeat returns the series that runs a job several times, each time with the next seed.
 func Repeat(job campaign.Job, times int) *Series {
-	s := &Series{What: job.Scenario.Name, endless: times == MaxRuns}
+	s := &Series{What: job.Scenario.Name, endless: times == MaxRuns, repeats: true}
 	for n := range times {
 		again := job
 		again.Scenario = campaign.Nth(job.Scenario, n)

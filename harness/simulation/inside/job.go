@@ -20,6 +20,8 @@ const (
 	Programs = "/programs" // has Server, Client, the programs of upgrades as "etcd-3.6.8", and tools such as "etcdutl"
 	Here     = "/here"     // the folder of the target file
 	Temp     = "/tmp"
+	// Samples begins with counting.Orders. Servers that count their work append to it.
+	Samples = Programs + "/" + Server + simulated.CountersSuffix
 )
 
 // Names in the folder Programs.
@@ -33,6 +35,7 @@ type Job struct {
 	Scenario string
 	Schedule string
 	Store    *target.Store `json:",omitempty"` // nil = the scenario names a driver
+	Counted  bool          `json:",omitempty"` // the server counts its work, and doesn't probe waits
 }
 
 // News is a line that the harness writes for the progress display. It writes one at least every simulated second.

@@ -76,6 +76,9 @@ func carryOut(ctx context.Context, job Job, cfg harness.Config, driver cluster.D
 	traffic := newRecording()
 	cfg.Driver, cfg.Progress = simulate(job, traffic.of(driver), conductor, tools), news
 	cfg.Began = func(run *store.Run) { news.send(News{Stored: run.Path()}) }
+	if job.Counted {
+		cfg.Live = announceEnd(&cfg.Scenario.Load)
+	}
 	recorded, err := harness.Run(ctx, cfg)
 	traffic.stop()
 	if err != nil {

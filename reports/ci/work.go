@@ -1,0 +1,50 @@
+package ci
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/work"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// WorkTable is the work that runs have counted, in Markdown; "" if they have counted none.
+func WorkTable(runs ...*summary.Summary) string {
+	rows := summary.WorkRows(runs...)
+	if len(rows) == 0 {
+		return ""
+	}
+	text := "| " + strings.Join(summary.WorkHeads, " | ") + " |\n|---|--:|--:|--:|\n"
+	for _, row := range rows {
+		text += "| " + strings.Join(row, " | ") + " |\n"
+	}
+	return text + "\n"
+}
+
+// benchUnits are the units of the kinds of work, in the spelling of Go's benchmarks where those have one.
+var benchUnits = map[work.Kind]string{
+	work.Allocations: "allocs/op", work.Allocated: "B/op", work.Memory: "live-B", work.Written: "written-B/op", work.Sent: "sent-B/op",
+}
+
+// workLines returns a benchmark line for each role.
+func workLines(s *summary.Summary) (text string) {
+	for _, role := range work.Roles {
+		values := ""
+		for _, kind := range work.Kinds {
+			unit, special := benchUnits[kind.Kind]
+			if !special {
+				unit = strings.ReplaceAll(kind.Name, "_", "-") + "/op"
+			}
+			if value, known := s.Work.Value(work.Metric{Kind: kind.Kind, Role: role}); known {
+				values += fmt.Sprintf(" %.4f %s", value, unit)
+			}
+		}
+		if role == work.All {
+			role = "all"
+		}
+		if values != "" {
+			text += fmt.Sprintf("BenchmarkWork/scenario=%s/members=%s %d%s\n", benchName(s.Meta.Scenario), role, s.Work.Operations, values)
+		}
+	}
+	return text
+}
