@@ -48,7 +48,7 @@ func Requests(l *lab.Lab, root, run string, s *scenarios.Scenario, bug *symptom.
 		return List{WhyNone: "the run has no requests"}
 	}
 	starts, of := startsOf(s, h, accusationOf(bug))
-	list := (&lister{lab: l, bug: bug, more: more, tried: map[string]bool{}}).search(starts)
+	list := (&lister{lab: l, bug: bug, more: more, tried: map[string]bool{}}).search(s, starts)
 	list.root, list.of = root, of
 	return list
 }
@@ -105,7 +105,7 @@ func startsOf(s *scenarios.Scenario, h *history.History, a accusation) (starts [
 	return append(starts, early, all), len(all.entries)
 }
 
-func (r *lister) search(starts []listing) List {
+func (r *lister) search(original *scenarios.Scenario, starts []listing) List {
 	i := slices.IndexFunc(starts, r.shows)
 	if i < 0 {
 		return List{WhyNone: "no list of the run's requests showed it"}
@@ -129,13 +129,23 @@ func (r *lister) search(starts []listing) List {
 			list.seeds++
 		}
 	}
-	if list.seeds == 0 && needsTiming(list.Scenario) {
+	if list.seeds == 0 && (needsTiming(list.Scenario) || r.repeats(original)) {
 		return List{WhyNone: "a list only showed it with one seed, so it would be a worse test of a fix than the scenario"}
 	}
 	if list.Run = r.lab.Try(campaign.Job{Scenario: list.Scenario}); !r.in(list.Run) { // its earlier run may have been removed
 		return List{WhyNone: "the shortest list didn't show it a second time"}
 	}
 	return list
+}
+
+// repeats reports whether one of a few other seeds of a scenario shows the bug.
+func (r *lister) repeats(s *scenarios.Scenario) bool {
+	for n := range listSeeds {
+		if r.in(r.lab.Run(campaign.Job{Scenario: campaign.Nth(s, n+1), Fleeting: true})) {
+			return true
+		}
+	}
+	return false
 }
 
 // openly returns a listing that shows all requests that the bug needs, if there is one: without those that faults send by themselves, or

@@ -156,3 +156,20 @@ func TestALongerListThatNeedsNoLuckIsPreferred(t *testing.T) {
 		t.Errorf("got %+v with %d seeds", r.Scenario, r.seeds)
 	}
 }
+
+// A list that needs its seed would make every later experiment blind, so a scenario that doesn't is kept.
+func TestALuckyListDoesNotReplaceAReliableScenario(t *testing.T) {
+	root, s := t.TempDir(), planted("", "p1 n1 put a 1", "p2 n2 put b 2")
+	sum, err := inMemory(t, root)(t.Context(), campaign.Job{Scenario: s})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, reliable := range []bool{true, false} {
+		l := labOf(func(tried *scenarios.Scenario) bool {
+			return tried.Seed == s.Seed || reliable && slices.Equal(tried.Load.Requests, s.Load.Requests)
+		})
+		if list := listOf(l, root, sum.Meta.Run, s, &violated("unreliable").Symptoms[0]); (list.Scenario == nil) != reliable {
+			t.Errorf("reliable: %t; got %+v", reliable, list)
+		}
+	}
+}
