@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 )
@@ -35,9 +36,14 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 	return nil, campaign.Job{}
 }
 
-// urgent reports whether a new finding is studied before anything else. That is so if it does more harm than every earlier one that was,
-// or that has a cause. A short hunt then ends with one explanation, and not with many findings that are half shrunk.
+// urgent reports whether a new finding is studied before anything else, until it has a cause. That is so if it does more harm than every
+// earlier one that was, or that has a cause. A short hunt then ends with one explanation, and not with many findings that are half shrunk.
+// No finding is urgent in the first third of the budget, in which the search may still find a worse one. A data race never is, because its
+// report is its cause.
 func (h *Hunt) urgent(f *Finding) bool {
+	if h.opts.Left == nil || h.opts.Left() > h.budget*2/3 || !h.opts.Simulated || f.Harm() == symptom.Latent || f.Cause != nil && f.study != nil {
+		return false
+	}
 	f.urgent = f.urgent || !slices.ContainsFunc(h.state.open(), func(other *Finding) bool {
 		return other != f && (other.urgent || other.Cause != nil && !other.Hurried) && !h.familiar(other) && other.Harm() >= f.Harm()
 	})

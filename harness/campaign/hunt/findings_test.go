@@ -138,7 +138,17 @@ func TestTheMostSeriousFindingIsExplainedFirst(t *testing.T) {
 	x.sees(h, found, "pause")
 	x.sees(h, found, "partition", "kill")
 	watch, data := h.state.Findings[0], h.state.Findings[1]
-	for data.Cause == nil {
+	// At first, findings only get as much time as the search, whose two runs have taken 2 s.
+	h.budget, h.opts.Left = time.Hour, func() time.Duration { return 50 * time.Minute }
+	for range 3 {
+		_, job := h.nextForFinding(false)
+		h.running[job.Scenario] = data
+		x.carryOut(h, job, found)
+	}
+	if f, _ := h.nextForFinding(false); f != nil {
+		t.Fatal("a finding is urgent in the first third of the budget")
+	}
+	for h.opts.Left = func() time.Duration { return 30 * time.Minute }; data.Cause == nil; {
 		job, _ := h.Next()
 		if h.running[job.Scenario] != data {
 			t.Fatalf("after %g s, a run isn't about the lost write", h.state.Shrinking)

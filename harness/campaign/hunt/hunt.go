@@ -58,6 +58,7 @@ type Hunt struct {
 	spentBefore time.Duration                    // at the last result
 	troubles    int                              // runs in a row that couldn't be carried out
 	unstarted   map[int]int                      // by the number of members: how many clusters didn't start in this call
+	budget      time.Duration                    // of this call; 0 = it has none
 	passedOver  int                              // scenarios whose programs there was no time to build
 	unbuilt     []string                         // those programs
 	signal      int                              // that ended the call
@@ -78,7 +79,9 @@ func Open(opts Options) (*Hunt, error) {
 		return nil, err
 	}
 	h.countTime()
-	h.state.Interrupted = false
+	if h.state.Interrupted = false; opts.Left != nil {
+		h.budget = opts.Left()
+	}
 	for _, f := range state.Findings {
 		if _, unreadable := f.Parse(); unreadable != nil && err == nil {
 			err = fmt.Errorf("the scenario of finding %d: %w", f.Number, unreadable)
