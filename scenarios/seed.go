@@ -22,13 +22,13 @@ type Hunting struct {
 func huntingTable(h *Hunting) object {
 	list := func(to *[]string, what string) value { return optional{wordList{to, what, nil}, len(*to) > 0} }
 	return object{
-		{"weight", "how much a hunt wants to try the seed; default: 1", optional{ratio(&h.Weight), h.Weight > 0}},
-		{"needs", "what the seed is useless without: faults, presets of the store, `simulation`, `power-cuts`, or `posix`", list(&h.Needs, "need")},
-		{"presets", "presets that the seed gets if the store has them (docs/STORES.md#presets)", list(&h.Presets, "preset")},
-		{"requests", "how the hunt chooses requests: those of the seed, drawn ones, both, a single kind until the first fault, all kinds of one workload, or all kinds of four",
+		{"weight", "how much a hunt wants to try the scenario; default: 1", optional{ratio(&h.Weight), h.Weight > 0}},
+		{"needs", "what the scenario is useless without: faults, presets of the store, `simulation`, `power-cuts`, or `posix`", list(&h.Needs, "need")},
+		{"presets", "presets that the scenario gets if the store has them (docs/STORES.md#presets)", list(&h.Presets, "preset")},
+		{"requests", "which requests clients send: given = those of the file; drawn = others; added = both; one-kind = a single kind until the first fault; all-kinds = nearly all of one workload; crowd = nearly all of four",
 			choice{&h.Requests, []string{"given", "drawn", "added", "one-kind", "all-kinds", "crowd"}}},
 		{"fall-behind", "have the target of the first fault need a snapshot: use the preset frequent-snapshots, or else raise the rate until the store's default threshold is passed", optional{boolean{&h.FallBehind}, h.FallBehind}},
-		{"elastic", "shorten the seed's times if the election timeout is less than 1s", optional{boolean{&h.Elastic}, h.Elastic}},
+		{"elastic", "shorten the scenario's times if the election timeout is less than 1s", optional{boolean{&h.Elastic}, h.Elastic}},
 		{"reached", "functions of the server that a run of it has entered, and that most runs don't; a hunt writes this", textList{&h.Reached}},
 	}
 }
@@ -54,7 +54,7 @@ type alternatives struct {
 // ParseSeed parses a seed, with each alternative of its values. Fields that don't go together aren't an error, because a hunt fills in and
 // fits the scenario later. check returns further problems of a choice, by the paths of their fields.
 func ParseSeed(file string, data []byte, names Names, check func(*Scenario) map[string]error) (*Seed, error) {
-	p := newParser("seed", file, data)
+	p := newParser("seed file", file, data)
 	seed := &Seed{Name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), root: p.document(data), most: 1}
 	if seed.root == nil {
 		return nil, p.err()
@@ -102,5 +102,5 @@ func (seed *Seed) choose(pick func(n int) int) {
 // Draw sets the fields of a scenario that the seed has, and leaves the others. pick chooses one of n alternatives.
 func (seed *Seed) Draw(s *Scenario, pick func(n int) int) {
 	seed.choose(pick)
-	table(s, Names{}).read(newParser("seed", seed.Name, nil), seed.root) // ParseSeed has found no problem
+	table(s, Names{}).read(newParser("seed file", seed.Name, nil), seed.root) // ParseSeed has found no problem
 }

@@ -28,7 +28,7 @@ func table(s *Scenario, n Names) object {
 			{"claims", "stop the load when a claim about operations is missed", boolean{&s.Abort.Claims}},
 		}},
 		{"claims", "claims about the measurements; each is met, missed, or inconclusive", claims{&s.Claims}},
-		{"hunt", "how a hunt uses the file as a seed (docs/HUNT.md#seeds-of-your-own); other commands ignore this", huntingTable(&s.Hunt)},
+		{"hunt", "how a hunt uses this as a seed file (docs/HUNT.md#seed-files); other commands ignore this", huntingTable(&s.Hunt)},
 	}
 }
 

@@ -50,7 +50,7 @@ func addSearching(cmd *cobra.Command) *searching {
 	s.flags.add(cmd, huntFlags...)
 	s.settings = wordFlag(cmd, "settings", "", "vary the server's settings and lower its limits, or keep its defaults apart from those that other flags give", "varied", "default")
 	s.fileSystem = wordFlag(cmd, "file-system", "", "file system whose rules decide what a power failure leaves; all = those that the store is made for", "all", "ext4", "xfs", "posix")
-	s.corpus = cmd.Flags().String("corpus", "", "directory with seeds of your own, in which hunts also keep the scenarios that reached rare code; default: corpus/NAME in the store")
+	s.corpus = cmd.Flags().String("corpus", "", "directory with seed files of your own, in which hunts also keep the scenarios that reached rare code; default: corpus/NAME in the store")
 	return s
 }
 

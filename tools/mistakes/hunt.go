@@ -26,9 +26,10 @@ type hunt struct {
 }
 
 type finding struct {
-	Title   string    `json:"title"`
-	Known   *struct{} `json:"known"`
-	Seconds float64   `json:"found_after"`
+	Title    string    `json:"title"`
+	Known    *struct{} `json:"known"`
+	Accepted *struct{} `json:"accepted"`
+	Seconds  float64   `json:"found_after"`
 }
 
 func readHunt(dir string) (h hunt, err error) {
@@ -45,12 +46,12 @@ func (f finding) symptom() string {
 	return symptom
 }
 
-// news returns the first finding that is no known bug, and that the unchanged server doesn't have either. The hunt in that server misses some
+// news returns the first finding that is neither known nor accepted, and that the unchanged server doesn't have either. The hunt in that server misses some
 // of its rare bugs, so ignore has the titles of the others; it may be nil.
 func (h hunt) news(baseline hunt, ignore *regexp.Regexp) (finding, bool) {
 	for _, f := range h.Findings {
 		old := slices.ContainsFunc(baseline.Findings, func(old finding) bool { return old.symptom() == f.symptom() })
-		if f.Known == nil && !old && (ignore == nil || !ignore.MatchString(f.Title)) {
+		if f.Known == nil && f.Accepted == nil && !old && (ignore == nil || !ignore.MatchString(f.Title)) {
 			return f, true
 		}
 	}

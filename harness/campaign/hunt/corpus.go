@@ -188,13 +188,17 @@ func functionsIn(lines []string) []string {
 
 // corpusNote says what is in the directory of the corpus, and which of the user's seeds haven't run; "" = there is nothing.
 func (h *Hunt) corpusNote() string {
-	if len(h.corpus.saved)+len(h.ownSeeds) == 0 {
+	var parts []string
+	if n := len(h.corpus.saved); n > 0 {
+		parts = append(parts, verdict.Count(n, "scenario")+" that reached rare code")
+	}
+	if n := len(h.ownSeeds); n > 0 {
+		parts = append(parts, verdict.Count(n, "seed file")+" of yours")
+	}
+	if parts == nil {
 		return ""
 	}
-	text := fmt.Sprintf("%s has %s that reached rare code", h.corpus.dir, verdict.Count(len(h.corpus.saved), "scenario"))
-	if len(h.ownSeeds) > 0 {
-		text += ", and " + verdict.Count(len(h.ownSeeds), "seed") + " of yours"
-	}
+	text := h.corpus.dir + " has " + strings.Join(parts, " and ")
 	if unused := slices.DeleteFunc(slices.Clone(h.ownSeeds), func(name string) bool { return h.state.Repeats[seedFeature+name].Runs > 0 }); len(unused) > 0 {
 		text += "; not tried: " + strings.Join(unused, ", ")
 	}

@@ -127,7 +127,7 @@ func TestSeedsOfTheUser(t *testing.T) {
 			kinds = union(kinds, []string{steps[0].Do + " " + steps[0].Target})
 		}
 	}
-	if len(kinds) < 2 || !strings.Contains(text, "2 seeds of yours; not tried: impossible") {
+	if len(kinds) < 2 || !strings.Contains(text, "2 seed files of yours; not tried: impossible") {
 		t.Errorf("the seed gave %q\n%s", kinds, text)
 	}
 }
@@ -137,7 +137,7 @@ func TestTheSeedOfTheManual(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, text, _ := strings.Cut(string(page), "### Seeds of your own")
+	_, text, _ := strings.Cut(string(page), "### Seed files")
 	_, text, _ = strings.Cut(text, "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
 	sp := wholeSpace()

@@ -48,8 +48,11 @@ func (s *draft) lastFor(length time.Duration) {
 	l := &s.Load
 	l.Duration = length.Round(10 * time.Millisecond)
 	l.Mixes = slices.DeleteFunc(slices.Clone(l.Mixes), func(c scenarios.MixChange) bool { return c.T >= l.Duration })
-	var sum time.Duration
-	l.Stages = slices.DeleteFunc(slices.Clone(l.Stages), func(s scenarios.Stage) bool { sum += s.For; return sum > l.Duration })
+	stages, left := l.Stages, l.Duration
+	for l.Stages = nil; len(stages) > 0 && left > 0; stages = stages[1:] {
+		l.Stages = append(l.Stages, scenarios.Stage{For: min(stages[0].For, left), Rate: stages[0].Rate})
+		left -= stages[0].For
+	}
 }
 
 // stretch changes each gap between two moments at which something begins or ends. All of them keep their order.

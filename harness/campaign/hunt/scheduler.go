@@ -26,11 +26,11 @@ type candidate struct {
 }
 
 // In the long run, a source gets its turn as often as runs × √(worth / cost) of its feature says. With the built-in seeds, that is about
-// two runs in five for those, one in six each for strikes and ordinary scenarios, and the rest for mutants, holds, and the corpus.
+// two runs in five for those, one in five each for strikes and ordinary scenarios, and the rest for mutants, holds, and the corpus.
 var (
-	ordinarySource = feature{name: "an ordinary scenario", worth: 16, runs: 4}
+	ordinarySource = feature{name: "an ordinary scenario", worth: 16, runs: 7}
 	mutantSource   = feature{name: "a mutant", worth: 12, runs: 6}
-	strikeSource   = feature{name: "a strike", worth: 24, runs: 9}
+	strikeSource   = feature{name: "a strike", worth: 24, runs: 8}
 )
 
 const (

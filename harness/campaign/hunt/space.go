@@ -116,12 +116,16 @@ func (sp *Space) profile() *profile.Profile {
 // names lists what the space has. Hunts with the same names are equally likely to find a bug. Stored hunts are continued by them, so a
 // fault that those may lack only counts if the user has asked for a few faults.
 func (sp *Space) names() string {
+	const few = 10
 	names := fmt.Sprint(sp.Nodes, sp.Base.Checks)
 	for _, w := range sp.Workloads {
 		names += " " + w.Name
 	}
 	for _, f := range sp.Faults {
-		if (!needsProgram(f) || sp.onlyOtherPrograms()) && (f.Name != "dead-machine" || slices.Contains(sp.Base.Faults.Random, f.Name) && len(sp.Faults) < 10) {
+		switch {
+		case needsProgram(f) && !sp.onlyOtherPrograms():
+		case f.Name == "dead-machine" && (len(sp.Faults) > few || !slices.Contains(sp.Base.Faults.Random, f.Name)):
+		default:
 			names += " " + f.Name
 		}
 	}
