@@ -37,12 +37,12 @@ var flagGroups = []group{
 	{"Load", "workload load rate duration warmup total stage arrival clients conns watchers target-leader timeout mix rw-ratio txn-ops consistency " +
 		"live-keys ops-per-key key-space-size sequential-keys key-size val-size limit ttl hold client generators"},
 	{"Faults", "nemesis fault nemesis-interval nemesis-hold power-cuts file-system"},
-	{"Cluster", "nodes etcd upgrades from reveal fill fill-sizes fill-versions binary target simulate level node-arg tls auth-token election-timeout heartbeat-interval snapshot-count vary " +
+	{"Cluster", "nodes etcd upgrades from reveal fill fill-sizes fill-versions binary target simulate level node-arg tls auth-token election-timeout heartbeat-interval snapshot-count vary settings " +
 		"assertions unsafe-no-fsync direct front net hosts kube namespace image pods"},
 	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},
 	{"Checks", "checks claim no-claims find-max expect judge strict lifetimes evidence checker-timeout checker-memory stream " +
 		"stop-on-violation stop-grace stop-on-missed-claim allow accepted"},
-	{"Several runs", "seed repeat runs until-fail budget base tolerance"},
+	{"Several runs", "seed repeat runs until-fail budget corpus base tolerance"},
 	{"Output", "store keep open quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
 }
 

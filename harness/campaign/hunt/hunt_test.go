@@ -44,7 +44,7 @@ func failed(check, kind string, second int) checker.Result {
 // twoBugs have the same symptom: one needs a kill, and the other a partition.
 func twoBugs(s *scenarios.Scenario) []checker.Result {
 	if has(s, "kill") && s.Load.Mix["delete"] > 0 && slices.Contains(s.Load.Workloads, "watch") || has(s, "partition") && s.Load.Mix["transfer"] > 0 {
-		return []checker.Result{failed("watch", "unreliable", 1)}
+		return []checker.Result{failed("watch", "unreliable", 1+int(s.Load.Duration.Seconds()))} // after all faults
 	}
 	return noBugs(s)
 }
@@ -97,6 +97,7 @@ func (x *hunting) open(seed uint64, runs int) *Hunt {
 	if err != nil {
 		x.t.Fatal(err)
 	}
+	h.corpus.runs = nil // so that renewing the built-in ones changes no test
 	return h
 }
 

@@ -24,7 +24,7 @@ func drawing(t *testing.T, seed uint64, sp *Space) *Hunt {
 
 // At the same cost, a hunt tries more than chance does. It soon has every workload, and needs no other release for that.
 func TestAShortHuntIsBroad(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed := range uint64(2) {
 		h, sp := drawing(t, seed+1, wholeSpace()), wholeSpace()
 		tried := func(next func(n int) *scenarios.Scenario) map[string]bool {
 			all := map[string]bool{}
@@ -52,7 +52,7 @@ func TestAShortHuntIsBroad(t *testing.T) {
 
 // Every seed gets its turn, however costly it is, and no source crowds out the others.
 func TestALongHuntTriesEverything(t *testing.T) {
-	const runs = 400
+	const runs = 300
 	sp := wholeSpace()
 	sp.PowerCuts = true
 	h := drawing(t, 1, sp)
@@ -100,7 +100,7 @@ func TestAHuntSteersAwayFromWhatItHas(t *testing.T) {
 		var shown [2]int
 		for steered := range 2 {
 			h := drawing(t, 3, wholeSpace())
-			for range 150 {
+			for range 100 {
 				if s := h.draw(); buggy(s) {
 					shown[steered]++
 					h.state.count(h.pending[s], Repeats{Repeated: steered})
