@@ -54,8 +54,8 @@ var (
 
 // What a summary has room for.
 const (
-	stackCalls = 4
-	stackKinds = 40
+	stackCalls = 64
+	stackKinds = 1000
 )
 
 // summariseStacks returns a line for each kind of goroutine in the output of a Go program: how many there are, what they wait for, and in

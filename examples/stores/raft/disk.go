@@ -67,6 +67,7 @@ func (s *store) remember(line saved) error {
 		if err := s.log.SetHardState(line.State); err != nil {
 			return err
 		}
+		s.state = line.State
 	}
 	return s.log.Append(line.Entries)
 }
@@ -121,11 +122,8 @@ func (s *store) snapshot() error {
 	if err != nil {
 		return err
 	}
-	var line saved
+	line := saved{State: s.state} // s.log.InitialState takes no lock, so it would race with raft
 	if line.Snapshot, err = s.log.CreateSnapshot(s.applied, s.members, changes); err != nil {
-		return err
-	}
-	if line.State, _, err = s.log.InitialState(); err != nil {
 		return err
 	}
 	if last, _ := s.log.LastIndex(); last > s.applied {

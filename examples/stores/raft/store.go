@@ -28,13 +28,13 @@ type config struct {
 // store is one member: the log, which raft replicates, and the data that results from it.
 type store struct {
 	config
-	node      raft.Node
-	log       *raft.MemoryStorage
-	file      *os.File
-	senders   map[uint64]chan *raftpb.Message
-	snapshots chan chan uint64 // requests for a snapshot, which get its index
-
-	snapshotted uint64 // the index of the last snapshot
+	node        raft.Node
+	log         *raft.MemoryStorage
+	file        *os.File
+	state       *raftpb.HardState // the last one that was saved
+	senders     map[uint64]chan *raftpb.Message
+	snapshots   chan chan uint64 // requests for a snapshot, which get its index
+	snapshotted uint64           // the index of the last snapshot
 
 	mu      sync.Mutex // only run changes the next three fields, so it may read them without the lock
 	data    data
