@@ -43,7 +43,7 @@ func (a *app) repeat(ctx context.Context, r *running, rep *repeating, s *scenari
 	if rep.once() {
 		return a.follow(ctx, r, &series.Once{Job: job, Replays: rep.replays})
 	}
-	if !rep.cmd.Flags().Changed("repeat") { // --until-fail or --budget ends it
+	if !rep.cmd.Flags().Changed("repeat") && times == 1 { // --until-fail or --budget ends it
 		times = series.MaxRuns
 	}
 	all := series.Repeat(job, times)
