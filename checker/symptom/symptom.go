@@ -193,7 +193,7 @@ func describe(h *history.History, results []verdict.Result, group []Sighting) Sy
 	s := Symptom{
 		Identity: identityOf(named), Check: lead.Check, First: lead.Why, Rule: lead.anomaly.Rule, Log: lead.Log,
 		SetAside: first.SetAside || first.apart() != nil && first.apart().Unmistakable, Needs: needs(h, first),
-		Had: circumstances(h, first), Sightings: group, Lead: lead,
+		Had: circumstances(h, first, named), Sightings: group, Lead: lead,
 	}
 	for _, other := range group {
 		if title := other.anomaly.Title; title != named.anomaly.Title && !slices.Contains(s.Consequences, title) {
@@ -260,7 +260,7 @@ func (s *Symptom) title(named *Sighting, all bool) string {
 	if len(words) == 0 || s.namesItsCause() {
 		return title
 	}
-	if i := slices.IndexFunc(words, func(word string) bool { return word == kill || word == PowerFailure || word == restart }); i >= 0 && all {
+	if i := slices.IndexFunc(words, func(word string) bool { return word == Kill || word == PowerFailure || word == restart }); i >= 0 && all {
 		words[i] += " of all members"
 	}
 	return title + " [" + strings.Join(words, ", ") + "]"

@@ -101,6 +101,11 @@ func TestOf(t *testing.T) {
 			"No restart after a power cut: a: no-start happened []; No restart after a power cut: b: no-start happened []",
 		},
 		{
+			"members may differ because of a fault after the first answer that contradicts", run("pause", "pause", "power-loss"),
+			[]verdict.Result{found("revisions", "used twice", 1), found("hashes", "hash-mismatch", 0)},
+			"Members disagree [pause, power failure]: hash-mismatch happened [Conflicting revisions]",
+		},
+		{
 			"faults after an answer haven't caused it", run("kill-defrag", "pause", "kill", "txn-past"),
 			[]verdict.Result{found("linearizable", "stale", 1)},
 			"Stale read [kill in a defragmentation, pause, transactions that read the past]: stale happened []",

@@ -13,10 +13,10 @@ import (
 // A circumstance is something that a run had, in words that need no knowledge of Whitewater. Titles and accepted findings are made of them,
 // and people keep those in files, so a word must never change. These are the ones that aren't simply the name of a kind of faults.
 const (
+	Kill         = "kill"
 	PowerFailure = "power failure"
 	DiskErrors   = "disk errors"
 
-	kill                  = "kill"
 	restart               = "restart"
 	shortage              = "lack of resources"
 	defragmentation       = "defragmentation"
@@ -43,8 +43,8 @@ var requestWords = map[string]string{
 // includes has what else happens in a circumstance. A power failure doesn't include a kill, because a bug that needs the first is
 // another one than a bug for which the second is enough.
 var includes = map[string][]string{
-	kill: {restart}, PowerFailure: {restart}, shortage: {restart}, DiskErrors: {restart},
-	killInDefragmentation: {kill, restart, defragmentation}, killInCompaction: {kill, restart},
+	Kill: {restart}, PowerFailure: {restart}, shortage: {restart}, DiskErrors: {restart},
+	killInDefragmentation: {Kill, restart, defragmentation}, killInCompaction: {Kill, restart},
 	requestWords["maintain"]: {defragmentation},
 }
 
@@ -83,8 +83,9 @@ func (s *Symptom) Brief() []string {
 	return append(words, s.UnusualRequests()...)
 }
 
-// circumstances returns those that may have caused a finding.
-func circumstances(h *history.History, s *Sighting) (all []string) {
+// circumstances returns those that may have caused a symptom, given its first finding and the one that names it. The first one alone can
+// be too early: when a member loses a write, the finding about that may have the time of the write.
+func circumstances(h *history.History, s, named *Sighting) (all []string) {
 	for _, operation := range h.Meta.Unusual {
 		all = append(all, wordFor(operation))
 	}
@@ -92,7 +93,7 @@ func circumstances(h *history.History, s *Sighting) (all []string) {
 	if cutAnywhere {
 		all = append(all, PowerFailure)
 	}
-	faults := faultsUntil(h, relevantUntil(h, s))
+	faults := faultsUntil(h, max(relevantUntil(h, s), relevantUntil(h, named)))
 	for _, f := range faults {
 		all = append(all, WordsFor(f)...)
 	}
@@ -132,7 +133,7 @@ func WordsFor(f *history.Fault) []string {
 	case len(others) == len(words) || slices.Contains(others, DiskErrors):
 		return others
 	case f.Name == "kill" || f.Name == "crash-loop" || f.Name == "script":
-		return append([]string{kill}, others...)
+		return append([]string{Kill}, others...)
 	case f.Does(history.Starves):
 		return append([]string{shortage}, others...)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
@@ -42,13 +43,15 @@ func (h *Hunt) acceptanceOf(c *study.Case) *Acceptance {
 }
 
 // acceptLate accepts a finding if its study has led to a run that an entry covers, as when a kill has taken the place of a power failure.
-// The runs that are like the one before are then covered too, for the rest of this call, so that the study isn't repeated for each of them.
+// For the rest of this call, the entry then also covers runs without that kill, if they had all that the run before had. Otherwise, the
+// study would be repeated for each of them.
 func (h *Hunt) acceptLate(f *Finding, before *study.Case) (news []string) {
 	e := h.entryFor(&f.Case)
 	if e == nil {
 		return nil
 	}
-	like := accepted.Entry{Title: e.Title, Reason: e.Reason, Link: e.Link, Symptoms: []string{accepted.NameOf(&before.Symptom)}, Says: e.Says, Needs: before.Had, Settings: e.Settings}
+	like := *e
+	like.Needs = union(before.Had, slices.DeleteFunc(slices.Clone(e.Needs), func(need string) bool { return need == symptom.Kill }))
 	h.opts.Accepted = append(slices.Clip(h.opts.Accepted), like)
 	f.Accepted = h.acceptanceOf(&f.Case)
 	f.stop()
