@@ -81,6 +81,18 @@ func (c *corpus) worth(run *source) float64 {
 	return worth
 }
 
+// portable returns a draft without what belongs to one command: the store and its build, the user's flags, and the checks.
+func (sp *Space) portable(s *draft) *draft {
+	kept, t := *s, s.Target
+	kept.Target = scenarios.Target{
+		Name: scenarios.Default().Target.Name, Nodes: t.Nodes, Args: maps.Clone(t.Args), Variables: t.Variables, Heartbeat: t.Heartbeat, Election: t.Election,
+		SnapshotCount: t.SnapshotCount, Vary: t.Vary, TLS: t.TLS, Assertions: t.Assertions, AuthToken: t.AuthToken, Front: t.Front, FileSystem: t.FileSystem,
+	}
+	maps.DeleteFunc(kept.Target.Args, func(name, _ string) bool { return sp.Base.Target.Args[name] != "" || sp.profile().Own.Args[name] != "" })
+	kept.Checks, kept.Load.Level, kept.Timing = nil, "", scenarios.Timing{Disturbances: scenarios.Disturbances{Races: s.Timing.Races}}
+	return &kept
+}
+
 // offer takes a run that has passed, if it is the first or by far the cheapest way to a rare function. It returns the run's name, or "".
 func (c *corpus) offer(s *draft, reached []string) string {
 	cheaper := func(run *source) bool { return draftOf(run.first).cost() < 1.5*s.cost() }
@@ -90,13 +102,7 @@ func (c *corpus) offer(s *draft, reached []string) string {
 	if s.steps.Needs(nemesis.Releases, nemesis.Snapshots) || !slices.ContainsFunc(reached, needed) { // other programs depend on the release
 		return ""
 	}
-	kept, t, usual := s.Scenario, s.Target, scenarios.Default()
-	kept.Target = scenarios.Target{
-		Name: usual.Target.Name, Nodes: t.Nodes, Args: t.Args, Variables: t.Variables, Heartbeat: t.Heartbeat, Election: t.Election, SnapshotCount: t.SnapshotCount,
-		Vary: t.Vary, TLS: t.TLS, Assertions: t.Assertions, AuthToken: t.AuthToken, Front: t.Front, FileSystem: t.FileSystem,
-	}
-	kept.Checks, kept.Load.Level, kept.Timing = nil, "", scenarios.Timing{Disturbances: scenarios.Disturbances{Races: s.Timing.Races}}
-	run := &source{name: fmt.Sprintf("%s%.6x", keptPrefix, sha256.Sum256(kept.Brief())), first: &kept, reached: reached}
+	run := &source{name: fmt.Sprintf("%s%.6x", keptPrefix, sha256.Sum256(s.Brief())), first: &s.Scenario, reached: reached}
 	if c.runs = append(c.runs, run); len(c.runs) > mostKept*3/2 {
 		c.trim()
 	}

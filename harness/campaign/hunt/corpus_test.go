@@ -34,7 +34,7 @@ func huntWithCorpus(t *testing.T, dir, binaryName string, functions []string, ru
 		t.Fatal(err)
 	}
 	sp, root := wholeSpace(), t.TempDir()
-	sp.Corpus, sp.Base.Target.Binary = dir, binaryName
+	sp.Corpus, sp.Base.Target.Binary, sp.Base.Target.Args = dir, binaryName, map[string]string{"log-outputs": binaryName + ".log"}
 	if h, err = Open(Options{Space: sp, Store: Store{Root: root}, Simulated: true, Code: code, Seed: uint64(runs), Runs: runs}); err != nil {
 		t.Fatal(err)
 	}
@@ -71,17 +71,18 @@ func TestAHuntRemembersWhatReachedRareCode(t *testing.T) {
 	}
 
 	// Another build has lost a function, and has the others at other places.
-	h, _, _ := huntWithCorpus(t, dir, "/second/build", []string{"added", "remove", "quota", "serve"}, 1)
+	h, _, _ := huntWithCorpus(t, dir, "/second/build", []string{"added", "remove", "quota", "serve"}, 2) // the first run shows the version
 	for _, fault := range []string{"quota", "remove"} {
 		runs := h.corpus.reaching("example.com/kv." + fault)
 		if len(runs) == 0 {
 			t.Fatalf("no run has reached %s", fault)
 		}
-		if s := h.space.finish(h.space.grow(diceOf(1, 1), runs[0])); !has(s, fault) || !valid(s) || s.Target.Binary != "/second/build" {
-			t.Errorf("the scenario for %s is\n%s", fault, s.Brief())
+		s := h.space.grow(diceOf(1, 1), runs[0])
+		if s == nil || !has(h.space.finish(s), fault) || !valid(&s.Scenario) || s.Target.Binary != "/second/build" {
+			t.Errorf("the run for %s can't be repeated with the second build:\n%s", fault, runs[0].first.Brief())
 		}
 	}
-	if runs := h.corpus.reaching("example.com/kv.serve"); len(runs) > 1 { // apart from the new run
+	if runs := h.corpus.reaching("example.com/kv.serve"); len(runs) > 2 { // apart from the new ones
 		t.Errorf("%d runs are listed for a function that every run enters", len(runs))
 	}
 }

@@ -112,7 +112,7 @@ func (h *Hunt) observe(r campaign.Result) error {
 	h.state.countGoals(r)
 	if entered := h.countCode(r); r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 {
 		s := draftOf(r.Scenario)
-		if name := h.corpus.offer(s, entered); name != "" {
+		if name := h.corpus.offer(h.space.portable(s), entered); name != "" {
 			h.state.count([]feature{{name: name}}, Repeats{Runs: 1})
 		}
 		h.noteConflicts(r)

@@ -130,7 +130,7 @@ func (sp *Space) grow(d dice, from *source) *draft {
 	for i := range s.Faults.At {
 		s.Faults.At[i].Provoke = true
 	}
-	if !sp.adapt(d, s) {
+	if !sp.adapt(d, s) || s.delicate() && len(l.Workloads) > 0 && !sp.canSend(*l) {
 		return nil
 	}
 	var staged time.Duration
@@ -161,7 +161,7 @@ func (sp *Space) repeat(d dice, from *source) *draft {
 	s := &draft{Scenario: *from.first}
 	s.Timing = scenarios.Timing{Disturbances: s.Timing.Disturbances}
 	nodes, steps := s.Target.Nodes, len(s.Faults.At)
-	if !sp.adapt(d, s) || from.reached != nil && (s.Target.Nodes != nodes || len(s.steps) < steps || !sp.canSend(s.Load) || !sp.knows(s.Target.Args)) {
+	if !sp.adapt(d, s) || from.reached != nil && (s.Target.Nodes != nodes || len(s.steps) < steps || !sp.canSend(s.Load) || !sp.knows(from.first.Target.Args)) {
 		return nil
 	}
 	if !sp.canSend(s.Load) {

@@ -166,6 +166,20 @@ func TestDefaultSettings(t *testing.T) {
 	}
 }
 
+// With other requests, the store would stay full, or refuse values as too large.
+func TestSeedsWithLargeValuesNeedTheirOwnRequests(t *testing.T) {
+	sp, quiet := wholeSpace(), false
+	sp.Workloads = sp.Workloads[1:]
+	drafts(sp, 1, func(source string, s *draft) {
+		if quiet = quiet || source == "quiet-power-loss"; s.Load.Keys.ValSize >= largeValue || slices.Contains(s.Load.Workloads, "register") {
+			t.Errorf("from %s:\n%s", source, s.Brief())
+		}
+	})
+	if !quiet {
+		t.Error("a seed with small values is left out, too")
+	}
+}
+
 func TestFileSystems(t *testing.T) {
 	other, diskless := wholeSpace(), wholeSpace()
 	other.Etcd, diskless.Faults = false, Faults()[:1]
