@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -80,7 +82,7 @@ func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, re
 	}
 	return a.campaign(parent, r, func(ctx context.Context, loop campaign.Campaign, _ *interrupts) error {
 		if err := a.prepareSides(ctx, r, v, s, *c.base); ctx.Err() != nil {
-			return exit(loop.Signal())
+			return exit(cmp.Or(loop.Signal(), reports.ExitInterrupt))
 		} else if err != nil {
 			return err
 		}

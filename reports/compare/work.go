@@ -33,12 +33,14 @@ func (c *Comparison) compareWork() {
 	}
 }
 
-// having returns the runs that have a metric, in the order of their seeds. A seed only counts once, because it always gives the same run.
+// having returns the runs that have a metric, in the order of their seeds. Only the last run of a seed counts: a build always gives the same
+// one, so any other is a repetition, or of an earlier build.
 func having(runs []Run, m work.Metric) []Run {
 	runs = slices.DeleteFunc(slices.Clone(runs), func(r Run) bool {
 		_, known := r.Document.Work.Value(m)
 		return !known
 	})
+	slices.Reverse(runs)
 	slices.SortStableFunc(runs, func(a, b Run) int { return cmp.Compare(a.Document.Seed, b.Document.Seed) })
 	return slices.CompactFunc(runs, func(a, b Run) bool { return sameSeed(a, b) && a.Document.Scenario == b.Document.Scenario })
 }
@@ -175,6 +177,11 @@ func (c *Comparison) workWarnings() (all []string) {
 	}
 	if a, _ := ofWork(c.Base, c.New, func(w *work.Counts) string { return w.Method }); a != nil {
 		all = append(all, "the sides were counted by different versions of Whitewater, which may count a little more or less")
+	}
+	for _, r := range slices.Concat(c.Base, c.New) {
+		if r.Document.ExitCode == summary.ExitUnknown {
+			return append(all, fmt.Sprintf("run %s is UNKNOWN: %s", r.Document.Run, r.Document.Reason))
+		}
 	}
 	return all
 }

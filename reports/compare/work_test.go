@@ -54,6 +54,7 @@ func TestCountedWork(t *testing.T) {
 		"only the leader":             {counted(1, 600), compare.UsualTolerance, 3, "worse: work.leader.instructions +2."},
 		"other seeds":                 {counted(11, 2000, func(d *summary.Document) { delete(d.Work.Values, "work.leader.instructions") }), compare.UsualTolerance, 4, "undecided: work.instructions may"},
 		"one seed, six times":         {slices.Repeat(counted(1, 0)[:1], 6), compare.UsualTolerance, 4, "needs 6 runs with different seeds"},
+		"a store that is used again":  {slices.Concat(counted(1, 0), counted(1, 2000)), compare.UsualTolerance, 3, "worse: work.instructions"},
 		"the first sync":              {counted(1, 0, syncs(1)), compare.UsualTolerance, 3, "worse: work.syncs"},
 		"a sync in the background":    {counted(1, 0, syncs(.001)), compare.UsualTolerance, 0, "no kind of work has grown"},
 		"another Go":                  {counted(1, 2000, func(d *summary.Document) { d.Work.Go = "go1.27.3" }), compare.UsualTolerance, 4, "releases of Go: go1.26.8 against go1.27.3"},

@@ -1,6 +1,7 @@
 package inside
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"time"
@@ -11,23 +12,23 @@ import (
 )
 
 // announceEnd returns a function for harness.Config.Live that tells counting servers when the load ends, so that they measure their memory
-// then. It only hears of a run once a second, so it announces the planned end.
+// then. It only hears of a run once a second, so it announces the planned end. It returns nil for a closed loop with a total, which has none.
 func announceEnd(load *scenarios.Load) func([]history.Record) error {
 	length := load.Duration
-	if load.Total > 0 && load.Rate > 0 {
-		length = min(length, time.Duration(float64(load.Total)/float64(load.Rate)*float64(time.Second)))
+	if load.Total > 0 {
+		if load.Rate == 0 {
+			return nil
+		}
+		sent := time.Duration(float64(load.Total) / float64(load.Rate) * float64(time.Second))
+		length = min(sent, cmp.Or(length, sent))
 	}
-	return func(records []history.Record) (err error) {
+	return func(records []history.Record) error {
 		for _, r := range records {
-			switch m := r.Meta; {
-			case m == nil || m.LoadStart == 0 || err != nil:
-			case m.LoadEnd > 0:
-				err = order(counting.Orders{LoadEnd: m.Epoch.Add(m.LoadEnd)})
-			default:
-				err = order(counting.Orders{LoadEnd: m.Epoch.Add(m.LoadStart + length)})
+			if m := r.Meta; m != nil && m.LoadStart > 0 {
+				return order(counting.Orders{LoadEnd: m.Epoch.Add(m.LoadStart + length)})
 			}
 		}
-		return err
+		return nil
 	}
 }
 
