@@ -35,7 +35,7 @@ var words = []struct{ Key, English, Chinese string }{
 	{"api", "Differences from etcd", "与 etcd 的差异"},
 	{"work", "Work", "工作量"},
 	{"work lead", "What the members did during the measured load, counted in a simulation. The counts don't depend on the machine, and aren't times.", "成员在被测负载期间所做的工作，在模拟中统计。这些计数与机器无关，也不是时间。"},
-	{"flame lead", "Each function is above those that it calls, and as wide as their work together. The store's own code is blue. go tool pprof reads all of this from work.pprof.", "每个函数位于它所调用的函数之上，宽度是它们的工作量之和。存储自身的代码为蓝色。go tool pprof 可从 work.pprof 读取全部内容。"},
+	{"flame lead", "Each function is above those that it calls, and as wide as their work together. The standard library and widespread libraries are gray. go tool pprof reads all of this from work.pprof.", "每个函数位于它所调用的函数之上，宽度是它们的工作量之和。标准库和常用库为灰色。go tool pprof 可从 work.pprof 读取全部内容。"},
 	{"where", "Where", "位置"},
 	{"where lead", "The functions that account for each change. The picture has only the calls whose work has changed, each above those that it makes, and as wide as its part of the change.", "造成每项变化的函数。图中只有工作量发生变化的调用，每个调用位于它发起的调用之上，宽度是它在变化中所占的份额。"},
 	{"counted lead", "Work for each operation, counted in simulations. A metric is worse only if the whole interval of its change is beyond its tolerance.", "每次操作的工作量，在模拟中统计。只有变化的整个区间都超出其容差时，指标才算变差。"},
