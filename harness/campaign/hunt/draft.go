@@ -20,9 +20,14 @@ import (
 type draft struct {
 	scenarios.Scenario
 	steps nemesis.Schedule // in place of Faults.At
+	// forced is the part of its cost that comes from the store's default settings. It doesn't count against the draft, or a hunt that is
+	// limited to those would hardly ever get as far as a snapshot.
+	forced float64
 }
 
-func draftOf(s *scenarios.Scenario) *draft { return &draft{*s, harness.ExactSchedule(s).Sorted()} }
+func draftOf(s *scenarios.Scenario) *draft {
+	return &draft{Scenario: *s, steps: harness.ExactSchedule(s).Sorted()}
+}
 
 // add adds a step, unless it interferes with another one.
 func (s *draft) add(step nemesis.Step) bool {

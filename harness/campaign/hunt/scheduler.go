@@ -127,10 +127,14 @@ func (h *Hunt) cost(s *draft) float64 {
 	unbuilt := slices.ContainsFunc(s.steps, func(step nemesis.Step) bool {
 		return nemesis.Schedule{step}.Needs(nemesis.Releases, nemesis.Snapshots) && !slices.Contains(h.state.Situations, step.Fault)
 	})
-	if unbuilt {
-		return s.cost() + compiling*halvedAfter/float64(halvedAfter+h.state.Begun)
+	cost := s.cost()
+	if cost > s.forced { // a mutator may have made it cheaper since
+		cost -= s.forced
 	}
-	return s.cost()
+	if unbuilt {
+		cost += compiling * halvedAfter / float64(halvedAfter+h.state.Begun)
+	}
+	return cost
 }
 
 // cost estimates the CPU time of a run. Only the ratios matter, but the numbers are about the seconds of a simulated etcd. A measurement

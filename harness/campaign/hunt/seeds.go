@@ -150,7 +150,9 @@ func (sp *Space) grow(d dice, from *source) *draft {
 	l.Clients = units.Count{N: max(4*len(l.Workloads), cmp.Or(clients.For(s.Target.Nodes), l.Clients.N))}
 	sp.pace(d, s)
 	if s.limitWork(most); sizing {
+		usual := s.cost()
 		sp.passThreshold(s)
+		s.forced = max(0, s.cost()-usual)
 	}
 	sp.drawChecks(d, s)
 	return s
@@ -253,7 +255,8 @@ func (sp *Space) passThreshold(s *draft) {
 			l.Stages[i] = stage
 		}
 	}
-	l.Clients, l.Keys.ValSize, l.Keys.Live = units.Count{N: 8 * s.Target.Nodes}, 0, 40
+	const clientsOfMember = 32 // each waits for its answer, so fewer fall behind the plan, and write when the cluster should be idle
+	l.Clients, l.Keys.ValSize, l.Keys.Live = units.Count{N: clientsOfMember * s.Target.Nodes}, 0, 40
 }
 
 // canSend reports whether the space has all workloads and operations of a load.

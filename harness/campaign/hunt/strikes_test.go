@@ -18,7 +18,7 @@ func huntWith(operations int) *Hunt {
 	h := &Hunt{state: &State{Seed: 1, Runs: 10}, search: search{space: wholeSpace()}}
 	defrag := nemesis.Step{At: time.Second, For: 100 * time.Millisecond, Fault: "defrag", Target: "n1"}
 	h.state.noteActivity("db.tmp", "db.tmp", operations, &example{
-		draft: draft{h.space.ordinary(diceOf(1, 1)).Scenario, nemesis.Schedule{defrag}}, node: "n1", at: 1010 * time.Millisecond, rare: []string{"store.rewrite"},
+		draft: draft{Scenario: h.space.ordinary(diceOf(1, 1)).Scenario, steps: nemesis.Schedule{defrag}}, node: "n1", at: 1010 * time.Millisecond, rare: []string{"store.rewrite"},
 	})
 	return h
 }
