@@ -4,8 +4,11 @@ inputs:
   scenario:
     description: A built-in scenario or the path of a scenario file.
     default: register-chaos
+  base:
+    description: A Git revision or a release. If it is given, a hunt judges the change from there, and no scenario is run.
+    default: ""
   args:
-    description: Further flags of whitewater run, such as --seed 7 --nodes 5.
+    description: Further flags of whitewater run, such as --seed 7 --nodes 5. With a base, they are flags of whitewater hunt.
     default: ""
   version:
     description: latest builds the action's own commit. Any other module version needs a module proxy that serves Whitewater.
@@ -33,6 +36,18 @@ runs:
       with:
         go-version: stable
         cache: false
+    - name: Keep builds and the corpus
+      if: inputs.base != ''
+      uses: actions/cache@v4
+      with:
+        path: |
+          ~/.cache/go-build
+          ~/.cache/whitewater
+          ~/go/pkg/mod
+          ${{ inputs.store }}/corpus
+        # A cache can't be changed, so each job saves a new one, and starts from the newest.
+        key: whitewater-${{ runner.os }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: whitewater-${{ runner.os }}-
     - name: Install
       shell: bash
       env:
@@ -48,10 +63,13 @@ runs:
       shell: bash
       env:
         SCENARIO: ${{ inputs.scenario }}
+        BASE: ${{ inputs.base }}
         ARGS: ${{ inputs.args }}
         STORE: ${{ inputs.store }}
       # ARGS is a list of flags, so it is split into words.
-      run: '"$(go env GOPATH)/bin/whitewater" run "$SCENARIO" --store "$STORE" --junit whitewater-junit.xml $ARGS'
+      run: |
+        if [ -n "$BASE" ]; then set -- hunt --base "$BASE"; else set -- run "$SCENARIO"; fi
+        "$(go env GOPATH)/bin/whitewater" "$@" --store "$STORE" --junit whitewater-junit.xml $ARGS
     - name: Keep the run
       if: failure() && inputs.upload == 'true'
       uses: actions/upload-artifact@v4

@@ -29,12 +29,19 @@ func useCheckout(t *scenarios.Target) {
 	}
 }
 
-// baseOf returns a copy of a scenario that tests what --base names, and a title for that.
-func baseOf(ctx context.Context, s *scenarios.Scenario, name string) (*scenarios.Scenario, string, error) {
+// baseBuild is what --base names.
+type baseBuild struct {
+	revision.Base
+	scenario *scenarios.Scenario // a copy of the new build's that tests the base
+	title    string
+	checkout string // a directory with the source of the new build; "" = that is a release
+}
+
+func baseOf(ctx context.Context, s *scenarios.Scenario, name string) (*baseBuild, error) {
 	old, t := *s, &s.Target
 	targetFile := scenarios.IsTargetFile(t.Name)
 	if !targetFile && t.Name != etcd.Driver.Name {
-		return nil, "", usagef("--base: %s has only one build; it works with etcd and with target files", t.Name)
+		return nil, usagef("--base: %s has only one build; it works with etcd and with target files", t.Name)
 	}
 	checkout := ""
 	switch {
@@ -48,23 +55,23 @@ func baseOf(ctx context.Context, s *scenarios.Scenario, name string) (*scenarios
 	base, err := revision.Resolve(ctx, name, checkout)
 	switch {
 	case errors.Is(err, revision.ErrUnknown) && checkout == "":
-		return nil, "", usagef("--base %s: not a release or a directory; for a Git revision, run this in a checkout of etcd, or name one with --binary", name)
+		return nil, usagef("--base %s: not a release or a directory; for a Git revision, run this in a checkout of etcd, or name one with --binary", name)
 	case errors.Is(err, revision.ErrUnknown):
-		return nil, "", usagef("--base %s: %w", name, err)
+		return nil, usagef("--base %s: %w", name, err)
 	case err != nil:
-		return nil, "", environment(fmt.Errorf("--base %s: %w", name, err))
+		return nil, environment(fmt.Errorf("--base %s: %w", name, err))
 	case targetFile:
 		err = chooseStore(&old.Target, base)
 	default:
 		err = chooseEtcd(&old.Target, base)
 	}
 	if err != nil {
-		return nil, "", usagef("--base %s: %w", name, err)
+		return nil, usagef("--base %s: %w", name, err)
 	}
 	if base.Commit != "" && !strings.HasPrefix(base.Commit, name) {
 		name += fmt.Sprintf(" (%.10s)", base.Commit)
 	}
-	return &old, name, nil
+	return &baseBuild{base, &old, name, checkout}, nil
 }
 
 func chooseEtcd(t *scenarios.Target, base revision.Base) error {

@@ -102,12 +102,14 @@ func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, re
 }
 
 // prepareSides finds the base, and builds both sides.
-func (a *app) prepareSides(ctx context.Context, r *running, v *versus, s *scenarios.Scenario, name string) (err error) {
+func (a *app) prepareSides(ctx context.Context, r *running, v *versus, s *scenarios.Scenario, name string) error {
 	harness.DrawSeed(s) // both sides get the same seeds
 	v.sides[newSide] = s
-	if v.sides[baseSide], v.title, err = baseOf(ctx, s, name); err != nil {
+	base, err := baseOf(ctx, s, name)
+	if err != nil {
 		return err
 	}
+	v.sides[baseSide], v.title = base.scenario, base.title
 	r.titles = map[string]string{"base": "base: " + v.title, "new": "new: " + r.targetName(s)}
 	for i, side := range v.sides {
 		if err := a.buildSide(ctx, r, side); err != nil && i == baseSide {

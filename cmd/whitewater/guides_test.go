@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // guideStep says what must come of one command of a guide.
@@ -43,6 +45,16 @@ var guideSteps = map[string][]guideStep{
 		{"", 1, []string{`VIOLATION`, `proof `}},
 		{"", 0, []string{`GONE: `, `didn't show it with \d+ seeds`}},
 	},
+	"pull-request.md": {
+		{"", 0, nil},
+		{"", 0, nil},
+		{"", 1, []string{
+			`new +\d+ of \d+ runs show it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:243, in commit \w+ \(Spare followers a round trip\)`,
+			`\+ +if !local && s\.leads\(\) \{`, `VIOLATION  the change from main \(\w+\) breaks a promise`,
+		}},
+		{"", 0, []string{`PASS `}},
+		{"", 0, []string{`PASS  nothing was found that the change from main`, `change +\d of 3 changed lines ran`, `ran +examples/stores/raft/store\.go:203 in \d+ runs`}},
+	},
 }
 
 // Each guide is followed as a reader would: its files are saved, its diffs are applied, and the commands of its console blocks are run.
@@ -69,6 +81,10 @@ func TestGuides(t *testing.T) {
 			case "hunt.md":
 				simulates(t)
 				r.clone()
+			case "pull-request.md":
+				simulates(t)
+				r.clone()
+				r.commit()
 			case "fault.md":
 				simulates(t)
 			}
@@ -93,6 +109,16 @@ func (r *guideReader) clone() {
 	}
 	for _, name := range []string{"go.mod", "go.sum"} {
 		r.save(name, r.read("../../"+name))
+	}
+}
+
+// commit makes the reader's files the branch main of a Git repository.
+func (r *guideReader) commit() {
+	tier.NeedsProgram(r.t, "git")
+	for _, command := range []string{"init -b main", "config user.name reader", "config user.email reader@example.com", "config commit.gpgSign false", "add .", "commit -m clone"} {
+		if code, out := shell(r.t, r.dir, "git "+command); code != 0 {
+			r.t.Fatalf("git %s: %s", command, out)
+		}
 	}
 }
 

@@ -29,8 +29,9 @@ func huntCommand(a *app) *cobra.Command {
 		Long: "Generate short scenarios from a seed and run them: simulated on every CPU where that is possible, and in real time\n" +
 			"otherwise. Violations with one cause become one finding, which is shrunk and saved as a scenario file. Only the runs of\n" +
 			"findings are kept, and findings.html in the store lists those of all hunts.\n\n" +
+			"With --base, the hunt is a gate for a change: it aims at the changed lines, tries each finding on the base, and names the hunk.\n\n" +
 			"After Ctrl-C, the same command continues the hunt. docs/HUNT.md and docs/FINDINGS.md have the details.",
-		Example: "  whitewater hunt --etcd 3.5.12 --budget 8h\n  whitewater hunt --target target.yaml\n  whitewater hunt --hosts hosts.yaml",
+		Example: "  whitewater hunt --etcd 3.5.12 --budget 8h\n  whitewater hunt --target target.yaml\n  whitewater hunt --target target.yaml --base main\n  whitewater hunt --hosts hosts.yaml",
 		Args:    cobra.NoArgs,
 	}
 	search := addSearching(cmd)
@@ -40,7 +41,8 @@ func huntCommand(a *app) *cobra.Command {
 	withhold(cmd, "a hunt has no claims and measures nothing", "no-claims", "bench", "metrics-file")
 	withhold(cmd, "runs that are unknown don't fail a hunt", "allow")
 	spread := addSpreading(cmd)
-	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time; 0 = no limit")
+	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time, which is 10m by default with --base; 0 = no limit")
+	baseName := cmd.Flags().String("base", "", "judge the change from this Git revision, release, or directory: aim at it, and only fail if it is to blame")
 	runs := cmd.Flags().Int("runs", 0, "try at most this many scenarios, and stop when their findings are shrunk; 0 = no limit")
 	untilFail := cmd.Flags().Bool("until-fail", false, "try no more scenarios after the first finding, and stop when that is shrunk")
 	acceptedFiles := cmd.Flags().StringArray("accepted", nil,
@@ -56,16 +58,38 @@ func huntCommand(a *app) *cobra.Command {
 		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
 			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
 		}
-		r.sim.on = r.sim.on || spread.on()
+		if *baseName != "" && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
+			return usagef("--simulate=false can't be combined with --base: only a simulation shows which lines have run")
+		}
+		if *baseName != "" && !cmd.Flags().Changed("budget") {
+			*budget = gateBudget
+		}
+		if *baseName != "" && *untilFail {
+			return usagef("--until-fail would have no effect: with --base, the search always ends when the change is to blame")
+		}
+		r.sim.on = r.sim.on || spread.on() || *baseName != ""
 		base, err := r.huntScenario(search.flags, cmd.Flags().Changed(simulateFlag))
 		if err != nil {
 			return err
+		}
+		if *baseName != "" {
+			useCheckout(&base.Target)
 		}
 		machines, err := spread.spec(cmd, base.Target.Name)
 		if err != nil {
 			return err
 		}
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
+			var change *proposal
+			if *baseName != "" {
+				if change, err = r.changeSince(ctx, base, *baseName); err != nil {
+					return cmp.Or(exit(c.Signal()), err)
+				}
+				if len(change.Hunks) == 0 {
+					return a.endWith(r, change.unchanged(), nil)
+				}
+				defer change.close()
+			}
 			space, err := search.space(ctx, a, r, base)
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
@@ -81,7 +105,7 @@ func huntCommand(a *app) *cobra.Command {
 					}
 				}()
 			}
-			opts, err := r.huntOptions(ctx, base, *budget)
+			opts, err := r.huntOptions(ctx, base, change, *budget)
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
@@ -106,8 +130,8 @@ func huntCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// huntOptions returns those that follow from the store and the budget, which begins now.
-func (r *running) huntOptions(ctx context.Context, base *scenarios.Scenario, budget time.Duration) (opts hunt.Options, err error) {
+// huntOptions returns those that follow from the store and the budget, which begins now. change may be nil.
+func (r *running) huntOptions(ctx context.Context, base *scenarios.Scenario, change *proposal, budget time.Duration) (opts hunt.Options, err error) {
 	described, err := storeOf(base)
 	if err != nil {
 		return opts, err
@@ -118,7 +142,9 @@ func (r *running) huntOptions(ctx context.Context, base *scenarios.Scenario, bud
 			return r.sim.simulator.Unbuilt(simulation.Config{Scenario: s, Target: described})
 		}
 	}
-	opts.Code, err = r.codeOf(ctx, base)
+	if opts.Code, err = r.codeOf(ctx, base); err == nil && change != nil {
+		opts.Gate, err = change.prepare(ctx, r, opts.Code)
+	}
 	opts.Profile, opts.Now, opts.Left = profileOf(base), time.Now(), timeLeft(budget)
 	return opts, err
 }

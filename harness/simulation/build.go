@@ -36,38 +36,42 @@ type program struct {
 	source    *sourceCode
 }
 
-// provideAll returns programs by their names, and the toolchain that has built them. If one needs a newer toolchain, all get that one.
-func (s *Simulator) provideAll(ctx context.Context, sources []named) (map[string]program, *toolchain, error) {
+// provideAll returns programs by their names, and the toolchain that has built them.
+func (s *Simulator) provideAll(ctx context.Context, sources []named) (programs map[string]program, tool *toolchain, err error) {
+	tool, err = s.withGo(ctx, func() (err error) {
+		programs = map[string]program{}
+		for _, from := range sources {
+			if programs[from.as], err = s.provide(ctx, from.source); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return programs, tool, err
+}
+
+// withGo does some work with s.tool, and returns that toolchain. If the work needs a newer one, it is done again, and all programs get that one.
+func (s *Simulator) withGo(ctx context.Context, work func() error) (*toolchain, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for {
-		programs, err := s.provideEach(ctx, sources)
+		if s.tool == nil {
+			settings, err := chooseGo(ctx, s.wish, s.say)
+			if err != nil {
+				return nil, err
+			}
+			if s.tool, err = openToolchain(settings); err != nil {
+				return nil, err
+			}
+			s.built = map[source]program{}
+		}
+		err := work()
 		needed := neededGo(err)
 		if version.Compare(needed, s.wish.atLeast) <= 0 {
-			return programs, s.tool, err
+			return s.tool, err
 		}
 		s.wish.atLeast, s.tool = needed, nil
 	}
-}
-
-func (s *Simulator) provideEach(ctx context.Context, sources []named) (programs map[string]program, err error) {
-	if s.tool == nil {
-		settings, err := chooseGo(ctx, s.wish, s.say)
-		if err != nil {
-			return nil, err
-		}
-		if s.tool, err = openToolchain(settings); err != nil {
-			return nil, err
-		}
-		s.built = map[source]program{}
-	}
-	programs = map[string]program{}
-	for _, from := range sources {
-		if programs[from.as], err = s.provide(ctx, from.source); err != nil {
-			return nil, err
-		}
-	}
-	return programs, nil
 }
 
 // provide returns a program, and builds it first if it isn't in the cache.
@@ -133,11 +137,9 @@ func (s *Simulator) buildPackage(ctx context.Context, from source) (program, err
 		return program{}, err
 	}
 	defer os.RemoveAll(scratch)
-	r := from.recipe()
-	if from.version != "" {
-		if r, err = s.tool.withVersion(ctx, r, from.version, scratch); err != nil {
-			return program{}, err
-		}
+	r, err := s.recipeOf(ctx, from, scratch)
+	if err != nil {
+		return program{}, err
 	}
 	var packages []listed
 	if from.server {
@@ -145,7 +147,7 @@ func (s *Simulator) buildPackage(ctx context.Context, from source) (program, err
 			return program{}, err
 		}
 		if !from.counted {
-			r.flags = append(r.flags, coverFlags(packages)...)
+			r.flags = append(r.flags, coverFlags(packages, s.Covered...)...)
 		}
 	}
 	compiled, err := s.tool.compile(ctx, r)

@@ -44,18 +44,18 @@ func isDir(path string) bool {
 
 // listed is a package as go list describes it.
 type listed struct {
-	ImportPath, Dir  string
-	GoFiles, Imports []string
-	Module           struct {
-		Path, Version, Dir string
-		Main               bool
-		Replace            *struct{ Version string }
+	ImportPath, Name, Dir, DefaultGODEBUG string
+	GoFiles, SFiles, EmbedFiles, Imports  []string
+	Module                                struct {
+		Path, Version, Dir, GoVersion string
+		Main                          bool
+		Replace                       *struct{ Version string }
 	}
 }
 
 // list returns the packages of a program, with its main package last.
 func (t *toolchain) list(ctx context.Context, r recipe) (all []listed, err error) {
-	out, err := t.run(ctx, r, "list", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Module", "--", r.pkg)
+	out, err := t.run(ctx, r, "list", "-deps", "-json=ImportPath,Name,Dir,DefaultGODEBUG,GoFiles,SFiles,EmbedFiles,Imports,Module", "--", r.pkg)
 	for packages := json.NewDecoder(bytes.NewReader(out)); err == nil && packages.More(); {
 		var p listed
 		err = packages.Decode(&p)
@@ -75,8 +75,8 @@ var raftModule = regexp.MustCompile(`(?i)(^|[^d])raft|dragonboat`)
 const announceAccesses = "-msan -d=checkptr=0"
 
 // coverFlags give counters to a server's own code, and have it announce its accesses. That is the code of its module, of its Raft
-// libraries, and of etcd's modules, such as bbolt.
-func coverFlags(packages []listed) []string {
+// libraries, and of etcd's modules, such as bbolt. Further packages only get counters.
+func coverFlags(packages []listed, further ...string) []string {
 	patterns := []string{"work", "go.etcd.io/..."}
 	for _, p := range packages {
 		m := p.Module
@@ -85,7 +85,16 @@ func coverFlags(packages []listed) []string {
 			patterns = append(patterns, m.Path+"/...")
 		}
 	}
-	flags := []string{"-cover", "-coverpkg=" + strings.Join(patterns, ",")}
+	counted := slices.Clone(patterns)
+	for _, p := range packages {
+		within := func(pattern string) bool {
+			return strings.HasPrefix(p.ImportPath+"/", strings.TrimSuffix(pattern, "..."))
+		}
+		if slices.Contains(further, p.ImportPath) && !p.Module.Main && !slices.ContainsFunc(patterns, within) {
+			counted = append(counted, p.ImportPath)
+		}
+	}
+	flags := []string{"-cover", "-coverpkg=" + strings.Join(counted, ",")}
 	for _, pattern := range patterns {
 		flags = append(flags, "-gcflags="+pattern+"="+announceAccesses)
 	}

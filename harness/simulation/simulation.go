@@ -32,6 +32,8 @@ type Simulator struct {
 	// Count has the members count their work. That takes a build of its own, and a scenario without faults. A scenario with a claim about
 	// work is always counted.
 	Count bool
+	// Covered are packages that get coverage counters beside the server's own, if that is built from a directory.
+	Covered []string
 
 	mu    sync.Mutex // one build at a time
 	wish  wish

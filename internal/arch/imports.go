@@ -50,6 +50,7 @@ var layers = map[string][]string{
 	"internal/counting":  {"history", "internal/work", "internal/overlay/wire"},
 	"internal/work":      {"internal/overlay/wire"},
 	"internal/revision":  {},
+	"internal/change":    {},
 	"internal/symbols":   {},
 	"internal/seed":      {},
 	"internal/units":     {},
@@ -120,7 +121,7 @@ var doors = map[string][]string{
 	"github.com/hashicorp":              {"examples/stores/hashicorp-raft"}, // these examples are modules of their own
 	"github.com/antithesishq":           {"examples/stores/hashicorp-raft"},
 	"github.com/nats-io":                {"examples/stores/nats"},
-	"github.com/rogpeppe/go-internal":   {}, // tests only
+	"github.com/rogpeppe/go-internal":   {"internal/change"},
 	"github.com/santhosh-tekuri":        {}, // tests only
 }
 

@@ -82,9 +82,9 @@ func (c *Code) Reached(counters []byte) (blocks []int) {
 
 // Block is a place where statements that always run together begin.
 type Block struct {
-	Function string // as the program's symbols name it
-	File     string // with the import path of its package
-	Line     int
+	Function   string // as the program's symbols name it
+	File       string // with the import path of its package
+	Line, Last int
 }
 
 // Blocks returns all blocks of the program, by their numbers.
@@ -93,7 +93,7 @@ func (c *Code) Blocks() []Block {
 	for _, f := range c.functions {
 		symbol := f.symbol()
 		for _, b := range f.Blocks {
-			all = append(all, Block{symbol, f.File, b[0]})
+			all = append(all, Block{symbol, f.File, b[0], b[2]})
 		}
 	}
 	return all

@@ -31,6 +31,36 @@ func WriteAnnotations(w io.Writer, runs ...*summary.Summary) error {
 	return err
 }
 
+// Remark is about some lines of a file, or about a whole job if it has no file.
+type Remark struct {
+	Error       bool // otherwise, it is a warning
+	File        string
+	Line, Last  int
+	Title, Text string
+}
+
+// WriteRemarks writes the first remarks of each kind as GitHub workflow commands.
+func WriteRemarks(w io.Writer, remarks []Remark) error {
+	var b strings.Builder
+	count := map[bool]int{}
+	for _, r := range remarks {
+		if count[r.Error]++; count[r.Error] > AnnotationsPerStep {
+			continue
+		}
+		where := ""
+		if r.File != "" {
+			where = fmt.Sprintf("file=%s,line=%d,endLine=%d,", escape.Property(r.File), r.Line, r.Last)
+		}
+		line := annotation(where+"title="+escape.Property(r.Title), r.Text)
+		if !r.Error {
+			line = strings.Replace(line, "::error", "::warning", 1)
+		}
+		b.WriteString(line)
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
 func violations(s *summary.Summary) (lines []string) {
 	if s.Expect == "violation" {
 		return nil

@@ -25,6 +25,9 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 				continue
 			}
 			inShare := s.Shrinking <= s.Searching && (!familiar || s.OnKnown <= knownShare*s.Searching)
+			if s.Change != nil && s.violated() && !f.Blame.Guilty() { // the answer is known
+				continue
+			}
 			if urgent := !familiar && h.urgent(f); !searchOver && !inShare && !urgent {
 				continue
 			}
@@ -39,8 +42,11 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 // urgent reports whether a new finding is studied before anything else, until it has a cause. That is so if it does more harm than every
 // earlier one that was, or that has a cause. A short hunt then ends with one explanation, and not with many findings that are half shrunk.
 // No finding is urgent in the first third of the budget, in which the search may still find a worse one. A data race never is, because its
-// report is its cause.
+// report is its cause. If the hunt judges a change, every finding is urgent, unless its first comparison with the base has decided nothing.
 func (h *Hunt) urgent(f *Finding) bool {
+	if h.opts.Gate != nil {
+		return f.Blame.Guilty() || !f.elusive
+	}
 	if h.opts.Left == nil || h.opts.Left() > h.budget*2/3 || !h.opts.Simulated || f.Harm() == symptom.Latent || f.Cause != nil && f.study != nil {
 		return false
 	}
@@ -53,14 +59,17 @@ func (h *Hunt) urgent(f *Finding) bool {
 // familiar reports whether a finding is a known bug, or one that another hunt has explained in the same release of the store.
 func (h *Hunt) familiar(f *Finding) bool {
 	explains := func(old *Finding) bool { return old.Cause != nil && !old.Hurried && old.ShownBy(&f.Symptom) }
+	if h.opts.Gate != nil { // a change may bring it back
+		return false
+	}
 	return f.Known != nil || slices.ContainsFunc(h.others, func(other *State) bool {
 		return other.Store == h.state.Store && other.Version == h.state.Version && slices.ContainsFunc(other.Findings, explains)
 	})
 }
 
-// open returns the findings that aren't accepted, the most serious first.
+// open returns the findings that are neither accepted nor cleared, the most serious first.
 func (s *State) open() []*Finding {
-	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return f.Accepted != nil })
+	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return f.Accepted != nil || f.cleared() })
 	slices.SortStableFunc(open, bySeriousness)
 	return open
 }

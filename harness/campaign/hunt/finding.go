@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 )
@@ -23,9 +24,13 @@ type Finding struct {
 	// Accepted is set if an entry covers the finding. It then gets no time, and doesn't count as a violation.
 	Accepted *Acceptance `json:"accepted,omitempty"`
 
-	urgent bool          // see Hunt.urgent
-	study  *lab.Session  // nil = it hasn't begun in this call
-	took   time.Duration // the run from which the study starts; 0 = not known
+	// Blame says what the change has to do with it, if the hunt judges one.
+	Blame *gate.Blame `json:"blame,omitempty"`
+
+	urgent  bool          // see Hunt.urgent
+	elusive bool          // too few runs of its first scenario show it to tell whether a change is to blame
+	study   *lab.Session  // nil = it hasn't begun in this call
+	took    time.Duration // the run from which the study starts; 0 = not known
 }
 
 func inCommon[T comparable](a, b []T) (n int) {

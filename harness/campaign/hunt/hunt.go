@@ -12,6 +12,8 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -39,6 +41,8 @@ type Options struct {
 	Profile func(version string) profile.Profile
 	// Accepted are the findings that are known.
 	Accepted []accepted.Entry
+	// Gate is the change that the hunt is to judge; nil = there is none. It needs Code. Only findings that the change is to blame for count then.
+	Gate *gate.Gate
 	// UntilFail has the hunt try no more scenarios once it has a violation.
 	UntilFail bool
 	// Spent returns the processor time that the program and its processes have used; nil = not known.
@@ -61,6 +65,9 @@ type Hunt struct {
 	budget      time.Duration                    // of this call; 0 = it has none
 	passedOver  int                              // scenarios whose programs there was no time to build
 	unbuilt     []string                         // those programs
+	fixes       *lab.Session                     // tries whether the change has fixed accepted findings
+	fixing      *scenarios.Scenario              // the job of that session
+	onFixes     float64                          // the seconds that it has had
 	signal      int                              // that ended the call
 }
 
@@ -99,13 +106,16 @@ func (h *Hunt) Progress() Progress { return h.state.progress() }
 
 // Next implements campaign.Strategy.
 func (h *Hunt) Next() (campaign.Job, bool) {
-	more := (h.opts.Runs == 0 || h.begun < h.opts.Runs) && !(h.opts.UntilFail && h.state.violated())
+	more := (h.opts.Runs == 0 || h.begun < h.opts.Runs) && !((h.opts.UntilFail || h.opts.Gate != nil) && h.state.violated())
 	if f, job := h.nextForFinding(!more); f != nil {
 		h.running[job.Scenario] = f
 		return job, true
 	}
 	if !more {
 		return campaign.Job{}, false
+	}
+	if job, ok := h.nextFix(); ok {
+		return job, true
 	}
 	return h.nextAffordable()
 }
@@ -133,6 +143,9 @@ func (h *Hunt) Record(r campaign.Result) error {
 			h.state.OnKnown += r.Took.Seconds()
 		}
 		news = h.recordStudied(f, r)
+	} else if r.Scenario == h.fixing {
+		h.onFixes += r.Took.Seconds()
+		h.fixes.Take(r)
 	} else if !r.Interrupted || r.Violated() {
 		h.state.Searching += r.Took.Seconds()
 		news, err = h.recordNew(r)
@@ -215,10 +228,14 @@ func (h *Hunt) file(seen symptom.Symptom, r campaign.Result) *Finding {
 	if old != nil {
 		old.Runs++
 		old.preferQuicker(seen, r)
+		old.reopen(seen, r)
 		return nil
 	}
 	if s.Numbered, s.Findings = f.Number, append(s.Findings, f); f.Accepted != nil {
 		return nil
+	}
+	if h.opts.Gate != nil {
+		f.Blame = &gate.Blame{Verdict: gate.Undecided, Finished: f.SetAside}
 	}
 	return f
 }
@@ -246,6 +263,7 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	for _, f := range h.state.Findings {
 		f.stop()
 	}
+	h.endJudging()
 	err := h.concludeSearch()
 	o := h.outcome()
 	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())
@@ -263,7 +281,7 @@ func (s *State) exit(signal int) int {
 			undecided += u.Runs
 		}
 	}
-	if 2*undecided >= s.Runs || s.Passed == 0 || s.onlySingleMembers() {
+	if 2*undecided >= s.Runs || s.Passed == 0 || s.onlySingleMembers() || s.Change != nil && s.Change.Untested() {
 		codes = append(codes, reports.ExitUnknown)
 	}
 	if s.violated() {
@@ -274,5 +292,7 @@ func (s *State) exit(signal int) int {
 
 // violated reports whether a finding counts as a violation.
 func (s *State) violated() bool {
-	return slices.ContainsFunc(s.Findings, func(f *Finding) bool { return !f.SetAside && f.Accepted == nil })
+	return slices.ContainsFunc(s.Findings, func(f *Finding) bool {
+		return !f.SetAside && f.Accepted == nil && (s.Change == nil || f.Blame.Guilty())
+	})
 }

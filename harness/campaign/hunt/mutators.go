@@ -15,15 +15,23 @@ var mutators = []func(sp *Space, d dice, s, other *draft){addFault, addFault, re
 // mutant returns a draft that one or two mutators have changed, or nil if the dice have chosen a source that the hunt can't use.
 func (sp *Space) mutant(d dice, from []*source) *draft {
 	s, other := sp.grow(d, oneOf(d, from...)), sp.grow(d, oneOf(d, from...))
-	if s == nil || other == nil || s.delicate() || other.delicate() {
+	if s == nil || !sp.mutate(d, s, other) {
 		return nil
+	}
+	return s
+}
+
+// mutate applies one or two mutators, and reports whether it could. other may be nil.
+func (sp *Space) mutate(d dice, s, other *draft) bool {
+	if other == nil || s.delicate() || other.delicate() {
+		return false
 	}
 	for _, mutate := range some(d, mutators, oneOf(d, 1, 1, 2)) {
 		mutate(sp, d, s, other)
 	}
 	s.lastFor(max(s.Load.Duration, s.end()+history.Tempo(sp.electionOf(s))))
 	s.limitWork(mostWork)
-	return s
+	return true
 }
 
 // delicate reports whether a draft only works as it is. Upgrades have an order, and with other requests or more time, large values would fill

@@ -62,7 +62,11 @@ func (s Store) Page() string { return filepath.Join(s.Root, pageFile) }
 func (h *Hunt) outcome() campaign.Outcome {
 	s, exit := h.state, h.state.exit(h.signal)
 	doc := document{s, strings.ToLower(reports.Word(exit)), exit, h.opts.Space.unreached(s.Situations), h.code, h.opts.Store.Page()}
-	return campaign.Outcome{Exit: exit, Text: h.text(doc), Markdown: h.markdown(doc), Document: doc}
+	markdown := h.markdown
+	if s.Change != nil {
+		markdown = h.review
+	}
+	return campaign.Outcome{Exit: exit, Text: h.text(doc), Markdown: markdown(doc), Document: doc}
 }
 
 func (h *Hunt) text(doc document) string {
@@ -89,15 +93,19 @@ func (h *Hunt) text(doc document) string {
 			}
 		}
 	}
-	fmt.Fprintf(&b, "\n%s  hunt in %s, seed %d: %s\n", reports.Word(doc.ExitCode), s.tested(), s.Seed, s.progress())
-	b.WriteString(output.Columns(append(h.notes(doc), []string{"page", doc.Page})))
+	headline, rows := fmt.Sprintf("hunt in %s, seed %d: %s", s.tested(), s.Seed, s.progress()), h.notes(doc)
+	if s.Change != nil {
+		headline, rows = s.answer(doc.ExitCode), append(rows, s.huntRow())
+	}
+	fmt.Fprintf(&b, "\n%s  %s\n", reports.Word(doc.ExitCode), headline)
+	b.WriteString(output.Columns(append(rows, []string{"page", doc.Page})))
 	return b.String()
 }
 
 // notes says what the hunt has left open.
 func (h *Hunt) notes(doc document) (rows [][]string) {
 	s := h.state
-	rows = slices.Concat(s.acceptedNotes(), s.untestedSizes(), s.floodNotes(), s.undecided(), h.budgetNotes())
+	rows = slices.Concat(s.changeNotes(), s.acceptedNotes(), s.untestedSizes(), s.floodNotes(), s.undecided(), h.budgetNotes())
 	if len(s.Excused) > 0 {
 		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
 	}
@@ -113,7 +121,7 @@ func (h *Hunt) notes(doc document) (rows [][]string) {
 
 // facts describes a finding, a label and a sentence each.
 func (f *Finding) facts(in *State) [][]string {
-	rows := [][]string{{"first", summary.Clip(f.First, 400)}, {"takes", f.TakesLine()}}
+	rows := append(f.blameFacts(), []string{"first", summary.Clip(f.First, 400)}, []string{"takes", f.TakesLine()})
 	if len(f.Consequences) > 0 {
 		rows = append(rows, []string{"then", strings.Join(f.Consequences, ", ")})
 	}
@@ -208,11 +216,19 @@ func (h *Hunt) Runs() []*summary.Summary {
 	if exit != reports.ExitPass && exit != reports.ExitViolation {
 		search.Verdict = checker.Unknown
 	}
+	if s.Change != nil {
+		search.Why = s.answer(exit) + "; " + search.Why
+	}
 	checks := []checker.Result{search}
 	for _, f := range s.Findings {
 		c := checker.Result{Checker: f.Title, Verdict: checker.Fail, Why: f.First, Details: []string{"takes: " + f.TakesLine(), h.opts.Store.replay(f)}}
+		for _, row := range f.blameFacts() {
+			c.Details = append(c.Details, strings.TrimPrefix(strings.Join(row, ": "), ": "))
+		}
 		if f.Accepted != nil {
 			c.Checker, c.Verdict, c.Why = f.Accepted.Title, checker.Skipped, "accepted: "+f.Accepted.Reason
+		} else if f.cleared() && !f.SetAside {
+			c.Verdict, c.Why = checker.Skipped, fmt.Sprintf("%s: %s", f.Blame.Verdict, f.Blame.Evidence())
 		} else if f.SetAside && f.Known != nil {
 			c.Verdict, c.Why = checker.Skipped, f.known()
 		}

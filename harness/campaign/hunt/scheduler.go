@@ -53,7 +53,7 @@ func (h *Hunt) candidates(d dice) (all []candidate) {
 		add(sp.grow(d, seed), feature{name: seedFeature + seed.name, worth: seedWorth * cmp.Or(seed.first.Hunt.Weight, 1), runs: 1}, nil)
 	}
 	for _, run := range h.corpus.runs {
-		add(sp.grow(d, run), feature{name: run.name, worth: h.corpus.worth(run), runs: 1}, nil)
+		add(sp.grow(d, run), feature{name: run.name, worth: h.corpus.worth(run) + h.aim.worth(run, h.state.Repeats[run.name]), runs: 1}, nil)
 	}
 	for range mutantCandidates {
 		add(sp.mutant(d, slices.Concat(h.seeds, h.corpus.runs)), mutantSource, nil)
@@ -72,7 +72,8 @@ func (h *Hunt) draw() *scenarios.Scenario {
 	if h.state.Begun++; h.space.version != h.state.Version {
 		h.space.version, h.space.described = h.state.Version, nil
 	}
-	all := h.candidates(diceOf(h.state.Seed, h.state.Begun))
+	d := diceOf(h.state.Seed, h.state.Begun)
+	all := h.candidates(d)
 	for i := range all {
 		h.rate(&all[i])
 	}
@@ -81,7 +82,7 @@ func (h *Hunt) draw() *scenarios.Scenario {
 	if i := slices.IndexFunc(all, func(c candidate) bool { return valid(&c.Scenario) }); i >= 0 {
 		best = all[i]
 	}
-	if best.taken != nil {
+	if best = h.aimed(d, best); best.taken != nil {
 		best.taken()
 	}
 	h.pending[&best.Scenario] = best.features

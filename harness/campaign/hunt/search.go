@@ -26,6 +26,7 @@ type search struct {
 	origins  origins                           // of the rare functions in this call
 	suspects suspects                          // of data races in this call
 	tally    *coverage.Tally                   // nil = there is no Code
+	aim      *aim                              // nil = the hunt judges no change
 	code     *Code                             // what it says at the end
 }
 
@@ -63,6 +64,12 @@ func (h *Hunt) openSearch() error {
 		return fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
 	}
 	h.tally, h.corpus.entered, h.corpus.total = tally, tally.Entered(), state.Runs
+	if g := opts.Gate; g != nil {
+		if h.aim = newAim(g); state.Change == nil || len(state.Change.Hunks) != len(h.aim.sites) {
+			state.Change = g.NewReport(h.aim.sites)
+		}
+		g.Count(state.Change, h.aim.sites, tally.Runs)
+	}
 	return nil
 }
 

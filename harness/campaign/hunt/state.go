@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -66,6 +67,8 @@ type State struct {
 	Started   map[int]bool         `json:"started,omitempty"`         // by the number of members: whether any such cluster has started
 	searchState
 
+	Change *gate.Report `json:"change,omitempty"` // nil = the hunt doesn't judge one
+
 	name string // of its folder
 }
 
@@ -90,7 +93,7 @@ func (s Store) choose(opts Options) (*State, error) {
 		return nil, err
 	}
 	all = slices.DeleteFunc(all, func(h *State) bool {
-		return h.Target != opts.Target || h.Space != opts.Space.names() || h.Simulated != opts.Simulated
+		return h.Target != opts.Target || h.Space != opts.Space.names() || h.Simulated != opts.Simulated || !h.judges(opts.Gate)
 	})
 	for i, h := range all {
 		if h.Seed == opts.Seed || opts.Seed == 0 && i == len(all)-1 && h.Interrupted {
@@ -105,6 +108,11 @@ func (s Store) choose(opts Options) (*State, error) {
 	}
 	h.name = fmt.Sprint(h.Began.Format("20060102T150405Z"), "-", h.Seed)
 	return h, nil
+}
+
+// judges reports whether the hunt is about a certain change, or about none if that is nil.
+func (s *State) judges(g *gate.Gate) bool {
+	return s.Change == nil && g == nil || s.Change != nil && g != nil && s.Change.Sum == g.Sum()
 }
 
 // hunts returns the stored hunts, the oldest first.

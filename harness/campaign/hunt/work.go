@@ -1,23 +1,28 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
 // nextOf returns the next job of a finding's study, or false if it has none now.
 func (h *Hunt) nextOf(f *Finding) (campaign.Job, bool) {
-	if f.study == nil && f.Unfinished(h.opts.Simulated) {
-		// Open has reported a scenario that can't be read.
-		f.study, _ = study.Start(&f.Case, study.Options{
-			Root: h.opts.Store.Root, Simulated: h.opts.Simulated, Code: h.opts.Code, Profile: h.storeProfile(), Left: h.opts.Left, Took: f.took,
-		})
+	switch {
+	case f.study != nil:
+	case f.Blame != nil && !f.Blame.Finished:
+		f.study = lab.Start(func(l *lab.Lab) { h.judge(l, f) })
+	case f.Unfinished(h.opts.Simulated):
+		f.study, _ = study.Start(&f.Case, h.studyOptions(f, h.opts.Left)) // Open has reported a scenario that can't be read
 	}
 	if f.study == nil {
 		return campaign.Job{}, false
@@ -25,16 +30,23 @@ func (h *Hunt) nextOf(f *Finding) (campaign.Job, bool) {
 	return f.study.Next()
 }
 
+func (h *Hunt) studyOptions(f *Finding, left func() time.Duration) study.Options {
+	return study.Options{Root: h.opts.Store.Root, Simulated: h.opts.Simulated, Code: h.opts.Code, Profile: h.storeProfile(), Left: left, Took: f.took}
+}
+
 // recordStudied takes a run of a finding's study.
 func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string) {
 	if !slices.Contains(h.state.Findings, f) {
 		return nil // it has been merged while this run was under way
 	}
-	was := f.Case
+	was, blame := f.Case, *cmp.Or(f.Blame, &gate.Blame{})
 	if f.study.Take(result); f.Run != was.Run {
 		if news = h.acceptLate(f, &was); news != nil {
 			return news
 		}
+	}
+	if f.Blame != nil {
+		news = blameNews(f, blame)
 	}
 	if f.Shrunk && (!was.Shrunk || f.Requests != was.Requests) {
 		news = append(news, fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size()))
@@ -122,6 +134,8 @@ func (f *Finding) settles(other *Finding) bool {
 // outranks reports whether a finding says more than another one of the same bug, and so is the one to keep.
 func (f *Finding) outranks(other *Finding) bool {
 	switch {
+	case f.Blame.Guilty() != other.Blame.Guilty():
+		return f.Blame.Guilty()
 	case (f.Known == nil) != (other.Known == nil):
 		return f.Known != nil
 	case f.Shrunk != other.Shrunk:

@@ -93,9 +93,17 @@ func (c *Case) Unfinished(simulated bool) bool {
 // Start begins the study of a hunt's case, or continues it. One that had too little time begins again, from its smallest run. The caller
 // must Close the session.
 func Start(c *Case, opts Options) (*lab.Session, error) {
+	if _, err := c.Parse(); err != nil {
+		return nil, err
+	}
+	return lab.Start(func(l *lab.Lab) { Follow(l, c, opts) }), nil
+}
+
+// Follow is Start as a part of another experiment. It does nothing if the case's scenario can't be read.
+func Follow(l *lab.Lab, c *Case, opts Options) {
 	scenario, err := c.Parse()
 	if err != nil {
-		return nil, err
+		return
 	}
 	if c.Hurried {
 		c.Hurried, c.Shrunk, c.Seeds, c.Shown, c.Takes, c.Cause = false, false, 0, 0, nil, nil
@@ -103,7 +111,13 @@ func Start(c *Case, opts Options) (*lab.Session, error) {
 	s := newStudy(c, opts, scenario)
 	s.search.Steps, s.search.Attempts = harness.ExactSchedule(scenario), huntAttempts
 	s.search.More = func() bool { return s.search.Lab.Runs < s.began+mostShrinkRuns && s.misses < mostMisses && s.inTime() }
-	return lab.Start(func(l *lab.Lab) { s.follow(l, steps, func(string) {}) }), nil
+	s.follow(l, steps, func(string) {})
+}
+
+// Spelled returns the case's scenario, with the settings that its seed has chosen, so that other seeds have them, too. It must be readable.
+func (c *Case) Spelled(p profile.Profile) *scenarios.Scenario {
+	scenario, _ := c.Parse()
+	return &newStudy(c, Options{Profile: p}, scenario).search.Scenario
 }
 
 func newStudy(c *Case, opts Options, scenario *scenarios.Scenario) *study {

@@ -1,0 +1,107 @@
+// Package gate answers one question for a hunt: has a change broken something?
+//
+// It says which parts of the change the hunt's runs have reached, so that the hunt can aim at the others. It tries each finding on the build
+// before the change, and blames the change only if the finding is new there, or much likelier. It then builds the server with parts of the
+// change undone, to name the hunk.
+package gate
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/change"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Gate is a change, with the means to run scenarios on other builds.
+type Gate struct {
+	*change.Change
+	Title          string         // of the base: "main (3aea6092f1)"
+	Code, BaseCode *coverage.Code // of the two servers
+	// OnBase chooses the base as the build of a target.
+	OnBase func(*scenarios.Target)
+	// Checkout has the source code of the new build; nil = that is a release, so nothing can be undone.
+	Checkout Checkout
+
+	blocks []coverage.Block // of Code
+}
+
+// Checkout is a directory with source code.
+type Checkout interface {
+	// Name returns the path of a file of either build below the checkout's root, or "" if the file is elsewhere.
+	Name(file string) string
+	// With makes a copy in which some files have other texts, and which has the base's dependencies if that is asked for. It returns the function
+	// that chooses that build.
+	With(texts map[string][]byte, baseDependencies bool) (func(*scenarios.Target), error)
+	// Commit describes the first commit since the base in which a file is as a function wants it; "" = that isn't known.
+	Commit(file string, wanted func(text []byte) bool) string
+}
+
+// nameOf returns the name of a file for readers.
+func (g *Gate) nameOf(file string) string {
+	if g.Checkout != nil && g.Checkout.Name(file) != "" {
+		return g.Checkout.Name(file)
+	}
+	return file
+}
+
+func (g *Gate) allBlocks() []coverage.Block {
+	if g.blocks == nil {
+		g.blocks = g.Code.Blocks()
+	}
+	return g.blocks
+}
+
+// symbol returns the name that the function of a block has in the binary, and so in a scenario's timing.
+func (g *Gate) symbol(b coverage.Block) string {
+	if name, inMain := strings.CutPrefix(b.Function, g.New.Main+"."); inMain {
+		return "main." + name
+	}
+	return b.Function
+}
+
+// fileOf returns the file of a function or of one of its closures, or "" if some blocks have no such function.
+func (g *Gate) fileOf(blocks []coverage.Block, function string) string {
+	i := slices.IndexFunc(blocks, func(b coverage.Block) bool { return strings.HasPrefix(function+".", g.symbol(b)+".") })
+	if i < 0 {
+		return ""
+	}
+	return blocks[i].File
+}
+
+// moved returns a scenario for another build, in which the lines of its timing may have other numbers.
+func (g *Gate) moved(s *scenarios.Scenario, choose func(*scenarios.Target), lineOf func(change.Place) int) *scenarios.Scenario {
+	other := *s
+	choose(&other.Target)
+	move := func(function string, line int) int {
+		return lineOf(change.Place{File: g.fileOf(g.allBlocks(), function), Line: line})
+	}
+	t := &other.Timing
+	for _, places := range []*[]scenarios.SlowPlace{&t.Slow, &t.Branch.Slow} {
+		*places = slices.Clone(*places)
+		for i, p := range *places {
+			(*places)[i].Line = move(p.Function, p.Line) // 0 pauses the whole function
+		}
+	}
+	t.Holds = slices.Clone(t.Holds)
+	for i, h := range t.Holds {
+		if line := move(h.Function, h.Line); line > 0 {
+			t.Holds[i].Line = line
+		}
+	}
+	return &other
+}
+
+// fair returns a scenario without the pauses in functions that the base lacks. With those, an old race in renamed code would seem to be new.
+func (g *Gate) fair(s *scenarios.Scenario) *scenarios.Scenario {
+	both, t, base := *s, s.Timing, g.BaseCode.Blocks()
+	added := func(function string) bool {
+		return g.fileOf(g.allBlocks(), function) != "" && g.fileOf(base, function) == ""
+	}
+	slowIsAdded := func(p scenarios.SlowPlace) bool { return added(p.Function) }
+	both.Timing.Slow = slices.DeleteFunc(slices.Clone(t.Slow), slowIsAdded)
+	both.Timing.Branch.Slow = slices.DeleteFunc(slices.Clone(t.Branch.Slow), slowIsAdded)
+	both.Timing.Holds = slices.DeleteFunc(slices.Clone(t.Holds), func(h scenarios.Hold) bool { return added(h.Function) })
+	return &both
+}

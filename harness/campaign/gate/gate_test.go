@@ -1,0 +1,238 @@
+package gate
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/change"
+	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+const (
+	file   = "kv/store.go"
+	before = `package main
+
+func put() {
+	lock()
+	write()
+	sync()
+	unlock()
+}
+
+func get() {
+	if stale() {
+		log("stale")
+	}
+	read()
+}
+`
+	// The change has a harmless hunk, one that removes the sync, and one in a branch.
+	after = `package main
+
+func put() {
+	count()
+	lock()
+	write()
+	unlock()
+}
+
+func get() {
+	if stale() {
+		log("too old")
+	}
+	read()
+}
+`
+)
+
+// checkout names each build by its text.
+type checkout struct{}
+
+func (checkout) Name(file string) string { return strings.TrimPrefix(file, "kv/") }
+
+func (checkout) With(texts map[string][]byte, _ bool) (func(*scenarios.Target), error) {
+	return func(t *scenarios.Target) { t.Binary = string(texts[file]) }, nil
+}
+
+func (checkout) Commit(_ string, wanted func([]byte) bool) string {
+	if wanted([]byte(before)) || !wanted([]byte(after)) {
+		return ""
+	}
+	return "commit 1a2b"
+}
+
+func newGate(t *testing.T) (*Gate, *scenarios.Scenario) {
+	code, err := coverage.Parse(strings.NewReader(`{"File": "kv/store.go", "Name": "put", "Blocks": [[3, 1, 8, 1, 4]]}
+		{"Number": 1, "File": "kv/store.go", "Name": "get", "Blocks": [[10, 1, 11, 1, 1], [12, 1, 13, 1, 1], [14, 1, 15, 1, 1]]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	build := func(text string) *change.Build {
+		return &change.Build{Main: "kv", Files: map[string]change.File{file: {Text: []byte(text)}}}
+	}
+	s := scenarios.Default()
+	s.Seed, s.Target.Binary = 1, after
+	return &Gate{
+		Change: change.Between(build(before), build(after)), Title: "main", Code: code, BaseCode: code, Checkout: checkout{},
+		OnBase: func(t *scenarios.Target) { t.Binary = before },
+	}, s
+}
+
+func summaryOf(v checker.Verdict) *reports.Summary {
+	r := checker.Result{Checker: "watch", Verdict: v}
+	if v == checker.Fail {
+		r.Counterexample = []checker.Counterexample{{Name: "unreliable", Kind: "unreliable"}}
+	}
+	return reports.Summarise(&history.History{}, []checker.Result{r}, reports.Options{})
+}
+
+var (
+	failed, passed, unjudged = summaryOf(checker.Fail), summaryOf(checker.Pass), summaryOf(checker.Unknown)
+	bug                      = func() *symptom.Symptom { return new(failed.Symptoms[0]) }
+	always                   = func() bool { return true }
+)
+
+// labWith returns a lab in which each build shows the bug at the given rate. A negative one stands for a build that doesn't compile.
+func labWith(seed uint64, rate func(code string) float64) *lab.Lab {
+	random := rand.New(rand.NewPCG(seed, 0))
+	return lab.New(func(job campaign.Job) campaign.Result {
+		switch rate := rate(job.Scenario.Target.Binary); {
+		case rate < 0:
+			return campaign.Result{Job: job, Err: errors.New("it doesn't compile")}
+		case random.Float64() < rate:
+			return campaign.Result{Job: job, Summary: failed}
+		}
+		return campaign.Result{Job: job, Summary: passed}
+	})
+}
+
+func rates(onBase, withChange float64) func(string) float64 {
+	return func(code string) float64 { return map[string]float64{before: onBase, after: withChange}[code] }
+}
+
+func TestOnlyEvidenceBlamesAChange(t *testing.T) {
+	const trials, seeds = 400, 48
+	g, s := newGate(t)
+	for _, c := range []struct {
+		onBase, withChange float64
+		least, most        int // of the trials blame the change
+	}{
+		{1, 1, 0, 0}, {.5, .5, 0, 2}, {.2, .2, 0, 2}, {.05, .05, 0, 2}, {1, 0, 0, 0}, {-1, 1, 0, 0},
+		{0, 1, trials, trials}, {0, .5, trials * 95 / 100, trials}, {.02, .9, trials * 90 / 100, trials},
+	} {
+		guilty := 0
+		for seed := range uint64(trials) {
+			var b Blame
+			if g.Compare(labWith(seed, rates(c.onBase, c.withChange)), &b, s, bug(), seeds, always); b.Guilty() {
+				guilty++
+			}
+		}
+		if guilty < c.least || guilty > c.most {
+			t.Errorf("with rates of %v and %v, the change is blamed in %d of %d trials", c.onBase, c.withChange, guilty, trials)
+		}
+	}
+}
+
+func TestVerdicts(t *testing.T) {
+	g, s := newGate(t)
+	silentBase := lab.New(func(job campaign.Job) campaign.Result {
+		return campaign.Result{Summary: map[string]*reports.Summary{before: unjudged, after: failed}[job.Scenario.Target.Binary]}
+	})
+	for _, c := range []struct {
+		lab  *lab.Lab
+		more func() bool
+		want string
+	}{
+		{labWith(1, rates(0, 1)), always, "new: 5 of 5 runs show it with the change, and 0 of 6 without"},
+		{labWith(1, rates(1, 1)), always, "old: 1 of 1 runs show it with the change, and 2 of 2 without"},
+		{labWith(1, rates(0, 0)), always, "undecided: 0 of 6 runs show it with the change, and 0 of 7 without"},
+		{labWith(1, rates(0, 1)), func() bool { return false }, "undecided: 0 of 0 runs show it with the change, and 0 of 1 without"},
+		{silentBase, always, "undecided: 16 of 16 runs show it with the change, and 0 of 0 without"},
+	} {
+		var b Blame
+		g.Compare(c.lab, &b, s, bug(), 16, c.more)
+		if got := fmt.Sprintf("%s: %s", b.Verdict, b.Evidence()); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestFixes(t *testing.T) {
+	g, s := newGate(t)
+	for _, c := range []struct {
+		onBase, withChange float64
+		fixed              bool
+	}{{1, 0, true}, {1, 1, false}, {0, 0, false}, {1, -1, false}} {
+		if b := g.Fixes(labWith(1, rates(c.onBase, c.withChange)), s, bug(), always); (b != nil) != c.fixed {
+			t.Errorf("with rates of %v and %v: %+v", c.onBase, c.withChange, b)
+		}
+	}
+}
+
+func TestLocate(t *testing.T) {
+	g, s := newGate(t)
+	rate := map[bool]float64{true: 1}
+	unsynced := func(code string) bool { return !strings.Contains(code, "sync()") }
+	for want, shows := range map[string]func(code string) float64{
+		"store.go:7, commit 1a2b; it also shows with the rest of the change undone (2 hunks)": func(code string) float64 { return rate[unsynced(code)] },
+		"within these 2 of the change's 3 hunks: store.go:4, commit 1a2b; store.go:7, commit 1a2b": func(code string) float64 {
+			return rate[unsynced(code) && strings.Contains(code, "count()")]
+		},
+		"within these 3 of the change's 3 hunks: store.go:4, commit 1a2b; store.go:7, commit 1a2b; store.go:12, commit 1a2b": func(string) float64 { return -1 },
+	} {
+		b := &Blame{Verdict: New, WithIt: Count{5, 5}}
+		if g.Locate(labWith(1, shows), b, s, bug(), always); b.Place.String() != want {
+			t.Errorf("got %q, want %q", b.Place, want)
+		}
+	}
+}
+
+// A pause in code that the base lacks would bring out an old race on one side only.
+func TestBothBuildsGetTheSamePauses(t *testing.T) {
+	g, s := newGate(t)
+	var err error
+	if g.BaseCode, err = coverage.Parse(strings.NewReader(`{"File": "kv/store.go", "Name": "put", "Blocks": [[3, 1, 8, 1, 4]]}`)); err != nil {
+		t.Fatal(err)
+	}
+	s.Timing.Slow = []scenarios.SlowPlace{{Function: "main.put", Line: 5, Pause: time.Second}, {Function: "main.get", Line: 11, Pause: time.Second}}
+	lines := map[string][]int{}
+	g.Compare(lab.New(func(job campaign.Job) campaign.Result {
+		code := job.Scenario.Target.Binary
+		lines[code] = nil
+		for _, p := range job.Scenario.Timing.Slow {
+			lines[code] = append(lines[code], p.Line)
+		}
+		return campaign.Result{Summary: failed}
+	}), new(Blame), s, bug(), 1, always)
+	if want := map[string][]int{before: {4}, after: {5}}; !reflect.DeepEqual(lines, want) || len(s.Timing.Slow) != 2 {
+		t.Errorf("the base pauses at %v, and the change at %v", lines[before], lines[after])
+	}
+}
+
+func TestReportSaysWhatRan(t *testing.T) {
+	g, _ := newGate(t)
+	sites := g.Sites()
+	r := g.NewReport(sites)
+	r.Add(sites, []int{1, 3}, []string{"pause"})
+	if g.Count(r, sites, []int{0, 1, 0, 1}); !r.Untested() {
+		t.Errorf("a run beside the change has tested it: %v", r.Rows())
+	}
+	r.Add(sites, []int{0}, []string{"kill"})
+	g.Count(r, sites, []int{1, 1, 0, 1})
+	want := [][]string{{"change", "2 of 3 changed lines ran"}, {"never ran", "store.go:12"}, {"ran", "store.go:4 in 1 run, with kill"}, {"ran", "store.go:7 in 1 run, with kill"}}
+	if r.Untested() || !reflect.DeepEqual(r.Rows(), want) {
+		t.Errorf("got %q", r.Rows())
+	}
+}
