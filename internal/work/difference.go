@@ -107,11 +107,13 @@ func (e *explanation) descend(n *node, amount float64) {
 }
 
 // concentrated reports whether much of a call's growth is in a part below n that has other code, or has grown clearly more than the call as a
-// whole. A call that has tripled is as good as new.
+// whole. A call that has tripled is as good as new, so only other code counts there, and only if the caller's is the same.
 func (e *explanation) concentrated(call, n *node) bool {
 	const much, clearly, tripled = .3, 1.5, 2
-	return call.share < tripled && slices.ContainsFunc(n.callees, func(c *node) bool {
-		return c.growth >= much*call.growth && (c.sure && (c.share >= clearly*call.share || e.changed[c.function]) || e.concentrated(call, c))
+	old := call.share < tripled
+	return (old || !e.changed[call.caller.function]) && slices.ContainsFunc(n.callees, func(c *node) bool {
+		stands := c.sure && (old && c.share >= clearly*call.share || e.changed[c.function])
+		return c.growth >= much*call.growth && (stands || e.concentrated(call, c))
 	})
 }
 

@@ -36,6 +36,7 @@ func TestExplain(t *testing.T) {
 		"main.serve main.put main.encode":                 4_000,
 		"main.serve main.put main.encode runtime.memmove": 4_000,
 		"main.serve main.put main.index":                  60_000,
+		"main.tick main.unlock":                           1,
 		"main.tick main.old":                              20_000,
 		"net/http.loop runtime.selectgo":                  30_000,
 	}
@@ -50,6 +51,7 @@ func TestExplain(t *testing.T) {
 		"a second encoding": {"main.put", map[string]float64{
 			"main.serve main.put main.encode": 8_000, "main.serve main.put main.encode runtime.memmove": 8_000}, "main.put:main.encode"},
 		"more bytes to copy": {"", map[string]float64{"main.serve main.put main.encode runtime.memmove": 12_000}, "main.encode:runtime.memmove"},
+		"work on a new path": {"main.unlock", map[string]float64{"main.loop main.apply main.unlock main.commit": 5_000}, "main.unlock:main.commit"},
 		"a library":          {"", map[string]float64{"net/http.loop runtime.selectgo": 36_000}, "net/http.loop:"},
 		"a new name, and a loop": {"main.put", map[string]float64{
 			"main.tick main.old": 0, "main.tick main.new": 20_000, "main.serve main.put": 8_000}, "main.put:"},
