@@ -23,7 +23,7 @@ files:
     sentinel monitor store {n1.host} {n1.port} 2
     sentinel down-after-milliseconds store 1000
     sentinel failover-timeout store 3000
-ready: { command: [sh, "{here}/ready.sh", "{host}", "{port}", "{port.sentinel}"] }
+ready: { command: [sh, "{here}/ready.sh", "{host}", "{port}", "{port.sentinel}", "{nodes}"] }
 leader: { command: [redis-cli, -h, "{host}", -p, "{port}", role], contains: master }
 client: python3 {here}/client.py
 
