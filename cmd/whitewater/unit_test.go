@@ -105,7 +105,7 @@ func TestOverrides(t *testing.T) {
 		"faults.at": "kill:leader@20s+4s", "seed": "42", "expect": "violation", "checks": "durable",
 		"checker.timeout": "9s", "checker.memory": "2GiB", "checker.evidence": "false", "checker.strict": "true", "checker.lifetimes": "true", "checker.power-cuts": "true", "claims": "read.p99 < 5ms",
 		"abort.on": "true", "abort.grace": "3s", "abort.claims": "true",
-		"target.upgrades": "3.6.4", "target.reveal": "true",
+		"target.upgrades": "3.6.4", "target.reveal": "true", "target.file-system": "xfs",
 		"load.fill": "2GB", "load.fill-sizes": "512,4KiB", "load.fill-versions": "2",
 	}
 	named := func() *scenarios.Scenario {
