@@ -95,7 +95,7 @@ func (t *teller) neededRequests() {
 	for _, op := range t.requests {
 		told := slices.IndexFunc(t.candidates, func(c candidate) bool { return c.Kind == Operation && c.Says == op.sentence() })
 		switch {
-		case t.y.Cause == nil:
+		case !t.shrunk():
 		case told >= 0:
 			t.candidates[told].needed = true
 		case op.Call <= t.shown:

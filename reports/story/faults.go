@@ -46,7 +46,7 @@ func (t *teller) faults() {
 			s.Notes = slices.Insert(s.Notes, 0, "It still lasts when the first symptom shows.")
 		}
 		c := t.add(weight+1, s)
-		c.fault, c.needed = i+1, t.y.Cause != nil
+		c.fault, c.needed = i+1, t.shrunk()
 	}
 }
 

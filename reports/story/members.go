@@ -160,7 +160,7 @@ func (t *teller) exits() {
 // warning adds the accused member's last warning, if that came shortly before the symptom. One that it logs all the time says little.
 // In a run that was shrunk, the steps that are left say more, unless the member has crashed or is stuck.
 func (t *teller) warning() {
-	if len(t.members) == 0 || t.y.Cause != nil && len(t.y.Finding.Log) == 0 {
+	if len(t.members) == 0 || t.shrunk() && len(t.y.Finding.Log) == 0 {
 		return
 	}
 	node := t.members[0]

@@ -209,6 +209,9 @@ type candidate struct {
 	fault  int  // the number of the fault that it belongs to, from 1; 0 = none
 }
 
+// shrunk reports whether experiments have left so little of the run that all of it can be told.
+func (t *teller) shrunk() bool { return t.y.Cause != nil && len(t.h.Faults) <= 2*MostSteps }
+
 // The weights of steps. If a story has too many, the lightest are left out. Among those of one kind, each counts less than the next one.
 const (
 	essential = 1000
