@@ -129,7 +129,7 @@ func TestAStoreGetsEverySeedThatItsTargetFileMakesPossible(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	store.Supports = []string{"get", "put", "delete", "cas", "watch", "status", "add-member", "remove-member", "transfer-leadership", "maintain:snapshot"}
+	store.Supports = []string{"read", "write", "delete", "cas", "watch", "status", "add-member", "remove-member", "transfer-leadership", "maintain:snapshot"}
 	sp := &Space{Base: scenarios.Default(), Workloads: harness.Sendable(store, Workloads()), Profile: store.Profile, Unknown: true, PowerCuts: true, simulated: true}
 	sp.Base.Target.Name = file
 	sp.Faults = slices.DeleteFunc(Faults(), func(f nemesis.Fault) bool {
