@@ -22,15 +22,19 @@ import (
 	acceptance "github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
+const huntHelp = `Generate short scenarios from a seed and run them: simulated on every CPU where that is possible, and in real time
+otherwise. Violations with one cause become one finding, which is shrunk and saved as a scenario file. Only the runs of
+findings are kept, and findings.html in the store lists those of all hunts.
+
+With --base, the hunt is a gate for a change: it aims at the changed lines, tries each finding on the base, and names the hunk.
+
+After Ctrl-C, the same command continues the hunt. docs/HUNT.md and docs/FINDINGS.md have the details.`
+
 func huntCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "hunt",
-		Short: "Search for unknown bugs with randomly generated scenarios",
-		Long: "Generate short scenarios from a seed and run them: simulated on every CPU where that is possible, and in real time\n" +
-			"otherwise. Violations with one cause become one finding, which is shrunk and saved as a scenario file. Only the runs of\n" +
-			"findings are kept, and findings.html in the store lists those of all hunts.\n\n" +
-			"With --base, the hunt is a gate for a change: it aims at the changed lines, tries each finding on the base, and names the hunk.\n\n" +
-			"After Ctrl-C, the same command continues the hunt. docs/HUNT.md and docs/FINDINGS.md have the details.",
+		Use:     "hunt",
+		Short:   "Search for unknown bugs with randomly generated scenarios",
+		Long:    huntHelp,
 		Example: "  whitewater hunt --etcd 3.5.12 --budget 8h\n  whitewater hunt --target target.yaml\n  whitewater hunt --target target.yaml --base main\n  whitewater hunt --hosts hosts.yaml",
 		Args:    cobra.NoArgs,
 	}
@@ -58,16 +62,12 @@ func huntCommand(a *app) *cobra.Command {
 		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
 			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
 		}
-		if *baseName != "" && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
-			return usagef("--simulate=false can't be combined with --base: only a simulation shows which lines have run")
+		if *baseName != "" {
+			if err := r.gateFlags(cmd, budget, *untilFail); err != nil {
+				return err
+			}
 		}
-		if *baseName != "" && !cmd.Flags().Changed("budget") {
-			*budget = gateBudget
-		}
-		if *baseName != "" && *untilFail {
-			return usagef("--until-fail would have no effect: with --base, the search always ends when the change is to blame")
-		}
-		r.sim.on = r.sim.on || spread.on() || *baseName != ""
+		r.sim.on = r.sim.on || spread.on()
 		base, err := r.huntScenario(search.flags, cmd.Flags().Changed(simulateFlag))
 		if err != nil {
 			return err

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
@@ -26,6 +28,21 @@ import (
 
 // gateBudget is the default budget of a hunt that judges a change.
 const gateBudget = 10 * time.Minute
+
+// gateFlags applies what --base means for the other flags of a hunt.
+func (r *running) gateFlags(cmd *cobra.Command, budget *time.Duration, untilFail bool) error {
+	if cmd.Flags().Changed(simulateFlag) && !r.sim.on {
+		return usagef("--simulate=false can't be combined with --base: only a simulation shows which lines have run")
+	}
+	if untilFail {
+		return usagef("--until-fail would have no effect: with --base, the search always ends when the change is to blame")
+	}
+	if !cmd.Flags().Changed("budget") {
+		*budget = gateBudget
+	}
+	r.sim.on = true
+	return nil
+}
 
 // proposal is a change that a hunt is to judge.
 type proposal struct {
