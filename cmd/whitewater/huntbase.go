@@ -65,7 +65,7 @@ func (r *running) changeSince(ctx context.Context, s *scenarios.Scenario, name s
 	if err != nil {
 		return nil, &ended{codeOf(err), fmt.Errorf("--base %s: %w", name, err)}
 	}
-	p := &proposal{old: base.scenario, Gate: gate.Gate{Change: change.Between(before, now), Title: base.title, OnBase: buildOf(base.scenario.Target)}}
+	p := &proposal{old: base.scenario, Gate: gate.Gate{Change: change.Between(before, now), Title: base.title, OnBase: gate.BuildOf(base.scenario.Target)}}
 	for _, h := range p.Hunks { // an upgraded library may have no counters otherwise
 		if pkg := path.Dir(h.File); len(h.Runs) > 0 && !now.Files[h.File].Beside && !slices.Contains(r.sim.simulator.Covered, pkg) {
 			r.sim.simulator.Covered = append(r.sim.simulator.Covered, pkg)
@@ -104,13 +104,6 @@ func (r *running) filesOf(ctx context.Context, s *scenarios.Scenario) (*change.B
 		b.Files["the target file"] = file
 	}
 	return b, simulationError(ctx, err)
-}
-
-// buildOf returns a function that gives a target the build of another one.
-func buildOf(other scenarios.Target) func(*scenarios.Target) {
-	return func(t *scenarios.Target) {
-		t.Name, t.Binary, t.Etcd, t.Version = other.Name, other.Binary, other.Etcd, other.Version
-	}
 }
 
 // prepare builds the base, once the new build has its code.
@@ -200,7 +193,7 @@ func (c *checkoutCopies) With(texts map[string][]byte, baseDependencies bool) (_
 			*name = filepath.Join(root, inside)
 		}
 	}
-	return buildOf(copied), err
+	return gate.BuildOf(copied), err
 }
 
 // copyDependencies gives a copy the base's files that choose the versions of modules.

@@ -102,7 +102,7 @@ func (l *inquiry) markers(runs []footprint, chance float64) (found []marker) {
 		varying++
 		missed := probe.Rate{Shown: violations - reached.Shown, Runs: len(runs) - reached.Runs}
 		if float64(reached.Shown) >= leastWith*float64(violations) && float64(reached.Runs-reached.Shown) <= mostWithout*float64(len(runs)-violations) {
-			found = append(found, marker{b, reached, missed, exactChance(reached, missed)})
+			found = append(found, marker{b, reached, missed, reached.ChanceOfLead(missed)})
 		}
 	}
 	slices.SortStableFunc(found, func(a, b marker) int { return cmp.Or(cmp.Compare(a.chance, b.chance), cmp.Compare(a.Line, b.Line)) })

@@ -2,7 +2,6 @@ package explain
 
 import (
 	"cmp"
-	"math"
 	"path/filepath"
 	"slices"
 	"time"
@@ -235,20 +234,5 @@ const convincing = .05
 // likelier reports whether the violation is convincingly more common in one arm than in another.
 func likelier(with, without probe.Rate) bool { return chanceOfLead(with, without) <= convincing }
 
-// chanceOfLead is a trifle less than exactChance, so that rounding doesn't decide about a chance of exactly 1 in 20.
-func chanceOfLead(with, without probe.Rate) float64 { return exactChance(with, without) - 1e-9 }
-
-// exactChance returns the probability that an arm gets at least this many of both arms' violations, if the arms don't really differ
-// (Fisher's exact test).
-func exactChance(with, without probe.Rate) (chance float64) {
-	shown := with.Shown + without.Shown
-	for n := with.Shown; n <= min(shown, with.Runs); n++ {
-		chance += math.Exp(logChoose(with.Runs, n) + logChoose(without.Runs, shown-n) - logChoose(with.Runs+without.Runs, shown))
-	}
-	return chance
-}
-
-func logChoose(n, k int) float64 {
-	logFactorial := func(n int) float64 { v, _ := math.Lgamma(float64(n + 1)); return v }
-	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
-}
+// chanceOfLead is a trifle less than the exact chance, so that rounding doesn't decide about a chance of exactly 1 in 20.
+func chanceOfLead(with, without probe.Rate) float64 { return with.ChanceOfLead(without) - 1e-9 }

@@ -128,23 +128,5 @@ func try(l *lab.Lab, s *scenarios.Scenario, n int, bug *symptom.Symptom, roughly
 
 // exceeds reports whether one build shows a finding far more often than another one, beyond chance.
 func exceeds(more, less Count) bool {
-	return more.Shown*less.Runs >= muchLikelier*less.Shown*more.Runs && byChance(more, less) <= byChanceBelow
-}
-
-// byChance returns the probability that so many of all sightings would fall to one side if the builds were alike (Fisher's exact test).
-func byChance(more, less Count) (p float64) {
-	shown := more.Shown + less.Shown
-	for n := more.Shown; n <= min(shown, more.Runs); n++ {
-		p += ways(more.Runs, n) * ways(less.Runs, shown-n)
-	}
-	return p / ways(more.Runs+less.Runs, shown)
-}
-
-// ways returns in how many ways k of n things can be chosen.
-func ways(n, k int) float64 {
-	count := 1.0
-	for i := range k {
-		count *= float64(n-i) / float64(i+1)
-	}
-	return count
+	return more.Shown*less.Runs >= muchLikelier*less.Shown*more.Runs && probe.Rate(more).ChanceOfLead(probe.Rate(less)) <= byChanceBelow
 }

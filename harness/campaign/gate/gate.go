@@ -38,6 +38,13 @@ type Checkout interface {
 	Commit(file string, wanted func(text []byte) bool) string
 }
 
+// BuildOf returns a function that gives a target the build of another one.
+func BuildOf(other scenarios.Target) func(*scenarios.Target) {
+	return func(t *scenarios.Target) {
+		t.Name, t.Binary, t.Etcd, t.Version = other.Name, other.Binary, other.Etcd, other.Version
+	}
+}
+
 // nameOf returns the name of a file for readers.
 func (g *Gate) nameOf(file string) string {
 	if g.Checkout != nil && g.Checkout.Name(file) != "" {

@@ -114,7 +114,7 @@ func (g *Gate) parts() (parts []*change.Hunk) {
 // showsIn reports whether a build shows a finding. It tries so many seeds that it would rarely miss one that shows at the given rate.
 func showsIn(l *lab.Lab, s *scenarios.Scenario, bug *symptom.Symptom, rate Count, more func() bool) bool {
 	const missedBelow, mostSeeds, mostUnjudged = .05, 20, 3
-	elsewhere, absent := probe.Rate{Shown: rate.Shown, Runs: rate.Runs}, 0
+	elsewhere, absent := probe.Rate(rate), 0
 	for seed := 1; seed <= mostSeeds && more() && elsewhere.ChanceOfMissing(absent) > missedBelow; seed++ {
 		switch try(l, s, seed, bug, false) {
 		case bisect.Present:

@@ -12,7 +12,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // This file has what a hunt does with its findings if it judges a change.
@@ -120,16 +119,12 @@ func (h *Hunt) findFixes(l *lab.Lab) {
 			}
 			tried = append(tried, entry.Title)
 			s := f.Spelled(h.storeProfile())
-			useBuild(&s.Target, h.space.Base.Target)
+			gate.BuildOf(h.space.Base.Target)(&s.Target)
 			if b := h.opts.Gate.Fixes(l, s, &f.Symptom, h.inTime(1)); b != nil {
 				report.Fixed = append(report.Fixed, gate.Fix{Title: entry.Title, Blame: b})
 			}
 		}
 	}
-}
-
-func useBuild(t *scenarios.Target, of scenarios.Target) {
-	t.Name, t.Binary, t.Etcd, t.Version = of.Name, of.Binary, of.Etcd, of.Version
 }
 
 // endJudging leaves undecided what the time hasn't been enough for.

@@ -8,6 +8,7 @@ package probe
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -157,4 +158,19 @@ func (r Rate) ChanceOfMissing(tries int) float64 {
 		chance *= float64(max(0, r.Runs-r.Shown)+1+i) / float64(r.Runs+2+i)
 	}
 	return chance
+}
+
+// ChanceOfLead returns the probability that these runs get at least this many of both sides' violations, if the sides don't really differ
+// (Fisher's exact test).
+func (r Rate) ChanceOfLead(other Rate) (chance float64) {
+	shown := r.Shown + other.Shown
+	for n := r.Shown; n <= min(shown, r.Runs); n++ {
+		chance += math.Exp(logChoose(r.Runs, n) + logChoose(other.Runs, shown-n) - logChoose(r.Runs+other.Runs, shown))
+	}
+	return chance
+}
+
+func logChoose(n, k int) float64 {
+	logFactorial := func(n int) float64 { v, _ := math.Lgamma(float64(n + 1)); return v }
+	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
 }
