@@ -30,6 +30,7 @@ type finding struct {
 	Known    *struct{} `json:"known"`
 	Accepted *struct{} `json:"accepted"`
 	Seconds  float64   `json:"found_after"`
+	Blame    *blame    `json:"blame"`
 }
 
 func readHunt(dir string) (h hunt, err error) {
@@ -68,21 +69,28 @@ func (o *options) examine(ctx context.Context, s *server, m mistake, number int,
 		return "", err
 	}
 	defer func() { err = errors.Join(err, undo()) }()
-	store := filepath.Join(o.work, fmt.Sprintf("seed-%d-mistake-%d", o.seed, number))
+	return o.hunt(ctx, s, "mistake", number, func(h hunt) string { return o.outcomeOf(h, baseline) })
+}
+
+// hunt runs the command until outcomeOf says how its hunt has ended.
+func (o *options) hunt(ctx context.Context, s *server, name string, number int, outcomeOf func(hunt) string, args ...string) (outcome string, err error) {
+	store := filepath.Join(o.work, fmt.Sprintf("seed-%d-%s-%d", o.seed, name, number))
 	if err := os.RemoveAll(store); err != nil {
 		return "", err
 	}
 	if err := os.CopyFS(filepath.Join(store, "hunts", earlierHunt), os.DirFS(o.reached)); err != nil { // so its findings aren't explained again
 		return "", err
 	}
-	var args []string
-	for _, arg := range o.command[1:] {
-		args = append(args, strings.ReplaceAll(arg, "{}", s.root))
+	if !slices.Contains(o.command, "--budget") {
+		args = append(args, "--budget", "0")
+	}
+	for _, arg := range slices.Backward(o.command[1:]) {
+		args = slices.Insert(args, 0, strings.ReplaceAll(arg, "{}", s.root))
 	}
 	hunting, stop := context.WithCancel(ctx)
 	defer stop()
 	var said bytes.Buffer
-	cmd := exec.CommandContext(hunting, o.command[0], append(args, "--store", store, "--seed", fmt.Sprint(number), "--budget", "0", "--quiet")...)
+	cmd := exec.CommandContext(hunting, o.command[0], append(args, "--store", store, "--seed", fmt.Sprint(number), "--quiet")...)
 	cmd.Cancel, cmd.WaitDelay, cmd.Stderr = func() error { return cmd.Process.Signal(os.Interrupt) }, time.Minute, &said
 	if err := cmd.Start(); err != nil {
 		return "", err
@@ -95,7 +103,7 @@ func (o *options) examine(ctx context.Context, s *server, m mistake, number int,
 			over = true
 		case <-time.After(time.Second):
 		}
-		if outcome = o.outcomeIn(store, baseline); outcome != "" && !over {
+		if outcome = outcomeOf(huntIn(store)); outcome != "" && !over {
 			stop()
 			<-ended
 		}
@@ -106,17 +114,15 @@ func (o *options) examine(ctx context.Context, s *server, m mistake, number int,
 	return outcome, ctx.Err()
 }
 
-// outcomeIn says how the hunt in a store has ended; "" = it should go on.
-func (o *options) outcomeIn(store string, baseline hunt) string {
-	dirs, _ := filepath.Glob(filepath.Join(store, "hunts", "[0-9]*")) // the pattern is right
-	if len(dirs) == 0 {
-		return ""
+// huntIn returns the hunt that is under way in a store.
+func huntIn(store string) (h hunt) {
+	if dirs, _ := filepath.Glob(filepath.Join(store, "hunts", "[0-9]*")); len(dirs) > 0 { // the pattern is right
+		h, _ = readHunt(dirs[0]) // it is written after the first run
 	}
-	h, _ := readHunt(dirs[0]) // it is written after the first run
-	return o.outcomeOf(h, baseline)
+	return h
 }
 
-// outcomeOf is outcomeIn for a hunt that has been read.
+// outcomeOf says how a hunt has ended; "" = it should go on.
 func (o *options) outcomeOf(h, baseline hunt) string {
 	if f, found := h.news(baseline, o.ignore); found && f.Seconds <= o.budget.Seconds() {
 		return fmt.Sprintf("found after %.0f s: %s", f.Seconds, f.Title)

@@ -17,6 +17,8 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -24,7 +26,9 @@ type options struct {
 	source, main, reached, work string
 	only, ignore                *regexp.Regexp
 	seed                        uint64
-	first, count                int
+	first, count, hide          int
+	skip                        []string
+	harmless                    bool
 	budget                      time.Duration
 	list                        bool
 	command                     []string
@@ -48,6 +52,12 @@ func main() {
 	flag.IntVar(&o.first, "first", 1, "number of the first mistake, to continue a round")
 	flag.IntVar(&o.count, "count", 60, "number of the last mistake")
 	flag.DurationVar(&o.budget, "budget", 3*time.Minute, "CPU time of the hunt for one mistake")
+	flag.Func("skip", "numbers of mistakes to leave out, such as harmless ones, with commas between them", func(text string) error {
+		o.skip = strings.Split(text, ",")
+		return nil
+	})
+	flag.IntVar(&o.hide, "hide", 0, "commit each mistake with so many harmless edits, and compare a hunt with --base to one without")
+	flag.BoolVar(&o.harmless, "harmless", false, "with -hide, leave the mistakes out of the commits")
 	flag.BoolVar(&o.list, "list", false, "only list the mistakes")
 	flag.Parse()
 	o.command = flag.Args()
@@ -85,13 +95,23 @@ func (o *options) run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	drawn := draw(all, o.seed, o.count)
-	fmt.Fprintf(out, "%d places can have a mistake; the hunts are kept in %s\n", len(all), o.work)
+	fmt.Fprintf(out, "the hunts are kept in %s\n", o.work)
 	for number := o.first; number <= len(drawn); number++ {
 		m, outcome := drawn[number-1], ""
-		if !o.list {
-			if outcome, err = o.examine(ctx, server, m, number, baseline); err != nil {
-				return fmt.Errorf("mistake %d: %w", number, err)
-			}
+		switch change := disguise(m, all, o.seed<<16+uint64(number), o.hide); {
+		case slices.Contains(o.skip, fmt.Sprint(number)):
+			continue
+		case o.list:
+		case o.hide == 0:
+			outcome, err = o.examine(ctx, server, m, number, baseline)
+		case o.harmless:
+			m = change[1]
+			outcome, err = o.judge(ctx, server, change[1:], number, baseline)
+		default:
+			outcome, err = o.judge(ctx, server, change, number, baseline)
+		}
+		if err != nil {
+			return fmt.Errorf("mistake %d: %w", number, err)
 		}
 		fmt.Fprintf(out, "%d\t%s:%d\t%s\t%s\t%s\n", number, m.file, m.line, m.kind, m.code, outcome)
 	}

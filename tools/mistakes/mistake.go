@@ -78,6 +78,7 @@ func mistakesIn(name string, text []byte, reached []block) ([]mistake, error) {
 }
 
 func (f *finder) visit(node ast.Node, function *ast.BlockStmt) bool {
+	f.rewrite(node)
 	switch n := node.(type) {
 	case *ast.BlockStmt:
 		f.statements(n.List, function)
@@ -189,7 +190,7 @@ func (f *finder) add(kind string, code ast.Expr, edits ...edit) {
 
 // draw returns some different mistakes. The kinds take turns, or there would hardly be a sync among them. A higher count only adds to them.
 func draw(all []mistake, seed uint64, count int) (drawn []mistake) {
-	left := slices.Clone(all)
+	left := slices.DeleteFunc(slices.Clone(all), func(m mistake) bool { return m.kind == harmless })
 	rand.New(rand.NewPCG(seed, 0)).Shuffle(len(left), func(i, j int) { left[i], left[j] = left[j], left[i] })
 	kinds := []string{noCall, offByOne, noLock, noCheck, noSync}
 	for turn := 0; len(drawn) < count && len(left) > 0; turn++ {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -48,7 +49,11 @@ func TestMistakes(t *testing.T) {
 		noSync:   "func() error { if false { return p.Sync() }; return nil }()",
 		noCheck:  "false && err != nil",
 	}
-	if len(all) != len(want) {
+	change := disguise(mistake{file: "other.go"}, all, 1, 5) // the two comparisons are too close to each other
+	if text := string(change[1].apply([]byte(source))); len(change) != 2 || !strings.Contains(text, "10 < size") && !strings.Contains(text, "nil != err") {
+		t.Errorf("got %+v, and\n%s", change, text)
+	}
+	if all = slices.DeleteFunc(all, func(m mistake) bool { return m.kind == harmless }); len(all) != len(want) {
 		t.Errorf("got %d mistakes, want one of each kind: %+v", len(all), all)
 	}
 	for _, m := range all {
@@ -87,6 +92,22 @@ func TestAMistakeThatKeepsClustersFromStartingIsFound(t *testing.T) {
 	for want, started := range map[string]map[int]bool{"found": {1: true, 3: false}, "survived": {1: true, 3: true}} {
 		if got := o.outcomeOf(hunt{Seconds: 61, Started: started}, baseline); !strings.HasPrefix(got, want) {
 			t.Errorf("%v: got %q, want %s", started, got, want)
+		}
+	}
+}
+
+func TestTheHunkOfAGateIsJudged(t *testing.T) {
+	j := judging{options: &options{budget: time.Minute}, server: &server{root: "/x", dirs: map[string]string{"kv": "/x/kv"}}, mistake: mistake{file: "kv/a.go", line: 7}}
+	for place, want := range map[string]string{
+		`[{"file": "kv/a.go", "line": 7, "last_line": 7}]`: "the right hunk",
+		`[{"file": "kv/a.go", "line": 9, "last_line": 9}]`: "the wrong hunk",
+		`[{"file": "kv/b.go", "line": 7, "last_line": 7}]`: "the wrong hunk",
+		`[{}, {}]`: "no single hunk",
+	} {
+		var h hunt
+		err := json.Unmarshal([]byte(`{"processor_seconds": 9, "findings": [{"blame": {"verdict": "new", "finished": true, "place": {"hunks": `+place+`}}}]}`), &h)
+		if got := j.outcomeOf(h); err != nil || !strings.Contains(got, want) {
+			t.Errorf("%s: got %q and %v, want %s", place, got, err, want)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -50,7 +51,7 @@ func copyServer(ctx context.Context, source, main, work string, reached profile)
 		if s.dirs[p.ImportPath] = p.Dir; !wanted[p.ImportPath] || strings.HasPrefix(p.Dir, s.root) {
 			continue
 		}
-		module := filepath.Join(work, "modules", p.Module.Path)
+		module := filepath.Join(s.root, "modules", p.Module.Path)
 		if s.dirs[p.ImportPath] = module + strings.TrimPrefix(p.Dir, p.Module.Dir); copied[module] {
 			continue
 		}
@@ -58,7 +59,8 @@ func copyServer(ctx context.Context, source, main, work string, reached profile)
 		if err := copyAfresh(p.Module.Dir, module); err != nil {
 			return nil, err
 		}
-		if _, err := runGo(ctx, main, "mod", "edit", "-replace", p.Module.Path+"="+module); err != nil {
+		relative, _ := filepath.Rel(main, module) // both are absolute; copies of the whole then have their own module
+		if _, err := runGo(ctx, main, "mod", "edit", "-replace", p.Module.Path+"=./"+relative); err != nil {
 			return nil, err
 		}
 	}
@@ -108,11 +110,22 @@ func (s *server) mistakes(reached profile) (all []mistake, err error) {
 	return all, nil
 }
 
-// plant puts a mistake into the copy, and returns the function that takes it out again.
-func (s *server) plant(m mistake) (undo func() error, err error) {
-	text, err := os.ReadFile(s.path(m.file))
-	if err != nil {
-		return nil, err
+// plant puts edits into the copy, and returns the function that takes them out again.
+func (s *server) plant(change ...mistake) (undo func() error, err error) {
+	edits, texts := map[string][]edit{}, map[string][]byte{}
+	for _, m := range change {
+		edits[s.path(m.file)] = append(edits[s.path(m.file)], m.edits...)
 	}
-	return func() error { return os.WriteFile(s.path(m.file), text, 0o644) }, os.WriteFile(s.path(m.file), m.apply(text), 0o644)
+	for file := range edits {
+		if texts[file], err = os.ReadFile(file); err != nil {
+			return nil, err
+		}
+	}
+	write := func(edits map[string][]edit) (err error) {
+		for file, text := range texts {
+			err = errors.Join(err, os.WriteFile(file, mistake{edits: edits[file]}.apply(text), 0o644))
+		}
+		return err
+	}
+	return func() error { return write(nil) }, write(edits)
 }

@@ -1,0 +1,101 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// blame is what a hunt with --base has found out about a finding.
+type blame struct {
+	Verdict string `json:"verdict"`
+	Place   *struct {
+		Hunks []struct {
+			File string `json:"file"`
+			Line int    `json:"line"`
+			Last int    `json:"last_line"`
+		} `json:"hunks"`
+	} `json:"place"`
+	Finished bool `json:"finished"`
+}
+
+func (f finding) guilty() bool {
+	return f.Blame != nil && (f.Blame.Verdict == "new" || f.Blame.Verdict == "likelier")
+}
+
+// commit records all changes of the copy in its repository, which it creates if necessary.
+func (s *server) commit(ctx context.Context, message string) error {
+	for _, args := range [][]string{{"init", "-q"}, {"add", "-A"}, {"commit", "-q", "--allow-empty", "-m", message}} {
+		git := exec.CommandContext(ctx, "git", append([]string{"-C", s.root, "-c", "user.name=mistakes", "-c", "user.email=mistakes@localhost"}, args...)...)
+		if said, err := git.CombinedOutput(); err != nil {
+			return fmt.Errorf("git %s: %w: %s", args[0], err, said)
+		}
+	}
+	return nil
+}
+
+// judge commits a change whose first edit is the mistake. It has a hunt with --base judge that commit, and then a hunt without search in it.
+func (o *options) judge(ctx context.Context, s *server, change []mistake, number int, baseline hunt) (outcome string, err error) {
+	if err := s.commit(ctx, "the base"); err != nil {
+		return "", err
+	}
+	undo, err := s.plant(change...)
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, undo()) }()
+	if err := s.commit(ctx, fmt.Sprint("change ", number)); err != nil {
+		return "", err
+	}
+	j := judging{options: o, server: s, mistake: change[0]}
+	if outcome, err = o.hunt(ctx, s, "gate", number, j.outcomeOf, "--base", "HEAD~1"); err != nil || change[0].kind == harmless {
+		return outcome, err
+	}
+	plain, err := o.hunt(ctx, s, "mistake", number, func(h hunt) string { return o.outcomeOf(h, baseline) })
+	return outcome + "\twithout --base: " + plain, err
+}
+
+// judging follows a hunt with --base.
+type judging struct {
+	*options
+	server  *server
+	mistake mistake
+	redAt   float64 // the CPU seconds after which the change was first blamed
+}
+
+// outcomeOf says how the hunt has ended; "" = it should go on. The budget is for blaming the change. Naming the hunk needs builds, so it
+// gets as much again.
+func (j *judging) outcomeOf(h hunt) string {
+	i := slices.IndexFunc(h.Findings, finding.guilty)
+	if i < 0 {
+		if h.Seconds < j.budget.Seconds() {
+			return ""
+		}
+		var others []string
+		for _, f := range h.Findings {
+			if f.Blame != nil {
+				others = append(others, fmt.Sprintf("; %s after %.0f s: %s", f.Blame.Verdict, f.Seconds, f.Title))
+			}
+		}
+		return fmt.Sprintf("not red after %d runs%s", h.Runs, strings.Join(others, ""))
+	}
+	f := h.Findings[i]
+	if j.redAt == 0 {
+		j.redAt = h.Seconds
+	}
+	place := "no single hunk"
+	if p := f.Blame.Place; p != nil && len(p.Hunks) == 1 {
+		place = fmt.Sprintf("the wrong hunk, %s:%d,", p.Hunks[0].File, p.Hunks[0].Line)
+		inFile := filepath.Join(j.server.root, p.Hunks[0].File) == j.server.path(j.mistake.file)
+		if inFile && p.Hunks[0].Line <= j.mistake.line && j.mistake.line <= p.Hunks[0].Last {
+			place = "the right hunk"
+		}
+	} else if !f.Blame.Finished && h.Seconds < j.redAt+j.budget.Seconds() {
+		return ""
+	}
+	return fmt.Sprintf("found after %.0f s, red after %.0f s, %s after %.0f s: %s", f.Seconds, j.redAt, place, h.Seconds, f.Title)
+}
