@@ -2,7 +2,9 @@ package gate
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
@@ -65,10 +67,11 @@ func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, bug *symptom
 	*b = Blame{Verdict: Undecided}
 	s = g.fair(s)
 	base := g.moved(s, g.OnBase, g.LineInBase)
-	b.OnBase.add(try(l, base, 0, bug, true))
-	for seed := 1; seed <= seeds && b.Verdict == Undecided && more(); seed++ {
+	roughly := g.mayLookOther(bug)
+	b.OnBase.add(try(l, base, 0, bug, roughly))
+	for seed := 1; (seed <= seeds || b.promising() && seed <= 3*seeds) && b.Verdict == Undecided && more(); seed++ {
 		b.WithIt.add(try(l, s, seed, bug, false))
-		b.OnBase.add(try(l, base, seed, bug, true))
+		b.OnBase.add(try(l, base, seed, bug, roughly))
 		switch {
 		case exceeds(b.WithIt, b.OnBase) && b.OnBase.Shown == 0:
 			b.Verdict = New
@@ -84,6 +87,27 @@ func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, bug *symptom
 		b.Verdict = Old
 	}
 }
+
+// promising reports whether some more seeds will probably show that a finding is new.
+func (b *Blame) promising() bool { return b.OnBase.Shown == 0 && b.WithIt.Shown >= 3 }
+
+// mayLookOther reports whether the base may show a finding in other words. The name of a crash or a leak is so specific that this is only
+// so if the change has written a part of that name: a function, or the beginning of a message.
+func (g *Gate) mayLookOther(bug *symptom.Symptom) bool {
+	if bug.Check != "crashes" && bug.Check != "leaks" {
+		return true
+	}
+	for _, h := range g.Hunks {
+		for _, written := range nameOrText.FindAllStringSubmatch(strings.Join(h.New, ""), -1) {
+			if word := written[1] + written[2] + written[3]; strings.Contains(bug.Key, word) && !strings.Contains(strings.Join(h.Old, ""), word) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+var nameOrText = regexp.MustCompile(`(?m)^(?:type|package) (\w+)|^func (?:\([^)]*\) )?(\w+)|"([a-zA-Z ]{4,})`)
 
 // Fixes tries the scenario of a known finding on both builds. It returns nil unless the base shows it far more often.
 func (g *Gate) Fixes(l *lab.Lab, s *scenarios.Scenario, bug *symptom.Symptom, more func() bool) *Blame {

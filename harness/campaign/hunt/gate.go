@@ -32,6 +32,7 @@ func (h *Hunt) judge(l *lab.Lab, f *Finding) {
 	g, b := h.opts.Gate, f.Blame
 	compare := func(seeds int) { g.Compare(l, b, f.Spelled(h.storeProfile()), new(f.Symptom), seeds, h.inTime(1)) }
 	if !b.Guilty() {
+		study.Lighten(l, &f.Case, h.studyOptions(f, h.share(1.0/3, 0)))
 		compare(firstSeeds)
 	}
 	if f.elusive = b.Verdict == gate.Undecided; f.elusive {

@@ -114,6 +114,27 @@ func Follow(l *lab.Lab, c *Case, opts Options) {
 	s.follow(l, steps, func(string) {})
 }
 
+// Lighten only makes the run of a case quicker, for an experiment that needs many seeds of it. It takes as long as a few such runs.
+func Lighten(l *lab.Lab, c *Case, opts Options) {
+	const quick, runs = 3 * time.Second, 4
+	scenario, err := c.Parse()
+	if err != nil || opts.Took <= quick {
+		return
+	}
+	s, took, until := newStudy(c, opts, scenario), opts.Took, l.Spent+runs*opts.Took
+	s.search.Lab, s.search.Steps, s.search.Attempts, s.search.Trim = l, harness.ExactSchedule(scenario), 1, true
+	s.search.More = func() bool { return took > quick && l.Spent < until && (opts.Left == nil || opts.Left() > 0) }
+	s.search.Shows = func(r campaign.Result) bool {
+		shown := s.keepIfShown(r)
+		if shown {
+			took = r.Took
+		}
+		return shown
+	}
+	s.search.Faults()
+	s.search.Load()
+}
+
 // Spelled returns the case's scenario, with the settings that its seed has chosen, so that other seeds have them, too. It must be readable.
 func (c *Case) Spelled(p profile.Profile) *scenarios.Scenario {
 	scenario, _ := c.Parse()
