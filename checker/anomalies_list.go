@@ -160,6 +160,26 @@ var anomalies = []Anomaly{
 		"recovery: hung-shutdown",
 	},
 	{
+		"Heal failed", "an operator's correct steps didn't bring the cluster back, although nothing else disturbed it",
+		"A store must be repairable by the steps that it offers for that, or one failure lasts forever.",
+		"recovery: not-healed",
+	},
+	{
+		"Unasked change", "something changed that no request had named, or that only a refused one had",
+		"A request may only change what it names, and one that is refused must leave nothing behind.",
+		"lists: unnamed-change, refused-change",
+	},
+	{
+		"Contender left behind", "a client gave up waiting for a lock or a leadership, but its key stayed",
+		"A request that fails must leave nothing behind, or a contender that no longer exists blocks all later ones.",
+		"lock: left-behind; election: left-behind",
+	},
+	{
+		"Leak", "a member held more and more of something, and kept it after its clients had gone",
+		"A member must release what it no longer needs, or it runs out of memory, descriptors, or disk space in the end.",
+		"leaks: leak",
+	},
+	{
 		"Data lost", "a member no longer has all the data that the run started from",
 		"Every key, revision, and lease that a cluster starts with must survive, except what a compaction removes.",
 		"survival: data-lost",

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/client"
 	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/checker/keys"
+	"github.com/whitewater-kv/whitewater/checker/leaks"
 	"github.com/whitewater-kv/whitewater/checker/leases"
 	"github.com/whitewater-kv/whitewater/checker/lists"
 	"github.com/whitewater-kv/whitewater/checker/locks"
@@ -41,12 +42,13 @@ var All = []Checker{
 	incremental("discovery", "services are listed while they keep their leases alive, and not after they have left", leases.Discovery),
 	incremental("lock", "each lock has one holder at a time: the client that has waited longest, while its key exists", locks.Locks),
 	incremental("election", "at each revision, the oldest candidate is the only leader", locks.Elections),
-	incremental("lists", "the lists of members and alarms are the real ones", lists.Lists),
+	incremental("lists", "the lists of members and alarms are the real ones, and requests only change what they name", lists.Lists),
 	whole("auth", "users can do what they are permitted to do, and nothing else", auth.Check, hasUsers),
 	whole("objects", "counters, queues, banks, and watch logs in imported histories behave correctly", objects.Imported, hasObjects),
 	whole(client.Name, "the client program sent each write once, gave no wrong answers of its own, and kept to the protocol", client.Check, hasClientProgram),
 	whole("recovery", "once all faults are healed, every member answers, has a leader, and catches up within 30 s; no shutdown hangs", health.Recovery, never),
 	incremental("availability", "a majority that nothing disturbs keeps serving, and so does every member while no fault is active", health.Availability),
+	whole("leaks", "no goroutines, sockets, files, or memory keep growing and outlive the clients", leaks.Check, never),
 	whole("assertions", "no assertion failed that the server makes with the Antithesis SDK", assertions.Check, never),
 }
 

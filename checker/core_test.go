@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/client"
 	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/checker/keys"
+	"github.com/whitewater-kv/whitewater/checker/leaks"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/checker/lists"
 	"github.com/whitewater-kv/whitewater/checker/powercuts"
@@ -24,6 +25,7 @@ func TestCrashes(t *testing.T) { runCases(t, "crashes", health.Crashes) }
 
 func TestRecoveryCases(t *testing.T) { runCases(t, "recovery", health.Recovery) }
 
+func TestLeaks(t *testing.T)      { runCases(t, "leaks", leaks.Check) }
 func TestAssertions(t *testing.T) { runCases(t, "assertions", assertions.Check) }
 func TestPowerCuts(t *testing.T)  { runCases(t, "power-cuts", powercuts.Check) }
 

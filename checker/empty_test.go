@@ -44,6 +44,7 @@ var blindings = []struct {
 			h.Statuses[i].Hash = ""
 		}
 	}, []string{"hashes"}},
+	{"no inventories", func(h *history.History) { h.Meta.Inventoried = 0 }, []string{"leaks"}},
 	{"no power cuts", eachMember(func(e *history.Evidence) { e.Disk = &history.Disk{} }), []string{"power-cuts"}},
 }
 

@@ -3,6 +3,7 @@ package cluster
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
@@ -53,6 +54,8 @@ type Cluster struct {
 	Proxies []history.NodeID
 	// DialProxy opens a client that reaches a member through its proxy, as Dial does without it. nil = there are no proxies.
 	DialProxy func(context.Context, history.NodeID) (Client, error)
+	// Draw returns the value of a history.Call with fields at their edges. operation is one of the workload edges. nil = clients can't send calls.
+	Draw func(rng *rand.Rand, operation string) string
 	// Status asks one member for its status. The request bypasses the links, so it works while the member is cut off.
 	// If the member doesn't answer, Up is false.
 	Status func(context.Context, history.NodeID) history.Status

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/meeting"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/store"
@@ -35,14 +36,15 @@ const (
 	// activityTail is how long an activity goes on after its last change of a name. The syncs that make that change count come in this time.
 	activityTail = 40 * time.Millisecond
 	// mostActivities limits them, because a store may name its files at random.
-	mostActivities = 32
+	mostActivities, mostSpans = 32, 4096
 )
 
 // activities collects the first activity for each pattern of names.
 type activities struct {
 	mu    sync.Mutex
 	found []FileActivity
-	ready bool // the members have been set up
+	all   []meeting.Span // each time that one of them was begun
+	ready bool           // the members have been set up
 }
 
 // watchActivities has the members' disks report their operations, if the run is one that gets an ActivitiesFile. A cluster whose
@@ -74,6 +76,12 @@ func (a *activities) collect(run *store.Run) (done func()) {
 	}
 }
 
+func (a *activities) spans() []meeting.Span {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clone(a.all)
+}
+
 func (a *activities) add(op writelog.Op) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -88,7 +96,7 @@ func (a *activities) add(op writelog.Op) {
 			}
 		}
 	}
-	if !a.ready || !naming || len(a.found) == mostActivities {
+	if !a.ready || !naming {
 		return
 	}
 	name := op.Path
@@ -100,7 +108,10 @@ func (a *activities) add(op writelog.Op) {
 	if op.Kind == writelog.Create { // otherwise, a file with that name may be written all the time
 		begun.File, begun.Own, begun.created = pattern, 1, op.Path
 	}
-	if plain && !slices.ContainsFunc(a.found, func(known FileActivity) bool { return known.File == begun.File }) {
+	if plain && len(a.all) < mostSpans {
+		a.all = append(a.all, meeting.Span{Name: meeting.Activity + begun.File, Node: op.Node, From: op.At, To: op.At + activityTail})
+	}
+	if plain && len(a.found) < mostActivities && !slices.ContainsFunc(a.found, func(known FileActivity) bool { return known.File == begun.File }) {
 		a.found = append(a.found, begun)
 	}
 }

@@ -71,6 +71,9 @@ func Drive(ctx context.Context, c *cluster.Cluster, plan Plan, rec *history.Reco
 
 // carryOut does the run: the load until ctx ends, and everything that outlives the load until ending does.
 func (d *drive) carryOut(ctx, ending context.Context) error {
+	if err := d.canSendCalls(); err != nil {
+		return err
+	}
 	if err := d.useExistingKeys(ctx); err != nil {
 		return err
 	}
@@ -166,7 +169,7 @@ func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int)
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	load.Params.Elapsed = d.mixTime
+	load.Params.Elapsed, load.Params.Draw = d.mixTime, d.cluster.Draw
 	var shared any
 	if load.Workload.Share != nil {
 		shared = load.Workload.Share(load.Params)
@@ -183,6 +186,9 @@ func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int)
 			log:     d.rec.Log(),
 			process: d.rec.Process(),
 		})
+		if d.plan.giveUp > 0 {
+			group.workers[i].patience = d.plan.Seed.Stream("patience", number, place)
+		}
 	}
 	return nil
 }

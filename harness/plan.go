@@ -47,6 +47,7 @@ type Plan struct {
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 
+	giveUp      float64          // the share of the load's requests that are cancelled
 	probing     probing          // what the scenario says about the probes of faults
 	sites       geography        // nil = members and clients are in one place
 	view        view.View        // hides the data that the store started with

@@ -46,7 +46,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		plan.Duration = cmp.Or(plan.Duration, noTimeLimit)
 	}
 	plan.toLeader, plan.only, plan.watchers = s.Load.TargetLeader, onlyRead(s.Load), s.Load.Watchers
-	plan.probing, plan.sites = probingOf(s), s.Sites
+	plan.probing, plan.sites, plan.giveUp = probingOf(s), s.Sites, s.Load.GiveUp
 	for i, load := range loads {
 		if i > 0 {
 			plan.Meta.Workload += "+"
@@ -55,9 +55,11 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		plan.Meta.Clients += load.Clients
 	}
 	if len(s.Load.Requests) > 0 {
-		err = plan.list(s.Load.Requests)
+		if err := plan.list(s.Load.Requests); err != nil {
+			return plan, err
+		}
 	}
-	return plan, err
+	return plan, plan.allowCalls(s)
 }
 
 // MeanRate is the average planned rate of the measured load.

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/inventory"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
@@ -56,6 +57,8 @@ type Config struct {
 	Streamed bool
 	// Simulated says that this is the harness inside a simulation. Its history doesn't name the run, so that it is the same in any folder.
 	Simulated bool
+	// Inventory asks a member what it holds; nil = that isn't possible.
+	Inventory inventory.Taker
 	// Quota helps to keep the load from filling an existing cluster.
 	Quota Quota
 }
@@ -158,6 +161,9 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	}
 	if len(cfg.Scenario.Target.Variables) > 0 {
 		r.warnings = append(r.warnings, "target.variables had no effect, because only simulations can set them")
+	}
+	if cfg.Scenario.Checker.Leaks && cfg.Inventory == nil {
+		r.warnings = append(r.warnings, "checker.leaks had no effect, because only simulations can count what members hold")
 	}
 	if cfg.Streamed {
 		if err := r.readBack(context.WithoutCancel(ctx)); err != nil {
@@ -301,14 +307,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		return err
 	}
 	plan.followAPI(c.API, rec)
-	rec.UpdateMeta(func(m *history.Meta) {
-		m.Target, m.Version, m.Nodes = c.Driver, c.Version, c.Nodes
-		m.ElectionTimeout, m.Settings, m.Setup = c.ElectionTimeout, c.Settings, setupOf(&cfg.Scenario.Target)
-		m.Lossy, m.Front, m.Detour = c.Lossy, spec.Front, cfg.detour(c)
-		if describe := cfg.Driver.Profile; describe != nil {
-			m.Promised = describe(c.Version).Promises
-		}
-	})
+	rec.UpdateMeta(func(m *history.Meta) { cfg.describe(c, m) })
 	plan.Meta.Nodes, plan.others = c.Nodes, othersBeside(c)
 	plan.execute = commands{cluster: c, run: r.Run, discard: c.Data != nil && c.Data.Private}.execute
 	if cfg.Simulated {
@@ -346,7 +345,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	observing.Go(func() { problems = m.run(load, stop, done) })
 
 	finishGuard := guard.watch(context.WithoutCancel(ctx))
-	before := takeGauge()
+	stock, before := cfg.takeStock(load, c, &plan), takeGauge()
 	err = Drive(load, c, plan, rec, logs.own)
 	after := takeGauge()
 	measure(&r.Fidelity, before, after)
@@ -356,6 +355,8 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		programs.CloseIdle()
 		rec.UpdateMeta(programs.Describe)
 	}
+	stock.finish(load, rec)
+	cfg.writeObserved(r.Run, rec, activities, stock)
 	if cause, ok := errors.AsType[*abort](context.Cause(load)); ok && cause.complete && ctx.Err() == nil {
 		faults := rec.History().FaultCount()
 		rec.UpdateMeta(func(m *history.Meta) { m.Interrupted, m.Planned = false, faults })
@@ -363,6 +364,16 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	close(done)
 	observing.Wait()
 	return errors.Join(finishGuard(), err, problems)
+}
+
+// describe notes what a cluster is.
+func (cfg Config) describe(c *cluster.Cluster, m *history.Meta) {
+	m.Target, m.Version, m.Nodes = c.Driver, c.Version, c.Nodes
+	m.ElectionTimeout, m.Settings, m.Setup = c.ElectionTimeout, c.Settings, setupOf(&cfg.Scenario.Target)
+	m.Lossy, m.Front, m.Detour = c.Lossy, SpecOf(cfg.Scenario).Front, cfg.detour(c)
+	if profile := cfg.Driver.Profile; profile != nil {
+		m.Promised = profile(c.Version).Promises
+	}
 }
 
 // newMonitor puts the observers of a run together.

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -12,16 +13,17 @@ import (
 
 // worker is one logical client: one operation at a time, always on the same member.
 type worker struct {
-	run     *drive
-	place   int // among all clients of the load
-	node    history.NodeID
-	client  cluster.Client
-	next    workloads.Generator
-	log     *history.Log
-	process history.Process
-	last    history.Op
-	limits  *timeouts // of the load's requests
-	repeats int       // of final reads
+	run      *drive
+	place    int // among all clients of the load
+	node     history.NodeID
+	client   cluster.Client
+	next     workloads.Generator
+	log      *history.Log
+	process  history.Process
+	last     history.Op
+	limits   *timeouts  // of the load's requests
+	patience *rand.Rand // decides when it gives up; nil = it never does
+	repeats  int        // of final reads
 }
 
 // openLoop sends the first, first+stride, … operation of a load when it is due, or as soon afterwards as the worker
@@ -141,7 +143,13 @@ func (w *worker) load(due time.Duration, req *history.Request) {
 	if !w.run.plan.allowance.admit(req) {
 		return
 	}
-	w.do(w.limits.begin(), w.run.stage(due), due, req)
+	ctx := w.limits.begin()
+	if w.patience != nil && w.patience.Float64() < w.run.plan.giveUp {
+		var cancel context.CancelFunc
+		ctx, cancel = givingUp(ctx, w.patience)
+		defer cancel()
+	}
+	w.do(ctx, w.run.stage(due), due, req)
 	w.limits.done()
 	w.run.overtime.count(&w.last)
 }

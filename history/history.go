@@ -172,6 +172,9 @@ type Meta struct {
 	RestEnd   time.Duration `json:"rest_end,omitempty"`
 	// Files are patterns for the names of the files that members wrote during the load, if that was recorded: "*.wal".
 	Files []string `json:"files,omitempty"`
+	// Inventoried is how many members were searched for leaks at the end, and Growth is what that has found.
+	Inventoried int       `json:"inventoried,omitempty"`
+	Growth      []*Growth `json:"growth,omitempty"`
 }
 
 // System is the store with its version, if that is known: "etcd 3.7.3". A version may begin with the store's name itself.
@@ -191,9 +194,10 @@ func (m *Meta) ImitatesEtcd() bool { return m.Features > 0 || m.Target == "memkv
 // EtcdRobustness is the workload of histories that were imported from etcd's robustness tests.
 const EtcdRobustness = "etcd robustness"
 
-// MayHaveOtherClients reports whether anything but the load may have sent requests to the store.
+// MayHaveOtherClients reports whether anything but the load may have sent requests to the store. Calls count as such, because no
+// check knows what they write.
 func (h *History) MayHaveOtherClients() bool {
-	return !h.Meta.Simulated || slices.ContainsFunc(h.Faults, func(f Fault) bool { return f.Does(Writes) })
+	return !h.Meta.Simulated || slices.Contains(h.Meta.Unusual, "edges") || slices.ContainsFunc(h.Faults, func(f Fault) bool { return f.Does(Writes) })
 }
 
 // Cut reports whether the run ended before its load did: it was interrupted, or its harness was killed.

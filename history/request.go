@@ -27,6 +27,7 @@ const (
 	Apply                  // Key (an object such as "counter/x") Value ("add 3") -> KVs; only in histories of other tools
 	Auth                   // Value (see AuthChange) [Key End]: changes users, roles, and permissions
 	Inspect                // Value: what to ask a member for, such as "leases" (see docs/HISTORY.md) [Revision] -> Keys
+	Call                   // Value: a method of the store's own API, and its request -> Keys: ranges of what it may change
 	kinds                  // the number of kinds
 )
 

@@ -9,7 +9,7 @@ import (
 )
 
 // Every line here is the canonical form of what it says: parsed and written again, it is the same.
-const golden = `meta run=r1 scenario=calm workload=register target=etcd version=3.7.3 nodes=(n1 n2 n3) seed=7 epoch=2026-11-22T06:15:00Z consistency=l judge=linearizable rate=2000 open clients=30 total=900 interrupted client=etcdctl client-faults=("it ended") client-notes=(slow) client-cpu=2s generators=2 lost-generators=(1) clock-error=1ms front=gateway detour=ssh unusual=(txn-past) settings=(a) promises=(posix) lossy existing-keys=app/ data="3 keys" key-prefix=/run/ revision-offset=40 rehearsal features=2 differences=("put: refused") simulated origin=existing endpoints=(a:2379) setup=(TLS) sites=(east west) untimed incomplete="a gap" load-start=1s load-end=9s healed=10s converged=11s final-start=12s final-end=13s unsent=(0 3) planned=2 election-timeout=1s rest-start=2s rest-end=8s files=(*.wal)
+const golden = `meta run=r1 scenario=calm workload=register target=etcd version=3.7.3 nodes=(n1 n2 n3) seed=7 epoch=2026-11-22T06:15:00Z consistency=l judge=linearizable rate=2000 open clients=30 total=900 interrupted client=etcdctl client-faults=("it ended") client-notes=(slow) client-cpu=2s generators=2 lost-generators=(1) clock-error=1ms front=gateway detour=ssh unusual=(txn-past) settings=(a) promises=(posix) lossy existing-keys=app/ data="3 keys" key-prefix=/run/ revision-offset=40 rehearsal features=2 differences=("put: refused") simulated origin=existing endpoints=(a:2379) setup=(TLS) sites=(east west) untimed incomplete="a gap" load-start=1s load-end=9s healed=10s converged=11s final-start=12s final-end=13s unsent=(0 3) planned=2 election-timeout=1s rest-start=2s rest-end=8s files=(*.wal) inventoried=3 growth=((n1 goroutines main.serve 2 (0 3 9) (main.wait:7)))
 p1 n1 [1ms 2ms] get x -> 3 mod=5 rev=7
 p1 n1 [3ms 4ms] get x -> absent rev=7
 p1 n1 [5ms 6ms due=2ms] get x serializable -> 3 create=2 mod=5 version=3 lease=9 rev=7 member=81 cluster=9 term=2
@@ -139,7 +139,7 @@ func TestParseErrors(t *testing.T) {
 		`p1 n1 [1 2ms] get x -> 3`:                         `column 8: expected the time of the call (a duration such as 11ms or 2s), found "1"`,
 		`p1 n1 [1ms 2ms last] get x -> 3`:                  `column 16: unknown stage "last"; allowed: load, warmup, final, probe`,
 		`p1 n1 [1ms 2ms dew=1ms] get x -> 3`:               `column 20: unknown option "dew"; allowed: due`,
-		`p1 n1 [1ms 2ms] got x -> 3`:                       `column 17: expected a request, found "got x -> 3"; allowed: get, put, delete, cas, range, txn, compact, grant, revoke, keepalive, timetolive, lock, unlock, campaign, proclaim, resign, leader, append, pause, apply, auth, inspect`,
+		`p1 n1 [1ms 2ms] got x -> 3`:                       `column 17: expected a request, found "got x -> 3"; allowed: get, put, delete, cas, range, txn, compact, grant, revoke, keepalive, timetolive, lock, unlock, campaign, proclaim, resign, leader, append, pause, apply, auth, inspect, call`,
 		`p1 n1 [1ms 2ms] put x -> ok`:                      `column 23: expected a word or a quoted string, found "-> ok"`,
 		`p1 n1 [1ms 2ms] get x raet=4 -> 3`:                `column 23: unknown option "raet"; allowed: key, end, expect, value, rev, limit, lease, ttl, leader, wait, user, serializable, keys-only, count-only, sort, no-order, min-mod, max-mod, min-create, max-create, stream, keep-lease, no-prev, physical`,
 		`p1 n1 [1ms 2ms] get x rev=old -> 3`:               `column 27: expected a number (a whole number), found "old"`,

@@ -31,6 +31,7 @@ var forms = [kinds]form{
 	Apply:      {"apply", []string{"key", "value"}},
 	Auth:       {"auth", []string{"value"}},
 	Inspect:    {"inspect", []string{"value"}},
+	Call:       {"call", []string{"value"}},
 }
 
 // String is the kind's verb in the text form.

@@ -34,6 +34,8 @@ func (r *run) chooser(s Step) func(context.Context, *rand.Rand, Step, *history.F
 		return r.choose
 	case strings.HasPrefix(s.On, OnLog):
 		return r.chooseAtLine
+	case s.awaitsChange():
+		return r.chooseAtChange
 	case s.Trapped():
 		return r.chooseAtCall
 	}
@@ -63,6 +65,8 @@ func (s Step) checkEvent() error {
 	case strings.HasPrefix(s.On, OnLog):
 		_, err := parseLogEvent(s.On)
 		return err
+	case s.awaitsChange():
+		return checkChange(s.On)
 	case s.Trapped():
 		return s.checkTrap()
 	case strings.HasPrefix(s.On, OnFile) && (s.Fault != powerLoss.Name || s.Shape == lyingSyncs || s.Shape == atName):

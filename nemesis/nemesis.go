@@ -102,6 +102,7 @@ type Hit struct {
 	beside bool           // routine work beside other faults
 	listed bool           // the step names its nodes
 	notes  *notes
+	struck func() // is called after Inject; nil = nobody waits for that
 	// serves sends a write through a node, and reports whether it was acknowledged; nil = not possible.
 	serves func(context.Context, history.NodeID) bool
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -67,6 +68,7 @@ type Deps struct {
 // skips the rest. Steps that don't overlap in the schedule never overlap in time, even if one takes longer than planned.
 func Run(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) {
 	r := &run{c: c, Deps: deps, last: len(s) - 1, tempo: history.Tempo(c.ElectionTimeout), acting: newTurn(), probing: newTurn()}
+	ctx = levers.WithListener(ctx, r.changes.announce)
 	records := make([]*history.Fault, len(s))
 	healed, ended := make([]chan struct{}, len(s)), make([]chan struct{}, len(s))
 	var wg sync.WaitGroup
@@ -105,6 +107,7 @@ type run struct {
 	c       *cluster.Cluster
 	acting  turn // held from choosing nodes until they are hit, so that two steps don't choose the same
 	probing turn // one probe at a time
+	changes changes
 }
 
 // turn is a lock that may be held while time passes. In the virtual time of tests, a wait for a sync.Mutex would keep it from passing.
@@ -165,7 +168,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	if step.Beside { // other faults don't wait for it
 		patience, acting = routinePatience, newTurn()
 	}
-	if step.Trapped() { // its operation may be part of another fault
+	if step.Trapped() || step.awaitsChange() { // its moment may be part of another fault
 		acting = newTurn()
 	}
 	acting.Lock()
@@ -234,6 +237,9 @@ func (r *run) serves(ctx context.Context, n history.NodeID) bool {
 func (r *run) inject(ctx context.Context, patience time.Duration, fault Fault, hit Hit) (Heal, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience+r.c.Data.Patience())
 	defer cancel()
+	if hit.struck != nil {
+		defer hit.struck()
+	}
 	return fault.Inject(ctx, r.c, hit)
 }
 

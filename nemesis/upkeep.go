@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -42,10 +43,12 @@ var removeMember = Fault{
 			return errors.Join(err, addAgain(ctx, c, gone, hit.Shape != "voter"))
 		}
 		for _, n := range hit.Nodes {
+			levers.Announce(ctx, levers.Removing)
 			if err := c.Upkeep.Remove(ctx, n); err != nil {
 				return heal, err
 			}
 			gone = append(gone, n)
+			levers.Announce(ctx, levers.Removed)
 		}
 		return heal, nil
 	},
@@ -63,6 +66,7 @@ func addAgain(ctx context.Context, c *cluster.Cluster, gone []history.NodeID, le
 		if err := c.Upkeep.Add(ctx, n, learner); err != nil {
 			return err
 		}
+		levers.Announce(ctx, levers.Completed)
 		if !follows(ctx, c, n, 0) {
 			return fmt.Errorf("%s doesn't answer after it was added", n)
 		}
@@ -162,11 +166,15 @@ var quota = Fault{
 	Shapes: []string{"alarm", "reached"}, Effects: does(history.Fills, history.Compacts, history.Slows), Patience: rollPatience,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		heal := func(ctx context.Context) error {
-			_, err := compactNow(ctx, c, hit)
-			if errors.Is(err, errNothingToCompact) { // a full store gets no new revisions, so an automatic compaction can catch up
-				err = nil
+			for { // an operator would try again if a member is restarting
+				_, err := compactNow(ctx, c, hit)
+				if errors.Is(err, errNothingToCompact) { // a full store gets no new revisions, so an automatic compaction can catch up
+					err = nil
+				}
+				if err = errors.Join(err, c.Upkeep.MakeRoom(ctx, hit.Nodes[0])); err == nil || sleep(ctx, time.Second) != nil {
+					return err
+				}
 			}
-			return errors.Join(err, c.Upkeep.MakeRoom(ctx, hit.Nodes[0]))
 		}
 		awaitAnswer(ctx, c, hit.Nodes[0])
 		if hit.Shape != "reached" {

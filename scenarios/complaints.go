@@ -111,6 +111,9 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 			say("load.mixes", "the change at %s must be later than the one before it", units.FormatDuration(change.T))
 		}
 	}
+	if g := s.Load.GiveUp; g > .5 {
+		say("load.give-up", "expected at most 0.5, got %v", g)
+	}
 	if s.Load.Timeout <= 0 {
 		say("load.timeout", "must be above 0")
 	}

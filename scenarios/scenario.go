@@ -86,6 +86,7 @@ type Load struct {
 	Warmup       time.Duration
 	Total        int           // maximum number of operations; 0 = no limit
 	Timeout      time.Duration // how long a client waits for an answer
+	GiveUp       float64       // the share of the requests that clients cancel while they are under way
 	Consistency  string        // "l": linearizable reads; "s": serializable
 	Judge        string        // consistency to check reads against: "linearizable" or "serializable"; "" = the one that they were sent with
 	Level        string        // one of the levels of a target file; "" = its default
@@ -195,6 +196,8 @@ type Limits struct {
 	Lifetimes bool
 	// PowerCuts records what members do to their files, and finds out what a power cut at any moment would have left.
 	PowerCuts bool
+	// Leaks has a simulation count what members hold.
+	Leaks bool
 }
 
 // Abort says when the load ends early. The recorded part is checked as usual.

@@ -15,6 +15,7 @@ type Hunting struct {
 	Presets    []string // that it gets if the store has them
 	Requests   string   // how the hunt chooses workloads and operations; "" = only if the seed names none
 	FallBehind bool     // the target of the first fault should need a snapshot afterwards
+	Repeat     int      // how often its faults come, one round after the other; 0 = once
 	Elastic    bool     // times shrink if the election timeout is below a second
 	Reached    []string // the rare functions of the server that a run of it has entered, a line for each package
 }
@@ -28,6 +29,7 @@ func huntingTable(h *Hunting) object {
 		{"requests", "which requests clients send: given = those of the file; drawn = others; added = both; one-kind = a single kind until the first fault; all-kinds = nearly all of one workload; crowd = nearly all of four",
 			choice{&h.Requests, []string{"given", "drawn", "added", "one-kind", "all-kinds", "crowd"}}},
 		{"fall-behind", "have the target of the first fault need a snapshot: use the preset frequent-snapshots, or else raise the rate until the store's default threshold is passed", optional{boolean{&h.FallBehind}, h.FallBehind}},
+		{"repeat", "how often the faults come, one round after the other; at most 100", optional{integer(&h.Repeat), h.Repeat != 0}},
 		{"elastic", "shorten the scenario's times if the election timeout is less than 1s", optional{boolean{&h.Elastic}, h.Elastic}},
 		{"reached", "functions of the server that a run of it has entered, and that most runs don't; a hunt writes this", textList{&h.Reached}},
 	}

@@ -20,6 +20,7 @@ func table(s *Scenario, n Names) object {
 			{"strict", "turn off the excuses that rest on a guess, and count known bugs of the tested release as violations", boolean{&s.Checker.Strict}},
 			{"lifetimes", "count leases that expire early as violations, even if a fault changed the leader's clock", boolean{&s.Checker.Lifetimes}},
 			{"power-cuts", "record what members do to their files, and check what a power cut at any moment would have left (docs/CHECKING.md#power-cuts; Linux)", boolean{&s.Checker.PowerCuts}},
+			{"leaks", "in a simulation, count the members' goroutines, files, and memory, and report what keeps growing (docs/CHECKING.md#leaks)", optional{boolean{&s.Checker.Leaks}, s.Checker.Leaks}},
 			{"evidence", "let checks use the members' own files, such as their logs", boolean{&s.Checker.Evidence}},
 		}},
 		{"abort", "when to stop the load early; the cluster is still healed, read, and checked", object{
@@ -76,6 +77,7 @@ func loadTable(l *Load, n Names) object {
 		{"warmup", "length of the load before measuring starts; its operations are checked, but not measured", duration(&l.Warmup)},
 		{"total", "number of measured operations, after which the load ends; 0 = no limit. If the duration ends the load first, the run is unknown", integer(&l.Total)},
 		{"timeout", "how long a client waits for an answer; after that, the operation's outcome is unknown", duration(&l.Timeout)},
+		{"give-up", "share of the requests that clients cancel after 0.2 to 50 ms, from 0 to 0.5; not for client programs", optional{ratio(&l.GiveUp), l.GiveUp != 0}},
 		{"consistency", "consistency of reads: l = linearizable, s = serializable", choice{&l.Consistency, []string{"l", "s"}}},
 		{"judge", "consistency to check reads against; default: the one that they were sent with", choice{&l.Judge, []string{"linearizable", "serializable"}}},
 		{"level", "how to use the store of a target file: one of its levels; default: the first one", text{&l.Level}},

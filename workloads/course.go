@@ -58,6 +58,20 @@ func (c *course) outlast(then func(history.Op) history.Request) history.Request 
 	return renew(history.Op{})
 }
 
+// giveUp follows a request for a lock or a leadership that has failed. With the operation persist, the worker keeps its lease for a while, as
+// a program does that uses one session for everything, and then looks at who is waiting. Revoking the lease would hide a key that was left.
+func (c *course) giveUp(name string, then func(history.Op) history.Request) history.Request {
+	if !c.Uses("persist") {
+		return c.end(then)
+	}
+	look := func(history.Op) history.Request {
+		c.state = func(history.Op) history.Request { return c.end(then) }
+		return history.Request{Kind: history.Range, Key: name + "/", End: history.PrefixEnd(name + "/")}
+	}
+	c.state = func(history.Op) history.Request { return c.wait(1100*time.Millisecond, look) }
+	return history.Request{Kind: history.KeepAlive, Lease: c.lease}
+}
+
 // pause waits for d on average, between 0 and 2d.
 func (c *course) pause(d time.Duration, then func(history.Op) history.Request) history.Request {
 	return c.wait(time.Duration(c.rng.Int64N(int64(2*d)+1)), then)

@@ -10,12 +10,12 @@ import (
 
 // Election has candidates that campaign, proclaim values while they lead, and resign or revoke their lease. With outlast,
 // a leader stays until the leases of the waiting candidates have ended. With observe, it resigns and waits for the next one.
-// One worker in four only asks who leads.
+// With persist, it stays as long, and candidates that give up waiting keep their leases. One worker in four only asks who leads.
 var Election = Workload{
 	Name:   "election",
 	Doc:    "candidates campaign, proclaim and resign; observers ask who leads",
 	Prefix: "election/",
-	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"resign": 70, "revoke": 30, "outlast": 0, "observe": 0}},
+	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"resign": 70, "revoke": 30, "outlast": 0, "observe": 0, "persist": 0}},
 	Closed: true,
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := &candidate{course: newCourse(p, worker, rng), mix: p.chooser(), name: fmt.Sprintf("election/%d", group(worker, 4))}
@@ -48,7 +48,7 @@ func (g *candidate) campaign(last history.Op) history.Request {
 
 func (g *candidate) elected(last history.Op) history.Request {
 	if !ok(last) || last.Result.Leader == nil {
-		return g.end(g.start)
+		return g.giveUp(g.name, g.start)
 	}
 	g.leader, g.left = last.Result.Leader, 1+g.rng.IntN(3)
 	return g.pause(g.Hold, g.govern)
@@ -66,7 +66,7 @@ func (g *candidate) govern(history.Op) history.Request {
 	case "observe":
 		g.state = g.awaitNext
 		return history.Request{Kind: history.Resign, Leader: g.leader}
-	case "outlast":
+	case "outlast", "persist":
 		return g.outlast(g.resign)
 	}
 	return g.resign(history.Op{})

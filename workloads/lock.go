@@ -9,19 +9,19 @@ import (
 )
 
 // Lock takes locks, holds them for a while, and releases them. With outlast, a holder keeps its lock until the leases of the waiting
-// clients have ended.
+// clients have ended. With persist, it does the same, and clients that give up waiting keep their leases.
 var Lock = Workload{
 	Name:   "lock",
 	Doc:    "locks, taken, held and released",
 	Prefix: "lock/",
-	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"release": 100, "outlast": 0}},
+	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"release": 100, "outlast": 0, "persist": 0}},
 	Closed: true,
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := newLocker(p, worker, rng)
 		g.name = fmt.Sprintf("lock/%d", group(worker, 3))
 		mix := p.chooser()
 		g.inside = func(history.Op) history.Request {
-			if p.Uses("outlast") && mix.pick(rng) == "outlast" {
+			if (p.Uses("outlast") || p.Uses("persist")) && mix.pick(rng) != "release" {
 				return g.outlast(g.unlock)
 			}
 			return g.pause(g.Hold, g.unlock)
@@ -92,7 +92,7 @@ func (g *locker) take(history.Op) history.Request {
 
 func (g *locker) taken(last history.Op) history.Request {
 	if !ok(last) {
-		return g.end(g.start)
+		return g.giveUp(g.name, g.start)
 	}
 	g.key = last.Result.Key
 	return g.inside(last)

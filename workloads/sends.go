@@ -62,7 +62,7 @@ var sends = map[string]map[string][]history.Kind{
 		"":      {history.Grant, history.Put, history.KeepAlive, history.TimeToLive, history.Get, history.Range},
 		"leave": {history.Delete, history.Revoke}, "revoke": {history.Revoke},
 	},
-	"lock":     {"": {history.Grant, history.Lock, history.Unlock, history.Revoke}, "outlast": {history.KeepAlive}},
+	"lock":     {"": {history.Grant, history.Lock, history.Unlock, history.Revoke}, "outlast": {history.KeepAlive}, "persist": {history.KeepAlive, history.Range}},
 	"lock-set": {"": {history.Grant, history.Lock, history.Unlock, history.Revoke, history.Get, history.Put}},
 	"lock-etcd-set": {
 		"":       {history.Grant, history.Lock, history.Unlock, history.Revoke, history.Get, history.Txn},
@@ -73,6 +73,7 @@ var sends = map[string]map[string][]history.Kind{
 		"resign":  {history.Resign},
 		"observe": {history.Resign},
 		"outlast": {history.KeepAlive, history.Resign},
+		"persist": {history.KeepAlive, history.Resign, history.Range},
 	},
 	"kubernetes": {
 		"create": {history.Txn}, "update": {history.Txn, history.Get}, "delete": {history.Txn, history.Get}, "get": {history.Get},
@@ -88,6 +89,7 @@ var sends = map[string]map[string][]history.Kind{
 		"lease": {history.Grant, history.KeepAlive, history.TimeToLive, history.Revoke}, "compact": {history.Compact}, "inspect": {history.Inspect}, "operate": {history.Inspect},
 		"probe": {history.Inspect}, "maintain": {history.Inspect},
 	},
+	"edges":              {"call": {history.Call}, "fatal": {history.Call}, "read": {history.Call}, "list": {history.Inspect}},
 	"reads":              {"": {history.Get}},
 	"serializable-reads": {"": {history.Get}},
 	"puts":               {"": {history.Put}},

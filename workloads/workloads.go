@@ -8,10 +8,11 @@
 //  2. A request whose condition fails reads instead. A compare-and-swap returns the current value, and a guarded transaction reads all
 //     compared keys in its else branch.
 //  3. Requests are valid, so no transaction puts a key twice. The store only refuses what is part of the test: an expired lease, a compacted
-//     revision, or a lost leadership. API adds a missing key, a future revision, and a lease that already exists.
+//     revision, or a lost leadership. API adds a missing key, a future revision, and a lease that already exists. Edges follows none
+//     of these rules.
 //  4. Each workload has its own prefix, so that several can run at the same time.
 //  5. A worker has one request at a time. After an unknown outcome, it keeps what it knew before, and gives up the locks, leases, and
-//     leaderships that it may have lost.
+//     leaderships that it may have lost. With the operation persist, it first goes on for a while as if nothing had happened.
 //  6. Keys are replaced, so that the history of no key grows without limit. Register, Append, and WR do that after Params.OpsPerKey
 //     operations, and Set after 300 additions.
 package workloads
@@ -53,7 +54,7 @@ type Workload struct {
 
 // All lists the workloads.
 var All = []Workload{
-	Register, KV, Append, WR, Bank, Set, Watch, WatchMany, Lease, Discovery, Lock, LockSet, LockEtcdSet, Election, Kubernetes, Mixed, Auth, API,
+	Register, KV, Append, WR, Bank, Set, Watch, WatchMany, Lease, Discovery, Lock, LockSet, LockEtcdSet, Election, Kubernetes, Mixed, Auth, API, Edges,
 	Reads, SerializableReads, Puts, Ranges, TxnMixed, TxnPut, WatchLatency, LeaseKeepalive, STM,
 }
 
@@ -98,6 +99,8 @@ type Params struct {
 	// Changes replace Mix during the load, in order. They need Elapsed, which returns the time since the start of the measured load.
 	Changes []MixChange
 	Elapsed func() time.Duration
+	// Draw is that of the cluster; see Edges.
+	Draw func(rng *rand.Rand, operation string) string
 }
 
 // Defaults replaces zero fields of p by the workload's defaults. New, Share, and Watches get the result.

@@ -63,6 +63,9 @@ func every(req history.Request, visit func(history.Request)) {
 // requests, and most of them succeed.
 func TestPromises(t *testing.T) {
 	for _, w := range workloads.All {
+		if w.Name == workloads.Edges.Name { // it follows none of them
+			continue
+		}
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
 			r := together(t, w, workloads.Params{Workers: 12}, 150, killN1)

@@ -13,41 +13,41 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// judgeChanges reports a change of the members, or of their data's version, that a fault asked for and a healthy cluster didn't carry out. Only
-// simulated runs are judged, because a new member may just be slow in real time. The store must have promised it.
+// judgeChanges reports a change of the members, or of their data's version, that a fault asked for and a healthy cluster didn't carry out.
 func judgeChanges(f *check.Findings) {
 	h := f.History
-	if !h.Meta.Simulated || !h.Meta.Promises(history.TimelyChanges) {
-		return
-	}
-	least := max(time.Minute, shortestStall(&h.Meta))
 	for i := range h.Faults {
 		fault := &h.Faults[i]
-		asked := period{fault.Start, fault.Active}
-		if fault.HealFailed() {
-			asked = period{fault.Heal, fault.End}
-		}
-		if !fault.Does(history.Removes, history.Migrates) || !strings.Contains(fault.Error, "deadline exceeded") || asked.to-asked.from < least || !alone(h, fault) {
+		asked, stuck := stuckChange(h, fault)
+		if !stuck {
 			continue
 		}
-		what, leaving := fmt.Sprintf("a change of the members %v", fault.Nodes), fault.Nodes
+		what := fmt.Sprintf("a change of the members %v", fault.Nodes)
 		if fault.Does(history.Migrates) {
-			what, leaving = "a conversion of the members' data", nil
+			what = "a conversion of the members' data"
 		}
-		if last := byMember(h.StatusesBetween(asked.to-least, asked.to)); last.readyToChange(h.Meta.Nodes, leaving) {
-			why := fmt.Sprintf("%s was asked for from %s on, and wasn't done %s later, although the cluster had a leader",
-				what, h.When(asked.from), certificate.Ago(asked.to-asked.from))
-			found := excuse.UnlessMachineRanOut(h, verdict.OfMember("stuck-change", "", asked.to).Since(asked.from))
-			f.Fail(found, why, nil).Show(check.LinesTable("the last answer", strings.Split(fault.Error, "\n")), last.table(h, fault.Nodes...))
-		}
+		why := fmt.Sprintf("%s was asked for from %s on, and wasn't done %s later, although the cluster had a leader",
+			what, h.When(asked.from), certificate.Ago(asked.to-asked.from))
+		found := excuse.UnlessMachineRanOut(h, verdict.OfMember("stuck-change", "", asked.to).Since(asked.from))
+		last := byMember(h.StatusesBetween(asked.from, asked.to))
+		f.Fail(found, why, nil).Show(check.LinesTable("the last answer", strings.Split(fault.Error, "\n")), last.table(h, fault.Nodes...))
 	}
 }
 
-// alone reports whether no other fault can have had an effect during one.
-func alone(h *history.History, fault *history.Fault) bool {
-	return !anyDamaged(h, h.Meta.Nodes, fault.End) && !slices.ContainsFunc(h.Faults, func(other history.Fault) bool {
-		return other.ID != fault.ID && other.Start < fault.End && (other.End > fault.Start || other.MayRemain())
-	})
+// stuckChange reports whether a fault has asked for such a change in vain, and when. Only simulated runs are judged, because a new member
+// may just be slow in real time. The store must have promised it.
+func stuckChange(h *history.History, fault *history.Fault) (asked period, stuck bool) {
+	least, leaving := max(time.Minute, shortestStall(&h.Meta)), fault.Nodes
+	if asked = (period{fault.Start, fault.Active}); fault.HealFailed() {
+		asked = period{fault.Heal, fault.End}
+	}
+	if fault.Does(history.Migrates) {
+		leaving = nil
+	}
+	gaveUp := fault.Does(history.Removes, history.Migrates) && strings.Contains(fault.Error, "deadline exceeded") && asked.to-asked.from >= least
+	alone := !anyDamaged(h, h.Meta.Nodes, fault.End) && undisturbed(h, fault, fault.Start, fault.End)
+	return asked, h.Meta.Simulated && h.Meta.Promises(history.TimelyChanges) && gaveUp && alone &&
+		byMember(h.StatusesBetween(asked.to-least, asked.to)).readyToChange(h.Meta.Nodes, leaving)
 }
 
 // readyToChange reports whether the members that stay have always had a leader, and one of the targets, if any, has always run. The other targets

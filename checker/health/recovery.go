@@ -24,6 +24,7 @@ const stuckStatuses = 10
 func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict.Result {
 	f, m := check.NewFindings("recovery", h, lim), &h.Meta
 	checkShutdowns(f)
+	checkHeals(f)
 	switch {
 	case m.Healed == 0 || m.FinalStart == 0 || len(h.Statuses) == 0:
 		return f.Done(0, "", "the members were not watched after healing")

@@ -1,4 +1,5 @@
-// Package lists checks what a cluster says about its own members and alarms, and the backups that it hands out.
+// Package lists checks what a cluster says about its own members and alarms, the backups that it hands out, and that requests only change
+// what they name.
 package lists
 
 import (
@@ -23,6 +24,7 @@ type lists struct {
 
 	acknowledged map[history.NodeID]*acknowledged
 	backups      int // that were judged
+	effects      effects
 }
 
 // Lists starts the check "lists".
@@ -32,7 +34,9 @@ func Lists(w *check.Window) check.Follower {
 
 func (l *lists) Step(_ context.Context, w *check.Window) {
 	for _, op := range w.Due {
+		l.noteEffects(op)
 		switch r := &op.Request; {
+		case r.Kind == history.Call:
 		case op.Result.Error == "no space":
 			l.judgeRefusal(op)
 		case op.Result.Outcome != history.OK:
@@ -53,6 +57,7 @@ func (l *lists) Step(_ context.Context, w *check.Window) {
 
 func (l *lists) Result(context.Context, *check.Window) verdict.Result {
 	l.judgeChanges()
+	l.judgeEffects(verdict.Forever)
 	var passed []string
 	if l.count > 0 {
 		passed = append(passed, verdict.Count(l.count, "list")+" of members and alarms, all consistent with the faults")
@@ -60,7 +65,10 @@ func (l *lists) Result(context.Context, *check.Window) verdict.Result {
 	if l.backups > 0 {
 		passed = append(passed, verdict.Count(l.backups, "complete backup"))
 	}
-	return l.Done(l.count+l.backups, strings.Join(passed, "; "), "no list of members or alarms was asked for")
+	if l.effects.compared > 0 {
+		passed = append(passed, verdict.Count(l.effects.compared, "list")+" of everything, which only changed where requests asked for it")
+	}
+	return l.Done(l.count+l.backups+l.effects.compared, strings.Join(passed, "; "), "no list of members or alarms was asked for")
 }
 
 // judgeChanges reports the wrong answers that faults got to their changes of the members.

@@ -24,6 +24,7 @@ type election struct {
 	leading []*history.Op    // campaigns whose keys are still there
 	count   int
 	denials check.Denials
+	gaveUp  abandoned
 
 	// Of one step:
 	x     *contests
@@ -35,12 +36,13 @@ const leadingLimit = 1 << 10
 
 // Elections starts the check "election".
 func Elections(w *check.Window) check.Follower {
-	e := &election{Findings: w.Findings("election"), c: w.Chronicle(), wins: map[string][]win{}}
+	e := &election{Findings: w.Findings("election"), c: w.Chronicle(), wins: map[string][]win{}, gaveUp: abandoned{}}
 	return e
 }
 
 func (e *election) Step(_ context.Context, w *check.Window) {
 	e.denials.Step(w, deniedLeader, e.refused)
+	e.gaveUp.step(e.Findings, w, history.Campaign)
 	if len(e.leading) == 0 && !slices.ContainsFunc(w.Due, inElection) {
 		return
 	}

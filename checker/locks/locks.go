@@ -25,11 +25,12 @@ type locks struct {
 	c        *check.Chronicle
 	holdings holdings
 	grants   int
+	gaveUp   abandoned
 }
 
 // Locks starts the check "lock".
 func Locks(w *check.Window) check.Follower {
-	l := &locks{Findings: w.Findings("lock"), c: w.Chronicle(), holdings: newHoldings()}
+	l := &locks{Findings: w.Findings("lock"), c: w.Chronicle(), holdings: newHoldings(), gaveUp: abandoned{}}
 	return l
 }
 
@@ -48,6 +49,7 @@ func (l *locks) Step(_ context.Context, w *check.Window) {
 			keptWaiting(l.Findings, x, w, history.Lock)
 		}
 	}
+	l.gaveUp.step(l.Findings, w, history.Lock)
 	for _, op := range w.Due {
 		l.holdings.add(op)
 	}

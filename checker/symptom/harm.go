@@ -11,7 +11,7 @@ type Harm int
 
 // The degrees of harm.
 const (
-	Latent      Harm = iota // a data race, which hasn't gone wrong yet
+	Latent      Harm = iota // a data race or a leak, which hasn't gone wrong yet
 	WrongAnswer             // of a feature, such as watches
 	Crash                   // a member exits
 	Outage                  // a member or the cluster doesn't serve any more
@@ -27,6 +27,8 @@ func (s *Symptom) Harm() Harm {
 		return WrongData
 	case s.Subject == aboutService, s.Check == "power-cuts":
 		return Outage
+	case s.Subject == features["leaks"]:
+		return Latent
 	case s.Subject != aboutCrash:
 		return WrongAnswer
 	case strings.HasPrefix(s.First, lastwords.Race+":"):

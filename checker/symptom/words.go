@@ -30,7 +30,10 @@ const (
 var requestWords = map[string]string{
 	"delete":      "deletes",
 	"divide":      "partly forbidden transactions",
+	"edges":       "requests at the edges",
+	"persist":     "clients that go on after an error",
 	"exists":      "weakly fenced writes",
+	"fatal":       "requests that crash etcd 3.7",
 	"maintain":    "defragmentations and backups",
 	"observe":     "observed elections",
 	"operate":     "hash requests and member updates",
@@ -46,6 +49,7 @@ var includes = map[string][]string{
 	Kill: {restart}, PowerFailure: {restart}, shortage: {restart}, DiskErrors: {restart},
 	killInDefragmentation: {Kill, restart, defragmentation}, killInCompaction: {Kill, restart},
 	requestWords["maintain"]: {defragmentation},
+	requestWords["edges"]:    {defragmentation, requestWords["txn-past"], requestWords["txn-replace"], requestWords["operate"]},
 }
 
 // Circumstances returns all that a run can have.

@@ -48,6 +48,9 @@ func (c *client) Do(ctx context.Context, r history.Request) (result history.Resu
 	if !ok {
 		return history.Result{Outcome: history.Fail, Error: "not sent: the cluster has no users"}
 	}
+	if r.Kind == history.Call {
+		return c.call(ctx, r)
+	}
 	if !c.doFast(ctx, &r, &result) {
 		c.doSlow(ctx, &r, &result)
 	}

@@ -10,8 +10,10 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	"github.com/whitewater-kv/whitewater/cluster/etcd/internal/edges"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/facts"
 )
 
 // inspect asks a member for something other than keys.
@@ -27,6 +29,9 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 	}
 	var ids []uint64
 	switch what {
+	case facts.Everything:
+		all, err := edges.List(context.WithValue(ctx, attemptKey{}, nil), c.conn) // these reads may be repeated
+		return history.Result{Keys: all}, nil, err
 	case "leases":
 		response, err := c.lease.LeaseLeases(ctx, &pb.LeaseLeasesRequest{})
 		for _, l := range response.GetLeases() {
@@ -68,14 +73,15 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 		response, err := pb.NewMaintenanceClient(c.conn).Status(ctx, &pb.StatusRequest{})
 		return history.Result{}, response.GetHeader(), err
 	}
-	const allowed = "leases, members, alarms, addresses, hash, database, defragment, backup, metrics, status, health, livez, readyz, " +
+	const allowed = "everything, leases, members, alarms, addresses, hash, database, defragment, backup, metrics, status, health, livez, readyz, " +
 		"auth, users, user NAME, roles, role NAME, may CHANGE"
 	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: %s", r.Value, allowed))
 }
 
 // namesMember reports whether the answer to a request says which member it comes from.
 func namesMember(r *history.Request) bool {
-	return !r.IsProbe() && !r.AsksPermission() && !inspects("defragment")(r) && !inspects("backup")(r) && !inspects("metrics")(r)
+	nameless := r.Kind == history.Inspect && slices.Contains([]string{"defragment", "backup", "metrics", facts.Everything}, r.Value)
+	return !nameless && !r.IsProbe() && !r.AsksPermission()
 }
 
 // largestBackup is how much of a snapshot each client keeps in memory.

@@ -19,6 +19,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/etcdprofile"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/internal/edges"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
@@ -341,6 +342,9 @@ func (s *system) cluster() *cluster.Cluster {
 	}
 	if len(s.programs) > 1 {
 		c.Releases = upgrades{s}
+	}
+	if s.spec.AuthToken == "" && s.spec.Front == "" && s.data == nil {
+		c.Draw = edges.Draw
 	}
 	if s.spec.Front != "" {
 		s.show(c)

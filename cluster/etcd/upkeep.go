@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -63,12 +64,14 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 		learner = false // a single member would never promote it (etcd 11640)
 	}
 	u.s.sent.away(id, func(a *history.Away) { a.Joins = u.s.spec.Since() })
+	levers.Announce(ctx, levers.Adding)
 	member, err := u.register(ctx, id, u.s.peerURL(id), learner)
 	if err != nil {
 		return err
 	}
 	n.rename(member)
 	n.removed.Store(false)
+	levers.Announce(ctx, levers.Added)
 	u.awaitListed(ctx, member, left)
 	if err := os.RemoveAll(filepath.Join(n.Dir, dataName)); err != nil {
 		return err
@@ -83,7 +86,7 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 	if err := n.Start(); err != nil {
 		return err
 	}
-	if learner {
+	if levers.Announce(ctx, levers.Started); learner {
 		if err := u.ask(ctx, id, "promote", func(ctx context.Context, c pb.ClusterClient) error {
 			_, err := c.MemberPromote(ctx, &pb.MemberPromoteRequest{ID: n.member.Load()})
 			return ignore(err, "can only promote a learner member") // an earlier attempt promoted it

@@ -21,6 +21,8 @@ type Plan struct {
 	Trace  bool
 	// BusyLoops has processes report such a loop in their logs.
 	BusyLoops bool
+	// Inventories lets the harness ask what processes hold.
+	Inventories bool
 }
 
 // Crash changes how a fault kills one process. Its texts are filled up with zeros.

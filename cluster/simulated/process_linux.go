@@ -41,6 +41,8 @@ type Process struct {
 	bindings map[int64]*binding
 	files    map[int64]*disk.File
 	lastID   int64 // of sockets and files that were named here
+	listing  int64 // the last request for an inventory
+	listed   chan []byte
 	paused   bool
 	doomed   bool // it stands still until it is killed; see Plan.Crash
 	ended    bool
@@ -185,6 +187,12 @@ func (*Process) Limits() machine.Limits { return nil }
 func (p *Process) serveProcess(f wire.Frame, data []byte) {
 	if f.Kind == wire.Unsimulated {
 		p.conductor.refused = cmp.Or(p.conductor.refused, &Unsimulated{Process: p.name, Call: string(data)})
+		return
+	}
+	if f.Kind == wire.Inventory {
+		if f.ID == p.listing {
+			p.listed <- slices.Clone(data)
+		}
 		return
 	}
 	answer := wire.Frame{Kind: wire.Answer, ID: f.ID}

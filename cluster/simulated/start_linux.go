@@ -46,7 +46,7 @@ func (m *Machine) launch(c machine.Command, own *ownDisk, stdio duplex) (*Proces
 	}
 	start := wire.Start{
 		Magic: wire.Magic, Guest: true, Streams: stdio != nil, Disk: own != nil, Trace: conductor.plan.Trace, PID: p.shownPID, IP: m.host.ip,
-		BusyLoops: conductor.plan.BusyLoops,
+		BusyLoops: conductor.plan.BusyLoops, Inventories: conductor.plan.Inventories && stdio == nil,
 	}
 	copy(start.Host[:], m.host.name)
 

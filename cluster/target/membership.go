@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -77,6 +78,8 @@ func (o operator) Add(ctx context.Context, id history.NodeID, learner bool) erro
 		err = o.restartEmpty(ctx, p)
 	}
 	if p.removal.Store(nil); err == nil {
+		levers.Announce(ctx, levers.Started)
+		levers.Announce(ctx, levers.Adding)
 		member := o.subject(id)
 		member.Learner = learner
 		err = retry(ctx, func() error {
@@ -90,6 +93,7 @@ func (o operator) Add(ctx context.Context, id history.NodeID, learner bool) erro
 	if err != nil {
 		return fmt.Errorf("add %s: %w", id, err)
 	}
+	levers.Announce(ctx, levers.Added)
 	return nil
 }
 

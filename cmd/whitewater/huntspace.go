@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/drivers"
+	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
@@ -92,8 +93,8 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 	}
 	// The check starts the members of a target file again and again, which takes too long in real time.
 	space.PowerCuts = driver.PowerCuts != nil && (described == nil || r.sim.on && described.API == "") && space.UsesDisks()
-	if cmd.Flags().Changed("workload") {
-		space.Workloads, err = narrow("--workload", space.Workloads, base.Load.Workloads, func(w workloads.Workload) string { return w.Name })
+	if space.Edges = base.Target.Name == etcd.Driver.Name; cmd.Flags().Changed("workload") {
+		err = narrowWorkloads(space, base.Load.Workloads)
 	}
 	if err == nil && cmd.Flags().Changed("nemesis") && cmd.Flags().Lookup("nemesis").Value.(*overrideValue).list != "all" { // "all" also names impossible ones
 		space.Faults, err = narrow("--nemesis", space.Faults, base.Faults.Random, func(f nemesis.Fault) string { return f.Name })
@@ -121,6 +122,19 @@ func sendable(ctx context.Context, base *scenarios.Scenario, described *target.S
 		return nil, environment(err)
 	}
 	return harness.Sendable(described, all), nil
+}
+
+// narrowWorkloads leaves a space the workloads that the user has named. Only seeds have edges, unless there is no other one.
+func narrowWorkloads(space *hunt.Space, chosen []string) (err error) {
+	if space.Edges {
+		space.Workloads = append(space.Workloads, workloads.Edges)
+	}
+	space.Workloads, err = narrow("--workload", space.Workloads, chosen, func(w workloads.Workload) string { return w.Name })
+	isEdges := func(w workloads.Workload) bool { return w.Name == workloads.Edges.Name }
+	if space.Edges = slices.ContainsFunc(space.Workloads, isEdges); len(space.Workloads) > 1 {
+		space.Workloads = slices.DeleteFunc(space.Workloads, isEdges)
+	}
+	return err
 }
 
 // narrow returns the items that a flag names.

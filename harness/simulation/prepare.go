@@ -78,6 +78,7 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if err := p.setVariables(cfg.Scenario.Target.Variables); err != nil {
 		return nil, err
 	}
+	p.plan.Inventories = cfg.Scenario.Checker.Leaks
 	p.plan.BusyLoops = cfg.Target == nil // other stores than etcd may poll on purpose
 	if err := p.makePlan(&cfg.Scenario.Timing); err != nil {
 		return nil, err

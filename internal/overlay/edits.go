@@ -60,6 +60,10 @@ var edits = append([]edit{
 	// A trace says for how long each goroutine has waited.
 	{"runtime/proc.go", "gopark", "getg().waitsince = faketime"},
 
+	// An inventory lists the timers that the program has set.
+	{"runtime/time.go", "timer.modify", "simNoteTimer(when - faketime)"},
+	{"runtime/time.go", "timeSleep", "simNoteTimer(ns)"},
+
 	// Time is virtual. The build tag faketime replaces the clock by a variable, and would add a header to all output.
 	{"runtime/time_fake.go", "nanotime", "faketime += simLookNanos"},
 	{"runtime/time_fake.go", "time_now", "return simDate()"},

@@ -16,6 +16,7 @@ var names = [256]string{
 	history.KeepAlive: "keepalive", history.TimeToLive: "ttl", history.Lock: "lock", history.Unlock: "unlock",
 	history.Campaign: "campaign", history.Proclaim: "proclaim", history.Resign: "resign", history.Leader: "leader",
 	history.Append: "append", history.Pause: "pause", history.Apply: "apply", history.Auth: "auth", history.Inspect: "inspect",
+	history.Call: "call",
 }
 
 // OpName is a kind's name in reports: a Get is a read, a Put is a write.

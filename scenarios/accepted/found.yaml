@@ -232,3 +232,36 @@
   since: "2.15"
   symptoms: ["data: linearizable: failed-write"]
   needs: [pause]
+
+- title: A member crashes if it is asked for a backup during a snapshot
+  reason: Whitewater has found it before
+  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-crash-on-a-backup-during-a-snapshot
+  store: etcd
+  since: "3.5"
+  symptoms: ["crash: failed to begin tx: database not open*"]
+  says: "backend.(*backend).Snapshot"
+  needs: [snapshot]
+
+- title: All members crash for good on a user or role with a long name
+  reason: Whitewater has found it before
+  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-long-name-that-ends-the-cluster
+  store: etcd
+  since: "3.5"
+  symptoms: ["crash: failed to write to a bucket: key too large*"]
+  needs: [requests that crash etcd 3.7]
+
+- title: Members crash for good on an invalid address of a member
+  reason: Whitewater has found it before
+  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#an-invalid-address-that-ends-the-cluster
+  store: etcd
+  since: "3.5"
+  symptoms: ["crash: failed NewURLs*"]
+  needs: [requests that crash etcd 3.7]
+
+- title: A member crashes on an alarm with an unknown action
+  reason: Whitewater has found it before
+  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-member-crashes-on-an-unknown-action-of-an-alarm
+  store: etcd
+  since: "3.5"
+  symptoms: ["crash: runtime error: invalid memory address or nil pointer dereference in v3rpc.(*maintenanceServer).Alarm"]
+  needs: [requests that crash etcd 3.7]

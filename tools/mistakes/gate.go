@@ -14,13 +14,15 @@ import (
 type blame struct {
 	Verdict string `json:"verdict"`
 	Place   *struct {
-		Hunks []struct {
-			File string `json:"file"`
-			Line int    `json:"line"`
-			Last int    `json:"last_line"`
-		} `json:"hunks"`
+		Hunks []hunk `json:"hunks"`
 	} `json:"place"`
 	Finished bool `json:"finished"`
+}
+
+type hunk struct {
+	File string `json:"file"`
+	Line int    `json:"line"`
+	Last int    `json:"last_line"`
 }
 
 func (f finding) guilty() bool {
@@ -88,14 +90,17 @@ func (j *judging) outcomeOf(h hunt) string {
 		j.redAt = h.Seconds
 	}
 	place := "no single hunk"
-	if p := f.Blame.Place; p != nil && len(p.Hunks) == 1 {
+	if p := f.Blame.Place; p != nil && len(p.Hunks) > 0 && !slices.ContainsFunc(p.Hunks, j.isHarmless) {
+		place = "the right hunk"
+	} else if p != nil && len(p.Hunks) == 1 {
 		place = fmt.Sprintf("the wrong hunk, %s:%d,", p.Hunks[0].File, p.Hunks[0].Line)
-		inFile := filepath.Join(j.server.root, p.Hunks[0].File) == j.server.path(j.mistake.file)
-		if inFile && p.Hunks[0].Line <= j.mistake.line && j.mistake.line <= p.Hunks[0].Last {
-			place = "the right hunk"
-		}
 	} else if !f.Blame.Finished && h.Seconds < j.redAt+j.budget.Seconds() {
 		return ""
 	}
 	return fmt.Sprintf("found after %.0f s, red after %.0f s, %s after %.0f s: %s", f.Seconds, j.redAt, place, h.Seconds, f.Title)
+}
+
+// isHarmless reports whether a hunk is no part of the mistake, which may have several.
+func (j *judging) isHarmless(h hunk) bool {
+	return filepath.Join(j.server.root, h.File) != j.server.path(j.mistake.file) || h.Last < j.mistake.line || h.Line > j.mistake.last
 }

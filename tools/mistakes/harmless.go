@@ -47,7 +47,7 @@ func disguise(m mistake, all []mistake, seed uint64, count int) []mistake {
 	change := []mistake{m}
 	for _, i := range rand.New(rand.NewPCG(seed, 1)).Perm(len(all)) {
 		near := func(other mistake) bool {
-			return other.file == all[i].file && max(other.line-all[i].line, all[i].line-other.line) < apart
+			return other.file == all[i].file && max(other.line-all[i].line, all[i].line-other.last) < apart
 		}
 		if len(change) <= count && all[i].kind == harmless && !slices.ContainsFunc(change, near) {
 			change = append(change, all[i])

@@ -14,11 +14,11 @@ import (
 
 // mistake is one small change of a file. It keeps every line where it is, and every variable in use.
 type mistake struct {
-	file  string // with the import path of its package
-	line  int
-	kind  string
-	code  string // that is left out or changed
-	edits []edit
+	file       string // with the import path of its package
+	line, last int
+	kind       string
+	code       string // that is left out or changed
+	edits      []edit
 }
 
 // edit replaces some bytes of a file.
@@ -184,7 +184,7 @@ func (f *finder) around(node ast.Node, before, after string) []edit {
 
 func (f *finder) add(kind string, code ast.Expr, edits ...edit) {
 	if at := f.lines.Position(code.Pos()); reaches(f.reached, at) {
-		f.found = append(f.found, mistake{f.name, at.Line, kind, types.ExprString(code), edits})
+		f.found = append(f.found, mistake{f.name, at.Line, f.lines.Line(f.lines.Pos(edits[len(edits)-1].to)), kind, types.ExprString(code), edits})
 	}
 }
 

@@ -97,7 +97,7 @@ func TestAMistakeThatKeepsClustersFromStartingIsFound(t *testing.T) {
 }
 
 func TestTheHunkOfAGateIsJudged(t *testing.T) {
-	j := judging{options: &options{budget: time.Minute}, server: &server{root: "/x", dirs: map[string]string{"kv": "/x/kv"}}, mistake: mistake{file: "kv/a.go", line: 7}}
+	j := judging{options: &options{budget: time.Minute}, server: &server{root: "/x", dirs: map[string]string{"kv": "/x/kv"}}, mistake: mistake{file: "kv/a.go", line: 7, last: 7}}
 	for place, want := range map[string]string{
 		`[{"file": "kv/a.go", "line": 7, "last_line": 7}]`: "the right hunk",
 		`[{"file": "kv/a.go", "line": 9, "last_line": 9}]`: "the wrong hunk",

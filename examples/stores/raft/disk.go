@@ -25,6 +25,10 @@ func (s *store) load(path string) (err error) {
 	if s.file, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644); err != nil {
 		return err
 	}
+	unfinished, _ := filepath.Glob(filepath.Join(filepath.Dir(path), "next*")) // copies that a crash has left
+	for _, name := range unfinished {
+		_ = os.Remove(name) // the next start tries again
+	}
 	text, err := io.ReadAll(s.file) // an error of the disk must not look like an incomplete line
 	if err != nil {
 		return err
@@ -135,6 +139,9 @@ func (s *store) snapshot() error {
 	return errors.Join(s.rewrite(line), s.log.Compact(s.applied))
 }
 
+// oldLogs keeps the garbage collector from closing what the bug keeps-logs leaves open.
+var oldLogs []*os.File
+
 // rewrite replaces the log's file by one that has a single line.
 func (s *store) rewrite(line saved) error {
 	if s.bug == "forget" {
@@ -145,7 +152,12 @@ func (s *store) rewrite(line saved) error {
 		return err
 	}
 	path := s.file.Name()
-	if err := errors.Join(s.file.Close(), replace(path, append(text, '\n'))); err != nil {
+	if s.bug == "keeps-logs" {
+		oldLogs = append(oldLogs, s.file)
+	} else if err := s.file.Close(); err != nil {
+		return err
+	}
+	if err := replace(path, append(text, '\n')); err != nil {
 		return err
 	}
 	if s.file, err = os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0); err != nil {

@@ -13,6 +13,9 @@
 //	diverge          a follower doesn't store the new value of a compare-and-swap
 //	one-connection   a member only reads a peer's new connection once the old one has ended, which after a power failure takes a keep-alive probe
 //	waits-forever    the same, and keep-alive is off
+//	gives-up         a member stops sending to a peer that it hasn't reached for 40 s
+//	no-rejoin        a member that was removed can't be added again
+//	keeps-logs       a member doesn't close the file of its log when a snapshot replaces it
 package main
 
 import (

@@ -34,6 +34,9 @@ func (s *store) removeMember(ctx context.Context, id uint64) error {
 
 // addMember returns when a member votes. A learner first gets all entries that are committed now.
 func (s *store) addMember(ctx context.Context, id uint64, learner bool) error {
+	if s.bug == "no-rejoin" {
+		return errors.New("a member with this number has existed before")
+	}
 	if learner {
 		if err := s.changeMembers(ctx, raftpb.ConfChangeAddLearnerNode, id, func() bool { return s.votes(id) || s.learns(id) }); err != nil {
 			return err

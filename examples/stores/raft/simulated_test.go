@@ -74,3 +74,29 @@ func brief(t *testing.T) func(*scenarios.Scenario) {
 	tier.Slow(t, "it builds a simulation")
 	return func(s *scenarios.Scenario) { s.Seed, s.Load.Clients.N, s.Load.Duration = 1, 3, 10*time.Second }
 }
+
+// These bugs leave every answer right for as long as an ordinary run lasts.
+func TestSimulatedQuietBugs(t *testing.T) {
+	t.Parallel()
+	for bug, c := range map[string]struct {
+		fault scenarios.Step
+		title string
+	}{
+		"":           {scenarios.Step{For: time.Second, Do: "remove", Target: "n2"}, ""},
+		"keeps-logs": {scenarios.Step{For: time.Second, Do: "pause", Target: "n2"}, "Leak (descriptors of log (deleted))"},
+		"no-rejoin":  {scenarios.Step{For: time.Second, Do: "remove", Target: "n2"}, "Heal failed (after the fault remove)"},
+	} {
+		t.Run("bug="+bug, func(t *testing.T) {
+			summary := whitewater.Test(t, whitewater.Config{Simulate: 1, Env: map[string]string{"BUG": bug, "SNAPSHOT_ENTRIES": "10"}, Change: func(s *scenarios.Scenario) {
+				brief(t)(s)
+				c.fault.T, s.Load.Rate, s.Checker.Leaks = time.Second, 50, true
+				if s.Faults = (scenarios.Faults{At: []scenarios.Step{c.fault}}); bug != "" {
+					s.Expect = scenarios.Violation
+				}
+			}})
+			if bug == "" && summary.Meta.Inventoried != 3 || bug != "" && !strings.HasPrefix(summary.Symptoms[0].Title, c.title) {
+				t.Errorf("%d members were searched for leaks, and the run has %+v", summary.Meta.Inventoried, summary.Symptoms)
+			}
+		})
+	}
+}

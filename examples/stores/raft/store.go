@@ -58,7 +58,7 @@ func open(c config) (*store, error) {
 		s.members.Voters = append(s.members.Voters, peer)
 		if peer != c.id {
 			s.senders[peer] = make(chan *raftpb.Message, 1024)
-			go send(address, s.senders[peer])
+			go s.send(address, s.senders[peer])
 		}
 	}
 	if err := s.log.ApplySnapshot(&raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{ConfState: s.members}}); err != nil {
@@ -217,6 +217,7 @@ func (s *store) put(ctx context.Context, c command) (result, error) {
 	s.writes[c.Name] = waiting
 	next := s.data.revision() + 1
 	s.mu.Unlock()
+	defer s.forget(c.Name)
 	entry, err := json.Marshal(c)
 	if err != nil {
 		return result{}, err
@@ -258,6 +259,7 @@ func (s *store) newest(ctx context.Context) (uint64, error) {
 	name := s.name()
 	s.reads[name] = waiting
 	s.mu.Unlock()
+	defer s.forget(name)
 	if err := s.node.ReadIndex(ctx, []byte(name)); err != nil {
 		return 0, err
 	}
@@ -267,4 +269,12 @@ func (s *store) newest(ctx context.Context) (uint64, error) {
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}
+}
+
+// forget ends the wait for a request, which raft may have lost.
+func (s *store) forget(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.writes, name)
+	delete(s.reads, name)
 }

@@ -5,7 +5,7 @@ doc: A small replicated key-value store on go.etcd.io/raft
 command: ["{here}/raft", "{number}", "{address}", "{address.raft}", "{data}", "{peers}"]
 join-args: ["{number}", "{address}", "{address.raft}", "{data}", "{peers}", join]
 env:
-  BUG: ""                     # or stale-read, early-ack, forget, no-folder-sync, same-name, diverge, waits-forever
+  BUG: ""                     # main.go lists the bugs, such as stale-read
   SNAPSHOT_ENTRIES: "{setting.snapshot-entries}"
 settings:
   snapshot-entries: [10000, 300, 60]

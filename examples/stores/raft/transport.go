@@ -15,11 +15,14 @@ import (
 const redial = 50 * time.Millisecond
 
 // send sends messages to one peer. Those that it can't send are lost, which raft expects.
-func send(address string, messages <-chan *raftpb.Message) {
+func (s *store) send(address string, messages <-chan *raftpb.Message) {
 	var conn net.Conn
 	var ended chan struct{}
+	var hopeless <-chan time.Time
 	for m := range messages {
 		select {
+		case <-hopeless:
+			return
 		case <-ended: // the peer was restarted: don't lose a message to find out
 			conn = nil
 		default:
@@ -27,11 +30,13 @@ func send(address string, messages <-chan *raftpb.Message) {
 		if conn == nil {
 			var err error
 			if conn, err = net.DialTimeout("tcp", address, time.Second); err != nil {
-				conn = nil
+				if conn = nil; s.bug == "gives-up" && hopeless == nil {
+					hopeless = time.After(40 * time.Second)
+				}
 				<-time.After(redial)
 				continue
 			}
-			ended = make(chan struct{})
+			ended, hopeless = make(chan struct{}), nil
 			go func(conn net.Conn, ended chan<- struct{}) {
 				_, _ = io.Copy(io.Discard, conn) // peers answer on their own connections, so this only waits for the end
 				conn.Close()

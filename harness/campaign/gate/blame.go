@@ -89,7 +89,7 @@ func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, bug *symptom
 }
 
 // promising reports whether some more seeds will probably show that a finding is new.
-func (b *Blame) promising() bool { return b.OnBase.Shown == 0 && b.WithIt.Shown >= 3 }
+func (b *Blame) promising() bool { return b.OnBase.Shown == 0 && b.WithIt.Shown >= 3 && 2*b.OnBase.Runs > b.WithIt.Runs }
 
 // mayLookOther reports whether the base may show a finding in other words. The name of a crash or a leak is so specific that this is only
 // so if the change has written a part of that name: a function, or the beginning of a message.

@@ -236,3 +236,12 @@ func TestReportSaysWhatRan(t *testing.T) {
 		t.Errorf("got %q", r.Rows())
 	}
 }
+
+func TestOnlyARenamedCrashCanBeAnotherOneOnTheBase(t *testing.T) {
+	g, _ := newGate(t)
+	for key, want := range map[string]bool{"the entry is too old": true, "data race between main.put and main.get": false} {
+		if got := g.mayLookOther(&symptom.Symptom{Check: "crashes", Identity: symptom.Identity{Key: key}}); got != want {
+			t.Errorf("%s: got %t", key, got)
+		}
+	}
+}

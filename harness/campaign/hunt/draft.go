@@ -211,7 +211,10 @@ func (sp *Space) finish(s *draft) *scenarios.Scenario {
 	if s.Checker = base.Checker; !cuts && base.Checker.Timeout == scenarios.Default().Checker.Timeout {
 		s.Checker.Timeout = checkTimeout
 	}
-	s.Checker.PowerCuts = cuts
+	s.Checker.PowerCuts, s.Checker.Leaks = cuts, sp.simulated && len(s.Timing.Holds) == 0
+	if !sp.Edges {
+		l.GiveUp = 0
+	}
 	return &s.Scenario
 }
 

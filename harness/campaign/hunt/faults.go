@@ -45,6 +45,13 @@ func (sp *Space) drawFaults(d dice, s *draft) {
 	s.steps = p.steps.Sorted()
 }
 
+// shortFaults returns those that need nothing of the other members, so that one of those may already be missing.
+func (sp *Space) shortFaults(nodes int) []nemesis.Fault {
+	return slices.DeleteFunc(slices.Clone(sp.Faults), func(f nemesis.Fault) bool {
+		return f.Least > nodes || f.Needs(nemesis.Admin, nemesis.Upkeep, nemesis.Files) || needsProgram(f) || f.Name == "crash-loop"
+	})
+}
+
 // fit returns a step of a seed as the hunt can have it, or false if it can't. It draws what the step leaves open.
 func (sp *Space) fit(d dice, step nemesis.Step, nodes int) (nemesis.Step, bool) {
 	events := sp.events(nodes)
@@ -53,10 +60,8 @@ func (sp *Space) fit(d dice, step nemesis.Step, nodes int) (nemesis.Step, bool) 
 	} else if isOccasion || isMessage(step.On) && !slices.ContainsFunc(events[profile.Steady], isMessage) {
 		step.On = ""
 	}
-	if step.Fault == scenarios.AnyFault { // it is a short one that needs nothing of the other members, because one may already be missing
-		short := slices.DeleteFunc(slices.Clone(sp.Faults), func(f nemesis.Fault) bool {
-			return f.Least > nodes || f.Needs(nemesis.Admin, nemesis.Upkeep, nemesis.Files) || needsProgram(f) || f.Name == "crash-loop"
-		})
+	if step.Fault == scenarios.AnyFault {
+		short := sp.shortFaults(nodes)
 		if len(short) == 0 {
 			return step, false
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // mutators vary the draft of a seed, or of a run of the corpus. other is the draft of a second one.
@@ -35,9 +36,9 @@ func (sp *Space) mutate(d dice, s, other *draft) bool {
 }
 
 // delicate reports whether a draft only works as it is. Upgrades have an order, and with other requests or more time, large values would fill
-// the store for good.
+// the store for good. The workload edges must be alone.
 func (s *draft) delicate() bool {
-	return s.steps.Needs(nemesis.Releases, nemesis.Snapshots) || s.Load.Keys.ValSize >= largeValue
+	return s.steps.Needs(nemesis.Releases, nemesis.Snapshots) || s.Load.Keys.ValSize >= largeValue || slices.Contains(s.Load.Workloads, workloads.Edges.Name)
 }
 
 // addFault has another fault strike during the last one, while that one's member recovers, or afterwards.

@@ -19,23 +19,27 @@ type Repeats struct {
 type candidate struct {
 	*draft
 	source feature
-	taken  func() // tells the source that it was chosen; nil = not needed
+	aim    feature // what it is for, beside what any draft has; the zero value = nothing
+	taken  func()  // tells the source that it was chosen; nil = not needed
 
 	features []feature // with that of the source
 	worth    float64
 }
 
 // In the long run, a source gets its turn as often as runs × √(worth / cost) of its feature says. With the built-in seeds, that is about
-// two runs in five for those, one in five each for strikes and ordinary scenarios, and the rest for mutants, holds, and the corpus.
+// one run in three for those, one in six each for strikes and ordinary scenarios, and the rest for the other sources.
 var (
 	ordinarySource = feature{name: "an ordinary scenario", worth: 16, runs: 7}
 	mutantSource   = feature{name: "a mutant", worth: 12, runs: 6}
 	strikeSource   = feature{name: "a strike", worth: 24, runs: 8}
+	meetingSource  = feature{name: "a meeting", worth: 16, runs: 5}
+	timerSource    = feature{name: "a timer", worth: 16, runs: 5}
 )
 
 const (
 	seedWorth, holdWorth, holdRuns       = 16, 4, 3 // for a weight of 1
 	ordinaryCandidates, mutantCandidates = 8, 3
+	aimedCandidates                      = 2 // of meetings, and of timers
 )
 
 // candidates returns some from each source. The first one is always valid.
@@ -57,6 +61,14 @@ func (h *Hunt) candidates(d dice) (all []candidate) {
 	}
 	for range mutantCandidates {
 		add(sp.mutant(d, slices.Concat(h.seeds, h.corpus.runs)), mutantSource, nil)
+	}
+	for range aimedCandidates {
+		if s, aim := h.arrange(d); s != nil {
+			all = append(all, candidate{draft: s, source: meetingSource, aim: aim})
+		}
+		if s, aim := h.outlast(d); s != nil {
+			all = append(all, candidate{draft: s, source: timerSource, aim: aim})
+		}
 	}
 	s, taken := h.strike(d)
 	add(s, strikeSource, taken)
@@ -100,7 +112,9 @@ func (h *Hunt) rate(c *candidate) {
 			c.features[i].name, c.features[i].worth = f.name+", alone", f.worth/8
 		}
 	}
-	c.features = append(c.features, c.source)
+	if c.features = append(c.features, c.source); c.aim.name != "" {
+		c.features = append(c.features, c.aim)
+	}
 	fresh := 1.0
 	for _, f := range c.features {
 		counted := h.state.Repeats[f.name]

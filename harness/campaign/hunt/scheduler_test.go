@@ -52,7 +52,7 @@ func TestAShortHuntIsBroad(t *testing.T) {
 
 // Every seed gets its turn, however costly it is, and no source crowds out the others.
 func TestALongHuntTriesEverything(t *testing.T) {
-	const runs = 300
+	const runs = 360
 	sp := wholeSpace()
 	sp.PowerCuts = true
 	h := drawing(t, 1, sp)
@@ -145,7 +145,7 @@ func TestAStoreGetsEverySeedThatItsTargetFileMakesPossible(t *testing.T) {
 		}
 		missing = slices.DeleteFunc(missing, func(name string) bool { return name == source })
 	})
-	const want = "after-cleanup-power-loss after-cleanup crowd downgrade during-full-store fill-up lost-rename-snapshot lost-rename restore upgrade"
+	const want = "after-cleanup-power-loss after-cleanup crowd downgrade during-full-store edges fill-up lost-rename-snapshot lost-rename only-reads-edges restore upgrade"
 	if got := strings.Join(missing, " "); got != want {
 		t.Errorf("it lacks the seeds %s", got)
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
@@ -25,17 +26,23 @@ type search struct {
 	trial    *scenarios.Scenario               // of the calibration run that is under way
 	origins  origins                           // of the rare functions in this call
 	suspects suspects                          // of data races in this call
-	tally    *coverage.Tally                   // nil = there is no Code
-	aim      *aim                              // nil = the hunt judges no change
-	code     *Code                             // what it says at the end
+	meetings meetings
+	setters  map[time.Duration][]string // the faults of the runs in which timers of each length were set
+	tally    *coverage.Tally            // nil = there is no Code
+	aim      *aim                       // nil = the hunt judges no change
+	code     *Code                      // what it says at the end
 }
 
 // searchState is what the search keeps in the state of a hunt.
 type searchState struct {
 	Activities map[string]*Activity `json:"activities,omitempty"`
 	Repeats    map[string]Repeats   `json:"repeats,omitempty"` // by feature
-	Situations []string             `json:"situations"`
-	Learned    *Learned             `json:"learned,omitempty"` // nil = the store needs no learning
+	Met        []string             `json:"met,omitempty"`     // the pairs of package meeting, in order
+	// Timers has the first one that each function of the server has set. LongestFault says which of them a fault has outlasted.
+	Timers       map[string]time.Duration `json:"timers_ns,omitempty"`
+	LongestFault time.Duration            `json:"longest_fault_ns,omitempty"`
+	Situations   []string                 `json:"situations"`
+	Learned      *Learned                 `json:"learned,omitempty"` // nil = the store needs no learning
 }
 
 // broken reports whether a stored state has values that no hunt writes.
@@ -47,6 +54,7 @@ func (s *searchState) broken() bool {
 func (h *Hunt) openSearch() error {
 	opts, state := h.opts, h.state
 	h.pending, h.origins = map[*scenarios.Scenario][]feature{}, origins{}
+	h.setters = map[time.Duration][]string{}
 	h.space = new(*opts.Space)
 	h.space.version, h.space.described = state.Version, nil
 	if h.space.simulated = opts.Simulated; h.space.Unknown {
@@ -93,7 +101,7 @@ func (h *Hunt) searchNotes(doc document) (rows [][]string) {
 	if note := h.corpusNote(); note != "" {
 		rows = append(rows, []string{"corpus", note})
 	}
-	return append(rows, h.state.goalNotes()...)
+	return slices.Concat(rows, h.meetingNotes(), h.state.timerNotes(), h.state.goalNotes())
 }
 
 // nextScenario returns the next job of the search, or false if there is none now.
@@ -117,7 +125,10 @@ func (h *Hunt) observe(r campaign.Result) error {
 	}
 	h.countStart(r)
 	h.state.countGoals(r)
-	if entered := h.countCode(r); r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 {
+	entered, seen := h.countCode(r), h.observed(r)
+	h.noteMeetings(seen.Met, entered)
+	h.noteTimers(r, seen.Timers)
+	if r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 {
 		s := draftOf(r.Scenario)
 		if name := h.corpus.offer(h.space.portable(s), entered); name != "" {
 			h.state.count([]feature{{name: name}}, Repeats{Runs: 1})

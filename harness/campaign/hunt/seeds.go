@@ -72,7 +72,7 @@ func readSources(files fs.FS, dir, shown string, store *profile.Profile) (all []
 }
 
 // What a seed may need, apart from faults and presets.
-const needsSimulation, needsPowerCuts = "simulation", "power-cuts"
+const needsSimulation, needsPowerCuts, needsEdges = "simulation", "power-cuts", "edges"
 
 // checkSeed returns what is wrong with a seed, by the paths of its fields.
 func checkSeed(s *scenarios.Scenario, store *profile.Profile) map[string]error {
@@ -86,11 +86,14 @@ func checkSeed(s *scenarios.Scenario, store *profile.Profile) map[string]error {
 		}
 	}
 	among("hunt.presets", s.Hunt.Presets, presets)
-	among("hunt.needs", s.Hunt.Needs, slices.Concat([]string{needsSimulation, needsPowerCuts, history.SurvivesPOSIX}, nemesis.Names(), presets))
+	among("hunt.needs", s.Hunt.Needs, slices.Concat([]string{needsSimulation, needsPowerCuts, needsEdges, history.SurvivesPOSIX}, nemesis.Names(), presets))
 	for path, n := range map[string]int{"sites": len(s.Sites), "faults.script": len(s.Faults.Script), "faults.beside": len(s.Faults.Beside), "load.total": s.Load.Total} {
 		if n > 0 {
 			wrong[path] = errors.New("a hunt can't use this field")
 		}
+	}
+	if n := s.Hunt.Repeat; n > 100 {
+		wrong["hunt.repeat"] = fmt.Errorf("expected at most 100 rounds, got %d", n)
 	}
 	if n := s.Target.Nodes; n < 1 || n > 9 {
 		wrong["target.nodes"] = fmt.Errorf("expected 1 to 9 members, got %d", n)
@@ -112,7 +115,7 @@ func checkSeed(s *scenarios.Scenario, store *profile.Profile) map[string]error {
 // offers reports whether the hunt has something that a seed needs.
 func (sp *Space) offers(need string) bool {
 	return sp.has(need) || len(sp.choices(need)) > 0 || slices.Contains(sp.fileSystems(), need) ||
-		need == needsSimulation && sp.simulated || need == needsPowerCuts && sp.PowerCuts
+		need == needsSimulation && sp.simulated || need == needsPowerCuts && sp.PowerCuts || need == needsEdges && sp.Edges
 }
 
 // grow draws a scenario from a source, or returns nil if the hunt can't have what the source is for.
@@ -214,6 +217,13 @@ func (sp *Space) adapt(d dice, s *draft) bool {
 			s.add(step)
 		}
 	}
+	once, length := s.steps, s.end()
+	for round := 1; round < s.Hunt.Repeat; round++ {
+		for _, step := range once {
+			step.At += time.Duration(round) * length
+			s.add(step)
+		}
+	}
 	return len(s.steps) > 0 || len(wanted) == 0
 }
 
@@ -262,6 +272,9 @@ func (sp *Space) passThreshold(s *draft) {
 // canSend reports whether the space has all workloads and operations of a load.
 func (sp *Space) canSend(l scenarios.Load) bool {
 	missing, found := maps.Clone(l.Mix), 0
+	if slices.Equal(l.Workloads, []string{workloads.Edges.Name}) {
+		return sp.Edges
+	}
 	for _, w := range sp.Workloads {
 		if slices.Contains(l.Workloads, w.Name) {
 			found++

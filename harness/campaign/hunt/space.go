@@ -40,6 +40,8 @@ type Space struct {
 	Election time.Duration
 	// PowerCuts says that file operations can be recorded, to check what a power cut at any moment would have left.
 	PowerCuts bool
+	// Edges says that Whitewater's own client of etcd sends the load, so that requests can be cancelled, and seeds can have the workload edges.
+	Edges bool
 	// DefaultSettings says that the server keeps its own settings and limits, apart from those in Base.
 	DefaultSettings bool
 	// Corpus is the directory with the user's seeds, in which the hunt also keeps scenarios for later hunts; "" = there is none.
@@ -54,10 +56,11 @@ type Space struct {
 // scenarioName is the name of every scenario of a hunt, and so of the directory with its runs.
 const scenarioName = summary.HuntScenario
 
-// Workloads returns those that a correct store passes, with every operation that is safe. Benchmarks are left out.
+// Workloads returns those that a correct store passes, with every operation that is safe. Benchmarks are left out, and so is edges, which
+// only runs alone.
 func Workloads() (all []workloads.Workload) {
 	for _, w := range workloads.All {
-		if w.Prefix == workloads.Puts.Prefix || w.Name == workloads.Mixed.Name || w.Name == workloads.LockSet.Name {
+		if w.Prefix == workloads.Puts.Prefix || w.Name == workloads.Mixed.Name || w.Name == workloads.LockSet.Name || w.Name == workloads.Edges.Name {
 			continue
 		}
 		w.Params.Mix = maps.Clone(w.Params.Mix)
@@ -203,7 +206,7 @@ func (sp *Space) drawLoad(d dice, s *draft) {
 	l.Timeout = oneOf(d, 100*time.Millisecond, time.Second, time.Second, 2*time.Second, 2*time.Second)
 	l.Keys.Live, l.Keys.ValSize = oneOf(d, 0, 0, 0, 3, 8, 40), oneOf[units.Size](d, 0, 0, 0, 0, 300, 2<<10)
 	l.TTL, l.Hold = oneOf(d, 0, 2*time.Second, 2*time.Second), oneOf(d, 0, 200*time.Millisecond, 700*time.Millisecond)
-	l.TxnOps = oneOf(d, 0, 0, 16)
+	l.TxnOps, l.GiveUp = oneOf(d, 0, 0, 16), oneOf(d, 0, 0, 0, 0, 0, .05)
 }
 
 // leastRate gives even the short faults of a long load some operations to meet.

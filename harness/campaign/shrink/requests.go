@@ -112,6 +112,7 @@ func (r *lister) search(original *scenarios.Scenario, starts []listing) List {
 	}
 	best := starts[i]
 	best = r.prefer(best, best.onPlainTarget())
+	best = r.prefer(best, best.undisturbed())
 	best = r.prefer(best, best.onOneMember()) // these runs are quicker
 	if best = r.fewest(best); len(best.entries) > longestList {
 		return List{WhyNone: fmt.Sprintf("the shortest list that showed it has %d requests, and at most %d are kept", len(best.entries), longestList)}

@@ -10,7 +10,7 @@ import (
 )
 
 // plainer are the changes of a whole listing that leave a reader less to wonder about.
-var plainer = []func(listing) listing{listing.onPlainTarget, listing.onOneMember, listing.withPlainValues, listing.withLongLeases}
+var plainer = []func(listing) listing{listing.onPlainTarget, listing.onOneMember, listing.undisturbed, listing.withPlainValues, listing.withLongLeases}
 
 // onPlainTarget leaves out the settings that only Whitewater can make.
 func (l listing) onPlainTarget() listing {
@@ -19,6 +19,13 @@ func (l listing) onPlainTarget() listing {
 	if l.timed && len(l.base.Faults.At) > 0 { // faults may need any of them
 		l.base.Target = t
 	}
+	return l
+}
+
+// undisturbed leaves out what a hunt has added in search of other bugs.
+func (l listing) undisturbed() listing {
+	l.base.Timing = scenarios.Timing{Disturbances: scenarios.Disturbances{Calm: l.base.Timing.Calm}}
+	l.base.Checker.Leaks, l.base.Load.GiveUp = false, 0
 	return l
 }
 
@@ -40,7 +47,7 @@ func (l listing) withPlainValues() listing {
 		*value = names[*value]
 	}
 	return l.editedRequests(func(req *history.Request) {
-		if req.Kind == history.Auth || req.Kind == history.Inspect { // their values are commands
+		if req.Kind == history.Auth || req.Kind == history.Inspect || req.Kind == history.Call { // their values are commands
 			return
 		}
 		rename(&req.Expect)

@@ -143,7 +143,7 @@ func (c *Case) Spelled(p profile.Profile) *scenarios.Scenario {
 
 func newStudy(c *Case, opts Options, scenario *scenarios.Scenario) *study {
 	s := &study{Case: c, Options: opts, scenario: new(*scenario)}
-	// The check of power cuts takes longer than the run.
+	// The check of power cuts takes longer than the run. That of leaks changes the run, so it has to stay.
 	s.scenario.Checker.PowerCuts = scenario.Checker.PowerCuts && c.Check == "power-cuts"
 	s.search = shrink.Search{Scenario: *spelledOut(s.scenario, c.Chosen, &s.Profile), Shows: s.keepIfShown, More: s.inTime}
 	return s

@@ -75,6 +75,7 @@ func carryOut(ctx context.Context, job Job, cfg harness.Config, driver cluster.D
 	}
 	traffic := newRecording()
 	cfg.Driver, cfg.Progress = simulate(job, traffic.of(driver), conductor, tools), news
+	cfg.Inventory = conductor.Inventory
 	cfg.Began = func(run *store.Run) { news.send(News{Stored: run.Path()}) }
 	if job.Counted {
 		cfg.Live = announceEnd(&cfg.Scenario.Load)

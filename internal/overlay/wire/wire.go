@@ -48,6 +48,8 @@ type Start struct {
 	Describe bool
 	// BusyLoops says that the process reports such a loop in its log.
 	BusyLoops bool
+	// Inventories says that the conductor may ask for some.
+	Inventories bool
 	// Trace says that a guest writes Notes.
 	Trace     bool
 	FirstPort int64 // of those that the conductor chooses for itself
@@ -115,6 +117,17 @@ const (
 	Lives       Kind = iota + 50 // A: a PID; the Answer says whether such a process runs on the same host
 	Unsimulated                  // the data names a call that ends the simulation
 	Retime                       // A: a new seed; the data is a new Timing
+	// Inventory asks what a guest holds; A: 1 = its memory, too. The guest sends a frame with the same kind and ID. Its data has items, whose
+	// fields are separated by zero bytes: what it is, an ID, an amount, a name, and then the calls of a stack, as "function:line".
+	Inventory
+)
+
+// What an item of an Inventory is, and how it ends.
+const (
+	HeldGoroutine, HeldSocket, HeldFile = "g", "s", "f"
+	HeldMemory                          = "m" // the amount is in bytes
+	SetTimer                            = "t" // the amount is the longest time that the stack has asked for
+	EndOfItem                           = "\x00\n"
 )
 
 // Frames about files. Each request gets an Answer. Data is a path, or two with a zero byte between them, unless it is content.

@@ -26,6 +26,9 @@ func init() {
 	if runtime.SimStart.Streams {
 		simOpenStreams()
 	}
+	if runtime.SimStart.Inventories {
+		runtime.MemProfileRate = simProfileBytes
+	}
 	runtime.SimBeforeExit = simFlush
 	go simTakeTurns()
 }
@@ -48,6 +51,8 @@ func simTakeTurns() {
 			switch f, data, frames = wire.Next(frames); f.Kind {
 			case wire.Answer:
 				simAnswered(f, data)
+			case wire.Inventory:
+				go simTakeInventory(f)
 			case wire.Retime:
 				copy(wire.Bytes(&runtime.SimStart.Timing), data)
 				runtime.SimReseed(uint64(f.A))

@@ -1,0 +1,56 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// checkHeals reports faults whose healing the store has defeated. Only simulations are judged, because a busy machine can do the same.
+func checkHeals(f *check.Findings) {
+	h := f.History
+	for i := range h.Faults {
+		fault := &h.Faults[i]
+		// If the fault itself has failed, Whitewater doesn't know the right steps.
+		reason, failed := strings.CutPrefix(fault.Error, "heal: ")
+		if !h.Meta.Simulated || !failed || h.Meta.Lossy || strings.Contains(reason, history.WrongChange) || anyDamaged(h, h.Meta.Nodes, fault.End) {
+			continue
+		}
+		if _, stuck := stuckChange(h, fault); stuck || !triedLong(h, fault) && !leftBroken(h, fault) {
+			continue
+		}
+		found := excuse.UnlessMachineRanOut(h, verdict.OfMember("not-healed", "", fault.End).Since(fault.Start))
+		found.Variant = "after the fault " + fault.Name
+		first, _, _ := strings.Cut(reason, "\n")
+		why := fmt.Sprintf("the fault %s on %v couldn't be healed from %s on, although nothing else disturbed the cluster: %s", fault.Name, fault.Nodes, h.When(fault.Heal), first)
+		last := byMember(h.StatusesBetween(fault.Heal, max(fault.End, h.Meta.FinalStart)))
+		f.Fail(found, why, nil).Show(check.LinesTable("the last answer", strings.Split(reason, "\n")), last.table(h, fault.Nodes...))
+	}
+}
+
+// triedLong reports whether the healing went on in vain for as long as members get to recover, while all of them ran undisturbed.
+func triedLong(h *history.History, fault *history.Fault) bool {
+	from := fault.End - h.Meta.RecoveryTime()
+	ended := func(s history.Status) bool { return s.State != "running" }
+	return from >= fault.Heal && undisturbed(h, fault, from, fault.End) &&
+		(undisturbed(h, fault, fault.Start, fault.End) || !slices.ContainsFunc(h.StatusesBetween(from, fault.End), ended))
+}
+
+// leftBroken reports whether the members never recovered from a fault that had the cluster to itself.
+func leftBroken(h *history.History, fault *history.Fault) bool {
+	m := &h.Meta
+	return m.Converged == 0 && m.Healed > 0 && m.FinalStart-m.Healed >= m.RecoveryTime() && undisturbed(h, fault, fault.Start-m.RecoveryTime()/3, fault.End)
+}
+
+// undisturbed reports whether no fault but one can have had an effect between two moments.
+func undisturbed(h *history.History, fault *history.Fault, from, to time.Duration) bool {
+	return !slices.ContainsFunc(h.Faults, func(other history.Fault) bool {
+		return other.ID != fault.ID && other.Start < to && (other.End > from || other.MayRemain())
+	})
+}

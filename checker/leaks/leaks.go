@@ -1,0 +1,45 @@
+// Package leaks checks that members release what they no longer need. Package inventory says what counts as a leak.
+package leaks
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/inventory"
+)
+
+// Check reports what has grown during a run, and was still there after a quiet time.
+func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Result {
+	f := check.NewFindings("leaks", h, lim)
+	for _, g := range h.Meta.Growth {
+		if g == nil || !inventory.Leaks(g) {
+			continue
+		}
+		found := verdict.OfMember("leak", g.Node, h.Meta.FinalEnd).Since(h.Meta.LoadStart)
+		found.Variant, found.Log = describe(g), g.Stack
+		why := fmt.Sprintf("%s still had %d %s long after its last client had gone, while calm times explain %d; they added up during the load: %s",
+			g.Node, g.Counts[len(g.Counts)-1], found.Variant, g.Calm, strings.ReplaceAll(strings.Trim(fmt.Sprint(g.Counts), "[]"), " ", ", "))
+		if c := f.Fail(found, why, nil); len(g.Stack) > 0 {
+			c.Show(check.LinesTable("the stack of one of them", g.Stack))
+		}
+	}
+	return f.Done(h.Meta.Inventoried, "nothing has kept growing on "+verdict.Count(h.Meta.Inventoried, "member"), "nobody counted what the members hold")
+}
+
+func describe(g *history.Growth) string {
+	switch g.What {
+	case inventory.Goroutines:
+		return "goroutines in " + g.Name
+	case inventory.OpenFiles:
+		return "descriptors of " + g.Name
+	case inventory.Files:
+		return "files named " + g.Name
+	case inventory.Memory:
+		return "bytes from " + g.Name
+	}
+	return g.What
+}

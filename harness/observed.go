@@ -1,0 +1,23 @@
+package harness
+
+import (
+	"encoding/json"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/meeting"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// writeObserved stores what a hunt learns from a run that is like its own. A run is judged without that, so errors don't count.
+func (cfg Config) writeObserved(run *store.Run, rec *history.Recorder, a *activities, stock *stocktaking) {
+	if !cfg.Simulated || cfg.Scenario.Faults.Overtime == 0 {
+		return
+	}
+	seen := meeting.Observed{Met: meeting.In(rec.History(), a.spans())}
+	if stock != nil {
+		seen.Timers = stock.timers
+	}
+	if data, err := json.Marshal(seen); err == nil {
+		_ = run.Write(meeting.File, append(data, '\n'))
+	}
+}

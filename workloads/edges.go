@@ -1,0 +1,26 @@
+package workloads
+
+import (
+	"math/rand/v2"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/facts"
+)
+
+// Edges sends requests that the driver makes from the description of the store's API, and lists the store's whole state between them. Its
+// clients never clean up, and may change anything, so it runs alone.
+var Edges = Workload{
+	Name:   "edges",
+	Doc:    "every method of etcd's API with fields at their edges; lists of everything show what each request has changed",
+	Prefix: "~e/",
+	Params: Params{Mix: map[string]int{"call": 60, "list": 30, "read": 10, "fatal": 0}},
+	New: func(p Params, _ int, _ any, rng *rand.Rand) Generator {
+		mix := p.chooser()
+		return func(history.Op) (history.Request, bool) {
+			if kind := mix.pick(rng); kind != "list" && p.Draw != nil {
+				return history.Request{Kind: history.Call, Value: p.Draw(rng, kind)}, true
+			}
+			return history.Request{Kind: history.Inspect, Value: facts.Everything}, true
+		}
+	},
+}
