@@ -17,6 +17,9 @@ var foundBugs = map[string]string{
 	"segment.yaml":  `Lost write`,
 	"unsynced.yaml": `tocommit\(\d+\) is out of range`,
 	"failed.yaml":   `walpb: crc mismatch`,
+	"backup.yaml":   `failed to begin tx: database not open`,
+	"name.yaml":     `key too large`,
+	"address.yaml":  `failed NewURLs`,
 	"leases.yaml":   `wrong-remaining-time`,
 }
 

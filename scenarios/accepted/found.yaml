@@ -237,7 +237,7 @@
   reason: Whitewater has found it before
   link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-crash-on-a-backup-during-a-snapshot
   store: etcd
-  since: "3.5"
+  since: "3.7"
   symptoms: ["crash: failed to begin tx: database not open*"]
   says: "backend.(*backend).Snapshot"
   needs: [snapshot]

@@ -21,6 +21,10 @@
 //   - Strikes (activities.go, strikes.go) repeat a run up to a rare activity, such as the creation of a file, and interrupt one of its file
 //     operations after the other. A fault at a random time rarely hits a window of one system call.
 //   - Holds (holds.go) repeat a run in which two goroutines used the same memory without a common lock, and delay the earlier one.
+//   - Timers (timers.go) make one fault last a little less or a little more than a timer that the server has set. Only Go's timers are
+//     seen, and not a deadline that the server compares with the clock.
+//   - Meetings (meetings.go) bring two rare things together on one member: unusual requests, faults, and activities. For a request, most
+//     clients send it, and the code that only its runs have entered is slowed down.
 //
 // Each source makes a draft, whose faults are values of package nemesis. [Space.finish] holds every draft to the limits of the hunt, and
 // makes the scenario. That states all that it uses, so its file runs without the hunt.
