@@ -1,8 +1,3 @@
-// Package checker judges histories. It has the catalog of checks and runs them; the checks themselves are in the packages below it, one for
-// each subject, over the shared package check.
-//
-// As many checks run at once as there are CPUs. The memory limit applies to the whole process. So if a check of a whole history reaches it
-// while others are running, that check runs again alone. While more than half of the limit is in use, only one check runs at a time.
 package checker
 
 import (

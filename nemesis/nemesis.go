@@ -1,4 +1,3 @@
-// Package nemesis injects faults into a cluster: the faults, their targets, and schedules.
 package nemesis
 
 import (

@@ -1,4 +1,3 @@
-// Package assertions checks what members report about the assertions in their own code.
 package assertions
 
 import (

@@ -1,4 +1,3 @@
-// Package auth checks that users can do what they are permitted to do, and nothing else.
 package auth
 
 import (

@@ -25,4 +25,9 @@
 //
 // When sources disagree about a change, only the first two are reported. In pieces, a replay is read before the final reads, so "watch" may
 // report a wrong value that only "revisions" reports for a whole history.
+//
+// # Sources that disagree
+//
+// No source is trusted alone. Clients, watches, and the members' files all show what a key contained at a revision. If they disagree, that
+// is a violation, and the remaining checks use the version that most sources show.
 package check

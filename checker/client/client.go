@@ -1,4 +1,3 @@
-// Package client checks the client program that sent the load, so that the store is not blamed for its mistakes.
 package client
 
 import (

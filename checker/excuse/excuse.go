@@ -8,8 +8,8 @@
 // That a disk which returns garbage may make a member vote twice is an excuse.
 //
 // Every excuse needs two cases in checker/testdata: one whose result says "excused: NAME", and one with "[not NAME]" in its title. The second
-// is the nearest real bug that the excuse must not hide, and it must fail. TestEveryExcuseHasItsCases enforces that, and docs/CHECKING.md
-// has a list that is generated from All.
+// is the nearest real bug that the excuse must not hide, and it must fail. TestEveryExcuseHasItsCases enforces that, and
+// docs/maintainers/EXCUSES.md has a list that is generated from All.
 package excuse
 
 import (

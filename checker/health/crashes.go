@@ -1,4 +1,3 @@
-// Package health checks that members keep running and serving.
 package health
 
 import (

@@ -1,4 +1,3 @@
-// Package leaks checks that members release what they no longer need. Package inventory says what counts as a leak.
 package leaks
 
 import (

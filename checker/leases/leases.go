@@ -1,4 +1,3 @@
-// Package leases checks leases and the keys that are attached to them.
 package leases
 
 import (

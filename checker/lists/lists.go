@@ -1,5 +1,3 @@
-// Package lists checks what a cluster says about its own members and alarms, the backups that it hands out, and that requests only change
-// what they name.
 package lists
 
 import (

@@ -1,4 +1,3 @@
-// Package locks checks the locks and elections that clients contend for.
 package locks
 
 import (

@@ -1,4 +1,3 @@
-// Package objects checks data structures that clients build in a store: sets, bank accounts, counters, and queues.
 package objects
 
 import (

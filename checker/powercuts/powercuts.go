@@ -1,4 +1,3 @@
-// Package powercuts checks what a power cut at any moment would have left on the members' disks.
 package powercuts
 
 import (

@@ -12,4 +12,26 @@
 //
 // When a member is removed or added, the size of a majority changes at some time between the request and its answer. During that time, a
 // leader only needs the smaller majority. A removed member's vote doesn't count, and commits are only judged until the first such change.
+//
+// The store of a target file has neither logs nor messages that can be read, so a member counts as the leader of a term once its statuses
+// have said so for a second.
+//
+// # raft
+//
+// The rules are those of Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014), figure 3. The check assumes:
+//
+//   - When an entry is overwritten, all entries after it are discarded.
+//   - Entries that a member removed after a snapshot were correct. Writes that are older than the oldest write in the logs aren't looked
+//     for.
+//   - Entries that were committed after the last status needn't be on a majority yet.
+//   - Nothing is known about a log that can't be read.
+//
+// A write is recognized in the logs by its unique value. The fault "restore" starts a new cluster, so this check and "leader-terms" judge
+// the time before and after it separately.
+//
+// # hashes
+//
+// A hash covers what compaction has left, so two hashes of etcd can only be compared if they have the same revision and the same compacted
+// revision. The hashes in the statuses of a target file's store are compared by applied index. Only the first difference is reported,
+// because all later hashes differ for the same reason.
 package raft

@@ -1,11 +1,3 @@
-// Package txn judges transactions by the graph of their dependencies, without looking at revisions: Adya's anomalies, as
-// Elle finds them (Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", 2020),
-// for lists that transactions append to and for registers with unique values.
-//
-// A version is a key with a value. Values are unique, so it is known which transactions wrote and read it. Which version replaced which is
-// known for lists because a list shows its past, and for registers from transactions that read one version and wrote another, and from
-// real time. A transaction that saw a version comes before the writer of the next one. No order is possible if that leads back to the same
-// transaction, or to one that had returned before.
 package txn
 
 import (

@@ -1,4 +1,3 @@
-// Package watches checks what watch streams deliver.
 package watches
 
 import (

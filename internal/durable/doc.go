@@ -11,5 +11,18 @@
 // need a new block or make a file longer. One of those only survives if all earlier names and explicit sizes do. A block that is written for
 // the first time survives as a whole or not at all, because the journal only points to it once it is on the disk.
 //
-// The test of package images holds these rules to real file systems.
+// The test of package images compares these rules with real file systems.
+//
+// # Further rules
+//
+//   - A sector has 512 bytes.
+//   - A rename is atomic. It builds on all earlier changes to the same paths, to their parent directories, and to the paths below them.
+//   - A sync that fails drops the data that it should have saved, as on Linux: the next sync succeeds without it, unless its page was
+//     written again. The process still reads that data. Its successor doesn't, as after a reboot.
+//   - At most 256 changes of names, and 256 MiB of writes to one file, can be pending. Older ones become certain.
+//   - Whatever members write before they are ready to serve is made certain with [Disk.Settle]. Only the shape "lost-rename" of a power
+//     loss can undo a rename from that time, and not on other hosts, ext4, or XFS.
+//   - Without a named file system, that shape also undoes the last rename that only a sync of the file has followed.
+//
+// docs/FAULTS.md#what-a-disk-keeps has a table of the differences between the file systems.
 package durable

@@ -1,0 +1,11 @@
+// Package leaks checks that members release what they no longer need. Package inventory says what counts as a leak.
+//
+// A simulation counts what the members have before the load, five times during it, and after all faults are healed and all clients are
+// gone. It is a leak if one kind of thing has grown in at least three of those intervals, and if 100 s after the last client has gone, the
+// member still has 6 more of them than any member had before the load. For memory, the margin is 128 KiB from one function. The finding
+// names the function or the files, and has a stack where there is one.
+//
+// Files that all members have are the store's data, and a member may keep in memory what was written. That is why neither counts, and why
+// hunts have runs that only read. If the members never agreed again, nothing is judged, because a member that waits for another one rightly
+// keeps its work.
+package leaks
