@@ -165,7 +165,7 @@ var anomalies = []Anomaly{
 		"recovery: not-healed",
 	},
 	{
-		"Unasked change", "something changed that no request had named, or that only a refused one had",
+		"Unrequested change", "something changed that no request had named, or that only a refused one had",
 		"A request may only change what it names, and one that is refused must leave nothing behind.",
 		"lists: unnamed-change, refused-change",
 	},

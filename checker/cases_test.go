@@ -35,10 +35,10 @@ func runCases(t *testing.T, name string, judge check.Func) {
 		}
 		var got []string
 		t.Run(title, func(t *testing.T) {
-			result := judge(context.Background(), parse(t, strings.Join(lines, "\n")), Limits{})
+			result := judge(context.Background(), parse(t, strings.Join(lines, "\n")), Limits{BriefPauses: true})
 			got = said(result)
 			if _, builtIn := Find(name); builtIn {
-				sameInPieces(t, parse(t, strings.Join(lines, "\n")), []string{name}, Limits{}, 1)
+				sameInPieces(t, parse(t, strings.Join(lines, "\n")), []string{name}, Limits{BriefPauses: true}, 1)
 			}
 			for _, c := range result.Counterexample {
 				if _, builtIn := Find(name); builtIn && !hasTitle(name, c.Kind) {

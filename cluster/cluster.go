@@ -54,8 +54,8 @@ type Cluster struct {
 	Proxies []history.NodeID
 	// DialProxy opens a client that reaches a member through its proxy, as Dial does without it. nil = there are no proxies.
 	DialProxy func(context.Context, history.NodeID) (Client, error)
-	// Draw returns the value of a history.Call with fields at their edges. operation is one of the workload edges. nil = clients can't send calls.
-	Draw func(rng *rand.Rand, operation string) string
+	// Calls makes and checks requests of the kind history.Call; nil = clients can't send them.
+	Calls Calls
 	// Status asks one member for its status. The request bypasses the links, so it works while the member is cut off.
 	// If the member doesn't answer, Up is false.
 	Status func(context.Context, history.NodeID) history.Status
@@ -240,4 +240,13 @@ type TLSFiles struct {
 	Key  string `json:"key"`
 	// SkipVerify says that the client shouldn't verify the member's certificate.
 	SkipVerify bool `json:"insecure_skip_tls_verify,omitempty"`
+}
+
+// Calls knows the methods of a store's own API.
+type Calls interface {
+	// Draw returns the value of a request whose fields are at their edges. With the operation "read", it changes nothing. With "fatal", it may
+	// be one that is known to crash the store.
+	Draw(rng *rand.Rand, operation string) string
+	// Check returns what is wrong with the value of a request.
+	Check(value string) error
 }

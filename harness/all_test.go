@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -13,9 +14,14 @@ import (
 // unsafe are the workloads that a right store fails: they break what they are there to show.
 var unsafe = map[string]bool{"lock-set": true}
 
+// inMemoryWorkloads returns those that don't need a real etcd.
+func inMemoryWorkloads() []workloads.Workload {
+	return slices.DeleteFunc(slices.Clone(workloads.All), func(w workloads.Workload) bool { return w.Name == workloads.Edges.Name })
+}
+
 // No workload makes a checker cry wolf on a right store, whatever breaks.
 func TestEveryWorkloadPasses(t *testing.T) {
-	for _, w := range workloads.All {
+	for _, w := range inMemoryWorkloads() {
 		if unsafe[w.Name] {
 			continue
 		}

@@ -169,7 +169,9 @@ func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int)
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	load.Params.Elapsed, load.Params.Draw = d.mixTime, d.cluster.Draw
+	if load.Params.Elapsed = d.mixTime; d.cluster.Calls != nil {
+		load.Params.Draw = d.cluster.Calls.Draw
+	}
 	var shared any
 	if load.Workload.Share != nil {
 		shared = load.Workload.Share(load.Params)

@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -16,6 +17,8 @@ import (
 
 // This file has what a run needs for requests at the edges: calls of any method, and requests that are cancelled.
 
+var errNoGivingUp = errors.New("load.give-up doesn't work with a client program or with load generators, which can't be told to cancel a request")
+
 var errNoCalls = errors.New("the workload edges needs an etcd that Whitewater starts, without data, logins, proxies, a client program, or load generators")
 
 // allowCalls prepares a plan whose load has requests of the kind Call, or returns why it can't have them.
@@ -24,7 +27,7 @@ func (p *Plan) allowCalls(s *scenarios.Scenario) error {
 	program := t.Client != "" && t.Client != "whitewater"
 	switch {
 	case p.giveUp > 0 && program:
-		return errors.New("load.give-up doesn't work with a client program, which can't be told to cancel a request")
+		return errNoGivingUp
 	case !drawn && !slices.Contains(kindsOf(p.Requests), history.Call):
 		return nil
 	case len(p.Loads) > 1:
@@ -41,10 +44,17 @@ func (p *Plan) allowCalls(s *scenarios.Scenario) error {
 func (d *drive) canSendCalls() error {
 	drawn := slices.ContainsFunc(d.plan.Loads, func(l Load) bool { return l.Workload.Name == workloads.Edges.Name })
 	switch {
-	case drawn && (d.cluster.Draw == nil || d.plan.generators != nil):
+	case drawn && (d.cluster.Calls == nil || d.plan.generators != nil):
 		return errNoCalls
 	case d.plan.giveUp > 0 && (d.plan.generators != nil || d.plan.Meta.Client != "" || d.plan.DialProbe != nil):
-		return errors.New("load.give-up doesn't work with a client program or with load generators")
+		return errNoGivingUp
+	}
+	for i, line := range d.plan.Requests {
+		if line.Request.Kind == history.Call && d.cluster.Calls != nil {
+			if err := d.cluster.Calls.Check(line.Request.Value); err != nil {
+				return fmt.Errorf("load.requests: request %d: %w", i+1, err)
+			}
+		}
 	}
 	return nil
 }

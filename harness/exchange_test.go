@@ -13,7 +13,6 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/exchange"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // foreign are the checks that other tools have, and the loads of which they need no more than those tools' words.
@@ -25,7 +24,7 @@ var foreign = map[string][]string{
 // In JSON, which has only the words of other tools, no violation comes in, none is lost, and those tools' own loads still
 // pass.
 func TestExportOfEveryWorkload(t *testing.T) {
-	for _, w := range workloads.All {
+	for _, w := range inMemoryWorkloads() {
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
 			h := rehearse(t, brief(w.Name), "")

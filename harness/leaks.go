@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/inventory"
@@ -22,8 +23,8 @@ const (
 	mostEntries, bytesPerEntry, copiesOfValue = 128, 1 << 10, 4
 )
 
-// stocktaking follows what the members hold. A nil one does nothing.
-type stocktaking struct {
+// leakSearch follows what the members hold. A nil one does nothing.
+type leakSearch struct {
 	take    inventory.Taker
 	cluster *cluster.Cluster
 	ledger  inventory.Ledger
@@ -35,12 +36,12 @@ type stocktaking struct {
 	looking sync.WaitGroup
 }
 
-// takeStock takes the first inventories, and goes on until the run's end if its scenario looks for leaks.
-func (cfg Config) takeStock(ctx context.Context, c *cluster.Cluster, plan *Plan) *stocktaking {
+// searchLeaks takes the first inventories, and goes on until the run's end if its scenario looks for leaks.
+func (cfg Config) searchLeaks(ctx context.Context, c *cluster.Cluster, plan *Plan) *leakSearch {
 	if cfg.Inventory == nil || !cfg.Scenario.Checker.Leaks {
 		return nil
 	}
-	s := &stocktaking{take: cfg.Inventory, cluster: c, timers: map[string]time.Duration{}}
+	s := &leakSearch{take: cfg.Inventory, cluster: c, timers: map[string]time.Duration{}}
 	s.applied = s.highestEntry(ctx)
 	note := func() {
 		all := s.all(ctx)
@@ -70,7 +71,7 @@ func pause(ctx context.Context, length time.Duration) bool {
 }
 
 // highestEntry returns the last one that a member has applied, or 0 if none says.
-func (s *stocktaking) highestEntry(ctx context.Context) (highest uint64) {
+func (s *leakSearch) highestEntry(ctx context.Context) (highest uint64) {
 	for _, node := range s.cluster.Nodes {
 		ctx, cancel := context.WithTimeout(ctx, inventoryTimeout)
 		highest = max(highest, s.cluster.Status(ctx, node).Applied)
@@ -80,7 +81,7 @@ func (s *stocktaking) highestEntry(ctx context.Context) (highest uint64) {
 }
 
 // all returns the inventories of the members that answer.
-func (s *stocktaking) all(ctx context.Context) map[history.NodeID]inventory.Inventory {
+func (s *leakSearch) all(ctx context.Context) map[history.NodeID]inventory.Inventory {
 	if s.applied > 0 {
 		if s.entries = max(s.entries, max(s.highestEntry(ctx), s.applied)-s.applied); s.entries >= mostEntries {
 			s.applied = 0
@@ -101,7 +102,7 @@ func (s *stocktaking) all(ctx context.Context) map[history.NodeID]inventory.Inve
 }
 
 // finish waits until nothing seems to have leaked, or the members have had their time, and records what is left. All clients must be gone.
-func (s *stocktaking) finish(ctx context.Context, rec *history.Recorder) {
+func (s *leakSearch) finish(ctx context.Context, rec *history.Recorder) {
 	if s == nil {
 		return
 	}
@@ -113,13 +114,17 @@ func (s *stocktaking) finish(ctx context.Context, rec *history.Recorder) {
 	}
 	data := int64(s.entries) * bytesPerEntry
 	for i := range h.Ops {
-		data += copiesOfValue * int64(len(h.Ops[i].Request.Value))
+		r := &h.Ops[i].Request
+		verdict.EachPut(r, func(put verdict.Pair) { data += copiesOfValue * int64(len(put.Key)+len(put.Value)) })
+		if r.Kind == history.Call && len(h.Ops[i].Result.Keys) > 0 { // it may have written any amount
+			s.applied = 0
+		}
 	}
 	for wait, waited := 100*time.Millisecond, time.Duration(0); pause(ctx, wait); wait = min(2*waited+time.Second, longestQuiet-waited) {
 		last := s.all(ctx)
 		leaks := s.ledger.Leaks(last, data)
 		if waited += wait; len(leaks) == 0 || waited >= longestQuiet {
-			rec.UpdateMeta(func(m *history.Meta) { m.Inventoried, m.Growth = len(last), leaks })
+			rec.UpdateMeta(func(m *history.Meta) { m.Inventoried, m.Growth = s.ledger.Followed(last), leaks })
 			return
 		}
 	}

@@ -9,13 +9,13 @@ import (
 )
 
 // writeObserved stores what a hunt learns from a run that is like its own. A run is judged without that, so errors don't count.
-func (cfg Config) writeObserved(run *store.Run, rec *history.Recorder, a *activities, stock *stocktaking) {
+func (cfg Config) writeObserved(run *store.Run, rec *history.Recorder, a *activities, leaks *leakSearch) {
 	if !cfg.Simulated || cfg.Scenario.Faults.Overtime == 0 {
 		return
 	}
 	seen := meeting.Observed{Met: meeting.In(rec.History(), a.spans())}
-	if stock != nil {
-		seen.Timers = stock.timers
+	if leaks != nil {
+		seen.Timers = leaks.timers
 	}
 	if data, err := json.Marshal(seen); err == nil {
 		_ = run.Write(meeting.File, append(data, '\n'))

@@ -18,7 +18,6 @@ import (
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // recorded carries out a scenario as a run with a folder, in fake time, and returns what was said meanwhile.
@@ -47,7 +46,7 @@ func recordedOn(t *testing.T, s *scenarios.Scenario, driver cluster.Driver) (*Re
 // A right store is certified to its end while the run goes on, whatever the workload and whatever breaks; and the live line
 // says how far it is.
 func TestOnlineCertifies(t *testing.T) {
-	for _, w := range workloads.All {
+	for _, w := range inMemoryWorkloads() {
 		for seed := range seeds(1) {
 			s := small(w.Name, seed)
 			s.Load.Duration = 9 * time.Second

@@ -345,7 +345,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	observing.Go(func() { problems = m.run(load, stop, done) })
 
 	finishGuard := guard.watch(context.WithoutCancel(ctx))
-	stock, before := cfg.takeStock(load, c, &plan), takeGauge()
+	leaks, before := cfg.searchLeaks(load, c, &plan), takeGauge()
 	err = Drive(load, c, plan, rec, logs.own)
 	after := takeGauge()
 	measure(&r.Fidelity, before, after)
@@ -355,8 +355,8 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 		programs.CloseIdle()
 		rec.UpdateMeta(programs.Describe)
 	}
-	stock.finish(load, rec)
-	cfg.writeObserved(r.Run, rec, activities, stock)
+	leaks.finish(load, rec)
+	cfg.writeObserved(r.Run, rec, activities, leaks)
 	if cause, ok := errors.AsType[*abort](context.Cause(load)); ok && cause.complete && ctx.Err() == nil {
 		faults := rec.History().FaultCount()
 		rec.UpdateMeta(func(m *history.Meta) { m.Interrupted, m.Planned = false, faults })

@@ -103,7 +103,8 @@ func clash(a, b Step) string {
 	}
 	need := func(l Lever) bool { return fa.Needs(l) && fb.Needs(l) }
 	switch {
-	case a.awaitsChange() && fb.Name == removeMember.Name, b.awaitsChange() && fa.Name == removeMember.Name: // that is the change
+	case !need(Upkeep) && !fa.Needs(Files) && !fb.Needs(Files) &&
+		(a.awaitsChange() && fb.Name == removeMember.Name || b.awaitsChange() && fa.Name == removeMember.Name): // that is the change
 	case a.Trapped() || b.Trapped(): // it is there to interrupt others
 		if a.HoldsCalls() && b.HoldsCalls() {
 			return "both wait for a file operation"

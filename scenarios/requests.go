@@ -64,6 +64,8 @@ func (s *Scenario) unlistable() string {
 		return "load.total"
 	case l.Keys != Keys{}:
 		return "load.keys"
+	case l.GiveUp > 0:
+		return "load.give-up"
 	case s.Faults.Overtime > 0:
 		return "faults.overtime"
 	}

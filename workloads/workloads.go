@@ -99,7 +99,7 @@ type Params struct {
 	// Changes replace Mix during the load, in order. They need Elapsed, which returns the time since the start of the measured load.
 	Changes []MixChange
 	Elapsed func() time.Duration
-	// Draw is that of the cluster; see Edges.
+	// Draw is the method of the cluster's Calls; see Edges.
 	Draw func(rng *rand.Rand, operation string) string
 }
 

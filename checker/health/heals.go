@@ -12,7 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// checkHeals reports faults whose healing the store has defeated. Only simulations are judged, because a busy machine can do the same.
+// checkHeals reports faults that couldn't be healed because of the store. Only simulations are judged, because a busy machine can do the same.
 func checkHeals(f *check.Findings) {
 	h := f.History
 	for i := range h.Faults {
@@ -28,7 +28,7 @@ func checkHeals(f *check.Findings) {
 		found := excuse.UnlessMachineRanOut(h, verdict.OfMember("not-healed", "", fault.End).Since(fault.Start))
 		found.Variant = "after the fault " + fault.Name
 		first, _, _ := strings.Cut(reason, "\n")
-		why := fmt.Sprintf("the fault %s on %v couldn't be healed from %s on, although nothing else disturbed the cluster: %s", fault.Name, fault.Nodes, h.When(fault.Heal), first)
+		why := fmt.Sprintf("the fault %s on %v couldn't be healed from %s on, although nothing else disturbed the cluster: %q", fault.Name, fault.Nodes, h.When(fault.Heal), first)
 		last := byMember(h.StatusesBetween(fault.Heal, max(fault.End, h.Meta.FinalStart)))
 		f.Fail(found, why, nil).Show(check.LinesTable("the last answer", strings.Split(reason, "\n")), last.table(h, fault.Nodes...))
 	}
@@ -45,10 +45,10 @@ func triedLong(h *history.History, fault *history.Fault) bool {
 // leftBroken reports whether the members never recovered from a fault that had the cluster to itself.
 func leftBroken(h *history.History, fault *history.Fault) bool {
 	m := &h.Meta
-	return m.Converged == 0 && m.Healed > 0 && m.FinalStart-m.Healed >= m.RecoveryTime() && undisturbed(h, fault, fault.Start-m.RecoveryTime()/3, fault.End)
+	return m.Converged == 0 && m.Healed > 0 && m.FinalStart-m.Healed >= m.RecoveryTime() && undisturbed(h, fault, fault.Start-m.RecoveryTime()/3, m.FinalStart)
 }
 
-// undisturbed reports whether no fault but one can have had an effect between two moments.
+// undisturbed reports whether no other fault can have had an effect between two moments.
 func undisturbed(h *history.History, fault *history.Fault, from, to time.Duration) bool {
 	return !slices.ContainsFunc(h.Faults, func(other history.Fault) bool {
 		return other.ID != fault.ID && other.Start < to && (other.End > from || other.MayRemain())

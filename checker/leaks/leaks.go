@@ -20,13 +20,13 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 		}
 		found := verdict.OfMember("leak", g.Node, h.Meta.FinalEnd).Since(h.Meta.LoadStart)
 		found.Variant, found.Log = describe(g), g.Stack
-		why := fmt.Sprintf("%s still had %d %s long after its last client had gone, while calm times explain %d; they added up during the load: %s",
+		why := fmt.Sprintf("%s still had %d %s long after its last client had gone, and at most %d are expected; they added up during the load: %s",
 			g.Node, g.Counts[len(g.Counts)-1], found.Variant, g.Calm, strings.ReplaceAll(strings.Trim(fmt.Sprint(g.Counts), "[]"), " ", ", "))
 		if c := f.Fail(found, why, nil); len(g.Stack) > 0 {
 			c.Show(check.LinesTable("the stack of one of them", g.Stack))
 		}
 	}
-	return f.Done(h.Meta.Inventoried, "nothing has kept growing on "+verdict.Count(h.Meta.Inventoried, "member"), "nobody counted what the members hold")
+	return f.Done(h.Meta.Inventoried, "nothing has kept growing on "+verdict.Count(h.Meta.Inventoried, "member"), "the run didn't look for leaks (checker.leaks), or its load ended too early")
 }
 
 func describe(g *history.Growth) string {

@@ -24,14 +24,20 @@ type effects struct {
 func (l *lists) noteEffects(op *history.Op) {
 	e := &l.effects
 	switch r := &op.Request; {
+	case r.Kind == history.Inspect && r.Value == facts.Everything && op.Result.Outcome == history.OK:
+		l.judgeEffects(op.Call)
+		e.lists = append(e.lists, op)
 	case r.Kind == history.Call:
 		l.judgeEffects(op.Call)
 		if len(e.lists) == 0 { // the load may never ask for one
 			e.forget(op.Call)
 		}
 		e.calls = append(e.calls, op)
-	case r.Kind == history.Inspect && r.Value == facts.Everything && op.Result.Outcome == history.OK:
-		e.lists = append(e.lists, op)
+		if op.Result.Outcome == history.Unknown && len(op.Result.Keys) == 0 && l.History.Meta.FinalEnd == 0 { // the run may have ended before its result had its names
+			e.open = e.open.With(facts.All)
+		}
+	case !r.ReadOnly() && op.Stage == history.Load: // only calls say what they name
+		e.open = e.open.With(facts.All)
 	}
 }
 

@@ -64,7 +64,7 @@ func (l *lists) Result(context.Context, *check.Window) verdict.Result {
 		passed = append(passed, verdict.Count(l.backups, "complete backup"))
 	}
 	if l.effects.compared > 0 {
-		passed = append(passed, verdict.Count(l.effects.compared, "list")+" of everything, which only changed where requests asked for it")
+		passed = append(passed, verdict.Count(l.effects.compared, "comparison")+" of the whole state found only changes that requests had asked for")
 	}
 	return l.Done(l.count+l.backups+l.effects.compared, strings.Join(passed, "; "), "no list of members or alarms was asked for")
 }

@@ -18,12 +18,20 @@ const (
 )
 
 // abandoned has the requests for a lock or a leadership that their clients have given up, by the contenders' keys. Such a key must not stay,
-// or it would block everyone else for as long as its lease lives. Only simulations are judged, in which members aren't slow without a reason.
+// or it would block everyone else for as long as its lease lives. Only simulations without added delays are judged, in which members aren't slow.
+// It is nil for other runs.
 type abandoned map[string]*history.Op
+
+func newAbandoned(w *check.Window) abandoned {
+	if m := &w.History.Meta; !m.Simulated || !w.Limits.BriefPauses || m.Front != "" || len(m.Sites) > 0 {
+		return nil
+	}
+	return abandoned{}
+}
 
 func (a abandoned) step(f *check.Findings, w *check.Window, kind history.Kind) {
 	h := f.History
-	if !h.Meta.Simulated || h.Meta.Front != "" {
+	if a == nil {
 		return
 	}
 	for _, op := range w.Due {

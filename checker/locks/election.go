@@ -36,7 +36,7 @@ const leadingLimit = 1 << 10
 
 // Elections starts the check "election".
 func Elections(w *check.Window) check.Follower {
-	e := &election{Findings: w.Findings("election"), c: w.Chronicle(), wins: map[string][]win{}, gaveUp: abandoned{}}
+	e := &election{Findings: w.Findings("election"), c: w.Chronicle(), wins: map[string][]win{}, gaveUp: newAbandoned(w)}
 	return e
 }
 

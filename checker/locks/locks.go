@@ -29,7 +29,7 @@ type locks struct {
 
 // Locks starts the check "lock".
 func Locks(w *check.Window) check.Follower {
-	l := &locks{Findings: w.Findings("lock"), c: w.Chronicle(), holdings: newHoldings(), gaveUp: abandoned{}}
+	l := &locks{Findings: w.Findings("lock"), c: w.Chronicle(), holdings: newHoldings(), gaveUp: newAbandoned(w)}
 	return l
 }
 

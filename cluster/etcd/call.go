@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +22,16 @@ const callPatience = 60 * time.Millisecond
 
 // refusals are the codes with which etcd says that a request itself is wrong.
 var refusals = []codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.NotFound, codes.OutOfRange, codes.Unimplemented}
+
+// anyCalls implements cluster.Calls.
+type anyCalls struct{}
+
+func (anyCalls) Draw(rng *rand.Rand, operation string) string { return edges.Draw(rng, operation) }
+
+func (anyCalls) Check(value string) error {
+	_, err := edges.Parse(value)
+	return err
+}
 
 // call sends a request of the kind Call. Whatever its outcome, the result has the names of what it may change.
 func (c *client) call(ctx context.Context, r history.Request) history.Result {

@@ -19,7 +19,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/etcdprofile"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/internal/edges"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
@@ -344,7 +343,7 @@ func (s *system) cluster() *cluster.Cluster {
 		c.Releases = upgrades{s}
 	}
 	if s.spec.AuthToken == "" && s.spec.Front == "" && s.data == nil {
-		c.Draw = edges.Draw
+		c.Calls = anyCalls{}
 	}
 	if s.spec.Front != "" {
 		s.show(c)

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -93,7 +94,8 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 	}
 	// The check starts the members of a target file again and again, which takes too long in real time.
 	space.PowerCuts = driver.PowerCuts != nil && (described == nil || r.sim.on && described.API == "") && space.UsesDisks()
-	if space.Edges = base.Target.Name == etcd.Driver.Name; cmd.Flags().Changed("workload") {
+	space.Cancels = base.Target.Name == etcd.Driver.Name
+	if space.Edges = space.Cancels; cmd.Flags().Changed("workload") {
 		err = narrowWorkloads(space, base.Load.Workloads)
 	}
 	if err == nil && cmd.Flags().Changed("nemesis") && cmd.Flags().Lookup("nemesis").Value.(*overrideValue).list != "all" { // "all" also names impossible ones
@@ -124,10 +126,13 @@ func sendable(ctx context.Context, base *scenarios.Scenario, described *target.S
 	return harness.Sendable(described, all), nil
 }
 
-// narrowWorkloads leaves a space the workloads that the user has named. Only seeds have edges, unless there is no other one.
+// narrowWorkloads keeps only the workloads that the user has named. edges only runs in seeds, unless it is the only one.
 func narrowWorkloads(space *hunt.Space, chosen []string) (err error) {
 	if space.Edges {
-		space.Workloads = append(space.Workloads, workloads.Edges)
+		edges := workloads.Edges
+		edges.Params.Mix = maps.Clone(edges.Params.Mix)
+		delete(edges.Params.Mix, "fatal") // those crashes are known, and would hide other bugs
+		space.Workloads = append(space.Workloads, edges)
 	}
 	space.Workloads, err = narrow("--workload", space.Workloads, chosen, func(w workloads.Workload) string { return w.Name })
 	isEdges := func(w workloads.Workload) bool { return w.Name == workloads.Edges.Name }

@@ -121,8 +121,8 @@ func pacePrerequisites(s *scenarios.Scenario) []prerequisite {
 
 // The workloads whose defaults don't show which settings they use. A test compares these lists with the requests.
 var (
-	withoutValues = []string{"append", "bank", "set", "lock", "lock-set", "lock-etcd-set", "lease-keepalive"}
-	withoutReads  = []string{"watch", "watch-many", "lock", "election", "auth", "puts", "txn-put", "watch-latency", "lease-keepalive", "stm"}
+	withoutValues = []string{"append", "bank", "set", "lock", "lock-set", "lock-etcd-set", "edges", "lease-keepalive"}
+	withoutReads  = []string{"watch", "watch-many", "lock", "election", "auth", "edges", "puts", "txn-put", "watch-latency", "lease-keepalive", "stm"}
 )
 
 func workloadPrerequisites(s *scenarios.Scenario) []prerequisite {

@@ -58,6 +58,9 @@ func join(values, another string) string {
 // Names has two strings for each range of names: the first one, and the first one that no longer belongs to it.
 type Names []string
 
+// All has every name, because each begins with a word.
+var All = Names{"", "\xff"}
+
 // Only returns one name.
 func Only(name string) Names { return Names{name, name + "\x00"} }
 

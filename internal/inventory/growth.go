@@ -62,7 +62,7 @@ func (l *Ledger) Leaks(last map[history.NodeID]Inventory, data int64) (all []*hi
 			}
 			if Leaks(g) {
 				for _, call := range slices.DeleteFunc(slices.Clone(h.stack), func(call string) bool { return strings.HasPrefix(call, "runtime.") }) {
-					g.Stack = append(g.Stack, Short(call))
+					g.Stack = append(g.Stack, short(call))
 				}
 				all = append(all, g)
 			}
@@ -72,6 +72,16 @@ func (l *Ledger) Leaks(last map[history.NodeID]Inventory, data int64) (all []*hi
 		return cmp.Or(strings.Compare(a.What, b.What), strings.Compare(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
 	})
 	return all
+}
+
+// Followed returns how many of the members with a last inventory have enough earlier ones to show a leak.
+func (l *Ledger) Followed(last map[history.NodeID]Inventory) (n int) {
+	for member := range last {
+		if len(l.taken[member]) >= leastSteps {
+			n++
+		}
+	}
+	return n
 }
 
 // countsOf returns how much of what a member has in the end it already had at each inventory.

@@ -13,6 +13,7 @@ import (
 	"cmp"
 	"context"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -138,14 +139,16 @@ func isCaller(call string) bool {
 	return !slices.Contains([]string{"runtime", "syscall", "time", "context", "net", "sync"}, pkg) && !strings.HasPrefix(pkg, "internal/")
 }
 
-// functionOf returns the name of a call's function, from its package on.
+// functionOf returns the name of a call's function, from its package on. Closures lose their numbers, which change with unrelated edits.
 func functionOf(call string) string {
-	name, _, _ := strings.Cut(Short(call), ":")
-	return name
+	name, _, _ := strings.Cut(short(call), ":")
+	return closure.ReplaceAllString(name, "")
 }
 
-// Short returns a call without the directories of its package.
-func Short(call string) string {
+var closure = regexp.MustCompile(`(\.func\d+)+(\.\d+)*$`)
+
+// short returns a call without the directories of its package.
+func short(call string) string {
 	outside, _, _ := strings.Cut(call, "[") // type arguments can have slashes
 	return call[strings.LastIndexByte(outside, '/')+1:]
 }

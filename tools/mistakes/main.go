@@ -56,7 +56,7 @@ func main() {
 		o.skip = strings.Split(text, ",")
 		return nil
 	})
-	flag.IntVar(&o.hide, "hide", 0, "commit each mistake with so many harmless edits, and compare a hunt with --base to one without")
+	flag.IntVar(&o.hide, "hide", 0, "commit each mistake with this many harmless edits, and compare a hunt with --base to one without")
 	flag.BoolVar(&o.harmless, "harmless", false, "with -hide, leave the mistakes out of the commits")
 	flag.BoolVar(&o.list, "list", false, "only list the mistakes")
 	flag.Parse()
@@ -72,6 +72,9 @@ func main() {
 func (o *options) run(ctx context.Context, out io.Writer) error {
 	if o.source == "" || o.reached == "" || len(o.command) == 0 && !o.list || o.first < 1 {
 		return errors.New("expected -source, -reached, a -first of at least 1, and the command of a hunt after --")
+	}
+	if o.harmless && o.hide == 0 {
+		return errors.New("-harmless needs -hide")
 	}
 	baseline, err := readHunt(o.reached)
 	if err != nil {
@@ -104,6 +107,8 @@ func (o *options) run(ctx context.Context, out io.Writer) error {
 		case o.list:
 		case o.hide == 0:
 			outcome, err = o.examine(ctx, server, m, number, baseline)
+		case o.harmless && len(change) < 2:
+			err = errors.New("there is no place for a harmless edit")
 		case o.harmless:
 			m = change[1]
 			outcome, err = o.judge(ctx, server, change[1:], number, baseline)

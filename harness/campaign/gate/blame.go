@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
+	"github.com/whitewater-kv/whitewater/internal/change"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -67,7 +68,7 @@ func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, bug *symptom
 	*b = Blame{Verdict: Undecided}
 	s = g.fair(s)
 	base := g.moved(s, g.OnBase, g.LineInBase)
-	roughly := g.mayLookOther(bug)
+	roughly := g.mayBeRenamed(bug)
 	b.OnBase.add(try(l, base, 0, bug, roughly))
 	for seed := 1; (seed <= seeds || b.promising() && seed <= 3*seeds) && b.Verdict == Undecided && more(); seed++ {
 		b.WithIt.add(try(l, s, seed, bug, false))
@@ -89,25 +90,46 @@ func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, bug *symptom
 }
 
 // promising reports whether some more seeds will probably show that a finding is new.
-func (b *Blame) promising() bool { return b.OnBase.Shown == 0 && b.WithIt.Shown >= 3 && 2*b.OnBase.Runs > b.WithIt.Runs }
+func (b *Blame) promising() bool {
+	return b.OnBase.Shown == 0 && b.WithIt.Shown >= 3 && 2*b.OnBase.Runs > b.WithIt.Runs
+}
 
-// mayLookOther reports whether the base may show a finding in other words. The name of a crash or a leak is so specific that this is only
-// so if the change has written a part of that name: a function, or the beginning of a message.
-func (g *Gate) mayLookOther(bug *symptom.Symptom) bool {
-	if bug.Check != "crashes" && bug.Check != "leaks" {
+// mayBeRenamed reports whether the base may show a finding in other words. The name of a crash or a leak is so specific that this takes a
+// change that has written a part of the name, has moved code, or has upgraded a dependency.
+func (g *Gate) mayBeRenamed(bug *symptom.Symptom) bool {
+	if bug.Check != "crashes" && bug.Check != "leaks" || g.Checkout == nil || slices.Contains(g.parts(), dependencies) {
 		return true
 	}
 	for _, h := range g.Hunks {
-		for _, written := range nameOrText.FindAllStringSubmatch(strings.Join(h.New, ""), -1) {
-			if word := written[1] + written[2] + written[3]; strings.Contains(bug.Key, word) && !strings.Contains(strings.Join(h.Old, ""), word) {
-				return true
-			}
+		old := namesIn(h.Old)
+		if slices.ContainsFunc(namesIn(h.New), func(name string) bool { return strings.Contains(bug.Key, name) && !slices.Contains(old, name) }) {
+			return true
+		}
+		if slices.ContainsFunc(g.Hunks, func(other *change.Hunk) bool { return other != h && movesCode(other, h) }) {
+			return true
 		}
 	}
 	return false
 }
 
-var nameOrText = regexp.MustCompile(`(?m)^(?:type|package) (\w+)|^func (?:\([^)]*\) )?(\w+)|"([a-zA-Z ]{4,})`)
+var nameOrText = regexp.MustCompile(`(?m)^(?:type|package) (\w+)|^func (?:\([^)]*\) )?(\w+)|"([^"%\\\d]{4,})`)
+
+// namesIn returns the names that some lines declare, and the beginnings of their messages.
+func namesIn(lines []string) (names []string) {
+	for _, match := range nameOrText.FindAllStringSubmatch(strings.Join(lines, ""), -1) {
+		names = append(names, match[1]+match[2]+match[3])
+	}
+	return names
+}
+
+// movesCode reports whether one hunk adds a line that another one removes. Short lines are too common to tell.
+func movesCode(from, to *change.Hunk) bool {
+	const shortest = 12
+	return slices.ContainsFunc(from.Old, func(removed string) bool {
+		removed = strings.TrimSpace(removed)
+		return len(removed) >= shortest && slices.ContainsFunc(to.New, func(added string) bool { return strings.TrimSpace(added) == removed })
+	})
+}
 
 // Fixes tries the scenario of a known finding on both builds. It returns nil unless the base shows it far more often.
 func (g *Gate) Fixes(l *lab.Lab, s *scenarios.Scenario, bug *symptom.Symptom, more func() bool) *Blame {

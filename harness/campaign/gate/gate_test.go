@@ -240,8 +240,29 @@ func TestReportSaysWhatRan(t *testing.T) {
 func TestOnlyARenamedCrashCanBeAnotherOneOnTheBase(t *testing.T) {
 	g, _ := newGate(t)
 	for key, want := range map[string]bool{"the entry is too old": true, "data race between main.put and main.get": false} {
-		if got := g.mayLookOther(&symptom.Symptom{Check: "crashes", Identity: symptom.Identity{Key: key}}); got != want {
+		if got := g.mayBeRenamed(&symptom.Symptom{Check: "crashes", Identity: symptom.Identity{Key: key}}); got != want {
 			t.Errorf("%s: got %t", key, got)
+		}
+	}
+}
+
+func TestChangesThatCanRenameACrash(t *testing.T) {
+	hunk := func(old, new string) *change.Hunk {
+		return &change.Hunk{File: file, Old: []string{old}, New: []string{new}}
+	}
+	for name, c := range map[string]struct {
+		hunks []*change.Hunk
+		want  bool
+	}{
+		"a shorter name":    {[]*change.Hunk{hunk("func applyEntry() {\n", "func apply() {\n")}, true},
+		"another message":   {[]*change.Hunk{hunk(`panic("wal: crc mismatch")`, `panic("wal: checksum mismatch")`)}, true},
+		"moved code":        {[]*change.Hunk{hunk("\tverify(entry.sum)\n", ""), hunk("", "\t\tverify(entry.sum)\n")}, true},
+		"another parameter": {[]*change.Hunk{hunk("func apply() {\n", "func apply(e entry) {\n")}, false},
+	} {
+		g, _ := newGate(t)
+		g.Hunks = c.hunks
+		if got := g.mayBeRenamed(&symptom.Symptom{Check: "crashes", Identity: symptom.Identity{Key: "wal: checksum mismatch in kv.apply"}}); got != c.want {
+			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }

@@ -212,7 +212,7 @@ func (sp *Space) finish(s *draft) *scenarios.Scenario {
 		s.Checker.Timeout = checkTimeout
 	}
 	s.Checker.PowerCuts, s.Checker.Leaks = cuts, sp.simulated && len(s.Timing.Holds) == 0
-	if !sp.Edges {
+	if !sp.Cancels {
 		l.GiveUp = 0
 	}
 	return &s.Scenario

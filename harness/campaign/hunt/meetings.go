@@ -150,7 +150,7 @@ func (h *Hunt) arrange(d dice) (*draft, feature) {
 		return nil, feature{}
 	}
 	pair := oneOf(d, all...)
-	s, node, at := h.stage(d, pair)
+	s, node, at := h.draftFor(d, pair)
 	if s == nil {
 		return nil, feature{}
 	}
@@ -168,13 +168,13 @@ func (h *Hunt) arrange(d dice) (*draft, feature) {
 		}
 	}
 	s.lastFor(max(at, s.end()) + history.Tempo(s.Target.Election))
-	h.flood(d, s, pair)
+	h.sendOften(d, s, pair)
 	return s, feature{name: "the meeting of " + meeting.Pair(pair[0], pair[1]), worth: 1, runs: 1}
 }
 
-// stage returns a draft, a member, and a moment for a pair. If one of the two is an activity, that is a run with it, in which one of its
+// draftFor returns a draft, a member, and a moment for a pair. If one of the two is an activity, that is a run with it, in which one of its
 // file operations may be held for a while.
-func (h *Hunt) stage(d dice, pair [2]string) (_ *draft, node history.NodeID, at time.Duration) {
+func (h *Hunt) draftFor(d dice, pair [2]string) (_ *draft, node history.NodeID, at time.Duration) {
 	for _, name := range pair {
 		name, is := strings.CutPrefix(name, meeting.Activity)
 		if !is {
@@ -198,8 +198,8 @@ func (h *Hunt) stage(d dice, pair [2]string) (_ *draft, node history.NodeID, at 
 	return s, "n1", history.Tempo(s.Target.Election)
 }
 
-// flood has most clients of a draft send the requests of a pair, and slows down the code that serves those.
-func (h *Hunt) flood(d dice, s *draft, pair [2]string) {
+// sendOften has most clients of a draft send the requests of a pair, and slows down the code that serves those.
+func (h *Hunt) sendOften(d dice, s *draft, pair [2]string) {
 	const rate, clientsOfMember, mostPlaces = 100, 4, 24
 	l := &s.Load
 	l.Mix, l.Mixes, s.Timing.Slow = maps.Clone(l.Mix), nil, nil

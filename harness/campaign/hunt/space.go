@@ -40,7 +40,9 @@ type Space struct {
 	Election time.Duration
 	// PowerCuts says that file operations can be recorded, to check what a power cut at any moment would have left.
 	PowerCuts bool
-	// Edges says that Whitewater's own client of etcd sends the load, so that requests can be cancelled, and seeds can have the workload edges.
+	// Cancels says that Whitewater's own client of etcd sends the load, so that requests can be cancelled.
+	Cancels bool
+	// Edges says that seeds can have the workload edges.
 	Edges bool
 	// DefaultSettings says that the server keeps its own settings and limits, apart from those in Base.
 	DefaultSettings bool

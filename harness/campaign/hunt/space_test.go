@@ -14,7 +14,7 @@ import (
 )
 
 func wholeSpace() *Space {
-	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: append(Faults(), FaultsWithOtherPrograms()...), Etcd: true, Edges: true, simulated: true, version: "3.7.3"}
+	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: append(Faults(), FaultsWithOtherPrograms()...), Etcd: true, Cancels: true, Edges: true, simulated: true, version: "3.7.3"}
 }
 
 // drafts returns scenarios from ordinary draws, from every seed, and from mutators, each with the name of its source.

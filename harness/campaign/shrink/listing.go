@@ -81,7 +81,7 @@ func (l listing) scenario() *scenarios.Scenario {
 	if l.hidesProbes() {
 		s.Doc = strings.TrimSpace(cmp.Or(s.Doc, s.Name)) + "\n" + l.describeProbes()
 	}
-	s.Load.Requests = nil
+	s.Load.Requests, s.Load.GiveUp = nil, 0
 	for _, line := range l.lines() {
 		s.Load.Requests = append(s.Load.Requests, line.String())
 	}

@@ -25,7 +25,7 @@ func (l listing) onPlainTarget() listing {
 // undisturbed leaves out what a hunt has added in search of other bugs.
 func (l listing) undisturbed() listing {
 	l.base.Timing = scenarios.Timing{Disturbances: scenarios.Disturbances{Calm: l.base.Timing.Calm}}
-	l.base.Checker.Leaks, l.base.Load.GiveUp = false, 0
+	l.base.Checker.Leaks = false
 	return l
 }
 

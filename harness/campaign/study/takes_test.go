@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -111,5 +112,20 @@ func TestAStudyFitsIntoTheTimeThatIsLeft(t *testing.T) {
 	}
 	if c = studied(t, nil, 5*time.Second, bug); c.Shrunk || c.Cause != nil {
 		t.Errorf("five runs were passed off as a study: %+v", c)
+	}
+}
+
+func TestOnlyASlowScenarioIsLightened(t *testing.T) {
+	bug := func(s *scenarios.Scenario) bool { return has(s, "kill") }
+	for took, faults := range map[time.Duration]int{time.Second: 2, 10 * time.Second: 1} {
+		s := scenarios.Default()
+		s.Faults.At = []scenarios.Step{{T: time.Second, For: time.Second, Do: "kill"}, {T: 3 * time.Second, For: time.Second, Do: "partition"}}
+		first, c := resultOf(s, bug), &Case{}
+		c.Adopt(first.Summary.Symptoms[0], first)
+		l := lab.New(func(job campaign.Job) campaign.Result { return resultOf(job.Scenario, bug) })
+		Lighten(l, c, Options{Root: t.TempDir(), Simulated: true, Profile: storeProfile, Took: took})
+		if left, err := c.Parse(); err != nil || !bug(left) || len(left.Faults.At) != faults {
+			t.Errorf("a run of %v became this, want %d faults: %v\n%s", took, faults, err, c.Scenario)
+		}
 	}
 }

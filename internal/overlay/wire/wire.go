@@ -48,7 +48,7 @@ type Start struct {
 	Describe bool
 	// BusyLoops says that the process reports such a loop in its log.
 	BusyLoops bool
-	// Inventories says that the conductor may ask for some.
+	// Inventories says that the conductor may ask for inventories.
 	Inventories bool
 	// Trace says that a guest writes Notes.
 	Trace     bool

@@ -52,7 +52,7 @@ func Draw(rng *rand.Rand, operation string) string {
 		method := methods()[rng.IntN(len(methods()))]
 		d := drawing{Rand: rng, edgy: oneOf(rng, 0, 0, .15, .4), locking: method.ParentFile().Package() != "etcdserverpb"}
 		c := Call{method, d.message(method.Input(), 0).Interface()}
-		tame(c.Request)
+		keepServing(c.Request)
 		switch changes := len(c.Names()) > 0; {
 		case operation != "fatal" && isFatal(c.Request):
 		case operation == "read":
@@ -80,8 +80,8 @@ func isFatal(request proto.Message) bool {
 	return false
 }
 
-// tame changes what would rightly keep the cluster from serving.
-func tame(request proto.Message) {
+// keepServing changes what would rightly keep the cluster from serving.
+func keepServing(request proto.Message) {
 	switch r := request.(type) {
 	case *pb.MemberAddRequest: // a voter that never starts would count toward the quorum
 		r.IsLearner = true

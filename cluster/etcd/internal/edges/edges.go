@@ -51,7 +51,7 @@ func (c Call) Path() string {
 	return fmt.Sprint("/", c.Method.Parent().FullName(), "/", c.Method.Name())
 }
 
-// Answer returns an empty one.
+// Answer returns an empty response.
 func (c Call) Answer() proto.Message { return blank(c.Method.Output()).Interface() }
 
 func blank(d protoreflect.MessageDescriptor) protoreflect.Message {
@@ -76,30 +76,40 @@ func Parse(line string) (Call, error) {
 	if err := prototext.Unmarshal([]byte(text), c.Request); err != nil {
 		return Call{}, fmt.Errorf("the request of %s: %w", name, err)
 	}
-	expand(c.Request.ProtoReflect())
+	room := mostRepeated
+	if expand(c.Request.ProtoReflect(), &room); room < 0 {
+		return Call{}, fmt.Errorf("the request of %s repeats too many characters; at most %d are allowed", name, mostRepeated)
+	}
 	return c, nil
 }
 
-var repetition = regexp.MustCompile(`(?s)^(.*)(\w)\*([1-9]\d{0,5}|[12]\d{6})$`)
+// mostRepeated is how many characters the repetitions of one request may stand for.
+const mostRepeated = 16 << 20
 
-func expanded(text string) string {
+var repetition = regexp.MustCompile(`(?s)^(.*)(\w)\*([1-9]\d*)$`)
+
+// expanded takes what it adds from room, which is negative if that isn't enough.
+func expanded(text string, room *int) string {
 	parts := repetition.FindStringSubmatch(text)
 	if parts == nil {
 		return text
 	}
-	n, _ := strconv.Atoi(parts[3]) // the pattern only has numbers
+	n, _ := strconv.Atoi(parts[3]) // the largest int if it is too large
+	if *room = max(*room-min(n, mostRepeated+1), -1); *room < 0 {
+		return ""
+	}
 	return parts[1] + strings.Repeat(parts[2], n)
 }
 
-func expand(m protoreflect.Message) {
+func expand(m protoreflect.Message, room *int) {
 	one := func(f protoreflect.FieldDescriptor, v protoreflect.Value) protoreflect.Value {
 		switch f.Kind() {
 		case protoreflect.StringKind:
-			return protoreflect.ValueOfString(expanded(v.String()))
+			return protoreflect.ValueOfString(expanded(v.String(), room))
 		case protoreflect.BytesKind:
-			return protoreflect.ValueOfBytes([]byte(expanded(string(v.Bytes()))))
+			return protoreflect.ValueOfBytes([]byte(expanded(string(v.Bytes()), room)))
 		case protoreflect.MessageKind:
-			expand(v.Message())
+			expand(v.Message(), room)
 		}
 		return v
 	}

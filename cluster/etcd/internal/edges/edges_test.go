@@ -94,7 +94,11 @@ func TestNames(t *testing.T) {
 }
 
 func TestBadLines(t *testing.T) {
-	for line, want := range map[string]string{"KV.Get": `unknown method "KV.Get"`, `KV.Put kee:"a"`: "the request of KV.Put", "": "unknown method"} {
+	for line, want := range map[string]string{
+		"KV.Get": `unknown method "KV.Get"`, `KV.Put kee:"a"`: "the request of KV.Put", "": "unknown method",
+		`KV.Put key:"x*99999999999999999999"`:      "too many characters",
+		`KV.Put key:"x*9000000" value:"x*9000000"`: "too many characters",
+	} {
 		if _, err := Parse(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", line, err, want)
 		}
