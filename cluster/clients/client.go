@@ -211,7 +211,7 @@ func (c *client) read(life context.Context, proc *process) {
 	// do so for as long as an operation may take.
 	defer context.AfterFunc(life, func() {
 		proc.in.Close()
-		patience := endTimeout
+		patience := exitTimeout
 		c.mu.Lock()
 		if len(c.pending)+len(c.late) > 0 || c.questions != nil {
 			patience += c.pool.Timeout

@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -47,7 +48,13 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+	if lingering.Load() {
+		<-time.After(3 * time.Second)
+	}
 }
+
+// lingering makes the program slow to exit, as a busy machine does.
+var lingering atomic.Bool
 
 // behind stops reading for a while when a request is for the key "busy".
 type behind struct{}
@@ -72,6 +79,8 @@ func (o *odd) Do(ctx context.Context, r history.Request) history.Result {
 	case "crash":
 		fmt.Fprintln(os.Stderr, "panic: a nil channel")
 		os.Exit(3)
+	case "linger":
+		lingering.Store(true)
 	case "hang":
 		<-time.After(time.Hour)
 	case "late":
@@ -164,6 +173,7 @@ func TestLongLine(t *testing.T) {
 func TestConduct(t *testing.T) {
 	for _, c := range []struct{ key, outcome, fault, note string }{
 		{"x", "ok", "", ""},
+		{"linger", "ok", "", ""},
 		{"crash", "unknown the client program ended", "ended by itself: exit status 3, with requests unanswered; it wrote: panic: a nil channel", ""},
 		{"hang", "unknown deadline exceeded", "did not end when its input ended, and was killed", ""},
 		{"late", "unknown deadline exceeded", "", "answered after the operation's timeout"},

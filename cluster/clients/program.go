@@ -74,11 +74,12 @@ type Target struct {
 }
 
 const (
-	readyTimeout = time.Minute     // to start and say what it supports; `go run` compiles first
-	endTimeout   = 2 * time.Second // to end after the end of the input
-	lineBytes    = 64 << 20        // longest line of a program
-	tailLines    = 8               // of what the program wrote to stderr
-	logBytes     = 16 << 20        // of that, before its middle is left out; there are many clients
+	readyTimeout = time.Minute      // to start and say what it supports; `go run` compiles first
+	exitTimeout  = 20 * time.Second // to exit after the end of the input, which takes an interpreter seconds on a busy machine
+	endTimeout   = 2 * time.Second  // to read a question, or to die of SIGKILL
+	lineBytes    = 64 << 20         // longest line of a program
+	tailLines    = 8                // of what the program wrote to stderr
+	logBytes     = 16 << 20         // of that, before its middle is left out; there are many clients
 )
 
 // process is a running program with its pipes.
@@ -194,7 +195,7 @@ func (c *process) greet(ctx context.Context) error {
 func (c *process) end(wait bool) (byItself bool) {
 	c.in.Close()
 	if wait {
-		timer := time.NewTimer(endTimeout)
+		timer := time.NewTimer(exitTimeout)
 		defer timer.Stop()
 		select {
 		case <-c.Done():
