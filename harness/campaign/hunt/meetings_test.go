@@ -69,7 +69,7 @@ func TestFaultsLastAboutAsLongAsTimers(t *testing.T) {
 		}
 		step := s.steps[0]
 		switch {
-		case !valid(h.space.finish(s)) || (step.For-timer).Abs() > 12*time.Second || s.Load.Duration < s.end()+timer:
+		case !valid(h.space.finish(s)) || (step.For-timer).Abs() > 16*time.Second || s.Load.Duration < s.end()+timer:
 			t.Fatalf("got\n%s", s.Brief())
 		case step.For < timer:
 			less++

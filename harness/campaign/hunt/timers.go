@@ -69,6 +69,9 @@ func (h *Hunt) outlast(d dice) (*draft, feature) {
 	sp := h.space
 	lengths := slices.DeleteFunc(slices.Compact(slices.Sorted(maps.Values(h.state.Timers))), func(t time.Duration) bool { return t > longestTimer })
 	s := sp.ordinary(d)
+	if s.Target.Nodes == 1 && sp.Nodes == 0 { // most timers are about other members
+		s = sp.ordinary(d)
+	}
 	lasting := slices.DeleteFunc(sp.shortFaults(s.Target.Nodes), func(f nemesis.Fault) bool {
 		return !nemesis.Step{Fault: f.Name}.Does(history.Kills, history.Freezes, history.CutsLinks, history.Hides, history.Slows)
 	})
@@ -88,7 +91,8 @@ func (h *Hunt) outlast(d dice) (*draft, feature) {
 	}
 	step, _ := fault.Draw(d.Rand, s.Target.Nodes)
 	tempo, how := history.Tempo(sp.electionOf(s)), oneOf(d, "more", "more", "less")
-	if step.At, step.For = tempo, timer+d.span(tempo/2, 3*tempo); how == "less" {
+	// A timer may only be set once the other members have noticed the fault, which can take an election.
+	if step.At, step.For = tempo, timer+d.span(2*tempo, 4*tempo); how == "less" {
 		step.For = timer - d.span(50*time.Millisecond, min(tempo, timer/4))
 	}
 	if step.Target == "all" && s.Target.Nodes > 1 && step.Does(history.Kills, history.Freezes) { // no timer would run
