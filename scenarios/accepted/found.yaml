@@ -265,3 +265,10 @@
   since: "3.5"
   symptoms: ["crash: runtime error: invalid memory address or nil pointer dereference in v3rpc.(*maintenanceServer).Alarm"]
   needs: [requests that crash etcd 3.7]
+
+- title: Watches go silent, because compacted ones take their turns
+  reason: Whitewater has found it before
+  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#compacted-watches-are-canceled-again-and-again
+  store: etcd
+  symptoms: ["watches: silent"]
+  settings: [mvcc.maxWatchersPerSync]

@@ -108,5 +108,11 @@ func (h *Hunt) outlast(d dice) (*draft, feature) {
 	l.Rate = units.Rate(max(fewest, int(operations/l.Duration.Seconds())))
 	s.send(d, oneOf(d, open...))
 	s.forced = s.cost() / 2 // or the long timers would never get their turn
-	return s, feature{name: fmt.Sprintf("%s for %s than %v", fault.Name, how, timer), worth: 4, runs: 1}
+	aim := feature{name: fmt.Sprintf("%s for %s than %v", fault.Name, how, timer), worth: 2, runs: 1}
+	// Most long timers wait for a member that is gone, so that comes first. A refused connection takes other code than a silent one.
+	if how == "more" && step.Does(history.Kills, history.Isolates) {
+		gone := map[bool]string{true: "down", false: "cut off"}[step.Does(history.Kills)]
+		aim = feature{name: fmt.Sprintf("a member that is %s for more than %v", gone, timer), worth: 24, runs: 1}
+	}
+	return s, aim
 }
