@@ -61,7 +61,7 @@ func (g *kv) next(last history.Op) (history.Request, bool) {
 		if g.seeds {
 			return put(key, g.values.next()), true
 		}
-		return get(key), true // a compare-and-swap needs a known value
+		return history.Request{Kind: history.Get, Key: key, Serializable: g.Serializable}, true // a compare-and-swap needs a known value
 	case "delete":
 		return history.Request{Kind: history.Delete, Key: g.key()}, true
 	case "delete-range":

@@ -1,6 +1,7 @@
 package workloads_test
 
 import (
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 // A workload sends what it says, with every operation of its mix alone and with all together, and says nothing that it
 // never sends.
 func TestSends(t *testing.T) {
+	draw := func(*rand.Rand, string) string { return "Maintenance.Status" }
 	for _, w := range workloads.All {
 		seen := map[history.Kind]bool{}
 		said := w.Sends(nil)
@@ -20,7 +22,7 @@ func TestSends(t *testing.T) {
 		}
 		for _, mix := range mixes {
 			allowed := w.Sends(mix)
-			for _, op := range together(t, w, workloads.Params{Workers: 6, Nodes: 3, Mix: mix}, 200, nil).ops {
+			for _, op := range together(t, w, workloads.Params{Workers: 6, Nodes: 3, Mix: mix, Draw: draw}, 200, nil).ops {
 				if !seen[op.Request.Kind] && !slices.Contains(said, op.Request.Kind) {
 					said = append(said, op.Request.Kind) // off by default
 				}

@@ -2,6 +2,7 @@ package workloads_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"strings"
 	"testing"
@@ -191,6 +192,23 @@ func TestMixed(t *testing.T) {
 	for name := range workloads.Mixed.Params.Mix {
 		if count[name] < 20 {
 			t.Errorf("%d requests of %s", count[name], name)
+		}
+	}
+}
+
+// A store that only has stale reads would get a false violation for any other read.
+func TestPlainWorkloadsOnlyReadAsTheyAreTold(t *testing.T) {
+	for _, w := range []workloads.Workload{workloads.Register, workloads.KV} {
+		p := w.Defaults(workloads.Params{Serializable: true})
+		var shared any
+		if w.Share != nil {
+			shared = w.Share(p)
+		}
+		next := w.New(p, 0, shared, rand.New(rand.NewPCG(1, 2)))
+		for range 500 {
+			if req, _ := next(history.Op{}); (req.Kind == history.Get || req.Kind == history.Range) && !req.Serializable {
+				t.Fatalf("%s sends %s", w.Name, req)
+			}
 		}
 	}
 }

@@ -57,6 +57,16 @@
   settings: [wal.SegmentSizeBytes]
   file-systems: [posix]
 
+- title: A member loses the newest segment of its log after a disk error
+  reason: Whitewater has found it before
+  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-new-segment-that-loses-its-name
+  store: etcd
+  since: "3.7"
+  symptoms: ["data: linearizable: lost"]
+  needs: [disk errors, power failure]
+  settings: [wal.SegmentSizeBytes]
+  file-systems: [posix]
+
 - title: A follower acknowledges entries that aren't on its disk
   reason: Whitewater has found it before
   link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#entries-that-are-acknowledged-without-a-sync
