@@ -8,4 +8,7 @@
 // Files that all members have are the store's data, and a member may keep in memory what was written. That is why neither counts, and why
 // hunts have runs that only read. If the members never agreed again, nothing is judged, because a member that waits for another one rightly
 // keeps its work.
+//
+// Pools of connections between members fill up during faults, and may never shrink. So each other member explains eight sockets, and neither
+// the buffers of package bufio nor goroutines that wait for input from a connection count. Another kind of pool can still look like a leak.
 package leaks

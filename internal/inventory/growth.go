@@ -12,6 +12,8 @@ import (
 const (
 	// leastThings and leastBytes are how much more than in calm times is a leak.
 	leastThings, leastBytes = 6, 128 << 10
+	// pooled is how many idle connections a member may keep with each other one, in both directions together.
+	pooled = 8
 	// leastSteps is between how many of the inventories it must have grown.
 	leastSteps = 3
 )
@@ -57,6 +59,8 @@ func (l *Ledger) Leaks(last map[history.NodeID]Inventory, data int64) (all []*hi
 			switch k.what {
 			case Memory:
 				g.Calm += data
+			case Sockets:
+				g.Calm += pooled * int64(len(last)-1)
 			case Files:
 				g.Calm = onOthers(member, k, last)
 			}

@@ -71,7 +71,9 @@ func New(process int, list []byte, files []string) Inventory {
 		amount, _ := strconv.ParseInt(fields[2], 10, 64) // the guest has written a number
 		switch id, name, stack := fields[1], fields[3], fields[4:]; fields[0] {
 		case wire.HeldGoroutine:
-			inv.add(kind{Goroutines, entryOf(name, stack)}, id, 1, stack)
+			if !awaitsPeer(stack) {
+				inv.add(kind{Goroutines, entryOf(name, stack)}, id, 1, stack)
+			}
 		case wire.HeldSocket:
 			inv.add(kind{Sockets, ""}, id, 1, nil)
 		case wire.HeldFile:
@@ -80,7 +82,7 @@ func New(process int, list []byte, files []string) Inventory {
 			}
 			open[name] = true
 		case wire.HeldMemory:
-			if owner := ownerOf(stack); owner != "" {
+			if owner := ownerOf(stack); owner != "" && !slices.ContainsFunc(stack, isBuffering) {
 				inv.add(kind{Memory, owner}, "", amount, stack)
 			}
 		case wire.SetTimer:
@@ -98,6 +100,16 @@ func (inv *Inventory) add(k kind, id string, amount int64, stack []string) {
 	h.items[id] += amount
 	inv.held[k], h.stack = h, stack
 }
+
+// awaitsPeer reports whether a goroutine waits for input from a connection. It is the other side that keeps that open, usually in a pool.
+// A pipe has both of its ends in the same process.
+func awaitsPeer(stack []string) bool {
+	return slices.ContainsFunc(stack, func(call string) bool { return strings.Contains(call, ").Read:") }) &&
+		!slices.ContainsFunc(stack, func(call string) bool { return strings.HasPrefix(call, "io.(*pipe)") })
+}
+
+// isBuffering reports whether a call makes the buffer of a connection or a file. Those are counted themselves.
+func isBuffering(call string) bool { return strings.HasPrefix(call, "bufio.New") }
 
 // addTimer leaves out the timers of libraries unless their time is round, because those mostly pass on a client's deadline.
 func (inv *Inventory) addTimer(after time.Duration, stack []string) {

@@ -35,12 +35,22 @@ func TestOnlyWhatAddsUpAndStaysHasLeaked(t *testing.T) {
 	file := func(name string) func(int) string {
 		return func(fd int) string { return item(wire.HeldFile, fd, 1, strings.ReplaceAll(name, "#", fmt.Sprint(fd))) }
 	}
+	reading := func(read string) func(int) string {
+		return func(id int) string {
+			return item(wire.HeldGoroutine, id, 1, "example.com/kv.serve", read, "example.com/kv.(*body).Read:4", "example.com/kv.serve:31")
+		}
+	}
 	for name, c := range map[string]struct {
 		at   func(look int) string
 		data int64
 		want string
 	}{
-		"goroutines":       {at: func(n int) string { return each(0, 2*n, goroutine) }, want: "goroutines kv.serve"},
+		"goroutines":      {at: func(n int) string { return each(0, 2*n, goroutine) }, want: "goroutines kv.serve"},
+		"a peer's pool":   {at: func(n int) string { return each(0, 2*n, reading("example.com/mux.(*Stream).Read:1")) }},
+		"abandoned pipes": {at: func(n int) string { return each(0, 2*n, reading("io.(*pipe).read:1")) }, want: "goroutines kv.serve"},
+		"its buffers": {at: func(n int) string {
+			return item(wire.HeldMemory, 0, n<<18, "", "bufio.NewReaderSize:1", "example.com/kv.dial:9")
+		}},
 		"too few":          {at: func(n int) string { return each(0, n-1, goroutine) }},
 		"one burst":        {at: func(n int) string { return each(0, 50*min(n, 1), goroutine) }},
 		"replaced in turn": {at: func(n int) string { return each(3*n, 3*n+20, goroutine) }},
@@ -100,5 +110,20 @@ func TestTimers(t *testing.T) {
 	want := map[string]time.Duration{"kv.retry": 7 * time.Second, "http.idle": 90 * time.Second}
 	if got := New(1, []byte(list), nil).Timers; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestMembersMayKeepSomeConnectionsToEachOther(t *testing.T) {
+	for perLook, leaks := range map[int]int{2: 0, 5: 1} {
+		var l Ledger
+		sockets := func(n int) Inventory {
+			return New(1, []byte(each(0, n*perLook, func(fd int) string { return item(wire.HeldSocket, fd, 1, "") })), nil)
+		}
+		for n := range 5 {
+			l.Add("n1", sockets(n))
+		}
+		if got := l.Leaks(map[history.NodeID]Inventory{"n1": sockets(5), "n2": sockets(0), "n3": sockets(0)}, 0); len(got) != leaks {
+			t.Errorf("with %d more at each inventory, got %d leaks, want %d", perLook, len(got), leaks)
+		}
 	}
 }
