@@ -108,7 +108,7 @@ const readerBytes = 20_000
 
 var slowReaders = Fault{
 	Name: "slow-readers",
-	Doc: "Let clients read only 20 KB per second from each target, so that watches fall behind and the member has to hold back events. " +
+	Doc: "Let clients read only 20 KB per second from each target, so that watches fall behind and the member has to keep their events. " +
 		"A shape such as 500KB sets another rate.",
 	Proof:  "bytes wait in the links to clients",
 	Levers: []Lever{Edges, Connections}, Least: 1, Target: at("one"), Effects: does(history.Hides), amounts: amounts{"": aRate},
