@@ -133,7 +133,7 @@ func (h *Hunt) meetingNotes() [][]string {
 		return nil
 	}
 	missing := slices.DeleteFunc(slices.Clone(all), h.state.hasMet)
-	return [][]string{{"overlapped", fmt.Sprintf("%d of %d pairs of unusual requests, faults, and work on files, on one member", len(all)-len(missing), len(all))}}
+	return [][]string{{"overlapped", fmt.Sprintf("%d of %d pairs of rare events, such as a backup and a snapshot, have happened at once on one member", len(all)-len(missing), len(all))}}
 }
 
 // arrange returns a draft in which a pair meets, and the feature of trying that; nil = there is none. Most pairs are of a request and an

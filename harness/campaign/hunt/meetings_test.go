@@ -48,7 +48,7 @@ func TestMissingPairsAreArranged(t *testing.T) {
 	if aimed < rounds/2 || possible < rounds*8/10 {
 		t.Errorf("of %d drafts, %d can be run, and %d aim at the missing pair", rounds, possible, aimed)
 	}
-	if rows := h.meetingNotes(); len(rows) != 1 || !strings.Contains(rows[0][1], " pairs of unusual requests") {
+	if rows := h.meetingNotes(); len(rows) != 1 || !strings.Contains(rows[0][1], " pairs of rare events") {
 		t.Errorf("got %q", rows)
 	}
 }

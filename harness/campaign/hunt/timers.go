@@ -47,6 +47,7 @@ func (h *Hunt) noteTimers(r campaign.Result, timers map[string]time.Duration) {
 
 // timerNotes returns a row about the timers that no fault has outlasted.
 func (s *State) timerNotes() [][]string {
+	const shown = 5
 	var longer []string
 	for _, function := range slices.Sorted(maps.Keys(s.Timers)) {
 		if after := s.Timers[function]; after >= s.LongestFault {
@@ -56,9 +57,12 @@ func (s *State) timerNotes() [][]string {
 	if len(s.Timers) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("a fault has outlasted %d of the %d timers that the server has set", len(s.Timers)-len(longer), len(s.Timers))
+	text := fmt.Sprintf("faults have outlasted %d of the %d timers that the server has set", len(s.Timers)-len(longer), len(s.Timers))
 	if len(longer) > 0 {
-		text += "; the longer ones: " + strings.Join(longer[:min(len(longer), 5)], ", ")
+		text += "; the longer ones: " + strings.Join(longer[:min(len(longer), shown)], ", ")
+	}
+	if len(longer) > shown {
+		text += fmt.Sprintf(", and %d more", len(longer)-shown)
 	}
 	return [][]string{{"timers", text}}
 }
