@@ -83,7 +83,9 @@ func (c Campaign) Conduct(ctx context.Context, s Strategy) (Outcome, error) {
 	results := make(chan Result, max(1, c.Parallel))
 	var measured scope
 	for busy := 0; ; {
-		spent := c.Budget > 0 && time.Since(began) >= c.Budget
+		// The timer of Timeout can fire late, so the clock decides whether a job starts.
+		passed := time.Since(began)
+		spent := c.Budget > 0 && passed >= c.Budget || c.Timeout > 0 && passed >= c.Timeout
 		if busy < cap(results) && !spent && ctx.Err() == nil {
 			if job, ok := s.Next(); ok {
 				busy++
