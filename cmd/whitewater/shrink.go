@@ -90,7 +90,9 @@ func shrinkCommand(a *app) *cobra.Command {
 				}
 				*r.quiet = true // there are up to hundreds of short runs
 			}
-			c.Timeout = *budget
+			if c.Timeout = *budget; r.sim.on && *budget == 0 { // a busy machine then gets as many experiments as an idle one
+				c.Clock = r.sim.simulator.Spent
+			}
 			return a.conduct(ctx, c, single, r)
 		})
 	}
