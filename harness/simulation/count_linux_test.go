@@ -34,7 +34,7 @@ func TestCountsKnownWork(t *testing.T) {
 		{work.Instructions, "main.copyAll", 256 << 10 / 32, 256 << 10 / 6},
 		{work.Instructions, "main.tricks", 0, 0}, // start-up doesn't count
 		{work.Allocated, "main.keep", 32 << 10 * .95, 32 << 10 * 1.05},
-		{work.Allocations, "", .5, 3},
+		{work.Allocations, "", 93, 109},
 		{work.Memory, "", puts * 32 << 10, 2 * puts * 32 << 10}, // with those of the warm-up
 		{work.Memory, "main.keep", puts * 32 << 10 * .8, 2 * puts * 32 << 10},
 		{work.Syncs, "main.syncTwice", 1.95, 2.05},

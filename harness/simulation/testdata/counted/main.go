@@ -23,6 +23,7 @@ var (
 	echoes   net.Conn
 	from, to [256 << 10]byte
 	kept     [][]byte
+	newest   *byte
 	sum      int
 )
 
@@ -58,6 +59,7 @@ func serve(w http.ResponseWriter, r *http.Request) {
 			loop()
 			copyAll()
 			keep()
+			scatter()
 			syncTwice()
 			ask()
 		}
@@ -80,6 +82,15 @@ func copyAll() { copy(to[:len(to)-sum&1], from[:]) }
 
 //go:noinline
 func keep() { kept = append(kept, make([]byte, 32<<10)) }
+
+// scatter allocates far more objects than the sampling of a put's own ones can be off by.
+//
+//go:noinline
+func scatter() {
+	for range 100 {
+		newest = new(byte)
+	}
+}
 
 //go:noinline
 func syncTwice() {
