@@ -99,18 +99,18 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 			want: map[string][]string{
 				"text": {
 					"killed n2 did not shut down in time after stop at 4.00 s",
-					"majority none for 5.00 s, from 5.00 s until the load ended: 2 of 3 members down or cut off (n2, n3)",
+					"majority lost for 5.00 s, from 5.00 s until the load ended: 2 of 3 members down or cut off (n2, n3)",
 					"silence no operation was answered for 5.01 s, from 4.99 s until the load ended",
 					"no successful write after stop n2 n3 at 4.00 s", "200 operations were never sent, because",
 				},
-				"markdown": {"- majority: none for 5.00 s"}, "html": {"none for 5.00 s"},
+				"markdown": {"- majority: lost for 5.00 s"}, "html": {"lost for 5.00 s"},
 			},
 			absent: []string{"did not keep up"},
 		},
 		"the store falls behind long after an outage": {
 			faults: "fault 0 [1s 1s 2s 2s] partition n2,n3 nodes=(n2 n3) took-effect",
 			change: func(h *history.History) { h.Meta.Unsent = []int64{8: 100} },
-			want:   map[string][]string{"text": {"majority none for 1.00 s, from 1.00 s until 2.00 s", "did not keep up"}},
+			want:   map[string][]string{"text": {"majority lost for 1.00 s, from 1.00 s until 2.00 s", "did not keep up"}},
 		},
 		"a rest is not a silence": {
 			refused: [2]time.Duration{2 * sec, 8 * sec}, absent: []string{"silence"},

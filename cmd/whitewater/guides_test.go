@@ -49,11 +49,11 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, nil},
 		{"", 0, nil},
 		{"", 1, []string{
-			`new +\d+ of \d+ runs show it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:243, in commit \w+ \(Spare followers a round trip\)`,
+			`new +\d+ of \d+ runs show it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:244, in commit \w+ \(Spare followers a round trip\)`,
 			`\+ +if !local && s\.leads\(\) \{`, `VIOLATION  the change from main \(\w+\) breaks a promise`,
 		}},
 		{"", 0, []string{`PASS `}},
-		{"", 0, []string{`PASS  nothing was found that the change from main`, `change +\d of 3 changed lines ran`, `ran +examples/stores/raft/store\.go:203 in \d+ runs`}},
+		{"", 0, []string{`PASS  the change from main \S+ broke nothing that was tested`, `change +\d of 3 changed lines ran`, `ran +examples/stores/raft/store\.go:203 in \d+ runs`}},
 	},
 }
 

@@ -82,7 +82,7 @@ func TestSources(t *testing.T) {
 	for _, from := range all {
 		got = append(got, from.as+": "+from.title)
 	}
-	want := []string{"server: etcd 3.4.25", "harness: the harness", "etcd-3.5.1: etcd 3.5.1", "etcdctl: etcdctl 3.4.25"}
+	want := []string{"server: etcd 3.4.25", "harness: Whitewater's harness", "etcd-3.5.1: etcd 3.5.1", "etcdctl: etcdctl 3.4.25"}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, %v", got, err)
 	}

@@ -36,8 +36,8 @@ const (
 )
 
 var (
-	etcdHarness  = source{title: "the harness", own: "./cmd/whitewater/simulated/etcd"}
-	storeHarness = source{title: "the harness", own: "./cmd/whitewater/simulated/store"}
+	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd"}
+	storeHarness = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/store"}
 	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server", server: true}
 )
 

@@ -78,7 +78,7 @@ func (s *Summary) majorityParts() []string {
 		return nil
 	}
 	worst := slices.MaxFunc(all, func(a, b outage) int { return cmp.Compare(a.Length(), b.Length()) })
-	parts := []string{fmt.Sprintf("none for %s, %s: %d of %s down or cut off (%s)",
+	parts := []string{fmt.Sprintf("lost for %s, %s: %d of %s down or cut off (%s)",
 		claims.ShowDuration(worst.Length()), s.fromUntil(worst.Span), len(worst.out), plural(len(s.Meta.Nodes), "member"), verdict.NodeList(worst.out))}
 	if len(all) > 1 {
 		parts = append(parts, fmt.Sprintf("the longest of %d such times", len(all)))

@@ -96,7 +96,7 @@ func (p *plainLines) Show(s Snapshot) {
 	if s.Stage != p.last {
 		p.last, p.next = s.Stage, s.At
 		if !p.timed() {
-			fmt.Fprintln(p.w, s.Stage)
+			fmt.Fprintln(p.w, "launching the cluster")
 			return
 		}
 		if s.Stage != "load" {

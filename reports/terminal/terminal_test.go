@@ -170,6 +170,7 @@ func play(t *testing.T, mode string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	p.Show(terminal.Snapshot{Stage: "launch"})
 	p.Show(terminal.Snapshot{At: -2 * time.Second, Stage: "warm-up"})
 	for at := range 30 {
 		if at == 20 {

@@ -40,7 +40,7 @@ func TestAChangeOnlyFailsIfItIsToBlame(t *testing.T) {
 		text, remark       string
 	}{
 		{"a new bug", noBugs, withKills, changedBlock, reports.ExitViolation, `(?s)new +5 of 5 runs show it with the change, and 0 of 6 without.*VIOLATION  the change from main breaks`, ""},
-		{"an old bug", withKills, withKills, changedBlock, reports.ExitPass, `(?s)PASS  nothing was found.*1 of 1 changed line ran.*\nold +finding 1, `, ""},
+		{"an old bug", withKills, withKills, changedBlock, reports.ExitPass, `(?s)PASS  .*broke nothing that was tested.*1 of 1 changed line ran.*\nold +finding 1, `, ""},
 		{"lines that never ran", noBugs, noBugs, unchangedBlock, reports.ExitUnknown, `(?s)UNKNOWN  the change from main wasn't tested.*never ran +kv/kv.go:4`,
 			"::warning file=kv/kv.go,line=4,endLine=4,title=not tested::"},
 	} {

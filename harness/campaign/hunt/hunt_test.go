@@ -400,8 +400,8 @@ func TestUndecidedRunsAndExcusesAreCounted(t *testing.T) {
 		return []checker.Result{{Checker: "watch", Verdict: checker.Pass, Excused: []verdict.Excused{{Name: "idle-watch", Findings: 2}}}}
 	})
 	for _, want := range []string{
-		`worth a look +hashes/not-comparable in \d+ runs, all with the fault pause, such as \S+: hashes: n1 is behind`,
-		`no verdict +activity/too-few-operations in \d+ runs, such as \S+: activity: only 3 succeeded`,
+		`worth a look +hashes/not-comparable in \d+ runs, all with the fault pause, such as \S+: n1 is behind`,
+		`no verdict +activity/too-few-operations in \d+ runs, such as \S+: only 3 succeeded`,
 		`excused +idle-watch \(\d+[02468]\)`,
 	} {
 		if !regexp.MustCompile(want).MatchString(o.Text) {

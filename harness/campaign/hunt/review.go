@@ -21,7 +21,7 @@ func (s *State) answer(exit int) string {
 	case exit == reports.ExitViolation:
 		return change + " breaks a promise of " + s.tested()
 	case exit == reports.ExitPass:
-		return fmt.Sprintf("nothing was found that %s breaks in %s", change, s.tested())
+		return fmt.Sprintf("%s broke nothing that was tested in %s", change, s.tested())
 	case exit == reports.ExitUnknown && s.Change.Untested():
 		return fmt.Sprintf("%s wasn't tested, because none of its lines ran in %s", change, s.tested())
 	}

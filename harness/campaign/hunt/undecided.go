@@ -127,7 +127,8 @@ func (s *State) undecided() (rows [][]string) {
 		if u.Run != "" {
 			text += ", such as " + u.Run
 		}
-		if text += ": " + u.Reason; len(culprits) > 0 || u.Unhealed {
+		check, _, _ := strings.Cut(name, "/")
+		if text += ": " + strings.TrimPrefix(u.Reason, check+": "); len(culprits) > 0 || u.Unhealed {
 			rows = append(rows, []string{"worth a look", text})
 		} else {
 			rest = append(rest, []string{"no verdict", text})

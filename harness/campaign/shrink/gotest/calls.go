@@ -10,7 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-var errUsers = errors.New("tests have no users")
+var errUsers = errors.New("a generated test has no users")
 
 // callOf returns the expression that sends a request with etcd's client.
 func callOf(node history.NodeID, req *history.Request) (string, error) {
@@ -39,7 +39,7 @@ func callOf(node history.NodeID, req *history.Request) (string, error) {
 	case history.Revoke:
 		return fmt.Sprintf("revoke(%s, %d)", client(node), req.Lease), nil
 	}
-	return "", fmt.Errorf("tests have no %s", req.Kind)
+	return "", fmt.Errorf("a generated test can't send a request of the kind %q", req.Kind)
 }
 
 // arguments are those of a call.
