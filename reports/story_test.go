@@ -293,3 +293,33 @@ func TestStoryOfOwnStore(t *testing.T) {
 		t.Errorf("the timeline begins with %v", view)
 	}
 }
+
+// A member can survive errors of its disk, so the story only has the restarts that the run has seen.
+func TestStoryOfDiskErrors(t *testing.T) {
+	const strike = "1s The fault disk breaks the disk of n1."
+	for name, c := range map[string]struct {
+		state    string
+		evidence []string
+		want     []string
+	}{
+		"it goes on":        {"running", nil, []string{strike}},
+		"it exits":          {"exited", nil, []string{strike, "2s n1 is started again."}},
+		"it serves no more": {"running", []string{"n1 served no write after its disk was mended, so it was restarted"}, []string{strike, "3s n1 is started again."}},
+	} {
+		h, _ := forgetful(t)
+		h.Statuses = []history.Status{{At: 2500 * ms, Node: "n1", State: c.state}}
+		h.Faults = []history.Fault{{
+			Name: "disk", Nodes: []history.NodeID{"n1"}, Start: 2000 * ms, Active: 2000 * ms, Heal: 3000 * ms, End: 4000 * ms, TookEffect: true,
+			Effects: []history.Effect{history.Kills, history.BreaksDisk, history.SparesData}, Evidence: c.evidence,
+		}}
+		var got []string
+		for _, step := range told(h, story.Sources{}, nil).Steps {
+			if step.Kind == story.Fault || step.Kind == story.Heal {
+				got = append(got, fmt.Sprint(step.At, " ", step.Says))
+			}
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

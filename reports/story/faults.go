@@ -38,7 +38,10 @@ func (t *teller) faults() {
 		weight := t.weigh(important, 2*later, f.Nodes...)
 		later++
 		healed := f.Heal > 0 && f.Heal <= t.at
-		if says := recovery(f); healed && says != "" {
+		if revived := revivedBy(f); len(revived) > 0 && f.End <= t.at {
+			t.add(max(filler+1, weight-earlier), Step{At: f.End, Member: single(revived), Kind: Heal, Says: restart(revived)}).fault = i + 1
+		}
+		if says := t.recovery(f); healed && says != "" {
 			t.add(max(filler+1, weight-earlier), Step{At: f.Heal, Member: s.Member, Kind: Heal, Says: says}).fault = i + 1
 		} else if lasts := f.Heal - s.At; healed && lasts >= time.Millisecond {
 			s.Notes = slices.Insert(s.Notes, 0, "It lasts "+claims.ShowDuration(lasts)+".")
@@ -77,7 +80,7 @@ func strike(f *history.Fault) string {
 	}
 	does := "hits %s"
 	for _, v := range slices.Backward(verbs) {
-		if f.Does(v.effect) {
+		if f.Does(v.effect) && (v.effect != history.Kills || !survivable(f)) {
 			does = v.does
 		}
 	}
@@ -92,19 +95,42 @@ func name(f *history.Fault) string {
 	return f.Name + " (" + f.Shape + ")"
 }
 
+// survivable reports whether a fault only takes down the targets that choose to exit, as errors of a disk and limits do.
+func survivable(f *history.Fault) bool { return f.Does(history.SparesData, history.Starves) }
+
 // recovery says what happens when a fault is healed that had stopped its targets. It returns "" for other faults.
-func recovery(f *history.Fault) string {
+func (r *Run) recovery(f *history.Fault) string {
 	switch {
 	case len(f.Nodes) == 0 || f.HealFailed() || f.Does(history.Removes):
 		return ""
-	case f.Does(history.Kills) && len(f.Nodes) == 1:
-		return fmt.Sprintf("%s is started again.", f.Nodes[0])
+	case survivable(f):
+		return restart(slices.DeleteFunc(slices.Clone(f.Nodes), func(n history.NodeID) bool {
+			return !slices.ContainsFunc(r.h.StatusesBetween(f.Start, f.Heal), func(s history.Status) bool { return s.Node == n && s.State == "exited" })
+		}))
 	case f.Does(history.Kills):
-		return list(f.Nodes) + " are started again."
+		return restart(f.Nodes)
 	case f.Does(history.Freezes):
 		return fmt.Sprintf("The fault %s ends, so %s can run again.", name(f), list(f.Nodes))
 	}
 	return ""
+}
+
+// revivedBy returns the targets that had survived a fault, and were restarted at its end because they no longer served.
+func revivedBy(f *history.Fault) []history.NodeID {
+	return slices.DeleteFunc(slices.Clone(f.Nodes), func(n history.NodeID) bool {
+		return !slices.ContainsFunc(f.Evidence, func(line string) bool { return strings.HasPrefix(line, string(n)+" served no write") })
+	})
+}
+
+// restart says that some members are started again, or returns "" if there are none.
+func restart(nodes []history.NodeID) string {
+	switch len(nodes) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf("%s is started again.", nodes[0])
+	}
+	return list(nodes) + " are started again."
 }
 
 // recent is how long before a fault a line of a log still says something about what the member was doing.
