@@ -16,8 +16,9 @@ const (
 	// inventoriesOfLoad is how many are taken during the planned load. Overtime gets as many again.
 	inventoriesOfLoad = 5
 	inventoryTimeout  = 200 * time.Millisecond
-	// longestQuiet is how long members get to release what they hold. Go's HTTP clients close idle connections after 90 s.
-	longestQuiet = 100 * time.Second
+	// Members get at least shortestQuiet to release what they hold, because Go's HTTP clients close idle connections after 90 s. They also get the
+	// time of their own timers up to longestTimer, because a long poll may only end with one of those.
+	shortestQuiet, longestTimer = 100 * time.Second, 11 * time.Minute
 	// Memory is only looked at while the log has grown by fewer than mostEntries. Each of those may explain bytesPerEntry, and each value
 	// copiesOfValue times its size.
 	mostEntries, bytesPerEntry, copiesOfValue = 128, 1 << 10, 4
@@ -101,6 +102,17 @@ func (s *leakSearch) all(ctx context.Context) map[history.NodeID]inventory.Inven
 	return all
 }
 
+// quietTime returns how long members get to release what they hold.
+func (s *leakSearch) quietTime() time.Duration {
+	quiet := shortestQuiet
+	for _, after := range s.timers {
+		if after <= longestTimer {
+			quiet = max(quiet, after+time.Second)
+		}
+	}
+	return quiet
+}
+
 // finish waits until nothing seems to have leaked, or the members have had their time, and records what is left. All clients must be gone.
 func (s *leakSearch) finish(ctx context.Context, rec *history.Recorder) {
 	if s == nil {
@@ -120,10 +132,10 @@ func (s *leakSearch) finish(ctx context.Context, rec *history.Recorder) {
 			s.applied = 0
 		}
 	}
-	for wait, waited := 100*time.Millisecond, time.Duration(0); pause(ctx, wait); wait = min(2*waited+time.Second, longestQuiet-waited) {
+	for wait, waited := 100*time.Millisecond, time.Duration(0); pause(ctx, wait); wait = min(2*waited+time.Second, s.quietTime()-waited) {
 		last := s.all(ctx)
 		leaks := s.ledger.Leaks(last, data)
-		if waited += wait; len(leaks) == 0 || waited >= longestQuiet {
+		if waited += wait; len(leaks) == 0 || waited >= s.quietTime() {
 			rec.UpdateMeta(func(m *history.Meta) { m.Inventoried, m.Growth = s.ledger.Followed(last), leaks })
 			return
 		}

@@ -48,7 +48,8 @@ type kind struct{ what, name string }
 
 type holding struct {
 	items map[string]int64 // the amounts, by identities that stay the same from one inventory to the next
-	stack []string         // of the last one
+	stack []string         // the one with the largest amount
+	at    map[string]int64 // the amounts, by their stacks
 }
 
 func (h *holding) total() (sum int64) {
@@ -96,9 +97,13 @@ func New(process int, list []byte, files []string) Inventory {
 }
 
 func (inv *Inventory) add(k kind, id string, amount int64, stack []string) {
-	h := cmp.Or(inv.held[k], &holding{items: map[string]int64{}})
+	h := cmp.Or(inv.held[k], &holding{items: map[string]int64{}, at: map[string]int64{}})
 	h.items[id] += amount
-	inv.held[k], h.stack = h, stack
+	inv.held[k] = h
+	place := strings.Join(stack, "\n")
+	if h.at[place] += amount; h.at[place] >= h.at[strings.Join(h.stack, "\n")] {
+		h.stack = stack
+	}
 }
 
 // awaitsPeer reports whether a goroutine waits for input from a connection. It is the other side that keeps that open, usually in a pool.

@@ -127,3 +127,17 @@ func TestMembersMayKeepSomeConnectionsToEachOther(t *testing.T) {
 		}
 	}
 }
+
+func TestALeakShowsItsMostCommonStack(t *testing.T) {
+	var l Ledger
+	list := func(n int) Inventory {
+		other := item(wire.HeldGoroutine, 99, 1, "example.com/kv.serve", "example.com/kv.tick:2", "example.com/kv.serve:31")
+		return New(1, []byte(each(0, 2*n, goroutine)+other), nil)
+	}
+	for n := range 6 {
+		l.Add("n1", list(n))
+	}
+	if got := l.Leaks(map[history.NodeID]Inventory{"n1": list(6)}, 0); len(got) != 1 || got[0].Stack[0] != "kv.wait:7" {
+		t.Errorf("got %+v", got)
+	}
+}
