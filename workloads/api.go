@@ -16,7 +16,23 @@ var API = Workload{
 		"put": 20, "keep": 10, "delete": 8, "range": 30, "txn": 20, "txn-past": 0, "txn-replace": 0, "lease": 10, "compact": 2, "inspect": 3, "operate": 0,
 		"probe": 0, "maintain": 0,
 	}},
-	Share: func(Params) any { return &apiShared{} },
+	Requests: requests{
+		"put":         {history.Put},
+		"keep":        {history.Put, history.Append},
+		"delete":      {history.Delete},
+		"range":       {history.Range},
+		"txn":         {history.Txn},
+		"txn-past":    {history.Txn},
+		"txn-replace": {history.Txn},
+		"lease":       {history.Grant, history.KeepAlive, history.TimeToLive, history.Revoke},
+		"compact":     {history.Compact},
+		"inspect":     {history.Inspect},
+		"operate":     {history.Inspect},
+		"probe":       {history.Inspect},
+		"maintain":    {history.Inspect},
+	},
+	Settings: []string{valSizeSetting, consistencySetting},
+	Share:    func(Params) any { return &apiShared{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &api{Params: p, apiShared: shared.(*apiShared), rng: rng, mix: p.chooser(), values: p.writer(worker), seen: view{}, bold: worker%4 == 3}
 		return g.next

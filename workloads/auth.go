@@ -19,8 +19,22 @@ var Auth = Workload{
 	Params: Params{Keys: 4, Mix: map[string]int{
 		"get": 20, "range": 15, "put": 25, "delete": 6, "txn": 16, "serializable": 6, "lease": 6, "change": 4, "list": 5, "divide": 0,
 	}},
-	Share: func(Params) any { return newRealm() },
-	Setup: func(p Params) []history.Request { return slices.Concat(watcher, (&administrator{}).found()) },
+	Requests: requests{
+		always:         {history.Auth, history.Get},
+		"range":        {history.Range},
+		"put":          {history.Put},
+		"delete":       {history.Delete},
+		"txn":          {history.Txn},
+		"divide":       {history.Txn},
+		"serializable": {history.Range},
+		"lease":        {history.Grant, history.Put, history.Revoke, history.TimeToLive},
+		"list":         {history.Inspect},
+		"change":       {history.Auth, history.Inspect},
+	},
+	Settings: []string{valSizeSetting},
+	Share:    func(Params) any { return newRealm() },
+	Setup:    func(p Params) []history.Request { return slices.Concat(watcher, (&administrator{}).found()) },
+	Preload:  []history.Kind{history.Auth},
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &guest{Params: p, realm: shared.(*realm), rng: rng, mix: p.chooser(), values: p.writer(worker)}
 		if worker == 0 {

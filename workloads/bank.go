@@ -13,10 +13,12 @@ const Balance = 100
 // Bank transfers money between accounts. Their total never changes, and no balance is below zero. Balances are decimal
 // numbers, so they are the only values that aren't unique.
 var Bank = Workload{
-	Name:   "bank",
-	Doc:    "guarded transfers between accounts whose total is constant",
-	Prefix: "bank/",
-	Params: Params{Keys: 8, Mix: map[string]int{"transfer": 60, "read": 40}},
+	Name:     "bank",
+	Doc:      "guarded transfers between accounts whose total is constant",
+	Prefix:   "bank/",
+	Params:   Params{Keys: 8, Mix: map[string]int{"transfer": 60, "read": 40}},
+	Requests: requests{always: {history.Txn, history.Range}},
+	Settings: []string{consistencySetting},
 	New: func(p Params, _ int, _ any, rng *rand.Rand) Generator {
 		g := &bank{accounts: max(p.Keys, 2), rng: rng, mix: p.chooser(), serializable: p.Serializable, seen: view{}}
 		return g.next

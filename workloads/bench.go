@@ -14,10 +14,14 @@ import (
 var (
 	Reads = bench(Workload{
 		Name: "reads", Doc: "linearizable reads of single keys", Setup: populate,
+		Requests: requests{always: {history.Get}},
+		Settings: []string{consistencySetting},
 	}, func(g *benchmark) history.Request { return g.read(get(g.key())) })
 
 	SerializableReads = bench(Workload{
 		Name: "serializable-reads", Doc: "serializable reads of single keys", Setup: populate,
+		Requests: requests{always: {history.Get}},
+		Settings: []string{consistencySetting},
 	}, func(g *benchmark) history.Request {
 		req := get(g.key())
 		req.Serializable = true
@@ -26,16 +30,21 @@ var (
 
 	Puts = bench(Workload{
 		Name: "puts", Doc: "puts",
+		Requests: requests{always: {history.Put}},
 	}, func(g *benchmark) history.Request { return put(g.key(), g.values.next()) })
 
 	Ranges = bench(Workload{
 		Name: "ranges", Doc: "ranges of as many keys as the range limit", Setup: populate,
-		Params: Params{RangeLimit: 10, KeySpace: 1000},
+		Requests: requests{always: {history.Range}},
+		Settings: []string{consistencySetting},
+		Params:   Params{RangeLimit: 10, KeySpace: 1000},
 	}, func(g *benchmark) history.Request { return g.read(g.span()) })
 
 	TxnMixed = bench(Workload{
 		Name: "txn-mixed", Doc: "transactions of one range or one put, in the ratio rw-ratio", Setup: populate,
-		Params: Params{RangeLimit: 10, KeySpace: 1000, RWRatio: 1},
+		Requests: requests{always: {history.Txn}},
+		Settings: []string{consistencySetting},
+		Params:   Params{RangeLimit: 10, KeySpace: 1000, RWRatio: 1},
 	}, func(g *benchmark) history.Request {
 		if g.rng.Float64() < g.RWRatio/(1+g.RWRatio) {
 			return g.read(history.Request{Kind: history.Txn, Then: []history.Request{g.read(g.span())}})
@@ -45,11 +54,14 @@ var (
 
 	TxnPut = bench(Workload{
 		Name: "txn-put", Doc: "transactions of txn-ops puts to different keys",
-		Params: Params{TxnOps: 4, KeySpace: 1000},
+		Requests: requests{always: {history.Txn}},
+		Params:   Params{TxnOps: 4, KeySpace: 1000},
 	}, func(g *benchmark) history.Request { return history.Request{Kind: history.Txn, Then: g.puts()} })
 
 	WatchLatency = bench(Workload{
 		Name: "watch-latency", Doc: "puts with a watch on every member, to measure the time from put to event",
+		Requests: requests{always: {history.Put}},
+		Settings: []string{watchersSetting},
 		Watches: func(Params, history.NodeID, *rand.Rand) []history.Watch {
 			return []history.Watch{{Key: benchPrefix, End: history.PrefixEnd(benchPrefix)}}
 		},
@@ -57,12 +69,14 @@ var (
 
 	LeaseKeepalive = bench(Workload{
 		Name: "lease-keepalive", Doc: "keep-alives of one lease per worker",
-		Params: Params{TTL: 100},
+		Requests: requests{always: {history.Grant, history.KeepAlive}},
+		Params:   Params{TTL: 100},
 	}, (*benchmark).keepalive)
 
 	STM = bench(Workload{
 		Name: "stm", Doc: "software transactions: read txn-ops keys, write them if none has changed",
-		Params: Params{TxnOps: 1, KeySpace: 1000}, Setup: populate,
+		Requests: requests{always: {history.Txn}},
+		Params:   Params{TxnOps: 1, KeySpace: 1000}, Setup: populate,
 	}, (*benchmark).stm)
 )
 
@@ -71,6 +85,12 @@ const benchPrefix = "b/"
 // bench completes a workload that repeats one kind of request.
 func bench(w Workload, request func(*benchmark) history.Request) Workload {
 	w.Prefix, w.Divides = benchPrefix, true
+	if w.Setup != nil {
+		w.Preload = []history.Kind{history.Put}
+	}
+	if !slices.Contains(w.Sends(nil), history.KeepAlive) { // all others use keys
+		w.Settings = append(w.Settings, keySizeSetting, valSizeSetting, keySpaceSetting, sequentialSetting)
+	}
 	d := &w.Params
 	fill(&d.KeySize, 8)
 	fill(&d.ValSize, 8)

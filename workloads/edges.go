@@ -14,6 +14,12 @@ var Edges = Workload{
 	Doc:    "every method of etcd's API with fields at their edges; lists of everything show what each request has changed",
 	Prefix: "~e/",
 	Params: Params{Mix: map[string]int{"call": 60, "list": 30, "read": 10, "fatal": 0}},
+	Requests: requests{
+		"call":  {history.Call},
+		"fatal": {history.Call},
+		"read":  {history.Call},
+		"list":  {history.Inspect},
+	},
 	New: func(p Params, _ int, _ any, rng *rand.Rand) Generator {
 		mix := p.chooser()
 		return func(history.Op) (history.Request, bool) {

@@ -17,6 +17,14 @@ var Election = Workload{
 	Prefix: "election/",
 	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"resign": 70, "revoke": 30, "outlast": 0, "observe": 0, "persist": 0}},
 	Closed: true,
+	Requests: requests{
+		always:    {history.Grant, history.Campaign, history.Proclaim, history.Leader, history.Revoke},
+		"resign":  {history.Resign},
+		"observe": {history.Resign},
+		"outlast": {history.KeepAlive, history.Resign},
+		"persist": {history.KeepAlive, history.Resign, history.Range},
+	},
+	Settings: []string{valSizeSetting},
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := &candidate{course: newCourse(p, worker, rng), mix: p.chooser(), name: fmt.Sprintf("election/%d", group(worker, 4))}
 		g.state = g.start

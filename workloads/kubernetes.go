@@ -17,7 +17,17 @@ var Kubernetes = Workload{
 	Params: Params{Keys: 100, TTL: 5, RangeLimit: 20, Mix: map[string]int{
 		"create": 10, "update": 40, "delete": 8, "get": 15, "list": 15, "event": 10, "compact": 2,
 	}},
-	Share: func(Params) any { return &apiServers{} },
+	Requests: requests{
+		"create":  {history.Txn},
+		"update":  {history.Txn, history.Get},
+		"delete":  {history.Txn, history.Get},
+		"get":     {history.Get},
+		"list":    {history.Range},
+		"event":   {history.Grant, history.Txn},
+		"compact": {history.Compact, history.Get},
+	},
+	Settings: []string{valSizeSetting, consistencySetting},
+	Share:    func(Params) any { return &apiServers{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &apiServer{Params: p, apiServers: shared.(*apiServers), rng: rng, mix: p.chooser(), values: p.writer(worker), cache: view{}}
 		return g.next

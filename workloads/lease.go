@@ -16,6 +16,11 @@ var Lease = Workload{
 	Prefix: "lease/",
 	Params: Params{TTL: 2, Mix: map[string]int{"revoke": 50, "crash": 50}},
 	Closed: true,
+	Requests: requests{
+		always:   {history.Grant, history.Put, history.KeepAlive, history.TimeToLive, history.Get, history.Range},
+		"revoke": {history.Revoke},
+	},
+	Settings: []string{valSizeSetting, consistencySetting},
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		t := newOwner(p, worker, rng)
 		t.place = fmt.Sprintf("lease/%d", worker)
@@ -35,6 +40,12 @@ var Discovery = Workload{
 	Prefix: "svc/",
 	Params: Params{Keys: 2, TTL: 2, Mix: map[string]int{"leave": 40, "revoke": 20, "crash": 40}},
 	Closed: true,
+	Requests: requests{
+		always:   {history.Grant, history.Put, history.KeepAlive, history.TimeToLive, history.Get, history.Range},
+		"leave":  {history.Delete, history.Revoke},
+		"revoke": {history.Revoke},
+	},
+	Settings: []string{valSizeSetting, consistencySetting},
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		t := newOwner(p, worker, rng)
 		service := fmt.Sprintf("svc/s%d/", worker/3%p.Keys)

@@ -16,6 +16,11 @@ var Lock = Workload{
 	Prefix: "lock/",
 	Params: Params{TTL: 5, Hold: 50 * time.Millisecond, Mix: map[string]int{"release": 100, "outlast": 0, "persist": 0}},
 	Closed: true,
+	Requests: requests{
+		always:    {history.Grant, history.Lock, history.Unlock, history.Revoke},
+		"outlast": {history.KeepAlive},
+		"persist": {history.KeepAlive, history.Range},
+	},
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := newLocker(p, worker, rng)
 		g.name = fmt.Sprintf("lock/%d", group(worker, 3))
@@ -39,6 +44,10 @@ var LockSet = Workload{
 	Prefix: "lockset/",
 	Params: Params{TTL: 2, Hold: 500 * time.Millisecond},
 	Closed: true,
+	Requests: requests{
+		always: {history.Grant, history.Lock, history.Unlock, history.Revoke, history.Get, history.Put},
+	},
+	Settings: []string{consistencySetting},
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		return newLockedSet(p, worker, rng, "lockset/").next
 	},
@@ -53,6 +62,11 @@ var LockEtcdSet = Workload{
 	Prefix: "locketcdset/",
 	Params: Params{TTL: 2, Hold: 500 * time.Millisecond, Mix: map[string]int{"fenced": 100, "exists": 0}},
 	Closed: true,
+	Requests: requests{
+		always:   {history.Grant, history.Lock, history.Unlock, history.Revoke, history.Get, history.Txn},
+		"exists": {history.KeepAlive},
+	},
+	Settings: []string{consistencySetting},
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := newLockedSet(p, worker, rng, "locketcdset/")
 		g.guarded, g.mix = true, p.chooser()

@@ -16,13 +16,15 @@ var Mixed = combine("mixed", "all of the above but lock-set at once, on disjoint
 // combine makes one workload of several. The mix weights the open ones, and turns closed ones on or off.
 func combine(name, doc string, open, closed []Workload) Workload {
 	all := append(append([]Workload{}, open...), closed...)
-	mix := map[string]int{}
+	mix, sent := map[string]int{}, requests{}
 	for _, w := range all {
-		mix[w.Name] = 10
+		mix[w.Name], sent[w.Name] = 10, w.Sends(nil)
 	}
 	return Workload{
 		Name: name, Doc: doc,
-		Params: Params{Mix: mix},
+		Params:   Params{Mix: mix},
+		Requests: sent,
+		Settings: []string{keySizeSetting, valSizeSetting, ttlSetting, consistencySetting},
 		Share: func(p Params) any {
 			shared := map[string]any{}
 			for _, w := range all {

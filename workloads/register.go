@@ -17,7 +17,14 @@ var Register = Workload{
 	Prefix:  "r",
 	Divides: true,
 	Params:  Params{Keys: 10, OpsPerKey: 400, Mix: map[string]int{"read": 50, "write": 30, "cas": 20, "delete": 0}},
-	Share:   func(p Params) any { return newKeys(p) },
+	Requests: requests{
+		"read":   {history.Get},
+		"write":  {history.Put},
+		"cas":    {history.CAS, history.Put, history.Get},
+		"delete": {history.Delete},
+	},
+	Settings: []string{keySizeSetting, valSizeSetting, consistencySetting},
+	Share:    func(p Params) any { return newKeys(p) },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &register{
 			keys: shared.(*keys), rng: rng, mix: p.chooser(), serializable: p.Serializable,

@@ -20,7 +20,14 @@ var Set = Workload{
 	Doc:    "additions to a set in one key (guarded) and in many keys (unguarded)",
 	Prefix: "set/",
 	Params: Params{Mix: map[string]int{"add": 30, "read": 10, "add-element": 40, "read-elements": 20}},
-	Share:  func(Params) any { return &sets{} },
+	Requests: requests{
+		"add":           {history.Txn},
+		"read":          {history.Get},
+		"add-element":   {history.Put},
+		"read-elements": {history.Range},
+	},
+	Settings: []string{consistencySetting},
+	Share:    func(Params) any { return &sets{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &set{sets: shared.(*sets), rng: rng, mix: p.chooser(), serializable: p.Serializable, seen: view{},
 			numbers: p.writer(worker)}

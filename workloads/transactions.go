@@ -15,12 +15,14 @@ import (
 // A list consists of decimal numbers, separated by spaces. A transaction writes only if the mod revisions of the keys
 // that it writes are those that this worker last saw. Otherwise, it reads all of its keys.
 var Append = Workload{
-	Name:    "append",
-	Doc:     "transactions of reads and appends to lists",
-	Prefix:  "append/",
-	Divides: true,
-	Params:  Params{Keys: 4, OpsPerKey: 100, TxnOps: txnOps, Mix: map[string]int{"read": 50, "append": 50}},
-	Share:   func(p Params) any { return newKeys(p) },
+	Name:     "append",
+	Doc:      "transactions of reads and appends to lists",
+	Prefix:   "append/",
+	Divides:  true,
+	Params:   Params{Keys: 4, OpsPerKey: 100, TxnOps: txnOps, Mix: map[string]int{"read": 50, "append": 50}},
+	Requests: requests{always: {history.Txn}},
+	Settings: []string{consistencySetting},
+	Share:    func(p Params) any { return newKeys(p) },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := newTransactions(p, worker, shared, rng)
 		g.prefix, g.write, g.guarded = "append/", "append", true
@@ -30,12 +32,14 @@ var Append = Workload{
 
 // WR reads and writes registers in transactions, without conditions.
 var WR = Workload{
-	Name:    "wr",
-	Doc:     "transactions of reads and blind writes",
-	Prefix:  "wr/",
-	Divides: true,
-	Params:  Params{Keys: 4, OpsPerKey: 100, TxnOps: txnOps, Mix: map[string]int{"read": 50, "write": 50}},
-	Share:   func(p Params) any { return newKeys(p) },
+	Name:     "wr",
+	Doc:      "transactions of reads and blind writes",
+	Prefix:   "wr/",
+	Divides:  true,
+	Params:   Params{Keys: 4, OpsPerKey: 100, TxnOps: txnOps, Mix: map[string]int{"read": 50, "write": 50}},
+	Requests: requests{always: {history.Txn}},
+	Settings: []string{valSizeSetting, consistencySetting},
+	Share:    func(p Params) any { return newKeys(p) },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := newTransactions(p, worker, shared, rng)
 		g.prefix, g.write = "wr/", "write"

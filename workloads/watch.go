@@ -12,12 +12,21 @@ var Watch = Workload{
 	Doc:    "changes, and watches of many shapes: keys, prefixes, ranges, filters, from the past, from the future",
 	Prefix: "watch/",
 	Params: Params{Keys: 12, Mix: map[string]int{"put": 60, "delete": 15, "delete-range": 3, "txn": 20, "compact": 2}},
-	Share:  func(Params) any { return &newest{} },
+	Requests: requests{
+		"put":          {history.Put},
+		"delete":       {history.Delete},
+		"delete-range": {history.Delete},
+		"txn":          {history.Txn},
+		"compact":      {history.Compact, history.Put},
+	},
+	Settings: []string{valSizeSetting},
+	Share:    func(Params) any { return &newest{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &watched{keys: p.Keys, newest: shared.(*newest), rng: rng, mix: p.chooser(), values: p.writer(worker)}
 		return g.next
 	},
-	Watches: watchShapes,
+	Watches:      watchShapes,
+	PlainWatches: true,
 }
 
 type watched struct {

@@ -12,7 +12,13 @@ var WatchMany = Workload{
 	Doc:    "changes of many keys, with a watch of each on a stream that all watches of a member share",
 	Prefix: "many/",
 	Params: Params{Keys: 200, ValSize: 200, Mix: map[string]int{"put": 90, "delete": 9, "compact": 1}},
-	Share:  func(Params) any { return &newest{} },
+	Requests: requests{
+		"put":     {history.Put},
+		"delete":  {history.Delete},
+		"compact": {history.Compact, history.Put},
+	},
+	Settings: []string{valSizeSetting},
+	Share:    func(Params) any { return &newest{} },
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		newest, mix, values := shared.(*newest), p.chooser(), p.writer(worker)
 		return func(last history.Op) (history.Request, bool) {
@@ -29,6 +35,7 @@ var WatchMany = Workload{
 			return put(key, values.next()), true
 		}
 	},
+	PlainWatches: true,
 	Watches: func(p Params, _ history.NodeID, _ *rand.Rand) []history.Watch {
 		all := make([]history.Watch, p.Keys)
 		for i := range all {

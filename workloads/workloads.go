@@ -44,6 +44,16 @@ type Workload struct {
 	Watches func(p Params, node history.NodeID, rng *rand.Rand) []history.Watch
 	// Setup returns requests to send before the load, in order, such as writes of keys that a benchmark reads. nil = none.
 	Setup func(p Params) []history.Request
+	// Preload has the kinds of requests that a store needs for Setup. Transactions that only bundle puts don't count:
+	// a store without transactions gets those puts one by one.
+	Preload []history.Kind
+	// Requests has the kinds of requests that each operation of the mix sends, and under "" those that are always sent.
+	Requests map[string][]history.Kind
+	// Settings are fields of a scenario that the workload obeys, such as "load.keys.val-size". Takes adds those that
+	// its defaults show.
+	Settings []string
+	// PlainWatches means that Watches needs nothing but the events of keys and ranges, which client programs can offer.
+	PlainWatches bool
 	// Closed means that workers proceed at their own speed whatever the rate, because they wait for locks or leases.
 	Closed bool
 	// Divides means that Params.Part is obeyed, so that several load generators can share the load.
