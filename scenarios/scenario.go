@@ -72,34 +72,38 @@ const noFront = "none"
 
 // Load describes what the clients do.
 type Load struct {
-	Workloads    []string
-	Requests     []string       // lines of history.ParseLine, which are sent in place of what the workloads would send
-	Mix          map[string]int // weights of the operation types; empty = the workload's default
-	Mixes        []MixChange    // changes of the mix during the measured load
-	Rate         units.Rate     // planned operations per second of all clients; 0 = closed loop
-	Stages       []Stage        // changes of the rate during the measured load
-	Arrival      string         // "poisson" or "constant"
-	Clients      units.Count
-	Conns        int  // number of connections, spread over the members and shared by the clients; 0 = one per client
-	TargetLeader bool // all clients connect to the member that leads when the load begins
-	Duration     time.Duration
-	Warmup       time.Duration
-	Total        int           // maximum number of operations; 0 = no limit
-	Timeout      time.Duration // how long a client waits for an answer
-	GiveUp       float64       // the share of the requests that clients cancel while they are under way
-	Consistency  string        // "l": linearizable reads; "s": serializable
-	Judge        string        // consistency to check reads against: "linearizable" or "serializable"; "" = the one that they were sent with
-	Level        string        // one of the levels of a target file; "" = its default
-	Keys         Keys
-	Fill         units.Size    // of all values that the store has before the load; 0 = none
-	FillSizes    []units.Size  // of its objects, in turn; none = DefaultObjectSize
-	FillVersions int           // how often each was written; 0 = once
-	TTL          time.Duration // time to live of leases
-	Hold         time.Duration // average time for which a lock or leadership is held
-	Limit        int           // maximum number of pairs that a range returns; 0 = the workload's default
-	RWRatio      float64       // reads per write in benchmarks that mix them; 0 = the workload's default
-	TxnOps       int           // operations per transaction in a benchmark; 0 = the workload's default
-	Watchers     int           // of the workload watch-latency, spread over the members; 0 = one for each member
+	Workloads      []string
+	Requests       []string       // lines of history.ParseLine, which are sent in place of what the workloads would send
+	Mix            map[string]int // weights of the operation types; empty = the workload's default
+	Mixes          []MixChange    // changes of the mix during the measured load
+	Rate           units.Rate     // planned operations per second of all clients; 0 = closed loop
+	Stages         []Stage        // changes of the rate during the measured load
+	Arrival        string         // "poisson" or "constant"
+	Clients        units.Count
+	Conns          int  // number of connections, spread over the members and shared by the clients; 0 = one per client
+	TargetLeader   bool // all clients connect to the member that leads when the load begins
+	Duration       time.Duration
+	Warmup         time.Duration
+	Total          int           // maximum number of operations; 0 = no limit
+	Timeout        time.Duration // how long a client waits for an answer
+	GiveUp         float64       // the share of the requests that clients cancel while they are under way
+	Consistency    string        // "l": linearizable reads; "s": serializable
+	Judge          string        // consistency to check reads against: "linearizable" or "serializable"; "" = the one that they were sent with
+	Level          string        // one of the levels of a target file; "" = its default
+	Keys           Keys
+	Fill           units.Size    // of all values that the store has before the load; 0 = none
+	FillSizes      []units.Size  // of its objects, in turn; none = DefaultObjectSize
+	FillVersions   int           // how often each was written; 0 = once
+	TTL            time.Duration // time to live of leases
+	Hold           time.Duration // average time for which a lock or leadership is held
+	Limit          int           // maximum number of pairs that a range returns; 0 = the workload's default
+	RWRatio        float64       // reads per write in benchmarks that mix them; 0 = the workload's default
+	TxnOps         int           // operations per transaction in a benchmark; 0 = the workload's default
+	Watchers       int           // of a benchmark, spread over the members; 0 = one for each member
+	Streams        int           // that these watchers share; 0 = each has its own
+	Events         int           // on which each watcher of the workload watch-get catches up; 0 = the workload's default
+	TxnReadPercent int           // share of a software transaction's keys that it only reads
+	FirstPage      bool          // a benchmark's ranges ask for all of its keys, and get the first Limit of them
 }
 
 // MixChange replaces the mix at a time after the start of the load.
@@ -125,6 +129,10 @@ type Keys struct {
 	Prefix     string // of existing keys, which a benchmark reads instead of writing its own
 	// Key is the only key that a benchmark reads, or with RangeEnd the start of the only range; "" = it reads its own keys.
 	Key, RangeEnd string
+	// Distribution says how a benchmark chooses its keys: "uniform", "zipf", or "latest"; "" = uniform.
+	Distribution string
+	// Compressible fills values up with one letter, and not with pseudo-random ones.
+	Compressible bool
 }
 
 // Faults describes the faults during the load: random ones, and some at fixed times.
