@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -18,14 +19,6 @@ const (
 	benchDefault  = "bench-register"
 	benchExisting = "bench-reads"
 )
-
-// benchFlags are the settings that only benchmarks read, by the names of etcd's own benchmark.
-var benchFlags = []override{
-	{flag: "rw-ratio", path: "load.rw-ratio"},
-	{flag: "txn-ops", path: "load.txn-ops"},
-	{flag: "target-leader", path: "load.target-leader"},
-	{flag: "prefix", path: "load.keys.prefix"},
-}
 
 const benchHelp = "Measure throughput and latency without faults. The default scenario is " + benchDefault + ", or " + benchExisting + " with\n" +
 	"--endpoints; `whitewater list scenarios` shows the others.\n\n" +
@@ -52,10 +45,7 @@ func benchCommand(a *app) *cobra.Command {
 		Args:              cobra.MaximumNArgs(3),
 		ValidArgsFunction: completeScenarios,
 	}
-	flags.add(cmd, targetFlags...)
-	flags.add(cmd, loadFlags...)
-	flags.add(cmd, benchFlags...)
-	flags.add(cmd, judgeFlags...)
+	flags.addAll(cmd, runner.ClusterFlags, runner.LoadFlags, runner.BenchFlags, runner.CheckFlags)
 	r := addRunning(cmd)
 	r.addHosts(cmd)
 	r.addGenerators(cmd)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/bisection"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 )
 
 func bisectCommand(a *app) *cobra.Command {
@@ -33,10 +33,7 @@ func bisectCommand(a *app) *cobra.Command {
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeScenarios,
 	}
-	fixed := func(f override) bool { return slices.Contains([]string{"target", "etcd", "binary", "expect"}, f.flag) }
-	for _, group := range [][]override{targetFlags, loadFlags, benchFlags, faultFlags, judgeFlags, abortFlags} {
-		flags.add(cmd, slices.DeleteFunc(slices.Clone(group), fixed)...)
-	}
+	flags.addAll(cmd, without(runner.Flags, "target", "etcd", "binary", "expect"))
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
 	withhold(cmd, eachHasItsOwn, ofOneRun...)

@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
 	"github.com/whitewater-kv/whitewater/internal/output"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -21,7 +22,7 @@ func claimsCommand(a *app) *cobra.Command {
 			"a scenario: `whitewater scenario show NAME` shows how it is tested. Each run has its own report.",
 		ValidArgs: scenarios.Catalogue(),
 	}
-	flags.add(cmd, targetFlags...)
+	flags.addAll(cmd, runner.ClusterFlags)
 	r := addRunning(cmd)
 	withhold(cmd, "the claims are what it tests", "no-claims")
 	withhold(cmd, eachHasItsOwn, "html", "open")

@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -150,10 +151,8 @@ func (r *running) noteUnusedEndpoints(getenv func(string) string) {
 // check returns an error if flags or the scenario ask for something that an existing cluster rules out.
 func (e *endpoints) check(cmd *cobra.Command, s *scenarios.Scenario) error {
 	launching := []string{"hosts", "kube", "namespace", "image", "fill"}
-	for _, f := range targetFlags {
-		if f.flag != "client" {
-			launching = append(launching, f.flag)
-		}
+	for _, f := range without(runner.ClusterFlags, "client") {
+		launching = append(launching, f.Name)
 	}
 	const running = "cannot be used with --endpoints: that cluster is already running"
 	if err := cmp.Or(given(cmd, running, launching...), refuse(cmd, running, "keep")); err != nil {

@@ -69,7 +69,7 @@ func TestFlagsOfCleanup(t *testing.T) {
 			t.Fatal(err)
 		}
 		access, err := e.accessTo(debt{Endpoints: []string{"127.0.0.1:1"}, User: "noted"})
-		got := access.User + " " + access.Password + when(access.Files.SkipVerify, " unverified")
+		got := access.User + " " + access.Password + map[bool]string{true: " unverified"}[access.Files.SkipVerify]
 		if err != nil {
 			got = err.Error()
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/whitewater-kv/whitewater/internal/output"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 )
 
 // group is a heading in help, with the names of the commands or flags below it.
@@ -34,16 +35,20 @@ var firstFlags = map[string]string{
 
 // flagGroups has every flag of the commands with many. A test checks that none is missing.
 var flagGroups = []group{
-	{"Load", "workload load rate duration warmup total stage arrival clients conns watchers target-leader timeout mix rw-ratio txn-ops consistency " +
-		"live-keys ops-per-key key-space-size sequential-keys key-size val-size limit ttl hold client generators"},
-	{"Faults", "nemesis fault nemesis-interval nemesis-hold power-cuts file-system"},
-	{"Cluster", "nodes etcd upgrades from reveal fill fill-sizes fill-versions binary target simulate level node-arg tls auth-token election-timeout heartbeat-interval snapshot-count vary settings " +
-		"assertions unsafe-no-fsync direct front net hosts kube namespace image pods"},
+	{"Load", namesOf(runner.LoadFlags, without(runner.BenchFlags, "prefix")) + "load generators"},
+	{"Faults", namesOf(runner.FaultFlags)},
+	{"Cluster", namesOf(runner.ClusterFlags) + "simulate settings hosts kube namespace image pods"},
 	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},
-	{"Checks", "checks claim no-claims find-max expect judge strict lifetimes evidence checker-timeout checker-memory stream " +
-		"stop-on-violation stop-grace stop-on-missed-claim allow accepted"},
+	{"Checks", namesOf(without(runner.CheckFlags, "seed"), runner.AbortFlags) + "no-claims find-max stream allow accepted"},
 	{"Several runs", "seed repeat runs until-fail budget corpus base tolerance"},
 	{"Output", "store keep open quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
+}
+
+func namesOf(lists ...[]runner.Flag) (names string) {
+	for _, f := range slices.Concat(lists...) {
+		names += f.Name + " "
+	}
+	return names
 }
 
 // manyFlags is how many flags a command needs for its help to have headings.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -31,11 +32,7 @@ func TestIdleSettingsChangeNoRequest(t *testing.T) {
 			if err := s.Set(path, value, names()); err != nil {
 				t.Fatal(err)
 			}
-			zero := prerequisites(&scenarios.Scenario{})
-			refused := false
-			for i, p := range prerequisites(s) {
-				refused = refused || p.path == path && p.unmet != "" && p.value != zero[i].value
-			}
+			refused := runner.Ineffective(s)[path] != ""
 			// The one workload always reads in that way, and the other only reads once it has seen its accounts.
 			unseen := path == "load.consistency" && (w.Name == workloads.SerializableReads.Name || w.Name == workloads.Bank.Name)
 			if changes := !slices.Equal(before, sample(t, s)); refused == changes && !unseen {

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -32,7 +32,7 @@ func checkCommand(a *app) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
-	flags.add(cmd, judgeAgain...)
+	flags.addAll(cmd, without(runner.CheckFlags, "seed", "stop-on-missed-claim"))
 	root := storeFlag(cmd)
 	noClaims := cmd.Flags().Bool("no-claims", false, "ignore the scenario's claims; claims given with --claim still count")
 	foreign := addForeignFlags(cmd)
@@ -131,9 +131,6 @@ func (a *app) checkForeign(ctx context.Context, h *history.History, s *scenarios
 	return reports.Summarise(h, results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Claims: stated,
 		Reproduce: summary.Reproduce{Command: callWith(a.args), Commands: commands}}), nil
 }
-
-// judgeAgain are the flags of judging that make sense when the run is over.
-var judgeAgain = slices.DeleteFunc(slices.Clone(judgeFlags), func(f override) bool { return f.flag == "seed" || f.flag == "stop-on-missed-claim" })
 
 // again is the scenario of a stored run with this call's flags; the default one for a bare history.
 func (o *overrides) again(run *store.Run, noClaims bool) (*scenarios.Scenario, error) {

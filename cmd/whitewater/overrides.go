@@ -1,118 +1,20 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/internal/clocks"
-	"github.com/whitewater-kv/whitewater/internal/netns"
-	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/units"
-	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
-
-// override is a flag that sets a field of the scenario. It takes what the file would, and refuses what it would.
-type override struct {
-	flag, short, path string
-	doc               string // in place of the field's
-	alias             string // another name for it, as other tools call it
-}
-
-// targetFlags choose and configure the system under test.
-var targetFlags = []override{
-	{flag: "target", path: "target.name"},
-	{flag: "binary", path: "target.binary"},
-	{flag: "etcd", path: "target.etcd"},
-	{flag: "upgrades", path: "target.upgrades", doc: "etcd releases to upgrade to, separated by commas; the scenario's upgrades are adapted to them"},
-	{flag: "from", path: "target.from", doc: "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data directories of all voting members; the originals are only read"},
-	{flag: "reveal", path: "target.reveal", doc: "allow keys and values of --from in the run's directory: whole logs, the output of commands, and the members' data"},
-	{flag: "nodes", path: "target.nodes"},
-	{flag: "tls", path: "target.tls"},
-	{flag: "auth-token", path: "target.auth-token"},
-	{flag: "heartbeat-interval", path: "target.heartbeat-interval"},
-	{flag: "election-timeout", path: "target.election-timeout"},
-	{flag: "snapshot-count", path: "target.snapshot-count"},
-	{flag: "vary", path: "target.vary"},
-	{flag: "unsafe-no-fsync", path: "target.unsafe-no-fsync"},
-	{flag: "assertions", path: "target.assertions"},
-	{flag: "node-arg", path: "target.args", doc: "extra server flag, NAME=VALUE; may be repeated"},
-	{flag: "client", path: "target.client"},
-	{flag: "front", path: "target.front"},
-	{flag: "net", path: "target.net"},
-	{flag: "direct", path: "target.direct"},
-}
-
-// loadFlags say what the clients do.
-var loadFlags = []override{
-	{flag: "workload", short: "w", path: "load.workload"},
-	{flag: "mix", path: "load.mix", doc: "relative weights of the operation types: read=60,write=30,cas=10"},
-	{flag: "rate", short: "r", path: "load.rate"},
-	{flag: "stage", path: "load.stages", doc: "change of the rate during the measured load: 30s:1000/s changes it evenly to 1000/s within 30 s; may be repeated"},
-	{flag: "arrival", path: "load.arrival"},
-	{flag: "clients", path: "load.clients", alias: "concurrency"},
-	{flag: "conns", path: "load.conns"},
-	{flag: "duration", path: "load.duration", alias: "time-limit"},
-	{flag: "warmup", path: "load.warmup"},
-	{flag: "total", path: "load.total", doc: "measure exactly this many operations; the run is unknown if --duration ends it first"},
-	{flag: "timeout", path: "load.timeout"},
-	{flag: "consistency", path: "load.consistency"},
-	{flag: "judge", path: "load.judge"},
-	{flag: "level", path: "load.level"},
-	{flag: "live-keys", path: "load.keys.live"},
-	{flag: "ops-per-key", path: "load.keys.ops-per-key"},
-	{flag: "key-size", path: "load.keys.key-size"},
-	{flag: "val-size", path: "load.keys.val-size"},
-	{flag: "key-space-size", path: "load.keys.key-space"},
-	{flag: "sequential-keys", path: "load.keys.sequential"},
-	{flag: "fill", path: "load.fill"},
-	{flag: "fill-sizes", path: "load.fill-sizes"},
-	{flag: "fill-versions", path: "load.fill-versions"},
-	{flag: "ttl", path: "load.ttl"},
-	{flag: "hold", path: "load.hold"},
-	{flag: "limit", path: "load.limit"},
-	{flag: "watchers", path: "load.watchers"},
-}
-
-// faultFlags say what breaks.
-var faultFlags = []override{
-	{flag: "nemesis", path: "faults.random", doc: "faults to choose from at random, separated by commas; or none, or all"},
-	{flag: "nemesis-interval", path: "faults.interval"},
-	{flag: "nemesis-hold", path: "faults.hold"},
-	{flag: "fault", path: "faults.at", doc: "fault at a fixed time: kill:leader@20s+4s kills the leader after 20 s, for 4 s; " +
-		"delay:n2,n3:35ms..55ms@5s+10s has its own members and amount; run@20s+1m=COMMAND runs a command; may be repeated"},
-	{flag: "file-system", path: "target.file-system"},
-}
-
-// abortFlags say what ends the load early.
-var abortFlags = []override{
-	{flag: "stop-on-violation", path: "abort.on", doc: "check during the run, and stop the load at the first violation"},
-	{flag: "stop-grace", path: "abort.grace"},
-}
-
-// judgeFlags say what the run is judged by.
-var judgeFlags = []override{
-	{flag: "seed", path: "seed"},
-	{flag: "expect", path: "expect"},
-	{flag: "checks", path: "checks", doc: "checks to run, separated by commas; default: all"},
-	{flag: "checker-timeout", path: "checker.timeout"},
-	{flag: "checker-memory", path: "checker.memory"},
-	{flag: "evidence", path: "checker.evidence"},
-	{flag: "power-cuts", path: "checker.power-cuts"},
-	{flag: "strict", path: "checker.strict"},
-	{flag: "lifetimes", path: "checker.lifetimes"},
-	{flag: "claim", path: "claims", doc: "claim to judge, such as 'read.p99{quiet} < 25ms', in addition to the scenario's; may be repeated"},
-	{flag: "stop-on-missed-claim", path: "abort.claims"},
-}
 
 // overrides are the flags of one command that change its scenario, in the order in which they were given.
 type overrides struct {
@@ -136,41 +38,55 @@ func newOverrides(names scenarios.Names) *overrides {
 	return &overrides{names: names, given: map[string]string{}}
 }
 
-// add gives the flags to a command.
+// override names a flag that a command takes, with a description of its own.
+type override struct{ flag, short, path, doc string }
+
+// add gives some flags to a command.
 func (o *overrides) add(cmd *cobra.Command, list ...override) {
+	for _, own := range list {
+		f := runner.FlagOf(own.path)
+		f.Doc = cmp.Or(own.doc, f.Doc)
+		o.addAll(cmd, []runner.Flag{f})
+	}
+}
+
+// addAll gives lists of flags to a command.
+func (o *overrides) addAll(cmd *cobra.Command, lists ...[]runner.Flag) {
 	o.cmd = cmd
-	for _, f := range list {
-		form, doc := scenarios.Describe(f.path)
-		if f.doc != "" {
-			doc = f.doc
+	for _, f := range slices.Concat(lists...) {
+		if f.Name == "" {
+			continue
 		}
-		if f.path == "abort.on" {
-			form = "true or false" // the one word that the field may be is the flag's name
-		}
-		if list, ok := map[string]string{"target.upgrades": "releases", "target.from": "path"}[f.path]; ok {
-			form = list
-		}
-		v := &overrideValue{o: o, flag: f.flag, path: f.path, form: form}
-		flag := cmd.Flags().VarPF(v, f.flag, f.short, doc)
-		if form == "true or false" {
+		form, doc := scenarios.Describe(f.Path)
+		value := &overrideValue{o: o, flag: f.Name, path: f.Path, form: cmp.Or(f.Form, form)}
+		flag := cmd.Flags().VarPF(value, f.Name, f.Short, cmp.Or(f.Doc, doc))
+		if value.Type() == "bool" {
 			flag.NoOptDefVal = "true"
 		}
-		if f.alias != "" {
-			cmd.Flags().VarPF(&overrideValue{o: o, flag: f.alias, path: f.path, form: form, seconds: f.alias == "time-limit"}, f.alias, "", "the same as --"+f.flag).Hidden = true
+		if f.Alias != "" {
+			alias := &overrideValue{o: o, flag: f.Alias, path: f.Path, form: form, seconds: f.Alias == "time-limit"}
+			cmd.Flags().VarPF(alias, f.Alias, "", "the same as --"+f.Name).Hidden = true
 		}
 		o.complete(cmd, f)
 	}
 }
 
+// without returns a list of flags without some of them.
+func without(list []runner.Flag, names ...string) []runner.Flag {
+	return slices.DeleteFunc(slices.Clone(list), func(f runner.Flag) bool { return slices.Contains(names, f.Name) })
+}
+
+var hasFaults, impossible = runner.HasFaults, runner.ImpossibleHere
+
 // complete offers the words that a flag may be, where they are known.
-func (o *overrides) complete(cmd *cobra.Command, f override) {
+func (o *overrides) complete(cmd *cobra.Command, f runner.Flag) {
 	words := map[string][]string{
 		"target.name": o.names.Targets, "load.workload": o.names.Workloads, "faults.random": append([]string{"none", "all"}, o.names.Faults...),
 		"checks": o.names.Checks, "expect": {scenarios.Pass, scenarios.Violation}, "load.arrival": {"poisson", "constant"},
 		"load.consistency": {"l", "s"}, "load.judge": {"linearizable", "serializable"},
-	}[f.path]
+	}[f.Path]
 	if words != nil {
-		must(cmd.RegisterFlagCompletionFunc(f.flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)))
+		must(cmd.RegisterFlagCompletionFunc(f.Name, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)))
 	}
 }
 
@@ -309,7 +225,7 @@ func (v *overrideValue) Set(text string) error {
 		v.o.from = append(v.o.from, text)
 		return nil
 	}
-	if slices.Contains([]string{"load.workload", "load.mix", "checks", "faults.random", "target.upgrades"}, v.path) { // a repeated flag adds names
+	if runner.FlagOf(v.path).List {
 		if whole := []string{"", "none", "all"}; !slices.Contains(whole, v.list) && !slices.Contains(whole, text) {
 			text = v.list + "," + text
 		}
@@ -354,112 +270,15 @@ func (v *overrideValue) apply(s *scenarios.Scenario, text string) error {
 			}
 			return err
 		}
-	case "target.args":
-		name, value, ok := strings.Cut(strings.TrimLeft(text, "-"), "=")
-		if !ok {
-			return fmt.Errorf("expected NAME=VALUE, got %q", text)
-		}
-		s.Target.Args = maps.Clone(s.Target.Args)
-		if s.Target.Args == nil {
-			s.Target.Args = map[string]string{}
-		}
-		s.Target.Args[name] = value
-		return nil
-	case "target.upgrades":
-		s.Target.Upgrades = strings.Split(text, ",")
-		for _, release := range s.Target.Upgrades {
-			if _, err := releases.Parse(release); err != nil {
-				return err
-			}
-		}
-		return nil
-	case "load.mix":
-		return setMix(s, text)
-	case "abort.on":
-		is, err := strconv.ParseBool(text)
-		if err != nil {
-			return fmt.Errorf("%q must be true or false", text)
-		}
-		s.Abort.On = map[bool]string{true: scenarios.Violation}[is]
-		return nil
-	case "faults.at":
-		step, err := nemesis.ParseFaultFlag(text)
-		s.Faults.At = append(slices.Clone(s.Faults.At), harness.StepOf(step))
-		return err
-	case "load.stages":
-		stage, err := parseStage(text)
-		s.Load.Stages = append(slices.Clone(s.Load.Stages), stage)
-		return err
 	case "claims":
 		if v.o.differences != nil {
 			*v.o.differences = append(*v.o.differences, text)
 			return nil
 		}
-		s.Claims = append(slices.Clone(s.Claims), scenarios.Claim{Expr: text})
-		_, err := parseClaims(s.Claims[len(s.Claims)-1:])
-		return err
 	case "faults.random":
-		return v.nemesis(s, text)
+		v.o.left = nil // what a target file left out of the faults that are replaced here doesn't matter
 	}
-	return s.Set(v.path, text, v.o.names)
-}
-
-// nemesis sets the kinds of random faults; none also leaves out the file's exact ones, so that a run is calm.
-func (v *overrideValue) nemesis(s *scenarios.Scenario, text string) error {
-	v.o.left = nil // what a target file left out of the faults that are replaced here doesn't matter
-	switch text {
-	case "none":
-		s.Faults.Random, s.Faults.At = nil, nil
-		return nil
-	case "all":
-		s.Faults.Random = slices.DeleteFunc(slices.Clone(v.o.names.Faults), func(fault string) bool { return impossible(fault) != nil })
-		return nil
-	}
-	return s.Set(v.path, text, v.o.names)
-}
-
-// impossible returns why no run on this machine can have the fault, or nil.
-func impossible(fault string) error {
-	f, err := nemesis.Find(fault)
-	switch {
-	case err == nil && f.Needs(nemesis.Clocks):
-		return clocks.Supported()
-	case err == nil && f.Needs(nemesis.Limits):
-		return procs.CanLimit()
-	case err == nil && f.Needs(nemesis.Packets):
-		return netns.CanTunnel()
-	}
-	return err
-}
-
-func parseStage(text string) (stage scenarios.Stage, err error) {
-	length, target, ok := strings.Cut(text, ":")
-	if !ok {
-		return stage, fmt.Errorf("expected DURATION:RATE, such as 30s:1000/s, got %q", text)
-	}
-	if stage.For, err = units.ParseDuration(length); err != nil {
-		return stage, err
-	}
-	stage.Rate, err = units.ParseRate(target)
-	return stage, err
-}
-
-func setMix(s *scenarios.Scenario, text string) error {
-	mix, sum := map[string]int{}, 0
-	for part := range strings.SplitSeq(text, ",") {
-		kind, number, ok := strings.Cut(part, "=")
-		weight, err := strconv.Atoi(number)
-		if !ok || err != nil || weight < 0 || weight > 1e6 {
-			return fmt.Errorf("expected OPERATION=WEIGHT, separated by commas, got %q", part)
-		}
-		mix[strings.TrimSpace(kind)] = weight
-		sum += weight
-	}
-	if sum == 0 {
-		return fmt.Errorf("%q: at least one weight must be above 0", text)
-	}
-	s.Load.Mix = mix
-	return nil
+	return runner.FlagOf(v.path).Apply(s, text, v.o.names)
 }
 
 // defaultStore is where runs are kept unless a call says otherwise.

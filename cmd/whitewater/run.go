@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -42,11 +43,7 @@ func runCommand(a *app) *cobra.Command {
 		},
 		ValidArgsFunction: completeScenarios,
 	}
-	flags.add(cmd, targetFlags...)
-	flags.add(cmd, loadFlags...)
-	flags.add(cmd, faultFlags...)
-	flags.add(cmd, judgeFlags...)
-	flags.add(cmd, abortFlags...)
+	flags.addAll(cmd, runner.ClusterFlags, runner.LoadFlags, runner.FaultFlags, runner.CheckFlags, runner.AbortFlags)
 	r := addRunning(cmd)
 	r.addHosts(cmd)
 	r.addGenerators(cmd)

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/output"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -35,7 +36,7 @@ func clusterUp(a *app) *cobra.Command {
 		Short: "Start a cluster, print its endpoints, and keep it running until Ctrl-C",
 		Args:  cobra.NoArgs,
 	}
-	o.add(cmd, targetFlags...)
+	o.addAll(cmd, runner.ClusterFlags)
 	withhold(cmd, "it sends no load and injects no faults", "client", "upgrades")
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	store := storeFlag(cmd)

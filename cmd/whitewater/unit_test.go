@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/selftest"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -91,65 +92,39 @@ func TestShards(t *testing.T) {
 
 // Every flag that sets a field of the scenario sets it, beats the file, and is described by the field itself.
 func TestOverrides(t *testing.T) {
-	values := map[string]string{
-		"load.target-leader": "true",
-		"target.name":        "memkv", "target.binary": "/bin/x", "target.etcd": "3.4.3", "target.nodes": "5", "target.tls": "true", "target.auth-token": "jwt", "target.vary": "true",
-		"target.heartbeat-interval": "50ms", "target.election-timeout": "500ms", "target.snapshot-count": "100",
-		"target.unsafe-no-fsync": "true", "target.assertions": "true", "target.args": "--max-txn-ops=7", "target.direct": "true", "target.client": "python3 x.py", "target.front": "gateway", "target.net": "true",
-		"load.workload": "kv,watch", "load.mix": "read=1,write=2", "load.rate": "120k/m", "load.stages": "10s:900/s", "load.arrival": "constant",
-		"load.clients": "7n", "load.conns": "3", "load.duration": "45s", "load.warmup": "7s", "load.total": "99",
-		"load.timeout": "3s", "load.consistency": "s", "load.judge": "linearizable", "load.level": "fast", "load.keys.live": "4",
-		"load.keys.ops-per-key": "40", "load.keys.key-size": "16", "load.keys.val-size": "1KiB", "load.keys.key-space": "77",
-		"load.keys.sequential": "true", "load.ttl": "3s", "load.hold": "2s", "load.limit": "9", "load.rw-ratio": "2.5",
-		"load.txn-ops": "6", "load.watchers": "8", "load.keys.prefix": "app/", "faults.random": "kill,pause", "faults.interval": "9s", "faults.hold": "1s..2s",
-		"faults.at": "kill:leader@20s+4s", "seed": "42", "expect": "violation", "checks": "durable",
-		"checker.timeout": "9s", "checker.memory": "2GiB", "checker.evidence": "false", "checker.strict": "true", "checker.lifetimes": "true", "checker.power-cuts": "true", "claims": "read.p99 < 5ms",
-		"abort.on": "true", "abort.grace": "3s", "abort.claims": "true",
-		"target.upgrades": "3.6.4", "target.reveal": "true", "target.file-system": "xfs",
-		"load.fill": "2GB", "load.fill-sizes": "512,4KiB", "load.fill-versions": "2",
-	}
 	named := func() *scenarios.Scenario {
 		s := scenarios.Default()
 		s.Name = "x"
 		return s
 	}
 	plain := string(named().YAML())
-	for _, list := range [][]override{targetFlags, loadFlags, benchFlags, faultFlags, judgeFlags, abortFlags} {
-		for _, f := range list {
-			if f.path == "target.from" {
-				continue // it needs real data: see the story etcd-from
-			}
-			text, ok := values[f.path]
-			if !ok {
-				t.Errorf("no value to try --%s with", f.flag)
-				continue
-			}
-			o := newOverrides(names())
-			s := named()
-			v := &overrideValue{o: o, path: f.path}
-			if err := v.Set(text); err != nil {
-				t.Errorf("--%s %s: %v", f.flag, text, err)
-				continue
-			}
-			if err := o.apply(s); err != nil {
-				t.Errorf("--%s %s: %v", f.flag, text, err)
-			}
-			if string(s.YAML()) == plain {
-				t.Errorf("--%s %s changed nothing", f.flag, text)
-			}
-			switch f.path { // some fields need another one
-			case "target.net":
-				s.Target.Name = "store.yaml"
-			case "target.upgrades":
-				s.Target.Etcd = "3.5.19"
-			case "target.reveal":
-				s.Target.From = []string{"backup.db"}
-			case "load.fill-sizes", "load.fill-versions":
-				s.Load.Fill = 1 << 30
-			}
-			if again, err := scenarios.Parse("x.yaml", s.YAML(), names()); err != nil || string(again.YAML()) != string(s.YAML()) {
-				t.Errorf("--%s %s: %v", f.flag, text, err)
-			}
+	for _, f := range without(runner.Flags, "", "from") { // --from needs real data: see the story etcd-from
+		text, _, _ := strings.Cut(trials[f.Name], " ")
+		o := newOverrides(names())
+		s := named()
+		v := &overrideValue{o: o, path: f.Path}
+		if err := v.Set(text); err != nil {
+			t.Errorf("--%s %s: %v", f.Name, text, err)
+			continue
+		}
+		if err := o.apply(s); err != nil {
+			t.Errorf("--%s %s: %v", f.Name, text, err)
+		}
+		if string(s.YAML()) == plain {
+			t.Errorf("--%s %s changed nothing", f.Name, text)
+		}
+		switch f.Path { // some fields need another one
+		case "target.net":
+			s.Target.Name = "store.yaml"
+		case "target.upgrades":
+			s.Target.Etcd = "3.5.19"
+		case "target.reveal":
+			s.Target.From = []string{"backup.db"}
+		case "load.fill-sizes", "load.fill-versions":
+			s.Load.Fill = 1 << 30
+		}
+		if again, err := scenarios.Parse("x.yaml", s.YAML(), names()); err != nil || string(again.YAML()) != string(s.YAML()) {
+			t.Errorf("--%s %s: %v", f.Name, text, err)
 		}
 	}
 }

@@ -44,6 +44,7 @@ var layers = map[string][]string{
 		"workloads", "store", "internal"},
 	".":                  {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "harness"},
 	"serve":              {"history", "store", "reports", "checker", "internal"},
+	"internal/runner":    {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "store", "harness", "internal"},
 	"internal/room":      {},
 	"internal/overlay":   {},
 	"internal/coverage":  {},

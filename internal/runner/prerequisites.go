@@ -1,0 +1,159 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// prerequisite returns why the field with a path has no effect on a scenario, or "" if it has one. Combinations that are
+// invalid belong to Scenario.Validate.
+type prerequisite func(s *scenarios.Scenario, path string) string
+
+// Ineffective returns the reason for each field that is set and has no effect, by its path.
+func Ineffective(s *scenarios.Scenario) map[string]string {
+	reasons, values, unset := map[string]string{}, s.Settings(), new(scenarios.Scenario).Settings()
+	for _, f := range Flags {
+		if f.needs != nil && values[f.Path] != unset[f.Path] {
+			reasons[f.Path] = f.needs(s, f.Path)
+		}
+	}
+	return reasons
+}
+
+func both(first, second prerequisite) prerequisite {
+	return func(s *scenarios.Scenario, path string) string { return cmp.Or(first(s, path), second(s, path)) }
+}
+
+// when returns a reason if something holds, and "" otherwise.
+func when(holds bool, format string, args ...any) string {
+	if !holds {
+		return ""
+	}
+	return fmt.Sprintf(format, args...)
+}
+
+func serverSetting(s *scenarios.Scenario, path string) string {
+	return cmp.Or(when(s.Target.Name == "memkv", "memkv has no such setting"), notReplaced(s, path))
+}
+
+func notReplaced(s *scenarios.Scenario, path string) string {
+	name := strings.TrimPrefix(path, "target.")
+	_, replaced := s.Target.Args[name]
+	return when(replaced, "the server's flag %s of --node-arg or target.args replaces it", name)
+}
+
+func changingReleases(s *scenarios.Scenario, _ string) string {
+	changes := slices.ContainsFunc(faultsOf(s), func(fault string) bool { return fault == "upgrade" || fault == "downgrade" })
+	return when(!changes, "it needs the fault upgrade or downgrade")
+}
+
+// faultsOf returns the names of a scenario's random and fixed faults.
+func faultsOf(s *scenarios.Scenario) []string {
+	names := slices.Clone(s.Faults.Random)
+	for _, step := range s.Faults.At {
+		names = append(names, step.Do)
+	}
+	return names
+}
+
+// HasFaults reports whether a scenario has any fault, or routine work.
+func HasFaults(s *scenarios.Scenario) bool {
+	return len(faultsOf(s))+len(s.Faults.Script)+len(s.Faults.Beside) > 0
+}
+
+func randomFaults(s *scenarios.Scenario, _ string) string {
+	return when(len(s.Faults.Random)+len(s.Faults.Script) == 0, "there are no random faults; --nemesis chooses them")
+}
+
+func recurringFaults(s *scenarios.Scenario, path string) string {
+	return when(len(s.Faults.Beside) == 0, "%s", randomFaults(s, path))
+}
+
+func diskFaults(s *scenarios.Scenario, _ string) string {
+	waitsForCall := func(step scenarios.Step) bool { return strings.HasPrefix(step.On, nemesis.OnCall) }
+	needsDisks := func(f nemesis.Fault) bool { return f.Needs(nemesis.Disks) && slices.Contains(faultsOf(s), f.Name) }
+	disks := s.Checker.PowerCuts || len(s.Faults.Script) > 0 ||
+		slices.ContainsFunc(s.Faults.At, waitsForCall) || slices.ContainsFunc(nemesis.All, needsDisks)
+	return when(!disks, "it needs --power-cuts, or a fault of disks such as power-loss")
+}
+
+func earlyCheck(s *scenarios.Scenario, _ string) string {
+	return when(s.Abort.On == "", "it needs --stop-on-violation")
+}
+
+func anyClaim(s *scenarios.Scenario, _ string) string {
+	return when(len(s.Claims) == 0, "there are no claims; --claim adds one")
+}
+
+const listedLoad = "the scenario has a list of requests (load.requests)"
+
+func generatedLoad(s *scenarios.Scenario, _ string) string {
+	return when(len(s.Load.Requests) > 0, listedLoad)
+}
+
+func pacedWorkload(s *scenarios.Scenario, _ string) string {
+	paced := func(w workloads.Workload) bool { return !w.Closed }
+	return unusedBy(&s.Load, "have no rate, because clients wait for locks or leases", paced)
+}
+
+func openLoop(s *scenarios.Scenario, _ string) string {
+	return when(s.Load.Rate == 0 && len(s.Load.Stages) == 0, "a closed loop has no arrivals; add a --rate above 0")
+}
+
+func clientPerWorkload(s *scenarios.Scenario, _ string) string {
+	needed := len(s.Load.Workloads)
+	return when(s.Load.Clients.For(s.Target.Nodes) < needed, "each of the %d workloads needs a client of its own", needed)
+}
+
+func clientPerConnection(s *scenarios.Scenario, _ string) string {
+	tooMany := s.Load.Conns > s.Load.Clients.For(s.Target.Nodes)
+	return when(tooMany, "a client uses one connection, so it needs at least --clients %d", s.Load.Conns)
+}
+
+func workloadSetting(s *scenarios.Scenario, path string) string {
+	return unusedBy(&s.Load, "have no such setting", func(w workloads.Workload) bool { return w.Takes(path) })
+}
+
+func choiceOfReads(s *scenarios.Scenario, path string) string {
+	if s.Load.Consistency == "s" {
+		return workloadSetting(s, path)
+	}
+	return when(slices.Equal(s.Load.Workloads, []string{workloads.SerializableReads.Name}),
+		"the workload serializable-reads only sends serializable reads; use the workload reads")
+}
+
+func wholeSeconds(s *scenarios.Scenario, _ string) string {
+	return when(s.Load.TTL%time.Second != 0, "leases last whole seconds")
+}
+
+func ownKeys(s *scenarios.Scenario, _ string) string {
+	return when(s.Load.Keys.Prefix != "" || s.Load.Keys.Key != "", "the benchmark writes no keys of its own")
+}
+
+func severalKeys(s *scenarios.Scenario, _ string) string {
+	return when(s.Load.Keys.Key != "", "the benchmark only reads %q", s.Load.Keys.Key)
+}
+
+// unusedBy returns why a setting has no effect if none of a load's workloads uses it, and "" otherwise.
+func unusedBy(l *scenarios.Load, lack string, uses func(workloads.Workload) bool) string {
+	if len(l.Requests) > 0 {
+		return listedLoad
+	}
+	var users []string
+	for _, w := range workloads.All {
+		if !uses(w) {
+			continue
+		}
+		if users = append(users, w.Name); slices.Contains(l.Workloads, w.Name) {
+			return ""
+		}
+	}
+	return fmt.Sprintf("this run's workloads (%s) %s; it is for %s", strings.Join(l.Workloads, ", "), lack, strings.Join(users, ", "))
+}

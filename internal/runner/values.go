@@ -1,0 +1,130 @@
+// Package runner is the one way from a scenario to a run.
+package runner
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/clocks"
+	"github.com/whitewater-kv/whitewater/internal/netns"
+	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Apply sets the flag's field. Claims, stages, faults at fixed times, and the server's flags are added to the scenario's.
+func (f Flag) Apply(s *scenarios.Scenario, text string, names scenarios.Names) error {
+	if f.set != nil {
+		return f.set(s, text)
+	}
+	return s.Set(f.Path, text, names)
+}
+
+func addArg(s *scenarios.Scenario, text string) error {
+	name, value, ok := strings.Cut(strings.TrimLeft(text, "-"), "=")
+	if !ok {
+		return fmt.Errorf("expected NAME=VALUE, got %q", text)
+	}
+	args := map[string]string{}
+	maps.Copy(args, s.Target.Args)
+	args[name] = value
+	s.Target.Args = args
+	return nil
+}
+
+func setUpgrades(s *scenarios.Scenario, text string) error {
+	s.Target.Upgrades = strings.Split(text, ",")
+	for _, release := range s.Target.Upgrades {
+		if _, err := releases.Parse(release); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func setMix(s *scenarios.Scenario, text string) error {
+	mix, sum := map[string]int{}, 0
+	for part := range strings.SplitSeq(text, ",") {
+		kind, number, ok := strings.Cut(part, "=")
+		weight, err := strconv.Atoi(number)
+		if !ok || err != nil || weight < 0 || weight > 1e6 {
+			return fmt.Errorf("expected OPERATION=WEIGHT, separated by commas, got %q", part)
+		}
+		mix[strings.TrimSpace(kind)] = weight
+		sum += weight
+	}
+	if sum == 0 {
+		return fmt.Errorf("%q: at least one weight must be above 0", text)
+	}
+	s.Load.Mix = mix
+	return nil
+}
+
+func addStage(s *scenarios.Scenario, text string) error {
+	lengthText, rateText, ok := strings.Cut(text, ":")
+	if !ok {
+		return fmt.Errorf("expected DURATION:RATE, such as 30s:1000/s, got %q", text)
+	}
+	length, err := units.ParseDuration(lengthText)
+	if err != nil {
+		return err
+	}
+	rate, err := units.ParseRate(rateText)
+	s.Load.Stages = append(slices.Clone(s.Load.Stages), scenarios.Stage{For: length, Rate: rate})
+	return err
+}
+
+// setRandomFaults also leaves out the faults at fixed times for "none", so that the run is calm.
+func setRandomFaults(s *scenarios.Scenario, text string) error {
+	switch text {
+	case "none":
+		s.Faults.Random, s.Faults.At = nil, nil
+	case "all":
+		s.Faults.Random = slices.DeleteFunc(harness.Names().Faults, func(fault string) bool { return ImpossibleHere(fault) != nil })
+	default:
+		return s.Set("faults.random", text, harness.Names())
+	}
+	return nil
+}
+
+// ImpossibleHere returns why no run on this machine can have the fault, or nil.
+func ImpossibleHere(fault string) error {
+	f, err := nemesis.Find(fault)
+	switch {
+	case err == nil && f.Needs(nemesis.Clocks):
+		return clocks.Supported()
+	case err == nil && f.Needs(nemesis.Limits):
+		return procs.CanLimit()
+	case err == nil && f.Needs(nemesis.Packets):
+		return netns.CanTunnel()
+	}
+	return err
+}
+
+func addFault(s *scenarios.Scenario, text string) error {
+	step, err := nemesis.ParseFaultFlag(text)
+	s.Faults.At = append(slices.Clone(s.Faults.At), harness.StepOf(step))
+	return err
+}
+
+func addClaim(s *scenarios.Scenario, text string) error {
+	s.Claims = append(slices.Clone(s.Claims), scenarios.Claim{Expr: text})
+	_, err := claims.Parse(text)
+	return err
+}
+
+func setAbort(s *scenarios.Scenario, text string) error {
+	on, err := strconv.ParseBool(text)
+	if err != nil {
+		return fmt.Errorf("%q must be true or false", text)
+	}
+	s.Abort.On = when(on, scenarios.Violation)
+	return nil
+}
