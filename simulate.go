@@ -1,7 +1,6 @@
 package whitewater
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,9 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -28,24 +25,28 @@ const seedVariable = "WHITEWATER_SEED"
 // that shows one instead. It returns the summary of that run, or else of the last one.
 func (c Config) simulate(t *testing.T) *reports.Summary {
 	t.Helper()
-	cfg, search, err := c.prepareSimulation(t)
+	if c.Simulate < 0 || c.Driver.Launch != nil {
+		t.Fatal("whitewater: Config.Simulate must be a number of runs, and needs a target file, not a Driver")
+	}
+	r, checked, err := c.check(t)
+	if _, machine := errors.AsType[*cluster.EnvironmentError](err); machine {
+		t.Skipf("whitewater: %v", err)
+	}
+	if err == nil {
+		err = r.Build(t.Context(), checked.Scenario)
+	}
 	if err != nil {
 		t.Fatalf("whitewater: %v", err)
 	}
-	simulator := &simulation.Simulator{Source: Source(), Building: func(step string) { t.Log(step) }}
-	if err := simulator.Build(t.Context(), cfg); err != nil {
-		t.Fatalf("whitewater: %v", err)
-	}
-	t.Logf("scenario %s, simulated from seed %d on; runs are stored in %s", cfg.Scenario.Name, cfg.Scenario.Seed, cfg.Store)
+	search := c.seedsOf(t, checked.Scenario)
+	t.Logf("scenario %s, simulated from seed %d on; runs are stored in %s", checked.Scenario.Name, checked.Scenario.Seed, r.Root)
+	logNotes(t, checked)
 	all := campaign.Campaign{Parallel: runtime.GOMAXPROCS(0), Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
-		one := cfg
-		one.Scenario = job.Scenario
-		recorded, err := simulator.Run(ctx, one)
+		ready, err := r.Prepare(ctx, job)
 		if err != nil {
 			return nil, err
 		}
-		opts := reports.Options{Program: "whitewater", Reproduce: reproduceSeed(t.Name(), job.Scenario.Seed)}
-		return harness.Judge(context.WithoutCancel(ctx), recorded, job.Scenario, harness.KeepFailed, opts)
+		return ready.Run(ctx, reporting(checked, reproduceSeed(t.Name(), job.Scenario.Seed)))
 	}}
 	if deadline, ok := t.Deadline(); ok {
 		all.Budget = max(time.Until(deadline)-afterwards, time.Second)
@@ -61,43 +62,20 @@ func (c Config) simulate(t *testing.T) *reports.Summary {
 	return report(t, outcome.Run)
 }
 
-func (c Config) prepareSimulation(t *testing.T) (cfg simulation.Config, search *seeds, err error) {
+func (c Config) seedsOf(t *testing.T, s *scenarios.Scenario) *seeds {
 	t.Helper()
-	if c.Simulate < 0 || c.Driver.Launch != nil {
-		return cfg, nil, errors.New("Config.Simulate must be a number of runs, and needs a target file, not a Driver")
-	}
-	if cfg.Scenario, err = scenarios.Find(cmp.Or(c.Scenario, scenarios.DefaultName), harness.Names()); err != nil {
-		return cfg, nil, err
-	}
-	if cfg.Target, err = c.retarget(t, cfg.Scenario); err != nil {
-		return cfg, nil, err
-	}
-	if c.Build != "" {
-		if cfg.Target.Simulate.Server, err = fromAnywhere(c.Build); err != nil {
-			return cfg, nil, err
-		}
-	}
-	if err := simulation.Check(cfg.Scenario, cfg.Target); err != nil {
-		if _, machine := errors.AsType[*cluster.EnvironmentError](err); machine {
-			t.Skipf("whitewater: %v", err)
-		}
-		return cfg, nil, err
-	}
-	search = &seeds{scenario: cfg.Scenario, runs: c.Simulate}
-	if testing.Short() && cfg.Scenario.Expect != scenarios.Violation {
+	search := &seeds{scenario: s, runs: c.Simulate}
+	if testing.Short() && s.Expect != scenarios.Violation {
 		search.runs = 1
 	}
 	if text := os.Getenv(seedVariable); text != "" {
-		if cfg.Scenario.Seed, err = strconv.ParseUint(text, 10, 64); err != nil || cfg.Scenario.Seed == 0 {
-			return cfg, nil, fmt.Errorf("%s=%s: expected a number from 1 on", seedVariable, text)
+		seed, err := strconv.ParseUint(text, 10, 64)
+		if err != nil || seed == 0 {
+			t.Fatalf("whitewater: %s=%s: expected a number from 1 on", seedVariable, text)
 		}
-		search.runs = 1
+		s.Seed, search.runs = seed, 1
 	}
-	harness.DrawSeed(cfg.Scenario)
-	if cfg.Store, err = c.folder(t); err != nil {
-		return cfg, nil, err
-	}
-	return cfg, search, cfg.Scenario.Validate(harness.Names())
+	return search
 }
 
 // fromAnywhere returns a name of a package that doesn't depend on the current folder.

@@ -10,7 +10,6 @@ package whitewater
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,7 +17,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,7 +24,9 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -63,27 +63,14 @@ const (
 )
 
 // Test launches the store, runs the scenario on it, and fails the test if the store breaks a promise, or if the run proves nothing. The
-// error has the findings and the path of the report; progress is in the test's log. With -short, the load lasts 5 s, and it always ends
-// early enough for -timeout. The summary has all results.
+// error has the findings and the path of the report; progress is in the test's log. With -short, the load lasts 5 s, or as long as
+// its first fault needs. It always ends early enough for -timeout. The summary has all results.
 func Test(t *testing.T, c Config) *reports.Summary {
 	t.Helper()
 	if c.Simulate != 0 {
 		return c.simulate(t)
 	}
-	r, err := c.prepare(t)
-	if err != nil {
-		t.Fatalf("whitewater: %v", err)
-	}
-	if r.Progress, err = terminal.NewProgress("plain", t.Output(), terminal.Style{}); err != nil {
-		t.Fatalf("whitewater: %v", err)
-	}
-	t.Logf("scenario %s, seed %d, load of %v; runs are stored in %s", r.Scenario.Name, r.Scenario.Seed, r.Scenario.Load.Duration, r.Store)
-	recorded, err := harness.Run(t.Context(), r)
-	if err != nil {
-		t.Fatalf("whitewater: %v", err)
-	}
-	sum, err := harness.Judge(context.WithoutCancel(t.Context()), recorded, r.Scenario, harness.KeepFailed, reports.Options{Program: "whitewater",
-		Reproduce: reproduce(t.Name())})
+	sum, err := c.run(t)
 	if err != nil {
 		t.Fatalf("whitewater: %v", err)
 	}
@@ -111,39 +98,114 @@ func reproduce(test string) summary.Reproduce {
 	for i, part := range parts {
 		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
 	}
-	once := "go test -run '" + strings.ReplaceAll(strings.Join(parts, "/"), "'", `'\''`) + "'"
+	once := "go test -run " + escape.Shell(strings.Join(parts, "/"))
 	return summary.Reproduce{
 		Command:  once,
 		Commands: summary.Commands{Replay: once, Several: once + " -count 5", UntilFail: once + " -count 10 -failfast"},
 	}
 }
 
-// prepare returns the run to carry out.
-func (c Config) prepare(t *testing.T) (r harness.Config, err error) {
+// run carries out one run in real time.
+func (c Config) run(t *testing.T) (*reports.Summary, error) {
 	t.Helper()
-	s, err := scenarios.Find(cmp.Or(c.Scenario, scenarios.DefaultName), harness.Names())
+	r, checked, err := c.check(t)
 	if err != nil {
-		return r, err
+		return nil, err
 	}
-	r = harness.Config{Scenario: s, Driver: c.Driver}
-	if r.Store, err = c.folder(t); err != nil {
-		return r, err
+	if checked.Scenario.Target.Net {
+		return nil, errors.New("target.net isn't possible in a Go test, only with `whitewater run --net`")
 	}
-	if c.Driver.Launch == nil {
-		return r, c.load(t, &r)
+	if err := fitTime(t, checked); err != nil {
+		return nil, err
 	}
-	if c.Change != nil {
-		c.Change(s)
+	s := checked.Scenario
+	t.Logf("scenario %s, seed %d, load of %v; runs are stored in %s", s.Name, s.Seed, s.Load.Duration, r.Root)
+	logNotes(t, checked)
+	ready, err := r.Prepare(t.Context(), campaign.Job{Scenario: s})
+	if err != nil {
+		return nil, err
 	}
-	if s.Target.Client != "" {
-		program := harness.ShellClient(s.Target.Client)
-		if err := program.Check(t.Context(), nil); err != nil {
-			return r, fmt.Errorf("client %s: %w", program.Name, err)
+	w := reporting(checked, reproduce(t.Name()))
+	if w.Progress, err = terminal.NewProgress("plain", t.Output(), terminal.Style{}); err != nil {
+		return nil, err
+	}
+	return ready.Run(t.Context(), w)
+}
+
+func logNotes(t *testing.T, checked *runner.Checked) {
+	t.Helper()
+	for _, note := range checked.Notes() {
+		t.Log(note)
+	}
+}
+
+func reporting(checked *runner.Checked, again summary.Reproduce) runner.Watching {
+	return runner.Watching{Recorded: func(*harness.Recorded) reports.Options {
+		return reports.Options{Program: "whitewater", Warnings: checked.Notes(), Reproduce: again}
+	}}
+}
+
+// check returns the test's runner, and its scenario with a seed.
+func (c Config) check(t *testing.T) (r *runner.Runner, checked *runner.Checked, err error) {
+	r = &runner.Runner{Keep: harness.KeepFailed, Generators: 1, Simulated: c.Simulate != 0}
+	r.Simulator.Source, r.Simulator.Building = Source(), func(step string) { t.Log(step) }
+	if r.Root, err = c.folder(t); err != nil {
+		return nil, nil, err
+	}
+	req := runner.Request{Name: cmp.Or(c.Scenario, scenarios.DefaultName), Adapt: func(s *scenarios.Scenario) {
+		if c.Change != nil {
+			c.Change(s)
 		}
-		r.Client = &program
+		if c.Driver.Launch != nil {
+			s.Target.Name = c.Driver.Name
+		}
+		harness.DrawSeed(s)
+	}}
+	if c.Driver.Launch != nil {
+		r.Drivers = []cluster.Driver{c.Driver}
+	} else {
+		req.Changes = []runner.Change{{Path: "target.name", Value: cmp.Or(c.Target, "target.yaml")}}
+		if r.Amend, err = c.amendment(t); err != nil {
+			return nil, nil, err
+		}
 	}
-	s.Target.Name = c.Driver.Name
-	return r, settle(t, s)
+	checked, err = r.Check(t.Context(), req)
+	return r, checked, err
+}
+
+// amendment returns a function that gives a store the test's server and variables.
+func (c Config) amendment(t *testing.T) (amend func(*target.Store), err error) {
+	var pkg, program string
+	if c.Build != "" && c.Simulate != 0 {
+		pkg, err = fromAnywhere(c.Build)
+	} else if c.Build != "" {
+		program, err = build(t, c.Build)
+	}
+	return func(store *target.Store) {
+		env := map[string]string{}
+		maps.Copy(env, store.Env)
+		maps.Copy(env, c.Env)
+		store.Env, store.Simulate.Server = env, cmp.Or(pkg, store.Simulate.Server)
+		store.Command = append([]string{cmp.Or(program, store.Command[0])}, store.Command[1:]...)
+	}, err
+}
+
+// fitTime fits the load into the test's time.
+func fitTime(t *testing.T, checked *runner.Checked) error {
+	if testing.Short() {
+		checked.Shorten(short)
+	}
+	deadline, ok := t.Deadline()
+	if !ok {
+		return nil
+	}
+	around := afterwards + checked.Scenario.Load.Warmup
+	left := time.Until(deadline) - around
+	checked.Shorten(max(left, time.Second))
+	if length := checked.Scenario.Load.Duration; length > left {
+		return fmt.Errorf("too little time is left for a run, which needs at least %v: use a longer -timeout", around+length)
+	}
+	return nil
 }
 
 // folder returns the folder for all runs.
@@ -165,77 +227,6 @@ func (c Config) folder(t *testing.T) (string, error) {
 	return dir, nil
 }
 
-// retarget makes a scenario one for the target file's store, and returns that.
-func (c Config) retarget(t *testing.T, s *scenarios.Scenario) (*target.Store, error) {
-	t.Helper()
-	file := cmp.Or(c.Target, "target.yaml")
-	store, err := scenarios.LoadTarget(file, harness.Names())
-	if err != nil {
-		return nil, err
-	}
-	if store.API != "" { // its client would bring all of etcd into every test that imports this package
-		return nil, errors.New("a target file with api isn't possible in a Go test, only with `whitewater run --target`")
-	}
-	if c.Simulate != 0 {
-		harness.Separate(s, store)
-	}
-	left, err := harness.Retarget(s, file, store)
-	if err != nil {
-		return nil, err
-	}
-	for _, line := range left {
-		t.Log(line)
-	}
-	if c.Change != nil {
-		c.Change(s)
-	}
-	if s.Target.Net && c.Simulate == 0 {
-		return nil, errors.New("target.net isn't possible in a Go test, only with `whitewater run --net`")
-	}
-	if err := harness.FollowLevel(s, store); err != nil {
-		return nil, err
-	}
-	if store.Env = maps.Clone(store.Env); store.Env == nil {
-		store.Env = map[string]string{}
-	}
-	maps.Copy(store.Env, c.Env)
-	return store, nil
-}
-
-// load makes the run one of the target file's store.
-func (c Config) load(t *testing.T, r *harness.Config) error {
-	t.Helper()
-	store, err := c.retarget(t, r.Scenario)
-	if err == nil {
-		err = settle(t, r.Scenario)
-	}
-	if err != nil {
-		return err
-	}
-	if c.Build != "" {
-		if store.Command[0], err = build(t, c.Build); err != nil {
-			return err
-		}
-	}
-	if err := harness.Provide(t.Context(), store); err != nil {
-		return err
-	}
-	r.Driver = store.Driver(r.Scenario.Load.Level)
-	client, err := harness.ClientOf(r.Scenario, store)
-	if err != nil {
-		return err
-	}
-	needs, err := harness.Needs(r.Scenario, history.Get, history.Put) // the faults' probes need these
-	if err != nil {
-		return err
-	}
-	if err := client.Check(t.Context(), needs); err != nil {
-		return fmt.Errorf("client %s: %w", client.Name, err)
-	}
-	r.Client = &client
-	return harness.Unfit(r.Scenario, store, &client)
-}
-
 // build builds a program and returns its path.
 func build(t *testing.T, pkg string) (string, error) {
 	path := filepath.Join(t.TempDir(), "member")
@@ -243,25 +234,4 @@ func build(t *testing.T, pkg string) (string, error) {
 		return "", fmt.Errorf("go build %s: %w\n%s", pkg, err, said)
 	}
 	return path, nil
-}
-
-// settle fits the load into the test's time, chooses a seed, and checks the scenario.
-func settle(t *testing.T, s *scenarios.Scenario) error {
-	t.Helper()
-	length := s.Load.Duration
-	if testing.Short() {
-		length = min(length, short)
-	}
-	if deadline, ok := t.Deadline(); ok {
-		length = min(length, time.Until(deadline)-afterwards-s.Load.Warmup)
-	}
-	if length < time.Second {
-		return fmt.Errorf("too little time is left for a run, which needs at least %v: use a longer -timeout", afterwards+s.Load.Warmup+time.Second)
-	}
-	if length < s.Load.Duration {
-		s.Load.Duration = length
-		s.Faults.At = slices.DeleteFunc(slices.Clone(s.Faults.At), func(at scenarios.Step) bool { return at.T+at.For > length })
-	}
-	harness.DrawSeed(s)
-	return s.Validate(harness.Names())
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/offer"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -59,34 +60,11 @@ func Sendable(store *target.Store, all []workloads.Workload) (left []workloads.W
 	return left
 }
 
-// optionalOperations are those that a store's client program may lack, although a workload's usual mix has them.
-var optionalOperations = []history.Kind{history.CAS, history.Delete}
-
 // fitMix returns a scenario for a target file without the optional operations that its client program doesn't support, and their names. It
 // only changes a workload's usual mix, and only if reads and writes remain: a mix that was asked for is sent as it is, or refused.
 func fitMix(s *scenarios.Scenario, supports []string) (fitted *scenarios.Scenario, left []string) {
-	l := &s.Load
-	if !scenarios.IsTargetFile(s.Target.Name) || len(l.Mix)+len(l.Mixes)+len(l.Requests) > 0 || len(l.Workloads) != 1 {
-		return s, nil
-	}
-	w, err := workloads.Find(l.Workloads[0])
-	if err != nil {
-		return s, nil // Resolve reports it
-	}
-	lacks := func(k history.Kind) bool {
-		return slices.Contains(optionalOperations, k) && !slices.Contains(supports, k.Function())
-	}
-	mix := map[string]int{}
-	for _, operation := range slices.Sorted(maps.Keys(w.Params.Mix)) {
-		switch weight := w.Params.Mix[operation]; {
-		case weight == 0:
-		case slices.ContainsFunc(w.Sends(map[string]int{operation: 1}), lacks):
-			left = append(left, operation)
-		default:
-			mix[operation] = weight
-		}
-	}
-	if sent := w.Sends(mix); len(left) == 0 || len(mix) == 0 || !slices.Contains(sent, history.Get) || !slices.Contains(sent, history.Put) {
+	mix, left := offer.Fit(&s.Load, supports)
+	if mix == nil || len(s.Load.Mix) > 0 || !scenarios.IsTargetFile(s.Target.Name) {
 		return s, nil
 	}
 	fitted = new(*s)
@@ -99,7 +77,7 @@ func unwatchable(w workloads.Workload, supports []string) error {
 	switch {
 	case w.Watches == nil:
 		return nil
-	case w.Name != workloads.Watch.Name && w.Name != workloads.WatchMany.Name:
+	case !w.PlainWatches:
 		return fmt.Errorf("workload %s needs watches that only etcd and servers with its API have (api: etcd)", w.Name)
 	case !slices.Contains(supports, cluster.AskWatch):
 		return fmt.Errorf("workload %s needs watches, which the client program doesn't support", w.Name)

@@ -138,6 +138,9 @@ func Needs(s *scenarios.Scenario, more ...history.Kind) ([]history.Kind, error) 
 			return nil, err
 		}
 		more = append(more, w.Sends(w.PartOf(s.Load.Mix))...)
+		if existingKeysOf(s) == "" {
+			more = append(more, w.Preload...)
+		}
 		for _, change := range changesOf(s.Load, w) {
 			more = append(more, w.Sends(change.Mix)...)
 		}

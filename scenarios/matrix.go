@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -109,6 +110,22 @@ const maxCells = 10_000
 
 // Cells returns the runs of a matrix, in order, each with its complete scenario.
 func (m *Matrix) Cells(names Names) ([]Cell, error) {
+	return m.CellsWith(func(cell Cell, set func(*Scenario)) (*Scenario, error) {
+		s, err := Find(cell.File, names)
+		if err != nil {
+			return nil, err
+		}
+		set(s)
+		if err := s.Validate(names); err != nil {
+			return nil, fmt.Errorf("matrix: cell %s%s: %w", s.Name, cell.Name, err)
+		}
+		return s, nil
+	})
+}
+
+// CellsWith is Cells with another way to make each scenario. build gets a cell whose name only has its settings so far, and
+// a function that gives them to a scenario.
+func (m *Matrix) CellsWith(build func(cell Cell, set func(*Scenario)) (*Scenario, error)) ([]Cell, error) {
 	combinations := [][]setting{nil}
 	for _, axis := range m.Axes {
 		var longer [][]setting
@@ -128,7 +145,7 @@ func (m *Matrix) Cells(names Names) ([]Cell, error) {
 	var cells []Cell
 	add := func(file string, settings []setting) error {
 		for _, seed := range m.Seeds {
-			cell, err := newCell(file, settings, seed, names)
+			cell, err := newCell(file, settings, seed, build)
 			if err != nil {
 				return err
 			}
@@ -162,23 +179,23 @@ func (m *Matrix) excluded(settings []setting) bool {
 	})
 }
 
-func newCell(file string, settings []setting, seed uint64, names Names) (Cell, error) {
-	s, err := Find(file, names)
-	if err != nil {
-		return Cell{}, err
-	}
-	cell := Cell{Name: s.Name, File: file, Seed: seed, Settings: map[string]string{}, Scenario: s}
+func newCell(file string, settings []setting, seed uint64, build func(Cell, func(*Scenario)) (*Scenario, error)) (Cell, error) {
+	cell := Cell{File: file, Seed: seed, Settings: map[string]string{}}
 	for _, set := range settings {
-		table(s, names).at(set.path).value.read(newParser("", "", nil), set.node)
 		cell.Name += " " + set.path + "=" + set.Text
 		cell.Settings[set.path] = set.Text
 	}
 	if seed != 0 {
-		s.Seed = seed
 		cell.Name += fmt.Sprintf(" seed=%d", seed)
 	}
-	if err := s.Validate(names); err != nil {
-		return Cell{}, fmt.Errorf("matrix: cell %s: %w", cell.Name, err)
-	}
-	return cell, nil
+	var name string
+	s, err := build(cell, func(s *Scenario) {
+		name = s.Name
+		for _, set := range settings {
+			table(s, Names{}).at(set.path).value.read(newParser("", "", nil), set.node)
+		}
+		s.Seed = cmp.Or(seed, s.Seed)
+	})
+	cell.Name, cell.Scenario = name+cell.Name, s
+	return cell, err
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 )
@@ -25,6 +25,8 @@ func (a *app) campaign(parent context.Context, r *running, work func(context.Con
 	}
 	ctx, i, stop := a.hearing(parent)
 	defer stop()
+	r.sync()
+	r.Keep, r.Place, r.borrowed = harness.Keep(r.keep.value), r.placed, i.borrows
 	stopServing, err := r.serveMetrics(a)
 	if err != nil {
 		return err
@@ -48,10 +50,7 @@ func (a *app) buildRelease(ctx context.Context, r *running, job campaign.Job) er
 	if a.carryOut != nil {
 		return nil
 	}
-	if r.sim.on {
-		return simulationError(ctx, r.sim.simulator.Build(ctx, simulation.Config{Scenario: job.Scenario, Store: *r.root}))
-	}
-	return a.provide(ctx, job.Scenario, r.silent())
+	return r.Build(ctx, job.Scenario)
 }
 
 // follow is a whole command for a strategy that needs nothing special of its campaign.

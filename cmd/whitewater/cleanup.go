@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/kube"
 	"github.com/whitewater-kv/whitewater/internal/procs"
@@ -124,4 +125,26 @@ func removeSockets(nodes string) (removed []string, err error) {
 		return os.Remove(path)
 	})
 	return removed, err
+}
+
+// removePrivate removes the copies of the user's data that a killed run left in its folder.
+func removePrivate(path string, things []store.Thing) (removed []string, err error) {
+	for _, t := range things {
+		if t.Kind != cluster.PrivateFiles || !filepath.IsLocal(t.What) {
+			continue
+		}
+		root, err := os.OpenRoot(path)
+		if err != nil {
+			return removed, err
+		}
+		defer root.Close()
+		names, _ := fs.Glob(root.FS(), t.What) // a wrong pattern matches nothing
+		for _, name := range names {
+			if err := root.RemoveAll(name); err != nil {
+				return removed, err
+			}
+			removed = append(removed, "removed a copy of your data: "+filepath.Join(path, name))
+		}
+	}
+	return removed, nil
 }

@@ -48,7 +48,7 @@ func doctorCommand(a *app) *cobra.Command {
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	store := storeFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		all := slices.Concat(machine(), storage(*store), network(), ownNetworks(cmd.Context()), ownClocks(cmd.Context()), ownDisks(cmd.Context()), programs(), faultFindings())
+		all := slices.Concat(resources(), storage(*store), network(), ownNetworks(cmd.Context()), ownClocks(cmd.Context()), ownDisks(cmd.Context()), programs(), faultFindings())
 		if format.value == "json" {
 			if err := output.JSON(a.out, all); err != nil {
 				return err
@@ -75,8 +75,8 @@ func doctorCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// machine looks at processors, memory and limits.
-func machine() []finding {
+// resources looks at processors, memory and limits.
+func resources() []finding {
 	cores := finding{"CPUs", fmt.Sprintf("%d, %s/%s", runtime.NumCPU(), runtime.GOOS, runtime.GOARCH), fine, ""}
 	if runtime.NumCPU() < 2 {
 		cores.State, cores.Note = warn, "clients and members share one: latency says little"

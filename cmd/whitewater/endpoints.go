@@ -164,7 +164,7 @@ func (e *endpoints) check(cmd *cobra.Command, s *scenarios.Scenario) error {
 		return usagef("load.fill and target.from %s", running)
 	case len(s.Sites) > 0:
 		return usagef("sites %s", running)
-	case socket && other != "" && other != ownClient:
+	case socket && runner.HasClientProgram(s):
 		return usagef("--client %s cannot be used with a Unix socket: client programs get host:port", other)
 	case onlyReads(s):
 		return refuse(cmd, "would have no effect: this benchmark writes nothing", "quota")
@@ -193,10 +193,10 @@ func removable(r *running, s *scenarios.Scenario) error {
 		if w.Prefix != benchPrefix {
 			return usagef("--endpoints: workload %s of scenario %s writes keys that do not begin with %s; allowed workloads: %s", name, s.Name, benchPrefix, strings.Join(confined(), ", "))
 		}
-		if other := s.Target.Client; other != "" && other != ownClient && slices.Contains(w.Sends(s.Load.Mix), history.Grant) {
+		if other := s.Target.Client; runner.HasClientProgram(s) && slices.Contains(w.Sends(s.Load.Mix), history.Grant) {
 			return usagef("--endpoints: workload %s needs leases, and those of --client %s could not be removed afterwards", name, other)
 		}
-		if r.loadGenerators() > 1 && slices.Contains(w.Sends(s.Load.Mix), history.Grant) {
+		if r.Generators > 1 && slices.Contains(w.Sends(s.Load.Mix), history.Grant) {
 			return usagef("--endpoints: workload %s needs leases, and those of several --generators could not be removed afterwards", name)
 		}
 	}
@@ -298,17 +298,6 @@ func (e *endpoints) withAccess(words []string, user, passwordFile string) string
 		words[i] = quoted(word)
 	}
 	return strings.Join(words, " ")
-}
-
-// quoted is a word as a shell reads it.
-func quoted(word string) string {
-	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:,@=+", r)
-	}
-	if word != "" && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0 {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 // connectToRead connects to an existing cluster, of which only keys with the access's prefix are read.

@@ -132,17 +132,6 @@ func nowhere(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// A word is written so that a shell reads it as it was.
-func TestQuoted(t *testing.T) {
-	for word, want := range map[string]string{
-		"": "''", "a-b_c./:,@=+9": "a-b_c./:,@=+9", "two words": "'two words'", "it's": `'it'\''s'`, "$HOME": "'$HOME'", "ä": "'ä'", "[::1]:2379": "'[::1]:2379'",
-	} {
-		if got := quoted(word); got != want {
-			t.Errorf("%q: %s, want %s", word, got, want)
-		}
-	}
-}
-
 // silent is a client whose requests get no answer.
 type silent struct{ got []history.Request }
 

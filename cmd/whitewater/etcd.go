@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os/signal"
@@ -13,7 +12,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 func etcdCommand(a *app) *cobra.Command {
@@ -156,25 +154,6 @@ func parseReleases(args []string) ([]releases.Version, releases.Cache, error) {
 	}
 	cache, err := releases.User()
 	return versions, cache, err
-}
-
-// provide builds the etcd release that a scenario names, if it's not in the cache yet.
-func (a *app) provide(ctx context.Context, s *scenarios.Scenario, quiet bool) error {
-	if s.Target.Binary != "" && scenarios.IsTargetFile(s.Target.Name) {
-		return usagef("target.binary: with a target file, it chooses the version that --simulate builds; in real time, %s says how members are started", s.Target.Name)
-	}
-	if s.Target.Etcd == "" {
-		return nil
-	}
-	say := a.building
-	if quiet {
-		say = nil
-	}
-	_, err := releases.Server(ctx, s.Target.Etcd, say)
-	if err != nil && ctx.Err() != nil {
-		return exit(reports.ExitInterrupt)
-	}
-	return err
 }
 
 // building shows a step of a build.

@@ -208,11 +208,11 @@ func changesCluster(f *pflag.Flag, value string) bool {
 	if err := (&overrideValue{o: o, path: v.path}).Set(value); err != nil {
 		return true
 	}
-	s, err := o.scenario("", false)
+	checked, err := newRunner().Check(context.Background(), o.request("", false))
 	if err != nil {
 		return true
 	}
-	usual := scenarios.Default()
+	s, usual := checked.Scenario, scenarios.Default()
 	s.Seed, usual.Seed = 1, 1
 	return s.Target.Name != usual.Target.Name || fmt.Sprint(harness.SpecOf(s)) != fmt.Sprint(harness.SpecOf(usual))
 }
@@ -318,7 +318,7 @@ func pretend(mu *sync.Mutex, runs *strings.Builder) func(context.Context, *runni
 		mu.Lock()
 		defer mu.Unlock()
 		fmt.Fprintln(runs, string(job.Scenario.Brief()), job.Schedule, *r.root, r.keep.value, r.progress.value, *r.quiet, r.out.color.value, *r.out.allow,
-			r.live != nil, r.place, r.loadGenerators(), r.sim.on, r.elsewhere, r.quota)
+			r.live != nil, r.place, r.Generators, r.sim.on, r.elsewhere, r.quota)
 		checks := []checker.Result{{Checker: "activity", Why: "nothing was sent"}}
 		return reports.Summarise(&history.History{}, checks, reports.Options{Report: "report.html"}), nil
 	}

@@ -201,3 +201,11 @@ func storeOption(root string) string {
 	}
 	return " --store " + quoted(root)
 }
+
+// generatorsOption is the flag for several load generators, with the space before it; "" for one.
+func generatorsOption(n int) string {
+	if n <= 1 {
+		return ""
+	}
+	return fmt.Sprintf(" --generators %d", n)
+}

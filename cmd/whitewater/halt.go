@@ -46,7 +46,7 @@ func (h *halting) resolve(ctx context.Context, stored *harness.Recorded, r *runn
 		return nil, usagef("--member and --debug need --stop-at, such as --stop-at 2.5s")
 	case h.moment == "":
 		return nil, nil
-	case r.sim.original == nil:
+	case r.Original == nil:
 		return nil, usagef("--stop-at needs the simulated replay of a simulated run, because real time can't be stopped")
 	case !rep.once():
 		return nil, usagef("--stop-at can't be combined with --repeat, --until-fail, or --budget")

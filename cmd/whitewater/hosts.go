@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"runtime"
 
 	"github.com/spf13/cobra"
@@ -9,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/kube"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -70,4 +72,34 @@ func (p placement) options() (text string) {
 		}
 	}
 	return text
+}
+
+// placed returns a driver whose members run where the flags say.
+func (r *running) placed(s *scenarios.Scenario, d cluster.Driver) (cluster.Driver, error) {
+	if r.driver != nil {
+		d = *r.driver
+	}
+	if r.place == (placement{}) {
+		return sites.Driver(d), nil
+	}
+	if r.Generators > 1 && s.Abort.On != "" {
+		return d, usagef("--generators: with generators on other machines, answers can only be checked after the run, " +
+			"so --stop-on-violation isn't possible")
+	}
+	if r.machines == nil { // the file of hosts is read once
+		var machines cluster.Spec
+		if err := r.place.apply(d.Name, &machines); err != nil {
+			return d, err
+		}
+		if machines.Kube != nil && r.Generators > 1 {
+			machines.Kube.Generators = r.Generators
+		}
+		r.machines = &machines
+	}
+	launch := sites.Driver(d).Launch
+	d.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+		spec.Hosts, spec.Kube = r.machines.Hosts, r.machines.Kube
+		return launch(ctx, spec)
+	}
+	return d, nil
 }

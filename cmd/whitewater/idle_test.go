@@ -1,8 +1,9 @@
 package main
 
 import (
-	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -73,10 +74,18 @@ func sample(t *testing.T, s *scenarios.Scenario) (sent []string) {
 }
 
 func TestFieldsWithoutEffectAreNoted(t *testing.T) {
-	file := scenarios.Default()
-	file.Load.RWRatio = 3
-	notes, err := newOverrides(names()).idle(file, file)
-	if got := fmt.Sprint(notes, err); !strings.Contains(got, "load.rw-ratio had no effect") || len(notes) != 1 {
-		t.Error(got)
+	file := fileWith(t, t.TempDir(), "ratio.yaml", "version: 1\nload: { rw-ratio: 3 }\n")
+	checked, err := newRunner().Check(t.Context(), runner.Request{Name: file})
+	if err != nil || len(checked.Notes()) != 1 || !strings.Contains(checked.Notes()[0], "load.rw-ratio had no effect") {
+		t.Error(checked, err)
 	}
+}
+
+
+func fileWith(t *testing.T, dir, name, text string) string {
+	path := filepath.Join(dir, name)
+	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return path
 }

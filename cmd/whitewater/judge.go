@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -77,7 +78,7 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 		}
 		if ok {
 			s := scenarios.Default()
-			if err := flags.apply(s); err != nil {
+			if err := flags.apply(s, false); err != nil {
 				return nil, err
 			}
 			how.choose(s)
@@ -138,10 +139,7 @@ func (o *overrides) again(run *store.Run, noClaims bool) (*scenarios.Scenario, e
 	if err != nil {
 		return nil, err
 	}
-	if noClaims {
-		s.Claims = nil
-	}
-	return s, o.apply(s)
+	return s, o.apply(s, noClaims)
 }
 
 // storedScenario is the scenario that a run was carried out by; the default one for a bare history. Words that are no
@@ -209,23 +207,14 @@ func (a *app) recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario
 
 // repeatPowerCuts looks again at what power cuts would have left of a stored run.
 func (a *app) repeatPowerCuts(ctx context.Context, r *harness.Recorded, s *scenarios.Scenario) error {
-	described, err := storeOf(s)
+	launcher := newRunner()
+	launcher.Root, launcher.Simulator.Building = r.Run.Path(), a.building
+	ready, err := launcher.Prepare(ctx, campaign.Job{Scenario: s})
 	if err != nil {
 		return err
 	}
-	if described != nil && described.API == "" {
-		if r.Client, err = clientOfStore(ctx, s, described); err != nil {
-			return err
-		}
-	}
-	d, err := driver(s, described)
-	if err != nil {
-		return err
-	}
-	if err := a.provide(ctx, s, false); err != nil {
-		return err
-	}
-	if err := r.PowerCuts(ctx, s, d); errors.Is(err, harness.ErrNoFileLog) || errors.Is(err, harness.ErrNoPowerCuts) {
+	r.Client = ready.Client
+	if err := r.PowerCuts(ctx, s, ready.Driver); errors.Is(err, harness.ErrNoFileLog) || errors.Is(err, harness.ErrNoPowerCuts) {
 		return usage(err)
 	} else if err != nil {
 		return environment(err)

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/drivers"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/internal/output"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -56,7 +57,7 @@ var catalogs = []struct {
 		return all, nil
 	}},
 	{"clients", "clients that can send the load; any other program can, too", func() (all []entry, _ error) {
-		all = append(all, entry{Name: ownClient, Doc: "Whitewater's own client, the default: it sends every request exactly once"})
+		all = append(all, entry{Name: runner.OwnClient, Doc: "Whitewater's own client, the default: it sends every request exactly once"})
 		for _, c := range etcd.ClientPrograms {
 			all = append(all, entry{Name: c.Name, Doc: c.Doc})
 		}

@@ -3,18 +3,14 @@ package main
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/spf13/cobra"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
 	"github.com/whitewater-kv/whitewater/internal/output"
-	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -24,26 +20,18 @@ func matrixCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// cells are the cells of a matrix, or a shard of them. note is told what was left out of their scenarios.
-func cells(args, etcd []string, shard string, note func(...string)) (*scenarios.Matrix, []scenarios.Cell, error) {
+// cells are the cells of a matrix, or a shard of them.
+func (r *running) cells(ctx context.Context, like runner.Request, args, etcd []string, shard string) (*scenarios.Matrix, []scenarios.Cell, error) {
 	m, err := readMatrix(args, etcd)
 	if err != nil {
 		return nil, nil, usage(err)
 	}
-	all, err := m.Cells(names())
+	like.Name = strings.Join(args, " ")
+	all, notes, err := r.Cells(ctx, m, like)
 	if err != nil {
-		return nil, nil, usage(err)
+		return nil, nil, err
 	}
-	for _, c := range all {
-		if asked := func(path string) bool { _, set := c.Settings[path]; return set }; asked("load.workload") {
-			if notes := dropForeignMixes(&c.Scenario.Load, asked); !builtIn(c.File) {
-				note(notes...)
-			}
-		}
-		if err := sound(c.Scenario); err != nil {
-			return nil, nil, usage(fmt.Errorf("matrix %s: cell %s: %w", strings.Join(args, " "), c.Name, err))
-		}
-	}
+	r.note(notes...)
 	if shard == "" {
 		return m, all, nil
 	}
@@ -88,8 +76,8 @@ func matrixList(a *app) *cobra.Command {
 	etcd := etcdAxis(cmd)
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	shard := cmd.Flags().String("shard", "", "run only a part of the cells: 2/6 = the second of six parts")
-	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		_, all, err := cells(args, *etcd, *shard, func(...string) {})
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		_, all, err := newRunning().cells(cmd.Context(), runner.Request{Anywhere: true}, args, *etcd, *shard)
 		if err != nil {
 			return err
 		}
@@ -128,17 +116,13 @@ func matrixRun(a *app) *cobra.Command {
 		if err := r.out.check(); err != nil {
 			return err
 		}
-		m, all, err := cells(args, *etcd, *shard, r.note)
+		r.sync()
+		m, all, err := r.cells(cmd.Context(), runner.Request{NoClaims: *r.noClaims}, args, *etcd, *shard)
 		if err != nil {
 			return err
 		}
 		if !cmd.Flags().Changed("budget") {
 			*budget = m.Budget
-		}
-		for _, c := range all {
-			if *r.noClaims {
-				c.Scenario.Claims = nil
-			}
 		}
 		command := comparing(all, *r.root) // while the cells are in the order of the axes
 		if *interleave {
@@ -155,28 +139,11 @@ func matrixRun(a *app) *cobra.Command {
 			page.Compare = command
 		}
 		planned := len(all)
-		if r.sim.on {
-			all = a.simulable(all)
-		} else {
-			all = a.possible(cmd.Context(), all)
-		}
+		all = r.Possible(cmd.Context(), all, a.err)
 		if left := planned - len(all); left > 0 {
 			r.note(fmt.Sprintf("%d of the %d cells were left out, because they aren't possible here", left, planned))
 		}
 		return a.series(cmd.Context(), r, series.Matrix(page, all), *budget)
 	}
 	return cmd
-}
-
-// possible leaves out cells with faults of disks if this machine can't have them, and says so.
-func (a *app) possible(ctx context.Context, all []scenarios.Cell) []scenarios.Cell {
-	try := sync.OnceValue(func() error { return members.TryDisk(ctx) })
-	return slices.DeleteFunc(slices.Clone(all), func(c scenarios.Cell) bool {
-		plan, err := harness.Resolve(c.Scenario, "")
-		if err != nil || !plan.Schedule.Needs(nemesis.Disks) || try() == nil {
-			return false
-		}
-		fmt.Fprintf(a.err, "left out: %s: not possible on this machine: %v\n", c.Name, try())
-		return true
-	})
 }

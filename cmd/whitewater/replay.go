@@ -1,9 +1,7 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -12,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -58,31 +57,28 @@ func replayCommand(a *app) *cobra.Command {
 			return err
 		}
 		if cmd.Flags().Changed("etcd") || cmd.Flags().Changed("binary") {
-			s.Target.Etcd, s.Target.Binary, s.Target.Version = "", "", ""
-			if err := cmp.Or(build.apply(s), checkBuild(s)); err != nil {
-				return err
-			}
+			s.Target.Version = ""
 		}
-		if *r.noClaims {
-			s.Claims = nil
+		if err := build.apply(s, *r.noClaims); err != nil {
+			return err
+		}
+		if _, err := r.Admit(s); err != nil {
+			return err
 		}
 		stored, err := harness.Open(cmd.Context(), run)
 		if err != nil {
 			return environment(err)
 		}
-		if err := r.divisible(s); err != nil {
-			return err
-		}
 		rep.schedule = stored.Schedule
 		if r.followStored(cmd, run); r.sim.on && simulation.Simulated(run) {
-			r.sim.original, r.sim.seed = run, s.Seed
+			r.Original = &runner.Original{Run: run, Seed: s.Seed, Log: a.err, Quiet: r.silent()}
 			if err := r.sim.simulator.Follow(run); err != nil {
 				return environment(err)
 			}
 		} else if r.sim.on {
 			fmt.Fprintln(a.err, "whitewater: this replay can't be exact: the run wasn't simulated")
 		}
-		if r.sim.halt, err = halt.resolve(cmd.Context(), stored, r, rep); err != nil {
+		if r.halt, err = halt.resolve(cmd.Context(), stored, r, rep); err != nil {
 			return err
 		}
 		if entry, _ := store.EntryOf(run.Path()); entry.ExitCode == reports.ExitViolation {
@@ -96,21 +92,13 @@ func replayCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// checkBuild returns an error if flags have given a scenario a server that it can't have.
-func checkBuild(s *scenarios.Scenario) error {
-	if err := errors.Join(s.Validate(names()), checkNames(s)); err != nil {
-		return usage(err)
-	}
-	return nil
-}
-
 // replay repeats a run. If it shows a finding of a hunt and can't be repeated exactly, it tries as many seeds as it takes to be sure.
 func (a *app) replay(cmd *cobra.Command, r *running, rep *repeating, run *store.Run, s *scenarios.Scenario) error {
 	retest, err := huntStore(*r.root).Retest(run)
 	if err != nil {
 		return err
 	}
-	if retest == nil || r.sim.halt != nil || a.repeatsExactly(cmd.Context(), r, s) {
+	if retest == nil || r.halt != nil || a.repeatsExactly(cmd.Context(), r, s) {
 		return a.repeat(cmd.Context(), r, rep, s)
 	}
 	if cmd.Flags().Changed("repeat") {
@@ -122,7 +110,7 @@ func (a *app) replay(cmd *cobra.Command, r *running, rep *repeating, run *store.
 	if err := refuse(cmd, "is not available when a finding is tried with several seeds; "+eachHasItsOwn, append([]string{"allow"}, ofOneRun...)...); err != nil {
 		return err
 	}
-	r.sim.original, retest.Scenario = nil, s
+	r.Original, retest.Scenario = nil, s
 	retest.Trial.Target, retest.Trial.At = huntTarget(s), time.Now()
 	return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 		c.Budget = *rep.budget
@@ -133,14 +121,14 @@ func (a *app) replay(cmd *cobra.Command, r *running, rep *repeating, run *store.
 
 // repeatsExactly reports whether a replay must have the history of the original run. If it can't be built, the replay says why.
 func (a *app) repeatsExactly(ctx context.Context, r *running, s *scenarios.Scenario) bool {
-	described, err := storeOf(s)
-	if err != nil || r.sim.original == nil {
+	cfg, err := r.Simulation(s)
+	if err != nil || r.Original == nil {
 		return false
 	}
 	if !r.silent() {
 		r.sim.simulator.Building = a.building
 	}
-	changes, err := r.sim.simulator.Changes(ctx, r.sim.original, simulation.Config{Scenario: s, Target: described, Store: *r.root})
+	changes, err := r.sim.simulator.Changes(ctx, r.Original.Run, cfg)
 	return err != nil || len(changes) == 0
 }
 

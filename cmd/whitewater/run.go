@@ -3,11 +3,9 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -15,8 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/runner"
@@ -51,25 +47,28 @@ func runCommand(a *app) *cobra.Command {
 	repeated := addRepeating(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		folders, args := flags.splitFolders(args)
-		flags.from = append(flags.from, folders...)
+		for _, folder := range folders {
+			must(cmd.Flags().Set("from", folder))
+		}
 		name := scenarios.DefaultName
 		if len(args) > 0 {
 			name = args[0]
 		}
-		s, err := r.scenario(flags, name)
+		checked, err := r.check(flags, name)
 		if err != nil {
 			return err
 		}
-		if !*r.quiet {
-			flags.tellLeft(a.err)
+		if !*r.quiet && len(checked.LeftOut) > 0 {
+			fmt.Fprintln(a.err, strings.Join(checked.LeftOut, "\n"))
 		}
-		return a.repeat(cmd.Context(), r, repeated, s)
+		return a.repeat(cmd.Context(), r, repeated, checked.Scenario)
 	}
 	return cmd
 }
 
 // running are the flags of every command that carries out runs.
 type running struct {
+	*runner.Runner
 	root        *string
 	keep        *word
 	progress    *word
@@ -79,10 +78,12 @@ type running struct {
 	out         *outputs
 	live        *serve.LiveMetrics
 	place       placement
-	generators  *int // nil = the command has no such flag
+	machines    *cluster.Spec // that it stands for; nil = not looked up yet
 	sim         simulating
 	notes       map[string][]string // for the results of a scenario, by its name; under "" are those for all
 	// Set by commands, not by flags:
+	parallel  bool              // several runs go on at once
+	halt      *halting          // of a replay; nil = it doesn't stop
 	driver    *cluster.Driver   // in place of the scenario's
 	elsewhere string            // the flags that reach its cluster, if that existed before; nothing secret
 	endpoints []string          // of that cluster
@@ -93,37 +94,44 @@ type running struct {
 	borrowed  func(*loan)       // is given the cluster that a benchmark borrowed; nil = not needed
 }
 
+func newRunning() *running { return &running{Runner: newRunner(), notes: map[string][]string{}} }
+
 func addRunning(cmd *cobra.Command) *running {
-	return &running{
-		root:        storeFlag(cmd),
-		keep:        wordFlag(cmd, "keep", "", "when to keep the members' data (the history is always kept)", "failed", "never", "always"),
-		progress:    wordFlag(cmd, "progress", "", "how progress is shown on stderr", terminal.Modes...),
-		quiet:       cmd.Flags().BoolP("quiet", "q", false, "no progress: the same as --progress none"),
-		noClaims:    cmd.Flags().Bool("no-claims", false, "ignore the scenario's claims; claims given with --claim still count"),
-		metricsAddr: cmd.Flags().String("metrics-addr", "", "serve live OpenMetrics at this address, such as 127.0.0.1:9464"),
-		out:         addOutputs(cmd),
-		notes:       map[string][]string{},
-	}
+	r := newRunning()
+	r.root, r.sim.simulator = &r.Root, &r.Simulator
+	cmd.Flags().StringVar(&r.Root, "store", defaultStore, "directory with the stored runs")
+	r.keep = wordFlag(cmd, "keep", "", "when to keep the members' data (the history is always kept)", "failed", "never", "always")
+	r.progress = wordFlag(cmd, "progress", "", "how progress is shown on stderr", terminal.Modes...)
+	r.quiet = cmd.Flags().BoolP("quiet", "q", false, "no progress: the same as --progress none")
+	r.noClaims = cmd.Flags().Bool("no-claims", false, "ignore the scenario's claims; claims given with --claim still count")
+	r.metricsAddr = cmd.Flags().String("metrics-addr", "", "serve live OpenMetrics at this address, such as 127.0.0.1:9464")
+	r.out = addOutputs(cmd)
+	return r
 }
 
-// scenario is the named scenario with the flags applied. Claims of the file are left out before those of flags count.
-func (r *running) scenario(flags *overrides, name string) (*scenarios.Scenario, error) {
+func (r *running) addGenerators(cmd *cobra.Command) {
+	cmd.Flags().IntVar(&r.Generators, "generators", 1, "number of processes that send the load, each with keys of its own (docs/BENCH.md)")
+}
+
+// check returns the named scenario with the flags applied, and keeps its notes for the results.
+func (r *running) check(flags *overrides, name string) (*runner.Checked, error) {
 	if err := r.out.check(); err != nil {
 		return nil, err
 	}
-	flags.simulated = r.sim.on
-	s, err := flags.scenario(name, *r.noClaims)
+	r.sync()
+	checked, err := r.Check(r.out.cmd.Context(), flags.request(name, *r.noClaims))
+	if err == nil {
+		r.notes[checked.Scenario.Name] = checked.Notes()
+	}
+	return checked, err
+}
+
+func (r *running) scenario(flags *overrides, name string) (*scenarios.Scenario, error) {
+	checked, err := r.check(flags, name)
 	if err != nil {
 		return nil, err
 	}
-	if err := sound(s); err != nil {
-		return s, err
-	}
-	r.notes[s.Name] = slices.Concat(flags.left, flags.late, flags.ineffective)
-	if r.sim.on {
-		return s, canSimulate(s)
-	}
-	return s, errors.Join(checkWorkClaims(s), r.divisible(s))
+	return checked.Scenario, nil
 }
 
 // note adds sentences to the results of all of the command's runs.
@@ -147,157 +155,82 @@ func (r *running) allNotes() (all []string) {
 	return all
 }
 
-// runnable refuses to begin a run where members could be neither stopped nor frozen.
-func runnable() error {
-	if runtime.GOOS != "windows" {
-		return nil
-	}
-	return environment(errors.New("runs need Linux, macOS or FreeBSD; on Windows, stored runs can be checked, reported, compared, exported and served"))
-}
-
-// one carries out one job and judges it. An error means that there is no run.
+// one carries out one job, and shows its progress. An error means that there is no run.
 func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrupts) (*reports.Summary, error) {
-	if err := runnable(); err != nil {
-		return nil, err
-	}
-	s := job.Scenario
-	described, err := storeOf(s)
-	if err != nil {
-		return nil, err
-	}
-	if err := r.spareData(s); err != nil {
-		return nil, err
-	}
-	style := terminal.Detect(a.err, r.out.color.value, a.getenv)
-	mode := r.progress.value
-	if *r.quiet || r.sim.parallel {
+	r.sync()
+	s, style, mode := job.Scenario, terminal.Detect(a.err, r.out.color.value, a.getenv), r.progress.value
+	if *r.quiet || r.parallel || r.halt != nil { // the progress would draw over the stacks
 		mode = "none"
 	}
 	progress, err := terminal.NewProgress(mode, a.err, style)
 	if err != nil {
 		return nil, usage(err)
 	}
-	if described != nil {
-		if err := harness.FollowLevel(s, described); err != nil {
-			return nil, usage(err)
-		}
+	stderr := a.err
+	if r.silent() {
+		stderr = io.Discard
 	}
-	silent := r.silent()
-	if !silent {
-		fmt.Fprintf(a.err, "%s · %s · %s · seed %d\n", program(), s.Name, cmp.Or(r.titles[job.Name], r.targetName(s)), s.Seed)
-	}
-	if r.sim.on {
-		return a.simulated(ctx, r, job, described, progress, i)
-	}
-	d, err := r.target(s, described)
+	fmt.Fprintf(stderr, "%s · %s · %s · seed %d\n", program(), s.Name, cmp.Or(r.titles[job.Name], r.targetName(s)), s.Seed)
+	ready, err := r.Prepare(ctx, job)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.provide(ctx, s, silent); err != nil {
-		return nil, err
+	if r.Simulated { // its checks take no time worth showing
+		stderr = io.Discard
 	}
-	client, err := a.clientOf(ctx, s, described, silent)
-	if err != nil {
-		return nil, err
-	}
-	r.borrowed = i.borrows
 	style.TTY = mode == "tty" || style.TTY && mode != "plain"
-	var preparing func(string, int64, int64)
-	if !silent {
-		preparing = (&terminal.Preparing{W: a.err, Style: style}).Show
-	}
 	checking := sync.OnceValue(func() *terminal.Checking { // takes over from the load's progress
 		progress.Close()
-		if silent {
-			return terminal.NewChecking(io.Discard, style)
-		}
-		return terminal.NewChecking(a.err, style)
+		return terminal.NewChecking(stderr, style)
 	})
-	began := func(run *store.Run) {
+	defer func() { checking().Close() }()
+
+	var w runner.Watching
+	var begun *store.Run
+	w.Progress, w.Live, w.Streamed = progress, r.records, true
+	w.Preparing = (&terminal.Preparing{W: stderr, Style: style}).Show
+	w.Began = func(run *store.Run) {
+		begun = run
 		i.owns(run.Path())
 		run.Reading = func(bytes, of int64) { checking().Reading(bytes, of) }
 	}
-	quota := harness.Quota{Bytes: r.quota}
-	if r.space != nil {
-		quota.WrittenBytes = r.space.WrittenBytes
+	w.Recorded = func(recorded *harness.Recorded) reports.Options {
+		recorded.Checking = checking().Show
+		return r.conclude(recorded, s, i.signal())
 	}
-	recorded, err := harness.Run(ctx, harness.Config{
-		Scenario: s, Driver: d, Client: client, Generators: r.loadGenerators(), Store: *r.root, Schedule: job.Schedule, Progress: progress,
-		Began: began, Live: r.records, Streamed: true, Preparing: preparing, Quota: quota,
-	})
-	defer checking().Close()
-	if errors.Is(err, harness.ErrNoPowerCuts) || errors.Is(err, harness.ErrOtherFiles) {
-		return nil, usage(err)
+	if w.Quota.Bytes = r.quota; r.space != nil {
+		w.Quota.WrittenBytes = r.space.WrittenBytes
 	}
-	if err != nil {
-		return nil, environment(err)
+	if r.halt != nil {
+		w.Halt = a.halt(r.halt, func() *store.Run { return begun })
 	}
+	return ready.Run(ctx, w)
+}
+
+// conclude stores what the command knows about a run, and returns the options of its reports.
+func (r *running) conclude(recorded *harness.Recorded, s *scenarios.Scenario, signal int) reports.Options {
 	if recorded.Space != nil {
 		r.space = r.space.Then(*recorded.Space)
 	}
-	recorded.Checking = checking().Show
-	return r.conclude(ctx, recorded, s, i)
-}
-
-// silent reports whether nothing but the progress that was asked for may be written to stderr.
-func (r *running) silent() bool {
-	return *r.quiet || r.progress.value == "none" || r.progress.value == "json"
-}
-
-// conclude judges what was recorded, also when the load was ended early.
-func (r *running) conclude(ctx context.Context, recorded *harness.Recorded, s *scenarios.Scenario, i *interrupts) (*reports.Summary, error) {
 	notes := slices.Clone(r.notes[""])
 	if s.Name != "" {
 		notes = append(notes, r.notes[s.Name]...)
 	}
 	m, err := writeMachine(recorded.Run, machineRecord{
-		Elsewhere: r.elsewhere, Etcdctl: r.etcdctl, placement: r.place.stored(), Generators: r.loadGenerators(), Notes: notes,
+		Elsewhere: r.elsewhere, Etcdctl: r.etcdctl, placement: r.place.stored(), Generators: r.Generators, Notes: notes,
 	})
 	if err != nil && recorded.Environment == "" { // what was recorded can be judged
 		recorded.Environment = err.Error()
 	}
-	sum, err := harness.Judge(context.WithoutCancel(ctx), recorded, s, harness.Keep(r.keep.value), reports.Options{
-		Program: program(), Allow: *r.out.allow, Signal: i.signal(), Warnings: notes,
+	return reports.Options{
+		Program: program(), Allow: *r.out.allow, Signal: signal, Warnings: notes,
 		Reproduce: m.reproduce(recorded.Run, s, recorded.Schedule.String()),
-	})
-	if err != nil {
-		return nil, environment(err)
 	}
-	return sum, nil
 }
 
-// target is the driver of a scenario, with what this call asks of it beyond the scenario.
-func (r *running) target(s *scenarios.Scenario, store *target.Store) (cluster.Driver, error) {
-	d, err := driver(s, store)
-	if r.driver != nil {
-		d, err = *r.driver, nil
-	}
-	if err != nil {
-		return d, err
-	}
-	var where cluster.Spec
-	if err := r.place.apply(d.Name, &where); err != nil {
-		return d, err
-	}
-	if n := r.loadGenerators(); where.Kube != nil && n > 1 {
-		where.Kube.Generators = n
-	}
-	launch := sites.Driver(d).Launch
-	d.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
-		spec.KeepData, spec.Hosts, spec.Kube = r.keep.value != string(harness.KeepNever), where.Hosts, where.Kube
-		c, err := launch(ctx, spec)
-		if err != nil {
-			return nil, err
-		}
-		if want := s.Target.Version; want != "" && c.Version != want && !strings.HasPrefix(c.Version, want+".") {
-			return nil, errors.Join(&cluster.EnvironmentError{
-				Doing: "check the members' version", Err: fmt.Errorf("expected %s, got %s", want, c.Version),
-				Hint: "choose another --etcd or --binary",
-			}, c.Close())
-		}
-		return c, nil
-	}
-	return d, nil
+// silent reports whether nothing but the progress that was asked for may be written to stderr.
+func (r *running) silent() bool {
+	return *r.quiet || r.progress.value == "none" || r.progress.value == "json"
 }
 
 func (r *running) targetName(s *scenarios.Scenario) string {

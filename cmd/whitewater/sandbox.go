@@ -41,31 +41,21 @@ func clusterUp(a *app) *cobra.Command {
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	store := storeFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := runnable(); err != nil {
-			return err
-		}
-		s, err := o.scenario("", false)
-		if err != nil {
-			return err
-		}
-		harness.DrawSeed(s) // for --vary
-		described, err := storeOf(s)
-		if err != nil {
-			return err
-		}
-		d, err := driver(s, described)
-		if err != nil {
-			return err
-		}
-		if err := outsideData(s, *store); err != nil {
-			return err
-		}
 		ctx, stop := signal.NotifyContext(cmd.Context(), endings()...)
 		defer stop()
-		if err := a.provide(ctx, s, false); err != nil {
+		r := newRunner()
+		r.Root, r.Simulator.Building = *store, a.building
+		checked, err := r.Check(ctx, o.request("", false))
+		if err != nil {
 			return err
 		}
-		for _, note := range unusedServerVariables(a.environ) {
+		s := checked.Scenario
+		harness.DrawSeed(s) // for --vary
+		d, err := r.Launcher(ctx, s)
+		if err != nil {
+			return err
+		}
+		for _, note := range append(checked.Notes(), unusedServerVariables(a.environ)...) {
 			fmt.Fprintln(a.err, "whitewater:", note)
 		}
 		return a.stay(ctx, d, s, *store, format.value)

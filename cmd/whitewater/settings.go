@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -133,7 +134,10 @@ func comparing(cells []scenarios.Cell, root string) string {
 		return quoted(text)
 	}
 	for _, c := range cells {
-		if first := cells[0]; c.File == first.File && len(compare.Varying([]map[string]string{first.Settings, c.Settings})) == 1 && side(c) != side(first) {
+		first := cells[0]
+		axes := compare.Varying([]map[string]string{first.Settings, c.Settings})
+		neighbor := c.File == first.File && len(axes) == 1
+		if neighbor && runner.Ineffective(c.Scenario)[axes[0]] == "" && side(c) != side(first) {
 			return fmt.Sprintf("%s compare %s %s%s", invocation(), side(first), side(c), storeOption(root))
 		}
 	}

@@ -107,7 +107,7 @@ func TestOverrides(t *testing.T) {
 			t.Errorf("--%s %s: %v", f.Name, text, err)
 			continue
 		}
-		if err := o.apply(s); err != nil {
+		if err := o.apply(s, false); err != nil {
 			t.Errorf("--%s %s: %v", f.Name, text, err)
 		}
 		if string(s.YAML()) == plain {
@@ -154,10 +154,11 @@ func TestNoClaims(t *testing.T) {
 		if err := (&overrideValue{o: o, path: "claims"}).Set("write.max < 2s"); err != nil {
 			t.Fatal(err)
 		}
-		s, err := o.scenario(file, noClaims)
+		checked, err := newRunner().Check(t.Context(), o.request(file, noClaims))
 		if err != nil {
 			t.Fatal(err)
 		}
+		s := checked.Scenario
 		if len(s.Claims) != want || s.Claims[len(s.Claims)-1].Expr != "write.max < 2s" {
 			t.Errorf("no claims %t: %v; want %d, the flag's last", noClaims, s.Claims, want)
 		}
@@ -172,7 +173,7 @@ func TestTimeLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := scenarios.Default()
-	if err := o.apply(s); err != nil || s.Load.Duration.Seconds() != 60 {
+	if err := o.apply(s, false); err != nil || s.Load.Duration.Seconds() != 60 {
 		t.Errorf("%v, %v", s.Load.Duration, err)
 	}
 	if (&overrideValue{o: o, path: "load.duration"}).Set("60") == nil {
@@ -196,7 +197,7 @@ func TestNamesExist(t *testing.T) {
 		}
 	}
 	matrix := filepath.Join("..", "..", ".github", "chaos.yaml")
-	if _, _, err := cells([]string{matrix}, nil, "1/4", func(...string) {}); err != nil {
+	if _, _, err := newRunning().cells(t.Context(), runner.Request{}, []string{matrix}, nil, "1/4"); err != nil {
 		t.Error(err)
 	}
 	for _, size := range []string{"s", "m", "l", "xl"} {

@@ -42,9 +42,11 @@ var layers = map[string][]string{
 	"harness/simulation": {"harness", "cluster", "history", "nemesis", "reports", "scenarios", "store", "internal"},
 	"harness/campaign": {"harness", "cluster/etcd/releases", "cluster/etcd/etcdprofile", "cluster/profile", "cluster/memkv", "history", "nemesis", "checker", "reports", "scenarios",
 		"workloads", "store", "internal"},
-	".":                  {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "harness"},
+	".":                  {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "harness", "internal/runner", "internal/escape"},
 	"serve":              {"history", "store", "reports", "checker", "internal"},
 	"internal/runner":    {"history", "cluster", "workloads", "nemesis", "checker", "reports", "scenarios", "store", "harness", "internal"},
+	"internal/failure":   {"harness/campaign", "reports/summary"},
+	"internal/offer":     {"history", "workloads", "scenarios"},
 	"internal/room":      {},
 	"internal/overlay":   {},
 	"internal/coverage":  {},
@@ -88,6 +90,7 @@ var layers = map[string][]string{
 var notFor = map[string][]string{
 	"harness":         {"cluster/etcd", "cluster/drivers", "cluster/memkv"}, // its tests need no etcd
 	"cluster":         {"cluster/etcd", "cluster/memkv", "cluster/clients", "cluster/local", "cluster/members"},
+	"internal/runner": {"cluster/etcd/member", "cluster/drivers", "cluster/kube", "cluster/sites"}, // Go tests link it
 	"cluster/etcd":    kindsOfMachines,
 	"cluster/target":  kindsOfMachines,
 	"cluster/members": {"cluster/hosts", "cluster/kube", "cluster/sites"},

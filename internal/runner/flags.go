@@ -30,7 +30,7 @@ var ClusterFlags = []Flag{
 	{Name: "upgrades", Path: "target.upgrades", Form: "releases", List: true, set: setUpgrades,
 		needs: both(serverSetting, changingReleases),
 		Doc:   "etcd releases to upgrade to, separated by commas; the scenario's upgrades are adapted to them"},
-	{Name: "from", Path: "target.from", Form: "path",
+	{Name: "from", Path: "target.from", Form: "path", set: addSource,
 		Doc: "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data directories of all voting members; " +
 			"the originals are only read"},
 	{Name: "reveal", Path: "target.reveal",

@@ -1,4 +1,3 @@
-// Package runner is the one way from a scenario to a run.
 package runner
 
 import (
@@ -36,6 +35,11 @@ func addArg(s *scenarios.Scenario, text string) error {
 	maps.Copy(args, s.Target.Args)
 	args[name] = value
 	s.Target.Args = args
+	return nil
+}
+
+func addSource(s *scenarios.Scenario, path string) error {
+	s.Target.From = append(s.Target.From, path)
 	return nil
 }
 

@@ -20,7 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/runner/handshake"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -145,18 +145,8 @@ func useClient(ctx context.Context, cfg *harness.Config, job Job, on *simulated.
 		c.Name = strings.TrimPrefix(c.Name, "/")
 		return on.StartWithStreams(c)
 	}
-	needs, err := harness.Needs(cfg.Scenario, history.Get, history.Put) // the faults' probes need these
-	if err == nil {
-		err = client.Check(ctx, needs)
-	}
-	if err == nil {
-		err = harness.Unfit(cfg.Scenario, job.Store, &client)
-	}
-	if err != nil {
-		return fmt.Errorf("client %s: %w", client.Name, err)
-	}
 	cfg.Client = &client
-	return nil
+	return handshake.Check(ctx, cfg.Scenario, job.Store, &client)
 }
 
 // reporter implements terminal.Progress. It always writes the same, whatever is shown of it.

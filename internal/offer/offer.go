@@ -1,0 +1,44 @@
+// Package offer fits a load to the requests that a store's client program offers.
+package offer
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// optionalOperations are those that a store's client program may lack, although a workload's usual mix has them.
+var optionalOperations = []history.Kind{history.CAS, history.Delete}
+
+// Fit returns the mix of a load without the optional operations that aren't supported, and their names. The mix is
+// nil if nothing is left out, or if reads and writes wouldn't remain.
+func Fit(l *scenarios.Load, supports []string) (mix map[string]int, left []string) {
+	if len(l.Mixes)+len(l.Requests) > 0 || len(l.Workloads) != 1 {
+		return nil, nil
+	}
+	w, err := workloads.Find(l.Workloads[0])
+	if err != nil {
+		return nil, nil // harness.Resolve reports it
+	}
+	lacks := func(k history.Kind) bool {
+		return slices.Contains(optionalOperations, k) && !slices.Contains(supports, k.Function())
+	}
+	if mix = maps.Clone(l.Mix); len(mix) == 0 {
+		mix = maps.Clone(w.Params.Mix)
+	}
+	maps.DeleteFunc(mix, func(_ string, weight int) bool { return weight == 0 })
+	for _, operation := range slices.Sorted(maps.Keys(mix)) {
+		if slices.ContainsFunc(w.Sends(map[string]int{operation: 1}), lacks) {
+			left = append(left, operation)
+			delete(mix, operation)
+		}
+	}
+	sent := w.Sends(mix)
+	if len(left) == 0 || len(mix) == 0 || !slices.Contains(sent, history.Get) || !slices.Contains(sent, history.Put) {
+		return nil, nil
+	}
+	return mix, left
+}

@@ -1,0 +1,181 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/failure"
+	"github.com/whitewater-kv/whitewater/internal/offer"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
+)
+
+// fit adapts the rest of a scenario to what a request has changed. written is the scenario before that.
+func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *scenarios.Scenario) error {
+	s := c.Scenario
+	store, err := r.Store(s.Target.Name)
+	if err != nil {
+		return err
+	}
+	r.separate(req, s, store)
+	timed := req.Has("load.duration") || HasFaults(s) || len(s.Load.Stages) > 0 || r.Simulated
+	if req.Has("load.total") && s.Load.Total > 0 && !timed {
+		s.Load.Duration = 0
+	}
+	c.dropLate(written.Faults.At)
+	if !slices.Equal(written.Load.Workloads, s.Load.Workloads) {
+		if notes := dropForeignMixes(&s.Load, req.Has); req.ownFile() {
+			c.LeftOut = append(c.LeftOut, notes...)
+		}
+	}
+	if req.Anywhere {
+		return nil
+	}
+	if store != nil && BuiltIn(req.Name) && !req.Has("load.mix") && maps.Equal(written.Load.Mix, s.Load.Mix) {
+		r.fitMix(ctx, c, store)
+	}
+	if err := r.followData(req, c, written.Target); err != nil {
+		return err
+	}
+	if !slices.Equal(written.Target.Upgrades, s.Target.Upgrades) {
+		c.noteSteps("there is no release to go to", s.FitUpgrades())
+	}
+	return nil
+}
+
+// separate gives each member a network of its own if the scenario will be simulated, or could be.
+func (r *Runner) separate(req *Request, s *scenarios.Scenario, store *target.Store) {
+	if r.Simulated || req.Anywhere && store != nil && store.Simulate.Server != "" {
+		harness.Separate(s, store)
+	}
+}
+
+// dropLate leaves out those of some planned faults that no longer fit into a shortened load, if any fault is left.
+func (c *Checked) dropLate(planned []scenarios.Step) {
+	s := c.Scenario
+	var kept, late []scenarios.Step
+	for _, step := range s.Faults.At {
+		if step.T+step.For > s.Load.Duration && slices.Contains(planned, step) {
+			late = append(late, step)
+		} else {
+			kept = append(kept, step)
+		}
+	}
+	if len(kept) > 0 {
+		s.Faults.At = kept
+		c.noteSteps("the load ends after "+units.FormatDuration(s.Load.Duration), late)
+	}
+}
+
+func (c *Checked) noteSteps(reason string, left []scenarios.Step) {
+	var steps []string
+	for _, step := range left {
+		steps = append(steps, step.String())
+	}
+	if len(steps) > 0 {
+		c.note("left out, because %s: %s", reason, strings.Join(steps, ", "))
+	}
+}
+
+// Shorten cuts the load to a length, or as close to that as still leaves room for a fault and for its stages.
+func (c *Checked) Shorten(length time.Duration) {
+	for ; length < c.Scenario.Load.Duration; length += time.Second {
+		shorter := *c
+		shorter.Scenario = new(*c.Scenario)
+		shorter.Scenario.Load.Duration = length
+		shorter.dropLate(c.Scenario.Faults.At)
+		if shorter.Scenario.Validate(scenarios.Names{}) == nil && checkPlan(shorter.Scenario) == nil {
+			*c = shorter
+		}
+	}
+}
+
+// dropForeignMixes leaves out the mixes of a load whose workloads were replaced, if the new ones lack some of their operations, and returns
+// a note for each. A mix that was asked for together with the workloads stays, and is refused later.
+func dropForeignMixes(l *scenarios.Load, asked func(path string) bool) (notes []string) {
+	foreign := func(mix map[string]int) bool {
+		for operation := range mix {
+			if !slices.ContainsFunc(workloads.All, func(w workloads.Workload) bool {
+				_, has := w.Params.Mix[operation]
+				return has && slices.Contains(l.Workloads, w.Name)
+			}) {
+				return true
+			}
+		}
+		return false
+	}
+	note := func(path string) {
+		notes = append(notes, fmt.Sprintf("%s was left out, because it doesn't fit the workloads (%s)", path, strings.Join(l.Workloads, ", ")))
+	}
+	if !asked("load.mix") && foreign(l.Mix) {
+		l.Mix = nil
+		note("load.mix")
+	}
+	if !asked("load.mixes") && slices.ContainsFunc(l.Mixes, func(c scenarios.MixChange) bool { return foreign(c.Mix) }) {
+		l.Mixes = nil
+		note("load.mixes")
+	}
+	return notes
+}
+
+// fitMix leaves the operations that a client program needn't have out of a built-in scenario's mix, as the harness does with
+// that of a workload.
+func (r *Runner) fitMix(ctx context.Context, c *Checked, store *target.Store) {
+	s := c.Scenario
+	if len(s.Load.Mix) == 0 || store.API != "" || harness.Greet(ctx, s, store, r.Simulated) != nil {
+		return // Prepare says why the program doesn't start
+	}
+	if mix, left := offer.Fit(&s.Load, store.Supports); mix != nil {
+		s.Load.Mix = mix
+		c.note("the load leaves out what the client program doesn't support: %s", strings.Join(left, ", "))
+	}
+}
+
+// followData adapts a scenario to the data that it starts from: its number of members, and its releases.
+func (r *Runner) followData(req *Request, c *Checked, written scenarios.Target) error {
+	t := &c.Scenario.Target
+	if len(t.From) == 0 || t.Name != etcdName || r.Etcd == nil {
+		return nil
+	}
+	upgrades := len(t.Upgrades) > 0 && t.Etcd != ""
+	folders, version, err := r.Etcd.Examine(t.From, upgrades)
+	for i := 0; i < len(t.From) && err == nil; i++ {
+		t.From[i], err = filepath.Abs(t.From[i]) // so that the stored scenario works anywhere
+	}
+	if folders > 0 && t.Nodes == written.Nodes {
+		t.Nodes = folders
+	}
+	if err != nil || !upgrades {
+		return failure.Environment(err)
+	}
+	if req.Has("target.from") && folders > 0 && t.SnapshotCount == written.SnapshotCount && t.SnapshotCount > 0 {
+		t.SnapshotCount = 0
+		c.note("left out, because an early snapshot can hide what makes your upgrade fail: target.snapshot-count")
+	}
+	readsData := func(release string) bool { return scenarios.Minor(release) >= scenarios.Minor(version) }
+	if i := slices.IndexFunc(t.Upgrades, readsData); i >= 0 && t.Etcd == written.Etcd && !readsData(t.Etcd) {
+		t.Etcd = t.Upgrades[i]
+		c.note("the data is from etcd %s, so members start with %s; --etcd chooses the release that you run", version, t.Etcd)
+	}
+	t.Upgrades = slices.DeleteFunc(slices.Clone(t.Upgrades), func(release string) bool { return !newer(release, t.Etcd) })
+	if len(t.Upgrades) == 0 {
+		return failure.Usagef("scenario %s has no release after %s to upgrade to; name one with --upgrades", c.Scenario.Name, t.Etcd)
+	}
+	return nil
+}
+
+// newer reports whether a release is newer than another. One that is invalid counts as newer, so that its error is reported later.
+func newer(release, than string) bool {
+	a, errA := releases.Parse(release)
+	b, errB := releases.Parse(than)
+	return errA != nil || errB != nil || releases.Compare(a, b) > 0
+}

@@ -1,0 +1,185 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/failure"
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Admit returns an error unless a scenario is valid, and possible with its store. It returns that store if a target file
+// describes it.
+func (r *Runner) Admit(s *scenarios.Scenario) (*target.Store, error) {
+	if err := errors.Join(s.Validate(r.Names()), checkNames(s), checkClaims(s)); err != nil {
+		return nil, failure.Usage(err)
+	}
+	store, err := r.Store(s.Target.Name)
+	if err != nil {
+		return nil, err
+	}
+	if store != nil {
+		return store, failure.Usage(cmp.Or(r.checkStore(s, store), checkFaults(s, store)))
+	}
+	return nil, failure.Usage(r.checkBuiltIn(s))
+}
+
+// checkNames asks the nemesis whether it knows the faults at fixed times, with their targets and shapes, and checks the releases.
+func checkNames(s *scenarios.Scenario) (wrong error) {
+	complain := func(path string, err error) {
+		if err != nil {
+			wrong = errors.Join(wrong, fmt.Errorf("scenario %s: %s: %w", s.Name, path, err))
+		}
+	}
+	for _, step := range s.Faults.At {
+		_, err := nemesis.ParseFaultFlag(step.String())
+		complain("faults.at", err)
+	}
+	if s.Target.Etcd != "" {
+		complain("target.etcd", checkRelease(s.Target.Etcd))
+	}
+	for _, release := range s.Target.Upgrades {
+		complain("target.upgrades", checkRelease(release))
+	}
+	return wrong
+}
+
+func checkRelease(text string) error {
+	_, err := releases.Parse(text)
+	return err
+}
+
+// checkClaims says of each wrong claim where it is.
+func checkClaims(s *scenarios.Scenario) (wrong error) {
+	for _, c := range s.Claims {
+		_, err := claims.Parse(c.Expr)
+		if bad, ok := errors.AsType[*claims.Error](err); ok && c.File != "" {
+			err = fmt.Errorf("scenario %s:%d: claim\n%s", c.File, c.Line, bad.Block())
+		}
+		wrong = errors.Join(wrong, err)
+	}
+	return wrong
+}
+
+func (r *Runner) checkBuiltIn(s *scenarios.Scenario) error {
+	driver, err := r.Driver(s, nil)
+	switch t := &s.Target; {
+	case err != nil:
+		return err
+	case s.Load.Level != "":
+		return fmt.Errorf("load.level: %s has no levels: only stores of target files have them", t.Name)
+	case s.Checker.PowerCuts && driver.PowerCuts == nil:
+		return harness.ErrNoPowerCuts
+	case r.Etcd == nil: // only the driver of a Go test knows which clients can reach it
+	case HasClientProgram(s) && t.Name != etcdName:
+		return fmt.Errorf("client %s: store %s can only be reached by Whitewater's own client; other clients need target etcd",
+			t.Client, t.Name)
+	}
+	return nil
+}
+
+func (r *Runner) checkStore(s *scenarios.Scenario, store *target.Store) error {
+	if err := r.checkStoreClient(s.Target.Client); err != nil {
+		return fmt.Errorf("target.client: %w", err)
+	}
+	switch level, err := store.Level(s.Load.Level); {
+	case err != nil:
+		return fmt.Errorf("load.level: %w", err)
+	case store.API != "" && r.Etcd == nil:
+		return errors.New("a target file with api: etcd isn't possible in a Go test, only with `whitewater run --target`")
+	case store.API != "" && s.Target.Client != "":
+		return fmt.Errorf("target.client: %s has api: %s, so the built-in client sends the operations", store.Name, store.API)
+	case s.Load.Consistency == "s" && level.Reads != target.Stale && store.API == "":
+		return fmt.Errorf("load.consistency: reads of %s are linearizable; load.level chooses another of its levels, if it has any",
+			store.Name)
+	case store.Nodes > 0 && store.Nodes != s.Target.Nodes:
+		return fmt.Errorf("target.nodes: %s needs %d, got %d", store.Name, store.Nodes, s.Target.Nodes)
+	}
+	return harness.FollowLevel(new(*s), store)
+}
+
+func checkFaults(s *scenarios.Scenario, store *target.Store) error {
+	for _, name := range faultsOf(s) {
+		allowed := len(store.Faults) == 0 || slices.Contains(store.Faults, name)
+		if allowed && store.API == "" && target.Requests(name) != nil {
+			continue // the client program says whether it can, when it is started
+		}
+		if why := harness.Impossible(store, name, s.Target.Net); why != nil {
+			return fmt.Errorf("faults: %s isn't possible: %w", name, why)
+		}
+	}
+	return nil
+}
+
+// checkStoreClient returns an error if the client of a target file's store is the name of a built-in one, and not a command.
+func (r *Runner) checkStoreClient(command string) error {
+	words := strings.Fields(command)
+	if len(words) == 0 || r.Etcd == nil {
+		return nil
+	}
+	_, builtIn := r.Etcd.FindClient(command)
+	_, err := exec.LookPath(words[0])
+	if builtIn && (err != nil || words[0] == "etcdctl") || len(words) == 1 && words[0] == OwnClient {
+		return fmt.Errorf("%s is a built-in client, which only works with target etcd: "+
+			"a target file needs a command that follows docs/CLIENTS.md, such as python3 {here}/client.py", words[0])
+	}
+	return nil
+}
+
+// checkPlan asks the catalogs what only they know: the operations of a mix, the shapes of a fault, and whether there is room
+// for the faults that are to be drawn. A run that breaks nothing must not pass for one that held.
+func checkPlan(s *scenarios.Scenario) error {
+	plan, err := harness.Resolve(s, "")
+	if err == nil && len(s.Faults.Random)+len(s.Faults.Script) > 0 && plan.Schedule.Faults() == 0 {
+		err = fmt.Errorf("faults.random: a load of %s is too short for a fault; use a longer duration, or an interval shorter than %s",
+			units.FormatDuration(s.Load.Duration), units.FormatDuration(s.Faults.Interval))
+	}
+	if err != nil {
+		return fmt.Errorf("scenario %s: %w", s.Name, err)
+	}
+	if harness.Unrecordable(s, plan.Schedule) {
+		return harness.ErrOtherFiles
+	}
+	return nil
+}
+
+// checkMode returns why a scenario can't run in the runner's kind of time, or with its load generators.
+func (r *Runner) checkMode(s *scenarios.Scenario, store *target.Store) error {
+	switch {
+	case r.Simulated:
+		return WithCode(context.Background(), simulation.Check(s, store))
+	case store != nil && s.Target.Binary != "":
+		return failure.Usagef("target.binary: with a target file, it chooses the version that --simulate builds; "+
+			"in real time, %s says how members are started", s.Target.Name)
+	case r.Generators == 1:
+		return nil
+	case s.Target.Name != etcdName:
+		return failure.Usagef("--generators is only possible with etcd, not with %s", s.Target.Name)
+	case HasClientProgram(s):
+		return failure.Usagef("--generators is only possible with Whitewater's own client, not with --client %s", s.Target.Client)
+	}
+	if err := harness.Divisible(s, r.Generators); err != nil {
+		return failure.Usagef("--generators: %w", err)
+	}
+	return nil
+}
+
+func (r *Runner) checkWorkClaims(s *scenarios.Scenario) error {
+	all, _ := harness.ParseClaims(s.Claims) // they are valid
+	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return c.Metric.Counted }); i >= 0 && !r.Simulated {
+		return failure.Usagef("the claim %q needs --simulate, because only simulations count work", all[i].Expr)
+	}
+	return nil
+}

@@ -1,0 +1,144 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/failure"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// Watching is how a caller follows a run.
+type Watching struct {
+	harness.Config                  // its Progress, Began, Live, Preparing, Streamed, and Quota are used
+	Halt           *simulation.Halt // nil = a simulation doesn't stop
+	// Recorded is called before the run is judged, and returns the options of its reports.
+	Recorded func(*harness.Recorded) reports.Options
+}
+
+// BeforeLaunch lets tests see and change what any entry point has decided to run. Otherwise, it is nil.
+var BeforeLaunch func(*harness.Config)
+
+// Run carries out the job, and judges what was recorded, also if ctx ends the load early.
+func (ready *Ready) Run(ctx context.Context, w Watching) (*reports.Summary, error) {
+	if ready.runner.Simulated {
+		return ready.simulate(ctx, w)
+	}
+	cfg := w.Config
+	cfg.Scenario, cfg.Schedule, cfg.Client = ready.Scenario, ready.Schedule, ready.Client
+	cfg.Store, cfg.Generators = ready.runner.Root, ready.runner.Generators
+	cfg.Driver = ready.Driver
+	cfg.Driver.Launch = ready.launch
+	if BeforeLaunch != nil {
+		BeforeLaunch(&cfg)
+	}
+	recorded, err := harness.Run(ctx, cfg)
+	if err != nil {
+		return nil, WithCode(context.WithoutCancel(ctx), err)
+	}
+	return ready.judge(ctx, recorded, w)
+}
+
+func (ready *Ready) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+	spec.KeepData = ready.runner.Keep != harness.KeepNever
+	c, err := ready.Driver.Launch(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	if want := ready.Scenario.Target.Version; want != "" && !strings.HasPrefix(c.Version+".", want+".") {
+		return nil, errors.Join(&cluster.EnvironmentError{
+			Doing: "check the members' version", Err: fmt.Errorf("expected %s, got %s", want, c.Version),
+			Hint: "choose another --etcd or --binary",
+		}, c.Close())
+	}
+	return c, nil
+}
+
+func (ready *Ready) judge(ctx context.Context, recorded *harness.Recorded, w Watching) (*reports.Summary, error) {
+	sum, err := harness.Judge(context.WithoutCancel(ctx), recorded, ready.Scenario, ready.runner.Keep, w.Recorded(recorded))
+	return sum, failure.Environment(err)
+}
+
+func (ready *Ready) simulate(ctx context.Context, w Watching) (*reports.Summary, error) {
+	r := ready.runner
+	cfg := simulation.Config{
+		Scenario: ready.Scenario, Target: ready.store, Store: r.Root, Schedule: ready.Schedule,
+		Progress: w.Progress, Began: w.Began, Halt: w.Halt,
+	}
+	exact, err := r.exactReplay(ctx, cfg)
+	var recorded *harness.Recorded
+	if err == nil {
+		recorded, err = r.Simulator.Run(ctx, cfg)
+	}
+	for name, content := range ready.Files {
+		if err == nil {
+			err = recorded.Run.Write(name, content)
+		}
+	}
+	if err != nil {
+		return nil, WithCode(ctx, err)
+	}
+	recorded.Fleeting = ready.Fleeting
+	sum, err := ready.judge(ctx, recorded, w)
+	if err != nil || !exact || ctx.Err() != nil || sum.Exit == reports.ExitEnvironment {
+		return sum, err
+	}
+	return sum, r.Original.compareReplay(recorded.Run, ready.store != nil)
+}
+
+// Original is the simulated run that a replay repeats.
+type Original struct {
+	*store.Run
+	Seed  uint64
+	Log   io.Writer // is told whether the replay is exact
+	Quiet bool      // it is only told if not
+}
+
+// exactReplay reports whether a run must have the history of the original one. If it repeats that and can't be exact, it says why.
+func (r *Runner) exactReplay(ctx context.Context, cfg simulation.Config) (bool, error) {
+	if r.Original == nil || cfg.Scenario.Seed != r.Original.Seed {
+		return false, nil
+	}
+	reasons, err := r.Simulator.Changes(ctx, r.Original.Run, cfg)
+	if entry, finished := store.EntryOf(r.Original.Path()); !finished || entry.Verdict == "" || summary.Interrupted(entry.ExitCode) {
+		reasons = append(reasons, "the run was interrupted")
+	}
+	if err == nil && len(reasons) > 0 {
+		fmt.Fprintf(r.Original.Log, "whitewater: this replay can't be exact: %s\n", strings.Join(reasons, "; "))
+	}
+	return len(reasons) == 0, err
+}
+
+// compareReplay returns an error with the first difference if a replay's history isn't the original one. The store of a target file can
+// read files that the run's record doesn't cover.
+func (o *Original) compareReplay(replay *store.Run, targetFile bool) error {
+	d, err := simulation.FirstDifference(o.Run, replay)
+	if err != nil {
+		return failure.Environment(err)
+	}
+	if d == nil {
+		if !o.Quiet {
+			fmt.Fprintf(o.Log, "the history is that of run %s, byte for byte\n", o.ID())
+		}
+		return nil
+	}
+	const shown = 600
+	line := func(text string) string {
+		return summary.Clip(cmp.Or(strings.TrimSpace(text), "(the history has ended)"), shown)
+	}
+	advice := "please report that as a bug of the simulation"
+	if targetFile {
+		advice = "unless the server reads a file below {here} that has changed, " + advice
+	}
+	return fmt.Errorf("the replay differs from line %d of the history on; %s\n   %s\n      %s\n   %s\n      %s",
+		d.Line, advice, o.Path(), line(d.Was), replay.Path(), line(d.Is))
+}

@@ -1,0 +1,130 @@
+// Package runner is the one way from a scenario to a run, for all commands and for Go tests.
+//
+// Check applies what a caller asks for to a scenario, and decides whether the result can run. Prepare builds its programs
+// and asks its client. It also holds the scenarios that a hunt or a shrink derives to the rules of Check. Ready.Run carries
+// the run out and judges it. Errors have exit codes; see package failure.
+package runner
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/failure"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Runner has what the runs of one command or test share. Several of them may go on at once.
+type Runner struct {
+	Drivers []cluster.Driver // the stores that need no target file
+	Etcd    *Etcd            // nil = the program doesn't have etcd, as in Go tests
+
+	Root       string // the directory of all runs
+	Keep       harness.Keep
+	Generators int // number of processes that send the load: 1 or more
+	Simulated  bool
+	Simulator  simulation.Simulator // its Building also shows the builds for real time
+	Original   *Original            // nil = the runs don't replay a simulated one
+
+	// These may be nil.
+	Amend func(*target.Store)                                               // changes what a target file says
+	Place func(*scenarios.Scenario, cluster.Driver) (cluster.Driver, error) // decides where members run
+
+	stores, texts sync.Map // the target files and scenario files that were read, by name
+}
+
+// Etcd has the functions of package cluster/etcd that scenarios may need. Importing it would link etcd into every Go test.
+type Etcd struct {
+	Compatible func(cluster.Driver) cluster.Driver
+	FindClient func(command string) (clients.Program, bool)
+	Etcdctl    func(ctx context.Context, args []string, building func(string)) (string, error)
+	Outside    func(originals []string, dir string) error
+	// Examine returns the number of data directories among some paths, and if it is asked to, the release that wrote them.
+	Examine func(paths []string, withVersion bool) (folders int, version string, err error)
+}
+
+// The names of the built-in store, and of Whitewater's own client.
+const etcdName, OwnClient = "etcd", "whitewater"
+
+// HasClientProgram reports whether a scenario names another client than Whitewater's own.
+func HasClientProgram(s *scenarios.Scenario) bool {
+	return s.Target.Client != "" && s.Target.Client != OwnClient
+}
+
+// BuiltIn reports whether a name is that of a built-in scenario, and not a file of the user's.
+func BuiltIn(name string) bool {
+	return slices.Contains(scenarios.Builtin(), name) || slices.Contains(scenarios.Catalogue(), name)
+}
+
+// Names returns the words that scenarios and flags may use.
+func (r *Runner) Names() scenarios.Names {
+	names := harness.Names()
+	if r.Etcd != nil { // a Go test replaces the store that a scenario names
+		for _, d := range r.Drivers {
+			names.Targets = append(names.Targets, d.Name)
+		}
+	}
+	return names
+}
+
+// vetting returns the names with the checks of releases and clients, for files that are about to be used.
+func (r *Runner) vetting() scenarios.Names {
+	names := r.Names()
+	names.Client, names.Release = r.checkStoreClient, checkRelease
+	return names
+}
+
+// Load returns a new copy of a scenario, or all errors in its file.
+func (r *Runner) Load(name string) (*scenarios.Scenario, error) {
+	text, err := readOnce(&r.texts, name, func() ([]byte, error) {
+		_, text, err := scenarios.Source(name)
+		return text, err
+	})
+	if err != nil {
+		return nil, failure.Usage(err)
+	}
+	if BuiltIn(name) {
+		name += ".yaml"
+	}
+	s, err := scenarios.Parse(name, text, r.vetting())
+	if s == nil {
+		return nil, failure.Usage(err)
+	}
+	if err == nil { // otherwise, it may have steps that couldn't be read
+		err = checkNames(s)
+	}
+	return s, failure.Usage(errors.Join(err, checkClaims(s)))
+}
+
+// Store returns a new copy of the store that a target file describes, or nil if the name isn't that of a file.
+func (r *Runner) Store(name string) (*target.Store, error) {
+	if !scenarios.IsTargetFile(name) {
+		return nil, nil
+	}
+	read, err := r.ReadStore(name)
+	if err != nil {
+		return nil, failure.Usage(err)
+	}
+	store := *read
+	if r.Amend != nil {
+		r.Amend(&store)
+	}
+	return &store, nil
+}
+
+// ReadStore reads a target file of any name.
+func (r *Runner) ReadStore(file string) (*target.Store, error) {
+	return readOnce(&r.stores, file, func() (*target.Store, error) { return scenarios.LoadTarget(file, r.vetting()) })
+}
+
+// readOnce keeps what a file says, so that an edit doesn't change the later runs of a command.
+func readOnce[T any](files *sync.Map, name string, read func() (T, error)) (T, error) {
+	once, _ := files.LoadOrStore(name, sync.OnceValues(read))
+	return once.(func() (T, error))()
+}
