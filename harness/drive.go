@@ -2,16 +2,13 @@ package harness
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
@@ -120,144 +117,13 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 	measured()
 	d.rec.UpdateMeta(func(m *history.Meta) {
 		m.LoadEnd, m.Interrupted, m.Unsent = min(end, d.loadEnd()), ctx.Err() != nil, d.unsent.all()
+		clientUseOf(workers).addTo(m)
 		if d.plan.generators != nil {
-			m.Unsent = d.plan.generators.unsent()
+			d.plan.generators.describe(m)
 		}
 	})
 	d.finishedAt.Store(int64(end))
 	return d.finish(ending)
-}
-
-// loadWorkers are the workers of one load.
-type loadWorkers struct {
-	load    Load
-	workers []*worker
-	clients []cluster.Client
-}
-
-// connect opens every client's connection before anything is measured. If generators send the load, they have opened theirs.
-func (d *drive) connect(ctx context.Context) ([]*loadWorkers, error) {
-	if d.plan.generators != nil {
-		return nil, d.plan.generators.prepare(ctx, &d.plan, d.cluster)
-	}
-	var groups []*loadWorkers
-	for i, load := range d.plan.Loads {
-		group := &loadWorkers{load: load}
-		groups = append(groups, group)
-		if err := d.openClients(ctx, group, i); err != nil {
-			closeClients(groups)
-			return nil, err
-		}
-	}
-	return groups, nil
-}
-
-// openClients opens the connections of a load, and makes its workers.
-func (d *drive) openClients(ctx context.Context, group *loadWorkers, number int) error {
-	load, conns := group.load, d.conns(group.load)
-	var nodes []history.NodeID
-	targets := d.plan.targets(d.cluster)
-	for i := range conns {
-		nodes = append(nodes, targets[(d.plan.part+i)%len(targets)])
-	}
-	clients, errs := d.dialEach(ctx, d.loadDialler(), nodes)
-	for i, client := range clients {
-		if errs[i] == nil {
-			group.clients = append(group.clients, client)
-		}
-	}
-	if err := errors.Join(errs...); err != nil {
-		return err
-	}
-	if load.Params.Elapsed = d.mixTime; d.cluster.Calls != nil {
-		load.Params.Draw = d.cluster.Calls.Draw
-	}
-	var shared any
-	if load.Workload.Share != nil {
-		shared = load.Workload.Share(load.Params)
-	}
-	for i := range d.clients(load) {
-		place := i*max(d.plan.parts, 1) + d.plan.part
-		rng := d.plan.Seed.Stream("workload "+load.Workload.Name, number, place)
-		group.workers = append(group.workers, &worker{
-			run:     d,
-			place:   place,
-			node:    nodes[i%conns],
-			client:  group.clients[i%conns],
-			next:    load.Workload.New(load.Params, place, shared, rng),
-			log:     d.rec.Log(),
-			process: d.rec.Process(),
-		})
-		if d.plan.giveUp > 0 {
-			group.workers[i].patience = d.plan.Seed.Stream("patience", number, place)
-		}
-	}
-	return nil
-}
-
-// clients is how many of a load's clients this process has. Generators take turns.
-func (d *drive) clients(load Load) int { return share(load.Clients, d.plan.part, d.plan.parts) }
-
-// conns is how many connections this process opens for a load. Each generator uses every member, so that all of them see all keys.
-func (d *drive) conns(load Load) int {
-	clients := d.clients(load)
-	if load.Conns == 0 {
-		return clients
-	}
-	conns := load.Conns
-	if parts := d.plan.parts; parts > 0 {
-		conns = max((conns+parts-1)/parts, len(d.cluster.Nodes))
-	}
-	return min(conns, clients)
-}
-
-// share is how many of n things a part gets if the parts take turns; all of them if there are no parts.
-func share(n, part, parts int) int {
-	if parts == 0 {
-		return n
-	}
-	return (n - part + parts - 1) / parts
-}
-
-// loadDialler returns what opens the clients of the load: the plan's own way, or else the cluster's.
-func (d *drive) loadDialler() clients.Dialler {
-	if d.plan.Dial != nil {
-		return d.plan.Dial
-	}
-	return d.cluster.Dial
-}
-
-// dialEach opens a client of each node, or returns why it couldn't. Client programs are started at the same time, because that takes
-// a while.
-func (d *drive) dialEach(ctx context.Context, dial clients.Dialler, nodes []history.NodeID) ([]cluster.Client, []error) {
-	opened, errs := make([]cluster.Client, len(nodes)), make([]error, len(nodes))
-	var dialling sync.WaitGroup
-	for i, node := range nodes {
-		open := func() {
-			var err error
-			if opened[i], err = dial(ctx, node); err != nil {
-				errs[i] = fmt.Errorf("dial %s: %w", node, err)
-			}
-		}
-		if d.plan.Dial != nil {
-			dialling.Go(open)
-			continue
-		}
-		open()
-	}
-	dialling.Wait()
-	return opened, errs
-}
-
-// closeClients closes all clients at once, because a client program may take its time to end.
-func closeClients(groups []*loadWorkers) {
-	var closing sync.WaitGroup
-	for _, group := range groups {
-		for _, client := range group.clients {
-			closing.Go(func() { client.Close() })
-		}
-	}
-	closing.Wait()
 }
 
 // prepare writes what the loads expect to find.
@@ -314,8 +180,8 @@ func (d *drive) load(ctx context.Context, groups []*loadWorkers) {
 		}
 	})
 	var working sync.WaitGroup
-	for i, group := range groups {
-		d.startWorkers(ctx, &working, group, i)
+	for _, group := range groups {
+		d.startWorkers(ctx, &working, group)
 	}
 	if d.plan.generators != nil {
 		d.plan.generators.run(ctx, d)
@@ -343,50 +209,11 @@ func (d *drive) begin(start time.Duration) {
 	d.measuredFrom.Store(int64(d.loadStart))
 }
 
-// unsent counts the operations that workers left unsent; see history.Meta.
-type unsent struct {
-	mu      sync.Mutex
-	seconds []int64
-}
-
-func (u *unsent) add(second int) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	for len(u.seconds) <= second {
-		u.seconds = append(u.seconds, 0)
-	}
-	u.seconds[second]++
-}
-
-func (u *unsent) all() []int64 {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return slices.Clone(u.seconds)
-}
-
-// addUp adds counts to others, second by second.
-func addUp(all, more []int64) []int64 {
-	if len(more) > len(all) {
-		all = append(all, make([]int64, len(more)-len(all))...)
-	}
-	for second, n := range more {
-		all[second] += n
-	}
-	return all
-}
-
 // startWorkers starts the workers of a load.
-func (d *drive) startWorkers(ctx context.Context, working *sync.WaitGroup, group *loadWorkers, number int) {
+func (d *drive) startWorkers(ctx context.Context, working *sync.WaitGroup, group *loadWorkers) {
 	load := group.load
 	if load.open() {
-		pace := load.pace(d.plan.Warmup, d.plan.Seed.Stream("pace", number))
-		total := load.Total
-		for n := 0; total > 0 && pace(n) < d.plan.Warmup; n++ { // the warm-up comes on top
-			total++
-		}
-		for _, w := range group.workers {
-			working.Go(func() { w.openLoop(ctx, pace, w.place, load.Clients, total) })
-		}
+		group.startOpenLoop(ctx, working, load.pace(d.plan.Warmup, d.plan.Seed.Stream("pace", group.number)))
 		return
 	}
 	var taken atomic.Int64

@@ -76,7 +76,7 @@ func (f forecast) fittingValueBytes(room int64) int64 {
 func connectionsFor(plan *Plan, endpoint string, member cluster.Capacity) error {
 	const socketsPerClient = 2 // Whitewater's own client has a second connection for requests about leases
 	members, generators := len(plan.Meta.Nodes), max(plan.Meta.Generators, 1)
-	if plan.toLeader {
+	if plan.toLeader || plan.Meta.Failover { // all connections reach this member
 		members = 1
 	}
 	needed, hint := int64(0), "let the clients share fewer connections with --conns"

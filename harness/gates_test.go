@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"time"
 
@@ -35,9 +36,16 @@ func TestShutGate(t *testing.T) {
 	w := &worker{run: d, node: "n1", client: client, log: rec.Log(), process: rec.Process(),
 		next: func(history.Op) (history.Request, bool) { return history.Request{Key: "k"}, true }}
 
+	send := func(pace workloads.Pace) {
+		var working sync.WaitGroup
+		group := &loadWorkers{run: d, load: Load{Clients: 1, Total: 4}, workers: []*worker{w}}
+		group.startOpenLoop(t.Context(), &working, pace)
+		working.Wait()
+	}
+
 	atOnce := workloads.Pace(func(int) time.Duration { return 0 })
 	done := make(chan struct{})
-	go func() { defer close(done); w.openLoop(t.Context(), atOnce, 0, 1, 4) }()
+	go func() { defer close(done); send(atOnce) }()
 	<-client.called
 	shut := rec.Now()
 	d.gates.shut([]history.NodeID{"n1"}, shut)
@@ -54,7 +62,7 @@ func TestShutGate(t *testing.T) {
 
 	d.gates.shut([]history.NodeID{"n1"}, shut)
 	d.end = shut + 4
-	w.openLoop(t.Context(), func(n int) time.Duration { return shut + time.Duration(n) }, 0, 1, 4)
+	send(func(n int) time.Duration { return shut + time.Duration(n) })
 	if client.calls != 4 {
 		t.Errorf("%d operations were sent that fell due while the gate was shut", client.calls-4)
 	}

@@ -78,6 +78,7 @@ type task struct {
 	Seed                      uint64
 	View                      view.View
 	Limited                   bool // the generator has an allowance
+	Failover                  bool
 }
 
 // news is a generator's answer.
@@ -92,6 +93,7 @@ type news struct {
 	CPU     time.Duration // spent for the load
 	Pause   time.Duration // the longest one for garbage collection; only when done
 	Spent   spending
+	Clients clientUse // only when done
 }
 
 // answer is for one caller at a time.
@@ -168,6 +170,7 @@ func (g *generator) prepare(t *task) error {
 		}
 	}
 	plan := Plan{Loads: t.Loads, Warmup: t.Warmup, Duration: t.Duration, Timeout: t.Timeout, Seed: seed.Seed(t.Seed), part: t.Part, parts: t.Parts}
+	plan.Meta.Failover = t.Failover
 	if t.Limited {
 		plan.allowance = newAllowance(t.Loads, func() { g.stop() })
 	}
@@ -192,8 +195,8 @@ func (g *generator) start(at time.Duration) {
 		defer close(g.done)
 		_ = g.drive.until(ctx, at) // what is due later waits by itself, but a closed loop would begin at once
 		var working sync.WaitGroup
-		for i, group := range g.groups {
-			g.drive.startWorkers(ctx, &working, group, i)
+		for _, group := range g.groups {
+			g.drive.startWorkers(ctx, &working, group)
 		}
 		working.Wait()
 	}()
@@ -205,6 +208,7 @@ func (g *generator) report() news {
 	select {
 	case <-g.done:
 		n.Done, n.Unsent, n.Pause = true, g.drive.unsent.all(), longestPause(g.before, takeGauge())
+		n.Clients = clientUseOf(g.groups)
 	default:
 	}
 	n.Through, n.Spent = g.drive.rec.Now(), g.drive.plan.allowance.spending()

@@ -106,7 +106,7 @@ func (g *generators) prepare(ctx context.Context, plan *Plan, c *cluster.Cluster
 	errs := make([]error, len(g.all))
 	var preparing sync.WaitGroup
 	for i, r := range g.all {
-		t := task{Part: i, Parts: len(g.all), Driver: c.Driver, Nodes: plan.targets(c), Ways: r.ways, Loads: plan.Loads,
+		t := task{Part: i, Parts: len(g.all), Driver: c.Driver, Nodes: plan.targets(c), Ways: r.ways, Loads: plan.Loads, Failover: plan.Meta.Failover,
 			Warmup: plan.Warmup, Duration: plan.Duration, Timeout: plan.Timeout, Seed: uint64(plan.Seed), View: plan.view, Limited: plan.allowance != nil}
 		preparing.Go(func() {
 			epoch, err := r.epoch(ctx, g.rec)
@@ -238,12 +238,12 @@ func (g *generators) hurry() {
 	}
 }
 
-// unsent adds up what the generators left unsent.
-func (g *generators) unsent() (all []int64) {
+// describe adds up what the generators left unsent, and how they used their clients.
+func (g *generators) describe(m *history.Meta) {
 	for _, r := range g.all {
-		all = addUp(all, r.last.Unsent)
+		m.Unsent = addUp(m.Unsent, r.last.Unsent)
+		r.last.Clients.addTo(m)
 	}
-	return all
 }
 
 // apart reports whether generators run on other machines.

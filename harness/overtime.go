@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // overtime lets a load go on after its planned end, until all faults are over and the store has served again.
@@ -138,12 +139,8 @@ func (d *drive) slowed(gap time.Duration) time.Duration {
 	return time.Duration(float64(gap) * min(history.Tempo(d.cluster.ElectionTimeout).Seconds(), mostSlowdown))
 }
 
-// workOvertime sends the first, first+stride, … operation of an open loop's overtime.
-func (w *worker) workOvertime(ctx context.Context, first, stride int) {
-	gap := w.run.slowed(time.Second) * time.Duration(max(1, len(w.run.plan.Loads))) / overtimeRate
-	for n := first; ctx.Err() == nil; n += stride {
-		if !w.sendAt(ctx, min(w.run.end+time.Duration(n)*gap, w.run.loadEnd())) {
-			return
-		}
-	}
+// overtimePace returns the pace of an open loop after its planned end.
+func (d *drive) overtimePace() workloads.Pace {
+	gap := d.slowed(time.Second) * time.Duration(max(1, len(d.plan.Loads))) / overtimeRate
+	return func(n int) time.Duration { return d.end - d.start + time.Duration(n)*gap }
 }

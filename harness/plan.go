@@ -47,6 +47,7 @@ type Plan struct {
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 
+	serial      bool             // a connection takes one request at a time, because it is a process of such a client program
 	giveUp      float64          // the share of the load's requests that are cancelled
 	probing     probing          // what the scenario says about the probes of faults
 	sites       geography        // nil = members and clients are in one place
@@ -73,6 +74,8 @@ type Load struct {
 	Stages   []workloads.Stage // changes of the rate, from the start of the measured part
 	Poisson  bool              // arrivals at random instead of evenly spaced
 	Total    int               // measured operations in all; 0 = until the time is up
+	// MostClients is up to how many workers an open loop may have, if all of its Clients are busy; 0 = it adds none.
+	MostClients int
 }
 
 // noTimeLimit is the duration of a load that only its total ends.
@@ -80,6 +83,28 @@ const noTimeLimit = 10 * 365 * 24 * time.Hour
 
 // open reports whether operations are sent when due, whatever became of earlier ones.
 func (l Load) open() bool { return (l.Rate > 0 || len(l.Stages) > 0) && !l.Workload.Closed }
+
+// inFlightBytes limits the keys and values that added clients may have in flight.
+const inFlightBytes = 256 << 20
+
+// mostClients returns how many workers the load may have, if the scenario allows so many.
+func (l Load) mostClients(allowed int) int {
+	if !l.open() {
+		return l.Clients
+	}
+	pairs := max(1, int64(l.Params.TxnOps), l.Params.RangeLimit)
+	fitting := inFlightBytes / max(1, int64(l.Params.KeySize+l.Params.ValSize)) / pairs
+	return max(l.Clients, min(allowed, int(fitting)))
+}
+
+// countClients notes how many clients the loads have together.
+func (p *Plan) countClients() {
+	p.Meta.Clients, p.Meta.MostClients = 0, 0
+	for _, l := range p.Loads {
+		p.Meta.Clients += l.Clients
+		p.Meta.MostClients += l.MostClients
+	}
+}
 
 // longRest is the shortest stage without requests that counts as a rest. Shorter ones leave enough of a run's phases to judge them as usual.
 const longRest = 30 * time.Second

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,7 @@ import (
 func (p *Plan) useClientProgram(ctx context.Context, programs *clients.Pool, c *cluster.Cluster, rec *history.Recorder) error {
 	programs.Reach = c.Reach
 	if c.Dial != nil {
-		p.Dial, c.Dial = p.view.Dial(programs.Dial), programs.Program.Restrain(c.Dial)
+		p.Dial, c.Dial = p.view.Dial(programs.DialLoad), programs.Program.Restrain(c.Dial)
 		return nil
 	}
 	supports := programs.Program.Supports
@@ -38,11 +39,39 @@ func (p *Plan) useClientProgram(ctx context.Context, programs *clients.Pool, c *
 		p.view.Apply(c)
 		rec.UpdateMeta(func(m *history.Meta) { m.RevisionOffset = p.view.Offset })
 	}
-	p.Dial = p.view.Dial(programs.Dial)
-	if p.DialProbe = p.Dial; slices.Contains(supports, cluster.AskLocalRead) {
+	p.Dial, p.DialProbe = p.view.Dial(programs.DialLoad), p.view.Dial(programs.Dial)
+	if slices.Contains(supports, cluster.AskLocalRead) {
 		p.dialLocal = p.view.Dial(programs.DialLocal)
 	}
 	return nil
+}
+
+// mostProcesses limits the processes of a client program, unless the scenario asks for more connections.
+const mostProcesses = 128
+
+// serialize gives each client a process of its own, for a program that works on one request at a time. In a shared one, requests would
+// wait where no clock sees it. It returns a warning if that leaves fewer clients than were asked for.
+func (p *Plan) serialize(members int) (warnings []string) {
+	if len(p.Loads) == 0 {
+		return nil
+	}
+	p.serial, p.Meta.SerialClient = true, true
+	processes, asked := mostProcesses/len(p.Loads), p.Meta.Clients
+	if p.Meta.Failover {
+		processes /= members
+	}
+	for i := range p.Loads {
+		l := &p.Loads[i]
+		limit := max(processes, cmp.Or(l.Conns, l.Clients))
+		l.Clients, l.MostClients, l.Conns = min(l.Clients, limit), min(l.MostClients, limit), 0
+		l.Params.Workers = l.Clients
+	}
+	p.countClients()
+	if p.Meta.Clients == asked {
+		return nil
+	}
+	return []string{fmt.Sprintf("only %d of the %d clients were started, because each needs a process; "+
+		"raise --conns, or make the client program concurrent", p.Meta.Clients, asked)}
 }
 
 const (

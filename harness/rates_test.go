@@ -71,8 +71,8 @@ func TestPlannedRate(t *testing.T) {
 			if got := sum.Latency.Offered; math.Abs(got/test.rate-1) > .01 {
 				t.Errorf("%s: %.2f/s planned, want %v/s", name, got, test.rate)
 			}
-			if warned := strings.Contains(sum.Backlog(), "did not keep up"); warned != (test.delay > 0 && test.total == 0) {
-				t.Errorf("%s: %q", name, sum.Backlog())
+			if warned := strings.Contains(sum.Limited(), "--clients"); warned != (test.delay > 0) || sum.Backlog() != "" {
+				t.Errorf("%s: %q", name, sum.Warnings)
 			}
 		})
 	}

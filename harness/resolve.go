@@ -52,8 +52,9 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 			plan.Meta.Workload += "+"
 		}
 		plan.Meta.Workload += load.Workload.Name
-		plan.Meta.Clients += load.Clients
 	}
+	plan.Meta.Failover = s.Load.Failover
+	plan.countClients()
 	if len(s.Load.Requests) > 0 {
 		if err := plan.list(s.Load.Requests); err != nil {
 			return plan, err
@@ -96,8 +97,9 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 		return nil, err
 	}
 	clients := max(s.Load.Clients.For(s.Target.Nodes)/len(loads), 1)
-	if clients > workloads.MaxWorkers {
-		return nil, fmt.Errorf("too many clients: %d; at most %d", clients, workloads.MaxWorkers)
+	most := max(clients, s.Load.Clients.Most/len(loads))
+	if most > workloads.MaxWorkers {
+		return nil, fmt.Errorf("too many clients: %d; at most %d", most, workloads.MaxWorkers)
 	}
 	for i := range loads {
 		l := &loads[i]
@@ -114,6 +116,7 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 			RangeLimit: int64(s.Load.Limit), Sequential: s.Load.Keys.Sequential, KeySpace: s.Load.Keys.KeySpace,
 			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps, Changes: changesOf(s.Load, l.Workload), Shared: len(loads) > 1,
 		})
+		l.MostClients = l.mostClients(most)
 	}
 	if existingKeysOf(s) != "" {
 		return loads, onExistingKeys(loads, s.Load.Keys)

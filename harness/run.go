@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -108,6 +109,9 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	plan, err := Resolve(cfg.Scenario, "")
 	if err != nil {
 		return nil, err
+	}
+	if cfg.Client != nil && !cfg.Client.Concurrent {
+		warnings = append(warnings, plan.serialize(cfg.Scenario.Target.Nodes)...)
 	}
 	if cfg.Progress == nil {
 		if cfg.Progress, err = terminal.NewProgress("none", io.Discard, terminal.Style{}); err != nil {
@@ -353,7 +357,12 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	plan.generators.fidelity(&r.Fidelity, before, after)
 	if programs != nil {
 		programs.CloseIdle()
-		rec.UpdateMeta(programs.Describe)
+		rec.UpdateMeta(func(m *history.Meta) {
+			programs.Describe(m)
+			if length := m.LoadEnd - m.LoadStart + plan.Warmup; length >= time.Second && !cfg.Simulated {
+				r.Fidelity.ProgramCPU, r.Fidelity.ProgramCPUPeak = programs.Cores(length)
+			}
+		})
 	}
 	leaks.finish(load, rec)
 	cfg.writeObserved(r.Run, rec, activities, leaks)

@@ -47,7 +47,7 @@ func small(workload string, seed uint64) *scenarios.Scenario {
 	s.Name, s.Seed = "small", seed
 	s.Load.Workloads, s.Load.Rate, s.Load.Duration, s.Load.Warmup = []string{workload}, 100, 15*time.Second, time.Second
 	s.Load.Timeout = 3 * time.Second
-	s.Load.Keys.Live = 3
+	s.Load.Keys.Live, s.Load.Clients.Most = 3, 0
 	s.Faults.Random = []string{"kill", "pause", "partition"}
 	return s
 }

@@ -56,8 +56,10 @@ func TestTotalIsTheNumberOfMeasuredOperations(t *testing.T) {
 func TestALoadThatFallsShortDoesNotPass(t *testing.T) {
 	for want, change := range map[string]func(*scenarios.Scenario){
 		"of its 1,000 operations": func(s *scenarios.Scenario) { s.Load.Total, s.Load.Duration = 1000, 2*time.Second },
-		// The clients spend the whole load on what was due in the warm-up.
-		"no operation was measured": func(s *scenarios.Scenario) { s.Load.Rate, s.Load.Duration = 5000, 2*time.Second },
+		// The only operation is due in the warm-up.
+		"no operation was measured": func(s *scenarios.Scenario) {
+			s.Load.Rate, s.Load.Arrival, s.Load.Duration, s.Checks = .1, "constant", 2*time.Second, []string{"crashes"}
+		},
 	} {
 		if _, sum := measureSmall(t, 50*time.Millisecond, change); sum.Exit != reports.ExitUnknown || !strings.Contains(sum.Reason, want) {
 			t.Errorf("%s: %s; want %q", sum.Verdict, sum.Reason, want)

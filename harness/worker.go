@@ -24,71 +24,8 @@ type worker struct {
 	limits   *timeouts  // of the load's requests
 	patience *rand.Rand // decides when it gives up; nil = it never does
 	repeats  int        // of final reads
-}
-
-// openLoop sends the first, first+stride, … operation of a load when it is due, or as soon afterwards as the worker
-// is free: the wait counts, because latency counts from the due time. What is still waiting when the load ends is counted,
-// not sent. Operations that fall due while the member's gate is shut are not part of the load; earlier ones wait until it opens.
-func (w *worker) openLoop(ctx context.Context, pace workloads.Pace, first, stride, total int) {
-	w.limits = &timeouts{parent: ctx, limit: w.run.plan.Timeout}
-	defer w.limits.close()
-	n := first
-	for ; total == 0 || n < total; n += stride {
-		due := w.run.start + pace(n)
-		if due >= w.run.end {
-			break
-		}
-		if !w.sendAt(ctx, due) {
-			return
-		}
-		if total > 0 && due >= w.run.loadStart && w.last.Due != due && ctx.Err() == nil && w.run.rec.Now() < w.run.loadEnd() {
-			total += stride // a later operation takes the place of one that was held back
-		}
-		if ctx.Err() != nil && due >= w.run.interruption() {
-			return
-		}
-	}
-	if total == 0 && w.run.overtime != nil {
-		w.workOvertime(ctx, first, stride)
-	} else if total == 0 || n <= total { // the load lasts until the next operation would be due, or its rate would seem higher than it is
-		_ = w.run.until(ctx, min(w.run.start+pace(n), w.run.end))
-	}
-}
-
-// sendAt sends an operation of an open loop, or counts it if the load is over first. It returns false if there is no more to send.
-func (w *worker) sendAt(ctx context.Context, due time.Duration) bool {
-	if _ = w.run.duringLoad(ctx, due); due >= w.run.loadEnd() { // ctx is looked at below
-		return false
-	}
-	since, shut := w.run.gates.since(w.node)
-	if shut && due >= since {
-		return true
-	}
-	for shut && w.run.rec.Now() < w.run.loadEnd() && w.run.until(ctx, w.run.rec.Now()+gateLook) == nil {
-		_, shut = w.run.gates.since(w.node)
-	}
-	switch {
-	case ctx.Err() != nil:
-		if due < w.run.interruption() {
-			w.leave(due)
-		}
-	case w.run.rec.Now() >= w.run.loadEnd():
-		w.leave(due)
-	default:
-		req, ok := w.request(ctx)
-		if !ok {
-			return false
-		}
-		w.load(due, &req)
-	}
-	return true
-}
-
-// leave counts an operation that was due and is not sent any more.
-func (w *worker) leave(due time.Duration) {
-	if due >= w.run.loadStart {
-		w.run.unsent.add(int((due - w.run.loadStart) / time.Second))
-	}
+	// pausedUntil is the end of the last pause that its generator asked for. No operation is due before that.
+	pausedUntil time.Duration
 }
 
 // closedLoop sends the next operation when the last one has returned. take counts down a load's total, of which the warm-up isn't a part.
@@ -135,6 +72,7 @@ func (w *worker) request(ctx context.Context) (history.Request, bool) {
 		if w.run.duringLoad(ctx, until) != nil || until >= w.run.loadEnd() {
 			return req, false
 		}
+		w.pausedUntil = until
 	}
 }
 

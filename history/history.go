@@ -163,6 +163,18 @@ type Meta struct {
 	// Unsent counts, by second of the load, the operations of an open loop that were due and still waiting for their
 	// client when the load ended.
 	Unsent []int64 `json:"unsent,omitempty"`
+	// MostClients is up to how many Clients the load could have, and AddedClients how many it added. MostClients is 0 in runs of releases
+	// in which each client owned every n-th operation, so that operations waited although other clients were free.
+	MostClients  int `json:"most_clients,omitempty"`
+	AddedClients int `json:"added_clients,omitempty"`
+	// Waited counts the operations that fell due while all clients of their member were busy. Congested counts those of them whose member
+	// answered so much more slowly than at first that more clients wouldn't have helped.
+	Waited    int64 `json:"waited,omitempty"`
+	Congested int64 `json:"congested,omitempty"`
+	// SerialClient says that each client had a process of its own, because the client program works on one request at a time.
+	SerialClient bool `json:"serial_client,omitempty"`
+	// Failover says that clients went to another member while their own one accepted no connection; see Op.Answerer.
+	Failover bool `json:"failover,omitempty"`
 	// Planned is the number of fault steps of the schedule; more than were recorded means that some never ran.
 	Planned int `json:"planned_faults" text:"planned"`
 	// ElectionTimeout is the target's, for claims stated in election timeouts.

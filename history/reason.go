@@ -8,6 +8,11 @@ import (
 // NotSent reports whether an error's class says that the request never left its client.
 func NotSent(reason string) bool { return strings.HasPrefix(reason, "not sent") }
 
+// NoConnection reports whether an error's class says that the request never left its client because the member accepted no connection.
+func NoConnection(reason string) bool {
+	return reason == "not sent: no connection" || reason == "not sent: the member accepts no connection"
+}
+
 // reason writes an error's class: plain words as they are, anything else quoted.
 func (t *text) reason(reason string) {
 	words := strings.Split(reason, " ")

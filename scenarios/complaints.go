@@ -86,6 +86,9 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	if s.Load.Clients.For(s.Target.Nodes) < 1 {
 		say("load.clients", "at least one client is needed")
 	}
+	if clients := s.Load.Clients; clients.Most > 0 && clients.Most < clients.For(s.Target.Nodes) {
+		say("load.clients", "%s starts with %d clients, which is above its limit", clients, clients.For(s.Target.Nodes))
+	}
 	switch l := &s.Load; {
 	case l.Duration < 0 || l.Duration == 0 && l.Total == 0:
 		say("load.duration", "must be above 0")

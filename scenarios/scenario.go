@@ -82,6 +82,7 @@ type Load struct {
 	Clients        units.Count
 	Conns          int  // number of connections, spread over the members and shared by the clients; 0 = one per client
 	TargetLeader   bool // all clients connect to the member that leads when the load begins
+	Failover       bool // clients go to another member while their own one accepts no connection
 	Duration       time.Duration
 	Warmup         time.Duration
 	Total          int           // maximum number of operations; 0 = no limit
@@ -245,7 +246,7 @@ func Default() *Scenario {
 			Workloads:   []string{"register"},
 			Rate:        500,
 			Arrival:     "poisson",
-			Clients:     units.Count{N: 4, PerNode: true},
+			Clients:     units.Count{N: 4, PerNode: true, Most: units.MostClients},
 			Duration:    30 * time.Second,
 			Warmup:      2 * time.Second,
 			Timeout:     5 * time.Second,

@@ -220,7 +220,7 @@ func size(to *units.Size) quantity {
 
 func rate(to *units.Rate) quantity { return quantity{to, "rate", `^[0-9.]+[kM]?(/[smh])?$`, true} }
 
-func count(to *units.Count) quantity { return quantity{to, "count", `^[0-9]+n?$`, true} }
+func count(to *units.Count) quantity { return quantity{to, "count", `^[0-9]+n?(\.\.[0-9]+)?$`, true} }
 
 func integer(to *int) quantity { return quantity{(*integerValue)(to), "number", `^[0-9]+$`, true} }
 

@@ -36,7 +36,7 @@ func combine(name, doc string, open, closed []Workload) Workload {
 		},
 		New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 			on := enabled(p.Mix, closed)
-			if worker%2 == 0 || len(on) == 0 {
+			if worker%2 == 0 || len(on) == 0 || worker >= p.Workers { // an open loop adds workers
 				return newMixture(p, worker, enabled(p.Mix, open), shared.(map[string]any), rng)
 			}
 			w, place := assign(on, worker/2, p.Workers/2)

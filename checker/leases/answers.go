@@ -103,14 +103,14 @@ func (t *tenancy) judgeList(ctx context.Context, op *history.Op) {
 	for _, text := range op.Result.Keys {
 		id, err := strconv.ParseUint(text, 16, 64)
 		listed[int64(id)] = err == nil
-		if l := t.leases[int64(id)]; l != nil && !l.again() && l.ended != nil && l.ended.Node == op.Node && l.ended.Return < op.Call {
+		if l := t.leases[int64(id)]; l != nil && !l.again() && l.ended != nil && l.ended.Answerer() == op.Answerer() && l.ended.Return < op.Call {
 			why := fmt.Sprintf("op %d was shown lease %x, whose revocation the same member had acknowledged at %s", op.ID, uint64(id), t.History.When(l.ended.Return))
 			t.Fail(verdict.OfOps("listed-after-revoke", op.ID, l.ended.ID), why, []history.Op{*l.ended, *op})
 		}
 	}
 	for _, grant := range t.live.at(op.Call) {
 		id := grant.Result.Lease
-		if l := t.leases[id]; l != nil && !listed[id] && grant.Node == op.Node && !l.again() && !l.revokedBy(op.Return) {
+		if l := t.leases[id]; l != nil && !listed[id] && grant.Answerer() == op.Answerer() && !l.again() && !l.revokedBy(op.Return) {
 			t.judgeEarly(ctx, l, answered("lease-not-listed", op, id, fmt.Sprintf("op %d got a list of leases without %x at %s", op.ID, uint64(id), t.History.When(op.Return))))
 		}
 	}

@@ -18,10 +18,10 @@ type acknowledged struct {
 }
 
 func (l *lists) notePut(op *history.Op) {
-	a := l.acknowledged[op.Node]
+	a := l.acknowledged[op.Answerer()]
 	if a == nil {
 		a = &acknowledged{}
-		l.acknowledged[op.Node] = a
+		l.acknowledged[op.Answerer()] = a
 	}
 	a.puts[a.count%keptPuts] = op
 	a.count++
@@ -31,22 +31,22 @@ func (l *lists) notePut(op *history.Op) {
 // because a member takes it without asking them. A store that hasn't promised this may have another format.
 func (l *lists) judgeBackup(op *history.Op) {
 	backup, examined := op.Backup()
-	damaging := func(f history.Fault) bool { return f.Start <= op.Return && f.MayDamage(op.Node) }
+	damaging := func(f history.Fault) bool { return f.Start <= op.Return && f.MayDamage(op.Answerer()) }
 	if !examined || !l.History.Meta.Promises(history.Backups) || slices.ContainsFunc(l.History.Faults, damaging) {
 		return
 	}
 	if l.backups++; backup.Damage != "" {
-		l.Fail(verdict.OfOps("damaged-backup", op.ID), fmt.Sprintf("op %d got a backup from %s that can't be restored: %s", op.ID, op.Node, backup.Damage), []history.Op{*op})
+		l.Fail(verdict.OfOps("damaged-backup", op.ID), fmt.Sprintf("op %d got a backup from %s that can't be restored: %s", op.ID, op.Answerer(), backup.Damage), []history.Op{*op})
 		return
 	}
-	if l.acknowledged[op.Node] == nil {
+	if l.acknowledged[op.Answerer()] == nil {
 		return
 	}
-	for _, put := range l.acknowledged[op.Node].puts {
+	for _, put := range l.acknowledged[op.Answerer()].puts {
 		missing := put != nil && put.Return < op.Call && put.Result.Header.Revision > backup.Revision
 		if missing && !l.during(put.Call, op.Return, history.Kills, history.Replaces, history.ResetsTerms) { // a new process may still be catching up
 			why := fmt.Sprintf("op %d got a backup of revision %d from %s, which had already acknowledged op %d with revision %d",
-				op.ID, backup.Revision, op.Node, put.ID, put.Result.Header.Revision)
+				op.ID, backup.Revision, op.Answerer(), put.ID, put.Result.Header.Revision)
 			l.Fail(verdict.OfOps("stale-backup", op.ID, put.ID), why, []history.Op{*put, *op})
 			return
 		}

@@ -153,7 +153,7 @@ func (l *lists) judgeRefusal(op *history.Op) {
 // etcd's gRPC proxy answers probes itself.
 func (l *lists) judgeHealth(op *history.Op) {
 	alarm := l.alarm
-	if alarm == nil || op.Call <= alarm.Return || op.Node != alarm.Node || l.History.Meta.Front != "" {
+	if alarm == nil || op.Call <= alarm.Return || op.Answerer() != alarm.Answerer() || l.History.Meta.Front != "" {
 		return
 	}
 	if slices.Contains(op.Result.Keys, history.Healthy) && !l.cleared(alarm, op) {

@@ -36,11 +36,11 @@ func keptWaiting(f *check.Findings, x *contests, w *check.Window, kind history.K
 			continue
 		}
 		mine := lives[len(lives)-1]
-		shown := answers[op.Node].firstAt(mine.deleted)
+		shown := answers[op.Answerer()].firstAt(mine.deleted)
 		if shown == nil || shown.Return < op.Call || mine.deleted <= x.c.Floor {
 			continue
 		}
-		later := answers[op.Node].firstSentAfter(shown.Return + noticeWithin)
+		later := answers[op.Answerer()].firstSentAfter(shown.Return + noticeWithin)
 		if later == nil || later.Return >= op.Return || faultBetween(f.History, shown.Return, later.Return) {
 			continue
 		}
@@ -61,11 +61,11 @@ type answerLog struct {
 func answerLogs(ops []*history.Op) map[history.NodeID]*answerLog {
 	logs := map[history.NodeID]*answerLog{}
 	for _, op := range ops {
-		if logs[op.Node] == nil {
-			logs[op.Node] = &answerLog{}
+		if logs[op.Answerer()] == nil {
+			logs[op.Answerer()] = &answerLog{}
 		}
 		if op.Result.Outcome == history.OK && op.Result.Header.Revision > 0 {
-			logs[op.Node].ops = append(logs[op.Node].ops, op)
+			logs[op.Answerer()].ops = append(logs[op.Answerer()].ops, op)
 		}
 	}
 	for _, l := range logs {

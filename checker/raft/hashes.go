@@ -35,7 +35,7 @@ func Hashes(w *check.Window) check.Follower { return &hashes{Findings: w.Finding
 func (f *hashes) Step(_ context.Context, w *check.Window) {
 	for _, op := range w.Due {
 		if hash, ok := op.Hash(); ok {
-			f.asked = append(f.asked, memberHash{op.Node, hash})
+			f.asked = append(f.asked, memberHash{op.Answerer(), hash})
 		}
 		if f.refused == nil && op.Result.Error == "corrupt" {
 			f.refused = op

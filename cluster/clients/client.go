@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -20,11 +21,12 @@ import (
 
 // client is one process of the program, and after its end the next one.
 type client struct {
-	pool   *Pool
-	name   string // "client 3 at n2"
-	log    string
-	target Target
-	way    cluster.Way
+	pool     *Pool
+	name     string // "client 3 at n2"
+	log      string
+	target   Target
+	way      cluster.Way
+	measured atomic.Bool // see Pool.DialLoad
 
 	writing sync.Mutex // one line at a time
 	reading sync.WaitGroup
@@ -55,6 +57,8 @@ const (
 	restartPause = 100 * time.Millisecond
 	restartLimit = 5 * time.Second
 )
+
+const answeredLate = "answered after the operation's timeout"
 
 // longLineBytes is the most that common line readers accept by default, such as Go's bufio.Scanner and Python's asyncio streams.
 const longLineBytes = 64 << 10
@@ -162,6 +166,14 @@ func (c *client) send(ctx context.Context, r history.Request, encode func(id int
 		return answer
 	case <-ctx.Done():
 	}
+	if c.measured.Load() && !c.pool.Program.Concurrent && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		select {
+		case answer := <-waiting.answer:
+			c.pool.note(c.name, answeredLate)
+			return history.Result{Error: "deadline exceeded", By: answer.By}
+		case <-time.After(c.pool.Timeout):
+		}
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	select {
@@ -238,7 +250,7 @@ func (c *client) read(life context.Context, proc *process) {
 	exit, _ := proc.Exit()
 	closed := life.Err() != nil // before the callers get their results, and may close the client
 	unanswered := c.abandon()
-	c.pool.spent(exit.CPU)
+	c.pool.spent(exit.CPU, c.measured.Load())
 	why := ""
 	switch {
 	case closed && hangs:
@@ -322,7 +334,7 @@ func (c *client) answer(line []byte) {
 		waiting.answer <- c.attribute(waiting, result)
 	case c.late[id]:
 		delete(c.late, id)
-		c.pool.note(c.name, "answered after the operation's timeout")
+		c.pool.note(c.name, answeredLate)
 	case id < c.next:
 		c.pool.fault(c.name, "answered a request twice")
 	default:

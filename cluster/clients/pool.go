@@ -32,16 +32,28 @@ type Pool struct {
 	token  string // of the family of all processes that the programs start; "" = none was started yet
 	count  int
 	cpu    time.Duration
+	load   struct{ all, busiest time.Duration } // processor time for the requests of the load
 	faults remarks
 	notes  remarks
 }
 
-// Dial starts the program for one member, to send the load.
+// Dial starts the program for one member, to use the store as the load does.
 func (p *Pool) Dial(ctx context.Context, node history.NodeID) (cluster.Client, error) {
 	c, err := p.dial(ctx, node, p.Program.Level, p.Timeout)
 	if err != nil {
 		return nil, err
 	}
+	return c, nil
+}
+
+// DialLoad is Dial for a client whose requests are measured. If the program isn't concurrent, a request that has run out of time only
+// returns when the program is done with it, or after as much time again. The next request would wait in the pipe otherwise.
+func (p *Pool) DialLoad(ctx context.Context, node history.NodeID) (cluster.Client, error) {
+	c, err := p.dial(ctx, node, p.Program.Level, p.Timeout)
+	if err != nil {
+		return nil, err
+	}
+	c.measured.Store(true)
 	return c, nil
 }
 
@@ -106,11 +118,23 @@ func (p *Pool) Describe(m *history.Meta) {
 	m.Client, m.ClientCPU, m.ClientFaults, m.ClientNotes = p.Program.Name, p.cpu, p.faults.list(), p.notes.list()
 }
 
-// spent adds processor time.
-func (p *Pool) spent(cpu time.Duration) {
+// Cores returns how many cores the processes of a load with this length used for its requests: all of them, and the busiest one. Call it
+// when all clients are closed.
+func (p *Pool) Cores(length time.Duration) (all, busiest float64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.load.all.Seconds() / length.Seconds(), p.load.busiest.Seconds() / length.Seconds()
+}
+
+// spent adds the processor time of a process that has ended.
+func (p *Pool) spent(cpu time.Duration, forLoad bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.cpu += cpu
+	if work := cpu - p.Program.startCPU; forLoad && work > 0 {
+		p.load.all += work
+		p.load.busiest = max(p.load.busiest, work)
+	}
 }
 
 // fault records that a client violated the protocol, and note what else is worth knowing.

@@ -38,9 +38,13 @@ type Program struct {
 	Level, Best string
 	// Supports is what the program offered when it was checked.
 	Supports []string
+	// Concurrent says that a process works on several requests at a time, so that clients can share it. Check sets it.
+	Concurrent bool
 	// Start starts the program on another machine than the usual one, and returns its input and output; nil = not needed. The command's
 	// Name is the folder of its Log.
 	Start func(machine.Command) (p machine.Process, in, out net.Conn, err error)
+
+	startCPU time.Duration // what a process needs without any request
 }
 
 // Offer is a program's first line: what it supports.
@@ -50,6 +54,8 @@ type Offer struct {
 	// Supports are the requests that the program can send, as history.Kind.Function names them, possibly "prev", and those
 	// that aren't operations, such as cluster.AskStatus.
 	Supports []string `json:"supports"`
+	// Concurrent says that the program starts on each request at once, even if others are still open.
+	Concurrent bool `json:"concurrent,omitempty"`
 }
 
 // Target is the first line that a program gets: which member to use.
@@ -224,7 +230,8 @@ func (p *Program) Check(ctx context.Context, needs []history.Kind) error {
 		return err
 	}
 	c.end(true)
-	p.Supports = c.offer.Supports
+	exit, _ := c.Exit()
+	p.Supports, p.Concurrent, p.startCPU = c.offer.Supports, c.offer.Concurrent, exit.CPU
 	return c.offer.lacks(needs)
 }
 

@@ -105,7 +105,7 @@ func (e *endpoints) use(cmd *cobra.Command, r *running, s *scenarios.Scenario, f
 		r.note(fmt.Sprintf("the settings under target in %s had no effect, because the cluster at --endpoints is already running", s.Name))
 	}
 	s.Target, r.endpoints = target, access.Endpoints
-	s.Load.Clients = units.Count{N: s.Load.Clients.For(len(access.Endpoints))}
+	s.Load.Clients = units.Count{N: s.Load.Clients.For(len(access.Endpoints)), Most: s.Load.Clients.Most}
 	r.elsewhere, r.etcdctl, r.quota = e.again(access), e.etcdctl(access), int64(min(e.quota, math.MaxInt64))
 	r.driver = &cluster.Driver{Name: "etcd", Launch: launch}
 	return nil

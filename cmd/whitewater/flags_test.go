@@ -41,6 +41,7 @@ var trials = map[string]string{
 	"consistency": "s", "judge": "serializable", "live-keys": "7", "ops-per-key": "7", "key-size": "70", "val-size": "70", "target-leader": "true",
 	"key-space-size": "7 with --workload=puts", "sequential-keys": "true with --workload=puts", "ttl": "7s with --workload=lease",
 	"hold": "7s with --workload=lock", "limit": "7 with --workload=ranges", "rw-ratio": "7 with --workload=txn-mixed", "txn-ops": "7 with --workload=stm",
+	"failover": "true",
 	"watchers": "7 with --workload=watch-latency",
 	"fill":     "1MB", "fill-sizes": "512 with --fill=1MB", "fill-versions": "2 with --fill=1MB", "load": "s", "find-max": "true",
 	// Faults

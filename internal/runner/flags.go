@@ -61,6 +61,7 @@ var LoadFlags = []Flag{
 	{Name: "arrival", Path: "load.arrival", needs: both(pacedWorkload, openLoop)},
 	{Name: "clients", Alias: "concurrency", Path: "load.clients", needs: both(generatedLoad, clientPerWorkload)},
 	{Name: "conns", Path: "load.conns", needs: both(generatedLoad, clientPerConnection)},
+	{Name: "failover", Path: "load.failover", needs: generatedLoad},
 	{Name: "duration", Alias: "time-limit", Path: "load.duration"},
 	{Name: "warmup", Path: "load.warmup"},
 	{Name: "total", Path: "load.total",

@@ -117,14 +117,32 @@ func (r *Rate) Set(text string) (err error) { *r, err = ParseRate(text); return 
 // Type implements pflag.Value.
 func (r *Rate) Type() string { return "rate" }
 
-// Count is a number, or a number per node: "30", "6n".
+// Count is a number, or a number per node: "30", "6n". It may be allowed to grow up to a limit: "6n..500".
 type Count struct {
 	N       int
 	PerNode bool
+	Most    int // the limit; 0 = the count is fixed
 }
+
+// MostClients is the usual limit of a load's clients.
+const MostClients = 4000
 
 // ParseCount parses a count.
 func ParseCount(text string) (Count, error) {
+	first, limit, grows := strings.Cut(text, "..")
+	count, err := parseFixedCount(first)
+	if err != nil || !grows {
+		return count, err
+	}
+	most, err := parseFixedCount(limit)
+	if err != nil || most.PerNode || most.N < count.N {
+		return Count{}, fmt.Errorf("%q is not a range of counts, such as 30..500 or 6n..500", text)
+	}
+	count.Most = most.N
+	return count, nil
+}
+
+func parseFixedCount(text string) (Count, error) {
 	number, perNode := strings.CutSuffix(strings.TrimSpace(text), "n")
 	n, err := strconv.Atoi(number)
 	if n > 1e6 { // also if ParseUint reports a number out of range
@@ -133,7 +151,7 @@ func ParseCount(text string) (Count, error) {
 	if err != nil || n < 0 {
 		return Count{}, fmt.Errorf("%q is not a count, such as 30, or 6n for six per node", text)
 	}
-	return Count{n, perNode}, nil
+	return Count{N: n, PerNode: perNode}, nil
 }
 
 // For returns the count for a cluster with this number of nodes.
@@ -145,10 +163,14 @@ func (c Count) For(nodes int) int {
 }
 
 func (c Count) String() string {
+	text := strconv.Itoa(c.N)
 	if c.PerNode {
-		return strconv.Itoa(c.N) + "n"
+		text += "n"
 	}
-	return strconv.Itoa(c.N)
+	if c.Most > 0 {
+		text += ".." + strconv.Itoa(c.Most)
+	}
+	return text
 }
 
 // Set implements pflag.Value.

@@ -102,10 +102,10 @@ func TestTooLarge(t *testing.T) {
 }
 
 func TestCountFor(t *testing.T) {
-	if got := (Count{6, true}).For(3); got != 18 {
+	if got := (Count{N: 6, PerNode: true}).For(3); got != 18 {
 		t.Errorf("6n on 3 nodes: %d", got)
 	}
-	if got := (Count{6, false}).For(3); got != 6 {
+	if got := (Count{N: 6}).For(3); got != 6 {
 		t.Errorf("6 on 3 nodes: %d", got)
 	}
 }

@@ -1,99 +1,12 @@
 package claims
 
 import (
-	"fmt"
 	"math"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
-
-// The limits of a rate that is held: "2k+ reads/s" means that they came, and that they were answered.
-const (
-	heldShare    = .99  // of what was due in each full second, answered by its end
-	errorShare   = .001 // of what was due in the phase: failed or unknown; a share that no claim minds
-	leastSeconds = 10   // fewer full seconds say too little
-	// A pace is a setting, not a measurement: arrivals at random come to within half a percent of it.
-	paceTolerance = .005
-)
-
-// sustained is the rate that was held in every full second of the phase: all that was offered, or as much as is claimed.
-func (j *Judged) sustained(f Facts) {
-	r := f.Recording
-	seconds := r.Seconds(j.Phase, true)
-	every := j.filter(latency.Every...)
-	every.FullOnly = true
-	j.N = int64(len(seconds))
-	due, held := map[int]float64{}, map[int]float64{}
-	for i := range r.Slices {
-		if s := &r.Slices[i]; every.Match(s) {
-			due[s.Second] += float64(s.Count)
-			held[s.Second] += float64(s.Held)
-		}
-	}
-	okay := j.filter()
-	okay.FullOnly = true
-	sent := float64(r.Count(every))
-	all := sent
-	for _, n := range seconds {
-		left := r.Left(j.Op, n)
-		due[n] += left
-		all += left
-	}
-	switch {
-	case !r.Open:
-		j.inconclusive("a closed loop offers no rate")
-		return
-	case all == 0:
-		j.inconclusive("no %s fell due in a full second of %s", j.Op, j.place())
-		return
-	case r.Slips.Quantile(.99) > latency.Grace:
-		j.inconclusive("the generator did not keep the pace: slip p99 %s, limit %s", ShowDuration(r.Slips.Quantile(.99)), ShowDuration(latency.Grace))
-		return
-	}
-	kept, worst, worstAt, offered := 0, math.Inf(1), 0, all/float64(len(seconds))
-	for _, n := range seconds {
-		answered := float64(r.Answered(j.Op, n))
-		full := held[n] >= heldShare*due[n]
-		if full || j.Holds(answered) {
-			kept++
-		}
-		if !full && answered < worst {
-			worst, worstAt = answered, n
-		}
-	}
-	rate := min(worst, offered)
-	j.Value, j.Lo, j.Hi, j.Confidence = rate, rate, rate, 1
-	j.Why = fmt.Sprintf("held in %d of %d s", kept, len(seconds))
-	j.sustainedVerdict(offered, (sent-float64(r.Count(okay)))/max(sent, 1), kept, len(seconds))
-	if rate < offered {
-		j.Why += fmt.Sprintf("; second %d answered %s of the %s that were due", worstAt, Thousands(round(worst)), Thousands(round(due[worstAt])))
-	}
-}
-
-func (j *Judged) sustainedVerdict(offered, errors float64, kept, seconds int) {
-	enough := j.Holds(offered * (1 + paceTolerance))
-	lower := strings.HasPrefix(j.Sign, ">")
-	switch {
-	case !lower:
-		j.inconclusive("sustained is a lower bound: the claim must be > or >=")
-	case !enough:
-		j.Verdict = Inconclusive
-		j.Why += fmt.Sprintf("; only %.0f/s were offered", offered)
-	case errors > errorShare:
-		j.Verdict = Missed
-		j.Why += fmt.Sprintf("; %.2g %% errors", 100*errors)
-	case kept < seconds:
-		j.Verdict = Missed
-	case seconds < leastSeconds:
-		j.Verdict = Inconclusive
-		j.wait(float64(leastSeconds - seconds))
-	default:
-		j.Verdict = Met
-	}
-}
 
 // ofRun judges what is not about an operation.
 func (j *Judged) ofRun(f Facts) {

@@ -38,6 +38,7 @@ type Judged struct {
 	Why        string
 	Longer     time.Duration // how much longer a run would have to be to decide; 0 = not the question
 	Busy       bool          // it is inconclusive because it was missed on a busy machine
+	Limited    bool          // it is inconclusive because Whitewater was the limit
 	part       float64       // of the run, that is of the claim's phase
 }
 
@@ -66,6 +67,8 @@ type Facts struct {
 	Untrusted string
 	// Busy says what took processor time from the store. A claim about speed may then be met, but isn't missed.
 	Busy string
+	// FewClients says that operations had to wait for a client, and Overworked that sending them took too much CPU time.
+	FewClients, Overworked string
 }
 
 // Judge judges a claim. The same facts give the same verdict; the stream of randomness is not read.
@@ -110,6 +113,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	if f.Busy != "" && j.Verdict == Missed && j.tooSlow(f.Recording) {
 		j.Verdict, j.Why, j.Longer, j.Busy = Inconclusive, "the machine was busy: "+f.Busy, 0, true
 	}
+	j.spareStore(f)
 	if c.To > 0 {
 		j.Longer = 0 // a longer run has no longer window
 	}
@@ -160,9 +164,9 @@ func (j *Judged) decide() {
 	case math.IsNaN(j.Lo) || math.IsNaN(j.Hi):
 		j.Verdict, j.Why = Inconclusive, "no data"
 	case low && high:
-		j.Verdict = Met
+		j.Verdict, j.Why, j.Longer = Met, "", 0
 	case !low && !high:
-		j.Verdict = Missed
+		j.Verdict, j.Why, j.Longer = Missed, "", 0
 	default:
 		j.Verdict = Inconclusive
 		j.Why = "the interval contains the limit"
@@ -320,7 +324,7 @@ func (j *Judged) rate(f Facts) {
 		j.Verdict, j.Longer = Missed, 0
 		j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
 	}
-	if r.Open && r.LeftShare() > errorShare && j.Verdict == Missed {
+	if r.Open && j.Verdict == Missed && (r.LeftShare() > errorShare || r.Flow(j.Op, j.Phase).Growing()) {
 		j.Why = fmt.Sprintf("the store handled about %s/s of the %s/s that were due", Thousands(round(j.Value)), Thousands(round(r.Offered)))
 	}
 }

@@ -65,11 +65,11 @@ func TestJudge(t *testing.T) {
 		{"read.max{quiet} < 1s", calm, met, ""},
 		{"read.max{faulty} < 1s", faulty, missed, ""},
 		{"read.max{faulty} < 1s", calm, inconclusive, "no read"},
-		{"read.sustained{quiet} >= 200/s", faulty, met, "held in 42 of 42 s"},
+		{"read.sustained{quiet} >= 200/s", faulty, met, "kept up for 42 s"},
 		{"read.sustained{quiet} >= 2000/s", faulty, inconclusive, "only 2"},
-		{"read.sustained{faulty} >= 200/s", faulty, missed, "held in 4 of 15 s; 1.3 % errors; second 20 answered 0 of the 245 that were due"},
+		{"read.sustained{faulty} >= 200/s", faulty, missed, "from 20 s to 48 s, the store answered 2,508 of the 3,599 that were due"},
 		{"read.sustained{faulty} >= 200/s", calm, inconclusive, "no read fell due"},
-		{"read.sustained >= 200/s", short, inconclusive, "held in 4 of 4 s"},
+		{"read.sustained >= 200/s", short, inconclusive, "only 4 s of phase all"},
 		{"read.sustained < 200/s", calm, inconclusive, "must be > or >="},
 		{"read.sustained >= 200/s", closed, inconclusive, "a closed loop offers no rate"},
 		{"all.rate{quiet} > 380/s", calm, met, ""},
@@ -275,7 +275,7 @@ func TestStoreThatCannotKeepUp(t *testing.T) {
 		"all.fail_rate <= 0%":   "met: ",
 		"write.rate >= 1900/s":  "inconclusive: the interval contains the limit",
 		"read.rate >= 1/s":      "inconclusive: no read was sent in phase all",
-		"write.sustained > 5/s": "inconclusive: held in 5 of 5 s; second 0 answered 602 of the 8,000 that were due",
+		"write.sustained > 5/s": "inconclusive: only 5 s of phase all",
 	} {
 		if j := judge(t, expr, facts); !strings.HasPrefix(j.Verdict.String()+": "+j.Why, want) {
 			t.Errorf("%s: %s: %s (%s, %s); want %s", expr, j.Verdict, j.Why, j.ShowValue(), j.Interval(), want)

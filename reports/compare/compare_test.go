@@ -177,6 +177,19 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
+func TestBaselineOfAnOlderRelease(t *testing.T) {
+	for mostClients, old := range map[int]bool{0: true, 64: false} {
+		base, other := quick(1, 2, 1), quick(501, 2, 1)
+		for i := range base {
+			base[i].Document.Load = &summary.LoadLine{MostClients: mostClients}
+			other[i].Document.Load = &summary.LoadLine{MostClients: 64}
+		}
+		if text := strings.Join(compare.Compare(base, other, .05).Warnings, "\n"); strings.Contains(text, "an older release") != old {
+			t.Errorf("with a limit of %d clients: %s", mostClients, text)
+		}
+	}
+}
+
 func TestBaseline(t *testing.T) {
 	runs := quick(1, 3, 1)
 	var file bytes.Buffer

@@ -245,7 +245,9 @@ func timeWarnings(base, other []Run) (all []string) {
 			if summary.Interrupted(r.Document.ExitCode) {
 				all = append(all, fmt.Sprintf("%s did not come to its end: %s", r.Document.Run, r.Document.Reason))
 			}
-			if why := r.Document.Fidelity.Untrusted; why != "" {
+			if why := r.Document.Fidelity.Limited; why != "" {
+				all = append(all, fmt.Sprintf("%s doesn't describe the store alone: %s", r.Document.Run, why))
+			} else if why := r.Document.Fidelity.Untrusted; why != "" {
 				all = append(all, fmt.Sprintf("the latencies of %s cannot be trusted: %s", r.Document.Run, why))
 			} else if why := r.Document.Fidelity.Busy; why != "" {
 				all = append(all, fmt.Sprintf("%s was measured on a busy machine: %s", r.Document.Run, why))
@@ -258,10 +260,18 @@ func timeWarnings(base, other []Run) (all []string) {
 		}
 	}
 	all = append(all, bounds(append(slices.Clone(base), other...))...)
+	if slices.ContainsFunc(base, hadOwnQueues) != slices.ContainsFunc(other, hadOwnQueues) {
+		all = append(all, "one side was measured by an older release, whose open loop could report latencies that were too high; measure it again")
+	}
 	if apart(base, other) {
 		all = append(all, "all runs of one side came before those of the other: what changed on the machine meanwhile looks like a difference; interleave them")
 	}
 	return all
+}
+
+// hadOwnQueues reports whether each client of an open loop owned every n-th operation; see history.Meta.MostClients.
+func hadOwnQueues(r Run) bool {
+	return r.Document.Loop == "open" && (r.Document.Load == nil || r.Document.Load.MostClients == 0)
 }
 
 // bounds say which figures are not what they seem: lower bounds, or of another program that left out what was never

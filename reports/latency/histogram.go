@@ -104,8 +104,11 @@ func (h *Histogram) Unanswered() int64 { return h.Count() - h.onlyAnswered().Tot
 // Quantile is the duration at a quantile from 0 to 1, and zero if there is none.
 func (h *Histogram) Quantile(q float64) time.Duration { return quantile(h.dense, q) }
 
+// quantile goes by the nearest rank, as claims do. HdrHistogram would round the rank, and so leave out the slowest of a small tail.
 func quantile(of *hdrhistogram.Histogram, q float64) time.Duration {
-	return time.Duration(of.ValueAtPercentile(100 * q))
+	count := float64(max(1, of.TotalCount()))
+	rank := math.Ceil(q*count - 1e-6) // a whole number must not be rounded up for an error of its last digit
+	return time.Duration(of.ValueAtPercentile(100 * rank / count))
 }
 
 // exactTo is how far a quantile may rise, had the unanswered operations waited for ever, and still count as exact.

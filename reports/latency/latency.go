@@ -56,10 +56,6 @@ const (
 	All      = "all"
 )
 
-// Grace is how long after the end of a second an operation that was due in it may be answered and still count as held.
-// It forgives operations in flight at the boundary, not a backlog: one that grows leaves it within seconds.
-const Grace = 100 * time.Millisecond
-
 // Slice is what fell due in one second of the load, of one phase, operation and outcome. The sum of all slices is the
 // run, so every total is a sum of slices and agrees with every other. Where a recording's Step is more than a second, the
 // first slice of its kind in each step has the latencies of the whole step.
@@ -71,7 +67,6 @@ type Slice struct {
 	Full    bool // the whole second belongs to the phase, and so does all that was due in it
 	Whole   bool // the whole second belongs to the load
 	Count   int64
-	Held    int64 // of Count: OK, and answered by the second's end plus Grace
 	Clipped int64 // latencies beyond the histogram's range, recorded at its limit
 	faces   [2]packed
 }
@@ -90,7 +85,7 @@ type Recording struct {
 	Sparse  bool
 	Step    int // seconds that share their latencies: 1, unless the run is both long and large
 	Slips   *Histogram
-	Queued  *Histogram // how long operations waited for their own client to be free
+	Queued  *Histogram // how long operations waited for a free client
 	Ops     []string   // the operations seen, in order of frequency
 	Offered float64    // operations due per second of the load
 	Unsent  []int64    // by second: due, and still waiting for their client when the load ended

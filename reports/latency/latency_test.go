@@ -145,25 +145,6 @@ func TestPartialSecond(t *testing.T) {
 	}
 }
 
-// Held operations are those answered by the end of their second, give or take the grace.
-func TestHeld(t *testing.T) {
-	at := func(ms int) time.Duration { return time.Duration(ms) * time.Millisecond }
-	h := &history.History{Meta: history.Meta{LoadStart: at(1000), LoadEnd: at(2000), Open: true}}
-	for _, op := range []struct {
-		due, back int
-		outcome   history.Outcome
-	}{{1000, 1001, history.OK}, {1999, 2099, history.OK}, {1998, 2101, history.OK}, {1500, 1501, history.Fail}} {
-		h.Ops = append(h.Ops, history.Op{ID: len(h.Ops), Process: 1, Due: at(op.due), Call: at(op.due), Return: at(op.back), Result: history.Result{Outcome: op.outcome}})
-	}
-	var held int64
-	for _, s := range latency.Measure(h).Slices {
-		held += s.Held
-	}
-	if held != 2 {
-		t.Errorf("%d held, want 2", held)
-	}
-}
-
 // Lateness of the generator and waiting for one's own client are told apart.
 func TestSlipAndQueue(t *testing.T) {
 	ms := func(n int) time.Duration { return time.Duration(n) * time.Millisecond }

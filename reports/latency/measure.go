@@ -114,7 +114,7 @@ func (m *Meter) Add(piece *history.Piece) {
 		if op.Stage != history.Load && op.Stage != history.Warmup {
 			continue
 		}
-		t := timing{due: op.Due, call: op.Call, ret: op.Return, node: op.Node, kind: op.Request.Kind, outcome: op.Result.Outcome, stage: op.Stage}
+		t := timing{due: op.Due, call: op.Call, ret: op.Return, node: op.Answerer(), kind: op.Request.Kind, outcome: op.Result.Outcome, stage: op.Stage}
 		for _, p := range m.all {
 			p.pace(t, op.Process)
 		}

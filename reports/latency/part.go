@@ -30,7 +30,7 @@ type part struct {
 	sparse     bool
 	done       *Recording // once it is there, the rest is forgotten
 
-	counts    map[cell]*count
+	counts    map[cell]int64
 	latencies map[cell]*latencies // by the first second of their step
 	fresh     []*latencies        // that have something to pack
 	packer    *packer
@@ -58,8 +58,6 @@ var phaseNames = [...]string{Quiet, Faulty, Recovery, ""}
 
 func phaseNumber(name string) uint16 { return uint16(slices.Index(phaseNames[:], name)) }
 
-type count struct{ all, held int64 }
-
 type latencies struct {
 	faces   [2]packed
 	fresh   [][2]bucket
@@ -69,7 +67,7 @@ type latencies struct {
 func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packer) *part {
 	p := &part{
 		meta: meta, windowed: w != Window{}, start: start, end: max(start, end), unsent: meta.Unsent, step: 1, packer: pack,
-		counts: map[cell]*count{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{},
+		counts: map[cell]int64{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{},
 		slips: NewHistogram(), queued: NewHistogram(), free: map[history.Process]time.Duration{},
 	}
 	if p.windowed {
@@ -123,11 +121,15 @@ func (p *part) measures(t timing) bool {
 	return t.stage == history.Load && (!p.windowed || t.due >= p.start && t.due < p.end)
 }
 
-// pace tells apart the two reasons for which an operation is sent after it was due: its client was still busy with
-// the one before (the cluster's doing), or the generator was late (ours: the slip). The first operation of a process
+// pace tells apart the two reasons for which an operation is sent after it was due: all clients were busy, and
+// its own was the first to be free, or the generator was late (the slip). The first operation of a process
 // says nothing, because the one before it may have been a retired process's.
 func (p *part) pace(t timing, process history.Process) {
 	if !p.measures(t) || p.meta.Untimed {
+		return
+	}
+	if p.meta.MostClients > 0 && p.meta.Waited == 0 && p.meta.LoadEnd > 0 { // a client was always free
+		p.slips.Record(t.call - t.due)
 		return
 	}
 	if before, ok := p.free[process]; ok {
@@ -146,7 +148,7 @@ func (p *part) add(t timing, phases []history.Phase) {
 	measured := p.measures(t)
 	switch {
 	case p.meta.Untimed && measured:
-		p.countOf(cell{phase: phaseNumber(""), kind: t.kind, outcome: t.outcome}).all++
+		p.counts[cell{phase: phaseNumber(""), kind: t.kind, outcome: t.outcome}]++
 	case p.meta.Untimed:
 	case measured:
 		p.addDue(t, phases)
@@ -169,11 +171,7 @@ func (p *part) addDue(t timing, phases []history.Phase) {
 		}
 	}
 	at := cell{second: int32(p.second(due)), phase: phaseNumber(phase), kind: t.kind, outcome: t.outcome}
-	c := p.countOf(at)
-	c.all++
-	if t.outcome == history.OK && t.ret <= min(p.start+time.Duration(at.second+1)*time.Second, p.end)+Grace {
-		c.held++
-	}
+	p.counts[at]++
 	l := p.latenciesOf(at)
 	if len(l.fresh) == 0 {
 		p.fresh = append(p.fresh, l)
@@ -223,15 +221,6 @@ func (p *part) second(at time.Duration) int {
 		return 0
 	}
 	return int((at - p.start) / time.Second)
-}
-
-func (p *part) countOf(at cell) *count {
-	c := p.counts[at]
-	if c == nil {
-		c = &count{}
-		p.counts[at] = c
-	}
-	return c
 }
 
 // stepOf returns the cell at the beginning of a cell's step.

@@ -57,7 +57,7 @@ func (p *part) slices(r *Recording, cut bool) []Slice {
 			break
 		}
 		s := Slice{
-			Second: second, Phase: phase, Op: names[at.kind], Outcome: at.outcome, Count: p.counts[at].all, Held: p.counts[at].held,
+			Second: second, Phase: phase, Op: names[at.kind], Outcome: at.outcome, Count: p.counts[at],
 			Full: r.full(phase, second), Whole: r.full(All, second),
 		}
 		step := p.stepOf(at)
@@ -83,7 +83,6 @@ func totals(all []Slice, pack *packer) (sums []Slice) {
 	for sum, list := range alike {
 		for _, s := range list {
 			sum.Count += s.Count
-			sum.Held += s.Held
 			sum.Clipped += s.Clipped
 		}
 		for _, face := range Faces {

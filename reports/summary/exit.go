@@ -155,6 +155,9 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if r, ok := s.mainRefusal(); ok {
 		s.Warnings = append(s.Warnings, r.String())
 	}
+	if limit := s.Limited(); limit != "" {
+		s.Warnings = append(s.Warnings, limit)
+	}
 	if behind := s.Backlog(); behind != "" {
 		s.Warnings = append(s.Warnings, behind)
 	}

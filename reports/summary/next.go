@@ -177,6 +177,8 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.program("list checks"), "shows what each check is about; choose with --checks"}}
 	case s.findings.Safety != checker.Pass:
 		return nil
+	case s.fewClients() != "" && s.moreClients() != "" && slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited }):
+		return []Step{{c.changed(s.moreClients()), "adds clients whenever all are busy"}}
 	case s.Untrusted() != "" || s.Busy() != "":
 		return []Step{c.again("measures again; stop other programs on this machine first")}
 	}

@@ -107,6 +107,14 @@ func (s *Summary) loadParts() []string {
 		return nil
 	}
 	parts := []string{"workload " + Clip(m.Workload, 200), plural(m.Clients, "client")}
+	if m.AddedClients > 0 {
+		parts[1] = fmt.Sprintf("%d to %d clients (limit %d)", m.Clients, m.Clients+m.AddedClients, m.MostClients)
+	}
+	if m.Failover {
+		parts = append(parts, "clients avoid members that are down")
+	} else if len(m.Nodes) > 1 && m.MostClients > 0 && m.Client == "" {
+		parts = append(parts, "each stays with one member")
+	}
 	if m.Client != "" {
 		parts = append(parts, "sent by "+Clip(m.Client, 60))
 	}
@@ -224,6 +232,9 @@ type LoadLine struct {
 	Consistency  string           `json:"consistency,omitempty"`
 	LargestBytes int              `json:"largest_value_bytes"`
 	Unloaded     []history.NodeID `json:"members_without_load,omitempty"`
+	MostClients  int              `json:"most_clients,omitempty"` // see history.Meta
+	AddedClients int              `json:"added_clients,omitempty"`
+	Failover     bool             `json:"failover,omitempty"`
 }
 
 // MemberLine is what one member's clients have measured.
@@ -246,7 +257,11 @@ func (d *Document) fillScope(s *Summary) {
 	m := &s.Meta
 	d.Target.Origin, d.Target.Endpoints, d.Target.Simulated, d.Target.Sites = m.Origin, m.Endpoints, m.Simulated, m.Sites
 	if d.Elections = s.Elected; m.Workload != "" {
-		d.Load = &LoadLine{Clip(m.Workload, 200), m.Clients, Clip(m.Client, 200), Clip(m.Consistency, 20), s.sent.valueBytes, s.unloaded()}
+		d.Load = &LoadLine{
+			Workload: Clip(m.Workload, 200), Client: Clip(m.Client, 200), Consistency: Clip(m.Consistency, 20),
+			Clients: m.Clients, MostClients: m.MostClients, AddedClients: m.AddedClients, Failover: m.Failover,
+			LargestBytes: s.sent.valueBytes, Unloaded: s.unloaded(),
+		}
 	}
 	if added := s.sent.added; added != (AddedLine{}) {
 		d.Added = &added

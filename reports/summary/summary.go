@@ -123,9 +123,11 @@ type Fidelity struct {
 	FsyncP50     time.Duration
 	FsyncP99     time.Duration
 	// What processes used of the processors during the load, in cores; zeros = not measured.
-	AllCPU       float64 // all of them, on average
-	OtherCPU     float64 // other programs, on average
-	OtherCPUPeak float64 // other programs, in the busiest two seconds
+	AllCPU         float64 // all of them, on average
+	OtherCPU       float64 // other programs, on average
+	OtherCPUPeak   float64 // other programs, in the busiest two seconds
+	ProgramCPU     float64 `json:",omitempty"` // the client programs
+	ProgramCPUPeak float64 `json:",omitempty"` // the busiest of their processes
 }
 
 // Gauge is a member's metric before and after the run.
@@ -220,6 +222,7 @@ func (s *Summary) judgeClaims(t *Tally) {
 	facts := claims.Facts{
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
 		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
+		FewClients: s.fewClients(), Overworked: s.overworked(),
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)

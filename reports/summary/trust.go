@@ -23,6 +23,7 @@ const (
 	slipLimit   = 10 * time.Millisecond // at the 99th percentile
 	pauseLimit  = 20 * time.Millisecond
 	shareLimit  = .5  // of all cores, for the generator
+	coreLimit   = .85 // of one core, for a process of a client program
 	stealLimit  = .05 // of the machine's time
 	otherLimit  = .1  // of all cores, for other programs, on average
 	fullLimit   = .5  // of all cores: below this, programs hardly wait for each other
@@ -47,7 +48,7 @@ func trust(r *latency.Recording, f Fidelity) []Trust {
 			Limit: "p99 ≤ " + claims.ShowDuration(slipLimit), OK: slip <= slipLimit, Gates: true,
 			Doc: "how late the load generator sent operations although a client was free"},
 		{Name: "waited for a client", Value: "p99 " + claims.ShowDuration(r.Queued.Quantile(.99)), OK: true,
-			Doc: "how long planned operations waited because their client was still busy; included in latencies from the planned start"},
+			Doc: "how long planned operations waited because all clients were busy; included in latencies from the planned start"},
 		{Name: "garbage collection", Value: "longest pause " + claims.ShowDuration(f.GCPauseMax),
 			Limit: "≤ " + claims.ShowDuration(pauseLimit), OK: f.GCPauseMax <= pauseLimit, Gates: true,
 			Doc: "pauses of the generator's own process"},
@@ -57,6 +58,11 @@ func trust(r *latency.Recording, f Fidelity) []Trust {
 		out = append(out, Trust{Name: "generator's CPU", Value: fmt.Sprintf("%.2f of %d cores", f.GeneratorCPU, f.Cores),
 			Limit: "≤ 50 %", OK: share <= shareLimit, Gates: true,
 			Doc: "above this, the load generator itself slows the measurement"})
+	}
+	if f.ProgramCPU > 0 {
+		out = append(out, Trust{Name: "client programs' CPU", Value: fmt.Sprintf("%.2f of %d cores", f.ProgramCPU, f.Cores),
+			Limit: "≤ 50 %", OK: !f.programsBusy() && f.ProgramCPUPeak <= coreLimit, Gates: true,
+			Doc: "above this, or if one process uses a whole core, the programs slow the measurement"})
 	}
 	out = append(out, Trust{Name: "CPU steal", Value: fmt.Sprintf("%.1f %%", 100*f.Steal), Limit: "≤ 5 %", OK: f.Steal <= stealLimit, Gates: true,
 		Doc: "time that the hypervisor gave to other machines"})
@@ -98,23 +104,6 @@ func (s *Summary) Busy() string {
 		return fmt.Sprintf("other machines got %.0f%% of its CPU time", 100*f.Steal)
 	}
 	return ""
-}
-
-// Backlog says how far the store fell behind an open loop, or "".
-func (s *Summary) Backlog() string {
-	r := s.Latency
-	if r.LeftShare() <= 1-achievedMin || s.Counted {
-		return ""
-	}
-	if s.stuckInOutage() {
-		return fmt.Sprintf("%s operations were never sent, because their clients were still waiting after the majority was lost", claims.Thousands(r.LeftCount()))
-	}
-	planned, handled := int64(r.Offered+.5), int64(s.Throughput()+.5)
-	if handled >= planned { // it worked off what the warm-up had left, and was still late at the end
-		return fmt.Sprintf("the store did not keep up with the planned %s/s: %s operations were never sent", claims.Thousands(planned), claims.Thousands(r.LeftCount()))
-	}
-	return fmt.Sprintf("the store did not keep up: its throughput was %s/s of the planned %s/s, and %s operations were never sent",
-		claims.Thousands(handled), claims.Thousands(planned), claims.Thousands(r.LeftCount()))
 }
 
 // Untrusted says why this run's latencies cannot be trusted, or "".

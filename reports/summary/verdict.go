@@ -141,7 +141,8 @@ type FidelityLine struct {
 	GCPauseMax float64 `json:"gc_pause_max"`
 	CPUSteal   float64 `json:"cpu_steal"`
 	FsyncP99   float64 `json:"fsync_p99"`
-	Unsent     int64   `json:"unsent,omitempty"` // operations that were due and never sent: the store did not keep up
+	Unsent     int64   `json:"unsent,omitempty"`  // operations that were due and never sent
+	Limited    string  `json:"limited,omitempty"` // why the figures describe a limit of Whitewater
 	Untrusted  string  `json:"untrusted,omitempty"`
 	CPUOthers  float64 `json:"cpu_others,omitempty"` // cores that other programs used during the load
 	Busy       string  `json:"busy,omitempty"`       // what took processor time from the store
@@ -242,7 +243,7 @@ func (d *Document) fill(s *Summary) {
 	d.Fidelity = FidelityLine{
 		SlipP99: s.Latency.Slips.Quantile(.99).Seconds(), Offered: s.Latency.Offered, GCPauseMax: s.Fidelity.GCPauseMax.Seconds(),
 		CPUSteal: s.Fidelity.Steal, FsyncP99: s.Fidelity.FsyncP99.Seconds(), Untrusted: s.Untrusted(),
-		Achieved: s.Throughput(), Unsent: s.Latency.LeftCount(), CPUOthers: s.Fidelity.OtherCPU, Busy: s.Busy(),
+		Achieved: s.Throughput(), Unsent: s.Latency.LeftCount(), CPUOthers: s.Fidelity.OtherCPU, Busy: s.Busy(), Limited: s.Limited(),
 	}
 	for _, pair := range s.Reproduce.Env {
 		d.Env[pair.Name] = Clip(pair.Value, 200)

@@ -7,7 +7,7 @@ load:
   workload: puts
   rate: 1000/s
   arrival: constant
-  clients: 64
+  clients: 64..4000
   conns: 6
   duration: 20s
   warmup: 3s

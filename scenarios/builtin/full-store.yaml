@@ -9,7 +9,7 @@ load:
   workload: register
   mix: { read: 30, write: 60, cas: 10 }
   rate: 200/s
-  clients: 8n
+  clients: 8n..4000
   duration: 40s
   warmup: 1s
   keys: { val-size: 4KB }

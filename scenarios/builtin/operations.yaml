@@ -7,7 +7,7 @@ target: { nodes: 3, vary: true }
 load:
   workload: kv
   rate: 300/s
-  clients: 8n
+  clients: 8n..4000
   duration: 2m
   warmup: 1s
 faults:

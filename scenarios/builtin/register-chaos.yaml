@@ -7,7 +7,7 @@ target: { nodes: 3, snapshot-count: 1000 }
 load:
   workload: register
   rate: 300/s
-  clients: 8n
+  clients: 8n..4000
   duration: 26s
   warmup: 1s
   keys: { live: 10, ops-per-key: 400 }

@@ -6,7 +6,7 @@ target: { nodes: 1, snapshot-count: 1000 }
 load:
   workload: register
   rate: 500/s
-  clients: 12n
+  clients: 12n..4000
   duration: 20s
   warmup: 1s
   keys: { live: 8, ops-per-key: 400 }

@@ -6,7 +6,7 @@ target: { nodes: 3, etcd: 3.4.25, upgrades: [3.5.36, 3.6.17, 3.7.4], snapshot-co
 load:
   workload: [register, append]
   rate: 200/s
-  clients: 3n
+  clients: 3n..4000
   duration: 100s
   warmup: 1s
 faults:

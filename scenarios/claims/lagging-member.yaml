@@ -4,7 +4,7 @@ doc: >-
   A member that is behind is not elected, and no write is lost, even if the leader dies as soon as that member is
   back.
 target: { nodes: 3 }
-load: { workload: register, rate: 300/s, clients: 6n, duration: 26s, warmup: 1s }
+load: { workload: register, rate: 300/s, clients: 6n..4000, duration: 26s, warmup: 1s }
 faults:
   at:
     - { t: 3s, do: partition, target: follower, shape: isolate, for: 5s }

@@ -7,7 +7,7 @@ load:
   workload: serializable-reads
   rate: 2200/s
   arrival: constant
-  clients: 32
+  clients: 32..4000
   conns: 4
   duration: 20s
   warmup: 3s

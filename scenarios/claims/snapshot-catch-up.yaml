@@ -4,7 +4,7 @@ doc: >-
   A snapshot is taken after every snapshot-count entries. A member that was away for longer than the log reaches back
   catches up with one.
 target: { nodes: 3, snapshot-count: 200, args: { snapshot-catchup-entries: "100" } }
-load: { workload: register, rate: 400/s, clients: 6n, duration: 24s, warmup: 1s }
+load: { workload: register, rate: 400/s, clients: 6n..4000, duration: 24s, warmup: 1s }
 faults:
   at:
     - { t: 3s, do: kill, target: follower, for: 6s }

@@ -3,7 +3,7 @@ version: 1
 doc: >-
   Split votes end, because election timeouts are random. Five members with short timeouts always find a leader.
 target: { nodes: 5, heartbeat-interval: 20ms, election-timeout: 100ms }
-load: { workload: register, rate: 200/s, clients: 4n, duration: 24s, warmup: 1s }
+load: { workload: register, rate: 200/s, clients: 4n..4000, duration: 24s, warmup: 1s }
 faults:
   at:
     - { t: 2s, do: kill, target: leader, for: 2s }

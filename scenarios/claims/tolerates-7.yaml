@@ -3,7 +3,7 @@ version: 1
 doc: >-
   A cluster of 7 members continues to work while 3 are down.
 target: { nodes: 7 }
-load: { workload: register, rate: 200/s, clients: 4n, duration: 20s, warmup: 1s }
+load: { workload: register, rate: 200/s, clients: 4n..4000, duration: 20s, warmup: 1s }
 faults:
   at:
     - { t: 4s, do: kill, target: minority, for: 6s }

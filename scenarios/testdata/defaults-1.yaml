@@ -18,7 +18,7 @@ load:
   workload: [register]
   rate: 500/s
   arrival: poisson
-  clients: 4n
+  clients: 4n..4000
   conns: 0
   duration: 30s
   warmup: 2s

@@ -47,7 +47,7 @@ func testClient() Client {
 }
 
 // Lines with > go to the program, and it must answer with those with <.
-const dialog = `< {"supports":["add-member","cas","delete","local-read","maintain:snapshot","read","status","watch","write"],"type":"ready","version":1}
+const dialog = `< {"concurrent":true,"supports":["add-member","cas","delete","local-read","maintain:snapshot","read","status","watch","write"],"type":"ready","version":1}
 > {"type":"target","version":1,"node":"n2","timeout_ms":20,"ports":{"http":"h:1"}}
 > {"index":0,"type":"invoke","f":"read","key":"k"}
 < {"index":0,"mod":3,"rev":4,"type":"ok","value":"n2"}

@@ -25,7 +25,7 @@ func Serve(in io.Reader, out io.Writer, c Client) error {
 		return errors.New("program.Client needs Get and Put")
 	}
 	s := &server{client: c, supports: c.supports(), out: json.NewEncoder(out), watches: map[int]context.CancelFunc{}}
-	if err := s.out.Encode(line{"type": "ready", "version": 1, "supports": s.supports}); err != nil {
+	if err := s.out.Encode(line{"type": "ready", "version": 1, "supports": s.supports, "concurrent": true}); err != nil {
 		return err
 	}
 	lines := json.NewDecoder(in)

@@ -39,9 +39,7 @@ func (f *Search) Next() (campaign.Job, bool) {
 	if len(f.knee.Steps) > 0 {
 		s.Load.Rate = units.Rate(f.knee.next())
 	}
-	// A rate that is not held is not met, whatever else is claimed.
-	held := scenarios.Claim{Expr: fmt.Sprintf("all.rate >= %g/s", float64(s.Load.Rate)*.95)}
-	s.Claims = append(slices.Clip(s.Claims), held)
+	s.Claims = append(slices.Clip(s.Claims), heldClaim(float64(s.Load.Rate)))
 	return campaign.Job{Scenario: s}, true
 }
 
@@ -70,7 +68,7 @@ func (f *Search) Conclude(signal int) (campaign.Outcome, error) {
 		return campaign.Outcome{Exit: f.broken.Exit, Run: f.broken}, nil
 	case signal != 0:
 		k.ExitCode = signal
-	case k.unclear():
+	case k.unclear() || k.limited() != "":
 		k.ExitCode = reports.ExitUnknown
 	case k.Met == 0:
 		k.ExitCode = reports.ExitClaim

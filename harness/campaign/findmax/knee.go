@@ -9,14 +9,18 @@ import (
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // Bounds of the search: it ends when the highest rate that is met and the lowest that is not are this close, and never
 // takes more steps.
 const (
-	closeEnough = 1.10
+	closeEnough = 1.05
 	maxSteps    = 16
 )
+
+// heldShare is how much of a rate must be answered for it to count as held.
+const heldShare = .97
 
 // step is one rate that was tried.
 type step struct {
@@ -28,6 +32,7 @@ type step struct {
 	Met      bool    `json:"met"`
 	Unclear  bool    `json:"inconclusive,omitempty"` // no claim is missed, and one is inconclusive
 	Busy     string  `json:"busy,omitempty"`         // why it is inconclusive, if a claim was missed on a busy machine
+	Limited  string  `json:"limited,omitempty"`      // why it is inconclusive, if Whitewater was the limit
 	Verdict  string  `json:"verdict"`
 	Reason   string  `json:"reason"`
 	Report   string  `json:"report"`
@@ -52,12 +57,21 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	}
 	missed := false
 	for _, c := range sum.Claims {
+		if c.Expr == heldClaim(rate).Expr && !c.Busy {
+			c.Verdict = held(sum, c.Verdict)
+		}
 		st.Met = st.Met && c.Verdict == claims.Met
 		missed = missed || c.Verdict == claims.Missed
+	}
+	if st.Met && slices.ContainsFunc(sum.Claims, func(c claims.Judged) bool { return c.Verdict != claims.Met }) {
+		st.Reason = "the store kept up with what was due"
 	}
 	st.Unclear = !st.Met && !missed
 	if st.Unclear && slices.ContainsFunc(sum.Claims, func(c claims.Judged) bool { return c.Busy }) {
 		st.Busy = sum.Busy()
+	}
+	if st.Unclear {
+		st.Limited = sum.Limited()
 	}
 	k.Steps = append(k.Steps, st)
 	if st.Met {
@@ -65,6 +79,36 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	} else if st.Busy == "" && (k.Missed == 0 || rate < k.Missed) {
 		k.Missed = rate
 	}
+}
+
+// heldClaim is added to each run: a rate that is not held is not met, whatever else is claimed.
+func heldClaim(rate float64) scenarios.Claim {
+	return scenarios.Claim{Expr: fmt.Sprintf("all.rate >= %.6g/s", rate*heldShare)}
+}
+
+// held decides that claim by the backlog if it isn't met. Random arrivals make its interval wide and may fall short of the rate, and
+// neither says anything about the store.
+func held(sum *reports.Summary, verdict claims.Verdict) claims.Verdict {
+	flow := sum.Latency.Flow(latency.All, latency.All)
+	switch trend := flow.Trend(); {
+	case verdict == claims.Met || trend.Due == 0 || len(flow.Seconds) < claims.Block:
+		return verdict
+	case trend.Answered >= heldShare*trend.Due:
+		return claims.Met
+	case sum.Limited() != "" || sum.Busy() != "":
+		return claims.Inconclusive
+	}
+	return claims.Missed
+}
+
+// limited says why the lowest rate that wasn't met says nothing about the store, or returns "".
+func (k *knee) limited() string {
+	for _, s := range k.Steps {
+		if s.Rate == k.Missed {
+			return s.Limited
+		}
+	}
+	return ""
 }
 
 // next is the rate to try after those that were tried.
@@ -117,6 +161,10 @@ func (k *knee) text() string {
 	switch {
 	case k.busy() != "":
 		return fmt.Sprintf("\nthe search ended, because the machine was busy: %s\n", k.busy())
+	case k.limited() != "" && k.Met == 0:
+		return fmt.Sprintf("\nat %.0f/s, %s\n", k.Missed, k.limited())
+	case k.limited() != "":
+		return fmt.Sprintf("\nthe claims are met at %.0f/s, and the store may do more: at %.0f/s, %s\n", k.Met, k.Missed, k.limited())
 	case k.unclear():
 		return "\nthe runs are too short to judge the claims; use a longer --duration, or a higher --rate\n"
 	case k.Met == 0:

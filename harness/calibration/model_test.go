@@ -1,0 +1,140 @@
+package calibration
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// model describes a store. A member admits one request at a time, in order, which limits its capacity. After that, requests don't
+// hold up each other.
+type model struct {
+	seed      uint64
+	members   int
+	capacity  float64       // requests per second of all members together; 0 = unlimited
+	median    time.Duration // of the latency after admission
+	spread    float64       // standard deviation of that latency's logarithm
+	rare      float64       // share of the requests that take a second longer
+	refusals  float64       // share of the requests that are refused at once
+	slowdown  float64       // by how many times its usual latency the last member is slower
+	stallFrom time.Duration // since the start of the warm-up; nothing is admitted during the stall
+	stallFor  time.Duration
+}
+
+// fate returns what happens to the request with this number among those of a member.
+func (m model) fate(member, number int) (latency time.Duration, refused bool) {
+	rng := rand.New(rand.NewPCG(m.seed*100+uint64(member), uint64(number)*0x9e3779b97f4a7c15))
+	factor := math.Exp(m.spread * rng.NormFloat64())
+	if member == m.members-1 {
+		factor *= 1 + m.slowdown
+	}
+	latency = time.Duration(float64(m.median) * factor)
+	if rng.Float64() < m.rare {
+		latency += time.Second
+	}
+	return latency, rng.Float64() < m.refusals
+}
+
+// admission is how long a member needs to admit a request.
+func (m model) admission() time.Duration {
+	if m.capacity == 0 {
+		return 0
+	}
+	return seconds(float64(m.members) / m.capacity)
+}
+
+func seconds(n float64) time.Duration { return time.Duration(n * float64(time.Second)) }
+
+// member is a running member of a model, and every client of it. It keeps no data.
+type member struct {
+	model
+	number  int
+	elapsed func() time.Duration
+	counter chan int      // holds the number of the next request
+	door    chan struct{} // is full while a request is being admitted
+}
+
+func (m *member) Do(ctx context.Context, _ history.Request) history.Result {
+	number := <-m.counter
+	m.counter <- number + 1
+	latency, refused := m.fate(m.number, number)
+	if refused {
+		return history.Result{Outcome: history.Fail, Error: "too many requests"}
+	}
+	m.door <- struct{}{}
+	if now := m.elapsed(); now >= m.stallFrom {
+		time.Sleep(m.stallFrom + m.stallFor - now)
+	}
+	time.Sleep(m.admission())
+	<-m.door
+	select {
+	case <-time.After(latency):
+		return history.Result{Outcome: history.OK}
+	case <-ctx.Done():
+		return history.Result{Error: "deadline exceeded"}
+	}
+}
+
+func (*member) Close() error { return nil }
+
+// scenario returns a scenario with a load of puts that has these fields.
+func (m model) scenario(t *testing.T, load string) *scenarios.Scenario {
+	text := fmt.Sprintf("version: 1\nseed: %d\ntarget: {nodes: %d, direct: true}\nload: {workload: puts, keys: {key-space: 3}, %s}\n",
+		m.seed, m.members, load)
+	s, err := scenarios.Parse("calibration", []byte(text), scenarios.Names{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// measure sends a scenario's load to the model, and returns Whitewater's result. A memkv answers everything but the load.
+func (m model) measure(t *testing.T, s *scenarios.Scenario) *reports.Summary {
+	plan, err := harness.Resolve(s, "run")
+	if err != nil {
+		t.Fatal(err)
+	}
+	stated, err := harness.ParseClaims(s.Claims)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var recorded *history.History
+	synctest.Test(t, func(t *testing.T) {
+		c, err := memkv.Driver.Launch(t.Context(), cluster.Spec{Nodes: m.members})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		plan.Meta.Nodes = c.Nodes
+		rec := history.NewRecorder(plan.Meta)
+		var members []*member
+		for number := range m.members {
+			members = append(members, &member{m, number, rec.Now, make(chan int, 1), make(chan struct{}, 1)})
+			members[number].counter <- 0
+		}
+		plan.Dial = func(_ context.Context, node history.NodeID) (cluster.Client, error) {
+			return members[slices.Index(c.Nodes, node)], nil
+		}
+		if err := harness.Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+			t.Fatal(err)
+		}
+		recorded = rec.History()
+	})
+	if recorded.Meta.LoadStart != s.Load.Warmup {
+		t.Fatalf("the warm-up didn't begin at time 0, so the stall is misplaced: it ended at %v", recorded.Meta.LoadStart)
+	}
+	return reports.Summarise(recorded, nil, reports.Options{Claims: stated})
+}

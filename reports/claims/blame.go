@@ -1,0 +1,61 @@
+package claims
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// spareStore makes a verdict inconclusive that may come from a limit of Whitewater, and not from the store.
+func (j *Judged) spareStore(f Facts) {
+	why := ""
+	switch {
+	case j.Verdict == Inconclusive:
+	case f.Overworked != "" && j.Unit == Rate && j.looksSlow(f.Recording):
+		why = f.Overworked
+	case f.FewClients != "" && j.needsMoreClients(f.Recording):
+		why = f.FewClients
+	}
+	if why != "" {
+		j.Verdict, j.Why, j.Longer, j.Limited = Inconclusive, why, 0, true
+	}
+}
+
+// looksSlow reports whether the verdict is the one that a slower store would get, too.
+func (j *Judged) looksSlow(r *latency.Recording) bool {
+	if j.Verdict == Missed {
+		return j.tooSlow(r)
+	}
+	return j.Unit == Rate && j.Holds(0) || j.Unit == Duration && !j.Holds(0)
+}
+
+// needsMoreClients reports whether the verdict might be another one if no operation had waited for a client.
+func (j *Judged) needsMoreClients(r *latency.Recording) bool {
+	switch {
+	case j.Metric.Gap: // clients that are stuck don't notice that the store is back
+		return j.looksSlow(r) && r.Delayed(latency.All, j.Phase)
+	case !j.Metric.PerOp:
+		return false
+	case j.Unit == Ratio:
+		return r.Delayed(j.Op, latency.All)
+	case !r.Delayed(j.Op, j.Phase):
+		return false
+	case j.Unit == Share: // fewer requests met the trouble than would have
+		return j.Limit > 0 && (j.Value > 0 || r.LeftShare() > errorShare)
+	case j.Unit == Duration:
+		return j.looksSlow(r) && j.Holds(float64(j.withoutWaits(r))) != (j.Verdict == Met)
+	}
+	return j.looksSlow(r)
+}
+
+// withoutWaits returns the least that the claim's latency would have been with enough clients. It counts from sending, and as if
+// the operations that were never sent had been the fastest.
+func (j *Judged) withoutWaits(r *latency.Recording) time.Duration {
+	all, sent := r.Latency(j.Op, j.Phase, latency.Due), r.Latency(j.Op, j.Phase, latency.Send)
+	beyond := (1 - cmp.Or(j.Metric.Quantile, 1)) * float64(all.Count())
+	if beyond >= float64(sent.Count()) {
+		return 0
+	}
+	return sent.Quantile(1 - beyond/float64(sent.Count()))
+}

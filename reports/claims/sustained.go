@@ -1,0 +1,81 @@
+package claims
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// The limits of a rate that is held: "2k+ reads/s" means that they came, and that they were answered.
+const (
+	errorShare   = .001 // of what was sent in the phase: failed or unknown; a share that no claim minds
+	leastSeconds = 10   // fewer full seconds say too little
+	// A pace is a setting, not a measurement: arrivals at random come to within half a percent of it.
+	paceTolerance = .005
+	// doubtfulShare is how far the answers may fall short of the claim by chance. Beyond that, a longer run has to decide.
+	doubtfulShare = .05
+)
+
+// sustained is the planned rate if the store kept up with it, however long each answer took. If the backlog kept growing, or if the
+// answers fell more than a second's worth behind the claim, it is the throughput of that time.
+func (j *Judged) sustained(f Facts) {
+	flow := f.Recording.Flow(j.Op, j.Phase)
+	whole := flow.Whole()
+	j.N = int64(whole.Seconds)
+	switch {
+	case !f.Recording.Open:
+		j.inconclusive("a closed loop offers no rate")
+		return
+	case whole.Due == 0:
+		j.inconclusive("no %s fell due in a full second of %s", j.Op, j.place())
+		return
+	}
+	offered := whole.Due / float64(whole.Seconds)
+	j.Value, j.Why = offered, fmt.Sprintf("kept up for %d s", whole.Seconds)
+	short, fellBehind := j.shortfall(flow)
+	if fellBehind {
+		j.Value = min(short.Rate(), offered)
+		j.Why = fmt.Sprintf("from %d s to %d s, the store answered %s of the %s that were due",
+			short.From, short.To, Thousands(round(short.Answered)), Thousands(round(short.Due)))
+	}
+	j.Lo, j.Hi, j.Confidence = j.Value, j.Value, 1
+
+	sent := j.filter(latency.Every...)
+	sent.FullOnly = true
+	switch errors := whole.Errors / float64(max(1, f.Recording.Count(sent))); {
+	case !strings.HasPrefix(j.Sign, ">"):
+		j.inconclusive("sustained is a lower bound: the claim must be > or >=")
+	case !j.Holds(offered * (1 + paceTolerance)):
+		j.inconclusive("only %.0f/s were offered", offered)
+	case fellBehind && !j.Holds(short.Rate()):
+		j.Verdict = Missed
+	case errors > errorShare:
+		j.Verdict, j.Why = Missed, digits(100*errors)+" % were refused or never answered"
+	case whole.Seconds < leastSeconds:
+		j.inconclusive("only %d s of %s", whole.Seconds, j.place())
+		j.wait(float64(leastSeconds - whole.Seconds))
+	case !fellBehind && j.mayFallBehind(flow.Trend()):
+		j.inconclusive("the backlog grew, but too little to rule out chance")
+		j.wait(float64(whole.Seconds))
+	default:
+		j.Verdict = Met
+	}
+}
+
+// shortfall returns the stretch in which the store surely didn't keep up, if there is one.
+func (j *Judged) shortfall(flow latency.Flow) (latency.Stretch, bool) {
+	noise := flow.Noise
+	if flow.Growing() { // most operations in flight are queued, and only a second's answers vary by chance
+		noise = min(noise, 2*math.Sqrt(j.Limit))
+	}
+	if outage, behind := flow.Outage(j.Limit); behind > j.Limit+noise {
+		return outage, true
+	}
+	return flow.Trend(), flow.Growing()
+}
+
+func (j *Judged) mayFallBehind(trend latency.Stretch) bool {
+	return trend.Growth() > doubtfulShare*trend.Due && !j.Holds(trend.Rate())
+}

@@ -1,0 +1,104 @@
+package summary
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// Limited says why the figures describe a limit of Whitewater and not the store, and what helps; "" = they describe the store.
+func (s *Summary) Limited() string {
+	if !s.Timed() {
+		return ""
+	}
+	if why := s.overworked(); why != "" && (!s.Latency.Open || s.fellBehind()) {
+		return why
+	}
+	if why := s.fewClients(); why != "" && s.Latency.Delayed(latency.All, latency.All) {
+		return why
+	}
+	return ""
+}
+
+const ourLimit = "Whitewater was the limit: "
+
+// behindLimit is how late the load generator may send operations, at the 99th percentile, before that can show in the throughput.
+const behindLimit = 100 * time.Millisecond
+
+// overworked says that the load generator or the client programs were short of CPU time, or returns "".
+func (s *Summary) overworked() string {
+	f := s.Fidelity
+	switch late := s.Latency.Slips.Quantile(.99); {
+	case f.ProgramCPUPeak > coreLimit:
+		return ourLimit + "a process of the client program used a whole core; start more of them with --conns, or use a faster program"
+	case f.programsBusy():
+		return ourLimit + fmt.Sprintf("the client programs used %.1f of %d cores; use a faster program, or a larger machine", f.ProgramCPU, f.Cores)
+	case f.Cores > 0 && f.GeneratorCPU > shareLimit*float64(f.Cores):
+		return ourLimit + fmt.Sprintf("it used %.1f of %d cores; use a larger machine, or --generators on other --hosts", f.GeneratorCPU, f.Cores)
+	case late > behindLimit && !s.Meta.Simulated:
+		return ourLimit + fmt.Sprintf("it sent requests %s late (p99); stop other programs, or use a larger machine", claims.ShowDuration(late))
+	}
+	return ""
+}
+
+// programsBusy reports whether the client programs are the main reason why sending the load took too much of the machine.
+func (f Fidelity) programsBusy() bool {
+	return f.ProgramCPU > f.GeneratorCPU && f.ProgramCPU+f.GeneratorCPU > shareLimit*float64(f.Cores)
+}
+
+// fewClients says that operations waited for a client while the store may have had room for them, or returns "". Slow answers only
+// show that a store is at its capacity if no fault explains them.
+func (s *Summary) fewClients() string {
+	m := &s.Meta
+	if m.Waited == 0 || len(s.Faults) == 0 && float64(m.Congested) >= achievedMin*float64(m.Waited) {
+		return ""
+	}
+	remedy := "lower the --rate or the --timeout"
+	if flag := s.moreClients(); flag != "" {
+		remedy = "allow more with " + flag
+	} else if m.SerialClient {
+		remedy = "start with more --clients, or make the client program concurrent"
+	}
+	return ourLimit + fmt.Sprintf("%s operations waited for one of its %s clients; %s",
+		claims.Thousands(m.Waited), claims.Thousands(int64(m.Clients+m.AddedClients)), remedy)
+}
+
+// moreClients returns the flag that raises the limit of clients, or "" if that wouldn't help.
+func (s *Summary) moreClients() string {
+	m := &s.Meta
+	if m.MostClients > units.MostClients/2 || m.SerialClient && m.MostClients > m.Clients {
+		return ""
+	}
+	return fmt.Sprintf("--clients %d..%d", m.Clients, units.MostClients)
+}
+
+// fellBehind reports whether the answers didn't keep up with an open loop.
+func (s *Summary) fellBehind() bool {
+	r := s.Latency
+	return r.LeftShare() > 1-achievedMin || r.Open && len(s.Faults) == 0 && r.Flow(latency.All, latency.All).Growing()
+}
+
+// Backlog says how far the store fell behind an open loop, or "". It doesn't blame the store for a limit of Whitewater.
+func (s *Summary) Backlog() string {
+	r := s.Latency
+	if s.Counted || !s.fellBehind() {
+		return ""
+	}
+	if s.stuckInOutage() {
+		return fmt.Sprintf("%s operations were never sent, because their clients were still waiting after the majority was lost", claims.Thousands(r.LeftCount()))
+	}
+	if s.Limited() != "" {
+		return ""
+	}
+	planned, handled, unsent := PerSecond(r.Offered), PerSecond(s.Throughput()), claims.Thousands(r.LeftCount())
+	switch {
+	case r.LeftCount() == 0:
+		return fmt.Sprintf("the store did not keep up: its throughput was %s of the planned %s", handled, planned)
+	case s.Throughput() >= r.Offered: // it worked off what the warm-up had left, and was still late at the end
+		return fmt.Sprintf("the store did not keep up with the planned %s: %s operations were never sent", planned, unsent)
+	}
+	return fmt.Sprintf("the store did not keep up: its throughput was %s of the planned %s, and %s operations were never sent", handled, planned, unsent)
+}

@@ -1,0 +1,47 @@
+package summary_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// Half of a load was never sent. That only misses a claim if none of our own limits explains it.
+func TestWhoWasTheLimit(t *testing.T) {
+	for _, c := range []struct {
+		congested int64
+		fidelity  summary.Fidelity
+		warning   string
+		verdict   claims.Verdict
+	}{
+		{1000, summary.Fidelity{Cores: 8, GeneratorCPU: 1, ProgramCPU: 1, ProgramCPUPeak: .5}, "the store did not keep up", claims.Missed},
+		{0, summary.Fidelity{}, "allow more with --clients 8..4000", claims.Inconclusive},
+		{1000, summary.Fidelity{Cores: 2, GeneratorCPU: 1.5}, "--generators", claims.Inconclusive},
+		{1000, summary.Fidelity{Cores: 2, ProgramCPU: 1.5}, "use a faster program", claims.Inconclusive},
+		{1000, summary.Fidelity{Cores: 8, ProgramCPU: 1, ProgramCPUPeak: 1}, "--conns", claims.Inconclusive},
+	} {
+		h := &history.History{Meta: history.Meta{
+			Open: true, LoadStart: time.Second, LoadEnd: 21 * time.Second, Clients: 8, MostClients: 8, Waited: 1000, Congested: c.congested,
+			Unsent: []int64{10: 100, 100, 100, 100, 100, 100, 100, 100, 100, 100},
+		}}
+		for n := range 1000 {
+			since := time.Duration(n) * 10 * time.Millisecond
+			h.Ops = append(h.Ops, history.Op{
+				ID: n, Stage: history.Load, Request: history.Request{Kind: history.Get}, Result: history.Result{Outcome: history.OK},
+				Due: time.Second + since, Call: time.Second + 2*since, Return: time.Second + 2*since + 19*time.Millisecond,
+			})
+		}
+		claim, err := claims.Parse("read.sustained >= 100/s")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := summary.Summarise(h, nil, summary.Options{Fidelity: c.fidelity, Claims: []claims.Claim{claim}})
+		if len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], c.warning) || s.Claims[0].Verdict != c.verdict {
+			t.Errorf("the claim is %s, with the warnings %q; want %s and %q", s.Claims[0].Verdict, s.Warnings, c.verdict, c.warning)
+		}
+	}
+}
