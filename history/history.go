@@ -61,6 +61,13 @@ type Op struct {
 // to another member, such as the leader. If it may have been one of several, the result is not a member's name, but "n1 or n3".
 func (op *Op) Answerer() NodeID { return cmp.Or(op.Result.By, op.Node) }
 
+// IsStep reports whether the operation only leads to its client's next one, like a read before a write, or an attempt
+// that lost a conflict. Checks treat it like any other. Figures count the last operation alone, from the first's start.
+func (op *Op) IsStep() bool {
+	committed := len(op.Request.If) > 0 && op.Result.Succeeded
+	return op.Request.Step && op.Result.Outcome == OK && !committed
+}
+
 // Name is how a sentence speaks of the operation: "op 24 (get by client 0 at n1)".
 func (op *Op) Name() string {
 	if op.Node == "" {

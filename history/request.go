@@ -55,6 +55,7 @@ type Request struct {
 	Serializable bool // answer from the member's own state, possibly stale
 	KeysOnly     bool
 	CountOnly    bool
+	Step         bool // the client needs further requests for what it is doing, unless this one commits; see Op.IsStep
 	Key          string
 	End          string // exclusive; "" = the key alone, "\x00" = all keys from Key on
 	Value        string

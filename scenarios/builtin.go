@@ -61,6 +61,9 @@ func Source(nameOrPath string) (file string, data []byte, err error) {
 			return nameOrPath + ".yaml", data, nil
 		}
 	}
+	if info, err := os.Stat(nameOrPath); err == nil && info.Mode().IsRegular() { // YCSB's files have no extension
+		return Source("./" + nameOrPath)
+	}
 	return "", nil, Unknown("scenario", nameOrPath, append(Builtin(), Catalogue()...))
 }
 

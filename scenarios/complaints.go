@@ -61,17 +61,6 @@ const (
 	maxValSize = units.Size(64 << 20)
 )
 
-// maxWatchers limits the connections of a load's watchers, and how often each write is recorded.
-const maxWatchers = 4096
-
-// checkWatchers refuses 0, too, because it would mean the default, and not a load without watchers.
-func checkWatchers(text string) error {
-	if n, _ := strconv.Atoi(text); n < 1 || n > maxWatchers {
-		return fmt.Errorf("expected 1 to %d watchers, got %s; the workload puts sends the same writes without any", maxWatchers, text)
-	}
-	return nil
-}
-
 // complaints checks rules that involve several fields.
 func (s *Scenario) complaints(names Names) (all []complaint) {
 	say := func(path, format string, args ...any) {
@@ -148,6 +137,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	for _, step := range s.Faults.At {
 		s.checkStep(step, say)
 	}
+	s.Load.checkBenchmark(say)
 	s.Timing.check(say)
 	if s.Checker.Timeout < time.Second {
 		say("checker.timeout", "must be at least 1s")

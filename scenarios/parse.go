@@ -15,8 +15,11 @@ import (
 )
 
 // Parse parses a scenario file. Missing fields have the values of Default. The error is an *Error with every problem of
-// the file. The scenario then contains what could be parsed.
+// the file. The scenario then contains what could be parsed. A property file of YCSB counts as a scenario file.
 func Parse(file string, data []byte, names Names) (*Scenario, error) {
+	if text, ok := ycsbText(data); ok {
+		return parseYCSB(file, text)
+	}
 	s := Default()
 	p := newParser("scenario", file, data)
 	root := p.document(data)
