@@ -58,6 +58,7 @@ func (d *drive) openClients(ctx context.Context, group *loadWorkers) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+	load.Params.CaughtUp = d.lags.caughtUp.Load
 	if load.Params.Elapsed = d.mixTime; d.cluster.Calls != nil {
 		load.Params.Draw = d.cluster.Calls.Draw
 	}

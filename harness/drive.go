@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -93,7 +92,7 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 	}
 	d.background.Go(func() { d.pollStatuses(ending) })
 	d.observe(ending)
-	if err := d.prepare(ctx, workers); err != nil {
+	if err := d.prepare(ctx, ending, workers); err != nil {
 		return err
 	}
 	if d.plan.DialProbe != nil && len(d.plan.Schedule) > 0 {
@@ -124,35 +123,6 @@ func (d *drive) carryOut(ctx, ending context.Context) error {
 	})
 	d.finishedAt.Store(int64(end))
 	return d.finish(ending)
-}
-
-// prepare writes what the loads expect to find.
-func (d *drive) prepare(ctx context.Context, groups []*loadWorkers) error {
-	for i, load := range d.plan.Loads {
-		if load.Workload.Setup == nil {
-			continue
-		}
-		w := &worker{run: d, node: d.plan.targets(d.cluster)[0], log: d.rec.Log(), process: d.rec.Process()}
-		if d.plan.generators == nil {
-			w.client = groups[i].clients[0]
-		} else {
-			client, err := d.cluster.Dial(ctx, w.node)
-			if err != nil {
-				return err
-			}
-			defer client.Close()
-			w.client = client
-		}
-		for _, req := range load.Workload.Setup(load.Params) {
-			if !d.plan.allowance.admit(&req) {
-				return fmt.Errorf("prepare workload %s: the database has no room for its keys", load.Workload.Name)
-			}
-			if op := w.now(ctx, history.Warmup, req); op.Result.Outcome != history.OK {
-				return fmt.Errorf("prepare workload %s: %s at %s: %s", load.Workload.Name, req.Kind, w.node, op.Result.Error)
-			}
-		}
-	}
-	return nil
 }
 
 // load runs the workers and the nemesis side by side until the time is up, and the nemesis is healed.

@@ -27,7 +27,7 @@ func onExistingKeys(loads []Load, keys scenarios.Keys) error {
 	}
 	for i := range loads {
 		w := &loads[i].Workload
-		if !w.OnlyReads() {
+		if !w.OnlyReads() || !w.Takes("load.keys.distribution") { // it must choose keys by their numbers
 			return fmt.Errorf("%s: workload %s can't read existing keys; allowed: reads, serializable-reads, ranges", field, w.Name)
 		}
 		if ranges := w.Name == workloads.Ranges.Name; keys.Key != "" && ranges != (keys.RangeEnd != "") {

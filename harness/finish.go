@@ -20,6 +20,9 @@ func (d *drive) finish(ctx context.Context) error {
 	if err := d.heal(ctx); err != nil {
 		return err
 	}
+	if !d.plan.Observe && slices.ContainsFunc(d.plan.Loads, Load.hasWatchers) {
+		d.drainWatchers(ctx)
+	}
 	recovered, working := d.converge(ctx)
 	d.rec.UpdateMeta(func(m *history.Meta) { m.FinalStart = d.rec.Now() })
 	revisions, served := d.finalReads(ctx, working)

@@ -83,10 +83,10 @@ func connectionsFor(plan *Plan, endpoint string, member cluster.Capacity) error 
 	for _, l := range plan.Loads {
 		conns := min(cmp.Or(l.Conns, l.Clients), l.Clients)
 		needed += int64(socketsPerClient * max((conns+members-1)/members, generators))
-	}
-	needed += int64(share(plan.watchers, 0, len(plan.Meta.Nodes)))
-	if plan.watchers > 0 {
-		hint += ", or ask for fewer --watchers"
+		if l.hasWatchers() {
+			needed += int64(share(l.streams(), 0, len(plan.Meta.Nodes)))
+			hint += ", or ask for fewer --watchers"
+		}
 	}
 	if member.MaxFiles == 0 || member.OpenFiles+needed <= member.MaxFiles/100*usablePercent {
 		return nil

@@ -3,6 +3,7 @@ package harness
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -11,6 +12,9 @@ import (
 type lags struct {
 	mu  sync.Mutex
 	all []*lag
+
+	responses atomic.Int64 // of all watches
+	caughtUp  atomic.Bool  // the watchers of a benchmark have got the events of its setup
 }
 
 // lag is how far one of the load's watches is. It lasts for all streams that resume it.
@@ -33,6 +37,7 @@ func (l *lags) add(w history.Watch) *lag {
 
 // set notes how far a watch is.
 func (l *lags) set(of *lag, open bool, next int64) {
+	l.responses.Add(1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if of.open, of.next = open, next; of.changed != nil {
@@ -59,4 +64,11 @@ func (l *lags) any() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.ContainsFunc(l.all, func(one *lag) bool { return one.open && one.owed >= max(one.next, 1) })
+}
+
+// reached reports whether all watches are open, and have delivered everything before a revision.
+func (l *lags) reached(revision int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !slices.ContainsFunc(l.all, func(one *lag) bool { return !one.open || one.next < revision })
 }

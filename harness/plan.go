@@ -37,6 +37,8 @@ type Plan struct {
 	DialProbe func(context.Context, history.NodeID) (cluster.Client, error)
 	// NoRanges says that clients can't read ranges, so the final reads are of single keys.
 	NoRanges bool
+	// noTransactions says that the load's clients can't send them, so a preload has plain writes.
+	noTransactions bool
 	// Observe keeps a watch of every key open on every member, and reads every member's whole history at the end. It
 	// costs the members work, so benchmarks leave it out.
 	Observe bool
@@ -57,7 +59,6 @@ type Plan struct {
 	simulated   bool             // the run is in simulated time
 	execute     nemesis.Execute  // runs the commands of faults; nil = not possible
 	others      *others          // measures other programs during the load; nil = not needed
-	watchers    int              // of the workload watch-latency, on all members together; 0 = one on each
 	toLeader    bool             // all clients connect to the leader
 	leader      history.NodeID   // which is this member, once aim has found it
 	only        *history.Request // the Get or Range that is sent in the place of each request of the load; nil = none

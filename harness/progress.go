@@ -68,7 +68,7 @@ func (v *progressView) observe(b batch) error {
 func (v *progressView) count(records []history.Record) {
 	for i := range records {
 		op := records[i].Return
-		if op == nil {
+		if op == nil || op.IsStep() {
 			continue
 		}
 		v.snap.Ops++

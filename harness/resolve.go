@@ -17,6 +17,9 @@ import (
 // faultMargin is left without faults at both ends of the load, so that every run has quiet seconds to measure.
 const faultMargin = 2 * time.Second
 
+// maxPreloaded is far more keys than a Raft store is meant to hold.
+const maxPreloaded = 1<<31 - 1
+
 // Resolve makes every choice that a scenario leaves to its seed. run tells this run's values from any other's.
 func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	schedule, err := scheduleOf(s)
@@ -45,7 +48,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	if s.Load.Total > 0 {
 		plan.Duration = cmp.Or(plan.Duration, noTimeLimit)
 	}
-	plan.toLeader, plan.only, plan.watchers = s.Load.TargetLeader, onlyRead(s.Load), s.Load.Watchers
+	plan.toLeader, plan.only = s.Load.TargetLeader, onlyRead(s.Load)
 	plan.probing, plan.sites, plan.giveUp = probingOf(s), s.Sites, s.Load.GiveUp
 	for i, load := range loads {
 		if i > 0 {
@@ -115,8 +118,15 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 			Serializable: s.Load.Consistency == "s", TTL: int64(s.Load.TTL / time.Second), Hold: s.Load.Hold,
 			RangeLimit: int64(s.Load.Limit), Sequential: s.Load.Keys.Sequential, KeySpace: s.Load.Keys.KeySpace,
 			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps, Changes: changesOf(s.Load, l.Workload), Shared: len(loads) > 1,
+			Distribution: s.Load.Keys.Distribution, Compressible: s.Load.Keys.Compressible, FirstPage: s.Load.FirstPage,
+			TxnReadPercent: s.Load.TxnReadPercent, Watchers: s.Load.Watchers, Streams: s.Load.Streams, Events: s.Load.Events,
 		})
 		l.MostClients = l.mostClients(most)
+		preloads := l.Workload.Setup != nil && l.Workload.Takes("load.keys.key-space") && existingKeysOf(s) == ""
+		if preloads && l.Params.KeySpace > maxPreloaded {
+			return nil, fmt.Errorf("load.keys.key-space: workload %s writes every key before the load, and %d are too many; at most %d",
+				l.Workload.Name, l.Params.KeySpace, maxPreloaded)
+		}
 	}
 	if existingKeysOf(s) != "" {
 		return loads, onExistingKeys(loads, s.Load.Keys)
@@ -176,4 +186,15 @@ func SpecOf(s *scenarios.Scenario) cluster.Spec {
 	}
 	slices.Sort(spec.Args)
 	return spec
+}
+
+// simulate makes a plan one for simulated time. Only benchmarks measure anything there. Other workloads get values that
+// are short to write down, because a violation is shrunk to a list of requests.
+func (p *Plan) simulate() {
+	p.simulated = true
+	for i := range p.Loads {
+		if l := &p.Loads[i]; l.Workload.Prefix != workloads.Puts.Prefix {
+			l.Params.Compressible = true
+		}
+	}
 }

@@ -141,7 +141,9 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		return nil, err
 	}
 	plan.name(run.ID())
-	plan.simulated = cfg.Simulated
+	if cfg.Simulated {
+		plan.simulate()
+	}
 	rec.UpdateMeta(func(m *history.Meta) {
 		if m.Simulated = cfg.Simulated; !cfg.Simulated {
 			m.Run = run.ID()

@@ -10,7 +10,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // observe opens the watches that last for the whole run: on every member one of all keys, and those of the workloads.
@@ -25,12 +24,11 @@ func (d *drive) observe(ctx context.Context) {
 			d.background.Go(func() { d.glimpse(ctx, node) })
 		}
 		for j, load := range d.plan.Loads {
-			if load.Workload.Watches == nil {
+			if load.Workload.Watches == nil || load.hasWatchers() {
 				continue
 			}
 			rng := d.plan.Seed.Stream("watches "+load.Workload.Name, j, i)
-			watches := load.Workload.Watches(load.Params, node, rng)
-			for _, w := range slices.Repeat(watches, d.plan.watchersOf(load, i, len(d.cluster.Nodes))) {
+			for _, w := range load.Workload.Watches(load.Params, node, rng) {
 				w.Node, w.Purpose, w.Resumes = node, "load", -1
 				behind := d.lags.add(w)
 				d.background.Go(func() { d.follow(ctx, w, behind) })
@@ -42,14 +40,6 @@ func (d *drive) observe(ctx context.Context) {
 			d.background.Go(func() { d.follow(ctx, w, &lag{}) })
 		}
 	}
-}
-
-// watchersOf returns how many times one of a cluster's members gets the watches of a load.
-func (p *Plan) watchersOf(load Load, member, members int) int {
-	if p.watchers == 0 || load.Workload.Name != workloads.WatchLatency.Name {
-		return 1
-	}
-	return share(p.watchers, member, members)
 }
 
 // everything is a watch of every key from the beginning of the store. It wants no bookmarks: what has been delivered is

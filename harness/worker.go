@@ -88,6 +88,7 @@ func (w *worker) load(due time.Duration, req *history.Request) {
 		defer cancel()
 	}
 	w.do(ctx, w.run.stage(due), due, req)
+	w.finishOperation(ctx)
 	w.limits.done()
 	w.run.overtime.count(&w.last)
 }

@@ -24,7 +24,7 @@ var requestFields = tableOf([]field[Request]{
 	{"serializable", "serializable", func(r *Request) any { return &r.Serializable }},
 	{"keys-only", "keys_only", func(r *Request) any { return &r.KeysOnly }},
 	{"count-only", "count_only", func(r *Request) any { return &r.CountOnly }},
-	{"step", "step", func(r *Request) any { return &r.Step }},
+	{"", "step", func(r *Request) any { return &r.Step }},
 	{"", "options", func(r *Request) any { return &r.Options }},
 	{"", "if", func(r *Request) any { return &r.If }},
 	{"", "then", func(r *Request) any { return &r.Then }},

@@ -15,7 +15,7 @@ p1 n1 [3ms 4ms] get x -> absent rev=7
 p1 n1 [5ms 6ms due=2ms] get x serializable -> 3 create=2 mod=5 version=3 lease=9 rev=7 member=81 cluster=9 term=2
 p1 n1 [7ms 8ms final] get x rev=4 -> "absent" mod=4
 p1 n1 [9ms 10ms] get x -> ok (y 3 mod=5)
-p1 n1 [11ms 12ms] get x count-only step -> absent count=1 rev=7
+p1 n1 [11ms 12ms] step get x count-only -> absent count=1 rev=7
 p2 n1 [13ms 14ms] put x 2 -> ok rev=8
 p2 n1 [15ms 16ms warmup] put x "two words" lease=7 -> ok prev=(x 1 mod=2) rev=9
 p2 n2 [17ms 2s] put x 2 -> unknown deadline exceeded
@@ -141,7 +141,7 @@ func TestParseErrors(t *testing.T) {
 		`p1 n1 [1ms 2ms dew=1ms] get x -> 3`:               `column 20: unknown option "dew"; allowed: due`,
 		`p1 n1 [1ms 2ms] got x -> 3`:                       `column 17: expected a request, found "got x -> 3"; allowed: get, put, delete, cas, range, txn, compact, grant, revoke, keepalive, timetolive, lock, unlock, campaign, proclaim, resign, leader, append, pause, apply, auth, inspect, call`,
 		`p1 n1 [1ms 2ms] put x -> ok`:                      `column 23: expected a word or a quoted string, found "-> ok"`,
-		`p1 n1 [1ms 2ms] get x raet=4 -> 3`:                `column 23: unknown option "raet"; allowed: key, end, expect, value, rev, limit, lease, ttl, leader, wait, user, serializable, keys-only, count-only, step, sort, no-order, min-mod, max-mod, min-create, max-create, stream, keep-lease, no-prev, physical`,
+		`p1 n1 [1ms 2ms] get x raet=4 -> 3`:                `column 23: unknown option "raet"; allowed: key, end, expect, value, rev, limit, lease, ttl, leader, wait, user, serializable, keys-only, count-only, sort, no-order, min-mod, max-mod, min-create, max-create, stream, keep-lease, no-prev, physical`,
 		`p1 n1 [1ms 2ms] get x rev=old -> 3`:               `column 27: expected a number (a whole number), found "old"`,
 		`p1 n1 [1ms 2ms] get x serializable=1 -> 3`:        `column 23: "serializable" is a flag and takes no value`,
 		`p1 n1 [1ms 2ms] get x`:                            `column 22: expected "->", found the end of the line`,

@@ -63,6 +63,9 @@ func (t *text) request(r Request) {
 		return
 	}
 	form := forms[r.Kind]
+	if r.Step {
+		t.bare("step")
+	}
 	t.bare(form.verb)
 	for _, name := range form.fields {
 		t.value(requestFields.option(name)(&r))
@@ -113,6 +116,7 @@ func (s *scanner) block(each func()) {
 }
 
 func (s *scanner) request(r *Request) {
+	r.Step = s.keyword("step")
 	r.Kind = s.kind()
 	for _, name := range forms[r.Kind].fields {
 		s.value(requestFields.option(name)(r))

@@ -34,7 +34,9 @@ func (l *Load) checkBenchmark(say func(path, format string, args ...any)) {
 	switch {
 	case l.Streams > maxStreams:
 		say("load.streams", "expected at most %d streams, got %d", maxStreams, l.Streams)
-	case l.Streams > l.Watchers:
+	case l.Watchers > maxWatchers:
+		say("load.watchers", "expected at most %d watchers, got %d", maxWatchers, l.Watchers)
+	case l.Streams > l.Watchers && l.Watchers > 0:
 		say("load.streams", "%d streams need at least as many load.watchers", l.Streams)
 	case l.Streams == 0 && l.Watchers > maxStreams:
 		say("load.watchers", "at most %d watchers can have a stream each, got %d; load.streams lets them share",

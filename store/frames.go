@@ -12,6 +12,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/padding"
 )
 
 // readFrames gives the JSON lines in zstd frames to each, one after another. The last frame may be cut off: its lines are
@@ -54,7 +55,7 @@ func unpackFrames(in io.ReaderAt, from, whole, size int64, spare *sync.Pool) (_ 
 	if err != nil {
 		return nil, err
 	}
-	return &unpacking{io.MultiReader(frames, untilError{tail}), frames, tail, spare}, nil
+	return &unpacking{padding.NewReader(io.MultiReader(frames, untilError{tail})), frames, tail, spare}, nil
 }
 
 // Close must be called only once.

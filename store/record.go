@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/padding"
 )
 
 const (
@@ -61,6 +62,7 @@ func (r *Run) pack() {
 	if len(r.lines) == 0 {
 		return
 	}
+	padding.Swap(r.lines)
 	r.unsaved = r.encoder.EncodeAll(r.lines, r.unsaved)
 	if r.lines = r.lines[:0]; cap(r.lines) > 8*frameBytes {
 		r.lines = nil // the memory of a long line isn't kept for short ones

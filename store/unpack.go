@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"github.com/whitewater-kv/whitewater/internal/padding"
 )
 
 // Unpacked opens a file for reading, unpacked if zstd or gzip packed it.
@@ -26,7 +28,7 @@ func Unpacked(path string) (io.ReadCloser, error) {
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("unpack %s: %w", path, err), f.Close())
 		}
-		return &unpacked{unpacker, f}, nil
+		return &unpacked{padding.NewReader(unpacker), f}, nil
 	case bytes.HasPrefix(start, []byte{0x1f, 0x8b}):
 		unpacker, err := gzip.NewReader(f)
 		if err != nil {

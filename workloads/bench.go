@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -15,13 +16,13 @@ var (
 	Reads = bench(Workload{
 		Name: "reads", Doc: "linearizable reads of single keys", Setup: populate,
 		Requests: requests{always: {history.Get}},
-		Settings: []string{consistencySetting},
+		Settings: keySettings(consistencySetting),
 	}, func(g *benchmark) history.Request { return g.read(get(g.key())) })
 
 	SerializableReads = bench(Workload{
 		Name: "serializable-reads", Doc: "serializable reads of single keys", Setup: populate,
 		Requests: requests{always: {history.Get}},
-		Settings: []string{consistencySetting},
+		Settings: keySettings(consistencySetting),
 	}, func(g *benchmark) history.Request {
 		req := get(g.key())
 		req.Serializable = true
@@ -31,19 +32,20 @@ var (
 	Puts = bench(Workload{
 		Name: "puts", Doc: "puts",
 		Requests: requests{always: {history.Put}},
+		Settings: keySettings(),
 	}, func(g *benchmark) history.Request { return put(g.key(), g.values.next()) })
 
 	Ranges = bench(Workload{
 		Name: "ranges", Doc: "ranges of as many keys as the range limit", Setup: populate,
 		Requests: requests{always: {history.Range}},
-		Settings: []string{consistencySetting},
+		Settings: keySettings(consistencySetting, firstPageSetting),
 		Params:   Params{RangeLimit: 10, KeySpace: 1000},
 	}, func(g *benchmark) history.Request { return g.read(g.span()) })
 
 	TxnMixed = bench(Workload{
 		Name: "txn-mixed", Doc: "transactions of one range or one put, in the ratio rw-ratio", Setup: populate,
 		Requests: requests{always: {history.Txn}},
-		Settings: []string{consistencySetting},
+		Settings: keySettings(consistencySetting, firstPageSetting),
 		Params:   Params{RangeLimit: 10, KeySpace: 1000, RWRatio: 1},
 	}, func(g *benchmark) history.Request {
 		if g.rng.Float64() < g.RWRatio/(1+g.RWRatio) {
@@ -55,16 +57,15 @@ var (
 	TxnPut = bench(Workload{
 		Name: "txn-put", Doc: "transactions of txn-ops puts to different keys",
 		Requests: requests{always: {history.Txn}},
+		Settings: keySettings(),
 		Params:   Params{TxnOps: 4, KeySpace: 1000},
 	}, func(g *benchmark) history.Request { return history.Request{Kind: history.Txn, Then: g.puts()} })
 
 	WatchLatency = bench(Workload{
 		Name: "watch-latency", Doc: "puts with a watch on every member, to measure the time from put to event",
 		Requests: requests{always: {history.Put}},
-		Settings: []string{watchersSetting},
-		Watches: func(Params, history.NodeID, *rand.Rand) []history.Watch {
-			return []history.Watch{{Key: benchPrefix, End: history.PrefixEnd(benchPrefix)}}
-		},
+		Settings: keySettings(watchersSetting),
+		Watches:  watchAll,
 	}, func(g *benchmark) history.Request { return put(g.key(), g.values.next()) })
 
 	LeaseKeepalive = bench(Workload{
@@ -74,13 +75,81 @@ var (
 	}, (*benchmark).keepalive)
 
 	STM = bench(Workload{
-		Name: "stm", Doc: "software transactions: read txn-ops keys, write them if none has changed",
-		Requests: requests{always: {history.Txn}},
+		Name: "stm", Doc: "software transactions: read txn-ops keys, write them if none has changed, and otherwise try again",
+		Requests: requests{always: {history.Get, history.Txn}},
+		Settings: keySettings(writePercentSetting),
 		Params:   Params{TxnOps: 1, KeySpace: 1000}, Setup: populate,
 	}, (*benchmark).stm)
+
+	Pages = bench(Workload{
+		Name: "pages", Doc: "lists of all keys, page by page, each list at one revision", Setup: populate,
+		Requests: requests{always: {history.Range}},
+		Settings: []string{keySizeSetting, valSizeSetting, keySpaceSetting, consistencySetting},
+		Params:   Params{RangeLimit: 100, KeySpace: 1000},
+	}, (*benchmark).nextPage)
+
+	LeaseExpiry = bench(Workload{
+		Name: "lease-expiry", Doc: "grants of leases, and a put for each; they are left to expire",
+		Requests: requests{always: {history.Grant, history.Put}},
+		Settings: []string{keySizeSetting, valSizeSetting},
+		Params:   Params{TTL: 5},
+		Watches:  watchAll,
+	}, (*benchmark).expiring)
+
+	WatchKeys = bench(Workload{
+		Name: "watch-keys", Doc: "puts, with watchers that each watch one of the keys",
+		Requests: requests{always: {history.Put}},
+		Settings: keySettings(watchersSetting),
+		Params:   Params{Watchers: 10},
+		Watches: func(p Params, _ history.NodeID, _ *rand.Rand) (all []history.Watch) {
+			for n := range min(p.KeySpace, p.Watchers) {
+				all = append(all, history.Watch{Key: p.benchKey(n)})
+			}
+			return all
+		},
+	}, func(g *benchmark) history.Request { return put(g.key(), g.values.next()) })
+
+	WatchGet = Workload{
+		Name: "watch-get", Doc: "serializable reads of a key, until all of its watchers have caught up on past events",
+		Prefix:   benchPrefix,
+		Requests: requests{always: {history.Get}},
+		Preload:  []history.Kind{history.Put},
+		Settings: []string{watchersSetting},
+		Params:   Params{Watchers: 10, Events: 8},
+		Setup: func(p Params) (all []history.Request) {
+			values := writer{run: p.Run + "-setup"}
+			for range p.Events {
+				all = append(all, put(watchedKey, values.next()))
+			}
+			return all
+		},
+		Watches: func(Params, history.NodeID, *rand.Rand) []history.Watch { return []history.Watch{{Key: watchedKey}} },
+		New: func(p Params, _ int, _ any, _ *rand.Rand) Generator {
+			sent := 0
+			return func(history.Op) (history.Request, bool) {
+				sent++
+				done := sent > leastWatchedReads && p.CaughtUp != nil && p.CaughtUp()
+				return history.Request{Kind: history.Get, Key: watchedKey, Serializable: true}, !done
+			}
+		},
+	}
 )
 
-const benchPrefix = "b/"
+const (
+	benchPrefix = "b/"
+	watchedKey  = benchPrefix + "watched"
+	// leastWatchedReads are enough for a verdict, however quickly the watchers catch up.
+	leastWatchedReads = 50
+)
+
+// keySettings returns the settings of benchmarks that choose among keys, and more.
+func keySettings(more ...string) []string {
+	return append(more, keySizeSetting, valSizeSetting, keySpaceSetting, sequentialSetting, distributionSetting)
+}
+
+func watchAll(Params, history.NodeID, *rand.Rand) []history.Watch {
+	return []history.Watch{{Key: benchPrefix, End: history.PrefixEnd(benchPrefix)}}
+}
 
 // bench completes a workload that repeats one kind of request.
 func bench(w Workload, request func(*benchmark) history.Request) Workload {
@@ -88,15 +157,16 @@ func bench(w Workload, request func(*benchmark) history.Request) Workload {
 	if w.Setup != nil {
 		w.Preload = []history.Kind{history.Put}
 	}
-	if !slices.Contains(w.Sends(nil), history.KeepAlive) { // all others use keys
-		w.Settings = append(w.Settings, keySizeSetting, valSizeSetting, keySpaceSetting, sequentialSetting)
-	}
 	d := &w.Params
 	fill(&d.KeySize, 8)
 	fill(&d.ValSize, 8)
 	fill(&d.KeySpace, 1)
-	w.New = func(p Params, worker int, _ any, rng *rand.Rand) Generator {
-		g := &benchmark{Params: p, rng: rng, values: p.writer(worker), n: worker / max(p.Parts, 1), seen: view{}}
+	w.Share = func(Params) any { return &benchKeys{} }
+	w.New = func(p Params, worker int, shared any, rng *rand.Rand) Generator {
+		g := &benchmark{Params: p, rng: rng, values: p.writer(worker), mix: p.chooser(), seen: view{}}
+		if g.shared, _ = shared.(*benchKeys); g.shared == nil { // a worker on its own
+			g.shared = &benchKeys{}
+		}
 		g.first, g.size = p.space()
 		return func(last history.Op) (history.Request, bool) {
 			g.last = last
@@ -108,15 +178,18 @@ func bench(w Workload, request func(*benchmark) history.Request) Workload {
 
 type benchmark struct {
 	Params
-	rng    *rand.Rand
-	values writer
-	n      int // number of the next key, if keys are used in order
-	first  int // key of this load generator
-	size   int // number of its keys
-	last   history.Op
-	lease  int64
-	seen   view
-	wanted []string // keys of the current software transaction
+	rng       *rand.Rand
+	values    writer
+	mix       chooser
+	shared    *benchKeys
+	ages      zipf // for the distribution latest
+	first     int  // key of this load generator
+	size      int  // number of its keys
+	last      history.Op
+	lease     int64
+	seen      view
+	wanted    []string // keys of the current software transaction
+	inserting int64    // number of the key that the last request has inserted; 0 = none
 }
 
 // benchKey returns the name of the n-th key. All names have the same number of digits, so that keys sort by number.
@@ -137,19 +210,11 @@ func WithNumber(key string, n int) string { return numbered(benchPrefix, n, len(
 // OnlyReads reports whether the workload is a benchmark that writes nothing but the keys of its Setup.
 func (w Workload) OnlyReads() bool {
 	writes := func(k history.Kind) bool { return k != history.Get && k != history.Range }
-	return w.Prefix == benchPrefix && !slices.ContainsFunc(w.Sends(nil), writes)
+	return w.Prefix == benchPrefix && w.Watches == nil && !slices.ContainsFunc(w.Sends(nil), writes)
 }
 
-// number returns the number of the next key, among those of this load generator. In order, its workers take turns and go through all keys
-// together.
-func (g *benchmark) number() int {
-	if !g.Sequential {
-		return g.rng.IntN(g.size)
-	}
-	n := g.n % g.size
-	g.n += max(1, g.Workers/max(g.Parts, 1))
-	return n
-}
+// number returns the number of the next key, among those of this load generator.
+func (g *benchmark) number() int { return g.among(g.size) }
 
 func (g *benchmark) key() string { return g.benchKey(g.first + g.number()) }
 
@@ -175,6 +240,9 @@ func (g *benchmark) read(req history.Request) history.Request {
 }
 
 func (g *benchmark) span() history.Request {
+	if g.FirstPage {
+		return g.page(g.benchKey(g.first), g.RangeLimit)
+	}
 	n, end := g.number(), g.size
 	if g.Parts == 0 {
 		end += int(g.RangeLimit) // there are no keys behind the last one
@@ -182,6 +250,34 @@ func (g *benchmark) span() history.Request {
 	return history.Request{
 		Kind: history.Range, Key: g.benchKey(g.first + n), End: g.benchKey(g.first + min(n+int(g.RangeLimit), end)), Limit: g.RangeLimit,
 	}
+}
+
+// page asks for all keys from one on. etcd counts them all, however few the limit lets it return.
+func (g *benchmark) page(from string, limit int64) history.Request {
+	return history.Request{Kind: history.Range, Key: from, End: g.benchKey(g.first + g.size), Limit: limit}
+}
+
+// nextPage continues a list as Kubernetes does, or begins a new one.
+func (g *benchmark) nextPage() history.Request {
+	last := &g.last.Result
+	if !ok(g.last) || !last.More || len(last.KVs) == 0 {
+		return g.read(g.page(g.benchKey(g.first), g.RangeLimit))
+	}
+	req := g.page(last.KVs[len(last.KVs)-1].Key+"\x00", g.RangeLimit)
+	req.Revision = cmp.Or(g.last.Request.Revision, last.Header.Revision)
+	return g.read(req)
+}
+
+// expiring puts a new key under the lease that was just granted, or asks for the next lease. At a low rate, a worker's
+// next turn may come after the lease has ended, so both are one operation.
+func (g *benchmark) expiring() history.Request {
+	if !g.last.IsStep() {
+		return history.Request{Kind: history.Grant, TTL: g.TTL, Step: true}
+	}
+	number := int(g.shared.fresh.Add(1))*max(g.Parts, 1) + g.Part
+	req := put(numbered(benchPrefix+"l", number, g.KeySize-len(benchPrefix)-1), g.values.next())
+	req.Lease = g.last.Result.Lease
+	return req
 }
 
 func (g *benchmark) keepalive() history.Request {
@@ -197,40 +293,44 @@ func (g *benchmark) keepalive() history.Request {
 	return history.Request{Kind: history.KeepAlive, Lease: g.lease}
 }
 
-// stm does the same as a client library for software transactions: it reads the keys, then writes them if none has
-// changed. Otherwise, the answer has their new state, and the write is tried again.
+// stm sends what etcd's client library does for a software transaction with repeatable reads: it reads the keys one by
+// one, and writes them if none has changed. After a conflict, it starts over.
 func (g *benchmark) stm() history.Request {
-	g.seen.learn(g.last)
-	done := g.last.Result.Succeeded && len(g.last.Request.If) > 0
-	if len(g.wanted) == 0 || done || !ok(g.last) {
-		clear(g.seen)
+	switch {
+	case !g.last.IsStep():
 		g.wanted = g.keys()
-		txn := history.Request{Kind: history.Txn}
-		for _, key := range g.wanted {
-			txn.Then = append(txn.Then, get(key))
-		}
-		return txn
+		clear(g.seen)
+	case g.last.Request.Kind == history.Txn:
+		clear(g.seen)
+	default:
+		g.seen.learn(g.last)
 	}
-	txn := history.Request{Kind: history.Txn}
-	for _, key := range g.wanted {
+	if len(g.seen) < len(g.wanted) {
+		return history.Request{Kind: history.Get, Key: g.wanted[len(g.seen)], Step: true}
+	}
+	txn := history.Request{Kind: history.Txn, Step: true}
+	for i, key := range g.wanted {
 		txn.If = append(txn.If, g.seen.guard(key))
-		txn.Then = append(txn.Then, put(key, g.values.next()))
 		txn.Else = append(txn.Else, get(key))
+		if i < len(g.wanted)*(100-g.TxnReadPercent)/100 {
+			txn.Then = append(txn.Then, put(key, g.values.next()))
+		}
 	}
 	return txn
 }
 
-// populate writes every key once, in transactions small enough for any store.
+// populate writes every key of a part once, in transactions small enough for any store.
 func populate(p Params) (all []history.Request) {
 	const mostPuts, mostBytes = 100, 1 << 20
 	each := min(mostPuts, max(1, mostBytes/max(1, p.KeySize+p.ValSize)))
-	values := writer{run: p.Run + "-setup", size: p.ValSize}
-	for n := range p.KeySpace {
+	first, size := p.space()
+	values := writer{run: p.Run + "-setup", seq: first, size: p.ValSize, plain: p.Compressible}
+	for n := range size {
 		if n%each == 0 {
 			all = append(all, history.Request{Kind: history.Txn})
 		}
 		txn := &all[len(all)-1]
-		txn.Then = append(txn.Then, put(p.benchKey(n), values.next()))
+		txn.Then = append(txn.Then, put(p.benchKey(first+n), values.next()))
 	}
 	return all
 }

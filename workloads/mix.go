@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/padding"
 )
 
 // chooser chooses names by weight.
@@ -57,17 +59,22 @@ type writer struct {
 	worker int
 	seq    int
 	size   int
+	plain  bool // fill values up with one letter
 }
 
 func (p Params) writer(worker int) writer {
-	return writer{run: p.Run, worker: worker, size: p.ValSize}
+	return writer{run: p.Run, worker: worker, size: p.ValSize, plain: p.Compressible}
 }
 
 func (w *writer) next() string {
 	w.seq++
 	b := append(append(make([]byte, 0, 64), w.run...), '.')
 	b = append(strconv.AppendInt(b, int64(w.worker), 10), '.')
-	return pad(strconv.AppendInt(b, int64(w.seq), 10), w.size)
+	b = strconv.AppendInt(b, int64(w.seq), 10)
+	if w.plain {
+		return pad(b, w.size)
+	}
+	return padding.Value(b, w.size)
 }
 
 // number returns a decimal number that no other worker of the workload uses.
@@ -76,7 +83,7 @@ func (w *writer) number() string {
 	return strconv.Itoa(w.seq*MaxWorkers + w.worker)
 }
 
-// pad extends a name to size bytes. The separator keeps it different from all others.
+// pad extends a name to size bytes with one letter. The separator keeps it different from all others.
 func pad(name []byte, size int) string {
 	if len(name) >= size {
 		return string(name)
@@ -86,12 +93,12 @@ func pad(name []byte, size int) string {
 	b.Write(name)
 	b.WriteByte('-')
 	for b.Len() < size {
-		b.WriteString(padding[:min(len(padding), size-b.Len())])
+		b.WriteString(letters[:min(len(letters), size-b.Len())])
 	}
 	return b.String()
 }
 
-var padding = strings.Repeat("x", 1024)
+var letters = strings.Repeat("x", 1024)
 
 // numbered returns the n-th key of a prefix, with leading zeros, so that keys sort by number.
 func numbered(prefix string, n, digits int) string {

@@ -74,7 +74,7 @@ func enabled(mix map[string]int, all []Workload) (on []Workload) {
 func (w Workload) within(p Params, workers int) Params {
 	return w.Defaults(Params{
 		Run: p.Run + "-" + w.Name, Workers: workers, Nodes: p.Nodes, Serializable: p.Serializable,
-		KeySize: p.KeySize, ValSize: p.ValSize, TTL: p.TTL,
+		KeySize: p.KeySize, ValSize: p.ValSize, TTL: p.TTL, Compressible: p.Compressible,
 	})
 }
 

@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -20,6 +21,24 @@ func (w Workload) Divide(p Params, part, parts int) (Params, error) {
 		return p, fmt.Errorf("workload %s: a key-space of %d is too small for %d load generators: each needs keys of its own", w.Name, p.KeySpace, parts)
 	}
 	return p, nil
+}
+
+// SetupRequests returns the requests of Setup. It makes those of a benchmark part by part, so that they needn't fit
+// into memory.
+func (w Workload) SetupRequests(p Params) iter.Seq[history.Request] {
+	const partBytes, requestBytes = 32 << 20, 256
+	if w.Divides && len(w.Preload) > 0 {
+		p.Parts = p.KeySpace / max(1, partBytes/(requestBytes+p.KeySize+p.ValSize))
+	}
+	return func(yield func(history.Request) bool) {
+		for p.Part = 0; w.Setup != nil && p.Part < max(p.Parts, 1); p.Part++ {
+			for _, req := range w.Setup(p) {
+				if !yield(req) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // keysOfPart is how many of the keys in use belong to this part; at least one.

@@ -166,10 +166,9 @@ func TestBenchmarkRecovers(t *testing.T) {
 	if want := "grant, grant, keepalive, keepalive, keepalive, grant, keepalive"; strings.Join(got, ", ") != want {
 		t.Errorf("got %s\nwant %s", strings.Join(got, ", "), want)
 	}
-	read := history.Result{Outcome: history.OK, Succeeded: true, Responses: []history.Result{{KVs: []history.KV{{Key: "b/000000", Mod: 3}}}}}
-	lost := history.Result{Outcome: history.OK, Responses: read.Responses}
+	read, lost := history.Result{Outcome: history.OK}, history.Result{Outcome: history.OK}
 	got = script(workloads.STM, read, lost, history.Result{}, read, history.Result{Outcome: history.OK, Succeeded: true}, read)
-	if want := "txn, txn guarded, txn guarded, txn, txn guarded, txn"; strings.Join(got, ", ") != want {
+	if want := "get, txn guarded, get, get, txn guarded, get"; strings.Join(got, ", ") != want {
 		t.Errorf("got %s\nwant %s", strings.Join(got, ", "), want)
 	}
 }

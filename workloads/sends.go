@@ -30,25 +30,31 @@ const always = ""
 
 // The fields of a scenario that workloads list in their Settings.
 const (
-	keySizeSetting     = "load.keys.key-size"
-	valSizeSetting     = "load.keys.val-size"
-	keySpaceSetting    = "load.keys.key-space"
-	sequentialSetting  = "load.keys.sequential"
-	consistencySetting = "load.consistency"
-	ttlSetting         = "load.ttl"
-	watchersSetting    = "load.watchers"
+	keySizeSetting      = "load.keys.key-size"
+	valSizeSetting      = "load.keys.val-size"
+	keySpaceSetting     = "load.keys.key-space"
+	sequentialSetting   = "load.keys.sequential"
+	consistencySetting  = "load.consistency"
+	ttlSetting          = "load.ttl"
+	watchersSetting     = "load.watchers"
+	distributionSetting = "load.keys.distribution"
+	firstPageSetting    = "load.first-page"
+	writePercentSetting = "load.txn-wr-percent"
 )
 
 // Takes reports whether a field of a scenario, such as "load.ttl", changes what the workload sends.
 func (w Workload) Takes(field string) bool {
-	hasDefault := map[string]bool{
-		"load.keys.live":        w.Params.Keys > 0,
-		"load.keys.ops-per-key": w.Params.OpsPerKey > 0,
-		ttlSetting:              w.Params.TTL > 0,
-		"load.hold":             w.Params.Hold > 0,
-		"load.limit":            w.Params.RangeLimit > 0,
-		"load.rw-ratio":         w.Params.RWRatio > 0,
-		"load.txn-ops":          w.Params.TxnOps > 0,
+	implied := map[string]bool{
+		"load.keys.live":         w.Params.Keys > 0,
+		"load.keys.ops-per-key":  w.Params.OpsPerKey > 0,
+		ttlSetting:               w.Params.TTL > 0,
+		"load.hold":              w.Params.Hold > 0,
+		"load.limit":             w.Params.RangeLimit > 0,
+		"load.rw-ratio":          w.Params.RWRatio > 0,
+		"load.txn-ops":           w.Params.TxnOps > 0,
+		"load.events":            w.Params.Events > 0,
+		"load.streams":           slices.Contains(w.Settings, watchersSetting),
+		"load.keys.compressible": slices.Contains(w.Settings, valSizeSetting),
 	}
-	return hasDefault[field] || slices.Contains(w.Settings, field)
+	return implied[field] || slices.Contains(w.Settings, field)
 }

@@ -66,6 +66,7 @@ type Workload struct {
 var All = []Workload{
 	Register, KV, Append, WR, Bank, Set, Watch, WatchMany, Lease, Discovery, Lock, LockSet, LockEtcdSet, Election, Kubernetes, Mixed, Auth, API, Edges,
 	Reads, SerializableReads, Puts, Ranges, TxnMixed, TxnPut, WatchLatency, LeaseKeepalive, STM,
+	Records, Pages, LeaseExpiry, WatchKeys, WatchGet,
 }
 
 // MaxWorkers is the maximum number of workers of a run. Unique numbers count in steps of it.
@@ -85,22 +86,31 @@ func Find(name string) (Workload, error) {
 
 // Params are the settings of workloads. Zero fields mean the workload's default, which Defaults fills in.
 type Params struct {
-	Run          string // makes values unique between runs
-	Workers      int
-	Nodes        int
-	Keys         int            // keys in use at a time
-	OpsPerKey    int            // operations on a key before a new key replaces it; 0 = never
-	KeySize      int            // minimum size in bytes
-	ValSize      int            // minimum size in bytes
-	Mix          map[string]int // kind of operation to weight
-	Serializable bool
-	TTL          int64         // time to live of leases, in seconds
-	Hold         time.Duration // average time for which a lock or leadership is held
-	RangeLimit   int64
-	Sequential   bool    // keys in order instead of at random (bench)
-	KeySpace     int     // number of distinct keys (bench)
-	RWRatio      float64 // reads per write (txn-mixed)
-	TxnOps       int     // operations per transaction (txn-put, stm)
+	Run            string // makes values unique between runs
+	Workers        int
+	Nodes          int
+	Keys           int            // keys in use at a time
+	OpsPerKey      int            // operations on a key before a new key replaces it; 0 = never
+	KeySize        int            // minimum size in bytes
+	ValSize        int            // minimum size in bytes
+	Mix            map[string]int // kind of operation to weight
+	Serializable   bool
+	TTL            int64         // time to live of leases, in seconds
+	Hold           time.Duration // average time for which a lock or leadership is held
+	RangeLimit     int64
+	Sequential     bool    // keys in order instead of at random (bench)
+	KeySpace       int     // number of distinct keys (bench)
+	RWRatio        float64 // reads per write (txn-mixed)
+	TxnOps         int     // operations per transaction (txn-put, stm)
+	TxnReadPercent int     // share of a transaction's keys that are only read (stm)
+	Distribution   string  // of the keys: "zipf" or "latest"; anything else is uniform (bench)
+	FirstPage      bool    // ranges ask for all keys, up to the limit (ranges, txn-mixed)
+	Compressible   bool    // values are filled up with one letter
+	Watchers       int     // on all members together; 0 = the watches of Workload.Watches on each member (bench)
+	Streams        int     // that those watchers share; 0 = each has its own
+	Events         int     // that Setup makes for the watchers to catch up on (watch-get)
+	// CaughtUp reports whether they have done so; nil = they never will.
+	CaughtUp func() bool
 	// Part is the number of a load generator, from 0, if Parts of them share the load. Each uses keys of its own, so Keys and KeySpace are
 	// divided among them. Workers are numbered through all parts: those of a part are Part, Part+Parts, … . Parts 0 = the whole load.
 	Part, Parts int
@@ -129,6 +139,8 @@ func (w Workload) Defaults(p Params) Params {
 	fill(&p.KeySpace, d.KeySpace)
 	fill(&p.RWRatio, d.RWRatio)
 	fill(&p.TxnOps, d.TxnOps)
+	fill(&p.Events, d.Events)
+	fill(&p.Watchers, max(d.Watchers, p.Streams))
 	p.Sequential = p.Sequential || d.Sequential
 	if len(p.Mix) == 0 {
 		p.Mix = maps.Clone(d.Mix)
@@ -146,6 +158,9 @@ func fill[T comparable](at *T, value T) {
 
 // CheckMix returns an error if the mix has an unknown operation or an invalid weight.
 func (w Workload) CheckMix(mix map[string]int) error {
+	if len(mix) > 0 && len(w.Params.Mix) == 0 {
+		return fmt.Errorf("mix: workload %s has no mix; the benchmark that takes one is the workload records", w.Name)
+	}
 	total := 0
 	for name, weight := range mix {
 		if _, ok := w.Params.Mix[name]; !ok {

@@ -125,6 +125,7 @@ func (c *client) revive(life context.Context, pause time.Duration) bool {
 
 // Do hands the request to the program. Without an answer, the outcome is unknown, because the program may have sent it.
 func (c *client) Do(ctx context.Context, r history.Request) history.Result {
+	r.Step = false // it only concerns the figures
 	return c.send(ctx, r, func(id int) []byte { return history.AppendRequest(nil, id, r) })
 }
 

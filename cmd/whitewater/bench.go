@@ -24,8 +24,9 @@ const benchHelp = "Measure throughput and latency without faults. The default sc
 	"--endpoints; `whitewater list scenarios` shows the others.\n\n" +
 	"The load is an open loop: operations have planned start times, and latency counts from those. With --rate 0 it is a\n" +
 	"closed loop, and every report says so. --find-max searches for the highest rate at which all claims are met.\n\n" +
-	"put and range are the commands of etcd's benchmark, with its defaults. With them, and with --total and a built-in\n" +
-	"scenario, the load is a closed loop without a warm-up, unless you give --rate or --warmup.\n\n" +
+	"COMMAND is one of etcd's benchmark, with its defaults: put, range KEY [END], txn-put, txn-mixed, stm, lease-keepalive,\n" +
+	"watch, watch-latency, or watch-get. With --total and a built-in scenario, too, the load is a closed loop without a\n" +
+	"warm-up, unless you give --rate or --warmup. YCSB's workloads are the scenarios ycsb-a to ycsb-f.\n\n" +
 	"On an existing cluster, --prefix reads keys that are already there, and writes nothing. With --allow-writes, the\n" +
 	"benchmark writes keys of its own, and removes them afterwards. It stops before a database reaches 80% of its quota,\n" +
 	"and says how much the database grew and how to get that space back.\n\n" +
@@ -37,7 +38,7 @@ const benchHelp = "Measure throughput and latency without faults. The default sc
 func benchCommand(a *app) *cobra.Command {
 	flags := newOverrides(names())
 	cmd := &cobra.Command{
-		Use:   "bench [SCENARIO | put | range KEY [END]]",
+		Use:   "bench [SCENARIO | YCSB-FILE | COMMAND]",
 		Short: "Measure throughput and latency without faults",
 		Long:  benchHelp,
 		Example: "  whitewater bench bench-reads --rate 2000/s --claim 'read.p99 < 25ms'\n" +
@@ -46,6 +47,7 @@ func benchCommand(a *app) *cobra.Command {
 		ValidArgsFunction: completeScenarios,
 	}
 	flags.addAll(cmd, runner.ClusterFlags, runner.LoadFlags, runner.BenchFlags, runner.CheckFlags)
+	addBenchmarkFlags(cmd)
 	r := addRunning(cmd)
 	r.addHosts(cmd)
 	r.addGenerators(cmd)
@@ -59,7 +61,7 @@ func benchCommand(a *app) *cobra.Command {
 		if err := cmp.Or(against.check(), r.prepareCounting(cmd, rep)); err != nil {
 			return err
 		}
-		benchmark, err := parseBenchmark(args)
+		benchmark, err := parseBenchmark(cmd, args)
 		if err != nil {
 			return err
 		}
@@ -75,9 +77,12 @@ func benchCommand(a *app) *cobra.Command {
 				r.note(fmt.Sprintf("the faults of %s were left out, because bench measures without faults; run injects them", s.Name))
 			}
 			s.Faults = scenarios.Faults{Interval: s.Faults.Interval}
+			if benchmark != nil {
+				benchmark.derive(cmd, &s.Load)
+			}
 			if r.sim.on {
 				flags.forCounting(s, builtIn(name))
-			} else if s.Load.Total > 0 && builtIn(name) && preset.value == "" && !*findMax {
+			} else if s.Load.Total > 0 && builtIn(name) && preset.value == "" && !*findMax && (benchmark == nil || benchmark.load.Rate == 0) {
 				flags.unpace(&s.Load)
 			}
 			against.adapt(r, s)
@@ -139,7 +144,7 @@ func chooseBenchmark(flags *overrides, args []string, benchmark *benchmarkComman
 	case benchmark != nil:
 		name = benchmark.scenario
 		flags.set = slices.Insert(flags.set, 0, func(s *scenarios.Scenario) error {
-			benchmark.defaults(s, flags.has("load.duration"))
+			benchmark.defaults(flags.cmd, &s.Load)
 			return nil
 		})
 	}

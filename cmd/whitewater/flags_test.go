@@ -43,7 +43,10 @@ var trials = map[string]string{
 	"hold": "7s with --workload=lock", "limit": "7 with --workload=ranges", "rw-ratio": "7 with --workload=txn-mixed", "txn-ops": "7 with --workload=stm",
 	"failover": "true",
 	"watchers": "7 with --workload=watch-latency",
-	"fill":     "1MB", "fill-sizes": "512 with --fill=1MB", "fill-versions": "2 with --fill=1MB", "load": "s", "find-max": "true",
+	"streams":  "2 with --workload=watch-latency --watchers=4", "events": "3 with --workload=watch-get",
+	"distribution": "zipf with --workload=puts", "txn-wr-percent": "50 with --workload=stm",
+	"compressible": "true", "first-page": "true with --workload=ranges",
+	"fill": "1MB", "fill-sizes": "512 with --fill=1MB", "fill-versions": "2 with --fill=1MB", "load": "s", "find-max": "true",
 	// Faults
 	"file-system": "xfs with --nemesis=power-loss", "nemesis": "kill", "fault": "kill@1s+1s", "nemesis-interval": "7s with --nemesis=kill", "nemesis-hold": "1s with --nemesis=kill",
 	// An existing cluster, which nothing connects to here
@@ -97,7 +100,8 @@ var shownElsewhere = map[string]string{
 	"serve --addr": here, "serve --host": here, "serve --remote": here, "serve --store": here, "cleanup --cacert": here, "cleanup --cert": here,
 	"cleanup --key": here, "cleanup --insecure-skip-tls-verify": here, "cleanup --user": here, "cleanup --password": here, "cleanup --password-file": here,
 	"bisect --fresh": here, "bisect --error": here, "bisect --no-claims": here, "specimens run --budget": here,
-	"doctor --output": "testdata/script/flags.txtar", "doctor --store": "testdata/script/flags.txtar",
+	"bench --watchers-per-stream": "testdata/script/bench-loads.txtar",
+	"doctor --output":             "testdata/script/flags.txtar", "doctor --store": "testdata/script/flags.txtar",
 	"cluster up --output": "testdata/script/etcd-benchmark.txtar", "cluster up --store": "testdata/script/etcd-benchmark.txtar",
 	"selftest --bugs": "testdata/script/selftest.txtar", "selftest --mutations": "testdata/script/selftest.txtar",
 	"hunt --corpus": "testdata/script/hunt.txtar", "hunt --base": "../../docs/guides/pull-request.md",

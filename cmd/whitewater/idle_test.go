@@ -25,6 +25,9 @@ func TestIdleSettingsChangeNoRequest(t *testing.T) {
 		usual := func() *scenarios.Scenario {
 			s := scenarios.Default()
 			s.Load.Workloads, s.Load.Keys.KeySpace = []string{w.Name}, 5
+			if w.Name == workloads.Records.Name { // only scans have a limit
+				s.Load.Mix = map[string]int{"scan": 1}
+			}
 			return s
 		}
 		before := sample(t, usual())

@@ -76,7 +76,7 @@ func (t *Tally) readLoad(h *history.History) {
 	answered, others := map[history.Kind]int{}, 0
 	for i := range h.Ops {
 		switch op := &h.Ops[i]; {
-		case op.Stage != history.Load:
+		case op.Stage != history.Load || op.IsStep():
 		case op.Result.Outcome == history.OK:
 			answered[op.Request.Kind]++
 			t.Operations++

@@ -76,6 +76,8 @@ var LoadFlags = []Flag{
 	{Name: "val-size", Path: "load.keys.val-size", needs: both(workloadSetting, ownKeys)},
 	{Name: "key-space-size", Path: "load.keys.key-space", needs: both(workloadSetting, severalKeys)},
 	{Name: "sequential-keys", Path: "load.keys.sequential", needs: both(workloadSetting, severalKeys)},
+	{Name: "distribution", Path: "load.keys.distribution", needs: both(workloadSetting, severalKeys)},
+	{Name: "compressible", Path: "load.keys.compressible", needs: both(workloadSetting, ownKeys)},
 	{Name: "fill", Path: "load.fill"},
 	{Name: "fill-sizes", Path: "load.fill-sizes"},
 	{Name: "fill-versions", Path: "load.fill-versions"},
@@ -89,6 +91,10 @@ var LoadFlags = []Flag{
 var BenchFlags = []Flag{
 	{Name: "rw-ratio", Path: "load.rw-ratio", needs: workloadSetting},
 	{Name: "txn-ops", Path: "load.txn-ops", needs: workloadSetting},
+	{Name: "txn-wr-percent", Path: "load.txn-wr-percent", needs: workloadSetting},
+	{Name: "first-page", Path: "load.first-page", needs: both(workloadSetting, ownKeys)},
+	{Name: "streams", Path: "load.streams", needs: workloadSetting},
+	{Name: "events", Path: "load.events", needs: workloadSetting},
 	{Name: "target-leader", Path: "load.target-leader"},
 	{Name: "prefix", Path: "load.keys.prefix"},
 }

@@ -120,6 +120,8 @@ var words = []struct{ Key, English, Chinese string }{
 	{"scope exited", "exited", "自行退出"},
 	{"scope killed", "killed", "强制终止"},
 	{"scope majority", "majority", "多数派"},
+	{"scope conflicts", "conflicts", "冲突"},
+	{"scope expiry", "expiry", "租约到期"},
 	{"scope silence", "silence", "无应答"},
 	{"by member", "Latency by member", "各成员的延迟"},
 	{"by member lead", "p50 / p99 of all operations that were sent to a member, from their planned start.", "发送给各成员的所有操作的 p50 / p99，从计划开始时算起。"},

@@ -56,6 +56,7 @@ type Meter struct {
 	all     []*part  // the same
 	waiting []timing // operations whose phases aren't known yet
 	packer  *packer
+	joiner  Joiner
 	start   time.Duration
 	running bool // the end of the load isn't known
 }
@@ -111,7 +112,7 @@ func (m *Meter) Add(piece *history.Piece) {
 		m.waiting = slices.DeleteFunc(m.waiting, m.place)
 	}
 	for _, op := range piece.Ops {
-		if op.Stage != history.Load && op.Stage != history.Warmup {
+		if op = m.joiner.Join(op); op == nil || op.Stage != history.Load && op.Stage != history.Warmup {
 			continue
 		}
 		t := timing{due: op.Due, call: op.Call, ret: op.Return, node: op.Answerer(), kind: op.Request.Kind, outcome: op.Result.Outcome, stage: op.Stage}

@@ -73,7 +73,7 @@ func (l *Live) Add(records []history.Record) {
 }
 
 func (l *Live) add(op *history.Op) {
-	if op.Stage != history.Load {
+	if op.Stage != history.Load || op.IsStep() {
 		return
 	}
 	name := latency.OpName(op.Request.Kind)

@@ -164,7 +164,7 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if s.Latency.Sparse {
 		s.Warnings = append(s.Warnings, "there are no figures for each second: the history spans days and has fewer operations than seconds")
 	}
-	s.Warnings = slices.Concat(s.Warnings, s.otherFindings(), s.aboutKnown())
+	s.Warnings = slices.Concat(s.Warnings, s.yieldWarnings(), s.otherFindings(), s.aboutKnown())
 	for _, r := range s.Checks {
 		s.Warnings = append(s.Warnings, r.Explained...)
 	}

@@ -172,6 +172,10 @@ func (s *Summary) deciding() (steps []Step) {
 	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect && !f.Repeated }):
 		return []Step{c.again("tries the same faults again; on a busy machine, a fault may come too late or have no effect")}
 	case unknown(func(r *checker.Result) bool { return r.Doubt == "too-few-operations" }):
+		if s.Meta.Total > 0 {
+			more := fmt.Sprint("--total ", max(5*s.Meta.Total, 200))
+			return []Step{{c.changed(more), "sends enough operations for a verdict; they need a larger --total"}}
+		}
 		return []Step{{c.lasting(max(5*s.Latency.Length, 10*time.Second)), "runs longer, so that there are enough operations"}}
 	case s.count(checker.Skipped) == len(s.Checks) && s.Meta.Incomplete == "":
 		return []Step{{c.program("list checks"), "shows what each check is about; choose with --checks"}}

@@ -21,6 +21,7 @@ func (s *Summary) Observed() []Scope {
 	all := []Scope{
 		{"watch lag", s.lagParts()}, {"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
 		{"majority", s.majorityParts()}, {"silence", s.silenceParts()},
+		{"conflicts", s.conflictParts()}, {"expiry", s.expiry},
 	}
 	return slices.DeleteFunc(all, func(line Scope) bool { return len(line.Parts) == 0 })
 }

@@ -59,6 +59,7 @@ type Summary struct {
 	WriteGap   Span          // the longest time without an acknowledged write; zero = not measured
 	LeaderPoll time.Duration // how far apart the looks at the leader were: the error of leaderless times
 	Outcomes   []Outcome
+	Yield      Yield
 	Points     []Point
 	Story      string // what the throughput did, in a sentence
 	Fidelity   Fidelity
@@ -83,6 +84,7 @@ type Summary struct {
 	sent     sentTally
 	silence  Span // the longest time without an answer; zero = it was short, or the load was too thin to show one
 	outages  []outage
+	expiry   []string           // how late leases expired
 	watchLag *latency.Histogram // nil = not measured
 	findings Findings           // what Exit is made of
 }
@@ -194,6 +196,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.sent = t.sent
 	s.sent.added.Watches = observed(h)
 	s.sent.watches = loadWatches(h)
+	s.Yield, s.expiry = t.yield, t.expiry.parts(t.end)
 	s.Lanes = lanes(h)
 	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless), beside(h)
 	s.Outcomes = s.outcomes(&t.outcomes)

@@ -31,6 +31,9 @@ type Tally struct {
 	lag        *lagTally   // nil = the load has no watches, and no claim asks for it
 	writes     *writeTally // nil = neither a claim nor a rehearsal asks for it
 	requests   known.Requests
+	joiner     latency.Joiner
+	yield      Yield
+	expiry     *expiryTally // nil = the load leaves no leases to expire
 
 	recording *latency.Recording // after Finish
 }
@@ -40,6 +43,7 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	h := s.Outline
 	t := &Tally{stream: s, claims: stated, meter: latency.NewMeter(s, claims.Windows(stated)...), faults: newFaultTally(h)}
 	t.outcomes.rows = map[outcomeKey]*outcomeRow{}
+	t.expiry = newExpiryTally(&h.Meta)
 	if !h.Meta.Untimed {
 		t.silences.at = h.Start()
 		t.end = max(h.Start(), h.End())
@@ -68,6 +72,7 @@ func (t *Tally) Read(ctx context.Context) error {
 // Add takes the next piece.
 func (t *Tally) Add(p *history.Piece) {
 	t.meter.Add(p)
+	t.expiry.add(p)
 	for _, op := range p.Ops {
 		if t.recorded > 0 || op.Stage != history.Warmup || op.Return != 0 {
 			t.recorded++
@@ -79,6 +84,10 @@ func (t *Tally) Add(p *history.Piece) {
 			t.outcomes.add(op)
 		}
 		if op.Stage != history.Load {
+			continue
+		}
+		t.yield.add(op)
+		if op = t.joiner.Join(op); op == nil {
 			continue
 		}
 		t.outcomes.add(op)

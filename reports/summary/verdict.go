@@ -47,6 +47,7 @@ type Document struct {
 	Excused   map[string]int        `json:"excused,omitempty"` // broken rules that don't count as violations, by the names of their excuses
 	Claims    []ClaimLine           `json:"claims"`
 	Ops       map[string]OpLine     `json:"ops"`
+	Yield     Yield                 `json:"yield,omitzero"`
 	Latency   map[string]LatencySet `json:"latency_ms"`
 	ByMember  map[string]MemberLine `json:"by_member,omitempty"`
 	Elections *ElectionsLine        `json:"elections,omitempty"` // missing if the members don't say which one leads
@@ -182,7 +183,7 @@ func (s *Summary) Document() Document {
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
-		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space,
+		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space, Yield: s.Yield,
 		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}

@@ -1,0 +1,125 @@
+package summary
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// Yield says how much of the answered load was real work. A store needs less time for a conflict or for an absent key.
+type Yield struct {
+	// Commits and Conflicts are the transactions and compare-and-swaps whose conditions held, and those that lost.
+	Commits   int64 `json:"commits"`
+	Conflicts int64 `json:"conflicts"`
+	// Retries are the conflicts after which the client tried again. They don't count as operations.
+	Retries     int64 `json:"retries"`
+	Reads       int64 `json:"reads"`
+	AbsentReads int64 `json:"absent_reads"`
+}
+
+func (y *Yield) add(op *history.Op) {
+	req, res := &op.Request, &op.Result
+	switch conditional := req.Kind == history.CAS || len(req.If) > 0; {
+	case res.Outcome != history.OK:
+	case req.Kind == history.Get || req.Kind == history.Range:
+		if y.Reads++; len(res.KVs) == 0 && res.Count == 0 {
+			y.AbsentReads++
+		}
+	case conditional && res.Succeeded:
+		y.Commits++
+	case conditional:
+		if y.Conflicts++; req.Step {
+			y.Retries++
+		}
+	}
+}
+
+// leastForShare is the number of operations below which a share of them is not worth a warning.
+const leastForShare = 50
+
+// yieldWarnings says if the figures mostly describe requests that achieved nothing.
+func (s *Summary) yieldWarnings() (warnings []string) {
+	y := s.Yield
+	if s.Meta.Clients == 0 || s.Meta.ExistingKeys != "" || s.Meta.Simulated && s.Work == nil { // nothing was measured, or bench says it
+		return nil
+	}
+	if y.Reads >= leastForShare && 2*y.AbsentReads > y.Reads {
+		warnings = append(warnings, fmt.Sprintf("%s of %s reads found no key; the workload records writes its keys before it reads them",
+			claims.Thousands(y.AbsentReads), claims.Thousands(y.Reads)))
+	}
+	if lost, all := y.Conflicts-y.Retries, int64(s.Operations()); all >= leastForShare && 2*lost > all {
+		warnings = append(warnings, fmt.Sprintf("%s of %s operations lost a conflict; the workload stm tries again, and only counts commits",
+			claims.Thousands(lost), claims.Thousands(all)))
+	}
+	return warnings
+}
+
+// conflictParts leaves out runs with faults: their workloads seek conflicts, to test them.
+func (s *Summary) conflictParts() []string {
+	y := s.Yield
+	if y.Conflicts == 0 || y.Retries == 0 && (len(s.Faults) > 0 || s.Meta.Clients == 0) {
+		return nil
+	}
+	if y.Retries == y.Conflicts {
+		return []string{fmt.Sprintf("%s transactions committed, and %s attempts lost and were repeated",
+			claims.Thousands(y.Commits), claims.Thousands(y.Conflicts))}
+	}
+	return []string{fmt.Sprintf("%s conditional writes won, and %s lost", claims.Thousands(y.Commits), claims.Thousands(y.Conflicts))}
+}
+
+// expiryTally measures how long after the end of its time to live the key of a lease is removed, if it is never renewed.
+type expiryTally struct {
+	late   *latency.Histogram
+	until  time.Duration            // later ends are left out, because the run may not see their keys go
+	leases map[int64]time.Duration  // when each ends, until it has a key
+	keys   map[string]time.Duration // the same, until a watch shows the key's removal
+}
+
+// newExpiryTally returns nil for workloads that may renew or revoke their leases.
+func newExpiryTally(m *history.Meta) *expiryTally {
+	if m.Workload != "lease-expiry" {
+		return nil
+	}
+	return &expiryTally{latency.NewHistogram(), m.LoadEnd - time.Second, map[int64]time.Duration{}, map[string]time.Duration{}}
+}
+
+func (t *expiryTally) add(p *history.Piece) {
+	if t == nil {
+		return
+	}
+	for _, op := range p.Ops {
+		if op.Request.Kind == history.Grant && op.Result.Outcome == history.OK {
+			t.leases[op.Result.Lease] = op.Return + time.Duration(op.Result.TTL)*time.Second
+		} else if end, ok := t.leases[op.Request.Lease]; ok {
+			if delete(t.leases, op.Request.Lease); op.Result.Outcome == history.OK && end < t.until {
+				t.keys[op.Request.Key] = end
+			}
+		}
+	}
+	for _, response := range p.Responses {
+		for _, event := range response.Events {
+			if end, ok := t.keys[event.KV.Key]; ok && event.Delete {
+				t.late.Record(max(0, response.At-end))
+				delete(t.keys, event.KV.Key)
+			}
+		}
+	}
+}
+
+// parts describes the expiries. Keys that are overdue at the end of the load count with the time until then.
+func (t *expiryTally) parts(loadEnd time.Duration) []string {
+	if t == nil {
+		return nil
+	}
+	for _, end := range t.keys {
+		t.late.RecordUnanswered(loadEnd-end, 1)
+	}
+	if clear(t.keys); t.late.Count() == 0 {
+		return []string{"the load was too short to measure how leases expire"}
+	}
+	return []string{fmt.Sprintf("%s keys were removed p50 %s, p99 %s after their leases ran out",
+		claims.Thousands(t.late.Count()), claims.ShowQuantile(t.late, .5), claims.ShowQuantile(t.late, .99))}
+}

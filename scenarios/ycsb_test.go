@@ -1,0 +1,58 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+func TestYCSBFilesAsPeopleSaveThem(t *testing.T) {
+	const clean = "# Short ranges\nrecordcount=500\noperationcount=200\nworkload=site.ycsb.workloads.CoreWorkload\n\n" +
+		"readallfields=true\ninsertorder=hashed\ntable=usertable\netcd.endpoints=localhost:2379\nthreadcount=4\nfieldcount=2\n" +
+		"readproportion=0\nupdateproportion=0\nscanproportion=0.95\ninsertproportion=0.05\n" +
+		"requestdistribution=zipfian\nmaxscanlength=100\n"
+	for name, text := range map[string]string{
+		"clean":     clean,
+		"Windows":   "\ufeff" + strings.ReplaceAll(clean, "\n", " \r\n"),
+		"old Mac":   strings.ReplaceAll(clean, "\n", "\r"),
+		"UTF-16":    "\xff\xfe" + strings.Join(strings.Split(clean, ""), "\x00") + "\x00",
+		"Latin-1":   "! caf\xe9\n" + clean,
+		"capitals":  strings.ToUpper(clean),
+		"colons":    strings.ReplaceAll(clean, "=", " : "),
+		"spaces":    strings.ReplaceAll(clean, "=", "\t"),
+		"continued": strings.ReplaceAll(clean, "=", "=\\\n   "),
+		"repeated":  "recordcount=7\n" + strings.TrimSpace(clean) + " # keys",
+	} {
+		s, err := scenarios.Parse("workloade", []byte(text), scenarios.Names{})
+		if err == nil { // as a run stores it
+			s, err = scenarios.Parse("scenario.yaml", s.YAML(), scenarios.Names{})
+		}
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		l := s.Load
+		got := fmt.Sprintln(s.Name, l.Mix, l.Keys.KeySpace, int(l.Keys.ValSize), l.Keys.Distribution, l.Limit, l.Total, l.Clients.N)
+		if want := "workloade map[insert:500 scan:9500] 500 200 zipf 100 200 4\n"; got != want {
+			t.Errorf("%s: got %swant %s", name, got, want)
+		}
+	}
+}
+
+func TestWrongYCSBProperties(t *testing.T) {
+	for line, want := range map[string]string{
+		"requestdistribution=hotspot":          `w:2:21: requestdistribution: "hotspot" isn't supported; allowed: uniform, zipfian`,
+		"readproportion=NaN":                   `"NaN" is not a proportion`,
+		"recordcount=0":                        `"0" is not a whole number from 1`,
+		"recordcuont=5":                        `did you mean "recordcount"`,
+		"deleteproportion=0.1":                 `unknown property "deleteproportion"`,
+		"fieldcount=2000000000":                "too large",
+		"readproportion=0\nupdateproportion=0": "at least one proportion",
+	} {
+		_, err := scenarios.Parse("w", []byte("operationcount=1\n"+line), scenarios.Names{})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", line, err, want)
+		}
+	}
+}
