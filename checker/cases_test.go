@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
@@ -37,6 +38,10 @@ func runCases(t *testing.T, name string, judge check.Func) {
 		t.Run(title, func(t *testing.T) {
 			result := judge(context.Background(), parse(t, strings.Join(lines, "\n")), Limits{BriefPauses: true})
 			got = said(result)
+			second := Judge(t.Context(), parse(t, strings.Join(lines, "\n")), []string{"linearizable"}, Limits{Porcupine: verdict.PorcupineAlso})
+			if second[0].Bug != "" {
+				t.Error(second[0].Bug)
+			}
 			if _, builtIn := Find(name); builtIn {
 				sameInPieces(t, parse(t, strings.Join(lines, "\n")), []string{name}, Limits{BriefPauses: true}, 1)
 			}

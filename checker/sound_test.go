@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
@@ -35,7 +36,7 @@ func TestNoFalseAlarm(t *testing.T) {
 	for seed := range uint64(tier.Rounds(300, 10_000)) {
 		rng := rand.New(rand.NewPCG(seed, 6))
 		h := generate.History(rng, anyOptions(rng))
-		for _, res := range Judge(context.Background(), h, nil, Limits{}) {
+		for _, res := range Judge(context.Background(), h, nil, Limits{Porcupine: verdict.PorcupineAlso}) {
 			verdicts[fmt.Sprintf("%s %v", res.Checker, res.Verdict)]++
 			if res.Verdict == Fail || res.Bug != "" {
 				t.Fatalf("seed %d: %s: %v, %s %s\n%s", seed, res.Checker, res.Verdict, res.Why, res.Bug, h)

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -91,6 +92,9 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 	stream := cmp.Or(r.Stream, r.History.Stream())
 	tally, read := summary.NewTally(stream, stated), 0
 	limits := LimitsOf(s)
+	if r.Fleeting && s.Checker.Porcupine == "" { // a hunt spends its time on more runs
+		limits.Porcupine = verdict.PorcupineOff
+	}
 	if !stream.InMemory() {
 		defer steadyHeap()()
 		if m, known := room.MemoryNow(); known {
@@ -175,7 +179,8 @@ func (r *Recorded) complete(ctx context.Context, s *scenarios.Scenario, keep Kee
 // LimitsOf returns what a scenario says about the checks.
 func LimitsOf(s *scenarios.Scenario) checker.Limits {
 	return checker.Limits{Timeout: s.Checker.Timeout, MemoryBytes: uint64(s.Checker.Memory), NoEvidence: !s.Checker.Evidence,
-		Strict: s.Checker.Strict, Lifetimes: s.Checker.Lifetimes, BriefPauses: !s.Timing.AddsDelays()}
+		Strict: s.Checker.Strict, Lifetimes: s.Checker.Lifetimes, BriefPauses: !s.Timing.AddsDelays(),
+		Porcupine: cmp.Or(s.Checker.Porcupine, verdict.PorcupineAlso)}
 }
 
 // withinMemory lowers the checks' memory limit to what the machine or container has, so that a check is unknown before the process is

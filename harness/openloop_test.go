@@ -37,6 +37,25 @@ func TestClientsAreAddedAndRest(t *testing.T) {
 	}
 }
 
+// Added clients have seen no value yet, and send their share of compare-and-swaps all the same.
+func TestAddedClientsKeepTheMix(t *testing.T) {
+	s := withFault("register", "pause")
+	s.Faults.At[0].Target = "all"
+	h := rehearse(t, s, "")
+	var all, swaps int
+	for _, op := range h.Ops {
+		if op.Stage == history.Load && op.Return-op.Call > 100*time.Millisecond {
+			all++
+			if op.Request.Kind == history.CAS {
+				swaps++
+			}
+		}
+	}
+	if all < 100 || swaps < all/8 {
+		t.Errorf("%d of the %d operations during the pause were compare-and-swaps; want about a fifth", swaps, all)
+	}
+}
+
 func TestLimitOfClients(t *testing.T) {
 	s := withFault("register", "pause")
 	s.Load.Clients = units.Count{N: 12, Most: 30}

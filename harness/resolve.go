@@ -144,7 +144,8 @@ func scheduleOf(s *scenarios.Scenario) (nemesis.Schedule, error) {
 	if len(random) > 0 {
 		schedule = append(schedule, nemesis.Plan(seed.Seed(s.Seed).Stream("schedule"), nemesis.PlanOptions{
 			Faults: random, Duration: s.Load.Duration, Nodes: s.Target.Nodes, Proxies: s.Target.Fronted(), Interval: s.Faults.Interval,
-			Quiet: faultMargin, HoldMin: s.Faults.Hold.Min, HoldMax: s.Faults.Hold.Max, GapMin: s.Faults.Gap, Around: exact,
+			Quiet:   max(faultMargin, min(s.Faults.Calm, s.Load.Duration/3).Truncate(time.Second)),
+			HoldMin: s.Faults.Hold.Min, HoldMax: s.Faults.Hold.Max, GapMin: s.Faults.Gap, Around: exact,
 		})...)
 	}
 	schedule = schedule.With(nemesis.PlanBeside(seed.Seed(s.Seed).Stream("beside"), s.Faults.Beside, s.Faults.Interval/2, s.Load.Duration))

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/plots"
@@ -64,4 +65,11 @@ func explain(s *Summary, c summary.Counterexample) string {
 		fmt.Fprintf(&b, "\nRepeat: `%s`\n", again)
 	}
 	return b.String()
+}
+
+func renderOpinion(s *Summary) ([]Output, error) {
+	if o := summary.Opinion(s); o != nil && o.Picture != nil {
+		return []Output{{verdict.PorcupinePage, o.Picture}}, nil
+	}
+	return nil, nil
 }

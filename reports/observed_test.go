@@ -66,7 +66,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 		"a long injection hardly stops writes": {
 			faults: defrag, refused: [2]time.Duration{4 * sec, 4200 * ms}, statuses: silent("running", 3, 6, "n1"),
 			want: map[string][]string{
-				"text":     {"next successful write: 226 ms, after defrag n1 at 3.00 s"},
+				"text":     {"writes resumed within 226 ms · slowest: defrag n1 at 3.00 s"},
 				"markdown": {"| defrag n1 | 3.00 s | 3.00 s | ✓ | 0 | 226 ms | 1.10 s |"},
 				"json":     {`"active": 5.99`},
 			},
@@ -74,7 +74,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 		},
 		"writes stop in the middle of a long injection": {
 			faults: defrag, refused: [2]time.Duration{3500 * ms, 5500 * ms},
-			want: map[string][]string{"text": {"next successful write: 2.03 s"}},
+			want: map[string][]string{"text": {"writes resumed within 2.03 s"}},
 		},
 		"the load ends during an injection": {
 			faults: "fault 0 [8s 11s 11s 11s] defrag leader nodes=(n1) took-effect", absent: []string{"no successful write"},
@@ -128,7 +128,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 				h.Watches = []history.Watch{{Node: "n1", Purpose: "load", Resumes: -1, Responses: []history.WatchResponse{late}}}
 				h.Meta.Workload, h.Meta.Clients = "watch-latency", 1
 			},
-			want: map[string][]string{"text": {"1 client · 1 watch", "watch lag p50 7.00 ms, p99 7.00 ms from sending a write to its event"}},
+			want: map[string][]string{"text": {"1 client · 1 watch", "watch lag p50 7.00 ms, p99 – from sending a write to its event"}},
 		},
 		"the user chose settings": {
 			change: func(h *history.History) {

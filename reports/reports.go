@@ -18,6 +18,7 @@ import (
 	"io"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/html"
@@ -69,8 +70,8 @@ func (f Format) Write(w io.Writer, s *Summary) error {
 
 // Formats are all of them.
 var Formats = []Format{
-	one("text", "summary.txt", "the last block of the terminal", func(w io.Writer, s *Summary) error {
-		return terminal.WriteResult(w, s, terminal.Style{})
+	one("text", "summary.txt", "the result as the terminal shows it with --verbose", func(w io.Writer, s *Summary) error {
+		return terminal.WriteResult(w, s, terminal.Style{Verbose: true})
 	}),
 	one("json", "verdict.json", "all that a CI job needs", writeVerdict),
 	one("markdown", "summary.md", "a step summary or a comment on a pull request", ci.WriteMarkdown),
@@ -86,6 +87,7 @@ var Formats = []Format{
 	one("csv", "timeseries.csv", "the run second by second", func(w io.Writer, s *Summary) error { return latency.WriteCSV(w, s.Latency) }),
 	{"svg", "rate.svg", "throughput and latency over time, as pictures", renderPlots},
 	{"counterexample", "counterexample", "what breaks the property: operations, explanation, timeline", renderCounterexamples},
+	{"porcupine", verdict.PorcupinePage, "Porcupine's picture of some of the operations, in the order that it has found", renderOpinion},
 	{"story", story.File, "of a simulated run: the steps that led to each symptom", renderStories},
 }
 

@@ -143,6 +143,7 @@ type Faults struct {
 	Interval time.Duration // average time from the start of a random fault to the start of the next
 	Hold     units.Span    // how long each lasts; zero = a share of the interval
 	Gap      time.Duration // minimum time from the end of a fault to the start of the next; 0 = a share of the interval
+	Calm     time.Duration // before the first random fault, but at most a third of the load; 0 = two seconds
 	At       []Step
 	Script   []string // lines of a fault that waits for messages
 	// Overtime is how much longer the load may go on, so that every fault takes effect; 0 = it ends on time.
@@ -205,6 +206,8 @@ type Limits struct {
 	Lifetimes bool
 	// PowerCuts records what members do to their files, and finds out what a power cut at any moment would have left.
 	PowerCuts bool
+	// Porcupine is its part in the check of linearizability: "also", "only", or "off"; "" = "also".
+	Porcupine string
 	// Leaks has a simulation count what members hold.
 	Leaks bool
 }

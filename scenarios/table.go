@@ -17,6 +17,8 @@ func table(s *Scenario, n Names) object {
 		{"checker", "limits and inputs of the checks", object{
 			{"timeout", "time limit for each check; a check that reaches it is unknown, never passed", duration(&s.Checker.Timeout)},
 			{"memory", "memory limit for all checks together; a check that reaches it is unknown, never passed", size(&s.Checker.Memory)},
+			{"porcupine", "Porcupine's part in checking linearizability: also = a second opinion (the default), only = it decides alone, off = none",
+				optional{choice{&s.Checker.Porcupine, []string{"also", "only", "off"}}, s.Checker.Porcupine != ""}},
 			{"strict", "turn off the excuses that rest on a guess, and count known bugs of the tested release as violations", boolean{&s.Checker.Strict}},
 			{"lifetimes", "count leases that expire early as violations, even if a fault changed the leader's clock", boolean{&s.Checker.Lifetimes}},
 			{"power-cuts", "record what members do to their files, and check what a power cut at any moment would have left (docs/CHECKING.md#power-cuts; Linux)", boolean{&s.Checker.PowerCuts}},
@@ -125,6 +127,7 @@ func faultsTable(f *Faults, n Names) object {
 		{"interval", "average time from the start of one random fault to the start of the next", duration(&f.Interval)},
 		{"hold", "how long a random fault lasts: 3s, or 2s..4s; 0s = 50 to 76 % of the interval", span(&f.Hold)},
 		{"gap", "minimum time from the end of a random fault to the start of the next; 0 = 24 to 36 % of the interval", duration(&f.Gap)},
+		{"calm", "time before the first random fault, for figures without faults: at most a third of the load, but at least 2s", optional{duration(&f.Calm), f.Calm > 0}},
 		{"at", "faults at fixed times, in addition to the random ones", steps(&f.At, withCommand(n.Faults))},
 		{"script", "a fault that waits for Raft messages between members, step by step (docs/FAULTS.md#scripts); it is repeated like a random fault", textList{&f.Script}},
 		{"overtime", "how much longer the load may go on, so that late faults still run and those without effect are repeated (docs/FAULTS.md#overtime); 0s = it ends on time", duration(&f.Overtime)},

@@ -28,7 +28,7 @@ var Register = Workload{
 	New: func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &register{
 			keys: shared.(*keys), rng: rng, mix: p.chooser(), serializable: p.Serializable,
-			values: p.writer(worker), size: p.KeySize, seen: map[int]string{}, seeds: p.Mix["write"] == 0,
+			values: p.writer(worker), size: p.KeySize, seen: map[int]string{}, seeds: p.Mix["write"] == 0, added: worker >= p.Workers,
 		}
 		return g.next
 	},
@@ -42,12 +42,15 @@ type keys struct {
 	used      []int
 	next      int
 	opsPerKey int
-	step      int // between two keys of this load generator
+	step      int            // between two keys of this load generator
+	latest    map[int]string // the last value that any worker of Register saw of each key in use
 }
 
 func newKeys(p Params) *keys {
 	k := &keys{used: make([]int, p.keysOfPart()), next: p.Part, opsPerKey: p.OpsPerKey, step: max(p.Parts, 1)}
+	k.latest = map[int]string{}
 	for range k.used {
+		k.latest[k.next] = ""
 		k.live = append(k.live, k.next)
 		k.next += k.step
 	}
@@ -60,11 +63,28 @@ func (k *keys) take(rng *rand.Rand) int {
 	defer k.mu.Unlock()
 	i := rng.IntN(len(k.live))
 	if k.opsPerKey > 0 && k.used[i] >= k.opsPerKey {
+		delete(k.latest, k.live[i])
+		k.latest[k.next] = ""
 		k.live[i], k.used[i] = k.next, 0
 		k.next += k.step
 	}
 	k.used[i]++
 	return k.live[i]
+}
+
+// saw notes the value of a key, unless the key was replaced; "" = it has none.
+func (k *keys) saw(key int, value string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if _, inUse := k.latest[key]; inUse {
+		k.latest[key] = value
+	}
+}
+
+func (k *keys) lastSeen(key int) (value string, ok bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.latest[key], k.latest[key] != ""
 }
 
 // dropReplaced removes what a worker knows of keys that are no longer in use, once they are the majority. number returns that of a key.
@@ -90,6 +110,7 @@ type register struct {
 	values       writer
 	size         int
 	seeds        bool           // write keys without a value, because nothing else creates them
+	added        bool           // by an open loop, so it works too rarely to know the keys by itself
 	key          int            // key of the current request
 	seen         map[int]string // the last value that this worker saw of a key
 }
@@ -106,6 +127,9 @@ func (g *register) next(last history.Op) (history.Request, bool) {
 		req.Kind = history.Delete
 	case "cas":
 		expect, ok := g.seen[g.key]
+		if g.added {
+			expect, ok = g.keys.lastSeen(g.key)
+		}
 		switch { // a compare-and-swap needs a known value; without one, read the key or create it
 		case ok:
 			req.Kind, req.Expect, req.Value = history.CAS, expect, g.values.next()
@@ -133,4 +157,5 @@ func (g *register) learn(last history.Op) {
 	default:
 		g.seen[g.key] = res.KVs[0].Value
 	}
+	g.keys.saw(g.key, g.seen[g.key])
 }

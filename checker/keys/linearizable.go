@@ -3,26 +3,65 @@ package keys
 import (
 	"context"
 
+	"github.com/whitewater-kv/whitewater/checker/internal/opinion"
+
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 )
 
 // ordered is the check "linearizable". The window does its steps, because "revisions" needs the order, too.
-type ordered struct{ order *linearizable.Follower }
+type ordered struct {
+	order     *linearizable.Follower
+	registers *opinion.Registers // for Porcupine; nil = it isn't asked
+}
 
 // Linearizable starts the check "linearizable".
 func Linearizable(w *check.Window) check.Follower {
 	o := &ordered{}
 	o.order = w.Ordering(o)
+	switch w.Limits.Porcupine {
+	case verdict.PorcupineAlso:
+		o.registers = opinion.Gather(w.Rules, opinion.Modest(w.History, w.Limits))
+	case verdict.PorcupineOnly:
+		o.registers = opinion.Gather(w.Rules, opinion.Whole(w.Limits))
+	}
 	return o
 }
 
-func (*ordered) Step(context.Context, *check.Window) {}
+func (o *ordered) Step(_ context.Context, w *check.Window) {
+	if o.registers != nil {
+		for _, op := range w.Due {
+			o.registers.Add(op)
+		}
+	}
+}
 
 func (o *ordered) Result(ctx context.Context, w *check.Window) verdict.Result {
-	res, err := o.order.Result(ctx, w.Limits)
+	res, err := o.conclude(ctx, w)
 	w.Fail(ctx, err)
 	res.Took = w.OrderTook
 	return res
+}
+
+// conclude asks our own checker, Porcupine, or both. Porcupine isn't asked about a violation, because it has seen the counterexample.
+func (o *ordered) conclude(ctx context.Context, w *check.Window) (verdict.Result, error) {
+	if w.Limits.Porcupine == verdict.PorcupineOnly && o.order.Ops() > 0 {
+		return o.byPorcupine(ctx, w)
+	}
+	ours, err := o.order.Result(ctx, w.Limits)
+	if err != nil || o.registers == nil || ours.Verdict == verdict.Skipped || ours.Verdict == verdict.Fail {
+		return ours, err
+	}
+	second, err := o.registers.Decide(ctx, w.Stream)
+	return opinion.Second(ours, second), err
+}
+
+func (o *ordered) byPorcupine(ctx context.Context, w *check.Window) (verdict.Result, error) {
+	ours := verdict.Result{Ops: o.order.Ops()}
+	only, err := o.registers.Decide(ctx, w.Stream)
+	if err == nil && (only.Wrong != "" || only.Decided < only.Keys) {
+		ours, err = o.order.Result(ctx, w.Limits)
+	}
+	return opinion.Alone(ours, only), err
 }

@@ -61,6 +61,9 @@ func (f *Follower) Forget(before int64) {
 	f.verifier.Forget(before)
 }
 
+// Ops is how many of the operations so far are judged.
+func (f *Follower) Ops() int { return f.ops }
+
 // Outcome is what the revisions have shown so far.
 func (f *Follower) Outcome() certificate.Outcome { return f.order.Outcome() }
 

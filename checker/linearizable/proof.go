@@ -194,5 +194,5 @@ func picture(ctx context.Context, h *history.History, p *component.Part) map[str
 	if page == nil {
 		return nil
 	}
-	return map[string][]byte{"porcupine.html": page}
+	return map[string][]byte{verdict.PorcupinePage: page}
 }

@@ -23,6 +23,7 @@ type Limits struct {
 	NoEvidence  bool          // judge without the members' files
 	Strict      bool          // use no excuse that rests on a guess, such as a known bug
 	Lifetimes   bool          // count leases that end early as violations, even if a fault changed the leader's clock
+	Porcupine   string        // its part in the check of linearizability: "also" or "only"; otherwise, it only confirms counterexamples
 	BriefPauses bool          // the scenario adds no delays to those that a simulation's seed chooses, which last milliseconds
 	shared      *shared       // with the other checkers of one Judge; nil alone
 }

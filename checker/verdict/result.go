@@ -21,6 +21,8 @@ type Result struct {
 	Counterexample []Counterexample `json:"counterexamples,omitempty"`
 	// Extent says how much was examined, where the number of operations doesn't show it; "" = it does.
 	Extent string `json:"extent,omitempty"`
+	// Porcupine is its opinion of the same history; nil = it wasn't asked.
+	Porcupine *Opinion `json:"porcupine,omitempty"`
 	// Goals are the server's own assertions that a test should reach.
 	Goals []Goal `json:"goals,omitempty"`
 	// OtherWriters says that the check is unknown, most likely because other clients wrote to the store.

@@ -130,7 +130,7 @@ type searchResult struct {
 }
 
 // ofOneRun are the flags that a searchResult has nothing for.
-var ofOneRun = []string{"open", "html", "bench", "metrics-file"}
+var ofOneRun = []string{"open", "html", "bench", "metrics-file", "verbose"}
 
 const eachHasItsOwn = "each run has its own reports in its directory"
 

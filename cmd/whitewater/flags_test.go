@@ -41,7 +41,7 @@ var trials = map[string]string{
 	"consistency": "s", "judge": "serializable", "live-keys": "7", "ops-per-key": "7", "key-size": "70", "val-size": "70", "target-leader": "true",
 	"key-space-size": "7 with --workload=puts", "sequential-keys": "true with --workload=puts", "ttl": "7s with --workload=lease",
 	"hold": "7s with --workload=lock", "limit": "7 with --workload=ranges", "rw-ratio": "7 with --workload=txn-mixed", "txn-ops": "7 with --workload=stm",
-	"failover": "true",
+	"failover": "true", "porcupine": "only",
 	"watchers": "7 with --workload=watch-latency",
 	"streams":  "2 with --workload=watch-latency --watchers=4", "events": "3 with --workload=watch-get",
 	"distribution": "zipf with --workload=puts", "txn-wr-percent": "50 with --workload=stm",
@@ -70,7 +70,7 @@ var trials = map[string]string{
 	"hunt --accepted": "$IN/none.yaml", "hunt --target": "none", "check --allow": "unknown beside --checks=bank",
 	"controls": "false", "bugs": "false", "mutations": "false", "parallel": "1 beside --bugs=false", "stop-at": "1s", "member": "n1", "debug": "true",
 	// Output
-	"store": "$OUT/other", "keep": "always", "progress": "json", "quiet": "true", "output": "json", "color": "always", "open": "true", "no-github": "true",
+	"store": "$OUT/other", "keep": "always", "progress": "json", "quiet": "true", "output": "json", "color": "always", "verbose": "true", "open": "true", "no-github": "true",
 	"junit": "$OUT/file", "bench": "$OUT/file", "html": "$OUT/file", "json": "$OUT/file", "markdown": "$OUT/file", "metrics-file": "$OUT/file",
 	"metrics-addr": "127.0.0.1:0", "file": "$OUT/file", "format": "csv", "write-baseline": "$OUT/file", "tolerance": "7%",
 	"compare --claim": "read.p99<+5%", "resolved": "true", "scenario init --from": "calm", "go": "true", "available": "true",

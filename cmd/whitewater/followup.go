@@ -130,6 +130,9 @@ func judgeOptions(s *scenarios.Scenario) []string {
 		fmt.Sprint("--strict=", s.Checker.Strict),
 		fmt.Sprint("--lifetimes=", s.Checker.Lifetimes),
 	}
+	if s.Checker.Porcupine != "" {
+		flags = append(flags, "--porcupine "+s.Checker.Porcupine)
+	}
 	if len(s.Checks) > 0 {
 		flags = append(flags, "--checks "+quoted(strings.Join(s.Checks, ",")))
 	}

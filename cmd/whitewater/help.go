@@ -41,7 +41,7 @@ var flagGroups = []group{
 	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},
 	{"Checks", namesOf(without(runner.CheckFlags, "seed"), runner.AbortFlags) + "no-claims find-max stream allow accepted"},
 	{"Several runs", "seed repeat runs until-fail budget corpus base tolerance"},
-	{"Output", "store keep open quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
+	{"Output", "store keep open verbose quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
 }
 
 func namesOf(lists ...[]runner.Flag) (names string) {

@@ -27,6 +27,7 @@ type outputs struct {
 	noGitHub *bool
 	color    *word
 	open     *bool
+	verbose  *bool
 	allow    *[]string
 }
 
@@ -48,6 +49,7 @@ func addOutputs(cmd *cobra.Command) *outputs {
 	}
 	o.noGitHub = cmd.Flags().Bool("no-github", false, "in a GitHub workflow, write no step summary, outputs, or annotations")
 	o.color = wordFlag(cmd, "color", "", "when to use colors", "auto", "always", "never")
+	o.verbose = cmd.Flags().Bool("verbose", false, "show all details of the result, and not only what fits on one screen")
 	o.open = cmd.Flags().Bool("open", false, "open the report in a browser")
 	o.allow = allowFlag(cmd, "outcomes that also exit 0: unknown, claim (a missed claim)")
 	return o
@@ -92,7 +94,9 @@ func heard(err error) error {
 
 func (a *app) result(o *outputs, s *reports.Summary) error {
 	if o.format.value == "text" {
-		return terminal.WriteResult(a.out, s, terminal.Detect(a.out, o.color.value, a.getenv))
+		style := terminal.Detect(a.out, o.color.value, a.getenv)
+		style.Verbose = *o.verbose
+		return terminal.WriteResult(a.out, s, style)
 	}
 	f, _ := reports.Find(o.format.value)
 	return f.Write(a.printed(f.Name), s)

@@ -36,7 +36,13 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 		if s.Page != nil {
 			defer a.browse(r.out, s.Page.Path)
 		}
-		return a.endWith(r, o, s)
+		if *r.out.verbose && r.out.format.value == "text" {
+			for _, run := range s.Runs() {
+				err = errors.Join(err, heard(a.result(r.out, run)))
+				fmt.Fprintln(a.out)
+			}
+		}
+		return errors.Join(err, a.endWith(r, o, s))
 	})
 }
 

@@ -121,6 +121,7 @@ var CheckFlags = []Flag{
 	{Name: "checker-memory", Path: "checker.memory"},
 	{Name: "evidence", Path: "checker.evidence"},
 	{Name: "power-cuts", Path: "checker.power-cuts"},
+	{Name: "porcupine", Path: "checker.porcupine"},
 	{Name: "strict", Path: "checker.strict"},
 	{Name: "lifetimes", Path: "checker.lifetimes"},
 	{Name: "claim", Path: "claims", Form: "claim", set: addClaim,

@@ -29,17 +29,18 @@ func (v Verdict) String() string { return [...]string{"inconclusive", "met", "mi
 // Judged is a claim with its verdict and the numbers behind it.
 type Judged struct {
 	Claim
-	Verdict    Verdict
-	Value      float64 // in the claim's unit; NaN if there is none
-	AtLeast    bool    // the value is a lower bound: operations that were never answered reach it
-	Lo, Hi     float64 // the confidence interval; both the value where the run says it exactly; Hi is +Inf without a bound
-	Confidence float64 // 0.95; 1 where the run says it exactly
-	N          int64   // operations, or faults, or seconds, that it rests on
-	Why        string
-	Longer     time.Duration // how much longer a run would have to be to decide; 0 = not the question
-	Busy       bool          // it is inconclusive because it was missed on a busy machine
-	Limited    bool          // it is inconclusive because Whitewater was the limit
-	part       float64       // of the run, that is of the claim's phase
+	Verdict     Verdict
+	Value       float64 // in the claim's unit; NaN if there is none
+	AtLeast     bool    // the value is a lower bound: operations that were never answered reach it
+	Lo, Hi      float64 // the confidence interval; both the value where the run says it exactly; Hi is +Inf without a bound
+	Confidence  float64 // 0.95; 1 where the run says it exactly
+	N           int64   // operations, or faults, or seconds, that it rests on
+	Why         string
+	Longer      time.Duration // how much longer a run would have to be to decide; 0 = not the question
+	Busy        bool          // it is inconclusive because it was missed on a busy machine
+	Limited     bool          // it is inconclusive because Whitewater was the limit
+	unsupported bool          // the value is a percentile of too few samples, so it isn't shown
+	part        float64       // of the run, that is of the claim's phase
 }
 
 // Recovery is what a fault took to be recovered from; a negative time was never reached.
@@ -252,7 +253,6 @@ func (j *Judged) filter(outcomes ...history.Outcome) latency.Filter {
 // interval's lower end; and as if they had waited for ever, like those that were refused, its upper end. So a claim is
 // missed if the waits alone exceed its limit, and never met if those without an answer could.
 func (j *Judged) percentile(f Facts) {
-	const beyond = 5
 	r := f.Recording
 	h := r.Latency(j.Op, j.Phase, latency.Due)
 	if j.N = h.Count(); j.N == 0 {
@@ -261,10 +261,10 @@ func (j *Judged) percentile(f Facts) {
 	}
 	s, q := latencies(r, j.filter(), false), j.Metric.Quantile
 	j.AtLeast = !h.Exact(q)
-	if tail := float64(j.N) * (1 - q); tail < beyond {
-		j.Value = s.quantile(q)(s.once())
+	if tail := float64(j.N) * (1 - q); !h.Supports(q) {
+		j.Value, j.unsupported = s.quantile(q)(s.once()), true
 		j.inconclusive("%d samples are too few for %s", j.N, j.Metric.Name)
-		j.wait(float64(len(s.seconds)) * (beyond/tail - 1))
+		j.wait(float64(len(s.seconds)) * (latency.LeastBeyond/tail - 1))
 		return
 	}
 	if j.estimate(s, s.quantile(q)); math.IsNaN(j.Lo) {

@@ -37,6 +37,9 @@ func (c Claim) Show(v float64) string {
 
 // ShowValue writes the value: "4.6 ms", or "≥ 4.6 ms" where it is a lower bound.
 func (j Judged) ShowValue() string {
+	if j.unsupported {
+		return NoFigure
+	}
 	if j.AtLeast && !math.IsNaN(j.Value) {
 		return "≥ " + j.Show(j.Value)
 	}
@@ -54,6 +57,9 @@ func (j Judged) Interval() string {
 	return j.Show(j.Lo) + " – " + j.Show(j.Hi)
 }
 
+// NoFigure stands for a figure that has too few samples.
+const NoFigure = "–"
+
 // ShowQuantile writes a quantile of latencies, with ≥ before one that is a lower bound.
 func ShowQuantile(h *latency.Histogram, q float64) string {
 	at := h.Quantile(q)
@@ -61,6 +67,8 @@ func ShowQuantile(h *latency.Histogram, q float64) string {
 		at = h.Max()
 	}
 	switch {
+	case !h.Supports(q):
+		return NoFigure
 	case h.Exact(q):
 		return ShowDuration(at)
 	case at < LeastBound:

@@ -23,6 +23,7 @@ type page struct {
 	TimelineData template.JS
 	Cause        *causeView
 	Tested       []string
+	Overview     overview
 	Facts        []fact
 	Lines        []summary.Scope // what was measured and observed
 	Checks       []checkRow
@@ -86,6 +87,7 @@ func newPage(s *summary.Summary, folder string) *page {
 		p.Clock = "clock of the run"
 	}
 	p.Tested, p.Facts, p.Cause = tested(s), facts(s), newCauseView(s.Cause)
+	p.Overview = newOverview(s, folder)
 	p.Lines = append(s.Scope(), s.Observed()...)
 	for _, r := range s.Checks {
 		if r.Verdict == checker.Skipped {
@@ -184,9 +186,6 @@ func facts(s *summary.Summary) (all []fact) {
 	}
 	if s.Total > 0 {
 		all = append(all, fact{"operations", count(s.Operations())})
-		if s.Total != s.Operations() {
-			all = append(all, fact{"recorded", count(s.Total)})
-		}
 		all = append(all, fact{"fault count", count(len(s.Faults))}, fact{"leader changes", count(max(0, len(s.Leaders)-1))})
 		if s.Elected != nil {
 			all = append(all, fact{"election count", count(s.Elected.Count)})

@@ -64,11 +64,7 @@ func percentileRows(s *summary.Summary) (rows []percentileRow) {
 				}
 				row := percentileRow{Op: op, Phase: phase, From: face.Origin(), Count: claims.Thousands(h.Count()), First: face == latency.Due}
 				for _, q := range shownQuantiles {
-					text := "–"
-					if float64(h.Count())*(1-q) >= 1 {
-						text = claims.ShowQuantile(h, q)
-					}
-					row.Values = append(row.Values, text)
+					row.Values = append(row.Values, claims.ShowQuantile(h, q))
 				}
 				row.Values = append(row.Values, claims.ShowQuantile(h, 1))
 				rows = append(rows, row)

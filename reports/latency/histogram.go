@@ -111,6 +111,14 @@ func quantile(of *hdrhistogram.Histogram, q float64) time.Duration {
 	return time.Duration(of.ValueAtPercentile(100 * rank / count))
 }
 
+// LeastBeyond is how many durations must lie beyond a percentile. With fewer, it is the maximum by another name.
+const LeastBeyond = 5
+
+// Supports reports whether there are enough durations for a quantile. One is enough for the maximum.
+func (h *Histogram) Supports(q float64) bool {
+	return q == 1 && h.Count() > 0 || float64(h.Count())*(1-q) >= LeastBeyond-1e-6
+}
+
 // exactTo is how far a quantile may rise, had the unanswered operations waited for ever, and still count as exact.
 const exactTo = 1.05
 

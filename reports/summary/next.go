@@ -156,6 +156,8 @@ func (s *Summary) deciding() (steps []Step) {
 	case unknown(func(r *checker.Result) bool { return r.Reached(verdict.TimeLimit) }):
 		limit := units.FormatDuration(max(5*c.Limits.Timeout, checker.DefaultTimeout))
 		return []Step{{c.check("--checker-timeout " + limit), "checks the same history again, with a higher time limit"}}
+	case unknown(func(r *checker.Result) bool { return r.Porcupine != nil && r.Porcupine.Alone }):
+		return []Step{{c.check("--porcupine also"), "lets Whitewater's own checker decide what is too hard for Porcupine"}}
 	case unknown(func(r *checker.Result) bool { return r.OtherWriters }):
 		return []Step{{c.Replay, "tries again; first stop the other clients that write to the store"}}
 	case unknown(func(r *checker.Result) bool { return r.Doubt == "files-outside-data" }):

@@ -23,7 +23,14 @@ func (s *Summary) Observed() []Scope {
 		{"majority", s.majorityParts()}, {"silence", s.silenceParts()},
 		{"conflicts", s.conflictParts()}, {"expiry", s.expiry},
 	}
-	return slices.DeleteFunc(all, func(line Scope) bool { return len(line.Parts) == 0 })
+	return withParts(all)
+}
+
+// BriefObserved is Observed without the outages, for a result that has a chart of them.
+func BriefObserved(s *Summary) []Scope {
+	return slices.DeleteFunc(s.Observed(), func(line Scope) bool {
+		return line.Name == "silence" || line.Name == "majority" && s.Exit == ExitPass
+	})
 }
 
 // firstFew keeps a line short.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -78,6 +79,21 @@ func loadWatches(h *history.History) (n int) {
 // Scope says what the run measured, and what Whitewater added or held back. It leaves out what the history doesn't say.
 func (s *Summary) Scope() []Scope {
 	all := []Scope{{"cluster", s.clusterParts()}, {"sites", s.Meta.Sites}, {"load", s.loadParts()}, {"added", s.addedParts()}, {"held back", s.heldBackParts()}}
+	return withParts(all)
+}
+
+// BriefScope is the part of Scope that changes what a result means.
+func BriefScope(s *Summary) []Scope {
+	load, unloaded := s.loadParts(), s.unloaded()
+	if len(unloaded) > 0 {
+		load = append(load, verdict.NodeList(unloaded)+" got no load")
+	} else if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.HeldBack }) {
+		load = append(load, "members got no load during some of their faults")
+	}
+	return withParts([]Scope{{"cluster", s.clusterParts()}, {"sites", s.Meta.Sites}, {"load", load}})
+}
+
+func withParts(all []Scope) []Scope {
 	return slices.DeleteFunc(all, func(line Scope) bool { return len(line.Parts) == 0 })
 }
 

@@ -114,7 +114,7 @@ func (s *Summary) Untrusted() string { return untrusted(s.Trust) }
 func (s *Summary) Omission() string {
 	for _, op := range s.Latency.Ops {
 		due, send := s.Latency.Latency(op, latency.All, latency.Due), s.Latency.Latency(op, latency.All, latency.Send)
-		if d := due.Quantile(.99); s.Latency.Open && send.Count() > 0 && d > 100*time.Millisecond && d > 2*send.Quantile(.99) {
+		if d := due.Quantile(.99); s.Latency.Open && send.Supports(.99) && d > 100*time.Millisecond && d > 2*send.Quantile(.99) {
 			return fmt.Sprintf("%s p99 over the whole load: %s from the planned start, %s from sending",
 				op, claims.ShowQuantile(due, .99), claims.ShowQuantile(send, .99))
 		}

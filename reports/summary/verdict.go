@@ -43,8 +43,9 @@ type Document struct {
 	Untimed    bool     `json:"untimed,omitempty"`     // the history has no times: nothing was measured
 
 	Checks    []CheckLine           `json:"checks"`
-	Known     []verdict.KnownBug    `json:"known,omitempty"`   // known bugs of the tested release; they don't count as violations
-	Excused   map[string]int        `json:"excused,omitempty"` // broken rules that don't count as violations, by the names of their excuses
+	Porcupine *verdict.Opinion      `json:"porcupine,omitempty"` // missing if it wasn't asked
+	Known     []verdict.KnownBug    `json:"known,omitempty"`     // known bugs of the tested release; they don't count as violations
+	Excused   map[string]int        `json:"excused,omitempty"`   // broken rules that don't count as violations, by the names of their excuses
 	Claims    []ClaimLine           `json:"claims"`
 	Ops       map[string]OpLine     `json:"ops"`
 	Yield     Yield                 `json:"yield,omitzero"`
@@ -187,6 +188,7 @@ func (s *Summary) Document() Document {
 		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}
+	d.Porcupine = Opinion(s)
 	if len(s.Excused) > 0 {
 		d.Excused = map[string]int{}
 	}

@@ -5,37 +5,56 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/escape"
-	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// measured writes the lines above the verdict: what ran, and how fast.
+// measured writes what was tested, how fast it was, and what the faults did. Speed is beside the point of a violation.
 func (b *block) measured() {
 	if b.neverBegan() {
 		return
 	}
-	b.lines(b.s.Scope())
-	b.ran()
-	b.checked()
-	if b.s.Work == nil {
-		b.latency()
+	b.tested()
+	figures := b.s.Headline() == nil || b.style.Verbose
+	if figures {
+		b.speed()
+		b.work()
+		b.gap()
+		b.overTime()
+		b.recovery()
 	}
-	b.byMember()
-	b.lines(b.s.Observed())
-	b.elections()
-	b.recovery()
-	b.usage()
-	b.work()
+	b.observed()
+	if b.style.Verbose {
+		b.details()
+	}
+}
+
+func (b *block) tested() {
+	scope := b.s.Scope()
+	if !b.style.Verbose {
+		scope = summary.BriefScope(b.s)
+	}
+	b.lines(scope)
+	b.ran()
 	b.data()
 	b.differences()
-	b.line("")
+}
+
+// observed writes what else happened. With faults, silences and elections are to be expected, and the chart shows their effect.
+func (b *block) observed() {
+	if len(b.s.Faults) > 0 && !b.style.Verbose {
+		b.lines(summary.BriefObserved(b.s))
+		return
+	}
+	b.lines(b.s.Observed())
+	if b.style.Verbose || b.s.Elected != nil && b.s.Elected.Count > 0 {
+		b.elections()
+	}
 }
 
 // neverBegan reports whether the run ended before there was anything to measure or to check.
@@ -46,7 +65,11 @@ func (b *block) neverBegan() bool {
 // lines writes named lines of the summary.
 func (b *block) lines(all []summary.Scope) {
 	for _, line := range all {
-		b.row(line.Name, "%s", escape.Terminal(strings.Join(line.Parts, " · ")))
+		var parts []string
+		for _, part := range line.Parts {
+			parts = append(parts, escape.Terminal(part))
+		}
+		b.parts(line.Name, parts...)
 	}
 }
 
@@ -58,22 +81,11 @@ func (b *block) ran() {
 	} else {
 		parts = append([]string{length(r.Length)}, parts...)
 	}
-	b.row("ran", "%s", strings.Join(parts, " · "))
-	b.throughput()
+	b.parts("ran", parts...)
 	b.settings()
-	b.failed()
-}
-
-func (b *block) throughput() {
-	r := b.s.Latency
-	if !b.s.Timed() || r.Length < time.Second && b.s.Meta.Total == 0 { // less says nothing about a second, unless the user has asked for no more
-		return
+	if len(b.s.Faults) == 0 || b.s.Exit != summary.ExitPass || b.style.Verbose {
+		b.failed()
 	}
-	pace := "closed loop"
-	if r.Open {
-		pace = "planned rate " + summary.PerSecond(r.Offered)
-	}
-	b.row("", "throughput %s · %s", b.style.paint(summary.PerSecond(b.s.Throughput()), bold), pace)
 }
 
 // settings shows what was chosen at random, and what operators did meanwhile.
@@ -154,105 +166,6 @@ func (b *block) faults() string {
 	}
 }
 
-func (b *block) checked() {
-	keys, took, shrunk := 0, time.Duration(0), ""
-	for _, r := range b.s.Checks {
-		keys, took = max(keys, r.Keys), took+r.Took
-		for _, c := range r.Counterexample {
-			if shrunk == "" && len(c.Ops) > 0 && c.Of > len(c.Ops) {
-				shrunk = fmt.Sprintf(" · reduced %s from %s to %d", escape.Terminal(c.Name), plural(c.Of, "operation"), len(c.Ops))
-			}
-		}
-	}
-	what := plural(len(b.s.Checks)-len(b.s.Skipped()), "check")
-	if keys > 0 {
-		what = plural(keys, "key") + ", " + what
-	}
-	if b.s.Total != b.s.Operations() {
-		what = plural(b.s.Total, "recorded operation") + " (with warm-up and final reads), " + what
-	}
-	b.row("checked", "%s in %s%s", what, claims.ShowDuration(took), shrunk)
-	for _, r := range b.s.Checks {
-		if r.Extent != "" {
-			b.row("", "%s: %s", r.Checker, r.Extent)
-		}
-	}
-}
-
-// latency is one line for each operation: rate and latency without faults, and the latency during faults. The line above
-// them explains what the numbers count from.
-func (b *block) latency() {
-	r := b.s.Latency
-	var rows [][2]string
-	sent, open := false, false
-	ops := r.Ops
-	if len(ops) > latencyRows {
-		ops = ops[:latencyRows-1]
-	}
-	for _, op := range ops {
-		phase, label := b.s.Typical(op), ""
-		due, send := r.Latency(op, phase, latency.Due), r.Latency(op, phase, latency.Send)
-		if due.Count() == 0 {
-			continue
-		}
-		if phase == latency.Quiet && len(b.s.Faults) > 0 {
-			label = "without faults: "
-		}
-		text := label
-		if r.Length >= time.Second { // less says nothing about a second
-			text += summary.PerSecond(r.Rate(op, phase)) + "  "
-		}
-		text += fmt.Sprintf("p50 %s  p99 %s", claims.ShowQuantile(due, .5), claims.ShowQuantile(due, .99))
-		if r.Open && send.Count() > 0 {
-			text += fmt.Sprintf(" (%s)", claims.ShowQuantile(send, .99))
-			sent = true
-		}
-		if faulty := r.Latency(op, latency.Faulty, latency.Due); faulty.Count() > 0 && phase != latency.All {
-			text += " · during faults: p99 " + claims.ShowQuantile(faulty, .99)
-		}
-		open = open || strings.Contains(text, "≥")
-		rows = append(rows, [2]string{op, text})
-	}
-	var legend []string
-	if sent {
-		legend = append(legend, "from the planned start (in parentheses: from sending)")
-	}
-	if open {
-		legend = append(legend, "≥ = some operations got no answer")
-	}
-	if len(legend) > 0 {
-		b.row("latency", "%s", strings.Join(legend, "; "))
-	}
-	for _, row := range rows {
-		b.row(row[0], "%s", row[1])
-	}
-	if more := len(r.Ops) - len(ops); more > 0 && len(rows) > 0 {
-		b.row("", "%s", b.style.paint(fmt.Sprintf("%d rarer kinds of operations %s", more, b.elsewhere()), dim))
-	}
-}
-
-// byMember compares the members' latencies, in a line for the time without faults and one for the faults.
-func (b *block) byMember() {
-	var quiet, faulty []string
-	var sentQuiet, sentFaulty int64
-	for _, m := range b.s.ByMember() {
-		name := escape.Terminal(summary.Clip(string(m.Node), 40))
-		quiet, faulty = append(quiet, name+" "+summary.ShowShare(m.Quiet)), append(faulty, name+" "+summary.ShowShare(m.Faulty))
-		sentQuiet, sentFaulty = sentQuiet+m.Quiet.Sent, sentFaulty+m.Faulty.Sent
-	}
-	label, when := "by member", ""
-	if len(b.s.Faults) > 0 {
-		when = " without faults"
-	}
-	if sentQuiet > 0 {
-		b.row(label, "p50 / p99%s: %s", when, strings.Join(quiet, " · "))
-		label = ""
-	}
-	if sentFaulty > 0 {
-		b.row(label, "p50 / p99 during faults: %s", strings.Join(faulty, " · "))
-	}
-}
-
 // elections says how often the members voted after they had their first leader.
 func (b *block) elections() {
 	switch e := b.s.Elected; {
@@ -265,9 +178,6 @@ func (b *block) elections() {
 		b.row("elections", "%s, with %s", claims.Thousands(int64(e.Count)), plural(e.LeaderChanges, "leader change"))
 	}
 }
-
-// latencyRows is the most lines with latencies: those of the most frequent operations.
-const latencyRows = 5
 
 // recovery is how long writes waited at most for the store to take them again after a fault.
 func (b *block) recovery() {
@@ -288,36 +198,7 @@ func (b *block) recovery() {
 		b.row("recovery", "%s", b.style.paint("no successful write after "+escape.Terminal(what), yellow))
 		return
 	}
-	b.row("recovery", "longest time from a fault to the next successful write: %s, after %s", claims.ShowDuration(worst.FirstOK), escape.Terminal(what))
-}
-
-// usage is the most important of what the members used.
-func (b *block) usage() {
-	forms := map[string]string{
-		"members.memory.max": "memory up to %s", "members.cpu_per_op": "%s of CPU time per operation",
-		"members.fsync.mean": "fsync %s", "members.commit.mean": "commit %s",
-	}
-	var parts []string
-	for _, use := range b.s.Uses {
-		if form, shown := forms[use.Name]; shown {
-			parts = append(parts, fmt.Sprintf(form, use))
-		}
-	}
-	if len(parts) > 0 {
-		b.row("members", "%s", strings.Join(parts, " · "))
-	}
-}
-
-// work is a table of the work that a simulation has counted.
-func (b *block) work() {
-	if b.s.Work == nil {
-		return
-	}
-	rows := append([][]string{summary.WorkHeads}, summary.WorkRows(b.s)...)
-	b.gap()
-	for line := range strings.Lines(output.Columns(rows)) {
-		b.text.WriteString("  " + line)
-	}
+	b.parts("recovery", "writes resumed within "+claims.ShowDuration(worst.FirstOK), "slowest: "+escape.Terminal(what))
 }
 
 // data says what the store started with, what became of it, and how long writes stood still.

@@ -19,10 +19,25 @@ func Header(program string, m history.Meta) string {
 	return fmt.Sprintf("%s · %s · %s × %d · seed %d", program, m.Scenario, m.System(), len(m.Nodes), m.Seed)
 }
 
-// WriteResult writes the last block of a run: what ran, what was checked, the verdict, the claims, where the report is.
+// A result should fit on a screen of this size. The histogram takes the lines that are left, within limits.
+const (
+	screenLines, screenColumns = 30, 100
+	leastBars, mostBars        = 4, 8
+)
+
+// WriteResult writes the last block of a run. It says whether the store is correct, whether the claims are met, what was tested, how
+// fast it was, what the faults did, and where the report is.
 func WriteResult(w io.Writer, s *summary.Summary, style Style) error {
-	b := &block{s: s, style: style}
-	b.measured()
+	text := result(s, style, mostBars)
+	for bars := mostBars - 1; bars >= leastBars && !style.Verbose && strings.Count(text, "\n") > screenLines; bars-- {
+		text = result(s, style, bars)
+	}
+	_, err := io.WriteString(w, text)
+	return err
+}
+
+func result(s *summary.Summary, style Style, bars int) string {
+	b := &block{s: s, style: style, bars: bars}
 	b.verdict()
 	b.counterexample()
 	b.story()
@@ -30,14 +45,15 @@ func WriteResult(w io.Writer, s *summary.Summary, style Style) error {
 	b.checks()
 	b.claims()
 	b.warnings()
+	b.measured()
 	b.end()
-	_, err := io.WriteString(w, b.text.String())
-	return err
+	return b.text.String()
 }
 
 type block struct {
 	s     *summary.Summary
 	style Style
+	bars  int // the most rows of the histogram
 	text  strings.Builder
 }
 
@@ -49,6 +65,31 @@ func (b *block) line(format string, args ...any) {
 	for _, part := range strings.Split(b.style.wrap(fmt.Sprintf(format, args...), labelColumns), "\n") {
 		b.text.WriteString(strings.TrimRight(part, " ") + "\n")
 	}
+}
+
+// raw writes a line of a table, which is cut off where the terminal ends.
+func (b *block) raw(line string) { b.text.WriteString(b.style.clip(line) + "\n") }
+
+// parts writes a labelled list, and breaks it between its parts.
+func (b *block) parts(label string, parts ...string) { b.list(label, " · ", parts) }
+
+func (b *block) list(label, separator string, parts []string) {
+	for len(parts) > 0 {
+		n := 1
+		for n < len(parts) && labelColumns+visible(strings.Join(parts[:n+1], separator)) <= b.width() {
+			n++
+		}
+		b.row(label, "%s", strings.Join(parts[:n], separator))
+		label, parts = "", parts[n:]
+	}
+}
+
+// width is the number of columns for lists and charts.
+func (b *block) width() int {
+	if b.style.Width <= 0 {
+		return screenColumns
+	}
+	return min(b.style.Width, screenColumns)
 }
 
 // gap writes an empty line, unless the last one is empty.
@@ -98,27 +139,31 @@ func (b *block) mark(v checker.Verdict) string {
 
 // checks shows what was judged; what had nothing to judge is named apart.
 func (b *block) checks() {
-	const apart = "   "
-	line, label := "", "checks"
+	var judged []string
 	for _, r := range b.s.Checks {
-		part := b.mark(r.Verdict) + " " + r.Checker
-		if r.Verdict == checker.Skipped {
-			continue
+		if r.Verdict != checker.Skipped {
+			judged = append(judged, b.mark(r.Verdict)+" "+r.Checker)
 		}
-		if line != "" && labelColumns+visible(line+apart+part) > b.checksWidth() {
-			b.row(label, "%s", line)
-			line, label = "", ""
-		}
-		line += apart[:min(len(line), len(apart))] + part
 	}
-	if line != "" {
-		b.row(label, "%s", line)
+	label := "checks"
+	if len(judged) > 0 {
+		b.list(label, "   ", judged)
 		label = ""
 	}
-	if skipped := b.s.Skipped(); len(skipped) > 0 && !b.neverBegan() {
+	skipped := b.s.Skipped()
+	surprising := len(judged) == 0 || slices.Contains(skipped, "linearizable")
+	if len(skipped) > 0 && !b.neverBegan() && (b.style.Verbose || surprising) {
 		b.row(label, "%s nothing to check: %s", b.mark(checker.Skipped), b.style.paint(strings.Join(skipped, ", "), dim))
 	}
 	b.reasons()
+	for _, r := range b.s.Checks {
+		if r.Extent != "" {
+			b.row("", "%s: %s", r.Checker, r.Extent)
+		}
+	}
+	if opinion := summary.Opinion(b.s); opinion != nil {
+		b.row("Porcupine", "%s", escape.Terminal(summary.SayOpinion(opinion)))
+	}
 	if len(b.s.Excused) > 0 {
 		b.row("excused", "%s", summary.Excuses(b.s.Excused))
 	}
@@ -145,13 +190,6 @@ func (b *block) reasons() {
 		said[r.Why] = true
 		b.row("", "%s %s: %s", b.mark(r.Verdict), strings.Join(names, ", "), escape.Terminal(summary.Clip(r.Why, 160)))
 	}
-}
-
-func (b *block) checksWidth() int {
-	if b.style.Width <= 0 {
-		return 110
-	}
-	return b.style.Width
 }
 
 func (b *block) claims() {
@@ -200,7 +238,7 @@ func (b *block) warnings() {
 	if reason := b.s.Untrusted(); reason != "" {
 		b.row("warning", "%s", b.style.paint("latencies are not reliable: "+reason, yellow))
 	}
-	if hidden := b.s.Omission(); hidden != "" {
+	if hidden := b.s.Omission(); hidden != "" && b.style.Verbose {
 		b.row("note", "%s", hidden)
 	}
 	for _, allowed := range b.s.Allowed {
@@ -213,7 +251,9 @@ func (b *block) warnings() {
 
 func (b *block) end() {
 	b.gap()
-	b.row("exit code", "%s", b.style.paint(fmt.Sprint(b.s.Exit), bold))
+	if b.s.Exit != summary.ExitPass || b.style.Verbose {
+		b.row("exit code", "%s", b.style.paint(fmt.Sprint(b.s.Exit), bold))
+	}
 	if b.s.Report != "" {
 		b.whole("report", b.s.Report)
 	}

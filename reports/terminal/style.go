@@ -13,9 +13,10 @@ import (
 
 // Style says how to write to a terminal, or to something that is none.
 type Style struct {
-	Color bool
-	TTY   bool // the cursor can be moved: lines can be redrawn
-	Width int  // columns; 0 = as wide as it likes
+	Color   bool
+	TTY     bool // the cursor can be moved: lines can be redrawn
+	Width   int  // columns; 0 = as wide as it likes
+	Verbose bool // a result shows all that it has, and not only what fits on one screen
 }
 
 // Detect finds out what an output is. mode is "auto", "always" or "never"; NO_COLOR and TERM=dumb are honoured
@@ -55,7 +56,7 @@ func (s Style) narrow() bool { return s.Width > 0 && s.Width < 72 }
 
 // paint colours a text, if the style has colour.
 func (s Style) paint(text string, codes ...string) string {
-	if !s.Color || text == "" {
+	if !s.Color || text == "" || len(codes) == 0 {
 		return text
 	}
 	return "\x1b[" + strings.Join(codes, ";") + "m" + text + "\x1b[0m"

@@ -68,6 +68,7 @@ func TestResult(t *testing.T) {
 	golden(t, "violation-color.txt", result(t, h, example.Violated(h), terminal.Style{Color: true}))
 	golden(t, "pass.txt", result(t, calm, example.Passed(calm), terminal.Style{}))
 	golden(t, "unknown.txt", result(t, h, example.Undecided(h), terminal.Style{}))
+	golden(t, "verbose.txt", result(t, h, example.Passed(h), terminal.Style{Verbose: true, Width: 80}))
 	golden(t, "closed.txt", result(t, closed, example.Passed(closed), terminal.Style{}))
 	golden(t, "nothing.txt", result(t, &history.History{}, nil, terminal.Style{}))
 }
@@ -270,7 +271,7 @@ func TestNarrowFrame(t *testing.T) {
 	}
 }
 
-// The lines above the verdict stay few, however many kinds of operations there were, and so do the warnings below it.
+// The table stays short, however many kinds of operations there were, and so do the warnings.
 func TestCrowdedResult(t *testing.T) {
 	h := example.Run(example.Options{Seed: 1, Length: 10 * time.Second})
 	for i, kind := range []history.Kind{history.Delete, history.Range, history.Txn, history.Grant, history.Revoke} {
@@ -279,7 +280,7 @@ func TestCrowdedResult(t *testing.T) {
 	results := example.Passed(h)
 	results[0].Explained = []string{"first", "second", "third"}
 	text := result(t, h, results, terminal.Style{})
-	if !strings.Contains(text, "4 rarer kinds of operations in the report") || !strings.Contains(text, "first\n            2 similar warnings in the report") {
+	if !strings.Contains(text, "4 rarer kinds in the report") || !strings.Contains(text, "first\n            2 similar warnings in the report") {
 		t.Error(text)
 	}
 }

@@ -8,9 +8,10 @@ load:
   workload: register
   rate: 300/s
   clients: 8n..4000
-  duration: 26s
+  duration: 36s
   warmup: 1s
   keys: { live: 10, ops-per-key: 400 }
 faults:
   random: [kill, pause, partition]
   interval: 4s
+  calm: 12s

@@ -19,11 +19,14 @@ const (
 )
 
 // Porcupine searches with Anish Athalye's Porcupine. It shares nothing with Search but the model of the store.
-func Porcupine(ctx context.Context, p *Part) Verdict {
+func Porcupine(ctx context.Context, p *Part) Verdict { return PorcupineWithin(ctx, p, porcupineSteps) }
+
+// PorcupineWithin is Porcupine with a limit on the steps of the search, for each operation.
+func PorcupineWithin(ctx context.Context, p *Part, effort int) Verdict {
 	if ctx.Err() != nil {
 		return Unknown
 	}
-	m := &modelling{part: p, ctx: ctx}
+	m := &modelling{part: p, ctx: ctx, effort: effort}
 	got := porcupine.CheckOperationsTimeout(m.model(nil), p.operations(verdict.Forever), 0)
 	switch {
 	case m.stopped:
@@ -40,6 +43,7 @@ type modelling struct {
 	part    *Part
 	ctx     context.Context
 	steps   int
+	effort  int  // the most steps for each operation
 	stopped bool // at a limit: what was concluded means nothing
 }
 
@@ -53,7 +57,8 @@ func (m *modelling) model(name func(id int) string) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return state{newReplay(m.part), ""} },
 		Step: func(at, in, _ any) (bool, any) {
-			if m.steps++; m.steps > min(porcupineSteps, porcupineBits/len(m.part.Ops)) || m.ctx.Err() != nil {
+			m.steps++
+			if ops := len(m.part.Ops); m.steps > min(porcupineSteps, porcupineBits/ops) || m.steps/ops > m.effort || m.ctx.Err() != nil {
 				m.stopped = true
 				return false, at
 			}
@@ -91,7 +96,7 @@ func Picture(ctx context.Context, p *Part, line func(id int) string) []byte {
 			end = max(end, p.Ops[i].Return)
 		}
 	}
-	m := &modelling{part: p, ctx: ctx}
+	m := &modelling{part: p, ctx: ctx, effort: porcupineSteps}
 	model := m.model(line)
 	_, info := porcupine.CheckOperationsVerbose(model, p.operations(end+1), 0)
 	if m.stopped {

@@ -1,0 +1,252 @@
+package opinion
+
+import (
+	"hash/crc32"
+	"hash/maphash"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// Registers gathers the operations of a history by key. Whenever they outgrow the budget, it gives up half of the keys.
+type Registers struct {
+	rules  certificate.Rules
+	budget Budget
+	seed   maphash.Seed
+	labels map[value]string // the beginnings of the first values, for pictures
+
+	keys     map[string]*register
+	ranges   map[keyRange]bool // that requests have covered; true = one may have changed keys
+	finals   []finalRange
+	halvings int
+	bytes    int
+
+	joins        bool // some requests aren't those of registers
+	historyBytes int  // what the whole history would need in memory
+}
+
+// register is what happened to one key.
+type register struct {
+	steps             []step
+	readWithOthers    bool // so its steps can show a violation, but not that there is none
+	writtenWithOthers bool // so its steps are incomplete
+}
+
+type keyRange struct{ key, end string }
+
+// finalRange is a range that was read after the last write. It says the same as a single read of each key that it covers.
+type finalRange struct {
+	keyRange
+	read step
+}
+
+// value is the hash of a value, or one of these.
+type value uint64
+
+const (
+	none       value = iota // the step doesn't see or write anything
+	absent                  // the key doesn't exist
+	impossible              // nothing writes it
+)
+
+// step is an operation on a register.
+type step struct {
+	call, back   time.Duration
+	sees, writes value
+	process      int32
+	differs      bool // all that it has seen is that the value was another one than sees
+	maybe        bool // its outcome is unknown
+}
+
+// What things take in memory, roughly.
+const (
+	stepBytes  = 64
+	keyBytes   = 128
+	opBytes    = 1024
+	pairBytes  = 256
+	mostLabels = 20_000
+)
+
+// Gather begins a history. The rules have to learn from each operation before Decide is called.
+func Gather(rules certificate.Rules, budget Budget) *Registers {
+	return &Registers{
+		rules: rules, budget: budget, seed: maphash.MakeSeed(),
+		labels: map[value]string{absent: "absent", impossible: "a contradiction"}, keys: map[string]*register{}, ranges: map[keyRange]bool{},
+	}
+}
+
+// Add takes the next operation.
+func (r *Registers) Add(op *history.Op) {
+	req, res := &op.Request, &op.Result
+	r.historyBytes += opBytes + len(req.Value)
+	verdict.EachRead(res, func(kv *history.KV) { r.historyBytes += pairBytes + len(kv.Value) })
+	s := step{call: op.Call, back: op.Return, process: int32(op.Process), maybe: res.Outcome == history.Unknown}
+	switch {
+	case !r.rules.Judged(op):
+		certificate.Named(req, func(key string) { r.of(key) }) // final ranges must not show it
+	case req.Kind == history.Range && op.Stage == history.Final && isPlain(req):
+		r.addFinal(op, s)
+	case req.End == "" && isPlain(req) && r.describe(op, &s):
+		r.add(req.Key, s)
+	default:
+		r.join(req)
+	}
+	for r.bytes > r.budget.Bytes && r.halvings <= 32 {
+		r.halve()
+	}
+}
+
+// isPlain reports whether a request is about present values, and nothing else.
+func isPlain(req *history.Request) bool {
+	options := req.Option()
+	options.NoPrev = false
+	return req.Revision == 0 && req.Lease == 0 && !req.KeysOnly && !req.CountOnly && options == history.Options{}
+}
+
+// describe fills in what an operation has seen and written, or returns false if registers have no such operation.
+func (r *Registers) describe(op *history.Op, s *step) bool {
+	req, res := &op.Request, &op.Result
+	switch req.Kind {
+	case history.Get:
+		s.sees = r.found(res.KVs, absent)
+	case history.Put:
+		s.sees, s.writes = r.found(res.Prev, none), r.valueOf(req.Value) // many stores never say what they have replaced
+	case history.Delete:
+		s.sees, s.writes = r.found(res.Prev, none), absent
+	case history.CAS:
+		expected, found := r.valueOf(req.Expect), r.found(res.KVs, none)
+		switch {
+		case res.Succeeded || s.maybe:
+			s.sees, s.writes = expected, r.valueOf(req.Value)
+		case found == expected: // it can't have lost to that value
+			s.sees = impossible
+		case found == none:
+			s.sees, s.differs = expected, true
+		default:
+			s.sees = found
+		}
+	default:
+		return false
+	}
+	return true
+}
+
+func (r *Registers) found(kvs []history.KV, otherwise value) value {
+	if len(kvs) == 0 {
+		return otherwise
+	}
+	return r.valueOf(kvs[0].Value)
+}
+
+func (r *Registers) valueOf(text string) value {
+	v := value(maphash.String(r.seed, text) | 4) // none of the constants
+	if len(r.labels) < mostLabels && r.labels[v] == "" {
+		r.labels[v] = strings.Clone(verdict.ClipText(text, 24))
+	}
+	return v
+}
+
+func (r *Registers) addFinal(op *history.Op, read step) {
+	covered := keyRange{op.Request.Key, op.Request.End}
+	for _, kv := range op.Result.KVs {
+		if r.keys[kv.Key] != nil { // the others aren't ours
+			read.sees = r.valueOf(kv.Value)
+			r.add(kv.Key, read)
+		}
+		if op.Result.More || int64(len(op.Result.KVs)) == op.Request.Limit {
+			covered.end = kv.Key + "\x00"
+		}
+	}
+	read.sees = absent
+	r.finals = append(r.finals, finalRange{covered, read})
+}
+
+// join notes the keys of a request that isn't one of a register.
+func (r *Registers) join(req *history.Request) {
+	r.joins = true
+	for sub := range model.Requests(req) {
+		for _, compare := range sub.If {
+			r.cover(keyRange{compare.Key, compare.End}, false)
+		}
+		if sub.Kind != history.Txn {
+			r.cover(keyRange{sub.Key, sub.End}, !sub.ReadOnly())
+		}
+	}
+}
+
+func (r *Registers) cover(keys keyRange, writes bool) {
+	const mostRanges = 256
+	if keys.end == "" {
+		r.of(keys.key).join(writes)
+		return
+	}
+	if _, known := r.ranges[keys]; !known && len(r.ranges) >= mostRanges {
+		keys = keyRange{"\x00", "\x00"} // all of them
+	}
+	r.ranges[keys] = r.ranges[keys] || writes
+}
+
+func (reg *register) join(writes bool) {
+	if reg != nil {
+		reg.readWithOthers = true
+		reg.writtenWithOthers = reg.writtenWithOthers || writes
+	}
+}
+
+func (r *Registers) add(key string, s step) {
+	if reg := r.of(key); reg != nil && !reg.writtenWithOthers {
+		reg.steps = append(reg.steps, s)
+		r.bytes += stepBytes
+	}
+}
+
+// of returns the register of a key, or nil if the key was given up.
+func (r *Registers) of(key string) *register {
+	reg := r.keys[key]
+	if reg == nil && r.keeps(key) {
+		reg = &register{}
+		r.keys[strings.Clone(key)] = reg
+		r.bytes += keyBytes + len(key)
+	}
+	return reg
+}
+
+func (r *Registers) keeps(key string) bool {
+	return r.halvings == 0 || uint64(crc32.ChecksumIEEE([]byte(key))) < uint64(1<<32)>>r.halvings
+}
+
+func (r *Registers) halve() {
+	r.halvings++
+	for key, reg := range r.keys {
+		if !r.keeps(key) {
+			r.bytes -= keyBytes + len(key) + stepBytes*len(reg.steps)
+			delete(r.keys, key)
+		}
+	}
+}
+
+// finish applies the ranges to their keys. It returns the keys whose steps are complete, in order.
+func (r *Registers) finish() []string {
+	maps.DeleteFunc(r.keys, func(key string, _ *register) bool { return r.rules.Exempt(key) })
+	keys := slices.Sorted(maps.Keys(r.keys))
+	for covered, writes := range r.ranges {
+		for _, key := range model.Within(keys, covered.key, covered.end) {
+			r.keys[key].join(writes)
+		}
+	}
+	for _, final := range r.finals {
+		shown := func(s step) bool { return s.call == final.read.call && s.process == final.read.process }
+		for _, key := range model.Within(keys, final.key, final.end) {
+			if !slices.ContainsFunc(r.keys[key].steps, shown) {
+				r.add(key, final.read)
+			}
+		}
+	}
+	return slices.DeleteFunc(keys, func(key string) bool { return r.keys[key].writtenWithOthers })
+}

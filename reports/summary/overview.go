@@ -1,0 +1,134 @@
+package summary
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// Opinion returns what Porcupine has concluded, or nil if it wasn't asked.
+func Opinion(s *Summary) *verdict.Opinion {
+	for _, r := range s.Checks {
+		if r.Porcupine != nil {
+			return r.Porcupine
+		}
+	}
+	return nil
+}
+
+// SayOpinion says how much Porcupine has decided, to follow its name.
+func SayOpinion(o *verdict.Opinion) string {
+	decided, keys := claims.Thousands(int64(o.Decided)), claims.Thousands(int64(o.Keys))
+	switch {
+	case o.Wrong != "":
+		return "finds no order for key " + Clip(o.Wrong, 60)
+	case o.Decided == 0:
+		return "could decide no key within its limits"
+	case o.Alone:
+		return fmt.Sprintf("checked alone, and finds %s of %s keys linearizable", decided, keys)
+	case o.Decided < o.Keys:
+		return fmt.Sprintf("confirms that %s of %s keys are linearizable; the rest were beyond its limits", decided, keys)
+	}
+	return fmt.Sprintf("confirms that %s of %s keys are linearizable", decided, keys)
+}
+
+// Speed is the table that says how fast a run was. Its cells are ready to be shown.
+type Speed struct {
+	Phase  string // that the figures are of; see Summary.Typical
+	Apart  bool   // the figures leave out faults, which have a row of their own
+	Rows   []SpeedRow
+	Faulty SpeedRow // all operations during faults, if they are apart
+	Rarer  int      // kinds of operations that have no row
+	Bounds bool     // some latencies are lower bounds
+	Gaps   bool     // some have too few samples
+}
+
+// SpeedRow has the figures of one kind of operation.
+type SpeedRow struct {
+	Op        string
+	Rate      string
+	Latencies []string // as SpeedColumns names them
+}
+
+// SpeedColumns names the latencies of a row.
+var SpeedColumns = []string{"p50", "p90", "p99", "max"}
+
+// SpeedOf returns the table of a run, with the most frequent operations.
+func SpeedOf(s *Summary, mostRows int) Speed {
+	r := s.Latency
+	table := Speed{Phase: s.Typical(latency.All)}
+	table.Apart = table.Phase == latency.Quiet && len(s.Faults) > 0
+	ops := r.Ops
+	if len(ops) > mostRows {
+		ops, table.Rarer = ops[:mostRows-1], len(ops)-mostRows+1
+	}
+	rowOf := func(op, phase string) SpeedRow {
+		row := SpeedRow{Op: op, Rate: claims.NoFigure}
+		if HasRate(s) {
+			row.Rate = PerSecond(r.Rate(op, phase))
+		}
+		h := r.Latency(op, phase, latency.Due)
+		for _, q := range []float64{.5, .9, .99, 1} {
+			row.Latencies = append(row.Latencies, claims.ShowQuantile(h, q))
+			table.Bounds = table.Bounds || h.Supports(q) && !h.Exact(q)
+			table.Gaps = table.Gaps || !h.Supports(q)
+		}
+		return row
+	}
+	for _, op := range ops {
+		table.Rows = append(table.Rows, rowOf(op, table.Phase))
+	}
+	if table.Apart {
+		table.Faulty = rowOf(latency.All, latency.Faulty)
+	}
+	return table
+}
+
+// HasRate reports whether a run has a throughput to show. Less than a second says nothing about one, unless the user asked for no more.
+func HasRate(s *Summary) bool {
+	return s.Timed() && (s.Latency.Length >= time.Second || s.Meta.Total > 0)
+}
+
+// Bar is a row of a latency histogram.
+type Bar struct {
+	Label  string  // "≤ 5 ms"
+	Share  string  // of all operations: "12.5 %"
+	Length float64 // from 0 to 1, for the longest bar
+}
+
+// HistogramOf returns the distribution of all latencies of a phase.
+func HistogramOf(s *Summary, phase string, mostBars int) (bars []Bar) {
+	h := s.Latency.Latency(latency.All, phase, latency.Due)
+	bins := h.Bins(mostBars)
+	var fullest int64
+	for _, bin := range bins {
+		fullest = max(fullest, bin.Count)
+	}
+	for i, bin := range bins {
+		bar := Bar{Label: "≤ " + showRound(bin.UpTo), Length: float64(bin.Count) / float64(fullest)}
+		if bin.UpTo == 0 {
+			bar.Label = "> " + showRound(bins[i-1].UpTo)
+		}
+		percent := 100 * float64(bin.Count) / float64(h.Count())
+		bar.Share = fmt.Sprintf("%.1f %%", percent)
+		if percent > 0 && percent < .05 {
+			bar.Share = "< 0.1 %"
+		}
+		bars = append(bars, bar)
+	}
+	return bars
+}
+
+// showRound writes a round duration without trailing zeros.
+func showRound(d time.Duration) string {
+	switch {
+	case d >= time.Second:
+		return fmt.Sprintf("%g s", d.Seconds())
+	case d >= time.Millisecond:
+		return fmt.Sprintf("%g ms", float64(d)/float64(time.Millisecond))
+	}
+	return fmt.Sprintf("%g µs", float64(d)/float64(time.Microsecond))
+}
