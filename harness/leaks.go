@@ -17,8 +17,8 @@ const (
 	inventoriesOfLoad = 5
 	inventoryTimeout  = 200 * time.Millisecond
 	// Members get at least shortestQuiet to release what they hold, because Go's HTTP clients close idle connections after 90 s. They also get the
-	// time of their own timers up to longestTimer, because a long poll may only end with one of those.
-	shortestQuiet, longestTimer = 100 * time.Second, 11 * time.Minute
+	// time of their own timers up to inventory.LongestTimer, because a long poll may only end with one of those.
+	shortestQuiet = 100 * time.Second
 	// Memory is only looked at while the log has grown by fewer than mostEntries. Each of those may explain bytesPerEntry, and each value
 	// copiesOfValue times its size.
 	mostEntries, bytesPerEntry, copiesOfValue = 128, 1 << 10, 4
@@ -106,7 +106,7 @@ func (s *leakSearch) all(ctx context.Context) map[history.NodeID]inventory.Inven
 func (s *leakSearch) quietTime() time.Duration {
 	quiet := shortestQuiet
 	for _, after := range s.timers {
-		if after <= longestTimer {
+		if after <= inventory.LongestTimer {
 			quiet = max(quiet, after+time.Second)
 		}
 	}

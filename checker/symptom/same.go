@@ -133,3 +133,8 @@ func (s *Symptom) has(need string) bool {
 func (s *Symptom) HadAllOf(other *Symptom) bool {
 	return !slices.ContainsFunc(other.Needs, func(need string) bool { return !s.has(need) })
 }
+
+// Includes reports whether the symptom, or one of its consequences, has an identity.
+func (s *Symptom) Includes(id Identity) bool {
+	return s.Identity == id || slices.ContainsFunc(s.Sightings, func(other Sighting) bool { return identityOf(&other) == id })
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -97,7 +98,11 @@ func circumstances(h *history.History, s, named *Sighting) (all []string) {
 	if cutAnywhere {
 		all = append(all, PowerFailure)
 	}
-	faults := faultsUntil(h, max(relevantUntil(h, s), relevantUntil(h, named)))
+	until := max(relevantUntil(h, s), relevantUntil(h, named))
+	if named.Check == "raft" && named.anomaly.ID() == checker.LostWrite { // logs are only read at the end
+		until = verdict.Forever
+	}
+	faults := faultsUntil(h, until)
 	for _, f := range faults {
 		all = append(all, WordsFor(f)...)
 	}
@@ -152,6 +157,8 @@ var variants = map[string]string{
 	"behind-bookmark": "after a later progress notification", "bookmark-went-back": "a progress notification went back",
 	"filter": "it wasn't asked for", "before-start": "from before the watch's start", "wrong-version": "with a wrong version",
 	"no-previous": "without its previous value", "wrong-previous": "with a wrong previous value",
+	"no-previous-later": "previous values stop coming", "no-previous-at-all": "no watch gets previous values",
+	"before-given-start":     "from before the revision that the watch asked for",
 	"vanished-by-old-leader": "ended by a former leader", "ended-in-parts": "its keys were deleted in several steps",
 	"allowed-nested": "in a nested transaction", "allowed-previous": "through a previous value", "allowed-lease": "through a lease", "allowed-watch": "through a watch",
 }

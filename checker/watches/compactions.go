@@ -61,7 +61,7 @@ func (s *stream) postpone(rev int64, judge func(*stream)) {
 	case postponedLimit:
 		s.Doubt("limit", "more than %d responses depend on compactions that no operation had asked for, and the rest were not judged", postponedLimit)
 	}
-	later := &stream{watchCheck: s.watchCheck, w: s.w}
+	later := &stream{watchCheck: s.watchCheck, w: s.w, hadPrevious: s.hadPrevious}
 	if s.ev != nil {
 		later.ev = &history.Event{KV: history.KV{Key: s.ev.KV.Key, Mod: rev}}
 	}

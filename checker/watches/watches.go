@@ -25,6 +25,8 @@ type watchCheck struct {
 	active  []string // the chronicle's keys with recent changes, sorted; nil = not looked up in this step
 	compactions
 	events int
+	// These count the streams that have delivered a previous key-value, and those that have left one out.
+	withPrevious, withoutPrevious int
 }
 
 // stream is the state of the walk along one stream.
@@ -39,12 +41,13 @@ type stream struct {
 	at        int            // the response that is judged
 	ev        *history.Event // the event that is judged; nil if it is the response itself
 
-	got      []*check.Change // that it has delivered, after checked
-	checked  int64           // the revision up to which nothing that is missing goes unnoticed
-	owed     *check.Change   // the first forgotten change that it hasn't come to yet
-	lossy    bool            // something was missing
-	finished bool
-	acked    int64 // of a replay: the revision of the last write that had been acknowledged when it was opened
+	got                         []*check.Change // that it has delivered, after checked
+	checked                     int64           // the revision up to which nothing that is missing goes unnoticed
+	owed                        *check.Change   // the first forgotten change that it hasn't come to yet
+	lossy                       bool            // something was missing
+	finished                    bool
+	hadPrevious, lackedPrevious bool  // in an event so far
+	acked                       int64 // of a replay: the revision of the last write that had been acknowledged when it was opened
 }
 
 // Watches starts the check "watch".
@@ -235,9 +238,17 @@ func (s *stream) version(was *check.Change, kv *history.KV) {
 // previous checks the pair before an event: it must be the same key's, older, and one version lower, and no known change may lie between.
 func (s *stream) previous(was *check.Change, ev *history.Event) {
 	kv, prev := &ev.KV, ev.Prev
+	if prev != nil && !s.hadPrevious {
+		s.hadPrevious = true
+		s.withPrevious++
+	}
 	switch {
 	case prev == nil:
 		if s.w.PrevKV && (ev.Delete || kv.Version > 1) {
+			if !s.lackedPrevious {
+				s.lackedPrevious = true
+				s.withoutPrevious++
+			}
 			s.unlessCompacted(kv.Mod, verdict.Forever, "no-previous",
 				fmt.Sprintf("delivered %q at revision %d without its previous key-value, which isn't compacted", kv.Key, kv.Mod))
 		}

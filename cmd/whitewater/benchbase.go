@@ -3,8 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,10 +11,10 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/sides"
+	"github.com/whitewater-kv/whitewater/internal/versus"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -59,7 +57,7 @@ func (c *baseFlags) adapt(r *running, s *scenarios.Scenario) {
 		r.note(fmt.Sprintf("the claims of %s were left out, because only the difference counts with --base", s.Name))
 	}
 	s.Claims = nil
-	useCheckout(&s.Target)
+	sides.UseCheckout(&s.Target)
 }
 
 // A comparison that isn't decided ends after this time, unless --budget or --repeat says otherwise. Builds don't count.
@@ -67,18 +65,25 @@ const countedBudget, timedBudget = 5 * time.Minute, 15 * time.Minute
 
 // compareBuilds measures a scenario with the base and with the new build, in turn, until the comparison is decided.
 func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, rep *repeating, s *scenarios.Scenario) (err error) {
-	v := &versus{least: compare.LeastRuns, allow: *r.out.allow, budget: *rep.budget}
-	if v.tolerance, err = toleranceOf(c.cmd, *c.tolerance); err != nil {
+	v := &versus.Builds{Allow: *r.out.allow, Budget: *rep.budget}
+	if v.Tolerance, err = toleranceOf(c.cmd, *c.tolerance); err != nil {
 		return err
 	}
-	if v.claims, err = differenceClaims(c.claims); err != nil {
+	if v.Claims, err = differenceClaims(c.claims); err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(v.claims, func(c claims.Claim) bool { return c.Metric.Counted != r.sim.on }); i >= 0 {
+	if i := slices.IndexFunc(v.Claims, func(c claims.Claim) bool { return c.Metric.Counted != r.sim.on }); i >= 0 {
 		return usagef("--claim %q: with --simulate, claims are about work, such as 'work.instructions < +2%%'; without it, about anything else", c.claims[i])
 	}
-	if err := v.limit(c.cmd, *rep.times, r.sim.on); err != nil {
-		return err
+	switch {
+	case c.cmd.Flags().Changed("repeat"):
+		if v.Pairs, err = *rep.times, checkRepeat(*rep.times); err != nil {
+			return err
+		}
+	case r.sim.on:
+		v.Budget = cmp.Or(v.Budget, countedBudget)
+	default:
+		v.Budget = cmp.Or(v.Budget, timedBudget)
 	}
 	return a.campaign(parent, r, func(ctx context.Context, loop campaign.Campaign, _ *interrupts) error {
 		if err := a.prepareSides(ctx, r, v, s, *c.base); ctx.Err() != nil {
@@ -87,59 +92,40 @@ func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, re
 			return err
 		}
 		r.useAllProcessors(&loop)
-		v.began = time.Now()
-		o, err := loop.Conduct(ctx, v)
-		if err != nil {
-			return err
+		if o, err := loop.Conduct(ctx, v); v.Result == nil {
+			return cmp.Or(err, exit(o.Exit))
 		}
-		defer a.browse(r.out, v.page)
-		v.result.Warnings = append(v.result.Warnings, r.allNotes()...)
-		clear(r.notes) // they are part of the comparison now
-		o.Problem = v.store()
-		o.Text, o.Markdown, o.Document = v.text(), v.written(compare.WriteMarkdown), json.RawMessage(v.written(compare.WriteJSON))
-		return a.endWith(r, o, v)
+		v.Result.Warnings = append(v.Result.Warnings, r.takeNotes()...)
+		o := v.Present(a.layout(r))
+		defer a.browse(r.out, v.Page)
+		return a.endWith(r, o, comparedBuilds{v})
 	})
 }
 
+// comparedBuilds implements several.
+type comparedBuilds struct{ *versus.Builds }
+
+// Runs only has the comparison, because a violation of the base isn't the change's fault.
+func (c comparedBuilds) Runs() []*reports.Summary {
+	return []*reports.Summary{verdictAlone("bench", c.Result.Exit, c.Result.Reason)}
+}
+
+// Report returns the path of the page.
+func (c comparedBuilds) Report() string { return c.Page }
+
 // prepareSides finds the base, and builds both sides.
-func (a *app) prepareSides(ctx context.Context, r *running, v *versus, s *scenarios.Scenario, name string) error {
+func (a *app) prepareSides(ctx context.Context, r *running, v *versus.Builds, s *scenarios.Scenario, name string) error {
 	harness.DrawSeed(s) // both sides get the same seeds
-	v.sides[newSide] = s
-	base, err := baseOf(ctx, s, name)
+	r.sync()
+	pair, err := sides.Find(ctx, r.Runner, s, name)
 	if err != nil {
 		return err
 	}
-	v.sides[baseSide], v.title = base.scenario, base.title
-	r.titles = map[string]string{"base": "base: " + v.title, "new": "new: " + r.targetName(s)}
-	for i, side := range v.sides {
-		if err := a.buildSide(ctx, r, side); err != nil && i == baseSide {
-			return &ended{codeOf(err), fmt.Errorf("--base %s: %w", name, err)}
-		} else if err != nil {
-			return err
-		}
+	v.Sides, v.Title = [2]*scenarios.Scenario{pair.Base, s}, pair.Title
+	r.titles = map[string]string{"base": "base: " + v.Title, "new": "new: " + r.targetName(s)}
+	if a.carryOut == nil {
+		err = pair.Build(ctx)
 	}
-	return nil
-}
-
-func (a *app) buildSide(ctx context.Context, r *running, s *scenarios.Scenario) error {
-	described, err := storeOf(s)
-	switch {
-	case err != nil || a.carryOut != nil:
-		return err
-	case r.sim.on:
-		if err := canSimulate(s); err != nil {
-			return err
-		}
-		return simulationError(ctx, r.sim.simulator.Build(ctx, simulation.Config{Scenario: s, Target: described, Store: *r.root}))
-	}
-	if err := errors.Join(a.buildCheckout(ctx, &s.Target, r.silent()), a.provide(ctx, s, r.silent())); err != nil || described == nil {
-		return err
-	}
-	if err := harness.Provide(ctx, described); err != nil {
-		return environment(err)
-	}
-	if described.Simulate.Server != "" && described.Built.Server == "" {
-		r.note(fmt.Sprintf("%s of %s exists, so it wasn't built again", described.Command[0], s.Target.Name))
-	}
-	return nil
+	r.note(pair.Warnings...)
+	return err
 }

@@ -4,20 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/whitewater-kv/whitewater/internal/escape"
-	"github.com/whitewater-kv/whitewater/internal/work"
+	"github.com/whitewater-kv/whitewater/internal/versus"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/html"
-	"github.com/whitewater-kv/whitewater/store"
 )
 
 func compareCommand(a *app) *cobra.Command {
@@ -66,7 +62,7 @@ func compareCommand(a *app) *cobra.Command {
 			}
 			return writeBaseline(*root, slices.DeleteFunc(args, func(arg string) bool { return arg == divider }), *baseline)
 		}
-		old, fresh, err := sides(args)
+		old, fresh, err := splitSides(args)
 		if err != nil {
 			return err
 		}
@@ -78,29 +74,13 @@ func compareCommand(a *app) *cobra.Command {
 		c.Allow(*allow)
 		a.files.present(c.Exit, nil)
 		unwritten := errors.Join(writeComparison("html", *page, c, html.WriteComparison), writeComparison("junit", *junit, c, compare.WriteJUnit))
-		write := writeWithProfiles
+		write := versus.WriteText
 		if output.value == "json" {
 			write = compare.WriteJSON
 		}
 		return finish(c.Exit, errors.Join(write(a.out, c), unwritten))
 	}
 	return cmd
-}
-
-// writeWithProfiles writes a comparison as text, followed by the command for the profiles of two runs with the same seed, if there are such.
-func writeWithProfiles(w io.Writer, c *compare.Comparison) error {
-	if err := compare.WriteText(w, c); err != nil {
-		return err
-	}
-	for _, base := range c.Base {
-		for _, other := range c.New {
-			if base.Profile != nil && other.Profile != nil && base.Dir != "" && other.Dir != "" && base.Document.Seed == other.Document.Seed {
-				_, err := io.WriteString(escape.Lines(w), profileHint(filepath.Join(base.Dir, work.ProfileFile), filepath.Join(other.Dir, work.ProfileFile)))
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 func differenceClaims(stated []string) (all []claims.Claim, err error) {
@@ -117,8 +97,8 @@ func differenceClaims(stated []string) (all []claims.Claim, err error) {
 // divider is what ordinals makes of the "--" between the sides.
 const divider = ordinalMark + "--"
 
-// sides splits the arguments at the divider, or in the middle of two.
-func sides(args []string) (base, fresh []string, err error) {
+// splitSides splits the arguments at the divider, or in the middle of two.
+func splitSides(args []string) (base, fresh []string, err error) {
 	dash := slices.Index(args, divider)
 	if dash >= 0 {
 		args = slices.Concat(args[:dash], args[dash+1:])
@@ -154,11 +134,6 @@ func toleranceOf(cmd *cobra.Command, text string) (float64, error) {
 	return percent(text)
 }
 
-// profileHint is the line with the command that shows the difference between two profiles.
-func profileHint(base, other string) string {
-	return fmt.Sprintf("  profile  go tool pprof -diff_base %s %s\n", quoted(base), quoted(other))
-}
-
 // percent reads "5%" as a share.
 func percent(text string) (float64, error) {
 	n, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
@@ -168,111 +143,12 @@ func percent(text string) (float64, error) {
 	return n / 100, nil
 }
 
-// gather loads a side: stores, runs, baseline files, and settings.
-func gather(root string, refs []string) (runs []compare.Run, err error) {
-	for _, ref := range refs {
-		found, err := gatherOne(root, strings.TrimPrefix(ref, ordinalMark))
-		if err != nil {
-			return nil, err
-		}
-		runs = append(runs, found...)
+// gather loads the runs of a side.
+func gather(root string, refs []string) ([]compare.Run, error) {
+	for i := range refs {
+		refs[i] = strings.TrimPrefix(refs[i], ordinalMark)
 	}
-	return distinct(runs), nil
-}
-
-// distinct counts a run once, by whatever names it was given: twice, through the links latest and current, in a baseline
-// too.
-func distinct(runs []compare.Run) (once []compare.Run) {
-	seen := map[string]bool{}
-	for _, r := range runs {
-		id := fmt.Sprintf("%s/%s/%d", r.Document.Scenario, r.Document.Run, r.Document.Seed)
-		if r.Document.Run == "" || !seen[id] {
-			once = append(once, r)
-		}
-		seen[id] = true
-	}
-	return once
-}
-
-func gatherOne(root, ref string) ([]compare.Run, error) {
-	info, err := os.Stat(ref)
-	if err == nil && info.Mode().IsRegular() {
-		f, err := os.Open(ref)
-		if err != nil {
-			return nil, environment(err)
-		}
-		runs, err := compare.ReadBaseline(f)
-		if err != nil {
-			return nil, usagef("baseline %s: %w", ref, errors.Join(err, f.Close()))
-		}
-		return runs, f.Close()
-	}
-	var folders []string
-	if err == nil && info.IsDir() && !isRun(ref) {
-		if folders, err = stored(ref); err != nil {
-			return nil, err
-		}
-	} else if err != nil && selector.MatchString(ref) {
-		if folders, err = selected(root, ref); err != nil {
-			return nil, err
-		}
-	} else {
-		run, err := store.Open(root, ref)
-		if err != nil {
-			return nil, usage(err)
-		}
-		folders = []string{run.Path()}
-	}
-	var runs []compare.Run
-	for _, folder := range folders {
-		stored, err := store.Open(root, folder)
-		if err == nil {
-			err = stored.Intact(compare.Files...)
-		}
-		if err != nil {
-			return nil, environment(err)
-		}
-		run, err := compare.Load(func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(folder, name)) })
-		if err != nil {
-			return nil, usagef("run %s: %w", folder, err)
-		}
-		run.Settings, run.Dir = settingsOf(folder), folder
-		runs = append(runs, run)
-	}
-	return runs, nil
-}
-
-func isRun(folder string) bool {
-	_, err := os.Stat(filepath.Join(folder, store.VerdictFile))
-	return err == nil
-}
-
-// stored are the judged runs of a store, or of one scenario's folder in it, the oldest first.
-func stored(folder string) (paths []string, err error) {
-	entries, err := store.List(folder)
-	if err != nil {
-		return nil, environment(err)
-	}
-	for _, e := range entries {
-		if isRun(e.Path) {
-			paths = append(paths, e.Path)
-		}
-	}
-	if len(paths) == 0 { // a scenario's folder: its runs are its folders
-		if paths, err = filepath.Glob(filepath.Join(folder, "*", store.VerdictFile)); err != nil {
-			return nil, err
-		}
-		for i := range paths {
-			paths[i] = filepath.Dir(paths[i])
-		}
-		paths = slices.DeleteFunc(paths, func(p string) bool { return filepath.Base(p) == "latest" || filepath.Base(p) == "current" })
-	} else {
-		slices.Reverse(paths)
-	}
-	if len(paths) == 0 {
-		return nil, usagef("%s holds no judged runs", folder)
-	}
-	return paths, nil
+	return versus.Load(root, refs)
 }
 
 func writeBaseline(root string, refs []string, file string) error {

@@ -104,6 +104,7 @@ var shownElsewhere = map[string]string{
 	"doctor --output":             "testdata/script/flags.txtar", "doctor --store": "testdata/script/flags.txtar",
 	"cluster up --output": "testdata/script/etcd-benchmark.txtar", "cluster up --store": "testdata/script/etcd-benchmark.txtar",
 	"selftest --bugs": "testdata/script/selftest.txtar", "selftest --mutations": "testdata/script/selftest.txtar",
+	"hunt --allow": "testdata/script/hunt.txtar", "hunt --verbose": "testdata/script/hunt.txtar",
 	"hunt --corpus": "testdata/script/hunt.txtar", "hunt --base": "../../docs/guides/pull-request.md",
 	"selftest --duration": "testdata/script/selftest.txtar", "hunt --until-fail": "testdata/script/target-go.txtar",
 }

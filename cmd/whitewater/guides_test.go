@@ -40,7 +40,7 @@ var guideSteps = map[string][]guideStep{
 	},
 	"hunt.md": {
 		{"", 0, nil},
-		{"", 1, []string{`✗ 1 `, `pauses for about \d+ ms in main\.\(\*store\)\.put \(mystore/store\.go:214\)`, `> +214 +s\.mu\.Lock\(\)`}},
+		{"", 1, []string{`✗ 1 `, `pauses for about\s+\d+\s+ms\s+in\s+main\.\(\*store\)\.put\s+\(mystore/store\.go:214\)`, `> +214 +s\.mu\.Lock\(\)`}},
 		{"", 0, []string{`function: main\.\(\*store\)\.put, file: store\.go, line: 214`}},
 		{"", 1, []string{`VIOLATION`, `proof `}},
 		{"", 0, []string{`GONE: `, `didn't show it with \d+ seeds`}},
@@ -49,11 +49,11 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, nil},
 		{"", 0, nil},
 		{"", 1, []string{
-			`new +\d+ of \d+ runs show it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:244, in commit \w+ \(Spare followers a round trip\)`,
-			`\+ +if !local && s\.leads\(\) \{`, `VIOLATION  the change from main \(\w+\) breaks a promise`,
+			`new +\d+ of \d+ runs show it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:244, in commit \w+\s+\(Spare\s+followers`,
+			`\+ +if !local && s\.leads\(\) \{`, `VIOLATION  the change from main \(\w+\) breaks raft-store`,
 		}},
 		{"", 0, []string{`PASS `}},
-		{"", 0, []string{`PASS  the change from main \S+ broke nothing that was tested`, `change +\d of 3 changed lines ran`, `ran +examples/stores/raft/store\.go:203 in \d+ runs`}},
+		{"", 0, []string{`PASS  the change from main \S+ broke nothing that was tested`, `change +\d of 3 changed lines ran`, `hunt +seed 1, 8 runs`}},
 	},
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/internal/sides"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	acceptance "github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
@@ -26,7 +27,9 @@ const huntHelp = `Generate short scenarios from a seed and run them: simulated o
 otherwise. Violations with one cause become one finding, which is shrunk and saved as a scenario file. Only the runs of
 findings are kept, and findings.html in the store lists those of all hunts.
 
-With --base, the hunt is a gate for a change: it aims at the changed lines, tries each finding on the base, and names the hunk.
+With --base, the hunt is a gate for a change: it aims at the changed lines, tries all that goes wrong on the base, and
+names the hunk. Comparisons that are open when the budget ends get as much time again, and at least 5 minutes. If a
+violation is still neither old nor new then, the result is UNKNOWN.
 
 After Ctrl-C, the same command continues the hunt. docs/HUNT.md and docs/FINDINGS.md have the details.`
 
@@ -43,10 +46,13 @@ func huntCommand(a *app) *cobra.Command {
 	r.addSimulate(cmd)
 	cmd.Flags().Lookup(simulateFlag).Usage = "run in simulated time; default: where that is possible"
 	withhold(cmd, "a hunt has no claims and measures nothing", "no-claims", "bench", "metrics-file")
-	withhold(cmd, "runs that are unknown don't fail a hunt", "allow")
+	cmd.Flags().Lookup("allow").Usage = "unknown: also exit 0 if too little was tested, or a comparison with the base is undecided"
+	if cmd.Flags().Lookup("verbose") == nil {
+		cmd.Flags().Bool("verbose", false, "show all details of the result, and not only what fits on one screen")
+	}
 	spread := addSpreading(cmd)
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time, which is 10m by default with --base; 0 = no limit")
-	baseName := cmd.Flags().String("base", "", "judge the change from this Git revision, release, or directory: aim at it, and only fail if it is to blame")
+	baseName := cmd.Flags().String("base", "", "judge the change from this Git revision, release, or directory: exit 1 if it is to blame, 4 if that is undecided")
 	runs := cmd.Flags().Int("runs", 0, "try at most this many scenarios, and stop when their findings are shrunk; 0 = no limit")
 	untilFail := cmd.Flags().Bool("until-fail", false, "try no more scenarios after the first finding, and stop when that is shrunk")
 	acceptedFiles := cmd.Flags().StringArray("accepted", nil,
@@ -55,10 +61,14 @@ func huntCommand(a *app) *cobra.Command {
 		if *runs < 0 {
 			return usagef("--runs %d: must not be negative", *runs)
 		}
-		entries, err := acceptedIn(*acceptedFiles)
+		entries, err := acceptance.LoadAll(*acceptedFiles)
 		if err != nil {
-			return err
+			return usagef("--accepted: %v", err)
 		}
+		if slices.Contains(*r.out.allow, "claim") {
+			return usagef("--allow claim would have no effect: a hunt has no claims")
+		}
+		allowUnknown := slices.Contains(*r.out.allow, "unknown")
 		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
 			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
 		}
@@ -73,22 +83,23 @@ func huntCommand(a *app) *cobra.Command {
 			return err
 		}
 		if *baseName != "" {
-			useCheckout(&base.Target)
+			sides.UseCheckout(&base.Target)
 		}
 		machines, err := spread.spec(cmd, base.Target.Name)
 		if err != nil {
 			return err
 		}
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-			var change *proposal
+			var change *sides.Proposal
 			if *baseName != "" {
 				if change, err = r.changeSince(ctx, base, *baseName); err != nil {
 					return cmp.Or(exit(c.Signal()), err)
 				}
 				if len(change.Hunks) == 0 {
-					return a.endWith(r, change.unchanged(), nil)
+					_, width := a.layout(r)
+					return a.endWith(r, change.Same(ctx, allowUnknown, width), nil)
 				}
-				defer change.close()
+				defer change.Close()
 			}
 			space, err := search.space(ctx, a, r, base)
 			if err != nil {
@@ -109,29 +120,34 @@ func huntCommand(a *app) *cobra.Command {
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
-			display := a.huntDisplay(r)
-			opts.Space, opts.Runs, opts.UntilFail, opts.Accepted = space, *runs, *untilFail, entries
-			opts.Again, opts.Show = callWith(withoutFlag(a.args, "--seed")), display.show
-			h, err := hunt.Open(opts)
-			if err != nil {
-				return err
-			}
-			display.begin(huntTarget(base), h.Progress())
-			c.Budget = *budget
-			o, err := r.quietly(c).Conduct(ctx, h)
-			display.end()
-			if err != nil {
-				return err
-			}
-			defer a.browse(r.out, huntStore(*r.root).Page())
-			return a.endWith(r, o, h)
+			opts.Space, opts.Runs, opts.UntilFail, opts.Accepted, opts.AllowUnknown = space, *runs, *untilFail, entries, allowUnknown
+			c.Budget = *budget + opts.Overtime
+			return a.conductHunt(ctx, r, c, opts)
 		})
 	}
 	return cmd
 }
 
+// conductHunt carries out a hunt, and presents it.
+func (a *app) conductHunt(ctx context.Context, r *running, c campaign.Campaign, opts hunt.Options) error {
+	display := a.huntDisplay(r)
+	opts.Again, opts.Show, opts.Warnings = callWith(withoutFlag(a.args, "--seed")), display.Show, r.takeNotes()
+	opts.Verbose, opts.Width = a.layout(r)
+	h, err := hunt.Open(opts)
+	if err != nil {
+		return err
+	}
+	display.Begin(program(), opts.Target, h.Progress())
+	o, err := r.quietly(c).Conduct(ctx, h)
+	if display.End(); err != nil {
+		return err
+	}
+	defer a.browse(r.out, h.Report())
+	return a.endWith(r, o, h)
+}
+
 // huntOptions returns those that follow from the store and the budget, which begins now. change may be nil.
-func (r *running) huntOptions(ctx context.Context, base *scenarios.Scenario, change *proposal, budget time.Duration) (opts hunt.Options, err error) {
+func (r *running) huntOptions(ctx context.Context, base *scenarios.Scenario, change *sides.Proposal, budget time.Duration) (opts hunt.Options, err error) {
 	described, err := storeOf(base)
 	if err != nil {
 		return opts, err
@@ -142,10 +158,13 @@ func (r *running) huntOptions(ctx context.Context, base *scenarios.Scenario, cha
 			return r.sim.simulator.Unbuilt(simulation.Config{Scenario: s, Target: described})
 		}
 	}
-	if opts.Code, err = r.codeOf(ctx, base); err == nil && change != nil {
-		opts.Gate, err = change.prepare(ctx, r, opts.Code)
+	if opts.Code, err = r.codeOf(ctx, base); err == nil && r.sim.on {
+		err = r.addBuilds(ctx, &opts, base, change)
 	}
-	opts.Profile, opts.Now, opts.Left = profileOf(base), time.Now(), timeLeft(budget)
+	if change != nil {
+		opts.Overtime = hunt.OvertimeAfter(budget)
+	}
+	opts.Profile, opts.Now, opts.Left = profileOf(base), time.Now(), timeLeft(budget+opts.Overtime)
 	return opts, err
 }
 
@@ -165,24 +184,6 @@ func timeLeft(budget time.Duration) func() time.Duration {
 	}
 	end := time.Now().Add(budget)
 	return func() time.Duration { return max(0, time.Until(end)) }
-}
-
-// acceptedIn returns the entries of some files, and the built-in ones unless one of the names is "none".
-func acceptedIn(files []string) (entries []acceptance.Entry, err error) {
-	for _, file := range files {
-		if file == "none" {
-			continue
-		}
-		more, err := acceptance.Load(file)
-		if err != nil {
-			return nil, usagef("--accepted: %v", err)
-		}
-		entries = append(entries, more...)
-	}
-	if !slices.Contains(files, "none") {
-		entries = append(entries, acceptance.BuiltIn()...)
-	}
-	return entries, nil
 }
 
 // huntScenario returns what all scenarios of a hunt share. If the flags ask for something that only a simulation can do, such as partitions

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
+	"github.com/whitewater-kv/whitewater/internal/failure"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -81,6 +83,10 @@ func scenarioValidate(a *app) *cobra.Command {
 				_, err := r.Check(cmd.Context(), runner.Request{Name: name, Anywhere: true})
 				if err == nil {
 					fmt.Fprintln(a.out, name, "is valid")
+				} else if _, text, _ := scenarios.Source(name); hunt.IsSeed(text) {
+					if err = failure.Usage(hunt.CheckSeed(name, text)); err == nil {
+						fmt.Fprintln(a.out, name, "is a valid seed file for hunts")
+					}
 				}
 				wrong = errors.Join(wrong, err)
 			}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 )
@@ -77,6 +78,9 @@ func (a *app) githubSeries(flags *outputs, s several, o campaign.Outcome) (all e
 	if path := a.getenv("GITHUB_OUTPUT"); path != "" {
 		all = errors.Join(all, appendTo(path, func(f *os.File) error {
 			_, err := fmt.Fprintf(f, "verdict=%s\nexit-code=%d\n", strings.ToLower(reports.Word(o.Exit)), o.Exit)
+			if paged, is := s.(interface{ Report() string }); is && err == nil {
+				_, err = fmt.Fprintf(f, "report=%s\n", escape.Terminal(paged.Report()))
+			}
 			return err
 		}))
 	}

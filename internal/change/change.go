@@ -20,6 +20,16 @@ type Build struct {
 	Main     string            // the import path of the server's main package
 }
 
+// Sum identifies the build, wherever its files are.
+func (b *Build) Sum() string {
+	sum := sha256.New()
+	for _, name := range slices.Sorted(maps.Keys(b.Files)) {
+		fmt.Fprintf(sum, "%q %d ", name, len(b.Files[name].Text))
+		sum.Write(b.Files[name].Text)
+	}
+	return fmt.Sprintf("%.12x", sum.Sum(nil))
+}
+
 // File is a source file, or anything else that decides what a program does.
 type File struct {
 	Path string // on the disk; "" = it is a description, such as that of the language version
@@ -47,6 +57,9 @@ type Hunk struct {
 	// Runs are the lines of the new build that carry the hunk out: its statements, the one before those that it removes, and those that use a
 	// constant or variable that it declares. A hunk that only changes types has none.
 	Runs []Place
+	// Switches has the line of the switch or select for those of Runs that are the condition of a case. A counter only
+	// sees such a line when it is true.
+	Switches map[Place]int
 	// UsesFiles says that its function seems to write, sync, or rename files.
 	UsesFiles bool
 
@@ -66,6 +79,11 @@ func Between(base, now *Build) *Change {
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		before, after := base.Files[name].Text, now.Files[name].Text
+		_, had := base.Files[name]
+		if _, has := now.Files[name]; had != has && len(before)+len(after) == 0 { // an empty file can be a switch
+			c.all[name] = []*Hunk{{File: name, Line: 1, baseLine: 1}}
+			c.Hunks = append(c.Hunks, c.all[name]...)
+		}
 		if bytes.Equal(before, after) {
 			continue
 		}

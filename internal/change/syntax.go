@@ -115,7 +115,31 @@ func (c *Change) describe(h *Hunk, was, is *source) {
 		h.Runs = append(h.Runs, c.Mentions(path.Dir(h.File), name)...)
 	}
 	slices.SortFunc(h.Runs, func(a, b Place) int { return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line) })
-	h.Runs = slices.Compact(h.Runs)
+	h.Runs, h.Switches = slices.Compact(h.Runs), is.switches(h)
+}
+
+// switches returns the line of the switch or select for each line of a hunk that is in the condition of a case.
+func (s *source) switches(h *Hunk) map[Place]int {
+	lines := map[Place]int{}
+	for node := range ast.Preorder(s.syntax) {
+		block, is := node.(*ast.BlockStmt)
+		if !is {
+			continue
+		}
+		for _, statement := range block.List {
+			last := 0
+			switch clause := statement.(type) {
+			case *ast.CaseClause:
+				last = s.line(clause.Colon)
+			case *ast.CommClause:
+				last = s.line(clause.Colon)
+			}
+			for line := max(h.Line, s.line(statement.Pos())); line <= last && line < h.Line+len(h.New); line++ {
+				lines[Place{h.File, line}] = s.line(block.Lbrace)
+			}
+		}
+	}
+	return lines
 }
 
 // before returns the line on which the last statement before another line begins, among those of the innermost block around that line. If

@@ -6,7 +6,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 )
 
 // Checkout is the directory with a change. It is only read.
@@ -35,15 +37,18 @@ func Open(ctx context.Context, dir string, base Base) (*Checkout, error) {
 	return &Checkout{Root: dir, Base: base}, err
 }
 
-// Copy copies the checkout, with its uncommitted files, to a new directory. It leaves out what Git ignores, and the directory except.
-func (c *Checkout) Copy(ctx context.Context, to, except string) error {
-	roots := []string{"."}
+// Copy copies the checkout, with its uncommitted files, to a new directory. It leaves out the directory except, and what Git
+// ignores unless the build needs it.
+func (c *Checkout) Copy(ctx context.Context, to, except string, needs Needs) (err error) {
+	roots, extra := []string{"."}, additions{top: c.Root}
 	if c.git {
-		list, err := git(ctx, c.Root, nil, "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate")
-		if err != nil {
+		// A submodule is listed as a directory.
+		if roots, err = listed(ctx, c.Root, "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate"); err != nil {
 			return err
 		}
-		roots = strings.FieldsFunc(list, func(r rune) bool { return r == 0 }) // a submodule is listed as a directory
+		if extra, err = additionsFor(ctx, c.Root, needs); err != nil {
+			return err
+		}
 	}
 	for _, root := range roots {
 		err := filepath.WalkDir(filepath.Join(c.Root, root), func(path string, entry fs.DirEntry, err error) error {
@@ -62,7 +67,7 @@ func (c *Checkout) Copy(ctx context.Context, to, except string) error {
 			return err
 		}
 	}
-	return nil
+	return extra.addTo(to)
 }
 
 func copyFile(from, to string, entry fs.DirEntry) error {
@@ -116,4 +121,60 @@ func (c *Checkout) Ahead(ctx context.Context) (commits int) {
 		commits = len(strings.Fields(list))
 	}
 	return commits
+}
+
+// AtBase reports whether the checkout's last commit is the base.
+func (c *Checkout) AtBase(ctx context.Context) bool {
+	head, err := git(ctx, c.Root, nil, "rev-parse", "HEAD")
+	return c.git && err == nil && head == c.Base.Commit
+}
+
+// Changed returns the paths below the root that differ from the base, with those that aren't committed. A submodule is
+// one path. It returns none unless the base is a revision.
+func (c *Checkout) Changed(ctx context.Context) ([]string, error) {
+	if !c.git || c.Base.Commit == "" {
+		return nil, nil
+	}
+	edited, err := c.diff(ctx, "--name-only", "--no-renames")
+	if err != nil {
+		return nil, err
+	}
+	added, err := listed(ctx, c.Root, "ls-files", "-z", "--others", "--exclude-standard")
+	return append(edited, added...), err
+}
+
+// FormerName returns the path that a file had in the base, or "" if Git doesn't take it for a renamed one.
+func (c *Checkout) FormerName(ctx context.Context, name string) string {
+	renames, _ := c.diff(ctx, "--name-status", "--find-renames", "--diff-filter=R")
+	for rename := range slices.Chunk(renames, 3) { // the status, and both names
+		if len(rename) == 3 && rename[2] == name {
+			return rename[1]
+		}
+	}
+	return ""
+}
+
+// diff compares the files with the base. Git would refresh the checkout's index for that, so it gets a copy.
+func (c *Checkout) diff(ctx context.Context, flags ...string) ([]string, error) {
+	index, err := git(ctx, c.Root, nil, "rev-parse", "--path-format=absolute", "--git-path", "index")
+	if err != nil {
+		return nil, err
+	}
+	info, err := os.Stat(index)
+	if err != nil {
+		return nil, err
+	}
+	scratch, err := os.MkdirTemp("", "whitewater-index-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(scratch)
+	own := filepath.Join(scratch, "index")
+	// By the time of the index, Git knows which files may have changed within the same tick of the clock.
+	if err := errors.Join(copyFile(index, own, fs.FileInfoToDirEntry(info)), os.Chtimes(own, time.Time{}, info.ModTime())); err != nil {
+		return nil, err
+	}
+	args := slices.Concat([]string{"-c", "core.splitIndex=false", "diff", "-z", "--ignore-submodules=none"}, flags, []string{c.Base.Commit, "--"})
+	list, err := git(ctx, c.Root, []string{"GIT_INDEX_FILE=" + own}, args...)
+	return items(list), err
 }

@@ -2,9 +2,11 @@ package revision
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -13,7 +15,7 @@ import (
 const kept = 7 * 24 * time.Hour
 
 // copyOf returns the copy of a commit, which it makes if the cache lacks it.
-func copyOf(ctx context.Context, dir, commit string) (b Base, err error) {
+func copyOf(ctx context.Context, dir, commit string, needs Needs) (b Base, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("copy the files of commit %.12s: %w", commit, err)
@@ -31,18 +33,35 @@ func copyOf(ctx context.Context, dir, commit string) (b Base, err error) {
 	if err != nil {
 		return b, err
 	}
+	extra, err := additionsFor(ctx, top, needs)
+	if err != nil {
+		return b, err
+	}
+	trees, absent, err := treesOf(ctx, top, tree{".", commit}, needs)
+	if err != nil {
+		return b, err
+	}
+	// The name stands for all that goes into the copy, so one that lacks something is never taken for a complete one.
 	cache := filepath.Join(user, "whitewater", "revisions")
-	b = Base{Root: filepath.Join(cache, commit), Path: filepath.Join(cache, commit, prefix), Commit: commit}
-	if _, missing := os.Stat(b.Root); missing != nil {
-		err = place(ctx, top, commit, b.Root)
+	root := filepath.Join(cache, fmt.Sprintf("%.12s-%.8x", commit, sha256.Sum256(fmt.Appendf(nil, "%q %q %s", top, trees, extra.sum()))))
+	b = Base{Root: root, Path: filepath.Join(root, prefix), Commit: commit, Ignored: extra.ignored, Absent: absent}
+	if _, missing := os.Stat(root); missing != nil {
+		err = place(root, func(to, index string) error {
+			for _, t := range trees {
+				if err := export(ctx, filepath.Join(top, t.path), t.commit, filepath.Join(to, t.path), index); err != nil {
+					return err
+				}
+			}
+			return extra.addTo(to)
+		})
 	}
 	_ = os.Chtimes(b.Root, time.Time{}, time.Now()) // the cache may be read-only
 	sweep(cache)
 	return b, err
 }
 
-// place writes the files of a commit to a directory that only appears when it is complete.
-func place(ctx context.Context, top, commit, to string) error {
+// place fills a directory that only appears when it is complete.
+func place(to string, fill func(dir, index string) error) error {
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}
@@ -52,7 +71,7 @@ func place(ctx context.Context, top, commit, to string) error {
 	}
 	defer os.RemoveAll(scratch)
 	files := filepath.Join(scratch, "files")
-	if err := export(ctx, top, commit, files, filepath.Join(scratch, "index")); err != nil {
+	if err := fill(files, filepath.Join(scratch, "index")); err != nil {
 		return err
 	}
 	if err := os.Rename(files, to); err != nil {
@@ -63,7 +82,7 @@ func place(ctx context.Context, top, commit, to string) error {
 	return nil
 }
 
-// export writes the files of a commit, with those of its submodules, by way of an index of its own. Unlike git archive, it leaves none out.
+// export writes the files of a commit by way of an index of its own. Unlike git archive, it leaves none out.
 func export(ctx context.Context, top, commit, to, index string) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return err
@@ -75,24 +94,42 @@ func export(ctx context.Context, top, commit, to, index string) error {
 	if _, err := run("read-tree", "--no-recurse-submodules", commit); err != nil {
 		return err
 	}
-	if _, err := run("checkout-index", "--all", "--prefix="+to+string(filepath.Separator)); err != nil {
-		return err
+	_, err := run("checkout-index", "--all", "--prefix="+to+string(filepath.Separator))
+	return err
+}
+
+// tree is a commit of the repository, or of the submodule at a path.
+type tree struct{ path, commit string }
+
+// treesOf returns a tree with those of its submodules, and the paths of the submodules that the checkout can't provide.
+// It is an error if the build needs one of those.
+func treesOf(ctx context.Context, top string, t tree, needs Needs) (trees []tree, absent []string, err error) {
+	dir := filepath.Join(top, t.path)
+	if _, err := os.Stat(filepath.Join(dir, ".git")); err != nil && t.path != "." { // the checkout is built without it, too
+		return nil, []string{t.path}, nil
 	}
-	entries, err := run("ls-files", "--stage", "-z")
-	if err != nil {
-		return err
+	entries, err := listed(ctx, dir, "ls-tree", "-r", "-z", t.commit)
+	switch {
+	case err == nil:
+	case t.path == "." || ctx.Err() != nil:
+		return nil, nil, err
+	case slices.ContainsFunc(needs.Files, func(file string) bool { return Below(dir, file) != "" }):
+		return nil, nil, fmt.Errorf("the submodule %s lacks the base's commit; run git fetch origin %s in it", t.path, t.commit)
+	default:
+		return nil, []string{t.path}, nil
 	}
-	for entry := range strings.SplitSeq(entries, "\x00") {
-		rest, isSubmodule := strings.CutPrefix(entry, "160000 ")
-		about, path, _ := strings.Cut(rest, "\t")
-		if _, err := os.Stat(filepath.Join(top, path, ".git")); !isSubmodule || err != nil { // the checkout is built without it, too
-			continue
+	trees = []tree{t}
+	for _, entry := range entries {
+		if rest, isSubmodule := strings.CutPrefix(entry, "160000 commit "); isSubmodule {
+			commit, name, _ := strings.Cut(rest, "\t")
+			more, missing, err := treesOf(ctx, top, tree{filepath.Join(t.path, name), commit}, needs)
+			if err != nil {
+				return nil, nil, err
+			}
+			trees, absent = append(trees, more...), append(absent, missing...)
 		}
-		if err := export(ctx, filepath.Join(top, path), strings.Fields(about)[0], filepath.Join(to, path), index); err != nil {
-			return fmt.Errorf("submodule %s: %w", path, err)
-		}
 	}
-	return nil
+	return trees, absent, nil
 }
 
 // sweep removes the copies that haven't been used for long. If that fails, they only take up space.

@@ -23,21 +23,37 @@ type Base struct {
 	Root    string // the copy of the whole repository; "" = it isn't a revision
 	Commit  string // the full hash of that revision
 	Release string // a version, such as 3.6.4 or v1.7.0, or MODULE@VERSION
+	// Ignored are the files that the copy has got from the checkout because Git ignores them, and Absent the submodules
+	// that it lacks. Both are paths below the root.
+	Ignored, Absent []string
+}
+
+// Needs are what the build of the checkout reads, and a copy may need, too. All paths are absolute.
+type Needs struct {
+	Files     []string
+	Workspace string // its go.work; "" = it has none
+	// Lent are files that a copy gets if it lacks them, even if Git doesn't ignore them.
+	Lent []string
 }
 
 // ErrUnknown marks the error of a name that stands for nothing.
 var ErrUnknown = errors.New("not a Git revision, a release, or a directory")
 
+var errShallow = errors.New("the clone is too shallow to show where the change has left that branch")
+
 var release = regexp.MustCompile(`^(v?\d+\.\d+\.\d+[\w.+-]*|\w[\w~-]*\.[\w.~/-]+@\w[\w.+-]*)$`)
 
 // Resolve finds out what a name stands for. dir is a directory in the user's checkout; "" = there is none. A revision comes before a path,
-// and that before a release, so ./main names a directory even if there is a branch main.
-func Resolve(ctx context.Context, name, dir string) (Base, error) {
+// and that before a release, so ./main names a directory even if there is a branch main. A branch stands for the commit at
+// which the checkout has left it, because what it has got since then isn't a part of the change.
+func Resolve(ctx context.Context, name, dir string, needs Needs) (Base, error) {
 	var why error
 	if dir != "" && !filepath.IsAbs(name) && !strings.HasPrefix(name, ".") {
 		var commit string
 		if commit, why = commitOf(ctx, dir, name); why == nil {
-			return copyOf(ctx, dir, commit)
+			return copyOf(ctx, dir, commit, needs)
+		} else if errors.Is(why, errShallow) {
+			return Base{}, why
 		}
 	}
 	if _, err := os.Stat(name); err == nil {
@@ -59,17 +75,46 @@ func commitOf(ctx context.Context, dir, name string) (string, error) {
 	if _, err := git(ctx, dir, nil, "rev-parse", "--git-dir"); err != nil {
 		return "", fmt.Errorf("in %s: %w", dir, err)
 	}
-	find := func(name string) (string, error) {
-		return git(ctx, dir, nil, "rev-parse", "--verify", "--quiet", "--end-of-options", name+"^{commit}")
+	fetch := "git fetch"
+	shallow, _ := git(ctx, dir, nil, "rev-parse", "--is-shallow-repository") // it only chooses the advice
+	if shallow == "true" {
+		fetch += " --unshallow"
 	}
-	commit, err := find(name)
-	if err != nil { // a CI job's checkout only has a local branch for the change
-		commit, err = find("refs/remotes/origin/" + name)
+	advice := "run " + fetch + " origin '+refs/heads/*:refs/remotes/origin/*', or give actions/checkout fetch-depth: 0"
+	for _, ref := range []string{name, "refs/remotes/origin/" + name} { // a CI job only has a local branch for the change
+		commit, err := git(ctx, dir, nil, "rev-parse", "--verify", "--quiet", "--end-of-options", ref+"^{commit}")
+		if err != nil {
+			continue
+		}
+		if !isBranch(ctx, dir, ref) {
+			return commit, nil
+		}
+		if common, err := git(ctx, dir, nil, "merge-base", commit, "HEAD"); err == nil {
+			return common, nil
+		}
+		// Even the commit of a shallow clone names its parents.
+		head, _ := git(ctx, dir, nil, "cat-file", "commit", "HEAD")
+		if shallow == "true" && !strings.Contains(head, "\nparent "+commit+"\n") {
+			return "", fmt.Errorf("%w; %s", errShallow, advice)
+		}
+		return commit, nil
 	}
-	if err != nil {
-		return "", fmt.Errorf("the repository of %s has no such commit; a shallow clone needs git fetch first", dir)
-	}
-	return commit, nil
+	return "", fmt.Errorf("the repository of %s has no such commit; if its remote has, %s", dir, advice)
+}
+
+func isBranch(ctx context.Context, dir, ref string) bool {
+	full, _ := git(ctx, dir, nil, "rev-parse", "--verify", "--quiet", "--symbolic-full-name", "--end-of-options", ref) // a hash has none
+	return ref == "FETCH_HEAD" || strings.HasPrefix(full, "refs/heads/") || strings.HasPrefix(full, "refs/remotes/")
+}
+
+// listed returns the items that a command of Git with -z has written.
+func listed(ctx context.Context, dir string, args ...string) ([]string, error) {
+	list, err := git(ctx, dir, nil, args...)
+	return items(list), err
+}
+
+func items(list string) []string {
+	return strings.FieldsFunc(list, func(r rune) bool { return r == 0 })
 }
 
 // git returns what a command of Git has written, without the last line break.

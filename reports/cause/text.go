@@ -2,9 +2,11 @@ package cause
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/output"
 )
 
 // framesShown is how many calls of a stack are written.
@@ -13,7 +15,7 @@ const framesShown = 6
 // Text returns the claims for a terminal. Source code is user data, so control characters are made visible.
 func (c *Cause) Text() string {
 	var b strings.Builder
-	for _, claim := range c.Claims {
+	for _, claim := range c.supported() {
 		lines := []string{"- " + claim.Says}
 		if evidence := claim.Evidence(); evidence != "" {
 			lines = append(lines, "  ("+evidence+")")
@@ -26,6 +28,49 @@ func (c *Cause) Text() string {
 		}
 	}
 	return b.String()
+}
+
+// supported returns the claims without the stacks that no experiment points to. What a member happened to be doing when it
+// died is mostly waiting, so only reports have that.
+func (c *Cause) supported() (claims []Claim) {
+	for _, claim := range c.Claims {
+		switch {
+		case claim.Kind == Crash && len(claim.Stacks) > 0 && len(claim.Unsynced) == 0:
+			continue
+		case len(claim.Trials) == 0 && claim.Kind != Race:
+			claim.Stacks = nil
+		case claim.Kind == Window || claim.Kind == Harmless: // the first one is the step that matters
+			claim.Stacks = claim.Stacks[:min(1, len(claim.Stacks))]
+		}
+		claims = append(claims, claim)
+	}
+	return claims
+}
+
+// Rows returns the claims for output.Fields: all of them, or only the first, with a few lines of its source code.
+func (c *Cause) Rows(all bool) (rows [][]string) {
+	const above, below = 3, 1
+	for _, claim := range c.supported() {
+		text, lines := claim.Says, claim.details()
+		if evidence := claim.Evidence(); evidence != "" {
+			text += " (" + evidence + ")"
+		}
+		if !all && len(claim.Stacks) > 0 && len(claim.Stacks[0].Frames) > 0 {
+			s := claim.Stacks[0]
+			s.Source = slices.DeleteFunc(slices.Clone(s.Source), func(l Line) bool {
+				return l.Number < s.Frames[0].Line-above || l.Number > s.Frames[0].Line+below
+			})
+			lines = s.listing()
+		}
+		rows = append(rows, []string{"cause", text})
+		for _, line := range lines {
+			rows = append(rows, []string{output.Verbatim, line})
+		}
+		if !all {
+			break
+		}
+	}
+	return rows
 }
 
 // Markdown returns the claims for an issue tracker.

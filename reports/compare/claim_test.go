@@ -89,7 +89,7 @@ func TestClaimsDecide(t *testing.T) {
 	if err := json.Unmarshal(doc.Bytes(), &back); err != nil || len(back.Claims) != 3 || back.Claims[1].Change != nil || back.Claims[2].Result != "missed" {
 		t.Errorf("%v %+v", err, back)
 	}
-	other[0].Document.ExitCode = summary.ExitViolation
+	violate(other, "Stale read")
 	c = compare.Compare(base, other, .05)
 	if c.Judge(difference(t, "read.p50{quiet} < +30%")); c.Exit != summary.ExitClaim || c.Word() != "REGRESSION" || c.Reason != "worse: violations, read p50, write p50, cas p50" && !strings.HasPrefix(c.Reason, "worse: violations") {
 		t.Errorf("a new violation: %s, %s", c.Word(), c.Reason)

@@ -67,6 +67,7 @@ type Row struct {
 	Tolerance float64 // only of counted work
 
 	counted *work.Metric // nil = it isn't work
+	outcome string       // for a bad outcome: its name, and how many runs of each side have it
 	doubt   string       // why it is undecided although the figures are clear
 }
 
@@ -95,13 +96,13 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 			c.explain(r)
 		}
 	}
-	c.countViolations()
+	c.compareOutcomes()
 	c.conclude()
 	return c
 }
 
 func (c *Comparison) compareTimes() {
-	for _, m := range metricsOf(slices.Concat(c.Base, c.New)) {
+	for _, m := range metricsOf(c.Base, c.New) {
 		row := Row{Metric: m.name, Unit: m.unit, Higher: m.higher, Base: m.values(c.Base), New: m.values(c.New), OfMembers: m.ofMembers}
 		if len(row.Base) == 0 || len(row.New) == 0 {
 			if !m.ofMembers {
@@ -201,34 +202,10 @@ func median(values []float64) float64 {
 	return (sorted[n/2-1] + sorted[n/2]) / 2
 }
 
-// violations is the metric that a claim never outweighs.
-const violations = "violations"
-
-// countViolations compares how many runs of each side were incorrect: that needs no statistics.
-func (c *Comparison) countViolations() {
-	count := func(runs []Run) (n float64) {
-		for _, r := range runs {
-			if r.Document.ExitCode == summary.ExitViolation {
-				n++
-			}
-		}
-		return n
-	}
-	before, after := count(c.Base), count(c.New)
-	if before == 0 && after == 0 {
-		return
-	}
-	row := Row{Metric: violations, Unit: "runs", Base: []float64{before}, New: []float64{after}, From: before, To: after, Change: math.NaN(), Lo: math.NaN(),
-		Hi: math.NaN(), P: math.NaN(), Verdict: "same"}
-	if before == 0 {
-		row.Verdict = "worse"
-	}
-	c.Rows = append([]Row{row}, c.Rows...)
-}
-
 func (c *Comparison) conclude() {
 	worse, undecided := c.named("worse"), c.named("undecided")
-	if len(c.Claims) > 0 && !slices.Contains(worse, violations) {
+	defer c.concludeOutcomes()
+	if len(c.Claims) > 0 && !c.broken() {
 		c.concludeClaims()
 		return
 	}
@@ -258,11 +235,11 @@ func (c *Comparison) conclude() {
 	}
 }
 
-// Allow lets the comparison pass with some outcomes: "unknown", or "claim" for a regression or a missed claim. A new violation never passes.
+// Allow lets the comparison pass with some outcomes: "unknown", or "claim" for a regression or a missed claim. A new bad outcome never passes.
 // It is called last.
 func (c *Comparison) Allow(outcomes []string) {
 	c.allowed = outcomes
-	if slices.Contains(c.named("worse"), violations) {
+	if c.broken() {
 		return
 	}
 	was := c.Exit
@@ -285,7 +262,7 @@ func (c *Comparison) open() string {
 	if len(c.Claims) == 0 {
 		return list(slices.Concat(c.named("undecided"), c.named("too few runs")))
 	}
-	var open []string
+	open := c.outcomes("undecided")
 	for _, j := range c.Claims {
 		if j.Verdict == claims.Inconclusive {
 			open = append(open, j.Expr)
@@ -327,7 +304,7 @@ func (c *Comparison) Word() string {
 		}
 		return "NO REGRESSION"
 	case summary.ExitClaim:
-		if len(c.Claims) > 0 && !slices.Contains(c.named("worse"), violations) {
+		if len(c.Claims) > 0 && !c.broken() {
 			return "CLAIM MISSED"
 		}
 		return "REGRESSION"

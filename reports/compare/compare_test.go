@@ -145,10 +145,10 @@ func TestTooFewRuns(t *testing.T) {
 	}
 }
 
-// A violation that was not there before is a regression, however few the runs.
+// A violation that all new runs have, and no old one, is a regression.
 func TestNewViolation(t *testing.T) {
-	base, other := quick(1, 2, 1), quick(1001, 2, 1)
-	other[1].Document.ExitCode = summary.ExitViolation
+	base, other := quick(1, 6, 1), quick(1001, 6, 1)
+	violate(other, "Stale read")
 	c := compare.Compare(base, other, .05)
 	if c.Exit != summary.ExitClaim || c.Reason != "worse: violations" {
 		t.Errorf("exit %d: %s", c.Exit, c.Reason)

@@ -77,7 +77,7 @@ func TestQuietFiguresDoNotStandForARunWithFaults(t *testing.T) {
 
 func TestJUnitAgreesWithTheExitCode(t *testing.T) {
 	violating := quick(1001, 6, 1)
-	violating[0].Document.ExitCode = summary.ExitViolation
+	violate(violating, "Stale read")
 	for name, test := range map[string]struct {
 		other []compare.Run
 		allow []string

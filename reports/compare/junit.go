@@ -25,9 +25,9 @@ func WriteJUnit(w io.Writer, c *Comparison) error {
 	for _, r := range c.Rows {
 		change := r.Show(r.From) + " before, " + r.Show(r.To) + " now"
 		switch {
-		case r.Metric == violations && r.Verdict == "worse":
+		case r.outcome != "" && r.Verdict == "worse":
 			add("compare.metrics", r.Metric, reason("violation", change), nil)
-		case r.OfMembers || len(c.Claims) > 0:
+		case r.OfMembers || len(c.Claims) > 0 && r.outcome == "":
 		case r.Verdict == "worse":
 			add("compare.metrics", r.Metric, reason("claim", change, r.ShowInterval(), c.where(r.Metric)), nil)
 		case r.Verdict == "same" || r.Verdict == "better":

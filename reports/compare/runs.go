@@ -166,17 +166,21 @@ func (m metric) values(runs []Run) (all []float64) {
 
 // metricsOf are those of every operation that the runs measured: p50, p99 and rate, of the quiet phase where there is
 // one.
-func metricsOf(runs []Run) (all []metric) {
+func metricsOf(base, other []Run) (all []metric) {
 	ops := map[string]bool{}
-	for _, r := range runs {
+	for _, r := range slices.Concat(base, other) {
 		for op := range r.Document.Latency {
 			ops[op] = true
 		}
 	}
 	for _, op := range slices.Sorted(maps.Keys(ops)) {
+		worked := !slices.ContainsFunc(base, func(r Run) bool { return r.Document.Ops[op].OK == 0 })
 		of := func(figure string, pick func(summary.LatencySet) float64) func(Run) (float64, bool) {
 			return func(r Run) (float64, bool) {
 				set, ok := r.Document.Latency[op]
+				if figure == "rate" && neverSucceeds(r.Document.Ops[op]) && worked {
+					return 0, true
+				}
 				unknown := lowerBound(set, figure) && millis(pick(set)) < claims.LeastBound
 				return pick(set), ok && set.PerSecond > 0 && !unknown
 			}

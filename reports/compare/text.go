@@ -5,21 +5,71 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
 var marks = map[string]string{"same": "~", "better": "✓", "worse": "✗", "undecided": "?", "too few runs": "?"}
 
-// WriteText writes the comparison for a terminal.
+// WriteText writes the whole comparison for a terminal.
 func WriteText(w io.Writer, c *Comparison) error {
+	_, err := io.WriteString(escape.Lines(w), c.Text(true, 0))
+	return err
+}
+
+// Text returns the comparison with its verdict first, in lines of a width; 0 = any. Unless it is verbose, it leaves out
+// what members use if that hasn't changed, the tests' figures, and all explanations but the first.
+func (c *Comparison) Text(verbose bool, width int) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "compare  %s\n\n", c.heading())
-	rows := c.table()
+	b.WriteString(output.Fields([][]string{{c.Word(), fmt.Sprintf("%s  (exit %d)", c.Reason, c.Exit)}}, "", width))
+	b.WriteString(output.Fields([][]string{{"compare", c.heading()}}, "", width) + "\n")
+	shown := *c
+	if !verbose {
+		shown.Explanations, shown.Warnings = c.Explanations[:min(1, len(c.Explanations))], c.briefWarnings()
+		shown.Rows = slices.DeleteFunc(slices.Clone(c.Rows), func(r Row) bool {
+			return r.OfMembers && r.Verdict != "worse" && r.Verdict != "better"
+		})
+	}
+	rows := shown.table()
+	for i := 0; i < len(rows) && !verbose; i++ {
+		rows[i] = slices.Delete(rows[i], testColumn, testColumn+1)
+	}
+	writeTable(&b, rows)
+	writeClaims(&b, c.Claims, width)
+	writeExplanations(&b, shown.Explanations, width)
+	for _, warning := range shown.Warnings {
+		b.WriteString(output.Fields([][]string{{"warning", warning}}, "  ", width))
+	}
+	return b.String()
+}
+
+// briefWarnings has the first of the warnings about single runs, and all others.
+func (c *Comparison) briefWarnings() (brief []string) {
+	var single []string
+	for _, warning := range c.Warnings {
+		named := func(run string) bool { return run != "" && strings.Contains(warning, run) }
+		if slices.ContainsFunc(Names(slices.Concat(c.Base, c.New)), named) {
+			single = append(single, warning)
+		} else {
+			brief = append(brief, warning)
+		}
+	}
+	if len(single) > 1 {
+		single = []string{fmt.Sprintf("%s (and %d more about single runs)", single[0], len(single)-1)}
+	}
+	return append(brief, single...)
+}
+
+// testColumn is that of the table with the probability or the tolerance.
+const testColumn = 5
+
+func writeTable(b *strings.Builder, rows [][]string) {
 	wide := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, cell := range row {
@@ -39,14 +89,6 @@ func WriteText(w io.Writer, c *Comparison) error {
 		b.WriteString(strings.TrimRight(line.String(), " ") + "\n")
 	}
 	b.WriteString("\n")
-	writeClaims(&b, c.Claims)
-	writeExplanations(&b, c.Explanations)
-	for _, warning := range c.Warnings {
-		fmt.Fprintf(&b, "  warning  %s\n", warning)
-	}
-	fmt.Fprintf(&b, "%s  %s  (exit %d)\n", c.Word(), c.Reason, c.Exit)
-	_, err := io.WriteString(escape.Lines(w), b.String())
-	return err
 }
 
 // heading says what is compared.
@@ -65,7 +107,7 @@ func (c *Comparison) heading() string {
 func (c *Comparison) table() [][]string {
 	rows := [][]string{{"metric", "base", "new", "change", "95 % interval", "p", ""}}
 	if c.Counted() {
-		rows[0][5] = "tolerance"
+		rows[0][testColumn] = "tolerance"
 	}
 	for _, r := range c.Rows {
 		rows = append(rows, []string{r.Metric, r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict] + " " + r.Verdict})
@@ -84,11 +126,12 @@ func (r Row) ShowTest() string {
 // shownExplanations is how many a terminal gets. The other formats have all.
 const shownExplanations = 4
 
-func writeExplanations(b *strings.Builder, all []Explanation) {
+func writeExplanations(b *strings.Builder, all []Explanation, width int) {
 	for _, e := range all[:min(len(all), shownExplanations)] {
 		fmt.Fprintf(b, "  %s\n", e.Title())
 		for _, cause := range e.Causes {
-			fmt.Fprintf(b, "  %7s  %s, %s\n", showShare(cause.Share), work.ShortName(cause.Function), Describe(cause))
+			row := []string{fmt.Sprintf("%7s", showShare(cause.Share)), work.ShortName(cause.Function) + ", " + Describe(cause)}
+			b.WriteString(output.Fields([][]string{row}, "  ", width))
 		}
 		b.WriteString("\n")
 	}
@@ -103,11 +146,8 @@ func runs(n int) string {
 	return fmt.Sprintf("%d runs", n)
 }
 
-func writeClaims(b *strings.Builder, all []Judged) {
-	wide := 0
-	for _, j := range all {
-		wide = max(wide, utf8.RuneCountInString(j.Expr))
-	}
+func writeClaims(b *strings.Builder, all []Judged, width int) {
+	var rows [][]string
 	for _, j := range all {
 		sign := map[claims.Verdict]string{claims.Met: "✓", claims.Missed: "✗"}[j.Verdict]
 		if sign == "" {
@@ -120,10 +160,10 @@ func writeClaims(b *strings.Builder, all []Judged) {
 		if j.Why != "" {
 			text += ": " + j.Why
 		}
-		fmt.Fprintf(b, "  %s %s%s  %s\n", sign, j.Expr, strings.Repeat(" ", wide-utf8.RuneCountInString(j.Expr)), strings.TrimPrefix(text, ": "))
+		rows = append(rows, []string{sign + " " + j.Expr, strings.TrimPrefix(text, ": ")})
 	}
 	if len(all) > 0 {
-		b.WriteString("\n")
+		b.WriteString(output.Fields(rows, "  ", width) + "\n")
 	}
 }
 

@@ -288,3 +288,19 @@ func Describe(cause work.Cause) string {
 	}
 	return text
 }
+
+// Repeated is for a comparison that is made again after every pair of runs, until it is decided. One of so many 95 %
+// intervals is bound to be wrong, so counted work then has to be further beyond its tolerance. It is called before Judge.
+func (c *Comparison) Repeated() {
+	for i, r := range c.Rows {
+		if r.counted != nil && r.Verdict == "worse" && r.barelyWorse() {
+			c.Rows[i].Verdict = "undecided"
+		}
+	}
+	c.conclude()
+}
+
+func (r Row) barelyWorse() bool {
+	const wider = 1.7 // TestRepeatedLooks measures what that achieves
+	return r.Change-wider*(r.Change-r.Lo) <= r.Tolerance
+}

@@ -58,6 +58,7 @@ type Hunt struct {
 	Seed                       uint64
 	Tested                     time.Duration
 	Runs, Situations, Findings int
+	Notes                      [][]string // about its search, with a label and a sentence each
 }
 
 // findingsPage is the page as its template sees it.

@@ -179,3 +179,21 @@ func (e *Entry) Text(comment string) string {
 	}
 	return b.String()
 }
+
+// LoadAll returns the entries of some files, and the built-in ones unless one of the names is "none".
+func LoadAll(files []string) (entries []Entry, err error) {
+	for _, file := range files {
+		if file == "none" {
+			continue
+		}
+		more, err := Load(file)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, more...)
+	}
+	if !slices.Contains(files, "none") {
+		entries = append(entries, BuiltIn()...)
+	}
+	return entries, nil
+}

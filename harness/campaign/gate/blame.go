@@ -1,178 +1,118 @@
 package gate
 
 import (
-	"fmt"
-	"regexp"
-	"slices"
-	"strings"
-
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
-	"github.com/whitewater-kv/whitewater/internal/change"
+	"github.com/whitewater-kv/whitewater/internal/blame"
+	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// Verdict says what a change has to do with a finding.
-type Verdict string
-
-// The verdicts.
-const (
-	Undecided Verdict = "undecided"
-	Old       Verdict = "old"      // the base has it, too
-	New       Verdict = "new"      // the base has never shown it
-	Likelier  Verdict = "likelier" // the base has shown it, but far less often
-	Fixed     Verdict = "fixed"    // only the base has shown it
-)
-
-// Blame is what runs on both builds have shown about a finding. The run that found it doesn't count, because it was chosen for showing it.
+// Blame is what runs on both builds have shown about a bad outcome.
 type Blame struct {
-	Verdict  Verdict `json:"verdict"`
-	WithIt   Count   `json:"with_change"`
-	OnBase   Count   `json:"on_base"`
-	Place    *Place  `json:"place,omitempty"` // nil = it hasn't been looked for
-	Finished bool    `json:"finished"`        // no further experiment is planned
+	Verdict blame.Verdict `json:"verdict"`
+	blame.Facts
+	Place    *Place `json:"place,omitempty"` // nil = it hasn't been looked for
+	Finished bool   `json:"finished"`        // no further experiment is planned
 }
 
-// Count says how many of some runs have shown a finding.
-type Count struct {
-	Shown int `json:"shown"`
-	Runs  int `json:"runs"`
-}
+// NewBlame returns that of an outcome whose comparison is still to come.
+func NewBlame(known blame.Facts) *Blame { return &Blame{Verdict: known.Judge().Verdict, Facts: known} }
 
 // Guilty reports whether the change is to blame. b may be nil.
-func (b *Blame) Guilty() bool { return b != nil && (b.Verdict == New || b.Verdict == Likelier) }
+func (b *Blame) Guilty() bool { return b != nil && b.Verdict.Guilty() }
 
-// Evidence returns the counts as a part of a sentence.
-func (b *Blame) Evidence() string {
-	if b.WithIt.Runs+b.OnBase.Runs == 0 {
-		return "it wasn't tried on both builds"
-	}
-	return fmt.Sprintf("%d of %d runs show it with the change, and %d of %d without", b.WithIt.Shown, b.WithIt.Runs, b.OnBase.Shown, b.OnBase.Runs)
-}
+// Passes reports whether the outcome is accounted for, and lets the change pass. b may be nil.
+func (b *Blame) Passes() bool { return b != nil && !b.Guilty() && b.Judge().Passes }
 
-const (
-	// byChanceBelow is how unlikely the counts must be if both builds were alike. It is low, because they are looked at after every seed.
-	byChanceBelow = .005
-	// muchLikelier is by how much the rates must differ, too.
-	muchLikelier = 3
-	// seedsInVain is after how many seeds a comparison ends if neither build has shown the finding.
-	seedsInVain = 6
-)
+// Question says whether a run on one of the builds shows an outcome.
+type Question func(campaign.Result, blame.Side) bisect.Outcome
 
-// Compare tries a finding's scenario on both builds, with one seed after the other, until that is decided, the seeds are used up, or more
-// says that there is no time. It updates the blame after each run.
-func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, bug *symptom.Symptom, seeds int, more func() bool) {
-	*b = Blame{Verdict: Undecided}
+// freshSeeds is how far the seeds of a comparison are from that of its scenario. Shrinking has chosen the scenario because
+// the next few show the outcome with the change.
+const freshSeeds = 1000
+
+// Compare tries a scenario on both builds, with one seed after the other, until further runs aren't worth their time, or
+// more says so. It adds each run to the blame, and can be called again to go on.
+func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, shows Question, more func() bool) {
 	s = g.fair(s)
-	base := g.moved(s, g.OnBase, g.LineInBase)
-	roughly := g.mayBeRenamed(bug)
-	b.OnBase.add(try(l, base, 0, bug, roughly))
-	for seed := 1; (seed <= seeds || b.promising() && seed <= 3*seeds) && b.Verdict == Undecided && more(); seed++ {
-		b.WithIt.add(try(l, s, seed, bug, false))
-		b.OnBase.add(try(l, base, seed, bug, roughly))
-		switch {
-		case exceeds(b.WithIt, b.OnBase) && b.OnBase.Shown == 0:
-			b.Verdict = New
-		case exceeds(b.WithIt, b.OnBase):
-			b.Verdict = Likelier
-		case b.OnBase.Shown > 0 && b.WithIt.Shown <= 2*b.OnBase.Shown-1:
-			b.Verdict = Old
-		case seed >= seedsInVain && b.WithIt.Shown == 0:
+	base, first := g.moved(s, g.OnBase, g.LineInBase), freshSeeds*(1+b.Earlier)
+	if g.Fit != nil {
+		g.Fit(base)
+	}
+	for {
+		judgment := b.Judge()
+		if b.Verdict = judgment.Verdict; judgment.Next == blame.Neither || !more() {
 			return
 		}
-	}
-	if b.Verdict == Undecided && b.OnBase.Shown > 0 && b.WithIt.Shown < muchLikelier*b.OnBase.Shown {
-		b.Verdict = Old
-	}
-}
-
-// promising reports whether some more seeds will probably show that a finding is new.
-func (b *Blame) promising() bool {
-	return b.OnBase.Shown == 0 && b.WithIt.Shown >= 3 && 2*b.OnBase.Runs > b.WithIt.Runs
-}
-
-// mayBeRenamed reports whether the base may show a finding in other words. The name of a crash or a leak is so specific that this takes a
-// change that has written a part of the name, has moved code, or has upgraded a dependency.
-func (g *Gate) mayBeRenamed(bug *symptom.Symptom) bool {
-	if bug.Check != "crashes" && bug.Check != "leaks" || g.Checkout == nil || slices.Contains(g.parts(), dependencies) {
-		return true
-	}
-	for _, h := range g.Hunks {
-		old := namesIn(h.Old)
-		if slices.ContainsFunc(namesIn(h.New), func(name string) bool { return strings.Contains(bug.Key, name) && !slices.Contains(old, name) }) {
-			return true
+		if judgment.Next == blame.Change {
+			b.WithIt.Add(shows(try(l, s, first+1+b.WithIt.Runs), blame.Change) == bisect.Present)
+			continue
 		}
-		if slices.ContainsFunc(g.Hunks, func(other *change.Hunk) bool { return other != h && movesCode(other, h) }) {
-			return true
+		seed := b.OnBase.Runs + b.Refused + b.Unjudged
+		if seed > 0 { // the scenario's own seed comes first, because it has the same requests
+			seed += first
+		}
+		r := try(l, base, seed)
+		switch answer := shows(r, blame.Base); {
+		case answer != bisect.Unknown:
+			b.OnBase.Add(answer == bisect.Present)
+		case r.Exit() == reports.ExitUsage || neverStarted(r):
+			b.Refused++
+		default:
+			b.Unjudged++
 		}
 	}
-	return false
 }
 
-var nameOrText = regexp.MustCompile(`(?m)^(?:type|package) (\w+)|^func (?:\([^)]*\) )?(\w+)|"([^"%\\\d]{4,})`)
-
-// namesIn returns the names that some lines declare, and the beginnings of their messages.
-func namesIn(lines []string) (names []string) {
-	for _, match := range nameOrText.FindAllStringSubmatch(strings.Join(lines, ""), -1) {
-		names = append(names, match[1]+match[2]+match[3])
+// About returns the question whether a run has a violation of the same kind as a bug, even as the consequence of another.
+func (g *Gate) About(bug symptom.Symptom) Question {
+	mayBeRenamed := g.mayBeRenamed(&bug)
+	return func(r campaign.Result, side blame.Side) bisect.Outcome {
+		if r.Summary == nil {
+			return bisect.Unknown
+		}
+		for _, seen := range r.Summary.Symptoms {
+			renamed := mayBeRenamed && side == blame.Base && seen.Check == bug.Check && seen.Harm() == bug.Harm()
+			if seen.SetAside == bug.SetAside && (seen.Includes(bug.Identity) || renamed && seen.Known == nil) {
+				return bisect.Present
+			}
+		}
+		return probe.Bug{Symptom: &bug, Checks: []string{bug.Check}}.In(r.Summary).Outcome
 	}
-	return names
 }
 
-// movesCode reports whether one hunk adds a line that another one removes. Short lines are too common to tell.
-func movesCode(from, to *change.Hunk) bool {
-	const shortest = 12
-	return slices.ContainsFunc(from.Old, func(removed string) bool {
-		removed = strings.TrimSpace(removed)
-		return len(removed) >= shortest && slices.ContainsFunc(to.New, func(added string) bool { return strings.TrimSpace(added) == removed })
-	})
+// BaseShows reports whether the base shows an outcome with the scenario of an earlier hunt, which did so at some rate.
+func (g *Gate) BaseShows(l *lab.Lab, s scenarios.Scenario, shows Question, rate blame.Count, more func() bool) bool {
+	g.OnBase(&s.Target)
+	return showsIn(l, &s, shows, rate, more)
 }
 
 // Fixes tries the scenario of a known finding on both builds. It returns nil unless the base shows it far more often.
-func (g *Gate) Fixes(l *lab.Lab, s *scenarios.Scenario, bug *symptom.Symptom, more func() bool) *Blame {
-	const seeds, baseInVain = 16, 3
-	b, base := &Blame{Verdict: Fixed, Finished: true}, new(*s)
+func (g *Gate) Fixes(l *lab.Lab, s *scenarios.Scenario, shows Question, more func() bool) *Blame {
+	const seeds, baseInVain, byChanceBelow = 16, 3, .005
+	b, base := &Blame{Verdict: blame.Fixed, Finished: true}, new(*s)
 	g.OnBase(&base.Target)
-	for seed := 0; seed < seeds && more(); seed++ {
-		if b.WithIt.add(try(l, s, seed, bug, true)); b.WithIt.Shown > 0 {
-			break
+	for seed := 0; seed < seeds && more() && (seed < baseInVain || b.OnBase.Shown > 0); seed++ {
+		// The sides are swapped, because here it is the change that may have the finding under another name.
+		switch shows(try(l, s, seed), blame.Base) {
+		case bisect.Present:
+			return nil
+		case bisect.Absent:
+			b.WithIt.Add(false)
 		}
-		if b.OnBase.add(try(l, base, seed, bug, false)); exceeds(b.OnBase, b.WithIt) {
+		b.OnBase.Add(shows(try(l, base, seed), blame.Change) == bisect.Present)
+		if b.OnBase.Exceeds(b.WithIt, byChanceBelow) {
 			return b
-		}
-		if seed+1 >= baseInVain && b.OnBase.Shown == 0 {
-			break
 		}
 	}
 	return nil
 }
 
-func (c *Count) add(o bisect.Outcome) {
-	if o == bisect.Present {
-		c.Shown++
-	}
-	if o != bisect.Unknown {
-		c.Runs++
-	}
-}
-
-// try runs the nth seed of a scenario. With roughly, any violation of the same check counts, because a crash has other last words once its
-// function is renamed.
-func try(l *lab.Lab, s *scenarios.Scenario, n int, bug *symptom.Symptom, roughly bool) bisect.Outcome {
-	r := l.Try(campaign.Job{Scenario: campaign.Nth(s, n), Fleeting: true})
-	if r.Summary == nil {
-		return bisect.Unknown
-	}
-	if roughly && slices.ContainsFunc(r.Summary.Symptoms, func(other symptom.Symptom) bool { return other.Check == bug.Check && other.SetAside == bug.SetAside }) {
-		return bisect.Present
-	}
-	return probe.Bug{Symptom: bug}.In(r.Summary).Outcome
-}
-
-// exceeds reports whether one build shows a finding far more often than another one, beyond chance.
-func exceeds(more, less Count) bool {
-	return more.Shown*less.Runs >= muchLikelier*less.Shown*more.Runs && probe.Rate(more).ChanceOfLead(probe.Rate(less)) <= byChanceBelow
+// try runs the nth seed of a scenario.
+func try(l *lab.Lab, s *scenarios.Scenario, n int) campaign.Result {
+	return l.Try(campaign.Job{Scenario: campaign.Nth(s, n), Fleeting: true})
 }

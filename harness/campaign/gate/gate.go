@@ -1,8 +1,8 @@
 // Package gate answers one question for a hunt: has a change broken something?
 //
-// It says which parts of the change the hunt's runs have reached, so that the hunt can aim at the others. It tries each finding on the build
-// before the change, and blames the change only if the finding is new there, or much likelier. It then builds the server with parts of the
-// change undone, to name the hunk.
+// It says which parts of the change the hunt's runs have reached, so that the hunt can aim at the others. It tries each bad outcome on both
+// builds, for as long as package blame asks for runs. If the change is to blame, it builds the server with parts of the change undone, to
+// name the hunk.
 package gate
 
 import (
@@ -21,6 +21,10 @@ type Gate struct {
 	Code, BaseCode *coverage.Code // of the two servers
 	// OnBase chooses the base as the build of a target.
 	OnBase func(*scenarios.Target)
+	// Fit takes the settings and operations that the base lacks out of a scenario; nil = it lacks none.
+	Fit func(*scenarios.Scenario)
+	// Unbuilt names the changed files that may affect the store, but not the builds that are compared.
+	Unbuilt []string
 	// Checkout has the source code of the new build; nil = that is a release, so nothing can be undone.
 	Checkout Checkout
 
@@ -98,17 +102,4 @@ func (g *Gate) moved(s *scenarios.Scenario, choose func(*scenarios.Target), line
 		}
 	}
 	return &other
-}
-
-// fair returns a scenario without the pauses in functions that the base lacks. With those, an old race in renamed code would seem to be new.
-func (g *Gate) fair(s *scenarios.Scenario) *scenarios.Scenario {
-	both, t, base := *s, s.Timing, g.BaseCode.Blocks()
-	added := func(function string) bool {
-		return g.fileOf(g.allBlocks(), function) != "" && g.fileOf(base, function) == ""
-	}
-	slowIsAdded := func(p scenarios.SlowPlace) bool { return added(p.Function) }
-	both.Timing.Slow = slices.DeleteFunc(slices.Clone(t.Slow), slowIsAdded)
-	both.Timing.Branch.Slow = slices.DeleteFunc(slices.Clone(t.Branch.Slow), slowIsAdded)
-	both.Timing.Holds = slices.DeleteFunc(slices.Clone(t.Holds), func(h scenarios.Hold) bool { return added(h.Function) })
-	return &both
 }

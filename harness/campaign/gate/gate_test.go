@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/blame"
 	"github.com/whitewater-kv/whitewater/internal/change"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -100,7 +101,7 @@ func summaryOf(v checker.Verdict) *reports.Summary {
 
 var (
 	failed, passed, unjudged = summaryOf(checker.Fail), summaryOf(checker.Pass), summaryOf(checker.Unknown)
-	bug                      = func() *symptom.Symptom { return new(failed.Symptoms[0]) }
+	bug                      = failed.Symptoms[0]
 	always                   = func() bool { return true }
 )
 
@@ -122,29 +123,6 @@ func rates(onBase, withChange float64) func(string) float64 {
 	return func(code string) float64 { return map[string]float64{before: onBase, after: withChange}[code] }
 }
 
-func TestOnlyEvidenceBlamesAChange(t *testing.T) {
-	const trials, seeds = 400, 48
-	g, s := newGate(t)
-	for _, c := range []struct {
-		onBase, withChange float64
-		least, most        int // of the trials blame the change
-	}{
-		{1, 1, 0, 0}, {.5, .5, 0, 2}, {.2, .2, 0, 2}, {.05, .05, 0, 2}, {1, 0, 0, 0}, {-1, 1, 0, 0},
-		{0, 1, trials, trials}, {0, .5, trials * 95 / 100, trials}, {.02, .9, trials * 90 / 100, trials},
-	} {
-		guilty := 0
-		for seed := range uint64(trials) {
-			var b Blame
-			if g.Compare(labWith(seed, rates(c.onBase, c.withChange)), &b, s, bug(), seeds, always); b.Guilty() {
-				guilty++
-			}
-		}
-		if guilty < c.least || guilty > c.most {
-			t.Errorf("with rates of %v and %v, the change is blamed in %d of %d trials", c.onBase, c.withChange, guilty, trials)
-		}
-	}
-}
-
 func TestVerdicts(t *testing.T) {
 	g, s := newGate(t)
 	silentBase := lab.New(func(job campaign.Job) campaign.Result {
@@ -155,14 +133,15 @@ func TestVerdicts(t *testing.T) {
 		more func() bool
 		want string
 	}{
-		{labWith(1, rates(0, 1)), always, "new: 5 of 5 runs show it with the change, and 0 of 6 without"},
-		{labWith(1, rates(1, 1)), always, "old: 1 of 1 runs show it with the change, and 2 of 2 without"},
-		{labWith(1, rates(0, 0)), always, "undecided: 0 of 6 runs show it with the change, and 0 of 7 without"},
-		{labWith(1, rates(0, 1)), func() bool { return false }, "undecided: 0 of 0 runs show it with the change, and 0 of 1 without"},
-		{silentBase, always, "undecided: 16 of 16 runs show it with the change, and 0 of 0 without"},
+		{labWith(1, rates(0, 1)), always, "new: 6 of 6 runs show it with the change, and 0 of 6 without"},
+		{labWith(1, rates(1, 1)), always, "old: 3 of 3 runs show it on the base"},
+		{labWith(1, rates(0, 0)), always, "undecided: 0 of 133 runs show it with the change, and 0 of 267 without"},
+		{labWith(1, rates(0, 1)), func() bool { return false }, "undecided: it wasn't tried on both builds"},
+		{labWith(1, rates(-1, 1)), always, "undecided: 11 of 11 runs show it with the change, and 0 of 0 without"},
+		{silentBase, always, "undecided: 11 of 11 runs show it with the change, and 0 of 0 without"},
 	} {
 		var b Blame
-		g.Compare(c.lab, &b, s, bug(), 16, c.more)
+		g.Compare(c.lab, &b, s, g.About(bug), c.more)
 		if got := fmt.Sprintf("%s: %s", b.Verdict, b.Evidence()); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
@@ -175,7 +154,7 @@ func TestFixes(t *testing.T) {
 		onBase, withChange float64
 		fixed              bool
 	}{{1, 0, true}, {1, 1, false}, {0, 0, false}, {1, -1, false}} {
-		if b := g.Fixes(labWith(1, rates(c.onBase, c.withChange)), s, bug(), always); (b != nil) != c.fixed {
+		if b := g.Fixes(labWith(1, rates(c.onBase, c.withChange)), s, g.About(bug), always); (b != nil) != c.fixed {
 			t.Errorf("with rates of %v and %v: %+v", c.onBase, c.withChange, b)
 		}
 	}
@@ -192,32 +171,55 @@ func TestLocate(t *testing.T) {
 		},
 		"within these 3 of the change's 3 hunks: store.go:4, commit 1a2b; store.go:7, commit 1a2b; store.go:12, commit 1a2b": func(string) float64 { return -1 },
 	} {
-		b := &Blame{Verdict: New, WithIt: Count{5, 5}}
-		if g.Locate(labWith(1, shows), b, s, bug(), always); b.Place.String() != want {
+		b := &Blame{Verdict: blame.New, Facts: blame.Facts{WithIt: blame.Count{Shown: 5, Runs: 5}}}
+		if g.Locate(labWith(1, shows), b, s, g.About(bug), always); b.Place.String() != want {
 			t.Errorf("got %q, want %q", b.Place, want)
 		}
 	}
 }
 
-// A pause in code that the base lacks would bring out an old race on one side only.
-func TestBothBuildsGetTheSamePauses(t *testing.T) {
-	g, s := newGate(t)
-	var err error
-	if g.BaseCode, err = coverage.Parse(strings.NewReader(`{"File": "kv/store.go", "Name": "put", "Blocks": [[3, 1, 8, 1, 4]]}`)); err != nil {
+// A pause in renamed code would bring out an old race on one side only. A race in new code needs its pause.
+func TestOnlyRenamedCodeLosesItsPauses(t *testing.T) {
+	for function, want := range map[string][]int{"fetch": {5}, "": {5, 11}} {
+		g, s := newGate(t)
+		old, _, _ := strings.Cut(before, "\nfunc get")
+		if function != "" {
+			old = strings.Replace(before, "get", function, 1)
+		}
+		g.Change = change.Between(&change.Build{Files: map[string]change.File{file: {Text: []byte(old)}}}, g.New)
+		var err error
+		if g.BaseCode, err = coverage.Parse(strings.NewReader(`{"File": "kv/store.go", "Name": "put", "Blocks": [[3, 1, 8, 1, 4]]}`)); err != nil {
+			t.Fatal(err)
+		}
+		s.Timing.Slow = []scenarios.SlowPlace{{Function: "main.put", Line: 5, Pause: time.Second}, {Function: "main.get", Line: 11, Pause: time.Second}}
+		lines := map[string][]int{}
+		g.Compare(lab.New(func(job campaign.Job) campaign.Result {
+			code := job.Scenario.Target.Binary
+			lines[code] = nil
+			for _, p := range job.Scenario.Timing.Slow {
+				lines[code] = append(lines[code], p.Line)
+			}
+			return campaign.Result{Summary: passed}
+		}), new(Blame), s, g.About(bug), always)
+		if lines[before][0] != 4 || !reflect.DeepEqual(lines[after], want) || len(s.Timing.Slow) != 2 {
+			t.Errorf("with %q, the base pauses at %v, and the change at %v", function, lines[before], lines[after])
+		}
+	}
+}
+
+func TestAConditionRunsWithItsSwitch(t *testing.T) {
+	build := func(limit string) *change.Build {
+		text := "package main\nfunc put() {\n\tswitch {\n\tcase size > " + limit + ":\n\t\trefuse(" + limit + ")\n\t}\n}\n"
+		return &change.Build{Files: map[string]change.File{file: {Text: []byte(text)}}}
+	}
+	code, err := coverage.Parse(strings.NewReader(`{"File": "kv/store.go", "Name": "put", "Blocks": [[2, 1, 3, 9, 1], [4, 9, 5, 9, 1]]}`))
+	if err != nil {
 		t.Fatal(err)
 	}
-	s.Timing.Slow = []scenarios.SlowPlace{{Function: "main.put", Line: 5, Pause: time.Second}, {Function: "main.get", Line: 11, Pause: time.Second}}
-	lines := map[string][]int{}
-	g.Compare(lab.New(func(job campaign.Job) campaign.Result {
-		code := job.Scenario.Target.Binary
-		lines[code] = nil
-		for _, p := range job.Scenario.Timing.Slow {
-			lines[code] = append(lines[code], p.Line)
-		}
-		return campaign.Result{Summary: failed}
-	}), new(Blame), s, bug(), 1, always)
-	if want := map[string][]int{before: {4}, after: {5}}; !reflect.DeepEqual(lines, want) || len(s.Timing.Slow) != 2 {
-		t.Errorf("the base pauses at %v, and the change at %v", lines[before], lines[after])
+	g := &Gate{Change: change.Between(build("1"), build("2")), Code: code}
+	r := g.NewReport(g.Sites())
+	if g.Count(r, g.Sites(), []int{1, 0}); r.Ran != 1 || fmt.Sprint(r.Missed()) != "[kv/store.go:5]" {
+		t.Errorf("got %q", r.Rows())
 	}
 }
 

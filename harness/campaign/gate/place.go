@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
+	"github.com/whitewater-kv/whitewater/internal/blame"
 	"github.com/whitewater-kv/whitewater/internal/change"
 	"github.com/whitewater-kv/whitewater/internal/ddmin"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -66,7 +66,7 @@ func (p *Place) String() string {
 }
 
 // Locate searches for the fewest hunks with which a guilty change still shows its finding. It updates the blame's place after each build.
-func (g *Gate) Locate(l *lab.Lab, b *Blame, s *scenarios.Scenario, bug *symptom.Symptom, more func() bool) {
+func (g *Gate) Locate(l *lab.Lab, b *Blame, s *scenarios.Scenario, question Question, more func() bool) {
 	if g.Checkout == nil {
 		b.Place = &Place{Unknown: "only the code of a checkout can be undone"}
 		return
@@ -86,7 +86,7 @@ func (g *Gate) Locate(l *lab.Lab, b *Blame, s *scenarios.Scenario, bug *symptom.
 			return false, more()
 		}
 		partly := g.moved(s, choose, func(p change.Place) int { return g.LineWithout(p, undone) })
-		if shows = showsIn(l, partly, bug, b.WithIt, more); shows {
+		if shows = showsIn(l, partly, question, b.WithIt, more); shows {
 			b.Place = g.placeOf(kept, len(parts))
 		}
 		return shows, more()
@@ -112,11 +112,11 @@ func (g *Gate) parts() (parts []*change.Hunk) {
 }
 
 // showsIn reports whether a build shows a finding. It tries so many seeds that it would rarely miss one that shows at the given rate.
-func showsIn(l *lab.Lab, s *scenarios.Scenario, bug *symptom.Symptom, rate Count, more func() bool) bool {
+func showsIn(l *lab.Lab, s *scenarios.Scenario, shows Question, rate blame.Count, more func() bool) bool {
 	const missedBelow, mostSeeds, mostUnjudged = .05, 20, 3
 	elsewhere, absent := probe.Rate(rate), 0
 	for seed := 1; seed <= mostSeeds && more() && elsewhere.ChanceOfMissing(absent) > missedBelow; seed++ {
-		switch try(l, s, seed, bug, false) {
+		switch shows(try(l, s, seed), blame.Change) {
 		case bisect.Present:
 			return true
 		case bisect.Absent:

@@ -34,7 +34,7 @@ func (g *Gate) Sites() (sites []*Site) {
 		s := &Site{UsesFiles: h.UsesFiles, hunk: h, blocks: map[change.Place][]int{}}
 		for _, p := range h.Runs {
 			for _, number := range byFile[p.File] {
-				if b := blocks[number]; b.Line <= p.Line && p.Line <= b.Last {
+				if b := blocks[number]; b.Line <= p.Line && p.Line <= b.Last || b.Line <= h.Switches[p] && h.Switches[p] <= b.Last {
 					if len(s.blocks[p]) == 0 {
 						s.Lines = append(s.Lines, scenarios.Access{Function: g.symbol(b), Line: p.Line})
 					}
@@ -82,6 +82,10 @@ func (g *Gate) Callers(s *Site) (functions []string, numbers []int) {
 type Report struct {
 	Base string `json:"base"`
 	Sum  string `json:"sum"` // identifies the change
+	// BaseBuild identifies the base, so that later hunts can use what this one has learned about it.
+	BaseBuild   string   `json:"base_build,omitempty"`
+	Unbuilt     []string `json:"not_built,omitempty"`   // see Gate.Unbuilt
+	Comparisons int      `json:"comparisons,omitempty"` // of violations
 	// Of the change's Lines with statements, Ran have run. Unseen more are in files without counters, such as generated ones.
 	Lines  int      `json:"lines"`
 	Ran    int      `json:"lines_that_ran"`
@@ -117,7 +121,8 @@ type Fix struct {
 
 // NewReport returns the report of a hunt without runs. It has an entry for each site.
 func (g *Gate) NewReport(sites []*Site) *Report {
-	r, counted := &Report{Base: g.Title, Sum: g.Sum(), Hunks: []Tested{}}, map[string]bool{}
+	r := &Report{Base: g.Title, Sum: g.Sum(), BaseBuild: g.Base.Sum(), Unbuilt: g.Unbuilt, Hunks: []Tested{}}
+	counted := map[string]bool{}
 	for _, s := range sites {
 		r.Hunks = append(r.Hunks, Tested{File: g.nameOf(s.hunk.File), Line: s.hunk.Line, Last: s.hunk.Line + max(len(s.hunk.New), 1) - 1})
 	}
@@ -195,6 +200,9 @@ func (r *Report) Rows() [][]string {
 			names = append(names, lines.String())
 		}
 		rows = append(rows, []string{"never ran", strings.Join(names, ", ") + andMore(len(missed))})
+	}
+	if n := len(r.Unbuilt); n > 0 {
+		rows = append(rows, []string{"not built", strings.Join(r.Unbuilt[:min(n, shownHunks)], ", ") + andMore(n)})
 	}
 	ran := slices.DeleteFunc(slices.Clone(r.Hunks), func(t Tested) bool { return t.Runs == 0 })
 	slices.SortStableFunc(ran, func(a, b Tested) int { return a.Runs - b.Runs })

@@ -47,14 +47,16 @@ func (h *Hunt) acceptanceOf(c *study.Case) *Acceptance {
 // study would be repeated for each of them.
 func (h *Hunt) acceptLate(f *Finding, before *study.Case) (news []string) {
 	e := h.entryFor(&f.Case)
-	if e == nil {
+	if e == nil || f.Accepted != nil || f.Blame.Guilty() {
 		return nil
 	}
 	like := *e
 	like.Needs = union(before.Had, slices.DeleteFunc(slices.Clone(e.Needs), func(need string) bool { return need == symptom.Kill }))
 	h.opts.Accepted = append(slices.Clip(h.opts.Accepted), like)
 	f.Accepted = h.acceptanceOf(&f.Case)
-	f.stop()
+	if f.stop(); f.Blame != nil {
+		h.reopen(f)
+	}
 	return []string{fmt.Sprintf("finding %d is accepted: %s", f.Number, e.Title)}
 }
 
@@ -63,7 +65,7 @@ func (s *State) acceptedNotes() (rows [][]string) {
 	var all []Acceptance
 	runs := map[Acceptance]int{}
 	for _, f := range s.Findings {
-		if a := f.Accepted; a != nil {
+		if a := f.Accepted; a != nil && f.dismissed() {
 			if !slices.Contains(all, *a) {
 				all = append(all, *a)
 			}
@@ -82,6 +84,9 @@ func (s Store) acceptPath(h *State) string { return filepath.Join(s.folder(h), a
 func (s *State) proposals() string {
 	text := "# To accept a finding, copy its entry into a file of yours, write down the reason, and hunt with --accepted FILE.\n"
 	for _, f := range s.open() {
+		if f.Trouble != nil || f.Accepted != nil {
+			continue
+		}
 		comment := fmt.Sprintf("Finding %d takes: %s.", f.Number, f.TakesLine())
 		if !f.Shrunk {
 			comment = fmt.Sprintf("Finding %d isn't shrunk yet, so it may need less than this entry says. The entry then misses some of its runs.", f.Number)

@@ -18,6 +18,9 @@ const knownShare = .1
 // nextForFinding returns a job of the study of a finding, with that finding; nil = there is none now. The most serious finding that can go
 // on gets it. Findings get as much time as the search, and familiar ones a small share of that, until the search is over.
 func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
+	if h.opts.Gate != nil {
+		return h.nextToJudge(searchOver)
+	}
 	s := h.state
 	for _, familiar := range []bool{false, true} {
 		for _, f := range s.open() {
@@ -25,9 +28,6 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 				continue
 			}
 			inShare := s.Shrinking <= s.Searching && (!familiar || s.OnKnown <= knownShare*s.Searching)
-			if s.Change != nil && s.violated() && !f.Blame.Guilty() { // the answer is known
-				continue
-			}
 			if urgent := !familiar && h.urgent(f); !searchOver && !inShare && !urgent {
 				continue
 			}
@@ -42,11 +42,8 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 // urgent reports whether a new finding is studied before anything else, until it has a cause. That is so if it does more harm than every
 // earlier one that was, or that has a cause. A short hunt then ends with one explanation, and not with many findings that are half shrunk.
 // No finding is urgent in the first third of the budget, in which the search may still find a worse one. A data race never is, because its
-// report is its cause. If the hunt judges a change, every finding is urgent, unless its first comparison with the base has decided nothing.
+// report is its cause.
 func (h *Hunt) urgent(f *Finding) bool {
-	if h.opts.Gate != nil {
-		return f.Blame.Guilty() || !f.elusive
-	}
 	if h.opts.Left == nil || h.opts.Left() > h.budget*2/3 || !h.opts.Simulated || f.Harm() == symptom.Latent || f.Cause != nil && f.study != nil {
 		return false
 	}
@@ -59,24 +56,26 @@ func (h *Hunt) urgent(f *Finding) bool {
 // familiar reports whether a finding is a known bug, or one that another hunt has explained in the same release of the store.
 func (h *Hunt) familiar(f *Finding) bool {
 	explains := func(old *Finding) bool { return old.Cause != nil && !old.Hurried && old.ShownBy(&f.Symptom) }
-	if h.opts.Gate != nil { // a change may bring it back
-		return false
+	if h.opts.Gate != nil {
+		return f.Blame.Tolerated()
 	}
 	return f.Known != nil || slices.ContainsFunc(h.others, func(other *State) bool {
 		return other.Store == h.state.Store && other.Version == h.state.Version && slices.ContainsFunc(other.Findings, explains)
 	})
 }
 
-// open returns the findings that are neither accepted nor cleared, the most serious first.
+// open returns the findings that need attention, the most serious first.
 func (s *State) open() []*Finding {
-	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return f.Accepted != nil || f.cleared() })
+	open := slices.DeleteFunc(slices.Clone(s.Findings), (*Finding).dismissed)
 	slices.SortStableFunc(open, bySeriousness)
 	return open
 }
 
 // bySeriousness puts new findings before known bugs, and then orders them by their harm, and by how ordinary their conditions are.
 func bySeriousness(a, b *Finding) int {
-	news := func(f *Finding) int { return slices.Index([]bool{f.SetAside, f.Known != nil, true}, true) }
+	news := func(f *Finding) int {
+		return slices.Index([]bool{f.Blame != nil && !f.Blame.Guilty(), f.SetAside, f.Known != nil, true}, true)
+	}
 	return cmp.Or(cmp.Compare(news(b), news(a)), cmp.Compare(b.Harm(), a.Harm()), slices.Compare(a.Rarity(), b.Rarity()))
 }
 
@@ -92,7 +91,7 @@ const (
 func (h *Hunt) nextAffordable() (campaign.Job, bool) {
 	for passed := 0; ; passed++ {
 		job, ok := h.nextScenario()
-		if !ok || h.opts.Left == nil || h.opts.Unbuilt == nil || h.opts.Left() > timeForBuild || passed == mostPassedOver {
+		if !ok || h.opts.Left == nil || h.opts.Unbuilt == nil || h.opts.Left()-h.opts.Overtime > timeForBuild || passed == mostPassedOver {
 			return job, ok
 		}
 		programs := h.opts.Unbuilt(job.Scenario)
@@ -112,4 +111,13 @@ func (h *Hunt) budgetNotes() [][]string {
 	}
 	return [][]string{{"left out", fmt.Sprintf("%s, because there was no time to compile %s; a hunt does that while more than %.0f minutes are left",
 		verdict.Count(h.passedOver, "scenario"), strings.Join(h.unbuilt, " and "), timeForBuild.Minutes())}}
+}
+
+// OvertimeAfter returns how long the comparisons of a hunt that judges a change may go on after its budget; 0 = it has none.
+func OvertimeAfter(budget time.Duration) time.Duration {
+	const shortest = 5 * time.Minute
+	if budget == 0 {
+		return 0
+	}
+	return max(budget, shortest)
 }

@@ -50,7 +50,7 @@ func learnAbout(t *testing.T, root string, election time.Duration, runs int) (ra
 	t.Helper()
 	sp := &Space{Base: scenarios.Default(), Workloads: Workloads()[:1], Unknown: true, Election: election}
 	sp.Faults = slices.DeleteFunc(Faults(), func(f nemesis.Fault) bool { return !slices.Contains([]string{"kill", "pause", "power-loss"}, f.Name) })
-	h, err := Open(Options{Space: sp, Store: Store{Root: root}, Target: "slow", Seed: 5, Runs: runs, Now: time.Now()})
+	h, err := Open(Options{Space: sp, Store: Store{Root: root}, Target: "slow", Seed: 5, Runs: runs, Now: time.Now(), Verbose: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,7 +35,7 @@ func huntWithCorpus(t *testing.T, dir, binaryName string, functions []string, ru
 	}
 	sp, root := wholeSpace(), t.TempDir()
 	sp.Corpus, sp.Base.Target.Binary, sp.Base.Target.Args = dir, binaryName, map[string]string{"log-outputs": binaryName + ".log"}
-	if h, err = Open(Options{Space: sp, Store: Store{Root: root}, Simulated: true, Code: code, Seed: uint64(runs), Runs: runs}); err != nil {
+	if h, err = Open(Options{Space: sp, Store: Store{Root: root}, Simulated: true, Code: code, Seed: uint64(runs), Runs: runs, Verbose: true}); err != nil {
 		t.Fatal(err)
 	}
 	h.corpus.runs = slices.DeleteFunc(h.corpus.runs, func(run *source) bool { return !h.corpus.saved[run.name] }) // the built-in ones

@@ -21,17 +21,27 @@ type Finding struct {
 	Runs        int      `json:"runs"`        // of the search that showed it
 	FoundIn     int      `json:"found_in"`    // the first of them, from 1
 	FoundAt     float64  `json:"found_after"` // seconds of processor time until then, shrinking included
-	// Accepted is set if an entry covers the finding. It then gets no time, and doesn't count as a violation.
+	// Accepted is set if an entry covers the finding. It then only counts if a change makes it much likelier.
 	Accepted *Acceptance `json:"accepted,omitempty"`
 
 	// Blame says what the change has to do with it, if the hunt judges one.
 	Blame *gate.Blame `json:"blame,omitempty"`
+	// Trouble is set if it isn't a violation. It then has a scenario, but no run, and isn't studied.
+	Trouble *gate.Trouble `json:"trouble,omitempty"`
 
+	located bool          // the search for its hunk is over
+	spent   time.Duration // on its experiments, in this call
 	urgent  bool          // see Hunt.urgent
 	elusive bool          // too few runs of its first scenario show it to tell whether a change is to blame
 	study   *lab.Session  // nil = it hasn't begun in this call
 	took    time.Duration // the run from which the study starts; 0 = not known
 }
+
+// unfinished reports whether a study could add to the finding.
+func (f *Finding) unfinished(simulated bool) bool { return f.Trouble == nil && f.Unfinished(simulated) }
+
+// dismissed reports whether the finding needs no attention.
+func (f *Finding) dismissed() bool { return f.Blame.Passes() || f.Blame == nil && f.Accepted != nil }
 
 func inCommon[T comparable](a, b []T) (n int) {
 	for _, item := range a {

@@ -79,7 +79,7 @@ func TestAcceptingAFinding(t *testing.T) {
 		t.Fatal(err)
 	}
 	accepting := func(seed uint64, entries []accepted.Entry) *Hunt {
-		opts := x.open(seed, 0).opts
+		opts := x.options(seed, 0)
 		opts.Accepted = entries
 		h, err := Open(opts)
 		if err != nil {

@@ -1,26 +1,32 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/change"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
-func TestAChangeOnlyFailsIfItIsToBlame(t *testing.T) {
-	const base, unchangedBlock, changedBlock = "old", 0, 1
+const baseBinary = "old"
+
+// gateOptions are those of a hunt that judges a change of line 4 of the function put, which is its second block.
+func gateOptions(t *testing.T, runs int) Options {
 	code, err := coverage.Parse(strings.NewReader(`{"package":1,"file":"kv/kv.go","name":"put","blocks":[[2,1,3,2,1],[4,1,5,2,1]]}`))
 	if err != nil {
 		t.Fatal(err)
@@ -29,47 +35,184 @@ func TestAChangeOnlyFailsIfItIsToBlame(t *testing.T) {
 		text := "package main\nfunc put() {\n\tif full() {\n\t\t" + call + "\n\t}\n}\n"
 		return &change.Build{Main: "kv", Files: map[string]change.File{"kv/kv.go": {Text: []byte(text)}}}
 	}
-	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
-	withKills := func(s *scenarios.Scenario) []checker.Result {
-		return map[bool]bugs{true: broken, false: noBugs}[has(s, "kill")](s)
+	opts := newHunting(t).options(1, runs)
+	opts.Code, opts.Store.Root, opts.Verbose = code, t.TempDir(), false
+	opts.Accepted = []accepted.Entry{{Title: "Early events", Reason: "known", Symptoms: []string{"watches: before-start"}}}
+	opts.Gate = &gate.Gate{
+		Change: change.Between(build("wait()"), build("drop()")), Title: "main", Code: code, BaseCode: code,
+		OnBase: func(t *scenarios.Target) { t.Binary = baseBinary },
 	}
-	for _, c := range []struct {
-		name               string
-		onBase, withChange bugs
-		reaches, exit      int
-		text, remark       string
+	return opts
+}
+
+// madeUpPair is two builds whose runs take a second each. A build that gives no results can't run its scenario.
+type madeUpPair struct {
+	onBase, withChange bugs
+	unreached          bool
+	budget, overtime   time.Duration
+
+	baseRuns int
+}
+
+func (p *madeUpPair) hunt(t *testing.T, opts Options) (*Hunt, campaign.Outcome) {
+	t.Helper()
+	var now time.Duration
+	left := func() time.Duration { return max(0, cmp.Or(p.budget, time.Hour)+p.overtime-now) }
+	opts.Left, opts.Overtime = left, p.overtime
+	h, err := Open(opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.corpus.runs = nil
+	ctx, end := context.WithCancel(t.Context())
+	defer end()
+	run := func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
+		if now += time.Second; left() == 0 {
+			end()
+		}
+		found, refusal := p.withChange, reports.ExitEnvironment
+		if job.Scenario.Target.Binary == baseBinary {
+			found, refusal, p.baseRuns = p.onBase, reports.ExitUsage, p.baseRuns+1
+		}
+		results := found(job.Scenario)
+		if results == nil {
+			return nil, &campaign.Error{Exit: refusal, Err: errors.New("no such codec")}
+		}
+		counters := make([]byte, 20)
+		if counters[0], counters[4], counters[12] = 2, 1, 1; !p.unreached {
+			counters[16] = 1
+		}
+		sum, err := runner(opts.Store.Root, "3.7.0", func(*scenarios.Scenario) []checker.Result { return results })(ctx, job)
+		return sum, errors.Join(err, os.WriteFile(opts.Store.fileOf(sum.Meta.Run, simulation.CountersFile), counters, 0o644))
+	}
+	o, err := campaign.Campaign{Run: run, Clock: func() time.Duration { return now }}.Conduct(ctx, h)
+	if err != nil || o.Problem != nil {
+		t.Fatal(err, o.Problem)
+	}
+	return h, o
+}
+
+// afterKills returns a build whose runs with a kill have some results.
+func afterKills(results ...checker.Result) bugs {
+	return func(s *scenarios.Scenario) []checker.Result {
+		if has(s, "kill") {
+			return results
+		}
+		return noBugs(s)
+	}
+}
+
+// once returns a build whose first run has a result.
+func once(result checker.Result) bugs {
+	runs := 0
+	return func(s *scenarios.Scenario) []checker.Result {
+		if runs++; runs == 1 {
+			return []checker.Result{result}
+		}
+		return noBugs(s)
+	}
+}
+
+func TestEveryBadOutcomeIsAccountedFor(t *testing.T) {
+	missed, early := failed("watch", "unreliable", 1), failed("watch", "before-start", 1)
+	idle := checker.Result{Checker: "activity", Verdict: checker.Unknown, Why: "only 0 of 25 cas operations succeeded"}
+	excused := func(uses int) bugs {
+		return afterKills(checker.Result{Checker: "watch", Verdict: checker.Pass, Excused: []verdict.Excused{{Name: "late", Findings: uses}}})
+	}
+	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{missed} }
+	for name, c := range map[string]struct {
+		madeUpPair
+		want string
 	}{
-		{"a new bug", noBugs, withKills, changedBlock, reports.ExitViolation, `(?s)new +5 of 5 runs show it with the change, and 0 of 6 without.*VIOLATION  the change from main breaks`, ""},
-		{"an old bug", withKills, withKills, changedBlock, reports.ExitPass, `(?s)PASS  .*broke nothing that was tested.*1 of 1 changed line ran.*\nold +finding 1, `, ""},
-		{"lines that never ran", noBugs, noBugs, unchangedBlock, reports.ExitUnknown, `(?s)UNKNOWN  the change from main wasn't tested.*never ran +kv/kv.go:4`,
-			"::warning file=kv/kv.go,line=4,endLine=4,title=not tested::"},
+		"a new bug":                    {madeUpPair{onBase: noBugs, withChange: afterKills(missed)}, `VIOLATION .*new +6 of 6 runs show it with the change, and 0 of 6 without`},
+		"an old bug":                   {madeUpPair{onBase: afterKills(missed), withChange: afterKills(missed)}, `PASS .*1 of 1 changed line ran.* old +Missed watch event`},
+		"a bug that never shows again": {madeUpPair{onBase: noBugs, withChange: once(missed), budget: 20 * time.Second, overtime: 9 * time.Second}, `UNKNOWN .*overtime +9s .*\? 1  Missed.*continue`},
+		"a bug in the last run":        {madeUpPair{onBase: noBugs, withChange: broken, budget: time.Second, overtime: time.Minute}, `VIOLATION `},
+		"a bug in a new feature":       {madeUpPair{onBase: afterKills(), withChange: afterKills(missed)}, `VIOLATION .*the base can't run its scenario`},
+		"another kind on the base":     {madeUpPair{onBase: afterKills(early), withChange: afterKills(missed)}, `VIOLATION `},
+		"an accepted bug as before":    {madeUpPair{onBase: afterKills(early), withChange: afterKills(early)}, `PASS .*accepted +Early events`},
+		"a rare accepted bug":          {madeUpPair{onBase: noBugs, withChange: once(early)}, `PASS .*accepted +Early events`},
+		"an accepted bug made common":  {madeUpPair{onBase: noBugs, withChange: afterKills(early)}, `VIOLATION .*only as often as the base`},
+		"starts that fail":             {madeUpPair{onBase: noBugs, withChange: afterKills()}, `VIOLATION .*doesn't start.*no such codec.*whitewater run `},
+		"new runs without a verdict":   {madeUpPair{onBase: noBugs, withChange: afterKills(idle)}, `VIOLATION .*only 0 of 25 cas`},
+		"old runs without a verdict":   {madeUpPair{onBase: afterKills(idle), withChange: afterKills(idle)}, `PASS .*no verdict`},
+		"far more excuses":             {madeUpPair{onBase: excused(2), withChange: excused(40)}, `VIOLATION .*excuse late at least 10 times`},
+		"a few more excuses":           {madeUpPair{onBase: excused(9), withChange: excused(11)}, `PASS `},
+		"lines that never ran":         {madeUpPair{onBase: noBugs, withChange: noBugs, unreached: true}, `UNKNOWN .*never ran +kv/kv.go:4.*--allow unknown`},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			x := newHunting(t)
-			opts := x.open(1, 20).opts
-			opts.Code, opts.Gate = code, &gate.Gate{
-				Change: change.Between(build("wait()"), build("drop()")), Title: "main", Code: code, BaseCode: code,
-				OnBase: func(t *scenarios.Target) { t.Binary = base },
+		t.Run(name, func(t *testing.T) {
+			h, o := c.hunt(t, gateOptions(t, 16))
+			if !regexp.MustCompile(`(?s)^\n`+c.want).MatchString(o.Text) || !strings.HasPrefix(c.want, reports.Word(o.Exit)) {
+				t.Errorf("exit code %d:%s", o.Exit, o.Text)
 			}
-			opts.Store.Root = t.TempDir()
-			h, err := Open(opts)
-			if err != nil {
-				t.Fatal(err)
+			if warned := len(h.Remarks()) > 0; warned != (o.Exit == reports.ExitUnknown) && o.Exit != reports.ExitViolation {
+				t.Errorf("the annotations are %+v", h.Remarks())
 			}
-			o, err := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
-				counters := make([]byte, 20)
-				counters[0], counters[4], counters[12+4*c.reaches] = 2, 1, 1
-				found := map[bool]bugs{true: c.onBase, false: c.withChange}[job.Scenario.Target.Binary == base]
-				sum, err := runner(opts.Store.Root, "3.7.0", found)(ctx, job)
-				return sum, errors.Join(err, os.WriteFile(opts.Store.fileOf(sum.Meta.Run, simulation.CountersFile), counters, 0o644))
-			}}.Conduct(t.Context(), h)
-			if err != nil || o.Exit != c.exit || !regexp.MustCompile(c.text).MatchString(o.Text) {
-				t.Errorf("exit code %d, %v:\n%s", o.Exit, err, o.Text)
+			for _, h.opts.AllowUnknown = range []bool{false, true} {
+				var junit strings.Builder
+				passes := o.Exit == reports.ExitPass || o.Exit == reports.ExitUnknown && h.opts.AllowUnknown
+				err := h.Export(&junit, "junit", "")
+				if fails := regexp.MustCompile(`<failure|<error`).MatchString(junit.String()); err != nil || fails == passes || (h.exit() == 0) != passes {
+					t.Errorf("with --allow %t: exit code %d, %v\n%s", h.opts.AllowUnknown, h.exit(), err, &junit)
+				}
 			}
-			var remarks strings.Builder
-			if err := ci.WriteRemarks(&remarks, h.Remarks()); err != nil || !strings.HasPrefix(remarks.String(), c.remark) || c.remark == "" && remarks.Len() > 0 {
-				t.Errorf("%v: the annotations are %q", err, &remarks)
+			h.opts.Width, h.opts.Store.Root = 80, "runs"
+			text := h.outcome().Text
+			if strings.Count(text, "\n") > 30 || regexp.MustCompile(`.{101}`).MatchString(text) {
+				t.Errorf("the result doesn't fit on a screen:%s", text)
 			}
 		})
+	}
+}
+
+func TestAnOpenComparisonIsContinued(t *testing.T) {
+	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
+	opts, pair := gateOptions(t, 1), madeUpPair{onBase: noBugs, withChange: broken, budget: 8 * time.Second}
+	for _, want := range []int{reports.ExitUnknown, reports.ExitViolation} {
+		if h, o := pair.hunt(t, opts); o.Exit != want || h.state.Runs != 1 {
+			t.Fatalf("exit code %d:%s", o.Exit, o.Text)
+		}
+		pair.budget = 20 * time.Second
+	}
+}
+
+func TestAHuntInTheBaseSparesItsRuns(t *testing.T) {
+	old := afterKills(failed("watch", "unreliable", 1))
+	for _, sameBuild := range []bool{true, false} {
+		opts := gateOptions(t, 16)
+		nightly := opts
+		if nightly.Gate, nightly.Build = nil, "another"; sameBuild {
+			nightly.Build = opts.Gate.Base.Sum()
+		}
+		(&madeUpPair{withChange: old}).hunt(t, nightly)
+		pair := madeUpPair{onBase: old, withChange: old}
+		if _, o := pair.hunt(t, opts); o.Exit != reports.ExitPass || strings.Contains(o.Text, "runs of earlier hunts") != sameBuild {
+			t.Errorf("same build %t: %d runs on the base%s", sameBuild, pair.baseRuns, o.Text)
+		}
+		if sameBuild {
+			continue
+		}
+		// A rare sighting is cleared by the scenario that the other hunt has made reliable, unless the base has a fix.
+		for want, onBase := range map[int]bugs{reports.ExitPass: old, reports.ExitUnknown: noBugs} {
+			opts.Gate.Base.Files["version"] = change.File{Text: fmt.Append(nil, want)}
+			opts.Space.Faults = nil
+			pair := madeUpPair{onBase: onBase, withChange: once(failed("watch", "unreliable", 1)), budget: time.Minute}
+			if _, o := pair.hunt(t, opts); o.Exit != want {
+				t.Errorf("exit code %d, want %d:%s", o.Exit, want, o.Text)
+			}
+		}
+	}
+}
+
+func TestOnlyOneCallContinuesAHunt(t *testing.T) {
+	x := newHunting(t)
+	x.conduct(x.open(1, 1), "3.7.0", noBugs)
+	first := x.open(1, 1)
+	if _, err := Open(first.opts); err == nil || !strings.Contains(err.Error(), "another call is continuing it") {
+		t.Fatal(err)
+	}
+	x.conduct(first, "3.7.0", noBugs)
+	if runs := x.open(1, 1).state.Runs; runs != 2 {
+		t.Errorf("the hunt has %d runs", runs)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"os"
 	"slices"
 	"time"
 
@@ -16,7 +17,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
@@ -35,13 +35,24 @@ type Options struct {
 	Now   time.Time
 	// Left returns how much of the call's budget is left; nil = it has none.
 	Left func() time.Duration
+	// Overtime is the last part of that time, in which a hunt that judges a change only finishes its comparisons.
+	Overtime time.Duration
+	// Build identifies what the store is built from, as change.Build.Sum does; "" = not known.
+	Build string
+	// AllowUnknown lets a hunt pass whose result is unknown.
+	AllowUnknown bool
+	// Verbose has the result say everything, and Width is that of its lines; 0 = any.
+	Verbose bool
+	Width   int
+	// Warnings are sentences for the result.
+	Warnings []string
 	// Unbuilt returns the programs that would have to be compiled for a scenario; nil = there are none.
 	Unbuilt func(*scenarios.Scenario) []string
 	// Profile returns that of a version of the store; nil = it has none.
 	Profile func(version string) profile.Profile
 	// Accepted are the findings that are known.
 	Accepted []accepted.Entry
-	// Gate is the change that the hunt is to judge; nil = there is none. It needs Code. Only findings that the change is to blame for count then.
+	// Gate is the change that the hunt is to judge; nil = there is none. It needs Code.
 	Gate *gate.Gate
 	// UntilFail has the hunt try no more scenarios once it has a violation.
 	UntilFail bool
@@ -60,24 +71,32 @@ type Hunt struct {
 	others      []*State                         // the other hunts in the store
 	running     map[*scenarios.Scenario]*Finding // jobs that reduce or explain a finding
 	spentBefore time.Duration                    // at the last result
-	troubles    int                              // runs in a row that couldn't be carried out
+	failures    int                              // runs in a row that couldn't be carried out
 	unstarted   map[int]int                      // by the number of members: how many clusters didn't start in this call
 	budget      time.Duration                    // of this call; 0 = it has none
 	passedOver  int                              // scenarios whose programs there was no time to build
 	unbuilt     []string                         // those programs
 	fixes       *lab.Session                     // tries whether the change has fixed accepted findings
 	fixing      *scenarios.Scenario              // the job of that session
-	onFixes     float64                          // the seconds that it has had
+	lock        *os.File                         // keeps other calls from continuing the hunt
 	signal      int                              // that ended the call
 }
 
-// Open begins a hunt, or continues a stored one.
-func Open(opts Options) (*Hunt, error) {
-	state, err := opts.Store.choose(opts)
+// Open begins a hunt, or continues a stored one. No other call can continue it until it is concluded.
+func Open(opts Options) (_ *Hunt, err error) {
+	state, lock, err := opts.Store.claim(opts)
 	if err != nil {
 		return nil, err
 	}
-	h := &Hunt{opts: opts, state: state, running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}}
+	defer func() {
+		if err != nil {
+			lock.Close()
+		}
+	}()
+	if state.Build != opts.Build {
+		state.Build = ""
+	}
+	h := &Hunt{opts: opts, state: state, lock: lock, running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err
 	}
@@ -89,7 +108,7 @@ func Open(opts Options) (*Hunt, error) {
 	if h.state.Interrupted = false; opts.Left != nil {
 		h.budget = opts.Left()
 	}
-	for _, f := range state.Findings {
+	for _, f := range state.outcomes() {
 		if _, unreadable := f.Parse(); unreadable != nil && err == nil {
 			err = fmt.Errorf("the scenario of finding %d: %w", f.Number, unreadable)
 		}
@@ -97,6 +116,9 @@ func Open(opts Options) (*Hunt, error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
+	}
+	if opts.Gate != nil {
+		h.resumeJudging()
 	}
 	return h, nil
 }
@@ -107,6 +129,7 @@ func (h *Hunt) Progress() Progress { return h.state.progress() }
 // Next implements campaign.Strategy.
 func (h *Hunt) Next() (campaign.Job, bool) {
 	more := (h.opts.Runs == 0 || h.begun < h.opts.Runs) && !((h.opts.UntilFail || h.opts.Gate != nil) && h.state.violated())
+	more = more && !h.inOvertime()
 	if f, job := h.nextForFinding(!more); f != nil {
 		h.running[job.Scenario] = f
 		return job, true
@@ -128,8 +151,8 @@ func (h *Hunt) storeProfile() profile.Profile {
 	return h.opts.Profile(h.state.Version)
 }
 
-// mostTroubles is how many runs in a row may fail for reasons of the environment before the hunt gives up.
-const mostTroubles = 5
+// mostFailures is how many runs in a row may fail for reasons of the environment before the hunt gives up.
+const mostFailures = 5
 
 // Record implements campaign.Strategy.
 func (h *Hunt) Record(r campaign.Result) error {
@@ -139,12 +162,9 @@ func (h *Hunt) Record(r campaign.Result) error {
 	var err error
 	if f := h.running[r.Scenario]; f != nil {
 		delete(h.running, r.Scenario)
-		if h.state.Shrinking += r.Took.Seconds(); h.familiar(f) {
-			h.state.OnKnown += r.Took.Seconds()
-		}
 		news = h.recordStudied(f, r)
 	} else if r.Scenario == h.fixing {
-		h.onFixes += r.Took.Seconds()
+		h.state.OnKnown += r.Took.Seconds()
 		h.fixes.Take(r)
 	} else if !r.Interrupted || r.Violated() {
 		h.state.Searching += r.Took.Seconds()
@@ -192,9 +212,11 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	if err := h.observe(r); err != nil {
 		return nil, err
 	}
-	s.countFaults(r)
+	if s.countFaults(r); !r.Violated() {
+		h.fileTroubles(r)
+	}
 	if r.Violated() {
-		h.troubles = 0
+		h.failures = 0
 	} else if err := h.recordUndecided(r); err != nil {
 		return nil, err
 	}
@@ -221,21 +243,26 @@ func (h *Hunt) file(seen symptom.Symptom, r campaign.Result) *Finding {
 	old := h.match(&seen)
 	if f.Accepted = h.acceptanceOf(&f.Case); f.Accepted != nil {
 		old = nil
-		if i := slices.IndexFunc(s.Findings, func(old *Finding) bool { return old.Accepted != nil && *old.Accepted == *f.Accepted }); i >= 0 {
+		same := func(old *Finding) bool {
+			return old.Accepted != nil && *old.Accepted == *f.Accepted && old.mayCount(&seen)
+		}
+		if i := slices.IndexFunc(s.Findings, same); i >= 0 {
 			old = s.Findings[i]
 		}
 	}
 	if old != nil {
 		old.Runs++
-		old.preferQuicker(seen, r)
-		old.reopen(seen, r)
-		return nil
-	}
-	if s.Numbered, s.Findings = f.Number, append(s.Findings, f); f.Accepted != nil {
+		if old.preferQuicker(seen, r); old.dueAgain() {
+			old.Case, old.took = f.Case, f.took
+			h.reopen(old)
+		}
 		return nil
 	}
 	if h.opts.Gate != nil {
-		f.Blame = &gate.Blame{Verdict: gate.Undecided, Finished: f.SetAside}
+		h.reopen(f)
+	}
+	if s.Numbered, s.Findings = f.Number, append(s.Findings, f); f.Accepted != nil {
+		return nil
 	}
 	return f
 }
@@ -250,7 +277,7 @@ func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
 		return inCommon(f.Needs, seen.Needs)
 	}
 	for _, f := range h.state.Findings {
-		if f.Accepted == nil && f.ShownBy(seen) && (best == nil || fit(f) > fit(best)) {
+		if f.Accepted == nil && f.ShownBy(seen) && f.mayCount(seen) && (best == nil || fit(f) > fit(best)) {
 			best = f
 		}
 	}
@@ -259,40 +286,20 @@ func (h *Hunt) match(seen *symptom.Symptom) (best *Finding) {
 
 // Conclude implements campaign.Strategy.
 func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
+	defer h.lock.Close()
 	h.signal, h.state.Interrupted = signal, signal != 0
-	for _, f := range h.state.Findings {
+	for _, f := range h.state.outcomes() {
 		f.stop()
 	}
-	h.endJudging()
+	if h.fixes != nil {
+		h.fixes.Close()
+	}
+	for _, f := range h.state.unaccounted() {
+		h.state.promote(f)
+	}
 	err := h.concludeSearch()
+	h.state.Notes = h.details()
 	o := h.outcome()
 	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())
 	return o, nil
-}
-
-// exit is the exit code of the hunt so far. A few runs without a verdict don't keep it from passing, but one at least must show that enough happened.
-func (s *State) exit(signal int) int {
-	codes, undecided := []int{signal}, 0
-	for _, u := range s.Undecided {
-		if u.Exit == reports.ExitInternal {
-			codes = append(codes, u.Exit)
-		}
-		if !u.Idle {
-			undecided += u.Runs
-		}
-	}
-	if 2*undecided >= s.Runs || s.Passed == 0 || s.onlySingleMembers() || s.Change != nil && s.Change.Untested() {
-		codes = append(codes, reports.ExitUnknown)
-	}
-	if s.violated() {
-		codes = append(codes, reports.ExitViolation)
-	}
-	return summary.Worst(codes...)
-}
-
-// violated reports whether a finding counts as a violation.
-func (s *State) violated() bool {
-	return slices.ContainsFunc(s.Findings, func(f *Finding) bool {
-		return !f.SetAside && f.Accepted == nil && (s.Change == nil || f.Blame.Guilty())
-	})
 }

@@ -87,13 +87,17 @@ func newHunting(t *testing.T) *hunting {
 	return &hunting{t, Store{Root: t.TempDir(), Program: "whitewater"}, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
 }
 
-func (x *hunting) open(seed uint64, runs int) *Hunt {
-	x.t.Helper()
+func (x *hunting) options(seed uint64, runs int) Options {
 	sp := wholeSpace()
 	sp.Workloads = []workloads.Workload{workloads.Watch, workloads.Bank}
 	sp.Faults = slices.DeleteFunc(sp.Faults, func(f nemesis.Fault) bool { return !slices.Contains([]string{"kill", "partition", "pause"}, f.Name) })
 	x.now = x.now.Add(time.Hour)
-	h, err := Open(Options{Space: sp, Store: x.store, Target: "etcd", Simulated: true, Seed: seed, Runs: runs, Now: x.now, Again: "whitewater hunt"})
+	return Options{Space: sp, Store: x.store, Target: "etcd", Simulated: true, Seed: seed, Runs: runs, Now: x.now, Again: "whitewater hunt", Verbose: true}
+}
+
+func (x *hunting) open(seed uint64, runs int) *Hunt {
+	x.t.Helper()
+	h, err := Open(x.options(seed, runs))
 	if err != nil {
 		x.t.Fatal(err)
 	}
@@ -329,7 +333,7 @@ func TestAHuntSaysWhichCodeItNeverReached(t *testing.T) {
 	x := newHunting(t)
 	run := runner(x.store.Root, "3.7.0", noBugs)
 	for block, want := range []string{"3 of 4 statements", "4 of 4 statements"} { // the second call continues the hunt
-		opts := x.open(1, 1).opts
+		opts := x.options(1, 1)
 		opts.Code = code
 		h, err := Open(opts)
 		if err != nil {

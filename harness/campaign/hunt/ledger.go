@@ -58,7 +58,7 @@ func (s Store) ledger() (entries []*entry, hunts []*State, err error) {
 		}
 	}
 	for _, e := range entries {
-		if e.judge(hunts[slices.Index(hunts, e.hunt)+1:]); e.Accepted != nil {
+		if e.judge(hunts[slices.Index(hunts, e.hunt)+1:]); e.Accepted != nil && e.dismissed() {
 			e.status, e.why = statusAccepted, ""
 		}
 	}

@@ -27,7 +27,7 @@ func (s Store) Publish() error {
 	}
 	entries, _, err := s.ledger()
 	for _, e := range entries {
-		if e.Accepted == nil {
+		if e.status != statusAccepted && e.Trouble == nil {
 			err = errors.Join(err, campaign.Save(s.path(e.hunt, &e.Finding, ".md"), []byte(e.issue(s.steps(e)))))
 		}
 	}
@@ -42,7 +42,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	}
 	var page html.Findings
 	for _, e := range entries {
-		if a := e.Accepted; a != nil {
+		if a := e.Accepted; e.status == statusAccepted {
 			page.Accepted = append(page.Accepted, html.Accepted{Title: a.Title, Reason: a.Reason, Link: a.Link, Target: e.hunt.tested(), Shown: e.shown, Runs: e.runs})
 			continue
 		}
@@ -51,7 +51,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.tested(), First: summary.Clip(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
 			Takes: e.TakesLine(), Cause: e.Cause, Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
-			Command: s.replay(&e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(steps), Steps: steps,
+			Command: s.replay(e.hunt, &e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(steps), Steps: steps,
 		}
 		report := filepath.Join(s.Root, scenarioName, e.Run, "report.html")
 		if _, err := os.Stat(report); err == nil {
@@ -64,6 +64,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	for _, h := range hunts {
 		page.Hunts = append(page.Hunts, html.Hunt{
 			Target: h.tested(), Began: h.Began, Seed: h.Seed, Runs: h.Runs, Tested: seconds(h.Tested), Situations: len(h.Situations), Findings: len(h.open()),
+			Notes: h.Notes,
 		})
 	}
 	return html.WriteFindings(w, page, folder)

@@ -76,6 +76,7 @@ func (h *Hunt) openSearch() error {
 		if h.aim = newAim(g); state.Change == nil || len(state.Change.Hunks) != len(h.aim.sites) {
 			state.Change = g.NewReport(h.aim.sites)
 		}
+		state.Change.BaseBuild = g.Base.Sum()
 		g.Count(state.Change, h.aim.sites, tally.Runs)
 	}
 	return nil
@@ -88,15 +89,15 @@ func (h *Hunt) concludeSearch() (err error) {
 }
 
 // searchNotes returns the rows of the result that are about the search.
-func (h *Hunt) searchNotes(doc document) (rows [][]string) {
+func (h *Hunt) searchNotes() (rows [][]string) {
 	if learned := h.space.describe(); learned != "" {
 		rows = append(rows, []string{"learned", learned})
 	}
-	if len(doc.Unreached) > 0 {
-		rows = append(rows, []string{"not reached", strings.Join(doc.Unreached, ", ")})
+	if unreached := h.opts.Space.unreached(h.state.Situations); len(unreached) > 0 {
+		rows = append(rows, []string{"not reached", strings.Join(unreached, ", ")})
 	}
-	if doc.Code != nil {
-		rows = append(rows, []string{"code", doc.Code.String()})
+	if h.code != nil {
+		rows = append(rows, []string{"code", h.code.String()})
 	}
 	if note := h.corpusNote(); note != "" {
 		rows = append(rows, []string{"corpus", note})

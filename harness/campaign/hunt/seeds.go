@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -342,4 +343,16 @@ func (s *draft) sendEverything(d dice, of ...workloads.Workload) {
 			}
 		}
 	}
+}
+
+var seedSyntax = regexp.MustCompile(`(?m)^hunt:|^[^#"'\n]*\b(do: any\b|(do|nodes|on|shape|target): [\w-]+ \| )`)
+
+// IsSeed reports whether the text of a scenario has something that only seed files have.
+func IsSeed(text []byte) bool { return seedSyntax.Match(text) }
+
+// CheckSeed returns what is wrong with the text of a seed file, for a store that only has the usual presets.
+func CheckSeed(file string, text []byte) error {
+	check := func(s *scenarios.Scenario) map[string]error { return checkSeed(s, &profile.Profile{}) }
+	_, err := scenarios.ParseSeed(file, text, harness.Names(), check)
+	return err
 }

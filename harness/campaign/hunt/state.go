@@ -40,9 +40,10 @@ const (
 type State struct {
 	Schema      string    `json:"schema"`
 	Target      string    `json:"target"`
-	Store       string    `json:"store"`   // as runs name it: "etcd"
-	Version     string    `json:"version"` // as its members report it
-	Space       string    `json:"space"`   // what its scenarios are drawn from
+	Store       string    `json:"store"`           // as runs name it: "etcd"
+	Version     string    `json:"version"`         // as its members report it
+	Space       string    `json:"space"`           // what its scenarios are drawn from
+	Build       string    `json:"build,omitempty"` // see Options.Build; "" = not known, or not the same in all calls
 	Seed        uint64    `json:"seed"`
 	Simulated   bool      `json:"simulated"`
 	Began       time.Time `json:"began"`
@@ -57,19 +58,25 @@ type State struct {
 	Shrinking float64 `json:"shrinking_seconds"`
 	OnKnown   float64 `json:"known_bugs_seconds,omitempty"` // the part of Shrinking that went to known bugs, and to findings of earlier hunts
 
-	Findings  []*Finding           `json:"findings"`
-	Numbered  int                  `json:"numbered"`                  // findings, with those that turned out to be others
-	Undecided map[string]Undecided `json:"undecided"`                 // by reason
-	Floods    map[string]Flood     `json:"repeated_errors,omitempty"` // by message
-	Excused   []verdict.Excused    `json:"excused,omitempty"`
-	Goals     []verdict.Goal       `json:"goals,omitempty"`           // among the server's own assertions
-	WithFault map[string]int       `json:"runs_with_fault,omitempty"` // by the name of the fault
-	Started   map[int]bool         `json:"started,omitempty"`         // by the number of members: whether any such cluster has started
+	Findings    []*Finding           `json:"findings"`
+	Numbered    int                  `json:"numbered"`                  // findings, with those that turned out to be others
+	Undecided   map[string]Undecided `json:"undecided"`                 // by reason
+	Floods      map[string]Flood     `json:"repeated_errors,omitempty"` // by message
+	Excused     []verdict.Excused    `json:"excused,omitempty"`
+	Goals       []verdict.Goal       `json:"goals,omitempty"`             // among the server's own assertions
+	WithFault   map[string]int       `json:"runs_with_fault,omitempty"`   // by the name of the fault
+	Started     map[int]bool         `json:"started,omitempty"`           // by the number of members: whether any such cluster has started
+	WithTrouble map[string]int       `json:"runs_with_trouble,omitempty"` // by the title of a gate.Trouble
 	searchState
 
+	// Troubles are the other bad outcomes of a hunt that judges a change. Those that keep it from passing become findings.
+	Troubles []*Finding `json:"troubles,omitempty"`
+	// Notes describe the search, with a label and a sentence each.
+	Notes  [][]string   `json:"notes,omitempty"`
 	Change *gate.Report `json:"change,omitempty"` // nil = the hunt doesn't judge one
 
-	name string // of its folder
+	name   string // of its folder
+	stored bool   // it was read from there
 }
 
 // kept returns the runs that matter.
@@ -104,7 +111,7 @@ func (s Store) choose(opts Options) (*State, error) {
 	harness.DrawSeed(&seeded)
 	h := &State{
 		Schema: schema, Target: opts.Target, Space: opts.Space.names(), Seed: seeded.Seed, Simulated: opts.Simulated, Began: opts.Now.UTC(),
-		Findings: []*Finding{}, Undecided: map[string]Undecided{},
+		Build: opts.Build, Findings: []*Finding{}, Undecided: map[string]Undecided{},
 	}
 	h.name = fmt.Sprint(h.Began.Format("20060102T150405Z"), "-", h.Seed)
 	return h, nil
@@ -112,7 +119,10 @@ func (s Store) choose(opts Options) (*State, error) {
 
 // judges reports whether the hunt is about a certain change, or about none if that is nil.
 func (s *State) judges(g *gate.Gate) bool {
-	return s.Change == nil && g == nil || s.Change != nil && g != nil && s.Change.Sum == g.Sum()
+	if s.Change == nil || g == nil {
+		return s.Change == nil && g == nil
+	}
+	return s.Change.Sum == g.Sum() && (s.Change.BaseBuild == "" || s.Change.BaseBuild == g.Base.Sum())
 }
 
 // hunts returns the stored hunts, the oldest first.
@@ -122,7 +132,7 @@ func (s Store) hunts() (all []*State, err error) {
 		return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("list the hunts: %w", err)}
 	}
 	for _, folder := range folders {
-		h := &State{name: folder.Name(), Undecided: map[string]Undecided{}}
+		h := &State{name: folder.Name(), stored: true, Undecided: map[string]Undecided{}}
 		path := filepath.Join(s.folder(h), stateFile)
 		data, err := os.ReadFile(path)
 		if !folder.IsDir() || errors.Is(err, fs.ErrNotExist) {
@@ -131,7 +141,7 @@ func (s Store) hunts() (all []*State, err error) {
 		if err == nil {
 			err = json.Unmarshal(data, h)
 		}
-		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.Findings, nil) || h.searchState.broken()) {
+		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.outcomes(), nil) || h.searchState.broken()) {
 			err = fmt.Errorf("expected a hunt in the format %s", schema)
 		}
 		if err != nil {

@@ -10,13 +10,14 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/inventory"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// Ordinary faults outlast the timers below shortestTimer. One above longestTimer would take more CPU time than a hundred runs.
-const shortestTimer, longestTimer, mostTimers = 3 * time.Second, 11 * time.Minute, 64
+// Ordinary faults outlast the timers below shortestTimer.
+const shortestTimer, mostTimers = 3 * time.Second, 64
 
 // mostSetters limits the faults that are kept for one length of timers.
 const mostSetters = 64
@@ -71,7 +72,7 @@ func (s *State) timerNotes() [][]string {
 // that; nil = there is none. The load then goes on for as long again, because a timer that the fault's end has set must run out, too.
 func (h *Hunt) outlast(d dice) (*draft, feature) {
 	sp := h.space
-	lengths := slices.DeleteFunc(slices.Compact(slices.Sorted(maps.Values(h.state.Timers))), func(t time.Duration) bool { return t > longestTimer })
+	lengths := slices.DeleteFunc(slices.Compact(slices.Sorted(maps.Values(h.state.Timers))), func(t time.Duration) bool { return t > inventory.LongestTimer })
 	s := sp.ordinary(d)
 	if s.Target.Nodes == 1 && sp.Nodes == 0 { // most timers are about other members
 		s = sp.ordinary(d)

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/blame"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -33,9 +34,13 @@ type Undecided struct {
 func (h *Hunt) recordUndecided(r campaign.Result) error {
 	switch exit := r.Exit(); {
 	case exit == reports.ExitPass || exit == reports.ExitUnknown:
-		h.troubles = 0
+		h.failures = 0
 	default:
-		if h.troubles++; h.troubles >= mostTroubles || exit == reports.ExitUsage {
+		// A start that fails may be the fault of the change, which a comparison is about to show.
+		judging := slices.ContainsFunc(h.state.outcomes(), func(f *Finding) bool {
+			return f.kind() == blame.NoStart && !f.Blame.Passes()
+		})
+		if h.failures++; h.failures >= mostFailures && !judging || exit == reports.ExitUsage {
 			return &campaign.Error{Exit: exit, Err: fmt.Errorf("the hunt's runs can't be carried out: %s", r.Reason())}
 		}
 	}

@@ -21,7 +21,7 @@ func (h *Hunt) nextOf(f *Finding) (campaign.Job, bool) {
 	case f.study != nil:
 	case f.Blame != nil && !f.Blame.Finished:
 		f.study = lab.Start(func(l *lab.Lab) { h.judge(l, f) })
-	case f.Unfinished(h.opts.Simulated):
+	case f.unfinished(h.opts.Simulated):
 		f.study, _ = study.Start(&f.Case, h.studyOptions(f, h.opts.Left)) // Open has reported a scenario that can't be read
 	}
 	if f.study == nil {
@@ -36,8 +36,14 @@ func (h *Hunt) studyOptions(f *Finding, left func() time.Duration) study.Options
 
 // recordStudied takes a run of a finding's study.
 func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string) {
-	if !slices.Contains(h.state.Findings, f) {
+	if h.state.Shrinking += result.Took.Seconds(); h.familiar(f) {
+		h.state.OnKnown += result.Took.Seconds()
+	}
+	if !slices.Contains(h.state.outcomes(), f) {
 		return nil // it has been merged while this run was under way
+	}
+	if f.spent += result.Took; f.Blame != nil {
+		h.fileStrays(f, result)
 	}
 	was, blame := f.Case, *cmp.Or(f.Blame, &gate.Blame{})
 	if f.study.Take(result); f.Run != was.Run {
@@ -45,7 +51,10 @@ func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string)
 			return news
 		}
 	}
-	if f.Blame != nil {
+	if f.Blame.Guilty() {
+		h.state.promote(f)
+	}
+	if f.Blame != nil && f.Number > 0 {
 		news = blameNews(f, blame)
 	}
 	if f.Shrunk && (!was.Shrunk || f.Requests != was.Requests) {
@@ -56,6 +65,9 @@ func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string)
 	}
 	if f.Cause != was.Cause {
 		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, inBrief(f.Cause)))
+	}
+	if f.Blame != nil && !f.Blame.Guilty() { // what is known about it mustn't clear another one
+		return news
 	}
 	return append(news, h.merge(f)...)
 }

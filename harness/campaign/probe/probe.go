@@ -8,7 +8,6 @@ package probe
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -16,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/bisect"
+	"github.com/whitewater-kv/whitewater/internal/blame"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -162,15 +162,6 @@ func (r Rate) ChanceOfMissing(tries int) float64 {
 
 // ChanceOfLead returns the probability that these runs get at least this many of both sides' violations, if the sides don't really differ
 // (Fisher's exact test).
-func (r Rate) ChanceOfLead(other Rate) (chance float64) {
-	shown := r.Shown + other.Shown
-	for n := r.Shown; n <= min(shown, r.Runs); n++ {
-		chance += math.Exp(logChoose(r.Runs, n) + logChoose(other.Runs, shown-n) - logChoose(r.Runs+other.Runs, shown))
-	}
-	return chance
-}
-
-func logChoose(n, k int) float64 {
-	logFactorial := func(n int) float64 { v, _ := math.Lgamma(float64(n + 1)); return v }
-	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
+func (r Rate) ChanceOfLead(other Rate) float64 {
+	return blame.Count(r).ChanceOfLead(blame.Count(other))
 }

@@ -100,7 +100,9 @@ func Start(c *Case, opts Options) (*lab.Session, error) {
 }
 
 // Follow is Start as a part of another experiment. It does nothing if the case's scenario can't be read.
-func Follow(l *lab.Lab, c *Case, opts Options) {
+func Follow(l *lab.Lab, c *Case, opts Options) { take(l, c, opts, steps) }
+
+func take(l *lab.Lab, c *Case, opts Options, steps []step) {
 	scenario, err := c.Parse()
 	if err != nil {
 		return
@@ -133,6 +135,11 @@ func Lighten(l *lab.Lab, c *Case, opts Options) {
 	}
 	s.search.Faults()
 	s.search.Load()
+}
+
+// Reduce only leaves out the faults, operations, and settings that a case doesn't need.
+func Reduce(l *lab.Lab, c *Case, opts Options) {
+	take(l, c, opts, steps[:slices.IndexFunc(steps, func(s step) bool { return s.name == "requests" })])
 }
 
 // Spelled returns the case's scenario, with the settings that its seed has chosen, so that other seeds have them, too. It must be readable.

@@ -1,8 +1,10 @@
-package main
+// Package versus gets the runs for both sides of a comparison: it measures two builds in turn, or loads stored runs.
+package versus
 
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -13,9 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/failure"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -28,57 +29,46 @@ import (
 // The sides of a comparison.
 const baseSide, newSide = 0, 1
 
-// versus is the strategy that compares two builds. It runs each seed on both sides, and changes their order each time.
-type versus struct {
-	sides       [2]*scenarios.Scenario
-	title       string        // of the base
-	least, most int           // pairs of runs; a most of 0 = as many as the budget allows
-	budget      time.Duration // after which no pair begins; 0 = none
-	began       time.Time
-	tolerance   float64
-	claims      []claims.Claim
-	allow       []string
+// Builds is the strategy that compares two builds. It runs each seed on both sides, and changes their order each time.
+type Builds struct {
+	Sides     [2]*scenarios.Scenario // the base comes first
+	Title     string                 // of the base
+	Pairs     int                    // of runs; 0 = until the comparison is decided
+	Budget    time.Duration          // after which no pair begins; 0 = none
+	Tolerance float64
+	Claims    []claims.Claim
+	Allow     []string
 
+	Result *compare.Comparison // once it is concluded
+	Page   string              // once it is presented; "" = there is none
+
+	began     time.Time
 	jobs      []campaign.Job
 	summaries []*reports.Summary
 	runs      [2][]compare.Run
 	last      string           // the directory of the latest new run
 	failed    *campaign.Result // the first job that ended the comparison
-	result    *compare.Comparison
-	page      string
 	profiles  []string
 }
 
-// limit sets when the comparison ends.
-func (v *versus) limit(cmd *cobra.Command, times int, counted bool) error {
-	switch {
-	case cmd.Flags().Changed("repeat"):
-		v.least, v.most = times, times
-		return checkRepeat(times)
-	case v.budget > 0:
-	case counted:
-		v.budget = countedBudget
-	default:
-		v.budget = timedBudget
-	}
-	return nil
-}
-
 // Next implements campaign.Strategy.
-func (v *versus) Next() (campaign.Job, bool) {
-	n := len(v.jobs)
-	pair, spent := n/2, v.budget > 0 && time.Since(v.began) >= v.budget
-	if v.failed != nil || n%2 == 0 && (spent || pair >= v.least && (pair == v.most || len(v.summaries) < n || v.decided())) {
+func (v *Builds) Next() (campaign.Job, bool) {
+	n, least := len(v.jobs), cmp.Or(v.Pairs, compare.LeastRuns)
+	if n == 0 {
+		v.began = time.Now()
+	}
+	pair, spent := n/2, v.Budget > 0 && time.Since(v.began) >= v.Budget
+	if v.failed != nil || n%2 == 0 && (spent || pair >= least && (pair == v.Pairs || len(v.summaries) < n || v.decided())) {
 		return campaign.Job{}, false
 	}
 	side := (n + pair) % 2
-	s := campaign.Nth(v.sides[side], pair)
+	s := campaign.Nth(v.Sides[side], pair)
 	v.jobs = append(v.jobs, campaign.Job{Name: [...]string{"base", "new"}[side], Scenario: s})
 	return v.jobs[n], true
 }
 
 // decided reports whether the runs so far are enough. It leaves out the profiles, which only the result needs.
-func (v *versus) decided() bool {
+func (v *Builds) decided() bool {
 	var bare [2][]compare.Run
 	for side, runs := range v.runs {
 		for _, run := range runs {
@@ -86,13 +76,21 @@ func (v *versus) decided() bool {
 			bare[side] = append(bare[side], run)
 		}
 	}
-	c := compare.Compare(bare[baseSide], bare[newSide], v.tolerance)
-	c.Judge(v.claims)
+	c := v.compare(bare)
 	return c.Exit != reports.ExitUnknown || len(c.Rows) == 0
 }
 
+func (v *Builds) compare(runs [2][]compare.Run) *compare.Comparison {
+	c := compare.Compare(runs[baseSide], runs[newSide], v.Tolerance)
+	if c.Against = v.Title; v.Pairs == 0 {
+		c.Repeated()
+	}
+	c.Judge(v.Claims)
+	return c
+}
+
 // Record implements campaign.Strategy. A run that couldn't be carried out ends the comparison.
-func (v *versus) Record(r campaign.Result) error {
+func (v *Builds) Record(r campaign.Result) error {
 	if r.Interrupted {
 		return nil
 	}
@@ -125,62 +123,61 @@ func comparedRun(s *reports.Summary) (compare.Run, error) {
 	return run, err
 }
 
-// Conclude implements campaign.Strategy.
-func (v *versus) Conclude(signal int) (campaign.Outcome, error) {
+// Conclude implements campaign.Strategy. After a signal, there is no Result.
+func (v *Builds) Conclude(signal int) (campaign.Outcome, error) {
 	switch r := v.failed; {
 	case signal != 0:
-		return campaign.Outcome{}, exit(signal)
+		return campaign.Outcome{Exit: signal}, nil
 	case r != nil:
-		return campaign.Outcome{}, &ended{r.Exit(), fmt.Errorf("the %s run with seed %d: %s", r.Name, r.Scenario.Seed, r.Reason())}
+		err := fmt.Errorf("the %s run with seed %d: %s", r.Name, r.Scenario.Seed, r.Reason())
+		return campaign.Outcome{}, &campaign.Error{Exit: r.Exit(), Err: err}
 	}
-	v.result = compare.Compare(v.runs[baseSide], v.runs[newSide], v.tolerance)
-	v.result.Against = v.title
-	v.result.Judge(v.claims)
-	v.result.Allow(v.allow)
-	return campaign.Outcome{Exit: v.result.Exit}, nil
+	v.Result = v.compare(v.runs)
+	v.Result.Allow(v.Allow)
+	return campaign.Outcome{Exit: v.Result.Exit}, nil
+}
+
+// Present stores the Result, and returns it in all forms. See compare.Comparison.Text for the parameters.
+func (v *Builds) Present(verbose bool, width int) campaign.Outcome {
+	o := campaign.Outcome{Exit: v.Result.Exit, Problem: v.store(), Text: "\n" + v.Result.Text(verbose, width)}
+	if v.Page != "" {
+		o.Text += "  report   " + v.Page + "\n"
+	}
+	if v.profiles != nil && (verbose || len(v.Result.Explanations) > 0) {
+		o.Text += profileHint(v.profiles[0], v.profiles[1])
+	}
+	o.Markdown, o.Document = v.written(compare.WriteMarkdown), json.RawMessage(v.written(compare.WriteJSON))
+	return o
 }
 
 // store writes the page of the comparison and the average profiles into the directory of the last run.
-func (v *versus) store() (err error) {
+func (v *Builds) store() (err error) {
 	if v.last == "" || !isRun(v.last) {
 		return nil
 	}
-	v.page = filepath.Join(v.last, "comparison.html")
-	err = writeFile(v.page, func(w io.Writer) error { return html.WriteComparison(w, v.result) })
-	if base, other := v.result.Profiles(); base != nil {
+	v.Page = filepath.Join(v.last, "comparison.html")
+	var page bytes.Buffer
+	if err = html.WriteComparison(&page, v.Result); err == nil {
+		err = campaign.Save(v.Page, page.Bytes())
+	}
+	if base, other := v.Result.Profiles(); base != nil {
 		v.profiles = []string{filepath.Join(v.last, "base.pprof"), filepath.Join(v.last, "new.pprof")}
 		err = errors.Join(err, os.WriteFile(v.profiles[0], base, 0o644), os.WriteFile(v.profiles[1], other, 0o644))
 	}
 	if err != nil {
-		return environment(err)
+		return failure.Environment(err)
 	}
 	return nil
 }
 
-func (v *versus) text() string {
-	text := "\n" + v.written(compare.WriteText)
-	if v.page != "" {
-		text += "  report   " + v.page + "\n"
-	}
-	if v.profiles != nil {
-		text += profileHint(v.profiles[0], v.profiles[1])
-	}
-	return text
-}
-
-func (v *versus) written(write func(io.Writer, *compare.Comparison) error) string {
+func (v *Builds) written(write func(io.Writer, *compare.Comparison) error) string {
 	var b strings.Builder
-	_ = write(&b, v.result) // a builder takes everything
+	_ = write(&b, v.Result) // a builder takes everything
 	return b.String()
 }
 
-// Runs implements several. Only the comparison is annotated, because a violation of the base isn't the change's fault.
-func (v *versus) Runs() []*reports.Summary {
-	return []*reports.Summary{verdictAlone("bench", v.result.Exit, v.result.Reason)}
-}
-
-// Export implements several.
-func (v *versus) Export(w io.Writer, format, _ string) error {
+// Export writes the concluded comparison in a format of the flags that ask for files.
+func (v *Builds) Export(w io.Writer, format, _ string) error {
 	switch format {
 	case "metrics":
 		return metrics.WriteSeries(w, v.summaries...)
@@ -189,11 +186,11 @@ func (v *versus) Export(w io.Writer, format, _ string) error {
 	}
 	return map[string]func(io.Writer, *compare.Comparison) error{
 		"junit": compare.WriteJUnit, "json": compare.WriteJSON, "markdown": compare.WriteMarkdown, "html": html.WriteComparison,
-	}[format](w, v.result)
+	}[format](w, v.Result)
 }
 
 // writeBench writes both sides, so that benchstat -col build compares them.
-func (v *versus) writeBench(w io.Writer) error {
+func (v *Builds) writeBench(w io.Writer) error {
 	for _, side := range []string{"base", "new"} {
 		runs := slices.DeleteFunc(slices.Clone(v.summaries), func(s *reports.Summary) bool { return !strings.HasPrefix(s.Variant, "build="+side) })
 		if _, err := fmt.Fprintf(w, "build: %s\n", side); err != nil {

@@ -1,0 +1,91 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/internal/blame"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// This file has the rows of a result that aren't about one finding. Each has a label and a sentence.
+
+// notes returns what a reader needs to know what the verdict is worth.
+func (h *Hunt) notes() (rows [][]string) {
+	s := h.state
+	if s.Change != nil {
+		rows = append(rows, []string{"hunt", fmt.Sprintf("seed %d, %s", s.Seed, s.progress())})
+		rows = append(rows, slices.DeleteFunc(s.Change.Rows(), labeled("ran"))...)
+		for _, f := range s.Findings {
+			if f.Blame.Passes() && f.Accepted == nil {
+				rows = append(rows, f.cleared())
+			}
+		}
+	}
+	suspicious := slices.DeleteFunc(s.undecided(), labeled("no verdict"))
+	rows = slices.Concat(rows, s.acceptedNotes(), s.untestedSizes(), s.floodNotes(), suspicious)
+	undecided := 0
+	for _, u := range s.Undecided {
+		undecided += u.Runs
+	}
+	if undecided > 0 && !h.opts.Verbose {
+		rows = append(rows, []string{"no verdict", fmt.Sprintf("%d of %s; the report has the reasons", undecided, verdict.Count(s.Runs, "run"))})
+	}
+	if h.opts.Overtime > 0 && h.opts.Left() == 0 && len(s.unaccounted()) > 0 {
+		rows = append(rows, []string{"overtime", fmt.Sprintf("%v beyond the budget weren't enough for the comparisons", h.opts.Overtime)})
+	}
+	for _, warning := range h.opts.Warnings {
+		rows = append(rows, []string{"warning", warning})
+	}
+	return rows
+}
+
+// details returns what the hunt has to say about its own search.
+func (h *Hunt) details() (rows [][]string) {
+	s := h.state
+	if s.Change != nil {
+		rows = slices.DeleteFunc(s.Change.Rows(), func(row []string) bool { return row[0] != "ran" })
+	}
+	for _, f := range s.outcomes() {
+		if f.Blame.Passes() && (f.Number == 0 || f.Accepted != nil) {
+			rows = append(rows, f.cleared())
+		}
+	}
+	rows = slices.Concat(rows, slices.DeleteFunc(s.undecided(), labeled("worth a look")), h.budgetNotes())
+	if len(s.Excused) > 0 {
+		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
+	}
+	return append(rows, h.searchNotes()...)
+}
+
+func labeled(label string) func([]string) bool {
+	return func(row []string) bool { return row[0] == label }
+}
+
+// cleared says why an outcome lets the change pass.
+func (f *Finding) cleared() []string {
+	label := "old"
+	if f.Blame.Verdict != blame.Old {
+		label = "rare"
+	}
+	return []string{label, fmt.Sprintf("%s, in %s: %s", f.Title, verdict.Count(f.Runs, "run"), f.Blame.Evidence())}
+}
+
+// nextSteps says what a reader can do now.
+func (h *Hunt) nextSteps() (rows [][]string) {
+	s := h.state
+	if s.violated() && s.Change == nil {
+		rows = append(rows, []string{"to accept", "copy a finding's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
+	}
+	unfinished := slices.ContainsFunc(s.open(), func(f *Finding) bool { return f.unfinished(s.Simulated) })
+	unknown := h.exit() == reports.ExitUnknown
+	if s.Interrupted || unfinished || unknown && s.Change != nil {
+		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
+	}
+	if unknown && s.Change != nil && s.Change.Untested() && len(s.open()) == 0 {
+		rows = append(rows, []string{"to pass", "add --allow unknown, if no run can reach these lines"})
+	}
+	return rows
+}

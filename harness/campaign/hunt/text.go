@@ -1,0 +1,135 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/output"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// Unless the result is verbose, it only has all facts of the most serious finding, the main ones of the next few, and the
+// titles of the rest.
+const findingsShown, stepsShown = 3, 8
+
+// text returns the result for a terminal: the verdict, what it is worth, the findings, and what to do next.
+func (h *Hunt) text(doc document) string {
+	var b strings.Builder
+	write := func(indent string, rows ...[]string) {
+		b.WriteString(output.Fields(rows, indent, h.opts.Width, "repeat", "continue"))
+	}
+	b.WriteString("\n")
+	write("", []string{reports.Word(doc.ExitCode), h.answer(doc.ExitCode)})
+	notes := h.notes()
+	if h.opts.Verbose {
+		notes = append(notes, h.state.Notes...)
+	}
+	write("  ", notes...)
+	for i, f := range h.state.open() {
+		shown := i < findingsShown || h.opts.Verbose
+		if shown || i == findingsShown {
+			b.WriteString("\n")
+		}
+		if write("", []string{fmt.Sprint(f.mark(), " ", f.Number), f.Title}); shown {
+			write("  ", h.facts(f, i == 0 || h.opts.Verbose)...)
+		}
+	}
+	b.WriteString("\n")
+	write("", append(h.nextSteps(), []string{"report", doc.Page})...)
+	return b.String()
+}
+
+func (f *Finding) mark() string {
+	switch {
+	case f.Blame != nil && !f.Blame.Guilty():
+		return "?"
+	case f.Blame == nil && f.SetAside:
+		return "!"
+	}
+	return campaign.Tick(false)
+}
+
+// facts describes a finding, a label and a sentence each.
+func (h *Hunt) facts(f *Finding, all bool) [][]string {
+	rows := slices.Concat(f.steps(), [][]string{{"proof", summary.Clip(f.First, 400)}}, f.blameFacts())
+	add := func(label, text string) {
+		if text != "" {
+			rows = append(rows, []string{label, text})
+		}
+	}
+	if f.Accepted != nil {
+		add("accepted", f.Accepted.Title+", but only as often as the base shows it")
+	}
+	if f.Known != nil {
+		add("known", f.known())
+	}
+	if f.Trouble == nil && all {
+		rows = append(rows, h.studyFacts(f)...)
+	}
+	if all {
+		add("scenario", h.opts.Store.path(h.state, f, ".yaml"))
+	}
+	if all && f.Test != "" {
+		add("Go test", h.opts.Store.path(h.state, f, testExtension))
+	} else if h.opts.Verbose {
+		add("no Go test", f.NoTest)
+	}
+	add("repeat", h.opts.Store.replay(h.state, f))
+	return rows
+}
+
+// steps returns the requests and the faults of a finding, once they are few.
+func (f *Finding) steps() (rows [][]string) {
+	list := func(label string, lines []string) {
+		for _, line := range lines[:min(len(lines), stepsShown)] {
+			rows, label = append(rows, []string{label, summary.Clip(line, 200)}), ""
+		}
+		if more := len(lines) - stepsShown; more > 0 {
+			rows = append(rows, []string{"", fmt.Sprintf("… and %d more", more)})
+		}
+	}
+	switch s, err := f.Parse(); {
+	case f.Trouble != nil:
+		return nil
+	case err == nil && len(s.Load.Requests) > 0:
+		list("requests", s.Load.Requests)
+	case f.Shrunk:
+		list("requests", []string{fmt.Sprintf("%d of the workload %s", f.Ops, strings.Join(f.Workloads, " and "))})
+	default:
+		return [][]string{{"not shrunk", f.size()}}
+	}
+	list("faults", f.Faults)
+	return rows
+}
+
+// studyFacts says what experiments have shown about a violation.
+func (h *Hunt) studyFacts(f *Finding) [][]string {
+	rows := [][]string{{"takes", f.TakesLine()}}
+	if f.Cause != nil {
+		rows = append(rows, f.Cause.Rows(h.opts.Verbose)...)
+	}
+	for _, other := range f.OtherSymptoms {
+		rows = append(rows, []string{"same cause", other.Title})
+	}
+	if hint := f.hint(); hint != "" && f.Known == nil {
+		rows = append(rows, []string{"unnamed", hint})
+	}
+	shown := fmt.Sprintf("in %d of %s", f.Runs, verdict.Count(h.state.Runs, "run"))
+	if f.FoundAt > 0 && h.opts.Verbose {
+		shown += fmt.Sprintf(", first after %v of CPU time", seconds(f.FoundAt))
+	}
+	if f.Seeds > 0 {
+		shown += fmt.Sprintf("; once shrunk, with %d of %d other seeds", f.Shown, f.Seeds)
+	}
+	if rows = append(rows, []string{"shown", shown}); len(f.Consequences) > 0 && h.opts.Verbose {
+		rows = append(rows, []string{"then", strings.Join(f.Consequences, ", ")})
+	}
+	if f.Hurried {
+		rows = append(rows, []string{"hurried", "some experiments were left out; continue the hunt for those"})
+	}
+	return rows
+}

@@ -1,0 +1,95 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// exit is the exit code of the hunt so far.
+func (h *Hunt) exit() int {
+	codes := []int{h.signal}
+	for _, u := range h.state.Undecided {
+		if u.Exit == reports.ExitInternal {
+			codes = append(codes, u.Exit)
+		}
+	}
+	if h.doubt() != "" && !h.opts.AllowUnknown {
+		codes = append(codes, reports.ExitUnknown)
+	}
+	if h.state.violated() {
+		codes = append(codes, reports.ExitViolation)
+	}
+	return summary.Worst(codes...)
+}
+
+// violated reports whether a finding fails the hunt.
+func (s *State) violated() bool {
+	return slices.ContainsFunc(s.Findings, func(f *Finding) bool {
+		return f.Blame.Guilty() || s.Change == nil && !f.SetAside && f.Accepted == nil
+	})
+}
+
+// doubt says why the hunt can't pass, even without a violation; "" = it can. A few runs without a verdict don't keep it
+// from passing, but one at least must show that enough happened.
+func (h *Hunt) doubt() string {
+	s, undecided := h.state, 0
+	for _, u := range s.Undecided {
+		if !u.Idle {
+			undecided += u.Runs
+		}
+	}
+	switch open := len(s.unaccounted()); {
+	case open > 0:
+		return "it may be to blame for " + verdict.Count(open, "finding")
+	case s.Passed == 0:
+		return "no run has passed"
+	case 2*undecided >= s.Runs:
+		return "at least half of the runs have no verdict"
+	case s.onlySingleMembers():
+		return "no cluster of several members has started"
+	case s.Change != nil && s.Change.Untested():
+		return "none of its lines are known to have run"
+	case s.Change != nil && h.noFaultStruck():
+		return "no fault has taken effect"
+	}
+	return ""
+}
+
+// noFaultStruck reports whether the hunt has faults, and hasn't tested any of them.
+func (h *Hunt) noFaultStruck() (hasFaults bool) {
+	for _, f := range h.space.Faults {
+		if slices.Contains(h.state.Situations, f.Name) {
+			return false
+		}
+		hasFaults = hasFaults || h.space.Nodes == 0 || f.Least <= h.space.Nodes
+	}
+	return hasFaults
+}
+
+// answer says in a sentence what the hunt has found out.
+func (h *Hunt) answer(exit int) string {
+	s, doubt := h.state, h.doubt()
+	if exit == reports.ExitPass && doubt != "" {
+		doubt += "; this passes only because of --allow"
+	}
+	if s.Change == nil {
+		text := fmt.Sprintf("hunt in %s, seed %d: %s", s.tested(), s.Seed, s.progress())
+		if doubt != "" && !s.violated() {
+			text += "; " + doubt
+		}
+		return text
+	}
+	subject := "the change from " + s.Change.Base
+	switch {
+	case s.violated():
+		return subject + " breaks " + s.tested()
+	case doubt != "" || exit != reports.ExitPass:
+		return subject + " isn't cleared: " + cmp.Or(doubt, "the hunt didn't come to its end")
+	}
+	return subject + " broke nothing that was tested in " + s.tested()
+}
