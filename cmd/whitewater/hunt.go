@@ -47,9 +47,6 @@ func huntCommand(a *app) *cobra.Command {
 	cmd.Flags().Lookup(simulateFlag).Usage = "run in simulated time; default: where that is possible"
 	withhold(cmd, "a hunt has no claims and measures nothing", "no-claims", "bench", "metrics-file")
 	cmd.Flags().Lookup("allow").Usage = "unknown: also exit 0 if too little was tested, or a comparison with the base is undecided"
-	if cmd.Flags().Lookup("verbose") == nil {
-		cmd.Flags().Bool("verbose", false, "show all details of the result, and not only what fits on one screen")
-	}
 	spread := addSpreading(cmd)
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "start no new run after this time, which is 10m by default with --base; 0 = no limit")
 	baseName := cmd.Flags().String("base", "", "judge the change from this Git revision, release, or directory: exit 1 if it is to blame, 4 if that is undecided")

@@ -23,8 +23,7 @@ func (a *app) huntDisplay(r *running) *hunt.Display {
 // layout says whether the result of a hunt or a comparison is verbose, and how wide it is.
 func (a *app) layout(r *running) (verbose bool, width int) {
 	const inLogs, widest = 80, 100
-	verbose, _ = r.out.cmd.Flags().GetBool("verbose")
-	return verbose, min(widest, cmp.Or(terminal.Detect(a.out, r.out.color.value, a.getenv).Width, inLogs))
+	return *r.out.verbose, min(widest, cmp.Or(terminal.Detect(a.out, r.out.color.value, a.getenv).Width, inLogs))
 }
 
 // takeNotes returns the notes for a result that shows them itself.
