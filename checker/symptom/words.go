@@ -42,6 +42,8 @@ var requestWords = map[string]string{
 	"probe":       "health probes",
 	"txn-past":    "transactions that read the past",
 	"txn-replace": "transactions that delete and put a key",
+
+	"insert": "inserts", "scan": "scans", "read-modify-write": "updates after a read",
 }
 
 // includes has what else happens in a circumstance. A power failure doesn't include a kill, because a bug that needs the first is
