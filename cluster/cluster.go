@@ -17,6 +17,8 @@ type Cluster struct {
 	Nodes   []history.NodeID
 	// Endpoints are the addresses of the members for other clients: "127.0.0.1:41234".
 	Endpoints map[history.NodeID]string
+	// Addresses are those by which members know each other, and which a redirect may name; nil = not known.
+	Addresses map[string]history.NodeID
 	// TLS has the certificate files that other clients need; nil = connections aren't encrypted.
 	TLS *TLSFiles
 	// Reach opens a way to a member for another client program. nil = only Dial reaches the members.
@@ -134,6 +136,8 @@ type Way struct {
 	// Members are the addresses of all members, for clients that must ask the leader; nil = the one member is enough.
 	Members map[history.NodeID]string
 	TLS     *TLSFiles // nil = the connection isn't encrypted
+	// Addresses are those of the Cluster. A client must use Members in their place.
+	Addresses map[string]history.NodeID
 	// User and Password log in to the store; "" = no login.
 	User, Password string
 	// Prefix begins keys that the user may read, if the user may not ask for a member's status; "" = not needed.
@@ -154,6 +158,7 @@ type Contact struct {
 	Node        history.NodeID
 	Sent, Heard int64 // bytes
 	Last        int64 // it is highest for the member with the most recent traffic
+	Redirected  bool  // the answer to the last request was a redirect
 }
 
 // Process starts, stops, and pauses members.

@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/images"
+	"github.com/whitewater-kv/whitewater/internal/leaders"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
@@ -131,7 +132,9 @@ func (c *powerCuts) startAfter(ctx context.Context, cut images.Cut, promises []*
 	defer members.Close()
 	dial := members.Dial
 	if programs != nil {
-		programs.Reach, dial = members.Reach, programs.DialBest
+		followed := slices.ContainsFunc(c.run.History.Ops, func(op history.Op) bool { return op.Result.By != "" })
+		route := leaders.Route{Nodes: members.Nodes, Addresses: members.Addresses, Reads: followed, Writes: followed}
+		programs.Reach, dial = members.Reach, route.Follow(programs.DialBest)
 	}
 	var asking sync.WaitGroup
 	answers := make([]history.DiskStart, len(members.Nodes))

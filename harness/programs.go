@@ -3,19 +3,21 @@ package harness
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/trial"
 )
 
 // useClientProgram has a client program send the load, and everything else, too, if the cluster has no clients of its own.
-func (p *Plan) useClientProgram(ctx context.Context, programs *clients.Pool, c *cluster.Cluster, rec *history.Recorder) error {
+func (p *Plan) useClientProgram(ctx context.Context, programs *clients.Pool, c *cluster.Cluster, rec *history.Recorder,
+	waiting func(string)) error {
 	programs.Reach = c.Reach
 	p.noTransactions = !slices.Contains(programs.Program.Supports, history.Txn.Function())
 	if c.Dial != nil {
@@ -31,16 +33,23 @@ func (p *Plan) useClientProgram(ctx context.Context, programs *clients.Pool, c *
 			return programs.Watch(ctx, w, each)
 		}
 	}
-	first, err := firstRevision(ctx, c, supports)
-	if err != nil && c.Watch != nil {
-		return fmt.Errorf("client %s supports watch, but the store's first revision isn't known: %w", programs.Program.Name, err)
+	tried, err := p.try(ctx, programs.Program, c, waiting)
+	if err != nil {
+		return err
 	}
-	if first > 1 {
-		p.view = view.View{Offset: first - 1}
+	if tried.Revision == 0 && c.Watch != nil {
+		return fmt.Errorf(`client %s supports watch, but its answers have no "rev"`, programs.Program.Name)
+	}
+	if tried.Warning != "" {
+		programs.Warn(tried.Warning)
+	}
+	follow := tried.Route.Follow
+	if c.Dial = follow(c.Dial); tried.Revision > 1 { // checks expect a history to begin at 1, as in an empty etcd
+		p.view = view.View{Offset: tried.Revision - 1}
 		p.view.Apply(c)
 		rec.UpdateMeta(func(m *history.Meta) { m.RevisionOffset = p.view.Offset })
 	}
-	p.Dial, p.DialProbe = p.view.Dial(programs.DialLoad), p.view.Dial(programs.Dial)
+	p.Dial, p.DialProbe = p.view.Dial(follow(programs.DialLoad)), p.view.Dial(follow(programs.Dial))
 	if slices.Contains(supports, cluster.AskLocalRead) {
 		p.dialLocal = p.view.Dial(programs.DialLocal)
 	}
@@ -75,63 +84,27 @@ func (p *Plan) serialize(members int) (warnings []string) {
 		"raise --conns, or make the client program concurrent", p.Meta.Clients, asked)}
 }
 
-const (
-	// revisionKey is used to find out where a store's revisions begin. No workload has it.
-	revisionKey = "whitewater-revision"
-	// revisionPatience is how long that is tried, unless there are watches, which can't do without it.
-	revisionPatience = 2 * time.Second
-)
-
-// firstRevision returns the revision at which the store is before the load. Checkers expect 1, as in an empty etcd, so the history counts from
-// there. If reads don't show a revision, a write does. That also brings a store that begins at 0 to revision 1.
-func firstRevision(ctx context.Context, c *cluster.Cluster, supports []string) (int64, error) {
-	client, err := c.Dial(ctx, c.Nodes[0])
-	if err != nil {
-		return 0, err
+// try sends a few requests before the load; see package trial.
+func (p *Plan) try(ctx context.Context, program clients.Program, c *cluster.Cluster, waiting func(string)) (trial.Outcome, error) {
+	store := trial.Store{
+		Nodes: c.Nodes, Dial: c.Dial, Addresses: c.Addresses, Supports: program.Supports,
+		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting,
+		Slashes: slices.ContainsFunc(p.Loads, func(l Load) bool { return strings.Contains(l.Workload.Prefix, "/") }),
 	}
-	defer client.Close()
-	patience := revisionPatience
-	if c.Watch != nil {
-		patience = history.TimeToRecover
+	if program.BuiltIn != nil {
+		store.API = program.BuiltIn.API
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	requests := []history.Kind{history.Get, history.Put}
-	if slices.Contains(supports, history.Range.Function()) { // ranges would show the key
-		if requests = append(requests, history.Delete); !slices.Contains(supports, history.Delete.Function()) {
-			requests = requests[:1]
-		}
-	}
-	var revision int64
-	for _, kind := range requests {
-		r := history.Request{Kind: kind, Key: revisionKey}
-		if kind == history.Put {
-			r.Value = "1"
-		}
-		result, err := untilAnswered(ctx, client, r)
-		if err != nil {
-			return 0, err
-		}
-		if revision = result.Header.Revision; kind == history.Get && revision > 0 {
-			break
-		}
-	}
-	if revision == 0 {
-		return 0, errors.New(`its answers have no "rev"`)
-	}
-	return revision, nil
+	return trial.Run(ctx, store)
 }
 
-func untilAnswered(ctx context.Context, client cluster.Client, r history.Request) (history.Result, error) {
-	for {
-		result := client.Do(ctx, r)
-		if result.Outcome == history.OK {
-			return result, nil
+// endPrograms ends the processes of a client program after a run, and records what they did.
+func (cfg Config) endPrograms(programs *clients.Pool, plan *Plan, rec *history.Recorder, r *Recorded) {
+	programs.CloseIdle()
+	r.warnings = append(r.warnings, programs.Warnings()...)
+	rec.UpdateMeta(func(m *history.Meta) {
+		programs.Describe(m)
+		if length := m.LoadEnd - m.LoadStart + plan.Warmup; length >= time.Second && !cfg.Simulated {
+			r.Fidelity.ProgramCPU, r.Fidelity.ProgramCPUPeak = programs.Cores(length)
 		}
-		select {
-		case <-time.After(statusEvery):
-		case <-ctx.Done():
-			return result, fmt.Errorf("%s: %s", r.Kind.Function(), result.Error)
-		}
-	}
+	})
 }

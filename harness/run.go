@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -292,7 +291,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	spec.Dir, spec.Own, spec.Since = r.Run.Path(), r.Run.Own, rec.Now
 	spec.Log, spec.ClientLog, spec.Written = logs.own, logs.clients, logs.written
 	spec.Preparing = cfg.Preparing
-	spec.Waiting = func(what string) { cfg.Progress.Event(0, summary.Clip(what, 300)) }
+	spec.Waiting = cfg.waiting
 	var programs *clients.Pool
 	if cfg.Client != nil {
 		programs = &clients.Pool{Program: *cfg.Client, Dir: r.Run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: r.Run.Own}
@@ -358,13 +357,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	plan.others.fidelity(&r.Fidelity)
 	plan.generators.fidelity(&r.Fidelity, before, after)
 	if programs != nil {
-		programs.CloseIdle()
-		rec.UpdateMeta(func(m *history.Meta) {
-			programs.Describe(m)
-			if length := m.LoadEnd - m.LoadStart + plan.Warmup; length >= time.Second && !cfg.Simulated {
-				r.Fidelity.ProgramCPU, r.Fidelity.ProgramCPUPeak = programs.Cores(length)
-			}
-		})
+		cfg.endPrograms(programs, &plan, rec, r)
 	}
 	leaks.finish(load, rec)
 	cfg.writeObserved(r.Run, rec, activities, leaks)
@@ -376,6 +369,9 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	observing.Wait()
 	return errors.Join(finishGuard(), err, problems)
 }
+
+// waiting shows what keeps the load from beginning.
+func (cfg Config) waiting(what string) { cfg.Progress.Event(0, summary.Clip(what, 300)) }
 
 // describe notes what a cluster is.
 func (cfg Config) describe(c *cluster.Cluster, m *history.Meta) {
@@ -426,7 +422,7 @@ func (cfg Config) journal(run *store.Run) func([]history.Record) error {
 func (cfg Config) chooseSender(ctx context.Context, plan *Plan, c *cluster.Cluster, programs *clients.Pool, rec *history.Recorder, run *store.Run) (err error) {
 	plan.Dial = c.DialProxy // what else is sent shows the members themselves
 	if programs != nil {
-		if err := plan.useClientProgram(ctx, programs, c, rec); err != nil {
+		if err := plan.useClientProgram(ctx, programs, c, rec, cfg.waiting); err != nil {
 			return err
 		}
 	}

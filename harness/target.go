@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/described"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -24,7 +26,23 @@ func Impossible(store *target.Store, fault string, net bool) error {
 	if err != nil {
 		return err
 	}
+	if store.Described.Is(described.Maelstrom) && f.Needs(nemesis.Clocks, nemesis.Limits) {
+		return errors.New("it would hit the process that connects a Maelstrom node, and not the node")
+	}
 	return store.Lacks(fault, f.Needs(nemesis.Links) && !net, f.Needs(nemesis.Admin, nemesis.Files, nemesis.Upkeep))
+}
+
+// Unasked returns why a store only gets a fault if its user asks for it, or nil.
+func Unasked(store *target.Store, fault string) error {
+	f, err := nemesis.Find(fault)
+	if err != nil || !store.Described.Is(described.Maelstrom) || len(store.Faults) > 0 {
+		return nil
+	}
+	kills := func(shape string) bool { return slices.Contains(f.Effects(shape), history.Kills) }
+	if kills("") || slices.ContainsFunc(f.Shapes, kills) || f.Needs(nemesis.Disks) {
+		return errors.New("a Maelstrom node may keep nothing on disk, so it only gets this fault if --nemesis or --fault asks for it")
+	}
+	return nil
 }
 
 // Separate notes in a scenario that will be simulated that each member has a network of its own. In real time, the same scenario then needs
@@ -52,7 +70,7 @@ func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []s
 	}
 	var possible []string
 	for _, fault := range s.Faults.Random {
-		if why := Impossible(store, fault, s.Target.Net); why != nil {
+		if why := cmp.Or(Impossible(store, fault, s.Target.Net), Unasked(store, fault)); why != nil {
 			left = append(left, fmt.Sprintf("without %s: %v", fault, why))
 			continue
 		}
@@ -118,6 +136,9 @@ func ClientOf(s *scenarios.Scenario, store *target.Store) (clients.Program, erro
 	p := ShellClient(cmp.Or(s.Target.Client, command))
 	if s.Target.Client == "" && store.Built.Client != "" {
 		p = clients.Program{Name: path.Base(store.Simulate.Client), Path: store.Built.Client}
+	}
+	if s.Target.Client == "" && store.Described != nil {
+		p, err = builtInClient(store)
 	}
 	p.Level, p.Best = cmp.Or(s.Load.Level, best.Name), best.Name
 	return p, err

@@ -13,12 +13,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/described"
 	"github.com/whitewater-kv/whitewater/internal/units"
 )
 
-// IsTargetFile reports whether the name of a target is the path of a file that describes one.
+// IsTargetFile reports whether the name of a target is the path of a file that describes one, or stands for such a file.
 func IsTargetFile(name string) bool {
-	return strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml")
+	return strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") || strings.HasPrefix(name, MaelstromPrefix)
 }
 
 // targetName is the name of a driver, or the path of a target file.
@@ -33,7 +34,7 @@ func (v targetName) read(p *parser, n *yaml.Node) {
 }
 
 func (v targetName) schema() schema {
-	return schema{"anyOf": []schema{v.choice.schema(), {"type": "string", "pattern": `\.ya?ml$`}}}
+	return schema{"anyOf": []schema{v.choice.schema(), {"type": "string", "pattern": `\.ya?ml$|^` + MaelstromPrefix}}}
 }
 
 func (v targetName) form() string {
@@ -97,7 +98,12 @@ func (t *Target) ofEtcd() string {
 
 // LoadTarget reads a target file.
 func LoadTarget(path string, names Names) (*target.Store, error) {
-	data, err := os.ReadFile(path)
+	read := os.ReadFile
+	path, isCommand := strings.CutPrefix(path, MaelstromPrefix)
+	if isCommand {
+		read = maelstromTarget
+	}
+	data, err := read(path)
 	if err != nil {
 		return nil, fmt.Errorf("target: %w", err)
 	}
@@ -106,7 +112,8 @@ func LoadTarget(path string, names Names) (*target.Store, error) {
 
 // newStore returns a store with the defaults of target files.
 func newStore() *target.Store {
-	return &target.Store{Ports: []string{"client"}, Peers: target.Peers{Join: ","}}
+	api := &described.API{Calls: map[string]*described.Call{}}
+	return &target.Store{Ports: []string{"client"}, Peers: target.Peers{Join: ","}, Described: api}
 }
 
 // ParseTarget parses a target file. The error is an *Error with every problem of the file.
@@ -135,15 +142,13 @@ func ParseTarget(file string, data []byte, names Names) (*target.Store, error) {
 	}{
 		{formatVersion, version == 0, fmt.Sprintf("begin the file with %s: %d", formatVersion, Version)},
 		{"command", len(s.Command) == 0, "it starts a member"},
-		{"client", s.Client == "" && s.API == "" && s.Simulate.Client == "", "it sends the operations (docs/CLIENTS.md)"},
+		{"client", s.Client == "" && p.nodes["api"] == nil && s.Simulate.Client == "", "it sends the operations, unless api names a built-in one (docs/STORES.md)"},
 	} {
 		if required.missing && p.nodes[required.name] == nil && root.Kind == yaml.MappingNode {
 			p.problem(root, fmt.Sprintf("missing %s: %s", required.name, required.why))
 		}
 	}
-	if s.API != "" && s.Client != "" {
-		p.problem(p.closest("client", root), "client: can't be combined with api, for which the built-in client sends the operations")
-	}
+	p.settleAPI(s)
 	if len(p.problems) == 0 {
 		for _, wrong := range s.Check() {
 			p.problem(p.closest(wrong.Field, root), wrong.Field+": "+wrong.Why)
@@ -158,7 +163,7 @@ func ParseTarget(file string, data []byte, names Names) (*target.Store, error) {
 
 // storeTable lists all fields of a target file, bound to s. Parser and documentation use it.
 func storeTable(s *target.Store, version *int, n Names) object {
-	return object{
+	return slices.Concat(object{
 		{formatVersion, "version of the format", versionField{version}},
 		{"name", "name of the store; default: the file's name", text{&s.Name}},
 		{"doc", "what the store is", text{&s.Doc}},
@@ -174,14 +179,14 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"ports", "names of the ports on which a member listens; the first one is for clients", portNames{&s.Ports}},
 		{"peers", "the list of members that each member gets as `{peers}`", object{
 			{"each", "how a member is written in the list", text{&s.Peers.Each}},
-			{"join", "separator between the entries of two members", text{&s.Peers.Join}},
+			{"join", "separator between the entries of two members; with a space, an argument that is only `{peers}` becomes several", text{&s.Peers.Join}},
 			{"self", "include the member itself, with its own address", boolean{&s.Peers.Self}},
 		}},
 		{"ready", "how a member shows that it's ready; default: it accepts connections from clients", probeTable(&s.Ready)},
 		{"leader", "a probe that succeeds only on the leader; default: members don't say which one leads, and faults of the leader hit any member", probeTable(&s.Leader)},
 		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, with the placeholders of the first member, and is repeated until it exits with 0", wordsOf{&s.Setup}},
 		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md; default: `simulate.client` is built", vetted{text{&s.Client}, n.Client}},
-		{"api", "the API that the first port serves, in place of `client`: the built-in client then sends the operations", choice{&s.API, []string{target.EtcdAPI}}},
+	}, apiTable(s), object{
 		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) claim; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
 		{"max-value", "size of the largest value that the store accepts; hunts, and the writes that Whitewater adds around faults, stay within it; 0 = no limit is known", size((*units.Size)(&s.MaxValue))},
@@ -196,7 +201,7 @@ func storeTable(s *target.Store, version *int, n Names) object {
 			{"tags", "build tags of the server", vetted{wordList{&s.Simulate.Tags, "build tag", nil}, matching(tagForm, "a build tag of letters, digits, underscores, and dots")}},
 			{"version", "version of the module that `server` belongs to, in place of the one in go.mod: `v2.10.22`, or a commit", vetted{text{&s.Simulate.Version}, matching(versionForm, "a version of a Go module, such as v2.10.22, or a commit")}},
 		}},
-	}
+	})
 }
 
 var (

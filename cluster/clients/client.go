@@ -26,7 +26,8 @@ type client struct {
 	log      string
 	target   Target
 	way      cluster.Way
-	measured atomic.Bool // see Pool.DialLoad
+	measured atomic.Bool    // see Pool.DialLoad
+	builtIn  cluster.Client // does all the work; nil = a process does
 
 	writing sync.Mutex // one line at a time
 	reading sync.WaitGroup
@@ -64,7 +65,11 @@ const answeredLate = "answered after the operation's timeout"
 const longLineBytes = 64 << 10
 
 // open starts the first process, and a goroutine that reads its answers and replaces it when it ends.
-func (c *client) open(ctx context.Context) error {
+func (c *client) open(ctx context.Context) (err error) {
+	if builtIn := c.pool.Program.BuiltIn; builtIn != nil {
+		c.builtIn, err = builtIn.Open(c.target.Node, c.way, c.target.Level)
+		return err
+	}
 	if err := c.launch(ctx); err != nil {
 		return err
 	}
@@ -125,6 +130,9 @@ func (c *client) revive(life context.Context, pause time.Duration) bool {
 
 // Do hands the request to the program. Without an answer, the outcome is unknown, because the program may have sent it.
 func (c *client) Do(ctx context.Context, r history.Request) history.Result {
+	if c.builtIn != nil {
+		return c.builtIn.Do(ctx, r)
+	}
 	r.Step = false // it only concerns the figures
 	return c.send(ctx, r, func(id int) []byte { return history.AppendRequest(nil, id, r) })
 }
@@ -356,6 +364,9 @@ func (c *client) undelivered(waiting *call) bool {
 
 // Close ends the program.
 func (c *client) Close() error {
+	if c.builtIn != nil {
+		return c.builtIn.Close()
+	}
 	c.closing()
 	c.reading.Wait()
 	if info, err := os.Stat(c.log); err == nil && info.Size() == 0 {

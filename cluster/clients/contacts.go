@@ -11,6 +11,22 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
+// bypassed is the warning about an operation that succeeded although the last thing that its links carried was a redirect.
+const bypassed = "the client program followed a redirect to a member's own address, which bypasses the faults of clients' links; " +
+	"let it answer fail instead, and Whitewater finds the leader"
+
+// Warn adds a sentence to Warnings, unless they have it.
+func (p *Pool) Warn(sentence string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !slices.Contains(p.warnings, sentence) {
+		p.warnings = append(p.warnings, sentence)
+	}
+}
+
+// Warnings returns what a reader of the result must know about the clients. Call it when all of them are closed.
+func (p *Pool) Warnings() []string { return p.warnings }
+
 // noteContacts prepares a new call for attribute. The caller holds mu.
 func (c *client) noteContacts(waiting *call) {
 	if c.way.Contacts == nil {
@@ -27,8 +43,13 @@ func (c *client) noteContacts(waiting *call) {
 // attribute says in a result which member got the request, unless that is the client's own. A program may say so itself. Otherwise, its
 // traffic shows it. The caller holds mu.
 func (c *client) attribute(waiting *call, result history.Result) history.Result {
-	if result.By == "" && c.way.Contacts != nil {
-		result.By = contacted(waiting, c.way.Contacts(), result.Outcome == history.OK)
+	if c.way.Contacts != nil {
+		now := c.way.Contacts()
+		last := contacted(waiting, now, result.Outcome == history.OK)
+		redirected := slices.ContainsFunc(now, func(with cluster.Contact) bool { return with.Node == last && with.Redirected })
+		if result.By = cmp.Or(result.By, last); redirected && result.Outcome == history.OK && !waiting.crowded {
+			c.pool.Warn(bypassed)
+		}
 	}
 	if result.By == c.target.Node {
 		result.By = ""

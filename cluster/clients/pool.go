@@ -35,6 +35,8 @@ type Pool struct {
 	load   struct{ all, busiest time.Duration } // processor time for the requests of the load
 	faults remarks
 	notes  remarks
+
+	warnings []string
 }
 
 // Dial starts the program for one member, to use the store as the load does.
@@ -90,7 +92,7 @@ func (p *Pool) newClient(node history.NodeID, way cluster.Way, level string) (*c
 		way: way, pending: map[int]*call{}, late: map[int]bool{},
 		target: Target{Type: "target", Version: Version, Node: node, Endpoint: way.Endpoint, URL: scheme + way.Endpoint,
 			TimeoutMS: p.Timeout.Milliseconds(), TLS: way.TLS, Members: way.Members, Level: level, User: way.User, Password: way.Password,
-			Ports: way.Ports, Settings: way.Settings}}, nil
+			Ports: way.Ports, Settings: way.Settings, Addresses: way.Addresses}}, nil
 }
 
 // family returns the token of the pool's processes, which is recorded before its first use.

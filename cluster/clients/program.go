@@ -21,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/described"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 )
 
@@ -40,6 +41,8 @@ type Program struct {
 	Supports []string
 	// Concurrent says that a process works on several requests at a time, so that clients can share it. Check sets it.
 	Concurrent bool
+	// BuiltIn makes clients inside this process, in place of the program's; nil = processes are started.
+	BuiltIn *described.Clients
 	// Start starts the program on another machine than the usual one, and returns its input and output; nil = not needed. The command's
 	// Name is the folder of its Log.
 	Start func(machine.Command) (p machine.Process, in, out net.Conn, err error)
@@ -68,6 +71,8 @@ type Target struct {
 	TimeoutMS int64          `json:"timeout_ms"`
 	// Members are the addresses of all members, for clients that must ask the leader; empty = the endpoint is enough.
 	Members map[history.NodeID]string `json:"members,omitempty"`
+	// Addresses says which member an address in a redirect stands for.
+	Addresses map[string]history.NodeID `json:"addresses,omitempty"`
 	// Level is how to use the store, if it can be used in several ways.
 	Level string            `json:"level,omitempty"`
 	TLS   *cluster.TLSFiles `json:"tls,omitempty"`
@@ -220,6 +225,9 @@ func (c *process) end(wait bool) (byItself bool) {
 
 // Check starts the program once to learn what it supports, and returns an error if a request that is needed is missing.
 func (p *Program) Check(ctx context.Context, needs []history.Kind) error {
+	if p.BuiltIn != nil {
+		return Offer{Supports: p.Supports}.lacks(needs)
+	}
 	dir, err := os.MkdirTemp("", "whitewater-client-")
 	if err != nil {
 		return err

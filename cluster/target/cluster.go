@@ -17,6 +17,7 @@ func (r *system) cluster() *cluster.Cluster {
 	c := &cluster.Cluster{
 		Driver:     r.Name,
 		Endpoints:  map[history.NodeID]string{},
+		Addresses:  r.owners,
 		Leaderless: r.leaderless(),
 		Reach:      r.reach,
 		Status:     r.status,
@@ -42,7 +43,7 @@ func (r *system) cluster() *cluster.Cluster {
 // reach opens links to all members for one client program. The client's own member comes first, and the others are for clients that
 // must ask the leader.
 func (r *system) reach(id history.NodeID) (cluster.Way, error) {
-	way := cluster.Way{Members: map[history.NodeID]string{}}
+	way := cluster.Way{Members: map[history.NodeID]string{}, Addresses: r.owners}
 	if r.group.Processes[id] == nil {
 		return way, fmt.Errorf("reach %s: no such member", id)
 	}
@@ -75,6 +76,7 @@ func (r *system) reach(id history.NodeID) (cluster.Way, error) {
 		for i, count := range counts {
 			all[i].Node, all[i].Last = r.addresses.all[i].id, count.Last()
 			all[i].Sent, all[i].Heard = count.Traffic()
+			all[i].Redirected = count.Redirected()
 		}
 		return all
 	}

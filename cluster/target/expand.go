@@ -227,6 +227,8 @@ func (s *Store) Check() (problems []Problem) {
 	check("first-args", s.FirstArgs...)
 	check("restart-args", s.RestartArgs...)
 	check("join-args", s.JoinArgs...)
+	check("join.command", s.Join.Command...)
+	s.checkCalls(say)
 	check("setup", s.Setup...)
 	for name, text := range s.Env {
 		check("env."+name, text)

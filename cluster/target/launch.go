@@ -17,6 +17,8 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/described"
+	"github.com/whitewater-kv/whitewater/internal/maelstrom"
 )
 
 const (
@@ -48,6 +50,7 @@ type system struct {
 	spec      cluster.Spec
 	epoch     time.Time // wall clock when Since was zero
 	addresses addresses
+	owners    map[string]history.NodeID // of all addresses that members are given
 	group     *members.Group
 	probes    map[history.NodeID]*prober
 	setup     Probe // the program that prepares the cluster; the zero value after it has succeeded
@@ -75,6 +78,7 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	}
 	r := &system{Store: s, spec: spec, epoch: time.Now().Add(-spec.Since()), probes: map[history.NodeID]*prober{}}
 	r.addresses = addresses{store: s, here: rand.Text(), link: r.link, settings: settings}
+	r.owners = map[string]history.NodeID{}
 	var all []*members.Member
 	for i := range spec.Nodes {
 		all = append(all, &members.Member{Command: machine.Command{Name: fmt.Sprintf("n%d", i+1), Log: logName, Forks: true}})
@@ -116,6 +120,9 @@ func (r *system) start(ctx context.Context, all []*members.Member) error {
 	if err := r.startMembers(ctx); err != nil {
 		return err
 	}
+	if err := r.form(ctx); err != nil {
+		return err
+	}
 	return r.await(ctx, r.missing)
 }
 
@@ -137,7 +144,9 @@ func (r *system) link(from, to history.NodeID, address string) (string, error) {
 	if r.spec.Direct || r.spec.Net {
 		return address, nil
 	}
-	return r.group.Processes[from].Machine.Links().Listen(from, to, "tcp", address)
+	link, err := r.group.Processes[from].Machine.Links().Listen(from, to, "tcp", address)
+	r.owners[link] = to
+	return link, err
 }
 
 // prepare gives a member its command, its files, and its probes.
@@ -158,6 +167,12 @@ func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error
 	}
 	m.Path = full(r.Command[0])
 	args := r.argumentsOf(len(r.probes) == 0, full)
+	if r.Described.Is(described.Maelstrom) && wrong == nil {
+		args.prepend(m.Path)
+		if m.Path, wrong = maelstrom.Program(); wrong == nil {
+			m.Path, wrong = m.Machine.Install(ctx, m.Path)
+		}
+	}
 	m.Args = args.first
 	for _, name := range slices.Sorted(maps.Keys(r.Env)) {
 		m.Env = append(m.Env, name+"="+full(r.Env[name]))
@@ -166,6 +181,7 @@ func (r *system) prepare(ctx context.Context, m *members.Member, p *place) error
 		r.setup = Probe{Command: r.Setup}.with(full)
 	}
 	r.probes[p.id] = &prober{member: m, address: p.ports[r.Ports[0]], ready: r.Ready.with(full), leader: r.Leader.with(full)}
+	r.probes[p.id].join = Probe{Command: r.Join.Command}.with(full)
 	r.probes[p.id].assertions = r.followAssertions(m)
 	r.probes[p.id].joinArgs, r.probes[p.id].restartArgs = args.join, args.restart
 	files := map[string]string{"args": m.Script()}

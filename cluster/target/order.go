@@ -10,6 +10,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/described"
+	"github.com/whitewater-kv/whitewater/internal/trial"
 )
 
 // arguments are those of one member on each occasion.
@@ -19,15 +21,28 @@ type arguments struct {
 	restart []string // nil = those of the start before
 }
 
+// prepend puts a word before the arguments of all occasions.
+func (a *arguments) prepend(word string) {
+	for _, words := range []*[]string{&a.first, &a.join, &a.restart} {
+		if *words != nil {
+			*words = append([]string{word}, *words...)
+		}
+	}
+}
+
 // argumentsOf returns the arguments of a member, whose placeholders full replaces.
 func (r *system) argumentsOf(firstMember bool, full func(string) string) arguments {
 	or := func(words, otherwise []string) []string {
 		if words == nil {
 			return otherwise
 		}
-		expanded := make([]string, len(words))
-		for i, word := range words {
-			expanded[i] = full(word)
+		expanded := []string{}
+		for _, word := range words {
+			if word == "{peers}" && r.Peers.Join == " " {
+				expanded = append(expanded, strings.Fields(full(word))...)
+			} else {
+				expanded = append(expanded, full(word))
+			}
 		}
 		return expanded
 	}
@@ -44,7 +59,7 @@ func (r *system) argumentsOf(firstMember bool, full func(string) string) argumen
 
 // startMembers starts all members. Those of a cluster that already exists are started at once, because none of them can work alone.
 func (r *system) startMembers(ctx context.Context) error {
-	inOrder := !r.resumed && (r.Start == InOrder || r.Start == "" && r.FirstArgs != nil)
+	inOrder := !r.resumed && (r.Start == InOrder || r.Start == "" && r.FirstArgs != nil && r.call(described.Join) == nil && r.Join.Command == nil)
 	for i, p := range r.addresses.all {
 		if i > 0 && inOrder {
 			if err := r.awaitTurn(ctx); err != nil {
@@ -98,11 +113,8 @@ func (r *system) awaitTurn(ctx context.Context) error {
 }
 
 func (r *system) needsSetup() bool {
-	return r.Setup != nil || r.spec.Program != nil && slices.Contains(r.spec.Program.Supports, cluster.AskSetup)
+	return r.Setup != nil || r.call(described.Init) != nil || r.spec.Program != nil && slices.Contains(r.spec.Program.Supports, cluster.AskSetup)
 }
-
-// scratchKey is the key that the harness also writes before the load. No workload has it.
-const scratchKey = "whitewater-revision"
 
 // awaitWrite waits until the first member acknowledges a write. It doesn't if the store can't take one before its setup, or if ranges would
 // show the key.
@@ -111,25 +123,9 @@ func (r *system) awaitWrite(ctx context.Context) error {
 	if program == nil || program.Dial == nil || r.needsSetup() || slices.Contains(program.Supports, history.Range.Function()) {
 		return nil
 	}
-	endpoints := map[history.NodeID]string{}
-	for _, p := range r.addresses.all {
-		endpoint, err := r.bypass(p.id, p.near)
-		if err != nil {
-			return err
-		}
-		endpoints[p.id] = endpoint
+	hint := ""
+	if r.Described != nil {
+		hint = "check " + r.Described.Place(described.Write) + "; or " + r.hint()
 	}
-	client, err := program.Dial(ctx, first.id, cluster.Way{Endpoint: endpoints[first.id], Members: endpoints})
-	if err != nil {
-		return err
-	}
-	defer client.Close()
-	return r.await(ctx, func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-		defer cancel()
-		if result := client.Do(ctx, history.Request{Kind: history.Put, Key: scratchKey, Value: "1"}); result.Outcome != history.OK {
-			return fmt.Errorf("%s acknowledges no write: %s", first.id, result.Error)
-		}
-		return nil
-	})
+	return r.insistOn(ctx, program.Dial, first.id, "", trial.Write, hint)
 }

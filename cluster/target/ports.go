@@ -56,6 +56,7 @@ func (r *system) reserve(ctx context.Context, m *members.Member, earlier map[str
 			return p, err
 		}
 		p.ports[name], p.nearPorts[name] = port.Addr, port.Near
+		r.owners[port.Addr] = p.id
 		if i == 0 {
 			p.near, p.endpoint = port.Near, port.Near
 		}

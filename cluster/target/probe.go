@@ -25,6 +25,7 @@ type prober struct {
 	member        *members.Member
 	address       string // on which it listens for clients
 	ready, leader Probe
+	join          Probe // makes it join a new cluster
 	assertions    *assertionLog
 	leads         atomic.Bool // the last answer to leader
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/described"
 )
 
 // Store describes a store. Texts may contain placeholders, which Placeholders lists.
@@ -41,6 +42,9 @@ type Store struct {
 	API      string   // EtcdAPI has the built-in client send the operations; "" = Client does
 	Levels   []Level  // the first one is the strictest, and the default
 	Faults   []string // that the store is made for; empty = all that are possible
+	// Described has the requests of a built-in client that takes the place of Client; nil = there is none.
+	Described *described.API `json:",omitempty"`
+	Join      Joining        `json:",omitzero"`
 	// MaxValue is the size in bytes of the largest value that the store accepts; 0 = not known.
 	MaxValue uint64 `json:"-"`
 	// Election is how long members need to replace a leader that has failed; 0 = a hunt measures it.

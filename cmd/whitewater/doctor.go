@@ -173,20 +173,8 @@ func network() []finding {
 }
 
 // ownNetworks tries to make a network as --net does.
-func ownNetworks(ctx context.Context) []finding {
-	err := func() error {
-		folder, err := os.MkdirTemp("", "whitewater-doctor-")
-		if err != nil {
-			return err
-		}
-		defer os.RemoveAll(folder)
-		space, err := netns.Open(ctx, procs.Command{Name: "network", Dir: folder, Log: filepath.Join(folder, "log")})
-		if err != nil {
-			return err
-		}
-		return space.Close()
-	}()
-	if err != nil {
+func ownNetworks(context.Context) []finding {
+	if err := netns.Possible(); err != nil {
 		return []finding{{"--net", "not possible: " + strings.ReplaceAll(err.Error(), "\n", "; "), warn, "stores of target files can only be partitioned by {peer.link}"}}
 	}
 	packets := finding{"packets", "packets between members can be lost", fine, ""}

@@ -150,7 +150,7 @@ func (r *running) noteUnusedEndpoints(getenv func(string) string) {
 
 // check returns an error if flags or the scenario ask for something that an existing cluster rules out.
 func (e *endpoints) check(cmd *cobra.Command, s *scenarios.Scenario) error {
-	launching := []string{"hosts", "kube", "namespace", "image", "fill"}
+	launching := []string{"hosts", "kube", "namespace", "image", "fill", "maelstrom"}
 	for _, f := range without(runner.ClusterFlags, "client") {
 		launching = append(launching, f.Name)
 	}

@@ -45,6 +45,7 @@ var trials = map[string]string{
 	"watchers": "7 with --workload=watch-latency",
 	"streams":  "2 with --workload=watch-latency --watchers=4", "events": "3 with --workload=watch-get",
 	"distribution": "zipf with --workload=puts", "txn-wr-percent": "50 with --workload=stm",
+	"maelstrom":    "$IN/none",
 	"compressible": "true", "first-page": "true with --workload=ranges",
 	"fill": "1MB", "fill-sizes": "512 with --fill=1MB", "fill-versions": "2 with --fill=1MB", "load": "s", "find-max": "true",
 	// Faults

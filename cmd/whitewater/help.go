@@ -37,7 +37,7 @@ var firstFlags = map[string]string{
 var flagGroups = []group{
 	{"Load", namesOf(runner.LoadFlags, without(runner.BenchFlags, "prefix")) + "watchers-per-stream load generators"},
 	{"Faults", namesOf(runner.FaultFlags)},
-	{"Cluster", namesOf(runner.ClusterFlags) + "simulate settings hosts kube namespace image pods"},
+	{"Cluster", namesOf(runner.ClusterFlags) + "maelstrom simulate settings hosts kube namespace image pods"},
 	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},
 	{"Checks", namesOf(without(runner.CheckFlags, "seed"), runner.AbortFlags) + "no-claims find-max stream allow accepted"},
 	{"Several runs", "seed repeat runs until-fail budget corpus base tolerance"},

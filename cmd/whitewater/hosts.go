@@ -22,7 +22,10 @@ type placement struct {
 	Image     string `json:"image,omitempty"`
 }
 
-func (r *running) addHosts(cmd *cobra.Command) { r.place.add(cmd, "run the members") }
+func (r *running) addHosts(cmd *cobra.Command) {
+	r.place.add(cmd, "run the members")
+	r.Remote = func() bool { return r.place != placement{} }
+}
 
 // add adds the flags. what says what the machines do.
 func (p *placement) add(cmd *cobra.Command, what string) {

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -42,6 +43,9 @@ func faultObstacles(ctx context.Context, base *scenarios.Scenario, described *ta
 	return func(f *nemesis.Fault) error {
 		if described != nil {
 			if why := harness.Impossible(described, f.Name, base.Target.Net); why != nil {
+				return why
+			}
+			if why := harness.Unasked(described, f.Name); why != nil && !slices.Contains(base.Faults.Random, f.Name) {
 				return why
 			}
 		}
@@ -159,7 +163,8 @@ func previewHunt(ctx context.Context, to io.Writer, file string, store *target.S
 	noSimulation := simulation.Check(base, store)
 	if noSimulation != nil {
 		all = append(all, omission{names: []string{"simulated time, and with it exact replays and the check of power cuts"}, why: noSimulation.Error()})
-	} else {
+	}
+	if noSimulation == nil || runner.CanSeparate(base, store, true) {
 		harness.Separate(base, store)
 	}
 	if err := harness.Greet(ctx, base, store, noSimulation == nil); err != nil { // the file may still be right on another machine

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -66,7 +67,7 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 	if err := a.prepareHunt(ctx, r, base, described, cmd.Flags().Changed(simulateFlag)); err != nil {
 		return nil, err
 	}
-	if r.sim.on {
+	if r.sim.on || !cmd.Flags().Changed("net") && runner.CanSeparate(base, described, true) {
 		harness.Separate(base, described)
 	}
 	if name := s.fileSystem.String(); name != "all" {

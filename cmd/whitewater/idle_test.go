@@ -84,7 +84,6 @@ func TestFieldsWithoutEffectAreNoted(t *testing.T) {
 	}
 }
 
-
 func fileWith(t *testing.T, dir, name, text string) string {
 	path := filepath.Join(dir, name)
 	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {

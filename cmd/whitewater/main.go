@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
+	"github.com/whitewater-kv/whitewater/internal/maelstrom"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 )
 
@@ -20,6 +21,9 @@ func main() {
 	if members.MaybeEnter() || harness.MaybeGenerate(drivers.All) || simulation.MaybeWork() || hosts.MaybeServe() ||
 		member.MaybeMain() || netns.MaybeKeep() || clocks.MaybeTick() {
 		return
+	}
+	if code, ran := maelstrom.MaybeBridge(); ran {
+		os.Exit(code)
 	}
 	if ran, err := etcd.MaybeClient(); err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
+	"github.com/whitewater-kv/whitewater/internal/maelstrom"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
@@ -25,6 +26,9 @@ import (
 func TestMain(m *testing.M) {
 	if harness.MaybeGenerate(drivers.All) || members.MaybeEnter() || member.MaybeMain() || netns.MaybeKeep() || clocks.MaybeTick() {
 		return
+	}
+	if code, ran := maelstrom.MaybeBridge(); ran {
+		os.Exit(code)
 	}
 	if ran, err := etcd.MaybeClient(); ran {
 		if err != nil {

@@ -59,6 +59,10 @@ func (o *overrides) addAll(cmd *cobra.Command, lists ...[]runner.Flag) {
 			alias := &overrideValue{o: o, flag: f.Alias, path: f.Path, form: form, seconds: f.Alias == "time-limit"}
 			cmd.Flags().VarPF(alias, f.Alias, "", "the same as --"+f.Name).Hidden = true
 		}
+		if f.Path == "target.name" {
+			node := &overrideValue{o: o, flag: "maelstrom", path: f.Path, form: "command", prefix: scenarios.MaelstromPrefix}
+			cmd.Flags().Var(node, node.flag, "test a node for Maelstrom's workload lin-kv, such as ./node; it is only killed if you ask for that")
+		}
 		o.complete(cmd, f)
 	}
 }
@@ -125,6 +129,7 @@ type overrideValue struct {
 	flag, path, form string
 	list             string // the names so far, if the field is a list of names
 	seconds          bool   // bare numbers are seconds
+	prefix           string // comes before the value in the field
 }
 
 func (v *overrideValue) String() string { return "" }
@@ -138,6 +143,10 @@ func (v *overrideValue) Set(text string) error {
 	if strings.TrimSpace(text) == "" {
 		return errors.New("it is empty: give the flag a value, or leave it out")
 	}
+	if v.path == "target.name" && slices.ContainsFunc(v.o.changes, func(c runner.Change) bool { return c.Path == v.path && c.Name != v.flag }) {
+		return errors.New("--target and --maelstrom can't be used together")
+	}
+	text = v.prefix + text
 	if runner.FlagOf(v.path).List {
 		if whole := []string{"", "none", "all"}; !slices.Contains(whole, v.list) && !slices.Contains(whole, text) {
 			text = v.list + "," + text

@@ -22,8 +22,9 @@ func targetInit(a *app) *cobra.Command {
 	var inGo bool
 	cmd := &cobra.Command{
 		Use:   "init [FOLDER]",
-		Short: "Create a target file to edit, with a small store and its client in Python or Go",
-		Long: "Create a target file to edit, with a small store and its client in Python or Go. If FOLDER already has a go.mod, --go adds only the\n" +
+		Short: "Create a target file to edit, with a small store to try it on",
+		Long: "Create a target file to edit, with a small store in Python that the built-in HTTP client talks to. With --go, the store is in Go,\n" +
+			"and has a client program, which can also report statuses and watch. If FOLDER already has a go.mod, --go adds only the\n" +
 			"target file and a client for your own server, in FOLDER/" + ownFolder + ", and changes none of the module's files.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {

@@ -84,6 +84,11 @@ name: %q
 # The Go packages of the server and of the client. Whitewater builds them, for simulated time and for real time.
 simulate: { server: %s, client: ./client }
 
+# For reads and writes alone, a built-in client can replace the program: remove client above, and describe the requests.
+# api: http
+# read: GET /{key}
+# write: PUT /{key} {value}
+
 # How a member is started: put your server's arguments here. The binary that the first word names doesn't have to exist. The member must
 # stay in the foreground, and keep all of its files in {data}.
 command: ["{here}/server", "{address}", "{data}"]

@@ -111,13 +111,13 @@ func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) 
 	if err != nil {
 		return program{}, err
 	}
-	return s.cached(from, s.tool.sum(from.own, string(sum.Sum(nil))), func(scratch, out string) error {
+	return s.cached(from, s.tool.sum(from.own+from.tags, string(sum.Sum(nil))), func(scratch, out string) error {
 		module := filepath.Join(scratch, "module")
 		if err := os.CopyFS(module, s.Source); err != nil {
 			return err
 		}
 		defer s.announce(from)()
-		return s.tool.build(ctx, recipe{folder: module, pkg: from.own, flags: from.flags(), server: from.server, counted: from.counted, env: []string{"GOWORK=off"}}, out)
+		return s.tool.build(ctx, recipe{folder: module, pkg: from.own, tags: from.tags, flags: from.flags(), server: from.server, counted: from.counted, env: []string{"GOWORK=off"}}, out)
 	})
 }
 

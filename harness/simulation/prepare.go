@@ -137,7 +137,7 @@ func simulatedStore(store *target.Store) *target.Store {
 	s := *store
 	s.Doc, s.Source, s.Folder = "", nil, inside.Here
 	s.Client, s.Simulate = path.Base(s.Simulate.Client), target.Packages{}
-	for _, command := range []*[]string{&s.Command, &s.Ready.Command, &s.Leader.Command, &s.Setup} {
+	for _, command := range []*[]string{&s.Command, &s.Ready.Command, &s.Leader.Command, &s.Setup, &s.Join.Command} {
 		if len(*command) > 0 {
 			*command = slices.Concat([]string{path.Join(inside.Programs, inside.Server)}, (*command)[1:])
 		}

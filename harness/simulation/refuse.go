@@ -98,13 +98,15 @@ func checkClaims(stated []scenarios.Claim) error {
 func checkStore(s *scenarios.Scenario, store *target.Store) error {
 	switch {
 	case store.API != "":
-		return impossible(store.Name, "a target file with api has no client program to build")
-	case store.Simulate.Server == "" || store.Simulate.Client == "":
+		return impossible(store.Name, "a target file with api: etcd has no client program to build")
+	case store.Described != nil && store.Simulate.Server == "":
+		return impossible(store.Name, "its server must be a Go package that the target file names as simulate.server")
+	case store.Described == nil && (store.Simulate.Server == "" || store.Simulate.Client == ""):
 		return impossible(store.Name, "its target file must name the Go packages of the server and of the client, as simulate.server and simulate.client")
 	case s.Target.Client != "":
 		return impossible("client "+s.Target.Client, "the client is the Go package that simulate.client names in the target file")
 	}
-	for _, command := range [][]string{store.Ready.Command, store.Leader.Command, store.Setup} {
+	for _, command := range [][]string{store.Ready.Command, store.Leader.Command, store.Setup, store.Join.Command} {
 		if len(command) > 0 && command[0] != store.Command[0] {
 			return impossible("the command "+command[0], "ready, leader, and setup can only use HTTP, or the server's own program")
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/internal/described"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -33,11 +34,13 @@ type source struct {
 const (
 	etcdName = "etcd"
 	builtIn  = releases.Version("built-in")
+	// withoutGRPC is the build tag that leaves out the built-in client for gRPC.
+	withoutGRPC = "whitewater_nogrpc"
 )
 
 var (
-	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd"}
-	storeHarness = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/store"}
+	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd", tags: withoutGRPC}
+	storeHarness = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/store", tags: withoutGRPC}
 	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server", server: true}
 )
 
@@ -51,6 +54,12 @@ type named struct {
 func sourcesOf(s *scenarios.Scenario, store *target.Store, schedule nemesis.Schedule) ([]named, error) {
 	if store != nil {
 		server, err := serverOf(store, s.Target.Binary)
+		if harness := storeHarness; store.Described != nil { // it has the client
+			if store.Described.Protocol == described.GRPC {
+				harness.tags = ""
+			}
+			return []named{{inside.Server, server}, {harnessName, harness}}, err
+		}
 		return []named{
 			{inside.Server, server},
 			{inside.Client, source{title: "the client", folder: store.Folder, pkg: store.Simulate.Client}},

@@ -19,8 +19,8 @@ func TestDependenciesPage(t *testing.T) {
 	tree := os.DirFS("../..")
 	page := contents(t, tree, "docs/maintainers/decisions/0001-dependencies.md")
 	named := map[string]string{} // by module: its door
-	for _, row := range regexp.MustCompile("(?m)^\\| `(\\S+)` \\| `?([a-z/]+)`? \\|").FindAllStringSubmatch(page, -1) {
-		named[row[1]] = row[2]
+	for _, row := range regexp.MustCompile("(?m)^\\| `(\\S+)` \\| ([a-z/`, ]+) \\|").FindAllStringSubmatch(page, -1) {
+		named[row[1]] = strings.ReplaceAll(row[2], "`", "")
 	}
 	var modules []string
 	for _, row := range regexp.MustCompile(`(?m)^\t(\S+) v\S+`).FindAllStringSubmatch(contents(t, tree, "go.mod"), -1) {
@@ -33,7 +33,7 @@ func TestDependenciesPage(t *testing.T) {
 			continue
 		}
 		for _, dir := range dirs {
-			if !below(dir, door) && !below(dir, "examples") { // "tests" is no folder
+			if !belowAny(dir, strings.Split(door, ", ")) && !below(dir, "examples") { // "tests" is no folder
 				t.Errorf("%s is imported by %s, and the page says only by %s", module, dir, door)
 			}
 		}

@@ -173,7 +173,7 @@ func (f *Fabric) splice(c *conn, e ends, sent, answered source) {
 	opaque := plain || f.Protocol == nil
 	up.witness, down.witness = f.witness(c.src, c.dst, opaque), f.witness(c.dst, c.src, opaque)
 	if c.tally != nil {
-		up.count, down.count = c.tally.counter(&c.tally.sent), c.tally.counter(&c.tally.heard)
+		up.count, down.count = c.tally.send, c.tally.hear
 	}
 	var wg sync.WaitGroup
 	wg.Go(up.run)

@@ -17,6 +17,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net"
+	"regexp"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -108,18 +109,32 @@ func (f *Fabric) Tap(src, dst history.NodeID, network, addr string) (local strin
 }
 
 // Tally counts what passes a link.
-type Tally struct{ sent, heard, last, open, refused atomic.Int64 }
+type Tally struct {
+	sent, heard, last, open, refused atomic.Int64
+	redirected                       atomic.Bool
+}
 
 // deliveries numbers the deliveries of all tallies. Clocks can't order them, because simulated time may stand still between two.
 var deliveries atomic.Int64
 
-// counter returns a function that counts the bytes of one direction.
-func (t *Tally) counter(bytes *atomic.Int64) func(int64) {
-	return func(n int64) {
-		t.last.Store(deliveries.Add(1))
-		bytes.Add(n)
-	}
+func (t *Tally) send(data []byte) {
+	t.last.Store(deliveries.Add(1))
+	t.redirected.Store(false)
+	t.sent.Add(int64(len(data)))
 }
+
+// redirect matches the start of one in HTTP, or in the protocol of Redis.
+var redirect = regexp.MustCompile(`^(HTTP/1\.[01] 30[1278]|-MOVED )`)
+
+func (t *Tally) hear(data []byte) {
+	if t.last.Store(deliveries.Add(1)); redirect.Match(data) {
+		t.redirected.Store(true)
+	}
+	t.heard.Add(int64(len(data)))
+}
+
+// Redirected reports whether the last request was answered with a redirect.
+func (t *Tally) Redirected() bool { return t.redirected.Load() }
 
 // Last returns a number that is higher for the tally that has counted bytes more recently.
 func (t *Tally) Last() int64 { return t.last.Load() }

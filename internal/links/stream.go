@@ -47,7 +47,7 @@ type stream struct {
 	broken  atomic.Bool       // dst accepts no more bytes: further ones are dropped, as by a closed socket
 	ended   atomic.Bool       // the end of the source has been delivered
 	peer    *stream           // the other direction
-	count   func(bytes int64) // is told what is about to be delivered; nil = not needed
+	count   func(data []byte) // is told what is about to be delivered; nil = not needed
 	witness *witness
 }
 
@@ -169,7 +169,7 @@ func (s *stream) pass(c chunk) traffic.Fate {
 	}
 	s.edge.passed.Add(n) // first, so that whoever sees an answer to these bytes sees them counted
 	if s.count != nil {
-		s.count(n)
+		s.count(c.data)
 	}
 	if _, err := s.dst.Write(c.data); err != nil {
 		// Don't close the source here: that would inform the other end at once, even across a cut link. It learns of

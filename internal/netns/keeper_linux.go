@@ -18,7 +18,7 @@ const ready = "ready"
 // if tests open networks. The keeper's standard input is a socket, on which it answers each message with a descriptor: an address of four
 // bytes with the end of a new tunnel, and any other message with a TCP socket.
 func MaybeKeep() bool {
-	if os.Getenv(Env) != "1" {
+	if keeps = true; os.Getenv(Env) != "1" {
 		return false
 	}
 	conn, err := net.FileConn(os.Stdin)

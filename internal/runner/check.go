@@ -59,6 +59,8 @@ type Checked struct {
 	Scenario    *scenarios.Scenario
 	LeftOut     []string // what didn't fit the store or the changes
 	Ineffective []string // what has no effect
+
+	separated bool // target.net was turned on for a fault
 }
 
 // Notes are the sentences for the results of its runs.
@@ -109,7 +111,7 @@ func (r *Runner) change(req *Request, c *Checked) error {
 		if net := req.last("target.net"); net != nil { // it decides which faults are possible
 			_ = s.Set(net.Path, net.Value, scenarios.Names{}) // Apply reports an error
 		}
-		r.separate(req, s, store)
+		r.separate(req, c, r.preview(req, *s), store)
 		c.LeftOut, noFaults = harness.Retarget(s, name.Value, store)
 	}
 	random := s.Faults.Random

@@ -26,7 +26,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	if err != nil {
 		return err
 	}
-	r.separate(req, s, store)
+	r.separate(req, c, s, store)
 	timed := req.Has("load.duration") || HasFaults(s) || len(s.Load.Stages) > 0 || r.Simulated
 	if req.Has("load.total") && s.Load.Total > 0 && !timed {
 		s.Load.Duration = 0
@@ -50,13 +50,6 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 		c.noteSteps("there is no release to go to", s.FitUpgrades())
 	}
 	return nil
-}
-
-// separate gives each member a network of its own if the scenario will be simulated, or could be.
-func (r *Runner) separate(req *Request, s *scenarios.Scenario, store *target.Store) {
-	if r.Simulated || req.Anywhere && store != nil && store.Simulate.Server != "" {
-		harness.Separate(s, store)
-	}
 }
 
 // dropLate leaves out those of some planned faults that no longer fit into a shortened load, if any fault is left.

@@ -99,6 +99,8 @@ func (r *Runner) checkStore(s *scenarios.Scenario, store *target.Store) error {
 		return fmt.Errorf("load.level: %w", err)
 	case store.API != "" && r.Etcd == nil:
 		return errors.New("a target file with api: etcd isn't possible in a Go test, only with `whitewater run --target`")
+	case store.Described != nil && s.Target.Client != "" && !store.Described.Replaceable():
+		return fmt.Errorf("target.client: %s needs the built-in client for api: %s", store.Name, store.Described.Protocol)
 	case store.API != "" && s.Target.Client != "":
 		return fmt.Errorf("target.client: %s has api: %s, so the built-in client sends the operations", store.Name, store.API)
 	case s.Load.Consistency == "s" && level.Reads != target.Stale && store.API == "":

@@ -33,8 +33,9 @@ type Runner struct {
 	Original   *Original            // nil = the runs don't replay a simulated one
 
 	// These may be nil.
-	Amend func(*target.Store)                                               // changes what a target file says
-	Place func(*scenarios.Scenario, cluster.Driver) (cluster.Driver, error) // decides where members run
+	Remote func() bool                                                       // says whether members will run on other machines
+	Amend  func(*target.Store)                                               // changes what a target file says
+	Place  func(*scenarios.Scenario, cluster.Driver) (cluster.Driver, error) // decides where members run
 
 	stores, texts sync.Map // the target files and scenario files that were read, by name
 }

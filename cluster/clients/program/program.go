@@ -61,6 +61,8 @@ type Target struct {
 	URL      string `json:"url"`      // "http://127.0.0.1:41234"
 	// Members has the endpoints of all members by name, for stores in which only the leader answers.
 	Members map[string]string `json:"members"`
+	// Addresses has the names of the members by their own addresses, as they appear in redirects.
+	Addresses map[string]string `json:"addresses"`
 	// Level is the one of the target file's levels to use; "" = the file has none.
 	Level string `json:"level"`
 	// Ports has the addresses of all of the member's ports, by their names in the target file. Settings has the values of the target file's

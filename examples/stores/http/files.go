@@ -1,4 +1,4 @@
-// Package http has a small key-value store in Python with its client and target file. `whitewater target init` copies them.
+// Package http has a small key-value store in Python with its target file. `whitewater target init` copies them.
 package http
 
 import "embed"

@@ -38,4 +38,5 @@ class Store(BaseHTTPRequestHandler):
         pass
 
 
+ThreadingHTTPServer.request_queue_size = 1024  # clients connect all at once
 ThreadingHTTPServer((host, int(port)), Store).serve_forever()

@@ -8,6 +8,19 @@ command: [python3, "{here}/server.py", "{host}", "{port}", "{data}"]
 env:
   BUG: ""                     # forget = acknowledge writes without saving them
 
+# How to talk to it: http, grpc, redis, or maelstrom. An HTTP request is a method, a path, and any body. Only read and write are required.
+api: http
+read: GET /{key}
+write: PUT /{key} {value}
+cas: { send: "PUT /{key} {value}", headers: { If-Value: "{expected}" }, conflict: 412 }
+
+# With JSON:
+# read: { send: "GET /kv/{key}", value: result.value, absent: { field: found, is: false } }
+# write: 'POST /kv {"key": "{key}", "value": "{value}"}'
+
+# Answers after which a request never takes effect, so that it can go to another member. Redirects need no entry.
+# not-leader: [503, not the leader]
+
 # The number of members. This store has only one. Without this field, any number is possible, and 3 is the default.
 nodes: 1
 
@@ -15,18 +28,18 @@ nodes: 1
 # ready: { http: /health, contains: ok }
 # ready: { command: [my-store, ping, "{address}"] }
 
-# Stores with several members need more ports, and the addresses of the others. With {peer.link}, faults can cut the connections
-# between members. {peers} in the command is then such as n2=127.0.0.1:41001,n3=127.0.0.1:41002
+# Stores with several members need more ports, and the addresses of the others. {peers} in the command is then a list such as
+# n2=127.0.0.1:41001,n3=127.0.0.1:41002
 # ports: [client, raft]
-# peers: { each: "{peer.id}={peer.link.raft}" }
+# peers: { each: "{peer.id}={peer.address.raft}" }
+
+# If the first member must be told about each further one:
+# join: 'POST /join {"id": "{id}", "address": "{address.raft}"}'
 
 # What only the leader answers. Faults hit the leader most often, because most bugs show there.
 # leader: { http: /status, contains: '"leader":true' }
 
-# The program that sends the operations.
-client: python3 {here}/client.py
-
-# What the store claims, if it can be used in several ways. The client is told which one to use.
+# What the store claims, if it can be used in several ways. A request gets its name as {level}.
 # levels:
 #   strong: { reads: linearizable }
 #   fast: { reads: stale }

@@ -6,4 +6,5 @@ nodes: 1
 command: [redis-server, --bind, "{host}", --port, "{port}", --protected-mode, "no", --dir, "{data}",
   --appendonly, "yes", --appendfsync, always, --save, ""]
 ready: { command: [redis-cli, -h, "{host}", -p, "{port}", ping], contains: PONG }
-client: python3 {here}/client.py
+api: redis
+cas: EVAL "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('SET', KEYS[1], ARGV[2])" 1 {key} {expected} {value}

@@ -8,8 +8,19 @@ ports: [client, raft]
 peers: { each: "{peer.address.raft}", self: true }
 ready: { http: /readyz }
 leader: { http: /status, contains: '"state":"Leader"' }
-setup: [python3, "{here}/client.py", create, "{address}"]
-client: python3 {here}/client.py
+
+api: http
+init: POST /db/execute ["CREATE TABLE IF NOT EXISTS store (key TEXT PRIMARY KEY, value TEXT)"]
+read:
+  send: POST /db/query?level={level} [["SELECT value FROM store WHERE key = ?", "{key}"]]
+  value: results.0.values.0.0
+  levels:
+    request: POST /db/request?level=linearizable [["SELECT value FROM store WHERE key = ?", "{key}"]]
+write: POST /db/execute [["REPLACE INTO store VALUES (?, ?)", "{key}", "{value}"]]
+cas:
+  send: POST /db/execute [["UPDATE store SET value = ? WHERE key = ? AND value = ?", "{value}", "{key}", "{expected}"]]
+  conflict: { field: results.0.rows_affected, is: "" }
+not-leader: [leader not found, not leader]
 
 # What rqlite's documentation says of its levels. --judge linearizable shows how much they differ.
 levels:

@@ -6,6 +6,11 @@ doc: A small key-value store in Go
 # The Go packages of the server and of the client. Whitewater builds them, for simulated time and for real time.
 simulate: { server: ./server, client: ./client }
 
+# For reads and writes alone, a built-in client can replace the program: remove client above, and describe the requests.
+# api: http
+# read: GET /{key}
+# write: PUT /{key} {value}
+
 # How a member is started. The binary that the first word names doesn't have to exist. The member must stay in the foreground.
 command: ["{here}/store", "{address}", "{data}"]
 env:

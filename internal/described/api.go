@@ -1,0 +1,114 @@
+// Package described sends operations to a store in the way that its target file describes, so that it needs no client
+// program.
+//
+// A client talks to one member, and sends each request once. It calls a request failed only if nothing was sent, or if
+// the description says that the answer is a refusal. Package leaders takes refused requests to other members.
+package described
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// The protocols.
+const (
+	HTTP      = "http"
+	GRPC      = "grpc"
+	Redis     = "redis"
+	Maelstrom = "maelstrom"
+)
+
+// The names of calls. Those of operations are what history.Kind.Function returns.
+const (
+	Read   = "read"
+	Write  = "write"
+	Delete = "delete"
+	CAS    = "cas"
+	Init   = "init"
+	Join   = "join"
+)
+
+// API describes a store's requests and answers.
+type API struct {
+	Protocol  string
+	Proto     string // path of a .proto file, from the target file's directory; "" = members are asked by reflection
+	Calls     map[string]*Call
+	NotLeader Conditions // answers after which a request has no effect, besides those that the protocol defines
+
+	Lines map[string]int `json:"-"` // where the fields are in the target file, by path
+}
+
+// Call is one kind of request. Empty conditions mean what is usual in the protocol.
+type Call struct {
+	Send     string            // "PUT /kv/{key} {value}"
+	Levels   map[string]string // in place of Send, by the names of the store's levels
+	Headers  map[string]string
+	Port     string // name of the port for Init or Join; "" = the one for clients
+	Value    string // path of the value in a JSON answer; "" = the whole answer
+	Encoding string // of that value: "base64" or "hex"; "" = none
+	OK       Conditions
+	Absent   Conditions // the key doesn't exist
+	Conflict Conditions // a compare-and-swap has found another value
+}
+
+// Is reports whether a store has a description with this protocol.
+func (a *API) Is(protocol string) bool { return a != nil && a.Protocol == protocol }
+
+// Supports returns the names of the operations that are described.
+func (a *API) Supports() []string {
+	return slices.DeleteFunc([]string{Read, Write, CAS, Delete}, func(name string) bool { return a.Calls[name] == nil })
+}
+
+// Complete adds the calls that are the same in all stores with the protocol, unless the description has its own.
+func (a *API) Complete() {
+	for name, usual := range map[string]map[string]Call{
+		Redis:     {Read: {Send: "GET {key}"}, Write: {Send: "SET {key} {value}"}},
+		Maelstrom: maelstromCalls,
+	}[a.Protocol] {
+		if a.Calls[name] == nil {
+			a.Calls[name] = &usual
+		}
+	}
+}
+
+// operands are the placeholders that each operation must send.
+var operands = map[string][]string{Read: {"key"}, Delete: {"key"}, Write: {"key", "value"}, CAS: {"key", "value", "expected"}}
+
+// Check reports what is wrong with each field. Of Init and Join, it doesn't know the placeholders.
+func (a *API) Check(say func(field string, err error)) {
+	examples := map[string]string{HTTP: "GET /kv/{key}", GRPC: `'kv.Store/Get {"key": "{key}"}'`}
+	if a.Calls[Read] == nil || a.Calls[Write] == nil {
+		say("api", fmt.Errorf("%s needs the fields read and write, such as read: %s", a.Protocol, examples[a.Protocol]))
+	}
+	if a.Proto != "" && a.Protocol != GRPC {
+		say("proto", errors.New("it needs api: grpc"))
+	}
+	for _, name := range slices.Sorted(maps.Keys(a.Calls)) {
+		call := a.Calls[name]
+		for _, level := range append([]string{""}, slices.Sorted(maps.Keys(call.Levels))...) {
+			f, err := a.formOf(call, level)
+			if err == nil && operands[name] != nil {
+				err = f.checkOperands(operands[name])
+			}
+			if err != nil {
+				say(name, err)
+				break
+			}
+		}
+	}
+}
+
+// Place names a field for a message, with its line if the file has it.
+func (a *API) Place(field string) string {
+	if line := a.Lines[field]; line > 0 {
+		return fmt.Sprintf("%s in line %d of the target file", field, line)
+	}
+	return field + " in the target file"
+}
+
+// Replaceable reports whether a client program could take the place of the built-in client.
+func (a *API) Replaceable() bool {
+	return a.Protocol != Maelstrom && (a.Protocol != GRPC || a.Calls[Init] == nil && a.Calls[Join] == nil)
+}

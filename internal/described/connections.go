@@ -1,0 +1,103 @@
+package described
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"sync"
+)
+
+// AnswerBytes limits an answer. It is more than the largest value in any encoding.
+const AnswerBytes = 160 << 20
+
+var errLongAnswer = errors.New("the answer has more than 160 MiB")
+
+// connections is the Transport of protocols that have one request at a time on a connection. It opens as many as it has
+// requests, so none waits for another. Unlike http.Transport, it never sends anything again.
+type connections struct {
+	endpoint string
+	speak    func(*connection) exchanger
+
+	mu     sync.Mutex
+	idle   []*connection
+	closed bool
+}
+
+// exchanger sends a request on its connection, and reads the answer.
+type exchanger func(Request) (Answer, error)
+
+type connection struct {
+	net.Conn
+	in       *bufio.Reader
+	limit    io.LimitedReader // below in
+	exchange exchanger
+	last     bool // the connection takes no further request
+}
+
+func (c *connection) Read(p []byte) (int, error) { return c.in.Read(p) }
+
+// Exchange implements Transport.
+func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error) {
+	c, err := all.take(ctx)
+	if err != nil {
+		return Answer{}, NoConnection
+	}
+	stop := context.AfterFunc(ctx, func() { c.Close() })
+	c.limit.N = AnswerBytes
+	answer, err := c.exchange(r)
+	if c.limit.N == 0 {
+		err = errLongAnswer
+	}
+	if !stop() || err != nil || c.last || !all.keep(c) {
+		c.Close()
+	}
+	return answer, err
+}
+
+func (all *connections) take(ctx context.Context) (*connection, error) {
+	for c := all.takeIdle(); c != nil; c = all.takeIdle() {
+		if c.in.Buffered() == 0 && quiet(c.Conn) {
+			return c, nil
+		}
+		c.Close()
+	}
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", all.endpoint)
+	if err != nil {
+		return nil, err
+	}
+	c := &connection{Conn: conn, limit: io.LimitedReader{R: conn}}
+	c.in = bufio.NewReader(&c.limit)
+	c.exchange = all.speak(c)
+	return c, nil
+}
+
+func (all *connections) takeIdle() (c *connection) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if last := len(all.idle) - 1; last >= 0 {
+		c, all.idle = all.idle[last], all.idle[:last]
+	}
+	return c
+}
+
+func (all *connections) keep(c *connection) bool {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if !all.closed {
+		all.idle = append(all.idle, c)
+	}
+	return !all.closed
+}
+
+// Close implements Transport.
+func (all *connections) Close() error {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for _, c := range all.idle {
+		c.Close()
+	}
+	all.idle, all.closed = nil, true
+	return nil
+}

@@ -1,0 +1,224 @@
+package maelstrom
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"os"
+	"os/exec"
+	"os/signal"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// Variable makes this program a bridge for the node that its arguments start. Its value has the member's name, and then
+// the address of each member, also its own: "n1 n1=127.0.0.1:41001 n2=127.0.0.1:41002".
+const Variable = "WHITEWATER_MAELSTROM_BRIDGE"
+
+const (
+	initTimeout = 20 * time.Second
+	lineBytes   = 64 << 20
+	// queueLength is how many messages may wait for one receiver. Further ones are lost, which nodes must expect.
+	queueLength = 1024
+)
+
+// enabled says that this program can be a bridge.
+var enabled bool
+
+// Program returns the path of a program that can be a bridge.
+func Program() (string, error) {
+	if !enabled {
+		return "", errors.New("api: maelstrom is only possible with the command whitewater")
+	}
+	return os.Executable()
+}
+
+// MaybeBridge must be called at the start of main. If this process is a bridge, it returns when its node has ended,
+// with the node's exit code.
+func MaybeBridge() (code int, ran bool) {
+	words := strings.Fields(os.Getenv(Variable))
+	if enabled = true; len(words) == 0 || len(os.Args) < 2 {
+		return 0, false
+	}
+	os.Unsetenv(Variable)
+	b := &bridge{name: words[0], addresses: map[string]string{}, ready: make(chan struct{})}
+	for _, word := range words[1:] {
+		member, address, _ := strings.Cut(word, "=")
+		b.addresses[member] = address
+	}
+	err := b.run(exec.Command(os.Args[1], os.Args[2:]...))
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {
+		return exit.ExitCode(), true
+	} else if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1, true
+	}
+	return 0, true
+}
+
+// bridge has goroutines that last as long as its process.
+type bridge struct {
+	name      string
+	addresses map[string]string
+	queues    sync.Map      // a chan []byte for the node, for each other member, and for each client that is connected
+	ready     chan struct{} // closed when the node has answered init
+}
+
+func (b *bridge) run(node *exec.Cmd) error {
+	node.Stderr = os.Stderr
+	in, inErr := node.StdinPipe()
+	out, outErr := node.StdoutPipe()
+	if err := errors.Join(inErr, outErr, node.Start()); err != nil {
+		return err
+	}
+	defer node.Process.Kill()
+	for member, address := range b.addresses {
+		if queue := b.newQueue(member); member == b.name {
+			go drain(queue, in, nil)
+		} else {
+			go forward(queue, address)
+		}
+	}
+	ended, stops := make(chan error, 2), make(chan os.Signal, 1)
+	signal.Notify(stops, syscall.SIGTERM)
+	go func() { ended <- b.serve() }()
+	go func() {
+		if err := b.readNode(out); err != nil {
+			ended <- fmt.Errorf("read the node's output: %w", err)
+			return
+		}
+		ended <- node.Wait()
+	}()
+	select {
+	case err := <-ended:
+		return err
+	case <-stops: // Maelstrom has no orderly way to stop a node either
+		return nil
+	}
+}
+
+// serve initializes the node, and then accepts the connections of clients and members.
+func (b *bridge) serve() error {
+	body, _ := json.Marshal(map[string]any{
+		"type": "init", "msg_id": 1, "node_id": b.name, "node_ids": slices.Sorted(maps.Keys(b.addresses)),
+	})
+	b.deliver(Message{Src: "c0", Dest: b.name, Body: body})
+	select {
+	case <-b.ready:
+	case <-time.After(initTimeout):
+		return fmt.Errorf("the node didn't answer init with init_ok within %v; it must flush each line of its output", initTimeout)
+	}
+	listener, err := net.Listen("tcp", b.addresses[b.name])
+	for err == nil {
+		var conn net.Conn
+		if conn, err = listener.Accept(); err == nil {
+			go b.readConnection(conn)
+		}
+	}
+	return err
+}
+
+func (b *bridge) readNode(out io.Reader) error {
+	lines, initialized := bufio.NewScanner(out), sync.OnceFunc(func() { close(b.ready) })
+	lines.Buffer(nil, lineBytes)
+	for lines.Scan() {
+		var m Message
+		switch err := json.Unmarshal(lines.Bytes(), &m); {
+		case err != nil || m.Dest == "" || m.Body == nil:
+			fmt.Fprintf(os.Stderr, "the node's output has a line that is not a message: %.200q\n", lines.Text())
+		case m.Dest == "c0":
+			if m.Head().Type == "init_ok" {
+				initialized()
+			}
+		case b.addresses[memberOf(m.Dest)] == "":
+			body, _ := json.Marshal(Head{Type: "error", InReplyTo: m.Head().ID, Code: 1, Text: "there is no node or service " + m.Dest})
+			b.deliver(Message{Src: m.Dest, Dest: b.name, Body: body})
+		default:
+			if m.Dest[0] == 'c' { // clients record who has answered
+				m.Src = b.name
+			}
+			b.deliver(m)
+		}
+	}
+	return lines.Err()
+}
+
+// readConnection takes the messages of a member or a client. A client's first message registers it for answers.
+func (b *bridge) readConnection(conn net.Conn) {
+	defer conn.Close()
+	done := make(chan struct{})
+	defer close(done)
+	in := json.NewDecoder(conn)
+	var first Message
+	if in.Decode(&first) != nil {
+		return
+	}
+	if first.Src != "" { // members begin with an empty message, because they may pass on those of clients
+		go drain(b.newQueue(first.Src), conn, done)
+		defer b.queues.Delete(first.Src)
+		b.deliver(first)
+	}
+	for m := (Message{}); in.Decode(&m) == nil; m = (Message{}) {
+		b.deliver(m)
+	}
+}
+
+func (b *bridge) newQueue(receiver string) chan []byte {
+	queue := make(chan []byte, queueLength)
+	b.queues.Store(receiver, queue)
+	return queue
+}
+
+// deliver never waits, so that one member that is cut off doesn't hold up the messages for others.
+func (b *bridge) deliver(m Message) {
+	receiver := m.Dest
+	if member := memberOf(m.Dest); member != b.name {
+		receiver = member
+	}
+	if queue, ok := b.queues.Load(receiver); ok {
+		select {
+		case queue.(chan []byte) <- m.Line():
+		default:
+		}
+	}
+}
+
+// drain writes messages until that fails, or until done is closed.
+func drain(queue <-chan []byte, to io.Writer, done <-chan struct{}) {
+	for {
+		select {
+		case line := <-queue:
+			if _, err := to.Write(line); err != nil {
+				return
+			}
+		case <-done:
+			return
+		}
+	}
+}
+
+// forward sends messages to another member. Those for a member that is down are lost.
+func forward(queue <-chan []byte, address string) {
+	for line := range queue {
+		conn, err := net.Dial("tcp", address)
+		if err != nil {
+			continue
+		}
+		closed := make(chan struct{})
+		go func() {
+			_, _ = io.Copy(io.Discard, conn) // nothing comes back but the end
+			close(closed)
+		}()
+		if _, err := conn.Write(append([]byte("{}\n"), line...)); err == nil {
+			drain(queue, conn, closed)
+		}
+		conn.Close()
+	}
+}

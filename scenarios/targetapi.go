@@ -1,0 +1,188 @@
+package scenarios
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/described"
+	"github.com/whitewater-kv/whitewater/internal/maelstrom"
+)
+
+// apiTable lists the fields of a target file that describe a built-in client.
+func apiTable(s *target.Store) object {
+	api := s.Described
+	protocols := []string{described.HTTP, described.GRPC, described.Redis, described.Maelstrom, target.EtcdAPI}
+	return object{
+		{"api", "what the first port speaks, in place of `client`", choice{&api.Protocol, protocols}},
+		{"proto", "the .proto file of a gRPC store, from this file's directory; default: ask by reflection", text{&api.Proto}},
+		{described.Read, "how to read `{key}`", callOf{s, described.Read}},
+		{described.Write, "how to write `{value}`", callOf{s, described.Write}},
+		{described.CAS, "how to write `{value}` if the key has `{expected}`", callOf{s, described.CAS}},
+		{described.Delete, "how to delete `{key}`", callOf{s, described.Delete}},
+		{"not-leader", "answers after which a request never takes effect", conditions{&api.NotLeader}},
+		{described.Init, "creates the cluster, or a table, at the first member", callOf{s, described.Init}},
+		{described.Join, "makes each further member join", callOf{s, described.Join}},
+	}
+}
+
+// settleAPI checks which fields go with the file's api, and completes its description, or removes an empty one.
+func (p *parser) settleAPI(s *target.Store) {
+	api := s.Described
+	refuse := func(why string, fields ...string) {
+		for _, name := range fields {
+			if p.nodes[name] != nil {
+				p.problem(p.nodes[name], name+": "+why)
+			}
+		}
+	}
+	if api.Protocol != "" {
+		refuse("can't be combined with api, for which the built-in client sends the operations", "client")
+	}
+	if !slices.Contains([]string{described.HTTP, described.GRPC, described.Redis}, api.Protocol) && len(p.problems) == 0 {
+		refuse("it needs api: http, grpc, or redis", append(slices.Collect(maps.Keys(api.Calls)), "proto", "not-leader")...)
+	}
+	switch api.Protocol {
+	case "", target.EtcdAPI:
+		s.API, s.Described = api.Protocol, nil
+		return
+	case described.Maelstrom:
+		refuse("a Maelstrom node only has its standard streams, in real time", "ports", "peers", "simulate")
+		s.Peers = target.Peers{Each: "{peer.id}={peer.link}", Join: " ", Self: true}
+		env := map[string]string{maelstrom.Variable: "{id} {peers}"}
+		maps.Copy(env, s.Env)
+		s.Env, s.MaxValue = env, maelstromValue
+	}
+	refuse("can't be combined with api, for which the built-in client sends the operations", "simulate.client")
+	api.Complete()
+	api.Lines = map[string]int{}
+	for path, n := range p.nodes {
+		api.Lines[path] = n.Line
+	}
+}
+
+// maelstromValue limits values, which stay in Whitewater's memory. A node only gets numbers that stand for them.
+const maelstromValue = 1 << 10
+
+// MaelstromPrefix begins the name of a target that is a command for a node of Maelstrom: "maelstrom:./node".
+const MaelstromPrefix = "maelstrom:"
+
+// maelstromTarget returns the target file for such a command. Members run in directories of their own, so the files that
+// it names get their whole paths.
+func maelstromTarget(command string) ([]byte, error) {
+	words := strings.Fields(command)
+	if _, err := os.Stat(command); err == nil || len(words) == 0 {
+		words = []string{command}
+	}
+	name := filepath.Base(words[0])
+	for i, word := range words {
+		if info, err := os.Stat(word); err == nil && !info.IsDir() {
+			words[i], _ = filepath.Abs(word) // the working directory exists
+			name = filepath.Base(word)
+		}
+	}
+	if _, err := exec.LookPath(words[0]); err != nil {
+		return nil, fmt.Errorf("--maelstrom needs a program, or a command such as 'python3 node.py': %w", err)
+	}
+	list, _ := json.Marshal(words) // it can't fail
+	return fmt.Appendf(nil, "version: 1\nname: %q\napi: maelstrom\ncommand: %s\n", notInName.ReplaceAllString(name, "-"), list), nil
+}
+
+// callOf is a request of a built-in client: its text, or fields that also describe its answers.
+type callOf struct {
+	store *target.Store
+	name  string
+}
+
+func (v callOf) read(p *parser, n *yaml.Node) {
+	call, before := &described.Call{}, len(p.problems)
+	if n.Kind == yaml.ScalarNode {
+		text{&call.Send}.read(p, n)
+	} else {
+		v.fields(call).read(p, n)
+	}
+	switch command := v.name == described.Join && v.store.Join.Command != nil; {
+	case len(p.problems) > before:
+	case command && len(n.Content) > 2:
+		p.problem(n, "join: command can't be combined with other fields")
+	case command:
+	case call.Send == "":
+		p.problem(n, v.name+": missing send: it is the text of the request")
+	default:
+		v.store.Described.Calls[v.name] = call
+	}
+}
+
+func (v callOf) fields(c *described.Call) object {
+	all := object{{name: "send", value: text{&c.Send}}, {name: "headers", value: texts{&c.Headers}}, {name: "ok", value: conditions{&c.OK}}}
+	add := func(name string, content value, calls ...string) {
+		if slices.Contains(calls, v.name) {
+			all = append(all, field{name: name, value: content})
+		}
+	}
+	add("value", text{&c.Value}, described.Read)
+	add("encoding", choice{&c.Encoding, []string{"base64", "hex"}}, described.Read)
+	add("absent", conditions{&c.Absent}, described.Read, described.CAS, described.Delete)
+	add("conflict", conditions{&c.Conflict}, described.CAS)
+	add("levels", texts{&c.Levels}, described.Read, described.Write, described.CAS, described.Delete)
+	add("port", text{&c.Port}, described.Init, described.Join)
+	add("to", choice{&v.store.Join.To, []string{"first", target.ToMember}}, described.Join)
+	add("command", wordsOf{&v.store.Join.Command}, described.Join)
+	return all
+}
+
+func (v callOf) write() *yaml.Node { return nil } // target files are only read
+
+func (v callOf) schema() schema { return schema{"type": []string{"string", "object"}} }
+
+func (v callOf) form() string { return "request" }
+
+// conditions describe answers: one, or a list of them.
+type conditions struct{ to *described.Conditions }
+
+var httpStatus = regexp.MustCompile(`^[1-5]\d\d$`)
+
+func (v conditions) read(p *parser, n *yaml.Node) {
+	items := []*yaml.Node{n}
+	if n.Kind == yaml.SequenceNode {
+		items = n.Content
+	}
+	for _, item := range items {
+		var c described.Condition
+		before := len(p.problems)
+		switch item = resolve(item); {
+		case item.Kind != yaml.ScalarNode:
+			is := "\x00" // not given
+			object{
+				{name: "status", value: text{&c.Status}}, {name: "field", value: text{&c.Field}},
+				{name: "says", value: text{&c.Says}}, {name: "is", value: text{&is}},
+			}.read(p, item)
+			if is != "\x00" {
+				c.Is = &is
+			}
+		case httpStatus.MatchString(item.Value):
+			c.Status = item.Value
+		default:
+			c.Says = strings.TrimSpace(item.Value)
+		}
+		if c == (described.Condition{}) && len(p.problems) == before {
+			p.problem(item, p.inside()+`: expected a status, some words of the answer, or fields such as { field: found, is: false }`)
+		}
+		*v.to = append(*v.to, c)
+	}
+}
+
+func (v conditions) write() *yaml.Node { return nil }
+
+func (v conditions) schema() schema { return schema{} }
+
+func (v conditions) form() string { return "answers" }
