@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"runtime"
@@ -46,6 +47,9 @@ func (f *flags) add(flag string, value any) {
 // common returns the arguments that all members share.
 func (s *system) common(ctx context.Context, b *binary) (*flags, error) {
 	spec, f := s.spec, newFlags(s.spec.Args)
+	if f.given["data-dir"] || f.given["wal-dir"] || f.given["config-file"] { // for programs that call the driver themselves
+		return nil, errors.New("launch: --data-dir, --wal-dir, and --config-file could start a member on data that isn't the run's")
+	}
 	if len(spec.Args) > 0 {
 		if _, err := b.run(ctx, append(slices.Clone(spec.Args), "--version")...); err != nil {
 			return nil, &cluster.EnvironmentError{Doing: "launch", Err: fmt.Errorf("etcd %s does not accept %q: %w", b.version, spec.Args, err)}

@@ -55,6 +55,7 @@ func TestEnvironmentErrors(t *testing.T) {
 			[]string{"the disk is full", "| write: no space left"}},
 		"disk full early": {cluster.Spec{Nodes: 1, Own: full}, []string{"launch n1", "note pid", "the disk is full"}},
 		"file in the way": {cluster.Spec{Dir: filepath.Join(file, "run")}, []string{"prepare n1", "something that is not a directory"}},
+		"other data":      {cluster.Spec{Nodes: 1, Args: []string{"--data-dir=" + t.TempDir()}}, []string{"isn't the run's"}},
 		"unknown flag":    {cluster.Spec{Nodes: 1, Args: []string{"--no-such-flag"}}, []string{"does not accept", "flag provided but not defined: -no-such-flag"}},
 		"port taken": {cluster.Spec{Nodes: 1, Direct: true, Args: []string{"--listen-client-urls=http://" + taken.Addr().String()}},
 			[]string{"launch n1", "another program has its port", "address already in use"}},

@@ -7,6 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -21,7 +22,7 @@ func (a *app) campaign(parent context.Context, r *running, work func(context.Con
 	}
 	r.noteUnusedEndpoints(a.getenv)
 	if r.endpoints == nil {
-		r.note(unusedServerVariables(a.environ)...)
+		r.note(runner.UnusedServerVariables(a.environ)...)
 	}
 	ctx, i, stop := a.hearing(parent)
 	defer stop()

@@ -55,7 +55,7 @@ func clusterUp(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		for _, note := range append(checked.Notes(), unusedServerVariables(a.environ)...) {
+		for _, note := range append(checked.Notes(), runner.UnusedServerVariables(a.environ)...) {
 			fmt.Fprintln(a.err, "whitewater:", note)
 		}
 		return a.stay(ctx, d, s, *store, format.value)

@@ -26,6 +26,9 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	if err != nil {
 		return err
 	}
+	if err := c.takeTuning(req); err != nil {
+		return failure.Usage(err)
+	}
 	r.separate(req, c, s, store)
 	timed := req.Has("load.duration") || HasFaults(s) || len(s.Load.Stages) > 0 || r.Simulated
 	if req.Has("load.total") && s.Load.Total > 0 && !timed {
@@ -47,7 +50,11 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 		return err
 	}
 	if !slices.Equal(written.Target.Upgrades, s.Target.Upgrades) {
-		c.noteSteps("there is no release to go to", s.FitUpgrades())
+		left := s.FitUpgrades()
+		if len(left) > 0 && !HasFaults(s) {
+			return failure.Usagef("none of the scenario's faults is possible: %s has no release to go to", s.Target.Name)
+		}
+		c.noteSteps("there is no release to go to", left)
 	}
 	return nil
 }

@@ -50,8 +50,12 @@ func notReplaced(s *scenarios.Scenario, path string) string {
 }
 
 func changingReleases(s *scenarios.Scenario, _ string) string {
-	changes := slices.ContainsFunc(faultsOf(s), func(fault string) bool { return fault == "upgrade" || fault == "downgrade" })
-	return when(!changes, "it needs the fault upgrade or downgrade")
+	return when(!usesLever(s, nemesis.Releases), "it needs the fault upgrade or downgrade")
+}
+
+func usesLever(s *scenarios.Scenario, lever nemesis.Lever) bool {
+	planned := faultsOf(s)
+	return slices.ContainsFunc(nemesis.All, func(f nemesis.Fault) bool { return f.Needs(lever) && slices.Contains(planned, f.Name) })
 }
 
 // faultsOf returns the names of a scenario's random and fixed faults.
@@ -78,9 +82,8 @@ func recurringFaults(s *scenarios.Scenario, path string) string {
 
 func diskFaults(s *scenarios.Scenario, _ string) string {
 	waitsForCall := func(step scenarios.Step) bool { return strings.HasPrefix(step.On, nemesis.OnCall) }
-	needsDisks := func(f nemesis.Fault) bool { return f.Needs(nemesis.Disks) && slices.Contains(faultsOf(s), f.Name) }
 	disks := s.Checker.PowerCuts || len(s.Faults.Script) > 0 ||
-		slices.ContainsFunc(s.Faults.At, waitsForCall) || slices.ContainsFunc(nemesis.All, needsDisks)
+		slices.ContainsFunc(s.Faults.At, waitsForCall) || usesLever(s, nemesis.Disks)
 	return when(!disks, "it needs --power-cuts, or a fault of disks such as power-loss")
 }
 

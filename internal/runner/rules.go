@@ -23,7 +23,7 @@ import (
 // Admit returns an error unless a scenario is valid, and possible with its store. It returns that store if a target file
 // describes it.
 func (r *Runner) Admit(s *scenarios.Scenario) (*target.Store, error) {
-	if err := errors.Join(s.Validate(r.Names()), checkNames(s), checkClaims(s)); err != nil {
+	if err := errors.Join(s.Validate(r.Names()), checkNames(s), checkClaims(s), checkServerFlags(&s.Target)); err != nil {
 		return nil, failure.Usage(err)
 	}
 	store, err := r.Store(s.Target.Name)
