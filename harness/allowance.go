@@ -66,7 +66,7 @@ func (a *allowance) returned(req *history.Request, result *history.Result) {
 		return
 	}
 	a.answered.Add(writeCost(req))
-	if result.Error == "no space" {
+	if result.Error == history.OutOfSpace {
 		a.raiseAlarm()
 	}
 }

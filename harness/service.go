@@ -17,7 +17,7 @@ import (
 // These reads aren't operations of the history: a status says why each one failed.
 func (d *drive) awaitService(ctx context.Context, node history.NodeID, key string) (cluster.Client, error) {
 	for end := d.rec.Now() + d.recoveryTime(); ; {
-		client, why := d.tryRead(ctx, node, key)
+		client, why, refusal := d.tryRead(ctx, node, key)
 		if client != nil {
 			return client, nil
 		}
@@ -25,7 +25,7 @@ func (d *drive) awaitService(ctx context.Context, node history.NodeID, key strin
 			return nil, err
 		}
 		s := d.status(ctx, node)
-		s.Unserved = why
+		s.Unserved, s.Refusal = why, refusal
 		if d.rec.AddStatus(s); !s.Up {
 			return d.cluster.Dial(ctx, node)
 		}
@@ -49,13 +49,13 @@ func (d *drive) recordRefusals(ctx context.Context, working []history.NodeID) {
 			continue
 		}
 		asking.Go(func() {
-			client, why := d.tryRead(ctx, node, keys[0])
+			client, why, refusal := d.tryRead(ctx, node, keys[0])
 			if client != nil {
 				client.Close()
 				return
 			}
 			s := d.status(ctx, node)
-			s.Unserved = why
+			s.Unserved, s.Refusal = why, refusal
 			d.rec.AddStatus(s)
 		})
 	}
@@ -64,19 +64,19 @@ func (d *drive) recordRefusals(ctx context.Context, working []history.NodeID) {
 
 var errUnserved = errors.New("the member serves no reads")
 
-// tryRead returns a new client that has read a key, or why there is none.
-func (d *drive) tryRead(ctx context.Context, node history.NodeID, key string) (client cluster.Client, why string) {
+// tryRead returns a new client that has read a key, or else a status's Unserved and Refusal.
+func (d *drive) tryRead(ctx context.Context, node history.NodeID, key string) (client cluster.Client, why, refusal string) {
 	ctx, cancel := context.WithTimeout(ctx, d.plan.patience(history.Final))
 	defer cancel()
 	client, err := d.cluster.Dial(ctx, node)
 	if err != nil {
-		return nil, err.Error()
+		return nil, err.Error(), ""
 	}
 	if result := client.Do(ctx, history.Request{Kind: history.Get, Key: key}); result.Outcome != history.OK {
 		if client.Close(); !d.readsWork.Load() { // the client program may be unable to read at all
-			return nil, "no read has succeeded in this run: " + result.Error
+			return nil, "no read has succeeded in this run: " + result.Error, ""
 		}
-		return nil, history.FailedRead + result.Error
+		return nil, history.FailedRead + result.Error, result.Error
 	}
-	return client, ""
+	return client, "", ""
 }

@@ -134,7 +134,7 @@ func (n *newestWrites) add(op *history.Op) {
 
 // note takes a request that an operation has carried out, or may have.
 func (n *newestWrites) note(op *history.Op, req *history.Request) {
-	if req.End != "" || !slices.Contains([]history.Kind{history.Put, history.CAS, history.Append, history.Delete}, req.Kind) {
+	if req.End != "" || !req.Kind.SetsValue() && req.Kind != history.Delete {
 		return
 	}
 	write := newestWrite{kind: req.Kind, length: len(req.Value), hash: maphash.String(valueSeed, req.Value), over: history.Forever}

@@ -36,7 +36,7 @@ func (w *writtenKeys) add(r *history.Request, all bool) {
 				w.add(&side[i], all)
 			}
 		}
-	case r.Kind == history.Put, r.Kind == history.CAS, r.Kind == history.Append, r.Kind == history.Delete && r.End == "":
+	case r.Kind.SetsValue(), r.Kind == history.Delete && r.End == "":
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		if w.keys == nil {

@@ -1,8 +1,8 @@
 package history
 
 import (
+	"errors"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -34,6 +34,11 @@ const (
 	Writes      Effect = "writes"
 	Migrates    Effect = "migrates"
 	Finishes    Effect = "finishes"
+	Crashes     Effect = "crashes"
+	CutsPower   Effect = "cuts-power"
+	Defragments Effect = "defragments"
+	Stutters    Effect = "stutters"
+	SlowsDisk   Effect = "slows-disk"
 )
 
 // Effects lists all effects.
@@ -86,51 +91,12 @@ var Effects = []struct {
 		"`availability` expects a healthy cluster to do that within a minute"},
 	{Finishes, "the fault is a piece of work that is over when it is done, and leaves nothing to heal",
 		"verdicts aren't affected. Reports show how long the work took as the fault's length"},
-}
-
-// implied has effects that these faults have always had, but didn't declare in older histories.
-var implied = map[string][]Effect{
-	"remove":      {Replaces},
-	"replace":     {Replaces, Finishes},
-	"damage":      {Replaces},
-	"lost-quorum": {Replaces},
-	"restore":     {Replaces, ResetsTerms},
-	"move-leader": {Finishes},
-	"defrag":      {Finishes},
-	"compact":     {Finishes},
-	"upgrade":     {Finishes},
-	"downgrade":   {Finishes},
-}
-
-// known has the effects of faults in old histories, which don't contain them, and of other tools' faults: by name and shape,
-// or by name alone. New faults declare their effects and don't belong here.
-var known = map[string][]Effect{
-	"kill":  {Kills},
-	"stop":  {Kills},
-	"pause": {Freezes},
-	"duty":  {Slows},
-
-	"partition":                   {CutsLinks, Isolates},
-	"partition majority-minority": {CutsLinks, Splits},
-	"partition majorities-ring":   {CutsLinks},
-	"partition bridge":            {CutsLinks},
-	"clients":                     {Hides},
-	"delay":                       {Slows},
-	"grey-leader":                 {Slows, CutsLinks, Isolates, Freezes},
-
-	"move-leader":  {MovesLeader},
-	"defrag":       {Slows},
-	"compact":      {Compacts},
-	"kill-defrag":  {Kills},
-	"kill-compact": {Kills, Compacts},
-
-	"packet":         {Slows},
-	"clock":          {ShiftsClock},
-	"bump":           {ShiftsClock},
-	"strobe":         {ShiftsClock},
-	"bump-clock":     {ShiftsClock},
-	"strobe-clock":   {ShiftsClock},
-	"scramble-clock": {ShiftsClock},
+	{Crashes, "targets that are taken down get no chance to shut down, and come back with all that they had written",
+		"a finding needs a kill, and not just a restart"},
+	{CutsPower, "the targets lose what they haven't synced", "known bugs and accepted findings that need a power failure can match"},
+	{Defragments, "the targets are asked to defragment their databases", "the same for those that need a defragmentation"},
+	{Stutters, "the targets are suspended again and again, for moments", "known bugs that need a paused leader can match"},
+	{SlowsDisk, "the targets' syncs take longer", "if it has no effect, `activity` looks for files outside the data directory"},
 }
 
 // declared returns the fault's effects: its own, or those known for its name. None means that nothing is known.
@@ -147,7 +113,8 @@ func (f *Fault) declared() []Effect {
 // Does reports whether the fault is known to have any of the effects.
 func (f *Fault) Does(any ...Effect) bool {
 	asked := func(e Effect) bool { return slices.Contains(any, e) }
-	return slices.ContainsFunc(f.declared(), asked) || slices.ContainsFunc(implied[f.Name], asked)
+	return slices.ContainsFunc(f.declared(), asked) || slices.ContainsFunc(implied[f.Name], asked) ||
+		f.Shape != "" && slices.ContainsFunc(implied[f.Name+" "+f.Shape], asked)
 }
 
 // MayDo is like Does, but also true for a fault with an unknown effect or none. Checkers use it to decide what to excuse, so
@@ -173,8 +140,19 @@ func (h *History) MayHave(effect Effect, node NodeID, from, to time.Duration) bo
 // WrongChange comes in a fault's error before a line that says how the cluster answered a change of its members wrongly.
 const WrongChange = "wrong answer to a change of the members: "
 
+// ErrWrongChange is what such an error wraps.
+var ErrWrongChange = errors.New(WrongChange)
+
+// The values in Fault.Failures.
+const (
+	FailedToStrike = "strike" // anything before the healing
+	FailedToHeal   = "heal"
+	FoundNoLeader  = "no-leader"    // its target needs one
+	GotWrongChange = "wrong-change" // see ErrWrongChange
+)
+
 // HealFailed reports whether healing the fault ended with an error.
-func (f *Fault) HealFailed() bool { return strings.Contains(f.Error, "heal: ") }
+func (f *Fault) HealFailed() bool { return f.Failed(FailedToHeal) }
 
 // MayRemain reports whether the fault's effect may last for the rest of the run: it wasn't healed, or it failed halfway through a change
 // of the members or of the quota.

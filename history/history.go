@@ -109,10 +109,11 @@ type Meta struct {
 	Interrupted bool    `json:"interrupted,omitempty"`
 	// Client is the program that sent the load's operations; "" = Whitewater's own client. ClientFaults are its violations of
 	// the protocol, and ClientNotes what else is worth knowing of it, a sentence each.
-	Client       string        `json:"client,omitempty"`
-	ClientFaults []string      `json:"client_faults,omitempty"`
-	ClientNotes  []string      `json:"client_notes,omitempty"`
-	ClientCPU    time.Duration `json:"client_cpu,omitempty"` // processor time of all its processes
+	Client           string        `json:"client,omitempty"`
+	ClientFaults     []string      `json:"client_faults,omitempty"`
+	ClientFaultKinds []string      `json:"client_fault_kinds,omitempty"` // one for each
+	ClientNotes      []string      `json:"client_notes,omitempty"`
+	ClientCPU        time.Duration `json:"client_cpu,omitempty"` // processor time of all its processes
 	// Generators is the number of processes that sent the load, each with keys of its own; 0 = the harness did. Process p is one of
 	// generator p mod (Generators+1), from 1, or of the harness itself if that is 0.
 	Generators int `json:"generators,omitempty"`

@@ -43,17 +43,6 @@ func AppendRecord(b []byte, r Record) []byte {
 // types are Jepsen's words for outcomes.
 var types = [...]string{Unknown: "info", OK: "ok", Fail: "fail"}
 
-// Function is the kind's name in JSON: Jepsen's where it has one, otherwise the verb of the text form.
-func (k Kind) Function() string {
-	switch k {
-	case Get:
-		return "read"
-	case Put:
-		return "write"
-	}
-	return k.String()
-}
-
 func appendOp(b []byte, op *Op, kind string) []byte {
 	b = append(b, `{"index":`...)
 	b = strconv.AppendInt(b, int64(op.ID), 10)

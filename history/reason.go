@@ -5,6 +5,27 @@ import (
 	"strings"
 )
 
+// The classes of errors, in Result.Error, that mean something to checks.
+const (
+	LeaseNotFound     = "lease not found"
+	LeaseExists       = "lease exists"
+	KeyNotFound       = "key not found"
+	NotElected        = "not elected"
+	RevisionCompacted = "compacted"
+	FutureRevision    = "future revision"
+	OutOfSpace        = "no space"
+	PermissionDenied  = "permission denied"
+	Corrupt           = "corrupt"
+	DeadlineExceeded  = "deadline exceeded"
+)
+
+// The values in Meta.ClientFaultKinds.
+const (
+	ClientGone       = "gone"     // it ended by itself, or couldn't be started again
+	ClientMixedUp    = "mixed-up" // it answered a request twice, or one that it never got
+	ClientMisbehaved = "other"
+)
+
 // NotSent reports whether an error's class says that the request never left its client.
 func NotSent(reason string) bool { return strings.HasPrefix(reason, "not sent") }
 

@@ -96,6 +96,10 @@ type Fault struct {
 	HeldBack bool `json:"held_back,omitempty"`
 	// Killed are the targets that were asked to shut down, and were killed because they didn't exit in time.
 	Killed []NodeID `json:"killed,omitempty"`
+	// Restarted are the targets that had survived the fault, and were restarted at its end because they no longer served.
+	Restarted []NodeID `json:"restarted,omitempty"`
+	// Failures has what Error says as values, such as FailedToHeal.
+	Failures []string `json:"failures,omitempty"`
 }
 
 // TimeToRecover is how long members have at least to catch up once all faults are healed, and then again to serve a read.
@@ -125,7 +129,8 @@ type Status struct {
 	Usage    *Usage        `json:"usage,omitempty"`  // once in each second of the load
 	// Unserved says why it couldn't serve a read, after the members had recovered.
 	Unserved string   `json:"unserved,omitempty"`
-	Stacks   []string `json:"stacks,omitempty"` // what its goroutines do; only at the end of a run whose members didn't recover
+	Refusal  string   `json:"refusal,omitempty"` // the error of that read, if reads had worked earlier in the run
+	Stacks   []string `json:"stacks,omitempty"`  // what its goroutines do; only at the end of a run whose members didn't recover
 }
 
 // FailedRead begins the Unserved of a member that was asked for a key, if reads had worked earlier in the run. The error follows.
@@ -251,6 +256,8 @@ type Exit struct {
 	At     time.Duration `json:"at" text:"-"`
 	Status string        `json:"status" text:"-"`
 	Tail   []string      `json:"tail"` // the crash in its log with the top frames, or else the last lines
+	// DiskFull says that the machine's disk was full then.
+	DiskFull bool `json:"disk_full,omitempty"`
 }
 
 // TimeToShutDown is how long a member may take to exit after it was asked to. etcd waits for a new leader and for its clients, which can

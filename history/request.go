@@ -1,5 +1,7 @@
 package history
 
+import "slices"
+
 // Kind is what a request asks for.
 type Kind uint8
 
@@ -74,20 +76,11 @@ type Request struct {
 
 // ReadOnly reports whether the request cannot change the store.
 func (r Request) ReadOnly() bool {
-	switch r.Kind {
-	case Get, Range, TimeToLive, Leader, Pause, Inspect:
-		return true
-	case Txn:
-		for _, side := range [][]Request{r.Then, r.Else} {
-			for _, op := range side {
-				if !op.ReadOnly() {
-					return false
-				}
-			}
-		}
-		return true
+	if r.Kind != Txn {
+		return forms[r.Kind].traits&readsOnly != 0
 	}
-	return false
+	writes := func(op Request) bool { return !op.ReadOnly() }
+	return !slices.ContainsFunc(r.Then, writes) && !slices.ContainsFunc(r.Else, writes)
 }
 
 // Local reports whether a member may answer the request from its own state, which may be an old one: a serializable read, or a transaction

@@ -2,46 +2,6 @@ package history
 
 import "strings"
 
-// form is how a kind of request is written: its verb, then these fields by position, then options.
-type form struct {
-	verb   string
-	fields []string
-}
-
-var forms = [kinds]form{
-	Get:        {"get", []string{"key"}},
-	Put:        {"put", []string{"key", "value"}},
-	Delete:     {"delete", []string{"key"}},
-	CAS:        {"cas", []string{"key", "expect", "value"}},
-	Range:      {"range", []string{"key", "end"}},
-	Txn:        {"txn", nil},
-	Compact:    {"compact", []string{"rev"}},
-	Grant:      {"grant", []string{"ttl"}},
-	Revoke:     {"revoke", []string{"lease"}},
-	KeepAlive:  {"keepalive", []string{"lease"}},
-	TimeToLive: {"timetolive", []string{"lease"}},
-	Lock:       {"lock", []string{"key"}},
-	Unlock:     {"unlock", []string{"key"}},
-	Campaign:   {"campaign", []string{"key", "value"}},
-	Proclaim:   {"proclaim", []string{"leader", "value"}},
-	Resign:     {"resign", []string{"leader"}},
-	Leader:     {"leader", []string{"key"}},
-	Append:     {"append", []string{"key", "value"}},
-	Pause:      {"pause", []string{"wait"}},
-	Apply:      {"apply", []string{"key", "value"}},
-	Auth:       {"auth", []string{"value"}},
-	Inspect:    {"inspect", []string{"value"}},
-	Call:       {"call", []string{"value"}},
-}
-
-// String is the kind's verb in the text form.
-func (k Kind) String() string {
-	if k < kinds {
-		return forms[k].verb
-	}
-	return "unknown kind"
-}
-
 // String is the request as text, as in Op.String.
 func (r Request) String() string {
 	t := &text{}
@@ -146,14 +106,14 @@ func (s *scanner) request(r *Request) {
 
 func (s *scanner) kind() Kind {
 	verb := s.peek()
-	for k, form := range forms {
+	for k, form := range forms[:kinds] {
 		if form.verb == verb {
 			s.at += len(verb)
 			return Kind(k)
 		}
 	}
 	verbs := make([]string, kinds)
-	for k, form := range forms {
+	for k, form := range forms[:kinds] {
 		verbs[k] = form.verb
 	}
 	s.fail("expected a request, found %s; allowed: %s", s.rest(), strings.Join(verbs, ", "))

@@ -42,7 +42,7 @@ var defrag = Fault{
 	Doc:    "Defragment the targets' databases, one after the other. A member doesn't answer while it rewrites its database file.",
 	Proof:  "the member reports that the defragmentation is done",
 	Levers: []Lever{Admin}, Least: 1, Target: at("leader"),
-	Effects: does(history.Slows, history.Finishes),
+	Effects: does(history.Slows, history.Finishes, history.Defragments),
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		for _, n := range hit.Nodes {
 			if err := c.Admin.Defragment(ctx, n); err != nil {
@@ -64,6 +64,7 @@ var compact = Fault{
 	Doc:    "Compact the store to its last 100 revisions, through the target.",
 	Proof:  "the target reports the compacted revision",
 	Levers: []Lever{Admin}, Least: 1, Can: reportsStatus, Target: at("one"),
+	Phrases: map[string]string{"": "a compaction"},
 	Effects: does(history.Compacts, history.Finishes), amounts: amounts{"": aRevisionCount},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		revision, err := compactNow(ctx, c, hit)

@@ -16,6 +16,7 @@ const CommandFault = "run"
 var userCommand = Fault{
 	Name:    CommandFault,
 	Target:  at("all"),
+	Phrases: map[string]string{"": "a command of yours"},
 	Effects: does(history.Slows, history.Compacts, history.MovesLeader, history.Writes),
 	Inject:  func(context.Context, *cluster.Cluster, Hit) (Heal, error) { return nothing, nil }, // see execute
 }
@@ -27,7 +28,7 @@ type Execute func(ctx context.Context, step int, command string, hit Hit) (outpu
 // execute runs a step's command. The fault lasts as long as the command does, and the step's length is its time limit.
 func (r *run) execute(ctx context.Context, step Step, hit Hit, f *history.Fault) {
 	if r.Execute == nil {
-		f.Error = "commands can't be run here"
+		fail(f, history.FailedToStrike, errors.New("commands can't be run here"))
 		return
 	}
 	limited, cancel := context.WithTimeout(ctx, step.For)
@@ -39,10 +40,10 @@ func (r *run) execute(ctx context.Context, step Step, hit Hit, f *history.Fault)
 		f.TookEffect = true
 		f.Evidence = append(f.Evidence, fmt.Sprintf("the command ended with exit code 0 after %v", (r.Now()-f.Active).Round(time.Millisecond)))
 	case ctx.Err() != nil:
-		f.Error = "the command was still running when the load ended, and was killed"
+		fail(f, history.FailedToStrike, errors.New("the command was still running when the load ended, and was killed"))
 	case errors.Is(limited.Err(), context.DeadlineExceeded):
-		f.Error = fmt.Sprintf("the command didn't end within %v, and was killed", step.For)
+		fail(f, history.FailedToStrike, fmt.Errorf("the command didn't end within %v, and was killed", step.For))
 	default:
-		f.Error = "the command failed: " + err.Error()
+		fail(f, history.FailedToStrike, fmt.Errorf("the command failed: %w", err))
 	}
 }

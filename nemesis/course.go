@@ -23,7 +23,8 @@ var script = Fault{
 	Name:   "script",
 	Doc:    "Carry out the scenario's script.",
 	Levers: []Lever{Processes, Links, Messages}, Least: 2, Target: at("leader"),
-	Effects: does(history.Slows, history.CutsLinks, history.Freezes, history.Kills),
+	Phrases: map[string]string{"": "a scripted sequence of faults"},
+	Effects: does(history.Slows, history.CutsLinks, history.Freezes, history.Kills, history.Crashes),
 	Inject: func(ctx context.Context, _ *cluster.Cluster, hit Hit) (Heal, error) {
 		return hit.course.begin(ctx), nil
 	},

@@ -43,6 +43,7 @@ var damage = Fault{
 	Levers: []Lever{Processes, Files}, Least: 3, Can: reportsStatus, Target: at("minority"),
 	Shapes: []string{"log-flip", "log-cut", "log-zeros", "snapshot-flip", "snapshot-cut", "snapshot-zeros",
 		"database-flip", "database-cut", "database-zeros", "old", "value"},
+	Phrases: map[string]string{"": "damaged files"},
 	Effects: does(history.Kills, history.BreaksDisk, history.Replaces),
 	draws:   damageDraws(), heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {

@@ -18,7 +18,8 @@ var deadMachine = Fault{
 	Limits: "clients' connections are closed at once. A new connection to a dead machine seems to be made, and gets no answer. In real time, no " +
 		"connection times out by itself, and all are reset when the machine is back",
 	Levers: []Lever{Processes, Disks, Links}, Least: 2, Target: at("leader"),
-	Effects: does(history.Kills, history.CutsLinks, history.Isolates),
+	Phrases: map[string]string{"": "a power failure after which the machine stays silent"},
+	Effects: does(history.Kills, history.CutsLinks, history.Isolates, history.CutsPower),
 	draws: []choice{
 		{weight: 2, least: 2, target: "leader"},
 		{weight: 2, least: 2, target: "follower"},

@@ -24,7 +24,8 @@ var delay = Fault{
 	Proof:  "the fastest of three linearizable reads at a target takes at least one delayed round trip, or bytes are waiting in the links",
 	Limits: "within a connection, bytes are only delayed, not lost or reordered",
 	Levers: []Lever{Links}, Least: 2, Target: at("leader"),
-	Shapes: []string{"50ms", "20ms", "200ms"}, Effects: does(history.Slows), amounts: amounts{"": aDelay},
+	Phrases: map[string]string{"": "late messages"},
+	Shapes:  []string{"50ms", "20ms", "200ms"}, Effects: does(history.Slows), amounts: amounts{"": aDelay},
 	draws: []choice{
 		{weight: 2, least: 2, target: "leader", shape: "50ms"},
 		{weight: 2, least: 2, target: "leader", shape: "200ms"},

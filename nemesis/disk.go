@@ -39,14 +39,14 @@ var diskFaults = map[string]struct {
 	restart bool
 	effects []history.Effect
 }{
-	"slow":      {effects: []history.Effect{history.Slows}},
+	"slow":      {effects: []history.Effect{history.Slows, history.SlowsDisk}},
 	stalled:     {fault: cluster.DiskFault{Stall: true}, effects: []history.Effect{history.StallsDisk}},
 	writeErrors: {fault: cluster.DiskFault{FailWrites: true}, effects: refusing},
 	readErrors:  {fault: cluster.DiskFault{FailReads: true}, restart: true, effects: refusing},
 	full:        {fault: cluster.DiskFault{Full: true}, effects: refusing},
 	flippedBits: {fault: cluster.DiskFault{FlipBits: true}, restart: true, effects: []history.Effect{history.Kills, history.BreaksDisk}},
 	oneError:    {effects: refusing},
-	EachError:   {effects: refusing},
+	EachError:   {effects: append(slices.Clip(refusing), history.CutsPower, history.Defragments)},
 	oneSlow:     {effects: []history.Effect{history.StallsDisk}},
 }
 
@@ -80,6 +80,11 @@ var brokenDisk = Fault{
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("leader"),
 	Shapes:  []string{"slow", stalled, writeErrors, readErrors, full, flippedBits, oneError, oneSlow, EachError},
 	amounts: amounts{"slow": aWait},
+	Phrases: map[string]string{
+		full: "a full disk", stalled: "a stalled disk", flippedBits: "a disk that returns wrong data",
+		oneError: "one failed disk operation", oneSlow: "one stalled disk operation",
+		EachError: "disk errors and power failures at many file operations",
+	},
 	Effects: func(shape string) []history.Effect { return diskFaults[cmp.Or(shapeName(shape), "slow")].effects }, draws: diskTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		kind := diskFaults[shapeName(hit.Shape)]
@@ -182,6 +187,7 @@ func restartUnserving(ctx context.Context, c *cluster.Cluster, hit Hit, n histor
 	if state := c.Process.State(n); state != "running" && state != "exited" {
 		return nil
 	}
+	hit.notes.add(&hit.notes.restarted, n)
 	hit.say("%s served no write after its disk was mended, so it was restarted", n)
 	if err := endProcess(ctx, "kill", c.Process.Kill)(n); err != nil {
 		return err

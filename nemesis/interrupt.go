@@ -33,7 +33,8 @@ var killDefrag = Fault{
 	Proof:  interruptProof,
 	Limits: interruptLimits,
 	Levers: []Lever{Processes, Admin}, Least: 1, Target: at("leader"),
-	Effects: does(history.Kills), draws: interruptTargets,
+	Phrases: map[string]string{"": "a kill during a defragmentation"},
+	Effects: does(history.Kills, history.Crashes, history.Defragments), draws: interruptTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		return restarting(c, hit), interrupt(ctx, c, hit, func(ctx context.Context, n history.NodeID) error {
 			return c.Admin.Defragment(ctx, n)
@@ -48,7 +49,8 @@ var killCompact = Fault{
 	Proof:  interruptProof,
 	Limits: interruptLimits,
 	Levers: []Lever{Processes, Admin}, Least: 1, Can: reportsStatus, Target: at("leader"),
-	Effects: does(history.Kills, history.Compacts), draws: interruptTargets,
+	Phrases: map[string]string{"": "a kill during a compaction"},
+	Effects: does(history.Kills, history.Compacts, history.Crashes), draws: interruptTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		revision, err := compactTo(ctx, c, hit)
 		if err != nil {

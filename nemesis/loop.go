@@ -36,11 +36,12 @@ var crashLoop = Fault{
 	Limits: "written data stays in the machine's page cache. The number of crashes depends on how fast the members start",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
 	Shapes: []string{"plain", overloaded}, amounts: amounts{overloaded: aCPUShare},
+	Phrases: map[string]string{"": "repeated kills"},
 	Effects: func(shape string) []history.Effect {
 		if shapeName(shape) == overloaded {
-			return []history.Effect{history.Kills, history.Slows}
+			return []history.Effect{history.Kills, history.Crashes, history.Slows}
 		}
-		return []history.Effect{history.Kills}
+		return []history.Effect{history.Kills, history.Crashes}
 	},
 	draws: crashTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {

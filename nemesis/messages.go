@@ -21,7 +21,8 @@ var lose = Fault{
 	Proof:  "messages were lost",
 	Limits: "this only works with etcd. Messages that a member sends as separate HTTP requests, outside of its streams, are never dropped",
 	Levers: []Lever{Messages}, Least: 2, Target: at("follower"),
-	Shapes: []string{"some", "appends", "heartbeats", "answers"}, Effects: does(history.Slows, history.CutsLinks),
+	Phrases: map[string]string{"": "lost messages"},
+	Shapes:  []string{"some", "appends", "heartbeats", "answers"}, Effects: does(history.Slows, history.CutsLinks),
 	amounts: amounts{"some": aShare},
 	draws: []choice{
 		{weight: 2, least: 2, target: "all", shape: "some"},

@@ -40,6 +40,8 @@ type Fault struct {
 	// Effects lists what the fault does to the nodes that it hits, for each shape. Checkers and reports use these, not the
 	// fault's name.
 	Effects func(shape string) []history.Effect
+	// Phrases name the fault in a sentence, by shape; "" is for all others. Without one, its effects name it.
+	Phrases map[string]string
 	// Target returns the default target for a shape; nil = one member.
 	Target func(shape string) Target
 	// amounts are the numbers that the user may choose. They are a part of the shape.
@@ -111,9 +113,9 @@ type notes struct {
 	mu    sync.Mutex
 	lines []string
 	// revived is set by the Heal of a fault; see history.Fault.
-	revived  bool
-	heldBack bool
-	killed   []history.NodeID
+	revived           bool
+	heldBack          bool
+	killed, restarted []history.NodeID
 }
 
 // say adds a note.
@@ -123,12 +125,12 @@ func (h Hit) say(format string, args ...any) {
 	h.notes.lines = append(h.notes.lines, fmt.Sprintf(format, args...))
 }
 
-// noteKilled puts into the fault's record that a node didn't shut down in time.
-func (h Hit) noteKilled(n history.NodeID) {
-	h.notes.mu.Lock()
-	defer h.notes.mu.Unlock()
-	h.notes.killed = append(h.notes.killed, n)
-	slices.Sort(h.notes.killed)
+// add puts a node into one of the lists.
+func (n *notes) add(list *[]history.NodeID, node history.NodeID) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	*list = append(*list, node)
+	slices.Sort(*list)
 }
 
 // NoteHeldBack puts into the fault's record that its nodes get no load while it lasts.

@@ -58,8 +58,17 @@ var powerLoss = Fault{
 	Proof:  "the processes are gone, and had unsynced changes; lying-syncs: some syncs were ignored; each-call: a file operation was struck",
 	Limits: "only the members' data directories lose unsynced data, not the machine's real disk",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("all"),
-	Shapes:  []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, LostRename, lyingSyncs, EachCall},
-	Effects: does(history.Kills), draws: powerTargets,
+	Shapes: []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, LostRename, lyingSyncs, EachCall},
+	Phrases: map[string]string{
+		lyingSyncs: "a power failure on a disk that ignores syncs", EachCall: "kills and power failures at many file operations",
+	},
+	Effects: func(shape string) []history.Effect {
+		if shape == EachCall {
+			return []history.Effect{history.Kills, history.CutsPower, history.Defragments}
+		}
+		return []history.Effect{history.Kills, history.CutsPower}
+	},
+	draws: powerTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		if hit.Shape == EachCall {
 			return sweepAll(ctx, c, hit)

@@ -34,7 +34,7 @@ var kill = Fault{
 	Proof:  "the operating system no longer has the processes",
 	Limits: "written data stays in the machine's page cache, so this is a crash and not a power loss",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
-	Effects: does(history.Kills), draws: killTargets,
+	Effects: does(history.Kills, history.Crashes), draws: killTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		return restarting(c, hit), each(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill))
 	},
@@ -54,6 +54,7 @@ var stop = Fault{
 	Proof:  "the operating system no longer has the processes",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
 	Shapes: []string{"brief", patient}, amounts: amounts{"brief": aDuration},
+	Phrases: map[string]string{"": "an orderly restart"},
 	Effects: does(history.Kills), draws: killTargets,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		patience := aDuration.in(hit.Shape, stopPatience)
@@ -72,7 +73,7 @@ func shutDown(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID
 	if err := c.Process.Stop(waiting, n); waiting.Err() == nil {
 		return doing("stop", n, err)
 	}
-	hit.noteKilled(n)
+	hit.notes.add(&hit.notes.killed, n)
 	return endProcess(ctx, "stop", c.Process.Kill)(n)
 }
 
@@ -104,7 +105,7 @@ var duty = Fault{
 	Proof:  "the operating system reports the processes as stopped at least once",
 	Limits: "the processes run at full speed between pauses, whereas an overloaded machine would slow them down all the time",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
-	Effects: does(history.Slows), draws: pauseTargets, amounts: amounts{"": aCPUShare},
+	Effects: does(history.Slows, history.Stutters), draws: pauseTargets, amounts: amounts{"": aCPUShare},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		return repeating(ctx, hit, resuming(c, hit), func(ctx context.Context) error {
 			return cycle(ctx, c.Process, hit.Nodes, rand.New(rand.NewPCG(hit.Seed, 3)), aCPUShare.in(hit.Shape, usualDuty))

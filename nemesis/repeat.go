@@ -2,7 +2,6 @@ package nemesis
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -32,7 +31,7 @@ func (r *run) repeatMisses(ctx context.Context, s Schedule, records []*history.F
 			}
 			last.Repeated = true
 			r.Record(*last)
-			if strings.HasPrefix(next.Error, "choose "+next.Target+": "+ErrNoLeader.Error()) {
+			if len(next.Nodes) == 0 && next.Failed(history.FoundNoLeader) {
 				return // although no fault was active, so the store is down, and further attempts would only wait as long
 			}
 			last, id = next, id+1

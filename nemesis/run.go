@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -153,7 +154,8 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		err = fault.possible(r.c)
 	}
 	if err != nil {
-		f.Error, f.End = err.Error(), r.Now()
+		fail(&f, history.FailedToStrike, err)
+		f.End = r.Now()
 		return
 	}
 	if c := r.c; c.Leaderless && (step.Target == "leader" || step.Target == "follower") {
@@ -176,7 +178,8 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	if err != nil {
 		acting.Unlock()
 		skipped = ctx.Err() != nil // the run ended before anything was hit, as for the steps after this one
-		f.Error, f.End = fmt.Sprintf("choose %s: %v", step.Target, err), r.Now()
+		fail(&f, history.FailedToStrike, fmt.Errorf("choose %s: %w", step.Target, err))
+		f.End = r.Now()
 		return
 	}
 	if hit.caught != nil {
@@ -204,7 +207,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	f.Active, f.Killed = r.Now(), hit.notes.killed
 	switch {
 	case err != nil:
-		f.Error = "inject: " + err.Error()
+		fail(&f, history.FailedToStrike, fmt.Errorf("inject: %w", err))
 	case step.Command != "":
 		r.execute(ctx, step, hit, &f)
 	default:
@@ -217,14 +220,28 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 	f.Heal = r.Now()
 	if heal != nil {
 		if err := r.heal(ctx, max(healTimeout, fault.Patience), heal); err != nil {
-			f.Error = join(slices.DeleteFunc([]string{f.Error, "heal: " + err.Error()}, func(s string) bool { return s == "" }))
+			fail(&f, history.FailedToHeal, fmt.Errorf("heal: %w", err))
 		}
 	}
-	f.End, f.Evidence, f.Revived = r.Now(), append(f.Evidence, hit.notes.lines...), hit.notes.revived
+	f.End, f.Evidence = r.Now(), append(f.Evidence, hit.notes.lines...)
+	f.Revived, f.Restarted = hit.notes.revived, hit.notes.restarted
 	healed()
 	probing.Wait()
 	r.probe(ctx, AfterHeal, hit)
 	return
+}
+
+// fail adds an error to a fault's record: as a sentence for people, and as values for checks.
+func fail(f *history.Fault, stage string, err error) {
+	f.Error = strings.TrimPrefix(f.Error+", "+err.Error(), ", ")
+	f.Failures = append(f.Failures, stage)
+	if errors.Is(err, ErrNoLeader) {
+		f.Failures = append(f.Failures, history.FoundNoLeader)
+	}
+	// Drivers of other modules may only have the text, which cluster.Upkeep has always allowed.
+	if errors.Is(err, history.ErrWrongChange) || strings.Contains(err.Error(), history.WrongChange) {
+		f.Failures = append(f.Failures, history.GotWrongChange)
+	}
 }
 
 // serves implements Hit.serves.
@@ -353,7 +370,7 @@ func (r *run) probe(ctx context.Context, m Moment, hit Hit) {
 // throughProxy returns what a fault of a proxy does: the members go on, but clients can't reach them.
 func throughProxy(effects []history.Effect) (felt []history.Effect) {
 	for _, e := range effects {
-		if e == history.Kills || e == history.Freezes {
+		if e == history.Kills || e == history.Crashes || e == history.Freezes {
 			e = history.Hides
 		}
 		if !slices.Contains(felt, e) {

@@ -123,6 +123,7 @@ var restore = Fault{
 	Proof:  "the Raft log is too short for the store's revision",
 	Limits: "this only works with etcd. The tool that restores snapshots is built when it is first needed",
 	Levers: []Lever{Processes, Upkeep, Snapshots}, Least: 3, Target: at("all"), Can: reportsStatus, Patience: rollPatience,
+	Phrases: map[string]string{"": "a restore from a backup"},
 	Effects: does(history.Kills, history.Replaces, history.ResetsTerms), heals: 8 * time.Second,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		_, err := fromLeader(ctx, c, func(leader history.NodeID) error {

@@ -60,7 +60,7 @@ type ruling struct {
 }
 
 func (a *access) judge(op *history.Op) {
-	ok, denied := op.Result.Outcome == history.OK, op.Result.Error == "permission denied"
+	ok, denied := op.Result.Outcome == history.OK, op.Result.Error == history.PermissionDenied
 	user, password := history.Login(op.Request.User)
 	switch {
 	case user == "" && denied:

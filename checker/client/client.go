@@ -23,12 +23,12 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 		return f.Done(0, "", "Whitewater's own client sent the load")
 	}
 	judgeMisreported(f, findMisreported(h, lim))
-	for _, what := range h.Meta.ClientFaults {
+	for i, what := range h.Meta.ClientFaults {
 		kind := "protocol"
-		if strings.Contains(what, clientMixedUp) {
+		if h.Meta.ClientFaultKind(i) == history.ClientMixedUp {
 			kind = mixedUp
 		}
-		if why := shortage.ClientLacked(what); why != "" {
+		if why := shortage.OfClient(&h.Meta, i); why != "" {
 			f.Doubt("shortage", "%s", why)
 			continue
 		}
@@ -52,9 +52,6 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 	}
 	return f.Done(len(h.Ops), "the client sent every write once, and gave no wrong answer of its own", "no operations")
 }
-
-// clientMixedUp is the part of an entry of history.Meta.ClientFaults that says that the client answered a request twice, or one that it never got.
-const clientMixedUp = ": answered a request"
 
 // mixedUp is the kind of finding of a client that answered a request twice, or one that it never got. Any of its answers may be wrong then.
 const mixedUp = "extra-answer"

@@ -29,6 +29,7 @@ type Crash struct {
 	Line     int      // where its report begins in the log; 0 = not known
 	Log      []string // its report, or else the last lines
 	Words    lastwords.Words
+	DiskFull bool // the machine's disk was full at its exit
 }
 
 // In returns a member's crashes in the order of their times. A crash that led to an exit has the time of that exit, because panics have no
@@ -54,7 +55,7 @@ func In(e *history.Evidence) (all []Crash) {
 
 // AtExit returns the crash that an exit shows by itself.
 func AtExit(x history.Exit) Crash {
-	c := Crash{Kind: Exit, From: x.At, At: x.At, Status: x.Status, Log: x.Tail}
+	c := Crash{Kind: Exit, From: x.At, At: x.At, Status: x.Status, Log: x.Tail, DiskFull: x.OnFullDisk()}
 	for _, line := range slices.Backward(x.Tail) {
 		c.Kind = cmp.Or(lastwords.Class(line), c.Kind)
 	}

@@ -95,7 +95,7 @@ func newSim(rng *rand.Rand, o Options) *sim {
 	for i := range o.Nodes {
 		s.nodes = append(s.nodes, history.NodeID(fmt.Sprintf("n%d", i+1)))
 	}
-	for k := range history.Pause {
+	for k := range history.Kinds {
 		for range o.Mix[k] {
 			s.kinds = append(s.kinds, k)
 		}

@@ -52,7 +52,7 @@ var storeMutations = []Mutation{
 		two(func(older, w *history.Op) bool { return is(w, history.Put) && undo(older, w.Result.Prev) })},
 	{"compacted-and-answered", "a read of a revision is answered after that was compacted", compactBase, linear,
 		two(func(c, r *history.Op) bool {
-			return is(c, history.Compact) && c.Request.Revision > 1 && r.Request.Kind == history.Range && r.Result.Error == "compacted" && before(c, r) &&
+			return is(c, history.Compact) && c.Request.Revision > 1 && r.Request.Kind == history.Range && r.Result.Error == history.RevisionCompacted && before(c, r) &&
 				set(&r.Request.Revision, 1) && // at which the store was empty
 				set(&r.Result, history.Result{Outcome: history.OK, Header: history.Header{Revision: revisionOf(c)}})
 		})},

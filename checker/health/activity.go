@@ -30,7 +30,7 @@ const (
 
 // Tally counts the operations of a load. The zero value is empty.
 type Tally struct {
-	ok, all [history.Pause]int // by kind
+	ok, all [history.Kinds]int // by kind
 	total   int                // that succeeded
 }
 
@@ -42,7 +42,7 @@ func (t *Tally) Add(op *history.Op) {
 	if op.Result.Outcome == history.OK {
 		t.total++
 	}
-	if kind := op.Request.Kind; kind < history.Pause {
+	if kind := op.Request.Kind; kind < history.Kinds {
 		if t.all[kind]++; op.Result.Outcome == history.OK || expectedRefusal(op) {
 			t.ok[kind]++
 		}
@@ -54,7 +54,7 @@ func (t *Tally) Enough() bool { return t.total >= enoughOps && len(t.scarce()) =
 
 // scarce returns the kinds of operations of which too few have succeeded.
 func (t *Tally) scarce() (kinds []history.Kind) {
-	for kind := range history.Pause {
+	for kind := range history.Kinds {
 		if n := t.all[kind]; n >= enoughOfKind && t.ok[kind] < min(enoughOfKind, n/10) {
 			kinds = append(kinds, kind)
 		}
@@ -67,6 +67,7 @@ func (t *Tally) scarce() (kinds []history.Kind) {
 type activity struct {
 	planned  bool
 	tally    Tally
+	readBack bool // an answer has shown a value
 	progress *progress
 
 	unmet      []*history.Fault // during which operations may still be called, by the end of that time
@@ -94,12 +95,17 @@ func (a *activity) Step(_ context.Context, w *check.Window) {
 		for len(a.unmet) > 0 && heldUntil(a.unmet[0]) < op.Call {
 			a.meet()
 		}
+		a.readBack = a.readBack || showsValue(op.Result)
 		a.lastReturn = max(a.lastReturn, op.Return)
 		if a.progress.add(op); underLoad(w.History, op) {
 			a.tally.Add(op)
 		}
 	}
 	a.progress.reach(w.Until)
+}
+
+func showsValue(r history.Result) bool {
+	return len(r.KVs) > 0 || slices.ContainsFunc(r.Responses, showsValue)
 }
 
 // meet finds out whether an operation was under way during the next fault, after all that were called until its healing.
@@ -121,6 +127,9 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 	f, h, total := w.Findings("activity"), w.History, a.tally.total
 	if !a.planned {
 		return f.Done(0, "", "not a planned run")
+	}
+	if h.Meta.Lossy && total > 0 && !a.readBack { // no other check judges the answers of such a store
+		f.Doubt("nothing-read-back", "no read returned a value, so nothing shows that the store keeps any write")
 	}
 	if h.Meta.Listed() {
 		return a.ofList(f, w)
@@ -162,18 +171,7 @@ func (a *activity) ofList(f *check.Findings, w *check.Window) verdict.Result {
 // can't avoid these, and they show as much as a success does. Other refusals don't count: if no read or write of a kind succeeds,
 // nothing is known about that kind.
 func expectedRefusal(op *history.Op) bool {
-	if op.Result.Outcome != history.Fail {
-		return false
-	}
-	switch op.Request.Kind {
-	case history.Revoke, history.KeepAlive:
-		return op.Result.Error == "lease not found"
-	case history.Proclaim:
-		return op.Result.Error == "not elected"
-	case history.Compact:
-		return op.Result.Error == "compacted"
-	}
-	return false
+	return op.Result.Outcome == history.Fail && op.Result.Error != "" && op.Result.Error == op.Request.Kind.TooLate()
 }
 
 // underLoad reports whether an operation was under way during the load: a store that can't keep up spends the load on operations that were

@@ -18,8 +18,8 @@ func checkHeals(f *check.Findings) {
 	for i := range h.Faults {
 		fault := &h.Faults[i]
 		// If the fault itself has failed, Whitewater doesn't know the right steps.
-		reason, failed := strings.CutPrefix(fault.Error, "heal: ")
-		if !h.Meta.Simulated || !failed || h.Meta.Lossy || strings.Contains(reason, history.WrongChange) || anyDamaged(h, h.Meta.Nodes, fault.End) {
+		onlyHealing := fault.HealFailed() && !fault.Failed(history.FailedToStrike) && !fault.Failed(history.GotWrongChange)
+		if !h.Meta.Simulated || !onlyHealing || h.Meta.Lossy || anyDamaged(h, h.Meta.Nodes, fault.End) {
 			continue
 		}
 		if _, stuck := stuckChange(h, fault); stuck || !triedLong(h, fault) && !leftBroken(h, fault) {
@@ -27,6 +27,7 @@ func checkHeals(f *check.Findings) {
 		}
 		found := excuse.UnlessMachineRanOut(h, verdict.OfMember("not-healed", "", fault.End).Since(fault.Start))
 		found.Variant = "after the fault " + fault.Name
+		reason := strings.TrimPrefix(fault.Error, "heal: ")
 		first, _, _ := strings.Cut(reason, "\n")
 		why := fmt.Sprintf("the fault %s on %v couldn't be healed from %s on, although nothing else disturbed the cluster: %q", fault.Name, fault.Nodes, h.When(fault.Heal), first)
 		last := byMember(h.StatusesBetween(fault.Heal, max(fault.End, h.Meta.FinalStart)))

@@ -3,7 +3,6 @@ package health
 import (
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
@@ -21,7 +20,7 @@ func refusalOf(h *history.History, members []history.NodeID) (commonest string) 
 			continue
 		}
 		seen[s.Node] = true
-		if reason, answered := strings.CutPrefix(s.Unserved, history.FailedRead); answered && !noAnswer.MatchString(reason) {
+		if reason := s.ReadError(); reason != "" && !noAnswer.MatchString(reason) {
 			reason = lastwords.Words{Message: reason}.Signature()
 			if times[reason]++; times[reason] > times[commonest] {
 				commonest = reason

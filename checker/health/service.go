@@ -46,9 +46,8 @@ func (s *service) add(op *history.Op) {
 // deservedService reports whether a request that failed was sent, was waited for, and is of a kind that a store has no reason to refuse.
 func deservedService(op *history.Op) bool {
 	req, reason := &op.Request, op.Result.Error
-	plain := slices.Contains([]history.Kind{history.Get, history.Range, history.Put, history.Append, history.CAS, history.Delete, history.Txn}, req.Kind)
 	impatient := (reason == "deadline exceeded" || reason == "cancelled") && op.Return-op.Call < leastPatience*9/10
-	return plain && req.User == "" && req.Lease == 0 && req.Revision == 0 && !impatient && !history.NotSent(reason)
+	return req.Kind.OnKeys() && req.User == "" && req.Lease == 0 && req.Revision == 0 && !impatient && !history.NotSent(reason)
 }
 
 // sampled reports whether a recent failure of the same member is kept.

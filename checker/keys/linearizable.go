@@ -8,12 +8,16 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // ordered is the check "linearizable". The window does its steps, because "revisions" needs the order, too.
 type ordered struct {
 	order     *linearizable.Follower
 	registers *opinion.Registers // for Porcupine; nil = it isn't asked
+
+	reads, stale int  // of the load; those that may be stale aren't judged
+	others       bool // another answer says something about the order
 }
 
 // Linearizable starts the check "linearizable".
@@ -30,9 +34,20 @@ func Linearizable(w *check.Window) check.Follower {
 }
 
 func (o *ordered) Step(_ context.Context, w *check.Window) {
-	if o.registers != nil {
-		for _, op := range w.Due {
+	for _, op := range w.Due {
+		if o.registers != nil {
 			o.registers.Add(op)
+		}
+		if op.Result.Outcome != history.OK || !op.Request.Kind.OnKeys() {
+			continue
+		}
+		stale := op.Request.Local() && w.History.Meta.Judge != "linearizable"
+		blind := op.Request.Kind == history.Put && op.Result.Header.Revision == 0 && len(op.Result.Prev) == 0
+		o.others = o.others || !stale && !blind
+		if op.Stage == history.Load && op.Request.ReadOnly() {
+			if o.reads++; stale {
+				o.stale++
+			}
 		}
 	}
 }
@@ -40,6 +55,12 @@ func (o *ordered) Step(_ context.Context, w *check.Window) {
 func (o *ordered) Result(ctx context.Context, w *check.Window) verdict.Result {
 	res, err := o.conclude(ctx, w)
 	w.Fail(ctx, err)
+	if res.Verdict == verdict.Pass && o.stale > 0 && o.stale == o.reads {
+		res.Extent = "the load's reads weren't judged, because they may be stale"
+		if !o.others { // writes alone fit into any order
+			res.Verdict, res.Why = verdict.Skipped, res.Extent
+		}
+	}
 	res.Took = w.OrderTook
 	return res
 }

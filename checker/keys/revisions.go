@@ -44,7 +44,7 @@ func (f *revisions) Step(ctx context.Context, w *check.Window) {
 			f.judged++
 			f.operation(op)
 		}
-		if op.Result.Outcome == history.Fail && op.Result.Error == "future revision" {
+		if op.Result.Outcome == history.Fail && op.Result.Error == history.FutureRevision {
 			f.refusedAsFuture(op)
 		}
 		if i%4096 == 0 && ctx.Err() != nil {
@@ -140,7 +140,7 @@ func (f *revisions) realTime(op *history.Op, wrote bool) {
 
 // deniedKey returns the key of a put that was to keep the value or the lease, and was refused because the key doesn't exist.
 func deniedKey(op *history.Op) string {
-	if op.Result.Error == "key not found" && op.Request.KeepsPart() {
+	if op.Result.Error == history.KeyNotFound && op.Request.KeepsPart() {
 		return op.Request.Key
 	}
 	return ""

@@ -21,7 +21,7 @@ var (
 	crash           = faulted("a crash", does(history.Kills, history.BreaksDisk, history.Starves))
 	slowMember      = faulted("a slow member", heldUp)
 	defragmentation = &Need{"a defragmentation", func(h *history.History, _ *verdict.Finding) bool {
-		return fault(h, func(f *history.Fault) bool { return strings.Contains(f.Name, "defrag") || sweeps(f) }) ||
+		return fault(h, func(f *history.Fault) bool { return f.Does(history.Defragments) }) ||
 			request(h, func(r *history.Request) bool { return r.Kind == history.Inspect && r.Value == "defragment" })
 	}}
 
@@ -30,7 +30,7 @@ var (
 		return len(h.Meta.Nodes) > 1 && (fault(h, heldUp) || fault(h, does(history.CutsLinks, history.Kills, history.Removes)))
 	}}
 	powerLoss = &Need{"a power loss", func(h *history.History, f *verdict.Finding) bool {
-		return f.Check == "power-cuts" || struck(h, f, func(f *history.Fault) bool { return f.Name == "power-loss" || f.Name == "dead-machine" || sweeps(f) })
+		return f.Check == "power-cuts" || struck(h, f, func(f *history.Fault) bool { return f.Does(history.CutsPower) })
 	}}
 
 	removal = &Need{"a member that was removed", func(h *history.History, f *verdict.Finding) bool { return struck(h, f, does(history.Removes)) }}
@@ -80,9 +80,6 @@ func does(effects ...history.Effect) func(*history.Fault) bool {
 	return func(f *history.Fault) bool { return f.MayDo(effects...) }
 }
 
-// sweeps reports whether a fault strikes at each kind of file operation. It also cuts the power, and asks for defragmentations.
-func sweeps(f *history.Fault) bool { return strings.HasPrefix(f.Shape, "each-") }
-
 func heldUp(f *history.Fault) bool {
 	return f.MayDo(history.Freezes, history.Slows, history.StallsDisk)
 }
@@ -94,4 +91,4 @@ func compactsByItself(setting string) bool {
 }
 
 // suspends reports whether a fault stops a whole process, for a long time or again and again.
-func suspends(f *history.Fault) bool { return f.Does(history.Freezes) || f.Name == "duty" }
+func suspends(f *history.Fault) bool { return f.Does(history.Freezes, history.Stutters) }

@@ -29,12 +29,12 @@ func (t *tenancy) judgeAnswers(ctx context.Context) {
 		case kind == history.Inspect && op.Request.Value == "leases" && ok:
 			t.judgeList(ctx, op)
 		case l == nil || l.grant == nil || l.again():
-		case kind == history.Grant && op.Result.Error == "lease exists":
+		case kind == history.Grant && op.Result.Error == history.LeaseExists:
 			t.judgeExists(op, l)
-		case (kind == history.Put || kind == history.Revoke) && op.Result.Error == "lease not found":
+		case (kind == history.Put || kind == history.Revoke) && op.Result.Error == history.LeaseNotFound:
 			t.judgeNotFound(ctx, op, l, false)
 		case kind != history.KeepAlive && kind != history.TimeToLive:
-		case op.Result.Error == "lease not found" || ok && op.Result.TTL <= 0 && (kind == history.KeepAlive || op.Result.TTL < 0 && op.Result.Granted == 0):
+		case op.Result.Error == history.LeaseNotFound || ok && op.Result.TTL <= 0 && (kind == history.KeepAlive || op.Result.TTL < 0 && op.Result.Granted == 0):
 			t.judgeNotFound(ctx, op, l, true)
 		case ok && l.ended != nil && l.grant.Return < l.ended.Call && l.ended.Return+revokeLag < op.Call:
 			t.judgeRevoked(op, l)

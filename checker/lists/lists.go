@@ -35,7 +35,7 @@ func (l *lists) Step(_ context.Context, w *check.Window) {
 		l.noteEffects(op)
 		switch r := &op.Request; {
 		case r.Kind == history.Call:
-		case op.Result.Error == "no space":
+		case op.Result.Error == history.OutOfSpace:
 			l.judgeRefusal(op)
 		case op.Result.Outcome != history.OK:
 		case r.Kind == history.Put:
@@ -72,7 +72,8 @@ func (l *lists) Result(context.Context, *check.Window) verdict.Result {
 // judgeChanges reports the wrong answers that faults got to their changes of the members.
 func (l *lists) judgeChanges() {
 	for _, f := range l.History.Faults {
-		if _, rest, wrong := strings.Cut(f.Error, history.WrongChange); wrong && f.Does(history.Removes) {
+		if f.Failed(history.GotWrongChange) && f.Does(history.Removes) {
+			_, rest, _ := strings.Cut(f.Error, history.WrongChange)
 			why, _, _ := strings.Cut(rest, "\n")
 			l.Fail(verdict.OfMember("wrong-change", "", f.End).Since(f.Start), why, nil).Show(check.LinesTable("the last answer", strings.Split(f.Error, "\n")))
 		}

@@ -38,7 +38,7 @@ func (a abandoned) step(f *check.Findings, w *check.Window, kind history.Kind) {
 		switch r := &op.Request; {
 		case r.Kind == kind:
 			key := fmt.Sprintf("%s/%x", r.Key, r.Lease)
-			if delete(a, key); op.Result.Error == "deadline exceeded" && op.Return-op.Call >= leastWait {
+			if delete(a, key); op.Result.Error == history.DeadlineExceeded && op.Return-op.Call >= leastWait {
 				a[key] = op
 			}
 		case r.Kind == history.Range && !r.Serializable && r.Revision == 0:

@@ -215,7 +215,7 @@ func (e *election) proclaimed(op *history.Op) {
 
 // deniedLeader returns the key of a candidate whose proclamation was refused, which is only right if that key is gone.
 func deniedLeader(op *history.Op) string {
-	if op.Result.Error == "not elected" && op.Request.Leader != nil {
+	if op.Result.Error == history.NotElected && op.Request.Leader != nil {
 		return op.Request.Leader.Key
 	}
 	return ""

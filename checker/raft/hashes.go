@@ -37,7 +37,7 @@ func (f *hashes) Step(_ context.Context, w *check.Window) {
 		if hash, ok := op.Hash(); ok {
 			f.asked = append(f.asked, memberHash{op.Answerer(), hash})
 		}
-		if f.refused == nil && op.Result.Error == "corrupt" {
+		if f.refused == nil && op.Result.Error == history.Corrupt {
 			f.refused = op
 		}
 	}

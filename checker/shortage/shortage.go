@@ -23,8 +23,8 @@ func Of(h *history.History) string {
 			}
 		}
 	}
-	for _, what := range h.Meta.ClientFaults {
-		if why := ClientLacked(what); why != "" {
+	for i := range h.Meta.ClientFaults {
+		if why := OfClient(&h.Meta, i); why != "" {
 			return why
 		}
 	}
@@ -34,15 +34,14 @@ func Of(h *history.History) string {
 // Behind says what the machine ran out of, if that caused a member's crash; otherwise it returns "". After a fault has taken a resource
 // from the member, or while one may end it, its complaints are about that fault: damaged data can ask for any amount of memory.
 func Behind(h *history.History, node history.NodeID, c *crash.Crash) string {
-	text := strings.Join(c.Log, "\n")
-	r := missing(text)
+	r := missing(strings.Join(c.Log, "\n"))
 	byFault := func(f history.Fault) bool {
 		return f.Ends(node, c.From) || f.Does(r.effect) && f.Start <= c.At && slices.Contains(f.Nodes, node)
 	}
 	switch {
 	case lastwords.Survives(c.Kind):
 		return ""
-	case strings.Contains(text, diskWasFull):
+	case c.DiskFull:
 		r = diskSpace
 	case r == nil || slices.ContainsFunc(h.Faults, byFault):
 		return ""
@@ -50,10 +49,15 @@ func Behind(h *history.History, node history.NodeID, c *crash.Crash) string {
 	return r.lackedBy(h, node, c.From)
 }
 
-// ClientLacked says what the machine lacked, if that is why a client program ended or couldn't be started; otherwise it returns "".
+// ClientLacked is OfClient for a sentence of an older history.
 func ClientLacked(fault string) string {
-	r := missing(fault)
-	if r == nil || !strings.Contains(fault, clientEnded) && !strings.Contains(fault, clientNotStarted) {
+	return OfClient(&history.Meta{ClientFaults: []string{fault}}, 0)
+}
+
+// OfClient says what the machine lacked, if that is the reason for one of the ClientFaults; otherwise it returns "".
+func OfClient(m *history.Meta, fault int) string {
+	r := missing(m.ClientFaults[fault])
+	if r == nil || m.ClientFaultKind(fault) != history.ClientGone {
 		return ""
 	}
 	return fmt.Sprintf("the machine had no %s left for the client program", r.name)

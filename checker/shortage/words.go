@@ -18,12 +18,3 @@ var (
 		{"threads", history.Starves, []string{"failed to create new os thread", "pthread_create failed"}},
 	}
 )
-
-// diskWasFull begins the line that Whitewater adds to the last ones of a process that ended while the machine's disk was full.
-const diskWasFull = "whitewater: the disk was full"
-
-// Parts of the sentences of history.Meta.ClientFaults.
-const (
-	clientEnded      = ": ended by itself"
-	clientNotStarted = ": could not be started again"
-)

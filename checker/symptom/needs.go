@@ -35,8 +35,19 @@ const (
 	slowness = "slowness"
 )
 
-// ownKinds are those of faults that strike in a rare step of the store. Other crashes hardly ever meet the code that these do.
-var ownKinds = map[string]string{"kill-defrag": "crash in a defragmentation", "kill-compact": "crash in a compaction"}
+// These are the kinds of faults that strike in a rare step of the store. Other crashes hardly ever meet the code that these do.
+const crashInDefragmentation, crashInCompaction = "crash in a defragmentation", "crash in a compaction"
+
+// ownKind returns one of them, or "".
+func ownKind(f *history.Fault) string {
+	switch aimed := f.Does(history.Crashes) && !f.Does(history.Slows); { // a script does one thing after the other
+	case aimed && f.Does(history.Defragments):
+		return crashInDefragmentation
+	case aimed && f.Does(history.Compacts):
+		return crashInCompaction
+	}
+	return ""
+}
 
 // alike has the unusual operations that send the same kind of request as another one. Both of these are writing transactions with a read that
 // a member can refuse.
@@ -91,7 +102,7 @@ func allCrashed(h *history.History) bool {
 }
 
 func kindsOf(f *history.Fault) (all []string) {
-	if own, has := ownKinds[f.Name]; has {
+	if own := ownKind(f); own != "" {
 		return []string{own}
 	}
 	for _, kind := range kinds {

@@ -124,7 +124,7 @@ func circumstances(h *history.History, s, named *Sighting) (all []string) {
 
 // wordFor returns the circumstance for a need, as far as the need alone says which one it was.
 func wordFor(need string) string {
-	others := map[string]string{crash: restart, ownKinds["kill-defrag"]: killInDefragmentation, ownKinds["kill-compact"]: killInCompaction}
+	others := map[string]string{crash: restart, crashInDefragmentation: killInDefragmentation, crashInCompaction: killInCompaction}
 	return cmp.Or(others[need], requestWords[need], need)
 }
 
@@ -133,17 +133,17 @@ func WordsFor(f *history.Fault) []string {
 	words := kindsOf(f)
 	others := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word == crash })
 	switch {
-	case f.Name == "defrag":
+	case f.Does(history.Defragments) && f.Does(history.Finishes):
 		return []string{defragmentation}
-	case ownKinds[f.Name] != "":
-		return []string{wordFor(ownKinds[f.Name])}
-	case strings.HasPrefix(f.Shape, "each-"): // a sweep also cuts the power, and asks for defragmentations
+	case ownKind(f) != "":
+		return []string{wordFor(ownKind(f))}
+	case f.Does(history.CutsPower) && f.Does(history.Defragments):
 		return append(others, PowerFailure, defragmentation)
-	case f.Name == "power-loss" || f.Name == "dead-machine":
+	case f.Does(history.CutsPower):
 		return append([]string{PowerFailure}, others...)
 	case len(others) == len(words) || slices.Contains(others, DiskErrors):
 		return others
-	case f.Name == "kill" || f.Name == "crash-loop" || f.Name == "script":
+	case f.Does(history.Crashes):
 		return append([]string{Kill}, others...)
 	case f.Does(history.Starves):
 		return append([]string{shortage}, others...)

@@ -34,7 +34,7 @@ type Pair struct{ Key, Value string }
 // EachPut calls do for every put that the request may carry out, on either side of a transaction.
 func EachPut(r *history.Request, do func(Pair)) {
 	for sub := range model.Requests(r) {
-		if sub.Kind == history.Put || sub.Kind == history.CAS || sub.Kind == history.Append {
+		if sub.Kind.SetsValue() {
 			do(Pair{sub.Key, sub.Value})
 		}
 	}

@@ -150,7 +150,7 @@ func (c *client) forget(q *question) {
 func (c *client) reply(line []byte) {
 	r, err := decodeReply(line)
 	if err != nil {
-		c.pool.fault(c.name, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line))))
+		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line))))
 		return
 	}
 	c.mu.Lock()
@@ -163,7 +163,7 @@ func (c *client) reply(line []byte) {
 		case <-q.done:
 		}
 	case *r.Index >= next:
-		c.pool.fault(c.name, "answered a request that it never got")
+		c.pool.fault(c.name, history.ClientMixedUp, "answered a request that it never got")
 	}
 }
 

@@ -123,7 +123,7 @@ func (c *client) revive(life context.Context, pause time.Duration) bool {
 			return true
 		}
 		if life.Err() == nil {
-			c.pool.fault(c.name, "could not be started again: "+strings.ReplaceAll(err.Error(), "\n", " "))
+			c.pool.fault(c.name, history.ClientGone, "could not be started again: "+strings.ReplaceAll(err.Error(), "\n", " "))
 		}
 	}
 }
@@ -261,6 +261,7 @@ func (c *client) read(life context.Context, proc *process) {
 	unanswered := c.abandon()
 	c.pool.spent(exit.CPU, c.measured.Load())
 	why := ""
+	kind := history.ClientMisbehaved
 	switch {
 	case closed && hangs:
 		why = "did not end when its input ended, and was killed"
@@ -276,12 +277,12 @@ func (c *client) read(life context.Context, proc *process) {
 	case err != nil:
 		why = "its output can't be read: " + err.Error()
 	default:
-		why = "ended by itself: " + exit.Status
+		kind, why = history.ClientGone, "ended by itself: "+exit.Status
 	}
 	if unanswered > 0 {
 		why += ", with requests unanswered"
 	}
-	c.pool.fault(c.name, why+hint+wrote(exit.Reason(proc.Tail(tailLines))))
+	c.pool.fault(c.name, kind, why+hint+wrote(exit.Reason(proc.Tail(tailLines))))
 }
 
 // longLineHint names the likely cause of a program's failure if it has left a long line unanswered. The caller holds mu.
@@ -327,7 +328,7 @@ func (c *client) answer(line []byte) {
 	}
 	switch {
 	case err != nil:
-		c.pool.fault(c.name, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line)))+c.longLineHint())
+		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line)))+c.longLineHint())
 	case waiting != nil:
 		if c.way.Traffic != nil && result.Outcome == history.OK {
 			sent, heard := c.way.Traffic()
@@ -345,9 +346,9 @@ func (c *client) answer(line []byte) {
 		delete(c.late, id)
 		c.pool.note(c.name, answeredLate)
 	case id < c.next:
-		c.pool.fault(c.name, "answered a request twice")
+		c.pool.fault(c.name, history.ClientMixedUp, "answered a request twice")
 	default:
-		c.pool.fault(c.name, "answered a request that it never got")
+		c.pool.fault(c.name, history.ClientMixedUp, "answered a request that it never got")
 	}
 }
 

@@ -118,6 +118,7 @@ func (p *Pool) Describe(m *history.Meta) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	m.Client, m.ClientCPU, m.ClientFaults, m.ClientNotes = p.Program.Name, p.cpu, p.faults.list(), p.notes.list()
+	m.ClientFaultKinds = slices.Clone(p.faults.kinds)
 }
 
 // Cores returns how many cores the processes of a load with this length used for its requests: all of them, and the busiest one. Call it
@@ -140,19 +141,20 @@ func (p *Pool) spent(cpu time.Duration, forLoad bool) {
 }
 
 // fault records that a client violated the protocol, and note what else is worth knowing.
-func (p *Pool) fault(client, what string) { p.remark(&p.faults, client, what) }
-func (p *Pool) note(client, what string)  { p.remark(&p.notes, client, what) }
+func (p *Pool) fault(client, kind, what string) { p.remark(&p.faults, client, kind, what) }
+func (p *Pool) note(client, what string)        { p.remark(&p.notes, client, "", what) }
 
-func (p *Pool) remark(to *remarks, client, what string) {
+func (p *Pool) remark(to *remarks, client, kind, what string) {
 	at := p.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	to.add(what, fmt.Sprintf("%s at %.1f s", client, at.Seconds()))
+	to.add(kind, what, fmt.Sprintf("%s at %.1f s", client, at.Seconds()))
 }
 
 // remarks are sentences, each once, with the first time and a count.
 type remarks struct {
 	said  []remark
+	kinds []string // of each
 	extra int
 }
 
@@ -164,13 +166,13 @@ type remark struct {
 // remarkLimit is the maximum number of different remarks that are kept.
 const remarkLimit = 20
 
-func (r *remarks) add(what, first string) {
+func (r *remarks) add(kind, what, first string) {
 	i := slices.IndexFunc(r.said, func(s remark) bool { return s.what == what })
 	switch {
 	case i >= 0:
 		r.said[i].times++
 	case len(r.said) < remarkLimit:
-		r.said = append(r.said, remark{what, first, 1})
+		r.said, r.kinds = append(r.said, remark{what, first, 1}), append(r.kinds, kind)
 	default:
 		r.extra++
 	}

@@ -68,11 +68,11 @@ var table = []row{
 	{codes.InvalidArgument, "etcdserver: revision of auth store is old", history.Fail, "old token", recipes},
 	{codes.Unknown, oldRevision, history.Fail, "old token", recipes},
 	{codes.InvalidArgument, "etcdserver: user name is empty", history.Fail, "no user", recipes},
-	{codes.PermissionDenied, "etcdserver: permission denied", history.Fail, "permission denied", recipes},
+	{codes.PermissionDenied, "etcdserver: permission denied", history.Fail, history.PermissionDenied, recipes},
 	// The same, as etcd's gRPC proxy passes it on.
 	{codes.Unknown, "etcdserver: invalid auth token", history.Fail, "invalid token", recipes},
 	{codes.Unknown, "etcdserver: revision of auth store is old", history.Fail, "old token", recipes},
-	{codes.Unknown, "etcdserver: permission denied", history.Fail, "permission denied", recipes},
+	{codes.Unknown, "etcdserver: permission denied", history.Fail, history.PermissionDenied, recipes},
 	// Refused changes of users and roles.
 	{codes.FailedPrecondition, "etcdserver: user name already exists", history.Fail, "user exists", never},
 	{codes.FailedPrecondition, "etcdserver: user name not found", history.Fail, "user not found", never},
@@ -81,26 +81,26 @@ var table = []row{
 	{codes.FailedPrecondition, "etcdserver: role is not granted to the user", history.Fail, "role not granted", never},
 	{codes.FailedPrecondition, "etcdserver: permission is not granted to the role", history.Fail, "permission not granted", never},
 	// Refused while the request was applied, before any change.
-	{codes.InvalidArgument, "etcdserver: key not found", history.Fail, "key not found", never},
-	{codes.OutOfRange, "etcdserver: mvcc: required revision has been compacted", history.Fail, "compacted", writing},
-	{codes.OutOfRange, "etcdserver: mvcc: required revision is a future revision", history.Fail, "future revision", writing},
-	{codes.NotFound, "etcdserver: requested lease not found", history.Fail, "lease not found", never},
-	{codes.FailedPrecondition, "etcdserver: lease already exists", history.Fail, "lease exists", never},
+	{codes.InvalidArgument, "etcdserver: key not found", history.Fail, history.KeyNotFound, never},
+	{codes.OutOfRange, "etcdserver: mvcc: required revision has been compacted", history.Fail, history.RevisionCompacted, writing},
+	{codes.OutOfRange, "etcdserver: mvcc: required revision is a future revision", history.Fail, history.FutureRevision, writing},
+	{codes.NotFound, "etcdserver: requested lease not found", history.Fail, history.LeaseNotFound, never},
+	{codes.FailedPrecondition, "etcdserver: lease already exists", history.Fail, history.LeaseExists, never},
 	{codes.OutOfRange, "etcdserver: too large lease TTL", history.Fail, "TTL too large", never},
-	{codes.Unknown, "election: not leader", history.Fail, "not elected", never},
+	{codes.Unknown, "election: not leader", history.Fail, history.NotElected, never},
 	// Unknown outcomes with a short name.
-	{codes.ResourceExhausted, "etcdserver: mvcc: database space exceeded", history.Unknown, "no space", never},       // may have been applied first
-	{codes.ResourceExhausted, "grpc: received message larger than max", history.Unknown, "request too large", never}, // a proxy may say it about an answer
+	{codes.ResourceExhausted, "etcdserver: mvcc: database space exceeded", history.Unknown, history.OutOfSpace, never}, // may have been applied first
+	{codes.ResourceExhausted, "grpc: received message larger than max", history.Unknown, "request too large", never},   // a proxy may say it about an answer
 	{codes.Unavailable, "etcdserver: no leader", history.Unknown, "no leader", never},
 	{codes.FailedPrecondition, "etcdserver: not leader", history.Unknown, "not leader", never},
 	{codes.Unavailable, "etcdserver: leader changed", history.Unknown, "leader changed", never},
 	{codes.Unavailable, "etcdserver: server stopped", history.Unknown, "server stopped", never},
 	{codes.Unavailable, "etcdserver: request timed out", history.Unknown, "timed out at server", never},
 	{codes.Unavailable, "etcdserver: unhealthy cluster", history.Unknown, "unhealthy", never},
-	{codes.DataLoss, "etcdserver: corrupt cluster", history.Unknown, "corrupt", never},
+	{codes.DataLoss, "etcdserver: corrupt cluster", history.Unknown, history.Corrupt, never},
 	{codes.Unavailable, "whitewater: ", history.Unknown, "refused", never},
 	{codes.Unavailable, "", history.Unknown, "connection lost", never},
-	{codes.DeadlineExceeded, "", history.Unknown, "deadline exceeded", never},
+	{codes.DeadlineExceeded, "", history.Unknown, history.DeadlineExceeded, never},
 	{codes.Canceled, "", history.Unknown, "cancelled", never},
 }
 

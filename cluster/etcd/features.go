@@ -108,7 +108,7 @@ var features = []feature{
 		first, second := t.twice(ctx)
 		t.send(ctx, history.Request{Kind: history.Compact, Revision: second})
 		old := t.client.Do(ctx, history.Request{Kind: history.Get, Key: t.key, Revision: first})
-		t.expect(old.Error == "compacted", "older revisions can still be read")
+		t.expect(old.Error == history.RevisionCompacted, "older revisions can still be read")
 	}},
 }
 

@@ -3,6 +3,7 @@ package etcd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -23,7 +24,7 @@ func (u upkeep) Fumble(ctx context.Context, id history.NodeID) error {
 	var wrong []error
 	expect := func(right bool, otherwise string) {
 		if !right {
-			wrong = append(wrong, errors.New(history.WrongChange+otherwise))
+			wrong = append(wrong, fmt.Errorf("%w%s", history.ErrWrongChange, otherwise))
 		}
 	}
 	for _, request := range fumbles(learner, taken, expect) {

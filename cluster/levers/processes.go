@@ -62,8 +62,7 @@ type Exit struct {
 	Full string
 }
 
-// Reason returns lines of the process's log, followed by one that says that the disk was full, if it was. The check of crashes looks
-// for that line.
+// Reason returns lines of the process's log, followed by one that says that the disk was full, if it was.
 func (e Exit) Reason(tail []string) []string {
 	if e.Full == "" {
 		return tail

@@ -66,6 +66,9 @@ type Description struct {
 // Data is the name of the folder for a member's data, in the member's own folder.
 const Data = "data"
 
+// Undo is the folder beside it in which a Disk keeps removed files, while they may come back.
+const Undo = "unsynced"
+
 // Command describes a process.
 type Command struct {
 	Name string // of its working directory, which is created if necessary: "n1"

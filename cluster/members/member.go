@@ -242,7 +242,9 @@ func (m *Member) Record(epoch time.Time, e *history.Evidence) {
 	m.notes.Lock()
 	defer m.notes.Unlock()
 	for i, exit := range m.unasked {
-		e.Exits = append(e.Exits, history.Exit{At: exit.At.Sub(epoch), Status: exit.Status, Tail: slices.Clone(m.tails[i])})
+		e.Exits = append(e.Exits, history.Exit{
+			At: exit.At.Sub(epoch), Status: exit.Status, Tail: slices.Clone(m.tails[i]), DiskFull: exit.Full != "",
+		})
 	}
 	if s := m.hung; s != nil {
 		e.Hung = &history.Shutdown{From: s.from.Sub(epoch), To: s.to.Sub(epoch), Tail: slices.Clone(s.tail)}

@@ -9,19 +9,19 @@ import (
 
 // Reasons of refusals, as in the error table of the etcd driver. A refused request has changed nothing.
 const (
-	errCompacted  = "compacted"
-	errFuture     = "future revision"
+	errCompacted  = history.RevisionCompacted
+	errFuture     = history.FutureRevision
 	errDuplicate  = "duplicate key"
-	errNoLease    = "lease not found"
-	errLeaseHeld  = "lease exists"
+	errNoLease    = history.LeaseNotFound
+	errLeaseHeld  = history.LeaseExists
 	errEmptyKey   = "no key"
-	errNoKey      = "key not found"
+	errNoKey      = history.KeyNotFound
 	errUnsupport  = "unimplemented"
-	errNotLeader  = "not elected"
+	errNotLeader  = history.NotElected
 	errSession    = "session expired"
 	errRefused    = "not sent: no connection"
 	errLost       = "connection lost"
-	errTimeout    = "deadline exceeded"
+	errTimeout    = history.DeadlineExceeded
 	errCanceled   = "cancelled"
 	errManyAtOnce = "too many requests"
 )

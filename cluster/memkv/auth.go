@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	errDenied = "permission denied"
+	errDenied = history.PermissionDenied
 	errLogin  = "not sent: login refused"
 	errExists = "exists"
 	errAbsent = "not found"

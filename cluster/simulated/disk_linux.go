@@ -31,7 +31,7 @@ func (m *Machine) Disk(_ context.Context, member string, record func(writelog.Op
 	if err != nil {
 		return nil, err
 	}
-	options := disk.Options{Folder: filepath.Join(dir, machine.Data), Undo: filepath.Join(dir, "unsynced"), Record: record}
+	options := disk.Options{Folder: filepath.Join(dir, machine.Data), Undo: filepath.Join(dir, machine.Undo), Record: record}
 	return &ownDisk{Direct: disk.Direct{Disk: disk.New(options)}, on: m}, nil
 }
 

@@ -88,11 +88,10 @@ func (s *Store) unrecorded(rebuilt *images.Disk, member, scratch string) (string
 
 // stray describes a file that a member has made in its directory, beside its data, or returns "".
 func (s *Store) stray(member string) string {
-	const undo = "unsynced"          // the member's disk keeps removed files there, while they may come back
 	entries, _ := os.ReadDir(member) // a stored run may have lost it
 	for _, entry := range entries {
 		_, given := s.Files[entry.Name()]
-		if !given && !slices.Contains([]string{machine.Data, logName, assertionsName, "args", undo}, entry.Name()) {
+		if !given && !slices.Contains([]string{machine.Data, logName, assertionsName, "args", machine.Undo}, entry.Name()) {
 			return entry.Name() + " is outside of {data}"
 		}
 	}

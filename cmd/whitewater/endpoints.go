@@ -381,7 +381,7 @@ func ask(ctx context.Context, c *cluster.Cluster, req history.Request) (history.
 	err = client.Close()
 	if res.Outcome != history.OK {
 		refusal := &cluster.EnvironmentError{Doing: fmt.Sprintf("%s at %s", strings.TrimSpace(req.String()), c.Endpoints[node]), Err: errors.New(res.Error)}
-		if res.Error == "permission denied" {
+		if res.Error == history.PermissionDenied {
 			refusal.Hint = permitted
 		}
 		err = errors.Join(refusal, err)

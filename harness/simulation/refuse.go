@@ -81,15 +81,12 @@ func CheckFault(name string) error {
 	return nil
 }
 
-// timeless are the metrics that timeouts decide, and not the speed of the code.
-var timeless = []string{"checks", "unknown_rate", "fail_rate", "leader_changes", "leader_gap.max", "recovery.max", "unavailable.max", "write_gap.max"}
-
 func checkClaims(stated []scenarios.Claim) error {
 	all, err := harness.ParseClaims(stated)
 	if err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return !c.Metric.Counted && !slices.Contains(timeless, c.Metric.Name) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return !c.Metric.Counted && !c.Metric.Timeless }); i >= 0 {
 		return impossible(fmt.Sprintf("the claim %q", all[i].Expr), "computing takes no simulated time, so speed can't be measured; leave it out (--no-claims)")
 	}
 	return nil

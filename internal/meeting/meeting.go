@@ -34,10 +34,10 @@ func Pair(a, b string) string { return min(a, b) + " + " + max(a, b) }
 
 // OfRequest returns the name of a request, or "" if it is an everyday one.
 func OfRequest(r *history.Request) string {
-	switch r.Kind {
-	case history.Get, history.Put, history.Delete, history.CAS, history.Range, history.Txn, history.Append, history.Pause, history.Call:
+	switch {
+	case r.Kind.OnKeys(), r.Kind == history.Pause, r.Kind == history.Call:
 		return ""
-	case history.Inspect:
+	case r.Kind == history.Inspect:
 		what, _, _ := strings.Cut(r.Value, " ")
 		return Request + what
 	}
@@ -55,7 +55,7 @@ func In(h *history.History, activities []Span) []string {
 		}
 	}
 	for i := range h.Ops {
-		if op := &h.Ops[i]; OfRequest(&op.Request) != "" && !strings.HasPrefix(op.Result.Error, "not sent") {
+		if op := &h.Ops[i]; OfRequest(&op.Request) != "" && !history.NotSent(op.Result.Error) {
 			all = append(all, Span{OfRequest(&op.Request), op.Node, op.Call, op.Return})
 		}
 	}

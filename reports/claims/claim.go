@@ -5,7 +5,6 @@ package claims
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -46,45 +45,6 @@ const (
 	Bytes                 // 2GB
 	Ratio                 // 80% of quiet, 3x quiet
 )
-
-// Metric is something that can be claimed.
-type Metric struct {
-	Name      string // "p99", "sustained", "recovery.max"
-	Doc       string
-	Unit      Unit
-	PerOp     bool    // an operation's name stands before it
-	Gap       bool    // a time without answers
-	Quantile  float64 // of the percentiles
-	OfMembers bool    // it is about what the members use
-	Counted   bool    // it is work that only a simulation counts
-}
-
-// Metrics are all of them. The percentiles p50 to p99.99 stand for any percentile.
-var Metrics = slices.Concat([]Metric{
-	{Name: "sustained", Unit: Rate, PerOp: true, Doc: "the rate that the store kept up with, whatever the latency: no growing backlog, no outage, and at most 0.1 % errors"},
-	{Name: "rate", Unit: Rate, PerOp: true, Doc: "operations answered per second"},
-	{Name: "p50", Unit: Duration, PerOp: true, Quantile: .5, Doc: "latency from the planned start, at least as long as its client waited where no answer came; p90, p99, p99.9, p99.99 likewise"},
-	{Name: "max", Unit: Duration, PerOp: true, Doc: "the longest latency from the planned start, waits without an answer included"},
-	{Name: "unknown_rate", Unit: Share, PerOp: true, Doc: "operations whose effect is not known, of all"},
-	{Name: "fail_rate", Unit: Share, PerOp: true, Doc: "operations that were refused, of all; they have no latency"},
-	{Name: "recovery.max", Unit: Duration, Gap: true, Doc: "longest time from a fault, or from any moment of its injection, until a later write was acknowledged"},
-	{Name: "leader_gap.max", Unit: Duration, Doc: "longest time without a leader that a majority agrees on; also in elections"},
-	{Name: "leader_changes", Unit: Number, Doc: "how often the leader changed"},
-	{Name: "unavailable.max", Unit: Duration, Gap: true, Doc: "longest time in which no operation was answered"},
-	{Name: "write_gap.max", Unit: Duration, Gap: true, Doc: "longest time in which no write was acknowledged"},
-	{Name: "watch.lag.p99", Unit: Duration, Quantile: .99, Doc: "from a write's sending to its event at a watcher"},
-	{Name: "slip.p99", Unit: Duration, Quantile: .99, Doc: "how late the load generator sent operations although a client was free"},
-	{Name: "members.memory.max", Unit: Bytes, OfMembers: true, Doc: "most resident memory of any member, with mapped files such as etcd's database"},
-	{Name: "members.heap.max", Unit: Bytes, OfMembers: true, Doc: "the same without mapped files, looked at once a second"},
-	{Name: "members.cpu_per_op", Unit: Duration, OfMembers: true, Doc: "CPU time of all members for each answered operation"},
-	{Name: "members.written_per_op", Unit: Bytes, OfMembers: true, Doc: "bytes that all members wrote to their disks for each answered operation"},
-	{Name: "members.fsync.mean", Unit: Duration, OfMembers: true, Doc: "average time of a sync of etcd's log, by its /metrics"},
-	{Name: "members.fsync.p99", Unit: Duration, OfMembers: true, Quantile: .99, Doc: "the slowest member's 99th percentile of the same"},
-	{Name: "members.commit.mean", Unit: Duration, OfMembers: true, Doc: "average time of a commit of etcd's database, by its /metrics"},
-	{Name: "members.commit.p99", Unit: Duration, OfMembers: true, Quantile: .99, Doc: "the slowest member's 99th percentile of the same"},
-}, workMetrics(), []Metric{
-	{Name: "checks", Unit: Truth, Doc: "every check passes; checks.NAME: that one"},
-})
 
 // Error says what is wrong with a claim and where.
 type Error struct {

@@ -8,39 +8,6 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// ofRun judges what is not about an operation.
-func (j *Judged) ofRun(f Facts) {
-	switch j.Metric.Name {
-	case "recovery.max":
-		j.recovery(f.Recoveries)
-	case "leader_gap.max":
-		j.span(f.LeaderGap, "the leaders were not observed")
-		if j.Unit == Elections && !math.IsNaN(j.Value) {
-			if f.ElectionTimeout <= 0 {
-				j.Value, j.Lo, j.Hi = math.NaN(), math.NaN(), math.NaN()
-				j.inconclusive("the target's election timeout is not known")
-				return
-			}
-			j.exactly(j.Value / float64(f.ElectionTimeout))
-		}
-	case "unavailable.max":
-		j.span(f.Unavailable, "no operation was sent")
-	case "write_gap.max":
-		j.span(f.WriteGap, "no write was sent")
-	case "leader_changes":
-		if f.LeaderChanges < 0 {
-			j.inconclusive("the leaders were not observed")
-			return
-		}
-		j.N = int64(f.LeaderChanges)
-		j.exactly(float64(f.LeaderChanges))
-	case "watch.lag.p99":
-		j.distribution(f.WatchLag, "no watched write")
-	case "slip.p99":
-		j.distribution(f.Recording.Slips, "no operation was sent")
-	}
-}
-
 func (j *Judged) recovery(all []Recovery) {
 	j.N = int64(len(all))
 	if j.N == 0 {
@@ -109,4 +76,25 @@ func (j *Judged) checks(results []checker.Result) {
 	case j.Why == "":
 		j.Verdict = Met
 	}
+}
+
+func (j *Judged) leaderGap(f Facts) {
+	j.span(f.LeaderGap, "the leaders were not observed")
+	if j.Unit == Elections && !math.IsNaN(j.Value) {
+		if f.ElectionTimeout <= 0 {
+			j.Value, j.Lo, j.Hi = math.NaN(), math.NaN(), math.NaN()
+			j.inconclusive("the target's election timeout is not known")
+			return
+		}
+		j.exactly(j.Value / float64(f.ElectionTimeout))
+	}
+}
+
+func (j *Judged) leaderChanges(f Facts) {
+	if f.LeaderChanges < 0 {
+		j.inconclusive("the leaders were not observed")
+		return
+	}
+	j.N = int64(f.LeaderChanges)
+	j.exactly(float64(f.LeaderChanges))
 }

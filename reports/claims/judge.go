@@ -91,8 +91,6 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		j.counted(f)
 	case c.Unit == Ratio:
 		j.ratio(whole)
-	case c.Metric.OfMembers:
-		j.ofMembers(f)
 	case c.Metric.Name == "sustained":
 		j.sustained(f)
 	case c.Metric.Name == "rate":

@@ -38,30 +38,6 @@ func Sum(counts []int64) (n int64) {
 	return n
 }
 
-// ofMembers judges a claim about what the members used.
-func (j *Judged) ofMembers(f Facts) {
-	r := f.Recording
-	used := UsedIn(r, f.Statuses)
-	switch j.Metric.Name {
-	case "members.memory.max":
-		j.peak(r, used, func(u Used) int64 { return u.Memory })
-	case "members.heap.max":
-		j.peak(r, used, func(u Used) int64 { return u.Heap })
-	case "members.cpu_per_op":
-		j.quotient(r, used, func(u Used) int64 { return int64(u.CPU) }, nil)
-	case "members.written_per_op":
-		j.quotient(r, used, func(u Used) int64 { return u.Written }, nil)
-	case "members.fsync.mean":
-		j.quotient(r, used, func(u Used) int64 { return int64(u.FsyncTime) }, func(u Used) int64 { return Sum(u.Fsyncs) })
-	case "members.commit.mean":
-		j.quotient(r, used, func(u Used) int64 { return int64(u.CommitTime) }, func(u Used) int64 { return Sum(u.Commits) })
-	case "members.fsync.p99":
-		j.bucket(r, used, func(u Used) []int64 { return u.Fsyncs })
-	case "members.commit.p99":
-		j.bucket(r, used, func(u Used) []int64 { return u.Commits })
-	}
-}
-
 func (j *Judged) unmeasured() { j.inconclusive("it was not measured in %s", j.place()) }
 
 // inPhase returns the measurements of all seconds that the claim's phase has a part of.
@@ -74,78 +50,87 @@ func (j *Judged) inPhase(r *latency.Recording, used []Used) []Used {
 }
 
 // peak is the highest value of any member.
-func (j *Judged) peak(r *latency.Recording, used []Used, of func(Used) int64) {
-	var most int64
-	var node history.NodeID
-	for _, u := range j.inPhase(r, used) {
-		if j.N++; of(u) > most {
-			most, node = of(u), u.Node
+func peak(of func(Used) int64) measure {
+	return func(j *Judged, f Facts) {
+		r, used := f.Recording, UsedIn(f.Recording, f.Statuses)
+		var most int64
+		var node history.NodeID
+		for _, u := range j.inPhase(r, used) {
+			if j.N++; of(u) > most {
+				most, node = of(u), u.Node
+			}
 		}
+		if most == 0 {
+			j.unmeasured()
+			return
+		}
+		j.exactly(float64(most))
+		j.Why = string(node)
 	}
-	if most == 0 {
-		j.unmeasured()
-		return
-	}
-	j.exactly(float64(most))
-	j.Why = string(node)
 }
 
 // quotient is what all members used in the full seconds of the phase, divided by a count; nil = that of answered operations.
-func (j *Judged) quotient(r *latency.Recording, used []Used, amount, count func(Used) int64) {
-	bySecond := map[int]second{}
-	for _, u := range used {
-		s := bySecond[u.Second]
-		if s.part += amount(u); count != nil {
-			s.total += count(u)
-		} else {
-			s.total = r.Answered(latency.All, u.Second)
+func quotient(amount, count func(Used) int64) measure {
+	return func(j *Judged, f Facts) {
+		r, used := f.Recording, UsedIn(f.Recording, f.Statuses)
+		bySecond := map[int]second{}
+		for _, u := range used {
+			s := bySecond[u.Second]
+			if s.part += amount(u); count != nil {
+				s.total += count(u)
+			} else {
+				s.total = r.Answered(latency.All, u.Second)
+			}
+			bySecond[u.Second] = s
 		}
-		bySecond[u.Second] = s
-	}
-	var s sample
-	for _, n := range r.Seconds(j.Phase, true) {
-		if measured, ok := bySecond[n]; ok {
-			s.seconds = append(s.seconds, measured)
-			j.N += measured.total
-		}
-	}
-	if j.N == 0 || !slices.ContainsFunc(used, func(u Used) bool { return amount(u) > 0 }) {
-		j.unmeasured()
-		return
-	}
-	j.estimate(s, func(weights []int64) float64 {
-		for i, w := range weights {
-			if w > 0 && s.seconds[i].total > 0 {
-				return s.share(weights)
+		var s sample
+		for _, n := range r.Seconds(j.Phase, true) {
+			if measured, ok := bySecond[n]; ok {
+				s.seconds = append(s.seconds, measured)
+				j.N += measured.total
 			}
 		}
-		return math.NaN() // nothing to divide by
-	})
+		if j.N == 0 || !slices.ContainsFunc(used, func(u Used) bool { return amount(u) > 0 }) {
+			j.unmeasured()
+			return
+		}
+		j.estimate(s, func(weights []int64) float64 {
+			for i, w := range weights {
+				if w > 0 && s.seconds[i].total > 0 {
+					return s.share(weights)
+				}
+			}
+			return math.NaN() // nothing to divide by
+		})
+	}
 }
 
 // bucket is a quantile of the slowest member. Members only count timings by powers of two, so the interval is the bucket that has it.
-func (j *Judged) bucket(r *latency.Recording, used []Used, of func(Used) []int64) {
-	sums := map[history.NodeID][]int64{}
-	for _, u := range j.inPhase(r, used) {
-		for i, n := range of(u) {
-			if i == len(sums[u.Node]) {
-				sums[u.Node] = append(sums[u.Node], 0)
+func bucket(of func(Used) []int64) measure {
+	return func(j *Judged, f Facts) {
+		r, used := f.Recording, UsedIn(f.Recording, f.Statuses)
+		sums := map[history.NodeID][]int64{}
+		for _, u := range j.inPhase(r, used) {
+			for i, n := range of(u) {
+				if i == len(sums[u.Node]) {
+					sums[u.Node] = append(sums[u.Node], 0)
+				}
+				sums[u.Node][i] += n
+				j.N += n
 			}
-			sums[u.Node][i] += n
-			j.N += n
 		}
-	}
-	if j.N == 0 {
-		j.unmeasured()
-		return
-	}
-	j.Value = -1
-	for _, counts := range sums {
-		if value, lo, hi := bucketOf(counts, j.Metric.Quantile); value > j.Value {
-			j.Value, j.Lo, j.Hi = value, lo, hi
+		if j.N == 0 {
+			j.unmeasured()
+			return
 		}
+		j.Value = -1
+		for _, counts := range sums {
+			if value, lo, hi := bucketOf(counts, j.Metric.Quantile); value > j.Value {
+				j.Value, j.Lo, j.Hi = value, lo, hi
+			}
+		}
+		j.decide()
 	}
-	j.decide()
 }
 
 // bucketOf returns a quantile in nanoseconds, as Prometheus estimates it, and the bounds of its bucket.

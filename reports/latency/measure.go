@@ -9,22 +9,16 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// names are the operations' names in reports, files and claims.
-var names = [256]string{
-	history.Get: "read", history.Put: "write", history.CAS: "cas", history.Delete: "delete", history.Range: "range",
-	history.Txn: "txn", history.Compact: "compact", history.Grant: "grant", history.Revoke: "revoke",
-	history.KeepAlive: "keepalive", history.TimeToLive: "ttl", history.Lock: "lock", history.Unlock: "unlock",
-	history.Campaign: "campaign", history.Proclaim: "proclaim", history.Resign: "resign", history.Leader: "leader",
-	history.Append: "append", history.Pause: "pause", history.Apply: "apply", history.Auth: "auth", history.Inspect: "inspect",
-	history.Call: "call",
-}
-
 // OpName is a kind's name in reports: a Get is a read, a Put is a write.
-func OpName(k history.Kind) string { return names[k] }
+func OpName(k history.Kind) string { return k.Label() }
 
 // OpNames are all of them, sorted.
-func OpNames() []string {
-	return slices.DeleteFunc(slices.Sorted(slices.Values(names[:])), func(name string) bool { return name == "" })
+func OpNames() (all []string) {
+	for kind := range history.Kinds {
+		all = append(all, kind.Label())
+	}
+	slices.Sort(all)
+	return all
 }
 
 // Measure reads the latencies of a history's load. Of a history without times it counts the operations, no more.

@@ -37,8 +37,8 @@ type part struct {
 	crossed   map[int]bool
 	members   []Member // nil = they aren't measured apart
 	ended     []Ended
-	answers   [len(names)]*answers
-	mix       [len(names)]int64 // of what was under way during the load
+	answers   [256]*answers
+	mix       [256]int64 // of what was under way during the load
 
 	ops, inTime         int64
 	lastDue, lastReturn time.Duration // since the start

@@ -29,7 +29,8 @@ func (p *part) recording(end time.Duration, phases []history.Phase) *Recording {
 	r.Ended, r.inTime = atLeast(p.ended, r.seconds())[:r.seconds()], p.inTime
 	r.answers = map[string]*answers{}
 	mix := map[string]int64{}
-	for kind, name := range names {
+	for kind := range history.Kinds {
+		name := kind.Label()
 		if p.answers[kind] != nil {
 			r.answers[name] = p.answers[kind]
 		}
@@ -57,7 +58,7 @@ func (p *part) slices(r *Recording, cut bool) []Slice {
 			break
 		}
 		s := Slice{
-			Second: second, Phase: phase, Op: names[at.kind], Outcome: at.outcome, Count: p.counts[at],
+			Second: second, Phase: phase, Op: at.kind.Label(), Outcome: at.outcome, Count: p.counts[at],
 			Full: r.full(phase, second), Whole: r.full(All, second),
 		}
 		step := p.stepOf(at)

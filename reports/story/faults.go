@@ -117,9 +117,7 @@ func (r *Run) recovery(f *history.Fault) string {
 
 // revivedBy returns the targets that had survived a fault, and were restarted at its end because they no longer served.
 func revivedBy(f *history.Fault) []history.NodeID {
-	return slices.DeleteFunc(slices.Clone(f.Nodes), func(n history.NodeID) bool {
-		return !slices.ContainsFunc(f.Evidence, func(line string) bool { return strings.HasPrefix(line, string(n)+" served no write") })
-	})
+	return slices.DeleteFunc(slices.Clone(f.Nodes), func(n history.NodeID) bool { return !f.HadToRestart(n) })
 }
 
 // restart says that some members are started again, or returns "" if there are none.

@@ -90,7 +90,7 @@ func (t Appends) write(req *history.Request) {
 		}
 	}
 	s := t[req.Key]
-	if s == nil || req.Kind != history.Put && req.Kind != history.Append && req.Kind != history.CAS {
+	if s == nil || !req.Kind.SetsValue() {
 		return
 	}
 	_, again := s.left[req.Value]

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/profile"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/ddmin"
 	"github.com/whitewater-kv/whitewater/internal/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -122,7 +124,8 @@ func (s *Search) Kills() {
 	for i := range s.Steps {
 		s.tryWith(func(c *candidate) bool {
 			step := &c.steps[i]
-			cuts := (step.Fault == "power-loss" || step.Fault == "dead-machine") && !step.Sweeps()
+			fault, _ := nemesis.Find(step.Fault)
+			cuts := fault.Effects != nil && slices.Contains(fault.Effects(step.Shape), history.CutsPower) && !step.Sweeps()
 			step.Fault, step.Shape = "kill", ""
 			return cuts
 		})

@@ -47,7 +47,7 @@ func (l listing) withPlainValues() listing {
 		*value = names[*value]
 	}
 	return l.editedRequests(func(req *history.Request) {
-		if req.Kind == history.Auth || req.Kind == history.Inspect || req.Kind == history.Call { // their values are commands
+		if req.Kind.Commands() {
 			return
 		}
 		rename(&req.Expect)

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -160,16 +161,8 @@ func (t *Conditions) tryFileSystems(search shrink.Search) {
 	}
 }
 
-// phrases name faults in a sentence, by their names and shapes, or by the circumstances that they bring about.
+// phrases name the faults that have no phrase of their own, by the circumstances that they bring about.
 var phrases = map[string]string{
-	"power-loss lying-syncs": "a power failure on a disk that ignores syncs", "power-loss each-call": "kills and power failures at many file operations",
-	"disk each-error": "disk errors and power failures at many file operations", "disk full": "a full disk", "disk one-error": "one failed disk operation",
-	"disk stall": "a stalled disk", "disk one-slow": "one stalled disk operation", "disk flipped-bits": "a disk that returns wrong data",
-	"dead-machine": "a power failure after which the machine stays silent", "crash-loop": "repeated kills", "stop": "an orderly restart",
-	"compact": "a compaction", "upgrade": "an upgrade", "downgrade": "a downgrade", "restore": "a restore from a backup", "damage": "damaged files",
-	"lose": "lost messages", "delay": "late messages", "script": "a scripted sequence of faults", "run": "a command of yours",
-	"kill-defrag": "a kill during a defragmentation", "kill-compact": "a kill during a compaction",
-
 	symptom.PowerFailure: "a power failure", "kill": "a kill", "restart": "a restart", "pause": "a paused process", "partition": "a partition",
 	"defragmentation": "a defragmentation", "new leader": "a new leader", "wrong time": "a wrong clock", "new members": "a change of the members",
 	"full store": "a full store", "slowness": "a slow member", "lack of resources": "a lack of resources",
@@ -183,7 +176,8 @@ func faultsOf(sum *reports.Summary, seen *symptom.Symptom) (all []string) {
 			continue
 		}
 		words := append(symptom.WordsFor(&f.Fault), "the fault "+f.Name)
-		phrase := cmp.Or(phrases[f.Name+" "+f.Shape], phrases[f.Name], phrases[words[0]], words[0])
+		entry, _ := nemesis.Find(f.Name)
+		phrase := cmp.Or(entry.Phrases[f.Shape], entry.Phrases[""], phrases[f.Name], phrases[words[0]], words[0])
 		if everyone := len(f.Nodes) > 1 && len(f.Nodes) == len(sum.Meta.Nodes); everyone && f.Does(history.Kills) && f.Shape != "each-call" {
 			phrase += " on all members"
 		}

@@ -1,0 +1,111 @@
+package history
+
+import (
+	"slices"
+	"strings"
+)
+
+// Older histories only say some things in sentences, or by the name of a fault. This file is the one place that reads those.
+
+// Failed reports whether one of the fault's Failures is this one.
+func (f *Fault) Failed(how string) bool {
+	switch {
+	case len(f.Failures) > 0 || f.Error == "":
+		return slices.Contains(f.Failures, how)
+	case how == FailedToStrike:
+		return !strings.HasPrefix(f.Error, "heal: ")
+	case how == FailedToHeal:
+		return strings.Contains(f.Error, "heal: ")
+	}
+	return how == GotWrongChange && strings.Contains(f.Error, WrongChange)
+}
+
+// HadToRestart reports whether a node is among the fault's Restarted.
+func (f *Fault) HadToRestart(node NodeID) bool {
+	said := func(line string) bool { return strings.HasPrefix(line, string(node)+" served no write") }
+	return slices.Contains(f.Restarted, node) || slices.ContainsFunc(f.Evidence, said)
+}
+
+// ReadError returns the status's Refusal.
+func (s Status) ReadError() string {
+	if reason, said := strings.CutPrefix(s.Unserved, FailedRead); said && s.Refusal == "" {
+		return reason
+	}
+	return s.Refusal
+}
+
+// OnFullDisk returns the exit's DiskFull.
+func (x Exit) OnFullDisk() bool {
+	said := func(line string) bool { return strings.Contains(line, "whitewater: the disk was full") }
+	return x.DiskFull || slices.ContainsFunc(x.Tail, said)
+}
+
+// ClientFaultKind returns the kind of one of the ClientFaults, by its index.
+func (m *Meta) ClientFaultKind(i int) string {
+	switch said := m.ClientFaults[i]; {
+	case i < len(m.ClientFaultKinds):
+		return m.ClientFaultKinds[i]
+	case strings.Contains(said, ": answered a request"):
+		return ClientMixedUp
+	case strings.Contains(said, ": ended by itself"), strings.Contains(said, ": could not be started again"):
+		return ClientGone
+	}
+	return ClientMisbehaved
+}
+
+// implied has effects that these faults have always had, but didn't declare in older histories.
+var implied = map[string][]Effect{
+	"remove":      {Replaces},
+	"replace":     {Replaces, Finishes},
+	"damage":      {Replaces},
+	"lost-quorum": {Replaces},
+	"restore":     {Replaces, ResetsTerms},
+	"move-leader": {Finishes},
+	"defrag":      {Finishes, Defragments},
+	"compact":     {Finishes},
+	"upgrade":     {Finishes},
+	"downgrade":   {Finishes},
+
+	"kill":                 {Crashes},
+	"crash-loop":           {Crashes},
+	"script":               {Crashes},
+	"kill-compact":         {Crashes},
+	"kill-defrag":          {Crashes, Defragments},
+	"duty":                 {Stutters},
+	"dead-machine":         {CutsPower},
+	"power-loss":           {CutsPower},
+	"power-loss each-call": {Defragments},
+	"disk each-error":      {CutsPower, Defragments},
+	"disk slow":            {SlowsDisk},
+}
+
+// known has the effects of faults in old histories, which don't contain them, and of other tools' faults: by name and shape,
+// or by name alone. New faults declare their effects and don't belong here.
+var known = map[string][]Effect{
+	"kill":  {Kills},
+	"stop":  {Kills},
+	"pause": {Freezes},
+	"duty":  {Slows},
+
+	"partition":                   {CutsLinks, Isolates},
+	"partition majority-minority": {CutsLinks, Splits},
+	"partition majorities-ring":   {CutsLinks},
+	"partition bridge":            {CutsLinks},
+	"clients":                     {Hides},
+	"delay":                       {Slows},
+	"grey-leader":                 {Slows, CutsLinks, Isolates, Freezes},
+
+	"move-leader":  {MovesLeader},
+	"defrag":       {Slows},
+	"compact":      {Compacts},
+	"kill-defrag":  {Kills},
+	"kill-compact": {Kills, Compacts},
+
+	"packet":         {Slows},
+	"clock":          {ShiftsClock},
+	"bump":           {ShiftsClock},
+	"strobe":         {ShiftsClock},
+	"bump-clock":     {ShiftsClock},
+	"strobe-clock":   {ShiftsClock},
+	"scramble-clock": {ShiftsClock},
+}
