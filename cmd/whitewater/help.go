@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -28,9 +29,9 @@ var commandGroups = []group{
 
 // firstFlags are the flags that people need first, by command.
 var firstFlags = map[string]string{
-	"run":   "duration rate nodes workload nemesis fault seed etcd target repeat",
+	"run":   "duration rate timeout nodes nemesis fault etcd target seed junit",
 	"hunt":  "budget runs etcd binary target workload nemesis nodes seed simulate",
-	"bench": "rate duration claim find-max clients nodes etcd endpoints target repeat",
+	"bench": "rate duration claim find-max clients nodes etcd endpoints target junit",
 }
 
 // flagGroups has every flag of the commands with many. A test checks that none is missing.
@@ -54,6 +55,22 @@ func namesOf(lists ...[]runner.Flag) (names string) {
 // manyFlags is how many flags a command needs for its help to have headings.
 const manyFlags = 20
 
+// helpColumns is the width at which the descriptions of flags are wrapped.
+const helpColumns = 120
+
+// brief reports whether help should fit on a screen: that of "run --help" does, and "help run" has the rest.
+func brief(cmd *cobra.Command) bool {
+	return firstFlags[commandName(cmd)] != "" && cmd.Name() != "hunt" && cmd.Flags().Changed("help")
+}
+
+func writeHelp(cmd *cobra.Command, _ []string) {
+	description := cmp.Or(cmd.Long, cmd.Short)
+	if brief(cmd) {
+		description, _, _ = strings.Cut(description, "\n\n")
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "%s\n\n%s", description, cmd.UsageString())
+}
+
 // writeUsage writes the part of a command's help that follows its description.
 func writeUsage(cmd *cobra.Command) error {
 	out := cmd.OutOrStderr()
@@ -68,7 +85,12 @@ func writeUsage(cmd *cobra.Command) error {
 	}
 	writeCommands(out, cmd)
 	for _, section := range flagSections(cmd) {
-		fmt.Fprintf(out, "\n%s:\n%s", section.title, section.flags.FlagUsages())
+		fmt.Fprintf(out, "\n%s:\n%s", section.title, section.flags.FlagUsagesWrapped(helpColumns))
+		if brief(cmd) {
+			fmt.Fprintf(out, "\nThe scenario has the defaults: see \"whitewater scenario show NAME --resolved\".\n"+
+				"\"whitewater help %s\" has the details, and all other flags.\n", cmd.Name())
+			break
+		}
 	}
 	if !cmd.HasParent() {
 		fmt.Fprint(out, "\n\"whitewater COMMAND --help\" describes a command, and \"whitewater help flags\" lists all flags.\n")
@@ -127,6 +149,10 @@ func flagSections(cmd *cobra.Command) (sections []flagSection) {
 				left = slices.Delete(left, at, at+1)
 				f := *cmd.Flags().Lookup(name)
 				f.Usage = strings.ReplaceAll(f.Usage, "`", `"`) // pflag would take a word in back quotes for the flag's type
+				if f.DefValue == "[]" || f.DefValue == "0s" {   // there is none
+					f.DefValue = ""
+				}
+				f.Value = plainType{f.Value}
 				set.AddFlag(&f)
 			}
 		}
@@ -135,6 +161,13 @@ func flagSections(cmd *cobra.Command) (sections []flagSection) {
 		}
 	}
 	return sections
+}
+
+// plainType is a flag's value with a short name for its type.
+type plainType struct{ pflag.Value }
+
+func (v plainType) Type() string {
+	return strings.NewReplacer("stringArray", "text", "stringSlice", "names", "string", "text").Replace(v.Value.Type())
 }
 
 // ungrouped returns those of some flags that no group has: the ones that are special to a command.

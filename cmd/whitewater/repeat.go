@@ -29,7 +29,7 @@ func addRepeating(cmd *cobra.Command) *repeating {
 		cmd:       cmd,
 		times:     cmd.Flags().Int("repeat", 1, "number of runs; the seed goes up by one each time"),
 		untilFail: cmd.Flags().Bool("until-fail", false, "stop after the first run that does not pass"),
-		budget:    durationFlag(cmd, "budget", 0, "start no new run after this time"),
+		budget:    durationFlag(cmd, "budget", 0, "start no new run after this time; default: no limit"),
 	}
 }
 

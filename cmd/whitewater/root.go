@@ -48,6 +48,7 @@ func newRoot(a *app) *cobra.Command {
 	})
 	root.AddCommand(commands(a)...)
 	root.AddCommand(flagsTopic(root))
+	root.SetHelpFunc(writeHelp)
 	root.SetUsageFunc(writeUsage)
 	root.InitDefaultHelpCmd()
 	strict(root)

@@ -33,6 +33,9 @@ func runCommand(a *app) *cobra.Command {
 			"same data, check every answer that clients got, and write a report. SCENARIO is a built-in name or a file.\n\n" +
 			"Press Ctrl-C once to stop the load early: the cluster is still healed, and the recorded part is checked and reported.\n" +
 			"Press it twice to stop at once.",
+		Example: "  whitewater run --junit junit.xml\n" +
+			"  whitewater run calm --rate 200/s --duration 12s --timeout 1s --fault partition:leader@3s+5s\n" +
+			"  whitewater run --target target.yaml",
 		Args: func(cmd *cobra.Command, args []string) error {
 			_, args = flags.splitFolders(args)
 			return cobra.MaximumNArgs(1)(cmd, args)
