@@ -26,12 +26,7 @@ func readable(name string) bool {
 }
 
 // raw sends a file as it is, shut off from everything else (filePolicy).
-func (s *site) raw(w http.ResponseWriter, r *http.Request) error {
-	f, err := s.find(r)
-	if err != nil {
-		return err
-	}
-	defer f.files.Close()
+func (s *site) raw(w http.ResponseWriter, r *http.Request, f *found) error {
 	file, info, err := f.open(r.PathValue("file"))
 	if err != nil {
 		return err
@@ -97,12 +92,7 @@ func plain(data []byte) bool {
 // viewBytes is how much of a file its page shows.
 const viewBytes = 512 << 10
 
-func (s *site) view(w http.ResponseWriter, r *http.Request) error {
-	f, err := s.find(r)
-	if err != nil {
-		return err
-	}
-	defer f.files.Close()
+func (s *site) view(w http.ResponseWriter, r *http.Request, f *found) error {
 	name := r.PathValue("file")
 	file, info, err := f.open(name)
 	if err != nil {
@@ -130,12 +120,7 @@ func (s *site) view(w http.ResponseWriter, r *http.Request) error {
 
 // zip sends the whole run as one file, written as it is sent. What goes wrong on the way breaks the connection off, so
 // that a part isn't taken for the whole.
-func (s *site) zip(w http.ResponseWriter, r *http.Request) error {
-	f, err := s.find(r)
-	if err != nil {
-		return err
-	}
-	defer f.files.Close()
+func (s *site) zip(w http.ResponseWriter, r *http.Request, f *found) error {
 	files, err := f.list()
 	if err != nil {
 		return err

@@ -28,13 +28,20 @@ func (s *site) runPage(f *found) (*runPage, error) {
 	return &runPage{Run: entry, HasReport: err == nil, Damage: s.catalog.damage(f), Raw: address(f.scenario, f.id, "raw/report.html"), Live: address(f.scenario, f.id, "live")}, nil
 }
 
-// run shows the report in its place, below what leads elsewhere.
-func (s *site) run(w http.ResponseWriter, r *http.Request) error {
-	f, err := s.find(r)
-	if err != nil {
-		return err
+// ofRun gives a page the run that its address names.
+func (s *site) ofRun(page func(http.ResponseWriter, *http.Request, *found) error) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		f, err := s.find(r)
+		if err != nil {
+			return err
+		}
+		defer f.files.Close()
+		return page(w, r, f)
 	}
-	defer f.files.Close()
+}
+
+// run shows the report in its place, below what leads elsewhere.
+func (s *site) run(w http.ResponseWriter, r *http.Request, f *found) error {
 	p, err := s.runPage(f)
 	if err != nil {
 		return err
@@ -42,12 +49,7 @@ func (s *site) run(w http.ResponseWriter, r *http.Request) error {
 	return s.show(w, http.StatusOK, "run", frame{Title: f.scenario + " " + f.id, Tab: "runs", Full: p.HasReport, Run: p, Page: p})
 }
 
-func (s *site) runJSON(w http.ResponseWriter, r *http.Request) error {
-	f, err := s.find(r)
-	if err != nil {
-		return err
-	}
-	defer f.files.Close()
+func (s *site) runJSON(w http.ResponseWriter, r *http.Request, f *found) error {
 	entry, err := s.entry(f)
 	if err != nil {
 		return err
@@ -103,12 +105,7 @@ type folder struct {
 	Files []File
 }
 
-func (s *site) files(w http.ResponseWriter, r *http.Request) error {
-	f, err := s.find(r)
-	if err != nil {
-		return err
-	}
-	defer f.files.Close()
+func (s *site) files(w http.ResponseWriter, r *http.Request, f *found) error {
 	p, err := s.runPage(f)
 	if err != nil {
 		return err

@@ -158,12 +158,7 @@ func inChinese(texts ...string) map[string]string {
 	return all
 }
 
-func (s *site) live(w http.ResponseWriter, r *http.Request) error {
-	f, err := s.find(r)
-	if err != nil {
-		return err
-	}
-	defer f.files.Close()
+func (s *site) live(w http.ResponseWriter, r *http.Request, f *found) error {
 	p, err := s.runPage(f)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"unsafe"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/spelling"
 )
 
 // Open finds a run: by the path of its folder or of a bare history file, by its ID or a unique beginning of it, as
@@ -45,16 +46,9 @@ func nth(root string, n int) (*Run, error) {
 		return nil, err
 	}
 	if n > len(entries) {
-		return nil, fmt.Errorf("run -%d not found: %s has %s", n, root, count(len(entries)))
+		return nil, fmt.Errorf("run -%d not found: %s has %s", n, root, spelling.Count(len(entries), "run"))
 	}
 	return &Run{path: entries[n-1].Path, id: entries[n-1].ID}, nil
-}
-
-func count(runs int) string {
-	if runs == 1 {
-		return "1 run"
-	}
-	return fmt.Sprintf("%d runs", runs)
 }
 
 // openPath is the run at a path; nil if nothing is there.
@@ -104,7 +98,7 @@ func byID(root, ref string) (*Run, error) {
 		return &Run{path: found[0].Path, id: found[0].ID}, nil
 	case 0:
 		return nil, fmt.Errorf("run %q not found: neither a path nor a run in %s (%s); expected a path, an ID or its beginning, latest, or -1, -2 …: %w",
-			ref, root, count(len(entries)), fs.ErrNotExist)
+			ref, root, spelling.Count(len(entries), "run"), fs.ErrNotExist)
 	}
 	var ids []string
 	for _, e := range found {

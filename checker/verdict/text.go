@@ -1,18 +1,12 @@
 package verdict
 
 import (
-	"fmt"
-
 	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/internal/spelling"
 )
 
 // Count is a number with its noun.
-func Count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
+func Count(n int, noun string) string { return spelling.Count(n, noun) }
 
 // Unanswered says that all n things were left without an answer.
 func Unanswered(n int, thing string) string {

@@ -2,12 +2,16 @@ package etcd
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"io"
 	"math"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
@@ -72,48 +76,55 @@ func (s *system) scrape(ctx context.Context, n *node) (metrics, error) {
 	return readMetrics(response.Body)
 }
 
-// readMetrics reads the text format of Prometheus.
+// readMetrics reads the text format of Prometheus. Parsing all of a member's lines each second would disturb the load.
 func readMetrics(r io.Reader) (m metrics, err error) {
-	gauges := map[string]*int64{
-		"process_resident_memory_bytes":           &m.resident,
-		"process_open_fds":                        &m.capacity.OpenFiles,
-		"process_max_fds":                         &m.capacity.MaxFiles,
-		"etcd_mvcc_db_total_size_in_bytes":        &m.capacity.DBBytes,
-		"etcd_mvcc_db_total_size_in_use_in_bytes": &m.capacity.InUseBytes,
-		"etcd_server_quota_backend_bytes":         &m.capacity.QuotaBytes,
-	}
+	const (
+		fsync, commit = "etcd_disk_wal_fsync_duration_seconds", "etcd_disk_backend_commit_duration_seconds"
+		size, quota   = "etcd_mvcc_db_total_size", "etcd_server_quota_backend_bytes"
+	)
+	var wanted strings.Builder
 	lines := bufio.NewScanner(io.LimitReader(r, metricsBytes))
 	for lines.Scan() {
-		name, text, _ := strings.Cut(lines.Text(), " ")
-		value, err := strconv.ParseFloat(text, 64)
-		if err != nil {
-			continue
-		}
-		if part, ok := strings.CutPrefix(name, "etcd_disk_wal_fsync_duration_seconds_"); ok {
-			m.fsync.set(part, value)
-		} else if part, ok := strings.CutPrefix(name, "etcd_disk_backend_commit_duration_seconds_"); ok {
-			m.commit.set(part, value)
-		} else if gauge := gauges[name]; gauge != nil && value > 0 {
-			*gauge = int64(min(value, 1<<62)) // "unlimited" is a larger number than int64 holds
-		} else if name == "process_cpu_seconds_total" {
-			m.cpu = time.Duration(value * float64(time.Second))
+		name := strings.TrimPrefix(lines.Text(), "# TYPE ")
+		begins := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
+		if slices.ContainsFunc([]string{"process_", fsync, commit, size, quota}, begins) {
+			wanted.WriteString(lines.Text() + "\n")
 		}
 	}
-	return m, lines.Err()
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(strings.NewReader(wanted.String()))
+	value := func(name string) (sum float64) {
+		for _, metric := range families[name].GetMetric() {
+			sum += metric.GetGauge().GetValue() + metric.GetCounter().GetValue() + metric.GetUntyped().GetValue()
+		}
+		return min(max(sum, 0), 1<<62) // "unlimited" is a larger number than int64 holds
+	}
+	m.resident, m.cpu = int64(value("process_resident_memory_bytes")), inSeconds(value("process_cpu_seconds_total"))
+	m.capacity = cluster.Capacity{
+		OpenFiles: int64(value("process_open_fds")), MaxFiles: int64(value("process_max_fds")), QuotaBytes: int64(value(quota)),
+		DBBytes: int64(value(size + "_in_bytes")), InUseBytes: int64(value(size + "_in_use_in_bytes")),
+	}
+	for name, t := range map[string]*timings{fsync: &m.fsync, commit: &m.commit} {
+		for _, metric := range families[name].GetMetric() {
+			t.sum = inSeconds(metric.GetHistogram().GetSampleSum())
+			for _, bucket := range metric.GetHistogram().GetBucket() {
+				t.set(bucket.GetUpperBound(), int64(bucket.GetCumulativeCount()))
+			}
+		}
+	}
+	return m, cmp.Or(lines.Err(), err)
 }
 
-// set takes the line "sum", or one such as `bucket{le="0.002"}`.
-func (t *timings) set(part string, value float64) {
-	if part == "sum" {
-		t.sum = time.Duration(value * float64(time.Second))
-	}
-	seconds, err := strconv.ParseFloat(strings.TrimSuffix(strings.TrimPrefix(part, `bucket{le="`), `"}`), 64)
-	if err != nil || !(seconds > 0) {
+func inSeconds(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
+
+// set notes how many timings took at most some seconds.
+func (t *timings) set(seconds float64, count int64) {
+	if !(seconds > 0) {
 		return
 	}
 	first := min(max(0, math.Round(math.Log2(seconds*1000))), timingBuckets-1)
 	for i := int(first); i < timingBuckets; i++ {
-		t.upTo[i] = max(t.upTo[i], int64(value))
+		t.upTo[i] = max(t.upTo[i], count)
 	}
 }
 

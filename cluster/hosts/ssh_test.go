@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
@@ -18,7 +19,7 @@ func TestLoginShells(t *testing.T) {
 		if _, err := exec.LookPath(shell); err != nil {
 			continue
 		}
-		said, err := exec.Command(shell, "-c", forAnyShell("[ ! -e /none ] &&\nprintf %s "+quote(text))).Output()
+		said, err := exec.Command(shell, "-c", forAnyShell("[ ! -e /none ] &&\nprintf %s "+escape.Shell(text))).Output()
 		if err != nil || string(said) != text {
 			t.Errorf("%s: %q, %v", shell, said, err)
 		}

@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 )
 
 // The lines by which a host asks for the program: as it is, or as a line with a number of bytes and then that many, compressed.
@@ -54,11 +54,8 @@ func folder(given string) string {
 	if given == "" {
 		return `"${TMPDIR:-/tmp}"`
 	}
-	return quote(given)
+	return escape.Shell(given)
 }
-
-// quote returns text as one word of a shell.
-func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
 func fingerprint(path string) (sum string, size int64, err error) {
 	file, err := os.Open(path)

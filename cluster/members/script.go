@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/escape"
 )
 
 // Script returns a shell script that starts the member in the same way.
@@ -22,14 +24,8 @@ func (m *Member) Script() string {
 
 // quote returns text as one shell word. The name of a variable stays outside the quotes.
 func quote(text string) string {
-	if text != "" && strings.Trim(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_=./:,") == "" {
-		return text
+	if name, value, _ := strings.Cut(text, "="); value != "" {
+		return escape.Shell(name) + "=" + escape.Shell(value)
 	}
-	name, value, ok := strings.Cut(text, "=")
-	if !ok {
-		name, value = "", text
-	} else {
-		name += "="
-	}
-	return name + "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+	return escape.Shell(text)
 }

@@ -8,31 +8,25 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/internal/gomod"
 )
 
 // ownFolder is where the files go in an existing module.
 const ownFolder = "whitewater"
 
-var modulePath = regexp.MustCompile(`(?m)^\s*module\s+"?([^\s"]+)`)
-
 // addToModule writes a target file and a client program into the module in a directory. The client is part of the module, so that it can
 // import the store's packages.
 func (a *app) addToModule(dir string) error {
-	goMod, err := os.ReadFile(filepath.Join(dir, "go.mod"))
-	if err != nil {
-		return err
-	}
-	found := modulePath.FindSubmatch(goMod)
-	if found == nil {
+	module := gomod.Path(dir)
+	if module == "" {
 		return fmt.Errorf("%s has no line that names its module", filepath.Join(dir, "go.mod"))
 	}
-	module, programs := string(found[1]), mainPackages(dir)
-	name := path.Base(regexp.MustCompile(`/v\d+$`).ReplaceAllString(module, ""))
+	programs := mainPackages(dir)
+	name := gomod.Name(module)
 	if len(programs) == 0 {
 		programs = []string{"cmd/" + name}
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/internal/counting"
+	"github.com/whitewater-kv/whitewater/internal/gomod"
 	"github.com/whitewater-kv/whitewater/internal/symbols"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
@@ -42,10 +43,7 @@ func (t *toolchain) link(p *program) {
 	}
 }
 
-var (
-	moduleVersion = regexp.MustCompile(`@[^/]+`)
-	upperCase     = regexp.MustCompile(`[A-Z]`)
-)
+var moduleVersion = regexp.MustCompile(`@[^/]+`)
 
 // root splits the name of a file after its module, and returns that module's directory. Both are "" if it isn't known.
 func (c *sourceCode) root(file string) (prefix, dir string) {
@@ -54,7 +52,7 @@ func (c *sourceCode) root(file string) (prefix, dir string) {
 		if dir, known := c.modules[file[:at[0]]]; known {
 			return prefix, dir
 		}
-		return prefix, filepath.Join(c.cache, upperCase.ReplaceAllStringFunc(prefix, func(letter string) string { return "!" + strings.ToLower(letter) }))
+		return prefix, gomod.Cached(c.cache, prefix)
 	}
 	for module, its := range c.modules {
 		if strings.HasPrefix(file, module+"/") && len(module) > len(prefix) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 )
 
 // begin gives registers and counters their initial values, by operations before the first. If nothing says which these are, and the
@@ -115,11 +116,11 @@ func (t *translator) guessed(h *history.History) map[string]string {
 	}
 	if empty || slices.ContainsFunc(names, func(name string) bool { return needed[name] != value }) {
 		h.Meta.Incomplete = fmt.Sprintf("the first reads show values that no write explains: "+
-			"if %s begin with them, add --initial %s; if they begin empty, add --initial nil", what, argument(t.mapOf(needed)))
+			"if %s begin with them, add --initial %s; if they begin empty, add --initial nil", what, escape.Shell(t.mapOf(needed)))
 		return values
 	}
 	h.Meta.Incomplete = fmt.Sprintf("the first reads show %s, which no write explains: "+
-		"if %s begin with it, add --initial %s; if they begin empty, add --initial nil", value, what, argument(spelled(value)))
+		"if %s begin with it, add --initial %s; if they begin empty, add --initial nil", value, what, escape.Shell(spelled(value)))
 	for name, b := range t.initial {
 		if b.counter == counters && !b.appended {
 			values[name] = value
@@ -152,14 +153,6 @@ func spelled(value string) string {
 		return value
 	}
 	return strconv.Quote(value)
-}
-
-// argument is a text as one word of a shell.
-func argument(text string) string {
-	if numeral(text).kind != 'y' {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
 // initial is what operations show of the first values of registers and counters, by name.

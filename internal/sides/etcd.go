@@ -6,23 +6,22 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"regexp"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/failure"
+	"github.com/whitewater-kv/whitewater/internal/gomod"
 	"github.com/whitewater-kv/whitewater/internal/revision"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-var etcdModule = regexp.MustCompile(`(?m)^\s*module\s+"?go\.etcd\.io/etcd(/v3)?["\s]`)
-
 // UseCheckout has a scenario for the built-in etcd test the checkout of etcd that is the working directory, if it is one.
 func UseCheckout(t *scenarios.Target) {
-	text, _ := os.ReadFile("go.mod") // without one, this isn't a checkout
-	if t.Name == etcd.Driver.Name && t.Binary == "" && t.Etcd == "" && etcdModule.Match(text) {
+	inCheckout := strings.TrimSuffix(gomod.Path("."), "/v3") == "go.etcd.io/etcd"
+	if t.Name == etcd.Driver.Name && t.Binary == "" && t.Etcd == "" && inCheckout {
 		t.Binary = "."
 	}
 }

@@ -65,3 +65,11 @@ func typos(a, b string) int {
 	}
 	return rows[len(x)][len(y)]
 }
+
+// Count returns a number, or its digits, with a noun: "1 run", or "2 runs".
+func Count[N int | string](number N, noun string) string {
+	if fmt.Sprint(number) != "1" {
+		noun += "s"
+	}
+	return fmt.Sprint(number, " ", noun)
+}

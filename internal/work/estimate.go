@@ -45,13 +45,17 @@ func moments(values []float64) (mean, variance float64) {
 }
 
 func estimate(mean, variance float64, freedom int) Estimate {
-	few := []float64{1: 12.71, 4.30, 3.18, 2.78}
-	switch n := float64(freedom); {
-	case freedom < 1:
+	if freedom < 1 {
 		return Estimate{mean, math.Inf(1)}
-	case freedom < len(few):
-		return Estimate{mean, few[freedom] * math.Sqrt(variance)}
-	default: // the series of Cornish and Fisher
-		return Estimate{mean, (1.96 + 2.372/n + 2.823/(n*n) + 2.556/(n*n*n)) * math.Sqrt(variance)}
 	}
+	return Estimate{mean, Student(freedom) * math.Sqrt(variance)}
+}
+
+// Student returns the 97.5 % quantile of Student's t for some degrees of freedom.
+func Student(freedom int) float64 {
+	if few := []float64{1: 12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262}; freedom < len(few) {
+		return few[freedom]
+	}
+	n := float64(freedom)
+	return 1.96 + 2.372/n + 2.823/(n*n) + 2.556/(n*n*n) // the series of Cornish and Fisher
 }

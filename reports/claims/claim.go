@@ -5,6 +5,7 @@ package claims
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -121,7 +122,7 @@ func (p *parser) metric() *Error {
 		return nil
 	}
 	ops := append([]string{latency.All}, latency.OpNames()...)
-	if !contains(ops, op) {
+	if !slices.Contains(ops, op) {
 		known := specials()
 		for _, op := range ops {
 			known = append(known, strings.TrimSuffix(op+"."+stat, "."))
@@ -176,7 +177,7 @@ func (p *parser) phase() *Error {
 			if err := p.window(text, at); err != nil {
 				return err
 			}
-		case contains(phases, text):
+		case slices.Contains(phases, text):
 			p.claim.Phase = text
 		default:
 			return &Error{At: at, Len: len(text), Problem: fmt.Sprintf("unknown phase %q%s", text, spelling.Meant(text, phases)),
@@ -213,7 +214,7 @@ func (p *parser) sign() *Error {
 		p.at++
 	}
 	sign := p.expr[begin:p.at]
-	if at != begin || !contains([]string{"<", "<=", ">", ">=", "=="}, sign) {
+	if at != begin || !slices.Contains([]string{"<", "<=", ">", ">=", "=="}, sign) {
 		return &Error{At: at, Len: max(1, p.at-at), Problem: fmt.Sprintf("%q is not a comparison", p.expr[at:p.at]), Allowed: "<, <=, >, >=, =="}
 	}
 	if p.claim.Unit == Truth {
@@ -301,13 +302,4 @@ func statistics() (names []string) {
 		}
 	}
 	return append(names, "p50, p90, p99, p99.9, p99.99")
-}
-
-func contains(list []string, text string) bool {
-	for _, s := range list {
-		if s == text {
-			return true
-		}
-	}
-	return false
 }

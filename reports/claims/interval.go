@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/work"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -29,9 +30,6 @@ const (
 //
 // Deprecated: intervals are no longer drawn at random.
 const Resamples = 500
-
-// student is the 97.5 % quantile of Student's t, by degrees of freedom.
-var student = [mostParts]float64{1: 12.706, 2: 4.303, 3: 3.182, 4: 2.776, 5: 2.571, 6: 2.447, 7: 2.365, 8: 2.306, 9: 2.262}
 
 // parts is into how many parts a phase of so many seconds is cut.
 func parts(seconds int) int {
@@ -77,7 +75,7 @@ func spread(parts []float64, value float64, scale func(float64) float64) float64
 		squares += math.Pow(scale(v)-scale(value), 2)
 	}
 	k := float64(len(parts))
-	return likeness * student[len(parts)-1] * math.Sqrt(squares/(k-1)/k)
+	return likeness * work.Student(len(parts)-1) * math.Sqrt(squares/(k-1)/k)
 }
 
 // second is one second of a phase: its latencies, and what else is counted.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -24,7 +25,7 @@ func (p *parser) ratio(text string, at int) (isRatio bool, err *Error) {
 	switch m := c.Metric; {
 	case !m.OfMembers && !(m.PerOp && (m.Unit == Duration || m.Name == "rate")):
 		wrong.Problem = m.Name + " can't be compared with another phase; rates, latencies, and what members use can"
-	case !contains([]string{latency.Quiet, latency.Faulty, latency.Recovery}, base):
+	case !slices.Contains([]string{latency.Quiet, latency.Faulty, latency.Recovery}, base):
 		wrong.Problem, wrong.Allowed = fmt.Sprintf("unknown phase %q", base), "quiet, faulty, recovery"
 	case base == c.Phase && c.To == 0:
 		wrong.Problem = fmt.Sprintf("it compares phase %s with itself", base)

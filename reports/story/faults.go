@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
@@ -199,9 +200,4 @@ func list(nodes []history.NodeID) string {
 	return strings.Join(names[:len(names)-1], ", ") + ", and " + names[len(names)-1]
 }
 
-func count(n int, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return claims.Thousands(int64(n)) + " " + thing + "s"
-}
+func count(n int, thing string) string { return spelling.Count(claims.Thousands(int64(n)), thing) }

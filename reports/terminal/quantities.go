@@ -4,15 +4,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
-func plural(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return claims.Thousands(int64(n)) + " " + what + "s"
-}
+func plural(n int, what string) string { return spelling.Count(claims.Thousands(int64(n)), what) }
 
 // length is how long a load lasted, without more digits than anybody needs.
 func length(d time.Duration) string {
