@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/failure"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -117,27 +118,12 @@ func awaitsValue(cmd *cobra.Command, arg string) bool {
 
 const ordinalMark = "@"
 
-// ended is the end of a command that did its work: its exit code, and an error if there is more to say.
-type ended struct {
-	code int
-	err  error
-}
-
-func (e *ended) Error() string {
-	if e.err == nil {
-		return ""
-	}
-	return e.err.Error()
-}
-
-func (e *ended) Unwrap() error { return e.err }
-
 // exit ends a command with a code, the result being written already.
 func exit(code int) error {
 	if code == summary.ExitPass {
 		return nil
 	}
-	return &ended{code: code}
+	return failure.WithCode(code, errors.New(""))
 }
 
 // finish ends a command with its verdict's code. err is what kept the result from being written somewhere: it is said, and
@@ -146,27 +132,18 @@ func finish(code int, err error) error {
 	if err == nil || code == summary.ExitPass {
 		return errors.Join(err, exit(code))
 	}
-	return &ended{code, err}
+	return failure.WithCode(code, err)
 }
 
-// usage is the error of a call that asks for something impossible.
-func usage(err error) error { return &ended{summary.ExitUsage, err} }
-
-func usagef(format string, args ...any) error { return usage(fmt.Errorf(format, args...)) }
-
-// environment is the error of a machine that is in the way.
-func environment(err error) error { return &ended{summary.ExitEnvironment, err} }
+var usage, usagef, environment = failure.Usage, failure.Usagef, failure.Environment
 
 // codeOf is an error's exit code.
 func codeOf(err error) int {
-	var end *ended
 	var coded *campaign.Error
 	var machine *cluster.EnvironmentError
 	var file *scenarios.Error
 	var claim *claims.Error
 	switch {
-	case errors.As(err, &end):
-		return end.code
 	case errors.As(err, &coded):
 		return coded.Exit
 	case errors.As(err, &machine):
@@ -209,21 +186,13 @@ func settle(cmd *cobra.Command) {
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		err := work(cmd, args)
-		if err == nil {
-			return nil
-		}
-		var end *ended
-		if errors.As(err, &end) {
-			return err
-		}
-		return &ended{codeOf(err), err}
+		return failure.WithCode(codeOf(err), err)
 	}
 }
 
 // misuse makes a wrong call of cobra's error, with the nearest command if one was meant.
 func misuse(root *cobra.Command, err error) error {
-	var end *ended
-	if err == nil || errors.As(err, &end) {
+	if _, coded := errors.AsType[*campaign.Error](err); coded || err == nil {
 		return err
 	}
 	text := err.Error()

@@ -65,7 +65,7 @@ func benchCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		name, err := chooseBenchmark(flags, args, benchmark, preset.value, len(*elsewhere.list) > 0)
+		name, err := chooseBenchmark(flags, args, benchmark, preset.value, len(elsewhere.Endpoints) > 0)
 		if err != nil {
 			return err
 		}
@@ -73,16 +73,16 @@ func benchCommand(a *app) *cobra.Command {
 			flags.set = slices.Insert(flags.set, 1, func(s *scenarios.Scenario) error { s.Claims = nil; return nil })
 		}
 		flags.adapt = func(s *scenarios.Scenario) {
-			if hasFaults(s) {
+			if runner.HasFaults(s) {
 				r.note(fmt.Sprintf("the faults of %s were left out, because bench measures without faults; run injects them", s.Name))
 			}
 			s.Faults = scenarios.Faults{Interval: s.Faults.Interval}
 			if benchmark != nil {
 				benchmark.derive(cmd, &s.Load)
 			}
-			if r.sim.on {
-				flags.forCounting(s, builtIn(name))
-			} else if s.Load.Total > 0 && builtIn(name) && preset.value == "" && !*findMax && (benchmark == nil || benchmark.load.Rate == 0) {
+			if r.Simulated {
+				flags.forCounting(s, runner.BuiltIn(name))
+			} else if s.Load.Total > 0 && runner.BuiltIn(name) && preset.value == "" && !*findMax && (benchmark == nil || benchmark.load.Rate == 0) {
 				flags.unpace(&s.Load)
 			}
 			against.adapt(r, s)
@@ -94,11 +94,11 @@ func benchCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := elsewhere.use(cmd, r, s, !builtIn(name)); err != nil {
+		if err := r.useExisting(cmd, elsewhere, s, !runner.BuiltIn(name)); err != nil {
 			return err
 		}
 		if benchmark != nil {
-			r.note(benchmark.notes(s, r.elsewhere != "")...)
+			r.note(benchmark.notes(s, r.existing.Flags != "")...)
 		}
 		if *against.base != "" {
 			return a.compareBuilds(cmd.Context(), r, against, rep, s)
@@ -137,7 +137,7 @@ func chooseBenchmark(flags *overrides, args []string, benchmark *benchmarkComman
 		name = benchExisting
 	}
 	switch {
-	case size != "" && (benchmark != nil || builtIn(name) && name != "bench-puts"):
+	case size != "" && (benchmark != nil || runner.BuiltIn(name) && name != "bench-puts"):
 		return "", usagef("--load cannot be used with %s: it has a load of its own", name)
 	case size != "":
 		flags.set = slices.Insert(flags.set, 0, perf(size))
@@ -169,7 +169,7 @@ func (a *app) reportSpace(r *running) {
 	if r.space == nil {
 		return
 	}
-	for _, note := range r.space.Notes(r.etcdctl) {
+	for _, note := range r.space.Notes(r.existing.Etcdctl) {
 		fmt.Fprintln(a.err, "whitewater: over all runs:", note)
 	}
 }

@@ -72,7 +72,7 @@ func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, re
 	if v.Claims, err = differenceClaims(c.claims); err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(v.Claims, func(c claims.Claim) bool { return c.Metric.Counted != r.sim.on }); i >= 0 {
+	if i := slices.IndexFunc(v.Claims, func(c claims.Claim) bool { return c.Metric.Counted != r.Simulated }); i >= 0 {
 		return usagef("--claim %q: with --simulate, claims are about work, such as 'work.instructions < +2%%'; without it, about anything else", c.claims[i])
 	}
 	switch {
@@ -80,7 +80,7 @@ func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, re
 		if v.Pairs, err = *rep.times, checkRepeat(*rep.times); err != nil {
 			return err
 		}
-	case r.sim.on:
+	case r.Simulated:
 		v.Budget = cmp.Or(v.Budget, countedBudget)
 	default:
 		v.Budget = cmp.Or(v.Budget, timedBudget)
@@ -116,7 +116,6 @@ func (c comparedBuilds) Report() string { return c.Page }
 // prepareSides finds the base, and builds both sides.
 func (a *app) prepareSides(ctx context.Context, r *running, v *versus.Builds, s *scenarios.Scenario, name string) error {
 	harness.DrawSeed(s) // both sides get the same seeds
-	r.sync()
 	pair, err := sides.Find(ctx, r.Runner, s, name)
 	if err != nil {
 		return err

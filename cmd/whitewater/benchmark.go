@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -93,7 +94,7 @@ func parseBenchmark(cmd *cobra.Command, args []string) (*benchmarkCommand, error
 	case at >= 0:
 		return new(benchmarkCommands[at]), nil
 	}
-	if meant := "bench-" + args[0]; builtIn(meant) && !builtIn(args[0]) {
+	if meant := "bench-" + args[0]; runner.BuiltIn(meant) && !runner.BuiltIn(args[0]) {
 		return nil, usagef("unknown scenario %q (did you mean %q?)", args[0], meant)
 	}
 	return nil, nil
@@ -102,11 +103,6 @@ func parseBenchmark(cmd *cobra.Command, args []string) (*benchmarkCommand, error
 // countsPerStream reports whether the number of watchers follows from that of the streams.
 func (b *benchmarkCommand) countsPerStream(cmd *cobra.Command) bool {
 	return b.load.Streams > 1 && !cmd.Flags().Changed("watchers")
-}
-
-// builtIn reports whether a name is that of a built-in scenario, and not a file of the user's.
-func builtIn(name string) bool {
-	return slices.Contains(scenarios.Builtin(), name) || slices.Contains(scenarios.Catalogue(), name)
 }
 
 // defaults gives a load the defaults that the command has in etcd's benchmark, before flags change it.

@@ -1,12 +1,10 @@
 package main
 
 import (
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -16,10 +14,10 @@ const countedWarmup, countedDuration = time.Second, 3 * time.Second
 
 // prepareCounting has a benchmark count work, if it is simulated. It refuses the flags that are about time.
 func (r *running) prepareCounting(cmd *cobra.Command, rep *repeating) error {
-	if !r.sim.on {
+	if !r.Simulated {
 		return nil
 	}
-	r.sim.simulator.Count = true
+	r.Simulator.Count = true
 	if !cmd.Flags().Changed("repeat") && rep.once() {
 		*rep.times = compare.LeastRuns
 	}
@@ -38,13 +36,4 @@ func (o *overrides) forCounting(s *scenarios.Scenario, builtIn bool) {
 	if !o.has("load.duration") && s.Load.Total == 0 {
 		s.Load.Duration = min(s.Load.Duration, countedDuration)
 	}
-}
-
-// checkWorkClaims refuses a claim about work in real time.
-func checkWorkClaims(s *scenarios.Scenario) error {
-	all, _ := parseClaims(s.Claims) // the scenario is valid
-	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return c.Metric.Counted }); i >= 0 {
-		return usagef("the claim %q needs --simulate, because only simulations count work", all[i].Expr)
-	}
-	return nil
 }

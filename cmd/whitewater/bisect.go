@@ -66,7 +66,7 @@ func bisectCommand(a *app) *cobra.Command {
 		}
 		opts := bisection.Options{
 			Scenario: s, Good: ends[0], Bad: ends[1], Symptom: bisection.Symptom{Checks: *checks, Finding: *finding},
-			Error: *wrong, MaxRuns: *most, Store: *r.root, Fresh: *fresh, Simulated: r.sim.on,
+			Error: *wrong, MaxRuns: *most, Store: r.Root, Fresh: *fresh, Simulated: r.Simulated,
 		}
 		return a.bisect(cmd.Context(), r, opts, *budget)
 	}

@@ -3,12 +3,16 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
+	"net"
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/serve"
 )
 
 // campaign gives work a campaign that carries out runs as the flags say. While it works, signals end the context and live metrics are
@@ -18,16 +22,15 @@ func (a *app) campaign(parent context.Context, r *running, work func(context.Con
 		return err
 	}
 	if !r.silent() {
-		r.sim.simulator.Building = a.building
+		r.Simulator.Building = a.building
 	}
 	r.noteUnusedEndpoints(a.getenv)
-	if r.endpoints == nil {
+	if r.existing.Endpoints == nil {
 		r.note(runner.UnusedServerVariables(a.environ)...)
 	}
 	ctx, i, stop := a.hearing(parent)
 	defer stop()
-	r.sync()
-	r.Keep, r.Place, r.borrowed = harness.Keep(r.keep.value), r.placed, i.borrows
+	r.Keep, r.Place, r.existing.Borrowed = harness.Keep(r.keep.value), r.placed, i.borrows
 	stopServing, err := r.serveMetrics(a)
 	if err != nil {
 		return err
@@ -95,4 +98,32 @@ func (a *app) endWith(r *running, o campaign.Outcome, all several) error {
 // showOutcome writes an outcome that isn't that of a single run to stdout.
 func (a *app) showOutcome(flags *outputs, o campaign.Outcome) error {
 	return errors.Join(o.Problem, heard(o.Write(a.out, flags.format.value)))
+}
+
+// serveMetrics begins to serve the metrics of runs while they go on, if asked to, and returns what ends it.
+func (r *running) serveMetrics(a *app) (stop func(), err error) {
+	if *r.metricsAddr == "" {
+		return func() {}, nil
+	}
+	if _, _, err := net.SplitHostPort(*r.metricsAddr); err != nil {
+		return nil, usagef("--metrics-addr %q: expected HOST:PORT, such as 127.0.0.1:9464", *r.metricsAddr)
+	}
+	live, err := serve.Metrics(*r.metricsAddr)
+	if err != nil {
+		return nil, environment(fmt.Errorf("--metrics-addr: %w", err))
+	}
+	r.live = live
+	return func() {
+		if err := live.Close(); err != nil {
+			fmt.Fprintf(a.err, "whitewater: live metrics: %v\n", err)
+		}
+	}, nil
+}
+
+// records hands what was recorded to the live metrics.
+func (r *running) records(records []history.Record) error {
+	if r.live == nil {
+		return nil
+	}
+	return r.live.Update(records)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/kube"
+	"github.com/whitewater-kv/whitewater/internal/existing"
 	"github.com/whitewater-kv/whitewater/internal/procs"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -48,7 +49,7 @@ func cleanupCommand(a *app) *cobra.Command {
 				continue
 			}
 			lines, err := sweep(ctx, e.Path)
-			removed, owed := access.settleDebts(ctx, e.Path)
+			removed, owed := access.SettleDebts(ctx, e.Path)
 			lines, err = append(lines, removed...), errors.Join(err, owed)
 			for _, line := range lines {
 				fmt.Fprintf(a.out, "%s: %s\n", e.ID, line)
@@ -90,7 +91,7 @@ func sweep(ctx context.Context, path string) ([]string, error) {
 
 // removeElsewhere removes what a run left on other machines: what it noted as created, and not as gone.
 func removeElsewhere(ctx context.Context, path, created, gone string, remove func(context.Context, string) (string, error)) (removed []string, err error) {
-	notes, err := unsettled(path, created, gone)
+	notes, err := existing.Unsettled(path, created, gone)
 	if err != nil || len(notes) == 0 {
 		return nil, err
 	}

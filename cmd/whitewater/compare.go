@@ -156,10 +156,7 @@ func writeBaseline(root string, refs []string, file string) error {
 	if err != nil {
 		return err
 	}
-	if err := writeFile(file, func(w io.Writer) error { return compare.WriteBaseline(w, runs) }); err != nil {
-		return environment(err)
-	}
-	return nil
+	return environment(writeFile(file, func(w io.Writer) error { return compare.WriteBaseline(w, runs) }))
 }
 
 // writeComparison writes the file of a flag, if it has one.

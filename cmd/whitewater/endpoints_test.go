@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -18,7 +17,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/existing"
 )
 
 // guards makes a cluster of cluster up ask who is there: guards up/current. The user root has the password sesame, and
@@ -99,7 +98,7 @@ func fills(ts *testscript.TestScript, neg bool, args []string) {
 // keeps counts the benchmarks' keys, and all leases: keeps 0 keys 0 leases.
 func keeps(ts *testscript.TestScript, neg bool, args []string) {
 	client, ctx := direct(ts)
-	keys, err := client.Get(ctx, benchPrefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
+	keys, err := client.Get(ctx, existing.Prefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
 	ts.Check(err)
 	leases, err := client.Leases(ctx)
 	ts.Check(err)
@@ -129,31 +128,5 @@ func nowhere(ts *testscript.TestScript, neg bool, args []string) {
 	}))
 	if files == 0 {
 		ts.Fatalf("%s holds no files", args[0])
-	}
-}
-
-// silent is a client whose requests get no answer.
-type silent struct{ got []history.Request }
-
-func (s *silent) Do(_ context.Context, r history.Request) history.Result {
-	s.got = append(s.got, r)
-	return history.Result{Error: "deadline exceeded"}
-}
-
-func (*silent) Close() error { return nil }
-
-// A lease may exist although its grant got no answer. It is revoked with the others, and only a limited number of them is requested.
-func TestUnansweredGrants(t *testing.T) {
-	member, l := &silent{}, &loan{}
-	for range maxUnansweredGrants + 10 {
-		(&tenant{member, l}).Do(t.Context(), history.Request{Kind: history.Grant, TTL: 100})
-	}
-	if len(member.got) != maxUnansweredGrants || len(l.leases) != maxUnansweredGrants {
-		t.Fatalf("%d grants were sent and %d leases remembered, want %d", len(member.got), len(l.leases), maxUnansweredGrants)
-	}
-	for i, r := range member.got {
-		if r.Lease == 0 || r.Lease != l.leases[i] {
-			t.Fatalf("lease %x was requested, and %x is remembered", r.Lease, l.leases[i])
-		}
 	}
 }

@@ -134,10 +134,7 @@ func etcdRemove(*app) *cobra.Command {
 			for _, v := range versions {
 				wrong = append(wrong, cache.Remove(v))
 			}
-			if err := errors.Join(wrong...); err != nil {
-				return environment(err)
-			}
-			return nil
+			return environment(errors.Join(wrong...))
 		},
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/existing"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -68,7 +69,7 @@ func TestFlagsOfCleanup(t *testing.T) {
 		if err := cmd.ParseFlags(strings.Fields(flags)); err != nil {
 			t.Fatal(err)
 		}
-		access, err := e.accessTo(debt{Endpoints: []string{"127.0.0.1:1"}, User: "noted"})
+		access, err := e.AccessTo(existing.Debt{Endpoints: []string{"127.0.0.1:1"}, User: "noted"})
 		got := access.User + " " + access.Password + map[bool]string{true: " unverified"}[access.Files.SkipVerify]
 		if err != nil {
 			got = err.Error()

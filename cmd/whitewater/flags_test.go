@@ -22,6 +22,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -53,7 +54,7 @@ var trials = map[string]string{
 	// An existing cluster, which nothing connects to here
 	"endpoints": "127.0.0.1:1 with " + writing, "allow-writes": "true with --workload=puts --endpoints=127.0.0.1:1",
 	"prefix": "app/ with --workload=reads", "bench --prefix": "app/ with --workload=reads --endpoints=127.0.0.1:1",
-	"quota": "1GiB with " + existing, "insecure-skip-tls-verify": "true with " + existing, "user": "me:secret with " + existing,
+	"quota": "1GiB with " + onExisting, "insecure-skip-tls-verify": "true with " + onExisting, "user": "me:secret with " + onExisting,
 	"cacert": "$IN/none.pem", "cert": "$IN/none.pem", "key": "$IN/none.pem", "password": "secret", "password-file": "$IN/none",
 	// Checks
 	"seed": "7777777", "expect": "violation", "checks": "durable", "checker-timeout": "7s", "checker-memory": "7GiB", "evidence": "false", "strict": "true",
@@ -80,9 +81,9 @@ var trials = map[string]string{
 }
 
 const (
-	withRuns = "--store=$IN/runs"
-	writing  = "--workload=puts --allow-writes"
-	existing = writing + " --endpoints=127.0.0.1:1"
+	withRuns   = "--store=$IN/runs"
+	writing    = "--workload=puts --allow-writes"
+	onExisting = writing + " --endpoints=127.0.0.1:1"
 )
 
 // plainCalls has a call of each command that has flags. "-" is for commands that don't end by themselves, or that need the machine.
@@ -312,7 +313,7 @@ func (d *dryCalls) observe(more string) observation {
 	newFiles, _ := filepath.Glob(filepath.Join(out, "new*", "*"))
 	start, _ := os.ReadFile(filepath.Join(out, "new.yaml"))
 	tidy := func(text string) string {
-		text = strings.ReplaceAll(text, callWith(strings.Fields(line)), "") // repeating the command line is not an effect
+		text = strings.ReplaceAll(text, followup.CallWith(strings.Fields(line)), "") // repeating the command line is not an effect
 		return varying.ReplaceAllString(strings.ReplaceAll(text, out, "$OUT"), "…")
 	}
 	d.seen[more] = observation{code, tidy(said.String()), tidy(runs.String()), tidy(fmt.Sprint(slices.Concat(files, newFiles), string(start)))}
@@ -324,8 +325,8 @@ func pretend(mu *sync.Mutex, runs *strings.Builder) func(context.Context, *runni
 	return func(_ context.Context, r *running, job campaign.Job) (*reports.Summary, error) {
 		mu.Lock()
 		defer mu.Unlock()
-		fmt.Fprintln(runs, string(job.Scenario.Brief()), job.Schedule, *r.root, r.keep.value, r.progress.value, *r.quiet, r.out.color.value, *r.out.allow,
-			r.live != nil, r.place, r.Generators, r.sim.on, r.elsewhere, r.quota)
+		fmt.Fprintln(runs, string(job.Scenario.Brief()), job.Schedule, r.Root, r.keep.value, r.progress.value, *r.quiet, r.out.color.value, *r.out.allow,
+			r.live != nil, r.place, r.Generators, r.Simulated, r.existing.Flags, r.existing.Quota)
 		checks := []checker.Result{{Checker: "activity", Why: "nothing was sent"}}
 		return reports.Summarise(&history.History{}, checks, reports.Options{Report: "report.html"}), nil
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -26,9 +27,9 @@ func TestFollowingCommandsExist(t *testing.T) {
 	changed.Checks, changed.Expect, changed.Claims = []string{"linearizable"}, scenarios.Violation, []scenarios.Claim{{Expr: "read.p99<1s"}}
 	changed.Checker = scenarios.Limits{Timeout: 5e9, Memory: 2e6, Strict: true, Lifetimes: true}
 	changed.Load.Keys.ValSize, changed.Load.TxnOps = 3<<20, 200
-	for _, m := range []machineRecord{{}, {Generators: 2}, {placement: placement{Hosts: "hosts.yaml"}}, {Elsewhere: "--endpoints 127.0.0.1:1"}} {
+	for _, m := range []followup.Record{{}, {Generators: 2}, {Placement: followup.Placement{Hosts: "hosts.yaml"}}, {Elsewhere: "--endpoints 127.0.0.1:1"}} {
 		for _, s := range []*scenarios.Scenario{scenarios.Default(), changed} {
-			c := m.commands(run, s)
+			c := m.Reproduce(run, s, "").Commands
 			for _, line := range []string{c.Replay, c.Several, c.UntilFail, c.Shrink, c.Longer, c.FindMax, c.Doctor,
 				c.SmallerValues, c.SmallerTxns, c.Lighter, c.NoQuota, strings.Join(c.Check, " ")} {
 				if line == "" {

@@ -261,7 +261,7 @@ func rewritesInitial(h *history.History) (again bool) {
 func (f *foreignFlags) given() (flags []string) {
 	for _, name := range foreignFlagNames {
 		if flag := f.cmd.Flags().Lookup(name); flag.Changed {
-			flags = append(flags, "--"+name+" "+quoted(flag.Value.String()))
+			flags = append(flags, "--"+name+" "+escape.Shell(flag.Value.String()))
 		}
 	}
 	return flags

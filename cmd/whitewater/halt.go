@@ -149,9 +149,9 @@ func awaitDelve(ctx context.Context, w io.Writer, p simulation.Halted, run *stor
 	for _, root := range p.Roots {
 		fmt.Fprintf(&commands, "config substitute-path %q %q\n", root.Prefix, root.Dir)
 	}
-	command := fmt.Sprintf("dlv attach %d %s", p.PID, quoted(p.Binary))
+	command := fmt.Sprintf("dlv attach %d %s", p.PID, escape.Shell(p.Binary))
 	if run.Write(delveFile, []byte(commands.String())) == nil { // without it, Delve only shows no source code
-		command += " --init " + quoted(run.File(delveFile))
+		command += " --init " + escape.Shell(run.File(delveFile))
 	}
 	fmt.Fprintf(w, "waiting for Delve to attach to %s; in another terminal, run\n   %s\n", p.Name, command)
 	look := time.NewTicker(50 * time.Millisecond)

@@ -11,47 +11,34 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/kube"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/cluster/sites"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// placement are the flags that say where members run. Without any of them, that's on this machine.
-type placement struct {
-	Hosts     string `json:"hosts,omitempty"` // file with machines
-	Kube      string `json:"kube,omitempty"`  // context
-	Namespace string `json:"namespace,omitempty"`
-	Image     string `json:"image,omitempty"`
-}
-
 func (r *running) addHosts(cmd *cobra.Command) {
-	r.place.add(cmd, "run the members")
-	r.Remote = func() bool { return r.place != placement{} }
+	addPlacement(cmd, &r.place, "run the members")
+	r.Remote = func() bool { return r.place != followup.Placement{} }
 }
 
-// add adds the flags. what says what the machines do.
-func (p *placement) add(cmd *cobra.Command, what string) {
+// addPlacement adds the flags that say where members run. what says what the machines do.
+func addPlacement(cmd *cobra.Command, p *followup.Placement, what string) {
 	cmd.Flags().StringVar(&p.Hosts, "hosts", "", "file with machines to "+what+" on, which SSH reaches (docs/HOSTS.md)")
 	cmd.Flags().StringVar(&p.Kube, "kube", "", what+" in pods of Kubernetes: a context of your kubeconfig, or "+kube.InCluster+" (docs/KUBERNETES.md)")
 	cmd.Flags().StringVar(&p.Namespace, "namespace", "", "namespace for --kube (default: the context's)")
 	cmd.Flags().StringVar(&p.Image, "image", "", "image for --kube, with a shell (default: "+kube.Image+")")
 }
 
-// stored is the placement as a run keeps it, for calls from other folders.
-func (p placement) stored() placement {
-	p.Hosts = absolute(p.Hosts)
-	return p
-}
-
-// apply sets where the members of a driver run.
-func (p placement) apply(driver string, spec *cluster.Spec) error {
+// place sets where the members of a driver run.
+func place(p followup.Placement, driver string, spec *cluster.Spec) error {
 	switch {
 	case p.Hosts != "" && p.Kube != "":
 		return usagef("--hosts and --kube can't be used together")
 	case p.Kube == "" && cmp.Or(p.Namespace, p.Image) != "":
 		return usagef("--namespace and --image need --kube")
-	case p != placement{} && driver == memkv.Driver.Name:
+	case p != followup.Placement{} && driver == memkv.Driver.Name:
 		return usagef("--hosts and --kube aren't possible with %s, which runs inside this binary", driver)
 	case p.Hosts != "":
-		hosts, err := scenarios.LoadHosts(absolute(p.Hosts))
+		hosts, err := scenarios.LoadHosts(followup.Absolute(p.Hosts))
 		if err != nil {
 			return usage(err)
 		}
@@ -67,22 +54,12 @@ func (p placement) apply(driver string, spec *cluster.Spec) error {
 	return nil
 }
 
-// options are the flags, each with a space before it.
-func (p placement) options() (text string) {
-	for _, flag := range []struct{ name, value string }{{"hosts", p.Hosts}, {"kube", p.Kube}, {"namespace", p.Namespace}, {"image", p.Image}} {
-		if flag.value != "" {
-			text += " --" + flag.name + " " + quoted(flag.value)
-		}
-	}
-	return text
-}
-
 // placed returns a driver whose members run where the flags say.
 func (r *running) placed(s *scenarios.Scenario, d cluster.Driver) (cluster.Driver, error) {
-	if r.driver != nil {
-		d = *r.driver
+	if r.existing.Driver.Launch != nil {
+		d = r.existing.Driver
 	}
-	if r.place == (placement{}) {
+	if r.place == (followup.Placement{}) {
 		return sites.Driver(d), nil
 	}
 	if r.Generators > 1 && s.Abort.On != "" {
@@ -91,7 +68,7 @@ func (r *running) placed(s *scenarios.Scenario, d cluster.Driver) (cluster.Drive
 	}
 	if r.machines == nil { // the file of hosts is read once
 		var machines cluster.Spec
-		if err := r.place.apply(d.Name, &machines); err != nil {
+		if err := place(r.place, d.Name, &machines); err != nil {
 			return d, err
 		}
 		if machines.Kube != nil && r.Generators > 1 {

@@ -13,11 +13,12 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/internal/followup"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/sides"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	acceptance "github.com/whitewater-kv/whitewater/scenarios/accepted"
@@ -66,15 +67,15 @@ func huntCommand(a *app) *cobra.Command {
 			return usagef("--allow claim would have no effect: a hunt has no claims")
 		}
 		allowUnknown := slices.Contains(*r.out.allow, "unknown")
-		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.sim.on {
-			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.options())
+		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.Simulated {
+			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.Options())
 		}
 		if *baseName != "" {
 			if err := r.gateFlags(cmd, budget, *untilFail); err != nil {
 				return err
 			}
 		}
-		r.sim.on = r.sim.on || spread.on()
+		r.Simulated = r.Simulated || spread.on()
 		base, err := r.huntScenario(search.flags, cmd.Flags().Changed(simulateFlag))
 		if err != nil {
 			return err
@@ -128,7 +129,7 @@ func huntCommand(a *app) *cobra.Command {
 // conductHunt carries out a hunt, and presents it.
 func (a *app) conductHunt(ctx context.Context, r *running, c campaign.Campaign, opts hunt.Options) error {
 	display := a.huntDisplay(r)
-	opts.Again, opts.Show, opts.Warnings = callWith(withoutFlag(a.args, "--seed")), display.Show, r.takeNotes()
+	opts.Again, opts.Show, opts.Warnings = followup.CallWith(followup.WithoutFlag(a.args, "--seed")), display.Show, r.takeNotes()
 	opts.Verbose, opts.Width = a.layout(r)
 	h, err := hunt.Open(opts)
 	if err != nil {
@@ -145,30 +146,30 @@ func (a *app) conductHunt(ctx context.Context, r *running, c campaign.Campaign, 
 
 // huntOptions returns those that follow from the store and the budget, which begins now. change may be nil.
 func (r *running) huntOptions(ctx context.Context, base *scenarios.Scenario, change *sides.Proposal, budget time.Duration) (opts hunt.Options, err error) {
-	described, err := storeOf(base)
+	described, err := r.Store(base.Target.Name)
 	if err != nil {
 		return opts, err
 	}
-	opts = hunt.Options{Store: huntStore(*r.root), Target: huntTarget(base), Simulated: r.sim.on, Seed: base.Seed, Spent: r.sim.simulator.Spent}
-	if r.sim.on {
+	opts = hunt.Options{Store: huntStore(r.Root), Target: huntTarget(base), Simulated: r.Simulated, Seed: base.Seed, Spent: r.Simulator.Spent}
+	if r.Simulated {
 		opts.Unbuilt = func(s *scenarios.Scenario) []string {
-			return r.sim.simulator.Unbuilt(simulation.Config{Scenario: s, Target: described})
+			return r.Simulator.Unbuilt(simulation.Config{Scenario: s, Target: described})
 		}
 	}
-	if opts.Code, err = r.codeOf(ctx, base); err == nil && r.sim.on {
+	if opts.Code, err = r.codeOf(ctx, base); err == nil && r.Simulated {
 		err = r.addBuilds(ctx, &opts, base, change)
 	}
 	if change != nil {
 		opts.Overtime = hunt.OvertimeAfter(budget)
 	}
-	opts.Profile, opts.Now, opts.Left = profileOf(base), time.Now(), timeLeft(budget+opts.Overtime)
+	opts.Profile, opts.Now, opts.Left = r.profileOf(base), time.Now(), timeLeft(budget+opts.Overtime)
 	return opts, err
 }
 
 // profileOf returns what the store of a scenario says about its versions.
-func profileOf(s *scenarios.Scenario) func(version string) profile.Profile {
-	described, _ := storeOf(s) // a run reports a store that can't be found
-	if d, err := driver(s, described); err == nil && d.Profile != nil {
+func (r *running) profileOf(s *scenarios.Scenario) func(version string) profile.Profile {
+	described, _ := r.Store(s.Target.Name) // a run reports a store that can't be found
+	if d, err := r.Driver(s, described); err == nil && d.Profile != nil {
 		return d.Profile
 	}
 	return func(string) profile.Profile { return profile.Profile{} }
@@ -190,7 +191,7 @@ func (r *running) huntScenario(flags *overrides, chosen bool) (*scenarios.Scenar
 	if err == nil || chosen {
 		return base, err
 	}
-	r.sim.on = true
+	r.Simulated = true
 	if simulated, why := r.scenario(flags, ""); why == nil {
 		return simulated, nil
 	}
@@ -200,16 +201,16 @@ func (r *running) huntScenario(flags *overrides, chosen bool) (*scenarios.Scenar
 // quietly returns a campaign whose runs show no progress of their own, with one simulation on each processor.
 func (r *running) quietly(c campaign.Campaign) campaign.Campaign {
 	*r.quiet = true
-	if workers := r.sim.simulator.Workers; workers != nil {
+	if workers := r.Simulator.Workers; workers != nil {
 		c.Parallel = workers.Count() + runtime.GOMAXPROCS(0) // runs are judged here, while workers carry out the next ones
-	} else if r.sim.on {
+	} else if r.Simulated {
 		c.Parallel = runtime.GOMAXPROCS(0)
 	}
 	return c
 }
 
 func huntStore(root string) hunt.Store {
-	return hunt.Store{Root: root, Program: invocation(), Option: storeOption(root)}
+	return hunt.Store{Root: root, Program: followup.Invocation(), Option: followup.StoreOption(root)}
 }
 
 // huntTarget names the store of a scenario, and its build.
@@ -224,40 +225,31 @@ func huntTarget(s *scenarios.Scenario) string {
 }
 
 // prepareHunt builds the server. Unless the user has chosen, the hunt is simulated if that is possible.
-func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scenario, described *target.Store, chosen bool) error {
-	build := func() error { return r.sim.simulator.Build(ctx, r.calm(base, described)) }
-	switch {
-	case r.sim.on, !chosen && described != nil && base.Target.Binary != "": // only a simulation can build a chosen version
-		r.sim.on = true
-		return simulationError(ctx, build())
-	case !chosen && *r.metricsAddr == "":
-		why := build()
-		if r.sim.on = why == nil; r.sim.on || ctx.Err() != nil {
+func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scenario, chosen bool) error {
+	if !r.Simulated && !chosen && *r.metricsAddr == "" {
+		r.Simulated = true
+		why := r.Build(ctx, calm(*base))
+		if why == nil || ctx.Err() != nil {
 			return why
 		}
-		if !r.silent() {
-			fmt.Fprintf(a.err, "whitewater: hunting in real time: %s\n", strings.TrimPrefix(shown(why), "whitewater: "))
-		}
+		r.Simulated = false
+		fmt.Fprintf(a.unlessSilent(r), "whitewater: hunting in real time: %s\n", strings.TrimPrefix(shown(why), "whitewater: "))
 	}
-	if err := runnable(); err != nil {
-		return err
-	}
-	return a.provide(ctx, base, r.silent())
+	return r.Build(ctx, calm(*base))
 }
 
-// calm returns a simulation that has the programs of a hunt.
-func (r *running) calm(base *scenarios.Scenario, described *target.Store) simulation.Config {
-	calm := *base
-	calm.Faults.Random = nil
-	return simulation.Config{Scenario: &calm, Target: described, Store: *r.root}
+// calm returns a scenario that only needs the programs that all runs of a hunt do.
+func calm(base scenarios.Scenario) *scenarios.Scenario {
+	base.Faults.Random = nil
+	return &base
 }
 
 // codeOf returns the code of a scenario's server, or nil if it has no coverage counters.
 func (r *running) codeOf(ctx context.Context, base *scenarios.Scenario) (*coverage.Code, error) {
-	described, err := storeOf(base)
-	if err != nil || !r.sim.on {
+	cfg, err := r.Simulation(calm(*base))
+	if err != nil || !r.Simulated {
 		return nil, err
 	}
-	code, err := r.sim.simulator.Code(ctx, r.calm(base, described))
-	return code, simulationError(ctx, err)
+	code, err := r.Simulator.Code(ctx, cfg)
+	return code, runner.WithCode(ctx, err)
 }

@@ -16,7 +16,7 @@ const gateBudget = 10 * time.Minute
 
 // gateFlags applies what --base means for the other flags of a hunt.
 func (r *running) gateFlags(cmd *cobra.Command, budget *time.Duration, untilFail bool) error {
-	if cmd.Flags().Changed(simulateFlag) && !r.sim.on {
+	if cmd.Flags().Changed(simulateFlag) && !r.Simulated {
 		return usagef("--simulate=false can't be combined with --base: only a simulation shows which lines have run")
 	}
 	if untilFail {
@@ -25,13 +25,12 @@ func (r *running) gateFlags(cmd *cobra.Command, budget *time.Duration, untilFail
 	if !cmd.Flags().Changed("budget") {
 		*budget = gateBudget
 	}
-	r.sim.on = true
+	r.Simulated = true
 	return nil
 }
 
 // changeSince finds out how the build of a scenario differs from the one that --base names. The caller must close the result.
 func (r *running) changeSince(ctx context.Context, s *scenarios.Scenario, name string) (*sides.Proposal, error) {
-	r.sync()
 	pair, err := sides.Find(ctx, r.Runner, s, name)
 	if err != nil {
 		return nil, err

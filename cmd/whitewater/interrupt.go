@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/existing"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -17,10 +18,10 @@ import (
 // checked and reported; the second ends everything at once.
 type interrupts struct {
 	mu     sync.Mutex
-	code   int    // 129, 130 or 143 after the first; 0 = none
-	folder string // of the run under way, for the second
-	loan   *loan  // the cluster that it borrowed, if any
-	temp   string // a temporary folder, which the second must not leave behind
+	code   int            // 129, 130 or 143 after the first; 0 = none
+	folder string         // of the run under way, for the second
+	loan   *existing.Loan // the cluster that it borrowed, if any
+	temp   string         // a temporary folder, which the second must not leave behind
 }
 
 // endings are the signals that end a program in order: Ctrl-C, a supervisor's request, and a terminal that was closed, unless
@@ -100,7 +101,7 @@ func (i *interrupts) owns(folder string) {
 }
 
 // borrows says to which existing cluster the current run writes.
-func (i *interrupts) borrows(l *loan) {
+func (i *interrupts) borrows(l *existing.Loan) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.loan = l
@@ -128,7 +129,7 @@ func (i *interrupts) abandon() {
 		_, _ = sweep(ctx, i.folder) // what is left, whitewater cleanup ends
 	}
 	if i.loan != nil {
-		_ = i.loan.repay(ctx) // it says what is left
+		_ = i.loan.Repay(ctx) // it says what is left
 	}
 	for i.temp != "" && os.RemoveAll(i.temp) != nil && ctx.Err() == nil { // runs are still adding files to it
 		runtime.Gosched()

@@ -12,6 +12,8 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -50,7 +52,7 @@ func checkCommand(a *app) *cobra.Command {
 			return err
 		}
 		if sum.Reproduce.Command == "" { // a bare history
-			sum.Reproduce.Command = callWith(a.args)
+			sum.Reproduce.Command = followup.CallWith(a.args)
 		}
 		return finish(sum.Exit, a.present(out, sum))
 	}
@@ -82,7 +84,7 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 				return nil, err
 			}
 			how.choose(s)
-			commands := checkCommands(quoted(args[0]), scenarios.Default(), s)
+			commands := followup.CheckCommands(escape.Shell(args[0]), scenarios.Default(), s)
 			commands.Check = append(commands.Check, foreign.given()...)
 			return a.checkForeign(ctx, h, s, how.allow, commands)
 		}
@@ -130,7 +132,7 @@ func (a *app) checkForeign(ctx context.Context, h *history.History, s *scenarios
 	}
 	results := checker.Judge(ctx, h, s.Checks, harness.LimitsOf(s))
 	return reports.Summarise(h, results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Claims: stated,
-		Reproduce: summary.Reproduce{Command: callWith(a.args), Commands: commands}}), nil
+		Reproduce: summary.Reproduce{Command: followup.CallWith(a.args), Commands: commands}}), nil
 }
 
 // again is the scenario of a stored run with this call's flags; the default one for a bare history.
@@ -157,7 +159,7 @@ func storedScenario(run *store.Run) (*scenarios.Scenario, error) {
 func scenarioOf(run *store.Run, known scenarios.Names) (*scenarios.Scenario, error) {
 	text, err := run.Read(harness.ScenarioFile)
 	if err != nil { // by any other scenario it would be judged as what it is not
-		return nil, environment(fmt.Errorf("%w; to check only its history, run: %s check %s", err, invocation(), quoted(run.File(store.HistoryFile))))
+		return nil, environment(fmt.Errorf("%w; to check only its history, run: %s check %s", err, followup.Invocation(), escape.Shell(run.File(store.HistoryFile))))
 	}
 	s, err := scenarios.Parse(run.File(harness.ScenarioFile), text, known)
 	if err == nil {
@@ -166,7 +168,7 @@ func scenarioOf(run *store.Run, known scenarios.Names) (*scenarios.Scenario, err
 	if damaged := run.Intact(); damaged != nil {
 		return nil, environment(damaged)
 	}
-	wrote := readMachine(run).Build.Whitewater
+	wrote := followup.Read(run).Build.Whitewater
 	if _, unlisted := run.Read(store.ManifestFile); unlisted != nil && (wrote == "" || wrote == builds().Whitewater) {
 		return nil, environment(fmt.Errorf("run %s is damaged or was changed: %w", run.ID(), err))
 	}
@@ -191,8 +193,8 @@ func (a *app) recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario
 		}
 	}
 	r.Checking = progress.Show
-	m := readMachine(run)
-	opts := reports.Options{Program: program(), Allow: how.allow, Warnings: m.Notes, Reproduce: m.reproduce(run, s, r.Schedule.String())}
+	m := followup.Read(run)
+	opts := reports.Options{Program: program(), Allow: how.allow, Warnings: m.Notes, Reproduce: m.Reproduce(run, s, r.Schedule.String())}
 	var sum *reports.Summary
 	if how.quick {
 		sum, err = r.Summarise(ctx, s, opts)

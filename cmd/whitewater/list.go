@@ -86,7 +86,7 @@ var forOneBug = []string{
 
 func scenarioEntries() (all []entry, err error) {
 	for _, name := range append(scenarios.Builtin(), scenarios.Catalogue()...) {
-		s, err := scenarios.Find(name, scenarios.Names{})
+		s, err := load(name)
 		if err != nil {
 			return nil, err
 		}

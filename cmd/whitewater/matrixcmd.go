@@ -116,7 +116,6 @@ func matrixRun(a *app) *cobra.Command {
 		if err := r.out.check(); err != nil {
 			return err
 		}
-		r.sync()
 		m, all, err := r.cells(cmd.Context(), runner.Request{NoClaims: *r.noClaims}, args, *etcd, *shard)
 		if err != nil {
 			return err
@@ -124,18 +123,18 @@ func matrixRun(a *app) *cobra.Command {
 		if !cmd.Flags().Changed("budget") {
 			*budget = m.Budget
 		}
-		command := comparing(all, *r.root) // while the cells are in the order of the axes
+		command := comparing(all, r.Root) // while the cells are in the order of the axes
 		if *interleave {
 			series.Interleave(all)
-		} else if err := series.FailedFirst(all, *r.root); err != nil {
+		} else if err := series.FailedFirst(all, r.Root); err != nil {
 			return environment(err)
 		}
 		name := "releases"
 		if len(args) > 0 {
 			name = strings.Join(args, " ")
 		}
-		page := &series.Page{Store: *r.root, File: name, Shard: *shard, Axes: m.Axes, Cells: all}
-		if !r.sim.on && *shard == "" {
+		page := &series.Page{Store: r.Root, File: name, Shard: *shard, Axes: m.Axes, Cells: all}
+		if !r.Simulated && *shard == "" {
 			page.Compare = command
 		}
 		planned := len(all)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -30,15 +31,13 @@ func newOverrides(names scenarios.Names) *overrides {
 	return &overrides{names: names}
 }
 
-// override names a flag that a command takes, with a description of its own.
-type override struct{ flag, short, path, doc string }
-
-// add gives some flags to a command.
-func (o *overrides) add(cmd *cobra.Command, list ...override) {
-	for _, own := range list {
-		f := runner.FlagOf(own.path)
-		f.Doc = cmp.Or(own.doc, f.Doc)
-		o.addAll(cmd, []runner.Flag{f})
+// add gives some flags to a command, by their names, each with a description of its own or "".
+func (o *overrides) add(cmd *cobra.Command, docs map[string]string) {
+	for _, f := range runner.Flags {
+		if doc, wanted := docs[f.Name]; wanted {
+			f.Doc = cmp.Or(doc, f.Doc)
+			o.addAll(cmd, []runner.Flag{f})
+		}
 	}
 }
 
@@ -167,12 +166,9 @@ func (v *overrideValue) Set(text string) error {
 	return nil
 }
 
-// defaultStore is where runs are kept unless a call says otherwise.
-const defaultStore = "runs"
-
 // storeFlag adds the flag that says where runs are kept.
 func storeFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("store", defaultStore, "directory with the stored runs")
+	return cmd.Flags().String("store", followup.DefaultStore, "directory with the stored runs")
 }
 
 // splitFolders separates the arguments that are further folders of --from, as in `--from copies/*`, from the others.

@@ -10,6 +10,8 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -36,13 +38,15 @@ func replayCommand(a *app) *cobra.Command {
 	rep := addRepeating(cmd)
 	halt := addHalting(cmd)
 	build := newOverrides(names())
-	build.add(cmd, override{flag: "etcd", path: "target.etcd", doc: "etcd release to test in place of the run's server"},
-		override{flag: "binary", path: "target.binary", doc: "server binary, or checkout or version for a simulation, to test in place of the run's server"})
+	build.add(cmd, map[string]string{
+		"etcd":   "etcd release to test in place of the run's server",
+		"binary": "server binary, or checkout or version for a simulation, to test in place of the run's server",
+	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := r.out.check(); err != nil {
 			return err
 		}
-		run, err := a.open(*r.root, args)
+		run, err := a.open(r.Root, args)
 		if err != nil {
 			return err
 		}
@@ -70,12 +74,12 @@ func replayCommand(a *app) *cobra.Command {
 			return environment(err)
 		}
 		rep.schedule = stored.Schedule
-		if r.followStored(cmd, run); r.sim.on && simulation.Simulated(run) {
+		if r.followStored(cmd, run); r.Simulated && simulation.Simulated(run) {
 			r.Original = &runner.Original{Run: run, Seed: s.Seed, Log: a.err, Quiet: r.silent()}
-			if err := r.sim.simulator.Follow(run); err != nil {
+			if err := r.Simulator.Follow(run); err != nil {
 				return environment(err)
 			}
-		} else if r.sim.on {
+		} else if r.Simulated {
 			fmt.Fprintln(a.err, "whitewater: this replay can't be exact: the run wasn't simulated")
 		}
 		if r.halt, err = halt.resolve(cmd.Context(), stored, r, rep); err != nil {
@@ -84,7 +88,7 @@ func replayCommand(a *app) *cobra.Command {
 		if entry, _ := store.EntryOf(run.Path()); entry.ExitCode == reports.ExitViolation {
 			rep.replays = run.ID()
 		}
-		if was, is := readMachine(run).Build.Etcd, builds().Etcd; was != "" && was != is && s.Target.Binary == "" && s.Target.Etcd == "" {
+		if was, is := followup.Read(run).Build.Etcd, builds().Etcd; was != "" && was != is && s.Target.Binary == "" && s.Target.Etcd == "" {
 			fmt.Fprintf(a.err, "whitewater: the run used etcd %s; this binary has etcd %s built in\n", was, is)
 		}
 		return a.replay(cmd, r, rep, run, s)
@@ -94,7 +98,7 @@ func replayCommand(a *app) *cobra.Command {
 
 // replay repeats a run. If it shows a finding of a hunt and can't be repeated exactly, it tries as many seeds as it takes to be sure.
 func (a *app) replay(cmd *cobra.Command, r *running, rep *repeating, run *store.Run, s *scenarios.Scenario) error {
-	retest, err := huntStore(*r.root).Retest(run)
+	retest, err := huntStore(r.Root).Retest(run)
 	if err != nil {
 		return err
 	}
@@ -126,17 +130,17 @@ func (a *app) repeatsExactly(ctx context.Context, r *running, s *scenarios.Scena
 		return false
 	}
 	if !r.silent() {
-		r.sim.simulator.Building = a.building
+		r.Simulator.Building = a.building
 	}
-	changes, err := r.sim.simulator.Changes(ctx, r.Original.Run, cfg)
+	changes, err := r.Simulator.Changes(ctx, r.Original.Run, cfg)
 	return err != nil || len(changes) == 0
 }
 
 // ownCluster is the error of a run on a cluster that was not launched by us: only there can it be done again.
 func ownCluster(run *store.Run) error {
-	m := readMachine(run)
+	m := followup.Read(run)
 	if m.Elsewhere == "" {
 		return nil
 	}
-	return usagef("run %s used an existing cluster; to repeat it there, run\n   whitewater bench %s %s", run.ID(), quoted(run.File(harness.ScenarioFile)), m.Elsewhere)
+	return usagef("run %s used an existing cluster; to repeat it there, run\n   whitewater bench %s %s", run.ID(), escape.Shell(run.File(harness.ScenarioFile)), m.Elsewhere)
 }

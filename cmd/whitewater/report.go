@@ -59,10 +59,7 @@ func reportCommand(a *app) *cobra.Command {
 				return err
 			}
 		}
-		if err := errors.Join(unwritten...); err != nil {
-			return environment(err)
-		}
-		return nil
+		return environment(errors.Join(unwritten...))
 	}
 	return cmd
 }

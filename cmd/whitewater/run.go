@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -15,6 +16,8 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/existing"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -72,7 +75,6 @@ func runCommand(a *app) *cobra.Command {
 // running are the flags of every command that carries out runs.
 type running struct {
 	*runner.Runner
-	root        *string
 	keep        *word
 	progress    *word
 	quiet       *bool
@@ -80,29 +82,26 @@ type running struct {
 	metricsAddr *string
 	out         *outputs
 	live        *serve.LiveMetrics
-	place       placement
-	machines    *cluster.Spec // that it stands for; nil = not looked up yet
-	sim         simulating
+	place       followup.Placement
+	machines    *cluster.Spec       // that it stands for; nil = not looked up yet
 	notes       map[string][]string // for the results of a scenario, by its name; under "" are those for all
 	// Set by commands, not by flags:
 	parallel  bool              // several runs go on at once
 	halt      *halting          // of a replay; nil = it doesn't stop
-	driver    *cluster.Driver   // in place of the scenario's
 	elsewhere string            // the flags that reach its cluster, if that existed before; nothing secret
 	endpoints []string          // of that cluster
-	etcdctl   string            // etcdctl with the flags that reach that cluster
-	quota     int64             // that cluster's quota in bytes, if the user has given one
+	existing  *existing.Cluster // the zero value unless the cluster is already running
 	space     *summary.Space    // what all runs so far have done to that cluster's database; nil = nothing
 	titles    map[string]string // what jobs test, by their names, if the scenario's target doesn't say that well
-	borrowed  func(*loan)       // is given the cluster that a benchmark borrowed; nil = not needed
 }
 
-func newRunning() *running { return &running{Runner: newRunner(), notes: map[string][]string{}} }
+func newRunning() *running {
+	return &running{Runner: newRunner(), existing: &existing.Cluster{}, notes: map[string][]string{}}
+}
 
 func addRunning(cmd *cobra.Command) *running {
 	r := newRunning()
-	r.root, r.sim.simulator = &r.Root, &r.Simulator
-	cmd.Flags().StringVar(&r.Root, "store", defaultStore, "directory with the stored runs")
+	cmd.Flags().StringVar(&r.Root, "store", followup.DefaultStore, "directory with the stored runs")
 	r.keep = wordFlag(cmd, "keep", "", "when to keep the members' data (the history is always kept)", "failed", "never", "always")
 	r.progress = wordFlag(cmd, "progress", "", "how progress is shown on stderr", terminal.Modes...)
 	r.quiet = cmd.Flags().BoolP("quiet", "q", false, "no progress: the same as --progress none")
@@ -121,7 +120,6 @@ func (r *running) check(flags *overrides, name string) (*runner.Checked, error) 
 	if err := r.out.check(); err != nil {
 		return nil, err
 	}
-	r.sync()
 	checked, err := r.Check(r.out.cmd.Context(), flags.request(name, *r.noClaims))
 	if err == nil {
 		r.notes[checked.Scenario.Name] = checked.Notes()
@@ -160,7 +158,6 @@ func (r *running) allNotes() (all []string) {
 
 // one carries out one job, and shows its progress. An error means that there is no run.
 func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrupts) (*reports.Summary, error) {
-	r.sync()
 	s, style, mode := job.Scenario, terminal.Detect(a.err, r.out.color.value, a.getenv), r.progress.value
 	if *r.quiet || r.parallel || r.halt != nil { // the progress would draw over the stacks
 		mode = "none"
@@ -169,10 +166,7 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 	if err != nil {
 		return nil, usage(err)
 	}
-	stderr := a.err
-	if r.silent() {
-		stderr = io.Discard
-	}
+	stderr := a.unlessSilent(r)
 	fmt.Fprintf(stderr, "%s · %s · %s · seed %d\n", program(), s.Name, cmp.Or(r.titles[job.Name], r.targetName(s)), s.Seed)
 	ready, err := r.Prepare(ctx, job)
 	if err != nil {
@@ -201,7 +195,7 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 		recorded.Checking = checking().Show
 		return r.conclude(recorded, s, i.signal())
 	}
-	if w.Quota.Bytes = r.quota; r.space != nil {
+	if w.Quota.Bytes = int64(min(r.existing.Quota, math.MaxInt64)); r.space != nil {
 		w.Quota.WrittenBytes = r.space.WrittenBytes
 	}
 	if r.halt != nil {
@@ -219,16 +213,24 @@ func (r *running) conclude(recorded *harness.Recorded, s *scenarios.Scenario, si
 	if s.Name != "" {
 		notes = append(notes, r.notes[s.Name]...)
 	}
-	m, err := writeMachine(recorded.Run, machineRecord{
-		Elsewhere: r.elsewhere, Etcdctl: r.etcdctl, placement: r.place.stored(), Generators: r.Generators, Notes: notes,
+	m, err := followup.Write(recorded.Run, followup.Record{
+		Build: builds(), Elsewhere: r.existing.Flags, Etcdctl: r.existing.Etcdctl, Placement: r.place, Generators: r.Generators, Notes: notes,
 	})
 	if err != nil && recorded.Environment == "" { // what was recorded can be judged
 		recorded.Environment = err.Error()
 	}
 	return reports.Options{
 		Program: program(), Allow: *r.out.allow, Signal: signal, Warnings: notes,
-		Reproduce: m.reproduce(recorded.Run, s, recorded.Schedule.String()),
+		Reproduce: m.Reproduce(recorded.Run, s, recorded.Schedule.String()),
 	}
+}
+
+// unlessSilent returns stderr, or a writer that discards everything.
+func (a *app) unlessSilent(r *running) io.Writer {
+	if r.silent() {
+		return io.Discard
+	}
+	return a.err
 }
 
 // silent reports whether nothing but the progress that was asked for may be written to stderr.
@@ -241,10 +243,10 @@ func (r *running) targetName(s *scenarios.Scenario) string {
 	if program := cmp.Or(s.Target.Etcd, s.Target.Binary); program != "" {
 		name += " " + program
 	}
-	if r.elsewhere != "" {
+	if r.existing.Flags != "" {
 		return name + ", existing cluster"
 	}
-	if r.sim.on {
+	if r.Simulated {
 		return fmt.Sprintf("%s × %d, simulated", name, s.Target.Nodes)
 	}
 	return fmt.Sprintf("%s × %d", name, s.Target.Nodes)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
@@ -62,7 +63,7 @@ func lsCommand(a *app) *cobra.Command {
 // stored are the runs of a store. It says so if there is no such folder: that may be a typing error.
 func (a *app) stored(root string) ([]store.Entry, error) {
 	if _, err := os.Stat(root); errors.Is(err, fs.ErrNotExist) {
-		fmt.Fprintf(a.err, "whitewater: directory %s not found, so it has no runs; --store sets another\n", quoted(root))
+		fmt.Fprintf(a.err, "whitewater: directory %s not found, so it has no runs; --store sets another\n", escape.Shell(root))
 	}
 	entries, err := store.List(root)
 	if err != nil {
@@ -101,7 +102,7 @@ func showCommand(a *app) *cobra.Command {
 		file := map[string]string{"text": "summary.txt", "json": store.VerdictFile, "markdown": "summary.md"}[format.value]
 		data, err := run.Read(file)
 		if err != nil {
-			return usagef("run %s has no %s; to create it, run: %s check %s%s", run.ID(), file, invocation(), run.ID(), storeOption(*root))
+			return usagef("run %s has no %s; to create it, run: %s check %s%s", run.ID(), file, followup.Invocation(), run.ID(), followup.StoreOption(*root))
 		}
 		_, err = a.printed(format.value).Write(data)
 		return err
@@ -120,7 +121,7 @@ func (a *app) open(root string, args []string) (*store.Run, error) {
 	if err != nil {
 		return nil, usage(err)
 	}
-	if wrote := readMachine(run).Build.Whitewater; later(wrote, release) {
+	if wrote := followup.Read(run).Build.Whitewater; later(wrote, release) {
 		fmt.Fprintf(a.err, "whitewater: run %s was written by whitewater %s, which is newer than this binary (%s): use that version if the run can't be read\n",
 			run.ID(), wrote, release)
 	}

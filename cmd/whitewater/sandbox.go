@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -100,7 +101,7 @@ func (a *app) announce(up sandboxCluster, run *store.Run, nodes int, format stri
 		} else if len(up.Endpoints) > 0 {
 			fmt.Fprintf(a.out, "export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=%s\n", strings.Join(up.Endpoints, ","))
 			if f := up.TLSFiles; f != nil {
-				fmt.Fprintf(a.out, "export ETCDCTL_CACERT=%s ETCDCTL_CERT=%s ETCDCTL_KEY=%s\n", quoted(f.CA), quoted(f.Cert), quoted(f.Key))
+				fmt.Fprintf(a.out, "export ETCDCTL_CACERT=%s ETCDCTL_CERT=%s ETCDCTL_KEY=%s\n", escape.Shell(f.CA), escape.Shell(f.Cert), escape.Shell(f.Key))
 			}
 		}
 	}
@@ -109,10 +110,7 @@ func (a *app) announce(up sandboxCluster, run *store.Run, nodes int, format stri
 	if err != nil {
 		return err
 	}
-	if err := run.Write(clusterFile, append(data, '\n')); err != nil {
-		return environment(err)
-	}
-	return nil
+	return environment(run.Write(clusterFile, append(data, '\n')))
 }
 
 // leave closes a cluster under a context of its own: the one of the call has ended.

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 )
@@ -28,7 +29,7 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 		}
 	}
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-		c.Budget, s.Allow, s.Again = budget, *r.out.allow, callWith(withoutFlag(a.args, "--budget"))
+		c.Budget, s.Allow, s.Again = budget, *r.out.allow, followup.CallWith(followup.WithoutFlag(a.args, "--budget"))
 		r.useAllProcessors(&c)
 		o, err := c.Conduct(ctx, s)
 		if err != nil {

@@ -45,10 +45,7 @@ func serveCommand(a *app) *cobra.Command {
 		ctx, stop := signal.NotifyContext(cmd.Context(), endings()...)
 		defer stop()
 		fmt.Fprintf(a.out, "http://%s/\n", listener.Addr())
-		if err := serve.Serve(ctx, listener, handler); err != nil {
-			return environment(err)
-		}
-		return nil
+		return environment(serve.Serve(ctx, listener, handler))
 	}
 	return cmd
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/versus"
 	"github.com/whitewater-kv/whitewater/reports/compare"
@@ -59,14 +61,14 @@ func comparing(cells []scenarios.Cell, root string) string {
 				text += "," + path + "=" + value
 			}
 		}
-		return quoted(text)
+		return escape.Shell(text)
 	}
 	for _, c := range cells {
 		first := cells[0]
 		axes := compare.Varying([]map[string]string{first.Settings, c.Settings})
 		neighbor := c.File == first.File && len(axes) == 1
 		if neighbor && runner.Ineffective(c.Scenario)[axes[0]] == "" && side(c) != side(first) {
-			return fmt.Sprintf("%s compare %s %s%s", invocation(), side(first), side(c), storeOption(root))
+			return fmt.Sprintf("%s compare %s %s%s", followup.Invocation(), side(first), side(c), followup.StoreOption(root))
 		}
 	}
 	return ""

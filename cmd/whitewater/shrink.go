@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/internal/failure"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -39,14 +40,14 @@ func shrinkCommand(a *app) *cobra.Command {
 	attempts := cmd.Flags().Int("attempts", 3, "number of runs with a smaller schedule; if none of them shows the violation, the search goes back to the larger one")
 	budget := durationFlag(cmd, "budget", 0, "end the search after this time, and keep the smallest schedule so far")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		repeats := *schedule || r.sim.on
+		repeats := *schedule || r.Simulated
 		if err := refuse(cmd, "needs --schedule or --simulate, which repeat the run", "attempts", "budget", "keep", "metrics-addr"); err != nil && !repeats {
 			return err
 		}
 		if r.out.format.value == "json" {
 			return usagef("-o json: not available for shrink; the run's directory has its counterexamples, and --json FILE writes the verdict")
 		}
-		run, err := a.open(*r.root, args)
+		run, err := a.open(r.Root, args)
 		if err != nil {
 			return err
 		}
@@ -59,7 +60,7 @@ func shrinkCommand(a *app) *cobra.Command {
 			return err
 		}
 		if checker.Overall(sum.Checks) != checker.Fail {
-			return &ended{reports.ExitUnknown, fmt.Errorf("run %s shows no violation: there is nothing to shrink", run.ID())}
+			return failure.WithCode(reports.ExitUnknown, fmt.Errorf("run %s shows no violation: there is nothing to shrink", run.ID()))
 		}
 		smallest(a.out, sum)
 		if !repeats {
@@ -82,7 +83,7 @@ func shrinkCommand(a *app) *cobra.Command {
 				return cmp.Or(exit(c.Signal()), err)
 			}
 			single := study.OfRun(run.Path(), s, stored.Schedule, sum, *attempts, study.Options{
-				Root: *r.root, Simulated: r.sim.on, Code: code, Profile: profileOf(s)(sum.Meta.Version), Left: timeLeft(*budget),
+				Root: r.Root, Simulated: r.Simulated, Code: code, Profile: r.profileOf(s)(sum.Meta.Version), Left: timeLeft(*budget),
 			})
 			single.Explaining = func() {
 				if !r.silent() {
@@ -90,8 +91,8 @@ func shrinkCommand(a *app) *cobra.Command {
 				}
 				*r.quiet = true // there are up to hundreds of short runs
 			}
-			if c.Timeout = *budget; r.sim.on && *budget == 0 { // a busy machine then gets as many experiments as an idle one
-				c.Clock = r.sim.simulator.Spent
+			if c.Timeout = *budget; r.Simulated && *budget == 0 { // a busy machine then gets as many experiments as an idle one
+				c.Clock = r.Simulator.Spent
 			}
 			return a.conduct(ctx, c, single, r)
 		})

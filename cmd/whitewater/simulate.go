@@ -10,28 +10,23 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-type simulating struct {
-	on        bool
-	simulator *simulation.Simulator
-}
-
 const simulateFlag = "simulate"
 
 func (r *running) addSimulate(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&r.sim.on, simulateFlag, false, "run in simulated time, where a seed always gives the same run; builds the server with Go")
+	cmd.Flags().BoolVar(&r.Simulated, simulateFlag, false, "run in simulated time, where a seed always gives the same run; builds the server with Go")
 }
 
 // followStored simulates if a stored run was simulated, unless the flag says otherwise.
 func (r *running) followStored(cmd *cobra.Command, run *store.Run) {
 	if !cmd.Flags().Changed(simulateFlag) {
-		r.sim.on = simulation.Simulated(run)
+		r.Simulated = simulation.Simulated(run)
 	}
 }
 
 // useAllProcessors has a campaign carry out one simulation on each processor, because they don't disturb each other. Their progress would,
 // so only their first lines are shown. If a kind of progress was asked for, they run one after the other.
 func (r *running) useAllProcessors(c *campaign.Campaign) {
-	if r.sim.on && (r.progress.value == "auto" || r.progress.value == "none" || *r.quiet) {
+	if r.Simulated && (r.progress.value == "auto" || r.progress.value == "none" || *r.quiet) {
 		c.Parallel = runtime.GOMAXPROCS(0)
 		r.parallel = c.Parallel > 1
 	}
@@ -40,9 +35,9 @@ func (r *running) useAllProcessors(c *campaign.Campaign) {
 // checkSimulate refuses the flags that need real time.
 func (r *running) checkSimulate() error {
 	switch {
-	case !r.sim.on:
-	case r.place.options() != "":
-		return usagef("--simulate can't be combined with%s: a simulation runs on this machine", r.place.options())
+	case !r.Simulated:
+	case r.place.Options() != "":
+		return usagef("--simulate can't be combined with%s: a simulation runs on this machine", r.place.Options())
 	case r.Generators > 1:
 		return usagef("--simulate can't be combined with --generators: one process can send any simulated load")
 	case *r.metricsAddr != "":

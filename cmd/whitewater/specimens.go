@@ -85,8 +85,8 @@ func specimensRun(a *app) *cobra.Command {
 			return err
 		}
 		searches, err := specimens.New(specimens.Options{
-			Bugs: bugs, Repeat: *times, Seed: *seed, Budget: *budget, Store: *r.root, Program: program(), Load: load,
-			Simulated: r.sim.on,
+			Bugs: bugs, Repeat: *times, Seed: *seed, Budget: *budget, Store: r.Root, Program: program(), Load: load,
+			Simulated: r.Simulated,
 			Show:      func(o campaign.Outcome) error { return a.showOutcome(r.out, o) },
 		})
 		if err != nil {
@@ -94,8 +94,8 @@ func specimensRun(a *app) *cobra.Command {
 		}
 		return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 			c.Prepare = func(ctx context.Context, job campaign.Job) error { return a.buildRelease(ctx, r, job) }
-			if r.sim.on {
-				c.Clock = r.sim.simulator.Spent
+			if r.Simulated {
+				c.Clock = r.Simulator.Spent
 			}
 			return a.conduct(ctx, c, searches, r)
 		})

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+
+	"github.com/whitewater-kv/whitewater/internal/huntspace"
 )
 
 func targetCommand(a *app) *cobra.Command {
@@ -34,7 +36,7 @@ func targetValidate(a *app) *cobra.Command {
 					continue
 				}
 				fmt.Fprintln(a.out, name, "is valid")
-				previewHunt(cmd.Context(), a.out, name, store)
+				huntspace.Preview(cmd.Context(), a.out, name, store)
 			}
 			if len(wrong) > 0 {
 				return usage(errors.Join(wrong...))

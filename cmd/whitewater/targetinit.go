@@ -32,10 +32,7 @@ func targetInit(a *app) *cobra.Command {
 			if len(args) > 0 {
 				dir = args[0]
 			}
-			if err := a.initTarget(dir, inGo); err != nil {
-				return environment(err)
-			}
-			return nil
+			return environment(a.initTarget(dir, inGo))
 		},
 	}
 	cmd.Flags().BoolVar(&inGo, "go", false, "create a Go module, or add to an existing one; Go stores can also be hunted in simulated time")

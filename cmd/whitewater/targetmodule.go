@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/gomod"
 )
 
@@ -44,7 +46,7 @@ func (a *app) addToModule(dir string) error {
 	}
 	target := filepath.Join(dir, ownFolder, "target.yaml")
 	fmt.Fprintf(a.err, "Check simulate.server and edit command in %s, make client/main.go read and write your store's keys, and then run:\n", target)
-	fmt.Fprintf(a.err, "  %s run --target %s --nemesis none --duration 5s\n", invocation(), quoted(target))
+	fmt.Fprintf(a.err, "  %s run --target %s --nemesis none --duration 5s\n", followup.Invocation(), escape.Shell(target))
 	return nil
 }
 

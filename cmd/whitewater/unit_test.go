@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/selftest"
 	"github.com/whitewater-kv/whitewater/internal/runner"
@@ -19,7 +20,7 @@ import (
 
 // An error's exit code says who is to blame.
 func TestCodes(t *testing.T) {
-	_, claimErr := parseClaims([]scenarios.Claim{{Expr: "read.p99 ~ 5ms"}})
+	_, claimErr := harness.ParseClaims([]scenarios.Claim{{Expr: "read.p99 ~ 5ms"}})
 	_, fileErr := scenarios.Parse("x.yaml", []byte("versoin: 1"), names())
 	for _, c := range []struct {
 		err  error
@@ -129,20 +130,6 @@ func TestOverrides(t *testing.T) {
 	}
 }
 
-// The command to repeat a run works after `go run` too, which starts a program from a temporary folder, then from the cache.
-func TestBuiltByGoRun(t *testing.T) {
-	for path, want := range map[string]bool{
-		"/tmp/go-build2973020188/b001/exe/whitewater":                                                            true,
-		"/root/.cache/go-build/e2/e2fca654c4ebd27966e19c85c5a08a8421c5fa44e5ce3e5018dec0b92230ee07-d/whitewater": true,
-		"/usr/local/bin/whitewater": false,
-		"/opt/exe/whitewater":       false,
-	} {
-		if got := builtByGoRun(filepath.FromSlash(path)); got != want {
-			t.Errorf("%s: %t, want %t", path, got, want)
-		}
-	}
-}
-
 // --no-claims leaves out the claims of the scenario, and keeps those of the flags.
 func TestNoClaims(t *testing.T) {
 	for noClaims, want := range map[bool]int{false: 2, true: 1} {
@@ -205,7 +192,7 @@ func TestNamesExist(t *testing.T) {
 		if err := perf(size)(s); err != nil {
 			t.Error(err)
 		}
-		if _, err := parseClaims(s.Claims); err != nil {
+		if _, err := harness.ParseClaims(s.Claims); err != nil {
 			t.Error(err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -34,20 +35,8 @@ func later(version, than string) bool {
 	return slices.Compare(numbers(version), numbers(than)) > 0
 }
 
-// build is what this program was made of.
-type build struct {
-	Whitewater string `json:"whitewater"`
-	Commit     string `json:"commit,omitempty"`
-	Modified   bool   `json:"modified,omitempty"`
-	Go         string `json:"go"`
-	Platform   string `json:"platform"`
-	Etcd       string `json:"etcd"`
-	Porcupine  string `json:"porcupine,omitempty"`
-	Scenario   int    `json:"scenario_format"`
-}
-
-func builds() build {
-	b := build{
+func builds() followup.Build {
+	b := followup.Build{
 		Whitewater: release, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		Etcd: member.Version(), Scenario: scenarios.Version,
 	}

@@ -12,11 +12,12 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 )
 
 // spreading is the flags that have other machines carry out a command's simulations.
 type spreading struct {
-	placement
+	followup.Placement
 	pods int
 }
 
@@ -24,12 +25,12 @@ const mostPods = 1000
 
 func addSpreading(cmd *cobra.Command) *spreading {
 	s := &spreading{}
-	s.add(cmd, "simulate")
+	addPlacement(cmd, &s.Placement, "simulate")
 	cmd.Flags().IntVar(&s.pods, "pods", 3, "number of pods for --kube")
 	return s
 }
 
-func (s *spreading) on() bool { return s.placement != placement{} }
+func (s *spreading) on() bool { return s.Placement != followup.Placement{} }
 
 // spec says which machines to open.
 func (s *spreading) spec(cmd *cobra.Command, driver string) (spec cluster.Spec, err error) {
@@ -39,7 +40,7 @@ func (s *spreading) spec(cmd *cobra.Command, driver string) (spec cluster.Spec, 
 	case s.pods < 1 || s.pods > mostPods:
 		return spec, usagef("--pods %d: allowed: 1 to %d", s.pods, mostPods)
 	}
-	err = s.apply(driver, &spec)
+	err = place(s.Placement, driver, &spec)
 	if spec.Nodes = len(spec.Hosts); spec.Kube != nil {
 		spec.Kube.Generators = s.pods // the pods of the Indexed Job
 	}
@@ -73,7 +74,7 @@ func (a *app) startWorkers(ctx context.Context, r *running, spec cluster.Spec) (
 		machines[i], err = site.Outpost(ctx, i)
 	}
 	if err == nil {
-		r.sim.simulator.Workers, err = simulation.StartWorkers(ctx, machines, func(machine string, why error) {
+		r.Simulator.Workers, err = simulation.StartWorkers(ctx, machines, func(machine string, why error) {
 			fmt.Fprintf(a.err, "whitewater: lost a worker on %s, whose run is repeated: %s\n", machine, escape.Terminal(why.Error()))
 		})
 	}

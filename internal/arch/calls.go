@@ -14,10 +14,20 @@ type ban struct {
 	but   []string // names that are allowed, if names is empty
 	in    string   // "source", "tests" or "all"
 	not   []string // folders in which it is allowed
+	only  []string // folders in which it is banned; empty = all
 	why   string
 }
 
+// entryPoints only turn flags or a Go test's configuration into requests.
+var entryPoints = []string{"cmd/whitewater", "."}
+
+const oneWay = "only internal/runner turns a scenario into a run, so that all entry points agree"
+
 var bans = []ban{
+	{pkg: Module + "harness", in: "source", only: entryPoints, why: oneWay,
+		names: strings.Fields("Run Resolve Retarget Separate FollowLevel Impossible Provide ClientOf Greet Needs Unfit")},
+	{pkg: Module + "harness/simulation", names: []string{"Check", "CheckFault"}, in: "source", only: entryPoints, why: oneWay},
+	{pkg: Module + "scenarios", names: []string{"Find", "LoadTarget"}, in: "source", only: entryPoints, why: oneWay},
 	{pkg: "log", in: "all", why: "logs go to a passed *slog.Logger"},
 	{pkg: "math/rand", in: "all", why: "randomness comes from a named stream of math/rand/v2"},
 	{
@@ -82,7 +92,7 @@ func calls(s *source) (found []string) {
 }
 
 func (b ban) holds(s *source) bool {
-	return (b.in == "all" || (b.in == "tests") == s.test) && !belowAny(s.dir, b.not)
+	return (b.in == "all" || (b.in == "tests") == s.test) && !belowAny(s.dir, b.not) && (b.only == nil || belowAny(s.dir, b.only))
 }
 
 func (b ban) bans(name string) bool {

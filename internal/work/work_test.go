@@ -86,8 +86,8 @@ func TestExplain(t *testing.T) {
 func TestEstimates(t *testing.T) {
 	base, other := []float64{100, 110, 120, 130, 140, 150}, []float64{102, 113, 122, 133, 142, 153}
 	for want, e := range map[string]Estimate{
-		"125.00 19.61": Mean(base), "2.50 0.57": Change(base, other, true), "2.50 27.86": Change(base, other, false),
-		"0.00 0.00": Change(base, base, true), "1.00 +Inf": Mean([]float64{1}), "1.50 6.36": Mean([]float64{1, 2}),
+		"125.00 19.64": Mean(base), "2.50 0.57": Change(base, other, true), "2.50 27.89": Change(base, other, false),
+		"0.00 0.00": Change(base, base, true), "1.00 +Inf": Mean([]float64{1}), "1.50 6.35": Mean([]float64{1, 2}),
 	} {
 		if got := fmt.Sprintf("%.2f %.2f", e.Mean, e.Margin); got != want {
 			t.Errorf("got %s, want %s", got, want)

@@ -1,4 +1,4 @@
-package main
+package huntspace
 
 import (
 	"context"
@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -59,7 +60,7 @@ func faultObstacles(ctx context.Context, base *scenarios.Scenario, described *ta
 		case f.Needs(nemesis.Disks) && noDisks != nil:
 			return noDisks
 		}
-		return impossible(f.Name)
+		return runner.ImpossibleHere(f.Name)
 	}
 }
 
@@ -151,12 +152,12 @@ func tellOmissions(to io.Writer, file string, all []omission) {
 		parts = slices.Insert(parts, 0, faults.what())
 	}
 	if len(parts) > 0 {
-		fmt.Fprintf(to, "this hunt leaves out %s. To see why, run: %s target validate %s\n", strings.Join(parts, "; "), invocation(), file)
+		fmt.Fprintf(to, "this hunt leaves out %s. To see why, run: %s target validate %s\n", strings.Join(parts, "; "), followup.Invocation(), file)
 	}
 }
 
-// previewHunt says how a hunt would run the store of a valid target file, and what it would leave out.
-func previewHunt(ctx context.Context, to io.Writer, file string, store *target.Store) {
+// Preview says how a hunt would run the store of a valid target file, and what it would leave out.
+func Preview(ctx context.Context, to io.Writer, file string, store *target.Store) {
 	base := scenarios.Default()
 	base.Target.Name = file
 	var all []omission

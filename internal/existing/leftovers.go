@@ -1,4 +1,4 @@
-package main
+package existing
 
 import (
 	"cmp"
@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -26,9 +27,9 @@ const (
 	returnedKind = "returned cluster"
 )
 
-// debt is what a run writes down before it writes to an existing cluster: all that it takes to remove the
+// Debt is what a run writes down before it writes to an existing cluster: all that it takes to remove the
 // run's keys later, but for the password.
-type debt struct {
+type Debt struct {
 	Endpoints    []string   `json:"endpoints"`
 	Files        etcd.Files `json:"files"`
 	User         string     `json:"user,omitempty"`
@@ -39,8 +40,8 @@ type debt struct {
 // markOf begins every value that a run writes: its ID's last part.
 func markOf(run string) string { return run[strings.LastIndexByte(run, '-')+1:] }
 
-// loan is a borrowed cluster while a benchmark uses it.
-type loan struct {
+// Loan is a borrowed cluster while a benchmark uses it.
+type Loan struct {
 	access  etcd.Access
 	cluster uint64
 	run     string // its folder
@@ -57,7 +58,7 @@ type loan struct {
 // tenant is a client that remembers the leases that it asked for.
 type tenant struct {
 	cluster.Client
-	loan *loan
+	loan *Loan
 }
 
 // maxUnansweredGrants limits the leases that may exist although their grant got no answer. Clients ask again after each timeout, so
@@ -94,19 +95,15 @@ func newLeaseID() int64 {
 }
 
 // note writes down what it takes to remove the run's keys, before there are any.
-func (l *loan) note(e *endpoints) error {
-	files := e.files
-	for _, path := range []*string{&files.CA, &files.Cert, &files.Key} {
-		*path = absolute(*path)
-	}
+func (l *Loan) note(e *Cluster) error {
 	endpoints := slices.Clone(l.access.Endpoints)
 	for i, endpoint := range endpoints {
 		if path := socketOf(endpoint); path != "" {
-			endpoints[i] = strings.TrimSuffix(endpoint, path) + absolute(path)
+			endpoints[i] = strings.TrimSuffix(endpoint, path) + followup.Absolute(path)
 		}
 	}
-	data, err := json.Marshal(debt{Endpoints: endpoints, Files: files,
-		User: l.access.User, PasswordFile: absolute(e.passwordFile), Cluster: l.cluster})
+	data, err := json.Marshal(Debt{Endpoints: endpoints, Files: l.access.Files,
+		User: l.access.User, PasswordFile: followup.Absolute(e.PasswordFile), Cluster: l.cluster})
 	if err != nil {
 		return err
 	}
@@ -114,33 +111,25 @@ func (l *loan) note(e *endpoints) error {
 	return l.own(borrowedKind, l.noted)
 }
 
-// absolute is a file's path for calls from other folders; "" = no file.
-func absolute(path string) string {
-	if whole, err := filepath.Abs(path); err == nil && path != "" {
-		return whole
-	}
-	return path
-}
-
-// repay removes what the run wrote, and notes that nothing is left. If it cannot, it says where the keys are.
-func (l *loan) repay(ctx context.Context) error {
+// Repay removes what the run wrote, and notes that nothing is left. If it cannot, it says where the keys are.
+func (l *Loan) Repay(ctx context.Context) error {
 	l.mu.Lock()
 	leases := slices.Clone(l.leases)
 	l.mu.Unlock()
 	_, _, err := etcd.Remove(ctx, l.access, etcd.Leftover{Cluster: l.cluster, Mark: markOf(l.run), Leases: leases})
 	if err != nil {
 		fmt.Fprintf(l.err, "whitewater: the benchmark's keys (they begin with %s) are still on %s; once it answers, remove them with\n   %s cleanup%s\n",
-			benchPrefix, strings.Join(l.access.Endpoints, ","), invocation(), storeOption(filepath.Dir(filepath.Dir(l.run))))
+			Prefix, strings.Join(l.access.Endpoints, ","), followup.Invocation(), followup.StoreOption(filepath.Dir(filepath.Dir(l.run))))
 		return fmt.Errorf("remove the benchmark's keys: %w", err)
 	}
 	return l.own(returnedKind, l.noted)
 }
 
 // debts are the borrowed clusters on which the run in a folder may have left something.
-func debts(path string) ([]string, error) { return unsettled(path, borrowedKind, returnedKind) }
+func debts(path string) ([]string, error) { return Unsettled(path, borrowedKind, returnedKind) }
 
-// unsettled are a run's notes of one kind without a later note that settles them.
-func unsettled(path, open, settled string) (all []string, err error) {
+// Unsettled are a run's notes of one kind without a later note that settles them.
+func Unsettled(path, open, settled string) (all []string, err error) {
 	things, err := store.Owned(path)
 	for _, t := range things {
 		switch t.Kind {
@@ -153,9 +142,9 @@ func unsettled(path, open, settled string) (all []string, err error) {
 	return all, err
 }
 
-// settleDebts removes what a killed run left on existing clusters, and says what it removed. The flags are
+// SettleDebts removes what a killed run left on existing clusters, and says what it removed. The flags are
 // those of bench; a password is in none of the run's files.
-func (e *endpoints) settleDebts(ctx context.Context, path string) (said []string, err error) {
+func (e *Cluster) SettleDebts(ctx context.Context, path string) (said []string, err error) {
 	noted, err := debts(path)
 	if err != nil || len(noted) == 0 {
 		return nil, err
@@ -169,12 +158,12 @@ func (e *endpoints) settleDebts(ctx context.Context, path string) (said []string
 		return nil, err
 	}
 	for _, what := range noted {
-		var d debt
+		var d Debt
 		if err := json.Unmarshal([]byte(what), &d); err != nil {
 			return said, fmt.Errorf("read %s: %w", run.File(store.OwnedFile), err)
 		}
 		at := strings.Join(d.Endpoints, ",")
-		access, err := e.accessTo(d)
+		access, err := e.AccessTo(d)
 		if err != nil {
 			return said, fmt.Errorf("remove the keys of run %s from %s: %w", run.ID(), at, err)
 		}
@@ -184,7 +173,7 @@ func (e *endpoints) settleDebts(ctx context.Context, path string) (said []string
 		}
 		line := fmt.Sprintf("removed from %s: keys %d, leases %d", at, removed, len(leases))
 		if others > 0 {
-			line += fmt.Sprintf("; keys that begin with %s and are not the run's: %d, left alone", benchPrefix, others)
+			line += fmt.Sprintf("; keys that begin with %s and are not the run's: %d, left alone", Prefix, others)
 		}
 		said = append(said, line)
 		if err := run.Own(returnedKind, what); err != nil {
@@ -194,21 +183,21 @@ func (e *endpoints) settleDebts(ctx context.Context, path string) (said []string
 	return said, nil
 }
 
-// accessTo is how to reach a cluster that a run noted. Flags of this call come before what was noted.
-func (e *endpoints) accessTo(d debt) (etcd.Access, error) {
+// AccessTo is how to reach a cluster that a run noted. Flags of this call come before what was noted.
+func (e *Cluster) AccessTo(d Debt) (etcd.Access, error) {
 	again := *e
-	again.list = &d.Endpoints
-	if e.files == (etcd.Files{}) {
-		again.files = d.Files
+	again.Endpoints = d.Endpoints
+	if e.Files == (etcd.Files{}) {
+		again.Files = d.Files
 	}
-	if e.user == "" {
-		again.user = d.User
+	if e.User == "" {
+		again.User = d.User
 	}
-	if e.passwordFile == "" {
-		again.passwordFile = d.PasswordFile
+	if e.PasswordFile == "" {
+		again.PasswordFile = d.PasswordFile
 	}
-	if d.User == "" && e.user == "" {
-		again.password, again.passwordFile = "", "" // the variable may be meant for another cluster
+	if d.User == "" && e.User == "" {
+		again.Password, again.PasswordFile = "", "" // the variable may be meant for another cluster
 	}
 	return again.access()
 }

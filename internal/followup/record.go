@@ -1,13 +1,16 @@
-package main
+// Package followup keeps what it takes to repeat a run, and writes the commands that may follow one.
+package followup
 
 import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -16,39 +19,36 @@ import (
 // machineFile is what a run's reports say of the program and the machine: judging it again needs it too.
 const machineFile = "env.json"
 
-// machineRecord is the content of machineFile.
-type machineRecord struct {
-	Build  build          `json:"build"`
+// Record is the content of machineFile.
+type Record struct {
+	Build  Build          `json:"build"`
 	System []summary.Pair `json:"system"`
 	// Elsewhere are the flags that reach the cluster, if that existed before; nothing secret.
 	Elsewhere string `json:"elsewhere,omitempty"`
 	// Etcdctl is etcdctl with the flags that reach that cluster.
 	Etcdctl string `json:"etcdctl,omitempty"`
-	placement
+	Placement
 	// Generators is the number of processes that sent the load, if there were several.
 	Generators int `json:"generators,omitempty"`
 	// Notes say what of the command line, the environment, or the scenario's file had no effect.
 	Notes []string `json:"notes,omitempty"`
 }
 
-// writeMachine stores what the program and the machine are, and the script that does the run again.
-func writeMachine(run *store.Run, m machineRecord) (machineRecord, error) {
-	m.Build, m.System = builds(), system()
+// Write stores what the program and the machine are, and the script that does the run again.
+func Write(run *store.Run, m Record) (Record, error) {
+	m.Hosts, m.System = Absolute(m.Hosts), system()
 	data, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
 		return m, err
 	}
 	if err := run.Write(machineFile, append(data, '\n')); err != nil {
-		return m, environment(err)
+		return m, err
 	}
-	script := fmt.Sprintf(reproScript, m.options()+generatorsOption(m.Generators))
+	script := fmt.Sprintf(reproScript, m.Options()+generatorsOption(m.Generators))
 	if m.Elsewhere != "" {
 		script = fmt.Sprintf(reproElsewhere, harness.ScenarioFile, m.Elsewhere+generatorsOption(m.Generators))
 	}
-	if err := run.Write("repro.sh", []byte(script)); err != nil {
-		return m, environment(err)
-	}
-	return m, nil
+	return m, run.Write("repro.sh", []byte(script))
 }
 
 const (
@@ -62,16 +62,16 @@ exec whitewater bench "$(dirname "$0")/%s" %s "$@"
 `
 )
 
-// readMachine is what a stored run's machineFile says; nothing, if it has none.
-func readMachine(run *store.Run) (m machineRecord) {
+// Read is what a stored run's machineFile says; nothing, if it has none.
+func Read(run *store.Run) (m Record) {
 	if data, err := run.Read(machineFile); err == nil {
 		_ = json.Unmarshal(data, &m) // an older run's may lack what this program would like to know
 	}
 	return m
 }
 
-// reproduce is what the reports say of doing a run again.
-func (m machineRecord) reproduce(run *store.Run, s *scenarios.Scenario, schedule string) summary.Reproduce {
+// Reproduce is what the reports say of doing a run again.
+func (m Record) Reproduce(run *store.Run, s *scenarios.Scenario, schedule string) summary.Reproduce {
 	commands := m.commands(run, s)
 	if run.Bare() {
 		return summary.Reproduce{Commands: commands}
@@ -113,4 +113,42 @@ func processorModel() string {
 		}
 	}
 	return ""
+}
+
+// Placement are the flags that say where members run. Without any of them, that's on this machine.
+type Placement struct {
+	Hosts     string `json:"hosts,omitempty"` // file with machines
+	Kube      string `json:"kube,omitempty"`  // context
+	Namespace string `json:"namespace,omitempty"`
+	Image     string `json:"image,omitempty"`
+}
+
+// Options are the flags, each with a space before it.
+func (p Placement) Options() (text string) {
+	for _, flag := range []struct{ name, value string }{{"hosts", p.Hosts}, {"kube", p.Kube}, {"namespace", p.Namespace}, {"image", p.Image}} {
+		if flag.value != "" {
+			text += " --" + flag.name + " " + escape.Shell(flag.value)
+		}
+	}
+	return text
+}
+
+// Build is what this program was made of.
+type Build struct {
+	Whitewater string `json:"whitewater"`
+	Commit     string `json:"commit,omitempty"`
+	Modified   bool   `json:"modified,omitempty"`
+	Go         string `json:"go"`
+	Platform   string `json:"platform"`
+	Etcd       string `json:"etcd"`
+	Porcupine  string `json:"porcupine,omitempty"`
+	Scenario   int    `json:"scenario_format"`
+}
+
+// Absolute is a file's path for calls from other folders; "" = no file.
+func Absolute(path string) string {
+	if whole, err := filepath.Abs(path); err == nil && path != "" {
+		return whole
+	}
+	return path
 }

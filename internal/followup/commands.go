@@ -1,4 +1,4 @@
-package main
+package followup
 
 import (
 	"fmt"
@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -20,18 +20,19 @@ import (
 )
 
 // commands are those that may follow a run that was judged by a scenario.
-func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.Commands {
-	own, err := storedScenario(run)
+func (m Record) commands(run *store.Run, s *scenarios.Scenario) summary.Commands {
+	if run.Bare() {
+		return CheckCommands(escape.Shell(run.Path()), scenarios.Default(), s)
+	}
+	text, _ := run.Read(harness.ScenarioFile) // without it, there is nothing to parse
+	own, err := scenarios.Parse(harness.ScenarioFile, text, scenarios.Names{})
 	if err != nil {
 		own = s
 	}
-	if run.Bare() {
-		return checkCommands(quoted(run.Path()), own, s)
-	}
-	program, where := invocation(), storeOption(filepath.Dir(filepath.Dir(run.Path())))
-	file := quoted(run.File(harness.ScenarioFile))
-	options := m.options() + generatorsOption(m.Generators) + where
-	c := checkCommands(run.ID()+where, own, s)
+	program, where := Invocation(), StoreOption(filepath.Dir(filepath.Dir(run.Path())))
+	file := escape.Shell(run.File(harness.ScenarioFile))
+	options := m.Options() + generatorsOption(m.Generators) + where
+	c := CheckCommands(run.ID()+where, own, s)
 	judged := strings.Join(append([]string{""}, c.Check[1:]...), " ") // replay takes none of these flags
 	c.Replay, c.Longer = program+" replay "+run.ID()+options, program+" run "+file+options+judged
 	if m.Elsewhere != "" {
@@ -66,7 +67,7 @@ func (m machineRecord) commands(run *store.Run, s *scenarios.Scenario) summary.C
 	if flag := halfTheLoad(s); flag != "" {
 		c.Lighter = c.Changed + " " + flag
 	}
-	if m.Elsewhere == "" && s.Target.Name == etcd.Driver.Name {
+	if m.Elsewhere == "" && s.Target.Name == "etcd" {
 		c.NoQuota = c.Changed + " --node-arg quota-backend-bytes=-1"
 	}
 	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate
@@ -104,9 +105,9 @@ func halfTheLoad(s *scenarios.Scenario) string {
 	return ""
 }
 
-// checkCommands are those for a history, named by args. Its own scenario says how it is checked without flags, and s how it was checked.
-func checkCommands(args string, own, s *scenarios.Scenario) summary.Commands {
-	c := summary.Commands{Program: invocation(), Check: []string{invocation() + " check " + args}, Limits: harness.LimitsOf(s)}
+// CheckCommands are those for a history, named by args. Its own scenario says how it is checked without flags, and s how it was checked.
+func CheckCommands(args string, own, s *scenarios.Scenario) summary.Commands {
+	c := summary.Commands{Program: Invocation(), Check: []string{Invocation() + " check " + args}, Limits: harness.LimitsOf(s)}
 	had, sameClaim := judgeOptions(own), func(a, b scenarios.Claim) bool { return a.Expr == b.Expr }
 	if len(s.Claims) < len(own.Claims) || !slices.EqualFunc(own.Claims, s.Claims[:len(own.Claims)], sameClaim) {
 		c.Check = append(c.Check, "--no-claims")
@@ -123,7 +124,7 @@ func checkCommands(args string, own, s *scenarios.Scenario) summary.Commands {
 // judgeOptions are the flags that say how a scenario's history is checked.
 func judgeOptions(s *scenarios.Scenario) []string {
 	flags := []string{
-		"--expect " + quoted(s.Expect),
+		"--expect " + escape.Shell(s.Expect),
 		"--checker-timeout " + units.FormatDuration(s.Checker.Timeout),
 		"--checker-memory " + s.Checker.Memory.String(),
 		fmt.Sprint("--evidence=", s.Checker.Evidence),
@@ -134,16 +135,16 @@ func judgeOptions(s *scenarios.Scenario) []string {
 		flags = append(flags, "--porcupine "+s.Checker.Porcupine)
 	}
 	if len(s.Checks) > 0 {
-		flags = append(flags, "--checks "+quoted(strings.Join(s.Checks, ",")))
+		flags = append(flags, "--checks "+escape.Shell(strings.Join(s.Checks, ",")))
 	}
 	for _, claim := range s.Claims {
-		flags = append(flags, "--claim "+quoted(claim.Expr))
+		flags = append(flags, "--claim "+escape.Shell(claim.Expr))
 	}
 	return flags
 }
 
-// withoutFlag removes a flag that takes a value from a command line.
-func withoutFlag(args []string, flag string) (rest []string) {
+// WithoutFlag removes a flag that takes a value from a command line.
+func WithoutFlag(args []string, flag string) (rest []string) {
 	for i := 0; i < len(args); i++ {
 		if args[i] == flag {
 			i++
@@ -154,17 +155,17 @@ func withoutFlag(args []string, flag string) (rest []string) {
 	return rest
 }
 
-// callWith is the command that calls this program with the arguments.
-func callWith(args []string) string {
-	words := []string{invocation()}
+// CallWith is the command that calls this program with the arguments.
+func CallWith(args []string) string {
+	words := []string{Invocation()}
 	for _, arg := range args {
-		words = append(words, quoted(arg))
+		words = append(words, escape.Shell(arg))
 	}
 	return strings.Join(words, " ")
 }
 
-// invocation is how a shell finds this program again: after "go run" or "./whitewater", it isn't on the PATH.
-func invocation() string {
+// Invocation is how a shell finds this program again: after "go run" or "./whitewater", it isn't on the PATH.
+func Invocation() string {
 	const name = "whitewater"
 	path, err := os.Executable()
 	switch {
@@ -175,7 +176,7 @@ func invocation() string {
 	case isCommand(name, path):
 		return name
 	}
-	return quoted(os.Args[0])
+	return escape.Shell(os.Args[0])
 }
 
 // isCommand reports whether the PATH leads from a name to a file.
@@ -197,12 +198,12 @@ func builtByGoRun(path string) bool {
 	return filepath.Base(folder) == "exe" && strings.Contains(folder, "go-build") || cached.MatchString(filepath.Base(folder))
 }
 
-// storeOption is the flag that leads to a store, with the space before it; "" for the one that is looked at anyway.
-func storeOption(root string) string {
-	if filepath.Clean(root) == defaultStore {
+// StoreOption is the flag that leads to a store, with the space before it; "" for the one that is looked at anyway.
+func StoreOption(root string) string {
+	if filepath.Clean(root) == DefaultStore {
 		return ""
 	}
-	return " --store " + quoted(root)
+	return " --store " + escape.Shell(root)
 }
 
 // generatorsOption is the flag for several load generators, with the space before it; "" for one.
@@ -212,3 +213,6 @@ func generatorsOption(n int) string {
 	}
 	return fmt.Sprintf(" --generators %d", n)
 }
+
+// DefaultStore is where runs are kept unless a call says otherwise.
+const DefaultStore = "runs"
