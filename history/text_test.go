@@ -15,7 +15,7 @@ p1 n1 [3ms 4ms] get x -> absent rev=7
 p1 n1 [5ms 6ms due=2ms] get x serializable -> 3 create=2 mod=5 version=3 lease=9 rev=7 member=81 cluster=9 term=2
 p1 n1 [7ms 8ms final] get x rev=4 -> "absent" mod=4
 p1 n1 [9ms 10ms] get x -> ok (y 3 mod=5)
-p1 n1 [11ms 12ms] step get x count-only -> absent count=1 rev=7
+p1 n1 [11ms 12ms] get x count-only -> absent count=1 rev=7
 p2 n1 [13ms 14ms] put x 2 -> ok rev=8
 p2 n1 [15ms 16ms warmup] put x "two words" lease=7 -> ok prev=(x 1 mod=2) rev=9
 p2 n2 [17ms 2s] put x 2 -> unknown deadline exceeded
@@ -47,7 +47,7 @@ p5 n1 [55ms 2s] txn then {append x ""; get x} -> unknown deadline exceeded
 p9 n3 [56ms 57ms probe] get x -> 4 mod=12 rev=12
 p6 n1 [58ms 59ms] range a b user=u1:secret sort=value no-order max-mod=9 min-create=2 -> ok unasked by=n2
 p6 n1 [60ms 61ms] delete a no-prev -> ok
-p6 n1 [62ms 63ms] pause 5ms -> ok
+p6 n1 [62ms 63ms] step pause 5ms -> ok
 watch 0 n1 [1ms 10s] observer end="\x00" start=1 prev-kv progress compacted=4
 response 0 [2ms] rev=1 created
 response 0 [5ms] rev=7 member=81 put (x 1 create=7 mod=7 version=1) delete (y "" mod=7) prev (y 3 mod=2)

@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/maelstrom"
 	"github.com/whitewater-kv/whitewater/internal/netns"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
@@ -37,7 +38,8 @@ func TestMain(m *testing.M) {
 		return
 	}
 	tier.MostlyWaiting()
-	testscript.Main(m, map[string]func(){"whitewater": testedMain, "etcdctl": etcdctl})
+	runner.BeforeLaunch = sweepInMemory
+	testscript.Main(m, map[string]func(){"whitewater": testedMain, "etcdctl": etcdctl, "gotest": goTestMain})
 }
 
 // The stories of testdata/script: what a person types, and what comes of it, exit codes included. Those whose name
