@@ -39,7 +39,7 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 	if !r.stored {
 		r.complete(ctx, s, keep)
 	}
-	if r.Stream != nil && !r.Stream.InMemory() {
+	if r.Stream != nil && (!r.Stream.InMemory() || !r.stored) {
 		defer steadyHeap()() // for the reports, too
 	}
 	tally, results, err := r.check(ctx, s)

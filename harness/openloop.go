@@ -159,7 +159,7 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 		l.retire(w)
 		return false
 	}
-	w.load(max(t.due, w.pausedUntil), &req)
+	w.load(max(t.due, w.pausedUntil), req)
 	if t.early || t.crowded {
 		l.mu.Lock()
 		defer l.mu.Unlock()

@@ -191,6 +191,7 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 
 // readBack opens the history of a new run as a stream, as far as it could be stored.
 func (r *Recorded) readBack(ctx context.Context) error {
+	defer steadyHeap()() // the load has left this memory behind, so using it costs less than collecting
 	if r.Run.Flush() != nil {
 		r.Run.FreeReserve()
 		r.partial = r.Run.Flush() != nil // the monitor has reported the problem, and Judge tries again

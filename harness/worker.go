@@ -20,6 +20,7 @@ type worker struct {
 	next     workloads.Generator
 	log      *history.Log
 	process  history.Process
+	current  history.Request // of the load; a variable would be allocated for each one
 	last     history.Op
 	limits   *timeouts  // of the load's requests
 	patience *rand.Rand // decides when it gives up; nil = it never does
@@ -47,7 +48,7 @@ func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 		if due >= w.run.loadEnd() || due >= w.run.loadStart && !take() {
 			return
 		}
-		w.load(due, &req)
+		w.load(due, req)
 		if w.last.Result.Outcome == history.Fail && w.run.until(ctx, w.last.Return+refusedWait) != nil {
 			return
 		}
@@ -77,7 +78,9 @@ func (w *worker) request(ctx context.Context) (history.Request, bool) {
 }
 
 // load sends an operation of the load, or ends the load if the cluster has no room for it.
-func (w *worker) load(due time.Duration, req *history.Request) {
+func (w *worker) load(due time.Duration, request history.Request) {
+	w.current = request
+	req := &w.current
 	if !w.run.plan.allowance.admit(req) {
 		return
 	}

@@ -108,7 +108,7 @@ func (o *Order) Take(ctx context.Context, p *history.Piece, news []history.Reque
 		o.Watched(d.Watch.ID, d.WatchResponse, d.Watch.All())
 	}
 	o.flying = append(o.flying, p.Ops...)
-	slices.SortStableFunc(o.flying, func(a, b *history.Op) int { return cmp.Compare(a.Return, b.Return) })
+	sortByReturn(o.flying)
 	n := sort.Search(len(o.flying), func(i int) bool { return o.flying[i].Return >= p.Until && !o.ending })
 	for _, op := range o.flying[:n] {
 		if o.add(op); o.void {
@@ -317,4 +317,20 @@ func (o *Order) giveUp(why string) {
 		o.out.Undecided = why
 	}
 	o.stuck, o.waiting, o.responses, o.facts, o.maybes, o.past = true, nil, nil, nil, maybes{}, past{}
+}
+
+// sortByReturn is a stable sort. It copies the times first, because following two pointers for each comparison misses the cache.
+func sortByReturn(ops []*history.Op) {
+	type timed struct {
+		at    time.Duration
+		place int
+	}
+	times, unsorted := make([]timed, len(ops)), slices.Clone(ops)
+	for i, op := range ops {
+		times[i] = timed{op.Return, i}
+	}
+	slices.SortFunc(times, func(a, b timed) int { return cmp.Or(cmp.Compare(a.at, b.at), a.place-b.place) })
+	for i, t := range times {
+		ops[i] = unsorted[t.place]
+	}
 }
