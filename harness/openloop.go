@@ -163,7 +163,7 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 	if t.early || t.crowded {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.waits.add(t, &w.last, d.loadStart)
+		l.waits.add(t, &w.last, d.loadStart, l.size)
 	}
 	return true
 }
@@ -188,9 +188,11 @@ func (l *lane) skip(replace bool) {
 
 // leave counts an operation that was due and is not sent any more.
 func (l *lane) leave(t turn) {
-	if d := l.group.run; t.due >= d.loadStart {
-		d.unsent.add(int((t.due - d.loadStart) / time.Second))
+	d := l.group.run
+	if t.due < d.loadStart {
+		return
 	}
+	d.unsent.add(int((t.due - d.loadStart) / time.Second))
 	if t.waited {
 		l.mu.Lock()
 		defer l.mu.Unlock()

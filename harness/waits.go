@@ -14,6 +14,7 @@ const (
 	earlyOperations = 8   // of a lane; they show the latency of a store without queues
 	congestedFactor = 5   // times that latency
 	congestedShare  = .75 // of the operations at the limit of clients must be so slow, or get no answer
+	manyClients     = 400 // of a lane
 )
 
 // waitTally counts the operations of a lane that had to wait for a client.
@@ -24,7 +25,7 @@ type waitTally struct {
 }
 
 // add takes an operation that has returned.
-func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration) {
+func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration, clients int) {
 	took, answered := op.Return-op.Call, op.Result.Outcome == history.OK
 	if t.early && answered {
 		w.early = append(w.early, took)
@@ -37,9 +38,18 @@ func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration) {
 		w.waited++
 	}
 	w.crowded++
-	if !answered || len(w.early) > 0 && took >= congestedFactor*w.early[len(w.early)*2/3] {
+	if !answered || len(w.early) > 0 && took >= w.congestedLatency(clients) {
 		w.slow++
 	}
+}
+
+// congestedLatency returns from which latency on a request has mostly waited in the store. A load that needs many clients begins
+// with such a burst that even its early operations wait, so less of an increase has to do.
+func (w *waitTally) congestedLatency(clients int) time.Duration {
+	if clients >= manyClients {
+		return 2 * w.early[0]
+	}
+	return congestedFactor * w.early[len(w.early)*2/3]
 }
 
 // clientUse is how the loads of a process have used their clients; see history.Meta.

@@ -14,9 +14,10 @@ type Bin struct {
 // scales are round limits within a power of ten, from fine to coarse.
 var scales = [][]time.Duration{{10, 15, 20, 30, 50, 70}, {10, 20, 50}, {10, 30}, {10}}
 
-// Bins divides the durations into at most so many bins, which must be two or more. The scale is logarithmic, and as fine as it can
-// be while it shows most of the durations. The first and the last bin take the rest.
+// Bins divides the durations of answered operations into at most so many bins, which must be two or more.
+// The scale is logarithmic, and as fine as it can be while it shows most of the durations. The outer bins take the rest.
 func (h *Histogram) Bins(most int) []Bin {
+	h = &Histogram{dense: h.onlyAnswered()}
 	if h.Count() == 0 {
 		return nil
 	}

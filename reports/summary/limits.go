@@ -62,8 +62,7 @@ func (s *Summary) fewClients() string {
 	} else if m.SerialClient {
 		remedy = "start with more --clients, or make the client program concurrent"
 	}
-	return ourLimit + fmt.Sprintf("%s operations waited for one of its %s clients; %s",
-		claims.Thousands(m.Waited), claims.Thousands(int64(m.Clients+m.AddedClients)), remedy)
+	return ourLimit + fmt.Sprintf("%s operations waited for a free client; %s", claims.Thousands(m.Waited), remedy)
 }
 
 // moreClients returns the flag that raises the limit of clients, or "" if that wouldn't help.

@@ -185,6 +185,8 @@ func (s *Summary) deciding() (steps []Step) {
 		return nil
 	case s.fewClients() != "" && s.moreClients() != "" && slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited }):
 		return []Step{{c.changed(s.moreClients()), "adds clients whenever all are busy"}}
+	case s.Limited() != "" && s.Busy() == "" && c.Lighter != "":
+		return []Step{{c.Lighter, "measures a lighter load, which Whitewater can send on this machine"}}
 	case s.Untrusted() != "" || s.Busy() != "":
 		return []Step{c.again("measures again; stop other programs on this machine first")}
 	}

@@ -99,25 +99,34 @@ type Bar struct {
 	Length float64 // from 0 to 1, for the longest bar
 }
 
-// HistogramOf returns the distribution of all latencies of a phase.
+// HistogramOf returns the distribution of all latencies of a phase. Operations without an answer have a bar of their own.
 func HistogramOf(s *Summary, phase string, mostBars int) (bars []Bar) {
 	h := s.Latency.Latency(latency.All, phase, latency.Due)
+	fullest := h.Unanswered()
+	if fullest > 0 {
+		mostBars--
+	}
 	bins := h.Bins(mostBars)
-	var fullest int64
 	for _, bin := range bins {
 		fullest = max(fullest, bin.Count)
 	}
-	for i, bin := range bins {
-		bar := Bar{Label: "≤ " + showRound(bin.UpTo), Length: float64(bin.Count) / float64(fullest)}
-		if bin.UpTo == 0 {
-			bar.Label = "> " + showRound(bins[i-1].UpTo)
-		}
-		percent := 100 * float64(bin.Count) / float64(h.Count())
-		bar.Share = fmt.Sprintf("%.1f %%", percent)
+	add := func(label string, count int64) {
+		percent := 100 * float64(count) / float64(h.Count())
+		bar := Bar{label, fmt.Sprintf("%.1f %%", percent), float64(count) / float64(fullest)}
 		if percent > 0 && percent < .05 {
 			bar.Share = "< 0.1 %"
 		}
 		bars = append(bars, bar)
+	}
+	for i, bin := range bins {
+		if bin.UpTo == 0 {
+			add("> "+showRound(bins[i-1].UpTo), bin.Count)
+		} else {
+			add("≤ "+showRound(bin.UpTo), bin.Count)
+		}
+	}
+	if h.Unanswered() > 0 {
+		add("no answer", h.Unanswered())
 	}
 	return bars
 }

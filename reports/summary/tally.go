@@ -83,6 +83,9 @@ func (t *Tally) Add(p *history.Piece) {
 		if op.Stage == history.Warmup && op.Result.Error != "" && t.stream.Outline.Meta.LoadStart == 0 { // the preload failed, and ended the run
 			t.outcomes.add(op)
 		}
+		if op.Stage == history.Warmup && t.answered(op) {
+			t.addAnswer(op)
+		}
 		if op.Stage != history.Load {
 			continue
 		}
@@ -93,12 +96,7 @@ func (t *Tally) Add(p *history.Piece) {
 		t.outcomes.add(op)
 		t.points.add(op)
 		t.faults.add(op)
-		if t.answered(op) {
-			t.answers.Add(op.Return)
-		}
-		if t.writes != nil {
-			t.writes.addOp(op, t.answered(op))
-		}
+		t.addAnswer(op)
 	}
 	answers := t.answers.Before(p.Until)
 	t.faults.addAnswers(answers)
@@ -112,9 +110,20 @@ func (t *Tally) Add(p *history.Piece) {
 	}
 }
 
-// answered reports whether an operation of the load succeeded before the load ended.
+func (t *Tally) addAnswer(op *history.Op) {
+	if t.answered(op) {
+		t.answers.Add(op.Return)
+	}
+	if t.writes != nil {
+		t.writes.addOp(op, t.answered(op))
+	}
+}
+
+// answered reports whether an operation succeeded during the load. A store that is behind still answers those of the warm-up then.
 func (t *Tally) answered(op *history.Op) bool {
-	return op.Stage == history.Load && op.Result.Outcome == history.OK && op.Return <= t.end
+	start := t.stream.Outline.Meta.LoadStart
+	during := op.Stage == history.Load || op.Stage == history.Warmup && start > 0 && op.Return > start
+	return during && op.Result.Outcome == history.OK && op.Return <= t.end
 }
 
 // Finish completes the tally. It reads the history again if the rate took long to come back after a fault, or if a watch was far behind.

@@ -75,14 +75,14 @@ func (b *block) histogram(table summary.Speed) {
 		labels = append(labels, "no faults")
 	}
 	bars := summary.HistogramOf(b.s, table.Phase, b.bars)
-	const besideBar = labelColumns + 20
+	const besideBar = labelColumns + 21
 	for i, bar := range bars {
 		label := ""
 		if i < len(labels) {
 			label = labels[i]
 		}
 		length := int(math.Round(bar.Length * float64(max(1, min(b.width(), chartColumns)-besideBar))))
-		b.row(label, "%8s  %7s  %s", bar.Label, bar.Share, b.style.paint(strings.Repeat("■", length), cyan))
+		b.row(label, "%9s  %7s  %s", bar.Label, bar.Share, b.style.paint(strings.Repeat("■", length), cyan))
 	}
 }
 
