@@ -11,7 +11,7 @@ import (
 func doubtOutside(f *check.Findings, fault *history.Fault) bool {
 	all := f.History.Evidence
 	i := slices.IndexFunc(all, func(e history.Evidence) bool { return e.Outside != "" && slices.Contains(fault.Nodes, e.Node) })
-	if i < 0 || fault.TookEffect || !fault.Does(history.CutsPower, history.SlowsDisk, history.StallsDisk, history.BreaksDisk) {
+	if i < 0 || fault.TookEffect || !fault.MayDo(history.CutsPower, history.SlowsDisk, history.StallsDisk, history.BreaksDisk) {
 		return false
 	}
 	f.Doubt("files-outside-data", "fault %s on %v took no effect, because faults of disks only reach the files in {data}; on %s, %s",

@@ -38,7 +38,9 @@ func TestSweep(t *testing.T) {
 					w := newPairing(t, kind, name)
 					ran := w.call(sweptRuns, "run", name, "--target", w.target, "--seed=1")
 					w.judge(ran)
-					others[(i+j)%len(others)](w, ran)
+					if j < len(others) || ran.scenario != "" { // further refusals would add no pair
+						others[(i+j)%len(others)](w, ran)
+					}
 				})
 			}
 		})
@@ -164,7 +166,7 @@ func (w *pairing) call(runs string, args ...string) decision {
 
 func (w *pairing) decide(runs string, cmd *exec.Cmd) decision {
 	runs = filepath.Join(w.dir, runs)
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GOMAXPROCS=1", inVirtualTime(w.dir),
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GOMAXPROCS=1", "GOGC=800", inVirtualTime(w.dir),
 		"WHITEWATER_STORE=" + runs, "WHITEWATER_QUIET=true", "RUNS=" + runs, "SCENARIO=" + w.name, "TARGET=" + w.target}
 	said, _ := cmd.CombinedOutput()
 	scenario, _ := os.ReadFile(runs + ".yaml")
@@ -231,7 +233,7 @@ func (w *pairing) judgePass(asked *scenarios.Scenario, d decision) {
 	}
 	staleReads := 0
 	must(recorded.Stream.EachOp(w.t.Context(), func(op *history.Op) {
-		if w.kind.level != "" && op.Request.Kind == history.Get {
+		if w.kind.level != "" && op.Request.Kind == history.Get && op.Stage == history.Load {
 			staleReads++
 		}
 	}))
@@ -257,7 +259,10 @@ func (w *pairing) bench(decision) {
 	calm.Faults = scenarios.Faults{Interval: calm.Faults.Interval}
 	file := fileWith(w.t, w.dir, "calm.yaml", string(calm.YAML()))
 	ran := w.call(dryRuns, "run", file, "--target", w.target, "--seed=1")
-	w.agree("bench", ran, w.call(dryRuns, "bench", w.name, "--target", w.target, "--seed=1"))
+	measured := w.call(dryRuns, "bench", w.name, "--target", w.target, "--seed=1")
+	if measured.scenario == "" || !strings.Contains(ran.said, "it can send --mix") { // only a built-in mix is fitted to a client
+		w.agree("bench", ran, measured)
+	}
 }
 
 func (w *pairing) matrix(ran decision) {

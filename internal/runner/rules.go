@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
@@ -31,7 +33,7 @@ func (r *Runner) Admit(s *scenarios.Scenario) (*target.Store, error) {
 		return nil, err
 	}
 	if store != nil {
-		return store, failure.Usage(cmp.Or(r.checkStore(s, store), checkFaults(s, store)))
+		return store, failure.Usage(cmp.Or(r.checkStore(s, store), checkFaults(s, store), checkWatches(s, store)))
 	}
 	return nil, failure.Usage(r.checkBuiltIn(s))
 }
@@ -123,6 +125,14 @@ func checkFaults(s *scenarios.Scenario, store *target.Store) error {
 		}
 	}
 	return nil
+}
+
+// checkWatches refuses the watches that no client program can open, whatever it supports.
+func checkWatches(s *scenarios.Scenario, store *target.Store) error {
+	if store.API != "" {
+		return nil
+	}
+	return harness.Unfit(&scenarios.Scenario{Load: s.Load}, store, &clients.Program{Supports: []string{cluster.AskWatch}})
 }
 
 // checkStoreClient returns an error if the client of a target file's store is the name of a built-in one, and not a command.
