@@ -148,7 +148,7 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 	for shut && d.rec.Now() < d.loadEnd() && d.until(ctx, d.rec.Now()+gateLook) == nil {
 		_, shut = d.gates.since(w.node)
 	}
-	if ctx.Err() != nil || d.rec.Now() >= d.lastChance(t.due) {
+	if ctx.Err() != nil || shut || d.rec.Now() >= d.lastChance(t) {
 		l.skip(false)
 		l.leave(t)
 		return true
@@ -169,11 +169,15 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 }
 
 // lastChance returns until when an operation is still sent. An overloaded store must not spend the whole load on the warm-up.
-func (d *drive) lastChance(due time.Duration) time.Duration {
-	if due < d.loadStart {
+func (d *drive) lastChance(t turn) time.Duration {
+	const lateTimer = 100 * time.Millisecond // must not make the last operation look unanswered
+	switch {
+	case t.due < d.loadStart:
 		return d.loadStart + d.plan.Duration/2
+	case t.waited:
+		return d.loadEnd()
 	}
-	return d.loadEnd()
+	return d.loadEnd() + lateTimer
 }
 
 // skip notes that a worker doesn't send the operation that it has taken. With replace, a later one takes its place in the load's total.

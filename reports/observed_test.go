@@ -2,6 +2,7 @@ package reports_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -125,10 +126,10 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 		"the load has a watch": {
 			change: func(h *history.History) {
 				late := history.WatchResponse{At: 17 * ms, Events: []history.Event{{KV: history.KV{Key: "k", Mod: 2}}}}
-				h.Watches = []history.Watch{{Node: "n1", Purpose: "load", Resumes: -1, Responses: []history.WatchResponse{late}}}
+				h.Watches = []history.Watch{{Node: "n1", Purpose: "load", Resumes: -1, Responses: slices.Repeat([]history.WatchResponse{late}, 500)}}
 				h.Meta.Workload, h.Meta.Clients = "watch-latency", 1
 			},
-			want: map[string][]string{"text": {"1 client · 1 watch", "watch lag p50 7.00 ms, p99 – from sending a write to its event"}},
+			want: map[string][]string{"text": {"1 client · 1 watch", "watch lag p50 7.00 ms, p99 7.00 ms from sending a write to its event"}},
 		},
 		"the user chose settings": {
 			change: func(h *history.History) {

@@ -29,10 +29,15 @@ func measuredRun() *history.History {
 			Request: history.Request{Kind: history.Put, Key: key, Value: strings.Repeat("x", bytes)}, Result: history.Result{Outcome: history.OK},
 		})
 	}
-	put("n1", history.Load, 1100*ms, 2*ms, "k", 8)
-	put("n2", history.Load, 1200*ms, 40*ms, "k", 8)
+	load := func(node history.NodeID, at, took time.Duration) {
+		for range 10 { // enough for a median
+			put(node, history.Load, at, took, "k", 8)
+		}
+	}
+	load("n1", 1100*ms, 2*ms)
+	load("n2", 1200*ms, 40*ms)
 	put("n2", history.Probe, 2900*ms, 9*ms, "probe-last", 20<<10)
-	put("n1", history.Load, 3500*ms, 7*ms, "k", 8)
+	load("n1", 3500*ms, 7*ms)
 	for _, s := range []history.Status{{At: 1000 * ms, Leader: "n2", Term: 2}, {At: 4500 * ms, Leader: "n1", Term: 4}} {
 		for _, node := range nodes {
 			s.Node, s.Up = node, true
@@ -60,7 +65,7 @@ func TestResultsSayWhatWasMeasured(t *testing.T) {
 		"html":     {"already running at a:1, b:2", "the largest wrote 20.0 KiB to probe-last", "40.0 ms / –", ">elections</span></dt><dd>2<"},
 		"json": {
 			`"origin": "existing", "endpoints": [ "a:1", "b:2" ]`, `"members_without_load": [ "n3" ]`, `"largest_probe_bytes": 20480`, `"held_back": true`,
-			`"elections": { "count": 2, "leader_changes": 1 }`, `"n2": { "operations": 1, "quiet": { "count": 1, "p50_ms": 40.0`,
+			`"elections": { "count": 2, "leader_changes": 1 }`, `"n2": { "operations": 10, "quiet": { "count": 10, "p50_ms": 40.0`,
 		},
 	} {
 		format, _ := reports.Find(name)

@@ -31,11 +31,11 @@ func TestWhoWasTheLimit(t *testing.T) {
 		for n := range 1000 {
 			since := time.Duration(n) * 10 * time.Millisecond
 			h.Ops = append(h.Ops, history.Op{
-				ID: n, Stage: history.Load, Request: history.Request{Kind: history.Get}, Result: history.Result{Outcome: history.OK},
+				ID: n, Stage: history.Load, Request: history.Request{Kind: history.Put}, Result: history.Result{Outcome: history.OK},
 				Due: time.Second + since, Call: time.Second + 2*since, Return: time.Second + 2*since + 19*time.Millisecond,
 			})
 		}
-		claim, err := claims.Parse("read.sustained >= 100/s")
+		claim, err := claims.Parse("write.sustained >= 100/s")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -65,7 +65,7 @@ func (r *Registers) decideRegisters(ctx context.Context, o *verdict.Opinion) (de
 		case got == component.Illegal:
 			decided[key], o.Wrong, o.Picture = true, key, r.picture(parts)
 			return decided
-		case got == component.Legal && !r.keys[key].readWithOthers:
+		case got == component.Legal && r.keys[key].standsAlone():
 			decided[key] = true
 			shown.add(parts)
 		}

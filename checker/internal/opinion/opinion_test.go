@@ -77,6 +77,29 @@ func TestDecides(t *testing.T) {
 	}
 }
 
+// A preload doesn't join its keys. A transaction does if reads overlap it: here, they see only half of it.
+func TestTransactionOfPuts(t *testing.T) {
+	put := func(key string) history.Request { return history.Request{Kind: history.Put, Key: key, Value: "1"} }
+	txn := history.Op{
+		Call: 1, Return: 10, Request: history.Request{Kind: history.Txn, Then: []history.Request{put("a"), put("b")}},
+		Result: history.Result{Outcome: history.OK, Succeeded: true, Responses: make([]history.Result, 2)},
+	}
+	read := func(id int, at time.Duration, key string, found ...history.KV) history.Op {
+		return history.Op{
+			ID: id, Process: 1, Call: at, Return: at + 1, Request: history.Request{Kind: history.Get, Key: key},
+			Result: history.Result{Outcome: history.OK, KVs: found, Count: int64(len(found))},
+		}
+	}
+	a := history.KV{Key: "a", Value: "1"}
+	registersOnly := Budget{Time: time.Hour, Bytes: opBytes}
+	if o := opinionOf(t, &history.History{Ops: []history.Op{txn, read(1, 20, "a", a)}}, registersOnly); o.Decided != 2 || o.Wrong != "" {
+		t.Errorf("after a preload, %d keys were decided; wrong: %q", o.Decided, o.Wrong)
+	}
+	if o := opinionOf(t, &history.History{Ops: []history.Op{txn, read(1, 2, "a", a), read(2, 5, "b")}}, ample); o.Wrong == "" {
+		t.Error("half a transaction has passed")
+	}
+}
+
 // If our own checker were blind, a stale read would still not pass.
 func TestBlindChecker(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))

@@ -18,6 +18,7 @@ type part struct {
 }
 
 // checkRegister returns the parts of a register's history if they all have an order, or the first part that has none.
+// It sorts the steps.
 func checkRegister(ctx context.Context, key string, steps []step, limitBytes int) ([]part, component.Verdict) {
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.call, b.call) })
 	seen := settle(steps)

@@ -62,6 +62,7 @@ type step struct {
 	process      int32
 	differs      bool // all that it has seen is that the value was another one than sees
 	maybe        bool // its outcome is unknown
+	joint        bool // its transaction wrote other keys at the same moment
 }
 
 // What things take in memory, roughly.
@@ -94,6 +95,12 @@ func (r *Registers) Add(op *history.Op) {
 		r.addFinal(op, s)
 	case req.End == "" && isPlain(req) && r.describe(op, &s):
 		r.add(req.Key, s)
+	case !s.maybe && onlyPuts(req):
+		r.joins, s.joint = true, true
+		for _, put := range req.Then {
+			s.writes = r.valueOf(put.Value)
+			r.add(put.Key, s)
+		}
 	default:
 		r.join(req)
 	}
@@ -107,6 +114,28 @@ func isPlain(req *history.Request) bool {
 	options := req.Option()
 	options.NoPrev = false
 	return req.Revision == 0 && req.Lease == 0 && !req.KeysOnly && !req.CountOnly && options == history.Options{}
+}
+
+// onlyPuts reports whether a request is a transaction of nothing but puts, such as a benchmark's preload.
+func onlyPuts(req *history.Request) bool {
+	other := func(sub history.Request) bool { return sub.Kind != history.Put || !isPlain(&sub) }
+	return req.Kind == history.Txn && len(req.If) == 0 && !slices.ContainsFunc(req.Then, other)
+}
+
+// standsAlone reports whether the steps, in the order of their calls, say all there is to say of the key. A transaction is the same as
+// its single puts if nothing else happens to their keys meanwhile.
+func (reg *register) standsAlone() bool {
+	lastReturn, lastJoint := time.Duration(-1), time.Duration(-1)
+	for _, s := range reg.steps {
+		if s.call < lastJoint || s.joint && s.call < lastReturn {
+			return false
+		}
+		lastReturn = max(lastReturn, s.back)
+		if s.joint {
+			lastJoint = s.back
+		}
+	}
+	return !reg.readWithOthers
 }
 
 // describe fills in what an operation has seen and written, or returns false if registers have no such operation.
