@@ -25,7 +25,7 @@ for platform in "${platforms[@]}"; do
 	export CGO_ENABLED=0 GOOS=${platform%/*} GOARCH=${platform#*/}
 	go build -trimpath -ldflags=-s -o "$work/$name/whitewater" ./cmd/whitewater
 	tools/notices.sh >"$work/$name/THIRD-PARTY-NOTICES.txt"
-	cp -r README.md docs "$work/$name"
+	cp -r README.md CHANGELOG.md CONTRIBUTING.md docs "$work/$name"
 	tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$time" -C "$work" -c "$name" | gzip -n -9 >"$out/$name.tar.gz"
 done
 cd "$out"

@@ -154,3 +154,14 @@ func TestApproximate(t *testing.T) {
 		}
 	}
 }
+
+func TestCountsThatGrow(t *testing.T) {
+	if c, err := ParseCount("6n..500"); err != nil || c.For(3) != 18 || c.Most != 500 || c.String() != "6n..500" {
+		t.Errorf("got %+v, %v", c, err)
+	}
+	for _, text := range []string{"8..4", "8..", "..8", "8..9n", "1..2..3"} {
+		if c, err := ParseCount(text); err == nil {
+			t.Errorf("%s is read as %+v", text, c)
+		}
+	}
+}
