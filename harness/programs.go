@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -94,7 +95,16 @@ func (p *Plan) try(ctx context.Context, program clients.Program, c *cluster.Clus
 	if program.BuiltIn != nil {
 		store.API = program.BuiltIn.API
 	}
-	return trial.Run(ctx, store)
+	tried, err := trial.Run(ctx, store)
+	if failed, ok := errors.AsType[*cluster.EnvironmentError](err); ok && c.Collect != nil {
+		evidence, _ := c.Collect(ctx) // the error says enough without it
+		if i := slices.IndexFunc(evidence, func(e history.Evidence) bool { return len(e.Exits) > 0 }); i >= 0 {
+			exit := evidence[i].Exits[0]
+			failed.Hint = fmt.Sprintf("the process of %s ended: %s", evidence[i].Node, exit.Status)
+			failed.Tail = append(failed.Tail, exit.Tail...)
+		}
+	}
+	return tried, err
 }
 
 // endPrograms ends the processes of a client program after a run, and records what they did.

@@ -30,6 +30,7 @@ func apiTable(s *target.Store) object {
 		{described.CAS, "how to write `{value}` if the key has `{expected}`", callOf{s, described.CAS}},
 		{described.Delete, "how to delete `{key}`", callOf{s, described.Delete}},
 		{"not-leader", "answers after which a request never takes effect", conditions{&api.NotLeader}},
+		{"doubtful", "answers that look definite, but leave the outcome unknown", conditions{&api.Doubtful}},
 		{described.Init, "creates the cluster, or a table, at the first member", callOf{s, described.Init}},
 		{described.Join, "makes each further member join", callOf{s, described.Join}},
 	}
@@ -49,7 +50,7 @@ func (p *parser) settleAPI(s *target.Store) {
 		refuse("can't be combined with api, for which the built-in client sends the operations", "client")
 	}
 	if !slices.Contains([]string{described.HTTP, described.GRPC, described.Redis}, api.Protocol) && len(p.problems) == 0 {
-		refuse("it needs api: http, grpc, or redis", append(slices.Collect(maps.Keys(api.Calls)), "proto", "not-leader")...)
+		refuse("it needs api: http, grpc, or redis", append(slices.Collect(maps.Keys(api.Calls)), "proto", "not-leader", "doubtful")...)
 	}
 	switch api.Protocol {
 	case "", target.EtcdAPI:

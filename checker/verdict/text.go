@@ -3,6 +3,7 @@ package verdict
 import (
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/internal/spelling"
+	"regexp"
 )
 
 // Count is a number with its noun.
@@ -22,13 +23,19 @@ func Text(recorded string) string { return ClipText(recorded, 160) }
 // ValueShown is how many characters of a value a sentence shows.
 const ValueShown = model.ValueShown
 
-// ClipText shortens a text to a number of characters, and to fewer if it ends with many equal ones, like padded values.
+// paddingAtEnd matches the pseudo-random part of a value, after its first three characters.
+var paddingAtEnd = regexp.MustCompile(`\.\d+\.\d+-[\w.]{3}([\w.]+)$`)
+
+// ClipText shortens a text to a number of characters, and to fewer if it ends with padding, or with many equal ones.
 func ClipText(recorded string, most int) string {
 	runes := []rune(recorded)
 	if len(runes) <= most {
 		return recorded
 	}
 	runes = runes[:most-1]
+	if at := paddingAtEnd.FindStringSubmatchIndex(string(runes)); at != nil {
+		return string(runes)[:at[2]] + "…"
+	}
 	const same = 3 // of equal characters at the end
 	equal := 1
 	for equal < len(runes) && runes[len(runes)-1-equal] == runes[len(runes)-1] {

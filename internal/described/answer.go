@@ -171,10 +171,12 @@ func complains(part any) bool {
 }
 
 // meaning returns what an answer to a call means.
-func (f *form) meaning(a *Answer, name string, notLeader Conditions) Meaning {
+func (f *form) meaning(a *Answer, name string, api *API) Meaning {
 	lost := a.Meaning == Conflict || a.Meaning == Success && slices.Contains([]string{"0", "false"}, strings.TrimSpace(a.Body))
 	switch {
-	case notLeader.hold(a, false) || a.Meaning == Refusal:
+	case api.Doubtful.hold(a, false):
+		return Doubtful
+	case api.NotLeader.hold(a, false) || a.Meaning == Refusal:
 		return Refusal
 	case name != Write && operands[name] != nil && f.Absent.hold(a, a.Meaning == Absent):
 		return Absent

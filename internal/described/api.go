@@ -36,6 +36,7 @@ type API struct {
 	Proto     string // path of a .proto file, from the target file's directory; "" = members are asked by reflection
 	Calls     map[string]*Call
 	NotLeader Conditions // answers after which a request has no effect, besides those that the protocol defines
+	Doubtful  Conditions // answers that leave the outcome unknown, whatever else describes them
 
 	Lines map[string]int `json:"-"` // where the fields are in the target file, by path
 }

@@ -100,7 +100,7 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 		note(ctx, request, Answer{Body: err.Error()}, why != "" && why != NoConnection)
 		return failure(ctx, err)
 	}
-	meaning, value := f.meaning(&answer, name, c.API.NotLeader), ""
+	meaning, value := f.meaning(&answer, name, c.API), ""
 	if name == Read && meaning == Success {
 		value, meaning = f.valueOf(&answer, operand)
 	}

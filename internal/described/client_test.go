@@ -87,6 +87,8 @@ func TestWhatAnswersMean(t *testing.T) {
 		{redis, get, "$99999999999999\r\n", "unknown"},
 		{redis, put, "-MOVED 7 127.0.0.1:2\r\n", "failed"},
 		{redis, put, "-TIMEOUT not committed\r\n", "unknown"},
+		{redis, put, "-CLUSTERDOWN leadership lost while committing log\r\n", "unknown"},
+		{redis + "doubtful: MOVED", put, "-MOVED 7 127.0.0.1:2\r\n", "unknown"},
 		{redis, cas, ":0\r\n", "ok"},
 		{redis, cas, ":1\r\n", "ok won"},
 		{"api: maelstrom", put, `{"body": {"type": "error", "code": 11, "in_reply_to": 1}}`, "failed"},

@@ -11,8 +11,9 @@ import (
 	"github.com/gomodule/redigo/redis"
 )
 
-// redisRefusals are the errors with which Redis declines to run a command.
-var redisRefusals = []string{"MOVED", "READONLY", "LOADING", "CLUSTERDOWN", "MASTERDOWN"}
+// redisRefusals are the errors with which Redis declines to run a command. CLUSTERDOWN is missing, because some
+// stores also say that when a leader is replaced during a write.
+var redisRefusals = []string{"MOVED", "READONLY", "LOADING", "MASTERDOWN"}
 
 // hugeLength matches the start of an answer for which the library would set aside gigabytes.
 var hugeLength = regexp.MustCompile(`^(\$\d{10}|\*\d{7})`)
