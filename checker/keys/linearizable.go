@@ -58,7 +58,7 @@ func (o *ordered) Result(ctx context.Context, w *check.Window) verdict.Result {
 	if res.Verdict == verdict.Pass && o.stale > 0 && o.stale == o.reads {
 		res.Extent = "the load's reads weren't judged, because they may be stale"
 		if !o.others { // writes alone fit into any order
-			res.Verdict, res.Why = verdict.Skipped, res.Extent
+			res.Verdict, res.Why, res.Porcupine = verdict.Skipped, res.Extent, nil
 		}
 	}
 	res.Took = w.OrderTook

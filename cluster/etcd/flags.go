@@ -48,7 +48,8 @@ func (f *flags) add(flag string, value any) {
 func (s *system) common(ctx context.Context, b *binary) (*flags, error) {
 	spec, f := s.spec, newFlags(s.spec.Args)
 	if f.given["data-dir"] || f.given["wal-dir"] || f.given["config-file"] { // for programs that call the driver themselves
-		return nil, errors.New("launch: --data-dir, --wal-dir, and --config-file could start a member on data that isn't the run's")
+		err := errors.New("--data-dir, --wal-dir, and --config-file could start a member on data that isn't the run's")
+		return nil, &cluster.EnvironmentError{Doing: "launch", Err: err}
 	}
 	if len(spec.Args) > 0 {
 		if _, err := b.run(ctx, append(slices.Clone(spec.Args), "--version")...); err != nil {
