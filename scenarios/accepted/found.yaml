@@ -1,5 +1,6 @@
 # The bugs of docs/FOUND.md that current releases still have. docs/FINDINGS.md explains the fields. A bug with several forms has several
 # entries with one title. A bug has no entry if its runs can't be told from those of a new bug.
+# A new entry needs a real run in testdata/runs.jsonl, and a near miss in runs_test.go.
 
 - title: A member silently loses keys, because its old database is back
   reason: Whitewater has found it before
@@ -183,14 +184,6 @@
   store: etcd
   symptoms: ["known: etcd 22376"]
 
-- title: A compaction loses a key that a transaction deleted and put
-  reason: Whitewater has found it before
-  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#keys-that-a-compaction-loses
-  store: etcd
-  since: "3.6"
-  symptoms: ["data: *"]
-  needs: [transactions that delete and put a key]
-
 - title: A candidate without a lease wins an election
   reason: Whitewater has found it before
   link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-candidate-without-a-lease-wins-an-election
@@ -219,20 +212,12 @@
   needs: [restart]
   settings: [front]
 
-- title: The gRPC proxy cancels a watch that is ahead of the compaction
-  reason: Whitewater has found it before
-  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#bugs-of-the-grpc-proxy
-  store: etcd
-  symptoms: ["data: linearizable: compaction", "watches: wrongly-compacted"]
-  says: "wrongly-compacted"
-  settings: [front]
-
 - title: The gRPC proxy answers reads without a permission
   reason: Whitewater has found it before
   link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#bugs-of-the-grpc-proxy
   store: etcd
   symptoms: ["permissions: allowed"]
-  says: "serializable"
+  says: "may not read"
   settings: [front]
 
 - title: NATS stores a write that it has rejected
@@ -275,10 +260,3 @@
   since: "3.5"
   symptoms: ["crash: runtime error: invalid memory address or nil pointer dereference in v3rpc.(*maintenanceServer).Alarm"]
   needs: [requests that crash etcd 3.7]
-
-- title: Watches go silent, because compacted ones take their turns
-  reason: Whitewater has found it before
-  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#compacted-watches-are-canceled-again-and-again
-  store: etcd
-  symptoms: ["watches: silent"]
-  settings: [mvcc.maxWatchersPerSync]

@@ -1,0 +1,112 @@
+package accepted
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// recorded is a line of testdata/runs.jsonl: what a hunt knew about a real run with one of the bugs. Its scenario is there
+// for those who want to see it again.
+type recorded struct {
+	Name string
+	Seen Seen
+}
+
+func had(circumstances ...string) func(*Seen) { return func(s *Seen) { s.Had = circumstances } }
+func on(fileSystem string) func(*Seen)        { return func(s *Seen) { s.FileSystem = fileSystem } }
+func in(version string) func(*Seen)           { return func(s *Seen) { s.Version = version } }
+func withDefaults(s *Seen)                    { s.Settings = nil }
+func unrecognized(s *Seen)                    { s.Known = nil }
+
+func saying(old, other string) func(*Seen) {
+	return func(s *Seen) { s.First, s.Log = strings.ReplaceAll(s.First, old, other), nil }
+}
+
+// watching gives a run the symptom that the check finds in a history.
+func watching(t *testing.T, lines ...string) func(*Seen) {
+	h, err := history.ParseHistory(strings.Join(lines, "\n") + "\nevidence n1 hash=(5 3 77)\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := symptom.Of(h, checker.Judge(t.Context(), h, []string{"watch"}, checker.Limits{}))
+	if len(found) != 1 || !slices.Contains([]string{"no-previous", "before-start"}, found[0].Lead.Kind) {
+		t.Fatalf("%q has the symptoms %+v", lines, found)
+	}
+	return func(s *Seen) { s.Symptom = &found[0] }
+}
+
+// unrecorded are the entries that have no such run yet, by a part of their text. Don't add to them.
+var unrecorded = []string{
+	"slice bounds out of range",
+	"out of range*]  [disk errors",
+	"at position: 56",
+	"#a-crash-on-a-permission-check",
+	"ahead-of-its-snapshot",
+	"while-it-shuts-down",
+	"proxy goes silent",
+	"NATS stores",
+	"key too large",
+	"failed NewURLs",
+}
+
+func TestEachEntryHasARealRunAndANearMiss(t *testing.T) {
+	withoutPrevious := func(watch int) string {
+		return fmt.Sprintf("watch %d n1 [1ms 20ms] load key=x start=5 prev-kv\nresponse %[1]d [3ms] rev=5 put (x 2 create=4 mod=5 version=2)", watch)
+	}
+	nearMisses := map[string]func(*Seen){
+		"lost keys":              had("kill", "power failure", "snapshot"), // on another member
+		"received database":      on("ext4"),
+		"defragmented database":  in("3.7.5"),
+		"gap in the log":         on("xfs"),
+		"segment after a kill":   had("power failure"),
+		"segment after an error": had("disk errors"),
+		"unsynced entries":       had("power failure"),
+		"failed write":           had("kill", "power failure"),
+		"no previous value":      watching(t, withoutPrevious(1), withoutPrevious(2), withoutPrevious(3)),
+		"early event":            watching(t, "watch 1 n1 [1ms 20ms] load key=x start=5", "response 1 [2ms] rev=5 put (x 1 create=4 mod=4 version=1)"),
+		"renewed leases":         had(),
+		"old leader":             unrecognized,
+		"early compaction":       withDefaults,
+		"race on alarms":         in("3.7.4"),
+		"race on the hash":       had("defragmentation"),
+		"deleted and put":        unrecognized,
+		"candidate":              unrecognized,
+		"removed member":         unrecognized,
+		"cached read":            saying("may not read", "may not write"),
+		"backup":                 saying("Snapshot", "Hash"),
+		"unknown alarm":          had("full store"),
+	}
+	text, err := os.ReadFile("testdata/runs.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	entries, matched := BuiltIn(), map[*Entry]bool{}
+	for line := range bytes.Lines(text) {
+		var run recorded
+		if err := json.Unmarshal(line, &run); err != nil || nearMisses[run.Name] == nil {
+			t.Fatalf("the run %q can't be read, or has no near miss: %v", run.Name, err)
+		}
+		e := Find(entries, run.Seen)
+		if matched[e] = true; e == nil {
+			t.Errorf("no entry covers the run %q", run.Name)
+		}
+		if nearMisses[run.Name](&run.Seen); Find(entries, run.Seen) != nil {
+			t.Errorf("an entry covers the near miss of %q", run.Name)
+		}
+	}
+	for i, e := range entries {
+		excepted := slices.ContainsFunc(unrecorded, func(part string) bool { return strings.Contains(fmt.Sprint(e), part) })
+		if matched[&entries[i]] == excepted {
+			t.Errorf("%q %v: has a run: %t, but is listed as unrecorded: %[3]t", e.Title, e.Needs, excepted)
+		}
+	}
+}
