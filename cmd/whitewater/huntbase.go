@@ -42,8 +42,8 @@ func (r *running) changeSince(ctx context.Context, s *scenarios.Scenario, name s
 // addBuilds tells a simulated hunt which build it has, and builds the base of its change. proposal may be nil.
 func (r *running) addBuilds(ctx context.Context, opts *hunt.Options, s *scenarios.Scenario, proposal *sides.Proposal) (err error) {
 	if proposal == nil {
-		opts.Build, err = sides.Identify(ctx, r.Runner, s)
-		return err
+		opts.Build = sides.Identify(ctx, r.Runner, s)
+		return nil
 	}
 	opts.Gate, opts.Build, proposal.Code = &proposal.Gate, proposal.New.Sum(), opts.Code
 	if proposal.BaseCode, err = r.codeOf(ctx, proposal.Pair.Base); err == nil {

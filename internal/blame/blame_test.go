@@ -7,7 +7,6 @@ import (
 
 // Each comparison is looked at after every run, and goes on for as long as it asks to.
 func TestOnlyEvidenceBlamesAChange(t *testing.T) {
-	const trials = 2000
 	for _, c := range []struct {
 		onBase, withChange float64
 		least, most        float64 // share of the trials that blame the change
@@ -15,7 +14,10 @@ func TestOnlyEvidenceBlamesAChange(t *testing.T) {
 		{1, 1, 0, 0}, {.5, .5, 0, .005}, {.2, .2, 0, .005}, {.05, .05, 0, .005}, {1, 0, 0, 0},
 		{0, 1, 1, 1}, {0, .3, .99, 1}, {0, .1, .95, 1}, {.1, 1, .95, 1}, {.1, .5, .75, 1},
 	} {
-		random, guilty := rand.New(rand.NewPCG(1, 0)), 0.0
+		random, guilty, trials := rand.New(rand.NewPCG(1, 0)), 0.0, 2000
+		if c.onBase != c.withChange { // those shares needn't be as exact
+			trials = 200
+		}
 		for range trials {
 			f := Facts{Search: Count{1, 10}}
 			for side := f.Judge().Next; side != Neither; side = f.Judge().Next {
@@ -29,7 +31,7 @@ func TestOnlyEvidenceBlamesAChange(t *testing.T) {
 				guilty++
 			}
 		}
-		share := guilty / trials
+		share := guilty / float64(trials)
 		if t.Logf("with rates of %v and %v, %.2f %% blame the change", c.onBase, c.withChange, 100*share); share < c.least || share > c.most {
 			t.Errorf("want a share from %v to %v", c.least, c.most)
 		}

@@ -3,6 +3,7 @@ package sides
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -43,7 +44,7 @@ func (p *Pair) checkDifferent(ctx context.Context) error {
 	old, now := p.old.store, p.now.store
 	sameSetup := p.sameSetup()
 	if now != nil && !p.runner.Simulated && old.Command[0] == now.Command[0] && !strings.Contains(now.Command[0], "{here}") {
-		if sameSetup && !strings.Contains(strings.Join(now.Command, " "), "{here}") {
+		if sameSetup && !strings.Contains(fmt.Sprint(now.Command, now.Env), "{here}") { // an interpreter would get its script there
 			return failure.Usagef("--base %s: both sides would start the same program, %s; build each side in a directory of its own, "+
 				"begin command with {here}/, and give the base's directory to --base", p.Title, now.Command[0])
 		}

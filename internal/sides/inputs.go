@@ -210,14 +210,14 @@ func buildOf(ctx context.Context, r *runner.Runner, s *scenarios.Scenario) (*cha
 	return b, errors.Join(err, addRead(b, store, named...))
 }
 
-// Identify returns the sum of a scenario's build, if that can become the base of a change, and "" otherwise.
-func Identify(ctx context.Context, r *runner.Runner, s *scenarios.Scenario) (string, error) {
+// Identify returns the sum of a scenario's build, or "" if that can't become the base of a change.
+func Identify(ctx context.Context, r *runner.Runner, s *scenarios.Scenario) string {
 	if !scenarios.IsTargetFile(s.Target.Name) && !isDirectory(s.Target.Binary) {
-		return "", nil
+		return ""
 	}
 	b, err := buildOf(ctx, r, s)
-	if err != nil {
-		return "", err
+	if err != nil { // a hunt does without the sum, and a comparison would report this
+		return ""
 	}
-	return b.Sum(), nil
+	return b.Sum()
 }

@@ -2,7 +2,6 @@ package sides
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -98,8 +97,8 @@ func TestWhatAChangeIs(t *testing.T) {
 func TestAHuntOnMainHasTheBuildOfALaterBase(t *testing.T) {
 	tier.Needs(t, "simulations", simulation.Check(scenarios.Default(), nil))
 	r, s := &runner.Runner{Root: "runs", Simulated: true}, enter(t, "config; branch")
-	nightly, err := Identify(t.Context(), r, s)
-	if err := errors.Join(err, os.WriteFile("store.conf", []byte("fast"), 0o644)); err != nil {
+	nightly := Identify(t.Context(), r, s)
+	if err := os.WriteFile("store.conf", []byte("fast"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	pair, err := Find(t.Context(), r, s, "main")

@@ -322,6 +322,8 @@ func (r Row) Show(v float64) string {
 		return claims.ShowDuration(millis(v))
 	case "bytes":
 		return claims.ShowBytes(v)
+	case "runs":
+		return runs(int(v))
 	case "/s":
 		return claims.Thousands(int64(math.Round(v))) + "/s"
 	}

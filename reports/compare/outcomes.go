@@ -28,7 +28,7 @@ func (c *Comparison) compareOutcomes() {
 	for _, run := range c.New {
 		for _, op := range slices.Sorted(maps.Keys(run.Document.Ops)) {
 			fails := func(d summary.Document) bool { return neverSucceeds(d.Ops[op]) }
-			add(op+" never succeeds", blame.Doubt, count(c.Base, fails), count(c.New, fails))
+			add(op+" fails", blame.Doubt, count(c.Base, fails), count(c.New, fails))
 		}
 		for _, name := range slices.Sorted(maps.Keys(run.Document.Excused)) {
 			uses := run.Document.Excused[name]

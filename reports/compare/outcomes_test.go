@@ -45,7 +45,7 @@ func TestAnOperationThatNeverSucceeds(t *testing.T) {
 	if c.Exit != summary.ExitClaim || c.Reason != "worse: cas rate" {
 		t.Errorf("exit code %d: %s", c.Exit, c.Reason)
 	}
-	if c.Judge(difference(t, "read.p50{quiet} < +90%")); c.Exit != summary.ExitUnknown || !strings.HasPrefix(c.Reason, "cas never succeeds") {
+	if c.Judge(difference(t, "read.p50{quiet} < +90%")); c.Exit != summary.ExitUnknown || !strings.HasPrefix(c.Reason, "cas fails") {
 		t.Errorf("with a claim about reads, exit code %d: %s", c.Exit, c.Reason)
 	}
 	if text := c.Text(false, 80); !strings.HasPrefix(text, "UNKNOWN") || strings.Count(text, "\n") > 30 || regexp.MustCompile(`.{101}`).MatchString(text) {

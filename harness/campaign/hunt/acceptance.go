@@ -60,8 +60,8 @@ func (h *Hunt) acceptLate(f *Finding, before *study.Case) (news []string) {
 	return []string{fmt.Sprintf("finding %d is accepted: %s", f.Number, e.Title)}
 }
 
-// acceptedNotes returns a row for each accepted finding.
-func (s *State) acceptedNotes() (rows [][]string) {
+// acceptedNotes returns a row for each accepted finding. A link that wouldn't fit on a line is left to the report.
+func (s *State) acceptedNotes(verbose bool) (rows [][]string) {
 	var all []Acceptance
 	runs := map[Acceptance]int{}
 	for _, f := range s.Findings {
@@ -73,7 +73,12 @@ func (s *State) acceptedNotes() (rows [][]string) {
 		}
 	}
 	for _, a := range all {
-		rows = append(rows, []string{"accepted", fmt.Sprintf("%s, in %s: %s", a.Title, verdict.Count(runs[a], "run"), strings.Join(strings.Fields(cmp.Or(a.Link, a.Reason)), " "))})
+		const longestLink = 66
+		why := cmp.Or(a.Link, a.Reason)
+		if len(why) > longestLink && !verbose {
+			why = a.Reason
+		}
+		rows = append(rows, []string{"accepted", fmt.Sprintf("%s, in %s: %s", a.Title, verdict.Count(runs[a], "run"), strings.Join(strings.Fields(why), " "))})
 	}
 	return rows
 }

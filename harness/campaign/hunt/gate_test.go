@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/change"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
@@ -141,7 +142,7 @@ func TestEveryBadOutcomeIsAccountedFor(t *testing.T) {
 		"lines that never ran":         {madeUpPair{onBase: noBugs, withChange: noBugs, unreached: true}, `UNKNOWN .*never ran +kv/kv.go:4.*--allow unknown`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h, o := c.hunt(t, gateOptions(t, 16))
+			h, o := c.hunt(t, gateOptions(t, 12))
 			if !regexp.MustCompile(`(?s)^\n`+c.want).MatchString(o.Text) || !strings.HasPrefix(c.want, reports.Word(o.Exit)) {
 				t.Errorf("exit code %d:%s", o.Exit, o.Text)
 			}
@@ -177,6 +178,7 @@ func TestAnOpenComparisonIsContinued(t *testing.T) {
 }
 
 func TestAHuntInTheBaseSparesItsRuns(t *testing.T) {
+	tier.Slow(t, "it carries out six hunts")
 	old := afterKills(failed("watch", "unreliable", 1))
 	for _, sameBuild := range []bool{true, false} {
 		opts := gateOptions(t, 16)
@@ -214,5 +216,12 @@ func TestOnlyOneCallContinuesAHunt(t *testing.T) {
 	x.conduct(first, "3.7.0", noBugs)
 	if runs := x.open(1, 1).state.Runs; runs != 2 {
 		t.Errorf("the hunt has %d runs", runs)
+	}
+}
+
+func TestAGateWithFaultsMustHaveTestedOne(t *testing.T) {
+	h, o := (&madeUpPair{onBase: noBugs, withChange: noBugs}).hunt(t, gateOptions(t, 3))
+	if h.state.Situations = nil; o.Exit != reports.ExitPass || h.exit() != reports.ExitUnknown {
+		t.Errorf("exit code %d with faults, and %d without", o.Exit, h.exit())
 	}
 }

@@ -295,7 +295,9 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 		h.fixes.Close()
 	}
 	for _, f := range h.state.unaccounted() {
-		h.state.promote(f)
+		if signal == 0 && !h.state.violated() { // otherwise, it only hasn't had its turn
+			h.state.promote(f)
+		}
 	}
 	err := h.concludeSearch()
 	h.state.Notes = h.details()

@@ -25,7 +25,7 @@ func (h *Hunt) notes() (rows [][]string) {
 		}
 	}
 	suspicious := slices.DeleteFunc(s.undecided(), labeled("no verdict"))
-	rows = slices.Concat(rows, s.acceptedNotes(), s.untestedSizes(), s.floodNotes(), suspicious)
+	rows = slices.Concat(rows, s.acceptedNotes(h.opts.Verbose), s.untestedSizes(), s.floodNotes(), suspicious)
 	undecided := 0
 	for _, u := range s.Undecided {
 		undecided += u.Runs
