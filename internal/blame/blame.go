@@ -116,6 +116,12 @@ func (f Facts) Tolerated() bool {
 	return f.Kind != Violation && f.Kind != NoStart || f.Known || f.OnBase.Shown+f.Usual.Shown > 0
 }
 
+// MayLead reports whether the change would have three times the rate of the base if its next run showed the outcome.
+func (f Facts) MayLead() bool {
+	f.WithIt.Add(true)
+	return f.WithIt.atLeast(3, f.OnBase)
+}
+
 func (f Facts) lesser() bool { return f.Kind == Doubt || f.Kind == Excuse }
 
 // alike reports whether the base shows the outcome so often that the change can hardly have made it much likelier.

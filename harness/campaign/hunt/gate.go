@@ -39,6 +39,8 @@ func (h *Hunt) nextToJudge(searchOver bool) (*Finding, campaign.Job) {
 		switch b := f.Blame; {
 		case s.violated(): // the answer is known, and only the search for the hunk may go into overtime
 			due = b.Guilty() && (!f.located || !h.inOvertime())
+		case h.inOvertime() && b.Passes(): // what is old keeps nobody waiting, unless it looks much likelier
+			due = b.MayLead()
 		case searchOver, f.promising():
 		case b.Tolerated():
 			due = s.OnKnown <= knownShare*s.Searching

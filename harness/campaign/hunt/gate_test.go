@@ -225,3 +225,11 @@ func TestAGateWithFaultsMustHaveTestedOne(t *testing.T) {
 		t.Errorf("exit code %d with faults, and %d without", o.Exit, h.exit())
 	}
 }
+
+func TestAnOldBugGetsNoOvertime(t *testing.T) {
+	missed := failed("watch", "unreliable", 1)
+	pair := madeUpPair{onBase: once(missed), withChange: once(missed), budget: time.Second, overtime: time.Hour}
+	if _, o := pair.hunt(t, gateOptions(t, 0)); pair.baseRuns != 1 || !strings.Contains(o.Text, " old ") {
+		t.Errorf("after %d runs on the base:%s", pair.baseRuns, o.Text)
+	}
+}
