@@ -25,15 +25,11 @@ func (s *stream) finding(kind string) verdict.Finding {
 	if s.at < len(s.w.Responses) {
 		found.At = s.w.Responses[s.at].At
 	}
-	// A race at the creation of a watch only affects its first events, and hardly all of several watches.
-	const several = 3
 	switch {
 	case (kind == "unreliable" || kind == "wrongly-compacted") && s.endedAtProgress():
 		found.Variant = verdict.AfterProgress
 	case kind == "no-previous" && s.hadPrevious:
 		found.Variant = "no-previous-later"
-	case kind == "no-previous" && s.withPrevious == 0 && s.withoutPrevious >= several:
-		found.Variant = "no-previous-at-all"
 	case kind == "before-start" && s.w.Start > 0:
 		found.Variant = "before-given-start"
 	}

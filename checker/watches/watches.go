@@ -85,6 +85,13 @@ func (w *watchCheck) Result(context.Context, *check.Window) verdict.Result {
 	if len(w.History.Watches) == 0 {
 		return w.Done(0, "", "no watch was opened")
 	}
+	// A race at the creation of a watch can cost it its previous key-values, but hardly does so to all of several watches.
+	const several = 3
+	for i, c := range w.Filed.Counterexample {
+		if c.Kind == "no-previous" && w.withPrevious == 0 && w.withoutPrevious >= several {
+			w.Filed.Counterexample[i].Finding.Variant = "no-previous-at-all"
+		}
+	}
 	return w.Done(w.events, fmt.Sprintf("%s of %s: ordered, unique, complete, atomic, and as in the store's history", verdict.Count(w.events, "event"), verdict.Count(len(w.History.Watches), "stream")),
 		"no watch delivered an event")
 }
