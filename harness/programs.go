@@ -44,13 +44,13 @@ func (p *Plan) useClientProgram(ctx context.Context, programs *clients.Pool, c *
 	if tried.Warning != "" {
 		programs.Warn(tried.Warning)
 	}
-	follow := tried.Route.Follow
-	if c.Dial = follow(c.Dial); tried.Revision > 1 { // checks expect a history to begin at 1, as in an empty etcd
+	follow, search := tried.Route.Follow, tried.Route.OwnFirst().Follow
+	if c.Dial = search(c.Dial); tried.Revision > 1 { // checks expect a history to begin at 1, as in an empty etcd
 		p.view = view.View{Offset: tried.Revision - 1}
 		p.view.Apply(c)
 		rec.UpdateMeta(func(m *history.Meta) { m.RevisionOffset = p.view.Offset })
 	}
-	p.Dial, p.DialProbe = p.view.Dial(follow(programs.DialLoad)), p.view.Dial(follow(programs.Dial))
+	p.Dial, p.DialProbe = p.view.Dial(follow(programs.DialLoad)), p.view.Dial(search(programs.Dial))
 	if slices.Contains(supports, cluster.AskLocalRead) {
 		p.dialLocal = p.view.Dial(programs.DialLocal)
 	}

@@ -24,6 +24,19 @@ type Route struct {
 	Addresses     map[string]history.NodeID // see cluster.Way
 	Reads, Writes bool
 	Leader        history.NodeID // where such requests go at first; "" = to the client's own member
+	// Doubtful says that followers don't refuse clearly, so a request that goes to one is lost.
+	Doubtful bool
+
+	ownFirst bool
+}
+
+// OwnFirst returns a route on which every request starts at its client's own member, if refusals allow that. Clients
+// that stay with a leader while it serves would never meet a second one.
+func (r Route) OwnFirst() Route {
+	if !r.Doubtful {
+		r.Leader, r.ownFirst = "", true
+	}
+	return r
 }
 
 // Follow returns dial with clients that look for the leader. They only use clients of dial, so faults apply as usual.
@@ -98,7 +111,7 @@ func (c *client) next(asked []history.NodeID, refusal string) history.NodeID {
 func (c *client) believe(former, leader history.NodeID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.Leader == former {
+	if c.Leader == former && !c.ownFirst {
 		c.Leader = leader
 	}
 }

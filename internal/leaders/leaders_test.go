@@ -49,3 +49,16 @@ func TestWritesOnlyMoveOnAfterARefusal(t *testing.T) {
 		}
 	}
 }
+
+func TestOwnFirstMeetsASecondLeader(t *testing.T) {
+	outcomes := map[history.NodeID]history.Outcome{"n1": history.OK, "n2": history.Fail}
+	route := leaders.Route{Nodes: []history.NodeID{"n1", "n2"}, Reads: true, Writes: true, Leader: "n1"}
+	client, _ := route.OwnFirst().Follow(func(_ context.Context, node history.NodeID) (cluster.Client, error) {
+		return member(func() history.Result { return history.Result{Outcome: outcomes[node]} }), nil
+	})(t.Context(), "n2")
+	before := client.Do(t.Context(), history.Request{}).By
+	outcomes["n2"] = history.OK
+	if after := client.Do(t.Context(), history.Request{}).By; before != "n1" || after != "" {
+		t.Errorf("answered by %q, and then by %q", before, after)
+	}
+}

@@ -172,6 +172,7 @@ func (t *trial) survey(ctx context.Context, node history.NodeID, r history.Reque
 	last, _ := t.repeat(ctx, []history.NodeID{node}, r, refusalPatience, func(a attempt) bool {
 		return answered(a) || redirected(a) || t.Route.Writes
 	})
+	t.Route.Doubtful = t.Route.Doubtful || last.Outcome == history.Unknown
 	switch {
 	case answered(last):
 	case last.Outcome == history.Unknown && t.API != nil:
