@@ -116,10 +116,11 @@ func (f Facts) Tolerated() bool {
 	return f.Kind != Violation && f.Kind != NoStart || f.Known || f.OnBase.Shown+f.Usual.Shown > 0
 }
 
-// MayLead reports whether the change would have three times the rate of the base if its next run showed the outcome.
+// MayLead reports whether the base has at most one hit, which can be luck, or the change would have three times the rate
+// of the base if its next run showed the outcome.
 func (f Facts) MayLead() bool {
 	f.WithIt.Add(true)
-	return f.WithIt.atLeast(3, f.OnBase)
+	return f.OnBase.Shown <= 1 || f.WithIt.atLeast(3, f.OnBase)
 }
 
 func (f Facts) lesser() bool { return f.Kind == Doubt || f.Kind == Excuse }

@@ -227,9 +227,9 @@ func TestAGateWithFaultsMustHaveTestedOne(t *testing.T) {
 }
 
 func TestAnOldBugGetsNoOvertime(t *testing.T) {
-	missed := failed("watch", "unreliable", 1)
-	pair := madeUpPair{onBase: once(missed), withChange: once(missed), budget: time.Second, overtime: time.Hour}
-	if _, o := pair.hunt(t, gateOptions(t, 0)); pair.baseRuns != 1 || !strings.Contains(o.Text, " old ") {
+	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
+	pair := madeUpPair{onBase: broken, withChange: broken, budget: time.Second, overtime: time.Hour}
+	if _, o := pair.hunt(t, gateOptions(t, 0)); pair.baseRuns != 2 || !strings.Contains(o.Text, " old ") {
 		t.Errorf("after %d runs on the base:%s", pair.baseRuns, o.Text)
 	}
 }
