@@ -117,7 +117,7 @@ func asked(t *testing.T, load workloads.Workload) (all []history.Request) {
 			t.Fatal(err)
 		}
 		defer c.Close()
-		p := workloads.Params{Workers: 4, Mix: maps.Clone(load.Params.Mix)}
+		p := workloads.Params{Workers: 4, KeySpace: 30, RangeLimit: min(load.Params.RangeLimit, 20), ValSize: 1, Mix: maps.Clone(load.Params.Mix)}
 		for name := range p.Mix {
 			p.Mix[name] = cmp.Or(p.Mix[name], 10)
 		}
