@@ -300,3 +300,18 @@ func TestCheck(t *testing.T) {
 		}
 	}
 }
+
+// A program that isn't concurrent is only free for the next request when it has answered the last one, however late that is.
+func TestNoRequestWaitsInThePipe(t *testing.T) {
+	p, other := poolOf(t, "behind")
+	other.Close()
+	p.Timeout = time.Minute
+	c, err := p.DialLoad(t.Context(), "n1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if got := do(t, c, "get busy"); !strings.Contains(got, "deadline exceeded") || len(c.(*client).late) > 0 {
+		t.Errorf("got %q while the program was still busy with %v", got, c.(*client).late)
+	}
+}
