@@ -12,7 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Script is a fault whose steps wait for each other, and for Raft messages between members. docs/FAULTS.md#scripts describes the language.
+// Script is a fault whose steps wait for each other, and for Raft messages between members. docs/SCHEDULES.md#scripts describes the language.
 type Script []instruction
 
 // instruction is a line of a script, or a part of one after "then".

@@ -24,5 +24,5 @@
 //     loss can undo a rename from that time, and not on other hosts, ext4, or XFS.
 //   - Without a named file system, that shape also undoes the last rename that only a sync of the file has followed.
 //
-// docs/FAULTS.md#what-a-disk-keeps has a table of the differences between the file systems.
+// docs/DISKS.md#what-a-disk-keeps has a table of the differences between the file systems.
 package durable
