@@ -7,7 +7,7 @@ load:
   workload: lease-keepalive
   rate: 2000/s
   arrival: constant
-  clients: 64..4000
+  clients: 64 # fixed, because each holds a lease
   conns: 6
   duration: 20s
   warmup: 3s
