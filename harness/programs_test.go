@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -21,37 +20,6 @@ type answering func(history.Request) history.Result
 
 func (a answering) Do(_ context.Context, r history.Request) history.Result { return a(r) }
 func (answering) Close() error                                             { return nil }
-
-func TestFirstRevision(t *testing.T) {
-	for _, c := range []struct {
-		name       string
-		at         int64 // before the first write
-		readsShow  bool
-		supports   string
-		want, sent string
-	}{
-		{"as in etcd", 1, true, "", "1", "read"},
-		{"the first write is number 1", 0, false, "", "1", "read write"},
-		{"the setup has written", 40, false, "", "41", "read write"},
-		{"ranges must not show the key", 0, false, "range delete", "2", "read write delete"},
-		{"and it can't be deleted", 0, false, "range", "0", "read"},
-	} {
-		var sent []string
-		client := answering(func(r history.Request) history.Result {
-			if sent = append(sent, r.Kind.Function()); r.Kind != history.Get {
-				c.at++
-			} else if !c.readsShow {
-				return history.Result{Outcome: history.OK}
-			}
-			return history.Result{Outcome: history.OK, Header: history.Header{Revision: c.at}}
-		})
-		dial := func(context.Context, history.NodeID) (cluster.Client, error) { return client, nil }
-		got, _ := firstRevision(t.Context(), &cluster.Cluster{Nodes: []history.NodeID{"n1"}, Dial: dial}, strings.Fields(c.supports))
-		if fmt.Sprint(got) != c.want || strings.Join(sent, " ") != c.sent {
-			t.Errorf("%s: revision %d after %q; want %s after %s", c.name, got, sent, c.want, c.sent)
-		}
-	}
-}
 
 // A member's own state is only recorded as different if it stays so for the whole time to recover.
 func TestCatchingUp(t *testing.T) {

@@ -75,3 +75,38 @@ func TestTrial(t *testing.T) {
 		})
 	}
 }
+
+// counting is a store whose writes have revisions.
+type counting struct {
+	member
+	revision int64
+}
+
+func (c *counting) Do(ctx context.Context, r history.Request) history.Result {
+	result := c.member.Do(ctx, r)
+	if r.Kind == history.Delete {
+		delete(c.values, r.Key)
+	}
+	if !r.ReadOnly() {
+		c.revision++
+		result.Header.Revision = c.revision
+	}
+	return result
+}
+
+// The history counts revisions from where the trial has left the store, and ranges never show the trial's key.
+func TestWhatATrialLeaves(t *testing.T) {
+	for supports, before := range map[string]int64{"read write": 40, "read write range delete": 0, "read write range": 0} {
+		store := &counting{member{node: "n1", values: map[string]string{}}, before}
+		tried, err := trial.Run(t.Context(), trial.Store{
+			Nodes: []history.NodeID{"n1"}, Supports: strings.Fields(supports), Waiting: func(string) {},
+			Dial: func(context.Context, history.NodeID) (cluster.Client, error) { return store, nil },
+		})
+		if err != nil || tried.Revision != store.revision {
+			t.Errorf("%s: revision %d, want %d: %v", supports, tried.Revision, store.revision, err)
+		}
+		if strings.Contains(supports, "range") && len(store.values) > 0 {
+			t.Errorf("%s: ranges would show %v", supports, store.values)
+		}
+	}
+}
