@@ -86,13 +86,11 @@ type running struct {
 	machines    *cluster.Spec       // that it stands for; nil = not looked up yet
 	notes       map[string][]string // for the results of a scenario, by its name; under "" are those for all
 	// Set by commands, not by flags:
-	parallel  bool              // several runs go on at once
-	halt      *halting          // of a replay; nil = it doesn't stop
-	elsewhere string            // the flags that reach its cluster, if that existed before; nothing secret
-	endpoints []string          // of that cluster
-	existing  *existing.Cluster // the zero value unless the cluster is already running
-	space     *summary.Space    // what all runs so far have done to that cluster's database; nil = nothing
-	titles    map[string]string // what jobs test, by their names, if the scenario's target doesn't say that well
+	parallel bool              // several runs go on at once
+	halt     *halting          // of a replay; nil = it doesn't stop
+	existing *existing.Cluster // the zero value unless the cluster is already running
+	space    *summary.Space    // what all runs so far have done to that cluster's database; nil = nothing
+	titles   map[string]string // what jobs test, by their names, if the scenario's target doesn't say that well
 }
 
 func newRunning() *running {
