@@ -38,7 +38,8 @@ func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration, clients
 		w.waited++
 	}
 	w.crowded++
-	if !answered || len(w.early) > 0 && took >= w.congestedLatency(clients) {
+	servedAtFirst := len(w.early) > earlyOperations/2 // otherwise, it isn't the load that keeps the store from answering
+	if servedAtFirst && (!answered || took >= w.congestedLatency(clients)) {
 		w.slow++
 	}
 }

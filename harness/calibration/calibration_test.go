@@ -160,6 +160,10 @@ func wrongFigures(r *latency.Recording, want truth) (wrong []string) {
 // wrongBlame says so if an overloaded store isn't blamed, or if one is that has kept up.
 func wrongBlame(sum *reports.Summary, m model, want truth) []string {
 	blamed := warns(sum, "the store did not keep up")
+	// Random arrivals can hide a small overload for a part of a short load.
+	if overloaded(m, want) && float64(want.due-want.refused-want.answers) < 6*math.Sqrt(float64(want.due)) {
+		return nil
+	}
 	if blamed != overloaded(m, want) && m.stallFor < time.Second {
 		return []string{fmt.Sprintf("overloaded: %t, but the warnings are %q", !blamed, sum.Warnings)}
 	}

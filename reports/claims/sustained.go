@@ -56,7 +56,7 @@ func (j *Judged) sustained(f Facts) {
 	case whole.Seconds < leastSeconds:
 		j.inconclusive("only %d s of %s", whole.Seconds, j.place())
 		j.wait(float64(leastSeconds - whole.Seconds))
-	case !fellBehind && j.mayFallBehind(flow.Trend()):
+	case j.mayFallBehind(flow):
 		j.inconclusive("the backlog grew, but too little to rule out chance")
 		j.wait(float64(whole.Seconds))
 	default:
@@ -67,8 +67,8 @@ func (j *Judged) sustained(f Facts) {
 // shortfall returns the stretch in which the store surely didn't keep up, if there is one.
 func (j *Judged) shortfall(flow latency.Flow) (latency.Stretch, bool) {
 	noise := flow.Noise
-	if flow.Growing() { // most operations in flight are queued, and only a second's answers vary by chance
-		noise = min(noise, 2*math.Sqrt(j.Limit))
+	if flow.Growing() { // most operations in flight are queued, so the store is never idle by chance
+		noise = min(noise, math.Sqrt(j.Limit)/2)
 	}
 	if outage, behind := flow.Outage(j.Limit); behind > j.Limit+noise {
 		return outage, true
@@ -76,6 +76,12 @@ func (j *Judged) shortfall(flow latency.Flow) (latency.Stretch, bool) {
 	return flow.Trend(), flow.Growing()
 }
 
-func (j *Judged) mayFallBehind(trend latency.Stretch) bool {
+// mayFallBehind reports whether the claim would be missed without the allowance for chance.
+func (j *Judged) mayFallBehind(flow latency.Flow) bool {
+	if _, behind := flow.Outage(j.Limit); behind > j.Limit {
+		return true
+	}
+	trend := flow.Trend()
 	return trend.Growth() > doubtfulShare*trend.Due && !j.Holds(trend.Rate())
 }
+

@@ -25,7 +25,11 @@ func (r *Recording) Flow(op, phase string) Flow {
 	f := Flow{Seconds: r.Seconds(phase, true)}
 	sent, errors := map[int]float64{}, map[int]float64{}
 	every := Filter{Op: op, Phase: phase, Outcomes: Every, FullOnly: true}
+	took := NewHistogram() // in the first quarter, before queues have had much time to grow
 	for s := range r.chosen(every) {
+		if len(f.Seconds) > 0 && s.Second <= f.Seconds[len(f.Seconds)/4] && s.Outcome != history.Fail {
+			took.MergeSlice(s, Send)
+		}
 		sent[s.Second] += float64(s.Count)
 		if s.Outcome != history.OK {
 			errors[s.Second] += float64(s.Count)
@@ -37,7 +41,6 @@ func (r *Recording) Flow(op, phase string) Flow {
 		f.Errors = append(f.Errors, errors[second])
 	}
 	// The number in flight follows Little's law, and is Poisson-distributed at worst. This is three standard deviations of a difference.
-	took := r.Latency(op, phase, Send)
 	f.Noise = 1 + 3*math.Sqrt(2*r.Rate(op, phase)*took.Mean().Seconds())
 	// In an overloaded store, only the fastest answer shows how long the first ones took.
 	f.filling = min(int(2*took.Quantile(.5)/time.Second), int(took.Quantile(0)/time.Second)+2, len(f.Seconds)/4)
@@ -99,9 +102,11 @@ func (f Flow) Growing() bool {
 func (f Flow) Outage(rate float64) (worst Stretch, behind float64) {
 	var begin, worstBegin, worstEnd int
 	var deficit float64
+	filling := true
 	for i, second := range f.Seconds {
+		filling = filling && second < f.filling && f.Answered[i] < min(f.Due[i], rate)
 		deficit += min(f.Due[i], rate) - f.Answered[i]
-		if deficit <= 0 || second < f.filling {
+		if deficit <= 0 || filling {
 			deficit, begin = 0, i+1
 		}
 		if deficit > behind {

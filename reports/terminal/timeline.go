@@ -25,8 +25,8 @@ func (b *block) overTime() {
 	drawn := time.Duration(seconds) * time.Second
 	end := " " + length(drawn)
 	columns := max(leastSeconds, b.width()-labelColumns-len(start)-len(end))
-	if seconds < columns {
-		columns -= columns % seconds // each second is as wide as the others
+	if spare := columns % seconds; spare < columns/4 {
+		columns -= spare // each second is as wide as the others
 	}
 	b.row("answers/s", "%s", b.style.paint(start, dim)+b.style.paint(skyline(r.Ended[:seconds], columns), cyan)+b.style.paint(end, dim))
 	if len(b.s.Faults) > 0 {
