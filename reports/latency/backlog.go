@@ -104,11 +104,11 @@ func (f Flow) Outage(rate float64) (worst Stretch, behind float64) {
 	var deficit float64
 	filling := true
 	for i, second := range f.Seconds {
-		filling = filling && second < f.filling && f.Answered[i] < min(f.Due[i], rate)
 		deficit += min(f.Due[i], rate) - f.Answered[i]
-		if deficit <= 0 || filling {
+		if deficit <= 0 || filling && second < f.filling {
 			deficit, begin = 0, i+1
 		}
+		filling = filling && f.Answered[i] < min(f.Due[i], rate)/2
 		if deficit > behind {
 			behind, worstBegin, worstEnd = deficit, begin, i+1
 		}
