@@ -84,4 +84,3 @@ func (j *Judged) mayFallBehind(flow latency.Flow) bool {
 	trend := flow.Trend()
 	return trend.Growth() > doubtfulShare*trend.Due && !j.Holds(trend.Rate())
 }
-
