@@ -14,4 +14,7 @@
 //
 // Pools of connections between members fill up during faults, and may never shrink. So each other member explains eight sockets, and neither
 // the buffers of package bufio nor goroutines that wait for input from a connection count. Another kind of pool can still look like a leak.
+//
+// What is still there after 11 quiet minutes counts, even if a longer timer of the server would release it. Memory only counts in runs with
+// fewer than 128 new Raft entries. The check is also skipped if a fault couldn't be healed.
 package leaks

@@ -30,4 +30,37 @@
 // The leader answers keep-alives and TimeToLive by itself, and may be 4 s behind a revocation that another member has acknowledged. The
 // remaining time is rounded down to seconds. A member's list of leases is its own view, so it only has to reflect the grants and
 // revocations that went through that member.
+//
+// # Findings
+//
+//   - "vanished", "vanished-by-old-leader": a key disappeared within the TTL after the call of the last acknowledged grant or keep-alive,
+//     although no client removed it.
+//   - "ended-in-parts": the keys of a lease were deleted at different revisions.
+//   - "alive-after-revoke", "put-after-revoke": after an acknowledged revocation, a linearizable read showed a key of the lease, or a put
+//     with the lease succeeded.
+//   - "renewed-after-revoke": more than 4 s after an acknowledged revocation, the lease was renewed or had time left.
+//   - "exists-after-revoke": the ID of a revoked lease couldn't be granted again.
+//   - "granted-changed": the granted TTL changed.
+//   - "never-expired": a key outlived its lease by 30 s, or by 5 s in simulated time. Any keep-alive, fault, or election restarts the TTL.
+//   - "lease-not-found": the store answered "lease not found" while the lease had to be alive.
+//   - "wrong-remaining-time": "TimeToLive" reported a time outside of the earliest and the latest possible expiry.
+//   - "lease-not-listed", "listed-after-revoke": a member's list lacks a lease that was granted through it, or has one that was revoked
+//     through it.
+//
+// # Limits
+//
+// The check assumes that clocks agree within 1% and 10 ms. Late expiry isn't judged if the election timeout is unknown, or if the store
+// started with data.
+//
+// etcd doesn't guarantee:
+//
+//   - That a key expires on time. It is usually about half a second late, and a new leader gives every lease its full TTL again (or less,
+//     with "LeaseCheckpoint"). The check reports the longest delay.
+//   - That the owner notices the expiry. A paused client still believes that it holds its lock. So a lock or election is unsafe without
+//     fencing: each write must check the create revision of the lock's key. Compare the workloads "lock-set" and "lock-etcd-set".
+//
+// # Wrong clocks
+//
+// etcd measures a lease's TTL on the leader's monotonic clock. If that clock runs four times as fast, a lease of 10 s expires after 2.5 s.
+// A wrong date never makes a lease expire early, but in etcd 3.4, setting the date back makes leases last longer.
 package leases
