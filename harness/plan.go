@@ -1,4 +1,3 @@
-// Package harness carries out one run from start to end: launch, drive, break, heal, prove, judge, report.
 package harness
 
 import (

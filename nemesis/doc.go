@@ -18,6 +18,15 @@
 // Once a disk is repaired, each member that still runs gets three Tempos to serve a write, and is restarted otherwise. At the end of a run,
 // [HealAll] reopens all links and restarts any process that is down.
 //
+// The faults of a random schedule don't overlap. Every kind is used once before any is repeated.
+//
+// When the load ends or the run is interrupted, Whitewater heals the active faults, and skips the rest of the schedule. That may take up to
+// 30 s, or 90 s if members have to rejoin the cluster. If healing fails, the fault's record says so.
+//
+// If the store stays down after its disks are repaired and its members are restarted, the run has a violation.
+//
+// After a script, Whitewater reopens all links, and resumes or restarts all members.
+//
 // # Probes
 //
 // At each [Moment] of a fault, the harness sends requests of its own:
@@ -36,6 +45,8 @@
 // 100 ms for its answer. Hunts, shrunk scenarios, and the built-in scenarios that look for violations use "provoke" to turn that off. To
 // prove its effect, the fault "delay" also times a few reads, which aren't recorded.
 //
+// "faults.last-write", or else "load.keys.val-size", sets another size for the last write of a random fault.
+//
 // # Events
 //
 // Logs are read every 2 ms, so a member keeps running for a moment after it has written the awaited line. A change of the members waits up
@@ -47,6 +58,14 @@
 // counts instead. After an error, the member lives on for up to half a second. Each crash is a kill, a plain power loss, or a torn one. The
 // member restarts 50 ms later, and the operations of its start are struck, too. While no new kind comes, it is asked to defragment its
 // database, if the store can do that. A member that exits without a strike stays down until the fault is healed.
+//
+// A step waits for its event for up to three election timeouts, five for "call:", and 20 for "change:". An election timeout counts as at
+// least one second.
+//
+// Of several targets, a step with "call:" only hits the first one that gets to the operation. It may interrupt any fault but "lost-quorum"
+// and "restore".
+//
+// In a sweep, a single member of etcd gets about 50 strikes in 25 s, if it takes snapshots and begins segments of its log often.
 //
 // # Overtime
 //
@@ -61,6 +80,8 @@
 // Tempos until the store serves again, or for 30 s if the election timeout isn't known. It waits four times as long if the store serves,
 // and only the numbers of operations are too low.
 //
+// A step strikes even if its event doesn't happen, and its evidence then says so. A fault is repeated by itself, after all others.
+//
 // # Single faults
 //
 // An upgrade restarts the members one by one, and each must answer before the next is stopped. Before a downgrade, etcd has to migrate its
@@ -72,4 +93,10 @@
 // recovers them from the other members.
 //
 // After a value in a database was changed, the checks' warning names the member and the damage.
+//
+// An amount that is a range is drawn evenly, for each message or sync. Messages keep their order, so on a busy connection, delays tend
+// toward the upper end.
+//
+// After a fault of its clock, a restarted process has the right time again. Monotonic time never goes back, so it stays ahead after a fault
+// that sped it up.
 package nemesis

@@ -1,5 +1,3 @@
-// Package scenarios parses scenario files and matrices, with errors that point at the place, and contains the built-in
-// scenarios. It knows workloads, faults, and checks only by name.
 package scenarios
 
 import (

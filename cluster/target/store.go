@@ -1,5 +1,3 @@
-// Package target launches stores that a file describes: how a member is started, when it is ready, and what the store claims.
-// Package scenarios reads the file, and docs/STORES.md explains it.
 package target
 
 import (

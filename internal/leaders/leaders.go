@@ -1,4 +1,3 @@
-// Package leaders takes requests to the member that serves them, for stores whose followers refuse or redirect.
 package leaders
 
 import (

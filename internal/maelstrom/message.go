@@ -1,7 +1,3 @@
-// Package maelstrom puts a node that was written for Jepsen's Maelstrom on the network.
-//
-// Such a node reads and writes lines of JSON on its standard streams. A bridge starts it, and carries those lines over
-// TCP, through the links that faults cut. For everything else, bridge and node together are an ordinary member.
 package maelstrom
 
 import (

@@ -1,6 +1,3 @@
-// Package claims judges statements about a cluster, such as "read.p99{quiet} < 25ms", against what was measured. A claim is met,
-// missed, or inconclusive: it is met only if the whole confidence interval is on its right side, and no data never
-// passes.
 package claims
 
 import (
