@@ -17,4 +17,15 @@
 // run, in real and in simulated time. The fault "delay" adds to them. Without a shape, a "partition" of a site cuts it off: its members still
 // reach each other, and clients only reach the members on their own side. If that hides members from their clients, the result shows a
 // second fault, "clients". Opening a TCP connection takes no time, and bandwidth isn't limited.
+//
+// # Property files of YCSB
+//
+// These properties take the place of flags:
+//
+//   - "recordcount", "fieldcount" × "fieldlength": --key-space-size, --val-size.
+//   - "readproportion" and the other four, "requestdistribution", "maxscanlength": --mix, --distribution or --sequential-keys, --limit.
+//   - "threadcount", "target": --clients, --rate.
+//   - "maxexecutiontime", or else "operationcount": --duration, or else --total.
+//
+// Other distributions are refused. Other properties are ignored, and the "doc" of the run's scenario lists them.
 package scenarios

@@ -1,8 +1,3 @@
-// Package serve shows the store of runs in a browser: the list of them, each with its report and files, comparisons,
-// and the run that is under way. It also serves a run's metrics while it goes on.
-//
-// It only reads. It is meant for one person on one machine: it listens on loopback by default, has no
-// accounts, and answers no page of another site (see guard).
 package serve
 
 import (

@@ -1,20 +1,3 @@
-// Package workloads generates load: which requests clients send, and when.
-//
-// The checks rely on these rules, which the package's tests verify while members are killed:
-//
-//  1. Values are unique. A value such as <run>.<worker>.<n> identifies the request that wrote it, and the elements of lists are decimal
-//     numbers that only one worker uses. The value of a failed or unknown request is never used again. The balances of Bank are the only
-//     exception.
-//  2. A request whose condition fails reads instead. A compare-and-swap returns the current value, and a guarded transaction reads all
-//     compared keys in its else branch.
-//  3. Requests are valid, so no transaction puts a key twice. The store only refuses what is part of the test: an expired lease, a compacted
-//     revision, or a lost leadership. API adds a missing key, a future revision, and a lease that already exists. Edges follows none
-//     of these rules.
-//  4. Each workload has its own prefix, so that several can run at the same time.
-//  5. A worker has one request at a time. After an unknown outcome, it keeps what it knew before, and gives up the locks, leases, and
-//     leaderships that it may have lost. With the operation persist, it first goes on for a while as if nothing had happened.
-//  6. Keys are replaced, so that the history of no key grows without limit. Register, Append, and WR do that after Params.OpsPerKey
-//     operations, and Set after 300 additions.
 package workloads
 
 import (

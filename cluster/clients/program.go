@@ -1,4 +1,3 @@
-// Package clients lets client programs in any language send a run's operations. docs/CLIENTS.md describes the protocol.
 package clients
 
 import (

@@ -1,6 +1,3 @@
-// Package traffic records what a simulation sees beside the history: the messages between members, and when their logs grew.
-//
-// No check reads this record. It is only there for the timeline and the story of a violation.
 package traffic
 
 import (

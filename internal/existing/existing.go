@@ -1,4 +1,3 @@
-// Package existing lets benchmarks use an etcd cluster that is already running, and removes what they leave there.
 package existing
 
 import (

@@ -1,4 +1,3 @@
-// Package html writes the report: one page that needs no network, no server and no script to be read.
 package html
 
 import (

@@ -1,5 +1,3 @@
-// Package metrics writes runs as OpenMetrics text, when they have ended and while they go on
-// (https://prometheus.io/docs/specs/om/open_metrics_spec/).
 package metrics
 
 import (

@@ -1,7 +1,3 @@
-// Package story says what led to a violation in a simulated run: as a few steps, and as a timeline.
-//
-// Both are made from the history, the recorded traffic, the members' logs, and the results of experiments. They only state what these show, in order
-// of time. That one step follows another doesn't mean that it was caused by it: only package cause makes such claims.
 package story
 
 import (

@@ -1,4 +1,3 @@
-// Package summary gathers all that a report shows of one run: it is built once, and rendered many times.
 package summary
 
 import (
