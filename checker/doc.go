@@ -42,4 +42,27 @@
 // unexplained value is always a violation there.
 //
 // Without the logs (with --evidence=false or --endpoints), a value of another client looks as if the store made it up, and is a violation.
+//
+// # What a history should have
+//
+// The checks find the most bugs if:
+//
+//   - every write has a unique value, and every answer includes its revision;
+//   - a transaction whose conditions fail reads the keys that it compared;
+//   - a watch of all keys runs for the whole test;
+//   - at the end, each member replays all of its changes to a watch, and every key is read through each member.
+//
+// # Adding a check
+//
+// docs/EXTENDING.md has an example. To test and document a new check:
+//
+//  1. Put small histories that pass and that fail into "checker/testdata/NAME.txt". Write each as text after a line "== title". Run them
+//     with one line in "checker/core_test.go": func TestIdentity(t *testing.T) { runCases(t, "identity", checkIdentity) }.
+//  2. The package "checker/generate" has mutations, which plant a known bug in a valid history. The tests require that each is caught. If
+//     no mutation breaks your rule, add one.
+//  3. Give each kind of finding a title in "checker/anomalies_list.go". In "checker/empty_test.go", add a case that shows that the checker
+//     doesn't pass when its evidence is missing.
+//  4. Reports are also available in Chinese. "go test ./reports/html/chinese" lists the sentences that have no translation yet. Add them to
+//     "reports/html/chinese/checks.txt". If you don't write Chinese, repeat the English sentence there, with "$1" for the first value.
+//  5. Describe the check for users in docs/CHECKING.md, and how it decides in its package's "doc.go".
 package checker

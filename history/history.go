@@ -1,7 +1,3 @@
-// Package history is the vocabulary of a run: what every client asked, what was answered and when, and what was
-// broken at that time. It imports the standard library alone; every other package speaks it.
-//
-// All times are durations since the run's epoch on one monotonic clock (Recorder.Now).
 package history
 
 import (

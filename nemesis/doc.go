@@ -99,4 +99,9 @@
 //
 // After a fault of its clock, a restarted process has the right time again. Monotonic time never goes back, so it stays ahead after a fault
 // that sped it up.
+//
+// # Tests
+//
+// The package's tests run every fault on a fake cluster of every size, and check that it heals. They also run it with levers that report
+// success but do nothing, to check that "Verify" notices.
 package nemesis

@@ -1,4 +1,3 @@
-// Package known lists bugs of released etcd versions, and how to recognize them in what checks find.
 package known
 
 import (

@@ -1,5 +1,3 @@
-// Package kube runs members in pods of a Kubernetes cluster. Each pod is a host with an agent (package hosts), reached through the API
-// server instead of SSH.
 package kube
 
 import (

@@ -8,6 +8,15 @@
 // Time is divided into short turns. At the start of one, everything here runs until it waits. Then each process that has something to do
 // runs until the end of the turn, and what it sent arrives then. Processes can't affect each other within a turn, so it doesn't matter how
 // the kernel schedules them.
+//
+// # What a member sees
+//
+// Each member has its own host name, PIDs, and addresses: 127.0.0.11 and 10.0.0.11 ("eth0") for the first one, and so on. A member can use
+// TCP, UDP, Unix stream sockets, pipes, and file locks.
+//
+// An attempt to open a netlink socket or a Unix datagram socket doesn't end the run. The call returns an error, as it would in a sandbox,
+// and servers usually carry on without the socket. "unix.Getpid" from "golang.org/x/sys" bypasses the simulation and returns the real PID,
+// so a server that acts on that value can't be replayed exactly.
 package simulated
 
 // RuntimeEnv has the settings of Go's runtime that all simulated processes need, also the conductor. Garbage is collected while nothing

@@ -1,7 +1,3 @@
-// Package simulation carries out runs in simulated time, where the same seed gives the same history, byte for byte.
-//
-// It builds the store's programs and the harness itself with package overlay, and starts that harness (package inside) as a process. What
-// comes back is an ordinary run, which harness.Judge judges. docs/SIMULATION.md says what that is worth.
 package simulation
 
 import (

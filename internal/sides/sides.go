@@ -1,4 +1,3 @@
-// Package sides finds the two builds that --base compares, and says how they differ.
 package sides
 
 import (

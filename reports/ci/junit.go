@@ -1,5 +1,3 @@
-// Package ci writes a run for the tools of continuous integration: JUnit XML, GitHub's step summary and annotations,
-// Go benchmark lines.
 package ci
 
 import (

@@ -47,4 +47,30 @@
 //
 // Whitewater can only measure other programs on Linux, and only if it has started the members on this machine. The result is
 // "fidelity.cpu_others" in "verdict.json".
+//
+// # Exit codes
+//
+// Whitewater doesn't use code 2: a Go program exits with 2 after an uncaught panic, and that must not look like a verdict.
+//
+// The order of precedence means that a proven violation is reported even if Whitewater crashes later, and an interrupted run never passes,
+// even when it is checked again.
+//
+//   - If a report can't be written, the code is 5, but only if it would otherwise have been 0.
+//   - If a member exits because the machine has run out of disk space, memory, or file descriptors, the code is 5, unless a fault caused
+//     the shortage.
+//   - "check" exits with the code of the stored run, unless it gets other flags or a check reaches its limit.
+//   - If the disk has no room for the history, Whitewater first deletes the members' data, unless "--keep always" was given. If that isn't
+//     enough, both the run and a later "check" judge the part of the history that was stored.
+//
+// # Refused requests
+//
+// If the store refuses most requests for one reason, a warning says so, and the result's next command is about that reason. The same goes
+// for a missed claim, and for a refused preload. For the first four reasons below, it is enough if the store refuses most requests of one
+// kind, such as writes. The next command repeats the run:
+//
+//   - request too large: with a smaller --val-size.
+//   - too many operations: with a smaller --txn-ops.
+//   - too many requests: with half the rate, or half the clients.
+//   - no space: without a quota, if Whitewater started the cluster.
+//   - permission denied, a refused login, or any other error: as it was; the line below "next" says what to fix first.
 package summary

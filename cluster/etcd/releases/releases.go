@@ -1,5 +1,3 @@
-// Package releases provides any etcd release from 3.4.0 on by its version. It builds the programs from the Go module proxy
-// when they are first needed, and keeps them in the user's cache folder.
 package releases
 
 import (

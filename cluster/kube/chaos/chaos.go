@@ -1,7 +1,3 @@
-// Package chaos makes faults of a Kubernetes cluster's own network, disks, and processors, through Chaos Mesh.
-//
-// Each fault is a resource that Chaos Mesh's controllers carry out some time after it was created. So a lever returns when they have done
-// that, or removes the resource and returns their reason.
 package chaos
 
 import (

@@ -1,4 +1,3 @@
-// Package bisection is the strategy that finds the etcd release in which a bug appeared or disappeared.
 package bisection
 
 import (

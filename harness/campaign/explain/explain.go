@@ -1,8 +1,3 @@
-// Package explain looks for the cause of a simulated violation, by repeating its run with one thing changed.
-//
-// It asks five questions. Does the violation need any disturbance of timing? From which moment on can it hardly be avoided? Which pause
-// near that moment makes it likelier with other seeds, too? Which step must a crash interrupt? And which code only runs with the violation?
-// Nothing here knows a store or a bug, and a claim is only made if an experiment supports it.
 package explain
 
 import (

@@ -1,4 +1,3 @@
-// Package shrink makes a run smaller, as long as it still shows the same bug: its faults, its load, its settings, and in the end its requests.
 package shrink
 
 import (

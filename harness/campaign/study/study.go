@@ -1,7 +1,3 @@
-// Package study is the one way from a violation to its cause, for the findings of hunts and for the command shrink.
-//
-// Its steps make the run smaller and more ordinary, list its requests, measure how often other seeds show it, find out what it takes, and
-// search for the cause. If time is short, each step gets a share of what is left, so that the last one still has a result.
 package study
 
 import (

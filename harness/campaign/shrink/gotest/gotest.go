@@ -1,5 +1,3 @@
-// Package gotest writes a list of requests as a Go test that needs nothing of Whitewater. The test expects what a correct store answers, so it
-// fails as long as the store has the bug, and passes after a fix.
 package gotest
 
 import (
