@@ -1,4 +1,4 @@
-// Command raft is a small replicated key-value store on go.etcd.io/raft, with bugs that can be switched on. docs/STORES.md tests it.
+// Command raft is a small replicated key-value store on go.etcd.io/raft, with bugs that can be switched on. ../README.md lists them.
 //
 //	raft ID CLIENT-ADDRESS RAFT-ADDRESS DATA-FOLDER 1=ADDRESS,2=ADDRESS,… [join]
 //
