@@ -29,8 +29,8 @@ func (fs FileSystem) hasJournal() bool { return fs == Ext4 || fs == XFS }
 // writeBack is the longest time for which Linux keeps changed data in memory: vm.dirty_expire_centisecs and vm.dirty_writeback_centisecs.
 const writeBack = 35 * time.Second
 
-// commitInterval returns the longest time until a change of names is certain without a sync, or 0 if there is no limit. ext4's option
-// "commit" is 5 s, and fs.xfs.xfssyncd_centisecs is 30 s. The kernel rounds both timers up.
+// commitInterval returns the time until a change of names is certain without a sync, or 0 if there is no limit. ext4's option "commit" is
+// 5 s, and fs.xfs.xfssyncd_centisecs is 30 s. The kernel rounds both timers up. A busy machine can take longer, and so lose more than the model.
 func (fs FileSystem) commitInterval() time.Duration {
 	switch fs {
 	case POSIX:

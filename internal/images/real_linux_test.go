@@ -53,24 +53,31 @@ func TestRealPowerCuts(t *testing.T) {
 	})
 }
 
-// What the model calls certain after some time, a real file system has saved by then. Only a soak test waits for more than ext4's names.
+// What the model calls certain after some time, a real file system saves by itself, and its timer isn't set to a longer time. A busy machine
+// may be late with that, so the test waits for the file system and not for the clock. Only a soak test waits for more than ext4's names.
 func TestRealWriteBack(t *testing.T) {
 	eachRealDisk(t, func(t *testing.T, real *realDisk) {
 		e := newExperiment(t, real)
 		defer e.model.Close()
+		data := bytes.Repeat([]byte("x"), 2*page)
 		e.do(writelog.Op{Kind: writelog.Rename, Path: "a", To: "d/a"})
-		e.do(writelog.Op{Kind: writelog.Write, Path: "d/a", Offset: page, Data: bytes.Repeat([]byte("x"), 2*page)})
-		for tier.Soaking() && e.model.Pending("d/a") || real.system == "ext4" && len(e.model.model.Names()) > 0 {
-			time.Sleep(100 * time.Millisecond)
-			must(t, e.model.Wait(time.Since(e.began)))
+		e.do(writelog.Op{Kind: writelog.Write, Path: "d/a", Offset: page, Data: data})
+		waitInModel := func(pending func() bool) {
+			for pending() {
+				e.now += time.Second
+				must(t, e.model.Wait(e.now))
+			}
 		}
-		if tier.Soaking() { // the model has Linux's default, which a machine may have changed
-			var centiseconds time.Duration
-			text, err := os.ReadFile("/proc/sys/vm/dirty_expire_centisecs")
-			must(t, err)
-			_, err = fmt.Sscan(string(text), &centiseconds)
-			must(t, err)
-			time.Sleep((centiseconds - 3000) * 10 * time.Millisecond)
+		if tier.Soaking() || real.system == "ext4" {
+			waitInModel(func() bool { return len(e.model.model.Names()) > 0 })
+			if interval := real.commitInterval(); e.now <= interval {
+				t.Errorf("the model calls names certain after %v, but the journal is only committed every %v", e.now, interval)
+			}
+			if tier.Soaking() {
+				waitInModel(func() bool { return e.model.Pending("d/a") })
+				real.awaitWriteBack("d/a", data)
+			}
+			real.awaitCommit()
 		}
 		e.cutPower(0, map[string]int{})
 	})
@@ -81,7 +88,7 @@ type experiment struct {
 	t        *testing.T
 	real     *realDisk
 	model    *Disk
-	began    time.Time
+	now      time.Duration // of the model. It only advances when the test has waited for the kernel, so a slow machine makes nothing certain.
 	ops      []writelog.Op
 	versions map[*file][]string // all that each file has had since the setup
 	synced   [2]int             // how many changes of names came before the last fsync, and before the last fdatasync
@@ -96,13 +103,13 @@ func newExperiment(t *testing.T, real *realDisk) *experiment {
 		must(t, model.Apply(op))
 	}
 	must(t, model.Settle())
-	e := &experiment{t: t, real: real, model: model, began: time.Now(), versions: map[*file][]string{}}
+	e := &experiment{t: t, real: real, model: model, versions: map[*file][]string{}}
 	e.noteVersions()
 	return e
 }
 
 func (e *experiment) do(op writelog.Op) {
-	op.At = time.Since(e.began)
+	op.At = e.now
 	_, err := e.real.perform(op)
 	must(e.t, err)
 	switch {
@@ -110,12 +117,8 @@ func (e *experiment) do(op writelog.Op) {
 		e.synced[1] = e.changes
 	case op.Kind == writelog.Sync || op.Kind == writelog.SyncDir:
 		e.synced[0] = e.changes
-	case op.Kind == writelog.Write: // it has the earliest time that its stamp can have, and others have their latest ones
-	case op.Kind != writelog.Truncate && op.Kind != writelog.Allocate:
+	case op.Kind != writelog.Write && op.Kind != writelog.Truncate && op.Kind != writelog.Allocate:
 		e.changes++
-		fallthrough
-	default:
-		op.At = time.Since(e.began)
 	}
 	must(e.t, e.model.Apply(op))
 	e.ops = append(e.ops, op)
@@ -140,7 +143,8 @@ func (e *experiment) meddle(rng *rand.Rand) {
 	case 4:
 		e.real.commit()
 	case 5:
-		time.Sleep(12 * time.Millisecond)
+		e.real.awaitNewStamp()
+		e.now += 12 * time.Millisecond
 	}
 }
 
@@ -294,10 +298,10 @@ func TestRealFailedSync(t *testing.T) {
 		}
 
 		real.reset()
+		filler := filepath.Join(real.memory, "filler")
+		real.fill(filler) // first, because the kernel may write the data back at any time
 		_, err := real.perform(write)
 		must(t, err)
-		filler := filepath.Join(real.memory, "filler")
-		real.fill(filler)
 		fd := real.descriptor(filepath.Join(real.data(), "d/b"), os.O_RDWR)
 		first := syscall.Fdatasync(fd)
 		must(t, os.Remove(filler))
