@@ -189,6 +189,8 @@ type Evidence struct {
 	Outside string     `json:"outside,omitempty"`
 	Snaps   []Snapshot `json:"snapshots,omitempty" text:"-"`
 	Sent    *Sent      `json:"sent,omitempty" text:"-"` // nil = its messages to other members couldn't be read
+	// ReceivedAt has the times of the snapshots that Received counts. Older histories lack it.
+	ReceivedAt []time.Duration `json:"received_at,omitempty"`
 	// Assertions are what the member reported about those in its own code.
 	Assertions []Assertion `json:"assertions,omitempty" text:"-"`
 	// Disk says what power cuts would have left. nil = the member's file operations weren't recorded.

@@ -23,8 +23,6 @@ const (
 	defragmentation       = "defragmentation"
 	killInDefragmentation = "kill in a defragmentation"
 	killInCompaction      = "kill in a compaction"
-	// lostSnapshot is too long for a title, which has both of its parts.
-	lostSnapshot = "snapshot and power failure on one member"
 )
 
 // requestWords has the circumstances for the operations that are usually off.
@@ -51,17 +49,18 @@ var requestWords = map[string]string{
 var includes = map[string][]string{
 	Kill: {restart}, PowerFailure: {restart}, shortage: {restart}, DiskErrors: {restart},
 	killInDefragmentation: {Kill, restart, defragmentation}, killInCompaction: {Kill, restart},
+	cutAfterSnapshot: {snapshotAndCut}, cutJustAfterSnapshot: {cutAfterSnapshot, snapshotAndCut},
 	requestWords["maintain"]: {defragmentation},
 	requestWords["edges"]:    {defragmentation, requestWords["txn-past"], requestWords["txn-replace"], requestWords["operate"]},
 }
 
 // Circumstances returns all that a run can have.
 func Circumstances() []string {
-	all := slices.Concat(slices.Collect(maps.Keys(includes)), slices.Collect(maps.Values(requestWords)))
+	all := slices.Concat(slices.Collect(maps.Keys(includes)), slices.Collect(maps.Values(requestWords)), cutsAndSnapshots)
 	for _, kind := range kinds[1:] {
 		all = append(all, kind.name)
 	}
-	return sorted(append(all, restart, defragmentation, lostSnapshot, snapshot, slowness))
+	return sorted(append(all, restart, defragmentation, snapshot, slowness))
 }
 
 // Met reports whether the symptom's run had a circumstance.
@@ -83,7 +82,7 @@ const mostRequests = 2
 
 // Brief returns the circumstances for a reader.
 func (s *Symptom) Brief() []string {
-	words := slices.DeleteFunc(slices.Clone(s.Had), func(word string) bool { return word == lostSnapshot || isRequest(word) })
+	words := slices.DeleteFunc(slices.Clone(s.Had), func(word string) bool { return slices.Contains(cutsAndSnapshots, word) || isRequest(word) })
 	if len(s.UnusualRequests()) > mostRequests {
 		return append(words, "unusual requests")
 	}
@@ -112,11 +111,10 @@ func circumstances(h *history.History, s, named *Sighting) (all []string) {
 		if e.Received == 0 {
 			continue
 		}
-		cut := func(f *history.Fault) bool {
-			return slices.Contains(f.Nodes, e.Node) && slices.Contains(WordsFor(f), PowerFailure)
-		}
-		if all = append(all, snapshot); cutAnywhere || slices.ContainsFunc(faults, cut) {
-			all = append(all, lostSnapshot)
+		if all = append(all, snapshot); cutAnywhere {
+			all = append(all, cutJustAfterSnapshot)
+		} else {
+			all = append(all, closestCut(&e, faults)...)
 		}
 	}
 	return sorted(all)

@@ -20,7 +20,7 @@ func (n *node) readLog(epoch time.Time, skew time.Duration, e *history.Evidence)
 			e.Leads = append(e.Leads, history.Lead{At: at, Term: term})
 		}
 		if gotSnapshot(line) {
-			e.Received++
+			e.Received, e.ReceivedAt = e.Received+1, append(e.ReceivedAt, at)
 		}
 	}}, e)
 }

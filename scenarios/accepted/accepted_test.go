@@ -19,7 +19,7 @@ func TestBuiltInEntriesAreNarrow(t *testing.T) {
 		tocommit   = "tocommit(…) is out of range [lastIndex(…)]. Was the raft log corrupted, truncated, or lost?"
 		closed     = "runtime error: invalid memory address or nil pointer dereference in bbolt.(*Tx).Bucket"
 		alarms     = "data race between etcdserver.(*EtcdServer).Alarms and etcdserver.(*EtcdServer).restoreAlarms"
-		both       = "snapshot and power failure on one member"
+		both       = "power failure just after a snapshot"
 	)
 	seen := func(subject, key string, had ...string) Seen {
 		s := &symptom.Symptom{Identity: symptom.Identity{Subject: subject, Key: key}, Had: had}
@@ -47,10 +47,6 @@ func TestBuiltInEntriesAreNarrow(t *testing.T) {
 		{"it is back after its fix", seen("crash", alarms, "snapshot"), with(seen("crash", alarms, "snapshot"), func(s *Seen) { s.Version = "3.7.10" })},
 		{"other code has crashed", permission, with(permission, func(s *Seen) { s.Log = []string{"lease.(*lessor).Grant(0x1)"} })},
 		{"it is in a method of another type", permission, with(permission, func(s *Seen) { s.Key = strings.Replace(closed, "*Tx", "*readTx", 1) })},
-		{
-			"no proxy is needed", with(seen("watches", "silent", "kill"), func(s *Seen) { s.Settings = []string{"front"} }),
-			with(seen("watches", "silent", "kill"), func(s *Seen) { s.Settings = []string{"tls"} }),
-		},
 	} {
 		if Find(BuiltIn(), c.known) == nil {
 			t.Errorf("%s: no entry covers the known bug", c.story)

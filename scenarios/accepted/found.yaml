@@ -8,8 +8,17 @@
   store: etcd
   since: "3.5"
   symptoms: ["data: durable: members differ"]
-  needs: [snapshot and power failure on one member]
-  file-systems: [ext4, posix]
+  needs: [power failure just after a snapshot]
+  file-systems: [ext4]
+
+- title: A member silently loses keys, because its old database is back
+  reason: Whitewater has found it before
+  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-received-database-that-loses-its-name
+  store: etcd
+  since: "3.5"
+  symptoms: ["data: durable: members differ"]
+  needs: [power failure after a snapshot]
+  file-systems: [posix]
 
 - title: A member never starts again, because its old database is back
   reason: Whitewater has found it before
@@ -17,7 +26,7 @@
   store: etcd
   since: "3.5"
   symptoms: ["crash: *failed to find database snapshot file*"]
-  needs: [snapshot and power failure on one member]
+  needs: [power failure after a snapshot]
   file-systems: [posix]
 
 - title: A member never starts again, because the database from before a defragmentation is back
@@ -76,14 +85,6 @@
   symptoms: ["crash: tocommit(…) is out of range*"]
   needs: [kill, power failure]
 
-- title: A follower acknowledges entries that aren't on its disk
-  reason: Whitewater has found it before
-  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#entries-that-are-acknowledged-without-a-sync
-  store: etcd
-  since: "3.5"
-  symptoms: ["crash: tocommit(…) is out of range*"]
-  needs: [disk errors, power failure]
-
 - title: A member never starts again, because its log lacks a record
   reason: Whitewater has found it before
   link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-log-that-goes-on-after-a-failed-write
@@ -101,6 +102,15 @@
   says: "at position: 56"
   needs: [restart]
   settings: [wal.SegmentSizeBytes]
+
+# This comes before the next entry, which has the same last words, because a new member also gets a snapshot.
+- title: A member crashes on a read while it shuts down
+  reason: Whitewater has found it before
+  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-member-crashes-on-a-read-while-it-shuts-down
+  store: etcd
+  symptoms: ["crash: runtime error: invalid memory address or nil pointer dereference in bbolt.(*Tx).Bucket"]
+  says: "baseReadTx"
+  needs: [new members]
 
 - title: A member crashes when it checks a permission during a snapshot
   reason: Whitewater has found it before
@@ -196,22 +206,6 @@
   store: etcd
   symptoms: ["known: etcd 21966"]
 
-- title: A member crashes on a read while it shuts down
-  reason: Whitewater has found it before
-  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-member-crashes-on-a-read-while-it-shuts-down
-  store: etcd
-  symptoms: ["crash: runtime error: invalid memory address or nil pointer dereference in bbolt.(*Tx).Bucket"]
-  says: "baseReadTx"
-  needs: [new members]
-
-- title: A watch through the gRPC proxy goes silent
-  reason: Whitewater has found it before
-  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#bugs-of-the-grpc-proxy
-  store: etcd
-  symptoms: ["watches: silent"]
-  needs: [restart]
-  settings: [front]
-
 - title: The gRPC proxy answers reads without a permission
   reason: Whitewater has found it before
   link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#bugs-of-the-grpc-proxy
@@ -219,14 +213,6 @@
   symptoms: ["permissions: allowed"]
   says: "may not read"
   settings: [front]
-
-- title: NATS stores a write that it has rejected
-  reason: Whitewater has found it before
-  link: https://github.com/whitewater-kv/whitewater/blob/main/docs/FOUND.md#a-rejected-write-that-nats-stores-anyway
-  store: nats
-  since: "2.15"
-  symptoms: ["data: linearizable: failed-write"]
-  needs: [pause]
 
 - title: A member crashes if it is asked for a backup during a snapshot
   reason: Whitewater has found it before

@@ -44,46 +44,41 @@ func watching(t *testing.T, lines ...string) func(*Seen) {
 	return func(s *Seen) { s.Symptom = &found[0] }
 }
 
-// unrecorded are the entries that have no such run yet, by a part of their text. Don't add to them.
-var unrecorded = []string{
-	"slice bounds out of range",
-	"out of range*]  [disk errors",
-	"at position: 56",
-	"#a-crash-on-a-permission-check",
-	"ahead-of-its-snapshot",
-	"while-it-shuts-down",
-	"proxy goes silent",
-	"NATS stores",
-	"key too large",
-	"failed NewURLs",
-}
-
 func TestEachEntryHasARealRunAndANearMiss(t *testing.T) {
 	withoutPrevious := func(watch int) string {
 		return fmt.Sprintf("watch %d n1 [1ms 20ms] load key=x start=5 prev-kv\nresponse %[1]d [3ms] rev=5 put (x 2 create=4 mod=5 version=2)", watch)
 	}
 	nearMisses := map[string]func(*Seen){
-		"lost keys":              had("kill", "power failure", "snapshot"), // on another member
-		"received database":      on("ext4"),
-		"defragmented database":  in("3.7.5"),
-		"gap in the log":         on("xfs"),
-		"segment after a kill":   had("power failure"),
-		"segment after an error": had("disk errors"),
-		"unsynced entries":       had("power failure"),
-		"failed write":           had("kill", "power failure"),
-		"no previous value":      watching(t, withoutPrevious(1), withoutPrevious(2), withoutPrevious(3)),
-		"early event":            watching(t, "watch 1 n1 [1ms 20ms] load key=x start=5", "response 1 [2ms] rev=5 put (x 1 create=4 mod=4 version=1)"),
-		"renewed leases":         had(),
-		"old leader":             unrecognized,
-		"early compaction":       withDefaults,
-		"race on alarms":         in("3.7.4"),
-		"race on the hash":       had("defragmentation"),
-		"deleted and put":        unrecognized,
-		"candidate":              unrecognized,
-		"removed member":         unrecognized,
-		"cached read":            saying("may not read", "may not write"),
-		"backup":                 saying("Snapshot", "Hash"),
-		"unknown alarm":          had("full store"),
+		"lost keys":                 had("kill", "power failure", "snapshot", "power failure after a snapshot"),           // when ext4 has long saved the name
+		"keys lost much later":      had("kill", "power failure", "snapshot", "snapshot and power failure on one member"), // in the other order
+		"received database":         on("ext4"),
+		"defragmented database":     in("3.7.5"),
+		"gap in the log":            on("xfs"),
+		"segment after a kill":      had("power failure"),
+		"segment after an error":    had("disk errors"),
+		"unsynced entries":          had("power failure"),
+		"failed write":              had("kill", "power failure"),
+		"no previous value":         watching(t, withoutPrevious(1), withoutPrevious(2), withoutPrevious(3)),
+		"early event":               watching(t, "watch 1 n1 [1ms 20ms] load key=x start=5", "response 1 [2ms] rev=5 put (x 1 create=4 mod=4 version=1)"),
+		"renewed leases":            had(),
+		"old leader":                unrecognized,
+		"early compaction":          withDefaults,
+		"race on alarms":            in("3.7.4"),
+		"race on the hash":          had("defragmentation"),
+		"deleted and put":           unrecognized,
+		"candidate":                 unrecognized,
+		"removed member":            unrecognized,
+		"cached read":               saying("may not read", "may not write"),
+		"backup":                    saying("Snapshot", "Hash"),
+		"unknown alarm":             had("full store"),
+		"older snapshot saved last": had("kill"),
+		"old record in a segment":   saying("position: 56", "position: 4096"),
+		"permission check":          had("partition"),
+		"race on permissions":       had("defragmentation"),
+		"database ahead":            had("partition", "snapshot"),
+		"read in a shutdown":        had("kill"),
+		"long name":                 had("requests at the edges"),
+		"invalid address":           had("new members"),
 	}
 	text, err := os.ReadFile("testdata/runs.jsonl")
 	if err != nil {
@@ -104,9 +99,8 @@ func TestEachEntryHasARealRunAndANearMiss(t *testing.T) {
 		}
 	}
 	for i, e := range entries {
-		excepted := slices.ContainsFunc(unrecorded, func(part string) bool { return strings.Contains(fmt.Sprint(e), part) })
-		if matched[&entries[i]] == excepted {
-			t.Errorf("%q %v: has a run: %t, but is listed as unrecorded: %[3]t", e.Title, e.Needs, excepted)
+		if !matched[&entries[i]] {
+			t.Errorf("%q with the needs %q has no run", e.Title, e.Needs)
 		}
 	}
 }
