@@ -141,7 +141,7 @@ var unsaid = []string{"exit status 0", "exit status 1", "input/output error", "p
 
 // silent are files without texts for reports: what checks prove, what is wrong with a certificate, which is a checker's mistake, and what
 // checks look for in the words of others. Needs and former titles of symptoms are only shown by hunts.
-var silent = []string{"catalog.go", "verify.go", "words.go", "needs.go", "stored.go"}
+var silent = []string{"catalog.go", "verify.go", "words.go", "needs.go", "snapshots.go", "stored.go"}
 
 var (
 	value        = regexp.MustCompile(`%[-+#.\d*]*[a-z]|%%|\(s\)`)
