@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/filelock"
 	"github.com/whitewater-kv/whitewater/internal/overlay"
 )
 
@@ -86,17 +87,31 @@ func (from source) flags() []string {
 
 // build builds a program.
 func (t *toolchain) build(ctx context.Context, r recipe, out string) error {
-	_, err := t.run(ctx, r, "build", "-o", out, "--", r.pkg)
+	_, err := t.runInTurn(ctx, r, "build", "-o", out, "--", r.pkg)
 	return err
 }
 
 // compile compiles a program without linking it, and returns a text that changes whenever the program does.
 func (t *toolchain) compile(ctx context.Context, r recipe) (string, error) {
-	out, err := t.run(ctx, r, "list", "-deps", "-export", "-f", "{{.BuildID}}{{if not .DepOnly}} {{.Name}}{{end}}", "--", r.pkg)
+	out, err := t.runInTurn(ctx, r, "list", "-deps", "-export", "-f", "{{.BuildID}}{{if not .DepOnly}} {{.Name}}{{end}}", "--", r.pkg)
 	if err == nil && (bytes.Count(out, []byte(" ")) != 1 || !bytes.HasSuffix(out, []byte(" main\n"))) {
 		err = fmt.Errorf("%s is not one package main", r.pkg)
 	}
 	return string(out), err
+}
+
+// runInTurn is run for a subcommand that compiles. It waits for those of other processes, because go commands that run at the same time
+// each compile the packages that Go's cache lacks, and all simulations share most of theirs.
+func (t *toolchain) runInTurn(ctx context.Context, r recipe, command string, args ...string) ([]byte, error) {
+	turn, err := os.Open(t.cache)
+	if err != nil {
+		return nil, err
+	}
+	defer turn.Close()
+	if err := filelock.Wait(ctx, turn); err != nil {
+		return nil, err
+	}
+	return t.run(ctx, r, command, args...)
 }
 
 // run runs a subcommand of go with the overlay.
