@@ -36,10 +36,12 @@ const (
 	builtIn  = releases.Version("built-in")
 	// withoutGRPC is the build tag that leaves out the built-in client for gRPC.
 	withoutGRPC = "whitewater_nogrpc"
+	// withoutServer leaves out etcd's server. In a simulation, that is a program of its own.
+	withoutServer = "whitewater_noserver"
 )
 
 var (
-	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd", tags: withoutGRPC}
+	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd", tags: withoutGRPC + "," + withoutServer}
 	storeHarness = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/store", tags: withoutGRPC}
 	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server", server: true}
 )
