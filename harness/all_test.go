@@ -28,8 +28,8 @@ func TestEveryWorkloadPasses(t *testing.T) {
 		for seed := range seeds(2) {
 			t.Run(fmt.Sprintf("%s, seed %d", w.Name, seed), func(t *testing.T) {
 				t.Parallel()
-				if w.Name == "watch-many" {
-					tier.Slow(t, "it delivers each change to hundreds of watches")
+				if w.Params.KeySpace > 0 || w.Name == "watch-many" {
+					tier.Slow(t, "it has a thousand keys, or hundreds of watches")
 				}
 				s := small(w.Name, seed)
 				s.Load.Keys.Live = 0
@@ -44,10 +44,19 @@ func TestEveryWorkloadPasses(t *testing.T) {
 }
 
 // Every planted bug is found by the checkers that are there to find it, under the workload that shows it. Bugs strike
-// by chance, so a checker has three runs to see it.
+// by chance, so a checker has three runs to see it. The fast tier has the first bug of each checker.
 func TestEveryBugIsCaught(t *testing.T) {
+	tested := map[string]bool{}
 	for _, bug := range memkv.Bugs {
+		before := len(tested)
+		for _, name := range bug.Caught {
+			tested[name] = true
+		}
+		first := len(tested) > before
 		t.Run(bug.Name, func(t *testing.T) {
+			if !first {
+				tier.Slow(t, "it carries out a run for every planted bug")
+			}
 			t.Parallel()
 			caught := map[string]bool{}
 			for seed := uint64(11); seed < 14 && len(caught) < len(bug.Caught); seed++ {

@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // A missed claim ends the load soon after the part that it is about, and is the run's result. A claim that is met doesn't end it.
 func TestStopOnMissedClaim(t *testing.T) {
+	tier.Slow(t, "it records tens of thousands of operations")
 	for expr, want := range map[string]struct {
 		exit        int
 		least, most time.Duration

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/exchange"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -26,8 +27,13 @@ var foreign = map[string][]string{
 func TestExportOfEveryWorkload(t *testing.T) {
 	for _, w := range inMemoryWorkloads() {
 		t.Run(w.Name, func(t *testing.T) {
+			if !slices.Contains([]string{"register", "kv", "append", "set", "watch"}, w.Name) {
+				tier.Slow(t, "it exports a run of every workload")
+			}
 			t.Parallel()
-			h := rehearse(t, brief(w.Name), "")
+			s := brief(w.Name)
+			s.Load.Keys.KeySpace = 50
+			h := rehearse(t, s, "")
 			back := returned(t, h, exchange.WriteEDN)
 			if got, want := back.String(), h.String(); got != want {
 				t.Fatalf("EDN: another history came back: %s", difference(want, got))

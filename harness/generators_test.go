@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -136,6 +137,7 @@ func apart(t *testing.T, h *history.History) {
 
 // Without faults, all operations have the same planned starts, and the latencies have the same quantiles, because they are counted together.
 func TestGeneratorsMeasureAsOne(t *testing.T) {
+	tier.Slow(t, "it records tens of thousands of operations")
 	s := small("register", 5)
 	s.Faults.Random, s.Load.Rate, s.Load.Duration = nil, 1000, 20*time.Second
 	alone, shared := rehearse(t, s, ""), together(t, s, "", 4, 0)

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -47,6 +48,9 @@ func recordedOn(t *testing.T, s *scenarios.Scenario, driver cluster.Driver) (*Re
 // says how far it is.
 func TestOnlineCertifies(t *testing.T) {
 	for _, w := range inMemoryWorkloads() {
+		if w.Name != "register" && !tier.SlowRuns() {
+			continue
+		}
 		for seed := range seeds(1) {
 			s := small(w.Name, seed)
 			s.Load.Duration = 9 * time.Second

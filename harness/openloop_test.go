@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/internal/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -71,6 +72,7 @@ func TestLimitOfClients(t *testing.T) {
 
 // With failover, nothing fails for want of a connection, and no check mistakes one member for another.
 func TestFailover(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	for _, workload := range []string{"register", "mixed", "api"} {
 		for _, failover := range []bool{false, true} {
 			s := withFault(workload, "kill")

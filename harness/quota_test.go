@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/html/chinese"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -101,6 +102,7 @@ func (f *filling) run(t *testing.T, quota Quota, change func(*scenarios.Load)) *
 
 // A load on an existing cluster writes no more than there is room for, and the result says what happened and what to do.
 func TestQuota(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	const mib = 1 << 20
 	empty := cluster.Capacity{DBBytes: 1, QuotaBytes: 5 * mib}
 	steady := func(l *scenarios.Load) { l.Rate = 200 }

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -181,6 +182,7 @@ func TestInterrupted(t *testing.T) {
 
 // A load that cannot be held ends when its time is up: what was due by then was either sent or is counted.
 func TestOverload(t *testing.T) {
+	tier.Slow(t, "it records tens of thousands of operations")
 	s := small("register", 1)
 	s.Load.Rate, s.Load.Arrival, s.Load.Duration, s.Load.Warmup, s.Faults.Random = 20_000, "constant", 3*time.Second, 0, nil
 	h := rehearse(t, s, "")

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"testing"
 	"testing/synctest"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Calls whose returns follow are left out, wherever the journal ends, and the history is the same.
@@ -52,6 +54,7 @@ func TestReadSettled(t *testing.T) {
 
 // A member's long log is read in parts, and nothing of it is lost or read twice. A Journal gets it whole.
 func TestLongLog(t *testing.T) {
+	tier.Slow(t, "it writes and reads logs of 20,000 entries")
 	h := &History{}
 	for _, node := range []NodeID{"n1", "n2"} {
 		wal := &WAL{First: 1, Commit: 20_000, Term: 2, States: []HardState{{Term: 2, Commit: 20_000}}}

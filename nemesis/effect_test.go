@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
@@ -93,6 +94,7 @@ func TestNoEffectByNature(t *testing.T) {
 
 // Random schedules work at every cluster size: every fault finds its targets, takes effect, and is healed.
 func TestPlansCanBeCarriedOut(t *testing.T) {
+	tier.Slow(t, "it carries out minutes of each fault on clusters of nine sizes")
 	for n := 1; n <= 9; n++ {
 		for _, fault := range nemesis.All {
 			if n < fault.Least {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -16,6 +17,7 @@ import (
 
 // The reports of hours with thousands of faults stay small, keep their totals, and show the fault that matters.
 func TestLongRun(t *testing.T) {
+	tier.Slow(t, "it draws the reports of a long run")
 	const faults, every = 2000, 4 * time.Second
 	h := &history.History{Meta: history.Meta{LoadEnd: faults * every, Nodes: []history.NodeID{"n1"}, Planned: faults}}
 	for i := range faults {

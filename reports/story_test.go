@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/html"
@@ -225,6 +226,7 @@ func TestStoryWithoutSources(t *testing.T) {
 
 // However much happened, the story and the page stay short, keep what is near the symptom, and say what they leave out.
 func TestLongStory(t *testing.T) {
+	tier.Slow(t, "it draws the reports of a long run")
 	h, sources := forgetful(t)
 	var log bytes.Buffer
 	for i := range time.Duration(20_000) {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // limit has the operating system refuse every byte of a file behind this many, as a disk does that is full; 0 = no more.
@@ -55,6 +56,7 @@ func alone(t *testing.T) bool {
 // The disk fills at any byte of what is recorded, and is given room again: nothing is lost, in the history nor beside it,
 // and nothing is there in part.
 func TestFullAtAnyByte(t *testing.T) {
+	tier.Slow(t, "it fills the disk at every byte")
 	if !alone(t) {
 		return
 	}

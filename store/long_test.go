@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -56,6 +57,7 @@ func BenchmarkLongHistory(b *testing.B) {
 
 // Checks that keep much are unknown at the memory limit, and the others still find what there is to find.
 func TestMemoryLimitLeavesOtherChecks(t *testing.T) {
+	tier.Slow(t, "it checks a history that is too large for its limit")
 	run, err := store.Create(t.TempDir(), "large", history.Meta{})
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -50,6 +51,9 @@ func TestPure(t *testing.T) {
 
 // The requests for each word of a mix, with only that word in the mix.
 func TestMixAlone(t *testing.T) {
+	if !tier.Updating() {
+		tier.Slow(t, "it draws thousands of requests from every workload")
+	}
 	var b strings.Builder
 	for _, w := range workloads.All {
 		for _, name := range sortedNames(w.Params.Mix) {

@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // A workload sends what it says, with every operation of its mix alone and with all together, and says nothing that it
 // never sends.
 func TestSends(t *testing.T) {
+	tier.Slow(t, "it draws thousands of requests from every workload")
 	draw := func(*rand.Rand, string) string { return "Maintenance.Status" }
 	for _, w := range workloads.All {
 		seen := map[history.Kind]bool{}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // simulated is a valid history of moderate size.
@@ -21,7 +22,7 @@ func simulated(seed uint64, lists bool, txns, clients int) *history.History {
 
 // A valid history never shows an anomaly, whatever the seed, the load's kind and the number of clients.
 func TestSound(t *testing.T) {
-	for seed := range uint64(150) {
+	for seed := range uint64(tier.Rounds(150, 5000)) {
 		for _, lists := range []bool{true, false} {
 			h := simulated(seed, lists, 300, 1+int(seed%20))
 			if r := Check(context.Background(), h); len(r.Counts) > 0 || len(r.Limits) > 0 {
@@ -152,8 +153,8 @@ func TestMutations(t *testing.T) {
 	for _, m := range mutations {
 		for _, lists := range []bool{true, false} {
 			t.Run(fmt.Sprintf("%s lists=%v", m.name, lists), func(t *testing.T) {
-				done := 0
-				for seed := range uint64(60) {
+				done, rounds := 0, tier.Rounds(60, 2000)
+				for seed := range uint64(rounds) {
 					h := simulated(seed, lists, 200, 4)
 					if !m.do(h, rand.New(rand.NewPCG(seed, 8))) {
 						continue
@@ -165,8 +166,8 @@ func TestMutations(t *testing.T) {
 						t.Errorf("seed %d: %v without an example, or at %s", seed, r.Counts, r.Level)
 					}
 				}
-				if done < 20 {
-					t.Errorf("the mutation was possible in %d histories of 60", done)
+				if done < rounds/3 {
+					t.Errorf("the mutation was possible in %d histories of %d", done, rounds)
 				}
 			})
 		}

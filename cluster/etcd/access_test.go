@@ -24,6 +24,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Errors in an access are found before connecting, and never contain a password.
@@ -146,6 +147,7 @@ func guarded(t *testing.T, spec cluster.Spec) (c *cluster.Cluster, admin pb.Auth
 // A failed login names the member, the reason, and what to do.
 func TestConnectRefused(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it launches several clusters")
 	c, _, dir := guarded(t, cluster.Spec{TLS: true})
 	open, _, _ := guarded(t, cluster.Spec{})
 	plain := launch(t, cluster.Spec{Nodes: 1})

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // obedient answers a put as the put's value says, with one word per frame:
@@ -233,6 +234,7 @@ func TestEndings(t *testing.T) {
 // Only an error of etcd, with the code that etcd uses for it, proves that a put had no effect. A code alone, an HTTP
 // status, or a reset doesn't.
 func TestNoFailWithoutAWord(t *testing.T) {
+	tier.Slow(t, "it sends a thousand requests, each on a new connection")
 	var scripts []string
 	for code := range 20 {
 		for _, way := range []string{"only=%d,%s", "headers=:status:200,content-type:application/grpc status=%d,%s"} {

@@ -67,6 +67,10 @@ const apiIntroduction = "# Coverage of etcd's API\n\n" +
 // docs/maintainers/API.md lists every field of every request, and the workloads that send it. The client sends what the workloads ask for to a server
 // that notes which fields are set.
 func TestAPICoverage(t *testing.T) {
+	if !tier.Updating() {
+		tier.Slow(t, "it draws 4,000 requests from every workload")
+	}
+	t.Parallel()
 	w := &wire{sent: map[string]map[string]bool{}}
 	addr := w.serve(t)
 	for _, load := range workloads.All {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A member's size and quota are known from its status, and from its metrics if the user may not ask for the status.
@@ -38,6 +39,7 @@ func TestCapacityInMetrics(t *testing.T) {
 // Large values are removed in several transactions, and a key of another client among them stays.
 func TestRemoveInPages(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it writes many megabytes")
 	const keys, foreign = 40, 25
 	theirs := launch(t, cluster.Spec{Nodes: 1})
 	client := dial(t, theirs, "n1")

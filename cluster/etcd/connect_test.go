@@ -11,11 +11,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // An existing cluster can get load, but no faults.
 func TestConnect(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it launches several clusters")
 	theirs := launch(t, cluster.Spec{Nodes: 1})
 	other := launch(t, cluster.Spec{Nodes: 1})
 	c, err := Connect(bounded(t), Access{Endpoints: []string{theirs.Endpoints["n1"]}}, cluster.Spec{})

@@ -8,12 +8,14 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A member starts with a wrong value, which its hash and its answers show. Then it is replaced: clients that knew it go on, and it has
 // the right data, under another ID.
 func TestDamageAndReplace(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it waits for a cluster to lose members")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, SnapshotCount: 10}), bounded(t)
 	old := dial(t, c, "n2")
 	read := func() string {
@@ -61,6 +63,7 @@ func TestDamageAndReplace(t *testing.T) {
 // Each damage is noticed when the member starts, or repaired.
 func TestDamagedFiles(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it restarts a member many times")
 	c, ctx := launch(t, cluster.Spec{Nodes: 1, SnapshotCount: 5}), bounded(t)
 	client := dial(t, c, "n1")
 	// One value fills most of the log, so that the flipped bit is in it, and not in padding, which no checksum covers.

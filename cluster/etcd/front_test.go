@@ -8,12 +8,14 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Each of etcd's proxies passes on requests to its own member, counts as a process of the cluster, and can be killed and started
 // again while the members go on.
 func TestFronts(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it launches several clusters")
 	for name, spec := range map[string]cluster.Spec{
 		"grpc-proxy": {Front: "grpc-proxy"}, "grpc-proxy, TLS": {Front: "grpc-proxy", TLS: true}, "grpc-proxy, direct": {Front: "grpc-proxy", Direct: true},
 		"gateway": {Front: "gateway"}, "gateway, TLS": {Front: "gateway", TLS: true},

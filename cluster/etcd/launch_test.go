@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // program writes a shell script that reports a version like an etcd server, and then does something else.
@@ -29,6 +30,7 @@ func program(t *testing.T, version, body string) string {
 // Problems of the machine are reported as such, with the reason and what to do.
 func TestEnvironmentErrors(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it has a dozen launches fail")
 	const etcd = "echo 'etcd Version: 3.5.1'"
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
@@ -179,6 +181,7 @@ func TestUnaskedExit(t *testing.T) {
 // If a member is started immediately after a crash, the evidence still has the last lines from before the restart.
 func TestStartedAtOnce(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it restarts a member many times")
 	dir := t.TempDir()
 	pids := make(chan int, 10)
 	c := launch(t, cluster.Spec{Nodes: 1, Dir: dir, Own: func(_, what string) error {

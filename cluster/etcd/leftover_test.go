@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // ledger records what a cluster owns.
@@ -43,6 +44,7 @@ func nothingLeft(t *testing.T, dir string, owned []procs.Owned) {
 
 // Closing a cluster leaves nothing on the machine, whatever state the members are in.
 func TestNothingLeft(t *testing.T) {
+	tier.Slow(t, "it launches several clusters")
 	for name, disturb := range map[string]func(context.Context, *cluster.Cluster) error{
 		"healthy": func(context.Context, *cluster.Cluster) error { return nil },
 		"paused": func(ctx context.Context, c *cluster.Cluster) error {

@@ -8,12 +8,14 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/unary"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Requests around the maximum size of the fast path, and larger answers, behave the same. A request that is too large
 // for etcd fails without effect.
 func TestLong(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it writes many megabytes")
 	c := launch(t, cluster.Spec{Nodes: 1, UnsafeNoFsync: true})
 	client := dial(t, c, "n1")
 	do := func(r history.Request) history.Result { return client.Do(bounded(t), r) }

@@ -55,6 +55,7 @@ type request func(context.Context, *grpc.ClientConn) error
 const originPassword = "unknown"
 
 func newOrigin(t *testing.T, binary string, size int, flags ...string) *origin {
+	tier.Slow(t, "it builds up a cluster, and starts another one from its data")
 	dir, err := os.MkdirTemp("", "origin") // t.TempDir may be too long for the path of a socket
 	if err != nil {
 		t.Fatal(err)

@@ -6,11 +6,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A member is healthy until it has lost its quorum. It then still counts as alive.
 func TestProbes(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it waits for a cluster to lose members")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, TLS: true}), bounded(t)
 	client := dial(t, c, "n1")
 	answers := func(probe, want string) bool {

@@ -41,6 +41,7 @@ p0 n1 [1ms 2ms] delete "" end="\x00" -> ok`
 
 func TestClientPrograms(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it launches several clusters")
 	story, err := history.ParseHistory(programsStory)
 	if err != nil {
 		t.Fatal(err)

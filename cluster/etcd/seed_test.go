@@ -34,6 +34,7 @@ type original struct {
 }
 
 func makeOriginal(t *testing.T) original {
+	tier.Slow(t, "it builds up a cluster, and starts another one from its data")
 	o, ctx := original{dir: t.TempDir()}, bounded(t)
 	spec, err := defaults(hurried(cluster.Spec{Dir: o.dir, Direct: true, KeepData: true, SnapshotCount: 10, AuthToken: "simple", Args: []string{"--bcrypt-cost=4"}}))
 	if err != nil {

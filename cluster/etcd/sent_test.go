@@ -5,10 +5,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // The members' messages show who led, with whose votes, and that a majority had what was committed, also if they are encrypted.
 func TestSent(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it launches several clusters")
 	t.Run("plain", func(t *testing.T) { testSent(t, cluster.Spec{Nodes: 3}) })
 	t.Run("TLS", func(t *testing.T) { testSent(t, cluster.Spec{Nodes: 3, TLS: true}) })
 }

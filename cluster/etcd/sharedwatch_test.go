@@ -6,11 +6,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Watches of a member that is gone end when they are told to, also if they share a stream.
 func TestSharedWatchOfNobody(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it waits for a cluster to lose members")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3}), bounded(t)
 	if err := c.Process.Kill(ctx, "n2"); err != nil {
 		t.Fatal(err)

@@ -9,11 +9,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A member leaves and joins again, the store becomes full, and a cluster that has lost its majority is saved. What was written stays.
 func TestUpkeep(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it waits for a cluster to lose members")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3}), bounded(t)
 	n1 := dial(t, c, "n1")
 	put := func(value string) history.Result {
@@ -188,6 +190,7 @@ func TestNoNewClusterFromAFollower(t *testing.T) {
 // A member that loses its leader ends the watches that need one.
 func TestWatchNeedsLeader(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it waits for a cluster to lose members")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3}), bounded(t)
 	if err := errors.Join(c.Process.Kill(ctx, "n2"), c.Process.Kill(ctx, "n3")); err != nil {
 		t.Fatal(err)
@@ -201,6 +204,7 @@ func TestWatchNeedsLeader(t *testing.T) {
 // A new member ends if the member that it asks hasn't applied its addition yet.
 func TestNewMemberWaitsUntilAllListIt(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it waits for a cluster to lose members")
 	c, ctx := launch(t, cluster.Spec{Nodes: 5, Heartbeat: 100 * time.Millisecond, Election: time.Second}), bounded(t)
 	if err := c.Upkeep.Remove(ctx, "n5"); err != nil {
 		t.Fatal(err)

@@ -8,11 +8,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Requests are sent as the users that they name, and all others as the superuser. Everything that Whitewater itself asks works, too.
 func TestUsers(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it launches several clusters")
 	for name, spec := range map[string]cluster.Spec{
 		"simple": {AuthToken: "simple"}, "jwt": {AuthToken: "jwt"},
 		"RS256": {AuthToken: "jwt", Vary: 1}, "HS256": {AuthToken: "jwt", Vary: 2}, "EdDSA": {AuthToken: "jwt", Vary: 3},

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/kube/chaos"
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // exec runs the command of a request on this machine, with another folder in place of the pod's volume.
@@ -38,6 +39,7 @@ func (s *server) exec(w http.ResponseWriter, r *http.Request) {
 
 // A store from a target file runs in pods, with the levers of the agents and of Chaos Mesh. Nothing of it is left.
 func TestStoreInPods(t *testing.T) {
+	tier.Slow(t, "it copies the test's program to pods")
 	s := &server{volume: t.TempDir()}
 	s.onExec = s.exec
 	connect(t, s)
@@ -71,6 +73,7 @@ func TestStoreInPods(t *testing.T) {
 
 // Workers of a hunt need only the pods of the Indexed Job.
 func TestSiteWithoutMembers(t *testing.T) {
+	tier.Slow(t, "it copies the test's program to pods")
 	s := &server{volume: t.TempDir()}
 	s.onExec = s.exec
 	connect(t, s)

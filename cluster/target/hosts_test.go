@@ -13,11 +13,13 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // On a host, a member gets the files that the target file names and no others, and its probes run there. What it has started ends
 // with the run.
 func TestOnHost(t *testing.T) {
+	tier.Slow(t, "it copies the test's program to a host")
 	host := hoststest.Serve(t)
 	s := store()
 	s.Folder = t.TempDir()
@@ -63,6 +65,7 @@ func TestOnHost(t *testing.T) {
 
 // What can't work on a host is one error that says why.
 func TestImpossibleOnHost(t *testing.T) {
+	tier.Slow(t, "it copies the test's program to a host")
 	host := hoststest.Serve(t)
 	host.Keep = true
 	for _, test := range []struct {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -45,6 +46,8 @@ var damages = map[string]func(path string) error{
 // A run of which a part is gone or was changed is never judged by what is left of it; what does not matter for a verdict
 // does not stand in its way; and every command that meets it ends with a code of its own and a sentence.
 func TestDamage(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it has seven commands read each of 30 damaged runs")
 	dir := t.TempDir()
 	if code, out := shell(t, dir, "whitewater run calm --target memkv --duration 1s --warmup 0s --rate 100 --seed 5 -q", inVirtualTime(dir)); code != 0 {
 		t.Fatalf("exit code %d: %s", code, out)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -83,6 +84,7 @@ func TestCommandsOfThePages(t *testing.T) {
 			if !accepted(t, e.text) || placeholder.MatchString(e.text) || needsMore.MatchString(e.text) {
 				return
 			}
+			tier.Slow(t, "it runs a hundred commands")
 			t.Parallel()
 			here := t.TempDir()
 			if !strings.Contains(e.text, "scenario init") {

@@ -23,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/followup"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -129,6 +130,7 @@ func TestEveryFlagTakesEffectOrIsRefused(t *testing.T) {
 			if !ok {
 				t.Fatal("add a call to plainCalls")
 			}
+			tier.Slow(t, "it calls the command for each of its flags")
 			in := t.TempDir()
 			if err := os.CopyFS(in, os.DirFS(original)); err != nil {
 				t.Fatal(err)

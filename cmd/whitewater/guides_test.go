@@ -87,6 +87,8 @@ func TestGuides(t *testing.T) {
 				r.commit()
 			case "fault.md":
 				simulates(t)
+			case "throughput.md":
+				tier.Slow(t, "it records 20,000 operations, and checks them three times")
 			}
 			r.follow(string(text))
 		})

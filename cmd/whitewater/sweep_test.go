@@ -29,7 +29,7 @@ func TestSweep(t *testing.T) {
 	others := []func(*pairing, decision){(*pairing).bench, (*pairing).matrix, (*pairing).validate, (*pairing).replay, (*pairing).goTest}
 	for i, name := range scenarios.Builtin() {
 		t.Run(name, func(t *testing.T) {
-			if name != scenarios.DefaultName && name != "bench-reads" {
+			if name != scenarios.DefaultName {
 				tier.Slow(t, "it runs every scenario on nine stores")
 			}
 			t.Parallel()

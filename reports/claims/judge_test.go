@@ -171,6 +171,7 @@ func TestReproducible(t *testing.T) {
 // so decided wrongly, in about one run of twenty. Seconds resemble their neighbours (φ of an autoregression); where
 // they do so for longer than a part of the phase lasts (φ = 0.9, for 10 s), intervals are known to be too narrow.
 func TestCoverage(t *testing.T) {
+	tier.Slow(t, "it measures a thousand made-up runs")
 	runs, lengths, phis := 100, []int{5, 10, 15, 20, 30}, []float64{.5}
 	if tier.Soaking() {
 		runs, lengths, phis = 400, []int{5, 7, 10, 12, 15, 19, 20, 30, 45, 60, 120, 300}, []float64{0, .5, .9}

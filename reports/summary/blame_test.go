@@ -9,12 +9,14 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // A claim about speed isn't missed if other programs may be the reason.
 func TestBusyMachine(t *testing.T) {
+	tier.Slow(t, "it summarizes long runs many times")
 	open := example.Run(example.Options{Seed: 1, Length: 30 * time.Second})
 	closed := example.Run(example.Options{Seed: 1, Length: 30 * time.Second, Closed: true})
 	busy := summary.Fidelity{Cores: 2, AllCPU: 1.9, OtherCPU: 1, OtherCPUPeak: 1.2}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"go.etcd.io/bbolt"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // database writes a database with small, large, and nested buckets, in several transactions, and returns its bytes.
@@ -92,6 +94,7 @@ func TestWalk(t *testing.T) {
 
 // However pages are mixed up, reading a database ends soon.
 func TestDamagedDatabase(t *testing.T) {
+	tier.Slow(t, "it reads 300 damaged databases")
 	whole, rng, damaged := database(t, 2000), rand.New(rand.NewPCG(1, 1)), 0
 	for range 300 {
 		data := bytes.Clone(whole)

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // writer writes a member's files with etcd's code.
@@ -203,6 +204,7 @@ func TestReadDamage(t *testing.T) {
 // A log may end at any byte, followed by zeros, nothing, or old data. The result is always the start of what was
 // written, and a note reports an incomplete record.
 func TestTornAnywhere(t *testing.T) {
+	tier.Slow(t, "it cuts a log at every byte")
 	size := wal.SegmentSizeBytes
 	wal.SegmentSizeBytes = 4096
 	defer func() { wal.SegmentSizeBytes = size }()

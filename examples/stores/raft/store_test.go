@@ -36,6 +36,7 @@ func TestStore(t *testing.T) {
 // A member that answers reads without asking the leader is found out when it's cut off from the others.
 func TestStaleRead(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it builds the store, and runs it in real time")
 	whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": "stale-read"}, Change: func(s *scenarios.Scenario) {
 		gentle(s, 4*time.Second, scenarios.Step{T: 500 * time.Millisecond, For: 3 * time.Second, Do: "partition", Target: "leader"})
 		s.Expect = scenarios.Violation
@@ -62,6 +63,7 @@ func TestPowerLoss(t *testing.T) {
 // The requests of operators take effect, and a member that joins catches up with a snapshot. The client's statuses and watches are judged.
 func TestOperators(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it builds the store, and runs it in real time")
 	summary := whitewater.Test(t, whitewater.Config{Env: map[string]string{"SNAPSHOT_ENTRIES": "50"}, Change: func(s *scenarios.Scenario) {
 		gentle(s, 5*time.Second, []scenarios.Step{
 			{T: time.Second, For: 500 * time.Millisecond, Do: "move-leader"},

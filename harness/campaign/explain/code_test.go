@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
@@ -45,6 +46,7 @@ func TestNamesTheCodeThatGoesWithTheViolation(t *testing.T) {
 }
 
 func TestNamesNoCodeThatOnlyRunsByChance(t *testing.T) {
+	tier.Slow(t, "it explains many violations")
 	for salt := range uint64(5) {
 		if e := (world{chance: always(.2), code: codeOfStore(t), salt: salt}).explain(t); slices.ContainsFunc(e.Cause.Claims, aboutCode) {
 			t.Errorf("got\n%s", e.Cause.Text())

@@ -21,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -237,6 +238,7 @@ func TestFindsLateMessages(t *testing.T) {
 
 // No place may be blamed for a violation that comes by pure chance.
 func TestBlamesNoInnocentPlace(t *testing.T) {
+	tier.Slow(t, "it explains many violations")
 	for salt, chance := range []float64{0, .05, .1, .2, .3} {
 		e := world{chance: always(chance), salt: uint64(salt)}.explain(t)
 		if e.Key != "" || e.Run.Scenario.Timing.Asked() || strings.Contains(e.Cause.Text(), "much likelier") {

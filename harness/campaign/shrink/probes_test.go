@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -49,6 +50,7 @@ var chokingDriver = cluster.Driver{Name: memkv.Driver.Name, Launch: func(ctx con
 
 // If a bug needs the write that Whitewater sends before a kill, the list has that write, about as short as it can be.
 func TestListShowsProbes(t *testing.T) {
+	tier.Slow(t, "it shrinks a long run")
 	root := t.TempDir()
 	run := func(s *scenarios.Scenario) *reports.Summary {
 		var recorded *harness.Recorded

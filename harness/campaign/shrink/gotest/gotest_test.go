@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -77,6 +78,7 @@ func saved(t *testing.T, store string, lines ...string) string {
 
 // With WHITEWATER_TEST_ETCD, the path of a server, the test must also pass on it.
 func TestTestForEtcdCompiles(t *testing.T) {
+	tier.Slow(t, "it compiles a test")
 	cmd := exec.CommandContext(t.Context(), "go", "vet", saved(t, "etcd", everything...))
 	if etcd := os.Getenv("WHITEWATER_TEST_ETCD"); etcd != "" {
 		cmd.Args[1], cmd.Env = "test", append(os.Environ(), "ETCD="+etcd, "ENDPOINTS=")
@@ -94,6 +96,7 @@ read l; echo '{"index":3,"type":"ok"}'
 read l; echo '{"index":4,"type":"ok","value":"'$1'"}'`
 
 func TestTestForAClientProgramFailsAndPasses(t *testing.T) {
+	tier.Slow(t, "it compiles a test")
 	path := saved(t, "mine", "put x 1 -> ok", "cas x 1 2 -> ok", "delete y -> ok", "get x -> 1")
 	script, binary := filepath.Join(filepath.Dir(path), "client.sh"), filepath.Join(filepath.Dir(path), "finding")
 	if err := os.WriteFile(script, []byte(answering), 0o644); err != nil {
