@@ -11,7 +11,7 @@ slow:
 lint:
 	go tool -modfile=tools/go.mod staticcheck ./...
 
-# The simulated runs of package harness take longer than go test allows by default.
+# All packages under the race detector; CI only has those that compile quickly.
 race:
 	go test -race -timeout 0 ./...
 

@@ -153,9 +153,10 @@ func (t *tiers) story(line string) string {
 	return fmt.Sprintf("a story may only end early for lack of a program, or of one of %v", storyConditions)
 }
 
-// selection complains about a line of a script that chooses tests. Benchmarks and fuzzing choose none.
+// selection complains about a line of a script that chooses tests. Benchmarks and fuzzing choose none, and the race detector only
+// repeats tests.
 func selection(line string) string {
-	if selecting.MatchString(line) && !strings.Contains(line, "-run '^$") {
+	if selecting.MatchString(line) && !strings.Contains(line, "-run '^$") && !strings.Contains(line, "go test -race ") {
 		return "a script must not choose tests: call tier.Slow in them"
 	}
 	return ""

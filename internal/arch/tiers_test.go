@@ -49,6 +49,7 @@ func TestHiddenTests(t *testing.T) {
 		{"x/x_test.go", "//go:build linux && amd64\n\npackage x", ""},
 		{"x/x.txtar", "[!slow] skip 'it is long'\n[!exec:common] skip", ""},
 		{"Makefile", "\tgo test -run '^$$' -bench . ./...", ""},
+		{"Makefile", "\tgo test -race -tags small ./x", ""},
 	} {
 		found, err := Unreachable(fstest.MapFS{ciScript: {Data: []byte("[common]=package")}, "module/go.mod": {}, c.file: {Data: []byte(c.text)}})
 		if got := strings.Join(found, "\n"); err != nil || !strings.Contains(got, c.want) || c.want == "" && got != "" {
