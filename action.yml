@@ -49,6 +49,7 @@ runs:
           ~/.cache/whitewater
           ~/go/pkg/mod
           ${{ inputs.store }}/corpus
+          ${{ inputs.store }}/answers
           ${{ inputs.store }}/hunts/*/hunt.json
         # A cache can't be changed, so each job saves a new one, and starts from the newest.
         key: whitewater-${{ runner.os }}-${{ inputs.command || 'hunt' }}-${{ github.job }}-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -106,6 +107,7 @@ runs:
           ~/.cache/whitewater
           ~/go/pkg/mod
           ${{ inputs.store }}/corpus
+          ${{ inputs.store }}/answers
           ${{ inputs.store }}/hunts/*/hunt.json
         key: ${{ steps.cache.outputs.cache-primary-key }}
     - name: Keep the run

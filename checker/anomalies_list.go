@@ -365,6 +365,27 @@ var anomalies = []Anomaly{
 		"What the store says of users and roles must follow from the changes that it has acknowledged.",
 		"auth: wrong-list",
 	},
+	// Programs.
+	{
+		"Members answer differently", "members that had caught up gave different answers to the same request",
+		"Once a member has applied all writes, its answers must be those of every other member.",
+		"program: members-differ",
+	},
+	{
+		"Maintenance changes an answer", "an answer differs from the one that the same requests get from an undisturbed cluster",
+		"Clients must not be able to tell from later answers that a member was restarted, fell behind, or was replaced.",
+		"program: disturbed",
+	},
+	{
+		"Changed answer", "an answer differs from the one that the program expects",
+		"The program's line expect has the answer of another build, or the one that its author wants.",
+		"program: unexpected",
+	},
+	{
+		"Request hangs", "a member never answered a request, although the cluster had a majority",
+		"A member that is in touch with a majority must answer, if only with an error.",
+		"program: hangs",
+	},
 	// Client programs.
 	{
 		"Client sent a write twice", "the client program repeated a write by itself",

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/locks"
 	"github.com/whitewater-kv/whitewater/checker/objects"
 	"github.com/whitewater-kv/whitewater/checker/powercuts"
+	"github.com/whitewater-kv/whitewater/checker/programs"
 	"github.com/whitewater-kv/whitewater/checker/raft"
 	"github.com/whitewater-kv/whitewater/checker/watches"
 	"github.com/whitewater-kv/whitewater/history"
@@ -49,6 +50,7 @@ var All = []Checker{
 	whole("recovery", "once all faults are healed, every member answers, has a leader, and catches up within 30 s; no shutdown hangs", health.Recovery, never),
 	incremental("availability", "a majority that nothing disturbs keeps serving, and so does every member while no fault is active", health.Availability),
 	whole("leaks", "no goroutines, sockets, files, or memory keep growing and outlive the clients", leaks.Check, never),
+	whole(programs.Name, "all members give a program the same answers, which are those that it expects, and none hangs", programs.Check, hasProgram),
 	whole("assertions", "no assertion failed that the server makes with the Antithesis SDK", assertions.Check, never),
 }
 
@@ -70,6 +72,7 @@ func hasDisks(w *check.Window) bool {
 	return slices.ContainsFunc(w.History.Evidence, func(e history.Evidence) bool { return e.Disk != nil })
 }
 
+func hasProgram(w *check.Window) bool       { return w.History.Meta.Programmed() }
 func hasUsers(w *check.Window) bool         { return w.Seen.Users }
 func hasObjects(w *check.Window) bool       { return w.Seen.Objects }
 func hasClientProgram(w *check.Window) bool { return w.History.Meta.Client != "" }

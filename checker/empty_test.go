@@ -50,7 +50,7 @@ var blindings = []struct {
 
 // judgeAnswers are the checks of what clients were answered.
 var judgeAnswers = []string{"linearizable", "durable", "revisions", "activity", "serializable", "transactions", "bank", "set", "lease",
-	"discovery", "lock", "election", "lists", "auth", "objects", "client", "availability"}
+	"discovery", "lock", "election", "lists", "auth", "objects", "client", "availability", "program"}
 
 func eachMember(change func(*history.Evidence)) func(*history.History) {
 	return func(h *history.History) {

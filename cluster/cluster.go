@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/program"
 )
 
 // Cluster is a running system under test. A nil lever means that the driver doesn't support it.
@@ -58,6 +59,8 @@ type Cluster struct {
 	DialProxy func(context.Context, history.NodeID) (Client, error)
 	// Calls makes and checks requests of the kind history.Call; nil = clients can't send them.
 	Calls Calls
+	// Speak returns the client for a program that knows the store's whole API, and a function that ends it. nil = programs use Dial.
+	Speak func() (_ program.Speaker, end func())
 	// Status asks one member for its status. The request bypasses the links, so it works while the member is cut off.
 	// If the member doesn't answer, Up is false.
 	Status func(context.Context, history.NodeID) history.Status

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
@@ -71,6 +72,8 @@ type Spec struct {
 	Program *Program
 	// Vary has the driver choose other settings of the server at random, from this seed; 0 = the usual ones.
 	Vary uint64
+	// Wish is set if the load is a program (docs/PROGRAMS.md). Vary then prefers the settings that it is about.
+	Wish *program.Wish
 	TLS  bool
 	// AuthToken makes the members require logins with this kind of tokens: "simple" or "jwt"; "" = anyone may do everything. Clients log in
 	// as the superuser, unless a request names a user.

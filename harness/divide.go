@@ -22,6 +22,9 @@ func Divisible(s *scenarios.Scenario, generators int) error {
 	if err != nil || generators == 1 {
 		return err
 	}
+	if len(s.Load.Program) > 0 {
+		return errors.New("load.program: only possible with one load generator")
+	}
 	if len(s.Load.Requests) > 0 {
 		return errors.New("load.requests: only possible with one load generator")
 	}

@@ -67,6 +67,9 @@ func Drive(ctx context.Context, c *cluster.Cluster, plan Plan, rec *history.Reco
 
 // carryOut does the run: the load until ctx ends, and everything that outlives the load until ending does.
 func (d *drive) carryOut(ctx, ending context.Context) error {
+	if len(d.plan.program) > 0 {
+		return d.play(ctx, ending)
+	}
 	if err := d.canSendCalls(); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/programs"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/room"
@@ -123,6 +124,9 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 func checksOf(s *scenarios.Scenario) []string {
 	if len(s.Checks) == 0 && len(s.Timing.Holds) > 0 {
 		return []string{"crashes"}
+	}
+	if len(s.Checks) == 0 && len(s.Load.Program) > 0 { // the others know nothing of its requests
+		return []string{"crashes", programs.Name}
 	}
 	return s.Checks
 }

@@ -25,7 +25,7 @@ func (p *Plan) list(texts []string) (err error) {
 
 // running returns the workloads that generate requests. Beside a list, they only say where it came from.
 func running(l scenarios.Load) []string {
-	if len(l.Requests) > 0 {
+	if len(l.Requests)+len(l.Program) > 0 {
 		return nil
 	}
 	return l.Workloads

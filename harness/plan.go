@@ -1,14 +1,17 @@
 package harness
 
 import (
+	"bytes"
 	"context"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -48,6 +51,9 @@ type Plan struct {
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 
+	program     []program.Step   // is the load, and has its own faults; nil = there is none
+	answers     *bytes.Buffer    // gets the text of its steps and answers
+	client      *clients.Program // of the store; nil = the driver has its own
 	serial      bool             // a connection takes one request at a time, because it is a process of such a client program
 	giveUp      float64          // the share of the load's requests that are cancelled
 	probing     probing          // what the scenario says about the probes of faults

@@ -19,7 +19,7 @@ import (
 // useClientProgram has a client program send the load, and everything else, too, if the cluster has no clients of its own.
 func (p *Plan) useClientProgram(ctx context.Context, programs *clients.Pool, c *cluster.Cluster, rec *history.Recorder,
 	waiting func(string)) error {
-	programs.Reach = c.Reach
+	programs.Reach, p.client = c.Reach, &programs.Program
 	p.noTransactions = !slices.Contains(programs.Program.Supports, history.Txn.Function())
 	if c.Dial != nil {
 		p.Dial, c.Dial = p.view.Dial(programs.DialLoad), programs.Program.Restrain(c.Dial)

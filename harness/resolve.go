@@ -63,6 +63,9 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 			return plan, err
 		}
 	}
+	if len(s.Load.Program) > 0 {
+		return plan, plan.follow(s)
+	}
 	return plan, plan.allowCalls(s)
 }
 
@@ -179,7 +182,7 @@ func SpecOf(s *scenarios.Scenario) cluster.Spec {
 	if s.Target.Fronted() {
 		spec.Front = s.Target.Front
 	}
-	if s.Target.Vary {
+	if spec.Wish = wishOf(s); s.Target.Vary {
 		spec.Vary = s.Seed
 	}
 	for name, value := range s.Target.Args {

@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/inventory"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/room"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -354,6 +355,9 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	leaks, before := cfg.searchLeaks(load, c, &plan), takeGauge()
 	err = Drive(load, c, plan, rec, logs.own)
 	after := takeGauge()
+	if plan.answers != nil {
+		err = errors.Join(err, r.Run.Write(program.AnswersFile, plan.answers.Bytes()))
+	}
 	measure(&r.Fidelity, before, after)
 	plan.others.fidelity(&r.Fidelity)
 	plan.generators.fidelity(&r.Fidelity, before, after)

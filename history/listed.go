@@ -8,8 +8,14 @@ import (
 // ListedRequests is the workload of runs whose scenario lists every request.
 const ListedRequests = "requests"
 
-// Listed reports whether the load was a list of requests. Such a load may be tiny, and needn't keep the conventions of any workload.
-func (m *Meta) Listed() bool { return m.Workload == ListedRequests }
+// ProgramSteps is the workload of runs whose load is a program. Each step is an operation of the kind Call.
+const ProgramSteps = "program"
+
+// Programmed reports whether the load was a program.
+func (m *Meta) Programmed() bool { return m.Workload == ProgramSteps }
+
+// Listed reports whether the load was a list of requests, or a program. Such a load may be tiny, and needn't keep the conventions of any workload.
+func (m *Meta) Listed() bool { return m.Workload == ListedRequests || m.Programmed() }
 
 // Line is one line of a list of requests: what a client sends to a member, or a watch that it opens there.
 type Line struct {

@@ -6,6 +6,7 @@ import "github.com/whitewater-kv/whitewater/reports/summary"
 const (
 	ExitPass        = summary.ExitPass
 	ExitViolation   = summary.ExitViolation
+	ExitChanged     = summary.ExitChanged
 	ExitClaim       = summary.ExitClaim
 	ExitUnknown     = summary.ExitUnknown
 	ExitEnvironment = summary.ExitEnvironment

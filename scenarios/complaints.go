@@ -115,7 +115,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	if s.Load.Keys.ValSize > maxValSize {
 		say("load.keys.val-size", "%v is too large: at most %v", s.Load.Keys.ValSize, maxValSize)
 	}
-	all = slices.Concat(all, s.misfits(), s.requestComplaints(), s.dataComplaints(), s.siteComplaints())
+	all = slices.Concat(all, s.misfits(), s.requestComplaints(), s.programComplaints(), s.dataComplaints(), s.siteComplaints())
 	if s.Target.Client != "" && s.Abort.On != "" {
 		say("abort.on", "can't be combined with target.client: only the checks after the run can tell whether the client or the store is at fault")
 	}

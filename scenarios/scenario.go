@@ -72,6 +72,7 @@ const noFront = "none"
 type Load struct {
 	Workloads      []string
 	Requests       []string       // lines of history.ParseLine, which are sent in place of what the workloads would send
+	Program        []string       // the steps of one client, in place of the workloads and the faults (docs/PROGRAMS.md)
 	Mix            map[string]int // weights of the operation types; empty = the workload's default
 	Mixes          []MixChange    // changes of the mix during the measured load
 	Rate           units.Rate     // planned operations per second of all clients; 0 = closed loop

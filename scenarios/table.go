@@ -67,6 +67,7 @@ func loadTable(l *Load, n Names) object {
 	return object{
 		{"workload", "one or more workloads; they run at the same time, each with its own keys", wordList{&l.Workloads, "workload", n.Workloads}},
 		{"requests", "requests to send as they are written, in place of those of the workloads (docs/WORKLOADS.md#a-list-of-requests)", requests(&l.Requests)},
+		{"program", "steps of one client and of the cluster's life, in place of workloads and faults (docs/PROGRAMS.md)", programLines(&l.Program)},
 		{"mix", "relative weights of the operation types, such as { read: 60, write: 30, cas: 10 }", weights{&l.Mix}},
 		{"mixes", "changes of the mix during the measured load, in order of time", mixes(&l.Mixes)},
 		{"rate", "total rate of operations of all clients, such as 2000/s (open loop); 0 = each client sends again as soon as it has an answer (closed loop)", rate(&l.Rate)},

@@ -86,7 +86,7 @@ func (s *Symptom) isAlso(named *Symptom) bool {
 // such if it is too rare to learn what it needs.
 func (s *Symptom) namesItsCause() bool {
 	switch s.Subject {
-	case aboutCrash, features["power-cuts"], features["leaks"]:
+	case aboutCrash, features["power-cuts"], features["leaks"], features["program"]:
 		return true
 	case aboutData, aboutService:
 		return false

@@ -143,7 +143,7 @@ func sighting(h *history.History, f verdict.Finding, name, why string) Sighting 
 // features has the checks of things that can go wrong while the store's data stays right, by the feature that they are about.
 var features = map[string]string{
 	"watch": "watches", "auth": "permissions", "lease": "leases", "discovery": "leases", "lock": "leases", "election": "leases",
-	"lists": "lists", "leaks": "leaks",
+	"lists": "lists", "program": "answers", "leaks": "leaks",
 	"power-cuts": "disks", // nothing has gone wrong in the run itself
 }
 

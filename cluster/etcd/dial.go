@@ -70,13 +70,22 @@ func (s *system) expect(id history.NodeID) identity {
 // open returns a client that connects when it is first used, and again after a connection is lost.
 func (d *dialler) open(a address, expect identity) (*client, error) {
 	c := &client{fast: unary.New(d.connect(a)), methods: d.methods, get: d.getter(a), addr: a.addr, keys: d.keys, account: d.keys.account(a.addr, ""), proof: d.proof, expect: expect}
+	conn, err := d.grpcConn(a, append(c.logIn(), grpc.WithPerRPCCredentials(oneAttempt{}))...)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("dial %s: %w", a.addr, err), c.fast.Close())
+	}
+	c.conn, c.kv, c.lease, c.lock, c.election = conn, pb.NewKVClient(conn), pb.NewLeaseClient(conn), member.NewLockClient(conn), member.NewElectionClient(conn)
+	return c, nil
+}
+
+// grpcConn returns a connection that is made when it is first used.
+func (d *dialler) grpcConn(a address, options ...grpc.DialOption) (*grpc.ClientConn, error) {
 	transport := insecure.NewCredentials()
 	if d.tls != nil {
 		transport = credentials.NewTLS(d.secure(a))
 	}
-	options := append(c.logIn(),
+	options = append(options,
 		grpc.WithTransportCredentials(transport),
-		grpc.WithPerRPCCredentials(oneAttempt{}),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, a.network, a.addr)
 		}),
@@ -87,12 +96,7 @@ func (d *dialler) open(a address, expect identity) (*client, error) {
 			Backoff: backoff.Config{BaseDelay: unary.FirstBackoff, Multiplier: 1.5, Jitter: 0.2, MaxDelay: unary.MaxBackoff}}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32), grpc.MaxCallSendMsgSize(math.MaxInt32)),
 	)
-	conn, err := grpc.NewClient("passthrough:///member", options...)
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("dial %s: %w", a.addr, err), c.fast.Close())
-	}
-	c.conn, c.kv, c.lease, c.lock, c.election = conn, pb.NewKVClient(conn), pb.NewLeaseClient(conn), member.NewLockClient(conn), member.NewElectionClient(conn)
-	return c, nil
+	return grpc.NewClient("passthrough:///member", options...)
 }
 
 // connect returns how the fast path connects to an address.

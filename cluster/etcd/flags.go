@@ -87,7 +87,7 @@ func (s *system) common(ctx context.Context, b *binary) (*flags, error) {
 		}
 		f.add("--unsafe-no-fsync", true)
 	}
-	if !spec.Direct {
+	if !spec.Direct && spec.Wish == nil {
 		// etcd's corruption check at startup is off, because it waits 7 s for each member that doesn't answer, and the
 		// hashes are compared at the end of a run anyway.
 		//

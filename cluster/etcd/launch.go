@@ -81,12 +81,15 @@ func Launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	spec, drawn := varyForProgram(spec, all[0].binary)
 	for attempt := 1; ; attempt++ {
 		s := newSystem(spec)
 		s.programs, s.source = slices.Clone(all), source
 		err := s.launch(ctx)
 		if err == nil {
-			return s.cluster(), nil
+			c := s.cluster()
+			c.Settings = append(c.Settings, drawn...)
+			return c, nil
 		}
 		err = errors.Join(err, s.close())
 		if !errors.Is(err, errPortTaken) || attempt == launches || ctx.Err() != nil {
@@ -342,6 +345,8 @@ func (s *system) cluster() *cluster.Cluster {
 	}
 	if s.spec.Front != "" {
 		s.show(c)
+	} else if s.data == nil {
+		c.Speak = s.speak
 	}
 	if s.spec.TLS {
 		c.TLS = clientFiles(s.certs.dir)

@@ -16,8 +16,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
-// program writes a shell script that reports a version like an etcd server, and then does something else.
-func program(t *testing.T, version, body string) string {
+// fakeServer writes a shell script that reports a version like an etcd server, and then does something else.
+func fakeServer(t *testing.T, version, body string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "program")
 	text := "#!/bin/sh\ncase \"$*\" in\n*--version*) " + version + ";;\n*--help*) echo '--logger';;\n*) " + body + ";;\nesac\n"
@@ -48,12 +48,12 @@ func TestEnvironmentErrors(t *testing.T) {
 	}{
 		"missing":      {cluster.Spec{Binary: "/no/such/etcd"}, []string{"no such file", "must be an etcd server"}},
 		"directory":    {cluster.Spec{Binary: os.TempDir()}, []string{"must be an etcd server"}},
-		"not a server": {cluster.Spec{Binary: program(t, "echo 'nginx version: 1.2'", "true")}, []string{`"nginx version: 1.2"`, "must be an etcd server"}},
-		"fails":        {cluster.Spec{Binary: program(t, "echo no; exit 3", "true")}, []string{"exit status 3: no"}},
-		"silent":       {cluster.Spec{Binary: program(t, "true", "true")}, []string{`it answers ""`}},
-		"dies": {cluster.Spec{Binary: program(t, etcd, "echo I am unwell; exit 7"), Nodes: 1},
+		"not a server": {cluster.Spec{Binary: fakeServer(t, "echo 'nginx version: 1.2'", "true")}, []string{`"nginx version: 1.2"`, "must be an etcd server"}},
+		"fails":        {cluster.Spec{Binary: fakeServer(t, "echo no; exit 3", "true")}, []string{"exit status 3: no"}},
+		"silent":       {cluster.Spec{Binary: fakeServer(t, "true", "true")}, []string{`it answers ""`}},
+		"dies": {cluster.Spec{Binary: fakeServer(t, etcd, "echo I am unwell; exit 7"), Nodes: 1},
 			[]string{"launch n1", "exit status 7", "| I am unwell"}},
-		"disk full": {cluster.Spec{Binary: program(t, etcd, "echo write: no space left on device; exit 1"), Nodes: 1},
+		"disk full": {cluster.Spec{Binary: fakeServer(t, etcd, "echo write: no space left on device; exit 1"), Nodes: 1},
 			[]string{"the disk is full", "| write: no space left"}},
 		"disk full early": {cluster.Spec{Nodes: 1, Own: full}, []string{"launch n1", "note pid", "the disk is full"}},
 		"file in the way": {cluster.Spec{Dir: filepath.Join(file, "run")}, []string{"prepare n1", "something that is not a directory"}},
@@ -61,7 +61,7 @@ func TestEnvironmentErrors(t *testing.T) {
 		"unknown flag":    {cluster.Spec{Nodes: 1, Args: []string{"--no-such-flag"}}, []string{"does not accept", "flag provided but not defined: -no-such-flag"}},
 		"port taken": {cluster.Spec{Nodes: 1, Direct: true, Args: []string{"--listen-client-urls=http://" + taken.Addr().String()}},
 			[]string{"launch n1", "another program has its port", "address already in use"}},
-		"no such option": {cluster.Spec{Binary: program(t, "case $1 in --unsafe*) exit 2;; esac; "+etcd, "true"), UnsafeNoFsync: true},
+		"no such option": {cluster.Spec{Binary: fakeServer(t, "case $1 in --unsafe*) exit 2;; esac; "+etcd, "true"), UnsafeNoFsync: true},
 			[]string{"etcd 3.5.1 has no --unsafe-no-fsync"}},
 	} {
 		t.Run(name, func(t *testing.T) {

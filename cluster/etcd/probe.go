@@ -13,19 +13,28 @@ import (
 
 // getter returns a function that gets a page from an address, over a connection of its own.
 func (d *dialler) getter(a address) func(ctx context.Context, page string) (*http.Response, error) {
-	transport, url := &http.Transport{DisableKeepAlives: true, DisableCompression: true}, "http://localhost/"
+	send := d.sender(a)
+	return func(ctx context.Context, page string) (*http.Response, error) {
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/"+page, nil)
+		if err != nil {
+			return nil, err
+		}
+		return send(request)
+	}
+}
+
+// sender returns a function that sends a request over a connection of its own, whatever the host in its URL.
+func (d *dialler) sender(a address) func(*http.Request) (*http.Response, error) {
+	transport, scheme := &http.Transport{DisableKeepAlives: true, DisableCompression: true}, "http"
 	transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, a.network, a.addr)
 	}
 	if d.tls != nil {
-		transport.TLSClientConfig, url = d.secure(a), "https://localhost/"
+		transport.TLSClientConfig, scheme = d.secure(a), "https"
 		transport.TLSClientConfig.NextProtos = nil
 	}
-	return func(ctx context.Context, page string) (*http.Response, error) {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url+page, nil)
-		if err != nil {
-			return nil, err
-		}
+	return func(request *http.Request) (*http.Response, error) {
+		request.URL.Scheme = scheme
 		return transport.RoundTrip(request)
 	}
 }

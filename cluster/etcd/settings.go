@@ -71,7 +71,7 @@ var paces = []struct{ heartbeat, election time.Duration }{
 
 // vary chooses the times if the spec leaves them open.
 func vary(spec cluster.Spec) cluster.Spec {
-	if spec.Vary != 0 && spec.Heartbeat == 0 && spec.Election == 0 {
+	if spec.Vary != 0 && spec.Wish == nil && spec.Heartbeat == 0 && spec.Election == 0 {
 		pace := paces[rand.New(rand.NewPCG(spec.Vary, 0)).IntN(len(paces))]
 		spec.Heartbeat, spec.Election = pace.heartbeat, pace.election
 	}

@@ -23,10 +23,12 @@ const tokenKey, publicTokenKey = "token-key.pem", "token-public-key.pem"
 
 // authentication adds the arguments for logins. Checking a password is made cheap, because many logins are part of the test.
 func (s *system) authentication(f *flags) error {
+	if s.spec.AuthToken != "" || s.spec.Wish != nil {
+		f.add("--bcrypt-cost", 4)
+	}
 	if s.spec.AuthToken == "" {
 		return nil
 	}
-	f.add("--bcrypt-cost", 4)
 	if s.spec.AuthToken != "jwt" {
 		f.add("--auth-token", s.spec.AuthToken)
 		return nil

@@ -69,7 +69,7 @@ var trials = map[string]string{
 	"schedule": "true", "attempts": "7 with --schedule", "shrink --budget": "1ns with --schedule", "shrink --keep": "always with --schedule",
 	"shrink --metrics-addr": "127.0.0.1:0 with --schedule", "shrink --quiet": "true beside --schedule", "shrink --progress": "json beside --schedule",
 	"shrink --color": "always beside --schedule", "shrink --output": "json", "shrink --no-github": "true beside --schedule",
-	"hunt --settings": "default", "hunt --file-system": "xfs",
+	"hunt --settings": "default", "hunt --file-system": "xfs", "hunt --programs": "only",
 	"hunt --accepted": "$IN/none.yaml", "hunt --target": "none", "check --allow": "unknown beside --checks=bank",
 	"controls": "false", "bugs": "false", "mutations": "false", "parallel": "1 beside --bugs=false", "stop-at": "1s", "member": "n1", "debug": "true",
 	// Output
@@ -109,6 +109,7 @@ var shownElsewhere = map[string]string{
 	"selftest --bugs": "testdata/script/selftest.txtar", "selftest --mutations": "testdata/script/selftest.txtar",
 	"hunt --allow": "testdata/script/hunt.txtar", "hunt --verbose": "testdata/script/hunt.txtar",
 	"hunt --corpus": "testdata/script/hunt.txtar", "hunt --base": "../../docs/guides/pull-request.md",
+	"hunt --same-answers": "../../docs/guides/pull-request.md",
 	"selftest --duration": "testdata/script/selftest.txtar", "hunt --until-fail": "testdata/script/target-go.txtar",
 }
 

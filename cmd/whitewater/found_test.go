@@ -20,6 +20,7 @@ var foundBugs = map[string]string{
 	"backup.yaml":   `failed to begin tx: database not open`,
 	"name.yaml":     `key too large`,
 	"address.yaml":  `failed NewURLs`,
+	"hash.yaml":     `hash is 1084519789, but 1436260321`,
 	"leases.yaml":   `wrong-remaining-time`,
 }
 

@@ -30,7 +30,8 @@ findings are kept, and findings.html in the store lists those of all hunts.
 
 With --base, the hunt is a gate for a change: it aims at the changed lines, tries all that goes wrong on the base, and
 names the hunk. Comparisons that are open when the budget ends get as much time again, and at least 5 minutes. If a
-violation is still neither old nor new then, the result is UNKNOWN.
+violation is still neither old nor new then, the result is UNKNOWN. It also sends the same programs to both builds,
+and shows each answer that differs. That verdict is CHANGED, and only fails the hunt with --same-answers.
 
 After Ctrl-C, the same command continues the hunt. docs/HUNT.md and docs/FINDINGS.md have the details.`
 
@@ -53,6 +54,7 @@ func huntCommand(a *app) *cobra.Command {
 	baseName := cmd.Flags().String("base", "", "judge the change from this Git revision, release, or directory: exit 1 if it is to blame, 4 if that is undecided")
 	runs := cmd.Flags().Int("runs", 0, "try at most this many scenarios, and stop when their findings are shrunk; 0 = no limit")
 	untilFail := cmd.Flags().Bool("until-fail", false, "try no more scenarios after the first finding, and stop when that is shrunk")
+	sameAnswers := cmd.Flags().Bool("same-answers", false, "with --base: exit 6 if the change alters an answer that isn't accepted")
 	acceptedFiles := cmd.Flags().StringArray("accepted", nil,
 		"file with findings that are known, which get no time and don't fail the hunt; may be repeated; none = don't accept the bugs of docs/FOUND.md")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -70,10 +72,12 @@ func huntCommand(a *app) *cobra.Command {
 		if spread.on() && cmd.Flags().Changed(simulateFlag) && !r.Simulated {
 			return usagef("--simulate=false can't be combined with%s: other machines only carry out simulations", spread.Options())
 		}
-		if *baseName != "" {
-			if err := r.gateFlags(cmd, budget, *untilFail); err != nil {
-				return err
-			}
+		programs, err := search.programShare()
+		if err == nil {
+			err = r.gateFlags(cmd, budget, programs != "")
+		}
+		if err != nil {
+			return err
 		}
 		r.Simulated = r.Simulated || spread.on()
 		base, err := r.huntScenario(search.flags, cmd.Flags().Changed(simulateFlag))
@@ -99,7 +103,7 @@ func huntCommand(a *app) *cobra.Command {
 				}
 				defer change.Close()
 			}
-			space, err := search.space(ctx, a, r, base)
+			space, err := search.space(ctx, a, r, base, programs)
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
@@ -119,7 +123,7 @@ func huntCommand(a *app) *cobra.Command {
 				return cmp.Or(exit(c.Signal()), err)
 			}
 			opts.Space, opts.Runs, opts.UntilFail, opts.Accepted, opts.AllowUnknown = space, *runs, *untilFail, entries, allowUnknown
-			c.Budget = *budget + opts.Overtime
+			opts.SameAnswers, c.Budget = *sameAnswers, *budget+opts.Overtime
 			return a.conductHunt(ctx, r, c, opts)
 		})
 	}

@@ -15,12 +15,24 @@ import (
 const gateBudget = 10 * time.Minute
 
 // gateFlags applies what --base means for the other flags of a hunt.
-func (r *running) gateFlags(cmd *cobra.Command, budget *time.Duration, untilFail bool) error {
+func (r *running) gateFlags(cmd *cobra.Command, budget *time.Duration, programs bool) error {
+	base, _ := cmd.Flags().GetString("base")
+	untilFail, _ := cmd.Flags().GetBool("until-fail")
+	sameAnswers, _ := cmd.Flags().GetBool("same-answers")
+	switch {
+	case sameAnswers && base == "":
+		return usagef("--same-answers would have no effect: it needs --base")
+	case sameAnswers && !programs:
+		return usagef("--same-answers would have no effect: this hunt has no programs; add --programs also")
+	case base == "":
+		return nil
+	}
 	if cmd.Flags().Changed(simulateFlag) && !r.Simulated {
 		return usagef("--simulate=false can't be combined with --base: only a simulation shows which lines have run")
 	}
-	if untilFail {
-		return usagef("--until-fail would have no effect: with --base, the search always ends when the change is to blame")
+	if untilFail && !sameAnswers {
+		return usagef("--until-fail would have no effect: with --base, the search always ends when the change is to blame; " +
+			"with --same-answers, it ends the search at the first changed answer")
 	}
 	if !cmd.Flags().Changed("budget") {
 		*budget = gateBudget

@@ -15,6 +15,7 @@ type searching struct {
 	cmd                  *cobra.Command
 	flags                *overrides
 	settings, fileSystem *word
+	programs             *word
 	corpus               *string
 }
 
@@ -34,12 +35,29 @@ func addSearching(cmd *cobra.Command) *searching {
 	})
 	s.settings = wordFlag(cmd, "settings", "", "vary the server's settings and lower its limits, or keep its defaults apart from those that other flags give", "varied", "default")
 	s.fileSystem = wordFlag(cmd, "file-system", "", "file system whose rules decide what a power failure leaves; all = those that the store is made for", "all", "ext4", "xfs", "posix")
+	s.programs = wordFlag(cmd, "programs", "", "whether to run programs and compare their answers; none by default with --workload or --checks",
+		hunt.AlsoPrograms, hunt.OnlyPrograms, noPrograms)
 	s.corpus = cmd.Flags().String("corpus", "", "directory with seed files of your own, in which hunts also keep the scenarios that reached rare code; default: corpus/NAME in the store")
 	return s
 }
 
+const noPrograms = "none"
+
+// programShare returns the value for hunt.Space.Programs.
+func (s *searching) programShare() (string, error) {
+	flags, share := s.cmd.Flags(), s.programs.String()
+	narrowed := flags.Changed("workload") || flags.Changed("checks")
+	switch {
+	case share == hunt.OnlyPrograms && narrowed:
+		return "", usagef("--workload and --checks would have no effect with --programs only")
+	case share == noPrograms, narrowed && !flags.Changed("programs"):
+		return "", nil
+	}
+	return share, nil
+}
+
 // space returns what a hunt can draw for a store. It decides whether the hunt is simulated, and builds its programs.
-func (s *searching) space(ctx context.Context, a *app, r *running, base *scenarios.Scenario) (*hunt.Space, error) {
+func (s *searching) space(ctx context.Context, a *app, r *running, base *scenarios.Scenario, programs string) (*hunt.Space, error) {
 	flags := s.cmd.Flags()
 	if err := a.prepareHunt(ctx, r, base, flags.Changed(simulateFlag)); err != nil {
 		return nil, err
@@ -49,7 +67,7 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 	}
 	everyFault := flags.Lookup("nemesis").Value.(*overrideValue).list == "all" // which also names impossible ones
 	return huntspace.Of(ctx, r.Runner, base, huntspace.Options{
-		Corpus: *s.corpus, DefaultSettings: s.settings.String() == "default", Log: a.unlessSilent(r),
+		Corpus: *s.corpus, DefaultSettings: s.settings.String() == "default", Programs: programs, Log: a.unlessSilent(r),
 		Net: flags.Changed("net"), Nodes: flags.Changed("nodes"), Workloads: flags.Changed("workload"),
 		Faults: flags.Changed("nemesis") && !everyFault,
 	})

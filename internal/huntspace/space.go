@@ -24,6 +24,7 @@ import (
 type Options struct {
 	Corpus          string // "" = one for the store, beside the runs
 	DefaultSettings bool
+	Programs        string // as in hunt.Space
 	// These say that the hunt keeps to the base scenario's networks, number of members, workloads, and random faults.
 	Net, Nodes, Workloads, Faults bool
 	Log                           io.Writer // is told what the hunt leaves out
@@ -48,7 +49,7 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 		driver, space.Workloads = store.Driver(base.Load.Level), harness.Sendable(store, space.Workloads)
 		tellOmissions(o.Log, base.Target.Name, omissions(store, why))
 	}
-	space.Profile = driver.Profile
+	space.Profile, space.Programs = driver.Profile, o.Programs
 	space.Corpus = cmp.Or(o.Corpus, filepath.Join(r.Root, "corpus", notInPath.ReplaceAllString(driver.Name, "-")))
 	if o.Nodes || store != nil && store.Nodes > 0 {
 		space.Nodes = base.Target.Nodes

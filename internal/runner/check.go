@@ -159,7 +159,7 @@ func (r *Runner) Apply(req *Request, s *scenarios.Scenario) error {
 func (c *Checked) findIneffective(req *Request, written *scenarios.Scenario) error {
 	s := c.Scenario
 	reasons, values, usual := Ineffective(s), s.Settings(), scenarios.Default().Settings()
-	ownFile := req.ownFile() && len(s.Load.Requests) == 0
+	ownFile := req.ownFile() && withoutWorkloads(&s.Load) == ""
 	for _, f := range Flags {
 		switch why, change := reasons[f.Path], req.last(f.Path); {
 		case why == "":

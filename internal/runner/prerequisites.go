@@ -95,10 +95,16 @@ func anyClaim(s *scenarios.Scenario, _ string) string {
 	return when(len(s.Claims) == 0, "there are no claims; --claim adds one")
 }
 
-const listedLoad = "the scenario has a list of requests (load.requests)"
+// withoutWorkloads returns why a load has no workloads, or "".
+func withoutWorkloads(l *scenarios.Load) string {
+	return cmp.Or(when(len(l.Requests) > 0, "the scenario has a list of requests (load.requests)"),
+		when(len(l.Program) > 0, "the scenario has a program (load.program)"))
+}
 
-func generatedLoad(s *scenarios.Scenario, _ string) string {
-	return when(len(s.Load.Requests) > 0, listedLoad)
+func generatedLoad(s *scenarios.Scenario, _ string) string { return withoutWorkloads(&s.Load) }
+
+func timedLoad(s *scenarios.Scenario, _ string) string {
+	return when(len(s.Load.Program) > 0, "a program takes as long as its steps do")
 }
 
 func pacedWorkload(s *scenarios.Scenario, _ string) string {
@@ -146,8 +152,8 @@ func severalKeys(s *scenarios.Scenario, _ string) string {
 
 // unusedBy returns why a setting has no effect if none of a load's workloads uses it, and "" otherwise.
 func unusedBy(l *scenarios.Load, lack string, uses func(workloads.Workload) bool) string {
-	if len(l.Requests) > 0 {
-		return listedLoad
+	if why := withoutWorkloads(l); why != "" {
+		return why
 	}
 	var users []string
 	for _, w := range workloads.All {

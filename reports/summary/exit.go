@@ -20,6 +20,7 @@ const (
 	ExitClaim       = 3
 	ExitUnknown     = 4
 	ExitEnvironment = 5
+	ExitChanged     = 6 // only of a hunt that is asked to fail if a change alters an answer
 	ExitUsage       = 64
 	ExitInternal    = 70
 	ExitHangup      = 129
@@ -29,7 +30,8 @@ const (
 
 // precedence orders the exit codes, worst first. A proven violation outlives any later crash or interrupt.
 var precedence = []int{
-	ExitViolation, ExitInternal, ExitEnvironment, ExitUsage, ExitTerminated, ExitInterrupt, ExitHangup, ExitUnknown, ExitClaim, ExitPass,
+	ExitViolation, ExitInternal, ExitEnvironment, ExitUsage, ExitTerminated, ExitInterrupt, ExitHangup,
+	ExitChanged, ExitUnknown, ExitClaim, ExitPass,
 }
 
 // Worst is the exit code of several runs together. A code that is not ours (2: an uncaught panic) counts as internal.
@@ -112,7 +114,7 @@ func (s *Summary) ExitBesideMissedClaim() int {
 var words = map[int]string{
 	ExitPass: "PASS", ExitViolation: "VIOLATION", ExitClaim: "CLAIM MISSED", ExitUnknown: "UNKNOWN",
 	ExitEnvironment: "ENVIRONMENT", ExitUsage: "USAGE", ExitInternal: "INTERNAL ERROR", ExitInterrupt: "INTERRUPTED",
-	ExitTerminated: "INTERRUPTED", ExitHangup: "INTERRUPTED",
+	ExitTerminated: "INTERRUPTED", ExitHangup: "INTERRUPTED", ExitChanged: "CHANGED",
 }
 
 // Interrupted reports whether an exit code says that a signal ended the run.

@@ -20,7 +20,7 @@ func (b *block) measured() {
 		return
 	}
 	b.tested()
-	figures := b.s.Headline() == nil || b.style.Verbose
+	figures := b.s.Headline() == nil && !b.s.Meta.Programmed() || b.style.Verbose
 	if figures {
 		b.speed()
 		b.work()

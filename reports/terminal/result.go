@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/escape"
+	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -256,6 +257,9 @@ func (b *block) end() {
 	}
 	if b.s.Report != "" {
 		b.whole("report", b.s.Report)
+	}
+	if b.s.Report != "" && b.s.Meta.Programmed() {
+		b.whole("answers", filepath.Join(filepath.Dir(b.s.Report), program.AnswersFile))
 	}
 	if b.s.Kept > 0 {
 		b.row("kept", "%s", escape.Terminal(fmt.Sprintf("%.0f MB of members' data, in %s", max(1, float64(b.s.Kept)/1e6), filepath.Join(filepath.Dir(b.s.Report), "nodes"))))

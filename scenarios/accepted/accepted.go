@@ -52,11 +52,16 @@ func Find(entries []Entry, seen Seen) *Entry {
 func (e *Entry) covers(seen Seen) bool {
 	says := func(line string) bool { return strings.Contains(line, e.Says) }
 	return cmp.Or(e.Store, seen.Store) == seen.Store && e.affects(seen.Version) &&
-		slices.ContainsFunc(e.Symptoms, func(pattern string) bool { return matches(pattern, NameOf(seen.Symptom)) }) &&
+		e.Names(NameOf(seen.Symptom)) &&
 		(says(seen.First) || slices.ContainsFunc(seen.Log, says)) &&
 		!slices.ContainsFunc(e.Needs, func(need string) bool { return !seen.Met(need) }) &&
 		!slices.ContainsFunc(e.Settings, func(name string) bool { return !slices.Contains(seen.Settings, name) }) &&
 		(len(e.FileSystems) == 0 || slices.Contains(e.FileSystems, seen.FileSystem))
+}
+
+// Names reports whether the entry has a symptom, which is given as NameOf writes it.
+func (e *Entry) Names(symptom string) bool {
+	return slices.ContainsFunc(e.Symptoms, func(pattern string) bool { return matches(pattern, symptom) })
 }
 
 // affects reports whether a version has the bug. If the entry names versions, one that can't be compared with them doesn't.

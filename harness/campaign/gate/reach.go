@@ -55,6 +55,15 @@ func (g *Gate) Sites() (sites []*Site) {
 	return sites
 }
 
+// Names returns those of the site's file and functions, and the text of its lines before and after the change.
+func (s *Site) Names() (names, text string) {
+	names = path.Base(path.Dir(s.hunk.File)) + " " + strings.TrimSuffix(path.Base(s.hunk.File), ".go")
+	for _, function := range s.Functions {
+		names += " " + function[strings.LastIndexByte(function, '.')+1:]
+	}
+	return names, strings.Join(slices.Concat(s.hunk.Old, s.hunk.New), "")
+}
+
 // Callers returns the functions that seem to call those of a site, and their blocks.
 func (g *Gate) Callers(s *Site) (functions []string, numbers []int) {
 	blocks, calls := g.allBlocks(), map[string][]int{}

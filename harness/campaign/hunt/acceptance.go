@@ -98,6 +98,9 @@ func (s *State) proposals() string {
 		}
 		text += "\n" + f.proposal(s.Store).Text(comment)
 	}
+	for _, a := range s.changed() {
+		text += "\n" + a.proposal(s.Store).Text(fmt.Sprintf("Changed answer %d.", a.Number))
+	}
 	return text
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -61,6 +62,34 @@ func (a *aim) worth(run *source, counted Repeats) (worth float64) {
 	return worth
 }
 
+// words returns those of one hunk, for a program that is about it.
+func (a *aim) words(d dice) []string {
+	const most = 12
+	if len(a.sites) == 0 {
+		return nil
+	}
+	names, text := oneOf(d, a.sites...).Names()
+	words := slices.Concat(program.Words(names), some(d, program.Words(text), most))
+	return slices.DeleteFunc(union(words), func(word string) bool { return word == "about" || word == "without" })
+}
+
+// closeness is higher if some sorted blocks are in or around the change, and few runs have reached those. a may be nil.
+func (a *aim) closeness(blocks, runs []int) (sum float64) {
+	if a == nil {
+		return 0
+	}
+	for _, site := range a.sites {
+		for weight, near := range [][]int{a.callers[site], site.Around, site.Changed} {
+			for _, block := range near {
+				if _, reached := slices.BinarySearch(blocks, block); reached {
+					sum += float64(1+4*weight*weight) / float64(runs[block]*runs[block]*len(near))
+				}
+			}
+		}
+	}
+	return sum
+}
+
 // noteReach takes the blocks that the run of a new scenario has reached.
 func (h *Hunt) noteReach(r campaign.Result, reached []int) {
 	if h.aim == nil {
@@ -75,7 +104,7 @@ func (h *Hunt) noteReach(r campaign.Result, reached []int) {
 	reached = slices.Sorted(slices.Values(reached))
 	h.state.Change.Add(h.aim.sites, reached, faults)
 	h.opts.Gate.Count(h.state.Change, h.aim.sites, h.tally.Runs)
-	if r.Exit() != reports.ExitPass || len(r.Scenario.Timing.Holds) > 0 {
+	if r.Exit() != reports.ExitPass || len(r.Scenario.Timing.Holds) > 0 || isProgram(r) {
 		return
 	}
 	s := draftOf(r.Scenario)

@@ -51,6 +51,7 @@ func (h *Hunt) countCode(r campaign.Result) (entered []string) {
 	counters, _ := os.ReadFile(h.opts.Store.fileOf(r.Summary.Meta.Run, simulation.CountersFile)) // missing if no member started
 	reached := h.tally.Reached(counters)
 	h.tally.Add(reached)
+	h.lastReached = reached
 	h.noteReach(r, reached)
 	h.corpus.entered, h.corpus.total = h.tally.Entered(), h.state.Runs
 	return slices.Compact(slices.Sorted(slices.Values(h.tally.Rare(reached, math.MaxInt))))

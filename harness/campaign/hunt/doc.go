@@ -29,6 +29,9 @@
 // Each source makes a draft, whose faults are values of package nemesis. [Space.finish] holds every draft to the limits of the hunt, and
 // makes the scenario. That states all that it uses, so its file runs without the hunt.
 //
+// Programs (programdraw.go) take turns with these candidates. A run draws its own steps, the library (library.go) keeps and varies
+// those that reach new code, and each is compared with its twin, or with the base (programs.go).
+//
 // A store of a target file first gets three calibration runs (calibration.go, logs.go). They add its election timeout, the lines of its log,
 // and the names of its files to what its profile says.
 package hunt

@@ -103,7 +103,9 @@ func (s *State) reach(r campaign.Result) {
 		}
 	}
 	for _, f := range ran.features() {
-		if at, has := slices.BinarySearch(s.Situations, f.name); f.situation && !has {
+		// A program has no workload, and only the simplest form of each fault.
+		counts := f.situation && (!isProgram(r) || slices.ContainsFunc(ran.steps, func(step nemesis.Step) bool { return step.Fault == f.name }))
+		if at, has := slices.BinarySearch(s.Situations, f.name); counts && !has {
 			s.Situations = slices.Insert(s.Situations, at, f.name)
 		}
 	}

@@ -54,7 +54,9 @@ type Options struct {
 	Accepted []accepted.Entry
 	// Gate is the change that the hunt is to judge; nil = there is none. It needs Code.
 	Gate *gate.Gate
-	// UntilFail has the hunt try no more scenarios once it has a violation.
+	// SameAnswers has a hunt that judges a change fail if that changes an answer.
+	SameAnswers bool
+	// UntilFail has the hunt try no more scenarios once it has a violation, or a changed answer that fails it.
 	UntilFail bool
 	// Spent returns the processor time that the program and its processes have used; nil = not known.
 	Spent func() time.Duration
@@ -78,6 +80,7 @@ type Hunt struct {
 	unbuilt     []string                         // those programs
 	fixes       *lab.Session                     // tries whether the change has fixed accepted findings
 	fixing      *scenarios.Scenario              // the job of that session
+	comparisons []*comparison                    // of programs
 	lock        *os.File                         // keeps other calls from continuing the hunt
 	signal      int                              // that ended the call
 }
@@ -114,7 +117,10 @@ func Open(opts Options) (_ *Hunt, err error) {
 		}
 		f.Accepted = h.acceptanceOf(&f.Case) // the entries may have changed
 	}
-	if err != nil {
+	for _, a := range state.Programs.Changed {
+		a.Accepted = h.acceptanceOf(&a.Case)
+	}
+	if state.Programs.Open = 0; err != nil {
 		return nil, fmt.Errorf("continue the hunt in %s: %w", opts.Store.folder(state), err)
 	}
 	if opts.Gate != nil {
@@ -128,8 +134,11 @@ func (h *Hunt) Progress() Progress { return h.state.progress() }
 
 // Next implements campaign.Strategy.
 func (h *Hunt) Next() (campaign.Job, bool) {
-	more := (h.opts.Runs == 0 || h.begun < h.opts.Runs) && !((h.opts.UntilFail || h.opts.Gate != nil) && h.state.violated())
-	more = more && !h.inOvertime()
+	more := (h.opts.Runs == 0 || h.begun < h.opts.Runs) && !(h.opts.Gate != nil && h.state.violated())
+	more = more && !h.inOvertime() && !(h.opts.UntilFail && h.failed())
+	if job, ok := h.nextComparison(); ok {
+		return job, true
+	}
 	if f, job := h.nextForFinding(!more); f != nil {
 		h.running[job.Scenario] = f
 		return job, true
@@ -166,10 +175,15 @@ func (h *Hunt) Record(r campaign.Result) error {
 	} else if r.Scenario == h.fixing {
 		h.state.OnKnown += r.Took.Seconds()
 		h.fixes.Take(r)
+	} else if c := h.comparisonOf(r); c != nil {
+		news = h.recordCompared(c, r)
 	} else if !r.Interrupted || r.Violated() {
-		h.state.Searching += r.Took.Seconds()
-		news, err = h.recordNew(r)
-		news = append(news, h.learn(r)...)
+		if h.state.Searching += r.Took.Seconds(); isProgram(r) {
+			news, err = h.recordProgram(r)
+		} else {
+			news, err = h.recordNew(r)
+			news = append(news, h.learn(r)...)
+		}
 	}
 	h.ended(r)
 	if r.Summary != nil {
@@ -291,7 +305,7 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	for _, f := range h.state.outcomes() {
 		f.stop()
 	}
-	if h.fixes != nil {
+	if h.stopComparisons(); h.fixes != nil {
 		h.fixes.Close()
 	}
 	for _, f := range h.state.unaccounted() {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/filelock"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -31,7 +32,7 @@ func (s Store) claim(opts Options) (*State, *os.File, error) {
 	if err == nil {
 		lock, err = os.Open(s.folder(state))
 	}
-	if err == nil && !tryLock(lock) {
+	if err == nil && !filelock.Try(lock) {
 		lock.Close()
 		err = errors.New("another call is continuing it; wait for that one, or choose another --seed")
 	}

@@ -3,6 +3,7 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/blame"
@@ -25,7 +26,8 @@ func (h *Hunt) notes() (rows [][]string) {
 		}
 	}
 	suspicious := slices.DeleteFunc(s.undecided(), labeled("no verdict"))
-	rows = slices.Concat(rows, s.acceptedNotes(h.opts.Verbose), s.untestedSizes(), s.floodNotes(), suspicious)
+	rows = slices.Concat(rows, h.programNotes(), s.acceptedNotes(h.opts.Verbose), s.acceptedAnswerNotes())
+	rows = slices.Concat(rows, s.untestedSizes(), s.floodNotes(), suspicious)
 	undecided := 0
 	for _, u := range s.Undecided {
 		undecided += u.Runs
@@ -53,6 +55,9 @@ func (h *Hunt) details() (rows [][]string) {
 			rows = append(rows, f.cleared())
 		}
 	}
+	for _, a := range s.changed() {
+		rows = append(rows, []string{"changed", strings.TrimPrefix(a.First, "unexpected: ")})
+	}
 	rows = slices.Concat(rows, slices.DeleteFunc(s.undecided(), labeled("worth a look")), h.budgetNotes())
 	if len(s.Excused) > 0 {
 		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
@@ -78,6 +83,9 @@ func (h *Hunt) nextSteps() (rows [][]string) {
 	s := h.state
 	if s.violated() && s.Change == nil {
 		rows = append(rows, []string{"to accept", "copy a finding's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
+	}
+	if len(s.changed()) > 0 {
+		rows = append(rows, []string{"to accept", "copy the answer's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
 	}
 	unfinished := slices.ContainsFunc(s.open(), func(f *Finding) bool { return f.unfinished(s.Simulated) })
 	unknown := h.exit() == reports.ExitUnknown

@@ -112,12 +112,12 @@ func (f *Finding) mayCount(seen *symptom.Symptom) bool {
 }
 
 // fileStrays takes the other violations of a run that an experiment with a finding has made on the change, if they are of
-// a kind that the hunt hasn't met. They have to be accounted for like those of the search. Lists of requests are left
-// out, because shrinking may have made them senseless.
+// a kind that the hunt hasn't met. They have to be accounted for like those of the search. Lists of requests and
+// programs are left out, because shrinking may have made them senseless.
 func (h *Hunt) fileStrays(f *Finding, r campaign.Result) {
 	own, ran := h.space.Base.Target, r.Scenario.Target
 	onChange := ran.Name == own.Name && ran.Binary == own.Binary && ran.Etcd == own.Etcd
-	if r.Summary == nil || !onChange || h.state.violated() || r.Scenario.Checker.Strict || len(r.Scenario.Load.Requests) > 0 {
+	if r.Summary == nil || !onChange || h.state.violated() || r.Scenario.Checker.Strict || len(r.Scenario.Load.Requests) > 0 || isProgram(r) {
 		return
 	}
 	for _, seen := range r.Summary.Symptoms {

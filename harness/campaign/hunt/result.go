@@ -65,7 +65,7 @@ func (h *Hunt) Report() string { return h.opts.Store.Page() }
 
 func (h *Hunt) outcome() campaign.Outcome {
 	s, exit := h.state, h.exit()
-	doc := document{s, strings.ToLower(reports.Word(exit)), exit, h.opts.Space.unreached(s.Situations), h.code, h.opts.Warnings, h.opts.Store.Page()}
+	doc := document{s, strings.ToLower(h.word(exit)), exit, h.opts.Space.unreached(s.Situations), h.code, h.opts.Warnings, h.opts.Store.Page()}
 	markdown := h.markdown
 	if s.Change != nil {
 		markdown = h.review
@@ -94,6 +94,9 @@ func (f *Finding) hint() string {
 
 func (f *Finding) size() string {
 	text := verdict.Count(f.Ops, "operation") + " and " + verdict.Count(len(f.Faults), "fault")
+	if f.Steps > 0 {
+		return "a program of " + verdict.Count(f.Steps, "step")
+	}
 	if f.Requests > 0 {
 		text = verdict.Count(f.Requests, "request") + " and " + verdict.Count(len(f.Faults), "fault")
 	}
@@ -141,7 +144,7 @@ func (h *Hunt) Runs() []*summary.Summary {
 	s := h.state
 	exit := h.exit()
 	search := checker.Result{Checker: "search", Verdict: checker.Pass, Why: s.progress().String()}
-	if exit != reports.ExitPass && exit != reports.ExitViolation {
+	if exit != reports.ExitPass && exit != reports.ExitViolation && exit != reports.ExitChanged {
 		search.Verdict = checker.Unknown
 	}
 	if s.Change != nil {
@@ -166,6 +169,7 @@ func (h *Hunt) Runs() []*summary.Summary {
 		}
 		checks = append(checks, c)
 	}
+	checks = append(checks, h.changedChecks()...)
 	meta := history.Meta{Scenario: scenarioName, Target: cmp.Or(s.Store, s.Target), Version: s.Version, Seed: s.Seed}
 	return []*summary.Summary{reports.Summarise(&history.History{Meta: meta}, checks, reports.Options{Signal: h.signal})}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/internal/escape"
 	"github.com/whitewater-kv/whitewater/internal/output"
 	"github.com/whitewater-kv/whitewater/reports/ci"
@@ -14,17 +15,22 @@ import (
 // This file has the result of a hunt that judges a change, for those who review that change.
 
 // blameFacts describes a finding's blame, a label and a sentence each.
-func (f *Finding) blameFacts() (rows [][]string) {
+func (f *Finding) blameFacts() [][]string {
 	b := f.Blame
 	if b == nil {
 		return nil
 	}
-	if rows = append(rows, []string{string(b.Verdict), b.Evidence()}); b.Place == nil {
-		return rows
+	return append([][]string{{string(b.Verdict), b.Evidence()}}, placeFacts(b.Place)...)
+}
+
+// placeFacts describes a place, which may be nil.
+func placeFacts(p *gate.Place) (rows [][]string) {
+	if p == nil {
+		return nil
 	}
-	rows = append(rows, []string{"place", b.Place.String()})
-	if len(b.Place.Hunks) == 1 {
-		for line := range strings.Lines(b.Place.Hunks[0].Diff) {
+	rows = append(rows, []string{"place", p.String()})
+	if len(p.Hunks) == 1 {
+		for line := range strings.Lines(p.Hunks[0].Diff) {
 			rows = append(rows, []string{output.Verbatim, strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "  ")})
 		}
 	}
@@ -47,6 +53,7 @@ func (h *Hunt) review(doc document) string {
 			fmt.Fprintf(&b, "\n```diff\n%s```\n", p.Hunks[0].Diff) // every line has a sign, so none can end the block
 		}
 	}
+	b.WriteString(h.reviewChanged())
 	list := func(rows [][]string) (text string) {
 		for _, row := range rows {
 			text += fmt.Sprintf("- %s: %s\n", row[0], escape.Markdown(row[1]))
@@ -77,6 +84,7 @@ func (h *Hunt) Remarks() (all []ci.Remark) {
 			all = append(all, ci.Remark{Title: "undecided whether the change is to blame", Text: f.Title + ": " + b.Evidence()})
 		}
 	}
+	all = append(all, h.changedRemarks()...)
 	for _, lines := range s.Change.Missed() {
 		all = append(all, ci.Remark{File: lines.File, Line: lines.Line, Last: lines.Last, Title: "not tested", Text: "No run of the hunt has reached these lines."})
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -52,6 +53,7 @@ func TestAShortHuntIsBroad(t *testing.T) {
 
 // Every seed gets its turn, however costly it is, and no source crowds out the others.
 func TestALongHuntTriesEverything(t *testing.T) {
+	tier.Slow(t, "it draws many scenarios")
 	const runs = 360
 	sp := wholeSpace()
 	sp.PowerCuts = true
@@ -93,6 +95,7 @@ func TestACostlyFaultComesEarlyIfThereIsNoOther(t *testing.T) {
 }
 
 func TestAHuntSteersAwayFromWhatItHas(t *testing.T) {
+	tier.Slow(t, "it draws many scenarios")
 	for name, buggy := range map[string]func(*scenarios.Scenario) bool{
 		"a fault":      func(s *scenarios.Scenario) bool { return has(s, "partition") },
 		"an operation": func(s *scenarios.Scenario) bool { return s.Load.Mix["txn-past"] > 0 },

@@ -30,7 +30,10 @@ type search struct {
 	setters  map[time.Duration][]string // the faults of the runs in which timers of each length were set
 	tally    *coverage.Tally            // nil = there is no Code
 	aim      *aim                       // nil = the hunt judges no change
-	code     *Code                      // what it says at the end
+	library  library
+	// lastReached has the blocks of the last new scenario.
+	lastReached []int
+	code        *Code // what it says at the end
 }
 
 // searchState is what the search keeps in the state of a hunt.
@@ -41,13 +44,15 @@ type searchState struct {
 	// Timers has the first one that each function of the server has set. LongestFault says which of them a fault has outlasted.
 	Timers       map[string]time.Duration `json:"timers_ns,omitempty"`
 	LongestFault time.Duration            `json:"longest_fault_ns,omitempty"`
+	Programs     programState             `json:"programs,omitzero"`
 	Situations   []string                 `json:"situations"`
 	Learned      *Learned                 `json:"learned,omitempty"` // nil = the store needs no learning
 }
 
 // broken reports whether a stored state has values that no hunt writes.
 func (s *searchState) broken() bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(s.Activities)), (*Activity).broken) || s.Learned != nil && slices.Contains(s.Learned.Lines, nil)
+	return slices.ContainsFunc(slices.Collect(maps.Values(s.Activities)), (*Activity).broken) ||
+		s.Learned != nil && slices.Contains(s.Learned.Lines, nil) || slices.Contains(s.Programs.Changed, nil)
 }
 
 // openSearch prepares the search for this call.
@@ -61,7 +66,7 @@ func (h *Hunt) openSearch() error {
 		state.Learned = cmp.Or(state.Learned, &Learned{})
 		h.space.learned = state.Learned
 	}
-	if err := h.openCorpus(); err != nil {
+	if err := cmp.Or(h.openCorpus(), h.openLibrary()); err != nil {
 		return &campaign.Error{Exit: reports.ExitUsage, Err: err}
 	}
 	if opts.Code == nil {
@@ -85,7 +90,7 @@ func (h *Hunt) openSearch() error {
 // concludeSearch saves what the search has learned in this call.
 func (h *Hunt) concludeSearch() (err error) {
 	h.code, err = h.saveCode()
-	return errors.Join(err, h.corpus.save())
+	return errors.Join(err, h.corpus.save(), h.library.save())
 }
 
 // searchNotes returns the rows of the result that are about the search.
@@ -102,7 +107,7 @@ func (h *Hunt) searchNotes() (rows [][]string) {
 	if note := h.corpusNote(); note != "" {
 		rows = append(rows, []string{"corpus", note})
 	}
-	return slices.Concat(rows, h.meetingNotes(), h.state.timerNotes(), h.state.goalNotes())
+	return slices.Concat(rows, h.state.Programs.varyingNotes(), h.meetingNotes(), h.state.timerNotes(), h.state.goalNotes())
 }
 
 // nextScenario returns the next job of the search, or false if there is none now.
@@ -116,8 +121,13 @@ func (h *Hunt) nextScenario() (campaign.Job, bool) {
 			return campaign.Job{Scenario: h.trial}, true
 		}
 	}
+	if h.programIsDue() {
+		return h.nextProgram(), true
+	}
 	return campaign.Job{Scenario: h.draw(), Fleeting: true}, true
 }
+
+func isProgram(r campaign.Result) bool { return len(r.Scenario.Load.Program) > 0 }
 
 // observe takes what the run of a new scenario has reached.
 func (h *Hunt) observe(r campaign.Result) error {
@@ -126,7 +136,11 @@ func (h *Hunt) observe(r campaign.Result) error {
 	}
 	h.countStart(r)
 	h.state.countGoals(r)
-	entered, seen := h.countCode(r), h.observed(r)
+	entered := h.countCode(r)
+	if isProgram(r) { // the other sources can't vary it
+		return h.saveNowAndThen()
+	}
+	seen := h.observed(r)
 	h.noteMeetings(seen.Met, entered)
 	h.noteTimers(r, seen.Timers)
 	if r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 {
@@ -139,6 +153,10 @@ func (h *Hunt) observe(r campaign.Result) error {
 			h.noteActivities(r, slices.DeleteFunc(slices.Clone(entered), func(f string) bool { return h.corpus.entered[f] > h.state.Runs/rareOneIn }))
 		}
 	}
+	return h.saveNowAndThen()
+}
+
+func (h *Hunt) saveNowAndThen() error {
 	if h.state.Runs%saveCodeEvery == 0 {
 		return h.concludeSearch()
 	}

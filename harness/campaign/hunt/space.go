@@ -44,6 +44,8 @@ type Space struct {
 	Cancels bool
 	// Edges says that seeds can have the workload edges.
 	Edges bool
+	// Programs is AlsoPrograms or OnlyPrograms; "" = the hunt has none.
+	Programs string
 	// DefaultSettings says that the server keeps its own settings and limits, apart from those in Base.
 	DefaultSettings bool
 	// Corpus is the directory with the user's seeds, in which the hunt also keeps scenarios for later hunts; "" = there is none.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -38,6 +39,7 @@ func drafts(sp *Space, rounds int, each func(source string, s *draft)) {
 
 // Every scenario can be run from its file, and none blames a store for what is unsafe by design.
 func TestScenariosAreValid(t *testing.T) {
+	tier.Slow(t, "it draws many scenarios")
 	sp := wholeSpace()
 	sp.PowerCuts = true
 	drafts(sp, 10, func(source string, s *draft) {

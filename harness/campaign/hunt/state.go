@@ -84,6 +84,9 @@ func (s *State) kept() (runs []string) {
 	for _, f := range s.Findings {
 		runs = append(runs, f.Run)
 	}
+	for _, a := range s.Programs.Changed {
+		runs = append(runs, a.Run)
+	}
 	for _, u := range s.Undecided {
 		runs = append(runs, u.Run)
 	}
@@ -173,7 +176,10 @@ func (s Store) save(h *State) error {
 		return err
 	}
 	errs := []error{campaign.Save(filepath.Join(s.folder(h), stateFile), append(data, '\n'))}
-	if len(h.Findings) > 0 {
+	for _, a := range h.Programs.Changed {
+		errs = append(errs, campaign.Save(s.changedPath(h, a), []byte(a.Scenario)))
+	}
+	if len(h.Findings)+len(h.Programs.Changed) > 0 {
 		errs = append(errs, campaign.Save(s.acceptPath(h), []byte(h.proposals())))
 	}
 	for _, f := range h.Findings {

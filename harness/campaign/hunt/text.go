@@ -8,7 +8,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/output"
-	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -23,7 +22,7 @@ func (h *Hunt) text(doc document) string {
 		b.WriteString(output.Fields(rows, indent, h.opts.Width, "repeat", "continue"))
 	}
 	b.WriteString("\n")
-	write("", []string{reports.Word(doc.ExitCode), h.answer(doc.ExitCode)})
+	write("", []string{h.word(doc.ExitCode), h.answer(doc.ExitCode)})
 	notes := h.notes()
 	if h.opts.Verbose {
 		notes = append(notes, h.state.Notes...)
@@ -36,6 +35,15 @@ func (h *Hunt) text(doc document) string {
 		}
 		if write("", []string{fmt.Sprint(f.mark(), " ", f.Number), f.Title}); shown {
 			write("  ", h.facts(f, i == 0 || h.opts.Verbose)...)
+		}
+	}
+	for i, a := range h.state.changed() {
+		shown := i < findingsShown || h.opts.Verbose
+		if shown || i == findingsShown {
+			b.WriteString("\n")
+		}
+		if write("", []string{fmt.Sprint("≠ ", a.Number), a.Title}); shown {
+			write("  ", h.changedFacts(a)...)
 		}
 	}
 	b.WriteString("\n")
@@ -95,6 +103,8 @@ func (f *Finding) steps() (rows [][]string) {
 	switch s, err := f.Parse(); {
 	case f.Trouble != nil:
 		return nil
+	case f.Steps > 0 && f.Shrunk:
+		return programRows(&f.Case)
 	case err == nil && len(s.Load.Requests) > 0:
 		list("requests", s.Load.Requests)
 	case f.Shrunk:

@@ -24,7 +24,23 @@ func (h *Hunt) exit() int {
 	if h.state.violated() {
 		codes = append(codes, reports.ExitViolation)
 	}
+	if h.opts.SameAnswers && len(h.state.changed()) > 0 {
+		codes = append(codes, reports.ExitChanged)
+	}
 	return summary.Worst(codes...)
+}
+
+// word is the verdict for an exit code. Changed answers have their own one, also if they don't fail the hunt.
+func (h *Hunt) word(exit int) string {
+	if exit == reports.ExitPass && len(h.state.changed()) > 0 {
+		exit = reports.ExitChanged
+	}
+	return reports.Word(exit)
+}
+
+// failed reports whether a finding or a changed answer fails the hunt.
+func (h *Hunt) failed() bool {
+	return h.state.violated() || h.opts.SameAnswers && len(h.state.changed()) > 0
 }
 
 // violated reports whether a finding fails the hunt.
@@ -56,6 +72,10 @@ func (h *Hunt) doubt() string {
 		return "none of its lines are known to have run"
 	case s.Change != nil && h.noFaultStruck():
 		return "no fault has taken effect"
+	case h.opts.SameAnswers && s.Programs.WithBase == 0:
+		return "no answers were compared with those of the base"
+	case h.opts.SameAnswers && s.Programs.Open > 0:
+		return "an answer seems to differ, and no time was left to confirm that"
 	}
 	return ""
 }
@@ -88,6 +108,8 @@ func (h *Hunt) answer(exit int) string {
 	switch {
 	case s.violated():
 		return subject + " breaks " + s.tested()
+	case exit == reports.ExitChanged || exit == reports.ExitPass && len(s.changed()) > 0:
+		return subject + " changes " + verdict.Count(len(s.changed()), "answer") + " of " + s.tested()
 	case doubt != "" || exit != reports.ExitPass:
 		return subject + " isn't cleared: " + cmp.Or(doubt, "the hunt didn't come to its end")
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -27,6 +28,8 @@ type Case struct {
 	Requests int    `json:"requests,omitempty"`
 	Test     string `json:"test,omitempty"`
 	NoTest   string `json:"no_test,omitempty"`
+	// Steps is the length of the scenario's program; 0 = it has none.
+	Steps int `json:"program_steps,omitempty"`
 	// Of Seeds other seeds of the shrunk scenario, Shown showed it.
 	Seeds int `json:"other_seeds"`
 	Shown int `json:"shown_by_other_seeds"`
@@ -57,6 +60,9 @@ func (c *Case) Adopt(seen symptom.Symptom, r campaign.Result) {
 	}
 	s.Checker.Strict = s.Checker.Strict || c.SetAside
 	c.Scenario, c.Requests, c.Test, c.NoTest = string(s.Brief()), len(s.Load.Requests), "", ""
+	if c.Steps = len(s.Load.Program); c.Steps > 0 {
+		c.Workloads = []string{history.ProgramSteps}
+	}
 }
 
 // Parse returns the case's scenario.

@@ -37,6 +37,7 @@ type Single struct {
 // OfRun returns the study of the run at a path, which had a scenario and a schedule. Each smaller run gets some attempts.
 func OfRun(path string, s *scenarios.Scenario, schedule nemesis.Schedule, sum *reports.Summary, attempts int, opts Options) *Single {
 	t := &Single{study: newStudy(&Case{Symptom: sum.Symptoms[0], Run: path, Chosen: sum.Meta.Settings}, opts, s)}
+	t.Steps = len(s.Load.Program)
 	t.original.faults, t.original.lines, t.original.operations = len(schedule), len(s.Faults.Script), sum.Total
 	t.search.Steps, t.search.Attempts, t.search.SameSeed, t.search.Trim = schedule, max(1, attempts), !opts.Simulated, true
 	original := shrink.Search{Scenario: *t.scenario, Steps: schedule}
@@ -50,7 +51,9 @@ func OfRun(path string, s *scenarios.Scenario, schedule nemesis.Schedule, sum *r
 func (t *Single) Next() (campaign.Job, bool) {
 	if t.session == nil {
 		some := steps
-		if !t.Simulated {
+		if t.Steps > 0 {
+			some = programSteps[:1]
+		} else if !t.Simulated {
 			some = steps[:2]
 		}
 		t.session = lab.Start(func(l *lab.Lab) { t.follow(l, some, t.begin) })
@@ -64,7 +67,7 @@ func (t *Single) begin(step string) {
 	if step != "settings" { // it is described together with the load
 		t.described = t.search.Lab.Runs
 	}
-	if t.step = step; step == "seeds" {
+	if t.step = step; step == "seeds" || step == "program" {
 		if t.short = true; t.Explaining != nil {
 			t.Explaining()
 		}
@@ -120,6 +123,11 @@ func (t *Single) describe(early bool) {
 	runs, s, sum := t.search.Lab.Runs-t.described, &t.search.Scenario, t.smallest.Summary
 	shrunk := t.step == "settings" || t.step == "load" && t.stopped
 	switch {
+	case t.step == "program" && sum == nil:
+		say("\nno smaller program showed the violation\n")
+	case t.step == "program":
+		say("\n%d of %d steps still show the violation, after %d runs%s:\n    - %s\n\nthis shows it again:\n   %s\n",
+			t.Steps, t.original.operations, runs, caveat, strings.Join(t.scenario.Load.Program, "\n    - "), sum.Reproduce.Command)
 	case t.step == "faults":
 		say("\n%d of %d faults still show the violation, in a load of %s, after %d runs%s:\n%s",
 			len(t.search.Steps), t.original.faults, s.Load.Duration, runs, caveat, t.search.Steps)

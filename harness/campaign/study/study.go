@@ -83,7 +83,7 @@ func unshrunk(s *study) bool { return !s.Shrunk }
 // Unfinished reports whether a study could add to the case.
 func (c *Case) Unfinished(simulated bool) bool {
 	s := &study{Case: c, Options: Options{Simulated: simulated}}
-	return c.Hurried || slices.ContainsFunc(steps, func(step step) bool { return step.due(s) })
+	return c.Hurried || slices.ContainsFunc(c.steps(), func(step step) bool { return step.due(s) })
 }
 
 // Start begins the study of a hunt's case, or continues it. One that had too little time begins again, from its smallest run. The caller
@@ -96,7 +96,7 @@ func Start(c *Case, opts Options) (*lab.Session, error) {
 }
 
 // Follow is Start as a part of another experiment. It does nothing if the case's scenario can't be read.
-func Follow(l *lab.Lab, c *Case, opts Options) { take(l, c, opts, steps) }
+func Follow(l *lab.Lab, c *Case, opts Options) { take(l, c, opts, c.steps()) }
 
 func take(l *lab.Lab, c *Case, opts Options, steps []step) {
 	scenario, err := c.Parse()
@@ -116,7 +116,7 @@ func take(l *lab.Lab, c *Case, opts Options, steps []step) {
 func Lighten(l *lab.Lab, c *Case, opts Options) {
 	const quick, runs = 3 * time.Second, 4
 	scenario, err := c.Parse()
-	if err != nil || opts.Took <= quick {
+	if err != nil || opts.Took <= quick || c.Steps > 0 {
 		return
 	}
 	s, took, until := newStudy(c, opts, scenario), opts.Took, l.Spent+runs*opts.Took
@@ -135,7 +135,8 @@ func Lighten(l *lab.Lab, c *Case, opts Options) {
 
 // Reduce only leaves out the faults, operations, and settings that a case doesn't need.
 func Reduce(l *lab.Lab, c *Case, opts Options) {
-	take(l, c, opts, steps[:slices.IndexFunc(steps, func(s step) bool { return s.name == "requests" })])
+	all := c.steps()
+	take(l, c, opts, all[:slices.IndexFunc(all, func(s step) bool { return s.name == "requests" || s.name == "seeds" })])
 }
 
 // Spelled returns the case's scenario, with the settings that its seed has chosen, so that other seeds have them, too. It must be readable.

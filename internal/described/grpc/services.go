@@ -4,6 +4,7 @@ package grpc
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,12 +30,25 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/described"
+	"github.com/whitewater-kv/whitewater/internal/program/rpc"
 )
 
 // services has the methods of a store by their names: "kv.Store/Get".
 type services struct {
 	fromFile bool
 	methods  sync.Map
+	streams  sync.Map // the methods that a target file can't describe
+}
+
+// all returns the methods that are known so far, in the order of their names.
+func (s *services) all() (methods rpc.Methods) {
+	for _, known := range []*sync.Map{&s.methods, &s.streams} {
+		for _, method := range known.Range {
+			methods = append(methods, method.(protoreflect.MethodDescriptor))
+		}
+	}
+	slices.SortFunc(methods, func(a, b protoreflect.MethodDescriptor) int { return cmp.Compare(a.FullName(), b.FullName()) })
+	return methods
 }
 
 // method finds a method, and asks the member for its service if there is no file.
@@ -56,7 +70,7 @@ func (s *services) method(ctx context.Context, member *transport, name string) (
 	return nil, described.NotSent(fmt.Sprintf("unknown method %s; allowed: %s", name, strings.Join(names, ", ")))
 }
 
-// add adds the methods of some files that have no streams. Imports that are missing usually only define options.
+// add adds the methods of some files. Imports that are missing usually only define options.
 func (s *services) add(files *descriptorpb.FileDescriptorSet) error {
 	linked, err := protodesc.FileOptions{AllowUnresolvable: true}.NewFiles(files)
 	if err != nil {
@@ -66,9 +80,11 @@ func (s *services) add(files *descriptorpb.FileDescriptorSet) error {
 		for i := range file.Services().Len() {
 			service := file.Services().Get(i)
 			for j := range service.Methods().Len() {
-				if method := service.Methods().Get(j); !method.IsStreamingClient() && !method.IsStreamingServer() {
-					s.methods.Store(string(service.FullName())+"/"+string(method.Name()), method)
+				method, known := service.Methods().Get(j), &s.methods
+				if method.IsStreamingClient() || method.IsStreamingServer() {
+					known = &s.streams
 				}
+				known.Store(string(service.FullName())+"/"+string(method.Name()), method)
 			}
 		}
 	}

@@ -8,6 +8,9 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/whitewater-kv/whitewater/internal/program"
+	"github.com/whitewater-kv/whitewater/internal/program/rpc"
 )
 
 // Prefix begins all keys. It comes after those of Whitewater's own writes, so a range without an end leaves those alone.
@@ -49,12 +52,12 @@ var (
 // known to crash etcd.
 func Draw(rng *rand.Rand, operation string) string {
 	for {
-		method := methods()[rng.IntN(len(methods()))]
-		d := drawing{Rand: rng, edgy: oneOf(rng, 0, 0, .15, .4), locking: method.ParentFile().Package() != "etcdserverpb"}
-		c := Call{method, d.message(method.Input(), 0).Interface()}
+		method := Methods()[rng.IntN(len(Methods()))]
+		d := drawing{Rand: rng, edgy: program.OneOf(rng, 0, 0, .15, .4), locking: method.ParentFile().Package() != "etcdserverpb"}
+		c := Call{rpc.Call{Method: method, Request: d.message(method.Input(), 0).Interface()}}
 		keepServing(c.Request)
 		switch changes := len(c.Names()) > 0; {
-		case operation != "fatal" && isFatal(c.Request):
+		case operation != "fatal" && IsFatal(c.Request):
 		case operation == "read":
 			if !changes {
 				return c.String()
@@ -65,8 +68,8 @@ func Draw(rng *rand.Rand, operation string) string {
 	}
 }
 
-// isFatal reports whether a request crashes etcd 3.7.5, as docs/FOUND.md describes. It would hide every bug that comes later in its run.
-func isFatal(request proto.Message) bool {
+// IsFatal reports whether a request crashes etcd 3.7.5, as docs/FOUND.md describes. It would hide every bug that comes later in its run.
+func IsFatal(request proto.Message) bool {
 	switch r := request.(type) {
 	case *pb.MemberUpdateRequest:
 		return len(r.PeerURLs) == 0 || slices.ContainsFunc(r.PeerURLs, func(url string) bool { return slices.Contains(edgeURLs, url) })
@@ -102,12 +105,10 @@ type drawing struct {
 	locking bool    // a name is that of a lock or an election
 }
 
-func oneOf[T any](rng *rand.Rand, from ...T) T { return from[rng.IntN(len(from))] }
-
 func (d drawing) atEdge() bool { return d.Float64() < d.edgy }
 
 func (d drawing) message(of protoreflect.MessageDescriptor, depth int) protoreflect.Message {
-	m := blank(of)
+	m := rpc.Blank(of)
 	for i := range of.Fields().Len() {
 		switch f := of.Fields().Get(i); {
 		case f.ContainingOneof() != nil && m.WhichOneof(f.ContainingOneof()) != nil && d.IntN(f.Index()+1) > 0: // an earlier one stays
@@ -123,14 +124,14 @@ func (d drawing) message(of protoreflect.MessageDescriptor, depth int) protorefl
 
 func (d drawing) fill(list protoreflect.List, f protoreflect.FieldDescriptor, depth int) {
 	if !d.atEdge() {
-		for range oneOf(d.Rand, 0, 1, 1, 1, 2) {
+		for range program.OneOf(d.Rand, 0, 1, 1, 1, 2) {
 			list.Append(d.value(f, depth))
 		}
 		return
 	}
-	copies := oneOf(d.Rand, 0, 2, 2)
+	copies := program.OneOf(d.Rand, 0, 2, 2)
 	if depth == 0 && d.IntN(4) == 0 {
-		copies, depth, d.edgy = oneOf(d.Rand, mostItems-1, mostItems), mostDepth-2, 0
+		copies, depth, d.edgy = program.OneOf(d.Rand, mostItems-1, mostItems), mostDepth-2, 0
 	}
 	for item := d.value(f, depth); list.Len() < copies; {
 		list.Append(item)
@@ -146,7 +147,7 @@ func (d drawing) value(f protoreflect.FieldDescriptor, depth int) protoreflect.V
 	case protoreflect.EnumKind:
 		values := f.Enum().Values()
 		if d.atEdge() {
-			return protoreflect.ValueOfEnum(oneOf(d.Rand, -1, protoreflect.EnumNumber(values.Len()), math.MaxInt32))
+			return protoreflect.ValueOfEnum(program.OneOf(d.Rand, -1, protoreflect.EnumNumber(values.Len()), math.MaxInt32))
 		}
 		return protoreflect.ValueOfEnum(values.Get(d.IntN(values.Len())).Number())
 	case protoreflect.StringKind:
@@ -180,17 +181,17 @@ func (d drawing) text(f protoreflect.FieldDescriptor) string {
 		edges = append([]string{"root"}, edgeTexts...)
 	}
 	if d.atEdge() {
-		return oneOf(d.Rand, edges...)
+		return program.OneOf(d.Rand, edges...)
 	}
-	return oneOf(d.Rand, append(slices.Clip(usual), "")[:max(1, len(usual))]...)
+	return program.OneOf(d.Rand, append(slices.Clip(usual), "")[:max(1, len(usual))]...)
 }
 
 func (d drawing) number(f protoreflect.FieldDescriptor) int64 {
 	if d.atEdge() {
-		return oneOf(d.Rand, edgeNumbers...)
+		return program.OneOf(d.Rand, edgeNumbers...)
 	}
 	if usual := usualNumbers[f.Name()]; usual != nil {
-		return oneOf(d.Rand, usual...)
+		return program.OneOf(d.Rand, usual...)
 	}
-	return oneOf(d.Rand, 0, 0, 0, 1+d.Int64N(3), 1+d.Int64N(60)) // such as a limit, or a revision
+	return program.OneOf(d.Rand, 0, 0, 0, 1+d.Int64N(3), 1+d.Int64N(60)) // such as a limit, or a revision
 }

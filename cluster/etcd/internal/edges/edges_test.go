@@ -46,7 +46,7 @@ func TestEveryFieldOfEveryMethodIsDrawn(t *testing.T) {
 			t.Errorf("%s may change Whitewater's own keys", line)
 		}
 	}
-	for _, m := range methods() {
+	for _, m := range Methods() {
 		if fieldsOf(m.Input(), nil, all); !called[m.FullName()] {
 			t.Errorf("%s is never called", m.FullName())
 		}
@@ -68,7 +68,7 @@ func TestOperationsKeepToTheirRequests(t *testing.T) {
 			t.Fatalf("%.200s isn't a read", c)
 		}
 		c, _ := Parse(Draw(rng, "call"))
-		if add, is := c.Request.(*pb.MemberAddRequest); is && !add.IsLearner || isFatal(c.Request) {
+		if add, is := c.Request.(*pb.MemberAddRequest); is && !add.IsLearner || IsFatal(c.Request) {
 			t.Fatalf("%.200s would end the run", c)
 		}
 	}
