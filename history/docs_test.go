@@ -7,15 +7,21 @@ import (
 	"testing"
 )
 
-// The examples of docs/HISTORY.md are canonical: written again, they are the same.
+// The examples of the pages are canonical: written again, they are the same.
 func TestDocs(t *testing.T) {
-	data, err := os.ReadFile("../docs/HISTORY.md")
+	checkExamples(t, "../docs/HISTORY.md", 3)
+	checkExamples(t, "../docs/maintainers/RECORDS.md", 2)
+}
+
+func checkExamples(t *testing.T, page string, count int) {
+	t.Helper()
+	data, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
 	blocks := regexp.MustCompile("(?s)```(history|jsonl)\n(.*?)```").FindAllStringSubmatch(string(data), -1)
-	if len(blocks) != 3 {
-		t.Fatalf("%d examples, want 3", len(blocks))
+	if len(blocks) != count {
+		t.Fatalf("%s has %d examples, want %d", page, len(blocks), count)
 	}
 	comments := regexp.MustCompile(`(?m)^(#.*)?\n`)
 	for _, block := range blocks {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,13 +14,19 @@ import (
 )
 
 const (
-	page  = "../docs/FAULTS.md"
 	begin = "<!-- catalogue: generated, see nemesis/docs_test.go -->\n"
 	end   = "<!-- end of catalogue -->\n"
 )
 
-// docs/FAULTS.md has the current catalogue.
+// The pages about faults and their effects have the current catalogue.
 func TestDocsFollowTheCatalogue(t *testing.T) {
+	upToDate(t, "../docs/FAULTS.md", catalogue())
+	upToDate(t, "../docs/maintainers/EFFECTS.md", effectTables())
+}
+
+// upToDate compares the generated part of a page with a text.
+func upToDate(t *testing.T, page, want string) {
+	t.Helper()
 	data, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +36,6 @@ func TestDocsFollowTheCatalogue(t *testing.T) {
 	if !ok1 || !ok2 {
 		t.Fatalf("%s has no place for the catalogue", page)
 	}
-	want := catalogue()
 	if got == want {
 		return
 	}
@@ -43,7 +49,7 @@ func TestDocsFollowTheCatalogue(t *testing.T) {
 
 func catalogue() string {
 	var b strings.Builder
-	b.WriteString("| fault | default target | [effects](#what-a-fault-does) | what the cluster must offer | evidence that it took effect |\n|---|---|---|---|---|\n")
+	b.WriteString("| fault | default target | what the cluster must offer |\n|---|---|---|\n")
 	for _, f := range nemesis.All {
 		var levers []string
 		for _, l := range f.Levers {
@@ -53,23 +59,40 @@ func catalogue() string {
 		if f.Least > 1 {
 			nodes = fmt.Sprintf("; %d nodes", f.Least)
 		}
-		fmt.Fprintf(&b, "| [`%s`](#%[1]s) | %s | %s | %s%s | %s |\n", f.Name, byShape(f, func(shape string) string { return string(f.Target(shape)) }),
-			byShape(f, func(shape string) string { return effects(f.Effects(shape)) }), strings.Join(levers, ", "), nodes, f.Proof)
+		targets := byShape(f, func(shape string) string { return string(f.Target(shape)) })
+		fmt.Fprintf(&b, "| [`%s`](#%[1]s) | %s | %s%s |\n", f.Name, targets, strings.Join(levers, ", "), nodes)
 	}
 	b.WriteString("\n")
 	for _, f := range nemesis.All {
-		fmt.Fprintf(&b, "### %s\n\n%s\n\n", f.Name, withShapesListed(f.Doc))
-		if len(f.Shapes) > 0 {
+		doc := withShapesListed(f.Doc)
+		fmt.Fprintf(&b, "### %s\n\n%s\n\n", f.Name, doc)
+		if len(f.Shapes) > 0 && !listsAll(doc, f.Shapes) {
 			fmt.Fprintf(&b, "Shapes: `%s`.\n\n", strings.Join(f.Shapes, "`, `"))
 		}
 		if f.Limits != "" {
 			fmt.Fprintf(&b, "*Limits:* %s.\n\n", f.Limits)
 		}
 	}
-	b.WriteString("## What a fault does\n\nEach fault declares its *effects*. Checks use them to decide what a correct store may do during the fault.\n\n")
-	b.WriteString("| effect | what happens to the targets | what it means for the checks |\n|---|---|---|\n")
+	return b.String()
+}
+
+// listsAll reports whether the list in a description has all shapes, and begins with the default one.
+func listsAll(doc string, shapes []string) bool {
+	isMissing := func(shape string) bool { return !strings.Contains(doc, "\n- `"+shape+"`") }
+	return strings.Contains(doc, "\n\n- `"+shapes[0]+"`") && !slices.ContainsFunc(shapes, isMissing)
+}
+
+func effectTables() string {
+	var b strings.Builder
+	b.WriteString("| fault | effects | evidence that it took effect |\n|---|---|---|\n")
+	for _, f := range nemesis.All {
+		declared := byShape(f, func(shape string) string { return effects(f.Effects(shape)) })
+		fmt.Fprintf(&b, "| [`%s`](../FAULTS.md#%[1]s) | %s | %s |\n", f.Name, declared, f.Proof)
+	}
+	b.WriteString("\n## Effects\n\n| effect | what happens to the targets | what it means for the checks |\n|---|---|---|\n")
 	for _, e := range history.Effects {
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", e.Effect, e.Doc, e.Judged)
+		judged := strings.ReplaceAll(e.Judged, "](", "](../") // its links start from the directory docs
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", e.Effect, e.Doc, judged)
 	}
 	return b.String()
 }

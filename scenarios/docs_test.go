@@ -3,15 +3,23 @@ package scenarios
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
-// docs/SCENARIOS.md has the current table of fields.
+// experimentRow matches the rows of the fields that experiments write, and that users don't have to know.
+var experimentRow = regexp.MustCompile("(?m)^\\| \\**`timing\\.(hold|trace|branch|crash)\\b.*\n")
+
+// docs/SCENARIOS.md has the current table of fields, apart from those of experiments, which a page for maintainers has.
 func TestReference(t *testing.T) {
-	upToDate(t, "../docs/SCENARIOS.md", "<!-- fields -->\n", "<!-- /fields -->", Reference(Names{}))
+	const header = "| field | value | default | |\n|---|---|---|---|\n"
+	all := Reference(Names{})
+	ofExperiments := strings.Join(experimentRow.FindAllString(all, -1), "")
+	upToDate(t, "../docs/SCENARIOS.md", "<!-- fields -->\n", "<!-- /fields -->", experimentRow.ReplaceAllString(all, ""))
+	upToDate(t, "../docs/maintainers/INTERNALS.md", "<!-- fields -->\n", "<!-- /fields -->", header+ofExperiments)
 }
 
 // docs/STORES.md has the current tables of fields and placeholders.
