@@ -70,7 +70,7 @@ func TestAHuntLearnsAboutItsStore(t *testing.T) {
 	later, _ := learnAbout(t, root, 0, 150) // the continued hunt doesn't calibrate again
 	awaited := map[string]int{}
 	for _, s := range later {
-		if s.Target.Election != 4*time.Second || s.Load.Duration < 14*time.Second { // the shortest life takes 3.5 election timeouts
+		if s.Target.Election != 4*time.Second || s.Load.Duration < 3*s.Target.Election {
 			t.Fatalf("not made for slow elections:\n%s", s.YAML())
 		}
 		for _, step := range harness.ExactSchedule(s) {

@@ -10,7 +10,7 @@
 //
 // Candidates come from these sources:
 //
-//   - Ordinary scenarios (space.go, faults.go) are drawn from nothing. They have a load of 5 to 11 s, one to three workloads with some of
+//   - Ordinary scenarios (space.go, faults.go) are drawn from nothing. They have a load of 4 to 7 s, one to three workloads with some of
 //     their operations, and up to four kinds of faults.
 //   - Seeds (seeds.go) are scenario files for the parts of a cluster's life that such runs are too short or too even for. The built-in ones
 //     are in the directory seeds, and each says why it is there. To add one, add a file. A hunt draws what a seed leaves out, and

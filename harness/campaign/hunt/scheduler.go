@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // Repeats counts the runs that had some feature, and those of them that only showed a violation which the hunt already had.
@@ -161,5 +162,17 @@ func (s *draft) cost() float64 {
 		length += 5 * time.Second
 	}
 	idle := (perMemberSecond + perHeartbeat/heartbeat.Seconds()) * length.Seconds() * float64(s.Target.Nodes)
-	return start + idle + perWork*s.work()*(1+float64(s.Load.Keys.ValSize)/2048)
+	return start + idle + perWork*(s.work()*(1+float64(s.Load.Keys.ValSize)/2048)+s.closedWork())
+}
+
+// closedWork estimates the work for the clients that wait for locks or leases, which the rate of the load doesn't include.
+func (s *draft) closedWork() (work float64) {
+	const rateOfClient = 10
+	l := &s.Load
+	for _, name := range l.Workloads {
+		if w, err := workloads.Find(name); err == nil && w.Closed {
+			work += rateOfClient * float64(l.Clients.For(s.Target.Nodes)/len(l.Workloads)*s.Target.Nodes) * l.Duration.Seconds()
+		}
+	}
+	return work
 }

@@ -142,7 +142,8 @@ func (sp *Space) grow(d dice, from *source) *draft {
 		staged += stage.For
 	}
 	if len(s.steps)+len(l.Stages) > 0 {
-		drawn.Duration = max(s.end()+2*time.Second, staged+time.Second)
+		afterwards := min(2*time.Second, sp.electionOf(s)+700*time.Millisecond) // for an election, and some requests to its winner
+		drawn.Duration = max(s.end()+afterwards, staged+time.Second)
 	}
 	l.Duration = max(cmp.Or(l.Duration, drawn.Duration), s.end(), staged)
 	clients, most := l.Clients, float64(mostWork)

@@ -187,13 +187,13 @@ func (sp *Space) drawChecks(d dice, s *draft) {
 	s.Timing.Races = s.Timing.Races || d.chance(.35)
 }
 
-// drawLoad draws how much the clients do. Most loads are small, because processor time goes with the number of operations. A few are large
-// enough for the limits that a store doesn't let anyone lower.
+// drawLoad draws how much the clients do. Most loads only keep the members busy during a few faults, because processor time goes with the
+// number of operations. A few are large enough for the limits that a store doesn't let anyone lower.
 func (sp *Space) drawLoad(d dice, s *draft) {
 	l := &s.Load
-	l.Duration = d.span(5*time.Second, 11*time.Second)
-	operations := d.scale(300, 2000)
-	if d.chance(.03) {
+	l.Duration = d.span(4*time.Second, 7*time.Second)
+	operations := d.scale(120, 700)
+	if d.chance(.02) {
 		l.Duration, operations = d.span(12*time.Second, 20*time.Second), d.scale(3000, 7000)
 	}
 	// Slow elections need a longer load. It grows a little less than they do, because idle members cost CPU time, too.
@@ -209,7 +209,9 @@ func (sp *Space) drawLoad(d dice, s *draft) {
 	s.limitWork(mostWork)
 	l.Timeout = oneOf(d, 100*time.Millisecond, time.Second, time.Second, 2*time.Second, 2*time.Second)
 	l.Keys.Live, l.Keys.ValSize = oneOf(d, 0, 0, 0, 3, 8, 40), oneOf[units.Size](d, 0, 0, 0, 0, 300, 2<<10)
-	l.TTL, l.Hold = oneOf(d, 0, 2*time.Second, 2*time.Second), oneOf(d, 0, 200*time.Millisecond, 700*time.Millisecond)
+	l.TTL = oneOf(d, 0, 2*time.Second, 2*time.Second)
+	// The default is so short that locks then make most of the requests.
+	l.Hold = oneOf(d, 0, 200*time.Millisecond, 200*time.Millisecond, 700*time.Millisecond, 700*time.Millisecond)
 	l.TxnOps, l.GiveUp = oneOf(d, 0, 0, 16), oneOf(d, 0, 0, 0, 0, 0, .05)
 }
 
@@ -245,7 +247,11 @@ func (s *draft) send(d dice, of ...workloads.Workload) {
 			l.Mix[name] = cmp.Or(w.Params.Mix[name], usual) * oneOf(d, 1, 1, 1, 4)
 		}
 	}
-	l.Clients = units.Count{N: len(of) * max(4, s.Target.Nodes*oneOf(d, 1, 2, 2, 4))}
+	ofMember := oneOf(d, 1, 2, 2, 4)
+	if slices.ContainsFunc(of, isClosed) { // each of its clients adds to the load
+		ofMember = min(ofMember, 2)
+	}
+	l.Clients = units.Count{N: len(of) * max(4, s.Target.Nodes*ofMember)}
 	if s.Target.AuthToken = ""; slices.Contains(l.Workloads, workloads.Auth.Name) {
 		s.Target.AuthToken = oneOf(d, "", "", "jwt")
 	}

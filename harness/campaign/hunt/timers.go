@@ -107,7 +107,7 @@ func (h *Hunt) outlast(d dice) (*draft, feature) {
 	if step, possible := sp.fit(d, step, s.Target.Nodes); !possible || step.HoldsCalls() || !s.add(step) {
 		return nil, feature{}
 	}
-	const operations, fewest = 400, 2 // a second
+	const operations, fewest = 200, 2 // a second
 	l := &s.Load
 	l.Duration, l.Stages, l.Timeout = s.end()+timer+2*tempo, nil, time.Second
 	l.Rate = units.Rate(max(fewest, int(operations/l.Duration.Seconds())))
