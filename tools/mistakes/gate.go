@@ -19,6 +19,12 @@ type blame struct {
 	Finished bool `json:"finished"`
 }
 
+// changedAnswer is one that the base gives differently.
+type changedAnswer struct {
+	Kind    string  `json:"kind"`
+	Seconds float64 `json:"found_after"`
+}
+
 type hunk struct {
 	File string `json:"file"`
 	Line int    `json:"line"`
@@ -54,8 +60,11 @@ func (o *options) judge(ctx context.Context, s *server, change []mistake, number
 		return "", err
 	}
 	j := judging{options: o, server: s, mistake: change[0]}
-	if outcome, err = o.hunt(ctx, s, "gate", number, j.outcomeOf, "--base", "HEAD~1"); err != nil || change[0].kind == harmless {
+	if outcome, err = o.hunt(ctx, s, "gate", number, j.outcomeOf, "--base", "HEAD~1", "--same-answers"); err != nil {
 		return outcome, err
+	}
+	if change[0].kind == harmless || o.quick && j.redAt > 0 {
+		return outcome, nil
 	}
 	plain, err := o.hunt(ctx, s, "mistake", number, func(h hunt) string { return o.outcomeOf(h, baseline) })
 	return outcome + "\twithout --base: " + plain, err
@@ -74,6 +83,10 @@ type judging struct {
 func (j *judging) outcomeOf(h hunt) string {
 	i := slices.IndexFunc(h.Findings, finding.guilty)
 	if i < 0 {
+		if changed := h.Programs.Changed; len(changed) > 0 && changed[0].Seconds <= j.budget.Seconds() {
+			j.redAt = changed[0].Seconds
+			return fmt.Sprintf("a changed answer after %.0f s: %s", j.redAt, changed[0].Kind)
+		}
 		if h.Seconds < j.budget.Seconds() {
 			return ""
 		}
@@ -88,6 +101,9 @@ func (j *judging) outcomeOf(h hunt) string {
 	f := h.Findings[i]
 	if j.redAt == 0 {
 		j.redAt = h.Seconds
+	}
+	if j.quick {
+		return fmt.Sprintf("found after %.0f s, red after %.0f s: %s", f.Seconds, j.redAt, f.Title)
 	}
 	place := "no single hunk"
 	if p := f.Blame.Place; p != nil && len(p.Hunks) > 0 && !slices.ContainsFunc(p.Hunks, j.isHarmless) {

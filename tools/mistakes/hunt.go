@@ -22,7 +22,10 @@ type hunt struct {
 	Seconds  float64   `json:"processor_seconds"`
 	Findings []finding `json:"findings"`
 	// Started says, for each number of members, whether such a cluster has started.
-	Started map[int]bool `json:"started"`
+	Started  map[int]bool `json:"started"`
+	Programs struct {
+		Changed []changedAnswer `json:"changed_answers"`
+	} `json:"programs"`
 }
 
 type finding struct {

@@ -28,7 +28,7 @@ type options struct {
 	seed                        uint64
 	first, count, hide          int
 	skip                        []string
-	harmless                    bool
+	harmless, quick             bool
 	budget                      time.Duration
 	list                        bool
 	command                     []string
@@ -58,6 +58,7 @@ func main() {
 	})
 	flag.IntVar(&o.hide, "hide", 0, "commit each mistake with this many harmless edits, and compare a hunt with --base to one without")
 	flag.BoolVar(&o.harmless, "harmless", false, "with -hide, leave the mistakes out of the commits")
+	flag.BoolVar(&o.quick, "quick", false, "with -hide, wait for no hunks, and only hunt without --base for the mistakes that the gate misses")
 	flag.BoolVar(&o.list, "list", false, "only list the mistakes")
 	flag.Parse()
 	o.command = flag.Args()
@@ -73,8 +74,8 @@ func (o *options) run(ctx context.Context, out io.Writer) error {
 	if o.source == "" || o.reached == "" || len(o.command) == 0 && !o.list || o.first < 1 {
 		return errors.New("expected -source, -reached, a -first of at least 1, and the command of a hunt after --")
 	}
-	if o.harmless && o.hide == 0 {
-		return errors.New("-harmless needs -hide")
+	if (o.harmless || o.quick) && o.hide == 0 {
+		return errors.New("-harmless and -quick need -hide")
 	}
 	baseline, err := readHunt(o.reached)
 	if err != nil {

@@ -111,3 +111,17 @@ func TestTheHunkOfAGateIsJudged(t *testing.T) {
 		}
 	}
 }
+
+func TestAChangedAnswerCountsWithinTheBudget(t *testing.T) {
+	for seconds, want := range map[int]string{
+		59: "a changed answer after 59 s: base: KV.Put",
+		61: "not red after 5 runs",
+	} {
+		j := judging{options: &options{budget: time.Minute}}
+		h := hunt{Runs: 5, Seconds: 62}
+		h.Programs.Changed = []changedAnswer{{Kind: "base: KV.Put", Seconds: float64(seconds)}}
+		if got := j.outcomeOf(h); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
