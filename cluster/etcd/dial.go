@@ -74,7 +74,8 @@ func (d *dialler) open(a address, expect identity) (*client, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("dial %s: %w", a.addr, err), c.fast.Close())
 	}
-	c.conn, c.kv, c.lease, c.lock, c.election = conn, pb.NewKVClient(conn), pb.NewLeaseClient(conn), member.NewLockClient(conn), member.NewElectionClient(conn)
+	c.conn, c.kv, c.lease = conn, pb.NewKVClient(conn), pb.NewLeaseClient(conn)
+	c.lock, c.election = member.NewLockClient(conn), member.NewElectionClient(conn)
 	return c, nil
 }
 

@@ -121,7 +121,8 @@ func socketOf(endpoint string) string {
 // removable returns an error if a scenario would leave something on an existing cluster that can't be removed afterwards.
 func removable(s *scenarios.Scenario, generators int) error {
 	if len(s.Load.Program) > 0 {
-		return failure.Usagef("--endpoints: scenario %s has load.program, which may change anything; it needs a cluster that Whitewater starts", s.Name)
+		return failure.Usagef("--endpoints: scenario %s has load.program, which may change anything; "+
+			"it needs a cluster that Whitewater starts", s.Name)
 	}
 	if len(s.Load.Requests) > 0 {
 		return failure.Usagef("--endpoints: scenario %s has load.requests, which may change any key; it needs a cluster that Whitewater starts", s.Name)

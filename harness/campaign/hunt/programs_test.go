@@ -163,7 +163,8 @@ func TestALaterHuntHasTheProgramsAndTheirAnswers(t *testing.T) {
 	for i, blocks := range [][]int{{0}, {0}, {0, 1}} { // the second one reaches nothing new
 		step := program.Step{Verb: program.Wait, Wait: time.Duration(1+i) * time.Second}
 		reply := program.Reply{Answer: program.Refusal(step.String())}
-		first.offer(answers.With(scenarios.Default(), []program.Step{step}), blocks, "main", program.Transcript{{Step: step, Replies: []program.Reply{reply}}})
+		transcript := program.Transcript{{Step: step, Replies: []program.Reply{reply}}}
+		first.offer(answers.With(scenarios.Default(), []program.Step{step}), blocks, "main", transcript)
 	}
 	if err := first.save(); err != nil {
 		t.Fatal(err)

@@ -115,7 +115,9 @@ func (s *speaker) Prepare(ctx context.Context, _ program.Step, _ history.NodeID)
 
 // undrawn has words of methods that change the cluster itself, or that are meant for its members. What they do to it
 // wouldn't be the store's fault.
-var undrawn = program.Wish{About: strings.Fields("join leave member peer node cluster raft vote append install shutdown stop exit quit kill restart")}
+var undrawn = program.Wish{About: []string{
+	"join", "leave", "member", "peer", "node", "cluster", "raft", "vote", "append", "install", "shutdown", "stop", "exit", "quit", "kill", "restart",
+}}
 
 // Source implements program.Speaker. Half of the programs keep to the described requests, whose answers say more.
 func (s *speaker) Source(rng *rand.Rand, wish program.Wish) program.Source {

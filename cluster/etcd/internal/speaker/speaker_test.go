@@ -66,7 +66,8 @@ func TestProgramsFollowTheirWishAndTheirSettings(t *testing.T) {
 		}
 		return n
 	}
-	usual, aimed := count(speakerWith(), program.Wish{}, "MemberPromote"), count(speakerWith(), program.Wish{About: []string{"promote"}}, "MemberPromote")
+	usual := count(speakerWith(), program.Wish{}, "MemberPromote")
+	aimed := count(speakerWith(), program.Wish{About: []string{"promote"}}, "MemberPromote")
 	if aimed < 3*max(usual, 1) {
 		t.Errorf("programs about promotions have %d, and others %d", aimed, usual)
 	}
