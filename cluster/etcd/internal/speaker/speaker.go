@@ -187,6 +187,9 @@ func (s *Speaker) patience(node history.NodeID, call rpc.Call) (_ time.Duration,
 	if name := call.Method.Name(); name == "Lock" || name == "Campaign" || node == s.isolated {
 		return 2 * rpc.Quiet, true
 	}
+	if move, ok := call.Request.(*pb.MoveLeaderRequest); ok && s.added[move.TargetID] {
+		return 2*s.Election + rpc.Quiet, true // Raft gives up after an election timeout, but the request only ends with its deadline
+	}
 	return history.TimeToRecover + 2*s.Election, call.Method.IsStreamingServer() // the number of streams may be limited
 }
 

@@ -154,3 +154,17 @@ func TestReferences(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestOnlyATransferToAMemberThatNeverStartsMayWait(t *testing.T) {
+	s := speakerWith()
+	s.added[7] = true
+	for target, want := range map[uint64]bool{7: true, memberID: false} {
+		_, call, err := s.caller.Parse(fmt.Sprint("Maintenance.MoveLeader targetID:", target))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if patience, mayWait := s.patience("n1", call); mayWait != want || patience <= s.Election {
+			t.Errorf("a transfer to %x gets %s, and may wait: %t", target, patience, mayWait)
+		}
+	}
+}
