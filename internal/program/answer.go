@@ -34,7 +34,17 @@ const (
 )
 
 // Refusal returns the answer that only has an error.
-func Refusal(reason string) Answer { return Answer{{Path: Error, Value: Quote(reason)}} }
+func Refusal(reason string) Answer { return Answer{{Path: Error, Value: Remark(reason)}} }
+
+// Remark is like Quote, for a text that is meant for people. Go's library for protocol buffers varies the spaces in its errors and
+// printed messages from one build of a program to the next, on purpose. A remark has no trace of that.
+func Remark(text string) string {
+	text = strings.Join(strings.Fields(text), " ")
+	if strings.Contains(text, `{"`) { // it has JSON
+		text = strings.ReplaceAll(text, `, "`, `,"`)
+	}
+	return Quote(text)
+}
 
 // Quote returns the value of a field for any bytes. A long text is cut short, and gets its length and a checksum.
 func Quote(text string) string {

@@ -113,3 +113,18 @@ func TestWishFits(t *testing.T) {
 		t.Errorf("%q fits %v", w.About, got)
 	}
 }
+
+func TestRemarksOfTwoBuildsOnlyDifferInTheirWords(t *testing.T) {
+	for one, other := range map[string]string{
+		"memberID:5  alarm:NOSPACE": "memberID:5 alarm:NOSPACE",
+		"proto:\u00a0syntax error":  "proto: syntax error",
+		`not {"a":1, "b":2}`:        `not {"a":1,"b":2}`,
+	} {
+		if got, want := Refusal(one).Value(Error), Quote(other); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	if Remark("memberID:5 alarm:NOSPACE") == Remark("memberID:5 alarm:CORRUPT") || Quote("a  b") == Quote("a b") {
+		t.Error("a real difference is hidden")
+	}
+}

@@ -73,7 +73,7 @@ func (p *Plain) Ask(ctx context.Context, s program.Step) program.Answer {
 	if result.Outcome != history.OK {
 		p.Unsure = p.Unsure || !r.ReadOnly()
 		// The reason comes second, because it may vary with the timing even if the failure doesn't.
-		return program.Answer{{Path: program.Error, Value: "true"}, {Path: "reason", Value: program.Quote(result.Error)}}.Loosened()
+		return program.Answer{{Path: program.Error, Value: "true"}, {Path: "reason", Value: program.Remark(result.Error)}}.Loosened()
 	}
 	answer := answerOf(result)
 	if p.Unsure || p.Cluster.StaleReads || p.Cluster.Lossy {

@@ -37,8 +37,9 @@ func (s *Speaker) newRules() rpc.Rules {
 		"StatusResponse.version": present, "StatusResponse.storageVersion": hidden, "DowngradeResponse.version": present,
 		// These come from Go's maps, or are sorted by IDs.
 		"LeaseLeasesResponse.leases": unsorted, "LeaseTimeToLiveResponse.keys": unsorted, "AlarmResponse.alarms": unsorted,
-		"StatusResponse.errors": unsorted, "MemberListResponse.members": unsorted, "MemberAddResponse.members": unsorted,
+		"MemberListResponse.members": unsorted, "MemberAddResponse.members": unsorted,
 		"MemberRemoveResponse.members": unsorted, "MemberUpdateResponse.members": unsorted, "MemberPromoteResponse.members": unsorted,
+		"StatusResponse.errors":       {Unsorted: true, Show: func(v protoreflect.Value) string { return program.Remark(v.String()) }},
 		"LeaseTimeToLiveResponse.TTL": hidden, // see timeLeft
 		"Member.peerURLs": {Show: func(v protoreflect.Value) string { // they may have a port that was free
 			for _, node := range s.Nodes {

@@ -78,7 +78,7 @@ func (s *Speaker) page(ctx context.Context, node history.NodeID, path string) pr
 		// With several alarms, /health names any of them. The checks of the others come from a map.
 		if lines := strings.Split(strings.TrimSpace(string(text)), "\n"); !strings.Contains(lines[0], "ALARM") {
 			slices.Sort(lines)
-			answer = append(answer, program.Field{Path: "body", Value: program.Quote(strings.Join(lines, "; "))})
+			answer = append(answer, program.Field{Path: "body", Value: program.Remark(strings.Join(lines, "; "))})
 		}
 	}
 	return answer

@@ -168,3 +168,10 @@ func TestOnlyATransferToAMemberThatNeverStartsMayWait(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSpacesInAPrintedAlarmAreNotCompared(t *testing.T) {
+	status := &pb.StatusResponse{Errors: []string{"memberID:5  alarm:NOSPACE"}}
+	if got := speakerWith().rules.Flatten(status.ProtoReflect()).Value("errors.0"); got != `"memberID:5 alarm:NOSPACE"` {
+		t.Error(got)
+	}
+}
