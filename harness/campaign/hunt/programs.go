@@ -150,7 +150,7 @@ func (h *Hunt) compareWithBase(c *comparison, l *lab.Lab, s *scenarios.Scenario,
 	if g.Fit != nil {
 		g.Fit(fitted)
 	}
-	other, refusal := h.library.answers(s, h.state.Change.BaseBuild), ""
+	other, refusal := unlessDifferent(sides, own, h.library.answers(s, h.state.Change.BaseBuild)), ""
 	if other == nil && maps.Equal(fitted.Target.Args, s.Target.Args) {
 		other, refusal = sides.Other(s)
 	}
@@ -168,6 +168,15 @@ func (h *Hunt) compareWithBase(c *comparison, l *lab.Lab, s *scenarios.Scenario,
 		h.library.remember(s, h.state.Change.BaseBuild, other)
 		h.pursue(c, sides, s, own, other)
 	}
+}
+
+// unlessDifferent returns the stored answers of the base, or nil if they have a new difference. The base is asked again then, because
+// another release of Whitewater may have written them down, and such a difference would hide all later ones in every hunt.
+func unlessDifferent(sides *answers.Sides, own, stored program.Transcript) program.Transcript {
+	if found, _ := sides.Differences(own, stored); len(found) > 0 {
+		return nil
+	}
+	return stored
 }
 
 // pursue confirms, shrinks, and reports the first difference between two transcripts that the hunt doesn't have.

@@ -183,3 +183,17 @@ func TestALaterHuntHasTheProgramsAndTheirAnswers(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestStoredAnswersThatDifferAreAskedForAgain(t *testing.T) {
+	refused := func(reason string) program.Transcript {
+		step := program.Step{Node: "n1", Request: "get a"}
+		return program.Transcript{{Step: step, Replies: []program.Reply{{Answer: program.Refusal(reason)}}}}
+	}
+	sides := &answers.Sides{Base: func(*scenarios.Scenario) {}, Known: func(string) bool { return false }}
+	if unlessDifferent(sides, refused("no"), refused("no")) == nil {
+		t.Error("equal answers aren't used")
+	}
+	if unlessDifferent(sides, refused("no"), refused("No.")) != nil || unlessDifferent(sides, refused("no"), nil) != nil {
+		t.Error("the base isn't asked")
+	}
+}
