@@ -175,3 +175,19 @@ func TestTheSpacesInAPrintedAlarmAreNotCompared(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestNoVoterIsAddedWhileAMemberIsIsolated(t *testing.T) {
+	s := speakerWith()
+	s.Nodes, s.disturbed = []history.NodeID{"n1", "n2", "n3"}, time.Now().Add(-time.Minute)
+	_, call, err := s.caller.Parse(`Cluster.MemberAdd peerURLs:"http://127.0.0.2:0"`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if why := s.makeReady(t.Context(), call); why != "" {
+		t.Errorf("a whole cluster gets no voter: %s", why)
+	}
+	s.isolated = "n2"
+	if s.makeReady(t.Context(), call) == "" {
+		t.Error("the voter would take the quorum away")
+	}
+}
