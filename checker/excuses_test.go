@@ -93,7 +93,6 @@ response 1 [2ms] rev=2 put (x 1 create=2 mod=2 version=1) delete (x "" mod=2)`
 
 // The list of excuses in docs/maintainers/EXCUSES.md is generated. WHITEWATER_UPDATE=1 rewrites it.
 func TestExcusesAreListed(t *testing.T) {
-	const page, begin, end = "../docs/maintainers/EXCUSES.md", "<!-- excuses -->\n", "<!-- /excuses -->"
 	table := "| excuse | check | only for | verdict | reason |\n|---|---|---|---|---|\n"
 	for _, e := range excuse.All {
 		var checks []string
@@ -116,18 +115,5 @@ func TestExcusesAreListed(t *testing.T) {
 		}
 		table += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", name, strings.Join(checks, ", "), scope, outcome, e.Reason)
 	}
-	data, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, _ := strings.Cut(string(data), begin)
-	listed, after, found := strings.Cut(rest, end)
-	if found && tier.Updating() {
-		err = os.WriteFile(page, []byte(before+begin+table+end+after), 0o644)
-	} else if listed != table {
-		t.Errorf("the excuses in %s are out of date; run this test with WHITEWATER_UPDATE=1", page)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	tier.UpToDate(t, "../docs/maintainers/EXCUSES.md", "excuses", table)
 }

@@ -2,7 +2,6 @@ package nemesis_test
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,38 +12,10 @@ import (
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
-const (
-	begin = "<!-- catalogue: generated, see nemesis/docs_test.go -->\n"
-	end   = "<!-- end of catalogue -->\n"
-)
-
 // The pages about faults and their effects have the current catalogue.
 func TestDocsFollowTheCatalogue(t *testing.T) {
-	upToDate(t, "../docs/FAULTS.md", catalogue())
-	upToDate(t, "../docs/maintainers/EFFECTS.md", effectTables())
-}
-
-// upToDate compares the generated part of a page with a text.
-func upToDate(t *testing.T, page, want string) {
-	t.Helper()
-	data, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	head, rest, ok1 := strings.Cut(string(data), begin)
-	got, tail, ok2 := strings.Cut(rest, end)
-	if !ok1 || !ok2 {
-		t.Fatalf("%s has no place for the catalogue", page)
-	}
-	if got == want {
-		return
-	}
-	if !tier.Updating() {
-		t.Fatalf("%s is behind the catalogue; run WHITEWATER_UPDATE=1 go test ./nemesis", page)
-	}
-	if err := os.WriteFile(page, []byte(head+begin+want+end+tail), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	tier.UpToDate(t, "../docs/FAULTS.md", "catalogue", catalogue())
+	tier.UpToDate(t, "../docs/maintainers/EFFECTS.md", "catalogue", effectTables())
 }
 
 func catalogue() string {

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -18,18 +17,18 @@ func TestReference(t *testing.T) {
 	const header = "| field | value | default | |\n|---|---|---|---|\n"
 	all := Reference(Names{})
 	ofExperiments := strings.Join(experimentRow.FindAllString(all, -1), "")
-	upToDate(t, "../docs/SCENARIOS.md", "<!-- fields -->\n", "<!-- /fields -->", experimentRow.ReplaceAllString(all, ""))
-	upToDate(t, "../docs/maintainers/INTERNALS.md", "<!-- fields -->\n", "<!-- /fields -->", header+ofExperiments)
+	tier.UpToDate(t, "../docs/SCENARIOS.md", "fields", experimentRow.ReplaceAllString(all, ""))
+	tier.UpToDate(t, "../docs/maintainers/INTERNALS.md", "fields", header+ofExperiments)
 }
 
 // docs/STORES.md has the current tables of fields and placeholders.
 func TestTargetReference(t *testing.T) {
-	upToDate(t, "../docs/STORES.md", "<!-- fields -->\n", "<!-- /fields -->", TargetReference())
+	tier.UpToDate(t, "../docs/STORES.md", "fields", TargetReference())
 }
 
 // docs/HOSTS.md has the current table of fields.
 func TestHostsReference(t *testing.T) {
-	upToDate(t, "../docs/HOSTS.md", "<!-- fields -->\n", "<!-- /fields -->", HostsReference())
+	tier.UpToDate(t, "../docs/HOSTS.md", "fields", HostsReference())
 }
 
 // docs/CLAIMS.md has the current list of claims.
@@ -47,28 +46,5 @@ func TestCataloguePage(t *testing.T) {
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", name, s.Doc, strings.Join(claims, ", "))
 	}
-	upToDate(t, "../docs/CLAIMS.md", "<!-- catalogue -->\n", "<!-- /catalogue -->", b.String())
-}
-
-// upToDate compares the part of a page between two marks with a text.
-func upToDate(t *testing.T, path, begin, end, want string) {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, ok := strings.Cut(string(text), begin)
-	have, after, ok2 := strings.Cut(rest, end)
-	if !ok || !ok2 {
-		t.Fatalf("%s has no marks for the table", path)
-	}
-	if tier.Updating() {
-		if err := os.WriteFile(path, []byte(before+begin+want+end+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if have != want {
-		t.Errorf("%s is not up to date: WHITEWATER_UPDATE=1 go test ./scenarios", path)
-	}
+	tier.UpToDate(t, "../docs/CLAIMS.md", "catalogue", b.String())
 }

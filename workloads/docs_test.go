@@ -2,27 +2,17 @@ package workloads_test
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // docs/WORKLOADS.md has the current list of workloads. Settings have the names that they have in scenario files.
 func TestTable(t *testing.T) {
-	const file, begin, end = "../docs/WORKLOADS.md", "<!-- workloads -->\n", "<!-- /workloads -->\n"
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, ok1 := strings.Cut(string(text), begin)
-	_, after, ok2 := strings.Cut(rest, end)
-	if !ok1 || !ok2 {
-		t.Fatalf("%s has no place for the table", file)
-	}
-	golden(t, file, before+begin+table()+end+after)
+	tier.UpToDate(t, "../docs/WORKLOADS.md", "workloads", table())
 }
 
 func table() string {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"io"
-	"os"
 	"strings"
 	"testing"
 
@@ -26,23 +25,5 @@ func compareBugTable(t *testing.T, page, mark string, write func(io.Writer) erro
 	if err := write(&table); err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	begin, end := "<!-- "+mark+" -->\n", "<!-- /"+mark+" -->"
-	before, rest, ok := strings.Cut(string(text), begin)
-	have, after, ok2 := strings.Cut(rest, end)
-	if !ok || !ok2 {
-		t.Fatalf("%s has no marks for the table", page)
-	}
-	if tier.Updating() {
-		if err := os.WriteFile(page, []byte(before+begin+table.String()+end+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if have != table.String() {
-		t.Errorf("%s is not up to date: WHITEWATER_UPDATE=1 go test ./cmd/whitewater -run TestFoundPage", page)
-	}
+	tier.UpToDate(t, page, mark, table.String())
 }
