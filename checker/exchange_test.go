@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/exchange"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // readForeign reads a history that another tool recorded.
@@ -35,6 +36,7 @@ func readForeign(t testing.TB, file string) *history.History {
 // Porcupine's key-value logs: get, put and append by 1, 10 and 50 clients. The verdicts are those of Porcupine's own
 // tests; a violation is shrunk to a few operations, confirmed like every other one.
 func TestKeyValueLogs(t *testing.T) {
+	tier.Slow(t, "it checks many histories in other tools' formats")
 	dir := filepath.Join(filepath.Dir(jepsenDir(t)), "kv")
 	for _, c := range []struct {
 		file string

@@ -331,6 +331,7 @@ func agree(t *testing.T, s *loadSort, seed uint64, calls []call, h *history.Hist
 
 // The reports of etcd's robustness tests are folders of their own form.
 func TestRobustnessTwin(t *testing.T) {
+	tier.Slow(t, "it checks many histories in other tools' formats")
 	s := &loadSort{name: "etcd", draw: func(rng *rand.Rand, n int) (word, any) {
 		if rng.IntN(2) == 0 {
 			return "write", n

@@ -16,6 +16,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -114,6 +115,7 @@ func results(s *reports.Summary) string {
 }
 
 func TestRunAndCheckAgree(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	for name, m := range map[string]mishap{
 		"nothing":                         {want: reports.ExitPass},
 		"a violation":                     {bug: "stale-read", want: reports.ExitViolation},
@@ -149,6 +151,7 @@ func assign[N int64 | uint64](limit *N, bytes int) { *limit = N(bytes) }
 
 // What a full disk has refused is stored when there is room again. If there never is, both judge the part that was stored.
 func TestRunAndCheckAgreeOnAFullDisk(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	const mark = "HARNESS_TEST_ALONE" // the limit is the whole process's
 	if os.Getenv(mark) == "" {
 		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")

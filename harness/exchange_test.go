@@ -25,6 +25,7 @@ var foreign = map[string][]string{
 // In JSON, which has only the words of other tools, no violation comes in, none is lost, and those tools' own loads still
 // pass.
 func TestExportOfEveryWorkload(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	for _, w := range inMemoryWorkloads() {
 		t.Run(w.Name, func(t *testing.T) {
 			if !slices.Contains([]string{"register", "kv", "append", "set", "watch"}, w.Name) {
@@ -45,6 +46,7 @@ func TestExportOfEveryWorkload(t *testing.T) {
 
 // A violation survives as well. Bugs strike by chance, so each has a few runs to do so.
 func TestExportOfViolations(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	for workload, bug := range map[string]string{"register": "stale-read", "append": "stale-compare", "wr": "half-transaction", "set": "lost-write"} {
 		t.Run(workload+" "+bug, func(t *testing.T) {
 			t.Parallel()

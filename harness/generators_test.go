@@ -83,6 +83,7 @@ func together(t *testing.T, s *scenarios.Scenario, bug string, number int, dies 
 
 // A right store passes with several generators as it does with one, whatever breaks, and no key is written by two of them.
 func TestGenerators(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	for _, workload := range []string{"register", "kv", "append", "wr"} {
 		for seed := range seeds(3) {
 			t.Run(fmt.Sprintf("%s, seed %d", workload, seed), func(t *testing.T) {
@@ -156,6 +157,7 @@ func TestGeneratorsMeasureAsOne(t *testing.T) {
 
 // A planted bug is found, whatever number of generators sends the load.
 func TestGeneratorsFindBugs(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	found := false
 	for seed := uint64(1); seed < 6 && !found; seed++ {
 		found = judge(together(t, small("register", seed), "stale-read", 4, 0))["linearizable"].Verdict == checker.Fail
@@ -186,6 +188,7 @@ func TestLostGenerator(t *testing.T) {
 
 // The clocks of several machines differ. That never looks like a violation, in any workload, and hides none that a generator's own clock shows.
 func TestGeneratorsWithOtherClocks(t *testing.T) {
+	tier.Slow(t, "it has several generators")
 	t.Run("right store", func(t *testing.T) {
 		misled := 0
 		for _, workload := range []string{"register", "kv", "append", "wr"} {

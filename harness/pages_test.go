@@ -11,12 +11,14 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
 // Every counterexample has a sentence, operations or evidence, and what the cluster was doing; a report shows it. With
 // WHITEWATER_PAGES=DIR every planted bug's report is written there, to be looked at; otherwise one of each family is made.
 func TestReportsOfBugs(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	folder := os.Getenv("WHITEWATER_PAGES")
 	for _, bug := range memkv.Bugs {
 		if folder == "" && !families[bug.Name] {

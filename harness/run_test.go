@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -180,6 +181,7 @@ func TestNoTimeForFaults(t *testing.T) {
 
 // A streamed run has its whole history in its file.
 func TestStreamedRun(t *testing.T) {
+	tier.Slow(t, "it records tens of thousands of operations")
 	synctest.Test(t, func(t *testing.T) {
 		live := 0
 		r, err := Run(t.Context(), Config{Scenario: small("watch", 1), Driver: memkv.Driver, Store: t.TempDir(), Streamed: true,

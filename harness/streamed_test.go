@@ -16,6 +16,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -63,6 +64,7 @@ func stored(t *testing.T, n, spoilt int, meta history.Meta) *store.Run {
 
 // A stored history is judged in memory that does not grow with it. WHITEWATER_STREAM_OPS=10000000 shows it at length.
 func TestJudgeStreamMemory(t *testing.T) {
+	tier.Slow(t, "it records tens of thousands of operations")
 	n := 50_000
 	if long, err := strconv.Atoi(os.Getenv("WHITEWATER_STREAM_OPS")); err == nil {
 		n = long

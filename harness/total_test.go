@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -31,6 +32,7 @@ func measureSmall(t *testing.T, delay time.Duration, change func(*scenarios.Scen
 }
 
 func TestTotalIsTheNumberOfMeasuredOperations(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	for name, change := range map[string]func(*scenarios.Scenario){
 		"an open loop":      func(*scenarios.Scenario) {},
 		"a closed loop":     func(s *scenarios.Scenario) { s.Load.Rate = 0 },

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
@@ -14,6 +15,7 @@ import (
 
 // A history that is read in tiny pieces has the same reports, byte for byte, as the whole one.
 func TestPieces(t *testing.T) {
+	tier.Slow(t, "it reads a history in tiny pieces")
 	var opts reports.Options
 	for _, expr := range []string{
 		"read.p99 < 20ms", "all.p90{recovery} < 5ms", "write.p50{quiet, 1500ms..32s} < 5ms", "all.rate{10s..30s} > 10/s", "all.sustained{quiet} > 50/s",

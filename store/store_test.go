@@ -140,6 +140,7 @@ func checkManifest(t *testing.T, r *Run) {
 // The harness dies at any byte, the first one too: what was recorded before is there, and the history says that its end is
 // torn.
 func TestTornHistory(t *testing.T) {
+	tier.Slow(t, "it cuts a history at many places")
 	r := create(t, t.TempDir(), "2026-11-22T06:15:00Z")
 	parts, _ := told(t)
 	whole := []int64{r.whole} // where each frame ends

@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -60,6 +61,7 @@ func pauses(c *cluster.Cluster) {
 
 // Without fencing, a lock loses additions when members are paused. With fencing, nothing is lost.
 func TestLockSets(t *testing.T) {
+	tier.Slow(t, "it carries out long loads")
 	p := workloads.Params{Workers: 12, Hold: 200 * time.Millisecond}
 	unsafe := together(t, workloads.LockSet, p, 2000, pauses)
 	if n := lost(unsafe); len(n) == 0 {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // A time that was forgotten is drawn again as it was.
@@ -19,6 +20,7 @@ func TestPoissonForgets(t *testing.T) {
 
 // No generator's memory grows with the number of its requests.
 func TestGeneratorsForget(t *testing.T) {
+	tier.Slow(t, "it draws thousands of requests from every workload")
 	live := func() int64 {
 		var m runtime.MemStats
 		runtime.GC()

@@ -11,12 +11,14 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // A setting of workloads is refused if, and only if, it changes nothing that the workload sends.
 func TestIdleSettingsChangeNoRequest(t *testing.T) {
+	tier.Slow(t, "it calls the program dozens of times")
 	settings := map[string]string{
 		"load.keys.live": "3", "load.keys.ops-per-key": "2", "load.keys.key-size": "70", "load.keys.val-size": "70", "load.keys.key-space": "7",
 		"load.keys.sequential": "true", "load.ttl": "7s", "load.hold": "7s", "load.limit": "7", "load.rw-ratio": "7", "load.txn-ops": "7", "load.consistency": "s",

@@ -26,12 +26,10 @@ import (
 // run on each store, and one of the other entry points must then come to the same run, or give the same reason.
 func TestSweep(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it runs every scenario on nine stores")
 	others := []func(*pairing, decision){(*pairing).bench, (*pairing).matrix, (*pairing).validate, (*pairing).replay, (*pairing).goTest}
 	for i, name := range scenarios.Builtin() {
 		t.Run(name, func(t *testing.T) {
-			if name != scenarios.DefaultName {
-				tier.Slow(t, "it runs every scenario on nine stores")
-			}
 			t.Parallel()
 			for j, kind := range sweptStores {
 				t.Run(kind.name, func(t *testing.T) {
@@ -50,6 +48,7 @@ func TestSweep(t *testing.T) {
 // Commands that choose their scenarios themselves choose those that the store can run.
 func TestSweepWithoutScenario(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it measures nine stores, and hunts in them")
 	for _, kind := range sweptStores {
 		t.Run(kind.name, func(t *testing.T) {
 			w := newPairing(t, kind, benchDefault)
@@ -58,7 +57,6 @@ func TestSweepWithoutScenario(t *testing.T) {
 			if measured.scenario == "" {
 				t.Errorf("bench is refused: %s", measured.said)
 			}
-			tier.Slow(t, "it hunts")
 			hunted := w.call(sweptRuns, "hunt", "--target", w.target, "--seed=1", "--runs=2", "--simulate=false", "--nemesis=kill,pause")
 			if kind.forgetful && hunted.code == reports.ExitPass || !kind.forgetful && hunted.code == reports.ExitViolation {
 				t.Errorf("hunt has exit code %d: %s", hunted.code, hunted.said)
@@ -72,6 +70,7 @@ func TestSweepWithoutScenario(t *testing.T) {
 
 func TestSweepOfBadScenarios(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it calls every entry point with each scenario")
 	for text, reason := range map[string]string{
 		"target: { name: $DIR/none.yaml }":                                                         "none.yaml: no such file",
 		"target: { name: $FILE, nodes: 5 }":                                                        "target.nodes: store needs 3, got 5",

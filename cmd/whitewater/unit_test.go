@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/selftest"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -224,6 +225,7 @@ func TestStartNamesCommands(t *testing.T) {
 
 // An error is a few lines on a terminal, however long the values are that it is about.
 func TestErrorsAreShort(t *testing.T) {
+	tier.Slow(t, "it calls the program dozens of times")
 	long := strings.Repeat("x", 1<<20)
 	for _, args := range [][]string{
 		{"run", "--fault", long}, {"run", long}, {"check", long}, {"bench", "--claim", long},

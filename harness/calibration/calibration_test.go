@@ -172,6 +172,7 @@ func wrongBlame(sum *reports.Summary, m model, want truth) []string {
 
 // A 95 % interval contains the figure of a very long run about as often as it promises.
 func TestIntervals(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	var intervals, covering float64
 	for number := range tier.Rounds(40, 300) {
 		rng := rand.New(rand.NewPCG(uint64(number), 1))

@@ -16,6 +16,7 @@ import (
 
 // The search for the highest rate ends within 10 % of the store's capacity, however long its answers take.
 func TestFindMax(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	worst := 0.0
 	for number := range tier.Rounds(8, 50) {
 		rng := rand.New(rand.NewPCG(uint64(number), 2))

@@ -56,7 +56,7 @@ func Updating() bool { return os.Getenv("WHITEWATER_UPDATE") != "" }
 // Soaking reports whether tests with random inputs should try many more seeds, as "make soak-tests" asks them to.
 func Soaking() bool { return os.Getenv("WHITEWATER_SOAK") != "" }
 
-// Rounds returns how many random inputs a test should try: n in the slow tier, a quarter of that in the fast one, and soak when soaking.
+// Rounds returns how many random inputs a test should try: n in the slow tier, a tenth of that in the fast one, and soak when soaking.
 func Rounds(n, soak int) int {
 	switch {
 	case Soaking():
@@ -64,7 +64,7 @@ func Rounds(n, soak int) int {
 	case SlowRuns():
 		return n
 	}
-	return (n + 3) / 4
+	return (n + 9) / 10
 }
 
 // MostlyWaiting lets twice as many parallel tests run at once as go test would, unless its flag -parallel is given. TestMain calls it

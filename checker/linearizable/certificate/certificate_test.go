@@ -11,12 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
-func rounds(n int) int {
-	if tier.Soaking() {
-		return n * 30
-	}
-	return n
-}
+func rounds(n int) int { return tier.Rounds(n, 30*n) }
 
 // ordered is an outcome with its steps.
 type ordered struct {

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // journal is a history as a recorder drains it, now and then: in the order of time, but for what a drain finds a little
@@ -77,7 +78,8 @@ func crowded(rng *rand.Rand) generate.Options {
 // the whole does, too.
 func TestStreamAgrees(t *testing.T) {
 	passed, failed, open, alone, past, notPast := 0, 0, 0, 0, 0, 0
-	for seed := range uint64(rounds(1_000)) {
+	histories := rounds(1_000)
+	for seed := range uint64(histories) {
 		rng := rand.New(rand.NewPCG(seed, 16))
 		h := generate.History(rng, crowded(rng))
 		for range rng.IntN(3) {
@@ -110,13 +112,14 @@ func TestStreamAgrees(t *testing.T) {
 		}
 	}
 	t.Logf("%d passed, %d failed, %d left open, %d of them by the stream alone; %d reads of the past compared, %d not", passed, failed, open, alone, past, notPast)
-	if passed < 100 || failed < 100 || past < 1000 || notPast > 0 || alone > open/5 {
+	if min(passed, failed) < histories/10 || past < histories || notPast > 0 || alone > open/5 {
 		t.Error("too few of a kind")
 	}
 }
 
 // Memory does not grow with the history. WHITEWATER_STREAM_OPS=10000000 shows it at length.
 func TestStreamMemory(t *testing.T) {
+	tier.Slow(t, "it checks long histories")
 	n := 100_000
 	if long, err := strconv.Atoi(os.Getenv("WHITEWATER_STREAM_OPS")); err == nil {
 		n = long

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // What an append found and left is known from a text that was read, from its own answer, or not at all.
@@ -135,10 +136,11 @@ func insearch(h *history.History, done uint, kv history.KV, present bool) bool {
 
 // Histories with appends are in order exactly if the sequential store has an order for them.
 func TestAppendsTwin(t *testing.T) {
+	rounds := tier.Rounds(8_000, 400_000)
 	ctx := context.Background()
 	for _, again := range []bool{false, true} {
 		counts := map[bool]int{}
-		for seed := range uint64(rounds(8_000, 400_000)) {
+		for seed := range uint64(rounds) {
 			h := texted(rand.New(rand.NewPCG(seed, 5)), again)
 			got := true
 			for _, p := range Split(h, certificate.RulesOf(h)) {
@@ -150,7 +152,7 @@ func TestAppendsTwin(t *testing.T) {
 			}
 			counts[got]++
 		}
-		if counts[false] < 200 || counts[true] < 200 {
+		if min(counts[false], counts[true]) < rounds/40 {
 			t.Errorf("again %v: one side is hardly tried: %v", again, counts)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // register describes a history of one key in a store without revisions.
@@ -136,8 +137,9 @@ func bruteForce(ops []history.Op, value string) bool {
 
 // Zones and the search agree with trying every order, with timeouts, late writes, and wrong answers at the end.
 func TestBruteForce(t *testing.T) {
+	rounds := tier.Rounds(6_000, 300_000)
 	seen := map[string]int{}
-	for seed := range uint64(rounds(6_000, 300_000)) {
+	for seed := range uint64(rounds) {
 		rng := rand.New(rand.NewPCG(seed, 31))
 		h := register{
 			ops: 3 + rng.IntN(8), clients: 1 + rng.IntN(4), values: rng.IntN(2) * (2 + rng.IntN(2)),
@@ -161,7 +163,7 @@ func TestBruteForce(t *testing.T) {
 		seen[fmt.Sprintf("%v, by zones %v", want, byZones)]++
 	}
 	for verdicts, n := range seen {
-		if n < 100 || len(seen) < 4 {
+		if n < rounds/60 || len(seen) < 4 {
 			t.Errorf("only %d histories were %s: %v", n, verdicts, seen)
 		}
 	}
@@ -169,9 +171,10 @@ func TestBruteForce(t *testing.T) {
 
 // Longer histories have dead ends that differ only in the writes of unknown outcome that they have spent.
 func TestLongerAgreeWithPorcupine(t *testing.T) {
+	rounds := tier.Rounds(100, 10_000)
 	ctx := context.Background()
 	seen := map[Verdict]int{}
-	for seed := range uint64(rounds(100, 10_000)) {
+	for seed := range uint64(rounds) {
 		rng := rand.New(rand.NewPCG(seed, 32))
 		h := register{ops: 40, clients: 3, values: 6, swaps: true, timeouts: 12, lies: 8}.history(rng)
 		p := onlyPart(h)
@@ -188,7 +191,7 @@ func TestLongerAgreeWithPorcupine(t *testing.T) {
 			}
 		}
 	}
-	if seen[Legal] < 10 || seen[Illegal] < 10 {
+	if min(seen[Legal], seen[Illegal]) < rounds/10 {
 		t.Errorf("too few of one verdict: %v", seen)
 	}
 }

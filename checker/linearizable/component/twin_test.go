@@ -13,14 +13,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
-// rounds is how many random histories a test looks at.
-func rounds(n, soak int) int {
-	if tier.Soaking() {
-		return soak
-	}
-	return n
-}
-
 // tiny is a history of at most nine operations on two or three keys, answered by a store that carries them out in some
 // order, and then, mostly, distorted.
 func tiny(rng *rand.Rand) *history.History {
@@ -61,7 +53,7 @@ func allAgree(p *Part, want Verdict) error {
 func TestTwins(t *testing.T) {
 	ctx := context.Background()
 	verdicts := map[string]int{}
-	for seed := range uint64(rounds(8_000, 400_000)) {
+	for seed := range uint64(tier.Rounds(8_000, 400_000)) {
 		h := tiny(rand.New(rand.NewPCG(seed, 21)))
 		for _, p := range Split(h, certificate.RulesOf(h)) {
 			if p.Lost != "" {
@@ -81,7 +73,7 @@ func TestTwins(t *testing.T) {
 func TestShrinkKeepsLegal(t *testing.T) {
 	ctx := context.Background()
 	shrunk := 0
-	for seed := range uint64(rounds(2_000, 60_000)) {
+	for seed := range uint64(tier.Rounds(2_000, 60_000)) {
 		h := tiny(rand.New(rand.NewPCG(seed, 22)))
 		for _, p := range Split(h, certificate.RulesOf(h)) {
 			if p.Lost != "" {
@@ -111,9 +103,10 @@ func TestShrinkKeepsLegal(t *testing.T) {
 // What is said of each key by itself, and by the few operations around an answer never makes a violation of what is in
 // order.
 func TestSingleKeysKeepLegal(t *testing.T) {
+	rounds := tier.Rounds(4_000, 200_000)
 	ctx := context.Background()
 	illegal, proofs := 0, 0
-	for seed := range uint64(rounds(4_000, 200_000)) {
+	for seed := range uint64(rounds) {
 		h := tiny(rand.New(rand.NewPCG(seed, 24)))
 		rules := certificate.RulesOf(h)
 		legal, alone := map[string]bool{}, []*Part{}
@@ -147,7 +140,7 @@ func TestSingleKeysKeepLegal(t *testing.T) {
 			}
 		}
 	}
-	if t.Log(illegal, "were illegal,", proofs, "stale"); proofs < 200 {
+	if t.Log(illegal, "were illegal,", proofs, "stale"); proofs < rounds/20 {
 		t.Error("too few stale reads")
 	}
 }

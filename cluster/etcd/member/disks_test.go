@@ -16,6 +16,7 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/wal"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/internal/writelog"
 )
 
@@ -115,6 +116,7 @@ func logLine(d *history.Disk) string {
 
 // Entries are certain from their sync on, also when they replace others, and after a snapshot from the leader.
 func TestDisksFollowTheLog(t *testing.T) {
+	tier.Slow(t, "it replays a log at many moments")
 	w := newWriter(t)
 	tr := trace(t, w.dir)
 	tr.look(0, true)
@@ -320,6 +322,7 @@ func TestDisksBeforeTheStart(t *testing.T) {
 
 // A member that gets the leader's database must sync the file and its folder before the log names the snapshot.
 func TestDisksFindAReceivedDatabaseThatIsNotSynced(t *testing.T) {
+	tier.Slow(t, "it replays a log at many moments")
 	leader := newWriter(t)
 	grow(leader.dir, 1, 99)
 	leader.close()

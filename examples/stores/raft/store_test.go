@@ -25,6 +25,7 @@ func TestMain(m *testing.M) {
 // The store keeps its promises while members are killed, paused, and cut off.
 func TestStore(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it builds the store")
 	whitewater.Test(t, whitewater.Config{Build: ".", Change: func(s *scenarios.Scenario) {
 		gentle(s, 5*time.Second,
 			scenarios.Step{T: 500 * time.Millisecond, For: 500 * time.Millisecond, Do: "kill", Target: "leader"},

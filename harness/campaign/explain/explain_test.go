@@ -223,6 +223,7 @@ func TestLocatesAPause(t *testing.T) {
 }
 
 func TestLocatesTwoPauses(t *testing.T) {
+	tier.Slow(t, "it carries out hundreds of experiments")
 	e := world{chance: ifPaused(.9, guilty, guilty+1)}.explain(t)
 	if e.Key != "pause in store.f13:10 and pause in store.f14:10" || !strings.Contains(e.Cause.Text(), "0 of 6 with only the other") {
 		t.Errorf("got the key %q and\n%s", e.Key, e.Cause.Text())
@@ -230,6 +231,7 @@ func TestLocatesTwoPauses(t *testing.T) {
 }
 
 func TestFindsLateMessages(t *testing.T) {
+	tier.Slow(t, "it carries out hundreds of experiments")
 	e := world{chance: func(_ *scenarios.Scenario, d scenarios.Disturbances) float64 { return min(.8, float64(d.Late)) }}.explain(t)
 	if !strings.HasPrefix(kinds(e), "late") || e.Key != "" || e.Run.Scenario.Timing.Late == 0 {
 		t.Errorf("got the key %q and\n%s", e.Key, e.Cause.Text())
@@ -265,6 +267,7 @@ func TestSaysThatTimingDoesNotMatter(t *testing.T) {
 }
 
 func TestNamesTheStepsBetweenWhichACrashMustCome(t *testing.T) {
+	tier.Slow(t, "it carries out hundreds of experiments")
 	e := world{chance: always(0), fault: "kill"}.explain(t)
 	if !strings.HasPrefix(kinds(e), "window harmless") || e.Key != "crash after store.begin and before store.finish" {
 		t.Fatalf("got the key %q and\n%s", e.Key, e.Cause.Text())
@@ -320,6 +323,7 @@ func TestChanceOfLead(t *testing.T) {
 }
 
 func TestAPauseThatSlowSyncsCanReplaceIsNotTheCause(t *testing.T) {
+	tier.Slow(t, "it carries out hundreds of experiments")
 	slowMember := func(s *scenarios.Scenario, d scenarios.Disturbances) float64 {
 		if d.Sync > 0 {
 			return .7
@@ -333,6 +337,7 @@ func TestAPauseThatSlowSyncsCanReplaceIsNotTheCause(t *testing.T) {
 }
 
 func TestAPowerLossOfAllMembersSparesTheFileOnEach(t *testing.T) {
+	tier.Slow(t, "it carries out hundreds of experiments")
 	e := world{chance: always(0), fault: "power-loss", together: true}.explain(t)
 	if text := e.Cause.Text(); e.Key != "unsynced in store.begin" || !strings.Contains(text, "the members to lose power before they have synced new") {
 		t.Errorf("got the key %q and\n%s", e.Key, text)

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -62,6 +63,7 @@ func learnAbout(t *testing.T, root string, election time.Duration, runs int) (ra
 }
 
 func TestAHuntLearnsAboutItsStore(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	root := t.TempDir()
 	first, text := learnAbout(t, root, 0, trials)
 	if !strings.Contains(text, "writes resumed up to 6.0 s after a leader was lost, so scenarios assume an election timeout of 4s") || len(first[0].Faults.At) > 0 {

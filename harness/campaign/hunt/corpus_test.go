@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -57,6 +58,7 @@ func huntWithCorpus(t *testing.T, dir, binaryName string, functions []string, ru
 }
 
 func TestAHuntRemembersWhatReachedRareCode(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	dir := t.TempDir()
 	_, _, text := huntWithCorpus(t, dir, "/first/build", []string{"serve", "quota", "remove", "defrag"}, 80)
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
@@ -89,6 +91,7 @@ func TestAHuntRemembersWhatReachedRareCode(t *testing.T) {
 
 // A run that promises much code which the hunt hasn't reached comes first, and isn't repeated for ever if it doesn't keep that promise.
 func TestAHuntStartsFromItsCorpus(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	dir, functions := t.TempDir(), []string{"serve"}
 	for i := range 1000 {
 		functions = append(functions, fmt.Sprint("rare", i))
@@ -114,6 +117,7 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 }
 
 func TestSeedsOfTheUser(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
 		"mine.yaml": "\ufeffversion: 1\r\nhunt: { weight: 50 }\r\nload: { keys: { key-size: 77 } }\r\n" +

@@ -8,10 +8,12 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
 func TestFindingsAreShownAndThenExplained(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x := newHunting(t)
 	h := x.open(1, 30)
 	var told []string

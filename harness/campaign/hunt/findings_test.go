@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
@@ -63,6 +64,7 @@ func (x *hunting) finishes(h *Hunt, found bugs) campaign.Outcome {
 }
 
 func TestAcceptingAFinding(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x, old := newHunting(t), crashesAfter("kill")
 	h := x.open(1, 0)
 	x.sees(h, old, "pause", "kill")
@@ -124,6 +126,7 @@ func TestAcceptingAFinding(t *testing.T) {
 }
 
 func TestTheMostSeriousFindingIsExplainedFirst(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	found := func(s *scenarios.Scenario) []checker.Result {
 		switch {
 		case has(s, "kill"):
@@ -185,6 +188,7 @@ func TestOrdinaryConditionsComeFirst(t *testing.T) {
 }
 
 func TestNoBuildIsStartedThatThereIsNoTimeFor(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	for left, wanted := range map[time.Duration]bool{time.Hour: true, 5 * time.Minute: false} {
 		x, built := newHunting(t), false
 		h := x.open(1, 30)

@@ -115,6 +115,7 @@ func once(result checker.Result) bugs {
 }
 
 func TestEveryBadOutcomeIsAccountedFor(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	missed, early := failed("watch", "unreliable", 1), failed("watch", "before-start", 1)
 	idle := checker.Result{Checker: "activity", Verdict: checker.Unknown, Why: "only 0 of 25 cas operations succeeded"}
 	excused := func(uses int) bugs {

@@ -21,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -184,6 +185,7 @@ func TestUntilFail(t *testing.T) {
 }
 
 func TestAnInterruptedHuntGoesOn(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x := newHunting(t)
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
@@ -301,6 +303,7 @@ func TestRetests(t *testing.T) {
 
 // A hunt can pass without some sizes of clusters, but not with single members alone.
 func TestAHuntStopsDrawingClustersThatDontStart(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	for _, c := range []struct {
 		broken []int
 		exit   int
@@ -393,6 +396,7 @@ func TestOneBugIsOneFinding(t *testing.T) {
 }
 
 func TestUndecidedRunsAndExcusesAreCounted(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x := newHunting(t)
 	o := x.conduct(x.open(1, 120), "3.7.0", func(s *scenarios.Scenario) []checker.Result {
 		switch {

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/coverage"
 	"github.com/whitewater-kv/whitewater/internal/program"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
@@ -95,6 +96,7 @@ func huntPrograms(t *testing.T, quirk string, entries ...accepted.Entry) (state 
 }
 
 func TestARestartMustNotShow(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	if s, o := huntPrograms(t, ""); o.Exit != reports.ExitPass || s.Programs.WithTwin == 0 {
 		t.Errorf("a correct store: %s", o.Text)
 	}
@@ -114,6 +116,7 @@ func TestARestartMustNotShow(t *testing.T) {
 }
 
 func TestOnlyWhatEveryTimingShowsIsADifference(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	synctest.Test(t, func(t *testing.T) {
 		root := t.TempDir()
 		l := lab.New(func(job campaign.Job) campaign.Result {

@@ -9,12 +9,14 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // The in-memory store omits the first revision of a watch from the past.
 func TestFindingsGetAListAndATest(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x := newHunting(t)
 	h := x.open(1, 1)
 	job, _ := h.Next()

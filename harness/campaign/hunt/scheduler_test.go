@@ -25,6 +25,7 @@ func drawing(t *testing.T, seed uint64, sp *Space) *Hunt {
 
 // At the same cost, a hunt tries more than chance does. It soon has every workload, and needs no other release for that.
 func TestAShortHuntIsBroad(t *testing.T) {
+	tier.Slow(t, "it draws many scenarios")
 	for seed := range uint64(2) {
 		h, sp := drawing(t, seed+1, wholeSpace()), wholeSpace()
 		tried := func(next func(n int) *scenarios.Scenario) map[string]bool {
@@ -117,6 +118,7 @@ func TestAHuntSteersAwayFromWhatItHas(t *testing.T) {
 }
 
 func TestItsSeedDecidesWhatAHuntDraws(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	first, second := drawing(t, 1, wholeSpace()), drawing(t, 1, wholeSpace())
 	for n := range 20 {
 		if !bytes.Equal(first.draw().YAML(), second.draw().YAML()) {

@@ -69,6 +69,7 @@ func TestScenariosAreValid(t *testing.T) {
 }
 
 func TestScenariosVary(t *testing.T) {
+	tier.Slow(t, "it draws many scenarios")
 	sp, seen := wholeSpace(), map[string]bool{}
 	note := func(name string, is bool) { seen[name] = seen[name] || is }
 	var parts []string
@@ -183,6 +184,7 @@ func TestSeedsWithLargeValuesNeedTheirOwnRequests(t *testing.T) {
 }
 
 func TestFileSystems(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	other, diskless := wholeSpace(), wholeSpace()
 	other.Etcd, diskless.Faults = false, Faults()[:1]
 	for sp, want := range map[*Space]string{wholeSpace(): "ext4 posix xfs", other: "ext4 xfs", diskless: ""} {
