@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,6 +25,7 @@ func TestValidHistoriesInPieces(t *testing.T) {
 
 // Forgetting hides no mistake from the checks that are meant to find it. What else a mistake upsets may differ.
 func TestMutationsInPieces(t *testing.T) {
+	tier.Slow(t, "it judges every mutation in many pieces")
 	for i, m := range generate.Mutations() {
 		for seed := range uint64(tier.Rounds(2, 50)) {
 			rng := rand.New(rand.NewPCG(seed, uint64(i)))
@@ -114,4 +116,46 @@ func kindsOf(r Result) (kinds []string) {
 	}
 	slices.Sort(kinds)
 	return slices.Compact(kinds)
+}
+
+// What a check finds while it lacks a revision may be wrong, and may not be all. etcd 3.5.7 has two bugs that show this: a progress
+// notification overtakes events, which is set aside, and a watch goes back after a snapshot, which is a violation.
+func TestAWatchThatIsFarBehind(t *testing.T) {
+	for name, c := range map[string]struct {
+		first int // the revision with which the watch goes on
+		kinds []string
+	}{
+		"it goes on where it was": {first: 10},
+		"it goes back":            {first: 3, kinds: []string{"unordered"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var text strings.Builder
+			text.WriteString("meta target=etcd version=3.5.7\nwatch 0 n1 [1ms 300s] load key=x start=1\n")
+			deliver := func(second, rev int) {
+				fmt.Fprintf(&text, "response 0 [%ds] rev=%d put (x v%d create=2 mod=%d version=%d)\n", second, min(second, 99), rev, rev, rev-1)
+			}
+			for rev := 2; rev < 100; rev++ {
+				fmt.Fprintf(&text, "p0 n2 [%[1]ds %[1]ds] put x v%[1]d -> ok rev=%[1]d\n", rev)
+				if rev < 10 {
+					deliver(rev, rev)
+				}
+			}
+			text.WriteString("response 0 [50s] rev=50 progress\n")
+			for rev := c.first; rev < 100; rev++ {
+				deliver(100+rev, rev)
+			}
+			got, whole := inPieces(t, parse(t, text.String()), []string{"watch"}, Limits{}, 1)
+			if got[0].Verdict != whole[0].Verdict || got[0].Why != whole[0].Why {
+				t.Errorf("in pieces: %v\nwhole: %v", said(got[0]), said(whole[0]))
+			}
+			for _, kind := range c.kinds {
+				if !slices.Contains(kindsOf(got[0]), kind) {
+					t.Errorf("no %s: %v", kind, said(got[0]))
+				}
+			}
+			if (got[0].Verdict == Pass) != (c.kinds == nil) {
+				t.Errorf("wrong verdict: %v", said(got[0]))
+			}
+		})
+	}
 }

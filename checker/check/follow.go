@@ -45,6 +45,7 @@ type Reading struct {
 
 // Follow takes checks through a history, and returns their results with the window at its end. Some records may turn out to be about
 // revisions that were forgotten. Then the checks that missed them go through it again, and this time the window keeps what they need.
+// That includes checks with a violation, which may only seem to be one, or may hide another. It stands if the second pass can't decide.
 func Follow(ctx context.Context, s *history.Stream, starts []func(*Window) Follower, lim verdict.Limits, r Reading) ([]verdict.Result, *Window, error) {
 	first := newPass(s, starts, lim, nil)
 	results, err := first.run(ctx, r)
@@ -54,7 +55,7 @@ func Follow(ctx context.Context, s *history.Stream, starts []func(*Window) Follo
 	var again []func(*Window) Follower
 	var places []int
 	for i, c := range first.checks {
-		if c.missed && results[i].Verdict != verdict.Fail && results[i].Bug == "" {
+		if c.missed && results[i].Bug == "" {
 			again, places = append(again, starts[i]), append(places, i)
 		}
 	}
@@ -68,8 +69,11 @@ func Follow(ctx context.Context, s *history.Stream, starts []func(*Window) Follo
 			if second.checks[n].missed && better[n].Verdict == verdict.Pass {
 				better[n] = verdict.Result{Why: "the checker itself failed", Bug: "the second pass missed a revision, too"}
 			}
-			better[n].Took += results[i].Took
-			results[i] = better[n]
+			took := results[i].Took + better[n].Took
+			if results[i].Verdict != verdict.Fail || better[n].Verdict != verdict.Unknown {
+				results[i] = better[n]
+			}
+			results[i].Took = took
 		}
 	}
 	return results, first.w, recall(ctx, s, results)

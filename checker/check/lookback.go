@@ -81,7 +81,7 @@ func (l *lookback) Forgetting() bool { return l.Forgets > l.floor }
 
 func (l *lookback) next() { l.floor, l.piece = l.Forgets, l.piece+1 }
 
-// Has reports whether all is still known about a revision. If not, the check that asks is repeated unless it finds a violation.
+// Has reports whether all is still known about a revision. If not, the check that asks is repeated.
 func (l *lookback) Has(check Follower, rev int64) bool {
 	if rev <= l.floor && rev > 0 {
 		l.miss(check, rev)
