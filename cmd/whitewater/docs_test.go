@@ -188,13 +188,12 @@ func dirWith(t *testing.T, name, text string) (dir string) {
 	return dir
 }
 
-// The scenarios of the pages are valid, and the complete ones pass on etcd in simulated time. Those of FOUND.md, and the seeds of
-// hunts, have tests of their own.
+// The scenarios of the pages are valid, and the complete ones pass on etcd in simulated time. The seeds of hunts have tests of their own.
 func TestScenariosOfThePages(t *testing.T) {
 	t.Parallel()
 	_, files := examples(t)
 	files = slices.DeleteFunc(files, func(e printed) bool {
-		return e.page == "FOUND.md" || strings.Contains(e.text, "\nhunt:") || !regexp.MustCompile(`(?m)^(load|faults|scenarios):`).MatchString(e.text)
+		return strings.Contains(e.text, "\nhunt:") || !regexp.MustCompile(`(?m)^(load|faults|scenarios):`).MatchString(e.text)
 	})
 	if len(files) < 4 {
 		t.Fatalf("only %d scenarios were found", len(files))

@@ -9,7 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// foundBugs has, for each scenario of docs/FOUND.md, what the proof of its bug says.
+// foundBugs has, for each scenario in docs/found, what the proof of its bug says.
 var foundBugs = map[string]string{
 	"gap.yaml":      `walpb: crc mismatch`,
 	"silent.yaml":   `Lost (update|write)|Stale read|differ`,
@@ -24,10 +24,10 @@ var foundBugs = map[string]string{
 	"leases.yaml":   `wrong-remaining-time`,
 }
 
-// recipe matches a scenario, with the name of its file and the command that runs it.
-var recipe = regexp.MustCompile("(?s)Save (?:this|it) as `([^`]+)`, and\\s+run\\s+`([^`]+)`:\n\n```yaml\n(.*?)```")
+// recipe matches the command that runs a scenario, and the name of its file.
+var recipe = regexp.MustCompile(`(?m)^whitewater run docs/found/(\S+).*$`)
 
-// Each scenario of docs/FOUND.md shows its own bug, with the command that the page gives.
+// Each scenario in docs/found shows its own bug, with the command that docs/FOUND.md gives.
 func TestFoundScenarios(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../docs/FOUND.md")
@@ -35,18 +35,23 @@ func TestFoundScenarios(t *testing.T) {
 		t.Fatal(err)
 	}
 	recipes := recipe.FindAllStringSubmatch(string(page), -1)
-	if n := strings.Count(string(page), "```yaml"); len(recipes) != n || len(foundBugs) != n {
-		t.Fatalf("the page has %d scenarios, %d of them with a command, and foundBugs has %d", n, len(recipes), len(foundBugs))
+	files, err := os.ReadDir("../../docs/found")
+	if err != nil || len(recipes) != len(files) || len(foundBugs) != len(files) {
+		t.Fatalf("there are %d scenarios, the page has %d commands, and foundBugs has %d: %v", len(files), len(recipes), len(foundBugs), err)
 	}
 	for _, m := range recipes {
-		name, command, scenario := m[1], m[2], m[3]
+		name, command := m[1], strings.Replace(m[0], "docs/found/", "", 1)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			proof, known := foundBugs[name]
 			if !known {
 				t.Fatal("foundBugs doesn't say what this scenario shows")
 			}
-			dir := dirWith(t, name, scenario)
+			scenario, err := os.ReadFile("../../docs/found/" + name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			dir := dirWith(t, name, string(scenario))
 			if code, out := shell(t, dir, "whitewater scenario validate "+name); code != 0 {
 				t.Fatal(out)
 			}

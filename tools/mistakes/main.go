@@ -4,7 +4,7 @@
 //	go run -C tools ./mistakes -source ~/src/etcd -main server -reached $PWD/runs/hunts/DIR -seed 1 -count 60 \
 //		-only 'storage|lease|raft' -- whitewater hunt --binary {}
 //
-// In the command, {} stands for the copy. docs/MEASUREMENTS.md describes the method.
+// In the command, {} stands for the copy. docs/maintainers/HUNTS.md describes the method.
 package main
 
 import (
