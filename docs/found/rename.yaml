@@ -1,4 +1,4 @@
-# docs/FOUND.md#unshare---mount---net-toolslose-keys-on-ext4sh-usrlocalbinetcd-xfs describes the bug, and has the command.
+# docs/FOUND.md#a-received-database-that-loses-its-name describes the bug, and has the command.
 version: 1
 target: { snapshot-count: 5, args: { snapshot-catchup-entries: 5 } }
 load: { workload: register, mix: { write: 9, read: 1 }, rate: 80/s, duration: 8s, warmup: 0s, timeout: 100ms }

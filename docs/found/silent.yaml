@@ -1,4 +1,4 @@
-# docs/FOUND.md#unshare---mount---net-toolslose-keys-on-ext4sh-usrlocalbinetcd-xfs describes the bug, and has the command.
+# docs/FOUND.md#a-received-database-that-loses-its-name describes the bug, and has the command.
 version: 1
 target: { file-system: ext4, args: { snapshot-catchup-entries: 5 } }
 load:
