@@ -163,6 +163,7 @@ func TestForeignAnomalies(t *testing.T) {
 // Whatever a history holds, it comes back whole from EDN, with the same verdicts; and where other tools' words are
 // enough, from JSON as well.
 func TestGeneratedExports(t *testing.T) {
+	tier.Slow(t, "it checks many histories in other tools' formats")
 	for seed := range uint64(60) {
 		rng := rand.New(rand.NewPCG(seed, 21))
 		o := generate.Options{Ops: 40, Clients: 4, Keys: 1 + rng.IntN(3), Nodes: 3, Unknown: 0.1, Fail: 0.05, Plain: seed%2 == 0, Watches: seed%4 == 1, Final: seed%3 == 0}

@@ -272,6 +272,7 @@ var forms = []struct {
 
 // In every format, small random histories get the verdict that trying every order gives.
 func TestFormatsTwin(t *testing.T) {
+	tier.Slow(t, "it checks many histories in other tools' formats")
 	for _, form := range forms {
 		t.Run(form.name, func(t *testing.T) {
 			t.Parallel()

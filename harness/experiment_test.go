@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -68,6 +69,7 @@ func TestOwnFaultEndsOnTime(t *testing.T) {
 }
 
 func TestSizeOfTheLastWrite(t *testing.T) {
+	tier.Slow(t, "it carries out several runs")
 	const own, provoking = "at: [{ t: 1s, do: kill, for: 1s }]", "at: [{ t: 1s, do: kill, for: 1s, provoke: true }]"
 	for _, c := range []struct {
 		keys, rest string

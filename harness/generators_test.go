@@ -169,6 +169,7 @@ func TestGeneratorsFindBugs(t *testing.T) {
 
 // When a generator dies, the others go on. What it did last is missing, so nothing that its keys show is a violation.
 func TestLostGenerator(t *testing.T) {
+	tier.Slow(t, "it carries out several runs")
 	for seed := range seeds(8) {
 		h := together(t, small("register", seed), "", 4, 9*time.Second)
 		if !slices.Equal(h.Meta.LostGenerators, []int64{2}) || !strings.Contains(h.Meta.Incomplete, "signal: killed") {

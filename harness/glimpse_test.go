@@ -9,12 +9,14 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // Where a store is compacted, watches are opened again and again at the first revision that is left; where it is not,
 // nobody looks.
 func TestGlimpses(t *testing.T) {
+	tier.Slow(t, "it carries out several runs")
 	for workload, want := range map[string]bool{"watch": true, "register": false} {
 		h := rehearse(t, small(workload, 3), "")
 		begins := map[int64]bool{}

@@ -108,6 +108,7 @@ func (p crashedProcess) State(n history.NodeID) string {
 
 // A process that ends unexpectedly is a violation, unless crashes aren't judged.
 func TestStopOnCrash(t *testing.T) {
+	tier.Slow(t, "it carries out several runs")
 	crashing := memkv.Driver
 	crashing.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		c, err := memkv.Driver.Launch(ctx, spec)
@@ -130,6 +131,7 @@ func TestStopOnCrash(t *testing.T) {
 
 // With a grace the load goes on that long.
 func TestStopGrace(t *testing.T) {
+	tier.Slow(t, "it carries out several runs")
 	s := small("register", 3)
 	s.Load.Duration, s.Abort.On, s.Abort.Grace = 10*time.Minute, scenarios.Violation, 30*time.Second
 	s.Target.Binary = "stale-read"

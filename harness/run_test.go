@@ -147,6 +147,7 @@ func TestConfigWithZeroFields(t *testing.T) {
 
 // Random faults for which no time is left aren't missed if they are few. Exact ones are.
 func TestNoTimeForFaults(t *testing.T) {
+	tier.Slow(t, "it carries out several runs")
 	for _, c := range []struct {
 		name   string
 		late   int

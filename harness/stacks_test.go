@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
@@ -23,6 +24,7 @@ func (fakeStacks) Stacks(_ context.Context, node history.NodeID) ([]string, erro
 
 // Members are only asked for their stacks if they don't recover, and the finding shows those of the one that is stuck.
 func TestStacksOfStuckMembers(t *testing.T) {
+	tier.Slow(t, "it carries out several runs")
 	schedule, err := nemesis.ParseSchedule("at 1s for 1s kill follower")
 	if err != nil {
 		t.Fatal(err)

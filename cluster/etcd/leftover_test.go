@@ -96,6 +96,7 @@ func TestNothingLeft(t *testing.T) {
 
 // A failed or canceled launch leaves nothing either.
 func TestNothingLeftOfFailedLaunch(t *testing.T) {
+	tier.Slow(t, "it has several launches fail")
 	for name, spec := range map[string]cluster.Spec{
 		"bad flag":  {Args: []string{"--no-such-flag"}},
 		"no leader": {Args: []string{"--initial-cluster=n1=http://[100::1]:2380,n2=http://[100::2]:2380"}, Nodes: 1},

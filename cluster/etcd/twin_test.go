@@ -18,6 +18,7 @@ import (
 // other tests show with memkv also holds for etcd.
 func TestTwin(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it sends the same random requests to etcd and to its model")
 	for seed := range uint64(tier.Rounds(3, 100)) {
 		playTwins(t, seed)
 	}

@@ -12,6 +12,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // judged runs a check and returns its exit code and all that it says.
@@ -23,6 +25,7 @@ func judged(args ...string) (code int, said string) {
 
 // Histories of other tools, right and wrong, get the verdict that those tools would give. The archive's head lists them.
 func TestHistoriesOfOtherTools(t *testing.T) {
+	tier.Slow(t, "it calls the program dozens of times")
 	archive, err := txtar.ParseFile("testdata/histories.txtar")
 	if err != nil {
 		t.Fatal(err)

@@ -437,6 +437,7 @@ func leftBy(t *testing.T, script string) []string {
 
 // A file that is replaced by a synced copy is old or new, by the seed, until its folder is synced.
 func TestTornNames(t *testing.T) {
+	tier.Slow(t, "it cuts the power many times")
 	const replace = "write a old, write log x, sync a, write tmp new, sync tmp, rename tmp a, sync log"
 	for script, want := range map[string][]string{
 		replace:              {"a=new log=x", "a=old log=x tmp=new"},

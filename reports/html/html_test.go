@@ -16,6 +16,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/html"
@@ -169,6 +170,7 @@ func TestComparisonOfLogs(t *testing.T) {
 
 // However long the run, the page stays small: columns are merged.
 func TestSize(t *testing.T) {
+	tier.Slow(t, "it writes the page of a long run")
 	h := example.Run(example.Options{Seed: 1, Length: 10 * time.Minute, Rate: 300, Faults: true, Drift: .3})
 	text := page(t, h, example.Violated(h), options(t))
 	if len(text) > 400_000 {

@@ -174,6 +174,7 @@ func TestTailsOfAllLengths(t *testing.T) {
 
 // Damage is found in what was synced, in what may survive, and where a database is older than the snapshot.
 func TestDisksFindDamage(t *testing.T) {
+	tier.Slow(t, "it replays a log at many moments")
 	for name, test := range map[string]struct {
 		spoil func(w *writer, tr *tracer)
 		want  string

@@ -168,6 +168,7 @@ func TestEveryBadOutcomeIsAccountedFor(t *testing.T) {
 }
 
 func TestAnOpenComparisonIsContinued(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
 	opts, pair := gateOptions(t, 1), madeUpPair{onBase: noBugs, withChange: broken, budget: 8 * time.Second}
 	for _, want := range []int{reports.ExitUnknown, reports.ExitViolation} {

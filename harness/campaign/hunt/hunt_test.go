@@ -175,6 +175,7 @@ func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
 }
 
 func TestUntilFail(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x := newHunting(t)
 	h := x.open(1, 1000)
 	h.opts.UntilFail = true
@@ -210,6 +211,7 @@ func TestAnInterruptedHuntGoesOn(t *testing.T) {
 }
 
 func TestHuntsWithoutFindings(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	unknown := func(check string) bugs {
 		return func(*scenarios.Scenario) []checker.Result {
 			return []checker.Result{{Checker: check, Why: "too little"}}
@@ -264,6 +266,7 @@ func TestADamagedHuntIsNamed(t *testing.T) {
 
 // A missed event may be either of two known bugs. It is only named when replays have left one.
 func TestRetests(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x := newHunting(t)
 	h := x.open(1, 1)
 	always := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
@@ -375,6 +378,7 @@ func TestKnownBugKeepsItsQuickestRunUntilItIsShrunk(t *testing.T) {
 
 // Wrong data shows in many ways. Once a finding is known to need one rare operation, the others that had it are merged into it.
 func TestOneBugIsOneFinding(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x := newHunting(t)
 	h := x.open(1, 0)
 	ways := []checker.Result{failed("hashes", "hash-mismatch", 1), failed("revisions", "used twice", 1), failed("durable", "lost", 1)}

@@ -9,12 +9,14 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
 // Users replay a finding before they fix it, and then replay the latest run. A run with another scenario isn't about the finding.
 func TestAReplayOfAFindingIsRetested(t *testing.T) {
+	tier.Slow(t, "it carries out whole hunts")
 	x := newHunting(t)
 	h := x.open(1, 1)
 	x.conduct(h, "3.5.12", func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} })
