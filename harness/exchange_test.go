@@ -25,12 +25,9 @@ var foreign = map[string][]string{
 // In JSON, which has only the words of other tools, no violation comes in, none is lost, and those tools' own loads still
 // pass.
 func TestExportOfEveryWorkload(t *testing.T) {
-	tier.Slow(t, "it carries out many runs")
+	tier.Slow(t, "it exports a run of every workload")
 	for _, w := range inMemoryWorkloads() {
 		t.Run(w.Name, func(t *testing.T) {
-			if !slices.Contains([]string{"register", "kv", "append", "set", "watch"}, w.Name) {
-				tier.Slow(t, "it exports a run of every workload")
-			}
 			t.Parallel()
 			s := brief(w.Name)
 			s.Load.Keys.KeySpace = 50

@@ -12,7 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
-// golden compares a text with a file in testdata or docs.
+// golden compares a text with a file in testdata.
 func golden(t *testing.T, file, got string) {
 	t.Helper()
 	if tier.Updating() {

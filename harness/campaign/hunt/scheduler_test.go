@@ -118,7 +118,7 @@ func TestAHuntSteersAwayFromWhatItHas(t *testing.T) {
 }
 
 func TestItsSeedDecidesWhatAHuntDraws(t *testing.T) {
-	tier.Slow(t, "it carries out whole hunts")
+	tier.Slow(t, "it draws many scenarios")
 	first, second := drawing(t, 1, wholeSpace()), drawing(t, 1, wholeSpace())
 	for n := range 20 {
 		if !bytes.Equal(first.draw().YAML(), second.draw().YAML()) {

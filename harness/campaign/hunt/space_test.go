@@ -184,7 +184,7 @@ func TestSeedsWithLargeValuesNeedTheirOwnRequests(t *testing.T) {
 }
 
 func TestFileSystems(t *testing.T) {
-	tier.Slow(t, "it carries out whole hunts")
+	tier.Slow(t, "it draws many scenarios")
 	other, diskless := wholeSpace(), wholeSpace()
 	other.Etcd, diskless.Faults = false, Faults()[:1]
 	for sp, want := range map[*Space]string{wholeSpace(): "ext4 posix xfs", other: "ext4 xfs", diskless: ""} {
