@@ -185,34 +185,3 @@ func plain(h *history.History) float64 {
 	}
 	return float64(decided) / float64(max(1, len(keys)))
 }
-
-// BenchmarkJepsen decides Porcupine's 103 recorded histories with our search and with Porcupine.
-func BenchmarkJepsen(b *testing.B) {
-	dir := jepsenDir(b)
-	var all []*component.Part
-	for i := range 103 {
-		h := readJepsen(b, fmt.Sprintf("%s/etcd_%03d.log", dir, i))
-		all = append(all, component.Split(h, certificate.RulesOf(h))...)
-	}
-	for name, decide := range map[string]func(*component.Part) component.Verdict{
-		"search": func(p *component.Part) component.Verdict {
-			v, _ := component.Search(context.Background(), p, component.Hard)
-			return v
-		},
-		"porcupine": func(p *component.Part) component.Verdict { return component.Porcupine(context.Background(), p) },
-	} {
-		b.Run(name, func(b *testing.B) {
-			began := cpu()
-			for b.Loop() {
-				counts := map[component.Verdict]int{}
-				for _, p := range all {
-					counts[decide(p)]++
-				}
-				if counts[component.Illegal] != 79 || counts[component.Legal] != 23 {
-					b.Fatal(counts)
-				}
-			}
-			b.ReportMetric(float64(cpu()-began)/float64(b.N)/1e6, "cpu-ms/op")
-		})
-	}
-}

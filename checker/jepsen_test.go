@@ -13,7 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/internal/opinion"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
@@ -116,11 +119,74 @@ func TestJepsenHistories(t *testing.T) {
 		if res.Verdict != want {
 			t.Errorf("%s: %v, want %v: %s %s", filepath.Base(file), res.Verdict, want, res.Why, res.Bug)
 		}
+		if got := byPorcupine(t, h); got != want {
+			t.Errorf("%s: Porcupine says %v, want %v", filepath.Base(file), got, want)
+		}
 		for _, c := range res.Counterexample {
 			t.Logf("%s: %d of %d: %s", filepath.Base(file), len(c.Ops), c.Of, c.Why)
 		}
 	}
 	if counts[Fail] != 79 || counts[Pass] != 23 || counts[Skipped] != 1 {
 		t.Errorf("verdicts: %v, want 79 fail, 23 pass, 1 skipped", counts)
+	}
+}
+
+// bySearch decides a history with our own search by values, without a counterexample.
+func bySearch(t testing.TB, h *history.History) Verdict {
+	result := Skipped
+	for _, p := range component.Split(h, certificate.RulesOf(h)) {
+		got, err := component.Search(t.Context(), p, component.Hard)
+		switch {
+		case err != nil || got == component.Unknown:
+			return Unknown
+		case got == component.Illegal:
+			return Fail
+		}
+		result = Pass
+	}
+	return result
+}
+
+// byPorcupine decides a history as --porcupine only does, without a counterexample.
+func byPorcupine(t testing.TB, h *history.History) Verdict {
+	registers := opinion.Gather(certificate.RulesOf(h), opinion.Whole(Limits{}.OrDefaults()))
+	for i := range h.Ops {
+		registers.Add(&h.Ops[i])
+	}
+	got, err := registers.Decide(t.Context(), h.Stream())
+	switch {
+	case err != nil:
+		t.Fatal(err)
+	case got.Wrong != "":
+		return Fail
+	case got.Keys == 0:
+		return Skipped
+	case got.Decided == got.Keys:
+		return Pass
+	}
+	return Unknown
+}
+
+// BenchmarkJepsen decides Porcupine's 103 recorded histories with our search and with Porcupine.
+func BenchmarkJepsen(b *testing.B) {
+	dir := jepsenDir(b)
+	var all []*history.History
+	for i := range 103 {
+		all = append(all, readJepsen(b, fmt.Sprintf("%s/etcd_%03d.log", dir, i)))
+	}
+	for name, decide := range map[string]func(testing.TB, *history.History) Verdict{"search": bySearch, "porcupine": byPorcupine} {
+		b.Run(name, func(b *testing.B) {
+			began := cpu()
+			for b.Loop() {
+				counts := map[Verdict]int{}
+				for _, h := range all {
+					counts[decide(b, h)]++
+				}
+				if counts[Fail] != 79 || counts[Pass] != 23 {
+					b.Fatalf("verdicts: %v, want 79 fail and 23 pass", counts)
+				}
+			}
+			b.ReportMetric(float64(cpu()-began)/float64(b.N)/1e6, "cpu-ms/op")
+		})
 	}
 }
