@@ -82,6 +82,11 @@ func (from source) flags() []string {
 	if from.server && !from.counted {
 		return coverFlags(nil)
 	}
+	if from.own != "" && !from.server {
+		// The linker drops a harness's debugging information anyway. Its dependencies keep theirs, so that they are compiled only once for
+		// the harness and the server.
+		return []string{"-gcflags=work=-dwarf=false"}
+	}
 	return nil
 }
 
