@@ -91,6 +91,7 @@ func TestNoFalseAlarmOfCompactions(t *testing.T) {
 // What a broken store leaves behind is caught without its revisions too, but for what only revisions show: a transaction
 // that compared with one.
 func TestMutationsAreCaughtWithoutRevisions(t *testing.T) {
+	tier.Slow(t, "it searches for an order in every mutation")
 	want, examples, long := tier.Rounds(4, 100), 0, 0
 	for _, m := range generate.Mutations() {
 		if !slices.Contains(m.Caught, "linearizable") {

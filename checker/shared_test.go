@@ -16,6 +16,7 @@ import (
 // What checkers share in one Judge changes nothing, and none changes the history: each says alone what it says among all
 // others, of histories that are right and of those that are broken, in whatever order they run.
 func TestSharingChangesNoVerdict(t *testing.T) {
+	tier.Slow(t, "it judges many histories twice with every check")
 	synctest.Test(t, sharingChangesNoVerdict) // in virtual time, no search is cut short
 }
 

@@ -21,6 +21,7 @@ func inMemoryWorkloads() []workloads.Workload {
 
 // No workload makes a checker cry wolf on a right store, whatever breaks.
 func TestEveryWorkloadPasses(t *testing.T) {
+	tier.Slow(t, "it carries out a run for every workload")
 	for _, w := range inMemoryWorkloads() {
 		if unsafe[w.Name] {
 			continue
@@ -28,9 +29,6 @@ func TestEveryWorkloadPasses(t *testing.T) {
 		for seed := range seeds(2) {
 			t.Run(fmt.Sprintf("%s, seed %d", w.Name, seed), func(t *testing.T) {
 				t.Parallel()
-				if w.Params.KeySpace > 0 || w.Name == "watch-many" {
-					tier.Slow(t, "it has a thousand keys, or hundreds of watches")
-				}
 				s := small(w.Name, seed)
 				s.Load.Keys.Live = 0
 				for name, r := range judge(rehearse(t, s, "")) {

@@ -80,6 +80,7 @@ func TestRightStorePasses(t *testing.T) {
 
 // Every planted bug that registers can show is found, on every seed.
 func TestPlantedBugsFail(t *testing.T) {
+	tier.Slow(t, "it carries out a run for each of six bugs")
 	for _, bug := range []string{"stale-read", "lost-write", "dirty-read", "lost-update", "resurrected", "reordered"} {
 		for seed := range seeds(3) {
 			t.Run(fmt.Sprintf("%s, seed %d", bug, seed), func(t *testing.T) {

@@ -6,10 +6,13 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // Whatever fields are set, the brief form is the same scenario as the full one.
 func TestBriefIsTheSameScenario(t *testing.T) {
+	tier.Slow(t, "it varies every built-in scenario")
 	rng := rand.New(rand.NewPCG(1, 2))
 	values := []string{"", "0", "1", "3", "0s", "5s", "30s", "500/s", "4n", "true", "false", "l", "s", "poisson", "constant", "kill", "register", "1KiB", "null"}
 	paths, valid := table(Default(), Names{}).paths(""), 0

@@ -10,12 +10,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// All are the names that Whitewater knows, for the tests of the built-in scenarios. Other tests use the few of known.
-var All = Names{Targets: []string{"etcd", "memkv"}}
-
 func compiled(t *testing.T) *jsonschema.Schema {
 	t.Helper()
-	doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(Schema(All)))
+	doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(Schema(everyName)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +51,7 @@ func TestShipped(t *testing.T) {
 	schema := compiled(t)
 	for _, name := range append(Builtin(), Catalogue()...) {
 		t.Run(name, func(t *testing.T) {
-			s, err := Find(name, All)
+			s, err := Find(name, everyName)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -64,7 +61,7 @@ func TestShipped(t *testing.T) {
 			if s.Doc == "" {
 				t.Error("it does not say what it is for")
 			}
-			if err := s.Validate(All); err != nil {
+			if err := s.Validate(everyName); err != nil {
 				t.Error(err)
 			}
 			again(t, s)

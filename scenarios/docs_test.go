@@ -36,7 +36,7 @@ func TestCataloguePage(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("| claim | | holds if |\n|---|---|---|\n")
 	for _, name := range Catalogue() {
-		s, err := Find(name, All)
+		s, err := Find(name, everyName)
 		if err != nil {
 			t.Fatal(err)
 		}

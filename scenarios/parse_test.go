@@ -155,7 +155,7 @@ func TestParse(t *testing.T) {
 // again writes a scenario and parses it, which must give the same scenario.
 func again(t *testing.T, s *Scenario) {
 	t.Helper()
-	back, err := Parse(s.Name+".yaml", s.YAML(), All)
+	back, err := Parse(s.Name+".yaml", s.YAML(), everyName)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, s.YAML())
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // recordLong records a history that is too long to be read whole: operations that overlap, with other records between some of them.
@@ -63,6 +64,7 @@ func linesSize(t *testing.T, run *Run) int64 {
 
 // A run that was just recorded, or has an index, leaves out most lines when it makes its outline. The stream is the same as if it had read them.
 func TestNotes(t *testing.T) {
+	tier.Slow(t, "it records long histories")
 	for _, unanswered := range []bool{false, true} {
 		run := recordLong(t, unanswered)
 		read := func(run *Run) (s *history.Stream, records []any) {

@@ -350,6 +350,7 @@ func TestOwned(t *testing.T) {
 
 // What a disk refuses takes only so much memory. The history then ends, without a gap, and says so.
 func TestDiskRefusesForLong(t *testing.T) {
+	tier.Slow(t, "it writes values of several megabytes")
 	r := create(t, t.TempDir(), "2026-11-22T06:15:00Z")
 	disk := r.journal
 	r.journal, _ = os.Open(disk.Name()) // only for reading

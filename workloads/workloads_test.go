@@ -63,6 +63,7 @@ func every(req history.Request, visit func(history.Request)) {
 // While members are killed, every workload follows the rules: it uses its prefix and unique values, sends only valid
 // requests, and most of them succeed.
 func TestPromises(t *testing.T) {
+	tier.Slow(t, "it sends over a thousand operations of every workload")
 	for _, w := range workloads.All {
 		if w.Name == workloads.Edges.Name { // it follows none of them
 			continue

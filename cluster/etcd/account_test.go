@@ -17,6 +17,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // enter connects to a guarded cluster and opens a client of its member.
@@ -222,6 +223,7 @@ func TestPasswordChanged(t *testing.T) {
 
 // Signed tokens are so long that HPACK needs more than one byte for their length.
 func TestSignedToken(t *testing.T) {
+	tier.Slow(t, "it starts a real cluster")
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)

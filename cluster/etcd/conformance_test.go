@@ -15,6 +15,7 @@ func TestConformance(t *testing.T) {
 	t.Parallel()
 	t.Run("embedded", func(t *testing.T) {
 		t.Parallel()
+		tier.Slow(t, "it starts several real clusters")
 		clustertest.Run(t, Driver, cluster.Spec{})
 	})
 	t.Run("embedded TLS", func(t *testing.T) {

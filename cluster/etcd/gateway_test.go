@@ -16,6 +16,7 @@ import (
 // A member's JSON gateway connects to the member itself, and must not use the proxy for peers.
 func TestGateway(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it starts a real cluster")
 	for name, binary := range map[string]string{"embedded": "", "old": oldEtcd} {
 		t.Run(name, func(t *testing.T) {
 			if binary != "" {

@@ -81,6 +81,7 @@ func TestNewKindOfMachine(t *testing.T) {
 // What such a machine can't do is missing from the cluster, or is an error if the launch depends on it.
 func TestMissingLevers(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it starts a real cluster")
 	spec := cluster.Spec{Nodes: 1, Dir: t.TempDir(), Site: boxes(t), TLS: true, AuthToken: "jwt", Disks: true, Packets: true, Snapshots: true}
 	c, err := etcd.Launch(t.Context(), spec)
 	if err != nil {

@@ -77,6 +77,7 @@ func hurried(spec cluster.Spec) cluster.Spec {
 // launch launches a cluster for a test that works with any number of changes of leader.
 func launch(t *testing.T, spec cluster.Spec) *cluster.Cluster {
 	t.Helper()
+	tier.Slow(t, "it starts a real cluster")
 	spec = hurried(spec)
 	if spec.Dir == "" {
 		spec.Dir = t.TempDir()

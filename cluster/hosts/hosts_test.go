@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // The test binary is also the agent, and a process on a host.
@@ -48,6 +49,7 @@ func bounded(t *testing.T) context.Context {
 // dial connects to a host whose files are in the returned folder.
 func dial(t *testing.T, to cluster.Host) (*Host, string) {
 	t.Helper()
+	tier.Slow(t, "it uploads the test's program as an agent")
 	bin, folder := t.TempDir(), t.TempDir()
 	if err := os.WriteFile(filepath.Join(bin, "ssh"), []byte(here), 0o700); err != nil {
 		t.Fatal(err)

@@ -163,11 +163,7 @@ func (d driven) judge() (wrong []string) {
 
 // Without a bug, the store stays correct under all faults.
 func TestRight(t *testing.T) {
-	seeds := uint64(3)
-	if tier.Soaking() {
-		seeds = 300
-	}
-	for seed := range seeds {
+	for seed := range uint64(tier.Rounds(3, 300)) {
 		d := drive(t, Options{Seed: seed}, 300, havoc(t, seed))
 		for _, line := range d.judge() {
 			t.Errorf("seed %d: %s", seed, line)
@@ -222,6 +218,7 @@ func havoc(t *testing.T, seed uint64) func(*cluster.Cluster) {
 // These bugs cause an error within some hundred operations. The others need more than registers, or show only in the
 // evidence; the tests of package harness cover all of them.
 func TestWrong(t *testing.T) {
+	tier.Slow(t, "it drives a store with each of 16 bugs")
 	for _, name := range []string{
 		"stale-read", "lost-write", "dirty-read", "lost-update", "resurrected", "reordered", "failed-write-applied",
 		"applied-twice", "cas-lies", "wrong-previous", "revision-reused", "phantom", "revision-goes-back", "wrong-version",

@@ -16,6 +16,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // scripted is a client program that answers with a function, and keeps a log of all requests but statuses.
@@ -75,6 +76,7 @@ func TestProgramStartsCluster(t *testing.T) {
 
 // Members may only know whether they lead, or not even that. A leader that isn't a member is explained.
 func TestPartialStatuses(t *testing.T) {
+	tier.Slow(t, "it starts several clusters")
 	with := func(reply func(history.NodeID) cluster.Reply) cluster.Spec {
 		p := &scripted{answer: func(node history.NodeID, _ cluster.Question) (cluster.Reply, error) { return reply(node), nil }}
 		return cluster.Spec{Nodes: 3, Program: p.program(cluster.AskStatus)}

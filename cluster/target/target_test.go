@@ -22,6 +22,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/netns"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 // TestMain lets the test's own program be a member: it says who it is, which file it found, and asks its peer when told to.
@@ -191,6 +192,7 @@ func TestDirect(t *testing.T) {
 
 // A member that ends, or never gets ready, is explained by its log and the question that it didn't answer.
 func TestLaunchFails(t *testing.T) {
+	tier.Slow(t, "it starts many clusters")
 	ends := store()
 	ends.Command = []string{"/bin/sh", "-c", "echo no such option; exit 2"}
 	never := store()

@@ -69,6 +69,7 @@ var (
 // the launch. Of one that needs more than this machine, the command, flags, and scenario must exist.
 func TestCommandsOfThePages(t *testing.T) {
 	t.Parallel()
+	tier.Slow(t, "it calls the program for every command of the manual")
 	commands, _ := examples(t)
 	if len(commands) < 80 {
 		t.Fatalf("only %d commands were found", len(commands))

@@ -91,6 +91,8 @@ func TestGuides(t *testing.T) {
 				r.commit()
 			case "fault.md":
 				simulates(t)
+			case "ci.md":
+				tier.Slow(t, "it has two runs of a real cluster")
 			case "throughput.md":
 				tier.Slow(t, "it records 20,000 operations, and checks them three times")
 			}

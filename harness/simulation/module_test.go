@@ -58,6 +58,7 @@ func directoryWith(t *testing.T, files fstest.MapFS) string {
 
 // A server that is a dependency can be had in any version, with the libraries of that version, and go.mod stays as it is.
 func TestVersions(t *testing.T) {
+	tier.Slow(t, "it calls the go command many times")
 	tier.Needs(t, "simulations", checkPlatform(runtime.GOOS, runtime.GOARCH))
 	settings, err := chooseGo(t.Context(), wish{}, func(string) {})
 	tier.Needs(t, "simulations", err)

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/clocks"
 	"github.com/whitewater-kv/whitewater/internal/procs"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -78,6 +79,7 @@ func child(t *testing.T) (context.Context, *procs.Process) {
 
 // A process sees each change, in the clock that was changed, and nothing else does.
 func TestChange(t *testing.T) {
+	tier.Slow(t, "its processes read their clocks without a pause")
 	ctx, p := child(t)
 	c, err := clocks.Open(ctx, p)
 	if err != nil {
@@ -127,6 +129,7 @@ func TestChange(t *testing.T) {
 
 // Monotonic time never goes back, whatever the order of changes, and whatever the threads are doing.
 func TestNeverBack(t *testing.T) {
+	tier.Slow(t, "it changes a clock hundreds of times")
 	ctx, p := child(t)
 	c, err := clocks.Open(ctx, p)
 	if err != nil {

@@ -265,6 +265,7 @@ func TestPowerLoss(t *testing.T) {
 
 // What was written is in mappings of the file at once, also while others read it. Databases rely on that.
 func TestMapped(t *testing.T) {
+	tier.Slow(t, "it writes thousands of times through FUSE")
 	tr := newTrial(t)
 	tr.start("map a 4000")
 	if log := tr.until("done"); !strings.Contains(log, ": ok") {

@@ -95,6 +95,7 @@ func TestWhatAChangeIs(t *testing.T) {
 }
 
 func TestAHuntOnMainHasTheBuildOfALaterBase(t *testing.T) {
+	tier.Slow(t, "it calls Git and the go command many times")
 	tier.Needs(t, "simulations", simulation.Check(scenarios.Default(), nil))
 	r, s := &runner.Runner{Root: "runs", Simulated: true}, enter(t, "config; branch")
 	nightly := Identify(t.Context(), r, s)
@@ -111,6 +112,7 @@ func TestAHuntOnMainHasTheBuildOfALaterBase(t *testing.T) {
 }
 
 func TestSidesThatCantDifferAreRefused(t *testing.T) {
+	tier.Slow(t, "it calls Git and the go command many times")
 	r := &runner.Runner{Root: "runs"}
 	s := enter(t, "sed 's|{here}/||' target.yaml >new; mv new target.yaml; go work init .; branch; edit")
 	pair, err := Find(t.Context(), r, s, "main")

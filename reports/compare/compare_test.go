@@ -93,6 +93,7 @@ func TestPlantedSlowdown(t *testing.T) {
 
 // Two equal sets: no regression in twenty repetitions, and with a tolerance that six such runs can tell apart, a pass.
 func TestEqualSets(t *testing.T) {
+	tier.Slow(t, "it repeats a comparison twenty times")
 	for i := range uint64(20) {
 		base, other := quick(5000+40*i, 6, 1), quick(5020+40*i, 6, 1)
 		if c := compare.Compare(base, other, .05); c.Exit == summary.ExitClaim {
@@ -120,6 +121,7 @@ func TestUndecided(t *testing.T) {
 
 // A planted slowdown of 12 % is found in every one of twenty repetitions too.
 func TestSlowdownRepeated(t *testing.T) {
+	tier.Slow(t, "it repeats a comparison twenty times")
 	for i := range uint64(20) {
 		if c := compare.Compare(quick(9000+40*i, 10, 1), quick(9020+40*i, 10, 1.12), .05); c.Exit != summary.ExitClaim {
 			t.Errorf("repetition %d: exit %d, %s", i, c.Exit, c.Reason)

@@ -246,6 +246,7 @@ func lateSwap(ops, timeouts int) *history.History {
 
 // Writes that timed out long ago neither hide a late violation nor stay in its proof.
 func TestLateSwap(t *testing.T) {
+	tier.Slow(t, "it is a hard case for the search")
 	ctx := context.Background()
 	p := onlyPart(lateSwap(800, 15))
 	if got, err := Search(ctx, p, 10*Easy); got != Illegal {

@@ -19,6 +19,11 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
+func TestMain(m *testing.M) {
+	wal.SegmentSizeBytes = 1 << 20 // etcd allocates 64 MB for each segment, and tests would spend their time reading zeros
+	os.Exit(m.Run())
+}
+
 // writer writes a member's files with etcd's code.
 type writer struct {
 	t   testing.TB

@@ -209,6 +209,7 @@ func always(chance float64) func(*scenarios.Scenario, scenarios.Disturbances) fl
 }
 
 func TestLocatesAPause(t *testing.T) {
+	tier.Slow(t, "it carries out a whole series of experiments")
 	e := world{chance: ifPaused(.7, guilty)}.explain(t)
 	slow := e.Run.Scenario.Timing.Slow
 	if kinds(e) != "pause no-return" || len(slow) != 1 || slow[0].Function != function(guilty) || e.Key != "pause in store.f13:10" {
@@ -278,6 +279,7 @@ func TestNamesTheStepsBetweenWhichACrashMustCome(t *testing.T) {
 }
 
 func TestNamesTheChangeThatAPowerLossMustDrop(t *testing.T) {
+	tier.Slow(t, "it carries out a whole series of experiments")
 	e := world{chance: always(0), fault: "power-loss"}.explain(t)
 	if !strings.HasPrefix(kinds(e), "unsynced") || e.Key != "unsynced in store.begin" {
 		t.Errorf("got the key %q and\n%s", e.Key, e.Cause.Text())

@@ -128,6 +128,7 @@ func (x *hunting) statuses() (all []string) {
 }
 
 func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
+	tier.Slow(t, "it carries out a whole hunt, and shrinks its findings")
 	x := newHunting(t)
 	h := x.open(1, 30)
 	o := x.conduct(h, "3.7.0", twoBugs)

@@ -113,6 +113,7 @@ func (w *world) gate(opts Options) *Hunt {
 
 // The whole gate is held to a known truth, with all its repeated looks. With -v, this prints the figures of docs/MEASUREMENTS.md.
 func TestHowOftenAGateIsWrong(t *testing.T) {
+	tier.Slow(t, "it plays through many gates")
 	opts := gateOptions(t, 0)
 	for _, c := range []struct {
 		name                           string

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -48,6 +49,7 @@ func listOf(l *lab.Lab, root, run string, s *scenarios.Scenario, bug *symptom.Sy
 
 // The store omits the first revision of a watch from the past. The watch's revision changes when earlier writes are left out.
 func TestRequestsAreShrunkAndWrittenAsATest(t *testing.T) {
+	tier.Slow(t, "it carries out many runs")
 	s := planted("watch-resume-gap",
 		"p1 n1 put a 1", "p2 n2 [10ms] put b 2", "p1 n1 [20ms] get b", "p2 n2 [30ms] txn if {mod b = 3} then {put c 3; put x 4} else {get b}",
 		"p1 n1 [40ms] put x 5", "p3 n3 [50ms] watch key=x start=4 prev-kv")

@@ -100,6 +100,7 @@ func (s *sim) drive() {
 	}
 	s.next = clients + 1
 	drift := s.drifts()
+	s.h.Ops = make([]history.Op, 0, s.o.Length/pace+1)
 	for n := 0; ; n++ {
 		due := LoadStart + time.Duration(n)*pace
 		client := n % clients

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/program/rpc"
+	"github.com/whitewater-kv/whitewater/internal/tier"
 )
 
 const memberID = 0xabcdef0123456789
@@ -37,6 +38,7 @@ func draw(s *Speaker, seed uint64, wish program.Wish) (steps []program.Step) {
 }
 
 func TestDrawnProgramsAreValidAndHaveEveryMethod(t *testing.T) {
+	tier.Slow(t, "it draws dozens of programs")
 	s, seen := speakerWith("--max-request-bytes=3000", "--max-txn-ops=5", "--max-learners=2"), map[string]bool{}
 	for seed := range uint64(40) {
 		for _, step := range draw(s, seed, program.Wish{}) {
@@ -60,6 +62,7 @@ func TestDrawnProgramsAreValidAndHaveEveryMethod(t *testing.T) {
 }
 
 func TestProgramsFollowTheirWishAndTheirSettings(t *testing.T) {
+	tier.Slow(t, "it draws dozens of programs")
 	count := func(s *Speaker, wish program.Wish, part string) (n int) {
 		for seed := range uint64(10) {
 			n += strings.Count(strings.Join(program.Lines(draw(s, seed, wish)), "\n"), part)
