@@ -117,11 +117,20 @@ func BenchmarkCheckers(b *testing.B) {
 				}
 			})
 			engine("search", func(b *testing.B) {
+				ctx, cancel := context.WithTimeout(ctx, Limits{}.OrDefaults().Timeout)
+				defer cancel()
+				keys, decided := 0, 0
 				for i, p := range component.Split(h, rules) {
-					if v, err := component.Search(ctx, p, component.Hard); v == component.Illegal || err != nil {
+					v, err := component.Search(ctx, p, component.Hard)
+					if v == component.Illegal || err != nil {
 						b.Fatal(i, v, err)
 					}
+					keys += len(p.Keys)
+					if v == component.Legal {
+						decided += len(p.Keys)
+					}
 				}
+				b.ReportMetric(float64(decided)/float64(keys), "keys-decided")
 			})
 			engine("verify", func(b *testing.B) {
 				v := certificate.NewVerifier(rules)

@@ -19,7 +19,7 @@ function size(mib) { return mib < 1 ? "" : mib < 1000 ? sprintf(", %.0f MiB", mi
 	if (!(table in tables)) { tables[table] = ++many; title[many] = table }
 	if (!((table, col) in cols)) { cols[table, col] = ++width[table]; head[table, width[table]] = col }
 	if (!((table, row) in rows)) { rows[table, row] = ++height[table]; side[table, height[table]] = row }
-	cell[table, row, col] = (decided < 1 ? "undecided after 10 s" : time(ms)) size(mib)
+	cell[table, row, col] = (decided < 1 ? "undecided after " time(ms) : time(ms)) size(mib)
 }
 
 # place tells the table, the row and the column of a benchmark's name.
