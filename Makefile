@@ -36,7 +36,7 @@ bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
 # The tables of docs/MEASUREMENTS.md, "Speed of the checks": CPU time, and peak heap above the history. With a million operations it takes
-# ten minutes and 8 GiB.
+# ten minutes or more, and 8 GiB.
 OPS ?= 1000000
 bench-checker:
 	{ WHITEWATER_BENCH_OPS=$(OPS) go test -run '^$$' -bench 'Checkers|Others|Judge' -benchtime 1x -timeout 0 ./checker; \
