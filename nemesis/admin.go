@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // compactKeeps is the number of revisions that a compaction keeps, so that readers that are slightly behind still work. A
@@ -103,7 +104,7 @@ func large(c *cluster.Cluster) bool { return c.Data != nil }
 // time, may not answer at once.
 func awaitAnswer(ctx context.Context, c *cluster.Cluster, n history.NodeID) history.Status {
 	s := c.Status(ctx, n)
-	for !s.Up && sleep(ctx, askEvery) == nil {
+	for !s.Up && sleep.For(ctx, askEvery) == nil {
 		s = c.Status(ctx, n)
 	}
 	return s

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // shift is what a shape does to a clock.
@@ -131,7 +132,7 @@ func awaitJump(ctx context.Context, c *cluster.Cluster, n history.NodeID, kind c
 		if err != nil || (ahead-want).Abs() < time.Second {
 			return err
 		}
-		if sleep(ctx, verifyEvery) != nil {
+		if sleep.For(ctx, verifyEvery) != nil {
 			return fmt.Errorf("its %s is %v ahead, not %v", noun(kind), ahead, want)
 		}
 	}
@@ -158,7 +159,7 @@ func shiftedAt(ctx context.Context, c *cluster.Cluster, n history.NodeID, kind c
 	if s.jump != 0 {
 		return fmt.Sprintf("%s jumped by %v", noun(kind), s.jump), (shown - right).Abs() > s.jump.Abs()/2
 	}
-	err = sleep(ctx, watched)
+	err = sleep.For(ctx, watched)
 	later, passed, again := c.Clock.Read(n, kind)
 	if passed -= right; errors.Join(err, again) != nil || passed < watched/2 {
 		return "process didn't read its " + noun(kind), false

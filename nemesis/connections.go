@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
@@ -44,7 +45,7 @@ var reset = Fault{
 			rng, life := rand.New(rand.NewPCG(hit.Seed, 4)), aWait.in(hit.Shape, usualLife)
 			for ctx.Err() == nil {
 				hit.Count.Add(int64(closeAll(c, hit)))
-				_ = sleep(ctx, span(rng, life.Min, life.Max))
+				_ = sleep.For(ctx, span(rng, life.Min, life.Max))
 			}
 		})
 		return func(context.Context) error { cancel(); closing.Wait(); return nil }, nil

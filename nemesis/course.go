@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // Ask sends a request of a script to a member: a write of a new value, or a read of the last one. It reports whether it succeeded.
@@ -236,7 +237,7 @@ func (x *course) do(ctx context.Context, in *instruction) error {
 	switch in.verb {
 	case write:
 		for !x.ask(ctx, node, true) {
-			if err := sleep(ctx, verifyEvery); err != nil {
+			if err := sleep.For(ctx, verifyEvery); err != nil {
 				return fmt.Errorf("%s: no write was acknowledged", in.text)
 			}
 		}
@@ -263,7 +264,7 @@ func (x *course) do(ctx context.Context, in *instruction) error {
 		case <-ctx.Done():
 		}
 	case wait:
-		err = sleep(ctx, in.time)
+		err = sleep.For(ctx, in.time)
 	default:
 		err = x.process(ctx, in.verb, node)
 	}

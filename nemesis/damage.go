@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // noticeTime is how long a member with damaged files may take until it follows the leader. After that, it is replaced.
@@ -81,7 +82,7 @@ func damageNode(ctx context.Context, c *cluster.Cluster, hit Hit, n history.Node
 		if !follows(ctx, c, n, awaitAnswer(ctx, c, hit.Others[0]).Revision) {
 			return fmt.Errorf("%s didn't come back after its files were copied", n)
 		}
-		if err := errors.Join(sleep(ctx, forgets), kill(n)); err != nil {
+		if err := errors.Join(sleep.For(ctx, forgets), kill(n)); err != nil {
 			return err
 		}
 	}
@@ -123,14 +124,14 @@ func awaitAgreement(ctx context.Context, c *cluster.Cluster, nodes []history.Nod
 	for {
 		if leader, term := findLeader(ctx, c); slices.Contains(nodes, leader) {
 			committed := c.Status(ctx, leader).Index
-			if sleep(ctx, askEvery) == nil && !slices.ContainsFunc(nodes, func(n history.NodeID) bool {
+			if sleep.For(ctx, askEvery) == nil && !slices.ContainsFunc(nodes, func(n history.NodeID) bool {
 				s := c.Status(ctx, n)
 				return !s.Up || s.Leader != leader || s.Term != term || s.Index < committed
 			}) {
 				return
 			}
 		}
-		if sleep(ctx, askEvery) != nil {
+		if sleep.For(ctx, askEvery) != nil {
 			return
 		}
 	}
@@ -142,7 +143,7 @@ func follows(ctx context.Context, c *cluster.Cluster, n history.NodeID, revision
 		if s := c.Status(ctx, n); s.Up && s.Leader != "" && s.Revision >= revision {
 			return true
 		}
-		if sleep(ctx, askEvery) != nil {
+		if sleep.For(ctx, askEvery) != nil {
 			return false
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
@@ -151,11 +152,7 @@ func awaitEnds(ctx context.Context, c *cluster.Cluster, hit Hit, may func(histor
 	ctx, cancel := context.WithTimeout(ctx, lateEnd)
 	defer cancel()
 	return each(hit.Nodes, func(n history.NodeID) error {
-		for may(n) && c.Process.State(n) == "running" {
-			if sleep(ctx, askEvery) != nil {
-				return nil // it goes on
-			}
-		}
+		_ = sleep.Until(ctx, askEvery, func() bool { return !may(n) || c.Process.State(n) != "running" }) // it may go on
 		return nil
 	})
 }
@@ -173,7 +170,7 @@ func revive(ctx context.Context, c *cluster.Cluster, hit Hit, survivors []histor
 	defer cancel()
 	err := each(survivors, func(n history.NodeID) error {
 		for c.Status != nil && !c.Status(waiting, n).Up || !hit.serves(waiting, n) {
-			if sleep(waiting, askEvery) != nil {
+			if sleep.For(waiting, askEvery) != nil {
 				return restartUnserving(ctx, c, hit, n)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // The times of the fault for an election timeout of one second; they scale with it.
@@ -92,7 +93,7 @@ func (p greyPlan) inject(ctx context.Context, c *cluster.Cluster) error {
 	var now time.Duration
 	for _, l := range p.cuts {
 		at := min(l.at, p.pause) // when the process is paused, all links must be cut
-		if err := sleep(ctx, at-now); err != nil {
+		if err := sleep.For(ctx, at-now); err != nil {
 			return err
 		}
 		now = at
@@ -100,7 +101,7 @@ func (p greyPlan) inject(ctx context.Context, c *cluster.Cluster) error {
 			return fmt.Errorf("cut %s to %s: %w", l.from, l.to, err)
 		}
 	}
-	if err := sleep(ctx, p.pause-now); err != nil {
+	if err := sleep.For(ctx, p.pause-now); err != nil {
 		return err
 	}
 	return each(p.nodes, func(n history.NodeID) error { return c.Process.Pause(ctx, n) })
@@ -115,7 +116,7 @@ func (p greyPlan) heal(c *cluster.Cluster) Heal {
 		}
 		errs = append(errs, each(p.nodes, func(n history.NodeID) error { return c.Process.Resume(ctx, n) }))
 		for i, l := range p.releases {
-			_ = sleep(ctx, p.gaps[i])
+			_ = sleep.For(ctx, p.gaps[i])
 			errs = append(errs, c.Network.Mend(l.from, l.to))
 		}
 		return errors.Join(errs...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // interruptWithin is the maximum time from the start of the maintenance to the kill. In a store of a normal run, the
@@ -84,7 +85,7 @@ func interrupt(ctx context.Context, c *cluster.Cluster, hit Hit, maintenance fun
 		maintaining, stop := context.WithCancel(ctx)
 		ended := make(chan error, 1)
 		go func() { ended <- maintenance(maintaining, n) }()
-		err := sleep(ctx, after[n])
+		err := sleep.For(ctx, after[n])
 		if err == nil {
 			err = endProcess(ctx, "kill", c.Process.Kill)(n)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 const (
@@ -62,7 +63,7 @@ var crashLoop = Fault{
 
 // crashAgain starts a killed node and kills it again, until the context ends or an error occurs.
 func crashAgain(ctx context.Context, c *cluster.Cluster, n history.NodeID, rng *rand.Rand, shape string) error {
-	for sleep(ctx, crashDown) == nil {
+	for sleep.For(ctx, crashDown) == nil {
 		if err := endProcess(ctx, "start", c.Process.Start)(n); err != nil {
 			return err
 		}

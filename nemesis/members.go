@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 const (
@@ -135,7 +136,7 @@ func replace(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID,
 		if state := c.Process.State(n); state != "running" {
 			return fmt.Errorf("%s with release %s has %s", n, c.Releases.Names()[release], state)
 		}
-		if err := sleep(ctx, askEvery); err != nil {
+		if err := sleep.For(ctx, askEvery); err != nil {
 			return fmt.Errorf("%s with release %s doesn't answer: %w", n, c.Releases.Names()[release], err)
 		}
 	}

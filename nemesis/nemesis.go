@@ -278,18 +278,6 @@ func ofAll(nodes []history.NodeID, separator string, see func(history.NodeID) (s
 	return strings.Join(seen, separator), all
 }
 
-// sleep returns early, with an error, if the context ends.
-func sleep(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
 func join[T ~string](names []T) string {
 	var s []string
 	for _, n := range names {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // The targets of random faults that end processes, and of those that pause them.
@@ -129,13 +130,13 @@ func cycle(ctx context.Context, p cluster.Process, nodes []history.NodeID, rng *
 		if err := move(p.Pause); err != nil {
 			return err
 		}
-		if sleep(ctx, time.Duration(float64(slice)*(100-percent)/percent)) != nil {
+		if sleep.For(ctx, time.Duration(float64(slice)*(100-percent)/percent)) != nil {
 			return nil
 		}
 		if err := move(p.Resume); err != nil {
 			return err
 		}
-		if sleep(ctx, slice) != nil {
+		if sleep.For(ctx, slice) != nil {
 			return nil
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // These events are steps of Raft that show in any store, without knowing its protocol.
@@ -148,10 +149,8 @@ func (r *run) awaitSave(ctx context.Context, nodes []history.NodeID, event strin
 		if event != OnSaved && (candidate == "" || (node == candidate) != (event == OnCandidate)) {
 			continue
 		}
-		for carried(r.c.Network, outgoing) == sent {
-			if err := sleep(ctx, sentEvery); err != nil {
-				return "", err
-			}
+		if err := sleep.Until(ctx, sentEvery, func() bool { return carried(r.c.Network, outgoing) != sent }); err != nil {
+			return "", err
 		}
 		return node, nil
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // onChange begins the event of a step that waits for a step in a change of the members: "change:added".
@@ -52,7 +53,7 @@ func (c *changes) announce(step string) {
 	for _, w := range waiting {
 		if w.step == step {
 			w.reach()
-			_ = sleep(w.acted, time.Second)
+			_ = sleep.For(w.acted, time.Second)
 		}
 	}
 }

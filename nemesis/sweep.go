@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // The shapes of sweeps. A sweep strikes once at each kind of file operation that a member makes, and restarts the member each time.
@@ -91,12 +92,12 @@ func (s *sweep) next(ctx context.Context, restart bool) (*levers.Caught, error) 
 
 // live starts the member if necessary. If no new kind of operation comes for a while, it asks for a defragmentation, which has many.
 func (s *sweep) live(ctx context.Context, restart bool) error {
-	if restart && sleep(ctx, crashDown) == nil {
+	if restart && sleep.For(ctx, crashDown) == nil {
 		if err := endProcess(ctx, "start", s.c.Process.Start)(s.node); err != nil {
 			return err
 		}
 	}
-	for s.c.Admin != nil && sleep(ctx, history.Tempo(s.c.ElectionTimeout)/2) == nil {
+	for s.c.Admin != nil && sleep.For(ctx, history.Tempo(s.c.ElectionTimeout)/2) == nil {
 		asking, cancel := context.WithTimeout(ctx, routinePatience)
 		_ = s.c.Admin.Defragment(asking, s.node) // it may be struck, and not every store has it
 		cancel()

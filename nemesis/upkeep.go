@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 var lostQuorum = Fault{
@@ -40,10 +41,8 @@ var lostQuorum = Fault{
 		}
 		hit.Count.Store(int64(slices.Index(c.Nodes, last)))
 		heal := func(ctx context.Context) error { return addAgain(ctx, c, lost, true) }
-		for c.Status(ctx, last).Leader != last {
-			if err := sleep(ctx, askEvery); err != nil {
-				return heal, fmt.Errorf("%s doesn't lead a cluster of its own: %w", last, err)
-			}
+		if err := sleep.Until(ctx, askEvery, func() bool { return c.Status(ctx, last).Leader == last }); err != nil {
+			return heal, fmt.Errorf("%s doesn't lead a cluster of its own: %w", last, err)
 		}
 		return heal, nil
 	},
@@ -89,7 +88,7 @@ func fromLeader(ctx context.Context, c *cluster.Cluster, rebuild func(leader his
 				return leader, err
 			}
 		}
-		if sleep(ctx, askEvery) != nil {
+		if sleep.For(ctx, askEvery) != nil {
 			return "", err
 		}
 	}
@@ -110,7 +109,7 @@ var quota = Fault{
 				if errors.Is(err, errNothingToCompact) { // a full store gets no new revisions, so an automatic compaction can catch up
 					err = nil
 				}
-				if err = errors.Join(err, c.Upkeep.MakeRoom(ctx, hit.Nodes[0])); err == nil || sleep(ctx, time.Second) != nil {
+				if err = errors.Join(err, c.Upkeep.MakeRoom(ctx, hit.Nodes[0])); err == nil || sleep.For(ctx, time.Second) != nil {
 					return err
 				}
 			}
@@ -124,7 +123,7 @@ var quota = Fault{
 			if full || err != nil {
 				return heal, err
 			}
-			if err := sleep(ctx, askEvery); err != nil {
+			if err := sleep.For(ctx, askEvery); err != nil {
 				return nil, fmt.Errorf("the quota wasn't reached: %w", err)
 			}
 		}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
@@ -111,11 +112,7 @@ func (c *client) launch(ctx context.Context) error {
 // revive starts the program again after a pause, until that works. It returns false when the client is closed.
 func (c *client) revive(life context.Context, pause time.Duration) bool {
 	for ; ; pause = min(2*pause, restartLimit) {
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-		case <-life.Done():
-			timer.Stop()
+		if sleep.For(life, pause) != nil {
 			return false
 		}
 		err := c.launch(life)

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // collect is collectParts with whole logs.
@@ -102,7 +103,7 @@ func (s *system) hash(ctx context.Context, all []history.Evidence) {
 		if notes, same = s.hashes(ctx, all); same {
 			break
 		}
-		_ = sleep(ctx, askAgain) // members that compact by themselves do it one after the other
+		_ = sleep.For(ctx, askAgain) // members that compact by themselves do it one after the other
 	}
 	for i, note := range notes {
 		if note != "" {

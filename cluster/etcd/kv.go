@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/unary"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // methods are the requests that use the fast path.
@@ -114,9 +115,7 @@ func (c *client) await(ctx context.Context) error {
 		if err == nil || sent || status.Code(err) != codes.Unavailable {
 			return err
 		}
-		select {
-		case <-time.After(proveEvery):
-		case <-ctx.Done():
+		if sleep.For(ctx, proveEvery) != nil {
 			return err
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // snapshots is the cluster.Snapshots lever. It uses the release's own program to restore snapshots.
@@ -50,7 +51,7 @@ func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {
 		}
 	}
 	for x.s.disagreement(ctx) != "" {
-		if sleep(ctx, askAgain) != nil {
+		if sleep.For(ctx, askAgain) != nil {
 			return fmt.Errorf("the members with the snapshot's data: %s", x.s.disagreement(ctx))
 		}
 	}
@@ -139,7 +140,7 @@ func (x snapshots) quiet(ctx context.Context, leader history.NodeID) (last histo
 		case s.At-since >= quietFor:
 			return s, nil
 		}
-		if err := sleep(ctx, askAgain/2); err != nil {
+		if err := sleep.For(ctx, askAgain/2); err != nil {
 			return s, err
 		}
 	}

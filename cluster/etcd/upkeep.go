@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // upkeep is the cluster.Upkeep lever.
@@ -133,7 +134,7 @@ func (u upkeep) awaitListed(ctx context.Context, member uint64, by []history.Nod
 	for _, id := range by {
 		asking.Go(func() {
 			for u.lacks(ctx, id, member) {
-				_ = sleep(ctx, askAgain/10) // once ctx has ended, there is no answer
+				_ = sleep.For(ctx, askAgain/10) // once ctx has ended, there is no answer
 			}
 		})
 	}
@@ -170,19 +171,9 @@ func (u upkeep) ask(ctx context.Context, about history.NodeID, what string, requ
 				return nil
 			}
 		}
-		if ended := sleep(ctx, askAgain); ended != nil {
+		if ended := sleep.For(ctx, askAgain); ended != nil {
 			return errors.Join(err, ended)
 		}
-	}
-}
-
-// sleep returns early, with an error, if the context ends.
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
 }
 

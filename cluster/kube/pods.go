@@ -18,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 const (
@@ -145,13 +146,11 @@ func (p *Pods) await(ctx context.Context, count int) error {
 		if hopeless && time.Since(stuck) > patience {
 			return errors.New(missing)
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, askEvery) != nil {
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 				return fmt.Errorf("%s (waited for %v)", missing, time.Since(began).Round(time.Second))
 			}
 			return ctx.Err()
-		case <-time.After(askEvery):
 		}
 	}
 }

@@ -7,11 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // The kinds of notes by which a run says that it is about to create pods, and that they are gone.
@@ -77,10 +78,8 @@ func remove(ctx context.Context, c *Client, run string) (removed bool, err error
 			return removed, nil
 		}
 		removed = true
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, askEvery) != nil {
 			return removed, fmt.Errorf("%d pods are still there: %w", len(pods.Items), ctx.Err())
-		case <-time.After(askEvery):
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/disk"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 )
 
@@ -135,10 +136,7 @@ func (d diskLever) CutPower(ctx context.Context, ids []history.NodeID, cut clust
 		})
 	}
 	cutting.Wait()
-	select {
-	case <-time.After(stallBeforeKill):
-	case <-ctx.Done():
-	}
+	_ = sleep.For(ctx, stallBeforeKill)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTimeout) // a member without power must end
 	defer cancel()
 	errs := make([]error, len(ids))

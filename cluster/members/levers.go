@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // Processes is the cluster.Process lever of these members.
@@ -52,10 +53,7 @@ func (p Processes) Kill(ctx context.Context, id history.NodeID) error {
 		own, hasTraps := p[id].Disk.(trapper)
 		held := hasTraps && own.Holds() // a thread that waits for its disk can't be paused
 		if !held && proc.Pause(ctx) == nil {
-			select {
-			case <-time.After(pauseBeforeKill):
-			case <-ctx.Done():
-			}
+			_ = sleep.For(ctx, pauseBeforeKill)
 		}
 		return end(ctx, proc, proc.Kill)
 	})

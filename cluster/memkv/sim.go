@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // The states of a member's process.
@@ -104,12 +105,7 @@ func (s *sim) until(ctx context.Context, holds func() bool) error {
 func (s *sim) sleep(ctx context.Context, d time.Duration) error {
 	s.mu.Unlock()
 	defer s.mu.Lock()
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
+	_ = sleep.For(ctx, d)
 	return ctx.Err()
 }
 

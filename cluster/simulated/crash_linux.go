@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/disk"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // longestDoom is how long a process stands still and waits for a fault to kill it.
@@ -53,10 +54,7 @@ func (c *Conductor) Doomed() history.NodeID {
 func (p *Process) awaitPlannedDeath(ctx context.Context) {
 	if instant(p.conductor.plan.Crash.At) > now() && p.planned() {
 		_ = p.Resume(ctx) // it may have been paused for the kill, or have ended
-		select {
-		case <-time.After(time.Duration(instant(p.conductor.plan.Crash.At) - now())):
-		case <-ctx.Done():
-		}
+		_ = sleep.For(ctx, time.Duration(instant(p.conductor.plan.Crash.At)-now()))
 	}
 }
 

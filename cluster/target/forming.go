@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // settlePatience is how long a cluster gets to form after the last of the faults that disturbed that, in multiples of history.Tempo.
@@ -36,7 +37,7 @@ func (r *system) assembleUnderFaults(ctx context.Context) error {
 		striking.Go(func() {
 			r.spec.Forming(ctx, c)
 			r.disturbed.Store(false)
-			if !sleep(forming, settlePatience*r.tempo()) {
+			if sleep.For(forming, settlePatience*r.tempo()) != nil {
 				return
 			}
 			giveUp()

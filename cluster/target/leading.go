@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // survey is what all members say at about the same time, even those that were removed.
@@ -149,18 +150,8 @@ func retry(ctx context.Context, try func() error) (last error) {
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
-		if !sleep(ctx, retryPause) {
+		if sleep.For(ctx, retryPause) != nil {
 			return fmt.Errorf("%w: %w", last, ctx.Err())
 		}
-	}
-}
-
-// sleep reports false if the context ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }

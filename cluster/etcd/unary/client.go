@@ -10,6 +10,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // MaxRequest is the maximum size of a request. A larger one might have to wait for the peer after a part was sent.
@@ -187,9 +189,7 @@ func (c *Client) connect() {
 		if err == nil || closed {
 			return
 		}
-		select {
-		case <-time.After(wait):
-		case <-c.ctx.Done():
+		if sleep.For(c.ctx, wait) != nil {
 			return
 		}
 	}

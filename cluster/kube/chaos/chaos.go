@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // API is what this package needs of a Kubernetes client. Objects are in the members' namespace, and have the types of decoded JSON.
@@ -100,7 +101,7 @@ func (m *Mesh) awaitInjected(ctx context.Context, f fault, name string) error {
 		case ctx.Err() == nil:
 			last = err.Error()
 		}
-		if p.ends(s) || sleep(ctx) != nil {
+		if p.ends(s) || sleep.For(ctx, askEvery) != nil {
 			return fmt.Errorf("not carried out by Chaos Mesh: %s", last)
 		}
 	}
@@ -118,15 +119,4 @@ func (p *patience) ends(s status) bool {
 		p.failing = time.Now()
 	}
 	return s.failure != "" && time.Since(p.failing) > refusedTimeout
-}
-
-func sleep(ctx context.Context) error {
-	timer := time.NewTimer(askEvery)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

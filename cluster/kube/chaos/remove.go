@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 const (
@@ -79,7 +81,7 @@ func (m *Mesh) awaitGone(ctx context.Context, f fault, name string, within time.
 		if err != nil && ctx.Err() == nil {
 			last = err.Error()
 		}
-		if sleep(ctx) != nil {
+		if sleep.For(ctx, askEvery) != nil {
 			return fmt.Errorf("not healed by Chaos Mesh within %v: %s", within, last)
 		}
 	}

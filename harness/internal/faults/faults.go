@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
@@ -132,7 +133,7 @@ func Forming(p *plans.Plan, rec *history.Recorder) func(context.Context, *cluste
 		return nil
 	}
 	until := func(ctx context.Context, at time.Duration) error {
-		live.Pause(ctx, at-rec.Now())
+		_ = sleep.For(ctx, at-rec.Now())
 		return ctx.Err()
 	}
 	return func(ctx context.Context, c *cluster.Cluster) {

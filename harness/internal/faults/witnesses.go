@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
@@ -153,7 +154,7 @@ func (w *witnesses) rest(ctx context.Context, length time.Duration, changed <-ch
 	defer timer.Stop()
 	select {
 	case <-changed:
-		live.Pause(ctx, time.Millisecond) // the write that has shown the new leader is about to become the newest one
+		_ = sleep.For(ctx, time.Millisecond) // the write that has shown the new leader is about to become the newest one
 	case <-timer.C:
 	case <-ctx.Done():
 	}

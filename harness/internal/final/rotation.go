@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
@@ -124,7 +124,7 @@ func (r *rotation) awaitLeader(ctx context.Context, except history.NodeID) (lead
 					first.Do(func() { leader = node })
 					cancel()
 				}
-				live.Pause(ctx, r.ElectionTimeout()/perElection)
+				_ = sleep.For(ctx, r.ElectionTimeout()/perElection)
 			}
 		})
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/quota"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -98,22 +99,7 @@ func (r *Run) Until(ctx context.Context, at time.Duration) error {
 	if wait <= 0 {
 		return ctx.Err()
 	}
-	if !Pause(ctx, wait) {
-		return ctx.Err()
-	}
-	return nil
-}
-
-// Pause waits for some time, and reports whether that was over before ctx ended.
-func Pause(ctx context.Context, length time.Duration) bool {
-	timer := time.NewTimer(length)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return sleep.For(ctx, wait)
 }
 
 // AfterLoad is a time limit for reading what the load has written: as long as the load took, if that is longer than the least one.

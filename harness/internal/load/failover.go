@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // reconnectWait is how long a request waits if no member accepts a connection.
@@ -52,7 +53,7 @@ func (f *failover) Do(ctx context.Context, req history.Request) history.Result {
 		if result, sent := f.elsewhere(ctx, req); sent {
 			return result
 		}
-		if !live.Pause(ctx, reconnectWait) {
+		if sleep.For(ctx, reconnectWait) != nil {
 			return refusal
 		}
 	}

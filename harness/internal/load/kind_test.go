@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/load"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -41,7 +42,7 @@ func (r *relay) Prepare(_, _ context.Context) error {
 func (r *relay) Send(ctx context.Context) {
 	r.calls = append(r.calls, "send")
 	nodes := r.run.Cluster.Nodes
-	for n := 0; live.Pause(ctx, 20*time.Millisecond) && r.run.Rec.Now() < r.run.LoadEnd(); n++ {
+	for n := 0; sleep.For(ctx, 20*time.Millisecond) == nil && r.run.Rec.Now() < r.run.LoadEnd(); n++ {
 		sender := r.senders[nodes[n%len(nodes)]][0]
 		sender.Now(ctx, history.Load, history.Request{Kind: history.Get, Key: "baton"})
 		sender.Now(ctx, history.Load, history.Request{Kind: history.Put, Key: "baton", Value: strconv.Itoa(n)})

@@ -21,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/images"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
@@ -217,7 +218,7 @@ func (c *Check) insist(ctx context.Context, client cluster.Client, request histo
 		if r.Outcome == history.OK && (good(r) || lasts) || time.Since(began) > c.History.Meta.RecoveryTime() {
 			return r
 		}
-		if !live.Pause(ctx, live.StatusEvery) {
+		if sleep.For(ctx, live.StatusEvery) != nil {
 			return history.Result{Error: ctx.Err().Error()}
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -212,10 +213,7 @@ func (g *Guard) finish(ctx context.Context) error {
 	if g.cluster.CleanUp != nil {
 		g.cluster.CleanUp()
 	}
-	select {
-	case <-time.After(commitWait):
-	case <-ctx.Done():
-	}
+	_ = sleep.For(ctx, commitWait)
 	var measuring sync.WaitGroup
 	for _, d := range g.databases {
 		measuring.Go(func() { g.measure(ctx, d) })

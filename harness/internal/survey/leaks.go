@@ -8,8 +8,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inventory"
 )
 
@@ -53,7 +53,7 @@ func SearchLeaks(ctx context.Context, take inventory.Taker, c *cluster.Cluster, 
 	note()
 	ctx, s.stop = context.WithCancel(ctx)
 	s.looking.Go(func() {
-		for i := 0; i < 2*inventoriesOfLoad && live.Pause(ctx, length/inventoriesOfLoad); i++ {
+		for i := 0; i < 2*inventoriesOfLoad && sleep.For(ctx, length/inventoriesOfLoad) == nil; i++ {
 			note()
 		}
 	})
@@ -122,7 +122,7 @@ func (s *LeakSearch) Finish(ctx context.Context, rec *history.Recorder) {
 			s.applied = 0
 		}
 	}
-	for wait, waited := 100*time.Millisecond, time.Duration(0); live.Pause(ctx, wait); wait = min(2*waited+time.Second, s.quietTime()-waited) {
+	for wait, waited := 100*time.Millisecond, time.Duration(0); sleep.For(ctx, wait) == nil; wait = min(2*waited+time.Second, s.quietTime()-waited) {
 		last := s.all(ctx)
 		leaks := s.ledger.Leaks(last, data)
 		waited += wait

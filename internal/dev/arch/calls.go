@@ -37,7 +37,7 @@ var bans = []ban{
 	},
 	{pkg: "os", names: []string{"Exit"}, in: "source", not: []string{"cmd", "examples", "cluster/etcd/member", "cluster/clients/program"}, why: "only a command ends the process: return an error"},
 	{pkg: "fmt", names: []string{"Print", "Printf", "Println"}, in: "source", not: []string{"cmd"}, why: "output goes to a passed writer"},
-	{pkg: "time", names: []string{"Sleep"}, in: "source", why: "a sleep cannot be cancelled: wait for the context and a timer"},
+	{pkg: "time", names: []string{"Sleep"}, in: "source", why: "a sleep cannot be cancelled: use internal/machine/sleep"},
 	{pkg: "time", names: []string{"Sleep"}, in: "tests", why: "a sleep makes a test depend on speed: poll, or use testing/synctest"},
 	{pkg: "context", names: []string{"TODO"}, in: "all", why: "say which context it is"},
 	{pkg: "io/ioutil", in: "all", why: "it is deprecated"},

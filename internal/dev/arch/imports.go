@@ -18,10 +18,10 @@ var layers = map[string][]string{
 	"history/exchange":    {"history", "internal/text"},
 	"internal/machine":    {"history", "cluster/levers", "internal/seed"},
 	"internal/simulation": {"history", "cluster/levers"},
-	"internal/program":    {"history"},
+	"internal/program":    {"history", "internal/machine/sleep"},
 
 	"cluster":         belowCluster,
-	"internal/stores": {"history", "cluster", "internal/program"},
+	"internal/stores": {"history", "cluster", "internal/machine/sleep", "internal/program"},
 	"examples":        {"history", "cluster"},
 
 	"workloads":             {"history", "internal/stores/listable", "internal/seed", "internal/text"},
@@ -31,7 +31,7 @@ var layers = map[string][]string{
 	"checker":               {"history", "internal/stores/listable", "internal/simulation", "internal/program", "internal/text"},
 	"internal/search":       {"history", "nemesis"},
 	"internal/runfiles":     {"cluster/machine", "store"},
-	"internal/program/play": {"history", "cluster", "nemesis", "internal/program", "internal/seed", "internal/text"},
+	"internal/program/play": {"history", "cluster", "nemesis", "internal/machine/sleep", "internal/program", "internal/seed", "internal/text"},
 	"reports":               {"history", "checker", "internal/search/blame", "internal/simulation", "internal/program", "internal/seed", "internal/text"},
 	"scenarios":             {"history", "cluster", "checker/known", "checker/symptom", "internal/stores", "internal/program", "internal/text"},
 	"internal/fit":          {"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "internal/stores", "internal/program", "internal/text"},

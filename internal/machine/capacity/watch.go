@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 const (
@@ -145,18 +146,13 @@ func (m *machine) watchDisk(ctx context.Context, dir string) {
 			best = took
 		}
 		m.diskDelay.Store(int64(took - best))
-		nap(ctx, readEvery)
+		_ = sleep.For(ctx, readEvery)
 	}
 }
 
 // nap waits for some time, and returns how late it woke up.
 func nap(ctx context.Context, length time.Duration) (late time.Duration) {
 	due := time.Now().Add(length)
-	timer := time.NewTimer(length)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
+	_ = sleep.For(ctx, length)
 	return max(0, time.Since(due))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // Supported returns why this machine can't change the clocks of a process, or nil.
@@ -51,12 +52,8 @@ func (c *Clock) install(ctx context.Context) error {
 	if err := v.replace(ctx, c, []function{{"__vdso_clock_gettime", reserve}}); err != nil {
 		return err
 	}
-	for c.page.missing() {
-		select {
-		case <-time.After(time.Millisecond):
-		case <-ctx.Done():
-			return fmt.Errorf("the process doesn't read its clock: %w", ctx.Err())
-		}
+	if err := sleep.Until(ctx, time.Millisecond, func() bool { return !c.page.missing() }); err != nil {
+		return fmt.Errorf("the process doesn't read its clock: %w", err)
 	}
 	if err := c.page.use(c.current); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // Env marks the process that Try starts; its value is "1".
@@ -59,9 +60,7 @@ func Try(ctx context.Context) (err error) {
 		if r, err := c.Read(levers.Date); err != nil || r.Ahead() >= time.Hour {
 			return err
 		}
-		select {
-		case <-time.After(time.Millisecond):
-		case <-ctx.Done():
+		if sleep.For(ctx, time.Millisecond) != nil {
 			return errors.New("a process doesn't see the changed time")
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"time"
 	"unsafe"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // vdso is the kernel's code in a process. All numbers are addresses there.
@@ -65,9 +67,7 @@ func mapping(ctx context.Context, pid int, name string) (begin, end int64, err e
 		if begin, end, err = mapped(pid, name); err == nil {
 			return begin, end, nil
 		}
-		select {
-		case <-time.After(2 * time.Millisecond):
-		case <-ctx.Done():
+		if sleep.For(ctx, 2*time.Millisecond) != nil {
 			return 0, 0, ctx.Err()
 		}
 	}
@@ -137,9 +137,7 @@ func (v *vdso) patch(ctx context.Context, c *Clock, at int64, instructions []byt
 		if !errors.Is(err, errBusy) {
 			return err
 		}
-		select {
-		case <-time.After(time.Millisecond):
-		case <-ctx.Done():
+		if sleep.For(ctx, time.Millisecond) != nil {
 			return errors.Join(err, ctx.Err())
 		}
 	}

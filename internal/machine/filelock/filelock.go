@@ -5,6 +5,8 @@ import (
 	"context"
 	"os"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // tryEvery is how often Wait tries again. The kernel could wait, too, but not until a context ends.
@@ -12,12 +14,5 @@ const tryEvery = 50 * time.Millisecond
 
 // Wait locks a file as soon as it is free, or returns the error of the context.
 func Wait(ctx context.Context, f *os.File) error {
-	for !Try(f) {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(tryEvery):
-		}
-	}
-	return nil
+	return sleep.Until(ctx, tryEvery, func() bool { return Try(f) })
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 )
 
@@ -314,10 +315,7 @@ func (f *Fabric) accept(l net.Listener, src history.NodeID, handle func(*conn)) 
 		}
 		if err != nil {
 			f.log.Warn("link cannot accept", "from", src, "error", err)
-			select {
-			case <-time.After(acceptPause):
-			case <-f.ctx.Done():
-			}
+			_ = sleep.For(f.ctx, acceptPause)
 			continue
 		}
 		c := newConn(src, a)

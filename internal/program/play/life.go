@@ -74,7 +74,7 @@ func (p *Player) carryOut(ctx context.Context, s program.Step) error {
 		return err
 	}
 	// What the member answers mustn't depend on whether it has noticed yet.
-	return sleep(ctx, 3*history.Tempo(p.Cluster.ElectionTimeout))
+	return wait(ctx, 3*history.Tempo(p.Cluster.ElectionTimeout))
 }
 
 // moveLeader makes one attempt at the step "lead". There is no fault if its member already leads.
@@ -99,7 +99,7 @@ func (p *Player) strike(ctx context.Context, s program.Step) error {
 	var killed []history.NodeID
 	heal, err := nemesis.Strike(ctx, p.Cluster, p.faults, step, nemesis.Deps{
 		Now:   p.Recorder.Now,
-		Until: func(ctx context.Context, at time.Duration) error { return sleep(ctx, at-p.Recorder.Now()) },
+		Until: func(ctx context.Context, at time.Duration) error { return wait(ctx, at-p.Recorder.Now()) },
 		Rand:  p.Seed.Stream("program fault", p.faults),
 		Record: func(f history.Fault) {
 			f.Step, killed = s.String(), f.Killed

@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/program"
 )
 
@@ -66,7 +67,7 @@ func (p *Plain) Ask(ctx context.Context, s program.Step) program.Answer {
 	r, _ := p.parse(s.Request) // Read has accepted it
 	result := p.do(ctx, s.Node, r)
 	for attempt := 1; attempt < attempts && again(r, result); attempt++ {
-		if sleep(ctx, history.Tempo(p.Cluster.ElectionTimeout)/2) == nil {
+		if sleep.For(ctx, history.Tempo(p.Cluster.ElectionTimeout)/2) == nil {
 			result = p.do(ctx, s.Node, r)
 		}
 	}
@@ -126,7 +127,7 @@ func (p *Plain) do(ctx context.Context, node history.NodeID, r history.Request) 
 // CatchUp implements program.Speaker.
 func (p *Plain) CatchUp(ctx context.Context, node history.NodeID) error {
 	if p.Cluster.StaleReads {
-		_ = sleep(ctx, quietTime) // the read fails, too, once ctx has ended
+		_ = sleep.For(ctx, quietTime) // the read fails, too, once ctx has ended
 	}
 	if result := p.do(ctx, node, history.Request{Kind: history.Get, Key: keyPrefix}); result.Outcome != history.OK {
 		return errors.New(result.Error)

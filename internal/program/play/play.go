@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -90,7 +91,7 @@ func (p *Player) step(ctx context.Context, s program.Step) (err error) {
 		switch {
 		case s.Verb == program.Wait:
 			clear(p.current) // timers may write
-			err = sleep(ctx, s.Wait)
+			err = wait(ctx, s.Wait)
 		case s.Verb == program.Heal:
 			err = p.bringBack(ctx)
 		case !s.Expects():
@@ -171,7 +172,7 @@ func (p *Player) askAll(ctx context.Context, s program.Step, traits program.Trai
 			break
 		}
 		clear(p.current)
-		if err := sleep(ctx, history.Tempo(p.Cluster.ElectionTimeout)); err != nil {
+		if err := wait(ctx, history.Tempo(p.Cluster.ElectionTimeout)); err != nil {
 			return err
 		}
 	}
@@ -216,7 +217,7 @@ func (p *Player) insist(ctx context.Context, do func(context.Context) error) err
 		if crashed := p.exited(); crashed != nil {
 			return crashed
 		}
-		if sleep(ctx, pause) != nil {
+		if sleep.For(ctx, pause) != nil {
 			return err
 		}
 	}
@@ -232,11 +233,10 @@ func (p *Player) exited() error {
 	return nil
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
+// wait waits for some time. If ctx ends first, it returns the cause, which says why the program was stopped.
+func wait(ctx context.Context, length time.Duration) error {
+	if sleep.For(ctx, length) != nil {
 		return context.Cause(ctx)
 	}
+	return nil
 }

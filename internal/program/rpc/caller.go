@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/program"
 )
 
@@ -208,10 +209,7 @@ func (c *Caller) take(ctx context.Context, key string) program.Answer {
 func (c *Caller) close(ctx context.Context, key string) program.Answer {
 	answer := c.take(ctx, key)
 	if c.drop(key) {
-		select {
-		case <-time.After(Quiet / 2):
-		case <-ctx.Done():
-		}
+		_ = sleep.For(ctx, Quiet/2)
 	}
 	return answer
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
@@ -42,9 +43,7 @@ func (t *trial) repeat(ctx context.Context, nodes []history.NodeID, r history.Re
 			t.told = time.Now()
 			t.Waiting(fmt.Sprintf("waiting: %s answers %s with %s", last.node, last.Request, last.Answer))
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if sleep.For(ctx, pause) != nil {
 			return last, false
 		}
 	}

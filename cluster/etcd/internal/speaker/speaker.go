@@ -20,6 +20,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/internal/edges"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/program/rpc"
 )
@@ -173,7 +174,7 @@ func (s *Speaker) ask(ctx context.Context, step program.Step) program.Answer {
 	}
 	_, compacts := call.Request.(*pb.CompactionRequest)
 	if compacts || reason == program.Quote(rpc.Waits) || strings.Contains(reason, "database space exceeded") {
-		pause(ctx, rpc.Quiet) // the member goes on in the background: it deletes revisions, gives up a lock, or raises an alarm
+		_ = sleep.For(ctx, rpc.Quiet) // the member goes on in the background: it deletes revisions, gives up a lock, or raises an alarm
 	}
 	s.revokeUnnamed(ctx, step.Node)
 	if _, moves := call.Request.(*pb.MoveLeaderRequest); moves { // only the leader takes it
@@ -202,19 +203,12 @@ func (s *Speaker) makeReady(ctx context.Context, call rpc.Call) (whyNot string) 
 		return "a voter that never starts would take the quorum away"
 	}
 	if changesMembers(call) && len(s.Nodes) > 1 {
-		pause(ctx, connectedFor-time.Since(s.disturbed))
+		_ = sleep.For(ctx, connectedFor-time.Since(s.disturbed))
 	}
 	if _, compacts := call.Request.(*pb.CompactionRequest); compacts && s.caller.Streaming() {
-		pause(ctx, rpc.Quiet) // watches catch up
+		_ = sleep.For(ctx, rpc.Quiet) // watches catch up
 	}
 	return ""
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }
 
 // CatchUp implements program.Speaker. A member waits for the leader's commit index even before it refuses a read.
