@@ -2,8 +2,8 @@ package known
 
 import "github.com/whitewater-kv/whitewater/checker/internal/broken"
 
-// All lists the bugs that Whitewater has found in released versions. Affected releases are those that etcd's changelogs and
-// issues name.
+// All lists the bugs that Whitewater has found in released versions: first those in etcd's issues and advisories, and then the others of
+// docs/FOUND.md. Affected releases are those that etcd's changelogs and issues name.
 var All = []Bug{
 	{
 		Issue: 13766, Title: "a member that crashes under load skips a log entry, and its data differs from then on",
@@ -158,7 +158,8 @@ var All = []Bug{
 		Findings: []Finding{{"election", broken.WonWithoutKey}},
 		Certain:  true,
 		Harmless: []Finding{{"election", broken.KeptWaiting}, {"lock", broken.KeptWaiting}},
-		Found:    Found{"A candidate without a lease wins an election", "a-candidate-without-a-lease-wins-an-election"},
+		Section:  "a-candidate-without-a-lease-wins-an-election",
+		Forms:    []Form{{Title: "A candidate without a lease wins an election"}},
 		Specimen: Specimen{Scenario: "election-chaos", Checks: []string{"election"}, Bad: "3.7.4"},
 	},
 	{
@@ -167,7 +168,8 @@ var All = []Bug{
 		Findings:     []Finding{{"lease", broken.VanishedByOldLeader}, {"discovery", broken.VanishedByOldLeader}},
 		Unmistakable: true,
 		Needs:        pausedLeader,
-		Found:        Found{"An old leader revokes renewed leases", "leases-that-end-when-an-old-leader-resumes"},
+		Section:      "leases-that-end-when-an-old-leader-resumes",
+		Forms:        []Form{{Title: "An old leader revokes renewed leases"}},
 		Specimen:     Specimen{Scenario: "paused-leader", Bad: "3.7.3"},
 	},
 	{
@@ -175,7 +177,8 @@ var All = []Bug{
 		Since:    "3.4",
 		Logged:   "failed to find local ID in cluster members",
 		Needs:    removal,
-		Found:    Found{"A removed member crashes on a status request", "a-removed-member-crashes-on-a-status-request"},
+		Section:  "a-removed-member-crashes-on-a-status-request",
+		Forms:    []Form{{Title: "A removed member crashes on a status request"}},
 		Specimen: Specimen{Scenario: "removals", Bad: "3.7.4"},
 	},
 	{
@@ -185,7 +188,153 @@ var All = []Bug{
 		Findings: []Finding{{"linearizable", ""}, {"durable", ""}, {"revisions", ""}, {"hashes", broken.HashMismatch}},
 		Needs:    all(compaction, transactionThatReplaces),
 		Logged:   "range failed to find revision pair",
-		Found:    Found{"A compaction loses a key that a transaction deleted and put", "keys-that-a-compaction-loses"},
+		Section:  "keys-that-a-compaction-loses",
+		Forms:    []Form{{Title: "A compaction loses a key that a transaction deleted and put"}},
 		Specimen: Specimen{Scenario: "txn-past", Mix: map[string]int{"put": 20, "range": 30, "txn-replace": 30, "compact": 20}, Bad: "3.7.4"},
 	},
+
+	// Only hunts recognize the following bugs. A bug has no form if its runs can't be told from those of a new bug. Each form needs a real
+	// run in scenarios/accepted/testdata/runs.jsonl, and a near miss in the test that reads it.
+	{Section: "a-received-database-that-loses-its-name", Forms: []Form{{
+		Title: "A member silently loses keys, because its old database is back", Since: "3.5",
+		Symptoms:    []string{"data: durable: members differ"},
+		Needs:       []string{"power failure just after a snapshot"},
+		FileSystems: []string{"ext4"},
+	}, {
+		Title: "A member silently loses keys, because its old database is back", Since: "3.5",
+		Symptoms:    []string{"data: durable: members differ"},
+		Needs:       []string{"power failure after a snapshot"},
+		FileSystems: []string{"posix"},
+	}, {
+		Title: "A member never starts again, because its old database is back", Since: "3.5",
+		Symptoms:    []string{"crash: *failed to find database snapshot file*"},
+		Needs:       []string{"power failure after a snapshot"},
+		FileSystems: []string{"posix"},
+	}, {
+		Title: "A member never starts again, because the database from before a defragmentation is back", Since: "3.6", FixedIn: "3.7.5",
+		Symptoms:    []string{"crash: *failed to find database snapshot file*"},
+		Needs:       []string{"defragmentation", "power failure"},
+		FileSystems: []string{"posix"},
+	}}},
+	{Section: "a-member-that-doesnt-start-after-it-got-a-snapshot", Forms: []Form{{
+		Title: "A member never starts again after it got a snapshot", Since: "3.7",
+		Symptoms: []string{"crash: *wal: slice bounds out of range*"},
+		Needs:    []string{"snapshot", "restart"},
+	}}},
+	{Section: "a-gap-in-the-log-after-a-power-cut", Forms: []Form{{
+		Title: "A member never starts again, because its log has a gap", Since: "3.7",
+		Symptoms:    []string{"crash: *walpb: crc mismatch"},
+		Needs:       []string{"power failure"},
+		Settings:    []string{"max-wals", "wal.SegmentSizeBytes"},
+		FileSystems: []string{"posix"},
+	}}},
+	{Section: "a-new-segment-that-loses-its-name", Forms: []Form{{
+		Title: "A member loses acknowledged writes with the newest segment of its log", Since: "3.7",
+		Symptoms:    []string{"data: linearizable: lost"},
+		Needs:       []string{"kill", "power failure"},
+		Settings:    []string{"wal.SegmentSizeBytes"},
+		FileSystems: []string{"posix"},
+	}, {
+		Title: "A member loses the newest segment of its log after a disk error", Since: "3.7",
+		Symptoms:    []string{"data: linearizable: lost"},
+		Needs:       []string{"disk errors", "power failure"},
+		Settings:    []string{"wal.SegmentSizeBytes"},
+		FileSystems: []string{"posix"},
+	}}},
+	{Section: "entries-that-are-acknowledged-without-a-sync", Forms: []Form{{
+		Title: "A follower acknowledges entries that aren't on its disk", Since: "3.5",
+		Symptoms: []string{"crash: tocommit(…) is out of range*"},
+		Needs:    []string{"kill", "power failure"},
+	}}},
+	{Section: "a-log-that-goes-on-after-a-failed-write", Forms: []Form{{
+		Title: "A member never starts again, because its log lacks a record", Since: "3.7",
+		Symptoms: []string{"crash: *crc mismatch: expected*"},
+		Needs:    []string{"disk errors"},
+	}}},
+	{Section: "a-new-segment-with-an-old-record", Forms: []Form{{
+		Title: "A member never starts again, because a new segment of its log has old contents", Since: "3.7",
+		Symptoms: []string{"crash: *crc mismatch: expected*"},
+		Says:     "at position: 56",
+		Needs:    []string{"restart"},
+		Settings: []string{"wal.SegmentSizeBytes"},
+	}}},
+	// This comes before the next bug, which has the same last words, because a new member also gets a snapshot.
+	{Section: "a-member-crashes-on-a-read-while-it-shuts-down", Forms: []Form{{
+		Title:    "A member crashes on a read while it shuts down",
+		Symptoms: []string{"crash: runtime error: invalid memory address or nil pointer dereference in bbolt.(*Tx).Bucket"},
+		Says:     "baseReadTx",
+		Needs:    []string{"new members"},
+	}}},
+	{Section: "a-crash-on-a-permission-check-during-a-snapshot", Forms: []Form{{
+		Title: "A member crashes when it checks a permission during a snapshot", Since: "3.5",
+		Symptoms: []string{"crash: runtime error: invalid memory address or nil pointer dereference in bbolt.(*Tx).Bucket"},
+		Says:     "auth.(*authStore)",
+		Needs:    []string{"snapshot"},
+	}, {
+		Title: "A snapshot replaces the database of permissions without a lock", Since: "3.5",
+		Symptoms: []string{"crash: data race between auth.(*authStore).Recover and auth.*", "crash: data race between auth.* and auth.(*authStore).Recover"},
+		Needs:    []string{"snapshot"},
+	}}},
+	{Section: "events-without-their-previous-pairs", Forms: []Form{{
+		Title:    "Watch events lack their previous key-values",
+		Symptoms: []string{"watches: no-previous"},
+	}}},
+	{Section: "a-watch-that-begins-before-the-revision-that-announces-it", Forms: []Form{{
+		Title: "A watch starts before the revision that it announces", Since: "3.5.20",
+		Symptoms: []string{"watches: before-start"},
+	}}},
+	{Section: "leases-that-a-change-of-the-members-renews", Forms: []Form{{
+		Title: "All leases are renewed without a keep-alive", Since: "3.5",
+		Symptoms: []string{"leases: wrong-remaining-time", "leases: never-expired"},
+		Needs:    []string{"hash requests and member updates"},
+	}}},
+	{Section: "a-member-crashes-if-it-compacts-before-it-has-started", Forms: []Form{{
+		Title:    "A member crashes if it compacts before it has started",
+		Symptoms: []string{"crash: runtime error: invalid memory address or nil pointer dereference in *processInternalRaftRequestOnce"},
+		Needs:    []string{"restart"},
+		Settings: []string{"feature-gates", "auto-compaction-retention"},
+	}}},
+	{Section: "a-new-leader-sends-a-database-that-is-ahead-of-its-snapshot", Forms: []Form{{
+		Title: "A new leader sends a database that is ahead of its snapshot", Since: "3.7",
+		Symptoms: []string{"crash: *consistent_index*isn't equal to snapshot index*"},
+		Needs:    []string{"restart"},
+		Settings: []string{"assertions"},
+	}}},
+	{Section: "a-data-race-on-the-list-of-alarms", Forms: []Form{{
+		Title: "A data race on the list of alarms", FixedIn: "3.7.4",
+		Symptoms: []string{"crash: data race between * and etcdserver.(*EtcdServer).restoreAlarms"},
+		Needs:    []string{"snapshot"},
+	}}},
+	{Section: "a-data-race-in-the-periodic-check-for-corruption", Forms: []Form{{
+		Title:    "A data race in the periodic check for corruption",
+		Symptoms: []string{"crash: data race between etcdserver.(*EtcdServer).applySnapshot and etcdserver.(*EtcdServer).monitorKVHash"},
+		Needs:    []string{"snapshot"},
+	}}},
+	{Section: "bugs-of-the-grpc-proxy", Forms: []Form{{
+		Title:    "The gRPC proxy answers reads without a permission",
+		Symptoms: []string{"permissions: allowed"},
+		Says:     "may not read",
+		Settings: []string{"front"},
+	}}},
+	{Section: "a-crash-on-a-backup-during-a-snapshot", Forms: []Form{{
+		Title: "A member crashes if it is asked for a backup during a snapshot", Since: "3.7",
+		Symptoms: []string{"crash: failed to begin tx: database not open*"},
+		Says:     "backend.(*backend).Snapshot",
+		Needs:    []string{"snapshot"},
+	}}},
+	{Section: "a-long-name-that-ends-the-cluster", Forms: []Form{{
+		Title: "All members crash for good on a user or role with a long name", Since: "3.5",
+		Symptoms: []string{"crash: failed to write to a bucket: key too large*"},
+		Needs:    []string{"requests that crash etcd 3.7"},
+	}}},
+	{Section: "an-invalid-address-that-ends-the-cluster", Forms: []Form{{
+		Title: "Members crash for good on an invalid address of a member", Since: "3.5",
+		Symptoms: []string{"crash: failed NewURLs*"},
+		Needs:    []string{"requests that crash etcd 3.7"},
+	}}},
+	{Section: "a-member-crashes-on-an-unknown-action-of-an-alarm", Forms: []Form{{
+		Title: "A member crashes on an alarm with an unknown action", Since: "3.5",
+		Symptoms: []string{"crash: runtime error: invalid memory address or nil pointer dereference in v3rpc.(*maintenanceServer).Alarm"},
+		Needs:    []string{"requests that crash etcd 3.7"},
+	}}},
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Bug is a bug of released etcd versions.
+// Bug is a bug of released etcd versions. One without an issue or an advisory only has a Section and Forms.
 type Bug struct {
-	Issue    int    // number in etcd's issue tracker; 0 = there is only an advisory
+	Issue    int    // number in etcd's issue tracker; 0 = there is none
 	Advisory string // name of a security advisory: "GHSA-rfx7-8w68-q57q"
 	Title    string // what goes wrong, in one sentence without a period
 	Affected []Branch
@@ -34,14 +34,22 @@ type Bug struct {
 	// Repair is a release that repairs the members' data, so that an upgrade succeeds if it comes first; "" = the bug isn't one of upgrades.
 	Repair   string
 	Specimen Specimen
-	// Found is set for an open bug, which hunts accept under that title.
-	Found Found
+	// Section is the anchor of the bug's heading in docs/FOUND.md, and Forms are how hunts accept it. Both are only set if current releases
+	// have the bug.
+	Section string
+	Forms   []Form
 }
 
-// Found is a bug's entry in docs/FOUND.md.
-type Found struct {
-	Title   string
-	Section string // the anchor of its heading
+// Form is a way in which a bug shows in a hunt. Its fields are those of an accepted finding, which docs/FINDINGS.md explains. One without
+// symptoms stands for the findings that Recognize attributes to the bug.
+type Form struct {
+	Title          string
+	Since, FixedIn string
+	Symptoms       []string
+	Says           string
+	Needs          []string
+	Settings       []string
+	FileSystems    []string
 }
 
 // Branch is the part of a release branch that has a bug.
@@ -144,25 +152,30 @@ func (b *Bug) Seen(version string) verdict.KnownBug {
 	return seen
 }
 
-// Of returns the known bugs of the system that a history is from.
-func Of(m *history.Meta) (bugs []*Bug) {
-	if m.Target != "etcd" {
-		return nil
-	}
+// Reported returns the bugs that have an issue or an advisory. Checks recognize them in any run, and each has a specimen.
+func Reported() (bugs []*Bug) {
 	for i := range All {
-		if All[i].Affects(m.Version) {
+		if All[i].ID() != "" {
 			bugs = append(bugs, &All[i])
 		}
 	}
 	return bugs
 }
 
+// Of returns the known bugs of the system that a history is from.
+func Of(m *history.Meta) []*Bug {
+	if m.Target != "etcd" {
+		return nil
+	}
+	return slices.DeleteFunc(Reported(), func(b *Bug) bool { return !b.Affects(m.Version) })
+}
+
 // Find returns the bug with this ID, with or without "etcd" before it.
 func Find(id string) (*Bug, bool) {
 	id = strings.TrimLeft(strings.TrimPrefix(strings.ToLower(strings.TrimSpace(id)), "etcd"), " -#")
-	for i := range All {
-		if strings.EqualFold(All[i].ID(), id) {
-			return &All[i], true
+	for _, b := range Reported() {
+		if strings.EqualFold(b.ID(), id) {
+			return b, true
 		}
 	}
 	return nil, false

@@ -40,8 +40,7 @@ func TestFixedFor(t *testing.T) {
 
 // A specimen must show its bug on one side and not on the other.
 func TestSpecimens(t *testing.T) {
-	for i := range All {
-		b := &All[i]
+	for _, b := range Reported() {
 		if !b.Affects(b.Specimen.Bad) {
 			t.Errorf("%s: %s doesn't have the bug", b.Name(), b.Specimen.Bad)
 		}

@@ -170,9 +170,9 @@ func sighting(h *history.History, f verdict.Finding, name, why string) Sighting 
 	if s.anomaly, builtIn = checker.AnomalyOf(f.Check, f.Kind); !builtIn {
 		s.anomaly.Title = "Violation of " + f.Check
 	}
-	for i := range known.All {
-		if known.All[i].Explains(h, &f) {
-			s.Fits = append(s.Fits, &known.All[i])
+	for _, bug := range known.Reported() {
+		if bug.Explains(h, &f) {
+			s.Fits = append(s.Fits, bug)
 		}
 	}
 	return s

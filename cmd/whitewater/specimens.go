@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -41,15 +42,14 @@ func specimensList(a *app) *cobra.Command {
 				Scenario string `json:"scenario"`
 			}
 			lines := []line{}
-			for i := range known.All {
-				b := &known.All[i]
+			for _, b := range known.Reported() {
 				lines = append(lines, line{ID: b.ID(), Title: b.Title, URL: b.URL(),
 					Release: b.Specimen.Bad, FixedIn: b.FixedFor(b.Specimen.Bad), Scenario: b.Specimen.Scenario})
 			}
 			return layout.JSON(a.out, lines)
 		}
 		rows := [][]string{{"ID", "RELEASE", "FIXED IN", "SCENARIO", "BUG"}}
-		for _, b := range known.All {
+		for _, b := range known.Reported() {
 			rows = append(rows, []string{b.ID(), b.Specimen.Bad, cmp.Or(b.FixedFor(b.Specimen.Bad), "open"), b.Specimen.Scenario, b.Title})
 		}
 		fmt.Fprint(a.out, layout.Columns(rows))
@@ -106,13 +106,11 @@ func specimensRun(a *app) *cobra.Command {
 // parseSpecimens finds the bugs that a command names.
 func parseSpecimens(args []string) (bugs []*known.Bug, err error) {
 	var ids []string
-	for i := range known.All {
-		ids = append(ids, known.All[i].ID())
+	for _, b := range known.Reported() {
+		ids = append(ids, b.ID())
 	}
-	for _, arg := range args {
-		if arg == "all" {
-			args = ids
-		}
+	if slices.Contains(args, "all") {
+		args = ids
 	}
 	for _, arg := range args {
 		b, ok := known.Find(arg)

@@ -2,7 +2,6 @@ package accepted
 
 import (
 	"bytes"
-	_ "embed"
 	"errors"
 	"fmt"
 	"io"
@@ -16,21 +15,17 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 )
 
-//go:embed found.yaml
-var found []byte
-
-// BuiltIn returns the entries for the bugs of docs/FOUND.md that current releases still have: those of known.All that are
-// open, and those that only a hunt can recognize, because that takes a run's settings and circumstances.
-func BuiltIn() []Entry {
-	entries, err := Parse("found.yaml", found)
-	if err != nil {
-		panic("accepted: the built-in entries are valid: " + err.Error())
-	}
+// BuiltIn returns the entries for the bugs of docs/FOUND.md that current releases still have.
+func BuiltIn() (entries []Entry) {
 	for _, bug := range known.All {
-		if bug.Open() {
+		for _, form := range bug.Forms {
+			if form.Symptoms == nil {
+				form.Symptoms = []string{knownPrefix + bug.Name()}
+			}
 			entries = append(entries, Entry{
-				Title: bug.Found.Title, Reason: "Whitewater has found it before", Link: foundPage + "#" + bug.Found.Section,
-				Store: "etcd", Symptoms: []string{knownPrefix + bug.Name()},
+				Title: form.Title, Reason: "Whitewater has found it before", Link: foundPage + "#" + bug.Section,
+				Store: "etcd", Since: form.Since, FixedIn: form.FixedIn, Symptoms: form.Symptoms, Says: form.Says,
+				Needs: form.Needs, Settings: form.Settings, FileSystems: form.FileSystems,
 			})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -105,14 +106,15 @@ func TestEachEntryHasARealRunAndANearMiss(t *testing.T) {
 	}
 }
 
-// A bug is declared once: in checker/known if checks recognize it, and otherwise in found.yaml.
-func TestNoBugIsListedTwice(t *testing.T) {
-	if bytes.Contains(found, []byte(`"`+knownPrefix)) {
-		t.Error("found.yaml has an entry for a bug of checker/known")
+func TestKnownBugsGiveValidEntries(t *testing.T) {
+	for _, bug := range known.Reported() {
+		if bug.Open() && len(bug.Forms) == 0 {
+			t.Errorf("the open bug %s has no form, so hunts would report it", bug.Name())
+		}
 	}
 	for _, e := range BuiltIn() {
-		if e.Title == "" || strings.HasSuffix(e.Link, "#") {
-			t.Errorf("the open bug %q lacks its title or its section of docs/FOUND.md", e.Symptoms)
+		if _, err := Parse(e.Title, []byte(e.Text(""))); err != nil {
+			t.Error(err)
 		}
 	}
 }

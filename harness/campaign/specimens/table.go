@@ -16,8 +16,7 @@ func WriteBugs(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprintln(out, "| bug | what goes wrong | affected | fixed in |")
 	fmt.Fprintln(out, "|---|---|---|---|")
-	for i := range known.All {
-		b := &known.All[i]
+	for _, b := range known.Reported() {
 		fmt.Fprintf(out, "| [%s](%s) | %s | %s | %s |\n", b.ID(), b.URL(), b.Title, affected(b), fixedIn(b))
 	}
 	return out.Flush()
@@ -28,8 +27,7 @@ func WriteTable(w io.Writer, all []Search) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprintln(out, "| bug | scenario | tested on | found | median time | control |")
 	fmt.Fprintln(out, "|---|---|---|--:|--:|---|")
-	for i := range known.All {
-		b := &known.All[i]
+	for _, b := range known.Reported() {
 		var times []float64
 		var successes, clean, fixed int
 		for _, f := range all {
