@@ -7,12 +7,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 )
 
@@ -39,11 +38,10 @@ func filled(ctx context.Context, spec cluster.Spec) (*Source, error) {
 	}
 	objects := max(1, int64(float64(f.Bytes)/float64(round)*float64(len(f.Sizes))/float64(f.Versions)))
 	changes := objects * int64(f.Versions)
-	cache, err := os.UserCacheDir()
+	dir, err := cache.Dir("fills")
 	if err != nil {
 		return nil, members.Environment("find the directory for prepared snapshots", err)
 	}
-	dir := filepath.Join(cache, "whitewater", "fills")
 	s := &Source{
 		name:     fmt.Sprintf("%d objects in %d revisions", objects, changes),
 		snapshot: filepath.Join(dir, fmt.Sprintf("%.8x.db", sha256.Sum256(fmt.Append(nil, f)))),
@@ -62,50 +60,28 @@ func filled(ctx context.Context, spec cluster.Spec) (*Source, error) {
 			return nil, members.Environment("prepare a snapshot in "+dir, err)
 		}
 	}
-	_ = os.Chtimes(s.snapshot, time.Time{}, time.Now()) // which only decides what stays in the cache
+	cache.Use(s.snapshot)
 	return s, nil
 }
 
-// prepare writes a fill's snapshot. Other runs only see it when it is complete.
+// prepare writes a fill's snapshot into the cache.
 func prepare(ctx context.Context, spec cluster.Spec, s *Source, objects int64) error {
 	dir := filepath.Dir(s.snapshot)
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	forgetFills(dir)
-	if err := diskFor(dir, s.bytes, 1); err != nil {
-		return err
-	}
-	file, err := os.CreateTemp(dir, "part-*.db")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(file.Name())
-	progress := func(done, of int64) { spec.Preparing("filling", done, of) }
-	if err := errors.Join(file.Close(), member.WriteFill(ctx, file.Name(), objects, int64(spec.Fill.Versions), spec.Fill.Sizes, progress)); err != nil {
-		return err
-	}
-	info, err := os.Stat(file.Name())
-	if err != nil {
-		return err
-	}
-	s.bytes = info.Size()
-	return os.Rename(file.Name(), s.snapshot)
-}
-
-// forgetFills removes the snapshots that were used longest ago, to make room for one more. What can't be removed stays.
-func forgetFills(dir string) {
-	entries, _ := os.ReadDir(dir)
-	var all []os.FileInfo
-	for _, e := range entries {
-		if info, err := e.Info(); err == nil {
-			all = append(all, info)
+	cache.KeepNewest(dir, fillsKept-1)
+	return cache.Add(dir, s.snapshot, func(_, out string) error {
+		if err := diskFor(dir, s.bytes, 1); err != nil {
+			return err
 		}
-	}
-	slices.SortFunc(all, func(a, b os.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	for _, old := range all[min(len(all), fillsKept-1):] {
-		os.Remove(filepath.Join(dir, old.Name()))
-	}
+		progress := func(done, of int64) { spec.Preparing("filling", done, of) }
+		if err := member.WriteFill(ctx, out, objects, int64(spec.Fill.Versions), spec.Fill.Sizes, progress); err != nil {
+			return err
+		}
+		info, err := os.Stat(out)
+		if err == nil {
+			s.bytes = info.Size()
+		}
+		return err
+	})
 }
 
 // diskFor returns an error if a folder has no room for some copies of a database.

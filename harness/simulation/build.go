@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/simulation/counting"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
 )
@@ -76,7 +77,7 @@ func (s *Simulator) withGo(ctx context.Context, work func() error) (*toolchain, 
 
 // provide returns a program, and builds it first if it isn't in the cache.
 func (s *Simulator) provide(ctx context.Context, from source) (p program, err error) {
-	if p, known := s.built[from]; known && touch(p.path) {
+	if p, known := s.built[from]; known && cache.Use(p.path) {
 		return p, nil
 	}
 	switch {
@@ -132,7 +133,7 @@ func (from source) needs(file string) bool {
 // buildPackage compiles a package to learn whether it has changed. Only then is it linked.
 func (s *Simulator) buildPackage(ctx context.Context, from source) (program, error) {
 	defer s.announce(from)()
-	scratch, err := os.MkdirTemp(s.tool.cache, unfinished)
+	scratch, err := cache.Scratch(s.tool.cache)
 	if err != nil {
 		return program{}, err
 	}

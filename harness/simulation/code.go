@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 )
@@ -26,7 +27,7 @@ func (s *Simulator) Code(ctx context.Context, cfg Config) (*coverage.Code, error
 	if !has {
 		return nil, nil
 	}
-	root, err := os.MkdirTemp(p.tool.cache, unfinished)
+	root, err := cache.Scratch(p.tool.cache)
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
 )
 
@@ -37,7 +38,7 @@ func (s *Simulator) Files(ctx context.Context, cfg Config) (*change.Build, error
 }
 
 func (s *Simulator) addFiles(ctx context.Context, b *change.Build, from named) error {
-	scratch, err := os.MkdirTemp(s.tool.cache, unfinished)
+	scratch, err := cache.Scratch(s.tool.cache)
 	if err != nil {
 		return err
 	}

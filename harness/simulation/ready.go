@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 )
 
 // Unbuilt returns the titles of the programs that a run would have to compile first, which can take minutes.
@@ -31,5 +32,5 @@ func (s *Simulator) hasRelease(from source) bool {
 			v = string(found[1])
 		}
 	}
-	return v != "" && s.tool != nil && touch(filepath.Join(s.tool.cache, s.tool.sum(v, string(from.program))))
+	return v != "" && s.tool != nil && cache.Use(filepath.Join(s.tool.cache, s.tool.sum(v, string(from.program))))
 }

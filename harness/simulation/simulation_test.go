@@ -4,12 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
@@ -128,29 +126,6 @@ func TestFirstDifference(t *testing.T) {
 	} {
 		if d, err := FirstDifference(was, is); err != nil || fmt.Sprint(d) != want {
 			t.Errorf("got %q, %v; want %q", fmt.Sprint(d), err, want)
-		}
-	}
-}
-
-// The cache keeps the programs that were used last, and builds that may still go on.
-func TestSweep(t *testing.T) {
-	cache, now := t.TempDir(), time.Now()
-	add := func(name string, age time.Duration) {
-		path := filepath.Join(cache, name)
-		if err := errors.Join(os.WriteFile(path, nil, 0o644), os.Chtimes(path, now, now.Add(-age))); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for i := range keptPrograms {
-		add(fmt.Sprint(i), time.Duration(i)*time.Hour)
-	}
-	add(unfinished+"new", time.Hour)
-	add(unfinished+"old", 2*abandoned)
-	sweep(cache, now)
-	for name, want := range map[string]bool{"0": true, fmt.Sprint(keptPrograms - 2): true, fmt.Sprint(keptPrograms - 1): false,
-		unfinished + "new": true, unfinished + "old": false} {
-		if _, err := os.Stat(filepath.Join(cache, name)); (err == nil) != want {
-			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

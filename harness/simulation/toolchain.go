@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/machine/filelock"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay"
 )
@@ -41,12 +42,11 @@ func openToolchain(settings goSettings) (t *toolchain, err error) {
 
 // openCache makes the folder for programs. The go command allows no overlay below its cache of modules, where it keeps the releases that
 // it has downloaded. So such a release gets a second name.
-func (t *toolchain) openCache(modules string) error {
-	user, err := os.UserCacheDir()
+func (t *toolchain) openCache(modules string) (err error) {
+	t.cache, err = cache.Dir("simulation")
 	if err != nil {
 		return err
 	}
-	t.cache = filepath.Join(user, "whitewater", "simulation")
 	if err := os.MkdirAll(t.cache, 0o755); err != nil {
 		return err
 	}
@@ -59,6 +59,19 @@ func (t *toolchain) openCache(modules string) error {
 	}
 	t.root = link
 	return nil
+}
+
+// keptPrograms is how many programs the cache has at most. Each change of a server's source makes a new one.
+const keptPrograms = 48
+
+// cached returns the program with a sum. If it isn't in the cache, build must write it to out; scratch is an empty folder.
+func (t *toolchain) cached(sum string, build func(scratch, out string) error) (program, error) {
+	p := program{Sum: sum, path: filepath.Join(t.cache, sum)}
+	if cache.Use(p.path) {
+		return p, nil
+	}
+	cache.KeepNewest(t.cache, keptPrograms-1)
+	return p, cache.Add(t.cache, p.path, build)
 }
 
 // sum identifies a program that this toolchain builds from something.
@@ -121,7 +134,7 @@ func (t *toolchain) runInTurn(ctx context.Context, r recipe, command string, arg
 
 // run runs a subcommand of go with the overlay.
 func (t *toolchain) run(ctx context.Context, r recipe, command string, args ...string) ([]byte, error) {
-	scratch, err := os.MkdirTemp(t.cache, unfinished)
+	scratch, err := cache.Scratch(t.cache)
 	if err != nil {
 		return nil, err
 	}

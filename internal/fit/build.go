@@ -13,10 +13,10 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 )
 
 // Provide builds the programs that a store lacks for a run in real time, from the packages that its target file names for simulations.
@@ -57,18 +57,14 @@ var built struct {
 	paths map[string]bool
 }
 
-// keepPrograms is how long a program stays in the cache after its last use.
-const keepPrograms = 7 * 24 * time.Hour
-
 // buildPackage builds a Go package for this machine, and returns the path of the binary. The go command knows whether it is up to date.
 func buildPackage(ctx context.Context, dir, pkg string, tags []string) (string, error) {
-	user, err := os.UserCacheDir()
+	programs, err := cache.Dir("programs")
 	if err != nil {
 		return "", &cluster.EnvironmentError{Doing: "build " + pkg, Err: err}
 	}
-	cache := filepath.Join(user, "whitewater", "programs")
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", dir, pkg, tags))
-	path := filepath.Join(cache, fmt.Sprintf("%x", sum[:8]), filepath.Base(filepath.Join(dir, pkg)))
+	path := filepath.Join(programs, fmt.Sprintf("%x", sum[:8]), filepath.Base(filepath.Join(dir, pkg)))
 	built.Lock()
 	defer built.Unlock()
 	if built.paths[path] {
@@ -87,17 +83,7 @@ func buildPackage(ctx context.Context, dir, pkg string, tags []string) (string, 
 		built.paths = map[string]bool{}
 	}
 	built.paths[path] = true
-	dropUnused(cache, filepath.Dir(path))
+	cache.Use(filepath.Dir(path))
+	cache.DropUnused(programs)
 	return path, nil
-}
-
-// dropUnused marks a directory of the cache as used, and removes those that haven't been for long. If that fails, they only take up space.
-func dropUnused(cache, used string) {
-	_ = os.Chtimes(used, time.Time{}, time.Now())
-	entries, _ := os.ReadDir(cache)
-	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > keepPrograms {
-			_ = os.RemoveAll(filepath.Join(cache, entry.Name()))
-		}
-	}
 }

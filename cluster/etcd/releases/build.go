@@ -11,52 +11,31 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 )
-
-// unfinished begins the names of folders in which programs are being built.
-const unfinished = ".building-"
 
 // build compiles one program in a scratch module and moves it into the cache when it is complete.
 func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)) error {
-	failed := func(err error) error {
-		return &cluster.EnvironmentError{Doing: fmt.Sprintf("build %s %s", p, v), Err: err}
-	}
 	if _, _, err := v.source(p); err != nil {
-		return failed(err)
+		return err
 	}
-	if err := os.MkdirAll(c.Dir, 0o755); err != nil {
-		return failed(err)
-	}
-	c.sweep()
-	scratch, err := os.MkdirTemp(c.Dir, unfinished)
-	if err != nil {
-		return failed(err)
-	}
-	defer os.RemoveAll(scratch)
 	step := func(what string) (done func()) {
 		if say == nil {
 			return func() {}
 		}
 		return Announce(say, fmt.Sprintf("%s %s: ", p, v), what)
 	}
-	done := step("downloading the source code")
-	pkg, err := Download(ctx, v, p, scratch)
-	if done(); err != nil {
-		return failed(err)
-	}
-	done = step("compiling (the first time takes minutes)")
-	_, err = goCommand(ctx, scratch, "build", "-trimpath", "-buildvcs=false", "-o", string(p), pkg)
-	if done(); err != nil {
-		return failed(err)
-	}
-	if err := os.MkdirAll(filepath.Dir(c.Path(v, p)), 0o755); err != nil {
-		return failed(err)
-	}
-	if err := os.Rename(filepath.Join(scratch, string(p)), c.Path(v, p)); err != nil {
-		return failed(err)
-	}
-	return nil
+	return cache.Add(c.Dir, c.Path(v, p), func(scratch, out string) error {
+		done := step("downloading the source code")
+		pkg, err := Download(ctx, v, p, scratch)
+		done()
+		if err != nil {
+			return err
+		}
+		defer step("compiling (the first time takes minutes)")()
+		_, err = goCommand(ctx, scratch, "build", "-trimpath", "-buildvcs=false", "-o", filepath.Base(out), pkg)
+		return err
+	})
 }
 
 // Download makes an empty folder a module in which a program of a release can be built, and returns the program's package.
@@ -90,19 +69,6 @@ func Announce(say func(string), prefix, step string) (done func()) {
 		}
 	})
 	return func() { close(stop); saying.Wait() }
-}
-
-// abandoned is the age from which an unfinished build can't belong to a running program.
-const abandoned = 6 * time.Hour
-
-// sweep removes what killed builds have left.
-func (c Cache) sweep() {
-	found, _ := filepath.Glob(filepath.Join(c.Dir, unfinished+"*"))
-	for _, dir := range found {
-		if info, err := os.Stat(dir); err == nil && time.Since(info.ModTime()) > abandoned {
-			os.RemoveAll(dir)
-		}
-	}
 }
 
 // goCommand runs the go command and returns its output. An interrupted go command removes its own temporary files, so it gets

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 )
 
 // Cache is a folder with built programs: DIR/3.4.3/etcd.
@@ -16,11 +17,11 @@ type Cache struct{ Dir string }
 
 // User returns the cache of the current user.
 func User() (Cache, error) {
-	dir, err := os.UserCacheDir()
+	dir, err := cache.Dir("etcd")
 	if err != nil {
 		return Cache{}, &cluster.EnvironmentError{Doing: "find the directory for etcd releases", Err: err}
 	}
-	return Cache{filepath.Join(dir, "whitewater", "etcd")}, nil
+	return Cache{dir}, nil
 }
 
 // Path returns the path of a program, whether it has been built or not.
@@ -61,7 +62,7 @@ func (c Cache) Remove(v Version) error {
 func (c Cache) Provide(ctx context.Context, v Version, p Program, say func(string)) (string, error) {
 	if !c.Has(v, p) {
 		if err := c.build(ctx, v, p, say); err != nil {
-			return "", err
+			return "", &cluster.EnvironmentError{Doing: fmt.Sprintf("build %s %s", p, v), Err: err}
 		}
 	}
 	return c.Path(v, p), nil
@@ -78,9 +79,9 @@ func Get(ctx context.Context, release string, p Program, say func(string)) (stri
 	if err != nil {
 		return "", err
 	}
-	cache, err := User()
+	built, err := User()
 	if err != nil {
 		return "", err
 	}
-	return cache.Provide(ctx, v, p, say)
+	return built.Provide(ctx, v, p, say)
 }

@@ -9,15 +9,15 @@ import (
 // layers lists which parts of this module each part may import, from the bottom up. A name includes the packages below it, and these may
 // import each other. Imports only point down: history imports no other part, and a checker never depends on a server.
 var layers = map[string][]string{
-	"internal/dev":    {},
-	"internal/seed":   {},
-	"internal/source": {},
-	"internal/text":   {},
-	"history":         {},
+	"internal/dev":  {},
+	"internal/seed": {},
+	"internal/text": {},
+	"history":       {},
 
 	"history/exchange":    {"history", "internal/text"},
 	"internal/machine":    {"history", "cluster/levers", "internal/seed"},
 	"internal/simulation": {"history", "cluster/levers"},
+	"internal/source":     {"internal/machine/cache"},
 	"internal/program":    {"history", "internal/machine/sleep"},
 
 	"cluster":         belowCluster,
@@ -34,7 +34,7 @@ var layers = map[string][]string{
 	"internal/program/play": {"history", "cluster", "nemesis", "internal/machine/sleep", "internal/program", "internal/seed", "internal/text"},
 	"reports":               {"history", "checker", "internal/search/blame", "internal/simulation", "internal/program", "internal/seed", "internal/text"},
 	"scenarios":             {"history", "cluster", "checker/known", "checker/symptom", "internal/stores", "internal/program", "internal/text"},
-	"internal/fit":          {"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "internal/stores", "internal/program", "internal/text"},
+	"internal/fit":          {"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "internal/machine/cache", "internal/stores", "internal/program", "internal/text"},
 	"serve":                 {"history", "checker", "reports", "store", "internal/text"},
 
 	"harness":                   belowHarness,

@@ -8,11 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
-)
 
-// kept is how long a copy stays in the cache after its last use.
-const kept = 7 * 24 * time.Hour
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
+)
 
 // copyOf returns the copy of a commit, which it makes if the cache lacks it.
 func copyOf(ctx context.Context, dir, commit string, needs Needs) (b Base, err error) {
@@ -29,7 +27,7 @@ func copyOf(ctx context.Context, dir, commit string, needs Needs) (b Base, err e
 	if err != nil {
 		return b, err
 	}
-	user, err := os.UserCacheDir()
+	copies, err := cache.Dir("revisions")
 	if err != nil {
 		return b, err
 	}
@@ -42,11 +40,11 @@ func copyOf(ctx context.Context, dir, commit string, needs Needs) (b Base, err e
 		return b, err
 	}
 	// The name stands for all that goes into the copy, so one that lacks something is never taken for a complete one.
-	cache := filepath.Join(user, "whitewater", "revisions")
-	root := filepath.Join(cache, fmt.Sprintf("%.12s-%.8x", commit, sha256.Sum256(fmt.Appendf(nil, "%q %q %s", top, trees, extra.sum()))))
+	root := filepath.Join(copies, fmt.Sprintf("%.12s-%.8x", commit, sha256.Sum256(fmt.Appendf(nil, "%q %q %s", top, trees, extra.sum()))))
 	b = Base{Root: root, Path: filepath.Join(root, prefix), Commit: commit, Ignored: extra.ignored, Absent: absent}
-	if _, missing := os.Stat(root); missing != nil {
-		err = place(root, func(to, index string) error {
+	if !cache.Use(root) {
+		err = cache.Add(copies, root, func(scratch, to string) error {
+			index := filepath.Join(scratch, "index")
 			for _, t := range trees {
 				if err := export(ctx, filepath.Join(top, t.path), t.commit, filepath.Join(to, t.path), index); err != nil {
 					return err
@@ -55,31 +53,8 @@ func copyOf(ctx context.Context, dir, commit string, needs Needs) (b Base, err e
 			return extra.addTo(to)
 		})
 	}
-	_ = os.Chtimes(b.Root, time.Time{}, time.Now()) // the cache may be read-only
-	sweep(cache)
+	cache.DropUnused(copies)
 	return b, err
-}
-
-// place fills a directory that only appears when it is complete.
-func place(to string, fill func(dir, index string) error) error {
-	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
-		return err
-	}
-	scratch, err := os.MkdirTemp(filepath.Dir(to), ".copying-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(scratch)
-	files := filepath.Join(scratch, "files")
-	if err := fill(files, filepath.Join(scratch, "index")); err != nil {
-		return err
-	}
-	if err := os.Rename(files, to); err != nil {
-		if _, missing := os.Stat(to); missing != nil { // otherwise, another process has been faster
-			return err
-		}
-	}
-	return nil
 }
 
 // export writes the files of a commit by way of an index of its own. Unlike git archive, it leaves none out.
@@ -130,14 +105,4 @@ func treesOf(ctx context.Context, top string, t tree, needs Needs) (trees []tree
 		}
 	}
 	return trees, absent, nil
-}
-
-// sweep removes the copies that haven't been used for long. If that fails, they only take up space.
-func sweep(cache string) {
-	entries, _ := os.ReadDir(cache)
-	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > kept {
-			_ = os.RemoveAll(filepath.Join(cache, entry.Name()))
-		}
-	}
 }

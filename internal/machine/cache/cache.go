@@ -1,0 +1,95 @@
+// Package cache keeps what takes long to make, such as programs, in folders that several processes share. An entry is a file or a folder,
+// and its time of modification is that of its last use. What can't be removed only takes up space, so that is never an error.
+package cache
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// unfinished begins the names of scratch folders.
+	unfinished = ".building-"
+	// abandoned is the age from which a scratch folder can't belong to a running program.
+	abandoned = 6 * time.Hour
+	// unused is the age from which DropUnused removes an entry.
+	unused = 7 * 24 * time.Hour
+)
+
+// Dir returns the path of one of Whitewater's caches for the current user. It may not exist yet.
+func Dir(name string) (string, error) {
+	user, err := os.UserCacheDir()
+	return filepath.Join(user, "whitewater", name), err
+}
+
+// Use notes that an entry is used, and reports whether it exists.
+func Use(path string) bool {
+	_ = os.Chtimes(path, time.Time{}, time.Now()) // the cache may be read-only
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// Add makes the entry at a path below dir, which others only see when it is complete. build must write it to out, and may use the
+// empty folder scratch.
+func Add(dir, path string, build func(scratch, out string) error) error {
+	scratch, err := Scratch(dir)
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	out := filepath.Join(scratch, "entry")
+	if err := build(scratch, out); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	if err := os.Rename(out, path); err != nil && !Use(path) { // otherwise, another process has been faster
+		return err
+	}
+	return nil
+}
+
+// Scratch makes an empty folder in a cache, which the caller must remove. It first removes those that killed programs have left.
+func Scratch(dir string) (string, error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	dropOlder(dir, unfinished, abandoned)
+	return os.MkdirTemp(dir, unfinished)
+}
+
+// DropUnused removes the entries that haven't been used for a week.
+func DropUnused(dir string) { dropOlder(dir, "", unused) }
+
+// KeepNewest removes all entries but the n that were used last.
+func KeepNewest(dir string, n int) {
+	entries := slices.DeleteFunc(list(dir), func(entry fs.FileInfo) bool { return strings.HasPrefix(entry.Name(), unfinished) })
+	slices.SortFunc(entries, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
+	for _, old := range entries[min(len(entries), n):] {
+		_ = os.RemoveAll(filepath.Join(dir, old.Name()))
+	}
+}
+
+func dropOlder(dir, prefix string, age time.Duration) {
+	for _, entry := range list(dir) {
+		if strings.HasPrefix(entry.Name(), prefix) && time.Since(entry.ModTime()) > age {
+			_ = os.RemoveAll(filepath.Join(dir, entry.Name()))
+		}
+	}
+}
+
+// list returns what can be read of a folder.
+func list(dir string) (all []fs.FileInfo) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil {
+			all = append(all, info)
+		}
+	}
+	return all
+}
