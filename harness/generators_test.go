@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/load"
+	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -51,7 +52,7 @@ func together(t *testing.T, s *scenarios.Scenario, bug string, number int, dies 
 		if err != nil {
 			t.Fatal(err)
 		}
-		plan.Generators, plan.Meta.Generators = number, number
+		plans.ChoicesOf(&plan).Generators, plan.Meta.Generators = number, number
 		rec := history.NewRecorder(plan.Meta)
 		rec.Divide(0, number+1)
 		c, err := memkv.New(memkv.Options{Nodes: s.Target.Nodes, Seed: s.Seed, Bug: bug, Since: rec.Now})

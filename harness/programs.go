@@ -100,7 +100,7 @@ func endPrograms(run *live.Run, programs *clients.Pool, r *Recorded) {
 	}
 	run.Rec.UpdateMeta(func(m *history.Meta) {
 		programs.Describe(m)
-		if length := m.LoadEnd - m.LoadStart + run.Plan.Warmup; length >= time.Second && !run.Plan.Simulated {
+		if length := m.LoadEnd - m.LoadStart + run.Plan.Warmup; length >= time.Second && !run.Choices.Simulated {
 			r.Fidelity.ProgramCPU, r.Fidelity.ProgramCPUPeak = programs.Cores(length)
 		}
 	})

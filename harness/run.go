@@ -114,7 +114,7 @@ func (cfg *Config) plan() (plan Plan, warnings []string, err error) {
 		if err := Divisible(cfg.Scenario, cfg.Generators); err != nil {
 			return plan, nil, err
 		}
-		plan.Generators, plan.Meta.Generators = cfg.Generators, cfg.Generators
+		plans.ChoicesOf(&plan).Generators, plan.Meta.Generators = cfg.Generators, cfg.Generators
 	}
 	return plan, warnings, nil
 }

@@ -88,7 +88,7 @@ func (p *probes) hook(ctx context.Context, moment nemesis.Moment, hit nemesis.Hi
 		}
 		return
 	}
-	if p.run.Plan.NoProbes {
+	if p.run.Choices.NoProbes {
 		return
 	}
 	switch moment {
@@ -163,7 +163,7 @@ var tooLarge = regexp.MustCompile(`(?i)too[ _-]?(large|long|big)|larger than|max
 // processor time. So most values only cover a few blocks of a disk there.
 func (p *probes) lastValue(hit nemesis.Hit) string {
 	const few, largeOneIn = 20 << 10, 16
-	name, size := fmt.Sprintf("probe.%d-", p.count), cmp.Or(p.run.Plan.LastWrite, int(scenarios.DefaultLastWrite))
+	name, size := fmt.Sprintf("probe.%d-", p.count), cmp.Or(p.run.Choices.LastWrite, int(scenarios.DefaultLastWrite))
 	switch {
 	case hit.KeepsLoad || p.refused:
 		usual := 0
@@ -171,7 +171,7 @@ func (p *probes) lastValue(hit nemesis.Hit) string {
 			usual = max(usual, l.Params.ValSize)
 		}
 		size = min(size, usual)
-	case p.run.Plan.Simulated && p.rng.IntN(largeOneIn) != 0:
+	case p.run.Choices.Simulated && p.rng.IntN(largeOneIn) != 0:
 		size = min(size, len(name)+few)
 	}
 	return name + strings.Repeat("x", max(0, size-len(name)))

@@ -15,7 +15,7 @@ import (
 
 // Place notes in the history which cluster the run has, and moves its members and clients to their sites.
 func Place(run *live.Run) error {
-	c, sites := *run.Cluster, run.Plan.Sites
+	c, sites := *run.Cluster, run.Choices.Sites
 	run.Rec.UpdateMeta(func(m *history.Meta) {
 		m.Origin = "started"
 		if c.Lost != nil {

@@ -27,7 +27,7 @@ func (in *Injector) joinStorm(ctx context.Context) (afterStorm func(context.Cont
 	}
 	sending, stop := context.WithCancel(ctx)
 	var working sync.WaitGroup
-	if !run.Plan.NoProbes {
+	if !run.Choices.NoProbes {
 		client := run.Client
 		in.witnesses = &witnesses{run: run, pace: run.ElectionTimeout(), deletes: client == nil || slices.Contains(client.Supports, history.Delete.Function())}
 		working.Go(func() { in.witnesses.sendEvidence(sending, run.LoadStart+steps[0].At-2*run.ElectionTimeout()) })

@@ -24,7 +24,7 @@ func TestWrittenKeys(t *testing.T) {
 func TestOnlyASimulatedSetupOutlastsTheTimeout(t *testing.T) {
 	for _, simulated := range []bool{false, true} {
 		var r Run
-		r.Plan.Timeout, r.Plan.Simulated = 100*time.Millisecond, simulated
+		r.Plan.Timeout, r.Choices.Simulated = 100*time.Millisecond, simulated
 		if setup, load := r.Patience(history.Warmup), r.Patience(history.Load); (setup > r.Plan.Timeout) != simulated || load != r.Plan.Timeout {
 			t.Errorf("simulated: %t; the setup waits for %v, and the load for %v", simulated, setup, load)
 		}

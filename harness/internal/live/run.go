@@ -24,6 +24,7 @@ import (
 // Run is a plan being carried out on a running cluster.
 type Run struct {
 	Plan      plans.Plan
+	Choices   plans.Choices // of the plan
 	Cluster   *cluster.Cluster
 	Rec       *history.Recorder
 	Log       *slog.Logger
@@ -66,7 +67,10 @@ type Access struct {
 
 // New returns a run whose load hasn't begun.
 func New(c *cluster.Cluster, plan plans.Plan, rec *history.Recorder, log *slog.Logger) *Run {
-	return &Run{Plan: plan, Cluster: c, Rec: rec, Log: log, Meter: new(footprint.Meter), Stormy: plan.Schedule.HasStorm()}
+	return &Run{
+		Plan: plan, Choices: *plans.ChoicesOf(&plan), Cluster: c, Rec: rec, Log: log,
+		Meter: new(footprint.Meter), Stormy: plan.Schedule.HasStorm(),
+	}
 }
 
 // Begin sets the times of the load.

@@ -81,7 +81,7 @@ func (r *Run) DialEach(ctx context.Context, dial clients.Dialler, nodes []histor
 
 // Patience is how long an operation of a stage may take. One pause of a simulation must not be enough to fail a workload's setup.
 func (r *Run) Patience(stage history.Stage) time.Duration {
-	if stage == history.Final || stage == history.Warmup && r.Plan.Simulated {
+	if stage == history.Final || stage == history.Warmup && r.Choices.Simulated {
 		return max(r.Plan.Timeout, clients.LeastFinalTimeout)
 	}
 	return r.Plan.Timeout

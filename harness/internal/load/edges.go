@@ -16,7 +16,7 @@ func drawsCalls(p *plans.Plan) bool {
 }
 
 func (e edges) Open(ctx, ending context.Context) error {
-	if e.Cluster.Calls == nil || e.Plan.Generators > 1 {
+	if e.Cluster.Calls == nil || e.Choices.Generators > 1 {
 		return plans.ErrNoCalls
 	}
 	e.Plan.Loads = slices.Clone(e.Plan.Loads) // the caller's plan stays as it is

@@ -21,8 +21,8 @@ func (k *Workloads) useExistingKeys(ctx context.Context) error {
 	if prefix == "" {
 		return nil
 	}
-	redirect := func(c cluster.Client) cluster.Client { return oneRead{c, *k.Plan.Only} }
-	if k.Plan.Only == nil {
+	redirect := func(c cluster.Client) cluster.Client { return oneRead{c, *k.Choices.Only} }
+	if k.Choices.Only == nil {
 		keys, err := k.listKeys(ctx, prefix, k.Plan.Loads[0].Params.KeySpace)
 		if err == nil && len(keys) == 0 {
 			err = errors.New("there are none")

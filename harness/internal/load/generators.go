@@ -45,10 +45,10 @@ func (g *generators) Open(ctx, _ context.Context) error {
 		return errors.New("several load generators: only possible with Whitewater's own client")
 	case g.Cluster.Reach == nil:
 		return fmt.Errorf("several load generators: other processes can't reach %s", g.Cluster.Driver)
-	case g.Plan.GiveUp > 0:
+	case g.Choices.GiveUp > 0:
 		return plans.ErrNoGivingUp
 	}
-	errs := make([]error, g.Plan.Generators)
+	errs := make([]error, g.Choices.Generators)
 	var starting sync.WaitGroup
 	for i := range errs {
 		r := &remote{number: i + 1, here: g.Cluster.Post == nil, received: g.Rec.Receive(), changed: make(chan struct{}, 1)}

@@ -41,10 +41,10 @@ type Choice struct {
 
 // All has the kinds of load that differ from Workloads. The first one that takes a plan sends its load.
 var All = []Choice{
-	{func(p *plans.Plan) bool { return len(p.Program) > 0 }, func(w *Workloads) Kind { return &steps{run: w.Run} }},
+	{func(p *plans.Plan) bool { return len(plans.ChoicesOf(p).Program) > 0 }, func(w *Workloads) Kind { return &steps{run: w.Run} }},
 	{func(p *plans.Plan) bool { return len(p.Requests) > 0 }, func(w *Workloads) Kind { return &listed{Workloads: w} }},
 	{drawsCalls, func(w *Workloads) Kind { return edges{w} }},
-	{func(p *plans.Plan) bool { return p.Generators > 1 }, func(w *Workloads) Kind { return &generators{Workloads: w} }},
+	{func(p *plans.Plan) bool { return plans.ChoicesOf(p).Generators > 1 }, func(w *Workloads) Kind { return &generators{Workloads: w} }},
 }
 
 // Choose returns the kind of load that a run's plan asks for.

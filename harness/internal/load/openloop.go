@@ -218,7 +218,7 @@ func (l *lane) occupy(ctx context.Context) {
 	defer l.mu.Unlock()
 	l.free--
 	spare := 1
-	if l.group.Plan.Serial { // a process takes a while to start
+	if l.group.Choices.Serial { // a process takes a while to start
 		spare = (len(l.first) + 1) / 2
 	}
 	if l.free >= spare || !l.hasMore() {
@@ -242,7 +242,7 @@ func (l *lane) hasMore() bool {
 // grow adds a worker. It shares a connection, unless it needs a process of its own. The caller holds mu.
 func (l *lane) grow(ctx context.Context) {
 	run, place, peer := l.group.Run, l.place(l.size), l.first[l.size%len(l.first)]
-	if !run.Plan.Serial {
+	if !run.Choices.Serial {
 		l.size++
 		l.start(ctx, l.group.newWorker(place, peer.Node, peer.Client))
 		return

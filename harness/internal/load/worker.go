@@ -30,7 +30,7 @@ func (g *loadWorkers) newWorker(place int, node history.NodeID, client cluster.C
 	run := g.Run
 	rng := run.Plan.Seed.Stream("workload "+g.load.Workload.Name, g.number, place)
 	w := &worker{Sender: run.Sender(node, client), run: run, place: place, next: g.load.Workload.New(g.load.Params, place, g.shared, rng)}
-	if run.Plan.GiveUp > 0 {
+	if run.Choices.GiveUp > 0 {
 		w.patience = run.Plan.Seed.Stream("patience", g.number, place)
 	}
 	return w
@@ -92,7 +92,7 @@ func (w *worker) load(due time.Duration, request history.Request) {
 		return
 	}
 	ctx := w.limits.begin()
-	if w.patience != nil && w.patience.Float64() < w.run.Plan.GiveUp {
+	if w.patience != nil && w.patience.Float64() < w.run.Choices.GiveUp {
 		var cancel context.CancelFunc
 		ctx, cancel = givingUp(ctx, w.patience)
 		defer cancel()

@@ -42,7 +42,7 @@ func (k *Workloads) Traits() Traits { return Traits{} }
 
 // Open implements Kind.
 func (k *Workloads) Open(ctx, _ context.Context) error {
-	if k.Plan.GiveUp > 0 && (k.Plan.Meta.Client != "" || k.Plan.DialProbe != nil) {
+	if k.Choices.GiveUp > 0 && (k.Plan.Meta.Client != "" || k.Plan.DialProbe != nil) {
 		return plans.ErrNoGivingUp
 	}
 	if err := k.useExistingKeys(ctx); err != nil {
@@ -83,7 +83,7 @@ func (k *Workloads) Close() error {
 
 // aim finds the leader, if the plan's clients connect to it. They stay with that member even if it loses its leadership.
 func (k *Workloads) aim(ctx context.Context) error {
-	if !k.Plan.ToLeader {
+	if !k.Choices.ToLeader {
 		return nil
 	}
 	var leader history.NodeID

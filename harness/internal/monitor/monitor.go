@@ -33,7 +33,7 @@ type Config struct {
 func Start(load context.Context, stop context.CancelCauseFunc, run *live.Run, cfg Config) (finish func() (*checker.Certified, error)) {
 	s := cfg.Scenario
 	var certifying *online
-	if !run.Plan.Simulated || s.Abort.On != "" { // a simulation ends too soon for early news to be worth their time
+	if !run.Choices.Simulated || s.Abort.On != "" { // a simulation ends too soon for early news to be worth their time
 		certifying = startOnline(run, s)
 	}
 	early := newEarlyCheck(s, cfg.Progress, certifying)

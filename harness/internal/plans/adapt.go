@@ -22,7 +22,7 @@ func Name(p *Plan, run string) {
 // Simulate makes a plan one for simulated time. Only benchmarks measure anything there. Other workloads get values that
 // are short to write down, because a violation is shrunk to a list of requests.
 func Simulate(p *Plan) {
-	p.Simulated = true
+	p.choices.Simulated = true
 	for i := range p.Loads {
 		if l := &p.Loads[i]; l.Workload.Prefix != workloads.Puts.Prefix {
 			l.Params.Compressible = true
@@ -39,7 +39,7 @@ func Serialize(p *Plan, members int) (warnings []string) {
 	if len(p.Loads) == 0 {
 		return nil
 	}
-	p.Serial, p.Meta.SerialClient = true, true
+	p.choices.Serial, p.Meta.SerialClient = true, true
 	processes, asked := mostProcesses/len(p.Loads), p.Meta.Clients
 	if p.Meta.Failover {
 		processes /= members

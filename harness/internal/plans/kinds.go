@@ -37,7 +37,7 @@ func ByClient(lines []history.Line) (all [][]history.Line) {
 
 // follow makes a plan carry out the scenario's program in place of its workloads.
 func (p *Plan) follow(s *scenarios.Scenario) (err error) {
-	if p.Program, err = program.ParseAll(s.Load.Program, s.Target.Nodes); err != nil {
+	if p.choices.Program, err = program.ParseAll(s.Load.Program, s.Target.Nodes); err != nil {
 		return fmt.Errorf("load.program: %w", err)
 	}
 	p.Loads, p.Warmup = nil, 0
@@ -56,7 +56,7 @@ func (p *Plan) allowCalls(s *scenarios.Scenario) error {
 	t, drawn := &s.Target, slices.Contains(fit.Running(s.Load), workloads.Edges.Name)
 	program := t.Client != "" && t.Client != "whitewater"
 	switch {
-	case p.GiveUp > 0 && program:
+	case p.choices.GiveUp > 0 && program:
 		return ErrNoGivingUp
 	case !drawn && !slices.Contains(fit.KindsOf(p.Requests), history.Call):
 		return nil

@@ -45,11 +45,14 @@ type Plan struct {
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 
-	choices
+	choices Choices
 }
 
-// choices is the part of a plan that only Resolve and the harness set. It isn't part of the API.
-type choices struct {
+// ChoicesOf returns a plan's further choices. It isn't a method, because package harness exports Plan with all its fields and methods.
+func ChoicesOf(p *Plan) *Choices { return &p.choices }
+
+// Choices is the part of a plan that only Resolve and the harness set.
+type Choices struct {
 	Program    []program.Step   // is the load, and has its own faults; nil = there is none
 	Generators int              // how many processes send the load; 0 = this one does
 	Serial     bool             // a connection takes one request at a time, because it is a process of such a client program

@@ -48,9 +48,9 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	if s.Load.Total > 0 {
 		plan.Duration = cmp.Or(plan.Duration, NoTimeLimit)
 	}
-	plan.ToLeader, plan.Only = s.Load.TargetLeader, onlyRead(s.Load)
-	plan.NoProbes, plan.LastWrite = s.Faults.NoProbes, lastWriteOf(s)
-	plan.Sites, plan.GiveUp = s.Sites, s.Load.GiveUp
+	plan.choices.ToLeader, plan.choices.Only = s.Load.TargetLeader, onlyRead(s.Load)
+	plan.choices.NoProbes, plan.choices.LastWrite = s.Faults.NoProbes, lastWriteOf(s)
+	plan.choices.Sites, plan.choices.GiveUp = s.Sites, s.Load.GiveUp
 	for i, load := range loads {
 		if i > 0 {
 			plan.Meta.Workload += "+"

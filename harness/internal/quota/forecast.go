@@ -77,7 +77,7 @@ func (f forecast) fittingValueBytes(room int64) int64 {
 func connectionsFor(plan *plans.Plan, endpoint string, member cluster.Capacity) error {
 	const socketsPerClient = 2 // Whitewater's own client has a second connection for requests about leases
 	members, generators := len(plan.Meta.Nodes), max(plan.Meta.Generators, 1)
-	if plan.ToLeader || plan.Meta.Failover { // all connections reach this member
+	if plans.ChoicesOf(plan).ToLeader || plan.Meta.Failover { // all connections reach this member
 		members = 1
 	}
 	needed, hint := int64(0), "let the clients share fewer connections with --conns"

@@ -136,4 +136,4 @@ func WriteObserved(run *live.Run, a *Activities, leaks *LeakSearch) {
 }
 
 // hunting reports whether a plan is like those of a simulated hunt.
-func hunting(plan *plans.Plan) bool { return plan.Simulated && plan.Overtime > 0 }
+func hunting(plan *plans.Plan) bool { return plans.ChoicesOf(plan).Simulated && plan.Overtime > 0 }
