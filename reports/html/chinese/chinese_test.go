@@ -161,6 +161,9 @@ func texts(t *testing.T, path string) (all []string) {
 			if f, ok := n.Fun.(*ast.SelectorExpr); ok && (f.Sel.Name == "Errorf" || f.Sel.Name == "MustCompile") {
 				return false
 			}
+		case *ast.KeyValueExpr:
+			key, named := n.Key.(*ast.Ident)
+			return !named || key.Name != "Forms" // of known bugs: they are accepted findings, like those in a user's file
 		case *ast.BasicLit:
 			if text, err := strconv.Unquote(n.Value); err == nil && n.Kind == token.STRING && !strings.Contains(text, "<") && !kinds.MatchString(text) {
 				all = append(all, text)
