@@ -18,6 +18,7 @@ type faultTally struct {
 	faults      []*history.Fault // without routine work
 	any, writes *moments.Firsts  // that succeeded
 	hasWrites   bool
+	loadStart   time.Duration
 	comebacks   []comeback
 	outages     []history.Outage
 	unasked     map[time.Duration]time.Duration // by the ends of the outages
@@ -31,11 +32,11 @@ const (
 )
 
 func newFaultTally(h *history.History) *faultTally {
-	t := &faultTally{}
+	t := &faultTally{loadStart: h.Meta.LoadStart}
 	var begins []time.Duration
 	for i := range h.Faults {
 		if f := &h.Faults[i]; !f.Beside && !f.Storm {
-			t.faults, begins = append(t.faults, f), append(begins, injection(f)[1:]...)
+			t.faults, begins = append(t.faults, f), append(begins, t.injection(f)[1:]...)
 			active := verdict.FaultBegin(*f)
 			lead := int((active - f.Start) / tenth)
 			begin := active - time.Duration(lead)*tenth
@@ -53,15 +54,16 @@ const (
 )
 
 // injection returns moments from a fault's start until it has taken effect, both included. Which of them hurts isn't known: a shutdown
-// may stop writes at once or at its end, and a rolling upgrade when it reaches the leader.
-func injection(f *history.Fault) []time.Duration {
+// may stop writes at once or at its end, and a rolling upgrade when it reaches the leader. Time before the load doesn't count,
+// because no write is sent then.
+func (t *faultTally) injection(f *history.Fault) []time.Duration {
 	if f.Does(history.Storms) { // no service is expected before its end
 		return []time.Duration{f.Heal, f.Heal}
 	}
-	active := verdict.FaultBegin(*f)
-	step := max(injectionStep, (active-f.Start)/mostSteps)
-	all := []time.Duration{f.Start}
-	for at := f.Start; active-at > step; {
+	start, active := max(f.Start, t.loadStart), max(verdict.FaultBegin(*f), t.loadStart)
+	step := max(injectionStep, (active-start)/mostSteps)
+	all := []time.Duration{start}
+	for at := start; active-at > step; {
 		at += step
 		all = append(all, at)
 	}
@@ -144,7 +146,7 @@ func (t *faultTally) firstOK(f *history.Fault, end time.Duration) (longest Span,
 	if t.hasWrites {
 		of = t.writes
 	}
-	steps := injection(f)
+	steps := t.injection(f)
 	for i, from := range steps[:len(steps)-1] {
 		at, ok := of.After(steps[i+1])
 		wentOn := i > 0 && steps[len(steps)-1] > end && end-from < leastSilence // until the load ended, in the middle of the injection

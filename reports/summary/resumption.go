@@ -26,7 +26,7 @@ const shortestOutage = time.Second
 
 // outagesOf returns the outages between a fault and the next one.
 func (t *faultTally) outagesOf(i int) (own []history.Outage) {
-	start, next := injection(t.faults[i])[0], history.Forever
+	start, next := t.injection(t.faults[i])[0], history.Forever
 	if i+1 < len(t.faults) {
 		next = t.faults[i+1].Start
 	}
@@ -50,12 +50,12 @@ func (t *faultTally) resumption(i int, end time.Duration) resumption {
 		}
 		r.never = r.never || o.To >= end && first.To < end
 	}
-	for _, e := range episodes(seen, t.faults[i]) {
+	for _, e := range t.episodes(seen, t.faults[i]) {
 		if e.Length() > r.Length() {
 			r.episode = e
 		}
 	}
-	for _, e := range episodes(certain, t.faults[i]) {
+	for _, e := range t.episodes(certain, t.faults[i]) {
 		r.atLeast = max(r.atLeast, e.Length())
 	}
 	return r
@@ -63,8 +63,8 @@ func (t *faultTally) resumption(i int, end time.Duration) resumption {
 
 // episodes groups the outages of a fault. Those that begin during its injection stay apart, because each has a cause of its own, such as
 // the next member of a rolling upgrade.
-func episodes(outages []Span, f *history.Fault) (all []episode) {
-	steps := injection(f)
+func (t *faultTally) episodes(outages []Span, f *history.Fault) (all []episode) {
+	steps := t.injection(f)
 	start, active := steps[0], steps[len(steps)-1]
 	for _, o := range outages {
 		n := len(all) - 1
@@ -84,7 +84,7 @@ func episodes(outages []Span, f *history.Fault) (all []episode) {
 // lastRelapse returns when the last outage ended that came after a fault's first one and still is part of its recovery; 0 = there is none.
 func (t *faultTally) lastRelapse(i int) (end time.Duration) {
 	f := t.faults[i]
-	steps, calm := injection(f), f.End
+	steps, calm := t.injection(f), f.End
 	for _, o := range t.outagesOf(i) {
 		if o.From-calm >= history.ForGood {
 			break

@@ -238,3 +238,14 @@ func TestEmpty(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// No write is sent before the load begins, so that time is not part of the recovery from a fault that struck while the cluster formed.
+func TestRecoveryFromAFaultBeforeTheLoad(t *testing.T) {
+	h := example.Run(example.Options{Seed: 1})
+	early := h.Meta.LoadStart / 10
+	h.Faults = []history.Fault{{Name: "kill", Nodes: []history.NodeID{"n2"}, Start: early, Active: early, Heal: 2 * early, End: 2 * early, TookEffect: true}}
+	f := summary.Summarise(h, example.Passed(h), summary.Options{}).Faults[0]
+	if early == 0 || f.FirstOK < 0 || f.Resumed < 0 || max(f.FirstOK, f.Resumed) > 100*time.Millisecond {
+		t.Errorf("the load began at %v; the first write came after %v, and writes resumed after %v", h.Meta.LoadStart, f.FirstOK, f.Resumed)
+	}
+}
