@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -127,7 +128,7 @@ func (cfg Config) begin(r *Recorded) error {
 	if err := r.Run.Write(ScheduleFile, []byte(r.Schedule.String())); err != nil {
 		return err
 	}
-	took, err := footprint.ProbeFsync(r.Run.Path())
+	took, err := room.TimeSyncs(r.Run.Path())
 	if err != nil {
 		return err
 	}

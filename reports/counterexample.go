@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/plots"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -37,7 +38,7 @@ func explain(s *Summary, c summary.Counterexample) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s: %s\n\n%s\n\nCheck: %s.", c.Title, escape.Markdown(c.Seen), escape.Markdown(c.Why), c.Check)
 	if len(c.Ops) > 0 {
-		fmt.Fprintf(&b, " %s of %d.", summary.Operations(len(c.Ops)), c.Of)
+		fmt.Fprintf(&b, " %s of %d.", spelling.Count(len(c.Ops), "operation"), c.Of)
 	}
 	fmt.Fprintf(&b, " %s.\n\n", s.Clock())
 	if len(c.Ops) > 0 {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -110,7 +109,7 @@ func storage(dir string) []finding {
 		}
 		dir = filepath.Dir(dir) // the store is made by the first run
 	}
-	took, err := fsyncs(dir)
+	took, err := room.TimeSyncs(dir)
 	if err != nil {
 		return []finding{{"store", err.Error(), missing, "choose another with --store"}}
 	}
@@ -129,27 +128,6 @@ func storage(dir string) []finding {
 		all = append(all, f)
 	}
 	return all
-}
-
-// fsyncs writes and syncs a block some times, as a write-ahead log does.
-func fsyncs(dir string) (took []time.Duration, err error) {
-	f, err := os.CreateTemp(dir, ".whitewater-doctor-*")
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, f.Close(), os.Remove(f.Name())) }()
-	block := make([]byte, 4096)
-	for range 32 {
-		began := time.Now()
-		if _, err := f.Write(block); err != nil {
-			return nil, err
-		}
-		if err := f.Sync(); err != nil {
-			return nil, err
-		}
-		took = append(took, time.Since(began))
-	}
-	return took, nil
 }
 
 func round(d time.Duration) time.Duration { return d.Round(10 * time.Microsecond) }

@@ -1,9 +1,7 @@
 package simulation
 
 import (
-	"bytes"
 	"context"
-	"encoding/gob"
 	"fmt"
 	"os"
 	"runtime"
@@ -59,7 +57,7 @@ func MaybeWork() bool {
 func answer(question []byte) []byte {
 	var o order
 	d := delivery{Processors: runtime.GOMAXPROCS(0)}
-	err := decode(question, &o)
+	err := dialog.Decode(question, &o)
 	if err == nil && o.Job != nil {
 		before := spentHere()
 		err = o.carryOut(&d)
@@ -68,7 +66,7 @@ func answer(question []byte) []byte {
 	if err != nil {
 		d = delivery{Failure: err.Error()}
 	}
-	return encode(d)
+	return dialog.Encode(d)
 }
 
 func (o *order) carryOut(d *delivery) error {
@@ -102,16 +100,4 @@ func (o *order) carryOut(d *delivery) error {
 func spentHere() time.Duration {
 	usage, _ := procs.ReadUsage() // Linux has it, and simulations need Linux
 	return usage.Spent(procs.Usage{}, os.Getpid())
-}
-
-func encode[T order | delivery](message T) []byte {
-	var b bytes.Buffer
-	if err := gob.NewEncoder(&b).Encode(message); err != nil {
-		panic(fmt.Sprintf("simulation: %T can always be encoded: %v", message, err))
-	}
-	return b.Bytes()
-}
-
-func decode[T order | delivery](data []byte, message *T) error {
-	return gob.NewDecoder(bytes.NewReader(data)).Decode(message)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -127,9 +128,9 @@ func (w *worker) carryOut(ctx context.Context, p *prepared) (d delivery, err err
 func (w *worker) ask(ctx context.Context, o order) (d delivery, err error) {
 	ctx, cancel := context.WithTimeout(ctx, longestOrder)
 	defer cancel()
-	data, err := w.Ask(ctx, encode(o))
+	data, err := w.Ask(ctx, dialog.Encode(o))
 	if err == nil {
-		err = decode(data, &d)
+		err = dialog.Decode(data, &d)
 	}
 	if err == nil && d.Failure != "" {
 		err = errors.New(d.Failure)

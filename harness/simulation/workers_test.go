@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/internal/runfiles"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -37,13 +38,13 @@ func (h *fakeHost) Close() error { return nil }
 
 func (h *fakeHost) Ask(_ context.Context, question []byte) ([]byte, error) {
 	var o order
-	if err := decode(question, &o); err != nil || o.Job == nil {
-		return encode(delivery{Processors: 2}), err
+	if err := dialog.Decode(question, &o); err != nil || o.Job == nil {
+		return dialog.Encode(delivery{Processors: 2}), err
 	}
 	if h.left.Add(-1) < 0 {
 		return nil, errors.New("the connection has ended")
 	}
-	return encode(delivery{Problem: o.Programs["server"], Spent: time.Second}), nil
+	return dialog.Encode(delivery{Problem: o.Programs["server"], Spent: time.Second}), nil
 }
 
 // No run is lost with a machine, as long as another one is left.

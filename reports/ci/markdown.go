@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/story"
@@ -151,7 +151,7 @@ func counterexampleBlock(s *summary.Summary) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "**Counterexample** %s", escape.Code(c.Name))
 	if len(c.Ops) > 0 {
-		fmt.Fprintf(&b, ", %s of %d", summary.Operations(len(c.Ops)), c.Of)
+		fmt.Fprintf(&b, ", %s of %d", spelling.Count(len(c.Ops), "operation"), c.Of)
 	}
 	b.WriteString(":\n\n```text\n")
 	shown := c.Shown(counterexampleOps)
@@ -228,7 +228,7 @@ func faultTable(s *summary.Summary) string {
 			effect = "✗ **no**"
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s |\n", escape.Markdown(s.Describe(f.Fault)), s.Moment(f.Begin()),
-			claims.ShowDuration(f.Over()-f.Begin()), effect, claims.ShowDuration(f.LeaderGap), reached(f.Resumed), reached(f.Back))
+			claims.ShowDuration(f.Over()-f.Begin()), effect, claims.ShowDuration(f.LeaderGap), summary.ShowRecovery(f.Resumed), summary.ShowRecovery(f.Back))
 	}
 	if more := len(s.Faults) - summary.FaultsShown; more > 0 {
 		fmt.Fprintf(&b, "\nThese had no effect or took longest to recover from; faults.jsonl has %s more.\n", claims.Thousands(int64(more)))
@@ -252,12 +252,4 @@ func again(s *summary.Summary) string {
 		return ""
 	}
 	return "Repeat: " + escape.Code(s.Reproduce.Command) + "\n"
-}
-
-// reached writes a time of recovery, or that it was not reached.
-func reached(d time.Duration) string {
-	if d < 0 {
-		return "never"
-	}
-	return claims.ShowDuration(d)
 }

@@ -72,9 +72,14 @@ func (e *Error) Block() string {
 
 // Parse reads a claim. Its error is an *Error.
 func Parse(expr string) (Claim, error) {
+	return parse(expr, (*parser).metric, (*parser).phase, (*parser).sign, (*parser).limit)
+}
+
+// parse reads the parts of a claim one after the other.
+func parse(expr string, parts ...func(*parser) *Error) (Claim, error) {
 	p := parser{expr: expr, claim: Claim{Expr: strings.TrimSpace(expr), Phase: latency.All}}
-	for _, step := range []func() *Error{p.metric, p.phase, p.sign, p.limit} {
-		if err := step(); err != nil {
+	for _, part := range parts {
+		if err := part(&p); err != nil {
 			err.Expr = expr
 			return Claim{}, err
 		}

@@ -12,14 +12,7 @@ import (
 // place of the limit, "read.p99{quiet} < +5%", "all.rate > -2%". The limit is a share: .05 is 5 % more than before.
 // Its error is an *Error.
 func ParseDifference(expr string) (Claim, error) {
-	p := parser{expr: expr, claim: Claim{Expr: strings.TrimSpace(expr), Phase: latency.All}}
-	for _, step := range []func() *Error{p.comparable, p.phase, p.whole, p.sign, p.change} {
-		if err := step(); err != nil {
-			err.Expr = expr
-			return Claim{}, err
-		}
-	}
-	return p.claim, nil
+	return parse(expr, (*parser).comparable, (*parser).phase, (*parser).whole, (*parser).sign, (*parser).change)
 }
 
 // comparable is a metric of which runs keep enough to be compared by.

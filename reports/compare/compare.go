@@ -5,11 +5,13 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strings"
 
 	"golang.org/x/perf/benchmath"
 
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -279,16 +281,7 @@ func (c *Comparison) named(verdict string) (names []string) {
 	return names
 }
 
-func list(names []string) string {
-	text := ""
-	for i, n := range names {
-		if i > 0 {
-			text += ", "
-		}
-		text += n
-	}
-	return text
-}
+func list(names []string) string { return strings.Join(names, ", ") }
 
 // Word is the comparison's verdict in capitals.
 func (c *Comparison) Word() string {
@@ -321,7 +314,7 @@ func (r Row) Show(v float64) string {
 	case "bytes":
 		return claims.ShowBytes(v)
 	case "runs":
-		return runs(int(v))
+		return spelling.Count(int(v), "run")
 	case "/s":
 		return claims.Thousands(int64(math.Round(v))) + "/s"
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
@@ -93,7 +94,7 @@ func writeTable(b *strings.Builder, rows [][]string) {
 
 // heading says what is compared.
 func (c *Comparison) heading() string {
-	text := runs(len(c.New)) + " with " + runs(len(c.Base))
+	text := spelling.Count(len(c.New), "run") + " with " + spelling.Count(len(c.Base), "run")
 	if c.Against != "" {
 		text += " of " + c.Against
 	}
@@ -138,13 +139,6 @@ func writeExplanations(b *strings.Builder, all []Explanation, width int) {
 }
 
 func showShare(share float64) string { return fmt.Sprintf("%.0f %%", 100*share) }
-
-func runs(n int) string {
-	if n == 1 {
-		return "1 run"
-	}
-	return fmt.Sprintf("%d runs", n)
-}
 
 func writeClaims(b *strings.Builder, all []Judged, width int) {
 	var rows [][]string

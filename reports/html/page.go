@@ -129,7 +129,7 @@ func newPage(s *summary.Summary, folder string) *page {
 		p.Static = append(p.Static, template.HTML(svg)) // made here; recorded text in it is escaped
 	}
 	for _, f := range s.Files {
-		row := fileRow{Path: f.Path, Size: bytesText(f.Bytes), SHA256: f.SHA256}
+		row := fileRow{Path: f.Path, Size: claims.ShowBytes(float64(f.Bytes)), SHA256: f.SHA256}
 		if linked(f.Path) {
 			row.To = linkTo(folder, f.Path).To
 		}
@@ -311,14 +311,4 @@ func leaders(s *summary.Summary) string {
 // linked reports whether a file is worth a link: what a browser shows.
 func linked(name string) bool {
 	return slices.Contains([]string{".html", ".svg", ".json", ".md", ".txt", ".csv", ".xml", ".yaml", ".log", ".prom", ".hgrm", ".jsonl"}, path.Ext(name))
-}
-
-func bytesText(n int64) string {
-	switch {
-	case n >= 1<<20:
-		return fmt.Sprintf("%.1f MB", float64(n)/(1<<20))
-	case n >= 1<<10:
-		return fmt.Sprintf("%.1f KB", float64(n)/(1<<10))
-	}
-	return fmt.Sprintf("%d B", n)
 }

@@ -3,7 +3,6 @@ package html
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -21,7 +20,7 @@ type faultRow struct {
 func faultRows(s *summary.Summary) (rows []faultRow) {
 	for _, f := range s.Notable() {
 		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: s.Moment(f.Begin()), For: claims.ShowDuration(f.Over() - f.Begin()), Effect: "no",
-			Evidence: summary.Clip(strings.Join(f.Evidence, "; "), 200), Leaderless: claims.ShowDuration(f.LeaderGap), Resumed: reached(f.Resumed), Back: reached(f.Back)}
+			Evidence: summary.Clip(strings.Join(f.Evidence, "; "), 200), Leaderless: claims.ShowDuration(f.LeaderGap), Resumed: summary.ShowRecovery(f.Resumed), Back: summary.ShowRecovery(f.Back)}
 		row.Step, row.Output = f.Step, f.Output
 		if f.TookEffect {
 			row.Effect = "yes"
@@ -37,13 +36,6 @@ func faultRows(s *summary.Summary) (rows []faultRow) {
 		rows = append(rows, row)
 	}
 	return rows
-}
-
-func reached(d time.Duration) string {
-	if d < 0 {
-		return "never"
-	}
-	return claims.ShowDuration(d)
 }
 
 type percentileRow struct {
@@ -105,7 +97,7 @@ type memberRow struct {
 func memberRows(s *summary.Summary) (rows []memberRow) {
 	for _, m := range s.Cluster {
 		row := memberRow{Node: string(m.Node), Elected: count(m.Elected), Term: fmt.Sprint(m.Term),
-			Revision: claims.Thousands(m.Revision), DB: bytesText(m.DBBytes), Restarts: count(m.Restarts)}
+			Revision: claims.Thousands(m.Revision), DB: claims.ShowBytes(float64(m.DBBytes)), Restarts: count(m.Restarts)}
 		for _, c := range m.Crashes {
 			row.Troubles = append(row.Troubles, fmt.Sprintf("%s at line %d: %s", c.Class, c.No, summary.Clip(lastwords.Of([]string{c.Line}).Message, 200)))
 		}

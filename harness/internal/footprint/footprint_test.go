@@ -31,16 +31,6 @@ func TestGauges(t *testing.T) {
 	}
 }
 
-func TestProbeFsync(t *testing.T) {
-	took, err := ProbeFsync(t.TempDir())
-	if err != nil || len(took) != 20 {
-		t.Fatalf("%d syncs, %v", len(took), err)
-	}
-	if _, err := ProbeFsync("/does/not/exist"); err == nil {
-		t.Error("a folder that is not there can be written")
-	}
-}
-
 func TestQuantile(t *testing.T) {
 	of := []time.Duration{5, 1, 4, 2, 3}
 	for q, want := range map[float64]time.Duration{0: 1, 0.5: 3, 0.99: 5, 1: 5} {

@@ -3,9 +3,7 @@ package footprint
 
 import (
 	"bytes"
-	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 	"runtime/metrics"
 	"slices"
@@ -143,29 +141,6 @@ func longestPause(from, to gauge) time.Duration {
 		}
 	}
 	return 0
-}
-
-// ProbeFsync writes and syncs a small file in dir a few times, and returns how long each took.
-func ProbeFsync(dir string) ([]time.Duration, error) {
-	file, err := os.CreateTemp(dir, "fsync-probe-*")
-	if err != nil {
-		return nil, fmt.Errorf("fsync probe in %s: %w", filepath.Clean(dir), err)
-	}
-	defer os.Remove(file.Name())
-	defer file.Close()
-	var took []time.Duration
-	block := make([]byte, 4096)
-	for range 20 {
-		begin := time.Now()
-		if _, err := file.Write(block); err != nil {
-			return nil, fmt.Errorf("fsync probe: %w", err)
-		}
-		if err := file.Sync(); err != nil {
-			return nil, fmt.Errorf("fsync probe: %w", err)
-		}
-		took = append(took, time.Since(begin))
-	}
-	return took, nil
 }
 
 // Quantile sorts durations, and returns their nearest-rank quantile, or 0 if there are none.

@@ -1,9 +1,7 @@
 package load
 
 import (
-	"bytes"
 	"context"
-	"encoding/gob"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -18,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/watches"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
+	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -83,33 +82,21 @@ type news struct {
 func (g *Generator) Answer(question []byte) []byte {
 	var o order
 	var n news
-	err := decode(question, &o)
+	err := dialog.Decode(question, &o)
 	if err == nil {
 		n, err = g.obey(o)
 	}
 	if err != nil {
 		n.Err = err.Error()
 	}
-	return encode(n)
-}
-
-func encode(message any) []byte {
-	var text bytes.Buffer
-	if err := gob.NewEncoder(&text).Encode(message); err != nil {
-		panic(fmt.Sprintf("harness: %T can't be encoded: %v", message, err))
-	}
-	return text.Bytes()
-}
-
-func decode(text []byte, message any) error {
-	return gob.NewDecoder(bytes.NewReader(text)).Decode(message)
+	return dialog.Encode(n)
 }
 
 func (g *Generator) obey(o order) (n news, err error) {
 	switch {
 	case o.Prepare != nil:
 		var t task
-		if err := decode(o.Prepare, &t); err != nil {
+		if err := dialog.Decode(o.Prepare, &t); err != nil {
 			return n, err
 		}
 		return n, g.prepare(&t)

@@ -120,7 +120,7 @@ func (g *generators) assign(ctx context.Context) error {
 			epoch, err := r.epoch(ctx, g.Rec)
 			if err == nil {
 				t.Epoch = epoch
-				_, err = r.tell(ctx, order{Prepare: encode(t)})
+				_, err = r.tell(ctx, order{Prepare: dialog.Encode(t)})
 			}
 			if err != nil {
 				errs[i] = fmt.Errorf("load generator %d: %w", r.number, err)
@@ -133,11 +133,11 @@ func (g *generators) assign(ctx context.Context) error {
 
 // tell asks a generator. An error that it answers is returned, too.
 func (r *remote) tell(ctx context.Context, o order) (n news, err error) {
-	answer, err := r.Ask(ctx, encode(o))
+	answer, err := r.Ask(ctx, dialog.Encode(o))
 	if err != nil {
 		return n, err
 	}
-	if err := decode(answer, &n); err != nil {
+	if err := dialog.Decode(answer, &n); err != nil {
 		return n, err
 	}
 	if n.Err != "" {
