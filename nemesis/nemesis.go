@@ -278,10 +278,4 @@ func ofAll(nodes []history.NodeID, separator string, see func(history.NodeID) (s
 	return strings.Join(seen, separator), all
 }
 
-func join[T ~string](names []T) string {
-	var s []string
-	for _, n := range names {
-		s = append(s, string(n))
-	}
-	return strings.Join(s, ", ")
-}
+func join[T ~string](names []T) string { return spelling.Join(names, ", ") }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/plots"
 )
@@ -239,11 +240,7 @@ func (f *flow) faultLines() (lines []faultLine) {
 	for _, id := range slices.Sorted(maps.Keys(f.faults)) {
 		fault := f.faults[id]
 		line := faultLine{ID: id, Kind: fault.Name, Colour: plots.Colour(&fault), Start: fault.Start.Seconds(), Effect: fault.TookEffect, Error: fault.Error}
-		var nodes []string
-		for _, n := range fault.Nodes {
-			nodes = append(nodes, string(n))
-		}
-		line.Text = strings.TrimSpace(fault.Name + " " + strings.Join(nodes, ", "))
+		line.Text = strings.TrimSpace(fault.Name + " " + spelling.Join(fault.Nodes, ", "))
 		if fault.Target != "" {
 			line.Text += " (" + fault.Target + ")"
 		}

@@ -1,12 +1,13 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
 // Around says what the cluster was doing during the operations: the faults that were open and who led.
@@ -72,14 +73,7 @@ func faultLine(h *history.History, fault *history.Fault) string {
 
 // NodeList is members' names for a sentence.
 func NodeList(nodes []history.NodeID) string {
-	var names []string
-	for _, n := range nodes {
-		names = append(names, string(n))
-	}
-	if len(names) == 0 {
-		return "no member"
-	}
-	return strings.Join(names, ", ")
+	return cmp.Or(spelling.Join(nodes, ", "), "no member")
 }
 
 // Forever stands for a time that has not come.

@@ -3,7 +3,6 @@ package story
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -200,14 +199,12 @@ func single(nodes []history.NodeID) history.NodeID {
 
 // list returns "n1", "n1 and n2", or "n1, n2, and n3".
 func list(nodes []history.NodeID) string {
-	var names []string
-	for _, n := range slices.Sorted(slices.Values(nodes)) {
-		names = append(names, string(n))
+	nodes = slices.Sorted(slices.Values(nodes))
+	if len(nodes) <= 2 {
+		return spelling.Join(nodes, " and ")
 	}
-	if len(names) <= 2 {
-		return strings.Join(names, " and ")
-	}
-	return strings.Join(names[:len(names)-1], ", ") + ", and " + names[len(names)-1]
+	last := len(nodes) - 1
+	return spelling.Join(nodes[:last], ", ") + ", and " + string(nodes[last])
 }
 
 func count(n int, thing string) string { return spelling.Count(claims.Thousands(int64(n)), thing) }

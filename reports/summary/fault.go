@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
@@ -85,11 +86,7 @@ func (s *Summary) Describe(f history.Fault) string {
 	if f.Does(history.Storms) {
 		return f.Name
 	}
-	nodes := make([]string, 0, len(f.Nodes))
-	for _, n := range sortedNodes(f.Nodes) {
-		nodes = append(nodes, string(n))
-	}
-	text := strings.TrimSpace(f.Name + " " + strings.Join(nodes, " "))
+	text := strings.TrimSpace(f.Name + " " + spelling.Join(sortedNodes(f.Nodes), " "))
 	if f.Shape != "" {
 		text += ", " + f.Shape
 	}

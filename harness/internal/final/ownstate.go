@@ -80,7 +80,7 @@ func (c *catchingUp) Do(ctx context.Context, r history.Request) history.Result {
 		case late:
 			return got
 		case c.run.Until(ctx, c.run.Rec.Now()+live.StatusEvery) != nil:
-			return history.Result{Error: "cancelled"}
+			return history.Result{Error: history.Cancelled}
 		}
 	}
 }

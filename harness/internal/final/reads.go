@@ -143,7 +143,7 @@ func (f *reading) finalRanges(ctx context.Context, node history.NodeID, client c
 	}
 	req := history.Request{Kind: history.Range, Key: "\x00", End: "\x00", Limit: live.RangePage, Serializable: f.Cluster.StaleReads}
 	if prefix := f.Cluster.Prefix; prefix != "" {
-		req.Key, req.End = prefix, prefix[:len(prefix)-1]+string(rune(prefix[len(prefix)-1]+1))
+		req.Key, req.End = prefix, history.PrefixEnd(prefix)
 		req.Limit = min(live.RangePage, 1+existingPageBytes/max(1, plans.LargestPair(f.Plan.Loads)))
 	}
 	for ctx.Err() == nil {

@@ -86,17 +86,16 @@ func (k *Workloads) aim(ctx context.Context) error {
 	if !k.Choices.ToLeader {
 		return nil
 	}
-	var leader history.NodeID
-	var term uint64
+	var leader history.Status
 	for _, s := range k.Statuses(ctx) {
-		if s.Up && s.Leader == s.Node && s.Term >= term {
-			leader, term = s.Node, s.Term
+		if s.Succeeds(leader) {
+			leader = s
 		}
 	}
-	if leader == "" {
+	if leader.Node == "" {
 		return &cluster.EnvironmentError{Doing: "find the leader for load.target-leader", Err: errors.New("no member says that it is the leader")}
 	}
-	k.targets = []history.NodeID{leader}
+	k.targets = []history.NodeID{leader.Node}
 	return nil
 }
 

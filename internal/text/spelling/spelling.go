@@ -1,4 +1,4 @@
-// Package spelling suggests corrections for mistyped words.
+// Package spelling puts words into messages: counts, lists of names, and corrections for mistyped words.
 package spelling
 
 import (
@@ -72,4 +72,13 @@ func Count[N int | string](number N, noun string) string {
 		noun += "s"
 	}
 	return fmt.Sprint(number, " ", noun)
+}
+
+// Join is strings.Join for names that have a type of their own, such as those of members.
+func Join[Name ~string](names []Name, separator string) string {
+	var texts []string
+	for _, name := range names {
+		texts = append(texts, string(name))
+	}
+	return strings.Join(texts, separator)
 }
