@@ -35,29 +35,29 @@ func (d hostDisk) Start(c machine.Command) (machine.Process, error) {
 }
 
 func (d hostDisk) UseFileSystem(name string) {
-	_, _ = callDisk[None](d, "UseFileSystem", Power{FileSystem: name}) // if the host is gone, the member can't start
+	_, _ = d.use(Power{Do: "file system", FileSystem: name}) // if the host is gone, the member can't start
 }
 
-func (d hostDisk) Break(f levers.DiskFault) { _, _ = callDisk[None](d, "BreakDisk", Power{Fault: f}) }
+func (d hostDisk) Break(f levers.DiskFault) { _, _ = d.use(Power{Do: "break", Fault: f}) }
 
 func (d hostDisk) Events() levers.DiskEvents {
-	e, _ := callDisk[levers.DiskEvents](d, "DiskEvents", Power{})
+	e, _ := d.use(Power{Do: "events"})
 	return e
 }
 
-func (d hostDisk) Settle() { _, _ = callDisk[None](d, "SettleDisk", Power{}) }
+func (d hostDisk) Settle() { _, _ = d.use(Power{Do: "settle"}) }
 
 func (d hostDisk) Lose(c levers.PowerCut) error {
-	_, err := callDisk[None](d, "LosePower", Power{Cut: c})
+	_, err := d.use(Power{Do: "lose", Cut: c})
 	return err
 }
 
 // Close does nothing: the agent removes the files.
 func (hostDisk) Close() error { return nil }
 
-func callDisk[R any](d hostDisk, method string, p Power) (R, error) {
+func (d hostDisk) use(p Power) (levers.DiskEvents, error) {
 	p.Member = d.member
-	return callBriefly[R](d.host, method, p)
+	return callBriefly[levers.DiskEvents](d.host, "UseDisk", p)
 }
 
 // hurryEvery is how often a host is told that the power has failed elsewhere, until it has failed there, too.
@@ -73,7 +73,7 @@ func (d hostDisk) Darken(ctx context.Context, c levers.PowerCut, others <-chan s
 			return
 		}
 		for {
-			_, _ = callDisk[None](d, "Hurry", Power{})
+			_, _ = callBriefly[None](d.host, "Hurry", Power{Member: d.member})
 			select {
 			case <-dark:
 				return
@@ -89,6 +89,7 @@ func (d hostDisk) Darken(ctx context.Context, c levers.PowerCut, others <-chan s
 // Power is a question about a member's disk, or a change of it.
 type Power struct {
 	Member     string
+	Do         string // see Agent.UseDisk
 	FileSystem string
 	Fault      levers.DiskFault
 	Cut        levers.PowerCut
@@ -121,38 +122,25 @@ func (a *Agent) disk(member string) (machine.Disk, error) {
 	return a.disks[member], nil
 }
 
-// UseFileSystem chooses the rules of a disk.
-func (a *Agent) UseFileSystem(p Power, _ *None) error {
+// UseDisk calls one of the methods of a disk that return at once.
+func (a *Agent) UseDisk(p Power, e *levers.DiskEvents) error {
 	own, err := a.disk(p.Member)
-	if err == nil {
+	if err != nil {
+		return err
+	}
+	switch p.Do {
+	case "file system":
 		own.UseFileSystem(p.FileSystem)
-	}
-	return err
-}
-
-// BreakDisk makes a disk misbehave from now on.
-func (a *Agent) BreakDisk(p Power, _ *None) error {
-	own, err := a.disk(p.Member)
-	if err == nil {
+	case "break":
 		own.Break(p.Fault)
-	}
-	return err
-}
-
-// DiskEvents returns what a disk has done.
-func (a *Agent) DiskEvents(p Power, e *levers.DiskEvents) error {
-	own, err := a.disk(p.Member)
-	if err == nil {
+	case "events":
 		*e = own.Events()
-	}
-	return err
-}
-
-// SettleDisk makes everything durable that was written so far.
-func (a *Agent) SettleDisk(p Power, _ *None) error {
-	own, err := a.disk(p.Member)
-	if err == nil {
+	case "settle":
 		own.Settle()
+	case "lose":
+		err = own.Lose(p.Cut)
+	default:
+		err = fmt.Errorf("unknown use of a disk: %q", p.Do)
 	}
 	return err
 }
@@ -182,13 +170,4 @@ func (a *Agent) Hurry(p Power, _ *None) error {
 		delete(a.hurried, p.Member)
 	}
 	return nil
-}
-
-// LosePower drops what isn't synced on the disk of a member that has ended.
-func (a *Agent) LosePower(p Power, _ *None) error {
-	own, err := a.disk(p.Member)
-	if err != nil {
-		return err
-	}
-	return own.Lose(p.Cut)
 }

@@ -186,12 +186,7 @@ func (h *Host) hangUp() {
 
 // Close ends everything on the host. It returns when the host has removed it.
 func (h *Host) Close() error {
-	connected := true
-	select {
-	case <-h.lost:
-		connected = false
-	default:
-	}
+	connected := !h.Lost()
 	h.hangUp()
 	h.beating.Wait()
 	defer h.calls.Close() // ends reading

@@ -79,9 +79,7 @@ func (p *Partner) Ask(ctx context.Context, question []byte) ([]byte, error) {
 
 // Close ends the process. If the host is lost, its agent does so.
 func (p *Partner) Close() error {
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
-	_, err := call[None](ctx, p.host, "Signal", Signal{p.number, "kill", signalTimeout})
+	_, err := callBriefly[Report](p.host, "Obey", Order{Process: p.number, Do: "kill", Within: signalTimeout})
 	if errors.Is(err, errLost) {
 		return nil
 	}

@@ -16,7 +16,7 @@ type process struct {
 	host   *Host
 	number int
 	done   chan struct{}
-	ending Ending // valid once done is closed
+	ending Report // valid once done is closed
 }
 
 // Start implements machine.Machine.
@@ -42,15 +42,27 @@ func (h *Host) start(c Command) (machine.Process, error) {
 func (p *process) wait() {
 	defer close(p.done)
 	var err error
-	p.ending, err = call[Ending](context.Background(), p.host, "Wait", p.number)
+	p.ending, err = p.order(context.Background(), Order{Do: "wait"})
 	if err != nil {
-		p.ending = Ending{"killed", levers.Exit{Status: err.Error(), Asked: true}}
+		p.ending = Report{State: "killed", Exit: levers.Exit{Status: err.Error(), Asked: true}}
 	}
 	p.ending.Exit.At = time.Now() // the host has another clock
 }
 
+// order has the agent carry out an order for this process.
+func (p *process) order(ctx context.Context, o Order) (Report, error) {
+	o.Process, o.Within = p.number, within(ctx)
+	return call[Report](ctx, p.host, "Obey", o)
+}
+
+// ask gives an order that is carried out at once.
+func (p *process) ask(o Order) (Report, error) {
+	o.Process = p.number
+	return callBriefly[Report](p.host, "Obey", o)
+}
+
 func (p *process) signal(ctx context.Context, do string) error {
-	_, err := call[None](ctx, p.host, "Signal", Signal{p.number, do, within(ctx)})
+	_, err := p.order(ctx, Order{Do: do})
 	return err
 }
 
@@ -84,11 +96,11 @@ func (p *process) State() string {
 	if _, ended := p.Exit(); ended {
 		return p.ending.State
 	}
-	state, err := callBriefly[string](p.host, "State", p.number)
+	r, err := p.ask(Order{Do: "state"})
 	if err != nil {
 		return "killed"
 	}
-	return state
+	return r.State
 }
 
 func (p *process) Done() <-chan struct{} { return p.done }
@@ -103,16 +115,16 @@ func (p *process) Exit() (levers.Exit, bool) {
 }
 
 func (p *process) Tail(lines int) []string {
-	tail, _ := callBriefly[[]string](p.host, "Tail", Lines{p.number, lines}) // the log is gone with the host
-	return tail
+	r, _ := p.ask(Order{Do: "tail", Lines: lines}) // the log is gone with the host
+	return r.Tail
 }
 
 func (p *process) Spent() time.Duration {
-	spent, _ := callBriefly[time.Duration](p.host, "Spent", p.number) // then it isn't known
-	return spent
+	r, _ := p.ask(Order{Do: "spent"}) // then it isn't known
+	return r.Spent
 }
 
 func (p *process) Totals() levers.Totals {
-	totals, _ := callBriefly[levers.Totals](p.host, "Totals", p.number) // then they aren't known
-	return totals
+	r, _ := p.ask(Order{Do: "totals"}) // then they aren't known
+	return r.Totals
 }

@@ -16,19 +16,6 @@ type Command struct {
 	Within time.Duration // how long it may take; only to run it
 }
 
-// Signal is a change of a process, and how long it may take.
-type Signal struct {
-	Process int
-	Do      string // "pause", "resume", "stop", or "kill"
-	Within  time.Duration
-}
-
-// Ending is how a process has ended.
-type Ending struct {
-	State string
-	Exit  levers.Exit
-}
-
 // Start starts a process, and returns its number.
 func (a *Agent) Start(c Command, number *int) error {
 	start := a.host.Start
@@ -72,76 +59,76 @@ func (a *Agent) process(number int) (machine.Process, error) {
 	return a.processes[number], nil
 }
 
-// Signal changes the state of a process, and returns when that has happened.
-func (a *Agent) Signal(s Signal, _ *None) error {
-	p, err := a.process(s.Process)
+// Order is a call of one of a process's methods, with the arguments that it takes.
+type Order struct {
+	Process int
+	Do      string        // see Agent.Obey
+	Within  time.Duration // how long it may take
+
+	Lines    int // of the log
+	Resource levers.Resource
+	Clock    levers.ClockKind
+	Jump     time.Duration
+	Rate     float64
+}
+
+// Report has the results of an Order. The fields that it doesn't ask for are zero.
+type Report struct {
+	State  string
+	Exit   levers.Exit
+	Tail   []string
+	Spent  time.Duration // processor time
+	Totals levers.Totals
+
+	Shown, Right time.Duration // what the process last saw on its clock, and the host's time at that moment
+	Has, Most    uint64        // of a resource
+}
+
+// Obey carries out an order. A change of the process's state has happened when it returns.
+func (a *Agent) Obey(o Order, r *Report) error {
+	p, err := a.process(o.Process)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), s.Within)
+	ctx, cancel := context.WithTimeout(context.Background(), o.Within)
 	defer cancel()
-	switch s.Do {
+	switch o.Do {
 	case "pause":
-		return p.Pause(ctx)
+		err = p.Pause(ctx)
 	case "resume":
-		return p.Resume(ctx)
+		err = p.Resume(ctx)
 	case "stop":
-		return p.Stop(ctx)
+		err = p.Stop(ctx)
 	case "quit":
-		return p.Quit(ctx)
+		err = p.Quit(ctx)
 	case "kill":
-		return p.Kill(ctx)
-	}
-	return fmt.Errorf("unknown signal %q", s.Do)
-}
-
-// State returns the state of a process.
-func (a *Agent) State(number int, state *string) error {
-	p, err := a.process(number)
-	if err == nil {
-		*state = p.State()
-	}
-	return err
-}
-
-// Spent returns the processor time of a process.
-func (a *Agent) Spent(number int, spent *time.Duration) error {
-	p, err := a.process(number)
-	if err == nil {
-		*spent = p.Spent()
-	}
-	return err
-}
-
-// Totals returns what a process has used.
-func (a *Agent) Totals(number int, totals *levers.Totals) error {
-	p, err := a.process(number)
-	if err == nil {
-		*totals = p.Totals()
-	}
-	return err
-}
-
-// Wait returns when a process has ended.
-func (a *Agent) Wait(number int, e *Ending) error {
-	p, err := a.process(number)
-	if err != nil {
-		return err
-	}
-	<-p.Done()
-	e.Exit, _ = p.Exit()
-	e.State = p.State()
-	return nil
-}
-
-// Lines asks for the last lines of a process's log.
-type Lines struct{ Process, Number int }
-
-// Tail returns the last lines of a process's log.
-func (a *Agent) Tail(l Lines, lines *[]string) error {
-	p, err := a.process(l.Process)
-	if err == nil {
-		*lines = p.Tail(l.Number)
+		err = p.Kill(ctx)
+	case "wait": // for as long as the process runs
+		<-p.Done()
+		r.Exit, _ = p.Exit()
+		r.State = p.State()
+	case "state":
+		r.State = p.State()
+	case "tail":
+		r.Tail = p.Tail(o.Lines)
+	case "spent":
+		r.Spent = p.Spent()
+	case "totals":
+		r.Totals = p.Totals()
+	case "shift clock":
+		err = p.Clock().Shift(ctx, o.Clock, o.Jump, o.Rate)
+	case "read clock":
+		r.Shown, r.Right, err = p.Clock().Read(o.Clock)
+	case "restore clock":
+		err = p.Clock().Restore(ctx)
+	case "limit":
+		err = p.Limits().Limit(o.Resource)
+	case "use":
+		r.Has, r.Most, err = p.Limits().Use(o.Resource)
+	case "lift":
+		err = p.Limits().Lift()
+	default:
+		err = fmt.Errorf("unknown order %q", o.Do)
 	}
 	return err
 }
