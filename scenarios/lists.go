@@ -116,7 +116,7 @@ func mixes(to *[]MixChange) rows[MixChange] {
 	return rows[MixChange]{to, "list of mixes", "{ t: 10s, mix: { write: 1 } }", func(c *MixChange) object {
 		return object{
 			{"t", "when the mix changes, counted from the start of the load", duration(&c.T)},
-			{"mix", "relative weights of the operation types from then on", weights{&c.Mix}},
+			{"mix", "relative weights of the operation types from then on", weights{numbers(&c.Mix)}},
 		}
 	}, []string{"t", "mix"}}
 }

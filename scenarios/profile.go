@@ -33,7 +33,7 @@ func (v presets) read(p *parser, n *yaml.Node) {
 }
 
 func presetTable(s *profile.Settings) object {
-	return object{{"settings", "", texts{&s.Args}}, {"variables", "", numbers{&s.Variables}}}
+	return object{{"settings", "", texts{&s.Args}}, {"variables", "", numbers(&s.Variables)}}
 }
 
 func (v presets) write() *yaml.Node { return nil } // only the defaults of a target file are ever written

@@ -55,10 +55,8 @@ func (v wordList) schema() schema {
 	return schema{"anyOf": []schema{one, {"type": "array", "items": one, "uniqueItems": true}}}
 }
 
-func (v weights) schema() schema { return numbers(v).schema() }
-
-func (v numbers) schema() schema {
-	return schema{"type": "object", "additionalProperties": schema{"type": "integer", "minimum": 0}}
+func (v quantities[T]) schema() schema {
+	return schema{"type": "object", "additionalProperties": v.of(nil).schema()}
 }
 
 func (v texts) schema() schema {

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
@@ -31,39 +29,13 @@ func sites(to *[]Site) rows[Site] {
 			{"name", "name of the site; a fault hits it with the target site=NAME", text{&s.Name}},
 			{"members", "members in the site, such as [n1, n2]", optional{wordList{&s.Members, "member", nil}, len(s.Members) > 0}},
 			{"clients", "the site has clients; each member gets its load from the nearest such site. Default: clients are next to each member", optional{boolean{&s.Clients}, s.Clients}},
-			{"rtt", "round-trip times to other sites, as ping shows them, such as { east: 40ms } or { east: 35ms..55ms }", spans{&s.RTT}},
+			{"rtt", "round-trip times to other sites, as ping shows them, such as { east: 40ms } or { east: 35ms..55ms }", spans(&s.RTT)},
 		}
 	}, []string{"name"}}
 }
 
 // spans maps words to ranges of durations.
-type spans struct{ to *map[string]units.Span }
-
-func (v spans) read(p *parser, n *yaml.Node) {
-	*v.to = map[string]units.Span{}
-	p.each(n, func(key, content *yaml.Node) {
-		var s units.Span
-		p.enter(key.Value, content, func() { span(&s).read(p, content) })
-		(*v.to)[key.Value] = s
-	})
-}
-
-func (v spans) write() *yaml.Node {
-	if len(*v.to) == 0 {
-		return nil
-	}
-	n := &yaml.Node{Kind: yaml.MappingNode, Style: yaml.FlowStyle}
-	for _, key := range slices.Sorted(maps.Keys(*v.to)) {
-		n.Content = append(n.Content, quoted(key), scalar((*v.to)[key].String()))
-	}
-	return n
-}
-
-func (v spans) form() string { return "spans by site" }
-
-func (v spans) schema() schema {
-	return schema{"type": "object", "additionalProperties": span(nil).schema()}
-}
+func spans(to *map[string]units.Span) value { return quantities[units.Span]{to, span, "spans by site"} }
 
 var siteName = regexp.MustCompile(`^[\w.-]{1,40}$`)
 

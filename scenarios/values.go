@@ -207,7 +207,7 @@ func (v quantity) write() *yaml.Node { return scalar(v.to.String()) }
 func (v quantity) form() string { return v.kind }
 
 func duration(to *time.Duration) quantity {
-	return quantity{(*durationValue)(to), "duration", `^(0|([0-9.]+(ns|us|µs|ms|s|m|h|d))+)$`, true}
+	return quantity{(*units.Period)(to), "duration", `^(0|([0-9.]+(ns|us|µs|ms|s|m|h|d))+)$`, true}
 }
 
 func span(to *units.Span) quantity {
@@ -227,16 +227,6 @@ func integer(to *int) quantity { return quantity{(*integerValue)(to), "number", 
 func ratio(to *float64) quantity { return quantity{(*ratioValue)(to), "ratio", `^[0-9.]+$`, true} }
 
 func seed(to *uint64) quantity { return quantity{(*seedValue)(to), "number", `^[0-9]+$`, true} }
-
-type durationValue time.Duration
-
-func (d *durationValue) Set(text string) error {
-	parsed, err := units.ParseDuration(text)
-	*d = durationValue(parsed)
-	return err
-}
-
-func (d *durationValue) String() string { return units.FormatDuration(time.Duration(*d)) }
 
 type integerValue int
 
@@ -324,44 +314,51 @@ func (v wordList) write() *yaml.Node {
 func (v wordList) form() string { return "list of names" }
 
 // weights maps kinds of operations to whole numbers.
-type weights struct{ to *map[string]int }
+type weights struct{ quantities[int] }
 
 func (v weights) read(p *parser, n *yaml.Node) {
 	before := len(p.problems)
-	numbers(v).read(p, n)
+	v.quantities.read(p, n)
 	if !slices.ContainsFunc(slices.Collect(maps.Values(*v.to)), func(weight int) bool { return weight > 0 }) && len(p.problems) == before {
 		p.problem(n, p.inside()+" needs at least one weight above 0")
 	}
 }
 
-func (v weights) write() *yaml.Node { return numbers(v).write() }
-
 func (v weights) form() string { return "weights by kind" }
 
-// numbers maps words to numbers.
-type numbers struct{ to *map[string]int }
+// quantities maps words to quantities of one kind.
+type quantities[T any] struct {
+	to   *map[string]T
+	of   func(*T) quantity
+	kind string // for the documentation
+}
 
-func (v numbers) read(p *parser, n *yaml.Node) {
-	*v.to = map[string]int{}
+// numbers maps words to numbers.
+func numbers(to *map[string]int) quantities[int] {
+	return quantities[int]{to, integer, "numbers by name"}
+}
+
+func (v quantities[T]) read(p *parser, n *yaml.Node) {
+	*v.to = map[string]T{}
 	p.each(n, func(key, content *yaml.Node) {
-		number := 0
-		p.enter(key.Value, content, func() { integer(&number).read(p, content) })
-		(*v.to)[key.Value] = number
+		var one T
+		p.enter(key.Value, content, func() { v.of(&one).read(p, content) })
+		(*v.to)[key.Value] = one
 	})
 }
 
-func (v numbers) write() *yaml.Node {
+func (v quantities[T]) write() *yaml.Node {
 	if len(*v.to) == 0 {
 		return nil
 	}
 	n := &yaml.Node{Kind: yaml.MappingNode, Style: yaml.FlowStyle}
 	for _, key := range slices.Sorted(maps.Keys(*v.to)) {
-		n.Content = append(n.Content, quoted(key), scalar(strconv.Itoa((*v.to)[key])))
+		n.Content = append(n.Content, quoted(key), v.of(new((*v.to)[key])).write())
 	}
 	return n
 }
 
-func (v numbers) form() string { return "numbers by name" }
+func (v quantities[T]) form() string { return v.kind }
 
 // texts maps words to texts, for the server's flags.
 type texts struct{ to *map[string]string }
