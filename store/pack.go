@@ -52,16 +52,5 @@ func (r *Run) Unpack(name string) (io.ReadCloser, error) {
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	return &unpackedFile{decoder, f}, nil
-}
-
-// unpackedFile is a file that is being read.
-type unpackedFile struct {
-	*zstd.Decoder
-	file *os.File
-}
-
-func (u *unpackedFile) Close() error {
-	u.Decoder.Close()
-	return u.file.Close()
+	return &unpacked{Reader: decoder, file: f, release: decoder.Close}, nil
 }

@@ -114,14 +114,14 @@ func (j *journalFile) open(offset int64) (io.ReadCloser, error) {
 		return nil, err
 	}
 	if j.frames == nil {
-		return &unpacked{io.NewSectionReader(f, offset, j.size-offset), f}, nil
+		return &unpacked{Reader: io.NewSectionReader(f, offset, j.size-offset), file: f}, nil
 	}
 	start := j.frames[sort.Search(len(j.frames), func(i int) bool { return j.frames[i].unpacked > offset })-1]
 	lines, err := unpackFrames(f, start.at, j.whole, j.size, &j.decoders)
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	opened := &unpackedFrames{lines, f}
+	opened := &unpacked{Reader: lines, file: f, release: lines.Close}
 	if _, err := io.CopyN(io.Discard, lines, offset-start.unpacked); err != nil {
 		return nil, errors.Join(err, opened.Close())
 	}
@@ -134,15 +134,4 @@ func (j *journalFile) failed(err error) error {
 		err = fmt.Errorf("damaged: %w", err)
 	}
 	return fmt.Errorf("read %s: %w", j.path, err)
-}
-
-// unpackedFrames reads the frames of a file, and closes it.
-type unpackedFrames struct {
-	*unpacking
-	file *os.File
-}
-
-func (u *unpackedFrames) Close() error {
-	u.unpacking.Close()
-	return u.file.Close()
 }

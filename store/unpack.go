@@ -28,13 +28,13 @@ func Unpacked(path string) (io.ReadCloser, error) {
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("unpack %s: %w", path, err), f.Close())
 		}
-		return &unpacked{padding.NewReader(unpacker), f}, nil
+		return &unpacked{Reader: padding.NewReader(unpacker), file: f}, nil
 	case bytes.HasPrefix(start, []byte{0x1f, 0x8b}):
 		unpacker, err := gzip.NewReader(f)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("unpack %s: %w", path, err), f.Close())
 		}
-		return &unpacked{unpacker, f}, nil
+		return &unpacked{Reader: unpacker, file: f}, nil
 	}
 	return f, nil
 }
@@ -42,7 +42,13 @@ func Unpacked(path string) (io.ReadCloser, error) {
 // unpacked reads what an unpacker gives, and closes its file.
 type unpacked struct {
 	io.Reader
-	file *os.File
+	file    *os.File
+	release func() // frees the unpacker; nil = not needed
 }
 
-func (u *unpacked) Close() error { return u.file.Close() }
+func (u *unpacked) Close() error {
+	if u.release != nil {
+		u.release()
+	}
+	return u.file.Close()
+}
