@@ -32,6 +32,8 @@ func (s *saved) entry(index, term uint64) {
 	s.last = index
 }
 
+func (s *saved) state(h history.HardState) { s.commit = h.Commit }
+
 // cut removes the entries from this one on.
 func (s *saved) cut(index uint64) {
 	for n := len(s.spans); n > 0 && s.spans[n-1].Index >= index; n-- {

@@ -4,14 +4,12 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
-	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -95,25 +93,5 @@ func (s *saved) record(d wal.Decoder, rec *walpb.Record) error {
 	if s == nil {
 		return nil
 	}
-	switch rec.GetType() {
-	case wal.EntryType:
-		var e raftpb.Entry
-		if err := proto.Unmarshal(rec.GetData(), &e); err != nil {
-			return fmt.Errorf("entry: %w", err)
-		}
-		s.entry(e.GetIndex(), e.GetTerm())
-	case wal.StateType:
-		var state raftpb.HardState
-		if err := proto.Unmarshal(rec.GetData(), &state); err != nil {
-			return fmt.Errorf("hard state: %w", err)
-		}
-		s.commit = state.GetCommit()
-	case wal.SnapshotType:
-		var snap walpb.Snapshot
-		if err := proto.Unmarshal(rec.GetData(), &snap); err != nil {
-			return fmt.Errorf("snapshot record: %w", err)
-		}
-		s.snapshot(snap.GetIndex(), snap.GetTerm())
-	}
-	return nil
+	return follow(s, rec)
 }

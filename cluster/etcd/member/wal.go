@@ -171,27 +171,44 @@ type stretch struct {
 }
 
 func (r *replay) record(rec *walpb.Record) error {
-	switch rec.GetType() {
-	case wal.MetadataType:
+	if rec.GetType() == wal.MetadataType {
 		var meta pb.Metadata
 		if err := proto.Unmarshal(rec.GetData(), &meta); err != nil {
 			return fmt.Errorf("metadata: %w", err)
 		}
 		r.member, r.cluster = meta.GetNodeID(), meta.GetClusterID()
+	}
+	return follow(r, rec)
+}
+
+// follower takes what the records of a log say.
+type follower interface {
+	entry(index, term uint64)
+	state(history.HardState)
+	snapshot(index, term uint64)
+}
+
+// follow decodes a record for a follower. It ignores metadata and checksums.
+func follow(f follower, rec *walpb.Record) error {
+	switch rec.GetType() {
 	case wal.EntryType:
-		return r.entry(rec)
+		var e raftpb.Entry
+		if err := proto.Unmarshal(rec.GetData(), &e); err != nil {
+			return fmt.Errorf("entry: %w", err)
+		}
+		f.entry(e.GetIndex(), e.GetTerm())
 	case wal.StateType:
 		var s raftpb.HardState
 		if err := proto.Unmarshal(rec.GetData(), &s); err != nil {
 			return fmt.Errorf("hard state: %w", err)
 		}
-		r.state(history.HardState{Term: s.GetTerm(), Vote: s.GetVote(), Commit: s.GetCommit()})
+		f.state(history.HardState{Term: s.GetTerm(), Vote: s.GetVote(), Commit: s.GetCommit()})
 	case wal.SnapshotType:
 		var s walpb.Snapshot
 		if err := proto.Unmarshal(rec.GetData(), &s); err != nil {
 			return fmt.Errorf("snapshot record: %w", err)
 		}
-		r.snapshot(s.GetIndex(), s.GetTerm())
+		f.snapshot(s.GetIndex(), s.GetTerm())
 	}
 	return nil
 }
@@ -214,23 +231,17 @@ func (r *replay) state(s history.HardState) {
 }
 
 // entry adds an entry. If its index exists, it replaces that entry and all that follow.
-func (r *replay) entry(rec *walpb.Record) error {
-	var raw raftpb.Entry
-	if err := proto.Unmarshal(rec.GetData(), &raw); err != nil {
-		return fmt.Errorf("entry: %w", err)
-	}
-	index, term := raw.GetIndex(), raw.GetTerm()
+func (r *replay) entry(index, term uint64) {
 	r.removeFrom(index)
 	place := r.written
 	r.written++
 	if n := len(r.kept); n > 0 {
 		if last := &r.kept[n-1]; last.end == index && last.term == term && last.place+last.end-last.first == place {
 			last.end++
-			return nil
+			return
 		}
 	}
 	r.kept = append(r.kept, stretch{first: index, end: index + 1, term: term, place: place})
-	return nil
 }
 
 // removeFrom removes the entries from an index on.
