@@ -50,7 +50,6 @@ type Options struct {
 
 // format is a form of file that Load reads.
 type format struct {
-	name  string
 	clean func(text []byte) []byte // takes out what isn't part of the form; may be nil
 	looks func(text []byte) bool   // whether a file is of this form, by how it begins
 	read  func(text string, in *importer) error

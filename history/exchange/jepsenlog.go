@@ -44,7 +44,6 @@ func plainLog(text []byte) []byte {
 // Where some lines name the logger, only those count: below a violation Jepsen prints parts of the history again. There
 // are no times in them.
 var jepsenLog = format{
-	name:  "Jepsen's log",
 	clean: plainLog,
 	looks: func(text []byte) bool {
 		first, _, _ := bytes.Cut(history.AfterComments(text), []byte{'\n'})

@@ -20,7 +20,6 @@ var jsonHistory = regexp.MustCompile(`^\s*(\[\s*)?\{\s*"|^\s*\[\s*\]`)
 //
 //	[{"index": 0, "type": "invoke", "process": 1, "f": "txn", "value": [["append", 253, 1], ["r", 255, null]]}]
 var jsonMaps = format{
-	name:  "JSON",
 	looks: jsonHistory.Match,
 	clean: plainJSON,
 	read: func(text string, in *importer) error {

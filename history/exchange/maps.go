@@ -17,7 +17,6 @@ import (
 //	{:type :invoke, :f :cas, :value [3 4], :process 1, :time 3000}
 //	{:process 0, :type :ok, :f :append, :key "0", :value "x 0 0 y"}
 var ednMaps = format{
-	name: "EDN",
 	clean: func(text []byte) []byte {
 		if bytes.HasPrefix(text, []byte{0x1b}) { // otherwise, such sequences are in strings
 			return colorless(text)

@@ -58,7 +58,7 @@ func weak(f string) bool {
 // out; so do reads that may be stale, which they would take for violations.
 func (x *natives) of(op *history.Op) native {
 	req, res := &op.Request, &op.Result
-	n := native{f: functionOf(req), asked: nothing, seen: nothing}
+	n := native{f: req.Kind.Function(), asked: nothing, seen: nothing}
 	if end := x.weakness(req, res); end != "" {
 		n.f += end
 		return n
