@@ -212,13 +212,8 @@ func (s Step) check() error {
 }
 
 // ofProxies lists the faults that can hit proxies between clients and members.
-func ofProxies() (names []string) {
-	for _, f := range All {
-		if !f.Needs(Links, Admin, Disks, Files) {
-			names = append(names, f.Name)
-		}
-	}
-	return names
+func ofProxies() []string {
+	return namesOf(func(f Fault) bool { return !f.Needs(Links, Admin, Disks, Files) })
 }
 
 // Does reports whether the step's fault has any of the effects.

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -120,10 +121,8 @@ func (s *site) asset(w http.ResponseWriter, r *http.Request) error {
 		return notFound("no such part")
 	}
 	data, err := assets.ReadFile("assets/" + name)
-	for _, part := range shared {
-		if part == name {
-			data, err = html.Asset(name)
-		}
+	if slices.Contains(shared, name) {
+		data, err = html.Asset(name)
 	}
 	if err != nil {
 		return notFound("no such part")

@@ -3,6 +3,7 @@ package workloads
 import (
 	"maps"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -100,12 +101,7 @@ func newMixture(p Params, worker int, parts []Workload, shared map[string]any, r
 }
 
 func contains(all []Workload, name string) bool {
-	for _, w := range all {
-		if w.Name == name {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(all, func(w Workload) bool { return w.Name == name })
 }
 
 func (g *mixture) next(last history.Op) (history.Request, bool) {

@@ -78,17 +78,12 @@ func (b *binary) run(ctx context.Context, args ...string) (string, error) {
 
 // has reports whether the help lists the flag.
 func (b *binary) has(flag string) bool {
-	at := strings.Index(b.help, flag)
-	for at >= 0 {
-		rest := b.help[at+len(flag):]
+	_, rest, found := strings.Cut(b.help, flag)
+	for found {
 		if rest == "" || !strings.ContainsAny(rest[:1], "-abcdefghijklmnopqrstuvwxyz0123456789") {
 			return true
 		}
-		next := strings.Index(rest, flag)
-		if next < 0 {
-			return false
-		}
-		at += len(flag) + next
+		_, rest, found = strings.Cut(rest, flag)
 	}
 	return false
 }

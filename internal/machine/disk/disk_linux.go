@@ -200,9 +200,7 @@ func (d *Disk) Close() error {
 func (d *Disk) killed() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	select {
-	case <-d.dead:
-	default:
+	if !closed(d.dead) {
 		close(d.dead)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"sync"
@@ -116,10 +117,6 @@ func (t *Table) Calls(in Function, of []Function) (returns []uint64, err error) 
 }
 
 // Files returns the names of all source files.
-func (t *Table) Files() (names []string) {
-	for name := range t.table.Files {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
+func (t *Table) Files() []string {
+	return slices.Sorted(maps.Keys(t.table.Files))
 }
