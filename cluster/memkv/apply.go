@@ -1,6 +1,7 @@
 package memkv
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -196,25 +197,15 @@ func holds(kv history.KV, c history.Compare) bool {
 	case "value":
 		order = strings.Compare(kv.Value, c.Value)
 	case "version":
-		order = compare(kv.Version, c.Number)
+		order = cmp.Compare(kv.Version, c.Number)
 	case "mod":
-		order = compare(kv.Mod, c.Number)
+		order = cmp.Compare(kv.Mod, c.Number)
 	case "create":
-		order = compare(kv.Create, c.Number)
+		order = cmp.Compare(kv.Create, c.Number)
 	case "lease":
-		order = compare(kv.Lease, c.Number)
+		order = cmp.Compare(kv.Lease, c.Number)
 	}
 	return map[string]bool{"=": order == 0, "!=": order != 0, "<": order < 0, ">": order > 0}[c.Op]
-}
-
-func compare(a, b int64) int {
-	switch {
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-	return 0
 }
 
 // remaining returns the time left in whole seconds.

@@ -68,7 +68,7 @@ func (s *sim) resurrect() {
 		s.store.now = s.now()
 		s.store.put(g.kv.Key, g.kv.Value, 0)
 		s.store.seal()
-		s.log = append(s.log, entry{term: s.term, request: g.request, revision: s.store.revision(), at: s.now()})
+		s.log = append(s.log, entry{term: s.term, request: g.request, revision: s.store.revision()})
 	}
 }
 

@@ -10,6 +10,7 @@
 package memkv
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -101,12 +102,12 @@ func start(o Options) (*sim, error) {
 
 func (s *sim) defaults() error {
 	o := &s.opts
-	set(&o.Nodes, 3)
-	set(&o.Latency, 500*time.Microsecond)
-	set(&o.Election, time.Second)
-	set(&o.Timeout, 5*time.Second)
-	set(&o.Progress, 500*time.Millisecond)
-	set(&o.Fragment, 2)
+	o.Nodes = cmp.Or(o.Nodes, 3)
+	o.Latency = cmp.Or(o.Latency, 500*time.Microsecond)
+	o.Election = cmp.Or(o.Election, time.Second)
+	o.Timeout = cmp.Or(o.Timeout, 5*time.Second)
+	o.Progress = cmp.Or(o.Progress, 500*time.Millisecond)
+	o.Fragment = cmp.Or(o.Fragment, 2)
 	if o.Nodes < 1 || o.Nodes > 9 {
 		return fmt.Errorf("invalid number of nodes: %d; allowed: 1 to 9", o.Nodes)
 	}
@@ -119,17 +120,9 @@ func (s *sim) defaults() error {
 	for _, b := range Bugs {
 		if b.Name == o.Bug {
 			s.bug = b
-			set(&o.Every, b.every)
-			set(&o.Every, 20)
+			o.Every = cmp.Or(o.Every, b.every, 20)
 			return nil
 		}
 	}
 	return fmt.Errorf("unknown bug %q", o.Bug)
-}
-
-func set[T comparable](at *T, value T) {
-	var zero T
-	if *at == zero {
-		*at = value
-	}
 }

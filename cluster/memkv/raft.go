@@ -76,7 +76,7 @@ func (s *sim) elect(n *node) {
 	s.leader, s.lost = n, 0
 	at := s.opts.Since()
 	n.leads = append(n.leads, history.Lead{At: at, Term: s.term})
-	s.log = append(s.log, entry{term: s.term, revision: s.store.revision(), at: s.now()})
+	s.log = append(s.log, entry{term: s.term, revision: s.store.revision()})
 	for _, l := range s.store.leases {
 		l.expires = s.now() + time.Duration(l.ttl)*time.Second
 	}
@@ -190,7 +190,7 @@ func (s *sim) commit(n *node, req history.Request) history.Result {
 	if res.Outcome != history.OK {
 		return res
 	}
-	s.log = append(s.log, entry{term: s.term, request: &req, revision: s.store.revision(), at: s.now()})
+	s.log = append(s.log, entry{term: s.term, request: &req, revision: s.store.revision()})
 	revision := res.Header.Revision
 	res.Header = s.header(n)
 	res.Header.Revision = revision

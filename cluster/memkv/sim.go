@@ -49,8 +49,7 @@ type sim struct {
 type entry struct {
 	term     uint64
 	request  *history.Request
-	revision int64 // of the store, once applied
-	at       time.Duration
+	revision int64  // of the store, once applied
 	proposer uint64 // the member that asked for it; 0 = not known
 }
 
