@@ -31,7 +31,6 @@ func (i instant) nextTurn() instant { return (i + turnLength - 1).turnStart() }
 
 // Conductor runs all processes of a simulation.
 type Conductor struct {
-	seed seed.Seed
 	plan *Plan
 
 	// mu guards the conductor, and all processes and their sockets.
@@ -51,7 +50,7 @@ type Conductor struct {
 
 // NewConductor returns a conductor. Its processes only run during Conduct.
 func NewConductor(s seed.Seed, plan *Plan) *Conductor {
-	return &Conductor{seed: s, plan: plan, choices: choose(s, &plan.First), timer: time.NewTimer(0), network: newNetwork(), started: map[string]int{}}
+	return &Conductor{plan: plan, choices: choose(s, &plan.First), timer: time.NewTimer(0), network: newNetwork(), started: map[string]int{}}
 }
 
 // Conduct gives the processes their turns until ctx ends, until one makes a call that isn't simulated, or until there is a Problem. It
