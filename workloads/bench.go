@@ -158,9 +158,9 @@ func bench(w Workload, request func(*benchmark) history.Request) Workload {
 		w.Preload = []history.Kind{history.Put}
 	}
 	d := &w.Params
-	fill(&d.KeySize, 8)
-	fill(&d.ValSize, 8)
-	fill(&d.KeySpace, 1)
+	d.KeySize = cmp.Or(d.KeySize, 8)
+	d.ValSize = cmp.Or(d.ValSize, 8)
+	d.KeySpace = cmp.Or(d.KeySpace, 1)
 	w.Share = func(Params) any { return &benchKeys{} }
 	w.New = func(p Params, worker int, shared any, rng *rand.Rand) Generator {
 		g := &benchmark{Params: p, rng: rng, values: p.writer(worker), mix: p.chooser(), seen: view{}}

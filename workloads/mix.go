@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -21,15 +22,12 @@ type chooser struct {
 // choose returns a chooser for a mix. It sorts the names, so that a seed gives the same choices whatever the map's order.
 func choose(mix map[string]int) chooser {
 	var c chooser
-	for name, weight := range mix {
-		if weight > 0 {
+	for _, name := range slices.Sorted(maps.Keys(mix)) {
+		if weight := mix[name]; weight > 0 {
 			c.names = append(c.names, name)
+			c.weights = append(c.weights, weight)
+			c.total += weight
 		}
-	}
-	slices.Sort(c.names)
-	for _, name := range c.names {
-		c.weights = append(c.weights, mix[name])
-		c.total += mix[name]
 	}
 	return c
 }

@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -110,34 +111,26 @@ type Params struct {
 // Defaults replaces zero fields of p by the workload's defaults. New, Share, and Watches get the result.
 func (w Workload) Defaults(p Params) Params {
 	d := w.Params
-	fill(&p.Run, "w")
-	fill(&p.Workers, 1)
-	fill(&p.Nodes, 1)
-	fill(&p.Keys, d.Keys)
-	fill(&p.OpsPerKey, d.OpsPerKey)
-	fill(&p.KeySize, d.KeySize)
-	fill(&p.ValSize, d.ValSize)
-	fill(&p.TTL, d.TTL)
-	fill(&p.Hold, d.Hold)
-	fill(&p.RangeLimit, d.RangeLimit)
-	fill(&p.KeySpace, d.KeySpace)
-	fill(&p.RWRatio, d.RWRatio)
-	fill(&p.TxnOps, d.TxnOps)
-	fill(&p.Events, d.Events)
-	fill(&p.Watchers, max(d.Watchers, p.Streams))
+	p.Run = cmp.Or(p.Run, "w")
+	p.Workers = cmp.Or(p.Workers, 1)
+	p.Nodes = cmp.Or(p.Nodes, 1)
+	p.Keys = cmp.Or(p.Keys, d.Keys)
+	p.OpsPerKey = cmp.Or(p.OpsPerKey, d.OpsPerKey)
+	p.KeySize = cmp.Or(p.KeySize, d.KeySize)
+	p.ValSize = cmp.Or(p.ValSize, d.ValSize)
+	p.TTL = cmp.Or(p.TTL, d.TTL)
+	p.Hold = cmp.Or(p.Hold, d.Hold)
+	p.RangeLimit = cmp.Or(p.RangeLimit, d.RangeLimit)
+	p.KeySpace = cmp.Or(p.KeySpace, d.KeySpace)
+	p.RWRatio = cmp.Or(p.RWRatio, d.RWRatio)
+	p.TxnOps = cmp.Or(p.TxnOps, d.TxnOps)
+	p.Events = cmp.Or(p.Events, d.Events)
+	p.Watchers = cmp.Or(p.Watchers, max(d.Watchers, p.Streams))
 	p.Sequential = p.Sequential || d.Sequential
 	if len(p.Mix) == 0 {
 		p.Mix = maps.Clone(d.Mix)
 	}
 	return p
-}
-
-// fill sets a zero value to a default.
-func fill[T comparable](at *T, value T) {
-	var zero T
-	if *at == zero {
-		*at = value
-	}
 }
 
 // CheckMix returns an error if the mix has an unknown operation or an invalid weight.
