@@ -221,7 +221,7 @@ func (r *system) hint() string {
 	return "ready and leader in the target file, or the client program, say what is waited for"
 }
 
-// missing returns what the cluster still lacks, or nil: all members must be ready and, if they say which one leads, one must.
+// missing returns what the cluster still lacks, or nil: all members must be ready and know each other. If they say which one leads, one must.
 func (r *system) missing(ctx context.Context) error {
 	for _, p := range r.addresses.all {
 		if err := r.probes[p.id].isReady(ctx); err != nil {
@@ -247,7 +247,7 @@ func (r *system) missing(ctx context.Context) error {
 	if !r.leaderless() && r.leader() == "" {
 		return errors.New("no member leads, or several do")
 	}
-	return nil
+	return r.checkLists()
 }
 
 // setUp prepares the cluster with the file's command, and then with the client program. Each is left out once it has succeeded.

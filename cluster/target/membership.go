@@ -63,7 +63,7 @@ func (o operator) advanceRemoval(ctx context.Context, s survey, id history.NodeI
 	}
 	p.removal.Store(nil)
 	if accepted != nil && accepted.by == s.leader && time.Since(accepted.at) < againAfter*o.tempo() {
-		return fmt.Errorf("%s answered that %s is removed, but still lists it", s.leader, id)
+		return fmt.Errorf("%s answered that %s is removed, but its status doesn't show that", s.leader, id)
 	}
 	if s.leader == id && *refusals >= mostRefusals {
 		if s.lastTwoAgree() {

@@ -6,10 +6,12 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
 // A leader that is cut off accepts a removal, and lists the members without it. That must not count, and the next leader is asked again.
@@ -51,5 +53,43 @@ func TestRemovalAtALeaderThatIsCutOff(t *testing.T) {
 	want := []string{"remove-member at n1", "remove-member at n2", "add-member at n2"}
 	if got := slices.Compact(p.log); !slices.Equal(got, want) || added != 103 {
 		t.Errorf("got %q and the serial %d, want %q and 103", got, added, want)
+	}
+}
+
+// A store calls its members 0, 1, and 2. If the file misreads their list, the cluster doesn't start, because a member that seems to be
+// missing would count as removed.
+func TestListOfMembers(t *testing.T) {
+	usual := usualPatience
+	usualPatience.quiet, usualPatience.again = 0, 0
+	defer func() { usualPatience = usual }()
+	leads := described.Conditions{{Field: "leads"}}
+	for _, c := range []struct {
+		report described.Report
+		want   string // "" = the cluster starts
+	}{
+		{described.Report{ID: "{index}", Leader: "leader", Members: "members"}, ""},
+		{described.Report{ID: "id", Leads: leads, Members: "members"}, `n2 doesn't list n1 as a member: status.members in the target file finds ["0" "1" "2"]`},
+		{described.Report{Leads: leads, Members: "members"}, "n1 doesn't list n3"},
+		{described.Report{ID: "{index}", Leads: leads, Members: "peers"}, "n1 doesn't list n2 as a member: status.members in the target file finds []"},
+	} {
+		s := withoutProbes()
+		calls := map[string]*described.Call{described.Status: {Send: "GET /status"}, described.Remove: {Send: "DELETE /{index}"}}
+		s.Operator = &described.API{Protocol: described.HTTP, Calls: calls, Report: c.report}
+		ctx, cancel := context.WithCancel(t.Context())
+		started, err := s.Driver("").Launch(ctx, cluster.Spec{Nodes: 3, Dir: t.TempDir(), Waiting: func(what string) {
+			if c.want != "" && strings.Contains(what, c.want) {
+				cancel()
+			}
+		}})
+		if err == nil {
+			if leader := started.Status(ctx, "n3").Leader; c.want != "" || leader != "n1" {
+				t.Errorf("%+v: the cluster has started with the leader %q", c.report, leader)
+			}
+			err = started.Close()
+		}
+		if err != nil && (c.want == "" || !strings.Contains(err.Error(), c.want)) {
+			t.Errorf("%+v: got %v, want %q", c.report, err, c.want)
+		}
+		cancel()
 	}
 }

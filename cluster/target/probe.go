@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 const (
@@ -31,7 +32,8 @@ type prober struct {
 	asker    cluster.Asker // its process of the client program; nil = there is none
 	supports []string      // the requests of that
 
-	said atomic.Pointer[ownWords] // its last answer to the file's request for a status
+	said   atomic.Pointer[ownWords]         // its last answer to the file's request for a status
+	listed atomic.Pointer[[]history.NodeID] // the members in its last status
 
 	turn        chan struct{} // see lock
 	ownEnv      []string      // the variables that it has apart from those of the file

@@ -42,7 +42,7 @@ func (r *system) describedStatus(ctx context.Context, id history.NodeID) (said c
 	switch named := fields.Text(report.Leader); {
 	case fields.Hold(report.Leads):
 		said.Leader = id
-	case isNone(named):
+	case isNone(named) && r.memberCalled(named) == "": // with id: "{index}", 0 is the first member
 	case report.ID == "":
 		said.Leader = cmp.Or(r.memberCalled(named), history.NodeID(named)) // explainedStatus reports an unknown one
 	default:
@@ -90,13 +90,11 @@ func (r *system) memberCalled(text string) history.NodeID {
 	report := &r.requests().Report
 	for i := range r.addresses.all {
 		p := &r.addresses.all[i]
-		own := strconv.Itoa(i + 1)
+		own, _ := r.addresses.statusID(p) // Check has tried it
 		if report.NamesID() {
 			own = r.probes[p.id].lastWords().Text(report.ID)
-		} else if report.ID != "" {
-			own, _ = expand(report.ID, func(name string) (string, error) { return r.addresses.value(p, name) }) // Check has tried it
 		}
-		if text == own || text == string(p.id) {
+		if own != "" && text == own || text == string(p.id) {
 			return p.id
 		}
 	}
@@ -104,6 +102,11 @@ func (r *system) memberCalled(text string) history.NodeID {
 		text = strings.TrimSuffix(address, "/")
 	}
 	return r.owners[text]
+}
+
+// statusID returns the field status.id with the placeholders of a member. Without that field, it returns the member's number.
+func (a *addresses) statusID(of *place) (string, error) {
+	return expand(cmp.Or(a.store.requests().Report.ID, "{number}"), func(name string) (string, error) { return a.value(of, name) })
 }
 
 // membersCalled returns the members of a list, and the one that has sent it: some stores only list the others.

@@ -218,7 +218,7 @@ func (s *Store) checkCalls(say func(field string, err error)) {
 		}
 	}
 	report := &s.requests().Report
-	_, err := expand(report.ID, func(name string) (string, error) { return made.value(&made.all[0], name) })
+	_, err := made.statusID(&made.all[0])
 	say("status.id", err)
 	if report.Hash != "" && report.Applied == "" {
 		say("status.hash", errors.New("it needs status.applied, because only hashes after the same entry are compared"))

@@ -26,13 +26,11 @@ func (r *system) explainedStatus(ctx context.Context, id history.NodeID) (report
 	p.assertions.look()
 	report.State = r.group.State(id)
 	said, err := p.status(ctx)
-	if p.isOut() && report.State == "running" { // checks would take it for a member that hangs
-		report.State = "removed"
-	}
 	if err != nil {
 		p.leads.Store(false)
 		return report, err
 	}
+	p.listed.Store(&said.Members)
 	report.Up, report.Term, report.Applied, report.Hash, report.Revision = true, said.Term, said.Applied, said.Hash, said.Revision
 	if p.rejoins.Load() > 0 { // its terms begin again
 		report.Member = uint64(r.addresses.serial(id))
@@ -81,15 +79,41 @@ func (r *system) leader() (leader history.NodeID) {
 	return leader
 }
 
+// checkLists returns an error if the last status of a member leaves out another one, and members can be removed. The fault would take the
+// missing one for removed, and erase its data while it still votes. A follower may list nothing.
+func (r *system) checkLists() error {
+	for _, speaker := range r.addresses.all {
+		p := r.probes[speaker.id]
+		listed := *p.listed.Load()
+		hasList := len(listed) > 1 || len(listed) == 1 && p.leads.Load()
+		if !hasList || !slices.Contains(p.supports, cluster.AskRemove) {
+			continue
+		}
+		for _, other := range r.addresses.all {
+			if other.id != speaker.id && !slices.Contains(listed, other.id) {
+				return fmt.Errorf("%s doesn't list %s as a member%s", speaker.id, other.id, r.explainList(p))
+			}
+		}
+	}
+	return nil
+}
+
+// explainList returns what the target file has made of a member's list, or "" if the list is from a client program.
+func (r *system) explainList(p *prober) string {
+	if r.call(cluster.AskStatus) == nil {
+		return ""
+	}
+	return fmt.Sprintf(`: %s finds %.40q. Check that path, and that status.id says what the store calls its members, such as "{index}"`,
+		r.requests().Place("status.members"), p.lastWords().List(r.requests().Report.Members))
+}
+
 // status is ownStatus for checks. A member that was removed counts as down, because what it still believes says nothing about the cluster.
 func (p *prober) status(ctx context.Context) (cluster.Reply, error) {
-	if p.isOut() {
+	if p.removal.Load() != nil || p.stranded.Load() {
 		return cluster.Reply{}, errors.New("it was removed")
 	}
 	return p.ownStatus(ctx)
 }
-
-func (p *prober) isOut() bool { return p.removal.Load() != nil || p.stranded.Load() }
 
 // ownStatus returns what the member says about itself, which is nothing if the store has no status.
 func (p *prober) ownStatus(ctx context.Context) (cluster.Reply, error) {

@@ -44,6 +44,9 @@ func TestMain(m *testing.M) {
 			w.WriteHeader(http.StatusNotFound)
 		}
 	})
+	mux.HandleFunc("/status", func(w http.ResponseWriter, _ *http.Request) { // of a store that counts from 0
+		fmt.Fprintf(w, `{"id": %d, "leader": 0, "leads": %t, "members": [0, 1, 2]}`, id[1]-'1', id == "n1")
+	})
 	mux.HandleFunc("/ask", func(w http.ResponseWriter, _ *http.Request) {
 		answer, err := ask(context.Background(), peers[0], "/")
 		fmt.Fprint(w, answer, err)
