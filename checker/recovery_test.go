@@ -93,6 +93,7 @@ func TestRecovery(t *testing.T) {
 		{"its own disk was broken", behind, fault("n3", history.BreaksDisk, ""), "had damaged a member's files"},
 		{"a link may still be cut", behind, fault("n2", history.CutsLinks, "heal: no answer"), "a fault could not be healed"},
 		{"it may have been removed", behind, fault("n3", history.Removes, "inject: no answer"), "a fault could not be healed"},
+		{"it is silent because it is out", ofN3(silent), fault("n3", history.Removes, "heal: no answer"), "healed, n3 hasn't been added again"},
 		{"a large store", func(s *history.Status) { behind(s); s.DBBytes = 1 << 30 }, nil, "a store with more than 64 MiB"},
 		{"it has grown during a long load", leaderless, longLoad(0), "with more than five minutes of load"},
 		{"it had no leader for most of a long load", leaderless, longLoad(9 * time.Minute), "fail: no-leader"},

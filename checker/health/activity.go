@@ -196,12 +196,12 @@ func faults(f *check.Findings, met map[*history.Fault]bool) {
 		case fault.Repeated && !fault.MayRemain(): // the next attempt is judged
 		case doubtOutside(f, fault):
 		case fault.Error != "":
-			f.Doubt(failureOf(fault), "fault %s on %v: %s", fault.Name, fault.Nodes, fault.Error)
+			f.Doubt(failureOf(fault), "fault %s on %s: %s", fault.Name, verdict.NodeList(fault.Nodes), fault.Error)
 		case !fault.TookEffect:
-			f.Doubt("fault-without-effect", "fault %s on %v at %s took no effect", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
+			f.Doubt("fault-without-effect", "fault %s on %s at %s took no effect", fault.Name, verdict.NodeList(fault.Nodes), f.History.When(verdict.FaultBegin(*fault)))
 		case fault.End > 0 && fault.End < f.History.Meta.LoadStart: // it has struck while the cluster formed
 		case !met[fault]:
-			f.Doubt("fault-without-load", "no operation was under way during fault %s on %v at %s", fault.Name, fault.Nodes, f.History.When(verdict.FaultBegin(*fault)))
+			f.Doubt("fault-without-load", "no operation was under way during fault %s on %s at %s", fault.Name, verdict.NodeList(fault.Nodes), f.History.When(verdict.FaultBegin(*fault)))
 		}
 	}
 }

@@ -100,6 +100,8 @@ func (last statuses) stuck(h *history.History, node history.NodeID) stuckMember 
 	case 2*len(hanging) >= len(members) && len(hanging)+len(answering) == len(members) && node == hanging[0]:
 		return stuckMember{kind: broken.NoAnswer, what: fmt.Sprintf("all members run, but %v don't answer", hanging), node: node, all: true}
 	case !led || 2*len(answering) <= len(members): // without a working majority, a member may wait for the others
+	case slices.Contains(hanging, node) && staysRemoved(h, node): // it is no longer asked
+		return stuckMember{kind: broken.NoAnswer, what: fmt.Sprintf("%s hasn't been added again", node), node: node}
 	case slices.Contains(hanging, node):
 		return stuckMember{kind: broken.NoAnswer, what: fmt.Sprintf("%s runs, but doesn't answer", node), node: node}
 	case leader == "":
@@ -109,6 +111,13 @@ func (last statuses) stuck(h *history.History, node history.NodeID) stuckMember 
 		return stuckMember{kind: broken.NoLeader, what: fmt.Sprintf("%s answers, but doesn't know that %s leads", node, leader), node: node}
 	}
 	return stuckMember{}
+}
+
+// staysRemoved reports whether a member's removal couldn't be healed.
+func staysRemoved(h *history.History, node history.NodeID) bool {
+	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		return f.Does(history.Removes) && f.HealFailed() && slices.Contains(f.Nodes, node)
+	})
 }
 
 // servedWithoutLeader reports whether the members never say which one leads, and those that answer have served the final reads.

@@ -56,6 +56,18 @@ func (s *Summary) SayStorm() (parts []string) {
 			parts = []string{fmt.Sprintf("from %s to %s", s.Moment(f.Start), s.Moment(f.Over())), plural(len(s.Storm), "step") + " took effect"}
 		}
 	}
+	removals, healed := 0, 0
+	for _, step := range s.Storm {
+		if step.Does(history.Removes) {
+			removals++
+			if !step.MayRemain() {
+				healed++
+			}
+		}
+	}
+	if removals > 0 {
+		parts = append(parts, fmt.Sprintf("%s of members, %d healed", plural(removals, "removal"), healed))
+	}
 	if unread := s.Meta.Unread; len(unread) > 0 {
 		parts = append(parts, "not read: the own copy of "+verdict.NodeList(unread))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -129,7 +130,7 @@ func (b *block) failed() {
 		parts = append(parts, fmt.Sprintf("%s (%s)", escape.Terminal(cmp.Or(summary.Clip(reason, 60), "no reason given")), claims.Thousands(count[reason])))
 	}
 	if more := len(reasons) - most; more > 0 {
-		parts = append(parts, fmt.Sprintf("%d more reasons", more))
+		parts = append(parts, spelling.Count(more, "more reason"))
 	}
 	b.row("failed", "refused, without effect: %s", strings.Join(parts, ", "))
 }

@@ -44,6 +44,7 @@ func (e *earlyCheck) findCrashes(b batch) {
 		switch {
 		case r.Fault != nil && r.Fault.EndsProcesses():
 			e.broken = *r.Fault
+		case r.Status != nil && b.meta.FinalEnd > 0 && r.Status.At > b.meta.FinalEnd: // asking stuck members for their stacks may end them
 		case r.Status != nil:
 			node, exited := r.Status.Node, r.Status.State == "exited"
 			if exited && !e.exited[node] && !e.broken.Ends(node, r.Status.At) {

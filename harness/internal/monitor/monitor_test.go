@@ -102,6 +102,18 @@ func TestNoOvertimeAfterACrash(t *testing.T) {
 	}
 }
 
+// After the final reads, stuck members are asked for their stacks, which ends a Go program. That isn't a crash.
+func TestExitAfterTheFinalReads(t *testing.T) {
+	for at, crashed := range map[time.Duration]bool{9 * time.Second: true, 11 * time.Second: false} {
+		e := newEarlyCheck(scenarios.Default(), silence(t), nil)
+		exit := history.Record{Status: &history.Status{Node: "n1", At: at, State: "exited"}}
+		e.findCrashes(batch{now: 12 * time.Second, meta: history.Meta{FinalEnd: 10 * time.Second}, records: []history.Record{exit}})
+		if e.crashed["n1"] != crashed {
+			t.Errorf("an exit at %v counts as a crash: %v, want %v", at, e.crashed["n1"], crashed)
+		}
+	}
+}
+
 // A certification that does not keep up ends by itself, says so, and holds up nobody.
 func TestOnlineFallsBehind(t *testing.T) {
 	var log bytes.Buffer

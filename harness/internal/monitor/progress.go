@@ -3,6 +3,7 @@ package monitor
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -101,12 +102,12 @@ func stageAt(now time.Duration, meta history.Meta) string {
 // fault shows a fault's course: it is recorded when it begins, takes effect, and ends.
 func (v *progressView) fault(f history.Fault, loadStart time.Duration) {
 	_, known := v.faults[f.ID]
-	switch name := fmt.Sprintf("%s %s", f.Name, nodeList(f.Nodes)); {
+	switch name := strings.TrimSpace(f.Name + " " + nodeList(f.Nodes)); {
 	case f.End > 0:
 		delete(v.faults, f.ID)
 		what := "healed " + name
 		if !f.TookEffect {
-			what += ", which took no effect: " + f.Error
+			what = strings.TrimSuffix("fault "+name+" took no effect: "+f.Error, ": ")
 		} else if f.Error != "" {
 			what = "fault " + name + ": " + f.Error
 		}
