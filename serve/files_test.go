@@ -106,7 +106,7 @@ func TestView(t *testing.T) {
 	at := address("calm", run.ID(), "view")
 	s.has(s.get(at+"/text.log", http.StatusOK), "&lt;script&gt;alert(1)&lt;/script&gt;")
 	s.has(s.get(at+"/bytes.log", http.StatusOK), "Binary file")
-	s.has(s.get(at+"/long.log", http.StatusOK), "KB more", "a line of it")
+	s.has(s.get(at+"/long.log", http.StatusOK), "kB more", "a line of it")
 	s.has(s.get(at+"/cut.log", http.StatusOK), "éa\uFFFD</pre>") // a character in two halves is still text
 	s.has(s.get(at+"/none.log", http.StatusNotFound), "has no file")
 }

@@ -132,17 +132,7 @@ func (s *site) asset(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func bytesText(n int64) string {
-	switch {
-	case n >= 1<<30:
-		return fmt.Sprintf("%.1f GB", float64(n)/(1<<30))
-	case n >= 1<<20:
-		return fmt.Sprintf("%.1f MB", float64(n)/(1<<20))
-	case n >= 1<<10:
-		return fmt.Sprintf("%.1f KB", float64(n)/(1<<10))
-	}
-	return fmt.Sprintf("%d B", n)
-}
+func bytesText(n int64) string { return claims.ShowBytes(float64(n)) }
 
 func secondsText(s float64) string {
 	if s == 0 {

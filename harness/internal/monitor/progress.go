@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
@@ -102,7 +103,8 @@ func stageAt(now time.Duration, meta history.Meta) string {
 // fault shows a fault's course: it is recorded when it begins, takes effect, and ends.
 func (v *progressView) fault(f history.Fault, loadStart time.Duration) {
 	_, known := v.faults[f.ID]
-	switch name := strings.TrimSpace(f.Name + " " + nodeList(f.Nodes)); {
+	nodes := slices.Sorted(slices.Values(f.Nodes))
+	switch name := strings.TrimSpace(f.Name + " " + spelling.Join(nodes, ",")); {
 	case f.End > 0:
 		delete(v.faults, f.ID)
 		what := "healed " + name
@@ -154,15 +156,4 @@ func (v *progressView) members(now time.Duration) {
 	if leader != "" {
 		v.snap.Leader, v.snap.Term = leader, term
 	}
-}
-
-func nodeList(nodes []history.NodeID) string {
-	text := ""
-	for i, node := range slices.Sorted(slices.Values(nodes)) {
-		if i > 0 {
-			text += ","
-		}
-		text += string(node)
-	}
-	return text
 }
