@@ -131,13 +131,14 @@ func (c *Chronicle) Op(x *Change) []history.Op {
 
 // String is the change as in "a put of "3" at revision 9".
 func (x *Change) String() string {
-	switch {
-	case x.KV == nil:
+	if x.KV == nil {
 		return fmt.Sprintf("a delete at revision %d", x.Rev)
-	case x.Full:
-		return fmt.Sprintf("a put of %q at revision %d (create %d, version %d, lease %x)", x.KV.Value, x.Rev, x.KV.Create, x.KV.Version, x.KV.Lease)
 	}
-	return fmt.Sprintf("a put of %q at revision %d", x.KV.Value, x.Rev)
+	value := verdict.ClipText(x.KV.Value, verdict.ValueShown)
+	if x.Full {
+		return fmt.Sprintf("a put of %q at revision %d (create %d, version %d, lease %x)", value, x.Rev, x.KV.Create, x.KV.Version, x.KV.Lease)
+	}
+	return fmt.Sprintf("a put of %q at revision %d", value, x.Rev)
 }
 
 // SeenBy returns the numbers of the operations that saw some changes, for a finding.
