@@ -85,6 +85,8 @@ func strike(f *history.Fault) string {
 		return fmt.Sprintf("The routine task %s runs on %s.", name(f), list(f.Nodes))
 	case len(f.Link) == 2 && f.Does(history.HoldsBack):
 		return fmt.Sprintf("The fault %s holds back what %s sends to %s on one connection.", f.Name, f.Link[0], f.Link[1])
+	case len(f.Link) == 2 && f.Shape == "link":
+		return fmt.Sprintf("The fault %s cuts the link between %s and %s.", name(f), f.Link[0], f.Link[1])
 	case len(f.Link) == 2:
 		return fmt.Sprintf("The fault %s cuts the link from %s to %s.", name(f), f.Link[0], f.Link[1])
 	}

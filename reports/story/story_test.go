@@ -31,3 +31,16 @@ func TestTheStoryOfAShrunkRunIsComplete(t *testing.T) {
 		t.Errorf("the steps are %v", kinds)
 	}
 }
+
+// A cut in both directions isn't told as a cut in one.
+func TestTheDirectionOfACutLink(t *testing.T) {
+	ends := []history.NodeID{"n2", "n1"}
+	for shape, want := range map[string]string{
+		"link":         "The fault partition (link) cuts the link between n2 and n1.",
+		"one-way-link": "The fault partition (one-way-link) cuts the link from n2 to n1.",
+	} {
+		if got := strike(&history.Fault{Name: "partition", Shape: shape, Nodes: ends, Link: ends}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
