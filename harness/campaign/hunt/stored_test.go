@@ -11,10 +11,10 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// testdata/c0bffab has a hunt as that commit stored it, with titles and no identities. Its findings are listed, and new runs are matched with them.
+// testdata/without-identities has a hunt of release 0.2.0, which only stored titles. Its findings are listed, and new runs are matched with them.
 func TestAHuntWithoutIdentities(t *testing.T) {
 	s := Store{Root: t.TempDir(), Program: "whitewater"}
-	if err := os.CopyFS(s.Root, os.DirFS("testdata/c0bffab")); err != nil {
+	if err := os.CopyFS(s.Root, os.DirFS("testdata/without-identities")); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Publish(); err != nil {
