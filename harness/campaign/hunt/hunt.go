@@ -133,7 +133,15 @@ func Open(opts Options) (_ *Hunt, err error) {
 }
 
 // Progress returns how far the hunt has come.
-func (h *Hunt) Progress() Progress { return h.state.progress() }
+func (h *Hunt) Progress() Progress {
+	p := h.state.progress()
+	for _, f := range h.state.open() {
+		if f.unfinished(h.opts.Simulated) {
+			p.Unfinished++
+		}
+	}
+	return p
+}
 
 // Next implements campaign.Strategy.
 func (h *Hunt) Next() (campaign.Job, bool) {

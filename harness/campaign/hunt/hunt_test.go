@@ -156,6 +156,15 @@ func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
 		t.Errorf("%s, %v", issue, err)
 	}
 
+	if !strings.Contains(o.Text, filepath.Base(x.store.path(h.state, h.state.open()[0], ".md"))) {
+		t.Errorf("the result doesn't name the first finding's bug report:\n%s", o.Text)
+	}
+	done := h.Progress().String()
+	h.state.Findings[0].Shrunk = false
+	if busy := h.Progress().String(); busy != done+" (studying 1)" {
+		t.Errorf("the progress is %q while a finding is shrunk, and %q afterwards", busy, done)
+	}
+
 	// Later hunts see one of them again, and it takes some runs to be sure about the other.
 	if got := fmt.Sprint(x.statuses()); got != "[new new]" {
 		t.Error(got)

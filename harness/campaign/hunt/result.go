@@ -29,10 +29,15 @@ type Progress struct {
 	Situations int     `json:"situations"`
 	Findings   int     `json:"findings"`
 	Leaders    int     `json:"leaders,omitempty"` // that the runs saw
+	// Unfinished counts the findings that are still to be shrunk or explained. The runs for that aren't in Runs.
+	Unfinished int `json:"unfinished,omitempty"`
 }
 
 func (s *State) progress() Progress {
-	return Progress{s.Seed, s.Runs, s.Tested, s.Simulated, len(s.Situations), len(s.open()), s.Leaders}
+	return Progress{
+		Seed: s.Seed, Runs: s.Runs, Tested: s.Tested, Simulated: s.Simulated,
+		Situations: len(s.Situations), Findings: len(s.open()), Leaders: s.Leaders,
+	}
 }
 
 // String returns the progress on one line.
@@ -44,8 +49,11 @@ func (p Progress) String() string {
 	if p.Leaders > 0 {
 		how += ", " + verdict.Count(p.Leaders, "leader")
 	}
-	return fmt.Sprintf("%s, %v %s, %s, %s", verdict.Count(p.Runs, "run"), seconds(p.Tested), how,
-		verdict.Count(p.Situations, "situation"), verdict.Count(p.Findings, "finding"))
+	findings := verdict.Count(p.Findings, "finding")
+	if p.Unfinished > 0 {
+		findings += fmt.Sprintf(" (studying %d)", p.Unfinished)
+	}
+	return fmt.Sprintf("%s, %v %s, %s, %s", verdict.Count(p.Runs, "run"), seconds(p.Tested), how, verdict.Count(p.Situations, "situation"), findings)
 }
 
 func seconds(s float64) time.Duration { return time.Duration(s) * time.Second }

@@ -81,6 +81,9 @@ func (h *Hunt) facts(f *Finding, all bool) [][]string {
 	if all {
 		add("scenario", h.opts.Store.path(h.state, f, ".yaml"))
 	}
+	if all && f.Trouble == nil && f.Accepted == nil {
+		add("details", h.opts.Store.path(h.state, f, ".md"))
+	}
 	if all && f.Test != "" {
 		add("Go test", h.opts.Store.path(h.state, f, testExtension))
 	} else if h.opts.Verbose {
