@@ -23,10 +23,10 @@ func bisectCommand(a *app) *cobra.Command {
 		Long: "Run a scenario with the etcd releases between a good and a bad one, and find the release in which a violation appeared or\n" +
 			"disappeared. The good release may be older or newer than the bad one. With --claim, find the release in which the\n" +
 			"claim was first missed.\n\n" +
-			"The first violation of the bad release says which bug is meant, and other bugs don't count. To choose another one, use\n" +
-			"--check or --finding.\n\n" +
+			"The search is for one bug: the first violation that the bad release shows. Other bugs don't count. To choose another\n" +
+			"violation, use --check or --finding.\n\n" +
 			"A bug may show only in some runs. Each release is therefore repeated until a statistical test is confident, and the\n" +
-			"result comes with the remaining probability of error. Unknown runs count for neither side.\n\n" +
+			"result comes with the remaining probability of error. A run with the verdict UNKNOWN counts as neither good nor bad.\n\n" +
 			"The same command continues an interrupted search from the stored runs. Exits 4 if no release was found.",
 		Example: "  whitewater bisect watch-chaos --bad 3.5.12 --good 3.5.21 --finding unreliable\n" +
 			"  whitewater bisect bench-reads --good 3.5.21 --bad 3.6.8 --claim 'read.p99 < 25ms'",

@@ -23,15 +23,16 @@ import (
 	acceptance "github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
-const huntHelp = `Generate short scenarios from a seed and run them: simulated on every CPU where that is possible, and otherwise in
-real time, with as many clusters side by side as the machine can carry. Violations with one cause become one finding,
-which is shrunk and saved as a scenario file. Only the runs of findings are kept, and findings.html in the store lists
-those of all hunts.
+const huntHelp = `Generate short scenarios from a seed, and run many of them side by side. They run in simulated time if the server
+allows that, and otherwise in real time. Violations that seem to have one cause become one finding, which is shrunk and
+saved as a scenario file. Only the runs of findings are kept. runs/findings.html lists the findings of all hunts.
 
-With --base, the hunt is a gate for a change: it aims at the changed lines, tries all that goes wrong on the base, and
-names the hunk. Comparisons that are open when the budget ends get as much time again, and at least 5 minutes. If a
-violation is still neither old nor new then, the result is UNKNOWN. It also sends the same programs to both builds,
-and shows each answer that differs. That verdict is CHANGED, and only fails the hunt with --same-answers.
+With --base, the hunt judges a change. It prefers scenarios that reach the changed lines, and repeats each failure on
+the older build, the base. If the change is to blame, the result names the responsible part of the diff. An undecided
+comparison gets extra time: the budget again, and at least 5 minutes. If that isn't enough, the verdict is UNKNOWN.
+
+Both builds also get the same test programs, which are lists of requests from one client. If an answer differs, the
+verdict is CHANGED. That only fails the hunt with --same-answers.
 
 After Ctrl-C, the same command continues the hunt. docs/HUNT.md and docs/FINDINGS.md have the details.`
 
@@ -56,7 +57,7 @@ func huntCommand(a *app) *cobra.Command {
 	untilFail := cmd.Flags().Bool("until-fail", false, "try no more scenarios after the first finding, and stop when that is shrunk")
 	sameAnswers := cmd.Flags().Bool("same-answers", false, "with --base: exit 6 if the change alters an answer that isn't accepted")
 	acceptedFiles := cmd.Flags().StringArray("accepted", nil,
-		"file with findings that are known, which get no time and don't fail the hunt; may be repeated; none = don't accept the bugs of docs/FOUND.md")
+		"file with accepted findings, which aren't shrunk and don't fail the hunt; may be repeated; none = don't accept the bugs of docs/FOUND.md")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *runs < 0 {
 			return usagef("--runs %d: must not be negative", *runs)

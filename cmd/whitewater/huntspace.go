@@ -25,19 +25,19 @@ func addSearching(cmd *cobra.Command) *searching {
 		"target": "", "binary": "", "etcd": "", "net": "", "level": "", "checks": "",
 
 		"node-arg":           "extra server flag, or a setting of a target file; may be repeated",
-		"snapshot-count":     "number of log entries between snapshots; default: drawn for each run",
-		"heartbeat-interval": "time between the leader's heartbeats; default: drawn for each run",
-		"election-timeout":   "time without a heartbeat before an election; default: drawn for each run",
-		"nodes":              "number of members; default: drawn for each run",
-		"workload":           "workloads to draw from, separated by commas; default: all that the store can take",
-		"nemesis":            "faults to draw from, separated by commas, or none; default: all that are possible",
+		"snapshot-count":     "number of log entries between snapshots; default: varies from run to run",
+		"heartbeat-interval": "time between the leader's heartbeats; default: varies from run to run",
+		"election-timeout":   "time without a heartbeat before an election; default: varies from run to run",
+		"nodes":              "number of members; default: varies from run to run",
+		"workload":           "workloads to choose from, separated by commas; default: all that the store supports",
+		"nemesis":            "faults to choose from, separated by commas, or none; default: all that are possible",
 		"seed":               "seed of the hunt; a stored hunt with this seed is continued",
 	})
 	s.settings = wordFlag(cmd, "settings", "", "vary the server's settings and lower its limits, or keep its defaults apart from those that other flags give", "varied", "default")
-	s.fileSystem = wordFlag(cmd, "file-system", "", "file system whose rules decide what a power failure leaves; all = those that the store is made for", "all", "ext4", "xfs", "posix")
-	s.programs = wordFlag(cmd, "programs", "", "whether to run programs and compare their answers; none by default with --workload or --checks",
+	s.fileSystem = wordFlag(cmd, "file-system", "", "file system whose rules decide what a power failure leaves; all = ext4 and XFS, and posix if the store promises to survive it", "all", "ext4", "xfs", "posix")
+	s.programs = wordFlag(cmd, "programs", "", "whether to run test programs and compare their answers (docs/PROGRAMS.md); none by default with --workload or --checks",
 		hunt.AlsoPrograms, hunt.OnlyPrograms, noPrograms)
-	s.corpus = cmd.Flags().String("corpus", "", "directory with seed files of your own, in which hunts also keep the scenarios that reached rare code; default: corpus/NAME in the store")
+	s.corpus = cmd.Flags().String("corpus", "", "directory with your own scenarios for the hunt to vary, in which it also keeps those that reached rare code; default: corpus/NAME below --store")
 	return s
 }
 

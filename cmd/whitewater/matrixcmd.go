@@ -99,7 +99,7 @@ func matrixRun(a *app) *cobra.Command {
 		Long: "Run all cells of a matrix, one after the other, so that they don't disturb each other's measurements. Scenarios whose\n" +
 			"last stored run did not pass come first. Cells that the budget doesn't reach are reported as unknown. With --simulate, each\n" +
 			"CPU runs a cell.\n\n" +
-			"The result is a table, and an HTML page in the store with links to the report of each run. To compare the speed along\n" +
+			"The result is a table, and an HTML page below --store with links to the report of each run. To compare the speed along\n" +
 			"an axis, use six seeds, and then `whitewater compare FIELD=VALUE FIELD=OTHER`.\n\n" +
 			"--etcd compares releases. It needs no file: without one, it runs the named scenarios (default: " + scenarios.DefaultName + ").",
 		Example: "  whitewater matrix run chaos.yaml\n" +

@@ -27,7 +27,8 @@ func replayCommand(a *app) *cobra.Command {
 			"A simulated run is simulated again, and has the same history, byte for byte. --simulate=false repeats it in real time.\n\n" +
 			"With --stop-at, the whole simulated cluster stands still at a moment, and the members' stacks are printed. With --debug, it\n" +
 			"also waits for Delve to attach. The run then continues, and still has the same history.\n\n" +
-			"A finding of a hunt is tried with one seed after the other if the store has changed, until it shows or is unlikely to be there.",
+			"If the run is a hunt's finding and the server has changed since, one run proves little. replay then tries one seed after\n" +
+			"the other, until the bug shows again or is very likely gone.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}

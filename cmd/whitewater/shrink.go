@@ -24,11 +24,12 @@ func shrinkCommand(a *app) *cobra.Command {
 			"With --schedule, also repeat the run with fewer and fewer faults, and with fewer lines of a script, as long as the\n" +
 			"same bug shows. Timing differs between runs, so each smaller schedule gets several attempts. Exits 4 if there\n" +
 			"is no violation.\n\n" +
-			"With --simulate, or --schedule for a simulated run, the load is made smaller too. The result is a short run that shows the\n" +
+			"With --simulate, or --schedule for a simulated run, also make the load smaller. The result is a short run that shows the\n" +
 			"violation whenever it is replayed, if possible with an explicit list of requests. If that list needs no faults and no\n" +
-			"timing, it is also written as a Go test that needs nothing of Whitewater. Experiments then show which faults, file systems,\n" +
-			"and settings it takes, and search for the cause: the line at which a goroutine must pause, the point of no return, and\n" +
-			"the step that a crash must interrupt (docs/CAUSES.md).",
+			"special timing, it is also written as a Go test that doesn't depend on Whitewater.\n\n" +
+			"Further simulated runs then show which faults, file systems, and settings the bug needs. They also search for its cause:\n" +
+			"a line at which a goroutine must pause, the moment after which the violation is unavoidable, or the work that a crash\n" +
+			"must interrupt (docs/CAUSES.md).",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -37,8 +38,8 @@ func shrinkCommand(a *app) *cobra.Command {
 	withhold(cmd, eachHasItsOwn, ofOneRun...)
 	withhold(cmd, "it only asks whether the violation shows", "allow", "no-claims")
 	schedule := cmd.Flags().Bool("schedule", false, "also shrink the schedule of faults, by repeating the run with fewer faults")
-	attempts := cmd.Flags().Int("attempts", 3, "number of runs with a smaller schedule; if none of them shows the violation, the search goes back to the larger one")
-	budget := durationFlag(cmd, "budget", 0, "end the search after this time, and keep the smallest schedule so far")
+	attempts := cmd.Flags().Int("attempts", 3, "number of runs for each smaller schedule; it is given up if none of them shows the violation")
+	budget := durationFlag(cmd, "budget", 0, "end the search after this time, and keep the smallest run so far")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		repeats := *schedule || r.Simulated
 		if err := refuse(cmd, "needs --schedule or --simulate, which repeat the run", "attempts", "budget", "keep", "metrics-addr"); err != nil && !repeats {

@@ -34,7 +34,7 @@ const mostPods = 1000
 func addSpreading(cmd *cobra.Command) *spreading {
 	s := &spreading{}
 	addPlacement(cmd, &s.Placement, "hunt")
-	cmd.Flags().IntVar(&s.parallel, "parallel", 0, "most runs at the same time on one machine; 0 = as many as it can carry")
+	cmd.Flags().IntVar(&s.parallel, "parallel", 0, "maximum number of runs at the same time on one machine; 0 = as many as it has room for")
 	cmd.Flags().IntVar(&s.pods, "pods", 3, "number of pods for --kube")
 	return s
 }
