@@ -33,6 +33,8 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, []string{`<failure type="claim" message="measured \d+"`}},
 		{"", 0, []string{`^\S+ +failover +CLAIM MISSED`}},
 		{"", 0, []string{`CLAIM MISSED`, `next +whitewater replay \S+ --repeat 5`}},
+		{"--seed 1", 0, []string{`claims +✓ recovery\.max < 8s`}},
+		{"--seed 1", 3, []string{`CLAIM MISSED`, `claims +✗ recovery\.max < 8s`}},
 	},
 	"fault.md": {
 		{"--simulate --seed 1", 0, []string{`fault partition n\d \(leader\)`, `healed partition`, `1 fault, took effect`, `✓ linearizable +✓ durable`}},
@@ -93,10 +95,8 @@ func TestGuides(t *testing.T) {
 				simulates(t)
 				r.clone()
 				r.commit()
-			case "fault.md":
+			case "ci.md", "fault.md":
 				simulates(t)
-			case "ci.md":
-				tier.Slow(t, "it has two runs of a real cluster")
 			case "throughput.md":
 				tier.Slow(t, "it records 20,000 operations, and checks them three times")
 			}
