@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/internal/search/bisect"
+	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -15,16 +16,13 @@ import (
 func (b *Bisection) describe(answer bisect.Answer) {
 	b.Result = &result{ExitCode: reports.ExitUnknown}
 	counts := func(release string) string {
-		shown, judged := 0, 0
+		var shown blame.Count
 		for _, r := range b.Runs {
 			if r.Release == release && r.Outcome != outcomeWords[bisect.Unknown] {
-				judged++
-				if r.Outcome == outcomeWords[bisect.Present] {
-					shown++
-				}
+				shown.Add(r.Outcome == outcomeWords[bisect.Present])
 			}
 		}
-		return fmt.Sprintf("in %d of %d judged runs", shown, judged)
+		return fmt.Sprintf("in %v judged runs", shown)
 	}
 	what := b.Symptom.noun()
 	switch answer.State {

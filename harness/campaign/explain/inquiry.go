@@ -214,9 +214,8 @@ func (l *inquiry) fill(a *arm, runs int) *arm {
 			continue
 		}
 		a.footprints = append(a.footprints, r.footprints...)
-		if a.Runs, a.last = a.Runs+1, r; r.symptom != nil {
-			a.Shown++
-		}
+		a.Add(r.symptom != nil)
+		a.last = r
 		if r.exact || r.symptom != nil && a.shown == nil {
 			a.shown = r
 		}

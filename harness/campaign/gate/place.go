@@ -7,7 +7,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
-	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/internal/search/bisect"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/internal/search/ddmin"
@@ -114,8 +113,8 @@ func (g *Gate) parts() (parts []*change.Hunk) {
 // showsIn reports whether a build shows a finding. It tries so many seeds that it would rarely miss one that shows at the given rate.
 func showsIn(l *lab.Lab, s *scenarios.Scenario, shows Question, rate blame.Count, more func() bool) bool {
 	const missedBelow, mostSeeds, mostUnjudged = .05, 20, 3
-	elsewhere, absent := probe.Rate(rate), 0
-	for seed := 1; seed <= mostSeeds && more() && elsewhere.ChanceOfMissing(absent) > missedBelow; seed++ {
+	absent := 0
+	for seed := 1; seed <= mostSeeds && more() && rate.ChanceOfMissing(absent) > missedBelow; seed++ {
 		switch shows(try(l, s, seed), blame.Change) {
 		case bisect.Present:
 			return true

@@ -115,7 +115,7 @@ type Probe struct {
 }
 
 // Rate is in how many runs a bug showed.
-type Rate struct{ Shown, Runs int }
+type Rate = blame.Count
 
 const (
 	// A probe goes on until the chance of having missed the bug is sureBelow, but for mostSeeds at most.
@@ -137,14 +137,10 @@ func (p *Probe) Record(r campaign.Result) Answer {
 	if r.Interrupted && answer.Outcome == bisect.Absent {
 		answer = Answer{Outcome: bisect.Unknown, Reason: "the run was interrupted"}
 	}
-	switch answer.Outcome {
-	case bisect.Present:
-		p.Shown++
-		p.Runs++
-	case bisect.Absent:
-		p.Runs++
-	default:
+	if answer.Outcome == bisect.Unknown {
 		p.Unjudged++
+	} else {
+		p.Add(answer.Outcome == bisect.Present)
 	}
 	return answer
 }
@@ -153,20 +149,4 @@ func (p *Probe) Record(r campaign.Result) Answer {
 func (p *Probe) Done() bool {
 	sure := p.Seeds == 0 && p.Elsewhere.ChanceOfMissing(p.Begun-p.Unjudged) <= sureBelow
 	return sure || p.Shown > 0 || p.Begun >= cmp.Or(p.Seeds, mostSeeds) || p.Runs == 0 && p.Unjudged >= mostUnjudged
-}
-
-// ChanceOfMissing returns the probability that none of some tries shows a bug that is still there. The true rate isn't known, so this is the
-// mean over all rates, weighted by how well they fit this one (Laplace's rule of succession).
-func (r Rate) ChanceOfMissing(tries int) float64 {
-	chance := 1.0
-	for i := range tries {
-		chance *= float64(max(0, r.Runs-r.Shown)+1+i) / float64(r.Runs+2+i)
-	}
-	return chance
-}
-
-// ChanceOfLead returns the probability that these runs get at least this many of both sides' violations, if the sides don't really differ
-// (Fisher's exact test).
-func (r Rate) ChanceOfLead(other Rate) float64 {
-	return blame.Count(r).ChanceOfLead(blame.Count(other))
 }

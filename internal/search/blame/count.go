@@ -41,6 +41,16 @@ func (c Count) ChanceOfLead(other Count) (chance float64) {
 	return chance
 }
 
+// ChanceOfMissing returns the probability that none of some tries shows a bug that is still there. The true rate isn't known, so this is the
+// mean over all rates, weighted by how well they fit this one (Laplace's rule of succession).
+func (c Count) ChanceOfMissing(tries int) float64 {
+	chance := 1.0
+	for i := range tries {
+		chance *= float64(max(0, c.Runs-c.Shown)+1+i) / float64(c.Runs+2+i)
+	}
+	return chance
+}
+
 func logChoose(n, k int) float64 {
 	logFactorial := func(n int) float64 { v, _ := math.Lgamma(float64(n + 1)); return v }
 	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
