@@ -24,21 +24,9 @@ type Place struct {
 
 // Hunk is a part of a change, for readers.
 type Hunk struct {
-	File   string `json:"file"`
-	Line   int    `json:"line"`
-	Last   int    `json:"last_line"`
+	Range
 	Diff   string `json:"diff"`
 	Commit string `json:"commit,omitempty"`
-}
-
-// String names the hunk's lines: "store.go:10-12".
-func (h Hunk) String() string { return linesIn(h.File, h.Line, h.Last) }
-
-func linesIn(file string, first, last int) string {
-	if last > first {
-		return fmt.Sprintf("%s:%d-%d", file, first, last)
-	}
-	return fmt.Sprintf("%s:%d", file, first)
 }
 
 // mostNamed is how many hunks a place may have and still be of use.
@@ -139,7 +127,7 @@ func (g *Gate) placeOf(kept []*change.Hunk, parts int) *Place {
 	for _, h := range kept {
 		if h != dependencies {
 			commit := g.Checkout.Commit(h.File, func(text []byte) bool { return g.In(h, text) })
-			p.Hunks = append(p.Hunks, Hunk{g.nameOf(h.File), h.Line, h.Line + max(len(h.New), 1) - 1, diffOf(h), commit})
+			p.Hunks = append(p.Hunks, Hunk{g.rangeOf(h), diffOf(h), commit})
 		}
 	}
 	return p

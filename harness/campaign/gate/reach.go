@@ -105,9 +105,7 @@ type Report struct {
 
 // Tested says what has run of one hunk.
 type Tested struct {
-	File   string   `json:"file"`
-	Line   int      `json:"line"`
-	Last   int      `json:"last_line"`
+	Range
 	Runs   int      `json:"runs"`             // that have reached any of it
 	Faults []string `json:"faults,omitempty"` // of those runs
 	Missed []Range  `json:"never_ran,omitempty"`
@@ -120,7 +118,17 @@ type Range struct {
 	Last int    `json:"last_line"`
 }
 
-func (r Range) String() string { return linesIn(r.File, r.Line, r.Last) }
+// String names the lines: "store.go:10-12".
+func (r Range) String() string {
+	if r.Last > r.Line {
+		return fmt.Sprintf("%s:%d-%d", r.File, r.Line, r.Last)
+	}
+	return fmt.Sprintf("%s:%d", r.File, r.Line)
+}
+
+func (g *Gate) rangeOf(h *change.Hunk) Range {
+	return Range{g.nameOf(h.File), h.Line, h.Line + max(len(h.New), 1) - 1}
+}
 
 // Fix is an accepted finding that only the base shows.
 type Fix struct {
@@ -133,7 +141,7 @@ func (g *Gate) NewReport(sites []*Site) *Report {
 	r := &Report{Base: g.Title, Sum: g.Sum(), BaseBuild: g.Base.Sum(), Unbuilt: g.Unbuilt, Hunks: []Tested{}}
 	counted := map[string]bool{}
 	for _, s := range sites {
-		r.Hunks = append(r.Hunks, Tested{File: g.nameOf(s.hunk.File), Line: s.hunk.Line, Last: s.hunk.Line + max(len(s.hunk.New), 1) - 1})
+		r.Hunks = append(r.Hunks, Tested{Range: g.rangeOf(s.hunk)})
 	}
 	for _, b := range g.allBlocks() {
 		counted[b.File] = true
@@ -220,7 +228,7 @@ func (r *Report) Rows() [][]string {
 		if len(t.Faults) > 0 {
 			faults = "with " + strings.Join(t.Faults, ", ")
 		}
-		rows = append(rows, []string{"ran", fmt.Sprintf("%s in %s, %s", linesIn(t.File, t.Line, t.Last), verdict.Count(t.Runs, "run"), faults)})
+		rows = append(rows, []string{"ran", fmt.Sprintf("%s in %s, %s", t.Range, verdict.Count(t.Runs, "run"), faults)})
 	}
 	if len(ran) > shownHunks {
 		rows = append(rows, []string{"ran", fmt.Sprintf("%d more hunks, in at least as many runs", len(ran)-shownHunks)})
