@@ -58,7 +58,7 @@ func (l *inquiry) noteCode(r *run) {
 // studyCode names the code that tells the runs with the violation from the others. It needs no further runs.
 func (l *inquiry) studyCode() []cause.Claim {
 	for _, key := range slices.Sorted(maps.Keys(l.footprints)) {
-		if found := l.markers(l.footprints[key], convincing); found != nil {
+		if found := l.markers(l.footprints[key], convincing); len(found) > 0 {
 			return claimsOf(found, l.code, "The runs with the violation reach %s, and most others don't. That code may cause it, or only follow from it.")
 		}
 	}
@@ -68,7 +68,7 @@ func (l *inquiry) studyCode() []cause.Claim {
 // studyRecovery names the code that only runs after the harmful one of two nearly equal crashes.
 func (l *inquiry) studyRecovery(harmful, harmless *arm) []cause.Claim {
 	both := func() []footprint { return slices.Concat(harmful.footprints, harmless.footprints) }
-	if l.markers(both(), anyChance) == nil {
+	if len(l.markers(both(), anyChance)) == 0 {
 		return nil
 	}
 	l.until += l.budget / 8
@@ -107,15 +107,11 @@ func (l *inquiry) markers(runs []footprint, chance float64) (found []marker) {
 	}
 	slices.SortStableFunc(found, func(a, b marker) int { return cmp.Or(cmp.Compare(a.chance, b.chance), cmp.Compare(a.Line, b.Line)) })
 	named := map[string]bool{}
-	found = slices.DeleteFunc(found, func(m marker) bool {
+	return slices.DeleteFunc(found, func(m marker) bool {
 		again := named[m.Function]
 		named[m.Function] = true
 		return again || m.chance*float64(varying) > chance
 	})
-	if len(found) == 0 {
-		return nil
-	}
-	return found
 }
 
 // fitToCompare reports whether some runs have the violation and others don't, and both kinds take about as long. A run that waits in vain for

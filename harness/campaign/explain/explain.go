@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -73,9 +74,7 @@ func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *covera
 		e.Cause.Claims = slices.Concat(timing.claims, crash.located, faults, crash.seen)
 	}
 	e.Cause.Curve, e.Cause.Decided = timing.curve.points(), timing.curve.decided
-	if e.Key = timing.key; e.Key == "" {
-		e.Key = crash.key
-	}
+	e.Key = cmp.Or(timing.key, crash.key)
 	if timing.kept {
 		e.Rate = timing.rate
 	}

@@ -2,10 +2,9 @@ package explain
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
+	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
@@ -43,7 +42,7 @@ func (l *inquiry) studyLogic(plain *arm) []cause.Claim {
 
 // rareCode returns a claim for each function with code that all of some runs reach, and none of some others. If there are many, it only names
 // the rare branches in functions that the others reach, too. Whole functions mostly follow from those.
-func (l *inquiry) rareCode(shown, misses []footprint) (claims []cause.Claim) {
+func (l *inquiry) rareCode(shown, misses []footprint) []cause.Claim {
 	with, without := l.code.Tally(nil), l.code.Tally(nil)
 	for _, r := range shown {
 		with.Add(r.blocks)
@@ -51,25 +50,18 @@ func (l *inquiry) rareCode(shown, misses []footprint) (claims []cause.Claim) {
 	for _, r := range misses {
 		without.Add(r.blocks)
 	}
-	var first []coverage.Block
+	var first []marker
+	reached, missed := probe.Rate{Shown: len(shown), Runs: len(shown)}, probe.Rate{Runs: len(misses)}
 	common, named := map[string]bool{}, map[string]bool{}
 	for i, b := range l.code.Blocks() {
 		common[b.Function] = common[b.Function] || without.Runs[i] > 0
 		if with.Runs[i] == len(shown) && without.Runs[i] == 0 && !named[b.Function] {
-			first, named[b.Function] = append(first, b), true
+			first, named[b.Function] = append(first, marker{Block: b, reached: reached, missed: missed}), true
 		}
 	}
-	if branches := slices.DeleteFunc(slices.Clone(first), func(b coverage.Block) bool { return !common[b.Function] }); len(first) > mostMarked {
-		first = branches
+	if len(first) > mostMarked {
+		first = slices.DeleteFunc(first, func(m marker) bool { return !common[m.Function] })
 	}
-	slices.SortStableFunc(first, func(a, b coverage.Block) int { return cmp.Compare(a.File, b.File) })
-	for i := 0; i < len(first) && len(first) <= mostMarked; i++ {
-		at := cause.Frame{Function: first[i].Function, File: first[i].File, Line: first[i].Line}
-		claims = append(claims, cause.Claim{
-			Kind: cause.Code, Says: fmt.Sprintf("Only the runs with all requests and faults reach %s. That code may cause the violation, or only follow from it.", at),
-			Trials: []cause.Trial{{Shown: len(shown), Runs: len(shown), Of: "runs that reached it"}, {Runs: len(misses), Of: "that didn't"}},
-			Stacks: []cause.Stack{{Frames: []cause.Frame{at}, Source: cause.Around(l.code.Source(at.File), at.Line)}},
-		})
-	}
-	return claims
+	slices.SortStableFunc(first, func(a, b marker) int { return cmp.Compare(a.File, b.File) })
+	return claimsOf(first, l.code, "Only the runs with all requests and faults reach %s. That code may cause the violation, or only follow from it.")
 }

@@ -49,7 +49,7 @@ func (l *inquiry) when(origin *run, base probe.Rate) *curve {
 	}
 	from, to := c.span()
 	// The runs that have led here were chosen for their results, so only new ones can confirm it.
-	c.before, c.after = c.confirm(l, origin, from), c.confirm(l, origin, to)
+	c.before, c.after = c.confirmWith(l, origin, from, confirmations), c.confirmWith(l, origin, to, confirmations)
 	if likelier(c.after, c.before) {
 		c.decided = &cause.Span{From: from, To: to}
 	}
@@ -157,10 +157,6 @@ func (c *curve) probe(l *inquiry, origin *run, at time.Duration, base probe.Rate
 		}
 		c.weights[i] *= likely
 	}
-}
-
-func (c *curve) confirm(l *inquiry, origin *run, at time.Duration) probe.Rate {
-	return c.confirmWith(l, origin, at, confirmations)
 }
 
 // confirmWith carries out some more runs from a moment, and returns the rate of these alone.
