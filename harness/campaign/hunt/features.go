@@ -102,21 +102,17 @@ func (s *State) reach(r campaign.Result) {
 			ran.steps = append(ran.steps, step)
 		}
 	}
+	var reached []string
 	for _, f := range ran.features() {
 		// A program has no workload, and only the simplest form of each fault.
 		if f.situation && (!isProgram(r) || slices.ContainsFunc(ran.steps, func(step nemesis.Step) bool { return step.Fault == f.name })) {
-			s.addSituation(f.name)
+			reached = append(reached, f.name)
 		}
 	}
 	for _, f := range r.Summary.Storm {
-		s.addSituation(f.Name)
+		reached = append(reached, f.Name)
 	}
-}
-
-func (s *State) addSituation(name string) {
-	if at, has := slices.BinarySearch(s.Situations, name); !has {
-		s.Situations = slices.Insert(s.Situations, at, name)
-	}
+	s.Situations = union(s.Situations, reached)
 }
 
 // unreached returns the workloads, faults, and events of the space that aren't among some situations.

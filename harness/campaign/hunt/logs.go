@@ -70,20 +70,13 @@ func messageOf(line string) string {
 	return strings.ToLower(strings.Join(longest[:min(len(longest), mostWords)], "."))
 }
 
-func tally(messages []string) map[string]int {
-	counts := map[string]int{}
-	for _, m := range messages {
-		counts[m]++
-	}
-	return counts
-}
-
 // each calls do for the messages of all members, the last ones first: the first lines of a process come too early to be waited for.
 func (logs memberLogs) each(do func(node history.NodeID, message string, times int)) {
 	for _, node := range slices.Sorted(maps.Keys(logs)) {
-		counts := tally(logs[node])
+		var times counts
+		times.add(logs[node]...)
 		for _, m := range slices.Backward(logs[node]) {
-			do(node, m, counts[m])
+			do(node, m, times[m])
 		}
 	}
 }

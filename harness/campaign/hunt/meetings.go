@@ -21,7 +21,7 @@ import (
 type meetings struct {
 	senders map[string]sender // by the names of package meeting; nil = they haven't been looked for
 	runs    int
-	entered map[string]int // in how many of those runs each function was entered
+	entered counts // in how many of those runs each function was entered
 }
 
 // sender is an operation of a workload that sends a request.
@@ -45,12 +45,8 @@ func (h *Hunt) observed(r campaign.Result) (seen overlap.Observed) {
 func (h *Hunt) noteMeetings(met, entered []string) {
 	h.state.Met = union(h.state.Met, met)
 	m := &h.meetings
-	if m.runs++; m.entered == nil {
-		m.entered = map[string]int{}
-	}
-	for _, function := range entered {
-		m.entered[function]++
-	}
+	m.runs++
+	m.entered.add(entered...)
 	for name, s := range h.senders() {
 		if !slices.ContainsFunc(met, func(pair string) bool { return slices.Contains(strings.Split(pair, " + "), name) }) {
 			continue

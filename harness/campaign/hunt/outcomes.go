@@ -24,11 +24,9 @@ func (s *State) unaccounted() []*Finding {
 // fileTroubles counts those of a new scenario's run. A hunt without a base does that, too, because its build may become one.
 func (h *Hunt) fileTroubles(r campaign.Result) {
 	s := h.state
-	if s.WithTrouble == nil {
-		s.WithTrouble = map[string]int{}
-	}
 	for _, t := range gate.Troubles(r) {
-		if s.WithTrouble[t.Title()]++; h.opts.Gate == nil {
+		s.WithTrouble.add(t.Title())
+		if h.opts.Gate == nil {
 			continue
 		}
 		f := &Finding{FoundIn: s.Runs, FoundAt: s.Processor}

@@ -31,10 +31,10 @@ type programState struct {
 	WithBase int `json:"compared_with_base,omitempty"`
 	WithTwin int `json:"compared_with_twin,omitempty"`
 	// Varying counts the programs whose answers differed, but not with every timing, by the kind of the first difference.
-	Varying map[string]int `json:"differed_by_chance,omitempty"`
+	Varying counts `json:"differed_by_chance,omitempty"`
 	// Open counts the differences that there was no time to confirm, in this call.
 	Open    int              `json:"unconfirmed,omitempty"`
-	Kinds   map[string]int   `json:"differences,omitempty"` // how many programs had each kind that is confirmed
+	Kinds   counts           `json:"differences,omitempty"` // how many programs had each kind that is confirmed
 	Changed []*changedAnswer `json:"changed_answers,omitempty"`
 }
 
@@ -195,7 +195,7 @@ func (h *Hunt) pursue(c *comparison, sides *answers.Sides, s *scenarios.Scenario
 func (h *Hunt) confirm(c *comparison, sides *answers.Sides, s *scenarios.Scenario, found []answers.Difference) {
 	p, first := &h.state.Programs, found[0]
 	if found = sides.Confirm(s, found, timingsBefore); len(found) == 0 {
-		p.countVarying(first)
+		p.Varying.add(first.Kind())
 		return
 	}
 	d := found[0]
@@ -214,15 +214,8 @@ func (h *Hunt) confirm(c *comparison, sides *answers.Sides, s *scenarios.Scenari
 	}
 	// Shrinking may have followed a difference that only came by chance.
 	if len(sides.Confirm(s, found[:1], timingsAfter)) == 0 || !h.report(c, sides, s, d, new(false)) {
-		p.countVarying(d)
+		p.Varying.add(d.Kind())
 	}
-}
-
-func (p *programState) countVarying(d answers.Difference) {
-	if p.Varying == nil {
-		p.Varying = map[string]int{}
-	}
-	p.Varying[d.Kind()]++
 }
 
 // varyingNotes says which answers have differed by chance. They cost time, and may hide a later difference.
@@ -261,11 +254,7 @@ func (h *Hunt) report(c *comparison, sides *answers.Sides, s *scenarios.Scenario
 	if shown.Adopt(seen, r); sure == nil && h.acceptanceOf(&shown) == nil {
 		return false
 	}
-	p := &h.state.Programs
-	if p.Kinds == nil {
-		p.Kinds = map[string]int{}
-	}
-	p.Kinds[c.pursuing]++
+	h.state.Programs.Kinds.add(c.pursuing)
 	settle := func(to *study.Case) {
 		if sure != nil {
 			to.Settle(*sure)

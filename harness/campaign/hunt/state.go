@@ -65,9 +65,9 @@ type State struct {
 	Floods      map[string]Flood     `json:"repeated_errors,omitempty"` // by message
 	Excused     []verdict.Excused    `json:"excused,omitempty"`
 	Goals       []verdict.Goal       `json:"goals,omitempty"`             // among the server's own assertions
-	WithFault   map[string]int       `json:"runs_with_fault,omitempty"`   // by the name of the fault
+	WithFault   counts               `json:"runs_with_fault,omitempty"`   // by the name of the fault
 	Started     map[int]bool         `json:"started,omitempty"`           // by the number of members: whether any such cluster has started
-	WithTrouble map[string]int       `json:"runs_with_trouble,omitempty"` // by the title of a gate.Trouble
+	WithTrouble counts               `json:"runs_with_trouble,omitempty"` // by the title of a gate.Trouble
 	searchState
 
 	// Troubles are the other bad outcomes of a hunt that judges a change. Those that keep it from passing become findings.
@@ -78,6 +78,18 @@ type State struct {
 
 	name   string // of its folder
 	stored bool   // it was read from there
+}
+
+// counts says how often each name has come up. The zero value is ready.
+type counts map[string]int
+
+func (c *counts) add(names ...string) {
+	if *c == nil {
+		*c = counts{}
+	}
+	for _, name := range names {
+		(*c)[name]++
+	}
 }
 
 // kept returns the runs that matter.

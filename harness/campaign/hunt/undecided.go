@@ -99,14 +99,7 @@ func faultsOf(r campaign.Result) (names []string) {
 }
 
 // countFaults counts a run for each of its faults.
-func (s *State) countFaults(r campaign.Result) {
-	for _, name := range faultsOf(r) {
-		if s.WithFault == nil {
-			s.WithFault = map[string]int{}
-		}
-		s.WithFault[name]++
-	}
-}
+func (s *State) countFaults(r campaign.Result) { s.WithFault.add(faultsOf(r)...) }
 
 // byChance is the highest probability at which it is no coincidence that all runs with a reason had one fault.
 const byChance = .001
