@@ -2,9 +2,9 @@ package specimens
 
 import (
 	"bufio"
-	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -36,7 +36,7 @@ func WriteTable(w io.Writer, all []Search) error {
 			}
 			seconds := f.Seconds
 			if f.Finding == "" {
-				seconds = -1
+				seconds = math.Inf(1)
 			} else {
 				successes++
 			}
@@ -100,15 +100,10 @@ func fixedIn(b *known.Bug) string {
 	return fmt.Sprintf("%s (no fix for %s)", strings.Join(fixes, ", "), strings.Join(unfixed, ", "))
 }
 
-// medianTime is the median of times in seconds, of which negative ones stand for searches without success.
+// medianTime is the median of times in seconds, of which infinite ones stand for searches without success.
 func medianTime(times []float64) string {
-	slices.SortFunc(times, func(a, b float64) int {
-		if (a < 0) != (b < 0) {
-			return cmp.Compare(b, a)
-		}
-		return cmp.Compare(a, b)
-	})
-	if median := times[len(times)/2]; median >= 0 {
+	slices.Sort(times)
+	if median := times[len(times)/2]; !math.IsInf(median, 1) {
 		return fmt.Sprintf("%.0f s", median)
 	}
 	return "not found"
