@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -115,15 +116,8 @@ func (ws *Workers) Admits(begun int) bool {
 
 // poll fetches a worker's news until ctx ends, or the worker is lost.
 func (ws *Workers) poll(ctx context.Context, w *remote) {
-	tick := time.NewTicker(pollEvery)
-	defer tick.Stop()
-	for ws.ask(context.WithoutCancel(ctx), w, nil) == nil {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-	}
+	lost := func() bool { return ws.ask(context.WithoutCancel(ctx), w, nil) != nil }
+	_ = sleep.Until(ctx, pollEvery, lost) // its only error is the end of ctx
 }
 
 // ask gives a worker an order, which may be nil, and passes on the runs that have ended. A worker that doesn't answer is lost.
@@ -167,8 +161,6 @@ func (ws *Workers) lose(w *remote, why error) {
 
 // reserve waits for a worker with room, and returns the number for its order, and where the run will arrive.
 func (ws *Workers) reserve(ctx context.Context) (*remote, int, chan delivery, error) {
-	tick := time.NewTicker(pollEvery)
-	defer tick.Stop()
 	for {
 		ws.mu.Lock()
 		left := len(ws.all)
@@ -183,10 +175,8 @@ func (ws *Workers) reserve(ctx context.Context) (*remote, int, chan delivery, er
 		if left == 0 {
 			return nil, 0, nil, errAllLost
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return nil, 0, nil, ctx.Err()
+		if err := sleep.For(ctx, pollEvery); err != nil {
+			return nil, 0, nil, err
 		}
 	}
 }
