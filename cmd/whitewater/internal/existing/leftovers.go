@@ -187,15 +187,9 @@ func (e *Cluster) SettleDebts(ctx context.Context, path string) (said []string, 
 func (e *Cluster) AccessTo(d Debt) (etcd.Access, error) {
 	again := *e
 	again.Endpoints = d.Endpoints
-	if e.Files == (etcd.Files{}) {
-		again.Files = d.Files
-	}
-	if e.User == "" {
-		again.User = d.User
-	}
-	if e.PasswordFile == "" {
-		again.PasswordFile = d.PasswordFile
-	}
+	again.Files = cmp.Or(e.Files, d.Files)
+	again.User = cmp.Or(e.User, d.User)
+	again.PasswordFile = cmp.Or(e.PasswordFile, d.PasswordFile)
 	if d.User == "" && e.User == "" {
 		again.Password, again.PasswordFile = "", "" // the variable may be meant for another cluster
 	}
