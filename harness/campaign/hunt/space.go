@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd/etcdprofile"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
@@ -32,8 +31,6 @@ type Space struct {
 	Nodes     int // 0 = drawn
 	// Profile is that of the store's driver; nil = the store says nothing about itself.
 	Profile func(version string) profile.Profile
-	// Etcd is short for the Profile of etcd's driver.
-	Etcd bool
 	// Unknown says that the hunt must learn how long the store's elections take, what its members log, and which files they write.
 	Unknown bool
 	// Election is the election timeout of such a store; 0 = it is in the profile, or is measured.
@@ -111,8 +108,6 @@ func (sp *Space) profile() *profile.Profile {
 	case sp.described != nil:
 	case sp.Profile != nil:
 		sp.described = new(sp.Profile(sp.version))
-	case sp.Etcd:
-		sp.described = new(etcdprofile.Of(sp.version))
 	case sp.Unknown:
 		sp.described = &profile.Profile{Presets: []profile.Preset{profile.Varied}}
 	default:

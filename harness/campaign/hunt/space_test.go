@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/cluster/etcd/etcdprofile"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -15,7 +16,7 @@ import (
 )
 
 func wholeSpace() *Space {
-	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: append(Faults(), FaultsWithOtherPrograms()...), Etcd: true, Cancels: true, Edges: true, simulated: true, version: "3.7.3"}
+	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: append(Faults(), FaultsWithOtherPrograms()...), Profile: etcdprofile.Of, Cancels: true, Edges: true, simulated: true, version: "3.7.3"}
 }
 
 // drafts returns scenarios from ordinary draws, from every seed, and from mutators, each with the name of its source.
@@ -189,7 +190,7 @@ func TestSeedsWithLargeValuesNeedTheirOwnRequests(t *testing.T) {
 func TestFileSystems(t *testing.T) {
 	tier.Slow(t, "it draws many scenarios")
 	other, diskless := wholeSpace(), wholeSpace()
-	other.Etcd, diskless.Faults = false, Faults()[:1]
+	other.Profile, diskless.Faults = nil, Faults()[:1]
 	for sp, want := range map[*Space]string{wholeSpace(): "ext4 posix xfs", other: "ext4 xfs", diskless: ""} {
 		var drawn []string
 		drafts(sp, 2, func(source string, s *draft) {
