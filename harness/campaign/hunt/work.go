@@ -22,9 +22,8 @@ func (h *Hunt) nextOf(f *Finding) (campaign.Job, bool) {
 	case f.Blame != nil && !f.Blame.Finished:
 		f.study = lab.Start(func(l *lab.Lab) { h.judge(l, f) })
 	case f.unfinished(h.opts.Simulated):
-		f.study, _ = study.Start(&f.Case, h.studyOptions(f, h.opts.Left)) // Open has reported a scenario that can't be read
-	}
-	if f.study == nil {
+		f.study = lab.Start(func(l *lab.Lab) { study.Follow(l, &f.Case, h.studyOptions(f, h.opts.Left)) })
+	default:
 		return campaign.Job{}, false
 	}
 	return f.study.Next()

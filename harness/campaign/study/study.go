@@ -106,16 +106,8 @@ func (c *Case) Unfinished(simulated bool) bool {
 	return c.Hurried || slices.ContainsFunc(c.steps(), func(step step) bool { return step.due(s) })
 }
 
-// Start begins the study of a hunt's case, or continues it. One that had too little time begins again, from its smallest run. The caller
-// must Close the session.
-func Start(c *Case, opts Options) (*lab.Session, error) {
-	if _, err := c.Parse(); err != nil {
-		return nil, err
-	}
-	return lab.Start(func(l *lab.Lab) { Follow(l, c, opts) }), nil
-}
-
-// Follow is Start as a part of another experiment. It does nothing if the case's scenario can't be read.
+// Follow carries out the study of a hunt's case, or continues it. One that had too little time begins again, from its smallest run. It does
+// nothing if the case's scenario can't be read.
 func Follow(l *lab.Lab, c *Case, opts Options) { take(l, c, opts, c.steps()) }
 
 func take(l *lab.Lab, c *Case, opts Options, steps []step) {

@@ -57,10 +57,10 @@ func studied(t *testing.T, c *Case, budget time.Duration, bug func(*scenarios.Sc
 	if budget > 0 {
 		opts.Left = func() time.Duration { return budget - spent }
 	}
-	session, err := Start(c, opts)
-	if err != nil {
+	if _, err := c.Parse(); err != nil {
 		t.Fatal(err)
 	}
+	session := lab.Start(func(l *lab.Lab) { Follow(l, c, opts) })
 	defer session.Close()
 	for job, more := session.Next(); more && (budget == 0 || spent < budget); job, more = session.Next() {
 		spent += time.Second
