@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
@@ -18,9 +19,13 @@ func Save(path string, data []byte) error {
 	return environment(os.Rename(partial, path))
 }
 
-// Append adds to a file of a campaign, and makes it and its folder. The error is one of the environment.
-func Append(path string, data []byte) error {
-	return environment(write(path, os.O_APPEND, data))
+// Append adds a line of JSON to a file of a campaign, and makes it and its folder. An error in writing is one of the environment.
+func Append(path string, value any) error {
+	line, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return environment(write(path, os.O_APPEND, append(line, '\n')))
 }
 
 func write(path string, mode int, data []byte) error {

@@ -3,7 +3,6 @@ package simulation
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/counting"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -106,8 +106,7 @@ func (s *Simulator) writeWork(ctx context.Context, p *prepared, cfg Config, reco
 		counts.Method, err = s.method()
 	}
 	if err == nil {
-		data, _ := json.MarshalIndent(counts, "", "  ") // its numbers are finite
-		err = errors.Join(run.Write(work.CountsFile, append(data, '\n')), run.Write(work.ProfileFile, tally.Profile().Encode()))
+		err = errors.Join(jsonfile.Write(run.Write, work.CountsFile, counts), run.Write(work.ProfileFile, tally.Profile().Encode()))
 	}
 	switch {
 	case err == nil:

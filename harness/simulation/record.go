@@ -14,6 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -39,11 +40,7 @@ func (p *prepared) record() record {
 
 // describe writes down what is about to happen.
 func (p *prepared) describe(run *store.Run, cfg Config) error {
-	data, err := json.MarshalIndent(p.record(), "", "  ")
-	if err != nil {
-		return err
-	}
-	files := map[string][]byte{RecordFile: append(data, '\n'), harness.ScenarioFile: cfg.Scenario.YAML(), harness.ScheduleFile: []byte(p.schedule.String())}
+	files := map[string][]byte{harness.ScenarioFile: cfg.Scenario.YAML(), harness.ScheduleFile: []byte(p.schedule.String())}
 	if cfg.Target != nil && len(cfg.Target.Source) > 0 {
 		files[target.SourceFile] = cfg.Target.Source
 	}
@@ -52,7 +49,7 @@ func (p *prepared) describe(run *store.Run, cfg Config) error {
 			return err
 		}
 	}
-	return nil
+	return jsonfile.Write(run.Write, RecordFile, p.record())
 }
 
 // Simulated reports whether a stored run was simulated.

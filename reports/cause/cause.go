@@ -4,14 +4,14 @@
 package cause
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 )
 
 // File is the file of a run that has its Cause.
@@ -143,13 +143,10 @@ func Read(dir string) (*Cause, error) { return read[Cause](dir, File) }
 
 func read[T any](dir, name string) (*T, error) {
 	path := filepath.Join(dir, name)
-	data, err := os.ReadFile(path)
+	c := new(T)
+	err := jsonfile.Read(path, c)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
-	}
-	c := new(T)
-	if err == nil {
-		err = json.Unmarshal(data, c)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)

@@ -1,17 +1,16 @@
 package story
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 )
 
 // File is the file of a simulated run that has a Story for each of its symptoms, as a list in JSON.
@@ -20,15 +19,8 @@ const File = "story.json"
 // Read returns the steps that are stored for a symptom in the directory of a run, or nil if there are none.
 func Read(dir, symptom string) ([]Step, error) {
 	path := filepath.Join(dir, File)
-	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
 	var all []Story
-	if err == nil {
-		err = json.Unmarshal(data, &all)
-	}
-	if err != nil {
+	if err := jsonfile.Read(path, &all); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	for _, s := range all {

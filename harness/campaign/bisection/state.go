@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -71,14 +71,13 @@ func (b *Bisection) load() error {
 	}
 	key := sha256.Sum256(append(asked, s.YAML()...))
 	b.file = filepath.Join(b.opts.Store, fmt.Sprintf("bisect-%s-%s-%s-%x.json", s.Name, good, bad, key[:4]))
-	data, err := os.ReadFile(b.file)
-	if b.opts.Fresh || errors.Is(err, fs.ErrNotExist) {
+	if b.opts.Fresh {
 		return nil
 	}
-	if err == nil {
-		err = json.Unmarshal(data, &b.document)
-	}
+	err = jsonfile.Read(b.file, &b.document)
 	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
 	case err != nil:
 	case b.Schema != schema:
 		err = fmt.Errorf("unknown schema %q", b.Schema)
@@ -95,11 +94,7 @@ func (b *Bisection) load() error {
 
 // store writes the search beside the scenarios' folders.
 func (b *Bisection) store() error {
-	data, err := json.MarshalIndent(b.document, "", "  ")
-	if err != nil {
-		return err
-	}
-	if err := campaign.Save(b.file, append(data, '\n')); err != nil {
+	if err := jsonfile.Write(campaign.Save, b.file, b.document); err != nil {
 		return fmt.Errorf("store the search: %w", err)
 	}
 	return nil

@@ -2,15 +2,14 @@ package hunt
 
 import (
 	"cmp"
-	"encoding/json"
 	"maps"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -66,7 +65,7 @@ func (h *Hunt) noteActivities(r campaign.Result, rare []string) {
 		}
 	}
 	var found []harness.FileActivity
-	if data, err := os.ReadFile(h.opts.Store.fileOf(sum.Meta.Run, harness.ActivitiesFile)); err == nil && json.Unmarshal(data, &found) == nil {
+	if jsonfile.Read(h.opts.Store.fileOf(sum.Meta.Run, harness.ActivitiesFile), &found) == nil {
 		for _, a := range found {
 			note(a.File, a)
 			if noted := h.state.Activities[a.File]; noted != nil && r.Scenario.Checker.PowerCuts {

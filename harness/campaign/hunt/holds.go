@@ -2,9 +2,7 @@ package hunt
 
 import (
 	"cmp"
-	"encoding/json"
 	"math"
-	"os"
 	"path"
 	"slices"
 	"strings"
@@ -12,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -43,8 +42,7 @@ func (h *Hunt) noteConflicts(r campaign.Result) {
 		return
 	}
 	var conflicts []simulation.Conflict
-	text, _ := os.ReadFile(h.opts.Store.fileOf(r.Summary.Meta.Run, simulation.ConflictsFile)) // only a search for races leaves one
-	if json.Unmarshal(text, &conflicts) == nil {
+	if jsonfile.Read(h.opts.Store.fileOf(r.Summary.Meta.Run, simulation.ConflictsFile), &conflicts) == nil { // only a search for races leaves one
 		h.suspects.add(r.Scenario, conflicts)
 	}
 }

@@ -1,10 +1,8 @@
 package hunt
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/search/overlap"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -34,9 +33,7 @@ type sender struct {
 // observed returns what a run has seen of its members.
 func (h *Hunt) observed(r campaign.Result) (seen overlap.Observed) {
 	if r.Summary != nil {
-		if data, err := os.ReadFile(h.opts.Store.fileOf(r.Summary.Meta.Run, overlap.File)); err == nil {
-			_ = json.Unmarshal(data, &seen) // the hunt then only learns less
-		}
+		_ = jsonfile.Read(h.opts.Store.fileOf(r.Summary.Meta.Run, overlap.File), &seen) // the hunt then only learns less
 	}
 	return seen
 }

@@ -142,10 +142,7 @@ func (t *Retest) save() ([]Trial, error) {
 	if t.Trial.Seeds == 0 {
 		return nil, nil
 	}
-	line, err := json.Marshal(t.Trial)
-	if err == nil {
-		err = campaign.Append(filepath.Join(t.store.folder(t.hunt), trialsFile), append(line, '\n'))
-	}
+	err := campaign.Append(filepath.Join(t.store.folder(t.hunt), trialsFile), t.Trial)
 	if err = errors.Join(err, t.store.Publish()); err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -150,12 +150,9 @@ func (s Store) hunts() (all []*State, err error) {
 	for _, folder := range folders {
 		h := &State{name: folder.Name(), stored: true, Undecided: map[string]Undecided{}}
 		path := filepath.Join(s.folder(h), stateFile)
-		data, err := os.ReadFile(path)
+		err := jsonfile.Read(path, h)
 		if !folder.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue
-		}
-		if err == nil {
-			err = json.Unmarshal(data, h)
 		}
 		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.outcomes(), nil) || h.searchState.broken()) {
 			err = fmt.Errorf("expected a hunt in the format %s", schema)
@@ -184,11 +181,7 @@ func (s Store) path(h *State, f *Finding, extension string) string {
 
 // save writes a hunt's state, and the scenarios of its findings.
 func (s Store) save(h *State) error {
-	data, err := json.MarshalIndent(h, "", "  ")
-	if err != nil {
-		return err
-	}
-	errs := []error{campaign.Save(filepath.Join(s.folder(h), stateFile), append(data, '\n'))}
+	errs := []error{jsonfile.Write(campaign.Save, filepath.Join(s.folder(h), stateFile), h)}
 	for _, a := range h.Programs.Changed {
 		errs = append(errs, campaign.Save(s.changedPath(h, a), []byte(a.Scenario)))
 	}

@@ -78,15 +78,6 @@ func (f *Search) exit() int {
 	return reports.ExitPass
 }
 
-// store adds the search to a file.
-func (f *Search) store(path string) error {
-	line, err := json.Marshal(f)
-	if err != nil {
-		return err
-	}
-	return campaign.Append(path, append(line, '\n'))
-}
-
 // Read reads a file of searches.
 func Read(path string) (all []Search, err error) {
 	data, err := os.ReadFile(path)

@@ -141,7 +141,7 @@ func (s *Searches) Record(r campaign.Result) error {
 	if s.opts.Simulated {
 		file = SimulatedFile
 	}
-	if err := f.store(filepath.Join(s.opts.Store, file)); err != nil {
+	if err := campaign.Append(filepath.Join(s.opts.Store, file), f); err != nil {
 		return err
 	}
 	return s.opts.Show(campaign.Outcome{Exit: f.exit(), Text: f.text(), Document: f})

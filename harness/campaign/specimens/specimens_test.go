@@ -109,7 +109,7 @@ func TestSearchesTable(t *testing.T) {
 		{Bug: 20418, Seconds: 600, FixedRuns: 5},
 		{Bug: 20418, Seconds: 20, Finding: "key a|b: old", FixedRuns: 1, FixedFound: 1, FixedFinding: "key d: old"},
 	} {
-		if err := f.store(path); err != nil {
+		if err := campaign.Append(path, f); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -37,11 +38,7 @@ type Record struct {
 // Write stores what the program and the machine are, and the script that does the run again.
 func Write(run *store.Run, m Record) (Record, error) {
 	m.Hosts, m.System = Absolute(m.Hosts), system()
-	data, err := json.MarshalIndent(m, "", "  ")
-	if err != nil {
-		return m, err
-	}
-	if err := run.Write(machineFile, append(data, '\n')); err != nil {
+	if err := jsonfile.Write(run.Write, machineFile, m); err != nil {
 		return m, err
 	}
 	script := fmt.Sprintf(reproScript, m.Options()+generatorsOption(m.Generators))
