@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
 // fileLosses files what a power cut would have lost, if real members confirmed it for one risk of the same kind.
@@ -183,8 +184,6 @@ func (p *powerCuts) times(spans []verdict.Span) []string {
 		all += s.To - s.From
 		parts = append(parts, fmt.Sprintf("%s (%s)", p.h.When(s.From), certificate.Ago(s.To-s.From)))
 	}
-	if more := len(parts) - most; more > 0 {
-		parts = append(parts[:most], fmt.Sprintf("%d more", more))
-	}
+	parts = spelling.FirstFew(parts, most, "%d more")
 	return []string{fmt.Sprintf("a power cut loses acknowledged writes at %s; %s in all", strings.Join(parts, ", "), certificate.Ago(all))}
 }

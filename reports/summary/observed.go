@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
@@ -36,10 +37,7 @@ func BriefObserved(s *Summary) []Scope {
 // firstFew keeps a line short.
 func firstFew(parts []string) []string {
 	const most = 2
-	if len(parts) <= most {
-		return parts
-	}
-	return append(parts[:most], fmt.Sprintf("%d more of these", len(parts)-most))
+	return spelling.FirstFew(parts, most, "%d more of these")
 }
 
 func (s *Summary) lagParts() []string {

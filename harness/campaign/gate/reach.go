@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -213,13 +214,13 @@ func (r *Report) Rows() [][]string {
 	rows := [][]string{{"change", text}}
 	if missed := r.Missed(); len(missed) > 0 {
 		var names []string
-		for _, lines := range missed[:min(len(missed), shownHunks)] {
+		for _, lines := range missed {
 			names = append(names, lines.String())
 		}
-		rows = append(rows, []string{"never ran", strings.Join(names, ", ") + andMore(len(missed))})
+		rows = append(rows, []string{"never ran", somePlaces(names)})
 	}
-	if n := len(r.Unbuilt); n > 0 {
-		rows = append(rows, []string{"not built", strings.Join(r.Unbuilt[:min(n, shownHunks)], ", ") + andMore(n)})
+	if len(r.Unbuilt) > 0 {
+		rows = append(rows, []string{"not built", somePlaces(r.Unbuilt)})
 	}
 	ran := slices.DeleteFunc(slices.Clone(r.Hunks), func(t Tested) bool { return t.Runs == 0 })
 	slices.SortStableFunc(ran, func(a, b Tested) int { return a.Runs - b.Runs })
@@ -239,9 +240,6 @@ func (r *Report) Rows() [][]string {
 	return rows
 }
 
-func andMore(all int) string {
-	if all <= shownHunks {
-		return ""
-	}
-	return fmt.Sprintf(", and %d more places", all-shownHunks)
+func somePlaces(names []string) string {
+	return strings.Join(spelling.FirstFew(names, shownHunks, "and %d more places"), ", ")
 }

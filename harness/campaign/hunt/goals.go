@@ -6,6 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
 // shownGoals is how many goals a result names. Its JSON has all.
@@ -30,11 +31,8 @@ func (s *State) goalNotes() [][]string {
 	}
 	missed := verdict.MissedGoals(s.Goals)
 	text := fmt.Sprintf("%d of %d assertions that should be reached were reached", len(s.Goals)-len(missed), len(s.Goals))
-	if more := len(missed) - shownGoals; more > 0 {
-		missed = append(missed[:shownGoals], fmt.Sprintf("and %d more", more))
-	}
 	if len(missed) > 0 {
-		text += "; the others: " + strings.Join(missed, ", ")
+		text += "; the others: " + strings.Join(spelling.FirstFew(missed, shownGoals, "and %d more"), ", ")
 	}
 	return [][]string{{"assertions", text}}
 }

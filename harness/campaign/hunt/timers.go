@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inventory"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -60,10 +61,7 @@ func (s *State) timerNotes() [][]string {
 	}
 	text := fmt.Sprintf("faults have outlasted %d of the %d timers that the server has set", len(s.Timers)-len(longer), len(s.Timers))
 	if len(longer) > 0 {
-		text += "; the longer ones: " + strings.Join(longer[:min(len(longer), shown)], ", ")
-	}
-	if len(longer) > shown {
-		text += fmt.Sprintf(", and %d more", len(longer)-shown)
+		text += "; the longer ones: " + strings.Join(spelling.FirstFew(longer, shown, "and %d more"), ", ")
 	}
 	return [][]string{{"timers", text}}
 }

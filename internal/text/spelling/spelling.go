@@ -82,3 +82,11 @@ func Join[Name ~string](names []Name, separator string) string {
 	}
 	return strings.Join(texts, separator)
 }
+
+// FirstFew returns the first items of a long list, and one that counts the rest. more is its format, such as "and %d more".
+func FirstFew(items []string, most int, more string) []string {
+	if len(items) <= most {
+		return items
+	}
+	return append(items[:most:most], fmt.Sprintf(more, len(items)-most))
+}

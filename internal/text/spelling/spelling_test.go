@@ -13,3 +13,12 @@ func TestNearest(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstFew(t *testing.T) {
+	names := []string{"a", "b", "c"}
+	for most, want := range []string{"3 more", "a; 2 more", "a; b; 1 more", "a; b; c"} {
+		if got := Join(FirstFew(names, most, "%d more"), "; "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -189,10 +190,7 @@ func (p *Pair) warn(format string, args ...any) {
 // some lists the first few names.
 func some(names []string) string {
 	const most = 3
-	if len(names) > most {
-		return fmt.Sprintf("%s, and %d more", strings.Join(names[:most], ", "), len(names)-most)
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(spelling.FirstFew(names, most, "and %d more"), ", ")
 }
 
 func isDirectory(path string) bool {
