@@ -36,10 +36,7 @@ func (r *Run) arrows(f *focus) (all []Arrow) {
 		byKind[kind] = append(byKind[kind], m)
 	}
 	for _, limit := range mostArrows {
-		kept, cut := nearest(f, byKind[limit.kind], limit.most, func(m **traffic.Message) Span { return Span{(*m).Sent, (*m).Sent} })
-		if cut {
-			f.leaveOut("messages")
-		}
+		kept := nearest(f, "messages", byKind[limit.kind], limit.most, func(m **traffic.Message) Span { return Span{(*m).Sent, (*m).Sent} })
 		for _, m := range kept {
 			all = append(all, Arrow{
 				Span: r.span(m.Sent, min(m.Left, r.end)), Source: slices.Index(r.h.Meta.Nodes, m.From), Target: slices.Index(r.h.Meta.Nodes, m.To),

@@ -46,11 +46,7 @@ func (r *Run) roles(node history.NodeID, f *focus) (bars []Bar) {
 			bars = append(bars, Bar{Span: r.span(c.at, until), Kind: c.kind, Label: c.label()})
 		}
 	}
-	bars, cut := nearest(f, bars, r.share(mostRoles), func(b *Bar) Span { return Span{r.start + b.From, r.start + b.To} })
-	if cut {
-		f.leaveOut("changes of roles")
-	}
-	return bars
+	return nearest(f, "changes of roles", bars, r.share(mostRoles), func(b *Bar) Span { return Span{r.start + b.From, r.start + b.To} })
 }
 
 func (r *Run) polledRoles(node history.NodeID) (all []role) {

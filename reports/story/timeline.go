@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/internal/pick"
 )
 
 // Timeline is the picture of a symptom. Its times count from the start of the load.
@@ -153,27 +154,15 @@ func (f *focus) distance(s Span) time.Duration {
 	return least
 }
 
-// leaveOut notes that something isn't shown completely.
-func (f *focus) leaveOut(what string) {
+// nearest returns at most some of the items, in their order. If it leaves any out, it notes that. what names them.
+func nearest[T any](f *focus, what string, items []T, most int, when func(*T) Span) []T {
+	if len(items) <= most {
+		return items
+	}
 	if gap := "The run has too many " + what + " to show all. Those closest to the steps are shown."; !slices.Contains(f.gaps, gap) {
 		f.gaps = append(f.gaps, gap)
 	}
-}
-
-// nearest returns at most some of the items, in their order, and reports whether any was left out.
-func nearest[T any](f *focus, items []T, most int, when func(*T) Span) (kept []T, cut bool) {
-	if len(items) <= most {
-		return items, false
-	}
-	distances, order := make([]time.Duration, len(items)), make([]int, len(items))
-	for i := range items {
-		distances[i], order[i] = f.distance(when(&items[i])), i
-	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(distances[a], distances[b]), a-b) })
-	for _, i := range slices.Sorted(slices.Values(order[:most])) {
-		kept = append(kept, items[i])
-	}
-	return kept, true
+	return pick.Lowest(items, most, func(i int) time.Duration { return f.distance(when(&items[i])) })
 }
 
 // Limits for all members' lanes together.
@@ -187,10 +176,7 @@ const (
 func (r *Run) share(limit int) int { return limit / max(1, len(r.h.Meta.Nodes)) }
 
 func (r *Run) logMarks(node history.NodeID, f *focus) (marks []Mark) {
-	lines, cut := nearest(f, r.logs[node], r.share(mostLines), func(l *line) Span { return Span{l.at, l.at} })
-	if cut {
-		f.leaveOut("log lines")
-	}
+	lines := nearest(f, "log lines", r.logs[node], r.share(mostLines), func(l *line) Span { return Span{l.at, l.at} })
 	for _, l := range lines {
 		m := Mark{At: l.at - r.start, Kind: "log", Quote: l.text()}
 		if l.alarming() {
@@ -220,10 +206,7 @@ func (r *Run) faultBars(node history.NodeID, f *focus) (bars []Bar) {
 		return Span{(*fault).Start, min(r.end, verdict.FaultEnd(**fault))}
 	}
 	own := slices.DeleteFunc(r.faultsUntil(r.end), func(fault *history.Fault) bool { return len(fault.Nodes) > 0 && !slices.Contains(fault.Nodes, node) })
-	own, cut := nearest(f, own, r.share(mostFaults), when)
-	if cut {
-		f.leaveOut("faults")
-	}
+	own = nearest(f, "faults", own, r.share(mostFaults), when)
 	for _, fault := range own {
 		s := when(&fault)
 		bar := Bar{Span: r.span(s.From, s.To), Kind: "fault", Label: name(fault), Says: strike(fault), Quote: clip(fault.Step, quoteLength)}

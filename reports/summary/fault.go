@@ -1,7 +1,6 @@
 package summary
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/internal/pick"
 )
 
 // Fault is a fault as carried out, and what it took to recover from it. A negative time was not reached before the load ended.
@@ -61,16 +61,7 @@ func (s *Summary) Notable() []Fault {
 		}
 		return max(f.Resumed, f.LeaderGap)
 	}
-	order := make([]int, len(s.Faults))
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(weight(&s.Faults[b]), weight(&s.Faults[a])) })
-	var notable []Fault
-	for _, i := range slices.Sorted(slices.Values(order[:FaultsShown])) {
-		notable = append(notable, s.Faults[i])
-	}
-	return notable
+	return pick.Lowest(s.Faults, FaultsShown, func(i int) time.Duration { return -weight(&s.Faults[i]) })
 }
 
 // Moment writes a moment in a table: to three digits, and to the second in a run of hours.

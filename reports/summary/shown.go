@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/internal/pick"
 )
 
 // Shown are the operations to show if there is only room for some: those that the finding names, and the nearest to the accused one.
@@ -15,16 +16,5 @@ func (c Counterexample) Shown(most int) []history.Op {
 		}
 		return 1 + max(i-center, center-i)
 	}
-	places := make([]int, len(c.Ops))
-	for i := range places {
-		places[i] = i
-	}
-	slices.SortStableFunc(places, func(i, j int) int { return distance(i) - distance(j) })
-	places = places[:min(len(places), most)]
-	slices.Sort(places)
-	ops := make([]history.Op, len(places))
-	for i, place := range places {
-		ops[i] = c.Ops[place]
-	}
-	return ops
+	return pick.Lowest(c.Ops, most, distance)
 }
