@@ -49,33 +49,18 @@ func (e *exposition) family(name, kind, unit, help string) {
 
 // sample writes one sample. labels are pairs of name and value.
 func (e *exposition) sample(name string, value float64, labels ...string) {
-	text := &e.now.samples
-	text.WriteString(name)
-	labels = append(e.labels[:len(e.labels):len(e.labels)], labels...)
-	for i := 0; i < len(labels); i += 2 {
-		separator := ","
-		if i == 0 {
-			separator = "{"
-		}
-		text.WriteString(separator + labels[i] + `="` + escape(labels[i+1]) + `"`)
+	var pairs []string
+	for pair := range slices.Chunk(slices.Concat(e.labels, labels), 2) {
+		pairs = append(pairs, pair[0]+`="`+escape(pair[1])+`"`)
 	}
-	if len(labels) > 0 {
-		text.WriteString("}")
+	if len(pairs) > 0 {
+		name += "{" + strings.Join(pairs, ",") + "}"
 	}
-	text.WriteString(" " + show(value) + "\n")
+	e.now.samples.WriteString(name + " " + show(value) + "\n")
 }
 
-func show(v float64) string {
-	switch {
-	case math.IsNaN(v):
-		return "NaN"
-	case math.IsInf(v, 1):
-		return "+Inf"
-	case math.IsInf(v, -1):
-		return "-Inf"
-	}
-	return strconv.FormatFloat(v, 'g', -1, 64)
-}
+// show writes a number as OpenMetrics does, also "NaN" and "+Inf".
+func show(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) }
 
 var escaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
@@ -94,12 +79,16 @@ func (e *exposition) end(w io.Writer) error {
 
 // latencies writes one operation's latency summary, in seconds.
 func (e *exposition) latencies(h *latency.Histogram, labels ...string) {
-	const name = "whitewater_op_latency_seconds"
-	if h.Count() == 0 {
-		return
+	if h.Count() > 0 {
+		e.summary(h, labels...)
 	}
+}
+
+// summary writes the samples of a histogram for the metric that was begun last, in seconds.
+func (e *exposition) summary(h *latency.Histogram, labels ...string) {
+	name := e.now.name
 	for _, q := range Quantiles {
-		e.sample(name, h.Quantile(q).Seconds(), append(labels[:len(labels):len(labels)], "quantile", show(q))...)
+		e.sample(name, h.Quantile(q).Seconds(), append(slices.Clip(labels), "quantile", show(q))...)
 	}
 	e.sample(name+"_count", float64(h.Count()), labels...)
 	e.sample(name+"_sum", h.Mean().Seconds()*float64(h.Count()), labels...)
@@ -185,13 +174,8 @@ func (e *exposition) pace(s *summary.Summary) {
 }
 
 func slipFamily(e *exposition, slips *latency.Histogram) {
-	const name = "whitewater_schedule_slip_seconds"
-	e.family(name, "summary", "seconds", "How late operations were sent, although a client was free.")
-	for _, q := range Quantiles {
-		e.sample(name, slips.Quantile(q).Seconds(), "quantile", show(q))
-	}
-	e.sample(name+"_count", float64(slips.Count()))
-	e.sample(name+"_sum", slips.Mean().Seconds()*float64(slips.Count()))
+	e.family("whitewater_schedule_slip_seconds", "summary", "seconds", "How late operations were sent, although a client was free.")
+	e.summary(slips)
 }
 
 func (e *exposition) cluster(s *summary.Summary) {
