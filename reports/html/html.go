@@ -2,6 +2,7 @@ package html
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
@@ -65,7 +66,7 @@ func write(w io.Writer, name, library string, page any, data []byte, more ...str
 	style, err1 := parts(own[".css"]...)
 	library, err2 := parts(library)
 	script, err3 := parts(own[".js"]...)
-	if err := firstError(err1, err2, err3); err != nil {
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
 	text, err := json.Marshal(drawn)
@@ -105,15 +106,6 @@ func parts(names ...string) (string, error) {
 		all.WriteByte('\n')
 	}
 	return all.String(), nil
-}
-
-func firstError(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // hash is a source expression of the content security policy.

@@ -86,19 +86,13 @@ func WriteMatrix(w io.Writer, m Matrix, folder string) error {
 
 // axes are the columns of settings.
 func axes(m Matrix) []string {
-	all := slices.Clone(m.Axes)
-	extra := map[string]bool{}
+	var extra []string
 	for _, c := range m.Cells {
-		for path := range c.Settings {
-			extra[path] = !slices.Contains(all, path)
-		}
+		extra = slices.AppendSeq(extra, maps.Keys(c.Settings))
 	}
-	for _, path := range slices.Sorted(maps.Keys(extra)) {
-		if extra[path] {
-			all = append(all, path)
-		}
-	}
-	return all
+	extra = slices.DeleteFunc(extra, func(path string) bool { return slices.Contains(m.Axes, path) })
+	slices.Sort(extra)
+	return slices.Concat(m.Axes, slices.Compact(extra))
 }
 
 // worstFirst orders cells as their exit codes outrank each other; what was not begun comes after what ended unknown.
@@ -154,7 +148,7 @@ func address(folder, file string) string {
 	}
 	from, err1 := filepath.Abs(folder)
 	to, err2 := filepath.Abs(file)
-	if firstError(err1, err2) != nil {
+	if cmp.Or(err1, err2) != nil {
 		return ""
 	}
 	way, err := filepath.Rel(from, to)
@@ -175,20 +169,26 @@ func (m Matrix) grid(rows []*matrixRow) ([]uint64, []gridRow) {
 	var all []gridRow
 	at := map[string]int{}
 	for i, c := range m.Cells {
-		var settings []string
-		for _, path := range m.Axes {
-			if value, set := c.Settings[path]; set {
-				settings = append(settings, path+"="+value)
-			}
-		}
-		key := strings.Join(append([]string{c.Scenario}, settings...), "\x00")
+		key, row := m.combination(c, "")
 		n, known := at[key]
 		if !known {
 			n, at[key] = len(all), len(all)
-			all = append(all, gridRow{c.Scenario, settings, make([][]*matrixRow, len(seeds))})
+			row.Slots = make([][]*matrixRow, len(seeds))
+			all = append(all, row)
 		}
 		column, _ := slices.BinarySearch(seeds, c.Seed)
 		all[n].Slots[column] = append(all[n].Slots[column], rows[i])
 	}
 	return seeds, all
+}
+
+// combination returns the scenario of a cell with its settings, except that of one axis. The row has no slots.
+func (m Matrix) combination(c MatrixCell, except string) (key string, row gridRow) {
+	row.Scenario = c.Scenario
+	for _, path := range m.Axes {
+		if value, set := c.Settings[path]; set && path != except {
+			row.Settings = append(row.Settings, path+"="+value)
+		}
+	}
+	return strings.Join(append([]string{c.Scenario}, row.Settings...), "\x00"), row
 }

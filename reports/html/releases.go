@@ -40,7 +40,7 @@ func (m Matrix) releases(rows []*matrixRow) *releaseTable {
 	table := &releaseTable{}
 	columns, lines := map[string]int{}, map[string]int{}
 	for _, c := range m.Cells { // the columns first, so that every row has all of them
-		if key, column := m.releaseColumn(c); !has(columns, key) {
+		if key, column := m.combination(c, releaseAxis); !has(columns, key) {
 			columns[key] = len(table.Scenarios)
 			table.Scenarios = append(table.Scenarios, column)
 		}
@@ -56,7 +56,7 @@ func (m Matrix) releases(rows []*matrixRow) *releaseTable {
 			lines[line] = len(table.Rows)
 			table.Rows = append(table.Rows, row)
 		}
-		key, _ := m.releaseColumn(c)
+		key, _ := m.combination(c, releaseAxis)
 		table.Rows[lines[line]].Slots[columns[key]] = releaseSlot{rows[i], median(c.Run, "read"), median(c.Run, "write")}
 	}
 	slices.SortStableFunc(table.Rows, func(a, b releaseRow) int {
@@ -66,17 +66,6 @@ func (m Matrix) releases(rows []*matrixRow) *releaseTable {
 }
 
 func has(index map[string]int, key string) bool { _, ok := index[key]; return ok }
-
-// releaseColumn returns the scenario of a cell with all settings except the release.
-func (m Matrix) releaseColumn(c MatrixCell) (key string, column gridRow) {
-	column.Scenario = c.Scenario
-	for _, path := range m.Axes {
-		if value, set := c.Settings[path]; set && path != releaseAxis {
-			column.Settings = append(column.Settings, path+"="+value)
-		}
-	}
-	return strings.Join(append([]string{c.Scenario}, column.Settings...), "\x00"), column
-}
 
 // median is the median latency of an operation without faults, from the planned start; of the whole load if there were always faults.
 func median(s *summary.Summary, op string) string {

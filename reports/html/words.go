@@ -251,7 +251,6 @@ var words = []struct{ Key, English, Chinese string }{
 	{"client", "client", "客户端"},
 	{"max", "max", "最大"},
 	{"sections", "Sections", "章节"},
-	{"evidence table", "Evidence", "证据"},
 	{"metrics", "Metrics", "指标"},
 	{"drawing", "Drawing", "图"},
 	{"latency from", "Latency from", "延迟起点"},

@@ -2,7 +2,6 @@ package html
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
@@ -68,7 +67,7 @@ func flamesOf(c *compare.Comparison) (all []flame) {
 		f.Less = e.Row.To < e.Row.From
 		for _, cause := range e.Causes {
 			f.Causes = append(f.Causes, blamed{
-				work.ShortName(cause.Function), cause.Function, compare.Describe(cause), fmt.Sprintf("%.0f %%", 100*cause.Share), percentage(cause.Share),
+				work.ShortName(cause.Function), cause.Function, compare.Describe(cause), fmt.Sprintf("%.0f %%", 100*cause.Share), percent(cause.Share),
 			})
 		}
 		all = append(all, f)
@@ -91,7 +90,7 @@ func flameOf(title string, kind work.Kind, root *work.Call) flame {
 				class = "own"
 			}
 			f.Boxes = append(f.Boxes, box{
-				Left: percentage(left), Width: percentage(share), Top: depth * boxHeight, Name: work.ShortName(call.Function), Class: class,
+				Left: percent(left), Width: percent(share), Top: depth * boxHeight, Name: work.ShortName(call.Function), Class: class,
 				Title: fmt.Sprintf("%s: %s (%.1f %%)", call.Function, kind.Show(call.Amount), 100*share),
 			})
 			f.Height = max(f.Height, (depth+1)*boxHeight)
@@ -102,5 +101,3 @@ func flameOf(title string, kind work.Kind, root *work.Call) flame {
 	draw(root, 0, 0)
 	return f
 }
-
-func percentage(share float64) string { return strconv.FormatFloat(100*share, 'f', 2, 64) + "%" }
