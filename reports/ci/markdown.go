@@ -1,8 +1,10 @@
 package ci
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -51,10 +53,7 @@ func capped(sections []string) string {
 var emblem = map[string]string{"PASS": "✅", "VIOLATION": "❌", "CLAIM MISSED": "📉", "UNKNOWN": "❔"}
 
 func head(s *summary.Summary) string {
-	mark := emblem[s.Verdict]
-	if mark == "" {
-		mark = "⚠️"
-	}
+	mark := cmp.Or(emblem[s.Verdict], "⚠️")
 	title := "## " + mark + " " + s.Verdict
 	if s.Meta.Scenario != "" {
 		title += ": " + escape.Markdown(s.Meta.Scenario)
@@ -171,17 +170,14 @@ func counterexampleBlock(s *summary.Summary) string {
 }
 
 func throughput(s *summary.Summary) string {
-	rates := make([]int64, len(s.Latency.Ended))
-	for i, e := range s.Latency.Ended {
-		rates[i] = e.OK
-	}
 	const columns = 80
-	for len(rates) > columns {
-		half := make([]int64, 0, len(rates)/2+1)
-		for i := 0; i < len(rates); i += 2 {
-			half = append(half, rates[i:min(i+2, len(rates))][0])
-		}
-		rates = half
+	ended, step := s.Latency.Ended, 1
+	for len(ended) > columns*step {
+		step *= 2
+	}
+	var rates []int64
+	for seconds := range slices.Chunk(ended, step) {
+		rates = append(rates, seconds[0].OK)
 	}
 	if len(rates) == 0 || s.Work != nil {
 		return ""

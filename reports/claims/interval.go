@@ -212,10 +212,4 @@ func (s sample) share(weights []int64) float64 {
 	return part / total
 }
 
-func (s sample) once() []int64 {
-	weights := make([]int64, len(s.seconds))
-	for i := range weights {
-		weights[i] = 1
-	}
-	return weights
-}
+func (s sample) once() []int64 { return slices.Repeat([]int64{1}, len(s.seconds)) }

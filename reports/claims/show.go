@@ -112,15 +112,13 @@ func ShowDuration(d time.Duration) string {
 		name string
 	}{{time.Hour, "h"}, {time.Second, "s"}, {time.Millisecond, "ms"}, {time.Microsecond, "µs"}} {
 		if v := float64(d) / float64(unit.size); math.Abs(v) >= .9995 { // what rounds to 1000 µs is 1.00 ms
-			switch decimals := 2; {
-			case math.Abs(v) >= 100:
-				return fmt.Sprintf("%.0f %s", v, unit.name)
-			case math.Abs(v) >= 10:
+			decimals := 2
+			if math.Abs(v) >= 100 {
+				decimals = 0
+			} else if math.Abs(v) >= 10 {
 				decimals = 1
-				fallthrough
-			default:
-				return fmt.Sprintf("%.*f %s", decimals, v, unit.name)
 			}
+			return fmt.Sprintf("%.*f %s", decimals, v, unit.name)
 		}
 	}
 	if d == 0 {

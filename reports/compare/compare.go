@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"sort"
 	"strings"
 
 	"golang.org/x/perf/benchmath"
@@ -188,7 +187,7 @@ func interval(base, other []float64) (lo, hi float64) {
 		}
 		draws[i] = median(b)/median(a) - 1
 	}
-	sort.Float64s(draws)
+	slices.Sort(draws)
 	tail := int((1 - confidence) / 2 * resamples)
 	return draws[tail], draws[resamples-1-tail]
 }

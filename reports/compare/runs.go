@@ -335,22 +335,18 @@ func bounds(runs []Run) (all []string) {
 func phases(d summary.Document) string {
 	var all []string
 	for _, set := range d.Latency {
-		if !slices.Contains(all, set.Phase) {
-			all = append(all, set.Phase)
-		}
+		all = append(all, set.Phase)
 	}
 	slices.Sort(all)
-	return strings.Join(all, "+")
+	return strings.Join(slices.Compact(all), "+")
 }
 
 func distinct(runs []Run, of func(summary.Document) string) (values []string) {
 	for _, r := range runs {
-		if v := of(r.Document); !slices.Contains(values, v) {
-			values = append(values, v)
-		}
+		values = append(values, of(r.Document))
 	}
 	slices.Sort(values)
-	return values
+	return slices.Compact(values)
 }
 
 // apart reports whether the sides do not overlap in time. A run's name begins with the time of its start.

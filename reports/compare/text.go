@@ -143,10 +143,7 @@ func showShare(share float64) string { return fmt.Sprintf("%.0f %%", 100*share) 
 func writeClaims(b *strings.Builder, all []Judged, width int) {
 	var rows [][]string
 	for _, j := range all {
-		sign := map[claims.Verdict]string{claims.Met: "✓", claims.Missed: "✗"}[j.Verdict]
-		if sign == "" {
-			sign = "?"
-		}
+		sign := map[claims.Verdict]string{claims.Met: "✓", claims.Missed: "✗", claims.Inconclusive: "?"}[j.Verdict]
 		text := j.ShowChange()
 		if between := j.ShowInterval(); between != "" {
 			text += " (" + between + ")"

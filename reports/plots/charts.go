@@ -65,13 +65,7 @@ func Raw(s *summary.Summary) string {
 			c.y(cell.High.Seconds()), wide, max(1, c.y(cell.Low.Seconds())-c.y(cell.High.Seconds())), okColour, .12+.88*cell.Share)
 	}
 	for _, p := range s.Points {
-		colour, at := okColour, s.Since(p.At).Seconds()
-		switch p.Outcome {
-		case history.Fail:
-			colour = failColour
-		case history.Unknown:
-			colour = infoColour
-		}
+		colour, at := outcomeColours[p.Outcome], s.Since(p.At).Seconds()
 		fmt.Fprintf(c, `<circle cx="%.1f" cy="%.1f" r="1.5" fill="%s"/>`, c.x(at), c.y(p.Latency.Seconds()), colour)
 	}
 	c.legend([3]string{"ok", okColour, ""}, [3]string{"unknown", infoColour, ""}, [3]string{"fail", failColour, ""})

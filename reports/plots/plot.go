@@ -43,6 +43,8 @@ const (
 	ink, faint, grid                 = "#1f2328", "#59636e", "#e4e7eb"
 )
 
+var outcomeColours = [...]string{history.OK: okColour, history.Fail: failColour, history.Unknown: infoColour}
+
 // Alarm is the colour of times in which a check found something wrong.
 const Alarm = failColour
 

@@ -30,7 +30,7 @@ func Timeline(s *summary.Summary, c summary.Counterexample) string {
 	}
 	for _, op := range c.Ops {
 		y := 50 + rowHeight*slices.Index(rows, op.Process)
-		colour := map[history.Outcome]string{history.OK: okColour, history.Fail: failColour, history.Unknown: infoColour}[op.Result.Outcome]
+		colour := outcomeColours[op.Result.Outcome]
 		begin, end := x(op.Call), x(op.Return)
 		fmt.Fprintf(&b, `<rect x="%.1f" y="%d" width="%.1f" height="6" rx="3" fill="%s"/>`, begin, y+10, max(4, end-begin), colour)
 		anchor, at := "start", begin

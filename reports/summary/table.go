@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -37,12 +38,7 @@ func AlignTable(t checker.Table, width int) []TableLine {
 		}
 	}
 	for width > 0 && lineWidth(wide, between) > width {
-		widest := 0
-		for i := range wide {
-			if wide[i] > wide[widest] {
-				widest = i
-			}
-		}
+		widest := slices.Index(wide, slices.Max(wide))
 		if wide[widest] <= least {
 			break
 		}

@@ -208,11 +208,8 @@ func (s *Summary) Document() Document {
 	for _, r := range s.Checks {
 		line := CheckLine{Name: r.Checker, Result: VerdictWord(r.Verdict), Ops: r.Ops,
 			Keys: r.Keys, Seconds: r.Took.Seconds(), Detail: Clip(r.Why, 300)}
-		for _, c := range s.Counterexamples {
-			if c.Check == r.Checker {
-				line.Counterexample, line.Title = c.Folder, c.Title
-				break
-			}
+		if c := s.firstOf(r); c != nil {
+			line.Counterexample, line.Title = c.Folder, c.Title
 		}
 		d.Checks = append(d.Checks, line)
 	}

@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -58,19 +59,15 @@ var Modes = []string{"auto", "tty", "plain", "json", "none"}
 
 // NewProgress makes the progress display of a mode. "auto" is a redrawn block on a terminal, plain lines elsewhere.
 func NewProgress(mode string, w io.Writer, style Style) (Progress, error) {
-	switch mode {
-	case "auto", "":
-		if style.TTY {
-			return newBlock(w, style), nil
-		}
-		return &plainLines{w: w}, nil
-	case "tty":
+	auto := mode == "auto" || mode == ""
+	switch {
+	case mode == "tty", auto && style.TTY:
 		return newBlock(w, style), nil
-	case "plain":
+	case mode == "plain", auto:
 		return &plainLines{w: w}, nil
-	case "json":
+	case mode == "json":
 		return &jsonLines{w: json.NewEncoder(w)}, nil
-	case "none":
+	case mode == "none":
 		return silent{}, nil
 	}
 	return nil, fmt.Errorf("progress mode %q is unknown (allowed: %s)", mode, strings.Join(Modes, ", "))
@@ -118,7 +115,7 @@ func (p *plainLines) Show(s Snapshot) {
 	}
 	leader := "" // some members say nothing about that
 	if s.Leader != "" || s.Leaderless > 0 {
-		leader = " leader=" + orNone(s.Leader)
+		leader = " leader=" + cmp.Or(string(s.Leader), "none")
 	}
 	if s.Term > 0 {
 		leader += fmt.Sprintf(" term=%d", s.Term)
@@ -140,13 +137,6 @@ func (p *plainLines) Event(at time.Duration, text string) {
 func (p *plainLines) Close() {}
 
 func compact(d time.Duration) string { return strings.ReplaceAll(claims.ShowDuration(d), " ", "") }
-
-func orNone(id history.NodeID) string {
-	if id == "" {
-		return "none"
-	}
-	return string(id)
-}
 
 // jsonLines writes every snapshot and event as a line of JSON.
 type jsonLines struct{ w *json.Encoder }

@@ -276,8 +276,6 @@ func (b *block) end() {
 
 // whole writes a labelled line that is never broken, so that its text can be pasted.
 func (b *block) whole(label, text string, codes ...string) {
-	if text = escape.Terminal(text); len(codes) > 0 {
-		text = b.style.paint(text, codes...)
-	}
+	text = b.style.paint(escape.Terminal(text), codes...)
 	fmt.Fprintf(&b.text, "  %s %s\n", b.style.paint(pad(label, 9), dim), text)
 }

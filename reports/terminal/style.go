@@ -62,10 +62,7 @@ func (s Style) paint(text string, codes ...string) string {
 
 // pad fills a text up to a width in characters.
 func pad(text string, width int) string {
-	if n := width - utf8.RuneCountInString(text); n > 0 {
-		return text + strings.Repeat(" ", n)
-	}
-	return text
+	return text + strings.Repeat(" ", max(0, width-utf8.RuneCountInString(text)))
 }
 
 // wrap breaks a line at spaces where it is wider than the style, and sets what follows in by so many columns. Colours

@@ -3,6 +3,7 @@
 package example
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -41,7 +42,7 @@ const deadline = 2 * time.Second
 
 // Run makes a run.
 func Run(o Options) *history.History {
-	o.Length, o.Rate, o.Nodes, o.Slow = orDefault(o.Length, time.Minute), orDefault(o.Rate, 400), orDefault(o.Nodes, 5), orDefault(o.Slow, 1)
+	o.Length, o.Rate, o.Nodes, o.Slow = cmp.Or(o.Length, time.Minute), cmp.Or(o.Rate, 400), cmp.Or(o.Nodes, 5), cmp.Or(o.Slow, 1)
 	h := &history.History{Meta: history.Meta{
 		Run: "20261122T061500Z-7f3a", Scenario: "register-chaos", Workload: "register", Target: "etcd", Version: "3.7.3", Seed: o.Seed,
 		Epoch: Epoch, Consistency: "linearizable", Judge: "linearizable", Rate: float64(o.Rate), Open: !o.Closed, Clients: clients,
@@ -59,14 +60,6 @@ func Run(o Options) *history.History {
 	s.drive()
 	s.poll()
 	return h
-}
-
-func orDefault[T comparable](v, otherwise T) T {
-	var zero T
-	if v == zero {
-		return otherwise
-	}
-	return v
 }
 
 func addFaults(h *history.History) {
