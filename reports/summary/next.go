@@ -87,7 +87,7 @@ func (s *Summary) steps() []Step {
 		}
 		return append(steps, Step{c.Doctor, "shows what this machine lacks"}, Step{c.Replay, "tries again, once the problem above is fixed"}, report)
 	case ExitInternal:
-		return []Step{{c.program("version"), "prints the versions for a bug report: this is a bug of Whitewater, not of the store"}, report}
+		return []Step{{extended(c.Program, "version"), "prints the versions for a bug report: this is a bug of Whitewater, not of the store"}, report}
 	}
 	return []Step{{c.Replay, "repeats the run from its start"}, {c.check(), "checks the history again"}}
 }
@@ -180,7 +180,7 @@ func (s *Summary) deciding() (steps []Step) {
 		}
 		return []Step{{c.lasting(max(5*s.Latency.Length, 10*time.Second)), "runs longer, so that there are enough operations"}}
 	case s.count(checker.Skipped) == len(s.Checks) && s.Meta.Incomplete == "":
-		return []Step{{c.program("list checks"), "shows what each check is about; choose with --checks"}}
+		return []Step{{extended(c.Program, "list checks"), "shows what each check is about; choose with --checks"}}
 	case s.findings.Safety != checker.Pass:
 		return nil
 	case s.fewClients() != "" && s.moreClients() != "" && slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited }):
@@ -227,23 +227,16 @@ func (c Commands) check(flags ...string) string {
 
 // lasting is the command that repeats the run with a load of at least this length.
 func (c Commands) lasting(length time.Duration) string {
-	if c.Longer == "" {
-		return ""
-	}
-	return c.Longer + " --duration " + units.FormatDuration((length + time.Second - 1).Truncate(time.Second))
+	return extended(c.Longer, "--duration "+units.FormatDuration((length+time.Second-1).Truncate(time.Second)))
 }
 
 // changed is the command that repeats the run with these flags.
-func (c Commands) changed(flags string) string {
-	if c.Changed == "" {
-		return ""
-	}
-	return c.Changed + " " + flags
-}
+func (c Commands) changed(flags string) string { return extended(c.Changed, flags) }
 
-func (c Commands) program(args string) string {
-	if c.Program == "" {
+// extended adds arguments to a command, unless that isn't possible for the run.
+func extended(command, args string) string {
+	if command == "" {
 		return ""
 	}
-	return c.Program + " " + args
+	return command + " " + args
 }
