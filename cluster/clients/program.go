@@ -145,22 +145,12 @@ func (p Program) start(ctx context.Context, name, log, family string, own func(k
 }
 
 func (p Program) startHere(name, log, family string, own func(kind, what string) error) (*process, error) {
-	stdin, in, err := os.Pipe()
-	if err != nil {
-		return nil, err
-	}
-	out, stdout, err := os.Pipe()
-	if err != nil {
-		return nil, errors.Join(err, stdin.Close(), in.Close())
-	}
 	branch := family + "." + rand.Text()
 	env := slices.Concat(os.Environ(), p.Env, []string{procs.FamilyVariable + "=" + branch})
-	proc, err := procs.Start(procs.Command{Name: name, Path: p.Path, Args: p.Args, Env: env,
-		Log: log, LogBytes: logBytes, Stdin: stdin, Stdout: stdout, Own: own})
-	stdin.Close() // the child has its own
-	stdout.Close()
+	proc, in, out, err := procs.StartWithPipes(procs.Command{Name: name, Path: p.Path, Args: p.Args, Env: env,
+		Log: log, LogBytes: logBytes, Own: own})
 	if err != nil {
-		return nil, errors.Join(err, in.Close(), out.Close())
+		return nil, err
 	}
 	c := &process{running: proc, in: in, out: out}
 	c.ending.Go(func() { // at once, because they may keep the program's output open

@@ -36,20 +36,11 @@ func overSSH(to cluster.Host, script, log string, own func(kind, what string) er
 	if err != nil {
 		return nil, err
 	}
-	in, toHost, err := os.Pipe()
+	ssh, toHost, fromHost, err := procs.StartWithPipes(procs.Command{
+		Name: "ssh to " + to.Address, Path: path, Args: arguments(to, script), Env: os.Environ(), Log: log, Own: own,
+	})
 	if err != nil {
 		return nil, err
-	}
-	defer in.Close()
-	fromHost, out, err := os.Pipe()
-	if err != nil {
-		return nil, errors.Join(err, toHost.Close())
-	}
-	defer out.Close()
-	ssh, err := procs.Start(procs.Command{Name: "ssh to " + to.Address, Path: path, Args: arguments(to, script), Env: os.Environ(), Log: log,
-		Stdin: in, Stdout: out, Own: own})
-	if err != nil {
-		return nil, errors.Join(err, toHost.Close(), fromHost.Close())
 	}
 	return &Shell{In: toHost, Out: fromHost, Done: ssh.Done(), Tail: ssh.Tail, End: func() error { return ssh.Kill(context.Background()) },
 		Hint: "`ssh " + to.Address + "` must work without a password, and the host needs the same system and CPU architecture as this machine"}, nil

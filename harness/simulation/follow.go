@@ -70,15 +70,16 @@ type follower struct {
 func (f *follower) run(ctx context.Context, p *prepared, stage string, run *store.Run) error {
 	start := conductorStart(p.meta.Seed)
 	f.perOp = p.memoryPerOperation
-	proc, input, news, err := launch(procs.Command{
+	proc, input, news, err := procs.StartWithPipes(procs.Command{
 		Name: "the simulation", Path: p.programs[harnessName].path, Dir: stage, Log: run.File(LogFile), Own: run.Own,
 		Env: append([]string{"TMPDIR=" + inside.Temp}, simulated.RuntimeEnv...),
-	}, wire.Bytes(&start))
+	})
 	if err != nil {
 		return err
 	}
 	defer news.Close()
 	defer input.Close()
+	_, _ = input.Write(wire.Bytes(&start)) // it fits into the pipe, and an early end of the process is reported below
 	if f.processor != anyProcessor {
 		_ = proc.Pin(f.processor) // that only makes it faster
 	}
@@ -108,25 +109,6 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 
 func errorOf(p *simulated.Problem) error {
 	return &cluster.EnvironmentError{Doing: "simulate " + p.Process, Err: errors.New(p.What), Hint: p.Hint}
-}
-
-// launch starts a process with the beginning of its input, and returns the pipes for the rest and for its output.
-func launch(c procs.Command, first []byte) (proc *procs.Process, input, output *os.File, err error) {
-	if c.Stdin, input, err = os.Pipe(); err != nil {
-		return nil, nil, nil, err
-	}
-	defer c.Stdin.Close()
-	if _, err = input.Write(first); err == nil { // it fits into the pipe
-		output, c.Stdout, err = os.Pipe()
-	}
-	if err != nil {
-		return nil, nil, nil, errors.Join(err, input.Close())
-	}
-	defer c.Stdout.Close()
-	if proc, err = procs.Start(c); err != nil {
-		return nil, nil, nil, errors.Join(err, input.Close(), output.Close())
-	}
-	return proc, input, output, nil
 }
 
 // standStill shows the halted processes to the caller.

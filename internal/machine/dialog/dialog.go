@@ -30,20 +30,9 @@ type Partner struct {
 
 // Start starts a process that calls Serve. It ends when its input does, and so with this process.
 func Start(c procs.Command) (*Partner, error) {
-	stdin, in, err := os.Pipe()
+	process, in, out, err := procs.StartWithPipes(c)
 	if err != nil {
 		return nil, err
-	}
-	defer stdin.Close() // the child has its own
-	out, stdout, err := os.Pipe()
-	if err != nil {
-		return nil, errors.Join(err, in.Close())
-	}
-	defer stdout.Close()
-	c.Stdin, c.Stdout = stdin, stdout
-	process, err := procs.Start(c)
-	if err != nil {
-		return nil, errors.Join(err, in.Close(), out.Close())
 	}
 	return &Partner{Process: process, in: in, out: out, answer: bufio.NewReaderSize(out, 1<<16)}, nil
 }

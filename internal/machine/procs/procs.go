@@ -309,3 +309,19 @@ func (p *Process) Signal(sig syscall.Signal) error {
 
 // Tail returns the last lines that the process wrote to its log, without those of earlier processes.
 func (p *Process) Tail(lines int) []string { return p.log.Tail(lines) }
+
+// StartWithPipes is Start with a pipe to the process's input, and one from its output. The caller must close both.
+func StartWithPipes(c Command) (p *Process, in, out *os.File, err error) {
+	if c.Stdin, in, err = os.Pipe(); err != nil {
+		return nil, nil, nil, err
+	}
+	defer c.Stdin.Close() // the child has its own
+	if out, c.Stdout, err = os.Pipe(); err != nil {
+		return nil, nil, nil, errors.Join(err, in.Close())
+	}
+	defer c.Stdout.Close()
+	if p, err = Start(c); err != nil {
+		return nil, nil, nil, errors.Join(err, in.Close(), out.Close())
+	}
+	return p, in, out, nil
+}
