@@ -12,7 +12,7 @@ import (
 func TestSourceIsComplete(t *testing.T) {
 	const module = "github.com/whitewater-kv/whitewater/"
 	const files = `{{$p := .ImportPath}}{{range .GoFiles}}{{$p}}/{{.}} {{end}}{{range .EmbedFiles}}{{$p}}/{{.}} {{end}}`
-	list := exec.Command("go", "list", "-deps", "-f", files, "./cmd/whitewater/simulated/...", "./cluster/etcd/member/server")
+	list := exec.Command("go", "list", "-tags=", "-deps", "-f", files, "./cmd/whitewater/simulated/...", "./cluster/etcd/member/server")
 	list.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64")
 	out, err := list.Output()
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
@@ -149,7 +149,7 @@ func TestHarnessKilled(t *testing.T) {
 		}
 	}
 	harness.Process.Kill()
-	if runtime.GOOS == "linux" {
+	if platform.Linux {
 		until(t, "the members die with the harness", func() bool {
 			return !procs.Alive(owned[0].What) && !procs.Alive(owned[1].What) && !procs.Alive(owned[2].What)
 		})

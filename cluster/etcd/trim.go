@@ -6,8 +6,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"syscall"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // trimWAL frees the unused space that a stopped member reserved for its log: 64 MiB for the current segment and as much
@@ -65,7 +66,7 @@ func trimZeros(path string) error {
 func endOfData(f *os.File, size int64) int64 {
 	const seekData, seekHole = 3, 4 // on Linux
 	hole, err := f.Seek(0, seekHole)
-	if err != nil || runtime.GOOS != "linux" {
+	if err != nil || !platform.Linux {
 		return size
 	}
 	if _, err := f.Seek(hole, seekData); !errors.Is(err, syscall.ENXIO) {

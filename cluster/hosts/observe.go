@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/local"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // Share returns what a member's newest process has had of the processors until now.
@@ -32,7 +33,7 @@ func (a *Agent) Share(member string, s *levers.Share) error {
 		return err
 	}
 	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", p.(*local.Process).PID()))
-	if len(threads) == 0 {
+	if !platform.Linux || len(threads) == 0 {
 		return errors.Join(err, errors.New("the kernel doesn't list the threads of the process"))
 	}
 	s.Processors = runtime.NumCPU()

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/links"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // socketPathBytes is less than the shortest path limit of a Unix socket (104 on macOS).
@@ -49,7 +49,7 @@ func (m *Machine) socketPath(socket string) (string, error) {
 	if len(path) <= socketPathBytes {
 		return path, nil
 	}
-	if runtime.GOOS != "linux" {
+	if !platform.Linux {
 		return "", &cluster.EnvironmentError{
 			Doing: "launch " + filepath.Dir(socket),
 			Err:   fmt.Errorf("%s: longer than %d bytes, too long for a Unix socket", path, socketPathBytes),

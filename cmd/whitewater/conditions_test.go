@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // goCaches lets the script's go command use this machine's module proxy and caches, and shares the programs that Whitewater builds.
@@ -46,7 +47,11 @@ func sshHost(ts *testscript.TestScript, _ bool, args []string) {
 
 // condition adds conditions to those of stories. [slow]: the slow tier runs. [sources]: the source code of etcd 3.4.3 can be downloaded.
 // [networks]: members can have networks of their own. [fuse]: they can have disks of their own.
+// [native-linux]: this is Linux, and not the portable build.
 func condition(name string) (bool, error) {
+	if name == "native-linux" {
+		return platform.Linux, nil
+	}
 	if name == "networks" {
 		return ownNetworks(context.Background())[0].State == fine, nil
 	}
@@ -56,7 +61,7 @@ func condition(name string) (bool, error) {
 	if name == "fuse" {
 		f, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)
 		f.Close() // nil can be closed
-		return err == nil, nil
+		return platform.Linux && err == nil, nil
 	}
 	if name != "sources" {
 		return false, fmt.Errorf("unknown condition %q", name)
@@ -68,7 +73,7 @@ func condition(name string) (bool, error) {
 func simulates(t *testing.T) {
 	t.Helper()
 	tier.Slow(t, "it builds a simulation")
-	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+	if !platform.Linux || runtime.GOARCH != "amd64" {
 		tier.Lacks(t, "Linux on amd64")
 	}
 }

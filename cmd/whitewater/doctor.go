@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
@@ -76,12 +77,12 @@ func doctorCommand(a *app) *cobra.Command {
 
 // resources looks at processors, memory and limits.
 func resources() []finding {
-	cores := finding{"CPUs", fmt.Sprintf("%d, %s/%s", runtime.NumCPU(), runtime.GOOS, runtime.GOARCH), fine, ""}
+	cores := finding{"CPUs", fmt.Sprintf("%d, %s/%s", runtime.NumCPU(), platform.Name, runtime.GOARCH), fine, ""}
 	if runtime.NumCPU() < 2 {
 		cores.State, cores.Note = warn, "clients and members share one: latency says little"
 	}
 	all := []finding{cores}
-	if data, err := os.ReadFile("/proc/loadavg"); err == nil {
+	if data, err := platform.ReadProc("loadavg"); err == nil {
 		var load float64
 		if _, err := fmt.Sscan(string(data), &load); err == nil {
 			f := finding{"load", fmt.Sprintf("%.1f", load), fine, ""}

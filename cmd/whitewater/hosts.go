@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"runtime"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -43,7 +43,7 @@ func place(p followup.Placement, driver string, spec *cluster.Spec) error {
 			return usage(err)
 		}
 		spec.Hosts = hosts
-	case p.Kube != "" && runtime.GOOS != "linux":
+	case p.Kube != "" && !platform.Linux:
 		return usagef("--kube needs Linux, because Whitewater copies itself to the pods: run it in a pod there, with --kube %s (docs/KUBERNETES.md)", kube.InCluster)
 	case p.Kube != "":
 		if _, err := kube.Open(p.Kube, p.Namespace); err != nil {

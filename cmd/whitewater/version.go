@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -37,7 +38,7 @@ func later(version, than string) bool {
 
 func builds() followup.Build {
 	b := followup.Build{
-		Whitewater: release, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
+		Whitewater: release, Go: runtime.Version(), Platform: platform.Name + "/" + runtime.GOARCH,
 		Etcd: member.Version(), Scenario: scenarios.Version,
 	}
 	info, ok := debug.ReadBuildInfo()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // serveModules makes a module proxy in a directory, with two releases of a server and of its Raft library, and has the go command use it.
@@ -59,7 +60,7 @@ func directoryWith(t *testing.T, files fstest.MapFS) string {
 // A server that is a dependency can be had in any version, with the libraries of that version, and go.mod stays as it is.
 func TestVersions(t *testing.T) {
 	tier.Slow(t, "it calls the go command many times")
-	tier.Needs(t, "simulations", checkPlatform(runtime.GOOS, runtime.GOARCH))
+	tier.Needs(t, "simulations", checkPlatform(platform.Name, runtime.GOARCH))
 	settings, err := chooseGo(t.Context(), wish{}, func(string) {})
 	tier.Needs(t, "simulations", err)
 	tool, err := openToolchain(settings)

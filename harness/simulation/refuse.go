@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -22,7 +23,7 @@ func impossible(what, why string) error { return fmt.Errorf("%s %w: %s", what, E
 
 // Check returns why a scenario can't be simulated, or nil. store is that of its target file, or nil.
 func Check(s *scenarios.Scenario, store *target.Store) error {
-	if err := checkPlatform(runtime.GOOS, runtime.GOARCH); err != nil {
+	if err := checkPlatform(platform.Name, runtime.GOARCH); err != nil {
 		return err
 	}
 	if s.Seeded() {

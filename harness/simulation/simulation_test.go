@@ -12,13 +12,14 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
 func TestCheck(t *testing.T) {
-	tier.Needs(t, "simulations", checkPlatform(runtime.GOOS, runtime.GOARCH))
+	tier.Needs(t, "simulations", checkPlatform(platform.Name, runtime.GOARCH))
 	goStore := target.Store{Name: "mine", Command: []string{"{here}/server"}, Simulate: target.Packages{Server: ".", Client: "./client"}}
 	withSetup, withOwnSetup := goStore, goStore
 	withSetup.Setup, withOwnSetup.Setup = []string{"curl"}, []string{"{here}/server", "init"}

@@ -3,7 +3,6 @@ package footprint
 
 import (
 	"bytes"
-	"os"
 	"runtime"
 	"runtime/metrics"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -92,7 +92,7 @@ func takeGauge() gauge {
 
 // procStat reads the machine's stolen and total time from Linux; zeros elsewhere.
 func procStat() (steal, total float64) {
-	data, err := os.ReadFile("/proc/stat")
+	data, err := platform.ReadProc("stat")
 	if err != nil {
 		return 0, 0
 	}

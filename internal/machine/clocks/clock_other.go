@@ -1,4 +1,4 @@
-//go:build !linux || !amd64
+//go:build !linux || !amd64 || whitewater_portable
 
 package clocks
 
@@ -8,11 +8,12 @@ import (
 	"runtime"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // Supported returns why this machine can't change the clocks of a process, or nil.
 func Supported() error {
-	return fmt.Errorf("the clocks of a process can only be changed on Linux on amd64, and this is %s on %s", runtime.GOOS, runtime.GOARCH)
+	return fmt.Errorf("the clocks of a process can only be changed on Linux on amd64, and this is %s on %s", platform.Name, runtime.GOARCH)
 }
 
 // Clock changes the clocks of one process.

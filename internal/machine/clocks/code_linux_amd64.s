@@ -1,3 +1,5 @@
+//go:build !whitewater_portable
+
 #include "textflag.h"
 
 // The functions of this file are copied into other processes, where they replace those of the vDSO. Their callers are written in

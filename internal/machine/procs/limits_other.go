@@ -1,17 +1,17 @@
-//go:build !linux
+//go:build !linux || whitewater_portable
 
 package procs
 
 import (
 	"fmt"
-	"runtime"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // CanLimit returns why Limit isn't possible on this machine, or nil.
 func CanLimit() error {
-	return fmt.Errorf("the limits of a running process can only be changed on Linux, and this is %s", runtime.GOOS)
+	return fmt.Errorf("the limits of a running process can only be changed on Linux, and this is %s", platform.Name)
 }
 
 type restraints struct{}

@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // The test binary also runs as the child processes, so no other program is needed.
@@ -268,7 +270,7 @@ func TestHarnessKilled(t *testing.T) {
 	}
 	harness.Process.Kill()
 	harness.Wait()
-	if runtime.GOOS == "linux" {
+	if platform.Linux {
 		until(t, "the child dies with the harness", func() bool { return !Alive(what) })
 	}
 	if _, err := Cleanup(bounded(t), []Owned{{kind, what}}); err != nil || Alive(what) {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // Memory is what this process uses, and what it can still get, in bytes. Only Linux says so.
@@ -20,7 +22,12 @@ type Memory struct {
 }
 
 // MemoryNow returns the memory of this process, and whether that is known.
-func MemoryNow() (Memory, bool) { return memory(os.DirFS("/")) }
+func MemoryNow() (Memory, bool) {
+	if !platform.Linux {
+		return Memory{}, false
+	}
+	return memory(os.DirFS("/"))
+}
 
 func memory(root fs.FS) (m Memory, ok bool) {
 	if m.Free, ok = value(root, "proc/meminfo", "MemAvailable:"); !ok {

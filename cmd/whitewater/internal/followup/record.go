@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -86,13 +87,13 @@ func (m Record) Reproduce(run *store.Run, s *scenarios.Scenario, schedule string
 // system is the machine in a few words.
 func system() []summary.Pair {
 	pairs := []summary.Pair{
-		{Name: "platform", Value: runtime.GOOS + "/" + runtime.GOARCH},
+		{Name: "platform", Value: platform.Name + "/" + runtime.GOARCH},
 		{Name: "processors", Value: fmt.Sprint(runtime.NumCPU())},
 	}
 	if model := processorModel(); model != "" {
 		pairs = append(pairs, summary.Pair{Name: "cpu", Value: model})
 	}
-	if data, err := os.ReadFile("/proc/sys/kernel/osrelease"); err == nil {
+	if data, err := platform.ReadProc("sys/kernel/osrelease"); err == nil {
 		pairs = append(pairs, summary.Pair{Name: "kernel", Value: strings.TrimSpace(string(data))})
 	}
 	if name, err := os.Hostname(); err == nil {
@@ -103,7 +104,7 @@ func system() []summary.Pair {
 
 // processorModel returns the name of the machine's CPUs, or "" if the system doesn't show it.
 func processorModel() string {
-	data, _ := os.ReadFile("/proc/cpuinfo") // only Linux has it
+	data, _ := platform.ReadProc("cpuinfo") // only Linux has it
 	for line := range strings.Lines(string(data)) {
 		if name, model, _ := strings.Cut(line, ":"); strings.TrimSpace(name) == "model name" {
 			return strings.TrimSpace(model)

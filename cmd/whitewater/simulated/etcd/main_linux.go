@@ -1,3 +1,5 @@
+//go:build !whitewater_portable
+
 // Command etcd is the harness inside a simulation of etcd. Package simulation builds and starts it.
 package main
 

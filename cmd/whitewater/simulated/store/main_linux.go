@@ -1,3 +1,5 @@
+//go:build !whitewater_portable
+
 // Command store is the harness inside a simulation of another store than etcd. Without etcd's packages, it builds much faster.
 package main
 

@@ -1,0 +1,8 @@
+//go:build !whitewater_portable
+
+package platform
+
+const (
+	portable   = false
+	nameSuffix = ""
+)
