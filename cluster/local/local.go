@@ -95,7 +95,8 @@ func (m *Machine) Run(ctx context.Context, c machine.Command) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	cmd := exec.CommandContext(ctx, command.Path, command.Args...)
+	words := command.Words()
+	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Env, cmd.Dir = command.Env, command.Dir
 	cmd.WaitDelay = time.Second
 	output, err := cmd.CombinedOutput()
@@ -129,6 +130,8 @@ func (m *Machine) prepare(c machine.Command) (procs.Command, error) {
 		Dir:  dir,
 		Log:  filepath.Join(dir, filepath.Base(c.Log)),
 		Own:  m.Own,
+
+		Wrapper: c.Wrapper,
 	}, os.MkdirAll(dir, 0o755)
 }
 

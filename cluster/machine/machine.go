@@ -78,6 +78,8 @@ type Command struct {
 	Log  string   // file in its working directory to which its output is appended
 	// Forks says that it may start processes that outlive it. The machine ends them when it is closed.
 	Forks bool
+	// Wrapper is a command that runs first, such as nsenter, and then replaces itself with the program; nil = none.
+	Wrapper []string
 }
 
 // Process is a running or ended process.

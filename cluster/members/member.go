@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -127,7 +128,7 @@ func (m *Member) Run(ctx context.Context, program string, args ...string) (strin
 // inNetwork returns a command that runs in the member's own network, if it has one.
 func (m *Member) inNetwork(c machine.Command) machine.Command {
 	if m.network != nil {
-		c.Path, c.Args = m.network.Enter(c.Path, c.Args)
+		c.Wrapper = m.network.Enter()
 	}
 	return c
 }
@@ -280,10 +281,19 @@ func Environment(doing string, err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		e.Hint = "the disk is full"
+	case errors.Is(err, fs.ErrPermission) && failedToExecute(err):
+		e.Hint = "the program must be executable, and the system must allow this user to start it"
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
 		e.Hint = "the directory must be writable"
 	case errors.Is(err, syscall.ENOTDIR), errors.Is(err, fs.ErrExist):
 		e.Hint = "something that is not a directory is in the way"
 	}
 	return e
+}
+
+// failedToExecute reports whether an error comes from starting a program, rather than from accessing a file.
+func failedToExecute(err error) bool {
+	_, inLookup := errors.AsType[*exec.Error](err)
+	pathErr, hasPath := errors.AsType[*fs.PathError](err)
+	return inLookup || hasPath && pathErr.Op == "fork/exec"
 }

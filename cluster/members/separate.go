@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
@@ -23,10 +22,6 @@ func (g *Group) Separate(ctx context.Context) error {
 	if !g.oneFabric() {
 		err := errors.New("they are only possible on the machine that Whitewater runs on")
 		return &cluster.EnvironmentError{Doing: doing, Err: err, Hint: "leave out --net, and use {peer.link} in the target file"}
-	}
-	if g.order[0].Disk != nil && os.Geteuid() != 0 {
-		err := errors.New("members with disks of their own can only enter them if root starts them")
-		return &cluster.EnvironmentError{Doing: doing, Err: err, Hint: "leave out --net, or the faults power-loss and disk"}
 	}
 	for _, m := range g.order {
 		name := "network of " + m.Name

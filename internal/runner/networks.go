@@ -2,7 +2,6 @@ package runner
 
 import (
 	"cmp"
-	"os"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
@@ -27,16 +26,15 @@ func (r *Runner) separate(req *Request, c *Checked, asked *scenarios.Scenario, s
 				return err == nil && fault.Needs(lever) && harness.Impossible(store, name, true) == nil
 			})
 		}
-		c.separated = needs(nemesis.Links) && CanSeparate(asked, store, needs(nemesis.Disks) || asked.Checker.PowerCuts)
+		c.separated = needs(nemesis.Links) && CanSeparate(asked, store)
 		s.Target.Net = c.separated
 	}
 }
 
-// CanSeparate reports whether networks would make partitions of a store possible in real time, on this machine. Members
-// with disks of their own can only enter a network as root.
-func CanSeparate(s *scenarios.Scenario, store *target.Store, disks bool) bool {
+// CanSeparate reports whether networks would make partitions of a store possible in real time, on this machine.
+func CanSeparate(s *scenarios.Scenario, store *target.Store) bool {
 	return store != nil && !store.Linked() && !s.Target.Direct && cmp.Or(store.Nodes, s.Target.Nodes) > 1 &&
-		(!disks || os.Geteuid() == 0) && netns.Possible() == nil
+		netns.Possible() == nil
 }
 
 // preview returns a copy of a scenario with the changes of a request. Apply reports their errors later.

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -53,6 +54,10 @@ func (d *Disk) Start(c procs.Command) (*procs.Process, error) {
 	defer ours.Close()
 	c.Args = append([]string{d.Folder, program}, c.Args...)
 	c.Path, c.Env, c.Stdin, c.Mounts, c.Killed = self, append([]string{Env + "=1"}, c.Env...), theirs, true, d.killed
+	if c.Wrapper != nil {
+		// A process in a new user namespace can't join the namespaces of another one, so the mount namespace is created after the wrapper.
+		c.Wrapper, c.Mounts = slices.Concat(c.Wrapper, procs.Unshare("--mount")), false
+	}
 	proc, err := procs.Start(c)
 	theirs.Close() // so that ours ends with the process
 	if err != nil {

@@ -60,7 +60,8 @@ func TestSeparate(t *testing.T) {
 		t.Fatal(err)
 	}
 	other.Close()
-	program, args := here.Enter(os.Args[0], []string{"connect"})
+	words := append(here.Enter(), os.Args[0], "connect")
+	program, args := words[0], words[1:]
 	if out, err := exec.Command(program, args...).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

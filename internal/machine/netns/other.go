@@ -37,8 +37,8 @@ func CanTunnel() error { return errSystem }
 // Tunnel returns an error.
 func (*Space) Tunnel(string) (*os.File, error) { return nil, errSystem }
 
-// Enter returns the command itself.
-func (*Space) Enter(program string, args []string) (string, []string) { return program, args }
+// Enter returns no wrapper.
+func (*Space) Enter() []string { return nil }
 
 // Close does nothing.
 func (*Space) Close() error { return nil }

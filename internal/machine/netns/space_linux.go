@@ -37,7 +37,7 @@ type Space struct {
 func Open(ctx context.Context, keeper procs.Command) (*Space, error) {
 	for _, program := range []string{"unshare", "nsenter"} {
 		if _, err := exec.LookPath(program); err != nil {
-			return nil, fmt.Errorf("%s isn't installed; it is part of util-linux", program)
+			return nil, err
 		}
 	}
 	self, err := os.Executable()
@@ -49,10 +49,7 @@ func Open(ctx context.Context, keeper procs.Command) (*Space, error) {
 		return nil, err
 	}
 	defer theirs.Close()
-	keeper.Path, keeper.Args = "unshare", []string{"--net", "--", self}
-	if os.Geteuid() != 0 { // a user namespace gives the right to make others, and the keeper must keep it to start lo
-		keeper.Args = append([]string{"--user", "--map-current-user", "--keep-caps"}, keeper.Args...)
-	}
+	keeper.Wrapper, keeper.Path = procs.Unshare("--net"), self
 	keeper.Env = []string{Env + "=1", "PATH=" + os.Getenv("PATH")}
 	keeper.Stdin = theirs
 	proc, err := procs.Start(keeper)
@@ -80,8 +77,8 @@ func (s *Space) await(ctx context.Context) error {
 	}
 	answer := make([]byte, 1024)
 	n, err := s.harness.Read(answer)
-	if n == 0 { // the keeper has ended
-		return errors.New(strings.Join(append(s.keeper.Tail(1), "no network namespace could be made"), ": "))
+	if n == 0 && !errors.Is(err, os.ErrDeadlineExceeded) { // the keeper has ended
+		return errors.New(strings.Join(append([]string{"create a network namespace"}, s.keeper.Tail(1)...), ": "))
 	}
 	if err != nil {
 		return fmt.Errorf("wait for a network namespace: %w", err)
@@ -99,6 +96,9 @@ func (s *Space) socket() (*os.File, error) { return s.request([]byte("?")) }
 func (s *Space) request(what []byte) (*os.File, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.harness.SetDeadline(time.Now().Add(openTimeout)); err != nil {
+		return nil, err
+	}
 	if _, err := s.harness.Write(what); err != nil {
 		return nil, err
 	}
@@ -217,13 +217,13 @@ func control(f *os.File, do func(fd int) error) error {
 	return errors.Join(raw.Control(func(fd uintptr) { wrong = do(int(fd)) }), wrong)
 }
 
-// Enter returns the command that runs a program in this network, as the same user.
-func (s *Space) Enter(program string, args []string) (string, []string) {
-	words := []string{"--target", strconv.Itoa(s.keeper.PID()), "--net"}
-	if os.Geteuid() != 0 {
+// Enter returns the procs.Command.Wrapper that runs a program in this network, as the same user.
+func (s *Space) Enter() []string {
+	words := []string{"nsenter", "--target", strconv.Itoa(s.keeper.PID()), "--net"}
+	if !procs.Privileged() {
 		words = append(words, "--user", "--preserve-credentials")
 	}
-	return "nsenter", append(append(words, "--", program), args...)
+	return append(words, "--")
 }
 
 // Close ends the keeper. The network ends with the last process in it.

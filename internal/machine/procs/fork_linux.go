@@ -6,10 +6,10 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
-	"strconv"
-	"strings"
 	"sync"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // attributes requests SIGKILL when the parent dies. Linux means the parent's thread and not its process, so fork uses a
@@ -20,30 +20,30 @@ func attributes(mounts bool) (*syscall.SysProcAttr, error) {
 		return a, nil
 	}
 	a.Cloneflags = syscall.CLONE_NEWNS
-	may, err := mayMount()
-	if may || err != nil {
-		return a, err
+	if Privileged() {
+		return a, nil
 	}
 	// In a user namespace of its own, a process may mount, as the same user.
 	a.Cloneflags |= syscall.CLONE_NEWUSER
 	a.UidMappings = []syscall.SysProcIDMap{{ContainerID: os.Geteuid(), HostID: os.Geteuid(), Size: 1}}
 	a.GidMappings = []syscall.SysProcIDMap{{ContainerID: os.Getegid(), HostID: os.Getegid(), Size: 1}}
-	a.AmbientCaps = []uintptr{capSysAdmin}
+	a.AmbientCaps = []uintptr{unix.CAP_SYS_ADMIN}
 	return a, nil
 }
 
-const capSysAdmin = 21 // CAP_SYS_ADMIN of capabilities(7)
+// Privileged reports whether this process may create namespaces without a user namespace. In most containers, even root may not.
+func Privileged() bool {
+	header := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
+	var sets [2]unix.CapUserData
+	return unix.Capget(&header, &sets[0]) == nil && sets[0].Effective&(1<<unix.CAP_SYS_ADMIN) != 0
+}
 
-// mayMount reports whether this process has the right to mount.
-func mayMount() (bool, error) {
-	status, err := os.ReadFile("/proc/self/status")
-	if err != nil {
-		return false, err
+// Unshare returns a Command.Wrapper that runs a program in a new namespace, such as "--net", with the privileges to set it up.
+func Unshare(namespace string) []string {
+	if Privileged() {
+		return []string{"unshare", namespace, "--"}
 	}
-	_, rest, _ := strings.Cut(string(status), "\nCapEff:")
-	mask, _, _ := strings.Cut(rest, "\n")
-	effective, err := strconv.ParseUint(strings.TrimSpace(mask), 16, 64)
-	return effective>>capSysAdmin&1 == 1, err
+	return []string{"unshare", "--user", "--map-current-user", "--keep-caps", namespace, "--"}
 }
 
 // fork starts the command from a thread that lives as long as the harness. Go may end idle threads at any time, which

@@ -35,6 +35,8 @@ type Command struct {
 	Stdin, Stdout *os.File
 	// Mounts gives the process mounts of its own, and the right to make some: nobody else sees them, and they end with it. Only on Linux.
 	Mounts bool
+	// Wrapper is a command that runs first, such as nsenter, and then replaces itself with the program; nil = none.
+	Wrapper []string
 	// Killed is called after every SIGKILL, so that requests that the process waits for can be answered. Until then, it can't end.
 	// nil = not needed.
 	Killed func()
@@ -42,6 +44,9 @@ type Command struct {
 	// nil = not needed.
 	Own func(kind, what string) error
 }
+
+// Words returns the whole command line: the wrapper, the program, and its arguments.
+func (c Command) Words() []string { return slices.Concat(c.Wrapper, []string{c.Path}, c.Args) }
 
 // Process is a child process. It is safe for concurrent use.
 type Process struct {
@@ -95,7 +100,8 @@ func (c Command) prepare() (*exec.Cmd, *os.File, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	cmd := exec.Command(c.Path, c.Args...)
+	words := c.Words()
+	cmd := exec.Command(words[0], words[1:]...)
 	cmd.Env, cmd.Dir = c.Env, c.Dir
 	cmd.Stdout, cmd.Stderr = log, log
 	if c.Stdin != nil { // a nil file in the interface wouldn't mean no input

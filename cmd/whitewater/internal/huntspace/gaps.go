@@ -169,7 +169,7 @@ func Preview(ctx context.Context, to io.Writer, file string, store *target.Store
 	if noSimulation != nil {
 		all = append(all, omission{names: []string{"simulated time, and with it exact replays and the check of power cuts"}, why: noSimulation.Error()})
 	}
-	if noSimulation == nil || runner.CanSeparate(base, store, true) {
+	if noSimulation == nil || runner.CanSeparate(base, store) {
 		harness.Separate(base, store)
 	}
 	if err := harness.Greet(ctx, base, store, noSimulation == nil); err != nil { // the file may still be right on another machine

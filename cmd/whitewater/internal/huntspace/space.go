@@ -37,7 +37,7 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 	if err != nil {
 		return nil, err
 	}
-	if r.Simulated || !o.Net && runner.CanSeparate(base, store, true) {
+	if r.Simulated || !o.Net && runner.CanSeparate(base, store) {
 		harness.Separate(base, store)
 	}
 	driver, _ := r.Driver(base, store) // Admit has found it
