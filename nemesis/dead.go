@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -19,6 +20,7 @@ var deadMachine = Fault{
 	Limits: "clients' connections are closed at once. A new connection to a dead machine seems to be made, and gets no answer. In real time, no " +
 		"connection times out by itself, and all are reset when the machine is back",
 	Levers: []Lever{Processes, Disks, Links}, Least: 2, Target: at("leader"),
+	CanHere: capability.Disks,
 	Phrases: map[string]string{"": "a power failure after which the machine stays silent"},
 	Effects: does(history.Kills, history.CutsLinks, history.Isolates, history.CutsPower),
 	draws: []choice{

@@ -9,7 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/machine/netns"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 )
 
 // disturbanceOf returns what a shape does to packets.
@@ -50,7 +50,7 @@ var packets = Fault{
 		{weight: 1, least: 2, target: "all", shape: "repeat"},
 		{weight: 1, least: 2, target: "all", shape: "reorder"},
 	},
-	CanHere:      netns.CanTunnel,
+	CanHere:      capability.Packets,
 	NotSimulated: "only the kernel has IP packets; the faults lose, delay, and bandwidth come closest",
 	Inject: func(_ context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		hit.Count.Store(disturbed(c, hit))

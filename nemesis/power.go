@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 )
 
 // The shapes of power losses, other than the plain one.
@@ -58,7 +59,8 @@ var powerLoss = Fault{
 	Proof:  "the processes are gone, and had unsynced changes; lying-syncs: some syncs were ignored; each-call: a file operation was struck",
 	Limits: "only the members' data directories lose unsynced data, not the machine's real disk",
 	Levers: []Lever{Processes, Disks}, Least: 1, Target: at("all"),
-	Shapes: []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, LostRename, lyingSyncs, EachCall},
+	CanHere: capability.Disks,
+	Shapes:  []string{"plain", torn, atWrite, atName, atLog, atSnapshot, atDatabase, LostRename, lyingSyncs, EachCall},
 	Phrases: map[string]string{
 		lyingSyncs: "a power failure on a disk that ignores syncs", EachCall: "kills and power failures at many file operations",
 	},

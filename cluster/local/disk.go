@@ -2,12 +2,11 @@ package local
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 	"github.com/whitewater-kv/whitewater/internal/machine/disk"
-	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 )
 
@@ -32,17 +31,4 @@ func (d ownDisk) Start(c machine.Command) (machine.Process, error) {
 }
 
 // TryDisk returns why members can't have disks of their own on this machine, or nil.
-func TryDisk(ctx context.Context) error {
-	folder, err := os.MkdirTemp("", "whitewater-disk-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(folder)
-	own := disk.New(disk.Options{Folder: filepath.Join(folder, "data")})
-	const name = "a process on a disk of its own"
-	proc, err := own.Start(procs.Command{Name: name, Path: "true", Dir: folder, Log: filepath.Join(folder, "log")})
-	if err != nil {
-		return err
-	}
-	return proc.Kill(ctx)
-}
+func TryDisk(context.Context) error { return capability.Disks() }

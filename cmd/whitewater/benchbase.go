@@ -95,7 +95,7 @@ func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, re
 		if o, err := loop.Conduct(ctx, v); v.Result == nil {
 			return cmp.Or(err, exit(o.Exit))
 		}
-		v.Result.Warnings = append(v.Result.Warnings, r.takeNotes()...)
+		v.Result.Warnings = append(v.Result.Warnings, r.notes.take()...)
 		o := v.Present(a.layout(r))
 		defer a.browse(r.out, v.Page)
 		return a.endWith(r, o, comparedBuilds{v})

@@ -79,10 +79,14 @@ func (a *app) endWith(r *running, o campaign.Outcome, all several) error {
 	if o.Run != nil {
 		return finish(o.Exit, a.present(r.out, o.Run))
 	}
-	if all == nil {
-		all = searchResult{o, commandName(r.out.cmd)}
+	notes := r.notes.all()
+	for _, gap := range r.untested.all() { // series and hunts have taken theirs
+		notes = append(notes, "this machine couldn't test "+gap)
 	}
-	for _, note := range r.allNotes() {
+	if all == nil {
+		all = searchResult{o, commandName(r.out.cmd), r.untested.all()}
+	}
+	for _, note := range notes {
 		o.Text += "warning  " + note + "\n"
 		if o.Markdown != "" {
 			o.Markdown += "\n" + escape.Markdown(note) + "\n"

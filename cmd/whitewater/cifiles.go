@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -126,7 +127,8 @@ func verdictAlone(command string, code int, why string) *reports.Summary {
 // searchResult is the outcome of a search, such as that of --find-max, for reports that are made for runs.
 type searchResult struct {
 	campaign.Outcome
-	command string
+	command  string
+	untested []string
 }
 
 // ofOneRun are the flags that a searchResult has nothing for.
@@ -136,14 +138,22 @@ const eachHasItsOwn = "each run has its own reports in its directory"
 
 // Runs implements several.
 func (s searchResult) Runs() []*reports.Summary {
-	text := strings.TrimSpace(s.Text)
-	return []*reports.Summary{verdictAlone(s.command, s.Exit, text)}
+	sum := verdictAlone(s.command, s.Exit, strings.TrimSpace(s.Text))
+	sum.Forbidden = s.untested
+	return []*reports.Summary{sum}
 }
 
 // Export implements several.
 func (s searchResult) Export(w io.Writer, format, _ string) error {
-	if format == "json" && s.Document != nil || format == "markdown" && s.Text != "" {
+	if format == "json" && s.Document != nil {
 		return s.Write(w, format)
+	}
+	if format == "markdown" && s.Text != "" {
+		if err := s.Write(w, format); err != nil {
+			return err
+		}
+		_, err := io.WriteString(w, ci.Untested(s.untested))
+		return err
 	}
 	f, _ := reports.Find(format)
 	return f.Write(w, s.Runs()[0])

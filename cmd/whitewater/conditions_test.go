@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
@@ -53,15 +53,13 @@ func condition(name string) (bool, error) {
 		return platform.Linux, nil
 	}
 	if name == "networks" {
-		return ownNetworks(context.Background())[0].State == fine, nil
+		return capability.Networks() == nil, nil
 	}
 	if name == "slow" {
 		return tier.SlowRuns(), nil
 	}
 	if name == "fuse" {
-		f, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)
-		f.Close() // nil can be closed
-		return platform.Linux && err == nil, nil
+		return capability.Disks() == nil, nil
 	}
 	if name != "sources" {
 		return false, fmt.Errorf("unknown condition %q", name)

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -15,12 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
-	"github.com/whitewater-kv/whitewater/internal/machine/netns"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
-	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
@@ -48,7 +46,7 @@ func doctorCommand(a *app) *cobra.Command {
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	store := storeFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		all := slices.Concat(resources(), storage(*store), network(), ownNetworks(cmd.Context()), ownClocks(cmd.Context()), ownDisks(cmd.Context()), programs(), faultFindings())
+		all := slices.Concat(resources(), storage(*store), network(), capabilities(), programs(), faultFindings())
 		if format.value == "json" {
 			if err := layout.JSON(a.out, all); err != nil {
 				return err
@@ -151,38 +149,29 @@ func network() []finding {
 	return []finding{f}
 }
 
-// ownNetworks tries to make a network as --net does.
-func ownNetworks(context.Context) []finding {
-	if err := netns.Possible(); err != nil {
-		return []finding{{"--net", "not possible: " + strings.ReplaceAll(err.Error(), "\n", "; "), warn, "stores of target files can only be partitioned by {peer.link}"}}
+// capabilities shows the results of the probes that also decide what runs and hunts can test.
+func capabilities() (all []finding) {
+	for _, c := range []struct {
+		name, allows string
+		probe        func() error
+	}{
+		{"--net", "members can have networks of their own", capability.Networks},
+		{"packets", "packets between members can be lost", capability.Packets},
+		{"limits", "members can be short of memory and open files", capability.Limits},
+		{"clocks", "members can have wrong clocks", capability.Clocks},
+		{"disks", "members can lose power and have broken disks", capability.Disks},
+		{"--simulate", "this platform can simulate Go servers", runner.SimulationObstacle},
+	} {
+		f := finding{Name: c.name, Value: c.allows, State: fine}
+		err := c.probe()
+		if lack, ok := errors.AsType[*capability.Missing](err); ok {
+			f = finding{c.name, "not possible: " + lack.Cause, warn, lack.Remedy}
+		} else if err != nil {
+			f = finding{c.name, "not possible: " + strings.TrimPrefix(err.Error(), "simulate: "), warn, ""}
+		}
+		all = append(all, f)
 	}
-	packets := finding{"packets", "packets between members can be lost", fine, ""}
-	if err := netns.CanTunnel(); err != nil {
-		packets = finding{"packets", "not possible: " + err.Error(), warn, "the fault packets has no effect"}
-	}
-	return []finding{{"--net", "members can have networks of their own", fine, ""}, packets}
-}
-
-// ownClocks tries to change the clock of a process, and says whether its resources can be limited.
-func ownClocks(ctx context.Context) []finding {
-	limits := finding{"limits", "members can be short of memory and open files", fine, ""}
-	if err := procs.CanLimit(); err != nil {
-		limits = finding{"limits", "not possible: " + err.Error(), warn, "the fault limit has no effect"}
-	}
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
-	if err := clocks.Try(ctx); err != nil {
-		return []finding{limits, {"clocks", "not possible: " + strings.ReplaceAll(err.Error(), "\n", "; "), warn, "the faults clock and date have no effect"}}
-	}
-	return []finding{limits, {"clocks", "members can have wrong clocks", fine, ""}}
-}
-
-// ownDisks tries to put a file layer below a process.
-func ownDisks(ctx context.Context) []finding {
-	if err := members.TryDisk(ctx); err != nil {
-		return []finding{{"disks", "not possible: " + strings.ReplaceAll(err.Error(), "\n", "; "), warn, "the faults power-loss and disk need FUSE"}}
-	}
-	return []finding{{"disks", "members can lose power and have broken disks", fine, ""}}
+	return all
 }
 
 // programs looks for servers beside the one that is built in.
@@ -200,15 +189,22 @@ func programs() []finding {
 	return append(all, finding{"etcd", strings.TrimPrefix(first, "etcd Version: ") + " at " + path, fine, "run it with --binary " + path})
 }
 
-// faultFindings lists the faults. They move processes by signals and links by proxies in this program, so none asks for
-// rights that a test on this machine would lack.
+// faultFindings lists the faults that this machine allows in real time.
 func faultFindings() []finding {
-	var names []string
-	for _, f := range nemesis.All {
-		names = append(names, f.Name)
-	}
 	if runtime.GOOS == "windows" {
 		return []finding{{"faults", "none", missing, "members are paused by signals that this system lacks"}}
 	}
-	return []finding{{"faults", strings.Join(names, ", "), fine, "without root: signals, proxies and the client protocol"}}
+	var possible, impossible []string
+	for _, f := range nemesis.All {
+		if runner.MachineObstacle(f.Name, nil) == nil {
+			possible = append(possible, f.Name)
+		} else {
+			impossible = append(impossible, f.Name)
+		}
+	}
+	all := []finding{{"faults", strings.Join(possible, ", "), fine, ""}}
+	if len(impossible) > 0 {
+		all = append(all, finding{"untested", strings.Join(impossible, ", "), warn, "left out of generated schedules, and refused if you name them"})
+	}
+	return all
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -107,6 +108,7 @@ func huntCommand(a *app) *cobra.Command {
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
+			a.announceUntested(r, space.Untested)
 			end, err := a.spread(ctx, r, &c, spread, machines, base)
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
@@ -128,8 +130,9 @@ func huntCommand(a *app) *cobra.Command {
 // conductHunt carries out a hunt, and presents it.
 func (a *app) conductHunt(ctx context.Context, r *running, c campaign.Campaign, opts hunt.Options) error {
 	display := a.huntDisplay(r)
-	opts.Again, opts.Show, opts.Warnings = followup.CallWith(followup.WithoutFlag(a.args, "--seed")), display.Show, r.takeNotes()
+	opts.Again, opts.Show, opts.Warnings = followup.CallWith(followup.WithoutFlag(a.args, "--seed")), display.Show, r.notes.take()
 	opts.Verbose, opts.Width = a.layout(r)
+	opts.Space.Untested = append(opts.Space.Untested, r.untested.take()...)
 	h, err := hunt.Open(opts)
 	if err != nil {
 		return err
@@ -187,6 +190,7 @@ func timeLeft(budget time.Duration) func() time.Duration {
 // huntScenario returns what all scenarios of a hunt share. If the flags ask for something that only a simulation can do, such as partitions
 // of a store without links, and the user hasn't chosen, then the hunt must be simulated.
 func (r *running) huntScenario(flags *overrides, chosen bool) (*scenarios.Scenario, error) {
+	defer clear(r.untested) // the hunt's space decides what is left out
 	base, err := r.scenario(flags, "")
 	if err == nil || chosen {
 		return base, err
@@ -223,6 +227,10 @@ func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scena
 		}
 		r.Simulated = false
 		fmt.Fprintf(a.unlessSilent(r), "whitewater: hunting in real time: %s\n", strings.TrimPrefix(shown(why), "whitewater: "))
+		if store, _ := r.Store(base.Target.Name); !errors.Is(why, simulation.ErrImpossible) && (store == nil || store.Simulate.Server != "") {
+			cause, _, _ := strings.Cut(why.Error(), "\n")
+			r.untested.add(everyScenario, "simulated time: "+strings.TrimPrefix(cause, "simulate: "))
+		}
 	}
 	return r.Build(ctx, calm(*base))
 }

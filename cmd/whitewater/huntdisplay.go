@@ -25,9 +25,3 @@ func (a *app) layout(r *running) (verbose bool, width int) {
 	const inLogs, widest = 80, 100
 	return *r.out.verbose, min(widest, cmp.Or(terminal.Detect(a.out, r.out.color.value, a.getenv).Width, inLogs))
 }
-
-// takeNotes returns the notes for a result that shows them itself.
-func (r *running) takeNotes() []string {
-	defer clear(r.notes)
-	return r.allNotes()
-}

@@ -194,7 +194,9 @@ func (a *app) recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario
 	}
 	r.Checking = progress.Show
 	m := followup.Read(run)
-	opts := reports.Options{Program: program(), Allow: how.allow, Warnings: m.Notes, Reproduce: m.Reproduce(run, s, r.Schedule.String())}
+	opts := reports.Options{
+		Program: program(), Allow: how.allow, Warnings: m.Notes, Forbidden: m.Untested, Reproduce: m.Reproduce(run, s, r.Schedule.String()),
+	}
 	var sum *reports.Summary
 	if how.quick {
 		sum, err = r.Summarise(ctx, s, opts)

@@ -19,8 +19,11 @@ import (
 )
 
 func main() {
-	if members.MaybeEnter() || harness.MaybeGenerate(drivers.All) || simulation.MaybeWork() || runner.MaybeWork(newRunner) ||
-		hosts.MaybeServe() || member.MaybeMain() || netns.MaybeKeep() || clocks.MaybeTick() {
+	// These come first, because workers and agents can only start the roles whose functions have been called.
+	if members.MaybeEnter() || netns.MaybeKeep() || clocks.MaybeTick() {
+		return
+	}
+	if harness.MaybeGenerate(drivers.All) || simulation.MaybeWork() || runner.MaybeWork(newRunner) || hosts.MaybeServe() || member.MaybeMain() {
 		return
 	}
 	if code, ran := maelstrom.MaybeBridge(); ran {

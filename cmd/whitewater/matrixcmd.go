@@ -27,11 +27,14 @@ func (r *running) cells(ctx context.Context, like runner.Request, args, etcd []s
 		return nil, nil, usage(err)
 	}
 	like.Name = strings.Join(args, " ")
-	all, notes, err := r.Cells(ctx, m, like)
+	all, checked, err := r.Cells(ctx, m, like)
 	if err != nil {
 		return nil, nil, err
 	}
-	r.note(notes...)
+	for _, c := range checked {
+		r.note(c.Notes()...)
+		r.untested.add(c.Scenario.Name, c.Untested...)
+	}
 	if shard == "" {
 		return m, all, nil
 	}
@@ -138,7 +141,8 @@ func matrixRun(a *app) *cobra.Command {
 			page.Compare = command
 		}
 		planned := len(all)
-		all = r.Possible(cmd.Context(), all, a.err)
+		all, untested := r.Possible(all, a.err)
+		r.untested.add(everyScenario, untested...)
 		if left := planned - len(all); left > 0 {
 			r.note(fmt.Sprintf("%d of the %d cells were left out, because they aren't possible here", left, planned))
 		}

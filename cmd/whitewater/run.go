@@ -5,9 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"math"
-	"slices"
 	"strings"
 	"sync"
 
@@ -19,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
@@ -69,6 +68,7 @@ func runCommand(a *app) *cobra.Command {
 		if !*r.quiet && len(checked.LeftOut) > 0 {
 			fmt.Fprintln(a.err, strings.Join(checked.LeftOut, "\n"))
 		}
+		a.announceUntested(r, checked.Untested)
 		return a.repeat(cmd.Context(), r, repeated, checked.Scenario)
 	}
 	return cmd
@@ -85,8 +85,9 @@ type running struct {
 	out         *outputs
 	live        *serve.LiveMetrics
 	place       followup.Placement
-	machines    *cluster.Spec       // that it stands for; nil = not looked up yet
-	notes       map[string][]string // for the results of a scenario, by its name; under "" are those for all
+	machines    *cluster.Spec // that it stands for; nil = not looked up yet
+	notes       scenarioNotes // warnings for the results
+	untested    scenarioNotes // what this machine couldn't test
 	// Set by commands, not by flags:
 	parallel bool              // several runs go on at once
 	halt     *halting          // of a replay; nil = it doesn't stop
@@ -96,7 +97,7 @@ type running struct {
 }
 
 func newRunning() *running {
-	return &running{Runner: newRunner(), existing: &existing.Cluster{}, notes: map[string][]string{}}
+	return &running{Runner: newRunner(), existing: &existing.Cluster{}, notes: scenarioNotes{}, untested: scenarioNotes{}}
 }
 
 func addRunning(cmd *cobra.Command) *running {
@@ -123,6 +124,7 @@ func (r *running) check(flags *overrides, name string) (*runner.Checked, error) 
 	checked, err := r.Check(r.out.cmd.Context(), flags.request(name, *r.noClaims))
 	if err == nil {
 		r.notes[checked.Scenario.Name] = checked.Notes()
+		r.untested[checked.Scenario.Name] = checked.Untested
 	}
 	return checked, err
 }
@@ -136,25 +138,7 @@ func (r *running) scenario(flags *overrides, name string) (*scenarios.Scenario, 
 }
 
 // note adds sentences to the results of all of the command's runs.
-func (r *running) note(sentences ...string) {
-	for _, sentence := range sentences {
-		if !slices.Contains(r.notes[""], sentence) {
-			r.notes[""] = append(r.notes[""], sentence)
-		}
-	}
-}
-
-// allNotes returns the notes of all scenarios, each once.
-func (r *running) allNotes() (all []string) {
-	for _, name := range slices.Sorted(maps.Keys(r.notes)) {
-		for _, note := range r.notes[name] {
-			if !slices.Contains(all, note) {
-				all = append(all, note)
-			}
-		}
-	}
-	return all
-}
+func (r *running) note(sentences ...string) { r.notes.add(everyScenario, sentences...) }
 
 // one carries out one job, and shows its progress. An error means that there is no run.
 func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrupts) (*reports.Summary, error) {
@@ -209,19 +193,24 @@ func (r *running) conclude(recorded *harness.Recorded, s *scenarios.Scenario, si
 	if recorded.Space != nil {
 		r.space = r.space.Then(*recorded.Space)
 	}
-	notes := slices.Clone(r.notes[""])
-	if s.Name != "" {
-		notes = append(notes, r.notes[s.Name]...)
-	}
+	notes, untested := r.notes.of(s.Name), r.untested.of(s.Name)
 	m, err := followup.Write(recorded.Run, followup.Record{
-		Build: builds(), Elsewhere: r.existing.Flags, Etcdctl: r.existing.Etcdctl, Placement: r.place, Generators: r.Generators, Notes: notes,
+		Build: builds(), Elsewhere: r.existing.Flags, Etcdctl: r.existing.Etcdctl, Placement: r.place, Generators: r.Generators,
+		Notes: notes, Untested: untested,
 	})
 	if err != nil && recorded.Environment == "" { // what was recorded can be judged
 		recorded.Environment = err.Error()
 	}
 	return reports.Options{
-		Program: program(), Allow: *r.out.allow, Signal: signal, Warnings: notes,
+		Program: program(), Allow: *r.out.allow, Signal: signal, Warnings: notes, Forbidden: untested,
 		Reproduce: m.Reproduce(recorded.Run, s, recorded.Schedule.String()),
+	}
+}
+
+// announceUntested says what this machine can't test before the work begins, so that the user can stop and fix that.
+func (a *app) announceUntested(r *running, gaps []string) {
+	for _, gap := range gaps {
+		fmt.Fprintln(a.unlessSilent(r), "this machine can't test", escape.Terminal(gap))
 	}
 }
 

@@ -30,6 +30,7 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 	}
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 		c.Budget, s.Allow, s.Again = budget, *r.out.allow, followup.CallWith(followup.WithoutFlag(a.args, "--budget"))
+		s.Untested = r.untested.all()
 		r.useAllProcessors(&c)
 		o, err := c.Conduct(ctx, s)
 		if err != nil {
@@ -44,6 +45,7 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 				fmt.Fprintln(a.out)
 			}
 		}
+		clear(r.untested) // the outcome has them
 		return errors.Join(err, a.endWith(r, o, s))
 	})
 }

@@ -60,6 +60,7 @@ type Checked struct {
 	Scenario    *scenarios.Scenario
 	LeftOut     []string // what didn't fit the store or the changes
 	Ineffective []string // what has no effect
+	Untested    []string // what was left out because of this machine, as Gaps.Lines returns it
 
 	separated bool // target.net was turned on for a fault
 }
@@ -72,7 +73,7 @@ func (c *Checked) note(format string, args ...any) {
 }
 
 // Check returns the scenario that a request asks for, or why it can't run. It launches no member, and only starts a
-// client program to fit a scenario to a new store. With simulation.ErrImpossible, it still returns the scenario.
+// client program to fit a scenario to a new store. With simulation.ErrImpossible or Gaps, it still returns the scenario.
 func (r *Runner) Check(ctx context.Context, req Request) (*Checked, error) {
 	s, err := scenarios.Default(), error(nil)
 	if req.Name != "" {
@@ -97,7 +98,10 @@ func (r *Runner) Check(ctx context.Context, req Request) (*Checked, error) {
 	if req.Anywhere {
 		return c, nil
 	}
-	return c, cmp.Or(r.checkMode(s, store), r.checkWorkClaims(s))
+	if err := cmp.Or(r.checkMode(s, store), r.checkWorkClaims(s)); err != nil {
+		return c, err
+	}
+	return c, r.fitMachine(&req, c, store)
 }
 
 // change applies a request to its scenario.

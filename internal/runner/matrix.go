@@ -1,24 +1,21 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
-	"sync"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
-	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
-	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// Cells checks all cells of a matrix, each as a request like the given one, which has the matrix's name. It also returns their notes.
-func (r *Runner) Cells(ctx context.Context, m *scenarios.Matrix, like Request) (cells []scenarios.Cell, notes []string, err error) {
+// Cells checks all cells of a matrix, each as a request like the given one, which has the matrix's name. It also returns the result
+// of each check.
+func (r *Runner) Cells(ctx context.Context, m *scenarios.Matrix, like Request) (cells []scenarios.Cell, all []*Checked, err error) {
 	cells, err = m.CellsWith(func(cell scenarios.Cell, set func(*scenarios.Scenario)) (*scenarios.Scenario, error) {
 		own, err := r.Load(cell.File)
 		if err != nil {
@@ -35,31 +32,31 @@ func (r *Runner) Cells(ctx context.Context, m *scenarios.Matrix, like Request) (
 			}
 		}
 		checked, err := r.Check(ctx, req)
-		if err != nil && !errors.Is(err, simulation.ErrImpossible) { // Possible leaves those out
+		if err != nil && !errors.Is(err, simulation.ErrImpossible) && gapsOf(err) == nil { // Possible leaves those out
 			return nil, fmt.Errorf("matrix %s: cell %s%s: %w", like.Name, own.Name, cell.Name, err)
 		}
-		notes = append(notes, checked.Notes()...)
+		all = append(all, checked)
 		return checked.Scenario, nil
 	})
 	if _, coded := errors.AsType[*campaign.Error](err); !coded {
 		err = failure.Usage(err)
 	}
-	return cells, notes, err
+	return cells, all, err
 }
 
-// Possible leaves out the cells that can't be simulated, or whose faults of disks this machine can't have, and says so.
-func (r *Runner) Possible(ctx context.Context, cells []scenarios.Cell, log io.Writer) []scenarios.Cell {
-	tryDisk := sync.OnceValue(func() error { return members.TryDisk(ctx) })
-	return slices.DeleteFunc(slices.Clone(cells), func(c scenarios.Cell) bool {
+// Possible leaves out the cells that can't be simulated, or whose faults this machine doesn't allow, and says so. It also returns what
+// remains untested because of the machine.
+func (r *Runner) Possible(cells []scenarios.Cell, log io.Writer) (possible []scenarios.Cell, untested []string) {
+	var gaps Gaps
+	for _, c := range cells {
 		store, _ := r.Store(c.Scenario.Target.Name) // the cells are valid
-		plan, _ := harness.Resolve(c.Scenario, "")
-		why := r.checkMode(c.Scenario, store)
-		if !r.Simulated && plan.Schedule.Needs(nemesis.Disks) && tryDisk() != nil {
-			why = fmt.Errorf("not possible on this machine: %w", tryDisk())
+		why := cmp.Or(r.checkMode(c.Scenario, store), r.checkMachine(c.Scenario, store))
+		if why == nil {
+			possible = append(possible, c)
+			continue
 		}
-		if why != nil {
-			fmt.Fprintf(log, "left out: %s: %v\n", c.Name, why)
-		}
-		return why != nil
-	})
+		fmt.Fprintf(log, "left out: %s: %v\n", c.Name, why)
+		gaps = append(gaps, gapsOf(why)...)
+	}
+	return possible, gaps.Lines()
 }

@@ -49,6 +49,9 @@ func (ready *Ready) Run(ctx context.Context, w Watching) (*reports.Summary, erro
 
 // record carries out the job in real time on this machine.
 func (ready *Ready) record(ctx context.Context, cfg harness.Config) (*harness.Recorded, error) {
+	if err := ready.runner.checkMachine(ready.Scenario, ready.store); err != nil { // replays and workers' jobs come from other machines
+		return nil, err
+	}
 	cfg.Scenario, cfg.Schedule, cfg.Client = ready.Scenario, ready.Schedule, ready.Client
 	cfg.Store, cfg.Generators = ready.runner.Root, ready.runner.Generators
 	cfg.Driver = ready.Driver

@@ -93,20 +93,11 @@ func setRandomFaults(s *scenarios.Scenario, text string) error {
 	case onlyStorm:
 		return s.Set("faults.storm.of", text, harness.Names())
 	case text == "all":
-		s.Faults.Random = slices.DeleteFunc(harness.Names().Faults, func(fault string) bool { return ImpossibleHere(fault) != nil })
+		s.Faults.Random = harness.Names().Faults
 	default:
 		return s.Set("faults.random", text, harness.Names())
 	}
 	return nil
-}
-
-// ImpossibleHere returns why no run on this machine can have the fault, or nil.
-func ImpossibleHere(fault string) error {
-	f, err := nemesis.Find(fault)
-	if err == nil && f.CanHere != nil {
-		return f.CanHere()
-	}
-	return err
 }
 
 func addFault(s *scenarios.Scenario, text string) error {

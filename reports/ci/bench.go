@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -17,6 +18,9 @@ func WriteBench(w io.Writer, runs ...*summary.Summary) error {
 	var b strings.Builder
 	b.WriteString("Unit ok-ops/s better=higher assume=nothing\nUnit violations better=lower assume=exact\n")
 	for _, s := range runs {
+		for _, gap := range s.Forbidden {
+			b.WriteString("# untested: " + escape.Terminal(gap) + "\n") // readers of the format ignore such a line
+		}
 		if s.Work != nil {
 			b.WriteString(workLines(s))
 			continue

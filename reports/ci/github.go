@@ -27,8 +27,22 @@ func WriteAnnotations(w io.Writer, runs ...*summary.Summary) error {
 	if over := len(lines) - AnnotationsPerStep; over > 0 {
 		lines = append(lines[:AnnotationsPerStep-1], annotation("title=Whitewater", fmt.Sprintf("+%d more, see the step summary", over+1)))
 	}
-	_, err := io.WriteString(w, strings.Join(lines, ""))
-	return err
+	if _, err := io.WriteString(w, strings.Join(lines, "")); err != nil {
+		return err
+	}
+	return WriteRemarks(w, untestedRemarks(runs))
+}
+
+// untestedRemarks returns a warning for each thing that the machine couldn't test in any of the runs.
+func untestedRemarks(runs []*summary.Summary) (remarks []Remark) {
+	for _, s := range runs {
+		for _, gap := range s.Forbidden {
+			if remark := (Remark{Title: "not tested on this machine", Text: gap}); !slices.Contains(remarks, remark) {
+				remarks = append(remarks, remark)
+			}
+		}
+	}
+	return remarks
 }
 
 // Remark is about some lines of a file, or about a whole job if it has no file.

@@ -232,8 +232,18 @@ func faultTable(s *summary.Summary) string {
 	return b.String() + "\n"
 }
 
+// Untested returns a Markdown paragraph for each thing that the machine couldn't test.
+func Untested(gaps []string) string {
+	var b strings.Builder
+	for _, gap := range gaps {
+		b.WriteString("\n⚠️ Not tested on this machine: " + escape.Markdown(gap) + "\n\n")
+	}
+	return b.String()
+}
+
 func trustLine(s *summary.Summary) string {
 	var b strings.Builder
+	b.WriteString(Untested(s.Forbidden))
 	for _, warning := range s.Warnings {
 		b.WriteString("⚠️ " + escape.Markdown(warning) + ".\n\n")
 	}

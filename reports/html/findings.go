@@ -2,6 +2,7 @@ package html
 
 import (
 	"io"
+	"slices"
 	"strconv"
 	"time"
 
@@ -59,6 +60,7 @@ type Hunt struct {
 	Tested                     time.Duration
 	Runs, Situations, Findings int
 	Notes                      [][]string // about its search, with a label and a sentence each
+	Untested                   []string   // what its machine couldn't test, with the reasons
 }
 
 // findingsPage is the page as its template sees it.
@@ -68,6 +70,7 @@ type findingsPage struct {
 	Hunts    []Hunt
 	Counts   []fact // by status
 	Tone     string
+	Untested []string // by any of the hunts
 }
 
 type findingRow struct {
@@ -80,6 +83,13 @@ type findingRow struct {
 // WriteFindings writes the page of findings that is kept in a folder: from there it leads to their files.
 func WriteFindings(w io.Writer, all Findings, folder string) error {
 	page := findingsPage{Accepted: all.Accepted, Hunts: all.Hunts, Tone: "good"}
+	for _, h := range all.Hunts {
+		for _, gap := range h.Untested {
+			page.Untested = append(page.Untested, gap+" ("+h.Target+")")
+		}
+	}
+	slices.Sort(page.Untested)
+	page.Untested = slices.Compact(page.Untested)
 	counts := map[string]int{}
 	for i, f := range all.Findings {
 		row := findingRow{Finding: f, Number: i + 1, Result: "fail", Cause: newCauseView(f.Cause)}

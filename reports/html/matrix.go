@@ -22,6 +22,8 @@ type Matrix struct {
 	Exit  int      // of the whole
 	Axes  []string // in the order of the file; what included cells set beside them follows
 	Cells []MatrixCell
+	// Untested says what the machine couldn't test, with the reasons.
+	Untested []string
 }
 
 // MatrixCell is one cell of a matrix, with its run if there is one.

@@ -232,6 +232,8 @@ var words = []struct{ Key, English, Chinese string }{
 	{"rate", "throughput", "吞吐量"},
 	{"slip", "sent late, p99", "滞后 p99"},
 	{"NOT BEGUN", "NOT BEGUN", "未开始"},
+	{"untested", "Not tested on this machine:", "未在此机器上测试："},
+	{"untested by a hunt", "Not tested by at least one hunt:", "至少一次搜寻未测试："},
 	{"failing", "Not passed", "未通过"},
 	{"matrix", "Matrix", "矩阵"},
 	{"cells", "cells", "单元"},

@@ -209,6 +209,11 @@ func (e *exposition) verdicts(s *summary.Summary) {
 		v := map[claims.Verdict]float64{claims.Met: 1, claims.Missed: 0, claims.Inconclusive: -1}[c.Verdict]
 		e.sample("whitewater_claim_met", v, "claim", c.Expr)
 	}
+	e.family("whitewater_untested", "gauge", "", "What this machine couldn't test: always 1.")
+	for _, gap := range s.Forbidden {
+		what, reason, _ := strings.Cut(gap, ": ")
+		e.sample("whitewater_untested", 1, "what", what, "reason", reason)
+	}
 	e.family("whitewater_exit_code", "gauge", "", "The run's exit code.")
 	e.sample("whitewater_exit_code", float64(s.Exit))
 	e.family("whitewater_run_info", "gauge", "", "The run: always 1.")

@@ -108,7 +108,7 @@ type Options struct {
 	Reproduce   Reproduce
 	Compared    []Difference
 	Baseline    string
-	Forbidden   []string // faults that were asked for and that this machine does not allow, with the reason
+	Forbidden   []string // what this machine couldn't test, as "NAMES: REASON"
 	Report      string   // the report's path, as the terminal shows it
 	Files       []File
 	Counted     int // operations that the caller counted and left out of the history, so that none is measured

@@ -34,6 +34,7 @@ type Document struct {
 	Details    []string `json:"details,omitempty"` // lines that follow the reason
 	Expect     string   `json:"expect"`
 	Warnings   []string `json:"warnings,omitempty"` // what a reader needs to know beside the verdict
+	Untested   []string `json:"untested,omitempty"` // what this machine couldn't test, with the reasons
 	Loop       string   `json:"loop"`               // "open" or "closed"
 	Seconds    float64  `json:"seconds"`
 	Operations int      `json:"operations"`            // of the load
@@ -195,7 +196,7 @@ func (s *Summary) Document() Document {
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
 		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space, Yield: s.Yield,
-		Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
+		Untested: s.Forbidden, Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}
 	d.Porcupine = Opinion(s)

@@ -246,7 +246,7 @@ func (b *block) warnings() {
 		b.row("warning", "%s", b.style.paint("allowed by --allow: "+allowed, yellow))
 	}
 	for _, f := range b.s.Forbidden {
-		b.row("skipped", "%s", escape.Terminal(f))
+		b.row("untested", "%s", b.style.paint(escape.Terminal(f), yellow))
 	}
 }
 

@@ -77,7 +77,8 @@ func (sp *Space) fit(d dice, step nemesis.Step, nodes int) (nemesis.Step, bool) 
 	}
 	f, _ := nemesis.Find(step.Fault)
 	impossible := step.HoldsCalls() && !sp.simulated || step.Shape == nemesis.LostRename && !sp.offers(history.SurvivesPOSIX)
-	return sp.atOwnFile(d, step), sp.has(step.Fault) && f.Least <= nodes && !impossible
+	lacksDisk := sp.NoDisks && nemesis.Schedule{step}.Needs(nemesis.Disks)
+	return sp.atOwnFile(d, step), sp.has(step.Fault) && f.Least <= nodes && !impossible && !lacksDisk
 }
 
 // atOwnFile aims a power loss at one of the store's files, if its shape asks for a file.

@@ -102,6 +102,7 @@ func Open(opts Options) (_ *Hunt, err error) {
 	if state.Build != opts.Build {
 		state.Build = ""
 	}
+	state.Untested = opts.Space.Untested
 	h := &Hunt{opts: opts, state: state, lock: lock, running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err

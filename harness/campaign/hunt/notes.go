@@ -38,6 +38,9 @@ func (h *Hunt) notes() (rows [][]string) {
 	if h.opts.Overtime > 0 && h.opts.Left() == 0 && len(s.unaccounted()) > 0 {
 		rows = append(rows, []string{"extra time", fmt.Sprintf("%v beyond the budget weren't enough for the comparisons", h.opts.Overtime)})
 	}
+	for _, gap := range s.Untested {
+		rows = append(rows, []string{"untested", gap})
+	}
 	for _, warning := range h.opts.Warnings {
 		rows = append(rows, []string{"warning", warning})
 	}

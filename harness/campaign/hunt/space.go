@@ -37,6 +37,10 @@ type Space struct {
 	Election time.Duration
 	// PowerCuts says that file operations can be recorded, to check what a power cut at any moment would have left.
 	PowerCuts bool
+	// NoDisks says that members can't have their own disks, so no fault can wait for a file operation.
+	NoDisks bool
+	// Untested says what the space lacks because of this machine, with the reasons.
+	Untested []string
 	// Cancels says that Whitewater's own client of etcd sends the load, so that requests can be cancelled.
 	Cancels bool
 	// Edges says that seeds can have the workload edges.

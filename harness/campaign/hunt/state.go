@@ -48,6 +48,7 @@ type State struct {
 	Simulated   bool      `json:"simulated"`
 	Began       time.Time `json:"began"`
 	Interrupted bool      `json:"interrupted"`
+	Untested    []string  `json:"untested,omitempty"` // see Space.Untested
 
 	Begun     int     `json:"begun"`             // scenarios
 	Runs      int     `json:"runs"`              // of them that came to an end

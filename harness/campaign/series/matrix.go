@@ -70,7 +70,7 @@ func FailedFirst(all []scenarios.Cell, root string) error {
 
 // content shows the cells, as far as the series came.
 func (p *Page) content(s *Series) html.Matrix {
-	page := html.Matrix{What: s.What, Tally: s.tally(), Exit: s.exit()}
+	page := html.Matrix{What: s.What, Tally: s.tally(), Exit: s.exit(), Untested: s.Untested}
 	for _, axis := range p.Axes {
 		page.Axes = append(page.Axes, axis.Path)
 	}

@@ -65,7 +65,7 @@ func (s *Series) withMissing() (all []*summary.Summary) {
 	}
 	if len(all) == 0 {
 		sum := missing(s.What, "")
-		sum.Reason = "no run was carried out"
+		sum.Reason, sum.Forbidden = "no run was carried out", s.Untested
 		all = append(all, sum)
 	}
 	return all
@@ -98,6 +98,7 @@ type document struct {
 	Left     []string            `json:"left,omitempty"`  // not begun
 	Index    string              `json:"index,omitempty"` // the page that shows all
 	Warning  string              `json:"warning,omitempty"`
+	Untested []string            `json:"untested,omitempty"`
 	Next     *summary.Step       `json:"next,omitempty"`
 }
 
@@ -114,7 +115,7 @@ type line struct {
 func (s *Series) document() document {
 	doc := document{
 		Schema: "whitewater/series/1", What: s.What, Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit(),
-		Work: s.workLines(), Left: s.left(), Runs: []line{}, Warning: s.warning(), Next: s.nextStep(),
+		Work: s.workLines(), Left: s.left(), Runs: []line{}, Warning: s.warning(), Untested: s.Untested, Next: s.nextStep(),
 	}
 	for _, r := range s.results {
 		l := line{
@@ -146,6 +147,9 @@ func (s *Series) text() string {
 	text := s.workText() + fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
 	if s.warning() != "" {
 		text += "warning  " + s.warning() + "\n"
+	}
+	for _, gap := range s.Untested {
+		text += "untested  " + escape.Terminal(gap) + "\n"
 	}
 	if s.Page != nil && s.Page.Path != "" {
 		text += "index  " + s.Page.Path + "\n"
@@ -209,5 +213,5 @@ func (s *Series) markdown() string {
 	if s.warning() != "" {
 		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(s.warning()))
 	}
-	return b.String() + "\n" + ci.WorkTable(s.counted()...) + ci.NextStep(s.nextStep())
+	return b.String() + ci.Untested(s.Untested) + "\n" + ci.WorkTable(s.counted()...) + ci.NextStep(s.nextStep())
 }

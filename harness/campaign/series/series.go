@@ -16,11 +16,13 @@ const MaxRuns = 10_000
 type Series struct {
 	What      string // "matrix m.yaml"
 	Jobs      []campaign.Job
-	UntilFail bool     // stop after the first run that doesn't pass
-	Replays   string   // the run whose violation is expected to show again; "" = none
-	Again     string   // the command that runs the series again, without a budget; "" = there is none
-	Allow     []string // with "unknown", jobs that were not begun don't keep the series from passing
-	Page      *Page    // shows all cells of a matrix; nil = there is none
+	UntilFail bool   // stop after the first run that doesn't pass
+	Replays   string // the run whose violation is expected to show again; "" = none
+	Again     string // the command that runs the series again, without a budget; "" = there is none
+	// Untested says what this machine can't test, with the reasons.
+	Untested []string
+	Allow    []string // with "unknown", jobs that were not begun don't keep the series from passing
+	Page     *Page    // shows all cells of a matrix; nil = there is none
 
 	endless bool // jobs that were not begun are not missing
 	repeats bool // the jobs only differ in their seeds

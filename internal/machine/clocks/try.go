@@ -15,8 +15,12 @@ import (
 // Env marks the process that Try starts; its value is "1".
 const Env = "WHITEWATER_CLOCK"
 
+// ticks says that this program has called MaybeTick, so that Try can start it.
+var ticks bool
+
 // MaybeTick reads the clock until the process is killed, if it was started for that, and reports whether it was. Call it first in main.
 func MaybeTick() bool {
+	ticks = true
 	if os.Getenv(Env) != "1" {
 		return false
 	}
@@ -29,9 +33,10 @@ func MaybeTick() bool {
 	return true
 }
 
-// Try changes the clock of a process of this same program, and returns why that isn't possible on this machine, or nil.
+// Try changes the clock of a process of this same program, and returns why that isn't possible on this machine, or nil. In a program
+// that doesn't call MaybeTick, it only checks the platform.
 func Try(ctx context.Context) (err error) {
-	if err := Supported(); err != nil {
+	if err := Supported(); err != nil || !ticks {
 		return err
 	}
 	self, err := os.Executable()

@@ -16,8 +16,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
-const device = "/dev/fuse"
-
 // able says that this program calls MaybeEnter, so it can start itself to mount a folder.
 var able atomic.Bool
 
@@ -76,9 +74,9 @@ func mount(folder string) (fd int, err error) {
 	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
 		return 0, fmt.Errorf("make mounts private: %w", err)
 	}
-	fd, err = syscall.Open(device, syscall.O_RDWR|syscall.O_CLOEXEC, 0)
+	fd, err = syscall.Open(Device, syscall.O_RDWR|syscall.O_CLOEXEC, 0)
 	if err != nil {
-		return 0, fmt.Errorf("open %s: %w", device, err)
+		return 0, fmt.Errorf("open %s: %w", Device, err)
 	}
 	options := fmt.Sprintf("fd=%d,rootmode=%o,user_id=%d,group_id=%d,max_read=%d", fd, syscall.S_IFDIR, os.Geteuid(), os.Getegid(), requestBytes)
 	if err := syscall.Mount("whitewater", folder, "fuse.whitewater", syscall.MS_NOSUID|syscall.MS_NODEV, options); err != nil {

@@ -7,3 +7,6 @@ package netns
 
 // Env marks a process that should be a keeper; its value is "1".
 const Env = "WHITEWATER_NETWORK"
+
+// TunnelDevice is the kernel's interface to tunnels.
+const TunnelDevice = "/dev/net/tun"

@@ -31,9 +31,6 @@ func (*Space) Listen(string) (net.Listener, error) { return nil, errSystem }
 // Dial returns an error.
 func (*Space) Dial(context.Context, string) (net.Conn, error) { return nil, errSystem }
 
-// CanTunnel returns an error.
-func CanTunnel() error { return errSystem }
-
 // Tunnel returns an error.
 func (*Space) Tunnel(string) (*os.File, error) { return nil, errSystem }
 

@@ -13,19 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
-const (
-	tunnelName   = "packets"
-	tunnelDevice = "/dev/net/tun"
-)
-
-// CanTunnel returns the reason why this process can't make tunnels, or nil.
-func CanTunnel() error {
-	f, err := os.OpenFile(tunnelDevice, os.O_RDWR, 0)
-	if err != nil {
-		return err
-	}
-	return f.Close()
-}
+const tunnelName = "packets"
 
 // Tunnel gives this network an address and returns the other end of its cable: each read returns a packet that leaves the network, and
 // each write is one that arrives. All addresses that begin with the same three bytes are behind it.
@@ -53,9 +41,9 @@ func handTunnel(to *net.UnixConn, ip [4]byte) error {
 
 // tunnel makes a network interface whose packets a program reads and writes.
 func tunnel(ip [4]byte) (int, error) {
-	fd, err := syscall.Open(tunnelDevice, syscall.O_RDWR|syscall.O_CLOEXEC, 0)
+	fd, err := syscall.Open(TunnelDevice, syscall.O_RDWR|syscall.O_CLOEXEC, 0)
 	if err != nil {
-		return 0, &os.PathError{Op: "open", Path: tunnelDevice, Err: err}
+		return 0, &os.PathError{Op: "open", Path: TunnelDevice, Err: err}
 	}
 	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {

@@ -34,6 +34,8 @@ type Record struct {
 	Generators int `json:"generators,omitempty"`
 	// Notes say what of the command line, the environment, or the scenario's file had no effect.
 	Notes []string `json:"notes,omitempty"`
+	// Untested says what was left out because of the machine.
+	Untested []string `json:"untested,omitempty"`
 }
 
 // Write stores what the program and the machine are, and the script that does the run again.

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
@@ -27,9 +26,9 @@ import (
 // inMemoryLevers are those of the store in memory.
 var inMemoryLevers = []nemesis.Lever{nemesis.Processes, nemesis.Links, nemesis.Edges, nemesis.Admin}
 
-// faultObstacles returns a function that says why the store or this machine doesn't allow a fault in a hunt, or returns nil. The client
-// program of a target file must have been greeted.
-func faultObstacles(ctx context.Context, base *scenarios.Scenario, described *target.Store, simulated bool) func(*nemesis.Fault) error {
+// faultObstacles returns a function that says why the store doesn't allow a fault in a hunt, or returns nil. The client program of a
+// target file must have been greeted.
+func faultObstacles(base *scenarios.Scenario, described *target.Store, simulated bool) func(*nemesis.Fault) error {
 	if base.Target.Name == memkv.Driver.Name {
 		return func(f *nemesis.Fault) error {
 			if slices.ContainsFunc(f.Levers, func(l nemesis.Lever) bool { return !slices.Contains(inMemoryLevers, l) }) {
@@ -37,10 +36,6 @@ func faultObstacles(ctx context.Context, base *scenarios.Scenario, described *ta
 			}
 			return nil
 		}
-	}
-	var noDisks error
-	if !simulated {
-		noDisks = members.TryDisk(ctx)
 	}
 	return func(f *nemesis.Fault) error {
 		if described != nil {
@@ -58,10 +53,8 @@ func faultObstacles(ctx context.Context, base *scenarios.Scenario, described *ta
 			return errors.New("hunts only disturb the IP packets of etcd")
 		case simulated:
 			return simulation.CheckFault(f.Name)
-		case f.Needs(nemesis.Disks) && noDisks != nil:
-			return noDisks
 		}
-		return runner.ImpossibleHere(f.Name)
+		return nil
 	}
 }
 
@@ -169,13 +162,19 @@ func Preview(ctx context.Context, to io.Writer, file string, store *target.Store
 	if noSimulation != nil {
 		all = append(all, omission{names: []string{"simulated time, and with it exact replays and the check of power cuts"}, why: noSimulation.Error()})
 	}
-	if noSimulation == nil || runner.CanSeparate(base, store) {
+	if noSimulation == nil || runner.NeedsNetworks(base, store) {
 		harness.Separate(base, store)
 	}
 	if err := harness.Greet(ctx, base, store, noSimulation == nil); err != nil { // the file may still be right on another machine
 		all = append(all, omission{names: []string{"everything, until its client starts"}, why: err.Error()})
 	} else {
-		all = append(all, omissions(store, faultObstacles(ctx, base, store, noSimulation == nil))...)
+		inStore := faultObstacles(base, store, noSimulation == nil)
+		all = append(all, omissions(store, func(f *nemesis.Fault) error {
+			if why := inStore(f); why != nil || noSimulation == nil {
+				return why
+			}
+			return runner.MachineObstacle(f.Name, store)
+		})...)
 	}
 	fmt.Fprintln(to, "A hunt will leave out:")
 	for i, o := range all {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"sync"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
@@ -13,19 +12,19 @@ import (
 // keeps says that this program has called MaybeKeep, so that it can be started as a keeper.
 var keeps bool
 
-// Possible makes a network once, and returns why that failed, or nil.
-var Possible = sync.OnceValue(func() error {
+// Try creates a network, and returns why that failed, or nil.
+func Try(ctx context.Context) error {
 	if !keeps {
-		return errors.New("network namespaces need Linux, and the command whitewater")
+		return errors.New("only the whitewater command can create network namespaces")
 	}
 	folder, err := os.MkdirTemp("", "whitewater-network-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(folder)
-	space, err := Open(context.Background(), procs.Command{Name: "network", Dir: folder, Log: filepath.Join(folder, "log")})
+	space, err := Open(ctx, procs.Command{Name: "network", Dir: folder, Log: filepath.Join(folder, "log")})
 	if err != nil {
 		return err
 	}
 	return space.Close()
-})
+}

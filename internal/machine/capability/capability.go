@@ -1,0 +1,88 @@
+// Package capability finds out which kinds of faults this machine allows in real time.
+//
+// Each probe tries the real mechanism, once per process and only when it is first needed. It returns nil, or a *Missing.
+package capability
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
+	"github.com/whitewater-kv/whitewater/internal/machine/disk"
+	"github.com/whitewater-kv/whitewater/internal/machine/netns"
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
+)
+
+// Missing says why this machine lacks a capability.
+type Missing struct {
+	Cause  string
+	Remedy string // "" = none is known
+}
+
+func (m *Missing) Error() string {
+	if m.Remedy == "" {
+		return m.Cause
+	}
+	return m.Cause + "; " + m.Remedy
+}
+
+// The probes.
+var (
+	// Networks checks that a member can have its own network namespace.
+	Networks = probe(tryNetworks)
+	// Packets checks that IP packets between members can be dropped, duplicated, and reordered.
+	Packets = probe(tryPackets)
+	// Disks checks that a member can have its own FUSE file system.
+	Disks = probe(tryDisks)
+	// Clocks checks that a member's clocks can be changed.
+	Clocks = probe(tryClocks)
+	// Limits checks that a running member's resource limits can be lowered. Every Linux allows that.
+	Limits = probe(func(context.Context) error { return nil })
+)
+
+// probeTimeout is generous, so that a busy machine isn't mistaken for one that lacks the capability.
+const probeTimeout = time.Minute
+
+// probe returns a function that tries a Linux feature on its first call, and remembers the result.
+func probe(try func(context.Context) error) func() error {
+	return sync.OnceValue(func() error {
+		if !platform.Linux {
+			return &Missing{"Linux is required, and this is " + platform.Name, "use a Linux machine or virtual machine"}
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
+		defer cancel()
+		return try(ctx)
+	})
+}
+
+func tryNetworks(ctx context.Context) error {
+	if err := netns.Try(ctx); err != nil {
+		return diagnoseNamespaces(err, platform.ReadProc)
+	}
+	return nil
+}
+
+func tryPackets(context.Context) error { return both(Networks(), tryDevice(netns.TunnelDevice, "tun")) }
+
+func tryDisks(ctx context.Context) error {
+	err := disk.Try(ctx)
+	if err == nil {
+		return nil
+	}
+	noDevice := tryDevice(disk.Device, "fuse")
+	if noDevice != nil && mentions(err, disk.Device) { // the namespace was created, or the device wouldn't have been opened
+		return noDevice
+	}
+	return both(diagnoseNamespaces(err, platform.ReadProc), noDevice)
+}
+
+func tryClocks(ctx context.Context) error {
+	if err := clocks.Supported(); err != nil {
+		return &Missing{err.Error(), "use an amd64 machine"}
+	}
+	if err := clocks.Try(ctx); err != nil {
+		return diagnoseClocks(err)
+	}
+	return nil
+}

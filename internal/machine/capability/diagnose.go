@@ -1,0 +1,90 @@
+package capability
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+)
+
+// namespaceSettings are the sysctls that can forbid namespaces, each with the value that forbids them and one that allows them.
+var namespaceSettings = []struct{ name, forbids, allows string }{
+	{"user.max_user_namespaces", "0", "10000"},
+	{"user.max_net_namespaces", "0", "10000"},
+	{"user.max_mnt_namespaces", "0", "10000"},
+	{"kernel.unprivileged_userns_clone", "0", "1"},             // Debian
+	{"kernel.apparmor_restrict_unprivileged_userns", "1", "0"}, // Ubuntu
+}
+
+// diagnoseNamespaces explains why a namespace couldn't be created or set up. readProc reads a file below /proc.
+func diagnoseNamespaces(err error, readProc func(name string) ([]byte, error)) *Missing {
+	if errors.Is(err, exec.ErrNotFound) || mentions(err, "unrecognized option") {
+		return &Missing{oneLine(err), "install util-linux 2.35 or later"}
+	}
+	if !refusedByKernel(err) {
+		return &Missing{Cause: oneLine(err)}
+	}
+	// A container sees the host's settings, too, but its filter refuses the call before they matter.
+	if status, _ := readProc("self/status"); strings.Contains(string(status), "\nSeccomp:\t2") && mentions(err, syscall.EPERM.Error()) {
+		return &Missing{"a container or a seccomp filter forbids namespaces", "run on the host, or in a privileged container"}
+	}
+	for _, setting := range namespaceSettings {
+		value, _ := readProc("sys/" + strings.ReplaceAll(setting.name, ".", "/")) // not every kernel has every setting
+		if strings.TrimSpace(string(value)) == setting.forbids {
+			return &Missing{"a kernel setting forbids namespaces", "run sudo sysctl " + setting.name + "=" + setting.allows}
+		}
+	}
+	return &Missing{"the kernel refuses namespaces (" + oneLine(err) + ")", "run as root on the host, or in a privileged container"}
+}
+
+// refusedByKernel reports whether an error is one with which the kernel denies a namespace, rather than a problem with the probe's files.
+func refusedByKernel(err error) bool {
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok && pathErr.Op != "fork/exec" {
+		return false
+	}
+	return mentions(err, syscall.EPERM.Error()) || mentions(err, syscall.EACCES.Error()) || mentions(err, syscall.ENOSPC.Error())
+}
+
+// diagnoseClocks explains why the clock of a child process couldn't be changed.
+func diagnoseClocks(err error) *Missing {
+	missing := &Missing{Cause: oneLine(err)}
+	if errors.Is(err, fs.ErrPermission) && mentions(err, "/proc/") {
+		missing.Remedy = "allow a process to trace its children (kernel.yama.ptrace_scope=1), or run as root"
+	}
+	return missing
+}
+
+// tryDevice opens the device of a kernel module, and explains a failure.
+func tryDevice(path, module string) error {
+	device, err := os.OpenFile(path, os.O_RDWR, 0)
+	switch {
+	case err == nil:
+		device.Close()
+		return nil
+	case errors.Is(err, syscall.EACCES):
+		return &Missing{"this user can't open " + path, "run sudo chmod 666 " + path}
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENODEV), errors.Is(err, syscall.EPERM):
+		return &Missing{path + " isn't available", "run sudo modprobe " + module + ", or pass the device to the container"}
+	}
+	return &Missing{Cause: err.Error()}
+}
+
+// both combines two results, so that a user who removes one obstacle isn't surprised by the other.
+func both(first, second error) error {
+	a, hasFirst := errors.AsType[*Missing](first)
+	b, hasSecond := errors.AsType[*Missing](second)
+	if !hasFirst || !hasSecond {
+		return cmp.Or(first, second)
+	}
+	return &Missing{a.Cause + ", and " + b.Cause, strings.Trim(a.Remedy+"; "+b.Remedy, "; ")}
+}
+
+// mentions reports whether an error's message contains a lowercase text. Child processes report their errors only as text.
+func mentions(err error, text string) bool {
+	return strings.Contains(strings.ToLower(err.Error()), text)
+}
+
+func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", "; ") }

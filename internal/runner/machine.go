@@ -1,0 +1,121 @@
+package runner
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
+	"github.com/whitewater-kv/whitewater/internal/runner/failure"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// PowerCutsCheck names the check of power cuts in a list of Gaps.
+const PowerCutsCheck = "the power-cuts check"
+
+// MachineObstacle returns why this machine doesn't allow a fault in real time, or nil. store is nil for a built-in one.
+func MachineObstacle(fault string, store *target.Store) error {
+	f, err := nemesis.Find(fault)
+	if err != nil {
+		return err
+	}
+	if f.CanHere != nil {
+		err = f.CanHere()
+	}
+	if err != nil || store == nil || store.Linked() || !f.Needs(nemesis.Links) {
+		return err
+	}
+	if err := capability.Networks(); err != nil {
+		return fmt.Errorf("%w; or use {peer.link} in the target file, which works on any machine", err)
+	}
+	return nil
+}
+
+// SimulationObstacle returns why nothing can be simulated on this machine, or nil.
+func SimulationObstacle() error { return simulation.Check(scenarios.Default(), nil) }
+
+// launchesHere reports whether a scenario's members are real processes on this machine, so that its capabilities matter.
+func (r *Runner) launchesHere(s *scenarios.Scenario, store *target.Store) bool {
+	elsewhere := r.Simulated || r.Workers != nil || r.Remote != nil && r.Remote()
+	return !elsewhere && (store != nil || s.Target.Name == etcdName)
+}
+
+// fitMachine leaves out the generated faults that this machine doesn't allow. It refuses the scenario if the user has named such a
+// fault, or if no fault would be left.
+func (r *Runner) fitMachine(req *Request, c *Checked, store *target.Store) error {
+	s := c.Scenario
+	if !r.launchesHere(s, store) {
+		return nil
+	}
+	var gaps Gaps
+	possible := func(faults []string) (kept []string) {
+		for _, fault := range faults {
+			if why := MachineObstacle(fault, store); why != nil && !req.names(fault) {
+				gaps.Add(fault, why)
+			} else {
+				kept = append(kept, fault)
+			}
+		}
+		return kept
+	}
+	random, storm := possible(s.Faults.Random), possible(s.Faults.Storm.Of)
+	if len(gaps) == 0 || len(random)+len(storm) == 0 {
+		return r.checkMachine(s, store)
+	}
+	s.Faults.Random, s.Faults.Storm.Of = random, storm
+	if len(storm) == 0 {
+		s.Faults.Storm = scenarios.Storm{}
+	}
+	if c.separated && capability.Networks() != nil {
+		s.Target.Net, c.separated = false, false
+	}
+	c.Untested = gaps.Lines()
+	return cmp.Or(r.checkMachine(s, store), failure.Usage(checkPlan(s)))
+}
+
+// names reports whether the user has asked for one of the scenario's random faults by name: with --nemesis, in a file, or by choosing a
+// built-in scenario that is named after it, such as clock-chaos.
+func (req *Request) names(fault string) bool {
+	if change := cmp.Or(req.last("faults.random"), req.last("faults.storm.of")); change != nil {
+		return change.Value != "all"
+	}
+	return req.ownFile() || strings.Contains(req.Name, fault)
+}
+
+// checkMachine returns an error that wraps Gaps if a valid scenario needs something that this machine doesn't allow.
+func (r *Runner) checkMachine(s *scenarios.Scenario, store *target.Store) error {
+	if !r.launchesHere(s, store) {
+		return nil
+	}
+	var gaps Gaps
+	for _, fault := range s.Faults.Names() {
+		gaps.Add(fault, MachineObstacle(fault, store))
+	}
+	if s.Checker.PowerCuts {
+		gaps.Add(PowerCutsCheck, capability.Disks())
+	}
+	if len(gaps) == 0 && s.Target.Net {
+		gaps.Add("--net (target.net)", capability.Networks())
+	}
+	if plan, err := harness.Resolve(s, ""); len(gaps) == 0 && err == nil && plan.Schedule.Needs(nemesis.Disks) {
+		gaps.Add("faults at file operations", capability.Disks())
+	}
+	switch {
+	case len(gaps) == 0:
+		return nil
+	case simulation.Check(s, store) == nil:
+		return failure.Environment(fmt.Errorf("%w\n   or add --simulate, which needs no privileges", gaps))
+	}
+	return failure.Environment(gaps)
+}
+
+// gapsOf returns what this machine lacks according to an error, or nil.
+func gapsOf(err error) Gaps {
+	gaps, _ := errors.AsType[Gaps](err)
+	return gaps
+}
