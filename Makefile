@@ -29,6 +29,7 @@ fuzz:
 
 # Rewrite the golden files and the generated parts of the docs; look at the difference before you commit it.
 golden:
+	WHITEWATER_UPDATE=1 go test ./internal/dev/arch
 	WHITEWATER_UPDATE=1 go test ./...
 	git diff --stat
 

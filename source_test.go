@@ -23,11 +23,23 @@ func TestSourceIsComplete(t *testing.T) {
 		if name, ok := strings.CutPrefix(file, module); ok {
 			own++
 			if _, err := fs.Stat(Source(), name); err != nil {
-				t.Errorf("add %s to source.go", name)
+				t.Errorf("%s isn't embedded; run make golden", name)
 			}
 		}
 	}
 	if own == 0 {
 		t.Error("go list named no file of this module")
+	}
+}
+
+func TestSourceHasNoTests(t *testing.T) {
+	err := fs.WalkDir(Source(), ".", func(name string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(name, "_test.go") || strings.HasSuffix(name, "/testdata") {
+			t.Errorf("%s is embedded", name)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
