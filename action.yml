@@ -37,7 +37,8 @@ runs:
   steps:
     - uses: actions/setup-go@v6
       with:
-        go-version: stable
+        # Simulations patch Go's runtime, so they only support known releases, and setup-go forbids switching to another one.
+        go-version: "1.27"
         cache: false
     - name: Restore builds, the corpus, and what hunts know
       id: cache
@@ -58,6 +59,9 @@ runs:
       shell: bash
       env:
         VERSION: ${{ inputs.version }}
+        # The build takes less CPU time without debug information, and with less garbage collection in the compiler.
+        GOFLAGS: -gcflags=all=-dwarf=false -ldflags=-w
+        GOGC: "400"
       run: |
         if [ "$VERSION" = latest ]; then
           go install -C "$GITHUB_ACTION_PATH" ./cmd/whitewater

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/simulation/overlay"
 )
 
 // The action's step passes on its inputs as words, and runs nothing that is in them.
@@ -33,5 +34,16 @@ func TestActionArguments(t *testing.T) {
 		if got, err := cmd.Output(); string(got) != want || (err != nil) != (want == "") {
 			t.Errorf("%q: got %s, %v", inputs, got, err)
 		}
+	}
+}
+
+func TestActionPinsAGoReleaseThatSimulates(t *testing.T) {
+	action, err := os.ReadFile("../../action.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pinned := regexp.MustCompile(`go-version: "([\d.]+)"`).FindSubmatch(action)
+	if pinned == nil || !overlay.Supports("go"+string(pinned[1])) {
+		t.Errorf("action.yml has %q, and simulations support %v", pinned, overlay.Toolchains)
 	}
 }
