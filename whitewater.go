@@ -208,6 +208,8 @@ func fitTime(t *testing.T, checked *runner.Checked) error {
 	if length := checked.Scenario.Load.Duration; length > left {
 		return fmt.Errorf("too little time is left for a run, which needs at least %v: use a longer -timeout", around+length)
 	}
+	faults := &checked.Scenario.Faults
+	faults.Overtime = min(faults.Overtime, (left - checked.Scenario.Load.Duration).Truncate(time.Second))
 	return nil
 }
 

@@ -37,6 +37,27 @@ func TestOvertimeLetsLateFaultsRun(t *testing.T) {
 	}
 }
 
+// A lower rate in overtime would lower the run's throughput, for which the store isn't to blame.
+func TestOvertimeKeepsThePlannedRate(t *testing.T) {
+	s := small("register", 3)
+	s.Load.Duration, s.Load.Rate, s.Faults.Random, s.Faults.Overtime = 2*time.Second, 400, nil, time.Minute
+	s.Faults.At = []scenarios.Step{
+		{T: time.Second, For: 900 * time.Millisecond, Do: "kill", Target: "all"},
+		{T: 1900 * time.Millisecond, For: 100 * time.Millisecond, Do: "pause", Target: "leader"},
+	}
+	h := rehearse(t, s, "")
+	plannedEnd, sent := h.Meta.LoadStart+s.Load.Duration, 0
+	for _, op := range h.Ops {
+		if op.Stage == history.Load && op.Call >= plannedEnd {
+			sent++
+		}
+	}
+	overtime := h.Meta.LoadEnd - plannedEnd
+	if rate := float64(sent) / overtime.Seconds(); overtime <= 0 || rate < 300 || rate > 500 {
+		t.Errorf("%d operations in an overtime of %v, want about 400/s", sent, overtime)
+	}
+}
+
 func TestOvertimeIsOnlyUsedIfNeeded(t *testing.T) {
 	s := small("register", 3)
 	s.Load.Duration, s.Faults.Random, s.Faults.Overtime = 2*time.Second, nil, time.Minute

@@ -52,7 +52,7 @@ var trials = map[string]string{
 	"compressible": "true", "first-page": "true with --workload=ranges",
 	"fill": "1MB", "fill-sizes": "512 with --fill=1MB", "fill-versions": "2 with --fill=1MB", "load": "s", "find-max": "true",
 	// Faults
-	"file-system": "xfs with --nemesis=power-loss", "nemesis": "kill", "fault": "kill@1s+1s", "nemesis-interval": "7s with --nemesis=kill", "nemesis-hold": "1s with --nemesis=kill",
+	"file-system": "xfs with --nemesis=power-loss", "nemesis": "kill", "overtime": "7s", "fault": "kill@1s+1s", "nemesis-interval": "7s with --nemesis=kill", "nemesis-hold": "1s with --nemesis=kill",
 	// An existing cluster, which nothing connects to here
 	"endpoints": "127.0.0.1:1 with " + writing, "allow-writes": "true with --workload=puts --endpoints=127.0.0.1:1",
 	"prefix": "app/ with --workload=reads", "bench --prefix": "app/ with --workload=reads --endpoints=127.0.0.1:1",

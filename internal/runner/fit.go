@@ -32,6 +32,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	c.LeftOut = append(c.LeftOut, written.Remarks...)
 	r.separate(req, c, s, store)
 	r.fitStorm(req, c, store)
+	r.allowOvertime(req, s, written)
 	timed := req.Has("load.duration") || HasFaults(s) || len(s.Load.Stages) > 0 || r.Simulated
 	if req.Has("load.total") && s.Load.Total > 0 && !timed {
 		s.Load.Duration = 0

@@ -30,6 +30,7 @@ type Commands struct {
 	Stop      string   // repeats it, and takes --stop-at; only if it was simulated
 	Shrink    string   // repeats it with fewer faults
 	Longer    string   // repeats it, and takes --duration
+	Overtime  string   // repeats it with overtime, if it had none
 	FindMax   string   // repeats it at other rates
 	Changed   string   // repeats it, and takes flags that change the scenario
 	Upgrades  []string // the scenario's releases after the first one
@@ -171,6 +172,8 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.Replay, "tries again, once the command works"}}
 	case s.Meta.Total > s.Operations() && c.Changed != "" && len(s.Faults) == 0:
 		return []Step{{fmt.Sprintf("%s --total %d", c.Changed, s.Meta.Total), "sends all operations, without a time limit"}}
+	case s.Meta.Planned > len(s.Faults) && c.Overtime != "":
+		return []Step{{c.Overtime, "keeps the load running until the late faults have happened"}}
 	case s.Meta.Planned > len(s.Faults), slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.TookEffect && !f.Repeated && !f.Unverified }):
 		return []Step{c.again("tries the same faults again; on a busy machine, a fault may come too late or have no effect")}
 	case unknown(func(r *checker.Result) bool { return r.Doubt == "too-few-operations" }):

@@ -92,10 +92,10 @@ func (r *Run) DuringLoad(ctx context.Context, at time.Duration) error {
 	return ctx.Err()
 }
 
-// Slowed stretches the time between two requests in a run with overtime, if the store's elections are slow. Such a run looks for violations,
-// and doesn't have to measure exactly.
+// Slowed stretches the time between two requests in a hunt's run, if the store's elections are slow. Such a run looks for violations, and
+// doesn't have to measure exactly.
 func (r *Run) Slowed(gap time.Duration) time.Duration {
-	if r.Plan.Overtime == 0 {
+	if r.Plan.Overtime == 0 || r.Choices.KeepsRate {
 		return gap
 	}
 	return time.Duration(float64(gap) * min(history.Tempo(r.Cluster.ElectionTimeout).Seconds(), mostSlowdown))

@@ -24,7 +24,7 @@ type lane struct {
 
 	mu       sync.Mutex
 	pace     workloads.Pace // counted from the start of the warm-up
-	overtime bool           // the pace is that of the overtime
+	overtime bool           // the planned end has passed
 	taken    int            // operations of that pace
 	quota    int            // how many may be taken; noQuota = until the time is up
 	until    time.Duration  // when the load would go on if it had no end
@@ -121,8 +121,11 @@ func (l *lane) take() (turn, bool) {
 		if run.Overtime == nil || l.quota != noQuota {
 			return turn{}, false
 		}
-		l.pace, l.taken, l.overtime = overtimePace(run), 0, true
-		return l.take()
+		l.overtime = true
+		if !run.Choices.KeepsRate {
+			l.pace, l.taken = overtimePace(run), 0
+			return l.take()
+		}
 	}
 	l.taken++
 	l.free++

@@ -62,6 +62,7 @@ type Choices struct {
 	NoProbes   bool             // faults get neither probes nor witnesses
 	LastWrite  int              // the size of the last write before a kill, in bytes; 0 = scenarios.DefaultLastWrite
 	Sites      Geography        // nil = members and clients are in one place
+	KeepsRate  bool             // overtime continues at the planned rate, so that it doesn't distort the run's figures
 	Simulated  bool             // the run is in simulated time
 }
 

@@ -1,0 +1,36 @@
+package runner
+
+import (
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+func TestWhichRunsGetOvertime(t *testing.T) {
+	for name, c := range map[string]struct {
+		scenario   string
+		changes    []Change
+		generators int
+		want       time.Duration
+	}{
+		"the default run":    {scenarios.DefaultName, nil, 1, defaultOvertime},
+		"other faults":       {scenarios.DefaultName, []Change{{Path: "faults.random", Value: "kill"}}, 1, defaultOvertime},
+		"turned off":         {scenarios.DefaultName, []Change{{Path: "faults.overtime", Value: "0s"}}, 1, 0},
+		"no faults":          {scenarios.DefaultName, []Change{{Path: "faults.random", Value: "none"}}, 1, 0},
+		"several generators": {scenarios.DefaultName, nil, 2, 0},
+		"a fault experiment": {"calm", []Change{{Path: "faults.at", Value: "kill@1s+1s"}}, 1, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := &Runner{Drivers: []cluster.Driver{{Name: etcdName}}, Generators: c.generators}
+			checked, err := r.Check(t.Context(), Request{Name: c.scenario, Changes: c.changes})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := checked.Scenario.Faults.Overtime; got != c.want {
+				t.Errorf("got %v, want %v", got, c.want)
+			}
+		})
+	}
+}
