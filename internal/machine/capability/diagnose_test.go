@@ -1,0 +1,45 @@
+package capability
+
+import (
+	"errors"
+	"io/fs"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+func TestDiagnoseNamespaces(t *testing.T) {
+	const appArmor, filtered = "sys/kernel/apparmor_restrict_unprivileged_userns", "Name:\tx\nSeccomp:\t2\n"
+	denied := errors.New("unshare: unshare failed: Operation not permitted")
+	for name, c := range map[string]struct {
+		err    error
+		proc   map[string]string
+		remedy string
+	}{
+		"Ubuntu":                {denied, map[string]string{appArmor: "1\n"}, "run sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"},
+		"a container on Ubuntu": {denied, map[string]string{appArmor: "1\n", "self/status": filtered}, "run on the host, or in a privileged container"},
+		"an unknown policy":     {denied, map[string]string{appArmor: "0\n"}, "run as root on the host, or in a privileged container"},
+		"a limit of zero": {
+			&fs.PathError{Op: "fork/exec", Err: syscall.ENOSPC}, map[string]string{"sys/user/max_user_namespaces": "0\n"},
+			"run sudo sysctl user.max_user_namespaces=10000",
+		},
+		"no util-linux":                     {&exec.Error{Name: "unshare", Err: exec.ErrNotFound}, nil, "install util-linux 2.35 or later"},
+		"an unwritable temporary directory": {&fs.PathError{Op: "mkdir", Err: syscall.EACCES}, map[string]string{appArmor: "1\n"}, ""},
+		"too few descriptors":               {syscall.EMFILE, map[string]string{"self/status": filtered}, ""},
+	} {
+		got := diagnoseNamespaces(c.err, func(file string) ([]byte, error) { return []byte(c.proc[file]), nil })
+		if got.Remedy != c.remedy || got.Cause == "" {
+			t.Errorf("%s: got %q, want the remedy %q", name, got, c.remedy)
+		}
+	}
+}
+
+func TestBothObstaclesAreNamed(t *testing.T) {
+	noDevice := tryDevice(filepath.Join(t.TempDir(), "fuse"), "fuse")
+	got := both(&Missing{"no namespaces", "allow them"}, noDevice).Error()
+	if !strings.HasPrefix(got, "no namespaces, and ") || !strings.Contains(got, "isn't available; allow them; run sudo modprobe fuse") {
+		t.Errorf("got %q", got)
+	}
+}

@@ -1,0 +1,95 @@
+package runner
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// This test's program can't start itself to set up namespaces, so it has neither disks nor networks on any machine.
+
+func TestGeneratedFaultsAdaptToTheMachine(t *testing.T) {
+	direct := Change{Path: "target.name", Value: writeFile(t, "target.yaml", directTarget)}
+	for name, c := range map[string]struct {
+		req  Request
+		want string
+	}{
+		"a storm":                {Request{Name: "storm"}, "power-loss, disk"},
+		"all faults":             {Request{Name: "storm", Changes: []Change{{Path: "faults.random", Value: "all"}}}, "power-loss"},
+		"a target's default run": {Request{Name: "register-chaos", Default: true, Changes: []Change{direct}}, "partition, delay"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			checked, err := localRunner().Check(t.Context(), c.req)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s := checked.Scenario
+			if !strings.Contains(strings.Join(checked.Untested, "\n"), c.want) || s.Target.Net || !slices.Contains(s.Faults.Names(), "kill") {
+				t.Errorf("untested: %q, faults: %v, net: %v", checked.Untested, s.Faults.Names(), s.Target.Net)
+			}
+			for s.Seed = 1; s.Seed <= 50; s.Seed++ {
+				if plan, err := harness.Resolve(s, ""); err != nil || plan.Schedule.Needs(nemesis.Disks) {
+					t.Fatalf("seed %d needs disks, or has no plan: %v", s.Seed, err)
+				}
+			}
+		})
+	}
+}
+
+func TestNamedFaultsAreRefused(t *testing.T) {
+	direct := Change{Path: "target.name", Value: writeFile(t, "target.yaml", directTarget)}
+	for want, req := range map[string]Request{
+		"test power-loss: ":  {Name: "power-chaos"},
+		"test disk: ":        {Name: "storm", Changes: []Change{{Path: "faults.random", Value: "kill,disk"}}},
+		"test packets: ":     {Name: writeFile(t, "own.yaml", "version: 1\nfaults: { random: [kill, packets] }\n")},
+		"test partition: ":   {Name: "calm", Changes: []Change{direct, {Path: "faults.at", Value: "partition@1s+1s"}}},
+		"test --net":         {Name: "calm", Changes: []Change{direct, {Path: "target.net", Value: "true"}}},
+		"at file operations": {Name: writeFile(t, "trap.yaml", "version: 1\nfaults: { at: [{ t: 1s, for: 1s, do: kill, target: n1, on: 'call:only:log+1' }] }\n")},
+	} {
+		_, err := localRunner().Check(t.Context(), req)
+		refusal, ok := errors.AsType[*campaign.Error](err)
+		if !ok || refusal.Exit != summary.ExitEnvironment || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want a refusal with %q", err, want)
+		}
+	}
+}
+
+func TestThisMachineDoesNotLimitOtherHosts(t *testing.T) {
+	r := localRunner()
+	r.Remote = func() bool { return true }
+	checked, err := r.Check(t.Context(), Request{Name: "storm"})
+	if err != nil || len(checked.Untested) > 0 || !slices.Contains(checked.Scenario.Faults.Names(), "power-loss") {
+		t.Errorf("got %+v, %v", checked, err)
+	}
+}
+
+// directTarget describes a store whose members connect to each other without links.
+const directTarget = `version: 1
+command: [store, "{address}", "{peers}"]
+peers: { each: "{peer.address}" }
+api: http
+read: GET /{key}
+write: PUT /{key} {value}
+`
+
+func localRunner() *Runner {
+	return &Runner{Drivers: []cluster.Driver{{Name: etcdName}}, Generators: 1}
+}
+
+func writeFile(t *testing.T, name, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
