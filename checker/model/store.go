@@ -12,7 +12,7 @@ import (
 type Store struct {
 	Revision int64
 	kvs      map[string]history.KV
-	keys     *btree.BTreeG[string] // nil until a range is asked for: most histories ask for none
+	keys     keyIndex // nil until a range is asked for: most histories ask for none
 }
 
 // NewStore returns an empty store.
@@ -68,4 +68,11 @@ func (s *Store) Apply(rev int64, changes []Change) {
 		}
 		s.kvs[kv.Key] = *kv
 	}
+}
+
+// keyIndex is a B-tree of keys. With the generic type in a field of Store, every package that imports this one would compile it again.
+type keyIndex interface {
+	ReplaceOrInsert(key string) (string, bool)
+	Delete(key string) (string, bool)
+	AscendGreaterOrEqual(from string, each btree.ItemIteratorG[string])
 }

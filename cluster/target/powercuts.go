@@ -48,7 +48,7 @@ func (s *Store) powerCuts(ctx context.Context, l cluster.FileLog) (found map[his
 		switch {
 		case err != nil:
 		case complete:
-			found[node].Unrecorded, err = s.unrecorded(rebuilt[node], filepath.Join(l.Members, string(node)), l.Scratch)
+			found[node].Unrecorded, err = unrecorded(s, rebuilt[node], filepath.Join(l.Members, string(node)), l.Scratch)
 		default:
 			found[node].Ends = last
 		}
@@ -57,7 +57,9 @@ func (s *Store) powerCuts(ctx context.Context, l cluster.FileLog) (found map[his
 }
 
 // unrecorded describes a file in a member's directory that its rebuilt disk doesn't have as it is, or returns "".
-func (s *Store) unrecorded(rebuilt *images.Disk, member, scratch string) (string, error) {
+//
+// It isn't a method, because every package that uses Store would then compile the generic code behind images.Disk again.
+func unrecorded(s *Store, rebuilt *images.Disk, member, scratch string) (string, error) {
 	if stray := s.stray(member); stray != "" {
 		return stray, nil
 	}
