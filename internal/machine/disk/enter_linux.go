@@ -54,6 +54,11 @@ func enter(harness *net.UnixConn, folder string, command []string) error {
 	if n, err := harness.Read(make([]byte, 1)); n == 0 {
 		return errors.Join(errors.New("the directory isn't served"), err)
 	}
+	// Until the kernel has asked for the mount's attributes, it assumes that root owns it. A user namespace has no root, so it would refuse
+	// to create files there.
+	if _, err := os.Stat(folder); err != nil {
+		return err
+	}
 	null, err := os.Open(os.DevNull)
 	if err != nil {
 		return err
