@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
 // ControlGroup is the kind of an entry for a folder of the kernel that limits the processor time of one process.
@@ -118,6 +120,9 @@ func kill(ctx context.Context, pid int, start string) (bool, error) {
 	what := fmt.Sprintf("%d %s", pid, start)
 	if !Alive(what) {
 		return false, nil
+	}
+	if !platform.Linux {
+		_ = send(pid, sigKill) // family can't find its children here, but they are usually in its group
 	}
 	if err := handle.Kill(); err != nil && Alive(what) {
 		return false, fmt.Errorf("end process %d: %w", pid, err)

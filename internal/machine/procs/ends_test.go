@@ -77,7 +77,7 @@ func TestWaitsGiveUp(t *testing.T) {
 	// No signal leads to this state, so the call would wait for ever.
 	go func() { waited <- p.until(ctx, syscall.SIGSTOP, "running") }()
 	cancel()
-	if err := <-waited; !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "is paused, not running, after stopped (signal)") {
+	if err := <-waited; !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "is paused, not running, after "+syscall.SIGSTOP.String()) {
 		t.Errorf("%v", err)
 	}
 	if err := p.Kill(bounded(t)); err != nil {

@@ -5,12 +5,20 @@ package procs
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 )
+
+// waitAndKillGroup waits for the command, and kills what is left of its process group.
+func waitAndKillGroup(cmd *exec.Cmd) error {
+	awaitEnd(cmd.Process.Pid)
+	_ = send(cmd.Process.Pid, sigKill) // usually there are no others
+	return cmd.Wait()
+}
 
 // awaitEnd waits until the process has ended. Until cmd.Wait, it remains as a zombie, so no other process group can have its ID.
 func awaitEnd(pid int) {

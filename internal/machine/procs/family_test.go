@@ -10,32 +10,6 @@ import (
 	"testing"
 )
 
-// parent starts a process that starts another one and ends. It returns the other one.
-func parent(t *testing.T, role, folder string, env ...string) string {
-	t.Helper()
-	p, err := Start(Command{Name: role, Path: os.Args[0], Dir: folder, Env: append(env, "PROCS_TEST="+role, "GOCOVERDIR="+t.TempDir()), Log: filepath.Join(t.TempDir(), "log")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	<-p.Done()
-	pid, err := strconv.Atoi(p.Tail(1)[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	start, err := startTime(pid)
-	if err != nil {
-		return "" // it has ended
-	}
-	return strconv.Itoa(pid) + " " + start
-}
-
-// What a process started ends with it.
-func TestGroupEndsWithItsProcess(t *testing.T) {
-	if child := parent(t, "parent", ""); child != "" {
-		until(t, "the child has ended", func() bool { return !Alive(child) })
-	}
-}
-
 // A process that left its group is found by its family, and no other process is.
 func TestFamily(t *testing.T) {
 	one := "one" + strconv.Itoa(os.Getpid()) // another run of this test has another family

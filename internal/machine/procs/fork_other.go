@@ -18,6 +18,3 @@ func attributes(mounts bool) (*syscall.SysProcAttr, error) {
 }
 
 func fork(cmd *exec.Cmd) error { return cmd.Start() }
-
-// awaitEnd can't wait here without ending the zombie, too.
-func awaitEnd(int) {}

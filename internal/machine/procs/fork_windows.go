@@ -17,8 +17,6 @@ const (
 
 func attributes(bool) (*syscall.SysProcAttr, error) { return nil, errWindows }
 
-func awaitEnd(int) {}
-
 func fork(*exec.Cmd) error { return errWindows }
 
 func send(int, syscall.Signal) error { return errWindows }

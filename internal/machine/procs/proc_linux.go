@@ -9,6 +9,9 @@ import (
 	"strings"
 )
 
+// stateMaxAge is how long State reuses an answer. Reading /proc is cheap.
+const stateMaxAge = 0
+
 // startTime returns the start of the process in clock ticks since boot. Together with the pid, it identifies a process.
 func startTime(pid int) (string, error) {
 	fields, err := stat(fmt.Sprintf("/proc/%d/stat", pid))

@@ -3,10 +3,19 @@
 package procs
 
 import (
+	"context"
 	"fmt"
 	"os/exec"
 	"strconv"
 	"strings"
+	"time"
+)
+
+const (
+	// stateMaxAge is how long State reuses an answer. Starting ps for every status would take CPU time from the members.
+	stateMaxAge = time.Second
+	// psTimeout limits one call of ps.
+	psTimeout = 30 * time.Second
 )
 
 // startTime returns the start of the process as ps prints it. Together with the pid, it identifies a process.
@@ -26,8 +35,14 @@ func allStopped(pid int) bool {
 	return err == nil && strings.HasPrefix(fields[0], "T")
 }
 
+// ps returns the state of a process, followed by the words of its start time.
 func ps(pid int) ([]string, error) {
-	out, err := exec.Command("ps", "-o", "stat=", "-o", "lstart=", "-p", strconv.Itoa(pid)).Output()
+	ctx, cancel := context.WithTimeout(context.Background(), psTimeout)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "/bin/ps", "-o", "stat=", "-o", "lstart=", "-p", strconv.Itoa(pid))
+	cmd.Env = []string{"LC_ALL=C", "TZ=UTC0"} // a later cleanup must see the same start time
+	cmd.SysProcAttr, _ = attributes(false)    // its own process group, where there are any, shields it from Ctrl-C
+	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("ps %d: %w", pid, err)
 	}

@@ -57,6 +57,7 @@ type Process struct {
 	killed func()
 
 	pausing sync.Mutex // one change between paused and running at a time
+	paused  pauseCache
 
 	hook       func(kind, what string) error // Command.Own
 	restraints restraints                    // guarded by mu
@@ -85,6 +86,7 @@ func Start(c Command) (*Process, error) {
 		return nil, fmt.Errorf("start %s: %w", c.Name, err)
 	}
 	p := &Process{name: c.Name, log: WatchLog(c.Log, info.Size(), c.LogBytes), hook: c.Own, group: cmd.Process.Pid, done: make(chan struct{}), killed: c.Killed}
+	p.paused.query = func() bool { return allStopped(p.group) }
 	go p.reap(cmd)
 	if c.Own == nil {
 		return p, nil
@@ -133,9 +135,7 @@ func (p *Process) own(hook func(kind, what string) error) error {
 
 // reap waits for the end of the process, and ends what is left of its group. Nothing else may wait for it.
 func (p *Process) reap(cmd *exec.Cmd) {
-	awaitEnd(p.group)
-	_ = send(p.group, sigKill) // usually there are no others
-	err := cmd.Wait()
+	err := waitAndKillGroup(cmd)
 	status := "exit status 0"
 	if err != nil {
 		status = err.Error()
@@ -189,14 +189,17 @@ func (p *Process) Exit() (Exit, bool) {
 }
 
 // State returns the state that the operating system reports: "running", "paused", and after the end "killed" or
-// "stopped" (on request) or "exited".
-func (p *Process) State() string {
+// "stopped" (on request) or "exited". Outside Linux, it may take a second to notice that another program has paused or resumed the process.
+func (p *Process) State() string { return p.recentState(stateMaxAge) }
+
+// recentState is State with a limit on the age of the answer.
+func (p *Process) recentState(maxAge time.Duration) string {
 	if _, ended := p.Exit(); ended {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		return p.state
 	}
-	if allStopped(p.group) {
+	if p.paused.get(maxAge) {
 		return "paused"
 	}
 	return "running"
@@ -210,7 +213,7 @@ func (p *Process) Kill(ctx context.Context) error {
 // Stop sends SIGTERM and returns when the process is gone. It resumes a paused process first, which couldn't handle the
 // signal otherwise.
 func (p *Process) Stop(ctx context.Context) error {
-	if p.State() == "paused" {
+	if p.recentState(0) == "paused" {
 		if err := p.Resume(ctx); err != nil {
 			return err
 		}
@@ -257,7 +260,7 @@ func (p *Process) Resume(ctx context.Context) error {
 func (p *Process) Still(ctx context.Context, do func() error) error {
 	p.pausing.Lock()
 	defer p.pausing.Unlock()
-	if p.State() == "paused" {
+	if p.recentState(0) == "paused" {
 		return do()
 	}
 	err := p.until(ctx, sigStop, "paused")
@@ -274,7 +277,7 @@ func (p *Process) until(ctx context.Context, sig syscall.Signal, want string) er
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
 	for {
-		state := p.State()
+		state := p.recentState(0)
 		if state == want {
 			return nil
 		}
