@@ -6,19 +6,19 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/links"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
-// socketPathBytes is less than the shortest path limit of a Unix socket (104 on macOS).
+// socketPathBytes is less than Linux's limit of 108 bytes for the path of a Unix socket.
 const socketPathBytes = 100
 
-// Reserve implements machine.Machine. It prefers a Unix socket, because no other program can take that.
+// Reserve implements machine.Machine. On Linux, it prefers a Unix socket, because no other program can take that. Other systems
+// can't reach a socket with a long path. They always get a port, so that measurements don't depend on the name of the directory.
 func (m *Machine) Reserve(_ context.Context, socket string) (machine.Port, error) {
-	if socket == "" {
+	if socket == "" || !platform.Linux {
 		return m.Reclaim(0)
 	}
 	m.mu.Lock()
@@ -48,13 +48,6 @@ func (m *Machine) socketPath(socket string) (string, error) {
 	path := filepath.Join(m.folder, socket)
 	if len(path) <= socketPathBytes {
 		return path, nil
-	}
-	if !platform.Linux {
-		return "", &cluster.EnvironmentError{
-			Doing: "launch " + filepath.Dir(socket),
-			Err:   fmt.Errorf("%s: longer than %d bytes, too long for a Unix socket", path, socketPathBytes),
-			Hint:  "choose a shorter path",
-		}
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return "", err

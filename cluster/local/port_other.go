@@ -3,16 +3,79 @@
 package local
 
 import (
+	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/netip"
+	"os"
+	"runtime"
+	"sync/atomic"
+	"syscall"
 )
 
-// reservePort only finds a free port. If another program takes it before the member listens, the member's log shows that.
+// portCount is the number of ports that reservePort chooses from.
+const portCount = 2500
+
+// portsTried counts the candidates so far, so that a port isn't reused right after its release.
+var portsTried atomic.Uint32
+
+// reservePort reserves a port at an address of this machine; 0 = a free one.
+//
+// On BSD systems, a bound socket would lock out the member, too. So the port stays unbound, and is chosen below the ephemeral range,
+// where the kernel doesn't assign it to other sockets. If another program asks for that very port, the member's log shows it.
 func reservePort(ip [4]byte, port uint16) (addr string, held io.Closer, err error) {
-	l, err := net.Listen("tcp", netip.AddrPortFrom(netip.AddrFrom4(ip), port).String())
+	if port != 0 {
+		return lockPort(ip, port, true)
+	}
+	for range portCount {
+		addr, held, err = lockPort(ip, nextPort(), false)
+		if !errors.Is(err, syscall.EADDRINUSE) {
+			return addr, held, err
+		}
+	}
+	return "", nil, fmt.Errorf("none of %d ports is free: %w", portCount, err)
+}
+
+// nextPort returns the next even port to try. Processes start at different places in the range.
+func nextPort() uint16 {
+	const processStride = 97
+	first := uint32(20000) // ephemeral ports start at 32768 on Linux, and at 49152 on macOS
+	if runtime.GOOS == "freebsd" {
+		first = 5000 // they start at 10000
+	}
+	index := (uint32(os.Getpid())*processStride + portsTried.Add(1)) % portCount
+	return uint16(first + 2*index)
+}
+
+// lockPort keeps all Whitewater processes from reserving a free port again. The lock is a UDP socket, which can't outlive this process.
+// It is bound to the adjacent port, because a member may use its own for UDP as well.
+func lockPort(ip [4]byte, port uint16, reuse bool) (addr string, lock io.Closer, err error) {
+	lock, err = net.ListenUDP("udp4", &net.UDPAddr{IP: ip[:], Port: int(port ^ 1)})
 	if err != nil {
 		return "", nil, err
 	}
-	return l.Addr().String(), l, l.Close()
+	if err := tryBind(ip, port, reuse); err != nil {
+		lock.Close()
+		return "", nil, err
+	}
+	return netip.AddrPortFrom(netip.AddrFrom4(ip), port).String(), lock, nil
+}
+
+// tryBind returns why a TCP port can't be bound, or nil. With reuse, connections in TIME_WAIT are no obstacle, but on BSD systems,
+// neither is a program that listens on the wildcard address.
+func tryBind(ip [4]byte, port uint16, reuse bool) error {
+	syscall.ForkLock.RLock() // a child must not inherit the socket
+	defer syscall.ForkLock.RUnlock()
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		return os.NewSyscallError("socket", err)
+	}
+	defer syscall.Close(fd)
+	if reuse {
+		if err := syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
+			return os.NewSyscallError("setsockopt", err)
+		}
+	}
+	return os.NewSyscallError("bind", syscall.Bind(fd, &syscall.SockaddrInet4{Addr: ip, Port: int(port)}))
 }
