@@ -16,54 +16,57 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )
 
-// The program has no type errors on the other systems that the README names. Checking that takes seconds, whereas a build for each of
+// The module and its tests have no type errors on the other platforms. Checking that takes seconds, whereas a build for each of
 // them would compile all dependencies again.
 func TestOtherSystems(t *testing.T) {
 	tier.Slow(t, "it reads the source of all dependencies")
 	c := typeChecker{t: t, positions: token.NewFileSet(), parsed: map[string]*ast.File{}}
-	for _, platform := range []string{"darwin/arm64", "freebsd/amd64", "windows/amd64"} {
-		c.checkProgram(platform)
+	for _, platform := range []string{"darwin/arm64", "freebsd/amd64", "linux/arm64"} {
+		c.check(platform, "-test", "./...")
 	}
+	c.check("windows/amd64", "./...")
 }
 
 // listedPackage is a package as go list describes it.
 type listedPackage struct {
 	ImportPath, Dir string
+	DepOnly         bool
 	GoFiles         []string
-	ImportMap       map[string]string // for the packages that the standard library has vendored
+	ImportMap       map[string]string // for the packages that the standard library has vendored, and the variants for tests
 }
 
-// typeChecker checks the program for several platforms, and parses each file once.
+// typeChecker checks the module for several platforms, and parses each file once.
 type typeChecker struct {
 	t         *testing.T
 	positions *token.FileSet
 	parsed    map[string]*ast.File
 }
 
-// checkProgram checks all of this module's code in the program, and the declarations of its dependencies.
-func (c typeChecker) checkProgram(platform string) {
+// check checks the packages that the arguments of go list select, and the declarations of their dependencies.
+func (c typeChecker) check(platform string, args ...string) {
 	system, architecture, _ := strings.Cut(platform, "/")
 	checked := map[string]*types.Package{"unsafe": types.Unsafe}
-	for _, p := range c.list(system, architecture) {
-		if p.ImportPath == "unsafe" {
+	for _, p := range c.list(system, architecture, args) {
+		if p.ImportPath == "unsafe" || strings.HasSuffix(p.ImportPath, ".test") { // the latter is a generated main package
 			continue
 		}
+		path, _, _ := strings.Cut(p.ImportPath, " ") // a variant for a test is called "path [other.test]"
 		config := types.Config{
-			IgnoreFuncBodies: !strings.HasPrefix(p.ImportPath+"/", Module),
+			IgnoreFuncBodies: p.DepOnly,
 			Importer:         checkedPackages{checked, p.ImportMap},
 			Sizes:            types.SizesFor("gc", architecture),
 		}
 		var err error
-		if checked[p.ImportPath], err = config.Check(p.ImportPath, c.positions, c.files(p), nil); err != nil {
+		if checked[p.ImportPath], err = config.Check(path, c.positions, c.files(p), nil); err != nil {
 			c.t.Errorf("%s: %v", platform, err)
-			return
 		}
 	}
 }
 
-// list returns the packages of the program, each after those that it imports.
-func (c typeChecker) list(system, architecture string) (all []listedPackage) {
-	cmd := exec.CommandContext(c.t.Context(), "go", "list", "-deps", "-json=ImportPath,Dir,GoFiles,ImportMap", Module+"cmd/whitewater")
+// list returns the packages and their dependencies, each after those that it imports.
+func (c typeChecker) list(system, architecture string, args []string) (all []listedPackage) {
+	cmd := exec.CommandContext(c.t.Context(), "go", "list", "-C", "../../..", "-tags=", "-deps", "-json=ImportPath,Dir,DepOnly,GoFiles,ImportMap")
+	cmd.Args = append(cmd.Args, args...)
 	cmd.Env = append(os.Environ(), "GOOS="+system, "GOARCH="+architecture, "CGO_ENABLED=0")
 	var said strings.Builder
 	cmd.Stderr = &said
