@@ -26,10 +26,10 @@ var portsTried atomic.Uint32
 // where the kernel doesn't assign it to other sockets. If another program asks for that very port, the member's log shows it.
 func reservePort(ip [4]byte, port uint16) (addr string, held io.Closer, err error) {
 	if port != 0 {
-		return lockPort(ip, port, true)
+		return reclaimPort(ip, port)
 	}
 	for range portCount {
-		addr, held, err = lockPort(ip, nextPort(), false)
+		addr, held, err = claimPort(ip, nextPort())
 		if !errors.Is(err, syscall.EADDRINUSE) {
 			return addr, held, err
 		}
@@ -48,18 +48,35 @@ func nextPort() uint16 {
 	return uint16(first + 2*index)
 }
 
-// lockPort keeps all Whitewater processes from reserving a free port again. The lock is a UDP socket, which can't outlive this process.
-// It is bound to the adjacent port, because a member may use its own for UDP as well.
-func lockPort(ip [4]byte, port uint16, reuse bool) (addr string, lock io.Closer, err error) {
-	lock, err = net.ListenUDP("udp4", &net.UDPAddr{IP: ip[:], Port: int(port ^ 1)})
+// claimPort reserves a port that is neither reserved nor in use.
+func claimPort(ip [4]byte, port uint16) (addr string, lock io.Closer, err error) {
+	lock, err = lockPort(ip, port)
 	if err != nil {
 		return "", nil, err
 	}
-	if err := tryBind(ip, port, reuse); err != nil {
+	if err := tryBind(ip, port, false); err != nil {
 		lock.Close()
 		return "", nil, err
 	}
 	return netip.AddrPortFrom(netip.AddrFrom4(ip), port).String(), lock, nil
+}
+
+// reclaimPort reserves a port on which nothing listens. As on Linux, the cluster that had it before may still hold its reservation.
+func reclaimPort(ip [4]byte, port uint16) (addr string, lock io.Closer, err error) {
+	if err := tryBind(ip, port, true); err != nil {
+		return "", nil, err
+	}
+	lock, err = lockPort(ip, port)
+	if errors.Is(err, syscall.EADDRINUSE) {
+		lock, err = io.NopCloser(nil), nil
+	}
+	return netip.AddrPortFrom(netip.AddrFrom4(ip), port).String(), lock, err
+}
+
+// lockPort keeps all Whitewater processes from choosing a port. The lock is a UDP socket, which can't outlive this process. It is bound
+// to the adjacent port, because a member may use its own for UDP as well.
+func lockPort(ip [4]byte, port uint16) (io.Closer, error) {
+	return net.ListenPacket("udp4", netip.AddrPortFrom(netip.AddrFrom4(ip), port^1).String())
 }
 
 // tryBind returns why a TCP port can't be bound, or nil. With reuse, connections in TIME_WAIT are no obstacle, but on BSD systems,
