@@ -22,6 +22,9 @@ const (
 
 // Dir returns the path of one of Whitewater's caches for the current user. It may not exist yet.
 func Dir(name string) (string, error) {
+	if user := os.Getenv("XDG_CACHE_HOME"); filepath.IsAbs(user) { // os.UserCacheDir ignores it on macOS
+		return filepath.Join(user, "whitewater", name), nil
+	}
 	user, err := os.UserCacheDir()
 	return filepath.Join(user, "whitewater", name), err
 }

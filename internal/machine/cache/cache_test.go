@@ -60,3 +60,12 @@ func TestAnEntryIsCompleteOrAbsent(t *testing.T) {
 	expect(t, dir, unfinished+"running new old")
 	expect(t, path, "part")
 }
+
+// Tests rely on this to stay out of the user's own cache, also on macOS.
+func TestDirFollowsXDGCacheHome(t *testing.T) {
+	home := t.TempDir()
+	t.Setenv("XDG_CACHE_HOME", home)
+	if got, err := Dir("etcd"); err != nil || got != filepath.Join(home, "whitewater", "etcd") {
+		t.Errorf("got %s, %v", got, err)
+	}
+}
