@@ -3,7 +3,8 @@ import json
 import os
 import sys
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
+from socketserver import ThreadingTCPServer  # HTTPServer looks up its own name, which can take 35 s on macOS
 
 host, port, folder = sys.argv[1:]
 log = open(os.path.join(folder, "log"), "a+")
@@ -38,5 +39,6 @@ class Store(BaseHTTPRequestHandler):
         pass
 
 
-ThreadingHTTPServer.request_queue_size = 1024  # clients connect all at once
-ThreadingHTTPServer((host, int(port)), Store).serve_forever()
+ThreadingTCPServer.allow_reuse_address = ThreadingTCPServer.daemon_threads = True
+ThreadingTCPServer.request_queue_size = 1024  # clients connect all at once
+ThreadingTCPServer((host, int(port)), Store).serve_forever()
