@@ -96,7 +96,10 @@ func TestOpen(t *testing.T) {
 
 // A history without a folder: packed, as JSON lines, as text.
 func TestOpenBare(t *testing.T) {
-	folder := t.TempDir()
+	folder, err := filepath.EvalSymlinks(t.TempDir()) // Open resolves links, and macOS has one in this path
+	if err != nil {
+		t.Fatal(err)
+	}
 	text := "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\n"
 	h, err := history.ParseHistory(text)
 	if err != nil {
