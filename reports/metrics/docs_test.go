@@ -60,7 +60,7 @@ func everyMetric(t *testing.T) (live, file string) {
 	for i := range h.Ops {
 		during.Add([]history.Record{{Return: &h.Ops[i]}})
 	}
-	s := summary.Summarise(h, example.Passed(h), summary.Options{Claims: []claims.Claim{claim}})
+	s := summary.Summarise(h, example.Passed(h), summary.Options{Forbidden: []string{"disk: no FUSE"}, Claims: []claims.Claim{claim}})
 	var served, written bytes.Buffer
 	err = errors.Join(during.Write(&served), metrics.Write(&written, s))
 	s.Work = &work.Counts{Values: map[string]float64{work.Metrics()[0].Name(): 1}}
