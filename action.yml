@@ -48,6 +48,8 @@ runs:
         path: |
           ~/.cache/go-build
           ~/.cache/whitewater
+          ~/Library/Caches/go-build
+          ~/Library/Caches/whitewater
           ~/go/pkg/mod
           ${{ inputs.store }}/corpus
           ${{ inputs.store }}/answers
@@ -109,6 +111,8 @@ runs:
         path: |
           ~/.cache/go-build
           ~/.cache/whitewater
+          ~/Library/Caches/go-build
+          ~/Library/Caches/whitewater
           ~/go/pkg/mod
           ${{ inputs.store }}/corpus
           ${{ inputs.store }}/answers
