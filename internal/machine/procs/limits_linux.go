@@ -16,9 +16,6 @@ import (
 
 var resources = map[levers.Resource]int{levers.Memory: syscall.RLIMIT_AS, levers.OpenFiles: syscall.RLIMIT_NOFILE}
 
-// CanLimit returns why Limit isn't possible on this machine, or nil.
-func CanLimit() error { return nil }
-
 // restraints are what Lift removes.
 type restraints struct {
 	before  map[levers.Resource]syscall.Rlimit // limits before Limit, by resource

@@ -3,24 +3,21 @@
 package procs
 
 import (
-	"fmt"
+	"errors"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
-// CanLimit returns why Limit isn't possible on this machine, or nil.
-func CanLimit() error {
-	return fmt.Errorf("the limits of a running process can only be changed on Linux, and this is %s", platform.Name)
-}
+var errNoLimits = errors.New("the limits of a running process can only be changed on Linux, and this is " + platform.Name)
 
 type restraints struct{}
 
 // Limit returns an error.
-func (p *Process) Limit(levers.Resource) error { return CanLimit() }
+func (p *Process) Limit(levers.Resource) error { return errNoLimits }
 
 // Lift does nothing: there are no limits.
 func (p *Process) Lift() error { return nil }
 
 // Use returns an error.
-func (p *Process) Use(levers.Resource) (has, most uint64, err error) { return 0, 0, CanLimit() }
+func (p *Process) Use(levers.Resource) (has, most uint64, err error) { return 0, 0, errNoLimits }
