@@ -1,4 +1,4 @@
-// Package room finds out how much memory and disk space this process can still use.
+// Package room finds out how much of the machine this process can still use: memory, disk space, and threads.
 package room
 
 import (
