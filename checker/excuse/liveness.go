@@ -27,7 +27,6 @@ const (
 const (
 	stuckKinds    = "recovery: no-answer, no-leader, behind, no-service"
 	stallKinds    = "availability: stall, member-stall"
-	clusterKinds  = "availability: stall, stuck-change" // of a whole cluster that makes no progress
 	livenessKinds = "recovery; " + stallKinds
 )
 

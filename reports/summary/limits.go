@@ -63,6 +63,8 @@ func (s *Summary) fewClients() string {
 	remedy := "lower the --rate or the --timeout"
 	if flag := s.moreClients(); flag != "" {
 		remedy = "allow more with " + flag
+	} else if m.ClientsLimitedBy != "" {
+		remedy = fmt.Sprintf("raise %s, which left no room for more clients", m.ClientsLimitedBy)
 	} else if m.SerialClient {
 		remedy = "start with more --clients, or make the client program concurrent"
 	}
@@ -72,6 +74,9 @@ func (s *Summary) fewClients() string {
 // moreClients returns the flag that raises the limit of clients, or "" if that wouldn't help.
 func (s *Summary) moreClients() string {
 	m := &s.Meta
+	if m.ClientsLimitedBy != "" {
+		return ""
+	}
 	if m.MostClients > units.MostClients/2 || m.SerialClient && m.MostClients > m.Clients {
 		return ""
 	}
@@ -87,7 +92,7 @@ func (s *Summary) fellBehind() bool {
 // Backlog says how far the store fell behind an open loop, or "". It doesn't blame the store for a limit of Whitewater.
 func (s *Summary) Backlog() string {
 	r := s.Latency
-	if s.Counted || !s.fellBehind() {
+	if s.Counted || s.Meta.Shortage != "" || !s.fellBehind() {
 		return ""
 	}
 	if s.stuckInOutage() {

@@ -24,24 +24,46 @@ func TestWhoWasTheLimit(t *testing.T) {
 		{1000, summary.Fidelity{Cores: 2, ProgramCPU: 1.5}, "use a faster program", claims.Inconclusive},
 		{1000, summary.Fidelity{Cores: 8, ProgramCPU: 1, ProgramCPUPeak: 1}, "--conns", claims.Inconclusive},
 	} {
-		h := &history.History{Meta: history.Meta{
-			Open: true, LoadStart: time.Second, LoadEnd: 21 * time.Second, Clients: 8, MostClients: 8, Waited: 1000, Congested: c.congested,
-			Unsent: []int64{10: 100, 100, 100, 100, 100, 100, 100, 100, 100, 100},
-		}}
-		for n := range 1000 {
-			since := time.Duration(n) * 10 * time.Millisecond
-			h.Ops = append(h.Ops, history.Op{
-				ID: n, Stage: history.Load, Request: history.Request{Kind: history.Put}, Result: history.Result{Outcome: history.OK},
-				Due: time.Second + since, Call: time.Second + 2*since, Return: time.Second + 2*since + 19*time.Millisecond,
-			})
-		}
-		claim, err := claims.Parse("write.sustained >= 100/s")
-		if err != nil {
-			t.Fatal(err)
-		}
+		h, claim := halfSent(t, c.congested)
 		s := summary.Summarise(h, nil, summary.Options{Fidelity: c.fidelity, Claims: []claims.Claim{claim}})
 		if len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], c.warning) || s.Claims[0].Verdict != c.verdict {
 			t.Errorf("the claim is %s, with the warnings %q; want %s and %q", s.Claims[0].Verdict, s.Warnings, c.verdict, c.warning)
 		}
 	}
+}
+
+func TestTheMachinesLimitsAreNotBlamedOnTheStore(t *testing.T) {
+	h, claim := halfSent(t, 0)
+	h.Meta.ClientsLimitedBy = "ulimit -n"
+	s := summary.Summarise(h, nil, summary.Options{Claims: []claims.Claim{claim}})
+	if s.Claims[0].Verdict != claims.Inconclusive || !strings.Contains(s.Limited(), "raise ulimit -n") {
+		t.Errorf("with too few clients, the claim is %s: %s", s.Claims[0].Verdict, s.Limited())
+	}
+
+	h, claim = halfSent(t, 1000)
+	h.Meta.Shortage = "Whitewater ran out of file descriptors"
+	s = summary.Summarise(h, nil, summary.Options{Claims: []claims.Claim{claim}})
+	if s.Claims[0].Verdict != claims.Inconclusive || s.Exit != summary.ExitEnvironment || s.Reason != h.Meta.Shortage || s.Backlog() != "" {
+		t.Errorf("after a shortage, the claim is %s, and the run is %s: %s %q", s.Claims[0].Verdict, s.Verdict, s.Reason, s.Warnings)
+	}
+}
+
+// halfSent returns a load of which half was never sent, and a claim that needs all of it.
+func halfSent(t *testing.T, congested int64) (*history.History, claims.Claim) {
+	h := &history.History{Meta: history.Meta{
+		Open: true, LoadStart: time.Second, LoadEnd: 21 * time.Second, Clients: 8, MostClients: 8, Waited: 1000, Congested: congested,
+		Unsent: []int64{10: 100, 100, 100, 100, 100, 100, 100, 100, 100, 100},
+	}}
+	for n := range 1000 {
+		since := time.Duration(n) * 10 * time.Millisecond
+		h.Ops = append(h.Ops, history.Op{
+			ID: n, Stage: history.Load, Request: history.Request{Kind: history.Put}, Result: history.Result{Outcome: history.OK},
+			Due: time.Second + since, Call: time.Second + 2*since, Return: time.Second + 2*since + 19*time.Millisecond,
+		})
+	}
+	claim, err := claims.Parse("write.sustained >= 100/s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h, claim
 }

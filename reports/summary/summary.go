@@ -257,7 +257,11 @@ func (s *Summary) judgeClaims(t *Tally) {
 		facts.Recoveries = append(facts.Recoveries, r)
 	}
 	for _, c := range t.claims {
-		s.Claims = append(s.Claims, claims.Judge(c, facts, nil))
+		judged := claims.Judge(c, facts, nil)
+		if h.Meta.Shortage != "" { // the figures describe that, and not the store
+			judged.Verdict, judged.Why, judged.Longer, judged.Limited = claims.Inconclusive, h.Meta.Shortage, 0, true
+		}
+		s.Claims = append(s.Claims, judged)
 	}
 }
 
