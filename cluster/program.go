@@ -22,6 +22,8 @@ const (
 // Program is the client program of a run, for a driver that has no client of its own.
 type Program struct {
 	Supports []string
+	// EndpointOnly says that its clients never use Way.Members, so the driver needn't open links to the other members.
+	EndpointOnly bool
 	// Open starts a process of the program for one member. The process isn't the driver's to end.
 	Open func(context.Context, history.NodeID, Way) (Asker, error)
 	// Dial starts a process for operations that aren't part of the history. The driver closes it.

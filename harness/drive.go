@@ -57,7 +57,10 @@ func carryOut(ctx, ending context.Context, run *live.Run) (err error) {
 	watching := watches.New(run)
 	kind := load.Choose(run, watching)
 	defer func() { err = errors.Join(err, kind.Close()) }()
-	if err := kind.Open(ctx, ending); err != nil {
+	connected := run.Waits.For("the clients to connect")
+	err = kind.Open(ctx, ending)
+	connected()
+	if err != nil {
 		return err
 	}
 	if kind.Traits().Alone {
@@ -66,7 +69,10 @@ func carryOut(ctx, ending context.Context, run *live.Run) (err error) {
 	}
 	run.Background.Go(func() { run.PollStatuses(ending) })
 	watching.Observe(ending)
-	if err := kind.Prepare(ctx, ending); err != nil {
+	prepared := run.Waits.For("the workload's setup")
+	err = kind.Prepare(ctx, ending)
+	prepared()
+	if err != nil {
 		return err
 	}
 	loadAndBreak(ctx, run, kind)
@@ -99,7 +105,9 @@ func loadAndBreak(ctx context.Context, run *live.Run, kind load.Kind) {
 		injecting.Wait()
 	}
 	stopBreaking()
+	healed := run.Waits.For("the last fault to heal")
 	injecting.Wait()
+	healed()
 
 	unhook()
 	end := run.Rec.Now()

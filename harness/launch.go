@@ -22,7 +22,7 @@ import (
 )
 
 // record launches the cluster, drives it, and ends it.
-func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, r *Recorded) (err error) {
+func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resources, rec *history.Recorder, r *Recorded) (err error) {
 	if free, known := room.Disk(r.Run.Path()); known {
 		if err := monitor.DiskFor(plan, cfg.Store, free); err != nil {
 			return err
@@ -36,27 +36,34 @@ func (cfg Config) record(ctx context.Context, plan Plan, rec *history.Recorder, 
 	spec := SpecOf(cfg.Scenario)
 	spec.Dir, spec.Own, spec.Since = r.Run.Path(), r.Run.Own, rec.Now
 	spec.Log, spec.ClientLog, spec.Written = logs.own, logs.clients, logs.written
-	spec.Preparing, spec.Waiting, spec.Forming = cfg.Preparing, cfg.waiting, faults.Forming(&plan, rec)
+	spec.Preparing, spec.Waiting, spec.Forming = cfg.preparing, cfg.waiting, faults.Forming(&plan, rec)
 	needs := plan.Schedule.Needs // these levers make members slower, so they are only there for faults that use them
 	spec.Disks, spec.Packets, spec.Snapshots = needs(nemesis.Disks), needs(nemesis.Packets), needs(nemesis.Snapshots)
 	var programs *clients.Pool
 	if cfg.Client != nil {
 		programs = &clients.Pool{Program: *cfg.Client, Dir: r.Run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: r.Run.Own}
 		spec.Program = programs.ForDriver()
+		spec.Program.EndpointOnly = cfg.Client.BuiltIn != nil && resources.Lease != nil
 		defer programs.CloseIdle() // after an error
 	}
 	files := survey.WatchFileNames(cfg.Scenario, &spec)
 	activities := survey.WatchActivities(&plan, &spec)
 
+	launched := cfg.waits().For("the members to start")
 	c, err := cfg.Driver.Launch(ctx, spec)
+	launched()
 	if err != nil {
 		return err
 	}
 	defer files.Collect(rec)()
 	defer activities.Collect(r.Run)()
-	defer func() { err = errors.Join(err, c.Close()) }()
+	defer func() {
+		defer cfg.waits().For("the members to stop")()
+		err = errors.Join(err, c.Close())
+	}()
 	run := live.New(c, plan, rec, logs.own)
 	run.Folder, run.Plan.Meta.Nodes = r.Run, c.Nodes
+	run.Resources, run.Waits = resources, cfg.waits()
 	if err := cfg.hideData(run, r); err != nil {
 		return err
 	}
@@ -126,7 +133,24 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 }
 
 // waiting shows what keeps the load from beginning.
-func (cfg Config) waiting(what string) { cfg.Progress.Event(0, summary.Clip(what, 300)) }
+func (cfg Config) waiting(what string) {
+	cfg.waits().Explained()
+	cfg.Progress.Event(0, summary.Clip(what, 300))
+}
+
+// preparing shows how far a long step before the launch is.
+func (cfg Config) preparing(what string, done, of int64) {
+	if cfg.Preparing != nil {
+		cfg.waits().Explained()
+		cfg.Preparing(what, done, of)
+	}
+}
+
+// waits returns the display of long waits, or nil in a simulation.
+func (cfg Config) waits() *live.Waits {
+	waits, _ := cfg.Progress.(*live.Waits)
+	return waits
+}
 
 // describe notes what a cluster is.
 func (cfg Config) describe(c *cluster.Cluster, m *history.Meta) {

@@ -38,6 +38,7 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 			return programs.Watch(ctx, w, each)
 		}
 	}
+	defer run.Waits.For("the store to answer its first requests")()
 	tried, err := try(ctx, p, programs, c, waiting)
 	if err != nil {
 		return err
@@ -93,6 +94,7 @@ func try(ctx context.Context, p *Plan, programs *clients.Pool, c *cluster.Cluste
 
 // endPrograms ends the processes of a client program after a run, and records what they did.
 func endPrograms(run *live.Run, programs *clients.Pool, r *Recorded) {
+	defer run.Waits.For("the client programs to end")()
 	programs.CloseIdle()
 	judge.Note(r, programs.Warnings()...)
 	if builtIn := programs.Program.BuiltIn; builtIn != nil {

@@ -7,10 +7,12 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
 	"github.com/whitewater-kv/whitewater/harness/internal/judge"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/store"
@@ -32,6 +34,12 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 			return nil, err
 		}
 	}
+	if !cfg.Simulated {
+		cfg.Progress = &live.Waits{Progress: cfg.Progress}
+	}
+	resources, adjusted, refused := cfg.reserve(ctx, &plan)
+	defer resources.Lease.Release()
+	warnings = append(warnings, adjusted...)
 	cfg.Streamed = cfg.Streamed && !cfg.Scenario.Checker.PowerCuts
 	rec := history.NewRecorder(plan.Meta)
 	if cfg.Streamed {
@@ -60,7 +68,10 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if err := cfg.begin(r); err != nil {
 		return nil, err
 	}
-	err = cfg.record(ctx, plan, rec, r)
+	if err = refused; err == nil {
+		err = budget.Process.Observe(cfg.record(ctx, plan, resources, rec, r))
+	}
+	resources.RecordShortage(rec)
 	rec.End()
 	if rest := rec.Drain(); len(rest) > 0 { // of a launch that failed
 		err = errors.Join(err, run.Record(rest))

@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
@@ -131,7 +132,7 @@ func (p Program) start(ctx context.Context, name, log, family string, own func(k
 		c, err = p.startHere(name, log, family, own)
 	}
 	if err != nil {
-		return nil, err
+		return nil, budget.Process.Observe(err)
 	}
 	c.lines = bufio.NewScanner(c.out)
 	c.lines.Buffer(nil, lineBytes)

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // Connect connects to an existing cluster. It has no levers, and Close only closes the connections. Members are named
@@ -151,7 +151,7 @@ func (s *system) lost(ctx context.Context) error {
 	var wrong []error
 	for _, id := range s.order {
 		at := s.nodes[id].client
-		conn, err := new(net.Dialer).DialContext(ctx, at.network, at.addr)
+		conn, err := budget.Dial(ctx, at.network, at.addr)
 		if err == nil {
 			return conn.Close()
 		}

@@ -23,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/unary"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/sockets"
 )
 
@@ -88,7 +89,7 @@ func (d *dialler) grpcConn(a address, options ...grpc.DialOption) (*grpc.ClientC
 	options = append(options,
 		grpc.WithTransportCredentials(transport),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, a.network, a.addr)
+			return budget.Dial(ctx, a.network, a.addr)
 		}),
 		grpc.WithNoProxy(), grpc.WithDisableRetry(), grpc.WithDisableServiceConfig(), grpc.WithDisableHealthCheck(),
 		grpc.WithIdleTimeout(0),
@@ -107,7 +108,7 @@ func (d *dialler) connect(a address) func(context.Context) (net.Conn, error) {
 		config = d.secure(a)
 	}
 	return func(ctx context.Context) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, a.network, a.addr)
+		conn, err := budget.Dial(ctx, a.network, a.addr)
 		if err != nil {
 			return nil, err
 		}

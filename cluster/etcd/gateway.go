@@ -17,6 +17,8 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // gateway sends the calls of gRPC stubs to etcd's JSON gateway.
@@ -28,7 +30,7 @@ type gateway struct {
 }
 
 func newGateway(url string, config *tls.Config) *gateway {
-	return &gateway{url: url, http: &http.Transport{TLSClientConfig: config}}
+	return &gateway{url: url, http: &http.Transport{TLSClientConfig: config, DialContext: budget.Dial}}
 }
 
 // gatewayPaths are the gateway's paths of the methods that clients call.

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // getter returns a function that gets a page from an address, over a connection of its own.
@@ -27,7 +28,7 @@ func (d *dialler) getter(a address) func(ctx context.Context, page string) (*htt
 func (d *dialler) sender(a address) func(*http.Request) (*http.Response, error) {
 	transport, scheme := &http.Transport{DisableKeepAlives: true, DisableCompression: true}, "http"
 	transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, a.network, a.addr)
+		return budget.Dial(ctx, a.network, a.addr)
 	}
 	if d.tls != nil {
 		transport.TLSClientConfig, scheme = d.secure(a), "https"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // startAll starts the members one by one. A new member asks all others whether it already belongs to the cluster, and
@@ -28,7 +29,7 @@ func (s *system) startAll(ctx context.Context) error {
 			continue
 		}
 		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, n.toPeer.network, n.toPeer.addr)
+			return budget.Dial(ctx, n.toPeer.network, n.toPeer.addr)
 		}
 		peers := &http.Client{Transport: transport, Timeout: time.Second}
 		err := s.await(ctx, func() string { return s.serves(ctx, id, peers) })

@@ -21,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 )
 
@@ -99,7 +100,7 @@ func (m *Member) Start() error {
 		start = m.Disk.Start
 	}
 	proc, err := start(m.inNetwork(m.Command))
-	if err != nil {
+	if err = budget.Process.Observe(err); err != nil {
 		return Environment("launch "+m.Name, err)
 	}
 	m.proc = proc
@@ -122,7 +123,8 @@ func (m *Member) Run(ctx context.Context, program string, args ...string) (strin
 	c := m.Command
 	m.mu.Unlock()
 	c.Path, c.Args = program, args
-	return m.Machine.Run(ctx, m.inNetwork(c))
+	output, err := m.Machine.Run(ctx, m.inNetwork(c))
+	return output, budget.Process.Observe(err)
 }
 
 // inNetwork returns a command that runs in the member's own network, if it has one.

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // Reserve reserves a port for the member; the first one is for clients. If socket isn't "", it may be a Unix socket with this name in the
@@ -48,16 +49,17 @@ func (m *Member) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	case i < 0:
 		return nil, fmt.Errorf("%s is not an address of %s", addr, m.Name)
 	case m.network != nil:
-		return m.network.Dial(ctx, addr)
+		conn, err := m.network.Dial(ctx, addr)
+		return conn, budget.Process.Observe(err)
 	}
-	return new(net.Dialer).DialContext(ctx, m.ports[i].Network, m.ports[i].Near)
+	return budget.Dial(ctx, m.ports[i].Network, m.ports[i].Near)
 }
 
 // Accepts returns why the member's port for clients accepts no connection, or nil.
 func (m *Member) Accepts(ctx context.Context) error {
 	port := m.ports[0]
 	if port.Accepts != nil {
-		return port.Accepts(ctx)
+		return budget.Process.Observe(port.Accepts(ctx))
 	}
 	conn, err := m.Dial(ctx, port.Addr)
 	if err != nil {

@@ -60,14 +60,18 @@ func (r *system) reach(id history.NodeID) (cluster.Way, error) {
 		way.Endpoint = way.Members[id]
 		return way, nil
 	}
+	var linked []history.NodeID
 	var counts []*links.Tally
 	for _, p := range r.addresses.all {
+		if p.id != id && r.spec.Program != nil && r.spec.Program.EndpointOnly {
+			continue
+		}
 		endpoint, count, err := r.group.ClientLinks().Tap(history.Clients, p.id, "tcp", p.near)
 		if err != nil {
 			return way, err
 		}
 		way.Members[p.id] = endpoint
-		counts = append(counts, count)
+		linked, counts = append(linked, p.id), append(counts, count)
 	}
 	way.Endpoint = way.Members[id]
 	way.Traffic = func() (sent, heard int64) {
@@ -80,7 +84,7 @@ func (r *system) reach(id history.NodeID) (cluster.Way, error) {
 	way.Contacts = func() []cluster.Contact {
 		all := make([]cluster.Contact, len(counts))
 		for i, count := range counts {
-			all[i].Node, all[i].Last = r.addresses.all[i].id, count.Last()
+			all[i].Node, all[i].Last = linked[i], count.Last()
 			all[i].Sent, all[i].Heard = count.Traffic()
 			all[i].Redirected = count.Redirected()
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
@@ -90,12 +91,18 @@ func resources() []finding {
 			all = append(all, f)
 		}
 	}
-	if soft, ok := openFiles(); ok {
-		f := finding{"open files", fmt.Sprintf("%d", soft), fine, ""}
-		if soft < 1024 {
-			f.State, f.Note = warn, "raise it (ulimit -n 4096) for many clients"
+	const ampleFiles, ampleProcesses = 4000, 1000
+	const limited = "this limits the number of clients and parallel runs: raise "
+	limits := budget.ReadLimits()
+	if l := limits.Files; l.Max > 0 {
+		f := finding{"open files", fmt.Sprintf("%d", l.Max), fine, ""}
+		if l.Max < ampleFiles {
+			f.State, f.Note = warn, limited+l.Setting
 		}
 		all = append(all, f)
+	}
+	if l := limits.Processes; l.Max > 0 && l.Max-l.Used < ampleProcesses {
+		all = append(all, finding{"processes", fmt.Sprintf("%d of %d left", max(0, l.Max-l.Used), l.Max), warn, limited + l.Setting})
 	}
 	return all
 }

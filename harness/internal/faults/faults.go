@@ -26,12 +26,13 @@ type Injector struct {
 // Prepare returns the injector of a run. exact forbids it to hold back the load. The load would slow down the start of client programs, so
 // those for faults are started now.
 func Prepare(ctx context.Context, run *live.Run, exact bool) *Injector {
+	defer run.Waits.For("the probes to connect")()
 	in := &Injector{run: run, exact: exact}
 	if run.Plan.DialProbe == nil || !probed(run.Plan.Schedule) {
 		return in
 	}
 	in.probes = newProbes(ctx, run, exact)
-	spare, _ := run.DialEach(ctx, run.Cluster.Dial, run.Cluster.Nodes) // without one, the fault tries again
+	spare, _ := run.DialEach(ctx, run.Dialler(nil), run.Cluster.Nodes) // without one, the fault tries again
 	for _, client := range spare {
 		if client != nil {
 			client.Close()

@@ -16,6 +16,7 @@ import (
 // A member that has ended is started once more. If it ends again, the members can't converge. The wait is then over as soon as the others
 // have, or have had time for a few elections.
 func (f *reading) converge(ctx context.Context) (converged bool, working []history.NodeID) {
+	defer f.Waits.For("the members to agree")()
 	ctx, cancel := context.WithTimeout(ctx, f.Plan.Settle+f.recoveryTime()-history.TimeToRecover)
 	defer cancel()
 	var before []history.Status

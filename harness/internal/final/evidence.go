@@ -6,16 +6,23 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 )
+
+// collectTimeout is the least time for reading the members' files, which may have to be copied from other machines.
+const collectTimeout = 30 * time.Minute
 
 // Collect records what the members' files show, if the plan asks for evidence. Members that are stuck are also asked what they are doing.
 func Collect(ctx context.Context, run *live.Run, stuck bool) error {
 	if !run.Plan.Evidence {
 		return nil
 	}
+	defer run.Waits.For("the members' logs and files")()
+	ctx, cancel := run.WithTimeout(ctx, run.AfterLoad(collectTimeout)+run.Cluster.Data.Patience())
+	defer cancel()
 	if err := collect(ctx, run); err != nil {
 		return fmt.Errorf("collect evidence: %w", err)
 	}

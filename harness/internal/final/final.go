@@ -17,6 +17,7 @@ const healTimeout = 30 * time.Second
 
 // Heal puts every lever to rest, whatever became of the faults' own healing.
 func Heal(ctx context.Context, run *live.Run) error {
+	defer run.Waits.For("the cluster to heal")()
 	ctx, cancel := context.WithTimeout(ctx, healTimeout)
 	defer cancel()
 	if err := nemesis.HealAll(ctx, run.Cluster); err != nil {
@@ -37,6 +38,7 @@ func Read(ctx context.Context, run *live.Run, watching *watches.Set) bool {
 	recovered, working := f.converge(ctx)
 	run.Rec.UpdateMeta(func(m *history.Meta) { m.FinalStart = run.Rec.Now() })
 	defer run.Rec.UpdateMeta(func(m *history.Meta) { m.FinalEnd = run.Rec.Now() })
+	defer run.Waits.For("the final reads")()
 	revisions, served := f.finalReads(ctx, working, recovered && f.rotates())
 	if !recovered {
 		f.recordRefusals(ctx, working)

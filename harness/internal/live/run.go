@@ -32,7 +32,9 @@ type Run struct {
 	Meter     *footprint.Meter
 	Allowance *quota.Allowance // limits the writes to an existing cluster; nil = no limit
 	Stormy    bool             // the schedule has a storm
+	Waits     *Waits           // nil = long waits aren't shown
 	Access
+	Resources
 
 	Start, End   time.Duration // of the load as planned, warm-up included
 	LoadStart    time.Duration // of its measured part
@@ -104,6 +106,14 @@ func (r *Run) Until(ctx context.Context, at time.Duration) error {
 		return ctx.Err()
 	}
 	return sleep.For(ctx, wait)
+}
+
+// WithTimeout limits a wait for the real machine. A simulation is limited as a whole, so it gets no timer.
+func (r *Run) WithTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	if r.Choices.Simulated {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, limit)
 }
 
 // AfterLoad is a time limit for reading what the load has written: as long as the load took, if that is longer than the least one.

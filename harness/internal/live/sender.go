@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -17,6 +18,11 @@ const (
 	ReadAllTimeout = 2 * time.Minute // of all reads together: thousands, on machines that may be busy
 	RangePage      = 1_000           // pairs in one range read
 )
+
+// dialTimeout limits opening one client. It is longer than the minute that a client program has to start.
+const dialTimeout = 75 * time.Second
+
+var errDialTimeout = errors.New("no connection")
 
 // Sender is one logical client: it sends and records one operation at a time, always to the same member.
 type Sender struct {
@@ -49,18 +55,27 @@ func (r *Run) Senders(ctx context.Context, dial clients.Dialler, nodes []history
 	return senders
 }
 
-// Dialler returns a special way to open clients, or the cluster's own if that is nil.
-func (r *Run) Dialler(special clients.Dialler) clients.Dialler {
-	if special != nil {
-		return special
+// Dialler returns a special way to open clients, or the cluster's own if that is nil. Each dial has a deadline.
+func (r *Run) Dialler(dial clients.Dialler) clients.Dialler {
+	if dial == nil {
+		dial = r.Cluster.Dial
 	}
-	return r.Cluster.Dial
+	return func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
+		dialling, cancel := r.WithTimeout(ctx, dialTimeout)
+		defer cancel()
+		client, err := dial(dialling, node)
+		if err != nil && dialling.Err() != nil && ctx.Err() == nil {
+			err = fmt.Errorf("%w after %.0f s: %w", errDialTimeout, dialTimeout.Seconds(), err)
+		}
+		return client, err
+	}
 }
 
 // DialEach opens a client of each node, or returns why it couldn't. Client programs are started at the same time, because that takes
 // a while.
 func (r *Run) DialEach(ctx context.Context, dial clients.Dialler, nodes []history.NodeID) ([]cluster.Client, []error) {
 	opened, errs := make([]cluster.Client, len(nodes)), make([]error, len(nodes))
+	timedOut := map[history.NodeID]error{}
 	var dialling sync.WaitGroup
 	for i, node := range nodes {
 		open := func() {
@@ -73,7 +88,14 @@ func (r *Run) DialEach(ctx context.Context, dial clients.Dialler, nodes []histor
 			dialling.Go(open)
 			continue
 		}
+		if timedOut[node] != nil { // each further client would wait as long again
+			errs[i] = timedOut[node]
+			continue
+		}
 		open()
+		if errors.Is(errs[i], errDialTimeout) {
+			timedOut[node] = errs[i]
+		}
 	}
 	dialling.Wait()
 	return opened, errs
@@ -109,6 +131,9 @@ func (s *Sender) Invoke(stage history.Stage, due time.Duration, req *history.Req
 
 // Complete records the result of the operation that the sender has invoked.
 func (s *Sender) Complete(req *history.Request, result history.Result) {
+	if history.NoConnection(result.Error) && s.run.Lease.Shortage() != "" {
+		result.Error = unsentForShortage
+	}
 	s.Last = s.log.Complete(result)
 	s.run.NoteWrites(req)
 	if s.run.Cluster.StaleReads && s.run.Plan.Observe {

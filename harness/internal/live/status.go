@@ -29,8 +29,10 @@ func (r *Run) PollStatuses(ctx context.Context) {
 				if late >= history.NotablyLate {
 					status.Late = late
 				}
-				r.Rec.AddStatus(status)
-				r.Reigns.SeeStatus(&status)
+				if status.Up || r.Lease.Shortage() == "" { // otherwise, the request may never have left
+					r.Rec.AddStatus(status)
+					r.Reigns.SeeStatus(&status)
+				}
 				next := r.Rec.Now() + r.statusPeriod()
 				if r.Until(ctx, next) != nil {
 					return

@@ -35,6 +35,7 @@ type lane struct {
 	starting  bool      // a process for another worker
 	stuck     bool      // no worker can be added, whatever the limit is
 	exhausted bool      // there is no free worker, and none could be added at once
+	limitedBy string    // the machine's limit that has kept it from adding a worker; "" = none
 	waits     waitTally
 	unsent    []int64 // see history.Meta
 }
@@ -242,9 +243,13 @@ func (l *lane) hasMore() bool {
 	return l.taken != l.quota && run.Start+l.pace(l.place(l.taken)) < run.LoadEnd()
 }
 
-// grow adds a worker. It shares a connection, unless it needs a process of its own. The caller holds mu.
+// grow adds a worker if the budget allows. It shares a connection, unless it needs a process of its own. The caller holds mu.
 func (l *lane) grow(ctx context.Context) {
 	run, place, peer := l.group.Run, l.place(l.size), l.first[l.size%len(l.first)]
+	if exceeded := run.Lease.Extend(run.AddedClient); exceeded != nil {
+		l.limitedBy = exceeded.Setting
+		return
+	}
 	if !run.Choices.Serial {
 		l.size++
 		l.start(ctx, l.group.newWorker(place, peer.Node, peer.Client))

@@ -49,7 +49,7 @@ func (k *Workloads) preload(ctx context.Context, load plans.Load, group *loadWor
 	switch {
 	case group == nil:
 		node := k.targets[0]
-		client, err := k.Cluster.Dial(ctx, node)
+		client, err := k.Dialler(nil)(ctx, node)
 		if err != nil {
 			return 0, err
 		}

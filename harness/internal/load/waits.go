@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -57,6 +58,7 @@ type clientUse struct {
 	Added             int
 	Waited, Congested int64
 	Unsent            []int64
+	LimitedBy         string
 }
 
 // clientUseOf may be called when the workers have ended.
@@ -65,6 +67,7 @@ func clientUseOf(groups []*loadWorkers) (use clientUse) {
 		for _, l := range group.lanes {
 			w := &l.waits
 			use.Added += l.size - len(l.first)
+			use.LimitedBy = cmp.Or(use.LimitedBy, l.limitedBy)
 			use.Waited += w.waited
 			use.Unsent = addUp(use.Unsent, l.unsent)
 			if w.crowded >= earlyOperations && float64(w.slow) >= congestedShare*float64(w.crowded) {
@@ -77,6 +80,7 @@ func clientUseOf(groups []*loadWorkers) (use clientUse) {
 
 func (u clientUse) addTo(m *history.Meta) {
 	m.AddedClients += u.Added
+	m.ClientsLimitedBy = cmp.Or(m.ClientsLimitedBy, u.LimitedBy)
 	m.Waited += u.Waited
 	m.Congested += u.Congested
 	m.Unsent = addUp(m.Unsent, u.Unsent)

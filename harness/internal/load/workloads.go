@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -132,7 +133,7 @@ func (k *Workloads) connect(ctx context.Context, dial clients.Dialler, nodes []h
 			k.opened = append(k.opened, client)
 		}
 	}
-	return opened, errors.Join(errs...)
+	return opened, cmp.Or(errs...) // the others usually repeat the first
 }
 
 // clients is how many of a load's clients this process has. Generators take turns.

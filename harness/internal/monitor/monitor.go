@@ -41,7 +41,7 @@ func Start(load context.Context, stop context.CancelCauseFunc, run *live.Run, cf
 	disk := diskLeft(func() (int64, bool) { return room.Disk(run.Folder.Path()) }, run.Folder.Recorded)
 	memory := memoryLeft(room.MemoryNow, !cfg.Streamed)
 	m := &monitor{rec: run.Rec, progress: cfg.Progress, write: cfg.journal(run.Folder), news: certifying.news(), onNews: early.review}
-	m.observers = []observer{view.observe, early.observe, watchRoom(memory), watchRoom(disk)}
+	m.observers = []observer{view.observe, early.observe, watchShortage(run), watchRoom(memory), watchRoom(disk)}
 	if s.Abort.Claims {
 		m.observers = append(m.observers, newClaimWatch(cfg.Claims, run.Plan.Timeout).observe)
 	} else if certifying == nil {

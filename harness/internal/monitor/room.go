@@ -6,6 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/store"
@@ -18,6 +19,19 @@ func watchRoom(left func() error) observer {
 			return nil
 		}
 		return left()
+	}
+}
+
+// watchShortage is the observer that stops the load once this process has run out of descriptors, ports, or processes.
+func watchShortage(run *live.Run) observer {
+	return func(b batch) error {
+		if b.meta.Shortage != "" {
+			return nil
+		}
+		if recorded := run.RecordShortage(run.Rec); !recorded {
+			return nil
+		}
+		return &abort{because: "a shortage: " + run.Lease.Shortage()}
 	}
 }
 

@@ -57,6 +57,7 @@ func (s *Set) awaitLags(ctx context.Context, deadline time.Duration, revision in
 
 // Drain waits while a benchmark's watchers still get events. Without the latest ones, their lag would look better.
 func (s *Set) Drain(ctx context.Context) {
+	defer s.Waits.For("the watchers to get their last events")()
 	if s.Plan.Observe || !slices.ContainsFunc(s.Plan.Loads, plans.HasWatchers) {
 		return
 	}

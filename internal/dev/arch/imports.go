@@ -21,7 +21,7 @@ var layers = map[string][]string{
 	"internal/program":    {"history", "internal/machine/sleep"},
 
 	"cluster":         belowCluster,
-	"internal/stores": {"history", "cluster", "internal/machine/sleep", "internal/program"},
+	"internal/stores": {"history", "cluster", "internal/machine/budget", "internal/machine/sleep", "internal/program"},
 	"examples":        {"history", "cluster"},
 
 	"workloads":             {"history", "internal/stores/listable", "internal/seed", "internal/text"},

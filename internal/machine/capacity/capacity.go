@@ -7,6 +7,8 @@ package capacity
 import (
 	"sync"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // reading is the state of the machine at one moment.
@@ -76,7 +78,8 @@ func (l *Limit) Admits(running int) bool {
 	defer l.mu.Unlock()
 	l.running = running
 	tooSoon := time.Since(l.lastStart) < startGap/time.Duration(l.cpus)
-	if running > 0 && (running >= l.allowed || l.last.tight() || tooSoon) {
+	full := running >= l.allowed || l.last.tight() || !budget.Process.HasRoom()
+	if running > 0 && (full || tooSoon) {
 		return false
 	}
 	l.lastStart = time.Now()

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // dialTimeout limits connecting to a member's listener, which is on this machine.
@@ -26,6 +28,8 @@ type conn struct {
 	in    *bufio.Reader // reads from a
 	over  chan struct{} // closed together with the connection
 	tally *Tally        // counts its bytes; nil = nobody asks
+
+	hungUp atomic.Bool // src has closed its side
 
 	mu   sync.Mutex
 	b    net.Conn // nil until dialled
@@ -94,12 +98,12 @@ func (f *Fabric) connect(c *conn, to target, head int) error {
 	dial := f.Dial
 	if dial == nil {
 		dial = func(ctx context.Context, _, _ history.NodeID, network, addr string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, network, addr)
+			return budget.Dial(ctx, network, addr)
 		}
 	}
 	b, err := dial(ctx, c.src, to.node, to.network, to.addr)
 	if err != nil {
-		return fmt.Errorf("dial %s at %s: %w", to.node, to.addr, err)
+		return fmt.Errorf("dial %s at %s: %w", to.node, to.addr, budget.Process.Observe(err))
 	}
 	return c.attach(b)
 }
@@ -164,6 +168,7 @@ func (f *Fabric) splice(c *conn, e ends, sent, answered source) {
 	up := c.stream(f.edge(c.src, c.dst), sent, e.b)
 	down := c.stream(f.edge(c.dst, c.src), answered, e.a)
 	up.peer, down.peer = down, up
+	up.upstream = true
 	up.seen = func(x *chunk) bool { // a request without its head would be no request
 		f.seen(x, c.src, c.dst, up.edge)
 		return false

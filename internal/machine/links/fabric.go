@@ -25,6 +25,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 )
@@ -65,10 +66,12 @@ type Fabric struct {
 // New returns a fabric without links. All edges are open.
 func New(log *slog.Logger) *Fabric {
 	ctx, stop := context.WithCancel(context.Background())
-	return &Fabric{
+	f := &Fabric{
 		log: log, ctx: ctx, stop: stop,
 		edges: map[pair]*edge{}, hosts: map[string]target{}, conns: map[*conn]struct{}{},
 	}
+	budget.Process.Register(f)
+	return f
 }
 
 // Seed sets the seed for the jitter of edges that haven't been used yet.
@@ -220,6 +223,18 @@ func (f *Fabric) Reset(a, b history.NodeID) (closed int) {
 	return closed
 }
 
+// Reclaim closes the connections that clients have given up. Each timeout at a member that is paused or cut off leaves one behind, which
+// otherwise stays open until the member has seen its end.
+func (f *Fabric) Reclaim() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for c := range f.conns {
+		if c.src == history.Clients && c.hungUp.Load() {
+			c.kill()
+		}
+	}
+}
+
 // Leads reports whether the other end of a connection is a link that leads on to a node.
 func (f *Fabric) Leads(from net.Conn, to history.NodeID) bool {
 	faces := func(own net.Conn) bool {
@@ -256,6 +271,7 @@ func (f *Fabric) Traffic(from, to history.NodeID) levers.Traffic {
 
 // Close ends all listeners and connections, and waits for their goroutines.
 func (f *Fabric) Close() error {
+	budget.Process.Unregister(f)
 	f.mu.Lock()
 	f.closed = true
 	f.stop()
@@ -290,7 +306,7 @@ func (f *Fabric) jitter(k pair) *rand.Rand {
 func (f *Fabric) serve(src history.NodeID, handle func(*conn)) (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return "", fmt.Errorf("listen for %s: %w", src, err)
+		return "", fmt.Errorf("listen for %s: %w", src, budget.Process.Observe(err))
 	}
 	return l.Addr().String(), f.attach(l, src, handle)
 }
@@ -314,7 +330,7 @@ func (f *Fabric) accept(l net.Listener, src history.NodeID, handle func(*conn)) 
 			return
 		}
 		if err != nil {
-			f.log.Warn("link cannot accept", "from", src, "error", err)
+			f.log.Warn("link cannot accept", "from", src, "error", budget.Process.Observe(err))
 			_ = sleep.For(f.ctx, acceptPause)
 			continue
 		}

@@ -42,6 +42,8 @@ type stream struct {
 	dst  net.Conn
 	seen func(*chunk) (drop bool) // is told of messages, and numbers their chunks
 
+	upstream bool // it comes from the side that has connected
+
 	queue   chan chunk
 	longer  chan chunk        // takes the place of a queue that was too short for a delay; nil = none has
 	queued  atomic.Int64      // chunks in the queue, including the one that is being delivered
@@ -110,6 +112,9 @@ func (s *stream) read() {
 		}
 		if err != nil {
 			s.arrive(chunk{end: err, number: c.number})
+			if s.upstream {
+				s.conn.hungUp.Store(true)
+			}
 			return
 		}
 	}

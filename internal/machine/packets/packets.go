@@ -21,6 +21,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
@@ -160,7 +161,7 @@ func (n *Network) Disturbed(from, to history.NodeID) int64 {
 func (n *Network) Dial(ctx context.Context, from, to history.NodeID, network, addr string) (net.Conn, error) {
 	i, j := n.find(from), n.find(to)
 	if i < 0 || j < 0 {
-		return new(net.Dialer).DialContext(ctx, network, addr)
+		return budget.Dial(ctx, network, addr)
 	}
 	conn, err := n.nodes[i].space.Dial(ctx, fmt.Sprintf("%s:%d", n.nodes[j].addr, relayPort))
 	if err != nil {
@@ -195,6 +196,7 @@ func (n *Network) accept(relay net.Listener) {
 	for {
 		conn, err := relay.Accept()
 		if err != nil {
+			_ = budget.Process.Observe(err)
 			return
 		}
 		n.wg.Go(func() {
@@ -215,7 +217,7 @@ func (n *Network) relay(conn net.Conn) {
 		return
 	}
 	network, addr, _ := strings.Cut(string(target), " ")
-	member, err := new(net.Dialer).DialContext(n.ctx, network, addr)
+	member, err := budget.Dial(n.ctx, network, addr)
 	if err != nil {
 		return
 	}

@@ -68,11 +68,11 @@ func (all *Clients) transport(protocol string, node history.NodeID, way cluster.
 	case GRPC:
 		return all.GRPC(way.Endpoint)
 	case Redis:
-		return &connections{endpoint: way.Endpoint, speak: speakRedis}, nil
+		return newConnections(way.Endpoint, speakRedis), nil
 	case Maelstrom:
-		return &connections{endpoint: way.Endpoint, speak: all.speakMaelstrom(node)}, nil
+		return newConnections(way.Endpoint, all.speakMaelstrom(node)), nil
 	}
-	return &connections{endpoint: way.Endpoint, speak: speakHTTP(node, way)}, nil
+	return newConnections(way.Endpoint, speakHTTP(node, way)), nil
 }
 
 type client struct {

@@ -5,6 +5,8 @@ import (
 	"context"
 	"net"
 	"sync"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // connections is the Transport of protocols that have one request at a time on a connection. It opens as many as it has
@@ -16,6 +18,12 @@ type connections struct {
 	mu     sync.Mutex
 	idle   []*connection
 	closed bool
+}
+
+func newConnections(endpoint string, speak func(*connection) exchanger) *connections {
+	all := &connections{endpoint: endpoint, speak: speak}
+	budget.Process.Register(all)
+	return all
 }
 
 // exchanger sends a request on its connection, and reads the answer.
@@ -54,7 +62,7 @@ func (all *connections) take(ctx context.Context) (*connection, error) {
 		}
 		c.Close()
 	}
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", all.endpoint)
+	conn, err := budget.Dial(ctx, "tcp", all.endpoint)
 	if err != nil {
 		return nil, err
 	}
@@ -82,8 +90,16 @@ func (all *connections) keep(c *connection) bool {
 	return !all.closed
 }
 
+// Reclaim closes the idle connections.
+func (all *connections) Reclaim() {
+	for c := all.takeIdle(); c != nil; c = all.takeIdle() {
+		c.Close()
+	}
+}
+
 // Close implements Transport.
 func (all *connections) Close() error {
+	budget.Process.Unregister(all)
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	for _, c := range all.idle {

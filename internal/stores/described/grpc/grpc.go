@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net"
 	"time"
 
 	"google.golang.org/grpc"
@@ -19,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/dynamicpb"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
@@ -35,11 +37,15 @@ func Dialer(protoFile string) (func(endpoint string) (described.Transport, error
 		// The usual pauses between attempts to connect would count as an outage of a member that is back.
 		quickly := backoff.Config{BaseDelay: 20 * time.Millisecond, Multiplier: 1.5, MaxDelay: 100 * time.Millisecond}
 		conn, err := grpc.NewClient("passthrough:///"+endpoint, grpc.WithTransportCredentials(insecure.NewCredentials()),
-			grpc.WithDisableRetry(), grpc.WithDisableServiceConfig(), grpc.WithNoProxy(),
+			grpc.WithDisableRetry(), grpc.WithDisableServiceConfig(), grpc.WithNoProxy(), grpc.WithContextDialer(dial),
 			grpc.WithConnectParams(grpc.ConnectParams{Backoff: quickly, MinConnectTimeout: 20 * time.Second}),
 			grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(described.AnswerBytes)))
 		return &transport{conn, known}, err
 	}, nil
+}
+
+func dial(ctx context.Context, endpoint string) (net.Conn, error) {
+	return budget.Dial(ctx, "tcp", endpoint)
 }
 
 type transport struct {

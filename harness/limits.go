@@ -1,0 +1,52 @@
+package harness
+
+import (
+	"context"
+
+	"github.com/whitewater-kv/whitewater/harness/internal/demand"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// reserve fits a plan to the machine's limits, and waits until the runs beside it leave room. Simulations and stores inside this process
+// need no lease.
+func (cfg Config) reserve(ctx context.Context, plan *Plan) (r live.Resources, warnings []string, err error) {
+	if usesSockets := cfg.Client != nil || cfg.Driver.Name == "etcd"; cfg.Simulated || !usesSockets {
+		return r, nil, nil
+	}
+	budget.ShareFileLimit()
+	needs := cfg.demand(plan)
+	if warnings, err = needs.Fit(budget.Process.Limits()); err != nil {
+		return r, nil, err
+	}
+	defer cfg.waits().For("other runs to release open files or processes")()
+	r.AddedClient = needs.AddedClient()
+	r.Lease, err = budget.Process.Reserve(ctx, needs.Expected())
+	return r, warnings, err
+}
+
+func (cfg Config) demand(plan *Plan) demand.Run {
+	spec := SpecOf(cfg.Scenario)
+	return demand.Run{
+		Plan:       plan,
+		Members:    spec.Nodes,
+		Transport:  cfg.transport(),
+		Direct:     spec.Direct,
+		TargetFile: scenarios.IsTargetFile(cfg.Scenario.Target.Name),
+		Elastic:    cfg.Scenario.Load.Clients.Most > plan.Meta.Clients,
+	}
+}
+
+func (cfg Config) transport() demand.Transport {
+	switch {
+	case cfg.Client == nil:
+		return demand.Multiplexed
+	case cfg.Client.BuiltIn == nil:
+		return demand.Program
+	case cfg.Client.BuiltIn.API.Protocol == described.GRPC:
+		return demand.Multiplexed
+	}
+	return demand.PerRequest
+}
