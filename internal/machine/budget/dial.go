@@ -23,13 +23,15 @@ type Reclaimer interface {
 	Reclaim()
 }
 
-// Register has the budget call r whenever descriptors are scarce, until Unregister is called. It has no effect without a lease.
-func (b *Budget) Register(r Reclaimer) {
+// Register has the budget call r whenever descriptors are scarce, until Unregister is called. Without a lease, it does nothing
+// and returns false.
+func (b *Budget) Register(r Reclaimer) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.leases) > 0 {
 		b.reclaimers[r] = struct{}{}
 	}
+	return len(b.leases) > 0
 }
 
 // Unregister undoes Register.

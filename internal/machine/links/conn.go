@@ -95,6 +95,9 @@ func (f *Fabric) connect(c *conn, to target, head int) error {
 	}
 	ctx, cancel := context.WithTimeout(f.ctx, dialTimeout)
 	defer cancel()
+	if f.reclaims && c.src == history.Clients {
+		defer c.watchDial(cancel)()
+	}
 	dial := f.Dial
 	if dial == nil {
 		dial = func(ctx context.Context, _, _ history.NodeID, network, addr string) (net.Conn, error) {

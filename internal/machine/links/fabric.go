@@ -51,6 +51,8 @@ type Fabric struct {
 	stop context.CancelFunc
 	wg   sync.WaitGroup
 
+	reclaims bool // the budget calls Reclaim
+
 	watching sync.Mutex // one message at a time
 	watchers []*watcher
 
@@ -70,7 +72,7 @@ func New(log *slog.Logger) *Fabric {
 		log: log, ctx: ctx, stop: stop,
 		edges: map[pair]*edge{}, hosts: map[string]target{}, conns: map[*conn]struct{}{},
 	}
-	budget.Process.Register(f)
+	f.reclaims = budget.Process.Register(f)
 	return f
 }
 
@@ -221,18 +223,6 @@ func (f *Fabric) Reset(a, b history.NodeID) (closed int) {
 		}
 	}
 	return closed
-}
-
-// Reclaim closes the connections that clients have given up. Each timeout at a member that is paused or cut off leaves one behind, which
-// otherwise stays open until the member has seen its end.
-func (f *Fabric) Reclaim() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for c := range f.conns {
-		if c.src == history.Clients && c.hungUp.Load() {
-			c.kill()
-		}
-	}
 }
 
 // Leads reports whether the other end of a connection is a link that leads on to a node.
