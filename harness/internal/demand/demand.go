@@ -46,6 +46,7 @@ const finalClients, probeClients, witnessClients = 1, 3, 5
 type guess struct {
 	visited        int // the members to which a client of a target file connects
 	peerFiles      int // for the links from one member to another
+	extraSockets   int // of a multiplexed client: etcd's has a second one for requests that aren't measured
 	programThreads int
 	probeTasks     int // the processes of a member's status commands
 }
@@ -67,9 +68,9 @@ func (r Run) AddedClient() budget.Amount {
 }
 
 func (r Run) cautious() guess {
-	g := guess{visited: 1, peerFiles: 3 * proxyFiles, programThreads: 6}
+	g := guess{visited: 1, peerFiles: 3 * proxyFiles, extraSockets: 1, programThreads: 6}
 	if r.TargetFile {
-		g.visited, g.probeTasks = min(r.Members, 3), 4
+		g.visited, g.extraSockets, g.probeTasks = min(r.Members, 3), 0, 4
 		g.peerFiles = 7 * proxyFiles // Redis with Sentinel has about that many
 	}
 	return g
@@ -82,9 +83,25 @@ func (r Run) total(g guess) budget.Amount {
 		clients := plans.Share(l.Clients, 0, generators)
 		conns := min(clients, cmp.Or(l.Conns, clients))
 		total = total.Plus(r.loadConnection(g).Times(conns)).Plus(r.request().Times(clients))
-		total.Files += plans.Streams(l) * r.socketFiles()
+		total.Files += r.watchConnections(l) * r.socketFiles()
 	}
 	return total
+}
+
+// watchConnections returns how many connections the watches of a load have at all members.
+func (r Run) watchConnections(l plans.Load) int {
+	if l.Workload.Watches == nil || plans.HasWatchers(l) {
+		return plans.Streams(l)
+	}
+	own, shared := 0, map[int]bool{}
+	for _, w := range l.Workload.Watches(l.Params, "n1", r.Plan.Seed.Stream("demand")) {
+		if w.Stream == 0 {
+			own++
+		} else {
+			shared[w.Stream] = true
+		}
+	}
+	return (own + len(shared)) * r.Members
 }
 
 // member returns what one member takes, with the clients that watch it.
@@ -130,7 +147,7 @@ func (r Run) connection(g guess) (a budget.Amount) {
 	listeners := 0
 	switch r.Transport {
 	case Multiplexed:
-		a.Files = r.socketFiles()
+		a.Files = (1 + g.extraSockets) * r.socketFiles()
 	case Program:
 		a, listeners = budget.Amount{Files: programFiles, Processes: budget.Tasks(g.programThreads)}, 1
 	}

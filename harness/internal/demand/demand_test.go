@@ -6,6 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 func runWith(transport Transport, clients, most int) Run {
@@ -44,6 +45,15 @@ func TestAPoolStartsSmallerIfItMust(t *testing.T) {
 	r, limits := runWith(PerRequest, 240, 4000), files(512)
 	if _, err := r.Fit(limits); err != nil || limits.Exceeded(r.Expected()) != nil || r.Plan.Meta.Clients != r.Plan.Loads[0].Clients {
 		t.Errorf("%d clients take %+v: %v", r.Plan.Meta.Clients, r.Expected(), err)
+	}
+}
+
+func TestAWorkloadsWatchesCount(t *testing.T) {
+	r := runWith(Multiplexed, 24, 24)
+	without := r.Minimum().Files
+	r.Plan.Loads[0].Workload = workloads.Auth
+	if added := r.Minimum().Files - without; added != 27 {
+		t.Errorf("three proxied watches at each of three members take %d files, want 27", added)
 	}
 }
 
