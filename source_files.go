@@ -58,6 +58,7 @@ import "embed"
 //go:embed cmd/whitewater/simulated/store/*[^t].go
 //go:embed go.mod go.sum
 //go:embed harness/*[^t].go harness/fit.go
+//go:embed harness/internal/demand/*[^t].go harness/internal/demand/fit.go
 //go:embed harness/internal/faults/*[^t].go
 //go:embed harness/internal/final/*[^t].go
 //go:embed harness/internal/footprint/*[^t].go
@@ -77,6 +78,7 @@ import "embed"
 //go:embed history/moments/*[^t].go
 //go:embed history/traffic/*[^t].go
 //go:embed internal/fit/*[^t].go internal/fit/client.go internal/fit/fit.go
+//go:embed internal/machine/budget/*[^t].go internal/machine/budget/budget.go
 //go:embed internal/machine/cache/*[^t].go
 //go:embed internal/machine/capability/*[^t].go
 //go:embed internal/machine/clocks/*[^t].go internal/machine/clocks/code_linux_amd64.s

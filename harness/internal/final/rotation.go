@@ -88,16 +88,24 @@ func (r *rotation) run(ctx context.Context) error {
 	return errors.New("no member became the leader")
 }
 
+// processTimeout limits the time to pause, resume, kill, or start the leader.
+const processTimeout = 2 * time.Minute
+
 // depose cuts a leader off from all members, and the others from all but the one that should follow it. In a run without partitions, it
 // pauses or kills the leader.
 func (r *rotation) depose(ctx context.Context, leader, next history.NodeID) (undo func() error, err error) {
 	c, undoing := r.Cluster, context.WithoutCancel(ctx)
+	onLeader := func(ctx context.Context, action func(context.Context, history.NodeID) error) error {
+		ctx, cancel := context.WithTimeout(ctx, processTimeout)
+		defer cancel()
+		return action(ctx, leader)
+	}
 	switch {
 	case r.has(history.CutsLinks) && c.Network != nil:
 	case r.has(history.Freezes):
-		return func() error { return c.Process.Resume(undoing, leader) }, c.Process.Pause(ctx, leader)
+		return func() error { return onLeader(undoing, c.Process.Resume) }, onLeader(ctx, c.Process.Pause)
 	default:
-		return func() error { return c.Process.Start(undoing, leader) }, c.Process.Kill(ctx, leader)
+		return func() error { return onLeader(undoing, c.Process.Start) }, onLeader(ctx, c.Process.Kill)
 	}
 	for _, from := range c.Nodes {
 		for _, to := range c.Nodes {

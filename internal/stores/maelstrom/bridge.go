@@ -204,8 +204,9 @@ const greeting = "{}\n"
 // forward sends messages to another member. They wait until it has answered the greeting: a link also accepts a connection to a member that
 // doesn't listen yet.
 func forward(q *queue, address string) {
+	const dialTimeout = 10 * time.Second
 	for redial := time.Tick(redialEvery); ; <-redial {
-		conn, err := net.Dial("tcp", address)
+		conn, err := net.DialTimeout("tcp", address, dialTimeout)
 		if err != nil {
 			continue
 		}
