@@ -203,7 +203,7 @@ func faultFindings() []finding {
 	}
 	var possible, impossible []string
 	for _, f := range nemesis.All {
-		if runner.MachineObstacle(f.Name, nil) == nil {
+		if newRunner().Obstacle(f.Name, nil) == nil {
 			possible = append(possible, f.Name)
 		} else {
 			impossible = append(impossible, f.Name)

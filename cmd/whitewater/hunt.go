@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/basebuild"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
+	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/huntspace"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
@@ -81,6 +82,7 @@ func huntCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		r.UsesWorkers = spread.on()
 		base, err := r.huntScenario(search.flags, cmd.Flags().Changed(simulateFlag))
 		if err != nil {
 			return err
@@ -108,12 +110,14 @@ func huntCommand(a *app) *cobra.Command {
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
-			a.announceUntested(r, space.Untested)
 			end, err := a.spread(ctx, r, &c, spread, machines, base)
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
 			}
 			defer end()
+			if err := huntspace.FitMachines(r.Runner, space, search.options()); err != nil {
+				return err
+			}
 			opts, err := r.huntOptions(ctx, base, change, *budget)
 			if err != nil {
 				return cmp.Or(exit(c.Signal()), err)
@@ -132,6 +136,7 @@ func (a *app) conductHunt(ctx context.Context, r *running, c campaign.Campaign, 
 	display := a.huntDisplay(r)
 	opts.Again, opts.Show, opts.Warnings = followup.CallWith(followup.WithoutFlag(a.args, "--seed")), display.Show, r.notes.take()
 	opts.Verbose, opts.Width = a.layout(r)
+	a.announceUntested(r, opts.Space.Untested)
 	opts.Space.Untested = append(opts.Space.Untested, r.untested.take()...)
 	h, err := hunt.Open(opts)
 	if err != nil {

@@ -65,10 +65,18 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 	if name := s.fileSystem.String(); name != "all" {
 		base.Target.FileSystem = name
 	}
+	options := s.options()
+	options.Programs, options.Log = programs, a.unlessSilent(r)
+	return huntspace.Of(ctx, r.Runner, base, options)
+}
+
+// options returns what the flags say about the space.
+func (s *searching) options() huntspace.Options {
+	flags := s.cmd.Flags()
 	everyFault := flags.Lookup("nemesis").Value.(*overrideValue).list == "all" // which also names impossible ones
-	return huntspace.Of(ctx, r.Runner, base, huntspace.Options{
-		Corpus: *s.corpus, DefaultSettings: s.settings.String() == "default", Programs: programs, Log: a.unlessSilent(r),
+	return huntspace.Options{
+		Corpus: *s.corpus, DefaultSettings: s.settings.String() == "default",
 		Net: flags.Changed("net"), Nodes: flags.Changed("nodes"), Workloads: flags.Changed("workload"),
 		Faults: flags.Changed("nemesis") && !everyFault,
-	})
+	}
 }

@@ -1,8 +1,11 @@
 package runner
 
 import (
+	"errors"
 	"slices"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 )
 
 // Gaps lists what this machine can't test, grouped by the reason. As an error, it refuses a run that needs those things.
@@ -10,7 +13,7 @@ type Gaps []gap
 
 type gap struct {
 	names  []string
-	reason string
+	reason error
 }
 
 // Add records that something can't be tested. It does nothing if the reason is nil.
@@ -19,7 +22,7 @@ func (g *Gaps) Add(name string, reason error) {
 		return
 	}
 	for i, known := range *g {
-		if known.reason != reason.Error() {
+		if known.reason.Error() != reason.Error() {
 			continue
 		}
 		if !slices.Contains(known.names, name) {
@@ -27,13 +30,21 @@ func (g *Gaps) Add(name string, reason error) {
 		}
 		return
 	}
-	*g = append(*g, gap{[]string{name}, reason.Error()})
+	*g = append(*g, gap{[]string{name}, reason})
+}
+
+// Inconclusive reports whether a probe has failed without showing what the machine allows. That is no reason to test less.
+func (g Gaps) Inconclusive() bool {
+	return slices.ContainsFunc(g, func(one gap) bool {
+		missing, ok := errors.AsType[*capability.Missing](one.reason)
+		return ok && missing.Inconclusive
+	})
 }
 
 // Lines returns a line for each reason, such as "power-loss, disk: CAUSE; REMEDY".
 func (g Gaps) Lines() (lines []string) {
 	for _, gap := range g {
-		lines = append(lines, strings.Join(gap.names, ", ")+": "+gap.reason)
+		lines = append(lines, strings.Join(gap.names, ", ")+": "+gap.reason.Error())
 	}
 	return lines
 }

@@ -15,33 +15,9 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// PowerCutsCheck names the check of power cuts in a list of Gaps.
-const PowerCutsCheck = "the power-cuts check"
-
-// MachineObstacle returns why this machine doesn't allow a fault in real time, or nil. store is nil for a built-in one.
-func MachineObstacle(fault string, store *target.Store) error {
-	f, err := nemesis.Find(fault)
-	if err != nil {
-		return err
-	}
-	if f.CanHere != nil {
-		err = f.CanHere()
-	}
-	if err != nil || store == nil || store.Linked() || !f.Needs(nemesis.Links) {
-		return err
-	}
-	if err := capability.Networks(); err != nil {
-		return fmt.Errorf("%w; or use {peer.link} in the target file, which works on any machine", err)
-	}
-	return nil
-}
-
-// SimulationObstacle returns why nothing can be simulated on this machine, or nil.
-func SimulationObstacle() error { return simulation.Check(scenarios.Default(), nil) }
-
 // launchesHere reports whether a scenario's members are real processes on this machine, so that its capabilities matter.
 func (r *Runner) launchesHere(s *scenarios.Scenario, store *target.Store) bool {
-	elsewhere := r.Simulated || r.Workers != nil || r.Remote != nil && r.Remote()
+	elsewhere := r.Simulated || r.UsesWorkers || r.Remote != nil && r.Remote()
 	return !elsewhere && (store != nil || s.Target.Name == etcdName)
 }
 
@@ -55,7 +31,7 @@ func (r *Runner) fitMachine(req *Request, c *Checked, store *target.Store) error
 	var gaps Gaps
 	possible := func(faults []string) (kept []string) {
 		for _, fault := range faults {
-			if why := MachineObstacle(fault, store); why != nil && !req.names(fault) {
+			if why := r.Obstacle(fault, store); why != nil && !req.names(fault) {
 				gaps.Add(fault, why)
 			} else {
 				kept = append(kept, fault)
@@ -64,7 +40,7 @@ func (r *Runner) fitMachine(req *Request, c *Checked, store *target.Store) error
 		return kept
 	}
 	random, storm := possible(s.Faults.Random), possible(s.Faults.Storm.Of)
-	if len(gaps) == 0 || len(random)+len(storm) == 0 {
+	if len(gaps) == 0 || len(random)+len(storm) == 0 || gaps.Inconclusive() {
 		return r.checkMachine(s, store)
 	}
 	s.Faults.Random, s.Faults.Storm.Of = random, storm
@@ -94,16 +70,16 @@ func (r *Runner) checkMachine(s *scenarios.Scenario, store *target.Store) error 
 	}
 	var gaps Gaps
 	for _, fault := range s.Faults.Names() {
-		gaps.Add(fault, MachineObstacle(fault, store))
+		gaps.Add(fault, r.Obstacle(fault, store))
 	}
 	if s.Checker.PowerCuts {
 		gaps.Add(PowerCutsCheck, capability.Disks())
 	}
 	if len(gaps) == 0 && s.Target.Net {
-		gaps.Add("--net (target.net)", capability.Networks())
+		gaps.Add(OwnNetworks, capability.Networks())
 	}
 	if plan, err := harness.Resolve(s, ""); len(gaps) == 0 && err == nil && plan.Schedule.Needs(nemesis.Disks) {
-		gaps.Add("faults at file operations", capability.Disks())
+		gaps.Add(FileTriggers, capability.Disks())
 	}
 	switch {
 	case len(gaps) == 0:

@@ -72,6 +72,17 @@ func TestThisMachineDoesNotLimitOtherHosts(t *testing.T) {
 	}
 }
 
+func TestWorkersDecideWhatIsPossible(t *testing.T) {
+	r, noClocks := localRunner(), errors.New("no clocks")
+	r.Workers = &Workers{obstacles: map[string]error{"clock": noClocks}}
+	if clock, disk := r.Obstacle("clock", nil), r.Obstacle("disk", nil); clock != noClocks || disk != nil {
+		t.Errorf("clock: %v, disk: %v", clock, disk)
+	}
+	if probeAll()["disk"] == nil {
+		t.Error("a worker in this program wouldn't report that it has no disks")
+	}
+}
+
 // directTarget describes a store whose members connect to each other without links.
 const directTarget = `version: 1
 command: [store, "{address}", "{peers}"]

@@ -32,7 +32,9 @@ func (r *Runner) Cells(ctx context.Context, m *scenarios.Matrix, like Request) (
 			}
 		}
 		checked, err := r.Check(ctx, req)
-		if err != nil && !errors.Is(err, simulation.ErrImpossible) && gapsOf(err) == nil { // Possible leaves those out
+		gaps := gapsOf(err)
+		impossible := errors.Is(err, simulation.ErrImpossible) || len(gaps) > 0 && !gaps.Inconclusive()
+		if err != nil && !impossible { // Possible leaves those out
 			return nil, fmt.Errorf("matrix %s: cell %s%s: %w", like.Name, own.Name, cell.Name, err)
 		}
 		all = append(all, checked)

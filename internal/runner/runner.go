@@ -21,13 +21,14 @@ type Runner struct {
 	Drivers []cluster.Driver // the stores that need no target file
 	Etcd    *Etcd            // nil = the program doesn't have etcd, as in Go tests
 
-	Root       string // the directory of all runs
-	Keep       harness.Keep
-	Generators int // number of processes that send the load: 1 or more
-	Simulated  bool
-	Simulator  simulation.Simulator // its Building also shows the builds for real time
-	Workers    *Workers             // carry out the runs in real time; nil = this machine does
-	Original   *Original            // nil = the runs don't replay a simulated one
+	Root        string // the directory of all runs
+	Keep        harness.Keep
+	Generators  int // number of processes that send the load: 1 or more
+	Simulated   bool
+	Simulator   simulation.Simulator // its Building also shows the builds for real time
+	Workers     *Workers             // carry out the runs in real time; nil = this machine does
+	UsesWorkers bool                 // other machines carry out the runs, although their workers may not have been started yet
+	Original    *Original            // nil = the runs don't replay a simulated one
 
 	// These may be nil.
 	Remote func() bool                                                       // says whether members will run on other machines

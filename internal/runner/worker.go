@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 	"github.com/whitewater-kv/whitewater/internal/machine/capacity"
 	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
@@ -44,6 +45,8 @@ type news struct {
 	Most  int  // runs that it will ever have at once
 	Spent time.Duration
 	Ended []delivery
+	// Obstacles are what the machine doesn't allow, by feature. Only the first answer has them.
+	Obstacles map[string]*capability.Missing
 }
 
 // delivery is a run that a worker has carried out.
@@ -89,7 +92,9 @@ func (w *worker) answer(asked []byte) []byte {
 	if err := json.Unmarshal(asked, &q); err != nil {
 		return []byte(err.Error()) // the asker fails to read that, and gives the machine up
 	}
+	var obstacles map[string]*capability.Missing
 	if w.limit == nil {
+		obstacles = probeAll()
 		w.limit, w.stop = capacity.Watch(workerRuns, q.Most)
 	}
 	usage, _ := procs.ReadUsage()
@@ -100,7 +105,9 @@ func (w *worker) answer(asked []byte) []byte {
 		go w.carryOut(q.Order)
 	}
 	w.room = w.room || w.limit.Admits(w.running)
-	answer, _ := json.Marshal(news{Room: w.room, Most: w.limit.Most(), Spent: usage.Spent(procs.Usage{}, os.Getpid()), Ended: w.ended}) // it can't fail
+	answer, _ := json.Marshal(news{ // it can't fail
+		Room: w.room, Most: w.limit.Most(), Spent: usage.Spent(procs.Usage{}, os.Getpid()), Ended: w.ended, Obstacles: obstacles,
+	})
 	w.ended = nil
 	return answer
 }

@@ -26,6 +26,8 @@ type Workers struct {
 	most    int
 	stop    context.CancelFunc
 	polling sync.WaitGroup
+	// obstacles are what at least one of the machines doesn't allow, by feature.
+	obstacles map[string]error
 
 	mu       sync.Mutex
 	all      []*remote
@@ -53,7 +55,7 @@ var errAllLost = errors.New("all workers are lost")
 // StartWorkers starts a worker on each machine, which runs up to most clusters at once; 0 = as many as it can carry. lost is called when
 // one of them is lost. The caller must Close the workers before their machines.
 func StartWorkers(ctx context.Context, machines []cluster.Outpost, most int, lost func(machine string, why error)) (*Workers, error) {
-	ws := &Workers{lost: lost, most: most}
+	ws := &Workers{lost: lost, most: most, obstacles: map[string]error{}}
 	for _, m := range machines {
 		w := &remote{on: m, gone: make(chan struct{}), awaited: map[int]chan delivery{}}
 		var err error
@@ -65,6 +67,9 @@ func StartWorkers(ctx context.Context, machines []cluster.Outpost, most int, los
 			return nil, fmt.Errorf("start a worker on %s: %w", m.Describe().Name, err)
 		}
 		ws.all = append(ws.all, w)
+		for feature, missing := range w.news.Obstacles {
+			ws.obstacles[feature] = fmt.Errorf("on the worker %s, %w", m.Describe().Name, missing)
+		}
 	}
 	polling, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ws.stop = stop

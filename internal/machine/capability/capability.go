@@ -18,7 +18,11 @@ import (
 type Missing struct {
 	Cause  string
 	Remedy string // "" = none is known
+	// Inconclusive says that the probe itself has failed, for example on a full disk. The machine may still have the capability.
+	Inconclusive bool
 }
+
+func lacks(cause, remedy string) *Missing { return &Missing{Cause: cause, Remedy: remedy} }
 
 func (m *Missing) Error() string {
 	if m.Remedy == "" {
@@ -48,7 +52,7 @@ const probeTimeout = time.Minute
 func probe(try func(context.Context) error) func() error {
 	return sync.OnceValue(func() error {
 		if !platform.Linux {
-			return &Missing{"Linux is required, and this is " + platform.Name, "use a Linux machine or virtual machine"}
+			return lacks("Linux is required, and this is "+platform.Name, "use a Linux machine or virtual machine")
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 		defer cancel()
@@ -79,7 +83,7 @@ func tryDisks(ctx context.Context) error {
 
 func tryClocks(ctx context.Context) error {
 	if err := clocks.Supported(); err != nil {
-		return &Missing{err.Error(), "use an amd64 machine"}
+		return lacks(err.Error(), "use an amd64 machine")
 	}
 	if err := clocks.Try(ctx); err != nil {
 		return diagnoseClocks(err)

@@ -2,10 +2,13 @@ package capability
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io/fs"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -21,35 +24,54 @@ var namespaceSettings = []struct{ name, forbids, allows string }{
 
 // diagnoseNamespaces explains why a namespace couldn't be created or set up. readProc reads a file below /proc.
 func diagnoseNamespaces(err error, readProc func(name string) ([]byte, error)) *Missing {
+	if failed := probeFailure(err); failed != nil {
+		return failed
+	}
 	if errors.Is(err, exec.ErrNotFound) || mentions(err, "unrecognized option") {
-		return &Missing{oneLine(err), "install util-linux 2.35 or later"}
+		return lacks(oneLine(err), "install util-linux 2.35 or later")
 	}
 	if !refusedByKernel(err) {
 		return &Missing{Cause: oneLine(err)}
 	}
 	// A container sees the host's settings, too, but its filter refuses the call before they matter.
 	if status, _ := readProc("self/status"); strings.Contains(string(status), "\nSeccomp:\t2") && mentions(err, syscall.EPERM.Error()) {
-		return &Missing{"a container or a seccomp filter forbids namespaces", "run on the host, or in a privileged container"}
+		return lacks("a container or a seccomp filter forbids namespaces", "run on the host, or in a privileged container")
 	}
 	for _, setting := range namespaceSettings {
 		value, _ := readProc("sys/" + strings.ReplaceAll(setting.name, ".", "/")) // not every kernel has every setting
 		if strings.TrimSpace(string(value)) == setting.forbids {
-			return &Missing{"a kernel setting forbids namespaces", "run sudo sysctl " + setting.name + "=" + setting.allows}
+			return lacks("a kernel setting forbids namespaces", "run sudo sysctl "+setting.name+"="+setting.allows)
 		}
 	}
-	return &Missing{"the kernel refuses namespaces (" + oneLine(err) + ")", "run as root on the host, or in a privileged container"}
+	return lacks("the kernel refuses namespaces ("+oneLine(err)+")", "run as root on the host, or in a privileged container")
 }
 
-// refusedByKernel reports whether an error is one with which the kernel denies a namespace, rather than a problem with the probe's files.
-func refusedByKernel(err error) bool {
-	if pathErr, ok := errors.AsType[*fs.PathError](err); ok && pathErr.Op != "fork/exec" {
-		return false
+// probeFailure returns an inconclusive result if the probe has run out of a resource or of time, and nil otherwise.
+func probeFailure(err error) *Missing {
+	failed := &Missing{Cause: "the capability probe failed: " + oneLine(err), Inconclusive: true}
+	pathErr, hasPath := errors.AsType[*fs.PathError](err)
+	exhausted := []error{syscall.EMFILE, syscall.ENFILE, syscall.EAGAIN, syscall.ENOMEM, os.ErrDeadlineExceeded, context.DeadlineExceeded}
+	switch {
+	case slices.ContainsFunc(exhausted, func(target error) bool { return errors.Is(err, target) }):
+		failed.Remedy = "raise the machine's limits, or stop other programs"
+	case hasPath && pathErr.Op != "fork/exec" && strings.HasPrefix(pathErr.Path, filepath.Clean(os.TempDir())):
+		failed.Remedy = "set TMPDIR to a writable directory with free space"
+	default:
+		return nil
 	}
+	return failed
+}
+
+// refusedByKernel reports whether an error is one with which the kernel denies a namespace.
+func refusedByKernel(err error) bool {
 	return mentions(err, syscall.EPERM.Error()) || mentions(err, syscall.EACCES.Error()) || mentions(err, syscall.ENOSPC.Error())
 }
 
 // diagnoseClocks explains why the clock of a child process couldn't be changed.
 func diagnoseClocks(err error) *Missing {
+	if failed := probeFailure(err); failed != nil {
+		return failed
+	}
 	missing := &Missing{Cause: oneLine(err)}
 	if errors.Is(err, fs.ErrPermission) && mentions(err, "/proc/") {
 		missing.Remedy = "allow a process to trace its children (kernel.yama.ptrace_scope=1), or run as root"
@@ -65,11 +87,11 @@ func tryDevice(path, module string) error {
 		device.Close()
 		return nil
 	case errors.Is(err, syscall.EACCES):
-		return &Missing{"this user can't open " + path, "run sudo chmod 666 " + path}
+		return lacks("this user can't open "+path, "run sudo chmod 666 "+path)
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENODEV), errors.Is(err, syscall.EPERM):
-		return &Missing{path + " isn't available", "run sudo modprobe " + module + ", or pass the device to the container"}
+		return lacks(path+" isn't available", "run sudo modprobe "+module+", or pass the device to the container")
 	}
-	return &Missing{Cause: err.Error()}
+	return cmp.Or(probeFailure(err), &Missing{Cause: err.Error()})
 }
 
 // both combines two results, so that a user who removes one obstacle isn't surprised by the other.
@@ -79,7 +101,10 @@ func both(first, second error) error {
 	if !hasFirst || !hasSecond {
 		return cmp.Or(first, second)
 	}
-	return &Missing{a.Cause + ", and " + b.Cause, strings.Trim(a.Remedy+"; "+b.Remedy, "; ")}
+	if a.Inconclusive {
+		return b
+	}
+	return lacks(a.Cause+", and "+b.Cause, strings.Trim(a.Remedy+"; "+b.Remedy, "; "))
 }
 
 // mentions reports whether an error's message contains a lowercase text. Child processes report their errors only as text.

@@ -3,6 +3,7 @@ package capability
 import (
 	"errors"
 	"io/fs"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -25,12 +26,10 @@ func TestDiagnoseNamespaces(t *testing.T) {
 			&fs.PathError{Op: "fork/exec", Err: syscall.ENOSPC}, map[string]string{"sys/user/max_user_namespaces": "0\n"},
 			"run sudo sysctl user.max_user_namespaces=10000",
 		},
-		"no util-linux":                     {&exec.Error{Name: "unshare", Err: exec.ErrNotFound}, nil, "install util-linux 2.35 or later"},
-		"an unwritable temporary directory": {&fs.PathError{Op: "mkdir", Err: syscall.EACCES}, map[string]string{appArmor: "1\n"}, ""},
-		"too few descriptors":               {syscall.EMFILE, map[string]string{"self/status": filtered}, ""},
+		"no util-linux": {&exec.Error{Name: "unshare", Err: exec.ErrNotFound}, nil, "install util-linux 2.35 or later"},
 	} {
 		got := diagnoseNamespaces(c.err, func(file string) ([]byte, error) { return []byte(c.proc[file]), nil })
-		if got.Remedy != c.remedy || got.Cause == "" {
+		if got.Remedy != c.remedy || got.Cause == "" || got.Inconclusive {
 			t.Errorf("%s: got %q, want the remedy %q", name, got, c.remedy)
 		}
 	}
@@ -38,8 +37,16 @@ func TestDiagnoseNamespaces(t *testing.T) {
 
 func TestBothObstaclesAreNamed(t *testing.T) {
 	noDevice := tryDevice(filepath.Join(t.TempDir(), "fuse"), "fuse")
-	got := both(&Missing{"no namespaces", "allow them"}, noDevice).Error()
+	got := both(lacks("no namespaces", "allow them"), noDevice).Error()
 	if !strings.HasPrefix(got, "no namespaces, and ") || !strings.Contains(got, "isn't available; allow them; run sudo modprobe fuse") {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestAFailedProbeIsInconclusive(t *testing.T) {
+	for _, err := range []error{syscall.EMFILE, os.ErrDeadlineExceeded, &fs.PathError{Op: "mkdir", Path: os.TempDir(), Err: syscall.EACCES}} {
+		if !diagnoseNamespaces(err, os.ReadFile).Inconclusive || !diagnoseClocks(err).Inconclusive {
+			t.Errorf("%v counts as a missing capability", err)
+		}
 	}
 }

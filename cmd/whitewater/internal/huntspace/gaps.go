@@ -173,7 +173,7 @@ func Preview(ctx context.Context, to io.Writer, file string, store *target.Store
 			if why := inStore(f); why != nil || noSimulation == nil {
 				return why
 			}
-			return runner.MachineObstacle(f.Name, store)
+			return new(runner.Runner).Obstacle(f.Name, store)
 		})...)
 	}
 	fmt.Fprintln(to, "A hunt will leave out:")

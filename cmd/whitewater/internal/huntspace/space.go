@@ -11,12 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/cluster/memkv"
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -74,9 +71,6 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 	if err == nil && o.Faults {
 		space.Faults, err = narrow("--nemesis", space.Faults, base.Faults.Random, func(f nemesis.Fault) string { return f.Name })
 	}
-	if err == nil && !r.Simulated && base.Target.Name != memkv.Driver.Name {
-		err = fitMachine(space, store)
-	}
 	switch {
 	case err != nil:
 	case base.Target.FileSystem != "" && !space.UsesDisks():
@@ -85,32 +79,6 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 		err = failure.Usagef("--settings would have no effect: %s has no settings", driver.Name)
 	}
 	return space, err
-}
-
-// fitMachine leaves out what this machine doesn't allow in real time. Runner.Check has already refused such faults if the user named them.
-func fitMachine(space *hunt.Space, store *target.Store) error {
-	var gaps runner.Gaps
-	var possible []nemesis.Fault
-	for _, f := range space.Faults {
-		if why := runner.MachineObstacle(f.Name, store); why != nil {
-			gaps.Add(f.Name, why)
-		} else {
-			possible = append(possible, f)
-		}
-	}
-	noFaultLeft := len(possible) == 0 && len(gaps) > 0
-	space.Faults, space.NoDisks = possible, capability.Disks() != nil
-	if space.NoDisks && space.PowerCuts {
-		gaps.Add(runner.PowerCutsCheck, capability.Disks())
-		space.PowerCuts = false
-	}
-	base := &space.Base.Target
-	if len(gaps) > 0 && (noFaultLeft || space.NoDisks && base.FileSystem != "") {
-		return failure.Environment(gaps)
-	}
-	base.Net = base.Net && capability.Networks() == nil
-	space.Untested = gaps.Lines()
-	return nil
 }
 
 // notInPath matches what the name of a store may have, but the name of its directory shouldn't.

@@ -1,0 +1,48 @@
+package huntspace
+
+import (
+	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
+	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/runner/failure"
+	"github.com/whitewater-kv/whitewater/nemesis"
+)
+
+// FitMachines leaves out what the machines of a real-time hunt don't allow, or refuses the hunt if the user has asked for that. The
+// runner's workers must have been started.
+func FitMachines(r *runner.Runner, space *hunt.Space, o Options) error {
+	base := &space.Base.Target
+	store, err := r.Store(base.Name)
+	if err != nil || r.Simulated || base.Name == memkv.Driver.Name {
+		return err
+	}
+	var gaps runner.Gaps
+	var possible []nemesis.Fault
+	for _, f := range space.Faults {
+		if why := r.Obstacle(f.Name, store); why != nil {
+			gaps.Add(f.Name, why)
+		} else {
+			possible = append(possible, f)
+		}
+	}
+	required := len(gaps) > 0 && (o.Faults || len(possible) == 0)
+	if why := r.Obstacle(runner.PowerCutsCheck, store); why != nil {
+		if space.PowerCuts {
+			gaps.Add(runner.PowerCutsCheck, why)
+		}
+		space.NoDisks, space.PowerCuts = true, false
+		required = required || base.FileSystem != ""
+	}
+	if why := r.Obstacle(runner.OwnNetworks, store); why != nil && base.Net {
+		base.Net = false
+		if o.Net {
+			gaps.Add(runner.OwnNetworks, why)
+			required = true
+		}
+	}
+	if required || gaps.Inconclusive() {
+		return failure.Environment(gaps)
+	}
+	space.Faults, space.Untested = possible, gaps.Lines()
+	return nil
+}

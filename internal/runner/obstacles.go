@@ -1,0 +1,70 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/machine/capability"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// The features apart from faults that a machine may not allow, as messages name them.
+const (
+	OwnNetworks    = "--net (target.net)"
+	PowerCutsCheck = "the power-cuts check"
+	FileTriggers   = "faults at file operations"
+)
+
+// probes returns the probe of each fault and other feature that some machines don't allow.
+func probes() map[string]func() error {
+	all := map[string]func() error{OwnNetworks: capability.Networks, PowerCutsCheck: capability.Disks, FileTriggers: capability.Disks}
+	for _, f := range nemesis.All {
+		if f.CanHere != nil {
+			all[f.Name] = f.CanHere
+		}
+	}
+	return all
+}
+
+// Obstacle returns why a fault or another feature isn't possible in real time on this machine, or on one of the runner's workers. It
+// returns nil if it is possible. store is nil for a built-in one.
+func (r *Runner) Obstacle(feature string, store *target.Store) error {
+	if err := r.probe(feature); err != nil {
+		return err
+	}
+	f, err := nemesis.Find(feature)
+	if cutsLinks := err == nil && f.Needs(nemesis.Links); !cutsLinks || store == nil || store.Linked() {
+		return nil
+	}
+	if err := r.probe(OwnNetworks); err != nil {
+		return fmt.Errorf("%w; or use {peer.link} in the target file, which works on any machine", err)
+	}
+	return nil
+}
+
+func (r *Runner) probe(feature string) error {
+	if r.Workers != nil {
+		return r.Workers.obstacles[feature]
+	}
+	if probe := probes()[feature]; probe != nil {
+		return probe()
+	}
+	return nil
+}
+
+// probeAll returns the obstacles of this machine by feature, for a worker's first answer.
+func probeAll() map[string]*capability.Missing {
+	all := map[string]*capability.Missing{}
+	for feature, probe := range probes() {
+		if missing, ok := errors.AsType[*capability.Missing](probe()); ok {
+			all[feature] = missing
+		}
+	}
+	return all
+}
+
+// SimulationObstacle returns why nothing can be simulated on this machine, or nil.
+func SimulationObstacle() error { return simulation.Check(scenarios.Default(), nil) }
