@@ -67,6 +67,10 @@ func replayCommand(a *app) *cobra.Command {
 		if err := build.apply(s, *r.noClaims); err != nil {
 			return err
 		}
+		if r.Generators > 1 && s.Faults.Overtime > 0 {
+			s.Faults.Overtime = 0
+			r.note("this replay had no overtime, because that needs a single load generator")
+		}
 		if _, err := r.Admit(s); err != nil {
 			return err
 		}

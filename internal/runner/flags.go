@@ -109,7 +109,7 @@ var FaultFlags = []Flag{
 			"has its own members and amount; run@20s+1m=COMMAND runs a command; may be repeated"},
 	{Name: "nemesis-interval", Path: "faults.interval", needs: recurringFaults},
 	{Name: "nemesis-hold", Path: "faults.hold", needs: randomFaults},
-	{Name: "overtime", Path: "faults.overtime",
+	{Name: "overtime", Path: "faults.overtime", needs: extensibleLoad,
 		Doc: "how much longer the load may run until every fault has taken effect; built-in scenarios with random faults allow 5m"},
 	{Name: "file-system", Path: "target.file-system", needs: diskFaults},
 	{Path: "faults.gap", needs: randomFaults}, // only files set it

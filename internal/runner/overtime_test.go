@@ -15,8 +15,8 @@ func TestWhichRunsGetOvertime(t *testing.T) {
 		generators int
 		want       time.Duration
 	}{
-		"the default run":    {scenarios.DefaultName, nil, 1, defaultOvertime},
-		"other faults":       {scenarios.DefaultName, []Change{{Path: "faults.random", Value: "kill"}}, 1, defaultOvertime},
+		"the default run":    {scenarios.DefaultName, nil, 1, DefaultOvertime},
+		"other faults":       {scenarios.DefaultName, []Change{{Path: "faults.random", Value: "kill"}}, 1, DefaultOvertime},
 		"turned off":         {scenarios.DefaultName, []Change{{Path: "faults.overtime", Value: "0s"}}, 1, 0},
 		"no faults":          {scenarios.DefaultName, []Change{{Path: "faults.random", Value: "none"}}, 1, 0},
 		"several generators": {scenarios.DefaultName, nil, 2, 0},
@@ -32,5 +32,13 @@ func TestWhichRunsGetOvertime(t *testing.T) {
 				t.Errorf("got %v, want %v", got, c.want)
 			}
 		})
+	}
+}
+
+func TestOvertimeLeavesTheDefaultStorm(t *testing.T) {
+	changes := []Change{{Path: "target.name", Value: writeFile(t, "target.yaml", directTarget)}, {Path: "faults.overtime", Value: "1m"}}
+	checked, err := localRunner().Check(t.Context(), Request{Name: scenarios.DefaultName, Default: true, Changes: changes})
+	if err != nil || !checked.Scenario.Faults.HasStorm() {
+		t.Errorf("got %+v, %v", checked, err)
 	}
 }

@@ -100,6 +100,10 @@ func timedLoad(s *scenarios.Scenario, _ string) string {
 	return when(len(s.Load.Program) > 0, "a program takes as long as its steps do")
 }
 
+func extensibleLoad(s *scenarios.Scenario, _ string) string {
+	return when(s.Load.Total > 0, "the load ends after its --total of operations")
+}
+
 func pacedWorkload(s *scenarios.Scenario, _ string) string {
 	paced := func(w workloads.Workload) bool { return !w.Closed }
 	return unusedBy(&s.Load, "have no rate, because clients wait for locks or leases", paced)

@@ -39,9 +39,9 @@ func (r *Runner) fitStorm(req *Request, c *Checked, store *target.Store) {
 	}
 }
 
-// choosesFaults reports whether a request changes anything about the faults.
+// choosesFaults reports whether a request changes which faults happen, or when.
 func (req *Request) choosesFaults() bool {
-	return slices.ContainsFunc(req.Changes, func(c Change) bool { return strings.HasPrefix(c.Path, "faults.") })
+	return slices.ContainsFunc(req.Changes, func(c Change) bool { return strings.HasPrefix(c.Path, "faults.") && c.Path != "faults.overtime" })
 }
 
 func (c *Checked) addStorm(req *Request, store *target.Store) {

@@ -23,6 +23,7 @@ func Name(p *Plan, run string) {
 // are short to write down, because a violation is shrunk to a list of requests.
 func Simulate(p *Plan) {
 	p.choices.Simulated = true
+	p.choices.KeepsRate = false // a simulation measures no throughput
 	for i := range p.Loads {
 		if l := &p.Loads[i]; l.Workload.Prefix != workloads.Puts.Prefix {
 			l.Params.Compressible = true

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -58,8 +59,8 @@ func (m Record) commands(run *store.Run, s *scenarios.Scenario) summary.Commands
 		c.Longer, c.Several, c.UntilFail, c.FindMax, c.Doctor = c.Longer+" --simulate", "", "", "", ""
 	}
 	c.Changed, c.Upgrades, c.Etcdctl = c.Longer, s.Target.Upgrades, m.Etcdctl
-	if s.Faults.Overtime == 0 && m.Generators <= 1 && s.Load.Total == 0 && len(s.Load.Requests)+len(s.Load.Program) == 0 {
-		c.Overtime = c.Changed + " --overtime 5m"
+	if s.Faults.Overtime == 0 && runner.CanExtend(s, m.Generators) {
+		c.Overtime = c.Changed + " --overtime " + units.FormatDuration(runner.DefaultOvertime)
 	}
 	if size := smallerValues(s.Load); size > 0 {
 		c.SmallerValues = c.Changed + " --val-size " + size.String()
