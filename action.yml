@@ -38,7 +38,7 @@ runs:
     - uses: actions/setup-go@v6
       with:
         # Simulations patch Go's runtime, so they only support known releases, and setup-go forbids switching to another one.
-        go-version: "1.27"
+        go-version: "1.27.3"
         cache: false
     - name: Restore builds, the corpus, and what hunts know
       id: cache

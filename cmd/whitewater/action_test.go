@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
@@ -43,7 +44,7 @@ func TestActionPinsAGoReleaseThatSimulates(t *testing.T) {
 		t.Fatal(err)
 	}
 	pinned := regexp.MustCompile(`go-version: "([\d.]+)"`).FindSubmatch(action)
-	if pinned == nil || !overlay.Supports("go"+string(pinned[1])) {
+	if pinned == nil || !slices.Contains(overlay.Toolchains, "go"+string(pinned[1])) {
 		t.Errorf("action.yml has %q, and simulations support %v", pinned, overlay.Toolchains)
 	}
 }
