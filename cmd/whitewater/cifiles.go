@@ -152,7 +152,7 @@ func (s searchResult) Export(w io.Writer, format, _ string) error {
 		if err := s.Write(w, format); err != nil {
 			return err
 		}
-		_, err := io.WriteString(w, ci.Untested(s.untested))
+		_, err := io.WriteString(w, "\n"+ci.Untested(s.untested))
 		return err
 	}
 	f, _ := reports.Find(format)

@@ -142,11 +142,12 @@ func matrixRun(a *app) *cobra.Command {
 		}
 		planned := len(all)
 		all, untested := r.Possible(all, a.err)
-		r.untested.add(everyScenario, untested...)
 		if left := planned - len(all); left > 0 {
 			r.note(fmt.Sprintf("%d of the %d cells were left out, because they aren't possible here", left, planned))
 		}
-		return a.series(cmd.Context(), r, series.Matrix(page, all), *budget)
+		s := series.Matrix(page, all)
+		s.Untested = untested
+		return a.series(cmd.Context(), r, s, *budget)
 	}
 	return cmd
 }

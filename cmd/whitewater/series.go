@@ -30,7 +30,7 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 	}
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 		c.Budget, s.Allow, s.Again = budget, *r.out.allow, followup.CallWith(followup.WithoutFlag(a.args, "--budget"))
-		s.Untested = r.untested.all()
+		s.Untested = appendNew(r.untested.all(), s.Untested)
 		r.useAllProcessors(&c)
 		o, err := c.Conduct(ctx, s)
 		if err != nil {

@@ -236,7 +236,7 @@ func faultTable(s *summary.Summary) string {
 func Untested(gaps []string) string {
 	var b strings.Builder
 	for _, gap := range gaps {
-		b.WriteString("\n⚠️ Not tested on this machine: " + escape.Markdown(gap) + "\n\n")
+		b.WriteString("⚠️ Not tested on this machine: " + escape.Markdown(gap) + "\n\n")
 	}
 	return b.String()
 }

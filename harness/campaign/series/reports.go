@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -65,10 +66,28 @@ func (s *Series) withMissing() (all []*summary.Summary) {
 	}
 	if len(all) == 0 {
 		sum := missing(s.What, "")
-		sum.Reason, sum.Forbidden = "no run was carried out", s.Untested
+		sum.Reason = "no run was carried out"
 		all = append(all, sum)
 	}
+	first := *all[0] // these formats only have runs, so one of them stands in for the cells that were left out
+	first.Forbidden = slices.Concat(first.Forbidden, s.untestedWithoutRun())
+	all[0] = &first
 	return all
+}
+
+// untestedWithoutRun returns the part of Untested that no run reports.
+func (s *Series) untestedWithoutRun() []string {
+	return slices.DeleteFunc(slices.Clone(s.Untested), func(gap string) bool {
+		return slices.ContainsFunc(s.Runs(), func(run *summary.Summary) bool { return slices.Contains(run.Forbidden, gap) })
+	})
+}
+
+// Remarks returns a CI warning for what the cells that were left out would have tested.
+func (s *Series) Remarks() (remarks []ci.Remark) {
+	for _, gap := range s.untestedWithoutRun() {
+		remarks = append(remarks, ci.UntestedRemark(gap))
+	}
+	return remarks
 }
 
 // splitName splits "calm target.nodes=3 seed=1" into the scenario and what is particular to the run.
@@ -213,5 +232,5 @@ func (s *Series) markdown() string {
 	if s.warning() != "" {
 		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(s.warning()))
 	}
-	return b.String() + ci.Untested(s.Untested) + "\n" + ci.WorkTable(s.counted()...) + ci.NextStep(s.nextStep())
+	return b.String() + "\n" + ci.Untested(s.Untested) + ci.WorkTable(s.counted()...) + ci.NextStep(s.nextStep())
 }
