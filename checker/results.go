@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/checker/powercuts"
 	"github.com/whitewater-kv/whitewater/checker/shortage"
@@ -41,7 +42,7 @@ type PowerCut = powercuts.PowerCut
 func PowerCuts(h *history.History) []PowerCut { return powercuts.Cuts(h) }
 
 // Shortage says what the machine ran out of during a run, or returns ""; see shortage.Of.
-func Shortage(h *history.History) string { return shortage.Of(h) }
+func Shortage(h *history.History) string { return cmp.Or(h.Meta.Shortage, shortage.Of(h)) }
 
 // TooFewOperations ends the reason of a run that was too short.
 const TooFewOperations = health.TooFewOperations

@@ -37,7 +37,10 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if !cfg.Simulated {
 		cfg.Progress = &live.Waits{Progress: cfg.Progress}
 	}
-	resources, adjusted, refused := cfg.reserve(ctx, &plan)
+	resources, adjusted, err := cfg.reserve(ctx, &plan)
+	if err != nil {
+		return nil, err
+	}
 	defer resources.Lease.Release()
 	warnings = append(warnings, adjusted...)
 	cfg.Streamed = cfg.Streamed && !cfg.Scenario.Checker.PowerCuts
@@ -68,9 +71,7 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	if err := cfg.begin(r); err != nil {
 		return nil, err
 	}
-	if err = refused; err == nil {
-		err = budget.Process.Observe(cfg.record(ctx, plan, resources, rec, r))
-	}
+	err = budget.Process.Observe(cfg.record(ctx, plan, resources, rec, r))
 	resources.RecordShortage(rec)
 	rec.End()
 	if rest := rec.Drain(); len(rest) > 0 { // of a launch that failed

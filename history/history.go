@@ -175,8 +175,9 @@ type Meta struct {
 	AddedClients int `json:"added_clients,omitempty"`
 	// ClientsLimitedBy is the machine's limit that allowed fewer clients than the scenario did, such as "ulimit -n"; "" = none.
 	ClientsLimitedBy string `json:"clients_limited_by,omitempty"`
-	// Shortage says what Whitewater itself ran out of during the run, and what helps; "" = nothing.
-	Shortage string `json:"shortage,omitempty"`
+	// Shortage says what Whitewater itself ran out of during the run, and what helps; "" = nothing. ShortageAt is when that began.
+	Shortage   string        `json:"shortage,omitempty"`
+	ShortageAt time.Duration `json:"shortage_at,omitempty"`
 	// Waited counts the operations that fell due while all clients of their member were busy. Congested counts those of them whose member
 	// answered so much more slowly than at first that more clients wouldn't have helped.
 	Waited    int64 `json:"waited,omitempty"`

@@ -28,12 +28,10 @@ const crashKinds = "crashes: panic, fatal, runtime, exit, exception"
 var ofCrashes = []Excuse{
 	{
 		Name:     MachineRanOut,
-		Reason:   "the machine ran out of disk space, memory, file handles, or threads, and no fault caused that",
+		Reason:   "the machine ran out of disk space, memory, file handles, ports, or threads, and no fault caused that",
 		Unknown:  true,
 		Symptoms: crashKinds + "; power-cuts: no-start; recovery; availability; watch: silent",
-		Covers: func(h *history.History, f *verdict.Finding) bool { // our own shortage looks like an outage, but explains no crash
-			return h.Meta.Shortage != "" && f.Crash == nil
-		},
+		Covers:   duringOwnShortage,
 	},
 	{
 		Name:     "injected-error",

@@ -133,6 +133,15 @@ var ofLiveness = []Excuse{
 	},
 }
 
+// duringOwnShortage reports whether Whitewater had run out of a resource by the end of an outage. That explains no crash.
+func duringOwnShortage(h *history.History, f *verdict.Finding) bool {
+	end := f.At
+	if f.Watch != nil || end == 0 { // a silent watch had until the end of the run to deliver its event
+		end = cmp.Or(h.Meta.FinalEnd, history.Forever)
+	}
+	return h.Meta.Shortage != "" && f.Crash == nil && h.Meta.ShortageAt <= end
+}
+
 // UnlessMachineRanOut returns a finding about members that are stuck, with a plea if the machine ran out of something.
 func UnlessMachineRanOut(h *history.History, f verdict.Finding) verdict.Finding {
 	return f.Unless(shortage.Of(h) != "", MachineRanOut)

@@ -13,11 +13,8 @@ import (
 )
 
 // Of says what the machine ran out of, if that ended a member or a client program and no fault caused it: disk space, memory, file
-// handles, or threads. It also reports a shortage of Whitewater itself. Otherwise it returns "". Such a run says nothing against the store.
+// handles, or threads. Otherwise it returns "". Such a run says nothing against the store.
 func Of(h *history.History) string {
-	if h.Meta.Shortage != "" {
-		return h.Meta.Shortage
-	}
 	for i := range h.Evidence {
 		e := &h.Evidence[i]
 		for _, c := range crash.In(e) {

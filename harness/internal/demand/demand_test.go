@@ -43,7 +43,11 @@ func TestAPoolGrowsAsFarAsItFits(t *testing.T) {
 
 func TestAPoolStartsSmallerIfItMust(t *testing.T) {
 	r, limits := runWith(PerRequest, 240, 4000), files(512)
-	if _, err := r.Fit(limits); err != nil || limits.Exceeded(r.Expected()) != nil || r.Plan.Meta.Clients != r.Plan.Loads[0].Clients {
+	warnings, err := r.Fit(limits)
+	if len(warnings) != 1 || !strings.Contains(warnings[0], "instead of 240") {
+		t.Errorf("warnings: %q", warnings)
+	}
+	if err != nil || limits.Exceeded(r.Expected()) != nil || r.Plan.Meta.Clients != r.Plan.Loads[0].Clients {
 		t.Errorf("%d clients take %+v: %v", r.Plan.Meta.Clients, r.Expected(), err)
 	}
 }

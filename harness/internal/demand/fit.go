@@ -14,7 +14,11 @@ import (
 func (r Run) Fit(limits budget.Limits) (warnings []string, err error) {
 	if exceeded := limits.Exceeded(r.Expected()); exceeded != nil {
 		warnings = r.shareConnections(exceeded.Setting)
+		planned := r.Plan.Meta.Clients
 		r.shrinkPools(limits)
+		if clients := r.Plan.Meta.Clients; clients < planned {
+			warnings = append(warnings, fmt.Sprintf("the load started with %d clients instead of %d, because %s is too low", clients, planned, exceeded.Setting))
+		}
 	}
 	if exceeded := limits.Exceeded(r.Minimum()); exceeded != nil {
 		return nil, &cluster.EnvironmentError{

@@ -18,7 +18,8 @@ const unsentForShortage = history.Unsent + "Whitewater ran out of resources"
 func (r Resources) RecordShortage(rec *history.Recorder) bool {
 	shortage := r.Lease.Shortage()
 	if shortage != "" {
-		rec.UpdateMeta(func(m *history.Meta) { m.Shortage = shortage })
+		began := max(0, rec.Now()-r.Lease.ShortageAge())
+		rec.UpdateMeta(func(m *history.Meta) { m.Shortage, m.ShortageAt = shortage, began })
 	}
 	return shortage != ""
 }

@@ -60,9 +60,12 @@ func (r *Run) Dialler(dial clients.Dialler) clients.Dialler {
 	if dial == nil {
 		dial = r.Cluster.Dial
 	}
+	if r.Choices.Simulated {
+		return dial
+	}
 	return func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-		dialling, cancel := r.WithTimeout(ctx, dialTimeout)
-		defer cancel()
+		dialling, cancel := context.WithCancel(ctx) // a driver may tie its client to the context, so only a timeout cancels it
+		defer time.AfterFunc(dialTimeout, cancel).Stop()
 		client, err := dial(dialling, node)
 		if err != nil && dialling.Err() != nil && ctx.Err() == nil {
 			err = fmt.Errorf("%w after %.0f s: %w", errDialTimeout, dialTimeout.Seconds(), err)

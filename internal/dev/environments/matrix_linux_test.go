@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -34,10 +35,10 @@ func TestMatrix(t *testing.T) {
 		restrictions
 		tests []func(workspace)
 	}{
-		{"portable build", "whitewater_portable", restrictions{Unprivileged: true}, []func(workspace){throughputClaim, faultExperiment, targetFile, namedFaultsAreRefused}},
+		{"portable build", "whitewater_portable", restrictions{Unprivileged: true}, []func(workspace){throughputClaim, faultExperiment, targetFile, namedFaultsAreRefused, matrixAdapts}},
 		{"container", "", restrictions{Container: true}, []func(workspace){namedFaultsAreRefused, stormAdapts, huntAdapts, simulationNeedsNoPrivileges}},
 		{"unprivileged", "", restrictions{Unprivileged: true}, []func(workspace){networkAndDiskFaults}},
-		{"256 descriptors", "", restrictions{Unprivileged: true, Files: 256}, []func(workspace){faultExperiment}},
+		{"256 descriptors", "", restrictions{Unprivileged: true, Files: 256}, []func(workspace){faultExperiment, tooManyClients}},
 		{"1024 descriptors", "", restrictions{Unprivileged: true, Files: 1024}, []func(workspace){clientsPileUp}},
 	} {
 		t.Run(cell.name, func(t *testing.T) {
@@ -95,6 +96,12 @@ func targetFile(w workspace) {
 // clientsPileUp has more requests wait for paused members than there are descriptors for.
 func clientsPileUp(w workspace) {
 	w.run(0, shortRun+" --target linked.yaml --rate 300/s --timeout 5s --clients 24..4000 --fault pause:all@1s+4s")
+	w.expect(`clients \(limit \d{2,3}\)`, "stdout")
+}
+
+func tooManyClients(w workspace) {
+	w.run(5, "run --clients 500")
+	w.expect(`needs about \d+ open files, but ulimit -n is 256`, "stderr")
 }
 
 func namedFaultsAreRefused(w workspace) {
@@ -129,6 +136,13 @@ func stormAdapts(w workspace) {
 	}
 }
 
+func matrixAdapts(w workspace) {
+	w.write("short.yaml", "version: 1\nload: { rate: 100/s, duration: 1s, warmup: 0s }\nfaults: { overtime: 1m }\n")
+	w.write("matrix.yaml", "version: 1\nscenarios: [short.yaml, power-chaos]\n")
+	w.run(0, "matrix run matrix.yaml --markdown matrix.md --junit matrix.xml --json matrix.json --html matrix.html")
+	w.expect("power-loss: Linux is required", "stdout", "matrix.md", "matrix.xml", "matrix.json", "matrix.html")
+}
+
 func huntAdapts(w workspace) {
 	w.run(0, "hunt --target direct.yaml --runs 1 --seed 1 --markdown hunt.md --junit hunt.xml --json hunt.json --html hunt.html")
 	for _, fault := range []string{"partition", "power-loss"} {
@@ -149,7 +163,8 @@ func simulationNeedsNoPrivileges(w workspace) {
 }
 
 func networkAndDiskFaults(w workspace) {
-	if !procs.Privileged() && strings.Contains(w.run(0, "doctor"), "not possible") { // a privileged test provides the devices itself
+	lacking := regexp.MustCompile(`(--net|disks) +not possible`).MatchString(w.run(0, "doctor"))
+	if lacking && !procs.Privileged() { // a privileged test provides the devices itself
 		tier.Lacks(w.t, "user namespaces and FUSE")
 	}
 	w.run(0, shortRun+" --target direct.yaml --fault partition:n1@1s+1s --fault power-loss:n2@3s+1s")

@@ -95,7 +95,7 @@ func (b *Budget) HasRoom() bool {
 type Lease struct {
 	budget   *Budget
 	held     Amount // guarded by the budget's mutex
-	shortage atomic.Pointer[string]
+	shortage atomic.Pointer[firstShortage]
 }
 
 // Extend adds an amount to the lease, or returns the limit that this would exceed.

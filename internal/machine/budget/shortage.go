@@ -5,6 +5,7 @@ import (
 	"net"
 	"regexp"
 	"syscall"
+	"time"
 )
 
 // Observe tells all leases if an error shows that this process ran out of a resource. It returns the error.
@@ -16,7 +17,7 @@ func (b *Budget) Observe(err error) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for l := range b.leases {
-		l.shortage.CompareAndSwap(nil, &shortage)
+		l.shortage.CompareAndSwap(nil, &firstShortage{shortage, time.Now()})
 	}
 	return err
 }
@@ -26,7 +27,15 @@ func (l *Lease) Shortage() string {
 	if l == nil || l.shortage.Load() == nil {
 		return ""
 	}
-	return *l.shortage.Load()
+	return l.shortage.Load().message
+}
+
+// ShortageAge returns how long ago the Shortage began. There must be one.
+func (l *Lease) ShortageAge() time.Duration { return time.Since(l.shortage.Load().at) }
+
+type firstShortage struct {
+	message string
+	at      time.Time
 }
 
 // forkFailed matches what Go, bash, dash, and BusyBox say if they can't start a process. EAGAIN alone isn't enough, because a Unix

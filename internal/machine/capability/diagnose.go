@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,7 +26,7 @@ func diagnoseNamespaces(err error, readProc func(name string) ([]byte, error)) *
 	if failed := probeFailure(err); failed != nil {
 		return failed
 	}
-	if errors.Is(err, exec.ErrNotFound) || mentions(err, "unrecognized option") {
+	if mentions(err, "util-linux") || mentions(err, "unrecognized option") {
 		return lacks(oneLine(err), "install util-linux 2.35 or later")
 	}
 	if !refusedByKernel(err) {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -26,7 +25,7 @@ func TestDiagnoseNamespaces(t *testing.T) {
 			&fs.PathError{Op: "fork/exec", Err: syscall.ENOSPC}, map[string]string{"sys/user/max_user_namespaces": "0\n"},
 			"run sudo sysctl user.max_user_namespaces=10000",
 		},
-		"no util-linux": {&exec.Error{Name: "unshare", Err: exec.ErrNotFound}, nil, "install util-linux 2.35 or later"},
+		"no util-linux": {errors.New("unshare isn't installed; it is part of util-linux"), nil, "install util-linux 2.35 or later"},
 	} {
 		got := diagnoseNamespaces(c.err, func(file string) ([]byte, error) { return []byte(c.proc[file]), nil })
 		if got.Remedy != c.remedy || got.Cause == "" || got.Inconclusive {

@@ -113,3 +113,19 @@ func TestMissingProgram(t *testing.T) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }
+
+// Without a free descriptor, a dial must not look as if the member had refused it.
+func TestDialReportsOurOwnShortage(t *testing.T) {
+	s := open(t)
+	var limit syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
+		t.Fatal(err)
+	}
+	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Max: limit.Max}); err != nil {
+		t.Fatal(err)
+	}
+	defer syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit)
+	if _, err := s.Dial(t.Context(), address); !errors.Is(err, syscall.EMFILE) {
+		t.Errorf("got %v, want EMFILE", err)
+	}
+}

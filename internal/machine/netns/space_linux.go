@@ -37,7 +37,7 @@ type Space struct {
 func Open(ctx context.Context, keeper procs.Command) (*Space, error) {
 	for _, program := range []string{"unshare", "nsenter"} {
 		if _, err := exec.LookPath(program); err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%s isn't installed; it is part of util-linux", program)
 		}
 	}
 	self, err := os.Executable()

@@ -45,12 +45,15 @@ var ErrEnded = errors.New("the process has ended")
 // Receive returns the descriptor that Hand has sent, or the reason as an error.
 func Receive(from *net.UnixConn) (fd int, err error) {
 	answer, rights := make([]byte, 1024), make([]byte, syscall.CmsgSpace(4))
-	n, rightsLen, _, _, err := from.ReadMsgUnix(answer, rights)
+	n, rightsLen, flags, _, err := from.ReadMsgUnix(answer, rights)
 	if err == nil && n == 0 {
 		err = ErrEnded
 	}
 	if err != nil {
 		return 0, err
+	}
+	if flags&syscall.MSG_CTRUNC != 0 { // the kernel has dropped the descriptor, because this process has no room for it
+		return 0, os.NewSyscallError("recvmsg", syscall.EMFILE)
 	}
 	messages, err := syscall.ParseSocketControlMessage(rights[:rightsLen])
 	if err != nil || len(messages) == 0 {
