@@ -29,6 +29,7 @@ func TestLoginShells(t *testing.T) {
 // ssh refuses a command if the user's configuration has one, too.
 func TestRemoteCommand(t *testing.T) {
 	tier.NeedsProgram(t, "ssh")
+	tier.Needs(t, "a user with a name, without which ssh doesn't start", exec.Command("id", "-un").Run())
 	config := filepath.Join(t.TempDir(), "config")
 	if err := os.WriteFile(config, []byte("RemoteCommand tmux attach\n"), 0o600); err != nil {
 		t.Fatal(err)

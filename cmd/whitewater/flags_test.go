@@ -25,6 +25,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -123,6 +124,8 @@ func TestEveryFlagTakesEffectOrIsRefused(t *testing.T) {
 	original := inputs(t)
 	t.Setenv("PATH", "") // nothing is built, fetched, or opened
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	runner.SkipProbes = true
+	t.Cleanup(func() { runner.SkipProbes = false })
 	visit(newRoot(&app{}), func(cmd *cobra.Command) {
 		name := commandName(cmd)
 		if !cmd.HasLocalFlags() {

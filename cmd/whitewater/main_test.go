@@ -41,6 +41,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	tier.MostlyWaiting()
+	runner.SkipProbes = os.Getenv(noLaunch) != "" || os.Getenv(clockFile) != ""
 	runner.BeforeLaunch = sweepInMemory
 	testscript.Main(m, map[string]func(){"whitewater": testedMain, "etcdctl": etcdctl, "gotest": goTestMain})
 }

@@ -276,9 +276,7 @@ func (w *pairing) bench(decision) {
 func (w *pairing) matrix(ran decision) {
 	text := fmt.Sprintf("version: 1\nseeds: 1\nscenarios: [%s]\naxes: { target.name: [%s] }\n", w.name, w.target)
 	cell := w.call(dryRuns, "matrix", "run", fileWith(w.t, w.dir, "matrix.yaml", text))
-	if !strings.Contains(cell.said, "this machine can't test") { // without FUSE, it leaves out cells with faults of disks
-		w.agree("matrix", ran, cell)
-	}
+	w.agree("matrix", ran, cell)
 }
 
 // validate gets a file that names the store. It starts nothing, so it can't know what a client program supports.

@@ -9,7 +9,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
-	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -47,7 +46,7 @@ func (r *Runner) fitMachine(req *Request, c *Checked, store *target.Store) error
 	if len(storm) == 0 {
 		s.Faults.Storm = scenarios.Storm{}
 	}
-	if c.separated && capability.Networks() != nil {
+	if c.separated && r.probe(OwnNetworks) != nil {
 		s.Target.Net, c.separated = false, false
 	}
 	c.Untested = gaps.Lines()
@@ -73,13 +72,13 @@ func (r *Runner) checkMachine(s *scenarios.Scenario, store *target.Store) error 
 		gaps.Add(fault, r.Obstacle(fault, store))
 	}
 	if s.Checker.PowerCuts {
-		gaps.Add(PowerCutsCheck, capability.Disks())
+		gaps.Add(PowerCutsCheck, r.probe(PowerCutsCheck))
 	}
 	if len(gaps) == 0 && s.Target.Net {
-		gaps.Add(OwnNetworks, capability.Networks())
+		gaps.Add(OwnNetworks, r.probe(OwnNetworks))
 	}
 	if plan, err := harness.Resolve(s, ""); len(gaps) == 0 && err == nil && plan.Schedule.Needs(nemesis.Disks) {
-		gaps.Add(FileTriggers, capability.Disks())
+		gaps.Add(FileTriggers, r.probe(FileTriggers))
 	}
 	switch {
 	case len(gaps) == 0:

@@ -45,11 +45,14 @@ func (r *Runner) Obstacle(feature string, store *target.Store) error {
 	return nil
 }
 
+// SkipProbes lets tests that launch no real members assume a machine that allows everything. Otherwise, it is false.
+var SkipProbes bool
+
 func (r *Runner) probe(feature string) error {
 	if r.Workers != nil {
 		return r.Workers.obstacles[feature]
 	}
-	if probe := probes()[feature]; probe != nil {
+	if probe := probes()[feature]; probe != nil && !SkipProbes {
 		return probe()
 	}
 	return nil
