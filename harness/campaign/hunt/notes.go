@@ -38,6 +38,9 @@ func (h *Hunt) notes() (rows [][]string) {
 	if h.opts.Overtime > 0 && h.opts.Left() == 0 && len(s.unaccounted()) > 0 {
 		rows = append(rows, []string{"extra time", fmt.Sprintf("%v beyond the budget weren't enough for the comparisons", h.opts.Overtime)})
 	}
+	if h.ranWithoutFaults() && !s.violated() {
+		rows = append(rows, []string{"warning", "the hunt ended before any fault took effect; raise --budget or --runs"})
+	}
 	for _, gap := range s.Untested {
 		rows = append(rows, []string{"untested", gap})
 	}

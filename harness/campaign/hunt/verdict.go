@@ -70,7 +70,7 @@ func (h *Hunt) doubt() string {
 		return "no cluster of several members has started"
 	case s.Change != nil && s.Change.Untested():
 		return "none of its lines are known to have run"
-	case s.Change != nil && h.noFaultStruck():
+	case s.Change != nil && h.noFaultStruck(), len(h.space.Base.Faults.Random) > 0 && h.ranWithoutFaults():
 		return "no fault has taken effect"
 	case h.opts.SameAnswers && s.Programs.WithBase == 0:
 		return "no answers were compared with those of the base"
@@ -89,6 +89,11 @@ func (h *Hunt) noFaultStruck() (hasFaults bool) {
 		hasFaults = hasFaults || h.space.Nodes == 0 || f.Least <= h.space.Nodes
 	}
 	return hasFaults
+}
+
+// ranWithoutFaults reports whether a hunt that should inject faults has had none, not even in a storm.
+func (h *Hunt) ranWithoutFaults() bool {
+	return h.space.Programs != OnlyPrograms && len(h.state.WithFault) == 0 && h.noFaultStruck()
 }
 
 // answer says in a sentence what the hunt has found out.
