@@ -1,6 +1,10 @@
 package checker
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/cluster/levers"
+)
 
 // What a member says when a fault ends it isn't held against the machine.
 func TestShortageDuringFault(t *testing.T) {
@@ -13,6 +17,16 @@ func TestShortageDuringFault(t *testing.T) {
 	} {
 		if got := Shortage(parse(t, fault+evidence)); got != want {
 			t.Errorf("%s: got %q, want %q", evidence, got, want)
+		}
+	}
+}
+
+func TestAMemberFailsAtTheProcessLimit(t *testing.T) {
+	for limit, want := range map[string]string{"": "", "ulimit -u": "the machine had no threads left for n1 at 2.000 s"} {
+		h := parse(t, "evidence n1\nexit n1 [2s] \"exit status 1\"")
+		h.Evidence[0].Exits[0].Tail = levers.Exit{ProcessLimit: limit}.Reason([]string{"Fatal: Can't initialize Background Jobs."})
+		if got := Shortage(h); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

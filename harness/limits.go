@@ -13,7 +13,8 @@ import (
 // reserve fits a plan to the machine's limits, and waits until the runs beside it leave room. Simulations and stores inside this process
 // need no lease.
 func (cfg Config) reserve(ctx context.Context, plan *Plan) (r live.Resources, warnings []string, err error) {
-	if usesSockets := cfg.Client != nil || cfg.Driver.Name == "etcd"; cfg.Simulated || !usesSockets {
+	usesSockets := cfg.Client != nil || cfg.Driver.Name == "etcd" || scenarios.IsTargetFile(cfg.Scenario.Target.Name)
+	if cfg.Simulated || !usesSockets {
 		return r, nil, nil
 	}
 	budget.ShareFileLimit()
@@ -34,7 +35,8 @@ func (cfg Config) demand(plan *Plan) demand.Run {
 		Members:    spec.Nodes,
 		Transport:  cfg.transport(),
 		Direct:     spec.Direct,
-		TargetFile: scenarios.IsTargetFile(cfg.Scenario.Target.Name),
+		Networks:   cfg.Scenario.Target.Net,
+		TargetFile: cfg.Client != nil && scenarios.IsTargetFile(cfg.Scenario.Target.Name), // one with api: etcd has etcd's clients
 		Elastic:    cfg.Scenario.Load.Clients.Most > plan.Meta.Clients,
 	}
 }

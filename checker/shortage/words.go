@@ -15,6 +15,9 @@ var (
 	memory    = &resource{"memory", history.Starves, []string{"cannot allocate memory", "out of memory"}}
 	resources = []*resource{diskSpace, memory,
 		{"file handles", history.Starves, []string{"too many open files"}},
-		{"threads", history.Starves, []string{"failed to create new os thread", "pthread_create failed", "can't start new thread", "unable to create native thread"}},
+		{"threads", history.Starves, []string{
+			"failed to create new os thread", "pthread_create failed", "can't start new thread", "unable to create native thread",
+			"whitewater: the process limit was exhausted", // see levers.Exit
+		}},
 	}
 )

@@ -60,10 +60,15 @@ type Exit struct {
 	// Full is the system's error if the process ended by itself while the disk of its log was full; "" = it had room. Such a process
 	// can't log why it ends.
 	Full string
+	// ProcessLimit names the limit that left too few processes or threads for a server when this one failed, such as "ulimit -u"; "" = none.
+	ProcessLimit string
 }
 
-// Reason returns lines of the process's log, followed by one that says that the disk was full, if it was.
+// Reason returns lines of the process's log, followed by any that say what the machine lacked.
 func (e Exit) Reason(tail []string) []string {
+	if e.ProcessLimit != "" {
+		tail = append(tail, "whitewater: the process limit was exhausted: "+e.ProcessLimit)
+	}
 	if e.Full == "" {
 		return tail
 	}

@@ -25,6 +25,7 @@ type Run struct {
 	Members   int
 	Transport Transport
 	Direct    bool // there are no link proxies
+	Networks  bool // each member has its own network namespace
 	// TargetFile says that each client has its own link, and may have to follow the leader from member to member.
 	TargetFile bool
 	Elastic    bool // the user hasn't fixed the number of clients
@@ -106,7 +107,7 @@ func (r Run) watchConnections(l plans.Load) int {
 
 // member returns what one member takes, with the clients that watch it.
 func (r Run) member(g guess) budget.Amount {
-	a := budget.Amount{Files: memberFiles + r.faultFiles(g), Processes: budget.Tasks(budget.ServerThreads()) + g.probeTasks}
+	a := budget.Amount{Files: memberFiles + r.faultFiles(g), Processes: budget.Tasks(budget.ServerThreads()) + g.probeTasks + r.faultTasks()}
 	clients := finalClients
 	if schedule := r.Plan.Schedule; schedule.HasStorm() {
 		clients += witnessClients
@@ -118,6 +119,18 @@ func (r Run) member(g guess) budget.Amount {
 		return a
 	}
 	return a.Plus(r.connection(g).Times(g.visited).Plus(r.request()).Times(clients))
+}
+
+// faultTasks returns the threads that keep a member's network namespace, and that serve its disk.
+func (r Run) faultTasks() (tasks int) {
+	const keeperThreads, diskThreads = 7, 5
+	if r.Networks || r.Plan.Schedule.Needs(nemesis.Packets) {
+		tasks += keeperThreads
+	}
+	if r.Plan.Schedule.Needs(nemesis.Disks) {
+		tasks += diskThreads
+	}
+	return tasks
 }
 
 // faultFiles returns the files with which this process serves a member's links and its disk.

@@ -101,3 +101,19 @@ func TestConnectionsAreOnlyReclaimedWithinTheMargin(t *testing.T) {
 		}
 	}
 }
+
+func TestOtherProgramsExhaustTheProcessLimit(t *testing.T) {
+	limits := Limits{Processes: Limit{Max: 60, Used: 60, Setting: "ulimit -u"}}
+	b := New(func() Limits { return limits })
+	b.Limits()
+	if _, err := b.Reserve(t.Context(), Amount{}); err != nil {
+		t.Fatal(err)
+	}
+	if got := b.ExhaustedProcessLimit(); got != "" {
+		t.Errorf("with room for a server, a crash would be blamed on %s", got)
+	}
+	limits.Processes.Used++
+	if got := b.ExhaustedProcessLimit(); got != "ulimit -u" {
+		t.Errorf("without room: got %q", got)
+	}
+}

@@ -22,6 +22,21 @@ func (b *Budget) Observe(err error) error {
 	return err
 }
 
+// ExhaustedProcessLimit names the limit that currently leaves no room for the threads of a server, or returns "". Many servers don't say
+// that this is why they fail.
+func (b *Budget) ExhaustedProcessLimit() string {
+	b.mu.Lock()
+	limited := len(b.leases) > 0 && b.limits.Processes.Max > 0
+	b.mu.Unlock()
+	if !limited {
+		return ""
+	}
+	if limit := b.read().Processes; !limit.allows(0) { // its safety margin is one server
+		return limit.Setting
+	}
+	return ""
+}
+
 // Shortage says what this process first ran out of during the lease, and what helps; "" = nothing.
 func (l *Lease) Shortage() string {
 	if l == nil || l.shortage.Load() == nil {

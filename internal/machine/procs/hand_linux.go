@@ -5,6 +5,7 @@ package procs
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"syscall"
@@ -46,7 +47,7 @@ var ErrEnded = errors.New("the process has ended")
 func Receive(from *net.UnixConn) (fd int, err error) {
 	answer, rights := make([]byte, 1024), make([]byte, syscall.CmsgSpace(4))
 	n, rightsLen, flags, _, err := from.ReadMsgUnix(answer, rights)
-	if err == nil && n == 0 {
+	if err == nil && n == 0 || errors.Is(err, io.EOF) {
 		err = ErrEnded
 	}
 	if err != nil {

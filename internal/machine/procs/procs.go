@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 )
 
 // Command describes the process to start.
@@ -150,6 +151,9 @@ func (p *Process) reap(cmd *exec.Cmd) {
 	p.exit = Exit{At: time.Now(), Status: status, Asked: p.state != "exited"}
 	if !p.exit.Asked {
 		p.exit.Full = full(filepath.Dir(p.log.path))
+	}
+	if !p.exit.Asked && err != nil {
+		p.exit.ProcessLimit = budget.Process.ExhaustedProcessLimit()
 	}
 	if state := cmd.ProcessState; state != nil {
 		p.exit.CPU = state.UserTime() + state.SystemTime()
