@@ -156,5 +156,8 @@ func (s *Store) unlinked() string {
 	if s.Linked() {
 		return ""
 	}
+	if s.Nodes == 1 {
+		return s.Name + " has only one member"
+	}
 	return "the members of " + s.Name + " connect to each other directly: peers.each has no {peer.link}; --simulate or --net makes it possible on Linux"
 }

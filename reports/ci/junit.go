@@ -54,7 +54,8 @@ func junitSuite(s *summary.Summary, names classes) junit.Suite {
 		out.Cases = append(out.Cases, claimCase(c, names.claims))
 	}
 	for _, f := range s.Forbidden {
-		out.Cases = append(out.Cases, junit.Case{Class: names.faults, Name: f, Time: "0", Skipped: &junit.Reason{Message: "this machine does not allow it"}})
+		name, _, _ := strings.Cut(f, ": ")
+		out.Cases = append(out.Cases, junit.Case{Class: names.faults, Name: name, Time: "0", Skipped: &junit.Reason{Message: "this machine can't test " + f}})
 	}
 	out.Excuse(s.Exit == summary.ExitPass, s.Allowed)
 	if rest := runCase(s, &out, names.run); rest != nil {
