@@ -199,10 +199,10 @@ func (h *History) Storm() *Fault {
 	return nil
 }
 
-// FaultCount is the number of faults, without the routine work beside them, and without attempts that were repeated. A storm counts as one.
+// FaultCount is the number of scheduled faults, without the routine work beside them, and without attempts that were repeated. A storm counts as one.
 func (h *History) FaultCount() (n int) {
 	for i := range h.Faults {
-		if f := &h.Faults[i]; !f.Beside && !f.Storm && !f.Repeated {
+		if f := &h.Faults[i]; !f.Beside && !f.Storm && !f.Repeated && f.Purpose == "" {
 			n++
 		}
 	}

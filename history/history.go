@@ -202,6 +202,8 @@ type Meta struct {
 	Reigns []*Reign `json:"reigns,omitempty"`
 	// Unread are the members whose own copy of the data couldn't be read after a storm.
 	Unread []NodeID `json:"unread,omitempty"`
+	// Coverage has the entries of the run's coverage record that can't be derived from the rest of the history.
+	Coverage []*Coverage `json:"coverage,omitempty"`
 }
 
 // System is the store with its version, if that is known: "etcd 3.7.3". A version may begin with the store's name itself.

@@ -106,6 +106,8 @@ type Fault struct {
 	Storm bool `json:"storm,omitempty"`
 	// Link has the sender and the receiver, if it hit a single link between two members.
 	Link []NodeID `json:"link,omitempty"`
+	// Purpose says why the harness has injected it after the load, such as ForcesElection; "" = it is a step of the schedule.
+	Purpose string `json:"purpose,omitempty"`
 }
 
 // Reign is the beginning of a time in which one member acknowledged all writes.
@@ -145,6 +147,10 @@ type Status struct {
 	Unserved string   `json:"unserved,omitempty"`
 	Refusal  string   `json:"refusal,omitempty"` // the error of that read, if reads had worked earlier in the run
 	Stacks   []string `json:"stacks,omitempty"`  // what its goroutines do; only at the end of a run whose members didn't recover
+	// Unreadable names the fields that the target file describes and the response lacks, or "status" if the request failed although the
+	// member was ready. Problem quotes what came instead.
+	Unreadable []string `json:"unreadable,omitempty"`
+	Problem    string   `json:"problem,omitempty"`
 }
 
 // NotablyLate is the least delay that a Status records. A machine with spare CPU time never needs that long.
@@ -209,6 +215,8 @@ type Evidence struct {
 	WAL      *WAL      `json:"wal,omitempty" text:"-"`
 	Exits    []Exit    `json:"exits,omitempty" text:"-"` // ends of its process that were not requested
 	Notes    []string  `json:"notes,omitempty"`          // what could not be read, and why
+	// LogUnread says that the member's log couldn't be read to its end.
+	LogUnread bool `json:"log_unread,omitempty"`
 	// Outside says where the member of a target file has written instead of {data}: "raft.db is outside of {data}"; "" = nothing shows that.
 	Outside string     `json:"outside,omitempty"`
 	Snaps   []Snapshot `json:"snapshots,omitempty" text:"-"`

@@ -104,6 +104,13 @@ func (r *Recorder) AddFault(f Fault) {
 	r.faults = replaceFault(r.faults, f)
 }
 
+// Faults returns the faults that were recorded so far.
+func (r *Recorder) Faults() []Fault {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.faults)
+}
+
 // replaceFault is the list with the fault in the place of the one with its ID, or at the end.
 func replaceFault(faults []Fault, f Fault) []Fault {
 	for i := range faults {

@@ -110,6 +110,8 @@ func (t *text) value(field any) {
 		t.bare(strconv.FormatUint(*v, 10))
 	case *uint32:
 		t.bare(strconv.FormatUint(uint64(*v), 10))
+	case *bool:
+		t.bare(strconv.FormatBool(*v))
 	case *float64:
 		t.bare(strconv.FormatFloat(*v, 'g', -1, 64))
 	case *time.Duration:
@@ -166,6 +168,12 @@ func (s *scanner) value(field any) {
 		*v = s.unsigned("a number")
 	case *uint32:
 		*v = s.hash()
+	case *bool:
+		word := s.word("true or false")
+		if word != "true" && word != "false" {
+			s.fail("expected true or false, found %q", word)
+		}
+		*v = word == "true"
 	case *float64:
 		*v = s.rate()
 	case *time.Duration:
