@@ -49,6 +49,7 @@ func JudgeFrom(ctx context.Context, s *history.Stream, names []string, lim Limit
 		return nil, err
 	}
 	for i := range results {
+		account(s.Outline, &results[i], len(names) > 0)
 		stricter(s.Outline, &results[i])
 		untimed(s.Outline, &results[i])
 	}

@@ -82,7 +82,7 @@ func TestRecovery(t *testing.T) {
 		{"a member never learns who leads", ofN3(func(s *history.Status) { s.Leader = "" }), nil, "healed, n3 answers, but doesn't know that n1 leads"},
 		{"all hang in simulated time", silent, func(h *history.History) { h.Meta.Simulated = true }, "fail: no-answer"},
 		{"another member's disk is no excuse", behind, fault("n2", history.BreaksDisk, ""), "fail: behind"},
-		{"a member serves nothing", func(*history.Status) {}, unserved(30, "n3"), "healed, n3 has caught up, but serves no reads (read: refused)"},
+		{"a member serves nothing", func(*history.Status) {}, unserved(30, "n3"), "healed, n3 runs, but serves no reads (read: refused)"},
 
 		{"a member serves after a while", func(*history.Status) {}, unserved(20, "n3"), "pass: "},
 		{"a member catches up slowly", ofN3(func(s *history.Status) { s.Applied = uint64(s.At.Seconds()) }), nil, unclear},

@@ -143,6 +143,14 @@ func (f *Findings) Doubt(name, format string, args ...any) {
 	}
 }
 
+// Need states how much of some evidence the check needed and got. If that is too little, the entry's gap is a Doubt with the given name.
+func (f *Findings) Need(doubt string, c history.Coverage) {
+	f.Filed.Coverage = append(f.Filed.Coverage, c)
+	if c.Blocks() {
+		f.Doubt(doubt, "%s", c.Gap)
+	}
+}
+
 // NeedsWorkload is why a check is skipped for a list of requests, if it relies on what its workload computes. A bank's total only stays the
 // same if each transfer is made from the balances that were read.
 const NeedsWorkload = "this check needs its own workload, but the load was a list of requests"

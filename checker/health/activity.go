@@ -69,10 +69,11 @@ func (t *Tally) scarce(more int) (kinds []history.Kind) {
 // activity checks that enough happened for the other verdicts to mean something: a run with few operations, or with faults that did
 // nothing, passes every other check. It never says Fail.
 type activity struct {
-	planned  bool
-	tally    Tally
-	readBack bool // an answer has shown a value
-	progress *progress
+	planned   bool
+	tally     Tally
+	readBack  bool // an answer has shown a value
+	progress  *progress
+	isolation *isolation
 
 	unmet      []*history.Fault // during which operations may still be called, by the end of that time
 	met        map[*history.Fault]bool
@@ -82,7 +83,7 @@ type activity struct {
 // Activity starts the check "activity".
 func Activity(w *check.Window) check.Follower {
 	h := w.History
-	a := &activity{progress: newProgress(h), met: map[*history.Fault]bool{}, lastReturn: math.MinInt64}
+	a := &activity{progress: newProgress(h), isolation: newIsolation(h), met: map[*history.Fault]bool{}, lastReturn: math.MinInt64}
 	a.planned = h.Meta.LoadEnd != 0 || len(h.Faults) > 0 || h.Meta.Planned != 0
 	for i := range h.Faults {
 		a.unmet = append(a.unmet, &h.Faults[i])
@@ -101,6 +102,7 @@ func (a *activity) Step(_ context.Context, w *check.Window) {
 		}
 		a.readBack = a.readBack || showsValue(op.Result)
 		a.lastReturn = max(a.lastReturn, op.Return)
+		a.isolation.add(op)
 		if a.progress.add(op); underLoad(w.History, op) {
 			a.tally.Add(op)
 		}
@@ -135,12 +137,12 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 	if h.Meta.Lossy && total > 0 && !a.readBack { // no other check judges the answers of such a store
 		f.Doubt("nothing-read-back", "no read returned a value, so nothing shows that the store keeps any write")
 	}
+	a.isolation.judge(f)
 	if h.Meta.Listed() {
 		return a.ofList(f, w)
 	}
-	if total < enoughOps {
-		f.Doubt("too-few-operations", "only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)
-	}
+	f.Need("too-few-operations", history.Coverage{Name: "successful-operations", Needed: enoughOps, Got: total,
+		Gap: fmt.Sprintf("only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)})
 	for _, kind := range a.tally.scarce(0) {
 		f.Doubt("too-few-of-a-kind", "only %d of %d %s operations succeeded", a.tally.ok[kind], a.tally.all[kind], kind)
 	}
@@ -192,7 +194,7 @@ func faults(f *check.Findings, met map[*history.Fault]bool) {
 	for i := range f.History.Faults {
 		fault := &f.History.Faults[i]
 		switch {
-		case fault.Beside, fault.Storm && !fault.HealFailed(): // it may fail
+		case fault.Beside, fault.Purpose != "", fault.Storm && !fault.HealFailed(): // it may fail
 		case fault.Repeated && !fault.MayRemain(): // the next attempt is judged
 		case doubtOutside(f, fault):
 		case fault.Error != "":

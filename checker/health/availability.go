@@ -91,7 +91,7 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 	a.measure(h.Faults, []time.Duration{a.end})
 	for i := range h.Faults {
 		fault := &h.Faults[i]
-		if fault.Storm {
+		if fault.Storm || fault.Purpose != "" {
 			continue
 		}
 		active := verdict.FaultBegin(*fault)
@@ -111,12 +111,12 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 	if why := a.unjudged(h, len(f.Filed.Excused) > 0); why != "" {
 		res := f.Done(0, "", why)
 		if res.Verdict == verdict.Skipped {
-			res.Extent = why
+			res.Extent, res.Coverage = why, []history.Coverage{{Name: "records", Needed: 1, Optional: true, Gap: why}}
 		}
 		return res
 	}
 	worst := certificate.Ago(slices.Max(a.longest))
-	faults := len(slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Storm }))
+	faults := len(slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Storm || f.Purpose != "" }))
 	return f.Done(faults, fmt.Sprintf("%s; the longest time without a successful operation around a fault was %s", verdict.Count(faults, "fault"), worst), "")
 }
 

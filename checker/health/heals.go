@@ -20,7 +20,7 @@ func checkHeals(f *check.Findings) {
 		fault := &h.Faults[i]
 		// If the fault itself has failed, Whitewater doesn't know the right steps.
 		onlyHealing := fault.HealFailed() && !fault.Failed(history.FailedToStrike) && !fault.Failed(history.GotWrongChange)
-		if !h.Meta.Simulated || !onlyHealing || h.Meta.Lossy || anyDamaged(h, h.Meta.Nodes, fault.End) {
+		if !h.Meta.Simulated || fault.Purpose != "" || !onlyHealing || h.Meta.Lossy || anyDamaged(h, h.Meta.Nodes, fault.End) {
 			continue
 		}
 		if _, stuck := stuckChange(h, fault); stuck || !triedLong(h, fault) && !leftBroken(h, fault) {

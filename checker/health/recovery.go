@@ -31,6 +31,7 @@ func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict
 		return f.Done(0, "", "the members were not watched after healing")
 	case m.Converged > 0:
 		checkService(f)
+		checkCatchUp(f)
 		if len(h.Faults) == 0 {
 			return f.Done(len(h.Statuses), "the members agreed "+certificate.Ago(m.Converged-m.Healed)+" after the load", "")
 		}
@@ -46,8 +47,10 @@ func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict
 			found = true
 		}
 	}
-	if !found {
-		f.Doubt("not-recovered", "the members didn't recover in time, but none is clearly stuck")
+	if gap := gapOf(h, history.CoversStatus, m.Nodes...); gap != "" {
+		f.Doubt("unreadable-status", "%s", gap)
+	} else if !found {
+		f.Doubt("not-recovered", "%s", last.unexplained(m.Nodes))
 	}
 	return f.Done(len(h.Statuses), "", "")
 }
@@ -61,6 +64,16 @@ func byMember(all []history.Status) statuses {
 		of[s.Node] = append(of[s.Node], s)
 	}
 	return of
+}
+
+// unexplained says that the members didn't recover, and quotes the first of their last statuses that couldn't be read completely.
+func (last statuses) unexplained(nodes []history.NodeID) string {
+	for _, node := range nodes {
+		if n := len(last[node]); n > 0 && last[node][n-1].Problem != "" {
+			return fmt.Sprintf("the members didn't recover in time, but none is clearly stuck (the status of %s: %s)", node, last[node][n-1].Problem)
+		}
+	}
+	return "the members didn't recover in time, but none is clearly stuck"
 }
 
 // stuckMember is how a member is stuck. The zero value means that it isn't.
@@ -150,6 +163,9 @@ func checkService(f *check.Findings) {
 			continue
 		}
 		s := stuckMember{kind: broken.NoService, what: fmt.Sprintf("%s has caught up, but serves no reads (%s)", node, last.Unserved), node: node}
+		if last.Applied == 0 && last.Revision == 0 { // nothing shows how far it is
+			s.what = fmt.Sprintf("%s runs, but serves no reads (%s)", node, last.Unserved)
+		}
 		if s.all = 2*len(unserved) >= len(h.Meta.Nodes); s.all && indirect(&h.Meta) && (h.Meta.Front != "" || refusalOf(h, h.Meta.Nodes) == "") {
 			s.plea = excuse.ClientOrProxy
 		}
@@ -164,6 +180,9 @@ func fileStuck(f *check.Findings, s stuckMember, last statuses, at time.Duration
 	h, suspects := f.History, []history.NodeID{s.node}
 	if s.all {
 		suspects = h.Meta.Nodes
+	}
+	if s.kind != broken.Behind && gapOf(h, history.CoversStatus, suspects...) != "" {
+		return // a status that can't be read isn't silence, and names no leader
 	}
 	refusal := refusalOf(h, suspects)
 	found := excuse.UnlessMachineRanOut(h, verdict.OfMember(s.kind, s.node, at).Since(h.Meta.Healed)).

@@ -21,6 +21,8 @@ type Result struct {
 	Counterexample []Counterexample `json:"counterexamples,omitempty"`
 	// Extent says how much was examined, where the number of operations doesn't show it; "" = it does.
 	Extent string `json:"extent,omitempty"`
+	// Coverage has the evidence that the check needed, and what it got. A blocking gap makes it Unknown, unless it has found a violation.
+	Coverage []history.Coverage `json:"coverage,omitempty"`
 	// Porcupine is its opinion of the same history; nil = it wasn't asked.
 	Porcupine *Opinion `json:"porcupine,omitempty"`
 	// Goals are the server's own assertions that a test should reach.

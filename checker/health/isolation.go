@@ -1,0 +1,135 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// isolation checks that partitions held. Bytes that wait in a cut link don't prove that, because members may also talk past the links. A
+// member that is really cut off from the majority can't acknowledge a new write.
+type isolation struct {
+	h      *history.History
+	all    []*partition // by the time from which they are judged
+	begun  int
+	active []*partition
+}
+
+// partition is a fault that leaves some members without a quorum.
+type partition struct {
+	*history.Fault
+	period
+	cutOff []history.NodeID
+	writes map[history.NodeID]int // that each of those was sent and has acknowledged within the period
+}
+
+// leakedWrites is how many writes show a leak. A single one may be attributed to the wrong member.
+const leakedWrites = 3
+
+func newIsolation(h *history.History) *isolation {
+	in := &isolation{h: h}
+	if h.Meta.Lossy || h.Meta.Planned == 0 { // its writes need no quorum, or another tool has injected the faults
+		return in
+	}
+	for i := range h.Faults {
+		// Other faults with these effects only have them at times, or for some of their targets.
+		if f := &h.Faults[i]; f.Name == "partition" && f.TookEffect && f.Purpose == "" && f.Does(history.Isolates, history.Splits) {
+			in.all = append(in.all, &partition{f, certainlyCut(h, f), disturbedBy(f, h.Meta.Nodes), map[history.NodeID]int{}})
+		}
+	}
+	slices.SortStableFunc(in.all, func(a, b *partition) int { return cmp.Compare(a.from, b.from) })
+	return in
+}
+
+// certainlyCut returns the part of a partition in which no other fault can have mended one of its links, or changed the quorum.
+func certainlyCut(h *history.History, f *history.Fault) period {
+	cut := period{f.Active + h.Meta.ClockError, f.Heal}
+	for i := range h.Faults {
+		switch other := &h.Faults[i]; {
+		case other.Start > cut.to, other.End < f.Start && !other.MayRemain():
+		case other.MayDo(history.Removes, history.Replaces):
+			cut.to = other.Start
+		case other.MayDo(history.CutsLinks) && !other.Storm: // a storm keeps a link cut until its last step is healed
+			cut.to = min(cut.to, other.Heal)
+		}
+	}
+	cut.to -= h.Meta.ClockError
+	return cut
+}
+
+// add takes the next operation in the order of calls.
+func (in *isolation) add(op *history.Op) {
+	if op.Result.Outcome != history.OK || !changesData(op) {
+		return
+	}
+	for ; in.begun < len(in.all) && in.all[in.begun].from < op.Call; in.begun++ {
+		in.active = append(in.active, in.all[in.begun])
+	}
+	in.active = slices.DeleteFunc(in.active, func(p *partition) bool { return p.to <= op.Call })
+	for _, p := range in.active {
+		if op.Return < p.to && slices.Contains(p.cutOff, op.Answerer()) {
+			p.writes[op.Answerer()]++
+		}
+	}
+}
+
+func changesData(op *history.Op) bool {
+	kind := op.Request.Kind
+	return kind == history.Put || kind == history.Append || kind == history.CAS && op.Result.Succeeded
+}
+
+// judge files one entry for all partitions. Its gap is about the first leak, or else about the first one that was bypassed.
+func (in *isolation) judge(f *check.Findings) {
+	entry := history.Coverage{Fault: "partition", Name: "partitions-held", Needed: len(in.all)}
+	for _, p := range in.all {
+		i := slices.IndexFunc(p.cutOff, func(n history.NodeID) bool { return p.writes[n] >= leakedWrites })
+		if i < 0 {
+			entry.Got++
+			continue
+		}
+		node := p.cutOff[i]
+		writes, when := verdict.Count(p.writes[node], "write"), in.h.When(p.Active)
+		switch {
+		case (entry.Gap == "" || entry.Optional) && in.replicated(p, node):
+			entry.At, entry.Optional = p.Start, false
+			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: its traffic bypasses the links (try --net), or it needs no quorum",
+				node, writes, when)
+		case entry.Gap == "":
+			entry.At, entry.Optional = p.Start, true
+			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: it may forward them past the links (try --net)", node, writes, when)
+		}
+	}
+	if entry.Needed > 0 {
+		f.Filed.Coverage = append(f.Filed.Coverage, entry)
+	}
+}
+
+// replicated reports whether forwarding to a leader on the other side can't explain a member's writes.
+func (in *isolation) replicated(p *partition, node history.NodeID) bool {
+	h := in.h
+	if 2*len(p.cutOff) >= len(h.Meta.Nodes) {
+		return true
+	}
+	const pollLag = time.Second
+	leadsOutside := func(s history.Status) bool { return s.Leader == s.Node && !slices.Contains(p.cutOff, s.Node) }
+	if slices.Contains(p.cutOff, p.LeaderBefore) && !slices.ContainsFunc(h.StatusesBetween(p.from, p.to+pollLag), leadsOutside) {
+		return true
+	}
+	if p.Shape != "isolate" && !p.Does(history.Splits) { // it may still receive entries
+		return false
+	}
+	var applied uint64 // by any member, once the entries from before the cut have had their time
+	for _, s := range h.StatusesBetween(p.from, p.to) {
+		if s.At < p.from+pollLag {
+			applied = max(applied, s.Applied)
+		} else if s.Node == node && applied > 0 && s.Applied > applied {
+			return true
+		}
+	}
+	return false
+}
