@@ -59,6 +59,10 @@ type Reply struct {
 	Members    []history.NodeID `json:"members"`
 	Joining    bool             `json:"-"`   // the member doesn't vote yet
 	Did        string           `json:"did"` // what a maintenance request has done
+
+	// Unreadable and Problem are those of a history.Status.
+	Unreadable []string `json:"-"`
+	Problem    string   `json:"-"`
 }
 
 // Receipts says what a store has answered to the requests of faults, for stores where nothing else shows their effect.

@@ -91,7 +91,7 @@ func (s *system) withFiles(e history.Evidence, each func(history.Record) error) 
 	return history.InParts(e, files.Length(), files.Entries(), func() []string { return files.Notes }, each)
 }
 
-// hashAttempts limits how often the members are asked again because a compaction came between their answers.
+// hashAttempts limits how often the members are asked again because one failed, or a compaction came between their answers.
 const hashAttempts = 5
 
 // hash asks every member for the hash of its store. Hashes are comparable only if the members are compacted to the same
@@ -113,7 +113,7 @@ func (s *system) hash(ctx context.Context, all []history.Evidence) {
 }
 
 // hashes asks once, for the highest revision that all members have. It returns notes on members without a hash, and
-// whether all were compacted to the same revision, and none has refused an old token.
+// whether all were compacted to the same revision, and no member that runs has failed to give one.
 func (s *system) hashes(ctx context.Context, all []history.Evidence) (notes []string, same bool) {
 	var common int64
 	statuses := make([]history.Status, len(all))
@@ -124,11 +124,12 @@ func (s *system) hashes(ctx context.Context, all []history.Evidence) (notes []st
 		}
 	}
 	notes = make([]string, len(all))
-	compacted, expired := map[int64]bool{}, false
+	compacted, again := map[int64]bool{}, false
 	for i := range all {
 		all[i].Hash = nil
 		if !statuses[i].Up {
 			notes[i] = "no hash: it does not answer"
+			again = again || statuses[i].State == "running"
 			continue
 		}
 		hash, err := admin{s}.HashKV(ctx, all[i].Node, common)
@@ -136,11 +137,11 @@ func (s *system) hashes(ctx context.Context, all []history.Evidence) (notes []st
 			hash, err = admin{s}.HashKV(ctx, all[i].Node, 0) // old releases only hash the compacted revision as the current one
 		}
 		if err != nil {
-			notes[i], expired = err.Error(), expired || stale(err)
+			notes[i], again = err.Error(), true
 			continue
 		}
 		all[i].Hash = &hash
 		compacted[hash.Compact] = true
 	}
-	return notes, len(compacted) <= 1 && !expired
+	return notes, len(compacted) <= 1 && !again
 }

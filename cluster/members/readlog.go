@@ -40,7 +40,7 @@ const (
 func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 	file, err := os.Open(filepath.Join(m.Dir, r.Name))
 	if err != nil {
-		e.Notes = append(e.Notes, fmt.Sprintf("log: %v", err))
+		e.LogUnread, e.Notes = true, append(e.Notes, fmt.Sprintf("log: %v", err))
 		return
 	}
 	defer file.Close()
@@ -53,7 +53,7 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 	for no := 1; err == nil; no++ {
 		var line string
 		if line, err = lines.ReadString('\n'); err != nil && !errors.Is(err, io.EOF) {
-			e.Notes = append(e.Notes, fmt.Sprintf("log: line %d: %v", no, err))
+			e.LogUnread, e.Notes = true, append(e.Notes, fmt.Sprintf("log: line %d: %v", no, err))
 		}
 		line = strings.TrimRight(line, "\r\n")
 		stamp, dated := timestamp(line)

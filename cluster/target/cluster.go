@@ -118,7 +118,7 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 			err = m.Machine.Fetch(ctx, filepath.Join(m.Name, m.Log))
 		}
 		if err != nil {
-			e.Notes = append(e.Notes, fmt.Sprintf("log: %v", err))
+			e.LogUnread, e.Notes = true, append(e.Notes, fmt.Sprintf("log: %v", err))
 		} else {
 			m.ReadLog(members.Reading{Name: m.Log, Epoch: r.epoch, Skew: epoch.Sub(r.epoch), Ignore: isFatal}, &e)
 		}

@@ -231,9 +231,14 @@ func (r *system) missing(ctx context.Context) error {
 	if err := r.setUp(ctx); err != nil {
 		return fmt.Errorf("the setup failed: %w", err)
 	}
+	problem := ""
 	for _, p := range r.addresses.all {
-		if _, err := r.explainedStatus(ctx, p.id); err != nil {
+		status, err := r.explainedStatus(ctx, p.id)
+		if err != nil {
 			return fmt.Errorf("the status of %s: %w", p.id, err)
+		}
+		if status.Problem != "" {
+			problem = " (" + status.Problem + ")"
 		}
 	}
 	for _, p := range r.addresses.all {
@@ -245,7 +250,7 @@ func (r *system) missing(ctx context.Context) error {
 		}
 	}
 	if !r.leaderless() && r.leader() == "" {
-		return errors.New("no member leads, or several do")
+		return errors.New("no member leads, or several do" + problem)
 	}
 	return r.checkLists()
 }

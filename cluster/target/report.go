@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -25,19 +24,11 @@ func (r *system) describedStatus(ctx context.Context, id history.NodeID) (said c
 	if !report.NamesID() || !isNone(fields.Text(report.ID)) { // a member that is starting may not know its ID yet
 		p.said.Store(&ownWords{fields, life})
 	}
-	number := func(field, path string) uint64 {
-		text := fields.Text(path)
-		if isNone(text) {
-			return 0
-		}
-		n, wrong := strconv.ParseUint(text, 10, 64)
-		if wrong != nil {
-			err = fmt.Errorf("%s: expected a number, got %.40q", r.requests().Place("status."+field), text)
-		}
-		return n
-	}
-	said.Term, said.Applied, said.Revision = number("term", report.Term), number("applied", report.Applied), int64(number("rev", report.Revision))
-	said.Hash, said.SaysLeader = fields.Text(report.Hash), report.Leader != "" || report.Leads != nil
+	read := statusReader{r.requests(), fields, &said}
+	said.Term, said.Applied = read.number("term", report.Term), read.number("applied", report.Applied)
+	said.Revision, said.Hash = int64(read.number("rev", report.Revision)), read.text("hash", report.Hash)
+	said.SaysLeader = report.Leader != "" || report.Leads != nil
+	read.role()
 	said.Joining = report.Votes != nil && !fields.Hold(report.Votes)
 	switch named := fields.Text(report.Leader); {
 	case fields.Hold(report.Leads):
@@ -51,7 +42,7 @@ func (r *system) describedStatus(ctx context.Context, id history.NodeID) (said c
 	if report.Members != "" {
 		said.Members = r.membersCalled(id, fields.List(report.Members))
 	}
-	return said, err
+	return said, nil
 }
 
 // ownWords is an answer to the file's request for a status.

@@ -26,6 +26,7 @@ func (r *system) explainedStatus(ctx context.Context, id history.NodeID) (report
 	p.assertions.look()
 	report.State = r.group.State(id)
 	said, err := p.status(ctx)
+	defer func() { report.Unreadable, report.Problem = said.Unreadable, said.Problem }()
 	if err != nil {
 		p.leads.Store(false)
 		return report, err
@@ -37,6 +38,7 @@ func (r *system) explainedStatus(ctx context.Context, id history.NodeID) (report
 	}
 	if said.Leader != "" && r.probes[said.Leader] == nil {
 		said.Leader, err = "", fmt.Errorf("it names the leader %q; expected one of n1 to n%d", said.Leader, len(r.probes))
+		noteUnreadable(&said, "leader", fmt.Sprintf("status.leader: %.200s", err))
 	}
 	report.Leader = r.leaderKnownTo(ctx, p, said)
 	return report, err
@@ -129,5 +131,12 @@ func (p *prober) ownStatus(ctx context.Context) (cluster.Reply, error) {
 			return cluster.Reply{}, err
 		}
 	}
-	return p.request(ctx, probeTimeout, cluster.Question{F: cluster.AskStatus})
+	said, err := p.request(ctx, probeTimeout, cluster.Question{F: cluster.AskStatus})
+	switch {
+	case err != nil && ctx.Err() != nil:
+		noteUnreadable(&said, "status", "the request timed out")
+	case err != nil:
+		noteUnreadable(&said, "status", fmt.Sprintf("%.200s", err))
+	}
+	return said, err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -119,6 +120,10 @@ func Gaps(store *target.Store) (gaps []Gap) {
 		onlyWithAPI := promise == history.Backups || promise == history.CleanupWhenFull
 		return slices.Contains(store.Promises, promise) || onlyWithAPI && store.API == ""
 	})
+	var report *described.Report // nil = the file describes no status
+	if store.Described != nil && store.Described.Calls[described.Status] != nil {
+		report = &store.Described.Report
+	}
 	aiming := Gap{"faults that aim at the leader, if followers acknowledge writes, too", "the target file needs leader"}
 	if store.Described == nil {
 		aiming.Needs = client(cluster.AskStatus, "Status") + ", or " + aiming.Needs
@@ -131,7 +136,10 @@ func Gaps(store *target.Store) (gaps []Gap) {
 		{lacks(history.Delete.Function()), Gap{"deletes", client(history.Delete.Function(), "Delete")}},
 		{lacks(history.Append.Function()) && store.Described != nil, Gap{"appends to lists", "the target file needs append and read-list"}},
 		{lacks(cluster.AskWatch), Gap{"watches", client(cluster.AskWatch, "Watch")}},
-		{lacks(cluster.AskStatus), Gap{"checks of terms, hashes, and catching up", client(cluster.AskStatus, "Status")}},
+		{lacks(cluster.AskStatus), Gap{"checks of terms and hashes", client(cluster.AskStatus, "Status")}},
+		{report != nil && report.Term == "", Gap{"checks of terms", "the target file needs status.term"}},
+		{report != nil && report.Hash == "", Gap{"checks of hashes", "the target file needs status.hash and status.applied"}},
+		{report != nil && report.Applied == "" && store.Nodes != 1, Gap{"checks that followers catch up, except after pauses, partitions, and kills", "the target file needs status.applied"}},
 		{lacks(cluster.AskStatus) && store.Leader.HTTP == "" && len(store.Leader.Command) == 0 && store.Nodes != 1, aiming},
 		{lacks(cluster.AskLocalRead) && store.Nodes != 1, Gap{"final reads of each member's own state, except after storms", client(cluster.AskLocalRead, "GetLocal")}},
 		{len(store.Settings) == 0, Gap{"settings that vary", "the target file needs settings, such as { snapshot-entries: [8192, 20] }"}},
