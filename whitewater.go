@@ -137,14 +137,14 @@ func logNotes(t *testing.T, checked *runner.Checked) {
 	for _, note := range checked.Notes() {
 		t.Log(note)
 	}
-	for _, gap := range checked.Untested {
+	for _, gap := range checked.Gaps() {
 		t.Log("untested: " + gap)
 	}
 }
 
 func reporting(checked *runner.Checked, again summary.Reproduce) runner.Watching {
 	return runner.Watching{Recorded: func(*harness.Recorded) reports.Options {
-		return reports.Options{Program: "whitewater", Warnings: checked.Notes(), Forbidden: checked.Untested, Reproduce: again}
+		return reports.Options{Program: "whitewater", Warnings: checked.Notes(), Forbidden: checked.Gaps(), Reproduce: again}
 	}}
 }
 

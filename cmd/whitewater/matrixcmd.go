@@ -33,7 +33,7 @@ func (r *running) cells(ctx context.Context, like runner.Request, args, etcd []s
 	}
 	for _, c := range checked {
 		r.note(c.Notes()...)
-		r.untested.add(c.Scenario.Name, c.Untested...)
+		r.untested.add(c.Scenario.Name, c.Gaps()...)
 	}
 	if shard == "" {
 		return m, all, nil

@@ -124,7 +124,7 @@ func (r *running) check(flags *overrides, name string) (*runner.Checked, error) 
 	checked, err := r.Check(r.out.cmd.Context(), flags.request(name, *r.noClaims))
 	if err == nil {
 		r.notes[checked.Scenario.Name] = checked.Notes()
-		r.untested[checked.Scenario.Name] = checked.Untested
+		r.untested[checked.Scenario.Name] = checked.Gaps()
 	}
 	return checked, err
 }

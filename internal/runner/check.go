@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
@@ -62,11 +63,22 @@ type Checked struct {
 	Ineffective []string // what has no effect
 	Untested    []string // what was left out because of this machine, as Gaps.Lines returns it
 
-	separated bool // target.net was turned on for a fault
+	unsupported []string // the part of LeftOut with the faults that the store lacks: "without FAULT: REASON"
+	separated   bool     // target.net was turned on for a fault
 }
 
-// Notes are the sentences for the results of its runs.
-func (c *Checked) Notes() []string { return slices.Concat(c.LeftOut, c.Ineffective) }
+// Notes are the sentences for the results of its runs, apart from the Gaps.
+func (c *Checked) Notes() []string {
+	return slices.DeleteFunc(slices.Concat(c.LeftOut, c.Ineffective), func(note string) bool { return slices.Contains(c.unsupported, note) })
+}
+
+// Gaps returns the faults that the store or this machine doesn't allow, as "NAMES: REASON", for the coverage record of its runs.
+func (c *Checked) Gaps() (gaps []string) {
+	for _, note := range c.unsupported {
+		gaps = append(gaps, strings.TrimPrefix(note, "without "))
+	}
+	return append(gaps, c.Untested...)
+}
 
 func (c *Checked) note(format string, args ...any) {
 	c.LeftOut = append(c.LeftOut, fmt.Sprintf(format, args...))
@@ -118,6 +130,7 @@ func (r *Runner) change(req *Request, c *Checked) error {
 		}
 		r.separate(req, c, r.preview(req, *s), store)
 		c.LeftOut, noFaults = harness.Retarget(s, name.Value, store)
+		c.unsupported = c.LeftOut
 	}
 	random := slices.Concat(s.Faults.Random, s.Faults.Storm.Of)
 	if err := r.Apply(req, s); err != nil {
@@ -125,7 +138,7 @@ func (r *Runner) change(req *Request, c *Checked) error {
 	}
 	left := slices.Concat(s.Faults.Random, s.Faults.Storm.Of)
 	if req.Has("faults.random") || len(left) == 0 { // the scenario's own faults no longer matter
-		c.LeftOut = nil
+		c.LeftOut, c.unsupported = nil, nil
 	} else if slices.Equal(random, left) {
 		return failure.Usage(noFaults)
 	}

@@ -18,7 +18,7 @@ func WriteBench(w io.Writer, runs ...*summary.Summary) error {
 	var b strings.Builder
 	b.WriteString("Unit ok-ops/s better=higher assume=nothing\nUnit violations better=lower assume=exact\n")
 	for _, s := range runs {
-		for _, gap := range s.Forbidden {
+		for _, gap := range s.Untested() {
 			b.WriteString("# untested: " + escape.Terminal(gap) + "\n") // readers of the format ignore such a line
 		}
 		if s.Work != nil {

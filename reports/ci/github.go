@@ -33,13 +33,13 @@ func WriteAnnotations(w io.Writer, runs ...*summary.Summary) error {
 	return WriteRemarks(w, untestedRemarks(runs))
 }
 
-// UntestedRemark returns the warning for something that the machine couldn't test.
-func UntestedRemark(gap string) Remark { return Remark{Title: "not tested on this machine", Text: gap} }
+// UntestedRemark returns the warning for a gap.
+func UntestedRemark(gap string) Remark { return Remark{Title: "not tested", Text: gap} }
 
-// untestedRemarks returns a warning for each thing that the machine couldn't test in any of the runs.
+// untestedRemarks returns a warning for each gap in any of the runs.
 func untestedRemarks(runs []*summary.Summary) (remarks []Remark) {
 	for _, s := range runs {
-		for _, gap := range s.Forbidden {
+		for _, gap := range s.Untested() {
 			if remark := UntestedRemark(gap); !slices.Contains(remarks, remark) {
 				remarks = append(remarks, remark)
 			}

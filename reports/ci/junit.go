@@ -53,9 +53,15 @@ func junitSuite(s *summary.Summary, names classes) junit.Suite {
 	for _, c := range s.Claims {
 		out.Cases = append(out.Cases, claimCase(c, names.claims))
 	}
-	for _, f := range s.Forbidden {
-		name, _, _ := strings.Cut(f, ": ")
-		out.Cases = append(out.Cases, junit.Case{Class: names.faults, Name: name, Time: "0", Skipped: &junit.Reason{Message: "this machine can't test " + f}})
+	for _, c := range s.Coverage() {
+		if !c.Short() || !c.Optional || c.Name == "records" { // such a check is skipped itself
+			continue
+		}
+		class, name := names.run+".coverage", strings.TrimSpace(c.Check+" "+c.Name+" "+string(c.Node))
+		if c.Fault != "" {
+			class, name = names.faults, c.Fault
+		}
+		out.Cases = append(out.Cases, junit.Case{Class: class, Name: name, Time: "0", Skipped: &junit.Reason{Message: "not tested: " + c.Gap}})
 	}
 	out.Excuse(s.Exit == summary.ExitPass, s.Allowed)
 	if rest := runCase(s, &out, names.run); rest != nil {

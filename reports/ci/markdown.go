@@ -232,18 +232,18 @@ func faultTable(s *summary.Summary) string {
 	return b.String() + "\n"
 }
 
-// Untested returns a Markdown paragraph for each thing that the machine couldn't test.
+// Untested returns a Markdown paragraph for each gap.
 func Untested(gaps []string) string {
 	var b strings.Builder
 	for _, gap := range gaps {
-		b.WriteString("⚠️ Not tested on this machine: " + escape.Markdown(gap) + "\n\n")
+		b.WriteString("⚠️ Not tested: " + escape.Markdown(gap) + "\n\n")
 	}
 	return b.String()
 }
 
 func trustLine(s *summary.Summary) string {
 	var b strings.Builder
-	b.WriteString(Untested(s.Forbidden))
+	b.WriteString(Untested(s.Untested()))
 	for _, warning := range s.Warnings {
 		b.WriteString("⚠️ " + escape.Markdown(warning) + ".\n\n")
 	}

@@ -209,8 +209,8 @@ func (e *exposition) verdicts(s *summary.Summary) {
 		v := map[claims.Verdict]float64{claims.Met: 1, claims.Missed: 0, claims.Inconclusive: -1}[c.Verdict]
 		e.sample("whitewater_claim_met", v, "claim", c.Expr)
 	}
-	e.family("whitewater_untested", "gauge", "", "What this machine couldn't test: always 1.")
-	for _, gap := range s.Forbidden {
+	e.family("whitewater_untested", "gauge", "", "A gap that doesn't decide the verdict: always 1.")
+	for _, gap := range s.Untested() {
 		what, reason, _ := strings.Cut(gap, ": ")
 		e.sample("whitewater_untested", 1, "what", what, "reason", reason)
 	}

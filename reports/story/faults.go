@@ -40,6 +40,9 @@ func (t *teller) faults() {
 			continue
 		}
 		s.Notes, s.Quote = t.interrupted(f)
+		if f.Purpose == history.ForcesElection {
+			s.Notes = slices.Insert(s.Notes, 0, "Whitewater forces an election, to read the next leader's replica.")
+		}
 		weight := t.weigh(important, 2*later, f.Nodes...)
 		later++
 		healed := f.Heal > 0 && f.Heal <= t.at

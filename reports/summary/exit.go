@@ -10,7 +10,6 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // The exit codes. 2 is not among them: it is Go's own for an uncaught panic, which must not read as a verdict.
@@ -51,7 +50,7 @@ func Worst(codes ...int) int {
 type Findings struct {
 	Safety      checker.Verdict
 	Claims      []claims.Verdict
-	Unknown     bool // something else leaves the run undecided: a fault that took no effect
+	Unknown     bool // the coverage record has a blocking gap
 	Environment bool
 	Internal    bool
 	Signal      int
@@ -133,8 +132,10 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if shortage := checker.Shortage(h); shortage != "" { // it comes first, because it explains what else went wrong
 		opts.Environment = strings.TrimSuffix(shortage+"\n"+opts.Environment, "\n")
 	}
+	s.account(h)
+	_, blocked := s.blockingGap()
 	f := Findings{
-		Safety: checker.Overall(s.Checks), Unknown: s.undecided(h) != "", Environment: opts.Environment != "",
+		Safety: checker.Overall(s.Checks), Unknown: blocked, Environment: opts.Environment != "",
 		Internal: opts.Internal != "", Signal: opts.Signal, Expect: s.Expect, Allow: opts.Allow,
 	}
 	for _, c := range s.Claims {
@@ -245,49 +246,15 @@ func (s *Summary) unknownReason(h *history.History, f Findings) string {
 		return "nothing was judged: " + h.Meta.Incomplete
 	case f.Safety == checker.Unknown:
 		return "no check had anything to check"
-	case s.undecided(h) != "":
-		return s.undecided(h)
+	}
+	if gap, blocked := s.blockingGap(); blocked {
+		return gap
 	}
 	missed, open := s.firstClaim(claims.Missed), s.firstClaim(claims.Inconclusive)
 	if missed != "" && open != "" { // the missed claim is allowed
 		return missed + "; " + open
 	}
 	return missed + open
-}
-
-// undecided says what, beside the checks, keeps a run from being a pass: a planned fault that was not carried out, or
-// that had no effect, has tested nothing.
-func (s *Summary) undecided(h *history.History) string {
-	if s.cut != "" {
-		return s.cut
-	}
-	if h.Meta.Incomplete != "" {
-		return "not everything was checked: " + h.Meta.Incomplete
-	}
-	for _, f := range s.Faults {
-		if !f.TookEffect && !f.Repeated && !f.Unverified {
-			return fmt.Sprintf("a fault took no effect: %s at %s", s.Describe(f.Fault), s.Moment(f.Begin()))
-		}
-	}
-	if missing := h.Meta.Planned - len(s.Faults); missing > 0 {
-		return fmt.Sprintf("%d of %d planned faults never ran", missing, h.Meta.Planned)
-	}
-	return s.shortfall(h)
-}
-
-// shortfall says that a load has measured fewer operations than were asked for, or none at all, or returns "".
-func (s *Summary) shortfall(h *history.History) string {
-	if h.Meta.LoadEnd == 0 || h.Meta.Workload == "" || h.Meta.Listed() || s.Counted {
-		return ""
-	}
-	switch sent := s.Latency.Count(latency.Filter{Outcomes: latency.Every}); {
-	case sent < int64(h.Meta.Total):
-		return fmt.Sprintf("the load ended after %s, with only %s of its %s operations: raise --duration, or lower --total",
-			claims.ShowDuration(s.Latency.Length), claims.Thousands(sent), claims.Thousands(int64(h.Meta.Total)))
-	case sent == 0:
-		return "no operation was measured: the load ended before its first one was sent"
-	}
-	return ""
 }
 
 func (s *Summary) first(v checker.Verdict) string {

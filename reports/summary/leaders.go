@@ -3,7 +3,6 @@ package summary
 import (
 	"fmt"
 
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -53,7 +52,7 @@ func stormSteps(h *history.History) (steps []history.Fault) {
 func (s *Summary) SayStorm() (parts []string) {
 	for _, f := range s.Faults {
 		if f.Does(history.Storms) {
-			parts = []string{fmt.Sprintf("from %s to %s", s.Moment(f.Start), s.Moment(f.Over())), plural(len(s.Storm), "step") + " took effect"}
+			parts = []string{fmt.Sprintf("from %s to %s", s.Moment(max(f.Start, f.Active)), s.Moment(f.Over())), plural(len(s.Storm), "step") + " took effect"}
 		}
 	}
 	removals, healed := 0, 0
@@ -67,9 +66,6 @@ func (s *Summary) SayStorm() (parts []string) {
 	}
 	if removals > 0 {
 		parts = append(parts, fmt.Sprintf("%s of members, %d healed", plural(removals, "removal"), healed))
-	}
-	if unread := s.Meta.Unread; len(unread) > 0 {
-		parts = append(parts, "not read: the own copy of "+verdict.NodeList(unread))
 	}
 	return parts
 }

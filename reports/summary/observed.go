@@ -22,15 +22,15 @@ func (s *Summary) Observed() []Scope {
 	all := []Scope{
 		{"watch lag", s.lagParts()}, {"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
 		{"majority", s.majorityParts()}, {"outage", s.outageParts()}, {"silence", s.silenceParts()},
-		{"conflicts", s.conflictParts()}, {"expiry", s.expiry},
+		{"conflicts", s.conflictParts()}, {"expiry", s.expiry}, {"post-load", s.afterLoadParts()},
 	}
 	return withParts(all)
 }
 
-// BriefObserved is Observed without the loss of a majority, which is no surprise in a run with faults that passes.
+// BriefObserved is Observed without the loss of a majority and the faults after the load, which are no surprise in a run with faults that passes.
 func BriefObserved(s *Summary) []Scope {
 	return slices.DeleteFunc(s.Observed(), func(line Scope) bool {
-		return line.Name == "majority" && s.Exit == ExitPass
+		return (line.Name == "majority" || line.Name == "post-load") && s.Exit == ExitPass
 	})
 }
 
@@ -76,6 +76,19 @@ func (s *Summary) killedParts() (parts []string) {
 		}
 	}
 	return parts
+}
+
+// afterLoadParts has the faults that the final reads needed.
+func (s *Summary) afterLoadParts() (parts []string) {
+	const most = 4
+	for _, f := range s.AfterLoad {
+		format := "%s at %s, to force an election"
+		if f.Purpose == history.TestsCatchUp {
+			format = "%s at %s, to test that the others have caught up"
+		}
+		parts = append(parts, fmt.Sprintf(format, s.Describe(f), s.Moment(f.Start)))
+	}
+	return spelling.FirstFew(parts, most, "%d more of these")
 }
 
 func (s *Summary) majorityParts() []string {

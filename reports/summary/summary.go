@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -51,6 +52,7 @@ type Summary struct {
 	Faults     []Fault
 	Beside     []string        // routine work beside the faults
 	Storm      []history.Fault // the steps of a storm that took effect; Faults has the storm as a whole
+	AfterLoad  []history.Fault // those that the final reads needed
 	Lanes      []Lane
 	Leaders    []Leader
 	Elections  []Election     // by the members' messages
@@ -83,6 +85,7 @@ type Summary struct {
 	// LeadersSeen counts the leaders by what each said of itself, or by its answers to writes; 0 = nothing shows them.
 	LeadersSeen int
 
+	coverage []history.Coverage
 	cut      string // see CutOff
 	sent     sentTally
 	silence  Span // the longest time without an answer; zero = it was short, or the load was too thin to show one
@@ -108,7 +111,7 @@ type Options struct {
 	Reproduce   Reproduce
 	Compared    []Difference
 	Baseline    string
-	Forbidden   []string // what this machine couldn't test, as "NAMES: REASON"
+	Forbidden   []string // the faults that the store or this machine doesn't allow, as "NAMES: REASON"
 	Report      string   // the report's path, as the terminal shows it
 	Files       []File
 	Counted     int // operations that the caller counted and left out of the history, so that none is measured
@@ -203,6 +206,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Lanes = lanes(h)
 	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless, h.Meta.Target == "import"), beside(h)
 	s.Storm, s.LeadersSeen = stormSteps(h), leadersSeen(h)
+	s.AfterLoad = slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" })
 	s.Outcomes = s.outcomes(&t.outcomes)
 	if !h.Meta.Untimed {
 		s.Points = t.points.points()

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,7 +35,7 @@ type Document struct {
 	Details    []string `json:"details,omitempty"` // lines that follow the reason
 	Expect     string   `json:"expect"`
 	Warnings   []string `json:"warnings,omitempty"` // what a reader needs to know beside the verdict
-	Untested   []string `json:"untested,omitempty"` // what this machine couldn't test, with the reasons
+	Untested   []string `json:"untested,omitempty"` // the gaps in Coverage that don't decide the verdict
 	Loop       string   `json:"loop"`               // "open" or "closed"
 	Seconds    float64  `json:"seconds"`
 	Operations int      `json:"operations"`            // of the load
@@ -44,6 +45,7 @@ type Document struct {
 	Untimed    bool     `json:"untimed,omitempty"`     // the history has no times: nothing was measured
 
 	Checks    []CheckLine           `json:"checks"`
+	Coverage  []history.Coverage    `json:"coverage,omitempty"`
 	Porcupine *verdict.Opinion      `json:"porcupine,omitempty"` // missing if it wasn't asked
 	Known     []verdict.KnownBug    `json:"known,omitempty"`     // known bugs of the tested release; they don't count as violations
 	Excused   map[string]int        `json:"excused,omitempty"`   // broken rules that don't count as violations, by the names of their excuses
@@ -196,7 +198,7 @@ func (s *Summary) Document() Document {
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
 		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space, Yield: s.Yield,
-		Untested: s.Forbidden, Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
+		Untested: s.Untested(), Coverage: s.Coverage(), Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}
 	d.Porcupine = Opinion(s)
@@ -246,6 +248,9 @@ func (s *Summary) Document() Document {
 		d.Faults = append(d.Faults, line)
 	}
 	d.Title, d.Leaders = s.Title(), s.LeadersSeen
+	for i := range d.Coverage {
+		d.Coverage[i].Gap = Clip(d.Coverage[i].Gap, 500)
+	}
 	d.fill(s)
 	d.fillScope(s)
 	return d
@@ -322,7 +327,8 @@ func reached(d time.Duration) *float64 {
 // JSON writes the document in at most VerdictBytes. What does not fit is left out from the end of the longest lists,
 // and counted in "omitted"; the verdict, the checks' names and the claims stay.
 func (d Document) JSON() ([]byte, error) {
-	files, faults := len(d.Files), len(d.Faults)
+	files, faults, entries := len(d.Files), len(d.Faults), len(d.Coverage)
+	met := func(c history.Coverage) bool { return !c.Short() }
 	details := false
 	for {
 		d.Omitted = nil
@@ -331,6 +337,9 @@ func (d Document) JSON() ([]byte, error) {
 		}
 		if n := faults - len(d.Faults); n > 0 {
 			d.Omitted = append(d.Omitted, fmt.Sprintf("%d faults", n))
+		}
+		if n := entries - len(d.Coverage); n > 0 {
+			d.Omitted = append(d.Omitted, fmt.Sprintf("%d coverage entries", n))
 		}
 		if details {
 			d.Omitted = append(d.Omitted, "details")
@@ -343,10 +352,14 @@ func (d Document) JSON() ([]byte, error) {
 		switch {
 		case len(data) <= VerdictBytes:
 			return data, nil
+		case slices.ContainsFunc(d.Coverage, met):
+			d.Coverage = slices.DeleteFunc(slices.Clone(d.Coverage), met)
 		case len(d.Files) > 0:
 			d.Files = d.Files[:len(d.Files)/2]
 		case len(d.Faults) > 0:
 			d.Faults = d.Faults[:len(d.Faults)/2]
+		case len(d.Coverage) > 0:
+			d.Coverage = d.Coverage[:len(d.Coverage)/2]
 		case !details:
 			details = true
 			d.dropDetails()

@@ -158,7 +158,7 @@ func (b *block) checks() {
 	}
 	b.reasons()
 	for _, r := range b.s.Checks {
-		if r.Extent != "" {
+		if r.Extent != "" && !slices.Contains(b.s.Untested(), r.Checker+": "+r.Extent) {
 			b.row("", "%s: %s", r.Checker, r.Extent)
 		}
 	}
@@ -245,7 +245,7 @@ func (b *block) warnings() {
 	for _, allowed := range b.s.Allowed {
 		b.row("warning", "%s", b.style.paint("allowed by --allow: "+allowed, yellow))
 	}
-	for _, f := range b.s.Forbidden {
+	for _, f := range b.s.Untested() {
 		b.row("untested", "%s", b.style.paint(escape.Terminal(f), yellow))
 	}
 }

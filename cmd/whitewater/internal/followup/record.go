@@ -34,7 +34,7 @@ type Record struct {
 	Generators int `json:"generators,omitempty"`
 	// Notes say what of the command line, the environment, or the scenario's file had no effect.
 	Notes []string `json:"notes,omitempty"`
-	// Untested says what was left out because of the machine.
+	// Untested says what was left out because of the store or the machine.
 	Untested []string `json:"untested,omitempty"`
 }
 

@@ -1,0 +1,138 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// Coverage returns the run's coverage record: the evidence that each check and fault needed, and what it got.
+func (s *Summary) Coverage() []history.Coverage {
+	all := slices.Clone(s.coverage)
+	for _, gap := range s.Forbidden {
+		names, reason, _ := strings.Cut(gap, ": ")
+		all = append(all, history.Coverage{Fault: names, Name: "possible", Needed: 1, Optional: true, Gap: reason})
+	}
+	return all
+}
+
+// Untested returns the gaps that don't decide the verdict, as "SUBJECT: REASON". The others are the reasons for UNKNOWN.
+func (s *Summary) Untested() (gaps []string) {
+	for _, c := range s.Coverage() {
+		if c.Short() && c.Optional {
+			gaps = append(gaps, c.Subject()+": "+c.Gap)
+		}
+	}
+	return gaps
+}
+
+// blockingGap returns the first gap that keeps the run from passing, and whether there is one.
+func (s *Summary) blockingGap() (string, bool) {
+	i := slices.IndexFunc(s.coverage, history.Coverage.Blocks)
+	if i < 0 {
+		return "", false
+	}
+	return s.coverage[i].Gap, true
+}
+
+// account builds the coverage record.
+func (s *Summary) account(h *history.History) {
+	if s.cut != "" {
+		s.cover(history.Coverage{Name: "whole-run", Needed: 1, Gap: s.cut})
+	}
+	for i := range s.Checks {
+		s.accountForCheck(&s.Checks[i])
+	}
+	if h.Meta.Incomplete != "" {
+		s.cover(history.Coverage{Name: "whole-history", Needed: 1, Gap: "not everything was checked: " + h.Meta.Incomplete})
+	}
+	for _, c := range h.Meta.Coverage {
+		if c == nil || slices.ContainsFunc(s.Checks, func(r checker.Result) bool { return r.Checker == c.Check }) {
+			continue
+		}
+		if c.Check == "" || c.Fault != "" { // a fault needs its evidence whichever checks were chosen
+			s.cover(*c)
+		}
+	}
+	if unread := h.Meta.Unread; len(unread) > 0 && len(h.Meta.Coverage) == 0 { // in a run of release 0.4.0
+		s.cover(history.Coverage{Check: "durable", Name: "replicas", Needed: len(h.Meta.Nodes), Got: len(h.Meta.Nodes) - len(unread), Optional: true,
+			Gap: fmt.Sprintf("the replica of %s wasn't read, because only a leader serves its own; add local-read", verdict.NodeList(unread))})
+	}
+	s.accountForFaults(h)
+	s.accountForLoad(h)
+}
+
+func (s *Summary) cover(c history.Coverage) {
+	if !c.Short() {
+		c.Gap = ""
+	}
+	s.coverage = append(s.coverage, c)
+}
+
+// accountForCheck adds a check's own entries, after one for the check as a whole. That also covers checks that state nothing themselves.
+func (s *Summary) accountForCheck(r *checker.Result) {
+	stated := slices.ContainsFunc(r.Coverage, func(c history.Coverage) bool { return c.Blocks() && c.Gap == r.Why })
+	switch {
+	case r.Verdict == checker.Unknown && !stated:
+		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: 1, Gap: r.Why})
+	case r.Verdict == checker.Pass || r.Verdict == checker.Fail:
+		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: min(1, r.Ops), Got: r.Ops})
+	}
+	s.coverage = append(s.coverage, r.Coverage...)
+}
+
+// accountForFaults adds an entry for each kind of fault. One that wasn't carried out, or that had no effect, has tested nothing.
+func (s *Summary) accountForFaults(h *history.History) {
+	var kinds []history.Coverage
+	for i := range s.Faults {
+		f := &s.Faults[i]
+		if f.Repeated || f.Unverified {
+			continue
+		}
+		refutes := func(c history.Coverage) bool { return c.Blocks() && c.Fault == f.Name && c.At == f.Start }
+		if checker.Overall(s.Checks) != checker.Fail && slices.ContainsFunc(s.coverage, refutes) {
+			f.TookEffect = false
+		}
+		at := slices.IndexFunc(kinds, func(c history.Coverage) bool { return c.Fault == f.Name })
+		if at < 0 {
+			at, kinds = len(kinds), append(kinds, history.Coverage{Fault: f.Name, Name: "effects"})
+		}
+		kind := &kinds[at]
+		kind.Needed++
+		if f.TookEffect {
+			kind.Got++
+		} else {
+			kind.Gap = cmp.Or(kind.Gap, fmt.Sprintf("a fault took no effect: %s at %s", s.Describe(f.Fault), s.Moment(f.Begin())))
+		}
+	}
+	s.coverage = append(s.coverage, kinds...)
+	if planned := h.Meta.Planned; planned > 0 {
+		s.cover(history.Coverage{Name: "planned-faults", Needed: planned, Got: len(s.Faults),
+			Gap: fmt.Sprintf("%d of %d planned faults never ran", planned-len(s.Faults), planned)})
+	}
+	if slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.Unaimed }) {
+		s.cover(history.Coverage{Name: "fault-targets", Needed: 1, Optional: true,
+			Gap: "faults of the leader or of a follower hit any member, because nothing shows which one leads; add leader to the target file"})
+	}
+}
+
+// accountForLoad adds how many operations were measured.
+func (s *Summary) accountForLoad(h *history.History) {
+	if h.Meta.LoadEnd == 0 || h.Meta.Workload == "" || h.Meta.Listed() || s.Counted {
+		return
+	}
+	sent := s.Latency.Count(latency.Filter{Outcomes: latency.Every})
+	gap := "no operation was measured: the load ended before its first one was sent"
+	if h.Meta.Total > 0 {
+		gap = fmt.Sprintf("the load ended after %s, with only %s of its %s operations: raise --duration, or lower --total",
+			claims.ShowDuration(s.Latency.Length), claims.Thousands(sent), claims.Thousands(int64(h.Meta.Total)))
+	}
+	s.cover(history.Coverage{Name: "measured-operations", Needed: max(1, h.Meta.Total), Got: int(sent), Gap: gap})
+}
