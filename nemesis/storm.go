@@ -67,6 +67,10 @@ const leastEffective = .2
 // left out until it serves again. A storm with at most fewSteps is carried out as it is written.
 const longestOutage, fewSteps = 4, 20
 
+// servicePatience is how long a storm waits for the store in all, in multiples of history.Tempo: before it begins, and instead of leaving out
+// more than half of its steps.
+const servicePatience = 60
+
 // stormChangePatience is how long members may take to leave, and to join again, in multiples of history.Tempo.
 const stormChangePatience = 40
 
@@ -85,6 +89,10 @@ type storm struct {
 
 // carryOutStorm carries out the steps of a storm. first is the place of the first one in the schedule, and id is that of the whole.
 func (r *run) carryOutStorm(ctx context.Context, steps Schedule, first, id int) {
+	var recovered <-chan struct{} // from the earlier faults
+	if first > 0 && r.Service != nil {
+		recovered = r.Service.NextWrite()
+	}
 	if !r.wait(ctx, steps[0].At, nil) {
 		return
 	}
@@ -97,7 +105,13 @@ func (r *run) carryOutStorm(ctx context.Context, steps Schedule, first, id int) 
 		Step: fmt.Sprintf("at %v a storm of %d steps", steps[0].At, len(steps)),
 	}
 	r.Record(whole)
-	late := whole.Start - r.Start - steps[0].At                      // earlier faults may have taken longer than planned
+	patience := servicePatience * r.tempo
+	if recovered != nil {
+		patience -= r.awaitWrite(ctx, recovered, patience)
+		whole.Active = r.Now()
+		r.Record(whole)
+	}
+	late := whole.Active - r.Start - steps[0].At                     // earlier faults may have taken longer than planned
 	staying, leave := context.WithCancel(context.WithoutCancel(ctx)) // requests may still be under way when the load ends
 	defer leave()
 	var passing, lasting sync.WaitGroup
@@ -106,11 +120,18 @@ func (r *run) carryOutStorm(ctx context.Context, steps Schedule, first, id int) 
 		if !r.wait(ctx, step.At+late, nil) {
 			break
 		}
+		down := func() bool {
+			return len(steps) > fewSteps && r.Service != nil && r.Service.Outage() > longestOutage*s.pace
+		}
+		if 2*leftOut >= len(steps) && !step.Stays && down() {
+			waited := r.awaitWrite(ctx, r.Service.NextWrite(), patience)
+			late, patience = late+waited, patience-waited
+		}
 		own, seed := s.runOf(r, first+i), r.Rand.Uint64()
 		switch {
 		case step.Stays:
 			lasting.Go(func() { own.step(staying, first+i, step, seed, func() {}) })
-		case len(steps) > fewSteps && r.Service != nil && r.Service.Outage() > longestOutage*s.pace:
+		case down():
 			leftOut++
 		default:
 			passing.Go(func() { own.step(ctx, first+i, step, seed, func() {}) })
@@ -127,6 +148,18 @@ func (r *run) carryOutStorm(ctx context.Context, steps Schedule, first, id int) 
 	}
 	leave()
 	lasting.Wait()
+}
+
+// awaitWrite waits for a channel of Service.NextWrite, and returns how long that took.
+func (r *run) awaitWrite(ctx context.Context, written <-chan struct{}, patience time.Duration) time.Duration {
+	select {
+	case <-written:
+		return 0
+	default:
+	}
+	began := r.Now()
+	r.awaitChange(ctx, written, began+max(0, patience))
+	return r.Now() - began
 }
 
 // end returns when all steps are planned to be over.

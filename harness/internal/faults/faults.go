@@ -21,6 +21,7 @@ type Injector struct {
 	exact     bool       // the load is sent as it is written, so it is never held back
 	probes    *probes    // nil until they are needed
 	witnesses *witnesses // nil = there is no storm, or it has none
+	storm     stormCoverage
 }
 
 // Prepare returns the injector of a run. exact forbids it to hold back the load. The load would slow down the start of client programs, so
@@ -68,6 +69,7 @@ func (in *Injector) inject(ctx context.Context) {
 		Start: run.LoadStart,
 		Record: func(f history.Fault) {
 			run.Rec.AddFault(f)
+			in.accountForStorm(&f)
 			if f.End > 0 && !f.Beside && !f.Storm {
 				ended.Add(1)
 			}

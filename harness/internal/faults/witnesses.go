@@ -29,7 +29,8 @@ func (in *Injector) joinStorm(ctx context.Context) (afterStorm func(context.Cont
 	var working sync.WaitGroup
 	if !run.Choices.NoProbes {
 		client := run.Client
-		in.witnesses = &witnesses{run: run, pace: run.ElectionTimeout(), deletes: client == nil || slices.Contains(client.Supports, history.Delete.Function())}
+		deletes := client == nil || slices.Contains(client.Supports, history.Delete.Function()) && run.PresentKey == ""
+		in.witnesses = &witnesses{run: run, pace: run.ElectionTimeout(), deletes: deletes}
 		working.Go(func() { in.witnesses.sendEvidence(sending, run.LoadStart+steps[0].At-2*run.ElectionTimeout()) })
 	}
 	end = func() {
@@ -59,7 +60,7 @@ func (in *Injector) service() nemesis.Service {
 type witnesses struct {
 	run     *live.Run
 	pace    time.Duration // the election timeout
-	deletes bool          // the store's client can send them
+	deletes bool          // the store's client can send them, and can read an absent key
 	working sync.WaitGroup
 
 	mu      sync.Mutex
@@ -119,6 +120,8 @@ func (w *witnesses) watch(ctx context.Context, reader *live.Sender, writers []*l
 				w.write(ctx, idle, rng)
 			}
 			wait = 0
+		case w.run.PresentKey != "" && !w.ackedSince(1): // an absent key looks like an error, and none has been written yet
+			w.write(ctx, idle, rng)
 		case w.Outage() < w.times(whileServing): // there can't be a new leader yet
 			wait = whileOthersServe
 		default:

@@ -106,6 +106,9 @@ func (r *Run) Slowed(gap time.Duration) time.Duration {
 // known, that takes a minute.
 const afterStorm, afterStormIfUnknown = 55, 75
 
+// stormDelay allows for the time that a storm waits for service, in multiples of history.Tempo.
+const stormDelay = 60
+
 // StormOvertime returns how much longer than planned the load of a storm may last.
 func (r *Run) StormOvertime() time.Duration {
 	if r.Cluster.ElectionTimeout == 0 {

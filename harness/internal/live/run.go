@@ -47,6 +47,9 @@ type Run struct {
 	Reigns    Reigns
 	Written   WrittenKeys
 	ReadsWork atomic.Bool // a Get has succeeded
+	Polls     Polls
+	// Acknowledged counts the puts that have succeeded, in a run with a storm.
+	Acknowledged atomic.Int64
 
 	// Background has the goroutines that outlast the load.
 	Background sync.WaitGroup
@@ -82,7 +85,7 @@ func (r *Run) Begin(start time.Duration) {
 	r.End = r.LoadStart + r.Plan.Duration
 	r.measuredFrom.Store(int64(r.LoadStart))
 	if r.Stormy {
-		r.Overtime = newOvertime(r.End + r.Plan.Overtime + r.StormOvertime())
+		r.Overtime = newOvertime(r.End + r.Plan.Overtime + stormDelay*history.Tempo(r.Cluster.ElectionTimeout) + r.StormOvertime())
 	} else if r.Plan.Overtime > 0 {
 		r.Overtime = newOvertime(r.End + r.Plan.Overtime)
 	}

@@ -31,6 +31,7 @@ func (r *Run) PollStatuses(ctx context.Context) {
 				}
 				if status.Up || r.Lease.Shortage() == "" { // otherwise, the request may never have left
 					r.Rec.AddStatus(status)
+					r.Polls.add(&status)
 					r.Reigns.SeeStatus(&status)
 				}
 				next := r.Rec.Now() + r.statusPeriod()

@@ -1,0 +1,81 @@
+package live
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// StatusField is a field of a status that a check relies on.
+type StatusField struct {
+	Name  string // as in a target file
+	Check string
+	In    func(*history.Status) bool
+}
+
+var statusFields = []StatusField{
+	{"term", "leader-terms", func(s *history.Status) bool { return s.Term > 0 }},
+	{"applied", "recovery", func(s *history.Status) bool { return s.Applied > 0 }},
+	{"rev", "recovery", func(s *history.Status) bool { return s.Revision > 0 }},
+	{"hash", "hashes", func(s *history.Status) bool { return s.Hash != "" }},
+}
+
+// Polls sums up the statuses that a run has recorded. The zero value has none.
+type Polls struct {
+	mu       sync.Mutex
+	members  map[history.NodeID]memberPolls
+	expected []string
+}
+
+type memberPolls struct {
+	last     history.Status
+	answered int
+	with     map[string]int // by field
+}
+
+func (p *Polls) add(s *history.Status) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.members == nil {
+		p.members = map[history.NodeID]memberPolls{}
+	}
+	m := p.members[s.Node]
+	if m.with == nil {
+		m.with = map[string]int{}
+	}
+	m.last = *s
+	if s.Up {
+		m.answered++
+	}
+	for _, field := range statusFields {
+		if field.In(s) {
+			m.with[field.Name]++
+		}
+		if (field.In(s) || slices.Contains(s.Unreadable, field.Name)) && !slices.Contains(p.expected, field.Name) {
+			p.expected = append(p.expected, field.Name)
+		}
+	}
+	p.members[s.Node] = m
+}
+
+// Expected returns the fields that any status has had, or should have had.
+func (p *Polls) Expected() []StatusField {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(statusFields), func(field StatusField) bool { return !slices.Contains(p.expected, field.Name) })
+}
+
+// Last returns a member's newest status.
+func (p *Polls) Last(node history.NodeID) history.Status {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.members[node].last
+}
+
+// Count returns how many of a member's responses had a field, and how many there were.
+func (p *Polls) Count(node history.NodeID, field string) (with, all int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.members[node].with[field], p.members[node].answered
+}
