@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -58,15 +59,15 @@ func (l *logs) close() error {
 	return errors.Join(errs...)
 }
 
-// shortenedLogs returns a warning if members or client programs wrote so much that a part of it was left out.
-func shortenedLogs(run *store.Run) []string {
+// accountForLogs records a gap if members or client programs wrote so much that a part of it was left out.
+func accountForLogs(run *store.Run, rec *history.Recorder) {
 	var names []string
 	for _, pattern := range []string{"nodes/*/*.log", ClientsFolder + "/*.log"} {
 		found, _ := fs.Glob(os.DirFS(run.Path()), pattern) // the pattern is right
 		names = append(names, slices.DeleteFunc(found, func(name string) bool { return !procs.Shortened(run.File(name)) })...)
 	}
-	if len(names) == 0 {
-		return nil
+	if len(names) > 0 {
+		rec.AddCoverage(history.Coverage{Check: "crashes", Name: "whole-logs", Needed: len(names), Optional: true,
+			Gap: "logs grew too large, so only their beginnings and ends are kept and checked: " + summary.Clip(strings.Join(names, ", "), 200)})
 	}
-	return []string{"logs grew too large, so only their beginnings and ends are kept and checked: " + summary.Clip(strings.Join(names, ", "), 200)}
 }

@@ -73,12 +73,13 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 	}
 	err = budget.Process.Observe(cfg.record(ctx, plan, resources, rec, r))
 	resources.RecordShortage(rec)
+	accountForLogs(run, rec)
+	cfg.accountForSimulationOnly(rec)
 	rec.End()
 	if rest := rec.Drain(); len(rest) > 0 { // of a launch that failed
 		err = errors.Join(err, run.Record(rest))
 	}
 	r.History = rec.History()
-	judge.Note(r, append(shortenedLogs(run), cfg.withoutEffect()...)...)
 	if cfg.Streamed {
 		if err := judge.ReadBack(context.WithoutCancel(ctx), r); err != nil {
 			return nil, err
@@ -148,16 +149,18 @@ func (cfg Config) begin(r *Recorded) error {
 	return nil
 }
 
-// withoutEffect returns a warning for each part of the scenario that only a simulation can carry out.
-func (cfg Config) withoutEffect() (warnings []string) {
+// accountForSimulationOnly records a gap for each part of the scenario that only a simulation can carry out.
+func (cfg Config) accountForSimulationOnly(rec *history.Recorder) {
+	untested := func(name, gap string) {
+		rec.AddCoverage(history.Coverage{Name: name, Needed: 1, Optional: true, Gap: gap})
+	}
 	if cfg.Scenario.Timing.Asked() {
-		warnings = append(warnings, "the scenario's timing had no effect, because only simulations control timing")
+		untested("timing", "the scenario's timing had no effect, because only simulations control timing")
 	}
 	if len(cfg.Scenario.Target.Variables) > 0 {
-		warnings = append(warnings, "target.variables had no effect, because only simulations can set them")
+		untested("variables", "target.variables had no effect, because only simulations can set them")
 	}
 	if cfg.Scenario.Checker.Leaks && cfg.Inventory == nil {
-		warnings = append(warnings, "checker.leaks had no effect, because only simulations can count what members hold")
+		untested("leaks", "checker.leaks had no effect, because only simulations can count what members hold")
 	}
-	return warnings
 }

@@ -196,6 +196,9 @@ func faultsOf(sum *reports.Summary, seen *symptom.Symptom) (all []string) {
 			all[i] = fmt.Sprintf("%s (%d times)", phrase, count[phrase])
 		}
 	}
+	if followsForcedElection(sum) {
+		all = append(all, "a forced election")
+	}
 	if seen.Check == "power-cuts" {
 		all = append(all, phrases[symptom.PowerFailure])
 	}
@@ -283,4 +286,20 @@ func (c *Case) Rarity() []int {
 		disks = 1
 	}
 	return []int{elsewhere, min(1, len(t.Limits)), min(1, len(t.Settings)), len(t.Faults) + len(t.Requests) + disks}
+}
+
+// followsForcedElection reports whether a run's violations only showed after the final reads had forced an election.
+func followsForcedElection(sum *reports.Summary) bool {
+	if len(sum.AfterLoad) == 0 || sum.AfterLoad[0].Purpose != history.ForcesElection {
+		return false
+	}
+	forced := sum.AfterLoad[0].Start
+	for _, c := range sum.Counterexamples {
+		accusedLater := slices.ContainsFunc(c.Ops, func(op history.Op) bool { return c.Accused(op) && op.Return > forced })
+		crashedLater := c.Finding.Crash != nil && c.Finding.From > forced
+		if !accusedLater && !crashedLater {
+			return false
+		}
+	}
+	return len(sum.Counterexamples) > 0
 }

@@ -37,6 +37,7 @@ func (f *reading) converge(ctx context.Context) (converged bool, working []histo
 		sameLog := level(now) || idle(before, now) || f.Rec.Now()-began >= restless && caughtUp(before, now)
 		if answeringIsEnough && up(now) || agree(now) && sameLog {
 			f.Rec.UpdateMeta(func(m *history.Meta) { m.Converged = f.Rec.Now() })
+			f.accountForStatuses(context.WithoutCancel(ctx), now)
 			return true, f.Cluster.Nodes
 		}
 		if f.Until(ctx, f.Rec.Now()+f.Slowed(live.StatusEvery/4)) != nil {

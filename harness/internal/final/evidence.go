@@ -23,8 +23,12 @@ func Collect(ctx context.Context, run *live.Run, stuck bool) error {
 	defer run.Waits.For("the members' logs and files")()
 	ctx, cancel := run.WithTimeout(ctx, run.AfterLoad(collectTimeout)+run.Cluster.Data.Patience())
 	defer cancel()
-	if err := collect(ctx, run); err != nil {
+	all, err := collect(ctx, run)
+	if err != nil {
 		return fmt.Errorf("collect evidence: %w", err)
+	}
+	if !stuck { // otherwise, the check of the recovery says what is wrong
+		accountForFiles(run, all)
 	}
 	if stuck && ctx.Err() == nil && run.Cluster.Logs != nil {
 		recordStacks(ctx, run)
@@ -32,11 +36,12 @@ func Collect(ctx context.Context, run *live.Run, stuck bool) error {
 	return nil
 }
 
-// collect records what the members' files show. Long logs are read only as fast as they are written to the history.
-func collect(ctx context.Context, run *live.Run) error {
+// collect records what the members' files show, and returns the first part of each. Long logs are read only as fast as they are recorded.
+func collect(ctx context.Context, run *live.Run) (all []history.Evidence, err error) {
 	if run.Cluster.CollectParts != nil {
-		return run.Cluster.CollectParts(ctx, func(r history.Record) error {
+		err = run.Cluster.CollectParts(ctx, func(r history.Record) error {
 			if r.Evidence != nil {
+				all = append(all, *r.Evidence)
 				run.Rec.AddEvidence(*r.Evidence)
 			} else {
 				run.Rec.AddLog(*r.Log)
@@ -44,18 +49,18 @@ func collect(ctx context.Context, run *live.Run) error {
 			run.Rec.AwaitRoom(ctx)
 			return context.Cause(ctx)
 		})
+		return all, err
 	}
 	if run.Cluster.Collect == nil {
-		return nil
+		return nil, nil
 	}
-	evidence, err := run.Cluster.Collect(ctx)
-	if err != nil {
-		return err
+	if all, err = run.Cluster.Collect(ctx); err != nil {
+		return nil, err
 	}
-	for _, e := range evidence {
+	for _, e := range all {
 		run.Rec.AddEvidence(e)
 	}
-	return nil
+	return all, nil
 }
 
 // recordStacks records what the members are doing. That may end them, so it comes last.

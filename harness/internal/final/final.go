@@ -28,17 +28,23 @@ func Heal(ctx context.Context, run *live.Run) error {
 }
 
 // reading is the reading of a cluster after its load.
-type reading struct{ *live.Run }
+type reading struct {
+	*live.Run
+	caughtUp map[history.NodeID]bool // the members that are known to have caught up
+}
 
 // Read waits until the members agree, reads every key through every member, and replays their histories. It reports whether all members
 // have recovered.
 func Read(ctx context.Context, run *live.Run, watching *watches.Set) bool {
-	f := &reading{run}
+	f := &reading{Run: run, caughtUp: map[history.NodeID]bool{}}
 	watching.Drain(ctx)
 	recovered, working := f.converge(ctx)
 	run.Rec.UpdateMeta(func(m *history.Meta) { m.FinalStart = run.Rec.Now() })
 	defer run.Rec.UpdateMeta(func(m *history.Meta) { m.FinalEnd = run.Rec.Now() })
 	defer run.Waits.For("the final reads")()
+	if !recovered {
+		working = append(working, f.accountForUnreadable(ctx)...)
+	}
 	revisions, served := f.finalReads(ctx, working, recovered && f.rotates())
 	if !recovered {
 		f.recordRefusals(ctx, working)
@@ -51,6 +57,7 @@ func Read(ctx context.Context, run *live.Run, watching *watches.Set) bool {
 	f.readAsLeaders(ctx)
 	if served {
 		f.readOwnStates(ctx)
+		f.showCatchUp(ctx)
 	}
 	return served
 }

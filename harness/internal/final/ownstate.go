@@ -1,7 +1,9 @@
 package final
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -18,43 +20,106 @@ func (f *reading) readOwnStates(ctx context.Context) {
 	if f.DialLocal == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, f.AfterLoad(live.ReadAllTimeout)+f.recoveryTime())
+	all := f.Written.All()
+	keys := slices.DeleteFunc(slices.Clone(all), func(key string) bool { return described.IsList(key) && f.Client.BuiltIn != nil })
+	unread := history.Coverage{Check: "durable", Name: "replica-keys", Needed: max(1, len(all)), Got: len(keys), Optional: true}
+	switch {
+	case len(keys) < len(all):
+		unread.Gap = "the replicas' lists weren't read, because local-read only reads values"
+	case f.Written.TooMany.Load():
+		unread.Gap = "the replicas weren't read, because the load wrote too many keys to read them one by one"
+	}
+	if unread.Gap != "" {
+		f.Rec.AddCoverage(unread)
+	}
+	if len(keys) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, f.AfterLoad(replicaTimeout))
 	defer cancel()
+	replicas := make([]replicaReader, len(f.Cluster.Nodes))
 	var pending sync.WaitGroup
-	for _, node := range f.Cluster.Nodes {
+	for i, node := range f.Cluster.Nodes {
+		r := &replicas[i]
+		r.reading, r.node = f, node
 		pending.Go(func() {
-			if err := f.readOwnState(ctx, node); err != nil {
-				f.Log.Warn("read a member's own state", "node", node, "err", err)
+			if err := r.readAll(ctx, keys); err != nil {
+				r.problem = err.Error()
 			}
 		})
 	}
 	pending.Wait()
+	for i := range replicas {
+		r := &replicas[i]
+		f.Rec.AddCoverage(history.Coverage{Check: "durable", Name: "replica-keys", Node: r.node, Needed: len(keys), Got: r.read,
+			Optional: f.Cluster.Lossy && f.Plan.Meta.Judge != "linearizable",
+			Gap:      fmt.Sprintf("only %d of %d keys were read from the replica of %s (%s)", r.read, len(keys), r.node, r.problem)})
+	}
 }
 
-func (f *reading) readOwnState(ctx context.Context, node history.NodeID) error {
-	own, err := f.DialLocal(ctx, node)
+// replicaTimeout limits the reads of replicas that keep answering, however slowly.
+const replicaTimeout = 30 * time.Minute
+
+// replicaReader reads one member's own state.
+type replicaReader struct {
+	*reading
+	node history.NodeID
+
+	mu       sync.Mutex
+	read     int
+	progress time.Duration // when a read has last succeeded
+	problem  string        // of the first one that failed
+}
+
+func (r *replicaReader) readAll(ctx context.Context, keys []string) error {
+	own, err := r.DialLocal(ctx, r.node)
 	if err != nil {
 		return err
 	}
 	defer own.Close()
-	usual, err := f.Cluster.Dial(ctx, node)
+	usual, err := r.Cluster.Dial(ctx, r.node)
 	if err != nil {
 		return err
 	}
 	defer usual.Close()
-	patient := &catchingUp{Client: own, usual: usual, run: f.Run, until: f.Rec.Now() + f.recoveryTime()}
-	w := f.Sender(node, patient)
-	for _, key := range f.Written.All() {
-		if described.IsList(key) && f.Client.BuiltIn != nil { // a target file's local-read is for values
-			continue
-		}
-		w.Do(ctx, history.Final, f.Rec.Now(), &history.Request{Kind: history.Get, Key: key, Serializable: true})
-		if w.Last.Result.Outcome != history.OK {
-			break // the member has had all of its time
-		}
+	patient := &catchingUp{Client: own, usual: usual, run: r.Run, until: r.Rec.Now() + r.recoveryTime()}
+	r.progress = patient.until // one key may take that long
+	readers := r.readersPerClient()
+	var pending sync.WaitGroup
+	for i := range readers {
+		w := r.Sender(r.node, patient)
+		pending.Go(func() {
+			for k := i; k < len(keys) && ctx.Err() == nil && !r.stalled(); k += readers {
+				w.Do(ctx, history.Final, r.Rec.Now(), &history.Request{Kind: history.Get, Key: keys[k], Serializable: true})
+				r.count(&w.Last)
+			}
+		})
 	}
-	return nil
+	pending.Wait()
+	return ctx.Err()
 }
+
+func (r *replicaReader) count(op *history.Op) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if op.Result.Outcome != history.OK && op.Result.Error != absentOrFailed {
+		r.problem = cmp.Or(r.problem, fmt.Sprintf("%s: %s", op.Request.Key, op.Result.Error))
+		return
+	}
+	r.read++
+	r.progress = max(r.progress, op.Return)
+}
+
+// stalled reports whether the member has answered no read for as long as it had to recover.
+func (r *replicaReader) stalled() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.Rec.Now() > r.progress+r.recoveryTime()
+}
+
+// absentOrFailed is the error of a key that neither kind of read finds, in a store whose absent keys look like errors. The usual final
+// reads show whether it should exist.
+const absentOrFailed = "the key is absent, or both reads failed"
 
 // catchingUp reads a member's own state. A member that is merely behind isn't wrong, so a read is repeated while it differs from a usual
 // one, until the member has had its time to recover.
@@ -66,15 +131,17 @@ type catchingUp struct {
 }
 
 func (c *catchingUp) Do(ctx context.Context, r history.Request) history.Result {
-	for {
-		want, got := c.read(ctx, c.usual, history.Request{Kind: history.Get, Key: r.Key}), c.read(ctx, c.Client, r)
+	for attempt := 0; ; attempt++ {
+		want, got := c.read(ctx, c.usual, history.Request{Kind: history.Get, Key: r.Key}, attempt), c.read(ctx, c.Client, r, attempt)
 		answered := want.Outcome == history.OK && got.Outcome == history.OK
 		if answered && slices.EqualFunc(want.KVs, got.KVs, alike) {
 			got.KVs = want.KVs // if only one of the two reads shows revisions, they mustn't look different
 			return got
 		}
-		late := c.run.Rec.Now() >= c.until
+		late := c.run.Rec.Now() >= c.until && (answered || attempt >= finalRepeats)
 		switch {
+		case late && want.Outcome != history.OK && got.Outcome != history.OK && c.run.PresentKey != "":
+			return history.Result{Outcome: history.Fail, Error: absentOrFailed}
 		case late && want.Outcome != history.OK:
 			return want // without a working cluster, the member can't catch up
 		case late:
@@ -90,8 +157,8 @@ func alike(a, b history.KV) bool {
 	return a.Value == b.Value && (a.Mod == b.Mod || a.Mod == 0 || b.Mod == 0)
 }
 
-func (c *catchingUp) read(ctx context.Context, from cluster.Client, r history.Request) history.Result {
-	ctx, cancel := context.WithTimeout(ctx, c.run.Patience(history.Final))
+func (c *catchingUp) read(ctx context.Context, from cluster.Client, r history.Request, attempt int) history.Result {
+	ctx, cancel := context.WithTimeout(ctx, timeoutOf(c.run, attempt))
 	defer cancel()
 	return from.Do(ctx, r)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
@@ -122,16 +123,32 @@ func (f *reading) readersAt(ctx context.Context, node history.NodeID, client clu
 	}
 }
 
+// readersPerClient returns how many readers may share a client of a target file's store; see readersAt.
+func (f *reading) readersPerClient() int {
+	if !f.Client.Concurrent || f.Client.BuiltIn == nil {
+		return 1
+	}
+	return finalReaders
+}
+
 // finalRead sends a read until it is answered, because an election may come between. Each attempt is an operation of its own. A reader has
 // finalRepeats further attempts for all of its reads together.
 func (w *reader) finalRead(ctx context.Context, req history.Request) history.Op {
-	for {
-		op := w.Now(ctx, history.Final, req)
+	for attempt := 0; ; attempt++ {
+		limited, cancel := context.WithTimeout(ctx, timeoutOf(w.run, attempt))
+		w.Do(limited, history.Final, w.run.Rec.Now(), &req)
+		cancel()
+		op := w.Last
 		if op.Result.Outcome == history.OK || w.repeats == finalRepeats || w.run.Until(ctx, op.Call+history.Tempo(w.run.Cluster.ElectionTimeout)) != nil {
 			return op
 		}
 		w.repeats++
 	}
+}
+
+// timeoutOf returns the time limit for an attempt at a final read, counted from 0. It doubles twice, in case the member is merely slow.
+func timeoutOf(run *live.Run, attempt int) time.Duration {
+	return run.Patience(history.Final) << min(attempt, 2)
 }
 
 // finalRanges reads the whole store page by page, as it is: nobody writes any more. Of a store that is not ours it reads

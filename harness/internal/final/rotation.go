@@ -1,16 +1,18 @@
 package final
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
 // rotation reads each member's own copy of the data in a store whose leader answers all reads. It lets one member after the other lead.
@@ -36,12 +38,7 @@ func (f *reading) hidesCopies() bool {
 
 // rotates reports whether a rotation can read those copies. Something must show which member an answer comes from.
 func (f *reading) rotates() bool {
-	return f.hidesCopies() && (!f.Cluster.Leaderless || f.LeaderReads) && f.has(history.CutsLinks, history.Freezes, history.Kills)
-}
-
-// has reports whether a fault of the run has one of some effects. A rotation only uses those, because the store may not allow others.
-func (f *reading) has(effects ...history.Effect) bool {
-	return slices.ContainsFunc(f.Plan.Schedule, func(step nemesis.Step) bool { return step.Does(effects...) })
+	return f.hidesCopies() && (!f.Cluster.Leaderless || f.LeaderReads) && f.firstAllowed(&partition, &pause, &kill) != nil
 }
 
 // readAsLeaders reads the keys from each member while it leads, if that is needed. It records the members for which that isn't possible,
@@ -58,6 +55,9 @@ func (f *reading) readAsLeaders(ctx context.Context) {
 		f.finalReads(ctx, r.unread, false)
 	}
 	f.Rec.UpdateMeta(func(m *history.Meta) { m.Unread = r.unread })
+	nodes := len(f.Cluster.Nodes)
+	f.Rec.AddCoverage(history.Coverage{Check: "durable", Name: "replicas", Needed: nodes, Got: nodes - len(r.unread), Optional: len(r.unread) > 0,
+		Gap: fmt.Sprintf("the replica of %s wasn't read, because only a leader serves its own; add local-read", verdict.NodeList(r.unread))})
 }
 
 func (r *rotation) run(ctx context.Context) error {
@@ -73,49 +73,31 @@ func (r *rotation) run(ctx context.Context) error {
 	for tries := 0; leader != ""; tries++ {
 		if slices.Contains(r.unread, leader) && r.readAll(ctx, leader) {
 			r.unread = slices.DeleteFunc(r.unread, func(n history.NodeID) bool { return n == leader })
+			r.caughtUp[leader] = true
 		}
 		if len(r.unread) == 0 || tries == triesPerMember*len(r.Cluster.Nodes) {
 			return nil
 		}
-		undo, err := r.depose(ctx, leader, r.unread[tries%len(r.unread)])
-		if err == nil {
-			leader = r.awaitLeader(ctx, leader)
-		}
-		if err := errors.Join(err, undo()); err != nil {
+		var err error
+		if leader, err = r.depose(ctx, leader, r.unread[tries%len(r.unread)]); err != nil {
 			return err
 		}
 	}
 	return errors.New("no member became the leader")
 }
 
-// processTimeout limits the time to pause, resume, kill, or start the leader.
-const processTimeout = 2 * time.Minute
-
-// depose cuts a leader off from all members, and the others from all but the one that should follow it. In a run without partitions, it
-// pauses or kills the leader.
-func (r *rotation) depose(ctx context.Context, leader, next history.NodeID) (undo func() error, err error) {
-	c, undoing := r.Cluster, context.WithoutCancel(ctx)
-	onLeader := func(ctx context.Context, action func(context.Context, history.NodeID) error) error {
-		ctx, cancel := context.WithTimeout(ctx, processTimeout)
-		defer cancel()
-		return action(ctx, leader)
+// depose forces an election, and returns the new leader or "". It cuts the leader off from all members, and the others from all but the
+// one that should follow it. In a run without partitions, it pauses or kills the leader.
+func (r *rotation) depose(ctx context.Context, leader, next history.NodeID) (successor history.NodeID, err error) {
+	fault := finalFault{lever: r.firstAllowed(&partition, &pause, &kill), purpose: history.ForcesElection, targets: []history.NodeID{leader}, leader: leader}
+	if next != leader {
+		fault.hub = next
 	}
-	switch {
-	case r.has(history.CutsLinks) && c.Network != nil:
-	case r.has(history.Freezes):
-		return func() error { return onLeader(undoing, c.Process.Resume) }, onLeader(ctx, c.Process.Pause)
-	default:
-		return func() error { return onLeader(undoing, c.Process.Start) }, onLeader(ctx, c.Process.Kill)
-	}
-	for _, from := range c.Nodes {
-		for _, to := range c.Nodes {
-			ofLeader, ofNext := from == leader || to == leader, from == next || to == next || next == leader
-			if from != to && (ofLeader || !ofNext) {
-				err = errors.Join(err, c.Network.Cut(from, to))
-			}
-		}
-	}
-	return c.Network.MendAll, err
+	err = r.during(ctx, fault, func() string {
+		successor = r.awaitLeader(ctx, leader)
+		return string(cmp.Or(successor, "no other member")) + " became the leader"
+	})
+	return successor, err
 }
 
 // awaitLeader returns the first member but one that serves a read as the leader, or "" if none does in time.
@@ -153,10 +135,7 @@ func (r *rotation) leads(ctx context.Context, node history.NodeID) bool {
 
 // readAll reads every key from one member, and reports whether it has answered all of them itself.
 func (r *rotation) readAll(ctx context.Context, node history.NodeID) bool {
-	readers := finalReaders
-	if !r.Client.Concurrent || r.Client.BuiltIn == nil { // see readersAt
-		readers = 1
-	}
+	readers := r.readersPerClient()
 	complete := make([]bool, readers)
 	var pending sync.WaitGroup
 	for i := range readers {

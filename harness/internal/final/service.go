@@ -83,3 +83,15 @@ func (f *reading) tryRead(ctx context.Context, node history.NodeID, key string) 
 	}
 	return client, "", ""
 }
+
+// askMember sends one request to a member, and doesn't look for the leader. The request isn't part of the history.
+func (f *reading) askMember(ctx context.Context, node history.NodeID, req history.Request) history.Result {
+	client, err := f.Dialler(f.DialMember)(ctx, node)
+	if err != nil {
+		return history.Result{Error: err.Error()}
+	}
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(ctx, f.Patience(history.Final))
+	defer cancel()
+	return client.Do(ctx, req)
+}

@@ -68,12 +68,12 @@ func (f *reading) readSettled(ctx context.Context, readers []*reader, key string
 		w.Invoke(history.Final, f.Rec.Now(), &req)
 	}
 	results := make([]history.Result, len(readers))
-	for {
+	for attempt := 0; ; attempt++ {
 		late := f.Rec.Now() >= until
 		var pending sync.WaitGroup
 		for i, w := range readers {
 			pending.Go(func() {
-				ctx, cancel := context.WithTimeout(ctx, f.Patience(history.Final))
+				ctx, cancel := context.WithTimeout(ctx, timeoutOf(f.Run, attempt))
 				defer cancel()
 				results[i] = w.Client.Do(ctx, req)
 			})

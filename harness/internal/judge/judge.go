@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/programs"
@@ -23,9 +22,6 @@ import (
 
 // slowedByAssertions warns that the latencies are not those of a store in normal operation.
 const slowedByAssertions = "latencies are higher than users would see: the members checked their own invariants (target.assertions)"
-
-// unaimed warns that the faults aren't those that the scenario asked for.
-const unaimed = "faults of the leader or of a follower hit any member, because nothing shows which one leads; add leader to the target file"
 
 // Judge checks a run and writes its reports; harness.Judge has the details.
 func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, opts reports.Options) (*reports.Summary, error) {
@@ -136,9 +132,6 @@ func (r *Recorded) options(s *scenarios.Scenario, results []checker.Result, opts
 	opts.Expect, opts.Internal, opts.Signal = s.Expect, bug(results), cmp.Or(opts.Signal, r.Signal)
 	opts.Fidelity, opts.Gauges, opts.Environment, opts.Space = r.Fidelity, r.Gauges, r.Environment, r.Space
 	opts.Warnings = append(opts.Warnings, r.warnings...)
-	if slices.ContainsFunc(r.History.Faults, func(f history.Fault) bool { return f.Unaimed }) {
-		opts.Warnings = append(opts.Warnings, unaimed)
-	}
 	if s.Target.Assertions {
 		opts.Warnings = append(opts.Warnings, slowedByAssertions)
 	}
