@@ -239,6 +239,9 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 	}
 	if sum := r.Summary; sum != nil {
 		s.Store, s.Version = cmp.Or(s.Store, sum.Meta.Target), cmp.Or(s.Version, sum.Meta.Version)
+		if exit := r.Exit(); exit == reports.ExitPass || exit == reports.ExitUnknown {
+			s.countCoverage(sum.Coverage())
+		}
 		s.Leaders += sum.LeadersSeen
 		s.Tested += max(0, sum.Meta.FinalEnd).Seconds()
 		for _, e := range sum.Excused {
@@ -354,7 +357,7 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 		}
 	}
 	err := h.concludeSearch()
-	h.state.Notes = h.details()
+	h.state.Notes, h.state.Coverage = h.details(), h.coverage()
 	o := h.outcome()
 	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())
 	return o, nil

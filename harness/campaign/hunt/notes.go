@@ -27,7 +27,7 @@ func (h *Hunt) notes() (rows [][]string) {
 	}
 	suspicious := slices.DeleteFunc(s.undecided(), labeled("no verdict"))
 	rows = slices.Concat(rows, h.programNotes(), s.acceptedNotes(h.opts.Verbose), s.acceptedAnswerNotes())
-	rows = slices.Concat(rows, s.untestedSizes(), s.floodNotes(), suspicious)
+	rows = slices.Concat(rows, s.floodNotes(), suspicious)
 	undecided := 0
 	for _, u := range s.Undecided {
 		undecided += u.Runs
@@ -38,10 +38,7 @@ func (h *Hunt) notes() (rows [][]string) {
 	if h.opts.Overtime > 0 && h.opts.Left() == 0 && len(s.unaccounted()) > 0 {
 		rows = append(rows, []string{"extra time", fmt.Sprintf("%v beyond the budget weren't enough for the comparisons", h.opts.Overtime)})
 	}
-	if h.ranWithoutFaults() && !s.violated() {
-		rows = append(rows, []string{"warning", "the hunt ended before any fault took effect; raise --budget or --runs"})
-	}
-	for _, gap := range s.Untested {
+	for _, gap := range untested(h.coverage()) {
 		rows = append(rows, []string{"untested", gap})
 	}
 	for _, warning := range h.opts.Warnings {

@@ -64,7 +64,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	for _, h := range hunts {
 		page.Hunts = append(page.Hunts, html.Hunt{
 			Target: h.tested(), Began: h.Began, Seed: h.Seed, Runs: h.Runs, Tested: seconds(h.Tested), Situations: len(h.Situations), Findings: len(h.open()),
-			Notes: h.Notes, Untested: h.Untested,
+			Notes: h.Notes, Untested: union(h.Untested, untested(h.Coverage)),
 		})
 	}
 	return html.WriteFindings(w, page, folder)

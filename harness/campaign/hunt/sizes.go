@@ -1,11 +1,6 @@
 package hunt
 
 import (
-	"fmt"
-	"maps"
-	"slices"
-
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/reports"
 )
@@ -33,14 +28,4 @@ func (s *State) onlySingleMembers() (tried bool) {
 		tried = tried || nodes > 1
 	}
 	return tried
-}
-
-// untestedSizes has a row for each size of cluster that has never started.
-func (s *State) untestedSizes() (rows [][]string) {
-	for _, nodes := range slices.Sorted(maps.Keys(s.Started)) {
-		if !s.Started[nodes] {
-			rows = append(rows, []string{"not tested", fmt.Sprintf("no cluster of %s has started", verdict.Count(nodes, "member"))})
-		}
-	}
-	return rows
 }

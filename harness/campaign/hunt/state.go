@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -69,6 +70,10 @@ type State struct {
 	WithFault   counts               `json:"runs_with_fault,omitempty"`   // by the name of the fault
 	Started     map[int]bool         `json:"started,omitempty"`           // by the number of members: whether any such cluster has started
 	WithTrouble counts               `json:"runs_with_trouble,omitempty"` // by the title of a gate.Trouble
+	// RunCoverage counts the runs that needed each kind of evidence, and those that got it.
+	RunCoverage []history.Coverage `json:"run_coverage,omitempty"`
+	// Coverage is the coverage record of the hunt, as of its last conclusion.
+	Coverage []history.Coverage `json:"coverage,omitempty"`
 	searchState
 
 	// Troubles are the other bad outcomes of a hunt that judges a change. Those that keep it from passing become findings.

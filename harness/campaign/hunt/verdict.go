@@ -50,36 +50,6 @@ func (s *State) violated() bool {
 	})
 }
 
-// doubt says why the hunt can't pass, even without a violation; "" = it can. A few runs without a verdict don't keep it
-// from passing, but one at least must show that enough happened.
-func (h *Hunt) doubt() string {
-	s, undecided := h.state, 0
-	for _, u := range s.Undecided {
-		if !u.Idle {
-			undecided += u.Runs
-		}
-	}
-	switch open := len(s.unaccounted()); {
-	case open > 0:
-		return "it may be to blame for " + verdict.Count(open, "finding")
-	case s.Passed == 0:
-		return "no run has passed"
-	case 2*undecided >= s.Runs:
-		return "at least half of the runs have no verdict"
-	case s.onlySingleMembers():
-		return "no cluster of several members has started"
-	case s.Change != nil && s.Change.Untested():
-		return "none of its lines are known to have run"
-	case s.Change != nil && h.noFaultStruck(), len(h.space.Base.Faults.Random) > 0 && h.ranWithoutFaults():
-		return "no fault has taken effect"
-	case h.opts.SameAnswers && s.Programs.WithBase == 0:
-		return "no answers were compared with those of the base"
-	case h.opts.SameAnswers && s.Programs.Open > 0:
-		return "an answer seems to differ, and no time was left to confirm that"
-	}
-	return ""
-}
-
 // noFaultStruck reports whether the hunt has faults, and hasn't tested any of them.
 func (h *Hunt) noFaultStruck() (hasFaults bool) {
 	for _, f := range h.space.Faults {

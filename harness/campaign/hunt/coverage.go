@@ -1,0 +1,122 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// countCoverage adds the coverage record of a run to the hunt's, which counts the runs that needed each kind of evidence and those that got it.
+func (s *State) countCoverage(run []history.Coverage) {
+	sameKind := func(a history.Coverage) func(history.Coverage) bool {
+		return func(b history.Coverage) bool { return a.Check == b.Check && a.Fault == b.Fault && a.Name == b.Name }
+	}
+	for i, c := range run {
+		if slices.ContainsFunc(run[:i], sameKind(c)) || c.Name == "possible" {
+			continue
+		}
+		at := slices.IndexFunc(s.RunCoverage, sameKind(c))
+		if at < 0 {
+			at = len(s.RunCoverage)
+			s.RunCoverage = append(s.RunCoverage, history.Coverage{Check: c.Check, Fault: c.Fault, Name: c.Name, Optional: true})
+		}
+		total := &s.RunCoverage[at]
+		total.Needed++
+		short := slices.IndexFunc(run, func(other history.Coverage) bool { return sameKind(c)(other) && other.Short() })
+		if short < 0 {
+			total.Got++
+			continue
+		}
+		total.Gap = cmp.Or(total.Gap, summary.Clip(run[short].Gap, 300))
+		total.Optional = total.Optional && run[short].Optional
+	}
+}
+
+// systematic is how many runs must all have lacked some evidence for that to be no accident of their random scenarios.
+const systematic = 3
+
+// coverage returns the hunt's coverage record. Evidence counts as covered if any run got it.
+func (h *Hunt) coverage() []history.Coverage {
+	s, all := h.state, h.ownCoverage()
+	for _, c := range s.RunCoverage {
+		// Some entries only exist in runs that lack the evidence, so they say nothing about the other runs.
+		if c.Got == 0 && 2*c.Needed <= s.Runs && c.Fault == "" {
+			continue
+		}
+		c.Optional = c.Optional || c.Needed < systematic || c.Name == "effects" // random faults often find nothing to hit
+		c.Needed = 1
+		all = append(all, c)
+	}
+	for _, nodes := range slices.Sorted(maps.Keys(s.Started)) {
+		if !s.Started[nodes] {
+			all = append(all, history.Coverage{Name: "cluster-size", Needed: 1, Optional: true,
+				Gap: fmt.Sprintf("no cluster of %s has started", verdict.Count(nodes, "member"))})
+		}
+	}
+	for _, gap := range s.Untested {
+		names, reason, _ := strings.Cut(gap, ": ")
+		all = append(all, history.Coverage{Fault: names, Name: "possible", Needed: 1, Optional: true, Gap: reason})
+	}
+	for i := range all {
+		if !all[i].Short() {
+			all[i].Optional, all[i].Gap = false, ""
+		}
+	}
+	return all
+}
+
+// ownCoverage returns what the hunt needs as a whole. A few runs without a verdict don't keep it from passing.
+func (h *Hunt) ownCoverage() []history.Coverage {
+	s, decided := h.state, h.state.Runs
+	for _, u := range s.Undecided {
+		if !u.Idle {
+			decided -= u.Runs
+		}
+	}
+	var all []history.Coverage
+	lacks := func(missing bool, name, gap string) {
+		if missing {
+			all = append(all, history.Coverage{Name: name, Needed: 1, Gap: gap})
+		}
+	}
+	open := len(s.unaccounted())
+	lacks(open > 0, "blame", "it may be to blame for "+verdict.Count(open, "finding"))
+	all = append(all,
+		history.Coverage{Name: "passed-runs", Needed: 1, Got: s.Passed, Gap: "no run has passed"},
+		history.Coverage{Name: "decided-runs", Needed: s.Runs/2 + 1, Got: decided, Gap: "at least half of the runs have no verdict"})
+	lacks(s.onlySingleMembers(), "clusters", "no cluster of several members has started")
+	lacks(s.Change != nil && s.Change.Untested(), "changed-lines", "none of its lines are known to have run")
+	lacks(s.Change != nil && h.noFaultStruck() || len(h.space.Base.Faults.Random) > 0 && h.ranWithoutFaults(), "faults", "no fault has taken effect")
+	lacks(h.opts.SameAnswers && s.Programs.WithBase == 0, "compared-answers", "no answers were compared with those of the base")
+	lacks(h.opts.SameAnswers && s.Programs.Open > 0, "confirmed-answers", "an answer seems to differ, and no time was left to confirm that")
+	if h.ranWithoutFaults() && !s.violated() {
+		all = append(all, history.Coverage{Name: "faults", Needed: 1, Optional: true, Gap: "the hunt ended before any fault took effect; raise --budget or --runs"})
+	}
+	return all
+}
+
+// doubt says why the hunt can't pass, even without a violation; "" = it can.
+func (h *Hunt) doubt() string {
+	for _, c := range h.coverage() {
+		if c.Blocks() {
+			return c.Gap
+		}
+	}
+	return ""
+}
+
+// untested returns the gaps of a record as "SUBJECT: REASON", except those that are about the hunt's own verdict.
+func untested(record []history.Coverage) (gaps []string) {
+	for _, c := range record {
+		if c.Short() && (c.Optional || c.Check != "") {
+			gaps = append(gaps, c.Subject()+": "+c.Gap)
+		}
+	}
+	return gaps
+}

@@ -1,0 +1,35 @@
+package hunt
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Calm runs that pass don't make up for storms that never met a working store.
+func TestCoverageOfRuns(t *testing.T) {
+	empty := history.Coverage{Check: "activity", Fault: "storm", Name: "storm-writes", Needed: 5, Gap: "no writes"}
+	served, optional := empty, empty
+	served.Got, optional.Optional = 5, true
+	for name, c := range map[string]struct {
+		runs     []history.Coverage
+		doubt    string
+		untested bool
+	}{
+		"never":         {[]history.Coverage{empty, empty, empty}, "no writes", true},
+		"by accident":   {[]history.Coverage{empty, empty}, "", true},
+		"once":          {[]history.Coverage{empty, empty, empty, served}, "", false},
+		"only optional": {[]history.Coverage{optional, optional, optional}, "", true},
+	} {
+		h := &Hunt{state: &State{Runs: 10, Passed: 6, WithFault: counts{"storm": len(c.runs)}}}
+		h.space = &Space{Base: scenarios.Default()}
+		for _, entry := range c.runs {
+			h.state.countCoverage([]history.Coverage{entry, entry})
+		}
+		if got := slices.Contains(untested(h.coverage()), "storm: no writes"); h.doubt() != c.doubt || got != c.untested {
+			t.Errorf("%s: the doubt is %q, and the record %+v", name, h.doubt(), h.coverage())
+		}
+	}
+}
