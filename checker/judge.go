@@ -37,7 +37,22 @@ func JudgeFrom(ctx context.Context, s *history.Stream, names []string, lim Limit
 		}
 	}
 	defer pace(verdict.HeapBytes())()
+	var ambiguous ambiguities
 	j := &judging{stream: s, lim: lim, checkers: bind(checkers, s.Outline)}
+	results, err := j.conclude(ctx, func(p *history.Piece) {
+		ambiguous.add(p)
+		if also != nil {
+			also(p)
+		}
+	})
+	if err != nil || len(j.seen.Malformed) > 0 || ambiguous.first == nil {
+		return results, err
+	}
+	return j.judgeBothWays(ctx, results, &ambiguous)
+}
+
+// conclude runs the checks on one reading of the history, and applies the excuses.
+func (j *judging) conclude(ctx context.Context, also func(*history.Piece)) ([]Result, error) {
 	results, err := j.run(ctx, also)
 	if err != nil || len(j.seen.Malformed) > 0 {
 		return results, err
@@ -49,9 +64,8 @@ func JudgeFrom(ctx context.Context, s *history.Stream, names []string, lim Limit
 		return nil, err
 	}
 	for i := range results {
-		account(s.Outline, &results[i], len(names) > 0)
-		stricter(s.Outline, &results[i])
-		untimed(s.Outline, &results[i])
+		stricter(j.stream.Outline, &results[i])
+		untimed(j.stream.Outline, &results[i])
 	}
 	return results, nil
 }

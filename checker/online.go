@@ -53,6 +53,10 @@ func (o *Online) Add(records []history.Record, until time.Duration) Certified {
 		if r.Call != nil {
 			verdict.EachPut(&r.Call.Request, func(p verdict.Pair) { o.asked[0][check.PairHash(p)] = struct{}{} })
 		}
+		if r.Return != nil && r.Return.Result.Ambiguous() { // only the cautious reading may accuse
+			r.Return = new(*r.Return)
+			r.Return.Assume(history.Unknown)
+		}
 		o.feed.Add(r)
 	}
 	return o.certified(o.feed.Now(until))

@@ -95,6 +95,7 @@ var (
 	compareFields       = tagged[Compare]()
 	leaderFields        = tagged[LeaderKey]()
 	saidFields          = tagged[Said]()
+	ambiguityFields     = tagged[Ambiguity]()
 	attemptFields       = tagged[Attempt]()
 	optionFields        = tagged[Options]()
 	metaFields          = tagged[Meta]()

@@ -68,6 +68,10 @@ func appendOther(b []byte, prefix string, field any, always bool) []byte {
 		if *v != nil {
 			b = appendObject(append(b, prefix...), *v, saidFields)
 		}
+	case **Ambiguity:
+		if *v != nil {
+			b = appendObject(append(b, prefix...), *v, ambiguityFields)
+		}
 	case *[]Attempt:
 		b = appendList(b, prefix, *v, func(b []byte, a *Attempt) []byte { return appendObject(b, a, attemptFields) })
 	case **Options:
@@ -173,6 +177,11 @@ func (s *jsonScanner) value(field any) {
 	case **Said:
 		*v = &Said{}
 		readObject(s, *v, saidFields, "")
+	case **Ambiguity:
+		if !s.null() {
+			*v = &Ambiguity{}
+			readObject(s, *v, ambiguityFields, "")
+		}
 	case **Options:
 		if *v = (&Options{}); !s.null() {
 			readObject(s, *v, optionFields, "the options of a request")

@@ -149,6 +149,8 @@ type Said struct {
 	Rule string `json:"rule,omitempty"`
 	// Earlier are the attempts before the last one, in their order. A write is only sent again if its attempt has failed.
 	Earlier []Attempt `json:"earlier,omitempty"`
+	// Ambiguous is set if the last response may or may not mean that the request was served. The result then has the likelier reading.
+	Ambiguous *Ambiguity `json:"ambiguous,omitempty"`
 }
 
 // Attempt is a request that a member didn't serve, and that was then taken to another one.

@@ -18,7 +18,8 @@ type Stream struct {
 	Outline *History
 	Ops     int // how many there are
 
-	file *streamFile // nil = the history is in memory
+	file    *streamFile // nil = the history is in memory
+	assumed *Outcome    // the reading of the file's ambiguous responses; nil = as recorded
 }
 
 // Piece is the next part of a history. Its records must not be changed. Keeping one of them doesn't keep the others.
@@ -103,7 +104,7 @@ const pieceRecords = 1 << 12
 // are left out, because they repeat the whole run at its end: see Replay.
 func (s *Stream) Read(ctx context.Context, each func(*Piece) error) error {
 	if s.file != nil {
-		return s.file.read(ctx, everything, each)
+		return s.readFile(ctx, everything, each)
 	}
 	p := s.Outline.Piece()
 	p.Responses = slices.DeleteFunc(p.Responses, func(d Delivery) bool { return d.Watch.Replays() })
@@ -133,7 +134,7 @@ func (s *Stream) EachOp(ctx context.Context, each func(*Op)) error {
 		}
 		return nil
 	}
-	return s.file.read(ctx, selection{since: math.MinInt64}, func(p *Piece) error {
+	return s.readFile(ctx, selection{since: math.MinInt64}, func(p *Piece) error {
 		for _, op := range p.Ops {
 			each(op)
 		}
@@ -156,7 +157,7 @@ func (s *Stream) Finals(ctx context.Context) (finals []*Op, err error) {
 		return nil, nil
 	}
 	read := 0
-	err = s.file.read(ctx, selection{since: s.file.firstFinal}, func(p *Piece) error {
+	err = s.readFile(ctx, selection{since: s.file.firstFinal}, func(p *Piece) error {
 		read += len(p.Ops)
 		for _, op := range p.Ops {
 			keep(op)
@@ -205,6 +206,9 @@ func (s *Stream) Whole(ctx context.Context) (*History, error) {
 	read, err := s.file.whole(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if s.assumed != nil {
+		read.assume(*s.assumed)
 	}
 	h := *s.Outline
 	h.Ops, h.Watches, h.Evidence, h.extent = read.Ops, read.Watches, slices.Clone(h.Evidence), extent{}

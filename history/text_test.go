@@ -45,7 +45,7 @@ p4 n1 [54ms 55ms] leader chair -> ok (chair/4d again create=15 mod=16 version=2 
 p4 n1 [55ms 56ms] append x "7 " lease=9 -> ok prev=(x "6 " mod=2) rev=17
 p5 n1 [55ms 2s] txn then {append x ""; get x} -> unknown deadline exceeded
 p9 n3 [56ms 57ms probe] get x -> 4 mod=12 rev=12
-p6 n1 [58ms 59ms] range a b user=u1:secret sort=value no-order max-mod=9 min-create=2 -> ok unasked by=n2 answer="200 ok" rule="read.ok in line 5" earlier=((n1 "503 not leader" "not-leader in line 7"))
+p6 n1 [58ms 59ms] range a b user=u1:secret sort=value no-order max-mod=9 min-create=2 -> ok unasked by=n2 answer="200 ok" rule="read.ok in line 5" earlier=((n1 "503 not leader" "not-leader in line 7")) ambiguous=(ok 7 "read: { ok: 200 }" "doubtful: ok")
 p6 n1 [60ms 61ms] delete a no-prev -> ok
 p6 n1 [62ms 63ms] step pause 5ms -> ok
 watch 0 n1 [1ms 10s] observer end="\x00" start=1 prev-kv progress compacted=4
@@ -152,7 +152,7 @@ func TestParseErrors(t *testing.T) {
 		`p1 n1 [1ms 2ms] txn if {age x = 3} -> ok`:         `column 25: expected what to compare, found "age x = 3} -> ok"; allowed: value, version, mod, create, lease`,
 		`p1 n1 [1ms 2ms] txn if {mod x ~ 3} -> ok`:         `column 31: expected a comparison, found "~ 3} -> ok"; allowed: != = < >`,
 		`p1 n1 [1ms 2ms] txn then {get x -> ok`:            `column 33: expected "}", found "-> ok"`,
-		`p1 n1 [1ms 2ms] get naïve -> 3 mod=5 rev=7 ver=1`: `column 44: unknown option "ver"; allowed: count, deleted, key, lease, ttl, granted, keys, leader, prev, rev, member, cluster, term, more, unasked, by, answer, rule, earlier`,
+		`p1 n1 [1ms 2ms] get naïve -> 3 mod=5 rev=7 ver=1`: `column 44: unknown option "ver"; allowed: count, deleted, key, lease, ttl, granted, keys, leader, prev, rev, member, cluster, term, more, unasked, by, answer, rule, earlier, ambiguous`,
 	} {
 		if _, err := ParseOp(line); err == nil || err.Error() != want {
 			t.Errorf("%s\ngot  %v\nwant %s", line, err, want)

@@ -98,7 +98,8 @@ func (s *scanner) resultOptions(res *Result) {
 	var said Said
 	for readOption(s, res, resultFields) || readOption(s, &said, saidFields) {
 	}
-	if said.Answer != "" || said.Rule != "" || said.Earlier != nil {
+	hasText := said.Answer != "" || said.Rule != ""
+	if hasText || said.Earlier != nil || said.Ambiguous != nil {
 		res.Said = new(said)
 	}
 	if s.optionAhead() {

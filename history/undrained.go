@@ -107,6 +107,9 @@ func (r *Result) weight() (bytes int) {
 	}
 	if said := r.Said; said != nil {
 		bytes += int(unsafe.Sizeof(*said)) + len(said.Answer) + len(said.Earlier)*int(unsafe.Sizeof(Attempt{}))
+		if a := said.Ambiguous; a != nil {
+			bytes += int(unsafe.Sizeof(*a)) + len(a.Value) + len(a.IfServed) + len(a.IfError)
+		}
 	}
 	return bytes
 }

@@ -105,7 +105,8 @@ func (f *Form) op(op *Op) {
 	case op.Call < prev.returned:
 		c.add("operation %d overlaps operation %d of the same process %d: called at %v, before the other returned at %v", op.ID, prev.id, op.Process, op.Call, prev.returned)
 	}
-	f.previous, f.last[op.Process] = op, lastOp{op.ID, op.Return, op.Result.Outcome == Unknown}
+	ended := op.Result.Outcome == Unknown && !op.Result.Ambiguous() // the client may have taken the response at face value
+	f.previous, f.last[op.Process] = op, lastOp{op.ID, op.Return, ended}
 }
 
 // next takes the time of a watch's next response.

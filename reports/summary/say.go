@@ -25,7 +25,7 @@ func Say(op history.Op) (asked, told string) {
 	words := slices.DeleteFunc(strings.Fields(told), func(word string) bool {
 		return slices.ContainsFunc([]string{"rev=", "mod=", "term=", "member=", "cluster="}, func(field string) bool { return strings.HasPrefix(word, field) })
 	})
-	if said != nil && said.Answer != "" && !onlyValue.MatchString(said.Answer) {
+	if said != nil && !strings.Contains(op.Result.Error, said.Answer) && !onlyValue.MatchString(said.Answer) {
 		words = append(words, "said", "“"+said.Answer+"”")
 	}
 	return asked, strings.Join(words, " ")

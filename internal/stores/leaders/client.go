@@ -70,7 +70,9 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 		result := c.try(ctx, node, r)
 		s.asked, s.named = append(s.asked, node), Named(result.Error, route.Addresses, node)
 		var next history.NodeID
-		if mayRepeat := result.Outcome == history.Fail || result.Outcome == history.Unknown && s.reads; mayRepeat {
+		// An ambiguous response may show a lost value, so another member's must not replace it in the history.
+		failedRead := s.reads && result.Outcome == history.Unknown && !result.Ambiguous()
+		if result.Outcome == history.Fail || failedRead {
 			next = c.await(ctx, &s)
 		}
 		if next == "" {
@@ -151,10 +153,11 @@ func withAttempts(result history.Result, earlier []history.Attempt) history.Resu
 	if len(earlier) == 0 {
 		return result
 	}
-	said := history.Said{Earlier: earlier}
+	var said history.Said
 	if result.Said != nil {
-		said.Answer, said.Rule = result.Said.Answer, result.Said.Rule
+		said = *result.Said
 	}
+	said.Earlier = earlier
 	result.Said = &said
 	return result
 }

@@ -177,7 +177,7 @@ func (f *Finder) end(s sending, result *history.Result, timedOut bool) {
 	case result.Outcome == history.OK:
 		service.usual = max(now.Sub(s.at), service.usual-service.usual/4)
 		f.served(cmp.Or(result.By, s.node), s)
-	case result.Outcome == history.Fail || f.route.Doubtful && !timedOut:
+	case result.Outcome == history.Fail, f.route.Doubtful && !timedOut, s.reads && result.Ambiguous():
 		f.refused(s)
 	}
 	if f.news != nil && (wasQuiet && !service.quiet(now) || f.leader != former && f.leader != "") {
