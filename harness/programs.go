@@ -13,7 +13,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/harness/internal/judge"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
-	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
@@ -97,9 +96,6 @@ func endPrograms(run *live.Run, programs *clients.Pool, r *Recorded) {
 	defer run.Waits.For("the client programs to end")()
 	programs.CloseIdle()
 	judge.Note(r, programs.Warnings()...)
-	if builtIn := programs.Program.BuiltIn; builtIn != nil {
-		noteDoubts(r, builtIn, run.Rec)
-	}
 	run.Rec.UpdateMeta(func(m *history.Meta) {
 		programs.Describe(m)
 		if length := m.LoadEnd - m.LoadStart + run.Plan.Warmup; length >= time.Second && !run.Choices.Simulated {
@@ -125,15 +121,4 @@ func unusedConns(p *Plan, api *described.API) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("load.conns had no effect: with api: %s, each open request needs a connection of its own", api.Protocol)}
-}
-
-// noteDoubts says which answers a built-in client didn't understand. A run can't pass if one of them may hide a wrong value.
-func noteDoubts(r *Recorded, builtIn *described.Clients, rec *history.Recorder) {
-	for _, doubt := range builtIn.Doubts() {
-		if !doubt.Hides {
-			judge.Note(r, doubt.Sentence)
-			continue
-		}
-		rec.UpdateMeta(func(m *history.Meta) { m.Incomplete = problems.Add(m.Incomplete, errors.New(doubt.Sentence)) })
-	}
 }

@@ -3,7 +3,6 @@ package described
 import (
 	"encoding/json"
 	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -20,6 +19,8 @@ type Answer struct {
 	redirect string // "redirect to n2"; "" = it isn't one
 	// openEnded says that only the end of the connection marked the end of the body, so a crash may have cut it off.
 	openEnded bool
+	// isStatus says that the body describes the member, so errors in it aren't about the request.
+	isStatus bool
 
 	parsed bool
 	json   any
@@ -61,20 +62,22 @@ func (all Conditions) match(a *Answer) (found *Condition) {
 
 // String returns the condition as a target file would have it.
 func (c Condition) String() string {
-	text := "{ status: " + strconv.Quote(c.Status)
-	if _, err := strconv.Atoi(c.Status); err == nil {
-		text = "{ status: " + c.Status
+	var fields []string
+	if isNumber(c.Status) {
+		fields = append(fields, "status: "+c.Status)
+	} else if c.Status != "" {
+		fields = append(fields, "status: "+strconv.Quote(c.Status))
 	}
 	if c.Field != "" {
-		text += ", field: " + strconv.Quote(c.Field)
+		fields = append(fields, "field: "+strconv.Quote(c.Field))
 	}
 	if c.Says != "" {
-		text += ", says: " + strconv.Quote(c.Says)
+		fields = append(fields, "says: "+strconv.Quote(c.Says))
 	}
 	if c.Is != nil {
-		text += ", is: " + strconv.Quote(*c.Is)
+		fields = append(fields, "is: "+strconv.Quote(*c.Is))
 	}
-	return text + " }"
+	return "{ " + strings.Join(fields, ", ") + " }"
 }
 
 func (c Condition) holds(a *Answer) bool {
@@ -168,13 +171,19 @@ func textOf(part any) string {
 	if text, ok := part.(string); ok || part == nil {
 		return text
 	}
-	text, _ := json.Marshal(part) // it was JSON before
-	return string(text)
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(part) // it was JSON before
+	return strings.TrimSuffix(text.String(), "\n")
 }
 
-// document returns the answer's JSON object or list, or nil.
+// document returns the answer's JSON object or list, or nil. One with too many items is treated as plain text.
 func (a *Answer) document() any {
-	if body := strings.TrimSpace(a.Body); !a.parsed && body != "" && strings.ContainsRune(`{["`, rune(body[0])) {
+	if a.parsed {
+		return a.json
+	}
+	if body := strings.TrimSpace(a.Body); body != "" && strings.ContainsRune(`{["`, rune(body[0])) && !tooManyItems(body) {
 		decoder := json.NewDecoder(strings.NewReader(body))
 		decoder.UseNumber()
 		_ = decoder.Decode(&a.json) // it stays nil
@@ -185,7 +194,7 @@ func (a *Answer) document() any {
 
 // succeeded reports whether the status means success, and the body doesn't take that back.
 func (a *Answer) succeeded() bool {
-	return a.Meaning == Success && !strings.EqualFold(strings.TrimSpace(a.Body), "false") && !complains(a.document())
+	return a.Meaning == Success && !strings.EqualFold(strings.TrimSpace(a.Body), "false") && (a.isStatus || !complains(a.document()))
 }
 
 // succeededApartFrom doesn't take one field for a sign of an error.
@@ -193,26 +202,5 @@ func (a *Answer) succeededApartFrom(field string) bool {
 	object, _ := a.document().(map[string]any)
 	object = maps.Clone(object)
 	delete(object, field)
-	return a.Meaning == Success && !complains(object)
-}
-
-// complains recognizes the usual ways to report an error in JSON. A mistake here only makes an outcome unknown.
-func complains(part any) bool {
-	if list, ok := part.([]any); ok {
-		return slices.ContainsFunc(list, complains)
-	}
-	object, _ := part.(map[string]any)
-	for name, value := range object {
-		switch name = strings.ToLower(name); {
-		case name == "error" || name == "err" || name == "errors":
-			if text := textOf(value); !isZero(text) && !strings.EqualFold(text, "ok") {
-				return true
-			}
-		case name == "status" && (value == "error" || value == "fail"):
-			return true
-		case (name == "ok" || name == "success") && value == false, complains(value):
-			return true
-		}
-	}
-	return false
+	return a.Meaning == Success && (a.isStatus || !complains(object))
 }

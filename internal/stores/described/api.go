@@ -6,6 +6,7 @@
 //
 // Doubt is the default. Package trial finds out which answers really mean success, an absent key, and a lost compare-and-swap. After
 // that, an answer only has one of these meanings if it is like those of the trial, or if the description names it with its status.
+// Any other answer that could have one is recorded as ambiguous, and the checker judges it both ways.
 package described
 
 import (

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 
 // Transport carries requests to one member, any number at a time.
@@ -41,14 +42,14 @@ type Clients struct {
 	numbers   numbering
 	sessions  sessions
 	sent      sentValues
-	doubts    doubts
+	redactor  atomic.Pointer[secrets.Redactor] // nil until it is needed
 	learned   familiar
 	known     atomic.Pointer[familiar] // nil until the trial has ended
 }
 
 // Open returns a client of a member. It connects when it has a request.
 func (all *Clients) Open(node history.NodeID, way cluster.Way, level string) (cluster.Client, error) {
-	c := &client{Clients: all, way: way, level: level, forms: map[string]*form{}, transports: map[string]Transport{}}
+	c := &client{Clients: all, node: node, way: way, level: level, forms: map[string]*form{}, transports: map[string]Transport{}}
 	for name := range all.API.Calls {
 		f, err := all.API.formOf(name, level)
 		if err == nil && c.transports[f.protocol] == nil {
@@ -77,6 +78,7 @@ func (all *Clients) transport(protocol string, node history.NodeID, way cluster.
 
 type client struct {
 	*Clients
+	node       history.NodeID
 	way        cluster.Way
 	level      string
 	forms      map[string]*form
@@ -96,7 +98,7 @@ func Ask(call string, values map[string]string) history.Request {
 func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 	f := c.forms[callFor(ctx, &r)]
 	if f == nil || !plain(&r) {
-		return failure(ctx, NotSent("the target file doesn't describe such a request"))
+		return c.failure(ctx, NotSent("the target file doesn't describe such a request"))
 	}
 	if r.Kind == history.Append {
 		r.Value = strings.TrimSuffix(r.Value, " ")
@@ -132,9 +134,9 @@ func (c *client) roundTrip(ctx context.Context, t Transport, r Request) (Answer,
 	return answer, err
 }
 
-func failure(ctx context.Context, err error) history.Result {
+func (all *Clients) failure(ctx context.Context, err error) history.Result {
 	if why, ok := errors.AsType[NotSent](err); ok {
-		return history.Result{Outcome: history.Fail, Error: why.Error()}
+		return history.Result{Outcome: history.Fail, Error: all.redact(why.Error())}
 	}
 	_, broken := errors.AsType[*net.OpError](err)
 	switch {
@@ -145,7 +147,7 @@ func failure(ctx context.Context, err error) history.Result {
 	case broken: // its text has the ports
 		return history.Result{Error: "connection lost"}
 	}
-	return history.Result{Error: clip(err.Error(), 120)}
+	return history.Result{Error: all.excerpt(err.Error(), 120)}
 }
 
 // Close implements cluster.Client.

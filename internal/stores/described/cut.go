@@ -36,18 +36,19 @@ func (x *exchange) mayBeCut(known *familiar) bool {
 		return false
 	case r.meaning == Refusal:
 		return a.Body == "" && len(x.client.API.Doubtful) > 0
-	case !r.definite() && r.unfamiliar == nil:
+	case !r.definite():
 		return false
-	case x.form.reads() && r.meaning == Success:
+	case x.form.reads() && r.meaning == Success && r.resemblance == confirmed:
 		return !x.client.sent.hasWhole(x.key, r.value)
 	case x.form.reads():
-		return a.Meaning == Success || r.unfamiliar != nil
+		return a.Meaning == Success || r.resemblance != confirmed
 	case strings.HasPrefix(a.Body, "{") || strings.HasPrefix(a.Body, "["):
 		return true
 	}
 	continues := func(body string) bool { return len(body) > len(a.Body) && strings.HasPrefix(body, a.Body) }
 	for _, meaning := range []Meaning{Success, Absent, Conflict} {
-		if s := known.shapes[outcome{x.form.name, meaning, a.Status}]; s != nil && meaning != r.meaning && slices.ContainsFunc(s.bodies, continues) {
+		other := meaning != r.meaning || r.resemblance != confirmed
+		if s := known.shapes[outcome{x.form.name, meaning, a.Status}]; s != nil && other && slices.ContainsFunc(s.bodies, continues) {
 			return true
 		}
 	}

@@ -40,9 +40,7 @@ func (x *exchange) carryOut(ctx context.Context) history.Result {
 			x.reading.meaning = Misfit
 		}
 		x.trace(ctx)
-		result := failure(ctx, err)
-		result.Error = c.API.Secrets.Hide(result.Error)
-		return result
+		return c.failure(ctx, err)
 	}
 	if known != nil {
 		x.confirm(ctx, known)
@@ -59,6 +57,7 @@ func (x *exchange) send(ctx context.Context, known *familiar) (err error) {
 	if err != nil {
 		return err
 	}
+	x.answer.isStatus = x.form.name == Status
 	x.reading = x.form.read(&x.answer, c.API)
 	if x.form.reads() && x.reading.meaning == Success {
 		x.form.findValue(&x.reading, &x.answer, x.operand, known)
@@ -74,8 +73,11 @@ func (x *exchange) bodyIsValue() bool { return x.reading.value != "" && x.form.V
 
 func (x *exchange) result(known *familiar) history.Result {
 	c, r := x.client, &x.reading
-	if !r.definite() {
+	if !r.definite() || r.resemblance == plainError {
 		return x.unserved()
+	}
+	if r.resemblance != confirmed {
+		return x.ambiguousResult(known)
 	}
 	if x.form.sessions {
 		c.sessions.put(x.operation)
@@ -89,7 +91,7 @@ func (x *exchange) result(known *familiar) history.Result {
 
 // unserved returns the result of an attempt that was refused, or whose outcome is unknown.
 func (x *exchange) unserved() history.Result {
-	c, r := x.client, &x.reading
+	r := &x.reading
 	result, words := history.Result{By: x.answer.By}, x.quote()
 	switch {
 	case r.meaning == Refusal:
@@ -99,10 +101,8 @@ func (x *exchange) unserved() history.Result {
 		}
 	case r.cut:
 		result.Error = "the answer may be cut off: " + words
-	case r.unfamiliar != nil:
+	case r.resemblance == plainError:
 		result.Error = history.UnfamiliarAnswer + words
-		hides := x.form.reads() && (x.answer.Meaning == Success || x.answer.Meaning == Absent)
-		c.doubts.add(doubt{call: x.form.name, hides: hides, answer: words, condition: r.unfamiliar})
 	default:
 		result.Error = words
 	}
@@ -150,32 +150,53 @@ func (x *exchange) valueRead(known *familiar) string {
 	if x.form.protocol == Maelstrom {
 		return c.numbers.textOf(value)
 	}
-	if most := int(c.sent.longest.Load()) + ownBytes; known != nil && len(value) > most && x.form.name != ReadList {
-		return value[:most] + "…"
+	if x.form.name == ReadList && onlyNumbers(value) {
+		return value
 	}
-	return value
+	if most := int(c.sent.longest.Load()) + ownBytes; known != nil && len(value) > most {
+		value = value[:most] + "…"
+	}
+	if len(c.API.Secrets) == 0 || startsLikeValue(value) || c.sent.hasMessage(value) {
+		return value
+	}
+	return c.redact(value) // the store may have echoed the request
 }
 
 // quote returns the answer without what was asked or read, because results count equal errors together.
 func (x *exchange) quote() string {
-	a, r := &x.answer, x.request
-	if x.bodyIsValue() {
+	a, r, read := &x.answer, x.request, x.reading.raw
+	if x.reading.resemblance >= unclear { // it may not be a value
+		read = ""
+	} else if x.bodyIsValue() {
 		return a.Status + " …"
 	}
-	text := x.client.API.Secrets.Hide(strings.TrimPrefix(a.words(), a.Status))
-	for _, operand := range []string{x.reading.raw, r.Value, r.Expect, x.key} {
-		if len(operand) > 1 && r.Kind != history.Call && x.form.protocol != Maelstrom {
+	text := a.words()
+	if r.Kind == history.Call || x.form.protocol == Maelstrom {
+		return x.client.excerpt(text, longestQuote)
+	}
+	// Long operands go first, so that what follows them is quoted. Short ones go last, because a secret may contain them.
+	operands := []string{read, r.Value, r.Expect, x.key}
+	text = x.client.redact(head(elide(text, operands, longestQuote), searchedBytes))
+	status, rest, _ := strings.Cut(text, " ")
+	return clip(status+" "+elide(rest, operands, 2), longestQuote)
+}
+
+// elide replaces the operands that have at least some length with an ellipsis.
+func elide(text string, operands []string, minBytes int) string {
+	for _, operand := range operands {
+		if len(operand) >= minBytes {
 			text = strings.ReplaceAll(text, operand, "…")
 		}
 	}
-	return clip(a.Status+text, longestQuote)
+	return text
 }
 
 // Trace is a request with its answer, for a message, and for Clients.Learn.
 type Trace struct {
-	Request, Answer string
-	Misfit          bool // waiting is unlikely to bring another answer
-	Described       bool // the target file has a condition for the answer
+	Request   string // the template, because the filled request may contain secrets
+	Answer    string
+	Misfit    bool // waiting is unlikely to bring another answer
+	Described bool // the target file has a condition for the answer
 
 	Fields Fields // of a successful answer to a call of operators
 
@@ -194,14 +215,14 @@ func (x *exchange) trace(ctx context.Context) {
 	if !wanted {
 		return
 	}
-	r, hide := &x.reading, x.client.API.Secrets.Hide
-	*t = Trace{Request: clip(hide(x.sent.String()), 300), Answer: clip(hide(x.answer.words()), 300), Misfit: r.meaning == Misfit, Described: r.by != nil}
+	r := &x.reading
+	*t = Trace{Request: clip(x.form.text, 300), Answer: x.client.excerpt(x.answer.words(), 300), Misfit: r.meaning == Misfit, Described: r.by != nil}
 	switch {
-	case !r.definite():
+	case !r.definite(), r.resemblance != confirmed:
 	case x.request.Kind == history.Call:
 		t.Fields = fieldsOf(x.answer)
 	default:
 		t.sample = &sample{outcome: outcome{x.form.name, r.meaning, x.answer.Status}, answer: x.answer, wholeBody: x.bodyIsValue()}
-		t.sample.leaves = x.leaves()
+		t.sample.leaves, t.sample.condition = x.leaves(), x.usualCondition()
 	}
 }

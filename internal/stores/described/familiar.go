@@ -24,6 +24,7 @@ type sample struct {
 	outcome
 	answer    Answer
 	leaves    []leaf
+	condition *Condition
 	wholeBody bool // the body is the value
 }
 
@@ -37,7 +38,7 @@ func (all *Clients) Learn(t Trace) {
 		learned.shapes = map[outcome]*shape{}
 	}
 	if learned.shapes[s.outcome] == nil {
-		learned.shapes[s.outcome] = &shape{parts: map[string]*part{}}
+		learned.shapes[s.outcome] = &shape{parts: map[string]*part{}, condition: s.condition}
 	}
 	learned.openEnded = learned.openEnded || s.call == Read && s.answer.openEnded
 	if !s.wholeBody {
@@ -71,61 +72,96 @@ func (known *familiar) withoutEnding(body string) string {
 	return strings.TrimSuffix(body, known.endings[0])
 }
 
-// doubt takes back a definite reading if the answer is unlike those of the trial. The user's word for a status stands, and the reading
-// keeps its field then.
+// doubt notes in the exchange's reading how the answer differs from those of the trial. The user's word for a status stands, and the
+// reading keeps its field then.
 func (known *familiar) doubt(x *exchange) {
 	r, a := &x.reading, &x.answer
-	garbled := x.form.reads() && a.Meaning == Success && r.meaning == Misfit
-	if !r.definite() && !garbled {
+	if !r.definite() {
+		known.reconsider(x)
 		return
 	}
-	unlike := known.unlike(x)
-	switch {
-	case unlike == nil && r.meaning == Success:
+	found, field := known.compare(x)
+	if found == confirmed && r.meaning == Success {
 		r.field = ""
-	case unlike == nil:
-	case garbled || r.by == nil || r.by.Status == "":
-		*r = reading{meaning: Doubtful, unfamiliar: unlike}
+	}
+	if found == confirmed || r.by != nil && r.by.Status != "" {
+		return
+	}
+	switch {
+	case r.value != "" && !x.readsMessage():
+		found = likelyServed
+	case x.form.reads() && (a.Meaning == Success || a.Meaning == Absent): // even an error message may stand for a lost value
+		found = min(found, unclear)
+	case !x.form.reads() && a.Meaning != Success && found == unclear: // an error status with an unknown text acknowledges nothing
+		found = plainError
+	}
+	r.resemblance, r.differsIn = found, field
+}
+
+// reconsider finds the responses that the description leaves indeterminate, but that have a meaning at face value: a read whose value
+// can't be extracted, and a write that is acknowledged as usual beside something that looks like an error.
+func (known *familiar) reconsider(x *exchange) {
+	r, a := &x.reading, &x.answer
+	if a.Meaning != Success || r.by != nil {
+		return
+	}
+	if x.form.reads() && r.meaning == Misfit {
+		r.meaning, r.value, r.resemblance, r.garbled = Success, r.raw, unclear, true
+		r.differsIn = known.distinguishingField(x)
+		if a.document() == nil {
+			r.value = strings.TrimSpace(a.Body)
+		}
+		return
+	}
+	s := known.shapes[outcome{x.form.name, Success, a.Status}]
+	if s == nil || x.form.reads() || len(x.form.OK) > 0 {
+		return
+	}
+	if c := s.compare(x); c.affirmed {
+		r.meaning, r.resemblance = Success, unclear
+		_, r.differsIn = c.worst()
 	}
 }
 
-// unlike returns a condition for what sets an answer apart from those of the trial, or nil.
-func (known *familiar) unlike(x *exchange) *Condition {
+// compare returns how closely an answer matches those of the trial, and the field that sets it apart; "" = the whole body.
+func (known *familiar) compare(x *exchange) (found resemblance, field string) {
 	r, a := &x.reading, &x.answer
 	s := known.shapes[outcome{x.form.name, r.meaning, a.Status}]
-	list := x.form.name == ReadList && r.value != ""
 	switch {
-	case s != nil && list && onlyNumbers(r.value): // no two lists have the same shape
-		return nil
-	case s == nil, list, r.value != "" && isMessage(r.value) && !x.client.sent.hasMessage(r.value):
-		if r.value != "" && x.form.Value != "" && !strings.Contains(x.form.Value, "{") {
-			return conditionFor(a, x.form.Value)
-		}
-		return conditionFor(a, "")
+	case x.readsMessage():
+		return unclear, x.form.valueField()
+	case s == nil && a.Meaning == Doubtful:
+		return plainError, ""
+	case s == nil && a.Meaning == Success && r.meaning == Success: // such as 204 after 200
+		found, field = new(shape).compare(x).worst()
+		return max(found, likelyServed), field
+	case s == nil:
+		return unclear, known.distinguishingField(x)
+	case x.form.name == ReadList && r.value != "": // no two lists have the same shape
+		return confirmed, ""
 	case x.bodyIsValue(), slices.Contains(s.bodies, a.Body):
-		return nil
+		return confirmed, ""
 	}
-	if path, differs := s.differs(x.leaves()); differs {
-		return conditionFor(a, path)
-	}
-	return nil
+	return s.compare(x).worst()
 }
 
-// conditionFor describes an answer by a field, or else by its first words.
-func conditionFor(a *Answer, field string) *Condition {
-	const mostWords, longest = 4, 60
-	c, text := &Condition{Status: clip(a.Status, longest), Field: clip(field, longest)}, strings.TrimSpace(a.Body)
-	if field != "" {
-		text = a.field(strings.Split(field, ".")...)
+// distinguishingField compares a response that has no shape of its own with the others that have its status. A condition on a whole JSON
+// body would include indexes and terms, and never match again.
+func (known *familiar) distinguishingField(x *exchange) string {
+	for _, meaning := range []Meaning{Absent, Success} {
+		if s := known.shapes[outcome{x.form.name, meaning, x.answer.Status}]; s != nil && x.answer.document() != nil {
+			_, field := s.compare(x).worst()
+			return field
+		}
 	}
-	words := strings.Fields(text[:min(len(text), longest)])
-	if len(text) <= longest && len(words) <= 1 {
-		c.Is = new(clip(text, longest))
-		return c
+	return ""
+}
+
+// readsMessage reports whether a read has the store's own words in place of a value.
+func (x *exchange) readsMessage() bool {
+	value := x.reading.value
+	if x.form.name == ReadList {
+		return !onlyNumbers(value)
 	}
-	if varying := slices.IndexFunc(words, hasDigit); varying > 0 {
-		words = words[:varying]
-	}
-	c.Says = clip(strings.Join(words[:min(len(words), mostWords)], " "), longest)
-	return c
+	return value != "" && isMessage(value) && !x.client.sent.hasMessage(value)
 }

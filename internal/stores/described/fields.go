@@ -37,8 +37,12 @@ func fieldsOf(a Answer) Fields {
 
 // namedLines returns lines as JSON would have them. A value such as "id=2,voting=yes" has fields of its own.
 func namedLines(text string) map[string]any {
-	all := map[string]any{}
+	all, items := map[string]any{}, 0
 	for line := range strings.Lines(text) {
+		items += 1 + strings.Count(line, ",")
+		if items > maxItems {
+			break
+		}
 		line = strings.TrimSpace(line)
 		end := strings.IndexAny(line, ":= \t")
 		if end <= 0 {

@@ -44,7 +44,6 @@ func FuzzAnswers(f *testing.F) {
 				}
 				all.EndTrial()
 			}
-			all.Doubts()
 		}
 	})
 }

@@ -103,7 +103,7 @@ func (a *Answer) readBody(response *http.Response, room *Room) error {
 		}
 		body = &limitedReader{from: unpacked, room: room}
 	default:
-		return fmt.Errorf("the answer has the encoding %q; allowed: identity, gzip", encoding)
+		return fmt.Errorf("the answer has the encoding %q; allowed: identity, gzip", response.Header.Get("Content-Encoding"))
 	}
 	var bytes []byte
 	var err error

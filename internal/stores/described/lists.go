@@ -2,6 +2,7 @@ package described
 
 import (
 	"context"
+	"iter"
 	"slices"
 	"strings"
 	"unicode"
@@ -44,27 +45,31 @@ func callFor(ctx context.Context, r *history.Request) string {
 }
 
 // elementsOf returns those of a list in JSON, or of a text in which spaces or commas separate them.
-func elementsOf(text string) (elements []string) {
+func elementsOf(text string) iter.Seq[string] {
 	a := Answer{Body: text}
 	switch document := a.document().(type) {
 	case []any:
+		var elements []string
 		for _, item := range document {
 			elements = append(elements, textOf(item))
 		}
-		return elements
+		return slices.Values(elements)
 	case string:
 		text = document
 	}
 	if strings.TrimSpace(text) == "null" {
-		return nil
+		text = ""
 	}
-	return strings.FieldsFunc(text, func(c rune) bool { return c == ',' || unicode.IsSpace(c) })
+	return strings.FieldsFuncSeq(text, func(c rune) bool { return c == ',' || unicode.IsSpace(c) })
 }
 
 // listOf returns a store's list as a history has it.
 func listOf(text, encoding string) (string, error) {
+	if strings.HasPrefix(strings.TrimSpace(text), "[") && tooManyItems(text) {
+		return "", errLongAnswer
+	}
 	var list strings.Builder
-	for _, element := range elementsOf(text) {
+	for element := range elementsOf(text) {
 		decoded, err := decode(element, encoding)
 		if err != nil {
 			return "", err
@@ -76,5 +81,5 @@ func listOf(text, encoding string) (string, error) {
 
 // onlyNumbers reports whether a list could be one of a load. Anything else may be the store's own words.
 func onlyNumbers(list string) bool {
-	return !slices.ContainsFunc(strings.Fields(list), func(element string) bool { return strings.Trim(element, "0123456789") != "" })
+	return strings.Trim(list, "0123456789 ") == ""
 }

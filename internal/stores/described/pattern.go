@@ -33,6 +33,7 @@ func (x *exchange) patternOf(text string) string {
 
 // patternOf returns the words of a text. Each series of words with digits becomes data.
 func patternOf(text string) string {
+	const comparedBytes = 16 << 10
 	if isNumber(text) {
 		return text
 	}
@@ -40,7 +41,7 @@ func patternOf(text string) string {
 		return data
 	}
 	var words []string
-	for word := range strings.FieldsFuncSeq(text, separatesWords) {
+	for word := range strings.FieldsFuncSeq(head(text, comparedBytes), separatesWords) {
 		switch {
 		case !hasDigit(word):
 			words = append(words, strings.ToLower(word))
@@ -56,6 +57,8 @@ func separatesWords(c rune) bool {
 }
 
 func hasDigit(text string) bool { return strings.ContainsAny(text, "0123456789") }
+
+func isNegative(text string) bool { return strings.HasPrefix(text, "-") && isNumber(text) }
 
 func isNumber(text string) bool {
 	const longest = 32

@@ -14,11 +14,13 @@ type reading struct {
 	raw     string     // the value of a read, as the answer has it
 	value   string     // the same, decoded
 
-	unfamiliar *Condition // describes the answer, if it is only in doubt because it is unlike those of the trial
-	cut        bool       // it is in doubt because it may be incomplete
+	resemblance resemblance // to the answers of the trial. Unless it is confirmed, meaning and value are only those at face value
+	differsIn   string      // the field that sets the answer apart from those; "" = the whole body
+	garbled     bool        // the value of a read isn't where or how the description says
+	cut         bool        // it is in doubt because it may be incomplete
 }
 
-// definite reports whether the store has served the request.
+// definite reports whether the store has served the request, at least at face value.
 func (r *reading) definite() bool {
 	return r.meaning == Success || r.meaning == Absent || r.meaning == Conflict
 }

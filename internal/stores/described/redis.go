@@ -24,7 +24,7 @@ func speakRedis(c *connection) exchanger {
 		if err := out.Flush(); err != nil {
 			return Answer{}, err
 		}
-		reply, err := readReply(c.in, 0)
+		reply, err := readReply(c.in, 0, new(Items))
 		if err != nil {
 			return Answer{}, err
 		}
@@ -45,7 +45,7 @@ var errNotRedis = errors.New("the answer isn't in Redis's protocol")
 
 // readReply reads a reply in RESP2, and returns it as JSON would have it. It only takes memory for what has arrived, whatever lengths the
 // reply announces.
-func readReply(in *bufio.Reader, depth int) (any, error) {
+func readReply(in *bufio.Reader, depth int, items *Items) (any, error) {
 	line, err := in.ReadString('\n')
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func readReply(in *bufio.Reader, depth int) (any, error) {
 	case number >= 0 && kind == '$':
 		return readBulk(in, number)
 	case number >= 0 && kind == '*':
-		return readList(in, number, depth)
+		return readList(in, number, depth, items)
 	}
 	return nil, errNotRedis
 }
@@ -90,12 +90,21 @@ func readBulk(in *bufio.Reader, length int64) (any, error) {
 	return string(bytes[:length]), nil
 }
 
-func readList(in *bufio.Reader, length int64, depth int) (any, error) {
+func readList(in *bufio.Reader, length int64, depth int, items *Items) (any, error) {
+	if err := items.Add(int(length)); err != nil {
+		return nil, err
+	}
 	list := []any{}
 	for range length {
-		item, err := readReply(in, depth+1)
+		item, err := readReply(in, depth+1, items)
 		if err != nil {
 			return nil, err
+		}
+		switch content := item.(type) {
+		case string:
+			item = items.Text(content)
+		case map[string]any:
+			content["error"] = items.Text(textOf(content["error"]))
 		}
 		list = append(list, item)
 	}

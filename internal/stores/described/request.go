@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 )
@@ -23,12 +22,11 @@ type Request struct {
 	Room    *Room // for its answer
 }
 
-func (r Request) String() string { return strings.TrimSpace(strings.Join(r.Words, " ") + " " + r.Body) }
-
 // form is a call that is ready to be filled in.
 type form struct {
 	*Call
 	name     string
+	text     string // the template, as the target file has it
 	protocol string
 	sessions bool // it sends {client} or {sequence}
 	words    []template
@@ -55,7 +53,7 @@ var (
 func (a *API) formOf(name, level string) (*form, error) {
 	call := a.Calls[name]
 	send := strings.TrimSpace(cmp.Or(call.Levels[level], call.Send))
-	f := &form{Call: call, name: name, protocol: a.Protocol, headers: map[string]template{}}
+	f := &form{Call: call, name: name, text: send, protocol: a.Protocol, headers: map[string]template{}}
 	for name, text := range call.Headers {
 		if !headerName.MatchString(name) {
 			return nil, fmt.Errorf("%q is not the name of a header; expected one such as X-Token", name)
@@ -246,18 +244,4 @@ func (c *Call) Placeholders() (names []string) {
 		}
 	}
 	return names
-}
-
-// clip shortens what a store has said to a part of one line.
-func clip(text string, most int) string {
-	short := strings.Join(strings.Fields(text[:min(len(text), most)]), " ")
-	if len(text) > most {
-		short += "…"
-	}
-	return strings.Map(func(c rune) rune {
-		if !strconv.IsPrint(c) {
-			return '?'
-		}
-		return c
-	}, short)
 }

@@ -2,7 +2,6 @@ package described
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,17 +9,20 @@ import (
 
 // shape is what some answers with the same status and meaning have in common.
 type shape struct {
-	samples  int
-	bodies   []string
-	parts    map[string]*part // by path
-	required []string         // the paths of the parts that all of them have
+	samples   int
+	bodies    []string
+	parts     map[string]*part // by path
+	required  []string         // the paths of the parts that all of them have
+	condition *Condition       // matches the first of them
 }
 
 // part is what those answers have had in one place.
 type part struct {
-	samples  int
-	patterns []string // without repetitions
-	varies   bool     // it says nothing about the outcome, unless it is a negative number
+	samples   int
+	patterns  []string // without repetitions
+	varies    bool     // it says nothing about the outcome, unless it is a negative number
+	last      uint64   // the latest number
+	unordered bool     // it has decreased, or has been something other than an integer
 }
 
 // leaf is a string, number, or truth value of a JSON answer, or all of any other answer. Those that are empty, 0, or false are left out,
@@ -47,6 +49,9 @@ func (s *shape) add(body string, leaves []leaf) {
 			s.parts[l.path] = p
 		}
 		p.samples++
+		n, err := strconv.ParseUint(l.text, 10, 64)
+		p.unordered = p.unordered || err != nil || n < p.last
+		p.last = n
 		if !slices.Contains(p.patterns, l.pattern) {
 			p.patterns = append(p.patterns, l.pattern)
 		}
@@ -60,68 +65,38 @@ const fewestVariants = 3
 func (s *shape) settle() {
 	for _, path := range slices.Sorted(maps.Keys(s.parts)) {
 		p := s.parts[path]
-		incidental := isIncidental(path, p.patterns[0])
-		counts := len(p.patterns) >= fewestVariants && (isNumber(p.patterns[0]) || 2*len(p.patterns) > p.samples)
-		p.varies = incidental || counts
-		if p.samples == s.samples && (!incidental || positionName.MatchString(nameOf(path))) {
+		p.varies = len(p.patterns) >= fewestVariants && (isNumber(p.patterns[0]) || 2*len(p.patterns) > p.samples)
+		if p.samples == s.samples {
 			s.required = append(s.required, path)
 		}
 	}
 }
 
-// differs returns the first field in which an answer is unlike the shape.
-func (s *shape) differs(leaves []leaf) (field string, found bool) {
-	for _, l := range leaves {
-		if !s.parts[l.path].allows(l) {
-			return l.field, true
-		}
-	}
-	for _, path := range s.required {
-		if !slices.ContainsFunc(leaves, func(l leaf) bool { return l.path == path }) {
-			return path, true
-		}
-	}
-	return "", false
-}
+// isCounter reports whether a part kept growing during the trial, as a log index does.
+func (p *part) isCounter() bool { return p != nil && p.varies && !p.unordered }
 
+// allows reports whether the trial has shown such content in this place.
 func (p *part) allows(l leaf) bool {
-	negative := strings.HasPrefix(l.pattern, "-") && isNumber(l.pattern)
-	switch {
-	case p == nil:
-		return !negative && isIncidental(l.path, l.pattern)
-	case slices.Contains(p.patterns, l.pattern), slices.Contains(p.patterns, patternOf(l.text)): // a key may be an ordinary word
+	if p == nil {
+		return false
+	}
+	// A key may be an ordinary word, and an index may happen to equal a value that was written.
+	if slices.Contains(p.patterns, l.pattern) || slices.Contains(p.patterns, patternOf(l.text)) {
 		return true
 	}
-	return p.varies && !negative && (isNumber(l.pattern) || !isNumber(p.patterns[0]))
+	return p.varies && !isNegative(l.text) && (isNumber(l.text) || !isNumber(p.patterns[0]))
 }
 
-// Some fields stay the same during a trial, and change later although the outcome is the same. Only their names show that.
-var (
-	// positionName is that of a place in the log. A success that has always had one must still have it.
-	positionName   = regexp.MustCompile(`\b(index|idx|rev|revision|version|seq|sequence|lsn|offset)\b`)
-	incidentalName = regexp.MustCompile(`\b(term|epoch|id|leader|node|member|server|peer|replica|ack|host|addr|address|by|` +
-		`time|timestamp|ts|took|elapsed|duration|latency|ms|us|ns|at|ttl|size|len|length|byte|hash|etag)s?\b`)
-	outcomeName = regexp.MustCompile(`err|fail|status|code|reason|wrong`)
-	wordStart   = regexp.MustCompile(`([a-z0-9])([A-Z])`)
-)
-
-// isIncidental reports whether a field says when or where a request was served, and not whether it was.
-func isIncidental(path, pattern string) bool {
-	name := nameOf(path)
-	return pattern != "true" && !outcomeName.MatchString(name) && (incidentalName.MatchString(name) || positionName.MatchString(name))
-}
-
-// nameOf returns the words of the last name in a path: "raft term" for "header.raftTerm".
-func nameOf(path string) string {
-	path = strings.TrimRight(path, ".0123456789")
-	name := wordStart.ReplaceAllString(path[strings.LastIndexByte(path, '.')+1:], "$1 $2")
-	return strings.ToLower(strings.ReplaceAll(name, "_", " "))
-}
+// maxLeaves limits how many leaves of a response are compared, and maxPathBytes how much of each path.
+const maxLeaves, maxPathBytes = 4096, 256
 
 // leaves takes the exchange's answer apart.
 func (x *exchange) leaves() (all []leaf) {
 	var walk func(at leaf, content any)
 	walk = func(at leaf, content any) {
+		if len(all) == maxLeaves {
+			return
+		}
 		switch content := content.(type) {
 		case map[string]any:
 			for _, name := range slices.Sorted(maps.Keys(content)) {
@@ -147,6 +122,10 @@ func (x *exchange) leaves() (all []leaf) {
 }
 
 func (l leaf) below(name string, isKey bool) leaf {
+	if len(l.field) > maxPathBytes {
+		return l
+	}
+	name = head(name, maxPathBytes)
 	step := name
 	if isKey {
 		step = data

@@ -2,10 +2,8 @@
 package secrets
 
 import (
-	"encoding/base64"
 	"fmt"
 	"maps"
-	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -53,26 +51,6 @@ func (all Values) InScript(script string) string {
 		script = strings.ReplaceAll(script, "{env."+name+"}", `'"$`+name+`"'`)
 	}
 	return script
-}
-
-// shortest is the length below which a value would also be found where it isn't meant.
-const shortest = 6
-
-// Hide puts the placeholders in place of the values that a text has.
-func (all Values) Hide(text string) string {
-	if len(all) == 0 {
-		return text
-	}
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		value := all[name]
-		if len(value) < shortest {
-			continue
-		}
-		for _, form := range []string{value, url.QueryEscape(value), base64.StdEncoding.EncodeToString([]byte(value)), fmt.Sprintf("%x", value)} {
-			text = strings.ReplaceAll(text, form, "{env."+name+"}")
-		}
-	}
-	return text
 }
 
 var secretName = regexp.MustCompile(`(?i)authorization|cookie|passw|secret|token|credential|(api|access|private)[_-]?key`)

@@ -5,7 +5,6 @@ package grpc
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"net"
@@ -18,7 +17,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/dynamicpb"
+	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
@@ -69,7 +68,7 @@ func (t *transport) Exchange(ctx context.Context, r described.Request) (describe
 	if err != nil {
 		return described.Answer{}, described.NotSent(err.Error())
 	}
-	response := dynamicpb.NewMessage(method.Output())
+	response := new(emptypb.Empty) // it keeps all fields unparsed
 	err = t.call(ctx, "/"+string(method.Parent().FullName())+"/"+string(method.Name()), false, request, response,
 		grpc.MaxCallRecvMsgSize(r.Room.Reserve()))
 	if said, ok := status.FromError(err); err != nil && ok && ctx.Err() == nil {
@@ -79,7 +78,7 @@ func (t *transport) Exchange(ctx context.Context, r described.Request) (describe
 	if err != nil {
 		return described.Answer{}, err
 	}
-	body, err := json.Marshal(toJSON(response))
+	body, err := responseJSON(method.Output(), response.ProtoReflect().GetUnknown())
 	return described.Answer{Status: "OK", Body: string(body), Meaning: described.Success}, err
 }
 

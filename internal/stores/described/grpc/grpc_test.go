@@ -53,7 +53,7 @@ func TestOnlyTheStoreAnswers(t *testing.T) {
 			got = err.Error()
 		}
 		if !strings.Contains(got, c.want) {
-			t.Errorf("%s: got %s, want %s", request, got, c.want)
+			t.Errorf("%s %s: got %s, want %s", c.method, c.body, got, c.want)
 		}
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
+
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
 // fromJSON reads a message in protobuf's JSON, except that bytes aren't in base64.
@@ -69,7 +71,7 @@ func marked(field protoreflect.FieldDescriptor, value any) any {
 }
 
 // toJSON has the names of the .proto file, and also fields that are zero, so that conditions can ask for false.
-func toJSON(message protoreflect.Message) map[string]any {
+func toJSON(message protoreflect.Message, items *described.Items) map[string]any {
 	object, fields := map[string]any{}, message.Descriptor().Fields()
 	for i := range fields.Len() {
 		field := fields.Get(i)
@@ -78,28 +80,30 @@ func toJSON(message protoreflect.Message) map[string]any {
 		case field.IsList():
 			list := []any{}
 			for i := range value.List().Len() {
-				list = append(list, single(field, value.List().Get(i)))
+				list = append(list, single(field, value.List().Get(i), items))
 			}
 			object[name] = list
 		case field.IsMap():
 			entries := map[string]any{}
 			for key, entry := range value.Map().Range {
-				entries[key.String()] = single(field.MapValue(), entry)
+				entries[items.Text(key.String())] = single(field.MapValue(), entry, items)
 			}
 			object[name] = entries
 		default:
-			object[name] = single(field, value)
+			object[name] = single(field, value, items)
 		}
 	}
 	return object
 }
 
-func single(field protoreflect.FieldDescriptor, value protoreflect.Value) any {
+func single(field protoreflect.FieldDescriptor, value protoreflect.Value, items *described.Items) any {
 	switch field.Kind() {
 	case protoreflect.MessageKind, protoreflect.GroupKind:
-		return toJSON(value.Message())
+		return toJSON(value.Message(), items)
 	case protoreflect.BytesKind:
-		return string(value.Bytes())
+		return items.Text(string(value.Bytes()))
+	case protoreflect.StringKind:
+		return items.Text(value.String())
 	case protoreflect.EnumKind:
 		if known := field.Enum().Values().ByNumber(value.Enum()); known != nil {
 			return string(known.Name())
