@@ -56,21 +56,24 @@ type Findings struct {
 	Signal      int
 	Expect      string   // "violation" inverts Safety
 	Allow       []string // "unknown", "claim"
+
+	onlyClaims bool // the history is imported, and has nothing for any check
 }
 
 // Exit is the exit code of a run, with what was allowed on the way to it.
 func Exit(f Findings) (code int, allowed []string) {
 	codes := []int{ExitPass}
+	missed := slices.Contains(f.Claims, claims.Missed)
+	claimDecides := f.onlyClaims && missed && !slices.Contains(f.Allow, "claim")
 	switch {
 	case f.Expect == "violation" && f.Safety == checker.Fail: // as it should be, whatever else stayed open
 	case f.Expect == "violation":
 		codes = append(codes, ExitUnknown)
 	case f.Safety == checker.Fail:
 		codes = append(codes, ExitViolation)
-	case f.Safety != checker.Pass || f.Unknown:
+	case f.Safety != checker.Pass && !claimDecides || f.Unknown:
 		codes = append(codes, ExitUnknown)
 	}
-	missed := slices.Contains(f.Claims, claims.Missed)
 	if missed {
 		codes = append(codes, ExitClaim)
 	}
@@ -137,6 +140,7 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	f := Findings{
 		Safety: checker.Overall(s.Checks), Unknown: blocked, Environment: opts.Environment != "",
 		Internal: opts.Internal != "", Signal: opts.Signal, Expect: s.Expect, Allow: opts.Allow,
+		onlyClaims: h.Meta.Target == "import" && s.count(checker.Skipped) == len(s.Checks),
 	}
 	for _, c := range s.Claims {
 		f.Claims = append(f.Claims, c.Verdict)
