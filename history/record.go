@@ -141,6 +141,8 @@ type Status struct {
 	DBBytes  int64         `json:"db_bytes,omitempty" text:"db"`
 	Errors   []string      `json:"errors,omitempty"` // alarms
 	Usage    *Usage        `json:"usage,omitempty"`  // once in each second of the load
+	// Inferred says that the member didn't name a leader, or the lack of one: Whitewater has filled in Leader from what it knows of the others.
+	Inferred bool `json:"inferred,omitempty"`
 	// Late is how much later than planned Whitewater got a CPU to ask for the status, if that was at least NotablyLate.
 	Late time.Duration `json:"late,omitempty"`
 	// Unserved says why it couldn't serve a read, after the members had recovered.
@@ -165,8 +167,16 @@ func (s Status) Has(other Status) bool {
 	return s.Applied >= other.Applied || s.Index >= other.Applied && s.Revision > 0 && s.Revision == other.Revision
 }
 
+// NamedLeader returns the leader that the member itself has named, or "". Reports may only quote this one.
+func (s Status) NamedLeader() NodeID {
+	if s.Inferred {
+		return ""
+	}
+	return s.Leader
+}
+
 // Succeeds reports whether a member says that it has become the leader after the one of an earlier status. A leader that was cut off may go
-// on saying that it leads, but in an old term. Without terms, a leader that succeeds itself isn't seen.
+// on saying that it leads, but in an old term. Without terms, two statuses can't show which leader is newer: use a Succession to count leaders.
 func (s Status) Succeeds(leader Status) bool {
 	leads := s.Up && s.Leader == s.Node
 	return leads && (s.Term > leader.Term || s.Term == 0 && s.Node != leader.Node)

@@ -466,8 +466,15 @@ func findLeader(ctx context.Context, c *cluster.Cluster) (leader history.NodeID,
 		wg.Go(func() { statuses[i] = c.Status(ctx, n) })
 	}
 	wg.Wait()
+	followers := map[history.NodeID]int{} // without terms, they tell a new leader from one that is cut off
+	for _, s := range statuses {
+		if s.Up && s.Leader != "" {
+			followers[s.Leader]++
+		}
+	}
 	for i, s := range statuses {
-		if s.Up && s.Leader == c.Nodes[i] && s.Term >= term {
+		newer := s.Term > term || s.Term == term && followers[s.Leader] >= followers[leader]
+		if s.Up && s.Leader == c.Nodes[i] && newer {
 			leader, term = s.Leader, s.Term
 		}
 	}

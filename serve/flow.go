@@ -22,6 +22,7 @@ type flow struct {
 	ops     map[string]*tally
 	members map[history.NodeID]history.Status
 	faults  map[int]history.Fault
+	claims  history.Succession
 	leader  history.NodeID
 	term    uint64
 }
@@ -155,8 +156,9 @@ func quantile(sorted []time.Duration, q float64) *float64 {
 func (f *flow) status(s history.Status) {
 	f.now = max(f.now, s.At)
 	f.members[s.Node] = s
-	if s.Up && s.Leader == s.Node && s.Term >= f.term {
-		f.leader, f.term = s.Node, s.Term
+	f.claims.See(&s)
+	if leader, term := f.claims.Current(); leader != "" && term >= f.term {
+		f.leader, f.term = leader, term
 	}
 }
 

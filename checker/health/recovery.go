@@ -120,7 +120,7 @@ func (last statuses) stuck(h *history.History, node history.NodeID) stuckMember 
 	case leader == "":
 	case first.Applied > 0 && !first.Has(last[leader][0]) && last.always(node, func(s history.Status) bool { return s.Up && s.Applied == first.Applied }):
 		return stuckMember{kind: broken.Behind, what: fmt.Sprintf("%s is behind the leader, and stays at entry %d", node, first.Applied), node: node}
-	case first.Term > 0 && last.always(node, func(s history.Status) bool { return s.Up && s.Leader == "" }):
+	case first.Term > 0 && last.always(node, func(s history.Status) bool { return s.Up && s.Leader == "" && !s.Inferred }):
 		return stuckMember{kind: broken.NoLeader, what: fmt.Sprintf("%s answers, but doesn't know that %s leads", node, leader), node: node}
 	}
 	return stuckMember{}
@@ -202,7 +202,7 @@ func (last statuses) table(h *history.History, bad ...history.NodeID) func() ver
 		for _, node := range h.Meta.Nodes {
 			if n := len(last[node]); n > 0 {
 				s := last[node][n-1]
-				t.Add(slices.Contains(bad, node), string(node), h.When(s.At), s.State, string(s.Leader), fmt.Sprint(s.Term), fmt.Sprint(s.Applied))
+				t.Add(slices.Contains(bad, node), string(node), h.When(s.At), s.State, string(s.NamedLeader()), fmt.Sprint(s.Term), fmt.Sprint(s.Applied))
 			}
 		}
 	})

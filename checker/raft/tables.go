@@ -40,7 +40,7 @@ func statusesOf(h *history.History, node history.NodeID, at time.Duration) func(
 	return check.LazyTable("what "+string(node)+" said of itself", []string{"time", "state", "term", "leader"}, func(t *verdict.Table) {
 		for _, s := range h.Statuses {
 			if s.Node == node {
-				t.Add(s.At == at, h.When(s.At), s.State, fmt.Sprint(s.Term), string(s.Leader))
+				t.Add(s.At == at, h.When(s.At), s.State, fmt.Sprint(s.Term), string(s.NamedLeader()))
 			}
 		}
 	})

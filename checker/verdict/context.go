@@ -37,25 +37,40 @@ func Meanwhile(h *history.History, from, to time.Duration) []string {
 		}
 		lines = append(lines, faultLine(h, &fault))
 	}
-	var last history.Status
-	for _, s := range h.Statuses {
-		if s.At > to {
-			break
-		}
-		if !s.Up || s.Leader == "" || s.Leader == last.Leader && s.Term == last.Term || s.Term < last.Term {
-			continue
+	var leaders []string
+	for _, s := range leaderStatements(h, to) {
+		if s.At < from {
+			leaders = nil // only the last leader before the beginning matters
 		}
 		term := fmt.Sprintf(" in term %d", s.Term)
 		if s.Term == 0 {
 			term = "" // this store has none
 		}
-		line := fmt.Sprintf("%s led%s, as %s said at %s", s.Leader, term, s.Node, h.When(s.At))
-		if s.At < from && last.Leader != "" && len(lines) > 0 && last.At < from {
-			lines = lines[:len(lines)-1] // only the last leader before the beginning matters
-		}
-		lines, last = append(lines, line), s
+		leaders = append(leaders, fmt.Sprintf("%s led%s, as %s said at %s", s.Leader, term, s.Node, h.When(s.At)))
 	}
-	return clip(lines, meanwhileLines, 0)
+	return clip(append(lines, leaders...), meanwhileLines, 0)
+}
+
+// leaderStatements returns the first status that named each leader, up to a moment. Without terms, only a leader's own word counts,
+// because a follower's may be out of date.
+func leaderStatements(h *history.History, to time.Duration) (first []*history.Status) {
+	for _, c := range h.Clusters() { // after a restore, terms begin again
+		var succession history.Succession
+		var term uint64
+		var named []history.NodeID // in that term
+		for i := 0; i < len(c.Statuses) && c.Statuses[i].At <= to; i++ {
+			s := &c.Statuses[i]
+			elected := succession.See(s)
+			switch {
+			case !s.Up || s.NamedLeader() == "" || s.Term < term:
+			case s.Term > term, s.Term == 0 && elected:
+				first, term, named = append(first, s), s.Term, []history.NodeID{s.Leader}
+			case s.Term > 0 && !slices.Contains(named, s.Leader):
+				first, named = append(first, s), append(named, s.Leader)
+			}
+		}
+	}
+	return first
 }
 
 // faultLine is a fault in one line: what, whom, when.

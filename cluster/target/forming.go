@@ -77,6 +77,7 @@ func (r *system) reset(ctx context.Context) error {
 		p.member.SetArgs(args.first)
 		p.said.Store(nil)
 		p.leads.Store(false)
+		r.claims.Silent(place.id, "killed")
 	}
 	r.started, r.prepared, r.setupDone = 0, false, false
 	return nil

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 
@@ -65,10 +66,11 @@ type system struct {
 	closing    chan struct{}
 	closeOnce  sync.Once
 
-	disturbed    atomic.Bool   // faults strike while the cluster forms
-	saysLeader   atomic.Bool   // the statuses of the client program say which member leads
-	namesLeader  atomic.Bool   // they also do that at followers
-	maintenances atomic.Uint64 // that were requested
+	disturbed    atomic.Bool    // faults strike while the cluster forms
+	saysLeader   atomic.Bool    // the statuses of the client program say which member leads
+	namesLeader  atomic.Bool    // they also do that at followers
+	claims       leaders.Claims // for members that don't
+	maintenances atomic.Uint64  // that were requested
 }
 
 func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {

@@ -93,3 +93,19 @@ func TestListOfMembers(t *testing.T) {
 		cancel()
 	}
 }
+
+// A follower that only says that it doesn't lead gets a leader, but isn't taken to have named it.
+func TestInferredLeader(t *testing.T) {
+	s := withoutProbes()
+	calls := map[string]*described.Call{described.Status: {Send: "GET /status"}}
+	s.Operator = &described.API{Protocol: described.HTTP, Calls: calls, Report: described.Report{Leads: described.Conditions{{Field: "leads"}}}}
+	started, err := s.Driver("").Launch(t.Context(), cluster.Spec{Nodes: 3, Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer started.Close()
+	leader, follower := started.Status(t.Context(), "n1"), started.Status(t.Context(), "n2")
+	if leader.NamedLeader() != "n1" || follower.Leader != "n1" || follower.NamedLeader() != "" {
+		t.Errorf("the leader's status is %+v, and a follower's is %+v", leader, follower)
+	}
+}

@@ -29,6 +29,7 @@ func (r *system) explainedStatus(ctx context.Context, id history.NodeID) (report
 	defer func() { report.Unreadable, report.Problem = said.Unreadable, said.Problem }()
 	if err != nil {
 		p.leads.Store(false)
+		r.claims.Silent(id, report.State)
 		return report, err
 	}
 	p.listed.Store(&said.Members)
@@ -40,27 +41,31 @@ func (r *system) explainedStatus(ctx context.Context, id history.NodeID) (report
 		said.Leader, err = "", fmt.Errorf("it names the leader %q; expected one of n1 to n%d", said.Leader, len(r.probes))
 		noteUnreadable(&said, "leader", fmt.Sprintf("status.leader: %.200s", err))
 	}
-	report.Leader = r.leaderKnownTo(ctx, p, said)
+	report.Leader, report.Inferred = r.leaderKnownTo(ctx, p, said)
 	return report, err
 }
 
-// leaderKnownTo returns the leader that a member names. If members only say whether they lead, it is the one that has last said so.
-func (r *system) leaderKnownTo(ctx context.Context, p *prober, said cluster.Reply) history.NodeID {
-	switch id := p.member.ID(); {
-	case !p.leader.zero():
-		p.leads.Store(p.ask(ctx, p.leader) == nil)
-	case said.SaysLeader:
+// leaderKnownTo returns the leader that a member names. If members only say whether they lead, a follower's leader is inferred.
+func (r *system) leaderKnownTo(ctx context.Context, p *prober, said cluster.Reply) (leader history.NodeID, inferred bool) {
+	id := p.member.ID()
+	if p.leader.zero() && !said.SaysLeader {
+		p.leads.Store(len(r.probes) == 1)
+		r.claims.LeaderOf(id, said.Term, false) // this withdraws an earlier claim
+		leader = r.leader()
+		return leader, leader != ""
+	}
+	leads := r.claimsLead(ctx, p, said)
+	p.leads.Store(leads)
+	if p.leader.zero() {
 		r.saysLeader.Store(true)
-		if p.leads.Store(said.Leader == id); said.Leader != "" && said.Leader != id {
+		if said.Leader != "" && !leads {
 			r.namesLeader.Store(true)
 		}
-		if r.namesLeader.Load() || said.Leader == id && said.Term > 0 { // with terms, callers can tell an old leader from a new one
-			return said.Leader
+		if r.namesLeader.Load() {
+			return said.Leader, false
 		}
-	default:
-		p.leads.Store(len(r.probes) == 1)
 	}
-	return r.leader()
+	return r.claims.LeaderOf(id, said.Term, leads), !leads
 }
 
 // leaderless reports whether members don't say which one leads. A single member always does.

@@ -39,6 +39,9 @@ func lanes(s *summary.Summary) (out []lane) {
 			}
 			bar.State = strings.ReplaceAll(span.State, " ", "-")
 			bar.Title = fmt.Sprintf("%s: %s, term %d, %.1f – %.1f s", l.Node, span.State, span.Term, bar.From, bar.To)
+			if span.Term == 0 {
+				bar.Title = fmt.Sprintf("%s: %s, %.1f – %.1f s", l.Node, span.State, bar.From, bar.To)
+			}
 			if mostly {
 				bar.Title = fmt.Sprintf("%s: mostly %s, %.1f – %.1f s", l.Node, span.State, bar.From, bar.To)
 			} else if share := (bar.To - bar.From) / s.Latency.Length.Seconds(); share > .06 {
@@ -98,6 +101,9 @@ func merged(l summary.Lane, start, length time.Duration) summary.Lane {
 func laneLabel(s summary.Stretch) string {
 	switch s.State {
 	case "leader":
+		if s.Term == 0 {
+			return "leader"
+		}
 		return fmt.Sprintf("leader · %d", s.Term)
 	case "follower":
 		return ""

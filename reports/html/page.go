@@ -303,7 +303,12 @@ func electionRows(s *summary.Summary) (rows []electionRow) {
 func leaders(s *summary.Summary) string {
 	var parts []string
 	for _, l := range s.Leaders {
-		parts = append(parts, fmt.Sprintf("%s (term %d) from %s", l.Node, l.Term, claims.ShowDuration(max(0, s.Since(l.At)))))
+		since := claims.ShowDuration(max(0, s.Since(l.At)))
+		if l.Term == 0 { // the store reports no terms
+			parts = append(parts, fmt.Sprintf("%s (%s)", l.Node, since))
+		} else {
+			parts = append(parts, fmt.Sprintf("%s (term %d) from %s", l.Node, l.Term, since))
+		}
 	}
 	return summary.Clip(strings.Join(parts, ", "), 600)
 }

@@ -26,6 +26,7 @@ type Live struct {
 	free     map[history.Process]time.Duration // since when each client has been free to send
 	faults   map[int]history.Fault
 	statuses map[history.NodeID]history.Status
+	claims   history.Succession
 	changes  int
 	leader   history.NodeID
 	term     uint64
@@ -48,7 +49,7 @@ func NewLive() *Live {
 func (l *Live) begin(meta history.Meta) {
 	l.free = map[history.Process]time.Duration{}
 	l.faults, l.statuses = map[int]history.Fault{}, map[history.NodeID]history.Status{}
-	l.leader, l.term = "", 0
+	l.claims, l.leader, l.term = history.Succession{}, "", 0
 	l.meta = meta
 }
 
@@ -114,10 +115,11 @@ func (l *Live) phase() string {
 
 func (l *Live) status(s history.Status) {
 	l.statuses[s.Node] = s
-	if !s.Up || s.Leader != s.Node || s.Term <= l.term {
+	elected := l.claims.See(&s)
+	if !elected {
 		return
 	}
-	if l.term > 0 {
+	if l.leader != "" {
 		l.changes++
 	}
 	l.leader, l.term = s.Node, s.Term

@@ -45,8 +45,7 @@ func elections(h *history.History) (all []election) {
 		first := len(all)
 		add := func(e election) {
 			i := slices.IndexFunc(all[first:], func(x election) bool { return x.node == e.node && x.term == e.term })
-			again := e.term == 0 && i >= 0 && all[len(all)-1].node != e.node // without terms, only another leader shows that it has ended
-			if i < 0 || again {
+			if i < 0 || e.term == 0 {
 				e.voters = voters(c.Evidence, e)
 				all = append(all, e)
 			} else if known := &all[first+i]; e.at < known.at {
@@ -62,8 +61,11 @@ func elections(h *history.History) (all []election) {
 				add(election{at: l.At, node: e.Node, term: l.Term})
 			}
 		}
+		var succession history.Succession
 		for _, s := range h.StatusesBetween(from, c.Until) {
-			if s.Up && s.Leader == s.Node {
+			elected := succession.See(&s)
+			claims := s.Up && s.NamedLeader() == s.Node
+			if claims && (elected || s.Term > 0) {
 				add(election{at: s.At, node: s.Node, term: s.Term, polled: true})
 			}
 		}

@@ -57,6 +57,8 @@ func (s *Summary) watchLeaders(h *history.History) {
 	var none time.Duration = -1
 	var busy Leader // who may have led since then
 	var active []*history.Fault
+	var succession history.Succession
+	unlisted := map[history.NodeID]bool{} // the members whose last election isn't in s.Leaders yet
 	later := h.Faults
 	clusters, earlier := h.Clusters(), 0 // the leaders of clusters before a restore, after which terms begin again
 	for _, status := range h.Statuses {
@@ -67,6 +69,9 @@ func (s *Summary) watchLeaders(h *history.History) {
 			}
 		}
 		latest[status.Node] = status
+		if succession.See(&status) {
+			unlisted[status.Node] = true
+		}
 		leader, ok := agreed(latest, len(h.Meta.Nodes))
 		for len(later) > 0 && later[0].Start <= status.At {
 			active, later = append(active, &later[0]), later[1:]
@@ -91,14 +96,23 @@ func (s *Summary) watchLeaders(h *history.History) {
 		}
 		busy = leader
 		leader.At = status.At
-		if last := len(s.Leaders) - 1; last < earlier || s.Leaders[last].Term < leader.Term || s.Leaders[last].Node != leader.Node && s.Leaders[last].Term == leader.Term {
+		if last := len(s.Leaders) - 1; last < earlier || leader.replaces(s.Leaders[last], unlisted[leader.Node]) {
 			s.Leaders = append(s.Leaders, leader)
+			delete(unlisted, leader.Node)
 		}
 	}
 	if none >= 0 {
 		s.Leaderless = append(s.Leaderless, Span{none, h.Statuses[len(h.Statuses)-1].At})
 	}
 	s.LeaderPoll = pollPeriod(h.Statuses)
+}
+
+// replaces reports whether a leader is a new one. Without terms, that depends on whether its claim is new.
+func (l Leader) replaces(last Leader, newClaim bool) bool {
+	if l.Term == 0 && last.Term == 0 {
+		return newClaim
+	}
+	return l.Term > last.Term || l.Term == last.Term && l.Node != last.Node
 }
 
 func agreed(latest map[history.NodeID]history.Status, nodes int) (Leader, bool) {
@@ -210,10 +224,16 @@ func stateOf(s history.Status) string {
 }
 
 func members(h *history.History) []Member {
-	elected := map[history.NodeID]int{}
+	elected, logged := map[history.NodeID]int{}, false
 	for _, c := range h.Clusters() {
 		for _, e := range c.Evidence {
 			elected[e.Node] += len(e.Leads)
+			logged = logged || len(e.Leads) > 0
+		}
+	}
+	if !logged { // the logs of most stores can't be read
+		for _, node := range successiveLeaders(h) {
+			elected[node]++
 		}
 	}
 	out := make([]Member, 0, len(h.Meta.Nodes))

@@ -6,25 +6,29 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// leadersSeen returns how often a member was seen to have become the leader, or 0 if nothing shows who leads. A leader that is replaced
-// before anything is asked of it isn't seen.
-func leadersSeen(h *history.History) (n int) {
-	if len(h.Meta.Reigns) > 0 {
-		return len(h.Meta.Reigns)
-	}
-	var last history.Status
-	clusters := h.Clusters()
-	for i := range h.Statuses {
-		s := &h.Statuses[i]
-		for s.At > clusters[0].Until { // after a restore, terms begin again
-			clusters, last = clusters[1:], history.Status{}
-		}
-		if s.Succeeds(last) {
-			last = *s
-			n++
+// leadersSeen returns how often a member was seen to have become the leader, or 0 if nothing shows who leads.
+func leadersSeen(h *history.History) int { return len(successiveLeaders(h)) }
+
+// successiveLeaders returns the members that were seen to become the leader, in order. A leader that is replaced before anything is asked
+// of it isn't seen.
+func successiveLeaders(h *history.History) (leaders []history.NodeID) {
+	for _, reign := range h.Meta.Reigns {
+		if reign != nil {
+			leaders = append(leaders, reign.Node)
 		}
 	}
-	return n
+	if len(leaders) > 0 {
+		return leaders
+	}
+	for _, c := range h.Clusters() { // after a restore, terms begin again
+		var succession history.Succession
+		for i := range c.Statuses {
+			if s := &c.Statuses[i]; succession.See(s) {
+				leaders = append(leaders, s.Node)
+			}
+		}
+	}
+	return leaders
 }
 
 // SayLeaders says how many leaders the run saw. It returns "" for a history that doesn't show a cluster.

@@ -11,7 +11,8 @@ import (
 // Reigns follows who leads, by the members' statuses or by their answers to writes. The zero value knows no leader.
 type Reigns struct {
 	mu      sync.Mutex
-	leader  history.Status   // only its Node and Term
+	leader  history.Status // only its Node and Term
+	claims  history.Succession
 	proof   time.Duration    // when the newest write was sent that was acknowledged
 	changed chan struct{}    // is closed when another leader is known; nil = nothing waits for that
 	served  []*history.Reign // those that only the answers show
@@ -30,12 +31,17 @@ func (r *Reigns) Current() (history.NodeID, <-chan struct{}) {
 	return r.leader.Node, r.changed
 }
 
-// SeeStatus takes what a member has said about itself. A leader that was cut off may go on saying that it leads, but in an old term.
+// SeeStatus takes what a member has said about itself.
 func (r *Reigns) SeeStatus(s *history.Status) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if s.Succeeds(r.leader) {
+	elected := r.claims.See(s)
+	current, term := r.claims.Current()
+	switch {
+	case elected:
 		r.begin(s.Node, s.Term)
+	case current != "" && current != r.leader.Node && term == 0: // the newer claim was withdrawn
+		r.begin(current, 0)
 	}
 }
 

@@ -23,6 +23,8 @@ type progressView struct {
 	certified *checker.Certified // how far the early check is
 	snap      terminal.Snapshot
 	states    map[history.NodeID]history.Status
+	claims    history.Succession
+	elected   history.NodeID  // the member that was last seen to become the leader
 	outcomes  [3]int64        // since the last snapshot
 	latencies []time.Duration // the same
 	leadless  time.Duration   // since when there has been no leader; 0 = there is one
@@ -49,6 +51,9 @@ func (v *progressView) observe(b batch) error {
 		switch {
 		case r.Status != nil:
 			v.states[r.Status.Node] = *r.Status
+			if v.claims.See(r.Status) {
+				v.elected = r.Status.Node
+			}
 		case r.Fault != nil && !r.Fault.Storm: // the storm as a whole has a record, too
 			v.fault(*r.Fault, b.meta.LoadStart)
 		}
@@ -124,7 +129,7 @@ func (v *progressView) fault(f history.Fault, loadStart time.Duration) {
 	}
 }
 
-// members puts together what the members said last: the leader is whom the highest term's members name.
+// members puts together what the members said last. The leader is the member with the newest claim, or else whom the highest term's members name.
 func (v *progressView) members(now time.Duration) {
 	v.snap.Nodes = slices.Clone(v.snap.Nodes) // the last snapshot is still being drawn
 	var leader history.NodeID
@@ -141,8 +146,16 @@ func (v *progressView) members(now time.Duration) {
 			leader = s.Leader
 		}
 	}
-	if leader != v.snap.Leader && leader != "" && v.snap.Leader != "" {
+	claimant, claimed := v.claims.Current()
+	termless := term == 0 && v.elected != ""
+	if termless || claimant != "" && v.hasQuorum(claimed) {
+		leader, term = claimant, claimed
+	}
+	switch changed := leader != v.snap.Leader && leader != "" && v.snap.Leader != ""; {
+	case changed && term > 0:
 		v.progress.Event(v.snap.At, fmt.Sprintf("leader %s, term %d", leader, term))
+	case changed && leader == v.elected:
+		v.progress.Event(v.snap.At, fmt.Sprintf("leader %s", leader))
 	}
 	switch {
 	case leader != "":
@@ -156,4 +169,15 @@ func (v *progressView) members(now time.Duration) {
 	if leader != "" {
 		v.snap.Leader, v.snap.Term = leader, term
 	}
+}
+
+// hasQuorum reports whether a majority of the members is in a term. An isolated candidate's higher term then deposes no leader.
+func (v *progressView) hasQuorum(term uint64) bool {
+	members := 0
+	for _, s := range v.states {
+		if s.Up && s.Term == term {
+			members++
+		}
+	}
+	return members > len(v.snap.Nodes)/2
 }
