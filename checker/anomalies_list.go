@@ -9,6 +9,16 @@ var anomalies = []Anomaly{
 		"linearizable: stale; set: stale; revisions: read went back",
 	},
 	{
+		"Non-monotonic read", "a client read an older state than it had read before",
+		"With monotonic reads, a session never sees a key go back to an earlier state.",
+		"serializable: non-monotonic-read",
+	},
+	{
+		"Own write not read", "a client read a state from before its own write",
+		"With read-your-writes, a session sees each of its acknowledged writes, or a later one.",
+		"serializable: missed-own-write",
+	},
+	{
 		"Lost write", "the store acknowledged a write, and later didn't have it",
 		"An acknowledged write must stay until another one replaces or deletes it, whatever happens to the members.",
 		"linearizable: lost; durable: lost; set: lost; objects: lost; raft: acknowledged-not-in-log",
@@ -26,12 +36,12 @@ var anomalies = []Anomaly{
 	{
 		"Value never written", "a client saw a value that no successful write put there",
 		"A store can only return what was written to it. All writes were recorded, including those without an answer.",
-		"linearizable: never-written; durable: never written; set: unexpected; objects: unexpected; transactions: garbage-read; bank: no-number; revisions: unasked",
+		"linearizable: never-written; serializable: never-written; durable: never written; set: unexpected; objects: unexpected; transactions: garbage-read; bank: no-number; revisions: unasked",
 	},
 	{
 		"Failed write took effect", "a write was reported as failed, but a client saw its value",
 		"A definite failure promises that nothing has changed. If that isn't certain, the outcome must be reported as unknown.",
-		"linearizable: failed-write; transactions: G1a, dirty-update; client: not-failed",
+		"linearizable: failed-write; serializable: failed-write; transactions: G1a, dirty-update; client: not-failed",
 	},
 	{
 		"Dirty read", "a client saw data of a transaction that hadn't finished",

@@ -30,7 +30,7 @@ var All = []Checker{
 	incremental("leader-terms", "each term has at most one leader, and no member's term decreases", raft.LeaderTerms),
 	whole("crashes", "no member panicked, logged a fatal error, or exited on its own", health.Crashes, never),
 	incremental("activity", "enough operations succeeded for the other verdicts to be meaningful", health.Activity),
-	incremental("serializable", "every serializable read shows the store at one revision, and no client sees an older one later", keys.Serializable),
+	incremental("serializable", "a read that may be stale returns only written values, matches its revision, and keeps the promised session guarantees", keys.Serializable),
 	incremental("watch", "every watch delivers all changes once, in order, and whole transactions together, also after it resumes", watches.Watches),
 	incremental("raft", "each term has one leader, the members' logs match, and contain every committed or acknowledged write", raft.Logs),
 	incremental("hashes", "all members have the same hash of the store at the same revision", raft.Hashes),

@@ -128,7 +128,7 @@ type Meta struct {
 	Settings []string `json:"settings,omitempty"`
 	// Promised has the store's promises; see Promises.
 	Promised []string `json:"promises,omitempty"`
-	// Lossy says that the store doesn't claim to keep acknowledged writes, so its answers can't be judged; see Judge.
+	// Lossy says that the store doesn't claim to keep acknowledged writes, so a read may return any value that its key ever had; see Judge.
 	Lossy bool `json:"lossy,omitempty"`
 	// ExistingKeys is the prefix of the keys that the load read, if it wrote none itself. The history has stand-ins for them, without values.
 	ExistingKeys string `json:"existing_keys,omitempty"`

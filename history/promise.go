@@ -19,6 +19,9 @@ const (
 // Promises lists them.
 var Promises = []string{SurvivesPOSIX, StableLeader, TimelyChanges, Backups, CleanupWhenFull}
 
+// SessionGuarantees promises monotonic reads and read-your-writes. It isn't among Promises, because it belongs to one level of a store.
+const SessionGuarantees = "session-guarantees"
+
 // Promises reports whether the store has made a promise. Histories of earlier releases and of existing clusters have no list of them, and
 // only etcd was held to any there.
 func (m *Meta) Promises(promise string) bool {

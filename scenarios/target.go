@@ -188,7 +188,7 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, with the placeholders of the first member, and is repeated until it exits with 0", wordsOf{&s.Setup}},
 		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md; default: `simulate.client` is built", vetted{text{&s.Client}, n.Client}},
 	}, apiTable(s), object{
-		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable or stale) and writes (durable or lossy) guarantee; default: linearizable and durable", levels{&s.Levels}},
+		{"levels", "the ways to use the store, the strictest first, with what reads (linearizable, sequential, or stale) and writes (durable or lossy) guarantee; default: linearizable and durable", levels{&s.Levels}},
 		{"faults", "faults that the store is made for; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
 		{"max-value", "size of the largest value that the store accepts; hunts, and the writes that Whitewater adds around faults, stay within it; 0 = no limit is known", size((*units.Size)(&s.MaxValue))},
 		{"election-timeout", "how long the members need to replace a leader that has failed; hunts and the checks of liveness scale their times with it; 0 = a hunt measures it", duration(&s.Election)},
@@ -380,14 +380,19 @@ func (v levels) read(p *parser, n *yaml.Node) {
 	*v.to = nil
 	p.each(n, func(key, content *yaml.Node) {
 		level := target.Level{Name: key.Value, Reads: target.Linearizable, Writes: target.Durable}
-		p.enter(key.Value, content, func() { v.fields(&level).read(p, content) })
+		p.enter(key.Value, content, func() {
+			v.fields(&level).read(p, content)
+			if level.Reads == target.Sequential && level.Writes == target.Lossy {
+				p.problem(content, "sequential reads need durable writes, because a session can't read a write that was lost; use reads: stale")
+			}
+		})
 		*v.to = append(*v.to, level)
 	})
 }
 
 func (v levels) fields(l *target.Level) object {
 	return object{
-		{"reads", "what reads guarantee", choice{&l.Reads, []string{target.Linearizable, target.Stale}}},
+		{"reads", "what reads guarantee", choice{&l.Reads, []string{target.Linearizable, target.Sequential, target.Stale}}},
 		{"writes", "what acknowledged writes guarantee", choice{&l.Writes, []string{target.Durable, target.Lossy}}},
 	}
 }

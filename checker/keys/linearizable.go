@@ -56,6 +56,7 @@ func (o *ordered) Step(_ context.Context, w *check.Window) {
 func (o *ordered) Result(ctx context.Context, w *check.Window) verdict.Result {
 	res, err := o.conclude(ctx, w)
 	w.Fail(ctx, err)
+	w.Fail(ctx, nameOtherKeys(ctx, w.Stream, &res))
 	if res.Verdict == verdict.Pass && o.stale > 0 && o.stale == o.reads {
 		res.Extent = "the load's reads weren't judged, because they may be stale"
 		if !o.others { // writes alone fit into any order

@@ -21,19 +21,38 @@ import (
 //
 // If serializable reads are judged as linearizable, which shows that the checks find stale reads, they are left to that check. A missing
 // key is a violation only if it can't have been deleted without being noticed.
+//
+// The rules that need no revisions are those of provenance and guarantees. Only provenance applies to a store that may lose writes.
 type pastReads struct {
 	*check.Findings
 	c     *check.Chronicle
 	last  map[history.Process]map[history.NodeID]*history.Op // by the member that answered
 	count int
+
+	values   *provenance
+	sessions *guarantees // nil = the level doesn't promise them
 }
 
 // Serializable starts the check "serializable".
 func Serializable(w *check.Window) check.Follower {
-	return &pastReads{Findings: w.Findings("serializable"), c: w.Chronicle(), last: map[history.Process]map[history.NodeID]*history.Op{}}
+	p := &pastReads{Findings: w.Findings("serializable"), last: map[history.Process]map[history.NodeID]*history.Op{}}
+	p.values = newProvenance(w, p.Findings)
+	m := &w.History.Meta
+	strict := m.Judge == "linearizable"
+	if strict || !m.Lossy {
+		p.c = w.Chronicle()
+	}
+	if !strict && slices.Contains(m.Promised, history.SessionGuarantees) {
+		p.sessions = &guarantees{findings: p.Findings, shards: uint64(1 + w.Stream.Ops/shardOps)}
+	}
+	return p
 }
 
 func (p *pastReads) Step(ctx context.Context, w *check.Window) {
+	p.values.step(ctx, w)
+	if p.c == nil {
+		return // a store that loses writes may use a revision twice
+	}
 	for i, op := range w.Due {
 		if op.Result.Outcome == history.Unknown {
 			delete(p.last, op.Process) // it has ended
@@ -54,9 +73,45 @@ func (p *pastReads) Step(ctx context.Context, w *check.Window) {
 	}
 }
 
-func (p *pastReads) Result(context.Context, *check.Window) verdict.Result {
-	return p.Done(p.count, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client saw the revision go back", verdict.Count(p.count, "read")),
+func (p *pastReads) Result(ctx context.Context, w *check.Window) verdict.Result {
+	err := p.values.resolve(ctx, w)
+	if err == nil && p.sessions != nil {
+		err = p.sessions.check(ctx, w.Stream)
+	}
+	if err != nil && p.Failures == 0 {
+		return check.Unread(ctx, w, err)
+	}
+	w.Fail(ctx, err)
+	judged := max(p.count, p.values.reads)
+	if p.values.untraced > 0 {
+		p.Filed.Extent = "some values weren't traced to their writes, because they were appended to, and aren't plain lists"
+	}
+	switch {
+	case p.sessions != nil:
+		return p.concludeSessions(judged)
+	case p.count > 0:
+		return p.Done(judged, fmt.Sprintf("%s of a past state: each shows the store at one revision, and no client saw the revision go back", verdict.Count(p.count, "read")), "")
+	case p.values.untraced > 0:
+		return p.Done(0, "", p.Filed.Extent)
+	}
+	return p.Done(judged, fmt.Sprintf("%s that may be stale: each value had been written to its key", verdict.Count(judged, "read")),
 		"no serializable reads, and no reads of past revisions")
+}
+
+// concludeSessions only passes if sessions have exercised both guarantees. A load that only reads or only writes isn't meant to.
+func (p *pastReads) concludeSessions(judged int) verdict.Result {
+	g := p.sessions
+	untested := g.untested()
+	switch {
+	case untested == "":
+		return p.Done(max(judged, 1), fmt.Sprintf("no session saw a key go back, in %s after its own reads and %s after its own writes",
+			verdict.Count(g.afterRead, "read"), verdict.Count(g.afterWrite, "read")), "")
+	case g.loadReads && g.loadWrites:
+		p.Doubt("sessions-untested", "%s", untested)
+		return p.Done(judged, "", "")
+	}
+	p.Filed.Extent = untested
+	return p.Done(0, "", untested)
 }
 
 // past reports whether the request reads a past state that this check judges.

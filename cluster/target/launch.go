@@ -30,7 +30,7 @@ const (
 
 // Driver returns the driver of the store, used at one of its levels; "" = the default one.
 func (s *Store) Driver(level string) cluster.Driver {
-	return cluster.Driver{Name: s.Name, Doc: s.Doc, PowerCuts: s.powerCuts, Profile: s.Profile, Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+	return cluster.Driver{Name: s.Name, Doc: s.Doc, PowerCuts: s.powerCuts, Profile: s.profileAt(level), Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		claimed, err := s.Level(level)
 		if err != nil {
 			return nil, err
@@ -38,7 +38,7 @@ func (s *Store) Driver(level string) cluster.Driver {
 		c, err := s.launch(ctx, spec)
 		if err == nil {
 			best, _ := s.Level("") // there always is a default
-			c.Lossy, c.StaleReads = claimed.Writes == Lossy, best.Reads == Stale
+			c.Lossy, c.StaleReads = claimed.Writes == Lossy, best.Reads == Stale || best.Reads == Sequential
 		}
 		return c, err
 	}}

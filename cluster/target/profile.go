@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster/profile"
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // presetShare is the share of a hunt's scenarios that get one of the file's presets without asking for it.
@@ -39,4 +40,15 @@ func (s *Store) CheckSettings(values map[string]string) error {
 		return fmt.Errorf("unknown setting %q of %s; allowed: %s", name, s.Name, s.settingNames())
 	}
 	return nil
+}
+
+// profileAt returns Profile with the promises of one level.
+func (s *Store) profileAt(level string) func(version string) profile.Profile {
+	return func(version string) profile.Profile {
+		p := s.Profile(version)
+		if claimed, err := s.Level(level); err == nil && claimed.Reads == Sequential {
+			p.Promises = append(slices.Clip(p.Promises), history.SessionGuarantees)
+		}
+		return p
+	}
 }

@@ -102,16 +102,17 @@ func (p Probe) zero() bool { return p.HTTP == "" && len(p.Command) == 0 }
 // Level is a way to use the store, with what it claims.
 type Level struct {
 	Name   string
-	Reads  string // Linearizable or Stale
+	Reads  string // Linearizable, Sequential, or Stale
 	Writes string // Durable or Lossy
 }
 
 // What reads and writes may claim.
 const (
 	Linearizable = "linearizable" // a read returns the newest value
+	Sequential   = "sequential"   // a read may return an old value, but none older than what its session has read or written
 	Stale        = "stale"        // a read may return an old value
 	Durable      = "durable"      // an acknowledged write is never lost
-	Lossy        = "lossy"        // an acknowledged write may be lost, so nothing can be asked of reads either
+	Lossy        = "lossy"        // an acknowledged write may be lost, so a read may return any value that its key ever had
 )
 
 // Level returns the level with this name; "" is the default one.

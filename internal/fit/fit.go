@@ -98,7 +98,7 @@ func FollowLevel(s *scenarios.Scenario, store *target.Store) error {
 	if err := store.CheckSettings(s.Target.Args); err != nil {
 		return fmt.Errorf("target.args: %w", err)
 	}
-	if level.Reads == target.Stale {
+	if level.Reads == target.Stale || level.Reads == target.Sequential {
 		s.Load.Consistency = "s"
 	}
 	limitLastWrite(s, store)
