@@ -45,10 +45,16 @@ func JudgeFrom(ctx context.Context, s *history.Stream, names []string, lim Limit
 			also(p)
 		}
 	})
-	if err != nil || len(j.seen.Malformed) > 0 || ambiguous.first == nil {
+	if err != nil || len(j.seen.Malformed) > 0 {
 		return results, err
 	}
-	return j.judgeBothWays(ctx, results, &ambiguous)
+	if ambiguous.first != nil {
+		results, err = j.judgeBothWays(ctx, results, &ambiguous)
+	}
+	for i := range results {
+		account(s.Outline, &results[i], len(names) > 0)
+	}
+	return results, err
 }
 
 // conclude runs the checks on one reading of the history, and applies the excuses.

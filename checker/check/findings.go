@@ -151,6 +151,12 @@ func (f *Findings) Need(doubt string, c history.Coverage) {
 	}
 }
 
+// Untested adds an optional gap to a result: the history can't show a part of what the check is about.
+func Untested(r *verdict.Result, name, gap string) {
+	r.Extent = gap
+	r.Coverage = append(r.Coverage, history.Coverage{Name: name, Needed: 1, Optional: true, Gap: gap})
+}
+
 // NeedsWorkload is why a check is skipped for a list of requests, if it relies on what its workload computes. A bank's total only stays the
 // same if each transfer is made from the balances that were read.
 const NeedsWorkload = "this check needs its own workload, but the load was a list of requests"

@@ -111,7 +111,7 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 	if why := a.unjudged(h, len(f.Filed.Excused) > 0); why != "" {
 		res := f.Done(0, "", why)
 		if res.Verdict == verdict.Skipped {
-			res.Extent, res.Coverage = why, []history.Coverage{{Name: "records", Needed: 1, Optional: true, Gap: why}}
+			check.Untested(&res, "records", why)
 		}
 		return res
 	}

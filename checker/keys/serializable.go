@@ -84,7 +84,7 @@ func (p *pastReads) Result(ctx context.Context, w *check.Window) verdict.Result 
 	w.Fail(ctx, err)
 	judged := max(p.count, p.values.reads)
 	if p.values.untraced > 0 {
-		p.Filed.Extent = "some values weren't traced to their writes, because they were appended to, and aren't plain lists"
+		check.Untested(&p.Filed, "traced-values", "some values weren't traced to their writes, because they were appended to, and aren't plain lists")
 	}
 	switch {
 	case p.sessions != nil:
@@ -110,7 +110,7 @@ func (p *pastReads) concludeSessions(judged int) verdict.Result {
 		p.Doubt("sessions-untested", "%s", untested)
 		return p.Done(judged, "", "")
 	}
-	p.Filed.Extent = untested
+	check.Untested(&p.Filed, "sessions", untested)
 	return p.Done(0, "", untested)
 }
 

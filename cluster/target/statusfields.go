@@ -39,7 +39,7 @@ func (r statusReader) number(name, path string) uint64 {
 	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && n <= largestExact && n == math.Trunc(n) {
 		return uint64(n)
 	}
-	noteUnreadable(r.reply, name, fmt.Sprintf("%s: expected a number, got %.40q", r.api.Place("status."+name), r.api.Secrets.Hide(text)))
+	noteUnreadable(r.reply, name, fmt.Sprintf("%s: expected a number, got %.40q", r.api.Place("status."+name), r.api.Secrets.Redactor().Redact(text)))
 	return 0
 }
 

@@ -47,8 +47,9 @@ type catchUpTest struct {
 	*reading
 	lever    *lever
 	failures map[history.NodeID]int // how many quorums with each member acknowledged nothing
-	tried    []string               // the quorums
-	problem  string                 // of the last write or fault that failed
+	writes   int
+	tried    []string // the quorums
+	problem  string   // of the last write or fault that failed
 }
 
 // run goes through the members twice, because a member's first quorum may fail on account of another one.
@@ -114,15 +115,23 @@ func (t *catchUpTest) try(ctx context.Context, quorum []history.NodeID) string {
 }
 
 // write returns the first of some members that acknowledges a write, or "" after the time to recover. It writes the trial's key, which no
-// read follows, so these requests aren't part of the history.
+// recorded read follows, so these requests aren't part of the history.
 func (t *catchUpTest) write(ctx context.Context, nodes []history.NodeID) history.NodeID {
 	for end := t.Rec.Now() + t.recoveryTime(); t.Rec.Now() < end; {
 		for _, node := range nodes {
-			result := t.askMember(ctx, node, trial.Write(t.Client.BuiltIn != nil))
-			if result.Outcome == history.OK {
+			t.writes++
+			req := trial.Write(t.Client.BuiltIn != nil)
+			req.Value = fmt.Sprint("final.", t.writes)
+			result := t.askMember(ctx, node, req)
+			acknowledged := result.Outcome == history.OK
+			if result.Ambiguous() { // a read settles it
+				read := t.askMember(ctx, node, history.Request{Kind: history.Get, Key: req.Key})
+				acknowledged = len(read.KVs) == 1 && read.KVs[0].Value == req.Value
+			}
+			if acknowledged {
 				return cmp.Or(result.By, node)
 			}
-			t.problem = fmt.Sprintf("%s: %s", node, result.Error)
+			t.problem = fmt.Sprintf("%s: %s", node, problemOf(&result))
 		}
 		if t.Until(ctx, t.Rec.Now()+live.StatusEvery) != nil {
 			break

@@ -103,7 +103,7 @@ func (r *replicaReader) count(op *history.Op) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if op.Result.Outcome != history.OK && op.Result.Error != absentOrFailed {
-		r.problem = cmp.Or(r.problem, fmt.Sprintf("%s: %s", op.Request.Key, op.Result.Error))
+		r.problem = cmp.Or(r.problem, fmt.Sprintf("%s: %s", op.Request.Key, problemOf(&op.Result)))
 		return
 	}
 	r.read++

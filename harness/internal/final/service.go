@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -79,7 +80,7 @@ func (f *reading) tryRead(ctx context.Context, node history.NodeID, key string) 
 		if !f.ReadsWork.Load() { // the client program may be unable to read at all
 			return nil, "no read has succeeded in this run: " + result.Error, ""
 		}
-		return nil, history.FailedRead + result.Error, result.Error
+		return nil, history.FailedRead + problemOf(&result), result.Error
 	}
 	return client, "", ""
 }
@@ -94,4 +95,13 @@ func (f *reading) askMember(ctx context.Context, node history.NodeID, req histor
 	ctx, cancel := context.WithTimeout(ctx, f.Patience(history.Final))
 	defer cancel()
 	return client.Do(ctx, req)
+}
+
+// problemOf returns the error of a result. For an ambiguous response, it adds the lines of the target file that would settle it.
+func problemOf(r *history.Result) string {
+	if !r.Ambiguous() {
+		return r.Error
+	}
+	return fmt.Sprintf("%s%s; if it is an error, put `%s` in the target file, and otherwise `%s`",
+		history.UnfamiliarAnswer, r.Said.Answer, r.Said.Ambiguous.IfError, r.Said.Ambiguous.IfServed)
 }

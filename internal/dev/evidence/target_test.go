@@ -42,9 +42,9 @@ const (
 var fieldLosses = []string{missing, unfamiliar, misspelled}
 
 var targetChannels = []targetChannel{
-	{name: "writes", fields: "api client write cas delete append ok conflict not-leader doubtful", bug: "lost-write", cause: `write\.ok`},
-	{name: "reads", fields: "read read-list value encoding absent", bug: "foreign-value", cause: `read\.(ok|value)`},
-	{name: "reads", fields: "levels", bug: "foreign-value", lines: "levels: { usual: { reads: stale } }", cause: `read\.(ok|value)`},
+	{name: "writes", fields: "api client write cas delete append ok conflict not-leader doubtful", bug: "lost-write", cause: "otherwise `write: "},
+	{name: "reads", fields: "read read-list value encoding absent", bug: "foreign-value", cause: "otherwise `read: "},
+	{name: "reads", fields: "levels", bug: "foreign-value", lines: "levels: { usual: { reads: stale } }", cause: "otherwise `read: "},
 	{
 		name: "local-reads", fields: "local-read", bug: "replica-skips-writes", cause: "replica of n3|local-read",
 		lines: `local-read: { send: "GET /local?key={key}", value: value }`,
