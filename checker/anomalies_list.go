@@ -19,6 +19,11 @@ var anomalies = []Anomaly{
 		"serializable: missed-own-write",
 	},
 	{
+		"Inconsistent session", "a client wrote a value, read another state, and then read its own value",
+		"If the other state is older, the first read broke read-your-writes. If it is newer, the second one broke monotonic reads.",
+		"serializable: inconsistent-session",
+	},
+	{
 		"Lost write", "the store acknowledged a write, and later didn't have it",
 		"An acknowledged write must stay until another one replaces or deletes it, whatever happens to the members.",
 		"linearizable: lost; durable: lost; set: lost; objects: lost; raft: acknowledged-not-in-log",

@@ -48,9 +48,10 @@ const beginning = time.Duration(math.MinInt64)
 // keyView is what a session has observed of one key.
 type keyView struct {
 	read, written bool
-	last          uint64             // the hash of the latest value
-	replaced      map[uint64]witness // earlier values, with the operations that showed their successors
-	floor         time.Duration      // the session has observed a write that was called at this time
+	last          uint64 // the hash of the latest value
+	lastWitness   witness
+	replaced      map[uint64][2]witness // earlier values, with the operations that observed them and their successors
+	floor         time.Duration         // the session has observed a write that was called at this time
 	floorWitness  witness
 
 	length   int           // in bytes, of the list that was read last
@@ -154,7 +155,7 @@ func (g *guarantees) view(s *session, key string) *keyView {
 		return nil
 	}
 	if s.keys[key] == nil {
-		s.keys[strings.Clone(key)] = &keyView{floor: beginning, replaced: map[uint64]witness{}}
+		s.keys[strings.Clone(key)] = &keyView{floor: beginning, replaced: map[uint64][2]witness{}}
 	}
 	return s.keys[key]
 }
@@ -209,37 +210,51 @@ func (g *guarantees) read(s *session, op *history.Op, key string, saw component.
 	if view.written {
 		g.afterWrite++
 	}
-	var newer *witness
+	var proof []witness
 	if g.usage[key].appended {
-		newer = view.readList(op, saw.Value)
+		proof = view.readList(op, saw.Value)
 	} else {
 		v := version{hashOf(key), absent}
 		if !saw.Absent {
 			v.value = hashOf(saw.Value)
 		}
-		newer = view.readValue(op, v.value, g.sourcesOf(v, op.Return))
+		proof = view.readValue(op, v.value, g.sourcesOf(v, op.Return))
 	}
-	if newer == nil {
-		return
+	if proof != nil {
+		g.file(op, key, saw, proof)
 	}
-	kind, why := broken.NonMonotonicRead, "key %s: %s saw %s, but op %d of the same session had already read a newer state"
-	if newer.wrote {
-		kind, why = broken.MissedOwnWrite, "key %s: %s saw %s, but op %d of the same session had already written a newer state"
-	}
-	found := verdict.OfOps(kind, op.ID, newer.op).About(key)
-	g.findings.Fail(found, fmt.Sprintf(why, key, op.Name(), saw, newer.op), []history.Op{check.Forgotten(newer.op), *op})
 }
 
-// readValue takes a value with its possible writes. It returns the operation that has observed a newer one, or nil.
-func (v *keyView) readValue(op *history.Op, value uint64, sources []source) *witness {
-	successor, replaced := v.replaced[value]
+// file reports a read with the earlier operations of its session that contradict it.
+func (g *guarantees) file(op *history.Op, key string, saw component.Text, proof []witness) {
+	first, last := proof[0], proof[len(proof)-1]
+	kind, why := broken.NonMonotonicRead, fmt.Sprintf("op %d of the same session had already read a newer or conflicting state", last.op)
+	switch {
+	case last.wrote:
+		kind, why = broken.MissedOwnWrite, fmt.Sprintf("op %d of the same session had already written a newer state", last.op)
+	case len(proof) > 1: // nothing shows which of the two states is newer
+		why = fmt.Sprintf("it was written only once, and the same session had observed it in op %d, and then another state in op %d", first.op, last.op)
+		if first.wrote {
+			kind = broken.InconsistentSession
+		}
+	}
+	found, ops := verdict.OfOps(kind, op.ID).About(key), []history.Op{*op}
+	for _, w := range proof {
+		found.Ops, ops = append(found.Ops, w.op), append(ops, check.Forgotten(w.op))
+	}
+	g.findings.Fail(found, fmt.Sprintf("key %s: %s saw %s, but %s", key, op.Name(), saw, why), ops)
+}
+
+// readValue takes a value with its possible writes. It returns the session's operations that contradict it, or nil.
+func (v *keyView) readValue(op *history.Op, value uint64, sources []source) []witness {
+	change, replaced := v.replaced[value]
 	switch {
 	case len(sources) == 0: // provenance reports it
 		return nil
 	case sources[len(sources)-1].over < v.floor:
-		return &v.floorWitness
+		return []witness{v.floorWitness}
 	case replaced && len(sources) == 1:
-		return &successor
+		return change[:]
 	}
 	v.observe(value, sources[0].call, witness{op: op.ID})
 	v.read = true
@@ -249,23 +264,23 @@ func (v *keyView) readValue(op *history.Op, value uint64, sources []source) *wit
 // observe notes a value that wasn't written before a given time.
 func (v *keyView) observe(value uint64, since time.Duration, by witness) {
 	if (v.read || v.written) && value != v.last {
-		v.replaced[v.last] = by
+		v.replaced[v.last] = [2]witness{v.lastWitness, by}
 	}
-	v.last = value
+	v.last, v.lastWitness = value, by
 	if since > v.floor {
 		v.floor, v.floorWitness = since, by
 	}
 }
 
 // readList is readValue for a list, which must begin with the one that was read last, and contain what the session has appended.
-func (v *keyView) readList(op *history.Op, list string) *witness {
+func (v *keyView) readList(op *history.Op, list string) []witness {
 	if v.read && (len(list) < v.length || hashOf(list[:v.length]) != v.last) {
-		return &witness{op: v.lastRead}
+		return []witness{{op: v.lastRead}}
 	}
 	added := elementsOf(list[v.length:])
 	for _, own := range v.appended {
 		if !slices.Contains(added, own.element) {
-			return &witness{own.op, true}
+			return []witness{{own.op, true}}
 		}
 	}
 	v.read, v.last, v.length, v.lastRead, v.appended = true, hashOf(list), len(list), op.ID, nil

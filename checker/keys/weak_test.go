@@ -201,7 +201,10 @@ func TestWeakReadBugsAreFound(t *testing.T) {
 		for seed := range uint64(3) {
 			for _, res := range judgeBothWays(t, laggingHistory(seed, bug)) {
 				planted := func(c verdict.Counterexample) bool { return c.Kind == bug }
-				if !slices.ContainsFunc(res.Counterexample, planted) {
+				misnamed := func(c verdict.Counterexample) bool {
+					return bug == broken.MissedOwnWrite && c.Kind == broken.NonMonotonicRead
+				}
+				if !slices.ContainsFunc(res.Counterexample, planted) || slices.ContainsFunc(res.Counterexample, misnamed) {
 					t.Errorf("%s, seed %d: %v: %s", bug, seed, res.Verdict, res.Why)
 				}
 			}

@@ -14,6 +14,7 @@ const (
 	FinalNeverWritten   = "never written"
 	FromTheFuture       = "from-the-future"
 	Future              = "future"
+	InconsistentSession = "inconsistent-session"
 	Intermediate        = "intermediate"
 	Lost                = "lost"
 	LostUpdate          = "lost-update"
