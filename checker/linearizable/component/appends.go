@@ -186,9 +186,23 @@ func (t Appends) rewrite(req *history.Request, res *history.Result, showsPrev mo
 			}
 		}
 		out.Then, out.Else = t.side(req.Then, then, showsPrev, own), t.side(req.Else, otherwise, showsPrev, own)
+		if res == nil && own == nil && len(req.Else) == 0 {
+			hoistConditions(&out, req)
+		}
 		return &out, res
 	}
 	return req, res
+}
+
+// hoistConditions moves the conditions of rewritten appends up to their transaction, whose outcome is unknown. It either found all of
+// these texts, or did nothing.
+func hoistConditions(rewritten, original *history.Request) {
+	for i, sub := range rewritten.Then {
+		if original.Then[i].Kind == history.Append && sub.Kind == history.Txn {
+			rewritten.If = slices.Concat(rewritten.If, sub.If)
+			rewritten.Then[i] = sub.Then[0]
+		}
+	}
 }
 
 // written is an append as a write of what it left.
@@ -214,12 +228,14 @@ func written(req *history.Request, res *history.Result, found, left Text, own bo
 func (t Appends) side(reqs []history.Request, answers []history.Result, showsPrev model.ShowsPrev, own map[string]bool) []history.Request {
 	reqs, wrote := slices.Clone(reqs), map[string]bool{}
 	maps.Copy(wrote, own)
+	texts := ownTexts{}
 	for i := range reqs {
 		var answer *history.Result
 		if i < len(answers) {
 			answer = &answers[i]
 		}
 		now, said := t.rewrite(&reqs[i], answer, showsPrev, wrote)
+		texts.apply(&reqs[i], now)
 		if answer != nil {
 			*answer = *said
 		}
@@ -229,4 +245,24 @@ func (t Appends) side(reqs []history.Request, answers []history.Result, showsPre
 		reqs[i] = *now
 	}
 	return reqs
+}
+
+// ownTexts has, by key, the texts that a transaction has written so far, as far as they are known.
+type ownTexts map[string]string
+
+// apply records the next request. An append that follows the transaction's own write extends that text, whatever a read claims, so apply
+// corrects its rewritten form.
+func (texts ownTexts) apply(original, rewritten *history.Request) {
+	before, known := texts[original.Key]
+	switch isAppend := original.Kind == history.Append; {
+	case isAppend && rewritten.Kind == history.Txn:
+		texts[original.Key] = rewritten.Then[0].Value
+	case rewritten.Kind == history.Put && rewritten.Options == nil:
+		if isAppend && known {
+			rewritten.Value = before + original.Value
+		}
+		texts[original.Key] = rewritten.Value
+	case !original.ReadOnly():
+		clear(texts)
+	}
 }

@@ -31,7 +31,7 @@ func (d *demand) count(i int, n int32) {
 	for _, c := range f.needs {
 		t := d.tally(c)
 		t.wanted += n
-		if d.problem.answered(i) {
+		if d.problem.insists(i) {
 			t.insisted += n
 		}
 		d.byKey[c.key] += int(n)
@@ -68,13 +68,34 @@ func (d *demand) irreplaceable(c cell) bool {
 // dropUseless removes the operations of unknown outcome whose effect no other operation needs, and returns which they are.
 func (d *demand) dropUseless() []bool {
 	dropped := make([]bool, len(d.problem.Ops))
-	for again := true; again; {
+	makers := map[cell][]int{}
+	for i := range dropped {
+		if !d.problem.required(i) {
+			for _, c := range d.problem.facts[i].makes {
+				makers[c] = append(makers[c], i)
+			}
+		}
+	}
+	again := true
+	var drop func(i int)
+	drop = func(i int) {
+		if dropped[i] || d.problem.required(i) || d.useful(i) {
+			return
+		}
+		dropped[i], again = true, true
+		d.count(i, -1)
+		for _, c := range d.problem.facts[i].needs { // a chain of appends would otherwise take one pass for each
+			if d.tally(c).wanted == 0 {
+				for _, maker := range makers[c] {
+					drop(maker)
+				}
+			}
+		}
+	}
+	for again {
 		again = false
 		for i := range dropped {
-			if !dropped[i] && !d.problem.required(i) && !d.useful(i) {
-				dropped[i], again = true, true
-				d.count(i, -1)
-			}
+			drop(i)
 		}
 	}
 	return dropped

@@ -20,7 +20,8 @@
 //   - If a single key is still too hard, operations of unknown outcome are allowed to take effect more than once. If this relaxed search
 //     fails, so would the strict one.
 //   - An append becomes a compare-and-swap as soon as a read shows the text that it appended to. This needs texts that can be split into
-//     their values in only one way, so no value may be written twice or be a prefix of another.
+//     their values in only one way, so no value may be written twice or be a prefix of another. An append of unknown outcome
+//     then needs only that text, so those that no read shows are left out, and a single list is decided without a search.
 //   - A lease may expire once, at any time after its grant was called. All of its keys are deleted at that moment, and no later put can use it.
 //
 // # Reducing a violation

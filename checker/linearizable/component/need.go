@@ -1,6 +1,8 @@
 package component
 
 import (
+	"slices"
+
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -19,6 +21,8 @@ type facts struct {
 	needs []cell // where it happens, the keys hold this; anything: what they hold matters
 	makes []cell // anything: the value isn't known
 	quiet bool   // its answer says that it changed nothing
+	// guarded says that its outcome is unknown, and that it does nothing unless the keys hold what it needs.
+	guarded bool
 }
 
 // reader finds the facts of operations.
@@ -33,6 +37,13 @@ type reader struct {
 // absent key.
 func (r *reader) of(o *Op) facts {
 	r.facts, r.own = facts{quiet: o.Result != nil && quiet(o.Request, o.Result)}, map[string]bool{}
+	if o.Result == nil && o.Maybe && isGuarded(o.Request) {
+		// Failing is the same as never happening, so no order needs another write to make its comparisons fail.
+		r.facts.guarded = true
+		r.compared(o.Request.If, true)
+		r.silent(o.Request, false)
+		return r.facts
+	}
 	if o.Result == nil {
 		r.silent(o.Request, o.Lease == 0)
 		return r.facts
@@ -49,6 +60,14 @@ func (r *reader) of(o *Op) facts {
 		}
 	}
 	return r.facts
+}
+
+// isGuarded reports whether a request is a transaction that has a fixed effect if its comparisons hold, and none otherwise.
+func isGuarded(req *history.Request) bool {
+	dependsOnState := func(sub history.Request) bool {
+		return sub.Kind == history.Txn || sub.Kind == history.CAS || sub.Kind == history.Append
+	}
+	return req.Kind == history.Txn && len(req.Else) == 0 && !slices.ContainsFunc(req.Then, dependsOnState)
 }
 
 // need records what a key held, unless the transaction itself had written it.
@@ -111,18 +130,30 @@ func (r *reader) makes(req *history.Request) {
 	}
 }
 
-// answered records what the answer to a request shows. Also nested transactions compare with what was there before the whole one.
-func (r *reader) answered(req *history.Request, res *history.Result, inner bool) {
-	for i := range req.If {
-		switch c := &req.If[i]; {
-		case res.Succeeded && c.End == "" && c.Target == "value" && c.Op == "=":
+// compared records what the outcome of comparisons shows. Also nested transactions compare with what was there before the whole one.
+func (r *reader) compared(compares []history.Compare, held bool) {
+	for i := range compares {
+		switch c := &compares[i]; {
+		case held && expectsValue(c):
 			r.before(c.Key, r.names.value(c.Value))
-		case res.Succeeded && c.End == "" && c.Target != "value" && c.Target != "lease" && c.Op == "=" && c.Number == 0:
+		case held && expectsAbsence(c):
 			r.before(c.Key, absent)
 		default:
 			r.span(c.Key, c.End, func(key string) { r.before(key, anything) })
 		}
 	}
+}
+
+func expectsValue(c *history.Compare) bool { return c.End == "" && c.Target == "value" && c.Op == "=" }
+
+func expectsAbsence(c *history.Compare) bool {
+	isCounter := c.Target != "value" && c.Target != "lease"
+	return isCounter && c.End == "" && c.Op == "=" && c.Number == 0
+}
+
+// answered records what the answer to a request shows.
+func (r *reader) answered(req *history.Request, res *history.Result, inner bool) {
+	r.compared(req.If, res.Succeeded)
 	switch req.Kind {
 	case history.Get, history.Range:
 		r.pairs(req, res.KVs, !req.CountOnly && !res.More && (req.Limit == 0 || int64(len(res.KVs)) < req.Limit))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 )
@@ -50,23 +51,39 @@ type modelling struct {
 // state is a store after some operations. States are equal if their texts are.
 type state struct {
 	*replay
-	text string
+	text      string
+	remaining int // completed operations that haven't been carried out
+}
+
+// step carries out an operation. One of unknown outcome that would change nothing has to wait until the end, where it stands for one that
+// never happened. Otherwise, Porcupine would try every subset of them.
+func (s state) step(o *Op) (ok bool, after state) {
+	mayWait := o.Maybe && o.Return == verdict.Forever && o.Lease == 0
+	if mayWait && s.remaining > 0 {
+		if _, changes := model.Eval(s.Store, s.Revision, o.Request); len(changes) == 0 {
+			return false, s
+		}
+	}
+	next := s.clone()
+	if differs := next.do(o); differs != "" {
+		return false, s
+	}
+	if !o.Maybe {
+		s.remaining--
+	}
+	return true, state{next, next.contents(true), s.remaining}
 }
 
 func (m *modelling) model(name func(id int) string) porcupine.Model {
 	return porcupine.Model{
-		Init: func() any { return state{newReplay(m.part), ""} },
+		Init: func() any { return state{newReplay(m.part), "", len(m.part.Ops) - m.part.open()} },
 		Step: func(at, in, _ any) (bool, any) {
 			m.steps++
 			if ops := len(m.part.Ops); m.steps > min(porcupineSteps, porcupineBits/ops) || m.steps/ops > m.effort || m.ctx.Err() != nil {
 				m.stopped = true
 				return false, at
 			}
-			next := at.(state).clone()
-			if next.do(in.(*Op)) != "" {
-				return false, at
-			}
-			return true, state{next, next.contents(true)}
+			return at.(state).step(in.(*Op))
 		},
 		Equal: func(a, b any) bool { return a.(state).text == b.(state).text },
 		DescribeOperation: func(in, _ any) string {

@@ -56,23 +56,37 @@ func (p *problem) narrow() {
 			}
 		}
 	}
-	for i := range p.facts {
-		if !p.answered(i) {
-			continue
+	var readers []int
+	for i := range slices.Backward(p.facts) {
+		if p.insists(i) {
+			readers = append(readers, i)
 		}
+	}
+	for len(readers) > 0 {
+		i := readers[len(readers)-1]
+		readers = readers[:len(readers)-1]
 		for _, c := range p.facts[i].needs {
 			w, ok := makers[c]
 			if !ok || w == several || w == i || c.value <= absent || p.opaque[c.key] {
 				continue
 			}
+			known := p.insists(w)
 			p.ret[w] = min(p.ret[w], max(p.ret[i], p.call[w]))
 			p.call[i] = max(p.call[i], min(p.call[w], p.ret[i]))
+			if !known && p.insists(w) { // so one read of a list proves all of its appends
+				readers = append(readers, w)
+			}
 		}
 	}
 }
 
-// answered reports whether the operation has an answer, so that every order must give it what it needs.
-func (p *problem) answered(i int) bool { return !p.Ops[i].Maybe && p.Ops[i].Result != nil }
+// insists reports whether every order must give the operation what it needs: it has an answer, or it is guarded and its effect was seen.
+func (p *problem) insists(i int) bool {
+	if p.facts[i].guarded {
+		return p.required(i)
+	}
+	return !p.Ops[i].Maybe && p.Ops[i].Result != nil
+}
 
 // required reports whether every order has the operation: it completed, or its effect was seen.
 func (p *problem) required(i int) bool { return !p.Ops[i].Maybe || p.ret[i] != verdict.Forever }

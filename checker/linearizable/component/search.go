@@ -142,7 +142,7 @@ func (s *search) linearizeReads() {
 func (s *search) candidates() []int {
 	var list []int
 	s.eachMinimal(func(i int) {
-		if !s.facts[i].quiet {
+		if !s.facts[i].quiet && s.fits(i) {
 			list = append(list, i)
 		}
 	})
@@ -157,7 +157,7 @@ func (s *search) candidates() []int {
 		if s.call[i] > deadline {
 			break
 		}
-		if !s.linearized[i] && s.demand.useful(i) {
+		if !s.linearized[i] && s.fits(i) && s.demand.useful(i) {
 			list = append(list, i)
 		}
 	}
@@ -195,11 +195,17 @@ func (s *search) deadline() time.Duration {
 // refused, because leaving it out does the same.
 func (s *search) step(i int) bool {
 	op := &s.Ops[i]
-	if op.Result != nil && !s.state.holds(s.facts[i].needs) { // most are refused by this alone, without the model
+	if !s.fits(i) { // most are refused by this alone, without the model
 		return false
 	}
 	before := len(s.state.changes)
 	return s.state.do(op, s.showsPrev) && (s.required(i) || len(s.state.changes) > before)
+}
+
+// fits reports whether the keys hold what an operation's answer or guard requires.
+func (s *search) fits(i int) bool {
+	f := &s.facts[i]
+	return !f.guarded && s.Ops[i].Result == nil || s.state.holds(f.needs)
 }
 
 // losesValue reports whether the changes after the first ones overwrote a value for good that a remaining answer shows.

@@ -234,18 +234,20 @@ func (s *shrinking) dropKeys(ctx context.Context) {
 func (s *shrinking) each(ctx context.Context, kind func(*Op) bool, change func(Op) []Op) {
 	for chunk := max(len(s.part.Ops)/2, 1); chunk > 0; chunk /= 2 {
 		for at := 0; at < len(s.part.Ops) && ctx.Err() == nil; at += chunk {
-			var ops []Op
-			hit := false
-			for i, o := range s.part.Ops {
-				if i < at || i >= at+chunk || !kind(&o) {
-					ops = append(ops, o)
+			all := s.part.Ops
+			end := min(at+chunk, len(all))
+			if !slices.ContainsFunc(all[at:end], func(o Op) bool { return kind(&o) }) {
+				continue
+			}
+			ops := slices.Clone(all[:at])
+			for _, o := range all[at:end] {
+				if kind(&o) {
+					ops = append(ops, change(o)...)
 				} else {
-					ops, hit = append(ops, change(o)...), true
+					ops = append(ops, o)
 				}
 			}
-			if hit {
-				s.try(s.part.with(ops))
-			}
+			s.try(s.part.with(append(ops, all[end:]...)))
 		}
 	}
 }

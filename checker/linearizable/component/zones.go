@@ -63,8 +63,7 @@ func (z *zones) findWriters() bool {
 		if f.quiet {
 			continue
 		}
-		certain := op.Request.Kind == history.Put || op.Request.Kind == history.CAS && (op.Maybe || op.Result != nil)
-		if !certain || len(f.makes) != 1 {
+		if !writesRegister(op) || len(f.makes) != 1 {
 			return false
 		}
 		if _, twice := z.writer[f.makes[0].value]; twice {
@@ -73,6 +72,21 @@ func (z *zones) findWriters() bool {
 		z.writer[f.makes[0].value] = i
 	}
 	return true
+}
+
+// writesRegister reports whether an operation is a put, or a compare-and-swap that wins if it takes effect. Either may have the form of a
+// transaction, as rewritten appends do.
+func writesRegister(op *Op) bool {
+	req, wins := op.Request, op.Maybe || op.Result != nil
+	switch {
+	case req.Kind != history.Txn:
+		return req.Kind == history.Put || req.Kind == history.CAS && wins
+	case len(req.Else) > 0, len(req.Then) != 1, req.Then[0].Kind != history.Put:
+		return false
+	case len(req.If) == 1:
+		return wins && (expectsValue(&req.If[0]) || expectsAbsence(&req.If[0]))
+	}
+	return len(req.If) == 0
 }
 
 // saw returns the value that an operation needs to find, if there is one.
