@@ -25,7 +25,7 @@ const (
 var implications = map[string]implication{
 	"key-does-not-exist": absent, "not-found": absent, "key-not-found": absent, "no-such-key": absent, "no-node": absent,
 	"key-already-exists":  present,
-	"precondition-failed": differed, "value-mismatch": differed, "compare-failed": differed,
+	"precondition-failed": differed, "value-mismatch": differed, "compare-failed": differed, "cas-failed": differed, "did-not-succeed": differed,
 	"empty": empty, "exhausted": empty,
 	"timeout": declined, "node-not-found": declined, "not-supported": declined, "temporarily-unavailable": declined, "malformed-request": declined,
 	"crash": declined, "abort": declined, "txn-conflict": declined, "generation-mismatch": declined, "bad-version": declined,
