@@ -58,6 +58,9 @@ func (c *Checked) takeTuning(req *Request) error {
 	var left []string
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		value := settings[name]
+		if name == "experimental-snapshot-catch-up-entries" { // etcd 3.5 and 3.6 spell it differently in a file than as a flag
+			name = "experimental-snapshot-catchup-entries"
+		}
 		if t.Etcd == "" && t.Binary == "" || isRelease(t, "3.7") {
 			name = strings.TrimPrefix(name, "experimental-")
 		}

@@ -65,6 +65,7 @@ func TestTuningOfConfigurationFile(t *testing.T) {
 		"---\n# nothing yet\n": "",
 		"pre-vote: yes\nStrict-Reconfig-Check: Off\nmax-wals: ~\n":       "pre-vote:true strict-reconfig-check:false",
 		"quota-backend-bytes: 8e9\nmax-wals: 1_000\nmax-snapshots: 0x10": "max-snapshots:16 max-wals:1000 quota-backend-bytes:8000000000",
+		"experimental-snapshot-catch-up-entries: 77":                     "snapshot-catchup-entries:77",
 		"max-wals: 1\nmax-wals: 2\n---\nmax-wals: 3\n":                   "max-wals:2",
 		"usual: &usual { max-wals: 4 }\n<<: *usual\n":                    "max-wals:4",
 		"max-unknown: 1\nsnapshot-dir: a\nauto-compaction-retention: 1":  "auto-compaction-retention:1",
