@@ -131,7 +131,8 @@ func (m *Machine) prepare(c machine.Command) (procs.Command, error) {
 		Log:  filepath.Join(dir, filepath.Base(c.Log)),
 		Own:  m.Own,
 
-		Wrapper: c.Wrapper,
+		Wrapper:    c.Wrapper,
+		WholeLines: c.WholeLines,
 	}, os.MkdirAll(dir, 0o755)
 }
 

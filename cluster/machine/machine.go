@@ -76,6 +76,9 @@ type Command struct {
 	Args []string
 	Env  []string // in addition to the machine's PATH, HOME, and TMPDIR
 	Log  string   // file in its working directory to which its output is appended
+	// WholeLines keeps stdout and stderr from breaking each other's lines in Log, which then lags until Process.Tail is called or the
+	// process ends. Simulations ignore it, because Go doesn't buffer these streams.
+	WholeLines bool
 	// Forks says that it may start processes that outlive it. The machine ends them when it is closed.
 	Forks bool
 	// Wrapper is a command that runs first, such as nsenter, and then replaces itself with the program; nil = none.

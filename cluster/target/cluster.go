@@ -115,6 +115,7 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 		}
 		epoch, err := m.Machine.Time(ctx, r.epoch)
 		if err == nil {
+			m.Tail(1) // brings the log of a running member up to date
 			err = m.Machine.Fetch(ctx, filepath.Join(m.Name, m.Log))
 		}
 		if err != nil {

@@ -95,7 +95,7 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	r.lines.open, r.closing = map[[2]string]cluster.Client{}, make(chan struct{})
 	var all []*members.Member
 	for i := range spec.Nodes {
-		all = append(all, &members.Member{Command: machine.Command{Name: fmt.Sprintf("n%d", i+1), Log: logName, Forks: true}})
+		all = append(all, &members.Member{Command: machine.Command{Name: fmt.Sprintf("n%d", i+1), Log: logName, WholeLines: true, Forks: true}})
 	}
 	if r.group, err = members.Open(ctx, spec, all); err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
@@ -93,7 +94,8 @@ func (s *Store) stray(member string) string {
 	entries, _ := os.ReadDir(member) // a stored run may have lost it
 	for _, entry := range entries {
 		_, given := s.Files[entry.Name()]
-		if !given && !slices.Contains([]string{machine.Data, logName, assertionsName, "args", machine.Undo}, entry.Name()) {
+		isLog := strings.HasPrefix(entry.Name(), logName) // or one of its spool files
+		if !given && !isLog && !slices.Contains([]string{machine.Data, assertionsName, "args", machine.Undo}, entry.Name()) {
 			return entry.Name() + " is outside of {data}"
 		}
 	}

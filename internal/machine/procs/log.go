@@ -33,20 +33,25 @@ var shortening sync.RWMutex
 
 // WatchLog limits a log of this size until Close is called.
 func WatchLog(path string, size, limit int64) *Log {
-	l := &Log{path: path, limit: max(cmp.Or(limit, DefaultLogBytes), shortBytes), begun: size, done: make(chan struct{})}
-	l.watching.Go(func() {
-		tick := time.NewTicker(logLook)
-		defer tick.Stop()
-		for {
-			select {
-			case <-tick.C:
-				l.shortenAbove(l.limit)
-			case <-l.done:
-				return
-			}
-		}
-	})
+	l := &Log{path: path, limit: logLimit(limit), begun: size, done: make(chan struct{})}
+	l.watching.Go(func() { every(logLook, l.done, func() { l.shortenAbove(l.limit) }) })
 	return l
+}
+
+func logLimit(requested int64) int64 { return max(cmp.Or(requested, DefaultLogBytes), shortBytes) }
+
+// every calls do at an interval until done is closed.
+func every(interval time.Duration, done <-chan struct{}, do func()) {
+	tick := time.NewTicker(interval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+			do()
+		case <-done:
+			return
+		}
+	}
 }
 
 // Close is called when the process has ended.

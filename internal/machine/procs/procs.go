@@ -32,6 +32,9 @@ type Command struct {
 	Log  string // file to which stdout and stderr are appended
 	// LogBytes is the size above which the middle of the log is left out; 0 = DefaultLogBytes. See Shortened.
 	LogBytes int64
+	// WholeLines merges stdout and stderr line by line, through two files whose names begin with that of Log. No other running process
+	// may have the same Log. It has no effect with Stdout.
+	WholeLines bool
 	// Stdin and Stdout are pipes to and from the process, whose ends the caller closes; nil = no input, and Log.
 	Stdin, Stdout *os.File
 	// Mounts gives the process mounts of its own, and the right to make some: nobody else sees them, and they end with it. Only on Linux.
@@ -53,7 +56,8 @@ func (c Command) Words() []string { return slices.Concat(c.Wrapper, []string{c.P
 type Process struct {
 	name   string
 	log    *Log
-	group  int // also the pid
+	merger *merger // nil = the process writes to the log itself
+	group  int     // also the pid
 	done   chan struct{}
 	killed func()
 
@@ -79,7 +83,10 @@ func Start(c Command) (*Process, error) {
 		return nil, fmt.Errorf("start %s: %w", c.Name, err)
 	}
 	info, err := log.Stat()
-	if err == nil {
+	var merged *merger
+	if err == nil && c.WholeLines && c.Stdout == nil {
+		merged, err = forkMerged(cmd, c.Log, logLimit(c.LogBytes))
+	} else if err == nil {
 		err = fork(cmd)
 	}
 	log.Close() // the child has its own handle
@@ -87,6 +94,7 @@ func Start(c Command) (*Process, error) {
 		return nil, fmt.Errorf("start %s: %w", c.Name, err)
 	}
 	p := &Process{name: c.Name, log: WatchLog(c.Log, info.Size(), c.LogBytes), hook: c.Own, group: cmd.Process.Pid, done: make(chan struct{}), killed: c.Killed}
+	p.merger = merged
 	p.paused.query = func() bool { return allStopped(p.group) }
 	go p.reap(cmd)
 	if c.Own == nil {
@@ -142,6 +150,7 @@ func (p *Process) reap(cmd *exec.Cmd) {
 		status = err.Error()
 	}
 	_ = p.Lift() // the process has ended, but its control group hasn't
+	p.merger.finish()
 	p.log.Close()
 	p.mu.Lock()
 	p.state = "exited"
@@ -159,20 +168,25 @@ func (p *Process) reap(cmd *exec.Cmd) {
 		p.exit.CPU = state.UserTime() + state.SystemTime()
 	}
 	p.mu.Unlock()
+	p.merger.removeSpools() // only now, because the freed space would hide that the disk was full
 	close(p.done)
 }
 
 // EndOf returns the request that explains this end of a process, if there was one. One that was asked to stop and then killed
-// may end in either way. Many servers exit with a code other than 0 after SIGTERM. Only 2 means a crash, because Go uses it for panics.
+// may end in either way. Many servers exit with a code other than 0 after SIGTERM. Only crashCodes mean a crash.
 func EndOf(status string) string {
+	code, exited := strings.CutPrefix(status, "exit status ")
 	switch {
 	case status == "signal: killed":
 		return "killed"
-	case strings.HasPrefix(status, "exit status ") && status != "exit status 2", status == "signal: terminated":
+	case exited && !slices.Contains(crashCodes, code), status == "signal: terminated":
 		return "stopped"
 	}
 	return ""
 }
+
+// crashCodes are the exit codes of a panic in Go and in Rust, and of a shell whose child died of SIGILL, SIGABRT, SIGFPE, or SIGSEGV.
+var crashCodes = []string{"2", "101", "132", "134", "136", "139"}
 
 // PID returns the process ID. Another process may have it once Done is closed.
 func (p *Process) PID() int { return p.group }
@@ -321,7 +335,11 @@ func (p *Process) Signal(sig syscall.Signal) error {
 }
 
 // Tail returns the last lines that the process wrote to its log, without those of earlier processes.
-func (p *Process) Tail(lines int) []string { return p.log.Tail(lines) }
+func (p *Process) Tail(lines int) []string {
+	unfinished := p.merger.flush()
+	all := append(p.log.Tail(lines), unfinished...)
+	return all[max(0, len(all)-lines):]
+}
 
 // StartWithPipes is Start with a pipe to the process's input, and one from its output. The caller must close both.
 func StartWithPipes(c Command) (p *Process, in, out *os.File, err error) {

@@ -138,7 +138,10 @@ func TestStates(t *testing.T) {
 }
 
 func TestAnExitCodeAfterSIGTERMIsAStop(t *testing.T) {
-	for status, want := range map[string]string{"exit status 1": "stopped", "exit status 143": "stopped", "exit status 2": "", "signal: segmentation fault": ""} {
+	for status, want := range map[string]string{
+		"exit status 1": "stopped", "exit status 143": "stopped",
+		"exit status 2": "", "exit status 101": "", "exit status 139": "", "signal: segmentation fault": "",
+	} {
 		if got := EndOf(status); got != want {
 			t.Errorf("%s: %q, want %q", status, got, want)
 		}
