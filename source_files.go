@@ -48,7 +48,7 @@ import "embed"
 //go:embed cluster/levers/*[^t].go
 //go:embed cluster/local/*[^t].go
 //go:embed cluster/machine/*[^t].go
-//go:embed cluster/members/*[^t].go cluster/members/script.go
+//go:embed cluster/members/*[^t].go cluster/members/crashlist.go cluster/members/script.go
 //go:embed cluster/memkv/*[^t].go cluster/memkv/bugs_rest.go cluster/memkv/raft.go
 //go:embed cluster/profile/*[^t].go
 //go:embed cluster/simulated/*[^t].go
@@ -121,6 +121,7 @@ import "embed"
 //go:embed internal/text/layout/*[^t].go internal/text/layout/layout.go
 //go:embed internal/text/padding/*[^t].go
 //go:embed internal/text/spelling/*[^t].go
+//go:embed internal/text/stacktrace/*[^t].go
 //go:embed internal/text/units/*[^t].go
 //go:embed nemesis/*[^t].go nemesis/amount.go nemesis/event.go nemesis/interrupt.go nemesis/limit.go nemesis/logevent.go nemesis/raftevent.go nemesis/repeat.go nemesis/script.go nemesis/stepevent.go nemesis/target.go
 //go:embed reports/*[^t].go reports/exit.go

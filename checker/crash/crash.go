@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 // Exit is the kind of a crash that the log doesn't report as one. The other kinds are the classes of log lines.
@@ -104,7 +105,8 @@ func (c *Crash) Quote() string {
 // quotes reports whether the last lines of an exit have a report from the log.
 func (c *Crash) quotes(report Crash) bool {
 	said := report.Words.Message
-	if lastwords.Survives(report.Kind) && lastwords.StandsAlone(report.Log[0]) { // the process may have ended for another reason
+	survivable := lastwords.Survives(report.Kind) && lastwords.StandsAlone(report.Log[0])
+	if survivable || stacktrace.RustPanic.MatchString(report.Log[0]) && len(report.Log) > 1 { // the process may have ended for another reason
 		return said == c.Words.Message && slices.Contains(c.Log, report.Log[0])
 	}
 	return slices.ContainsFunc(c.Log, func(line string) bool {

@@ -7,6 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 // reports groups the crash lines of a log. One crash often has several: a logger's message, the panic that repeats it, and a signal.
@@ -44,7 +45,7 @@ func continues(c *Crash, previous, line history.LogLine) bool {
 	}
 	distance := line.No - previous.No
 	switch {
-	case lastwords.StandsAlone(line.Line):
+	case lastwords.StandsAlone(line.Line), stacktrace.RustPanic.MatchString(line.Line):
 		return false
 	case lastwords.IsSequel(line.Line):
 		return distance <= sequelLines && !lastwords.IsSequel(previous.Line)

@@ -10,7 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 // The excuses for crashes for which checks plead.
@@ -30,7 +30,7 @@ var ofCrashes = []Excuse{
 		Name:     MachineRanOut,
 		Reason:   "the machine ran out of disk space, memory, file handles, ports, or threads, and no fault caused that",
 		Unknown:  true,
-		Symptoms: crashKinds + "; power-cuts: no-start; recovery; availability; watch: silent",
+		Symptoms: crashKinds + "; power-cuts: no-start; " + unreachableKinds,
 		Covers:   duringOwnShortage,
 	},
 	{
@@ -47,7 +47,7 @@ var ofCrashes = []Excuse{
 		Reason:   "the last words of a process name an error that its disk gave it earlier; it may only notice an error of work in the background much later",
 		Symptoms: crashKinds,
 		Covers: func(h *history.History, f *verdict.Finding) bool {
-			return f.Crash != nil && diskError.MatchString(f.Crash.Message) && !isMistake(f) && hadDiskErrors(h, f)
+			return diedOf(f, diskError) && !isMistake(f) && hadDiskErrors(h, f)
 		},
 	},
 	{
@@ -69,18 +69,23 @@ var ofCrashes = []Excuse{
 		Name:     "connection-thread",
 		Reason:   "a thread ended with an error of a connection or of a shutdown, and many servers have a thread for each connection",
 		Guess:    true,
-		Symptoms: "crashes: exception",
-		Covers: func(_ *history.History, f *verdict.Finding) bool {
-			return f.Crash != nil && (endsConnection.MatchString(f.Crash.Message) || f.Crash.Message == lastwords.Unreadable)
-		},
+		Symptoms: threadKinds,
+		Covers:   lostThreadTo(stacktrace.Disconnect),
+	},
+	{
+		Name:     "unclear-report",
+		Reason:   "a thread died, but its report doesn't show whether a broken connection was the cause",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: threadKinds,
+		Covers:   lostThreadTo(stacktrace.Unclear),
 	},
 	{
 		Name:     "removed-member",
 		Reason:   "a member that has been removed from the cluster exits, without a panic or a fatal error",
 		Symptoms: "crashes: exit",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
-			status := exitStatus(h, f)
-			return status == "exit status 0" && notAddedAgain(h, f) || (status == "exit status 0" || status == "exit status 1") && struck(h, f, removes)
+			return exitedOnRemoval(h, f) && exitedOnPurpose(h, f)
 		},
 	},
 	{
@@ -129,11 +134,6 @@ var ofCrashes = []Excuse{
 // notAMember matches etcd's reasons for not starting as a member of a cluster.
 var notAMember = regexp.MustCompile(`couldn't find local name|server is stopping|has been permanently removed|has already been bootstrapped|` +
 	`error validating peerURLs|cannot fetch cluster info from peer urls`)
-
-// endsConnection matches the exceptions of Java and Python for a connection that breaks, and for a thread that is told to stop.
-var endsConnection = regexp.MustCompile(`(?i)Connection ?(?:Reset|Refused|Aborted|Closed|Error|Lost)|Broken ?Pipe|Socket(?:Timeout)?Exception|` +
-	`Connect(?:Timeout)?Exception|NoRouteToHost|ClosedChannel|AsynchronousClose|EOF(?:Exception|Error)|IncompleteRead|RemoteDisconnected|` +
-	`TimeoutError|timed out|(?:Network|Host) is unreachable|No route to host|not connected|InterruptedException|RejectedExecution|after (?:interpreter )?shutdown`)
 
 // struck reports whether a fault that fits may have ended the member's process at the time of the finding.
 func struck(h *history.History, f *verdict.Finding, fits func(*history.Fault) bool) bool {

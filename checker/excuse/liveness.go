@@ -28,6 +28,8 @@ const (
 	stuckKinds    = "recovery: no-answer, no-leader, behind, no-service"
 	stallKinds    = "availability: stall, member-stall"
 	livenessKinds = "recovery; " + stallKinds
+	// unreachableKinds are the findings that a healthy store gets if Whitewater can't connect to it.
+	unreachableKinds = stuckKinds + ", not-healed; " + stallKinds + ", stuck-change; watch: silent"
 )
 
 var ofLiveness = []Excuse{
@@ -142,7 +144,8 @@ func duringOwnShortage(h *history.History, f *verdict.Finding) bool {
 	return h.Meta.Shortage != "" && f.Crash == nil && h.Meta.ShortageAt <= end
 }
 
-// UnlessMachineRanOut returns a finding about members that are stuck, with a plea if the machine ran out of something.
+// UnlessMachineRanOut returns a finding about members that are stuck, with a plea if a shortage ended any member or client program.
+// That is too weak a reason for a fault that wasn't healed, or for a stall of one member while the others serve.
 func UnlessMachineRanOut(h *history.History, f verdict.Finding) verdict.Finding {
 	return f.Unless(shortage.Of(h) != "", MachineRanOut)
 }

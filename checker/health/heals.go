@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -26,7 +25,7 @@ func checkHeals(f *check.Findings) {
 		if _, stuck := stuckChange(h, fault); stuck || !triedLong(h, fault) && !leftBroken(h, fault) {
 			continue
 		}
-		found := excuse.UnlessMachineRanOut(h, verdict.OfMember(broken.NotHealed, "", fault.End).Since(fault.Start))
+		found := verdict.OfMember(broken.NotHealed, "", fault.End).Since(fault.Start)
 		found.Variant = "after the fault " + fault.Name
 		reason := strings.Split(fault.HealError(), "\n")
 		why := fmt.Sprintf("the fault %s on %s couldn't be healed from %s on, although nothing else disturbed the cluster: %q", fault.Name, verdict.NodeList(fault.Nodes), h.When(fault.Heal), reason[0])

@@ -17,6 +17,7 @@ var (
 		{"file handles", history.Starves, []string{"too many open files"}},
 		{"threads", history.Starves, []string{
 			"failed to create new os thread", "pthread_create failed", "can't start new thread", "unable to create native thread",
+			"unable to create new native thread", "failed to spawn thread",
 			"whitewater: the process limit was exhausted", // see levers.Exit
 		}},
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 // Member is a member's process, which may end and be started again. Drivers set Command and Reason, and a Group sets the other fields.
@@ -144,13 +145,23 @@ func (m *Member) recordExit(proc machine.Process, noted chan<- struct{}) {
 		return
 	}
 	tail := m.reason(proc)
-	if exit.Asked && !slices.ContainsFunc(tail, reportsCrash) {
+	if exit.Asked && !crashedInShutdown(exit.Status, tail) {
 		return
 	}
 	m.notes.Lock()
 	defer m.notes.Unlock()
 	m.unasked = append(m.unasked, exit)
 	m.tails = append(m.tails, tail)
+}
+
+// crashedInShutdown reports whether the last lines of a process that was asked to stop show a crash. Other threads than the main one are
+// judged by their reports in the log.
+func crashedInShutdown(status string, tail []string) bool {
+	if e, uncaught := stacktrace.OfMain(tail); uncaught && status == "exit status 1" {
+		return e.Message == "" || e.Kind() == stacktrace.Failure
+	}
+	_, ofThread := stacktrace.OfThread(tail)
+	return !ofThread && slices.ContainsFunc(tail, reportsCrash)
 }
 
 // reportsCrash reports whether a line shows that a process crashed while it shut down. Some stores log a fatal message whenever they are

@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -27,13 +26,8 @@ type Reading struct {
 	Each func(at time.Duration, line string)
 }
 
-const (
-	// maxCrashes limits the number of crash lines kept of a member's log, and lineBytes the length of each line.
-	maxCrashes = 200
-	lineBytes  = 2000
-	// maxRepeats limits how often one exception is kept, so that it leaves room for other crashes.
-	maxRepeats = 10
-)
+// lineBytes limits the length of each line that is kept.
+const lineBytes = 2000
 
 // ReadLog adds the crashes in the member's log to the evidence, and a note if the log can't be read. It corrects the timestamps from
 // times in which a fault had changed the member's date.
@@ -47,7 +41,7 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 	var (
 		lines   = bufio.NewReader(file)
 		dates   = m.date.corrector(r.Epoch)
-		crashes = crashList{repeats: map[string]int{}}
+		crashes = crashList{repeats: map[repeat]int{}}
 		at      time.Duration
 	)
 	for no := 1; err == nil; no++ {
@@ -74,53 +68,5 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 	e.Crashes = append(e.Crashes, crashes.kept...)
 	if crashes.dropped > 0 {
 		e.Notes = append(e.Notes, fmt.Sprintf("log: %d more crash lines are left out", crashes.dropped))
-	}
-}
-
-// crashList collects the crash lines of a log with their stack traces.
-type crashList struct {
-	kept    []history.LogLine
-	dropped int
-	trace   []string       // the last crash line and those after it; nil = its stack has been read
-	repeats map[string]int // of exceptions, by their signatures
-}
-
-func (l *crashList) begin(c history.LogLine) {
-	l.finish()
-	if len(l.kept) == maxCrashes {
-		l.dropped++
-		return
-	}
-	l.kept, l.trace = append(l.kept, c), []string{c.Line}
-}
-
-// follow takes a line that doesn't begin a crash.
-func (l *crashList) follow(c history.LogLine) {
-	switch {
-	case c.Class != "", len(l.trace) > lastwords.ReportLines, c.Line == lastwords.RaceFrame: // the member goes on logging after a data race
-		l.finish()
-	case l.trace != nil && c.Line != "":
-		l.trace = append(l.trace, c.Line)
-	}
-}
-
-// finish gives the last crash its stack, if it has one.
-func (l *crashList) finish() {
-	if l.trace == nil {
-		return
-	}
-	last, report := &l.kept[len(l.kept)-1], lastwords.Report(l.trace)
-	l.trace = nil
-	alone, whole := lastwords.Of(report[:1]), lastwords.Of(report)
-	if whole.Message != alone.Message || !slices.Equal(whole.Frames, alone.Frames) {
-		last.Stack = strings.Join(report[1:], "\n")
-	}
-	if last.Class != lastwords.Exception {
-		return
-	}
-	l.repeats[whole.Signature()]++
-	if l.repeats[whole.Signature()] > maxRepeats {
-		l.kept = l.kept[:len(l.kept)-1]
-		l.dropped++
 	}
 }

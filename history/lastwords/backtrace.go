@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 var (
@@ -38,7 +40,7 @@ func named(functions []string) []string {
 
 // HasBacktrace reports whether some lines have the output of C's backtrace_symbols, which signal handlers use.
 func HasBacktrace(lines []string) bool {
-	return slices.ContainsFunc(eachCleaned(lines), symbolFrame.MatchString)
+	return slices.ContainsFunc(stacktrace.CleanAll(lines), symbolFrame.MatchString)
 }
 
 func beginsBacktrace(lines []string) bool {

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 // The classes of lines that report a crash. They are the values of history.LogLine.Class.
@@ -14,7 +16,7 @@ const (
 	Runtime  = "runtime" // a fatal error of a runtime, a signal, an assertion of C, or a memory error that a sanitizer found
 	Race     = "race"
 	BusyLoop = "busy-loop" // which only a simulation reports
-	// Exception is an uncaught exception that ends a thread or a task.
+	// Exception is an uncaught exception that ends a thread, a task, or a request handler.
 	Exception = "exception"
 	// Sanitizer is a report of a sanitizer after which the process goes on, other than a data race.
 	Sanitizer = "sanitizer"
@@ -28,7 +30,6 @@ func Latent(class string) bool { return class == Race || class == BusyLoop || cl
 
 var (
 	runtimeError = regexp.MustCompile(`^(fatal error: |SIG(SEGV|BUS|FPE|ILL|ABRT|TRAP|SYS|QUIT): |unexpected fault address )`)
-	rustPanic    = regexp.MustCompile(`^thread '.*?'(?: \(\d+\))? panicked at (?:'(.*)', \S+|.*)$`)
 	rustFile     = regexp.MustCompile(`([^\s/]+\.rs):\d+:\d+:?$`)
 	// Go's net/http logs the panic of a handler, closes the connection, and goes on serving.
 	handlerPanic = regexp.MustCompile(`\bhttp2?: panic serving \S+: (.*)`)
@@ -43,7 +44,7 @@ const RaceFrame = "=================="
 // Class returns the class of the crash whose report begins in a line, or "". The mere stack trace of an exception has no class,
 // because healthy servers log those that they have handled.
 func Class(line string) string {
-	line = clean(line)
+	line = stacktrace.Clean(line)
 	switch {
 	case strings.HasPrefix(line, "panic: "), isRustPanic(line), isHandlerPanic(line):
 		return Panic
@@ -83,7 +84,7 @@ func endsThread(line string) bool {
 }
 
 func isRustPanic(line string) bool {
-	return strings.HasPrefix(line, "thread '") && rustPanic.MatchString(line)
+	return strings.HasPrefix(line, "thread '") && stacktrace.RustPanic.MatchString(line)
 }
 
 func isHandlerPanic(line string) bool {
@@ -102,7 +103,7 @@ func message(crash []string) string {
 	if m := handlerPanic.FindStringSubmatch(parse(line).message); m != nil { // a logger may have put the stack after a line break
 		return m[1]
 	}
-	if m := rustPanic.FindStringSubmatch(line); m != nil {
+	if m := stacktrace.RustPanic.FindStringSubmatch(line); m != nil {
 		if m[1] == "" && len(crash) > 1 { // since Rust 1.73, the message has a line of its own
 			return crash[1]
 		}

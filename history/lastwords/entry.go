@@ -40,7 +40,6 @@ var levels = map[string]string{
 var letters = map[string]string{"C": Panic, "F": Fatal, "E": "error"}
 
 var (
-	color = regexp.MustCompile("\x1b\\[[0-9;]*m")
 	// timestamp may follow a process ID, as in NATS, or the name of a logger, as in "raft2026/01/02 15:04:05".
 	timestamp = regexp.MustCompile(`^(?:\[\d+\] |[a-z]+)?\[?(?:\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?|\d\.\d+e\+09)\]?\s+`)
 	capnslog  = regexp.MustCompile(`^([CEWNIDT]) \| (.*)`)
@@ -54,14 +53,6 @@ var (
 	// jsonField also matches a string that was cut off. Long lines are stored without their end, so they may not be valid JSON.
 	jsonField = regexp.MustCompile(`"([\w@]+)": ?"((?:[^"\\]|\\.)*)`)
 )
-
-// clean removes colors and trailing space.
-func clean(line string) string {
-	if strings.Contains(line, "\x1b") {
-		line = color.ReplaceAllString(line, "")
-	}
-	return strings.TrimRight(line, " \t\r\n")
-}
 
 // parse takes a line apart. A line in an unknown format is all message.
 func parse(line string) (e entry) {

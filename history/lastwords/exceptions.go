@@ -5,34 +5,23 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-)
 
-const traceback = "Traceback (most recent call last):"
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
+)
 
 // Unreadable is the message of an exception whose report is cut off, or mixed up with that of another thread.
 const Unreadable = "an exception whose report can't be read"
 
-// The first lines of the reports of Java, Python, and Node.js. Threads that die together may write into one line.
+// The first lines of the fatal errors of Java and Python.
 var (
-	javaUncaught    = regexp.MustCompile(`^(?:Exception in thread ".*?"(?: |$))+(.*)`)
-	javaSignal      = regexp.MustCompile(`^#  (SIG[A-Z]+) \(0x[0-9a-f]+\) at pc=`)
-	pythonThread    = regexp.MustCompile(`^Exception in thread [^"].*:$`)
-	pythonTask      = regexp.MustCompile(`\bTask exception was never retrieved$`)
-	pythonTraceback = regexp.MustCompile(`^` + regexp.QuoteMeta(traceback) + `$`)
-	pythonFatal     = regexp.MustCompile(`^(Fatal Python error: .*)`)
-	// nodeSource is the place of an uncaught exception. Node.js quotes that line of the source, which console.error doesn't.
-	nodeSource = regexp.MustCompile(`^\S+:\d+$`)
+	javaSignal  = regexp.MustCompile(`^#  (SIG[A-Z]+) \(0x[0-9a-f]+\) at pc=`)
+	pythonFatal = regexp.MustCompile(`^(Fatal Python error: .*)`)
 )
 
-func readJava(m, lines []string) (Words, int) {
-	end := len(lines)
-	if first := slices.IndexFunc(lines, javaFrame.MatchString); first < 0 || first > nearby {
-		end = 1
-	} else if after := slices.IndexFunc(lines[first:], func(line string) bool { return !javaFrame.MatchString(line) }); after >= 0 {
-		end = first + after
-	}
-	frames, length := topFrames(lines[:end])
-	return Words{Message: cmp.Or(m[1], Unreadable), Frames: frames}, length
+func readJava(_, lines []string) (Words, int) {
+	e, length := stacktrace.Java(lines)
+	frames, _ := topFrames(e.Stack)
+	return orUnreadable(Words{Message: e.Message, Frames: frames}), length
 }
 
 // problematicFrame is the function in which the Java VM got a signal: "# C  [librocksdb.so+0x1a2b]  flush+0x12".
@@ -51,10 +40,8 @@ func readJavaSignal(m, lines []string) (Words, int) {
 }
 
 var (
-	pythonFrame     = regexp.MustCompile(`^  File "(.*/)?(.*?)(?:\.py)?", line \d+,? in (.+)`)
-	pythonLibrary   = regexp.MustCompile(`/lib(?:64)?/python[\d.]+/`)
-	pythonException = regexp.MustCompile(`^[A-Za-z_][\w.<>]*(?::.*)?$`)
-	pythonChain     = regexp.MustCompile(`^(?:During handling of the above exception|The above exception was the direct cause)`)
+	pythonFrame   = regexp.MustCompile(`^  File "(.*/)?(.*?)(?:\.py)?", line \d+,? in (.+)`)
+	pythonLibrary = regexp.MustCompile(`/lib(?:64)?/python[\d.]+/`)
 )
 
 // pythonFunction returns the function in a line of a traceback. It returns "" for other lines, and for Python's own library.
@@ -66,30 +53,16 @@ func pythonFunction(line string) string {
 	return m[2] + "." + m[3]
 }
 
-// readTraceback reads a Python traceback, which has the innermost frame and the message last. Of a chain of exceptions, it takes the last.
-func readTraceback(_, lines []string) (w Words, length int) {
+// readTraceback reads a Python traceback. Of a chain of exceptions, it takes the last.
+func readTraceback(_, lines []string) (Words, int) {
+	e, length := stacktrace.Python(lines)
 	var frames []string
-	inStack := false
-	for i, line := range lines {
-		switch {
-		case pythonFrame.MatchString(line):
-			frames, inStack = append(frames, pythonFunction(line)), true
-		case !inStack && line != traceback && i > length+nearby:
-			return orUnreadable(w), length
-		case inStack && pythonException.MatchString(line):
-			slices.Reverse(frames)
-			w, length = Words{Message: line, Frames: named(frames)}, i+1
-			if !chainGoesOn(lines[length:]) {
-				return w, length
-			}
-			frames, inStack = nil, false
+	for _, line := range e.Stack {
+		if function := pythonFunction(line); function != "" {
+			frames = append(frames, function)
 		}
 	}
-	return orUnreadable(w), length
-}
-
-func chainGoesOn(rest []string) bool {
-	return slices.ContainsFunc(rest[:min(len(rest), 2)], pythonChain.MatchString)
+	return orUnreadable(Words{Message: e.Message, Frames: frames}), length
 }
 
 func orUnreadable(w Words) Words {
@@ -110,11 +83,6 @@ func readPythonFatal(m, lines []string) (Words, int) {
 
 // nodeFrame is "    at async Log.append (/srv/kv.js:4:18)", or "    at /srv/kv.js:4:18" for a function without a name.
 var nodeFrame = regexp.MustCompile(`^    at (?:async )?(?:(.+?) \()?(.*?)(?::\d+:\d+)?\)?(?: \{)?$`)
-
-// pointsAtSource reports whether the lines are a line of source code and the marks below it.
-func pointsAtSource(lines []string) bool {
-	return len(lines) > 1 && strings.HasSuffix(lines[1], "^") && strings.Trim(lines[1], " \t^") == ""
-}
 
 func readNode(_, lines []string) (w Words, length int) {
 	const afterMarks = 3

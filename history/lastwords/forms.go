@@ -3,6 +3,8 @@ package lastwords
 import (
 	"regexp"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 // form is a kind of report that a runtime other than Go's or Rust's writes.
@@ -37,11 +39,12 @@ var forms = []form{
 	{class: Runtime, mark: "fatal runtime error: ", first: rustAbort, read: readWithBacktrace},
 	{class: Runtime, mark: " at pc=", first: javaSignal, read: readJavaSignal},
 	{class: Runtime, mark: "Fatal Python error: ", first: pythonFatal, read: readPythonFatal},
-	{class: Exception, mark: `Exception in thread "`, first: javaUncaught, read: readJava},
-	{class: Exception, mark: "Exception in thread ", first: pythonThread, read: readTraceback},
-	{class: Exception, mark: " was never retrieved", first: pythonTask, read: readTraceback},
-	{mark: traceback, first: pythonTraceback, read: readTraceback},
-	{mark: ":", first: nodeSource, next: pointsAtSource, read: readNode},
+	{class: Exception, mark: `Exception in thread "`, first: stacktrace.JavaThread, read: readJava},
+	{class: Exception, mark: "Exception in thread ", first: stacktrace.PythonThread, read: readTraceback},
+	{class: Exception, mark: " was never retrieved", first: stacktrace.PythonTask, read: readTraceback},
+	{class: Exception, mark: " during processing of request", first: stacktrace.PythonHandler, read: readTraceback},
+	{mark: stacktrace.Traceback, first: stacktrace.PythonTraceback, read: readTraceback},
+	{mark: ":", first: stacktrace.NodeSource, next: stacktrace.PointsAtSource, read: readNode},
 	{first: anyLine, next: beginsBacktrace, sequel: true, read: readSignal},
 }
 
@@ -67,12 +70,12 @@ func (f *form) words(lines []string) (Words, int) {
 
 // StandsAlone reports whether a line begins a crash that is never a part of the one before it, as an assertion of C does.
 func StandsAlone(line string) bool {
-	f := formOf(clean(line))
+	f := formOf(stacktrace.Clean(line))
 	return f != nil && !f.sequel
 }
 
 // IsSequel reports whether a line begins a signal handler's report, which follows the message of a process that has aborted.
 func IsSequel(line string) bool {
-	f := formOf(clean(line))
+	f := formOf(stacktrace.Clean(line))
 	return f != nil && f.sequel
 }

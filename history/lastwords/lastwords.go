@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 // Words are what a member said when it crashed.
@@ -54,7 +56,7 @@ func Of(lines []string) Words {
 
 // Report returns the lines of the crash that begins in the first one, up to its top frames, whatever the member has logged after it.
 func Report(lines []string) []string {
-	_, length := readReport(eachCleaned(lines))
+	_, length := readReport(stacktrace.CleanAll(lines))
 	return slices.Clone(lines[:length])
 }
 
@@ -78,10 +80,11 @@ func readReport(crash []string) (Words, int) {
 // Excerpt returns the part of a log's last lines that is worth keeping: the errors just before the crash, its message, and its top
 // frames. If there is no crash, it returns the last few lines. Of finds the same words in the excerpt as in all lines.
 func Excerpt(lines []string) []string {
-	plain := eachCleaned(lines)
+	plain := stacktrace.CleanAll(lines)
 	at, crashed := find(plain)
 	if !crashed {
-		return slices.Clone(lines[max(0, len(lines)-nearby):])
+		end := len(withoutUsage(plain))
+		return slices.Clone(lines[max(0, end-nearby):end])
 	}
 	from := at
 	for from > max(0, at-shortest) && mayExplain(plain[from-1]) {
@@ -105,6 +108,7 @@ func find(lines []string) (at int, crashed bool) {
 	if at = lastSurvivable(lines); at >= 0 && countLogged(lines[at:]) <= nearby {
 		return at, true
 	}
+	lines = withoutUsage(lines)
 	from := max(0, len(lines)-nearby)
 	if at = lastIndex(lines[from:], func(line string) bool { return parse(line).level == "error" }); at >= 0 {
 		return from + at, false
@@ -121,16 +125,23 @@ func find(lines []string) (at int, crashed bool) {
 // givesUp matches a line with which a server announces its exit, if its log has no level for errors.
 var givesUp = regexp.MustCompile(`(?i)\b(aborting|unrecoverable)\b`)
 
-// lastSurvivable returns the first line of the last report that a process may have survived, or -1.
+// lastSurvivable returns the first line of the last report that a process may have survived, or -1. It prefers a recent one of the
+// main thread, because other threads often die while the process exits.
 func lastSurvivable(lines []string) int {
-	at := -1
+	at, ofMain := -1, -1
 	for i := 0; i < len(lines); i++ {
 		if f := formOf(lines[i:]...); f != nil {
-			_, length := f.words(lines[i:])
+			w, length := f.words(lines[i:])
+			if _, uncaught := stacktrace.OfMain(lines[i:min(len(lines), i+length)]); uncaught && w.Message != Unreadable {
+				ofMain = i
+			}
 			at, i = i, i+length-1 // its later lines may look like the beginning of another one
 		} else if endsThread(lines[i]) {
 			at = i
 		}
+	}
+	if ofMain >= 0 && countLogged(lines[ofMain:]) <= nearby {
+		return ofMain
 	}
 	return at
 }
@@ -173,18 +184,10 @@ func lastIndex(lines []string, match func(string) bool) int {
 	return -1
 }
 
-func eachCleaned(lines []string) []string {
-	plain := make([]string, len(lines))
-	for i, line := range lines {
-		plain[i] = clean(line)
-	}
-	return plain
-}
-
 // cleaned returns the lines without colors. An element may hold several lines.
 func cleaned(lines []string) (plain []string) {
 	for line := range strings.Lines(strings.Join(lines, "\n")) {
-		plain = append(plain, clean(line))
+		plain = append(plain, stacktrace.Clean(line))
 	}
 	return plain
 }

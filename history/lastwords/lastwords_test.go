@@ -168,3 +168,25 @@ func TestAnAnnouncedExit(t *testing.T) {
 		t.Errorf("the last words are %q", got)
 	}
 }
+
+func TestMainThreadExplainsTheExit(t *testing.T) {
+	lines := slices.Concat(read(t, "python"), read(t, "output/python-thread"))
+	if got := Of(Excerpt(lines)).Signature(); got != logs["python"].signature {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestUsageIsNotTheReason(t *testing.T) {
+	const reason = "Error: the log is corrupt"
+	flags := strings.Repeat("  -q, --quiet   log less\n", 2*nearby)
+	for _, log := range []string{
+		reason + "\nUsage:\n  store [flags]\n\nGlobal Flags:\n" + flags + `Use "store [command] --help" for more information.`,
+		reason + "\nUsage of ./store:\n" + flags + "exit status 2",
+		"starting\nusage: store [-q]\n" + flags + reason,
+	} {
+		lines := strings.Split(log, "\n")
+		if whole, excerpt := Of(lines).Message, Of(Excerpt(lines)).Message; whole != reason || excerpt != reason {
+			t.Errorf("got %q and %q for:\n%s", whole, excerpt, log)
+		}
+	}
+}

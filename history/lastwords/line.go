@@ -3,6 +3,8 @@ package lastwords
 import (
 	"regexp"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
 var (
@@ -16,7 +18,7 @@ const levelBytes = 48
 
 // Plain returns a line of a log for a reader: its message and its fields, without the timestamp, the level, and the caller.
 func Plain(line string) string {
-	line = clean(line)
+	line = stacktrace.Clean(line)
 	text := parse(line).text()
 	if !strings.HasPrefix(line, `{"`) {
 		return text
@@ -35,7 +37,7 @@ func Plain(line string) string {
 
 // Alarming reports whether a line of a log is a warning, an error, or the beginning of a crash.
 func Alarming(line string) bool {
-	head := clean(line[:min(len(line), levelBytes)])
+	head := stacktrace.Clean(line[:min(len(line), levelBytes)])
 	if warning.MatchString(head) || strings.HasPrefix(head, "panic: ") || strings.HasPrefix(head, "fatal error: ") {
 		return true
 	}
@@ -50,7 +52,7 @@ func Error(line string) string {
 	if !strings.Contains(head, "err") && !strings.HasPrefix(head, "e") && !strings.Contains(head, " e | ") { // that saves parsing most lines
 		return ""
 	}
-	if e := parse(clean(line)); e.level == "error" {
+	if e := parse(stacktrace.Clean(line)); e.level == "error" {
 		return Words{Message: e.text()}.Signature()
 	}
 	return ""

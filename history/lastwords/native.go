@@ -25,8 +25,9 @@ var (
 	memoryError = regexp.MustCompile(`==\d+==(?:ERROR|WARNING): ((?:Address|HWAddress|Memory|Thread|UndefinedBehavior)Sanitizer: .*?)(?: on | \(|: |$)`)
 	threadRace  = regexp.MustCompile(`^WARNING: ThreadSanitizer: (data race)`)
 	threadError = regexp.MustCompile(`^WARNING: (ThreadSanitizer: (?:heap-use-after-free|lock-order-inversion|signal-unsafe call|[a-z ]+ mutex))`)
-	// undefinedBehavior names the kinds of files, because Go's panics say "runtime error", too.
-	undefinedBehavior = regexp.MustCompile(`^(?:\S*/)?(\S+\.(?:c|cc|cpp|cxx|h|hh|hpp|tcc)):\d+(?::\d+)?: runtime error: (.*)`)
+	// undefinedBehavior names the kinds of files, because Go's panics say "runtime error", too. It may begin in mid-line if a
+	// script has redirected stderr to a buffered stdout.
+	undefinedBehavior = regexp.MustCompile(`([^\s/]+\.(?:c|cc|cpp|cxx|h|hh|hpp|tcc)):\d+(?::\d+)?: runtime error: (.*)`)
 )
 
 // assertionMessage words all failed assertions as glibc does.

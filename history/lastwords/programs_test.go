@@ -184,7 +184,7 @@ func TestNamesOfFunctions(t *testing.T) {
 func TestRoutineThatSoundsLikeACrash(t *testing.T) {
 	for _, line := range []string{
 		"7:signal-handler (1798719770) Received SIGTERM scheduling shutdown...", "received signal 15", "open(): invalid argument",
-		"Exception occurred during processing of request from ('127.0.0.1', 4000)", "corrupted entry 7 is skipped",
+		"Exception occurred during the election, retrying", "corrupted entry 7 is skipped",
 		"main.go:12:3: runtime error: recovered", "WARNING: ThreadSanitizer: thread leak (pid=7)",
 	} {
 		if class := Class(line); class != "" {

@@ -15,6 +15,7 @@ var layers = map[string][]string{
 	"history":       {},
 
 	"history/exchange":    {"history", "internal/text"},
+	"history/lastwords":   {"internal/text"},
 	"internal/machine":    {"history", "cluster/levers", "internal/seed"},
 	"internal/simulation": {"history", "cluster/levers"},
 	"internal/source":     {"internal/machine/cache"},
