@@ -225,14 +225,14 @@ type Evidence struct {
 	WAL      *WAL      `json:"wal,omitempty" text:"-"`
 	Exits    []Exit    `json:"exits,omitempty" text:"-"` // ends of its process that were not requested
 	Notes    []string  `json:"notes,omitempty"`          // what could not be read, and why
-	// LogUnread says that the member's log couldn't be read to its end.
-	LogUnread bool `json:"log_unread,omitempty"`
 	// Outside says where the member of a target file has written instead of {data}: "raft.db is outside of {data}"; "" = nothing shows that.
 	Outside string     `json:"outside,omitempty"`
 	Snaps   []Snapshot `json:"snapshots,omitempty" text:"-"`
 	Sent    *Sent      `json:"sent,omitempty" text:"-"` // nil = its messages to other members couldn't be read
 	// ReceivedAt has the times of the snapshots that Received counts. Older histories lack it.
 	ReceivedAt []time.Duration `json:"received_at,omitempty"`
+	// LogIncomplete says that Crashes may lack reports, because the log couldn't be read or had too many. Notes has the reason.
+	LogIncomplete bool `json:"log_incomplete,omitempty"`
 	// Assertions are what the member reported about those in its own code.
 	Assertions []Assertion `json:"assertions,omitempty" text:"-"`
 	// Disk says what power cuts would have left. nil = the member's file operations weren't recorded.

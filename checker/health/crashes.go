@@ -35,6 +35,9 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 			fileCrash(f, e.Node, &c, why)
 			crashes = append(crashes, why)
 		}
+		if e.LogIncomplete {
+			f.Doubt("missing-logs", "the log of %s couldn't be searched completely for crashes", e.Node)
+		}
 		for _, note := range e.Notes {
 			f.Note("%s: %s", e.Node, note)
 		}

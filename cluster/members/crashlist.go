@@ -22,6 +22,7 @@ const (
 type crashList struct {
 	kept        []history.LogLine
 	dropped     int
+	incomplete  bool // a thread's report was dropped for lack of room, and no exit stands in for it
 	repeats     map[repeat]int
 	disconnects int
 
@@ -103,6 +104,7 @@ func (l *crashList) finish() {
 		l.dropped++
 	case len(l.kept) == maxCrashes:
 		l.dropped++
+		l.incomplete = l.incomplete || ofThread && !disconnect
 	default:
 		l.kept = append(l.kept, c)
 		l.repeats[same]++

@@ -34,7 +34,10 @@ const lineBytes = 2000
 func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 	file, err := os.Open(filepath.Join(m.Dir, r.Name))
 	if err != nil {
-		e.LogUnread, e.Notes = true, append(e.Notes, fmt.Sprintf("log: %v", err))
+		e.Notes = append(e.Notes, fmt.Sprintf("log: %v", err))
+		if _, err := m.Process(); err == nil { // a member that was never started has no log
+			e.LogIncomplete = true
+		}
 		return
 	}
 	defer file.Close()
@@ -47,7 +50,8 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 	for no := 1; err == nil; no++ {
 		var line string
 		if line, err = lines.ReadString('\n'); err != nil && !errors.Is(err, io.EOF) {
-			e.LogUnread, e.Notes = true, append(e.Notes, fmt.Sprintf("log: line %d: %v", no, err))
+			e.Notes = append(e.Notes, fmt.Sprintf("log: line %d: %v", no, err))
+			e.LogIncomplete = true
 		}
 		line = strings.TrimRight(line, "\r\n")
 		stamp, dated := timestamp(line)
@@ -66,6 +70,7 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 	}
 	crashes.finish()
 	e.Crashes = append(e.Crashes, crashes.kept...)
+	e.LogIncomplete = e.LogIncomplete || crashes.incomplete
 	if crashes.dropped > 0 {
 		e.Notes = append(e.Notes, fmt.Sprintf("log: %d more crash lines are left out", crashes.dropped))
 	}

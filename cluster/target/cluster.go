@@ -119,7 +119,8 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 			err = m.Machine.Fetch(ctx, filepath.Join(m.Name, m.Log))
 		}
 		if err != nil {
-			e.LogUnread, e.Notes = true, append(e.Notes, fmt.Sprintf("log: %v", err))
+			e.Notes = append(e.Notes, fmt.Sprintf("log: %v", err))
+			e.LogIncomplete = true
 		} else {
 			m.ReadLog(members.Reading{Name: m.Log, Epoch: r.epoch, Skew: epoch.Sub(r.epoch), Ignore: isFatal}, &e)
 		}

@@ -16,7 +16,7 @@ type fileEvidence struct {
 }
 
 var collected = []fileEvidence{
-	{"crashes", "logs", "log", func(e *history.Evidence) bool { return !e.LogUnread }},
+	{"crashes", "logs", "log", func(e *history.Evidence) bool { return !e.LogIncomplete }},
 	{"raft", "write-ahead-logs", "write-ahead log", func(e *history.Evidence) bool { return e.WAL != nil }},
 	{"hashes", "hashes", "hash", func(e *history.Evidence) bool { return e.Hash != nil }},
 }

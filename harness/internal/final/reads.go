@@ -16,7 +16,7 @@ import (
 
 const (
 	finalReaders = 16 // for each member
-	finalRepeats = 4  // of final reads that failed, for each reader
+	finalRepeats = 8  // of final reads that fail in a row, for each reader
 	// existingPageBytes limits a range read on an existing cluster, whose members hold the whole answer in memory.
 	existingPageBytes = 16 << 20
 )
@@ -132,14 +132,18 @@ func (f *reading) readersPerClient() int {
 }
 
 // finalRead sends a read until it is answered, because an election may come between. Each attempt is an operation of its own. A reader has
-// finalRepeats further attempts for all of its reads together.
+// finalRepeats further attempts until one succeeds, so a member that is down costs little time.
 func (w *reader) finalRead(ctx context.Context, req history.Request) history.Op {
 	for attempt := 0; ; attempt++ {
 		limited, cancel := context.WithTimeout(ctx, timeoutOf(w.run, attempt))
 		w.Do(limited, history.Final, w.run.Rec.Now(), &req)
 		cancel()
 		op := w.Last
-		if op.Result.Outcome == history.OK || w.repeats == finalRepeats || w.run.Until(ctx, op.Call+history.Tempo(w.run.Cluster.ElectionTimeout)) != nil {
+		if op.Result.Outcome == history.OK {
+			w.repeats = 0
+			return op
+		}
+		if w.repeats == finalRepeats || w.run.Until(ctx, op.Call+history.Tempo(w.run.Cluster.ElectionTimeout)) != nil {
 			return op
 		}
 		w.repeats++
