@@ -101,16 +101,18 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 
 // plan resolves the scenario, and fits it to the client program. It may replace the Scenario and the Client with changed copies.
 func (cfg *Config) plan() (plan Plan, warnings []string, err error) {
+	var gaps []*history.Coverage
 	if cfg.Client != nil {
 		if fitted, left := fit.UsualMix(cfg.Scenario, cfg.Client.Supports); left != nil {
 			cfg.Scenario = fitted
-			warnings = append(warnings, fit.LeftOut(left, cfg.Client.BuiltIn != nil))
+			gaps = append(gaps, &history.Coverage{Name: "load", Needed: 1, Optional: true, Gap: fit.LeftOut(left, cfg.Client.BuiltIn != nil)})
 		}
 	}
 	plan, err = Resolve(cfg.Scenario, "")
 	if err != nil {
 		return plan, nil, err
 	}
+	plan.Meta.Coverage = gaps
 	if cfg.Client != nil && !cfg.Client.Concurrent {
 		warnings = append(warnings, plans.Serialize(&plan, cfg.Scenario.Target.Nodes)...)
 	}

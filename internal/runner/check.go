@@ -63,7 +63,7 @@ type Checked struct {
 	Ineffective []string // what has no effect
 	Untested    []string // what was left out because of this machine, as Gaps.Lines returns it
 
-	unsupported []string // the part of LeftOut with the faults that the store lacks: "without FAULT: REASON"
+	unsupported []string // the part of LeftOut with what the store lacks: operations of the load, or "without FAULT: REASON"
 	separated   bool     // target.net was turned on for a fault
 }
 
@@ -72,10 +72,14 @@ func (c *Checked) Notes() []string {
 	return slices.DeleteFunc(slices.Concat(c.LeftOut, c.Ineffective), func(note string) bool { return slices.Contains(c.unsupported, note) })
 }
 
-// Gaps returns the faults that the store or this machine doesn't allow, as "NAMES: REASON", for the coverage record of its runs.
+// Gaps returns what the store or this machine doesn't allow, as "NAMES: REASON", for the coverage record of its runs.
 func (c *Checked) Gaps() (gaps []string) {
 	for _, note := range c.unsupported {
-		gaps = append(gaps, strings.TrimPrefix(note, "without "))
+		gap, ofFault := strings.CutPrefix(note, "without ")
+		if !ofFault {
+			gap = "load: " + note
+		}
+		gaps = append(gaps, gap)
 	}
 	return append(gaps, c.Untested...)
 }
@@ -130,7 +134,7 @@ func (r *Runner) change(req *Request, c *Checked) error {
 		}
 		r.separate(req, c, r.preview(req, *s), store)
 		c.LeftOut, noFaults = harness.Retarget(s, name.Value, store)
-		c.unsupported = c.LeftOut
+		c.unsupported = slices.Clone(c.LeftOut)
 	}
 	random := slices.Concat(s.Faults.Random, s.Faults.Storm.Of)
 	if err := r.Apply(req, s); err != nil {

@@ -139,7 +139,8 @@ func (r *Runner) fitMix(ctx context.Context, c *Checked, store *target.Store) {
 	}
 	if mix, left := fit.Mix(&s.Load, store.Supports); mix != nil {
 		s.Load.Mix = mix
-		c.note("%s", fit.LeftOut(left, store.Described != nil && s.Target.Client == ""))
+		note := fit.LeftOut(left, store.Described != nil && s.Target.Client == "")
+		c.LeftOut, c.unsupported = append(c.LeftOut, note), append(c.unsupported, note)
 	}
 }
 

@@ -18,7 +18,11 @@ func (s *Summary) Coverage() []history.Coverage {
 	all := slices.Clone(s.coverage)
 	for _, gap := range s.Forbidden {
 		names, reason, _ := strings.Cut(gap, ": ")
-		all = append(all, history.Coverage{Fault: names, Name: "possible", Needed: 1, Optional: true, Gap: reason})
+		entry := history.Coverage{Fault: names, Name: "possible", Needed: 1, Optional: true, Gap: reason}
+		if names == "load" {
+			entry.Fault, entry.Name = "", names
+		}
+		all = append(all, entry)
 	}
 	return all
 }
@@ -63,7 +67,7 @@ func (s *Summary) account(h *history.History) {
 	}
 	if unread := h.Meta.Unread; len(unread) > 0 && len(h.Meta.Coverage) == 0 { // in a run of release 0.4.0
 		s.cover(history.Coverage{Check: "durable", Name: "replicas", Needed: len(h.Meta.Nodes), Got: len(h.Meta.Nodes) - len(unread), Optional: true,
-			Gap: fmt.Sprintf("the replica of %s wasn't read, because only a leader serves its own; add local-read", verdict.NodeList(unread))})
+			Gap: fmt.Sprintf("the final reads aren't known to have reached the data on %s; add local-read", verdict.NodeList(unread))})
 	}
 	s.accountForFaults(h)
 	s.accountForLoad(h)

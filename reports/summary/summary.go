@@ -111,7 +111,7 @@ type Options struct {
 	Reproduce   Reproduce
 	Compared    []Difference
 	Baseline    string
-	Forbidden   []string // the faults that the store or this machine doesn't allow, as "NAMES: REASON"
+	Forbidden   []string // what the store or this machine doesn't allow, as "NAMES: REASON"
 	Report      string   // the report's path, as the terminal shows it
 	Files       []File
 	Counted     int // operations that the caller counted and left out of the history, so that none is measured

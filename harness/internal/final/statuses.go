@@ -26,7 +26,7 @@ func (f *reading) accountForStatuses(ctx context.Context, converged []history.St
 				entry.Got++
 				continue
 			}
-			gap := fmt.Sprintf("%s reported %s in only %d of %d statuses", s.Node, entry.Name, got, polls)
+			gap := fmt.Sprintf("%s reported %s in %d of %d statuses", s.Node, entry.Name, got, polls)
 			if s.Problem != "" {
 				gap += " (" + s.Problem + ")"
 			}
