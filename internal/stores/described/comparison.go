@@ -87,7 +87,7 @@ func (c *comparison) weigh(l leaf) resemblance {
 // lostAcknowledgment reports whether the response is more than the usual one with a remark added.
 func (c *comparison) lostAcknowledgment() bool {
 	replaces := func(l leaf) bool { return l.mayBeOutcome() || slices.Contains(c.shape.required, l.path) }
-	return !slices.ContainsFunc(c.changes, leaf.affirms) && (!c.counted || slices.ContainsFunc(c.changes, replaces))
+	return !slices.ContainsFunc(c.changes, leaf.affirms) && (len(c.shape.required) == 0 || slices.ContainsFunc(c.changes, replaces))
 }
 
 // isIncidentalNumber reports whether a changed number can be told from an error code. Terms, member IDs, and durations often stay the

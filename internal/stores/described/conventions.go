@@ -9,7 +9,7 @@ import (
 // The conventional ways to report an outcome in the body of a response. They are matched in lowercase.
 var (
 	successWord = regexp.MustCompile(`^(ok|success(ful)?|succeeded|done|stored|written|committed|applied|acknowledged)\b`)
-	errorWord   = regexp.MustCompile(`\berr|fail|time(d )?out|unavailable|busy|reject|refus|abort|(not?|wrong)[ _-]?(the )?(leader|quorum)`)
+	errorWord   = regexp.MustCompile(`\berr|fail(\b|_|ed|s|ure|ing)|time(d )?out|unavailable|busy|reject|refus|abort|(not?|wrong)[ _-]?(the )?(leader|quorum)`)
 	errorCode   = regexp.MustCompile(`^(-\d+|[45]\d\d)$`)
 	outcomeWord = regexp.MustCompile(`err|fail|status|code|reason|wrong|^(rc|ret|result|state)$`)
 )

@@ -29,7 +29,7 @@ func (x *exchange) carryOut(ctx context.Context) history.Result {
 		known = nil
 	}
 	if x.request.Value != "" {
-		c.sent.add(x.key, x.request.Value, known != nil && known.openEnded)
+		c.sent.add(x.key, x.request.Value, known != nil && known.openEnded || len(c.API.Secrets) > 0)
 	}
 	x.sent = x.form.fill(x.operand)
 	x.sent.Room = &x.room
@@ -156,7 +156,7 @@ func (x *exchange) valueRead(known *familiar) string {
 	if most := int(c.sent.longest.Load()) + ownBytes; known != nil && len(value) > most {
 		value = value[:most] + "…"
 	}
-	if len(c.API.Secrets) == 0 || startsLikeValue(value) || c.sent.hasMessage(value) {
+	if len(c.API.Secrets) == 0 || c.sent.hasWhole(x.key, value) || c.sent.hasMessage(value) {
 		return value
 	}
 	return c.redact(value) // the store may have echoed the request

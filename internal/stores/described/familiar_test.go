@@ -101,6 +101,8 @@ func TestOnlyFamiliarAnswersAreDefinite(t *testing.T) {
 		{plainHTTP, put, `{"ok": true, "role": "leader"}`, `{"ok": true, "role": "follower"}`, "ok or unknown"},
 		{plainHTTP, put, `{"raftTerm": 1, "leader_id": 0, "took_ms": 0}`, `{"raftTerm": 2, "leader_id": 1, "took_ms": 3}`, "ok or unknown"},
 		{plainHTTP, put, `{"a": 1}`, `{"a": 2}`, "ok or unknown"},
+		{plainHTTP, put, `{"msg": "saved"}`, `{"msg": "saved", "note": "n3 failed"}`, "unknown or ok"},
+		{plainHTTP, put, `{"via": "leader"}`, `{"via": "failover"}`, "unknown or ok"},
 		{plainHTTP, put, "ok", "queued", "unknown or ok"},
 		{plainHTTP, put, "ok", "", "unknown or ok"},
 		{plainHTTP, put, "ok", "ok, but replication failed", "unknown or ok"},
@@ -187,7 +189,7 @@ func TestEchoedSecretsAreNotRecorded(t *testing.T) {
 write: 'PUT /{key}?t={env.KV_TOKEN} {"v": "{value}", "t": "{env.KV_TOKEN}"}'
 read: GET /{key}?t={env.KV_TOKEN}`
 	for _, format := range []string{
-		"HTTP/1.0 400 Bad\r\n\r\n%q", "HTTP/1.0 200 OK\r\n\r\n%s", "HTTP/1.0 200 OK\r\n\r\n{%q: 1}",
+		"HTTP/1.0 400 Bad\r\n\r\n%q", "HTTP/1.0 200 OK\r\n\r\n%s", "HTTP/1.0 200 OK\r\n\r\n{%q: 1}", "HTTP/1.0 200 OK\r\n\r\n7f3a.1.2 %s",
 		"HTTP/1.0 200 OK\r\nContent-Encoding: %s\r\n\r\n", "HTTP/1.0 200 OK\r\nContent-Length: " + strings.Repeat("x", 85) + "%s\r\n\r\n",
 	} {
 		all, client := clientsOf(t, description, func(w http.ResponseWriter, r *http.Request) {
