@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
 // Reading says how a driver reads a member's log.
@@ -54,6 +55,7 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 			e.LogIncomplete = true
 		}
 		line = strings.TrimRight(line, "\r\n")
+		e.LogIncomplete = e.LogIncomplete || line == procs.LostOutput
 		stamp, dated := timestamp(line)
 		if dated {
 			at = dates.correct(stamp, stamp.Sub(r.Epoch)-r.Skew)

@@ -141,6 +141,7 @@ func TestCrashVerdictsWithDamagedLogs(t *testing.T) {
 		{`sh -c '` + truncated + `'`, unclear, ""},
 		{`sh -c 'printf "** (EXIT) badarg"; exit 1'`, dies, "badarg"},
 		{`sh -c 'printf "the log is corrupt\nUsage:\n"; seq -f "  --flag%g" 30; exit 1'`, dies, "the log is corrupt"},
+		{`rm member.log.stderr`, unclear, ""},
 		{`rm member.log`, unclear, ""},
 	} {
 		w.check(t, programs, underLoad)

@@ -95,6 +95,10 @@ func (m *merger) finish() {
 	defer m.mu.Unlock()
 	m.ended = true
 	m.complete = m.copyLines() == nil
+	if !m.complete {
+		m.unwritten = append(m.unwritten, LostOutput+"\n"...)
+		_ = m.write() // a full disk and a missing log are noticed elsewhere
+	}
 }
 
 // removeSpools follows finish. It keeps the files if they have output that the log lacks.
@@ -111,12 +115,13 @@ func (m *merger) copyLines() error {
 			return err
 		}
 		// Reading stderr first ensures that a report comes with everything that was logged before it.
-		if err := errors.Join(m.stderr.read(), m.stdout.read()); err != nil {
-			return err
-		}
+		err := errors.Join(m.stderr.read(), m.stdout.read())
 		m.unwritten = m.stdout.takeLines(m.ended)
 		if !m.stdout.behind {
 			m.unwritten = interleave(m.unwritten, m.stderr.takeLines(m.ended))
+		}
+		if err != nil { // the other stream still gets through
+			return errors.Join(err, m.write())
 		}
 		more = m.stdout.behind || m.stderr.behind
 	}

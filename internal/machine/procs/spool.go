@@ -15,6 +15,9 @@ const (
 	overlapBytes = 64
 )
 
+// LostOutput is the line of a log that stands for output which couldn't be copied there.
+const LostOutput = "whitewater: some output of this process is missing here"
+
 // spool is a file that receives one output stream of a process.
 type spool struct {
 	path       string
@@ -24,6 +27,7 @@ type spool struct {
 	overlap  []byte // what precedes the offset
 	modified time.Time
 	behind   bool   // the last read didn't reach the end
+	lost     bool   // the file was removed
 	pending  []byte // read, but not taken yet
 }
 
@@ -39,6 +43,13 @@ func (s *spool) remove() { _ = os.Remove(s.path) } // a leftover only takes spac
 // log whose middle is left out anyway.
 func (s *spool) read() error {
 	info, err := os.Stat(s.path)
+	if errors.Is(err, os.ErrNotExist) {
+		if !s.lost {
+			s.pending = append(s.pending, "\n"+LostOutput+"\n"...)
+		}
+		s.lost, s.behind = true, false
+		return nil
+	}
 	if err != nil || info.Size() == s.offset && info.ModTime().Equal(s.modified) {
 		s.behind = false
 		return err
