@@ -24,7 +24,7 @@ func (s *State) countCoverage(run []history.Coverage) {
 		at := slices.IndexFunc(s.RunCoverage, sameKind(c))
 		if at < 0 {
 			at = len(s.RunCoverage)
-			s.RunCoverage = append(s.RunCoverage, history.Coverage{Check: c.Check, Fault: c.Fault, Name: c.Name, Optional: true})
+			s.RunCoverage = append(s.RunCoverage, history.Coverage{Check: c.Check, Fault: c.Fault, Name: c.Name})
 		}
 		total := &s.RunCoverage[at]
 		total.Needed++
@@ -34,7 +34,7 @@ func (s *State) countCoverage(run []history.Coverage) {
 			continue
 		}
 		total.Gap = cmp.Or(total.Gap, summary.Clip(run[short].Gap, 300))
-		total.Optional = total.Optional && run[short].Optional
+		total.Optional = total.Optional || run[short].Optional
 	}
 }
 
@@ -45,11 +45,13 @@ const systematic = 3
 func (h *Hunt) coverage() []history.Coverage {
 	s, all := h.state, h.ownCoverage()
 	for _, c := range s.RunCoverage {
-		// Some entries only exist in runs that lack the evidence, so they say nothing about the other runs.
-		if c.Got == 0 && 2*c.Needed <= s.Runs && c.Fault == "" {
+		// Some entries only exist in runs that lack the evidence, so most runs must have them.
+		onlyAsGap := c.Fault == "" && (c.Optional || c.Check == "" || c.Name == history.CoversStatus)
+		if c.Got == 0 && onlyAsGap && 2*c.Needed <= s.Runs {
 			continue
 		}
-		c.Optional = c.Optional || c.Needed < systematic || c.Name == "effects" // random faults often find nothing to hit
+		// Random faults often find nothing to hit, and checks without a verdict count against "decided-runs".
+		c.Optional = c.Optional || c.Needed < systematic || c.Name == "effects" || c.Name == "records"
 		c.Needed = 1
 		all = append(all, c)
 	}

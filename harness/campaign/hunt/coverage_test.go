@@ -13,6 +13,7 @@ func TestCoverageOfRuns(t *testing.T) {
 	empty := history.Coverage{Check: "activity", Fault: "storm", Name: "storm-writes", Needed: 5, Gap: "no writes"}
 	served, optional := empty, empty
 	served.Got, optional.Optional = 5, true
+	ofCheck := history.Coverage{Check: "recovery", Name: history.CoversCatchUp, Needed: 1, Gap: "no writes"}
 	for name, c := range map[string]struct {
 		runs     []history.Coverage
 		doubt    string
@@ -21,6 +22,8 @@ func TestCoverageOfRuns(t *testing.T) {
 		"never":         {[]history.Coverage{empty, empty, empty}, "no writes", true},
 		"by accident":   {[]history.Coverage{empty, empty}, "", true},
 		"once":          {[]history.Coverage{empty, empty, empty, served}, "", false},
+		"of a check":    {[]history.Coverage{ofCheck, ofCheck, ofCheck}, "no writes", true},
+		"blocking once": {[]history.Coverage{optional, empty, optional}, "", true},
 		"only optional": {[]history.Coverage{optional, optional, optional}, "", true},
 	} {
 		h := &Hunt{state: &State{Runs: 10, Passed: 6, WithFault: counts{"storm": len(c.runs)}}}
@@ -28,7 +31,7 @@ func TestCoverageOfRuns(t *testing.T) {
 		for _, entry := range c.runs {
 			h.state.countCoverage([]history.Coverage{entry, entry})
 		}
-		if got := slices.Contains(untested(h.coverage()), "storm: no writes"); h.doubt() != c.doubt || got != c.untested {
+		if got := slices.Contains(untested(h.coverage()), c.runs[0].Subject()+": no writes"); h.doubt() != c.doubt || got != c.untested {
 			t.Errorf("%s: the doubt is %q, and the record %+v", name, h.doubt(), h.coverage())
 		}
 	}
