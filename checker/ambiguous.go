@@ -55,7 +55,7 @@ func (j *judging) judgeBothWays(ctx context.Context, recorded []Result, found *a
 	}
 	for i := range results {
 		switch r := &results[i]; {
-		case cautious[i].Verdict == Fail, cautious[i].Bug != "":
+		case cautious[i].Verdict == Fail && r.Verdict != Pass, cautious[i].Bug != "":
 			*r = cautious[i]
 		case r.Verdict == Fail:
 			said, err := j.decisiveResponse(ctx, r, found.first)

@@ -83,6 +83,7 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 	c, rec := run.Cluster, run.Rec
 	loading, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	defer context.AfterFunc(ctx, func() { run.Interrupted.Store(true) })()
 	guard, err := quota.NewGuard(ctx, c, &run.Plan, cfg.Quota, func() { stop(nil) })
 	defer func() { r.Space = guard.Space() }()
 	if err != nil {

@@ -202,7 +202,7 @@ func (h *History) Storm() *Fault {
 // FaultCount is the number of scheduled faults, without the routine work beside them, and without attempts that were repeated. A storm counts as one.
 func (h *History) FaultCount() (n int) {
 	for i := range h.Faults {
-		if f := &h.Faults[i]; !f.Beside && !f.Storm && !f.Repeated && f.Purpose == "" {
+		if f := &h.Faults[i]; !f.Beside && !f.Storm && !f.Repeated {
 			n++
 		}
 	}

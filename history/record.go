@@ -106,7 +106,8 @@ type Fault struct {
 	Storm bool `json:"storm,omitempty"`
 	// Link has the sender and the receiver, if it hit a single link between two members.
 	Link []NodeID `json:"link,omitempty"`
-	// Purpose says why the harness has injected it after the load, such as ForcesElection; "" = it is a step of the schedule.
+	// Purpose says why the harness has injected it after the load, such as ForcesElection; "" = it is a step of the schedule. Such a
+	// fault also has Storm set: it isn't counted and needn't meet the load, which older releases only accept of a storm's steps.
 	Purpose string `json:"purpose,omitempty"`
 }
 

@@ -20,6 +20,9 @@ type claim struct {
 
 // See takes the next status, and reports whether it is the first one of a newly elected leader.
 func (l *Succession) See(s *Status) (elected bool) {
+	if len(s.Stacks) > 0 { // it repeats what the member said before the stack dump ended it
+		return false
+	}
 	if l.claims == nil {
 		l.claims, l.followers = map[NodeID]claim{}, map[NodeID]bool{}
 	}

@@ -194,7 +194,7 @@ func faults(f *check.Findings, met map[*history.Fault]bool) {
 	for i := range f.History.Faults {
 		fault := &f.History.Faults[i]
 		switch {
-		case fault.Beside, fault.Purpose != "", fault.Storm && !fault.HealFailed(): // it may fail
+		case fault.Beside, fault.Storm && !fault.HealFailed(): // it may fail
 		case fault.Repeated && !fault.MayRemain(): // the next attempt is judged
 		case doubtOutside(f, fault):
 		case fault.Error != "":

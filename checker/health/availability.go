@@ -91,7 +91,7 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 	a.measure(h.Faults, []time.Duration{a.end})
 	for i := range h.Faults {
 		fault := &h.Faults[i]
-		if fault.Storm || fault.Purpose != "" {
+		if fault.Storm {
 			continue
 		}
 		active := verdict.FaultBegin(*fault)
@@ -116,7 +116,7 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 		return res
 	}
 	worst := certificate.Ago(slices.Max(a.longest))
-	faults := len(slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Storm || f.Purpose != "" }))
+	faults := len(slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Storm }))
 	return f.Done(faults, fmt.Sprintf("%s; the longest time without a successful operation around a fault was %s", verdict.Count(faults, "fault"), worst), "")
 }
 

@@ -86,8 +86,9 @@ func changesData(op *history.Op) bool {
 // judge files one entry for all partitions. Its gap is about the first leak, or else about the first one that was bypassed.
 func (in *isolation) judge(f *check.Findings) {
 	entry := history.Coverage{Fault: "partition", Name: "partitions-held", Needed: len(in.all)}
+	unhindered := in.hinderedNobody()
 	for _, p := range in.all {
-		i := slices.IndexFunc(p.cutOff, func(n history.NodeID) bool { return p.writes[n] >= leakedWrites })
+		i := slices.IndexFunc(p.cutOff, p.keptWriting)
 		if i < 0 {
 			entry.Got++
 			continue
@@ -95,7 +96,7 @@ func (in *isolation) judge(f *check.Findings) {
 		node := p.cutOff[i]
 		writes, when := verdict.Count(p.writes[node], "write"), in.h.When(p.Active)
 		switch {
-		case (entry.Gap == "" || entry.Optional) && in.replicated(p, node):
+		case (entry.Gap == "" || entry.Optional) && (unhindered || in.replicated(p, node)):
 			entry.At, entry.Optional = p.Start, false
 			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: its traffic bypasses the links (try --net), or it needs no quorum",
 				node, writes, when)
@@ -107,6 +108,21 @@ func (in *isolation) judge(f *check.Findings) {
 	if entry.Needed > 0 {
 		f.Filed.Coverage = append(f.Filed.Coverage, entry)
 	}
+}
+
+func (p *partition) keptWriting(node history.NodeID) bool { return p.writes[node] >= leakedWrites }
+
+// hinderedNobody reports whether each member was cut off at some time, and no partition held. The leader was among them, even if nothing
+// shows which member that was.
+func (in *isolation) hinderedNobody() bool {
+	spared := in.h.Meta.Nodes
+	for _, p := range in.all {
+		if p.LeaderBefore != "" || !slices.ContainsFunc(p.cutOff, p.keptWriting) {
+			return false
+		}
+		spared = without(spared, p.cutOff)
+	}
+	return len(spared) == 0
 }
 
 // replicated reports whether forwarding to a leader on the other side can't explain a member's writes.

@@ -41,12 +41,27 @@ func TestLeakingPartitions(t *testing.T) {
 			h.Faults = append(h.Faults, history.Fault{ID: 1, Effects: []history.Effect{effect}, Start: from, Heal: to, End: to})
 		}
 	}
+	inTurn := func(h *history.History) {
+		h.Faults[0].LeaderBefore = ""
+		for i, node := range h.Meta.Nodes[1:] {
+			later, f := time.Duration(i+1)*10*s, h.Faults[0]
+			f.ID, f.Nodes = i+1, []history.NodeID{node}
+			f.Start, f.Active, f.Heal, f.End = f.Start+later, f.Active+later, f.Heal+later, f.End+later
+			h.Faults = append(h.Faults, f)
+			for _, op := range h.Ops[:3] {
+				op.ID, op.Node, op.Call, op.Return = len(h.Ops), node, op.Call+later, op.Return+later
+				h.Ops = append(h.Ops, op)
+			}
+		}
+	}
 	for name, c := range map[string]struct {
 		change func(*history.History)
 		gap    string
 	}{
 		"the leader goes on":             {func(*history.History) {}, "blocking"},
 		"all members are isolated":       {func(h *history.History) { h.Faults[0].Nodes, h.Faults[0].LeaderBefore = h.Meta.Nodes, "" }, "blocking"},
+		"each member goes on in turn":    {inTurn, "blocking"},
+		"an unknown member goes on":      {func(h *history.History) { h.Faults[0].LeaderBefore = "" }, "optional"},
 		"a follower gets new entries":    {follower("isolate", 8), "blocking"},
 		"a follower may forward":         {follower("isolate", 7), "optional"},
 		"a follower may still receive":   {follower("one-way-out", 8), "optional"},

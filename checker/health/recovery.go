@@ -202,8 +202,16 @@ func (last statuses) table(h *history.History, bad ...history.NodeID) func() ver
 		for _, node := range h.Meta.Nodes {
 			if n := len(last[node]); n > 0 {
 				s := last[node][n-1]
-				t.Add(slices.Contains(bad, node), string(node), h.When(s.At), s.State, string(s.NamedLeader()), fmt.Sprint(s.Term), fmt.Sprint(s.Applied))
+				t.Add(slices.Contains(bad, node), string(node), h.When(s.At), s.State, string(s.NamedLeader()), reported(s.Term), reported(s.Applied))
 			}
 		}
 	})
+}
+
+// reported writes a number of a status, in which 0 stands for none.
+func reported(n uint64) string {
+	if n == 0 {
+		return "–"
+	}
+	return strconv.FormatUint(n, 10)
 }

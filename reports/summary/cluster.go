@@ -101,10 +101,15 @@ func (s *Summary) watchLeaders(h *history.History) {
 			delete(unlisted, leader.Node)
 		}
 	}
-	if none >= 0 {
+	if none >= 0 && showsLeaders(h) {
 		s.Leaderless = append(s.Leaderless, Span{none, h.Statuses[len(h.Statuses)-1].At})
 	}
 	s.LeaderPoll = pollPeriod(h.Statuses)
+}
+
+// showsLeaders reports whether the statuses say anything about leaders. Otherwise, nothing is known about times without one.
+func showsLeaders(h *history.History) bool {
+	return slices.ContainsFunc(h.Statuses, func(s history.Status) bool { return s.Leader != "" || s.Term > 0 })
 }
 
 // replaces reports whether a leader is a new one. Without terms, that depends on whether its claim is new.

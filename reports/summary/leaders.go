@@ -45,7 +45,7 @@ func (s *Summary) SayLeaders() string {
 // stormSteps returns the steps of the run's storm that took effect.
 func stormSteps(h *history.History) (steps []history.Fault) {
 	for _, f := range h.Faults {
-		if f.Storm && f.TookEffect {
+		if f.Storm && f.TookEffect && f.Purpose == "" {
 			steps = append(steps, f)
 		}
 	}

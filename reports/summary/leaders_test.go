@@ -20,3 +20,19 @@ func TestStormCountsRemovals(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestLeadersAreNotInvented(t *testing.T) {
+	for statuses, leaders := range map[string]int{
+		"status n1 [1s] up running\nstatus n1 [9s] up running":                                                               0,
+		"status n1 [1s] up running leader=n1\nstatus n1 [2s] down exited\nstatus n1 [3s] up running leader=n1 stacks=(main)": 1,
+	} {
+		h, err := history.ParseHistory("meta nodes=(n1)\n" + statuses)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := Summarise(h, nil, Options{})
+		if s.LeadersSeen != leaders || len(s.Leaders) != leaders || leaders == 0 && s.Leaderless != nil {
+			t.Errorf("%s\ngives the leaders %v, and no leader in %v", statuses, s.Leaders, s.Leaderless)
+		}
+	}
+}

@@ -163,6 +163,13 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.Replay, "tries again; first stop the other clients that write to the store"}}
 	case unknown(func(r *checker.Result) bool { return r.Doubt == "files-outside-data" }):
 		return []Step{{c.Replay, "tries again, once the target file makes the store keep its files in {data}"}}
+	case unknown(func(r *checker.Result) bool {
+		return r.Doubt == "ambiguous-response" || strings.HasPrefix(r.Doubt, "status.")
+	}):
+		return []Step{{c.Replay, "tries again, once you have corrected the target file"}}
+	case s.Meta.Client != "" && !s.Meta.Simulated && c.Changed != "" &&
+		slices.ContainsFunc(s.coverage, func(c history.Coverage) bool { return c.Fault == "partition" && c.Blocks() }):
+		return []Step{{c.changed("--net"), "gives each member its own network, so that no traffic can bypass a partition"}}
 	case s.Meta.ElectionTimeout == 0 && s.Meta.Client != "" && c.Changed != "" &&
 		unknown(func(r *checker.Result) bool { return r.Doubt == "unknown-election-timeout" || r.Doubt == "no-service" }):
 		return []Step{{c.changed("--election-timeout 1s"), "judges the outage; use your store's own value, and add it to the target file as election-timeout"}}

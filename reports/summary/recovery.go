@@ -35,7 +35,7 @@ func newFaultTally(h *history.History) *faultTally {
 	t := &faultTally{loadStart: h.Meta.LoadStart}
 	var begins []time.Duration
 	for i := range h.Faults {
-		if f := &h.Faults[i]; !f.Beside && !f.Storm && f.Purpose == "" {
+		if f := &h.Faults[i]; !f.Beside && !f.Storm {
 			t.faults, begins = append(t.faults, f), append(begins, t.injection(f)[1:]...)
 			active := verdict.FaultBegin(*f)
 			lead := int((active - f.Start) / tenth)

@@ -223,6 +223,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.judgeClaims(t)
 	s.cut = CutOff(h, t.lastReturn)
 	s.Symptoms = symptom.Of(t.requests.In(h), results)
+	s.coverage = t.unfamiliar.gaps()
 	s.conclude(h, opts)
 	s.tell(h, opts)
 	return s
@@ -251,7 +252,7 @@ func (s *Summary) judgeClaims(t *Tally) {
 	if t.lag != nil {
 		facts.WatchLag = t.lag.lag
 	}
-	if len(h.Statuses) > 0 {
+	if showsLeaders(h) {
 		facts.LeaderGap = func(phase string) (time.Duration, bool) {
 			return longestIn(s.Leaderless, s.Latency, phase), true
 		}

@@ -33,6 +33,7 @@ type Tally struct {
 	requests   known.Requests
 	joiner     latency.Joiner
 	yield      Yield
+	unfamiliar unfamiliarTally
 	expiry     *expiryTally // nil = the load leaves no leases to expire
 
 	recording *latency.Recording // after Finish
@@ -90,6 +91,7 @@ func (t *Tally) Add(p *history.Piece) {
 			continue
 		}
 		t.yield.add(op)
+		t.unfamiliar.add(op)
 		if op = t.joiner.Join(op); op == nil {
 			continue
 		}

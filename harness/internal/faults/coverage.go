@@ -36,7 +36,7 @@ func (in *Injector) accountForStorm(f *history.Fault) {
 	tempos := int((f.End - f.Active) / history.Tempo(run.Cluster.ElectionTimeout))
 	entry := history.Coverage{Check: "activity", Fault: f.Name, Name: "storm-writes", At: f.Start, Got: int(writes - s.atStart)}
 	entry.Needed = min(len(run.Plan.Schedule.Storm())/stepsPerWrite, tempos/temposPerWrite, mostStormWrites)
-	entry.Gap = fmt.Sprintf("the store acknowledged %d writes during the storm, and at least %d are needed", entry.Got, entry.Needed)
+	entry.Gap = fmt.Sprintf("the store acknowledged too few writes during the storm (%d instead of at least %d)", entry.Got, entry.Needed)
 	if entry.Needed == 0 && probed(run.Plan.Schedule) { // a few steps may leave no time to serve, but they must meet a store that did
 		entry.Needed, entry.Got = 1, int(writes-s.afterFaults)
 		entry.Gap = "the store acknowledged no write between the previous fault and the end of the storm"

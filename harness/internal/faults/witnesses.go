@@ -173,7 +173,7 @@ func (w *witnesses) write(ctx context.Context, idle chan *live.Sender, rng *rand
 	w.working.Go(func() {
 		op := w.send(ctx, writer, w.run.Plan.Timeout, req)
 		idle <- writer
-		if op.Result.Outcome != history.OK {
+		if op.Result.Outcome != history.OK && !op.Result.Ambiguous() { // the checks judge such a response both ways
 			return
 		}
 		w.mu.Lock()

@@ -21,7 +21,8 @@ func (f *reading) showCatchUp(ctx context.Context) {
 	if replicasRead || len(f.Plan.Schedule) == 0 || len(c.Nodes) < 3 || c.Lossy { // with fewer members, every write needs all of them
 		return
 	}
-	test := &catchUpTest{reading: f, lever: f.firstAllowed(&pause, &partition, &kill), failures: map[history.NodeID]int{}}
+	// A partition comes last, because one that leaks would let the write succeed without the follower.
+	test := &catchUpTest{reading: f, lever: f.firstAllowed(&pause, &kill, &stop, &partition), failures: map[history.NodeID]int{}}
 	if test.lever == nil && !f.allCaughtUp() {
 		f.Rec.AddCoverage(history.Coverage{Check: "recovery", Name: history.CoversCatchUp, Needed: len(c.Nodes), Optional: true,
 			Gap: "nothing shows that the followers caught up; that needs status.applied, local-read, or a run with a pause, partition, or kill"})
@@ -57,6 +58,10 @@ func (t *catchUpTest) run(ctx context.Context) {
 	for _, node := range slices.Repeat(t.Cluster.Nodes, 2) {
 		if t.caughtUp[node] || ctx.Err() != nil {
 			continue
+		}
+		if t.Interrupted.Load() {
+			t.problem = "interrupted"
+			return
 		}
 		leader := t.leader(ctx)
 		quorum, rest := t.quorumWith(node, leader)

@@ -120,6 +120,16 @@ func TestCatchUpOnlyUsesTheRunsOwnFaults(t *testing.T) {
 	}
 }
 
+func TestFinalFaultsAreNoHarsherThanTheSchedule(t *testing.T) {
+	for fault, want := range map[string]*lever{"stop": &stop, "kill": &kill, "power-loss": &kill} {
+		f := new(quorumStore).reading(3)
+		f.Plan.Schedule = nemesis.Schedule{{Fault: fault}}
+		if got := f.firstAllowed(&pause, &kill, &stop); got != want {
+			t.Errorf("after %s: got %v, want %s", fault, got, want.fault)
+		}
+	}
+}
+
 func TestForcedElectionsAreRecorded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := &quorumStore{}

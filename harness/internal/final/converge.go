@@ -17,6 +17,7 @@ import (
 // have, or have had time for a few elections.
 func (f *reading) converge(ctx context.Context) (converged bool, working []history.NodeID) {
 	defer f.Waits.For("the members to agree")()
+	unlimited := ctx
 	ctx, cancel := context.WithTimeout(ctx, f.Plan.Settle+f.recoveryTime()-history.TimeToRecover)
 	defer cancel()
 	var before []history.Status
@@ -37,7 +38,7 @@ func (f *reading) converge(ctx context.Context) (converged bool, working []histo
 		sameLog := level(now) || idle(before, now) || f.Rec.Now()-began >= restless && caughtUp(before, now)
 		if answeringIsEnough && up(now) || agree(now) && sameLog {
 			f.Rec.UpdateMeta(func(m *history.Meta) { m.Converged = f.Rec.Now() })
-			f.accountForStatuses(context.WithoutCancel(ctx), now)
+			f.accountForStatuses(unlimited, now)
 			return true, f.Cluster.Nodes
 		}
 		if f.Until(ctx, f.Rec.Now()+f.Slowed(live.StatusEvery/4)) != nil {

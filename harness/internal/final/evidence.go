@@ -75,7 +75,9 @@ func recordStacks(ctx context.Context, run *live.Run) {
 	}
 	for i, s := range running {
 		s.At, s.Stacks = run.Rec.Now(), unusualFirst(stacks[i], stacks)
-		run.Rec.AddStatus(s)
+		if len(s.Stacks) > 0 {
+			run.Rec.AddStatus(s)
+		}
 	}
 }
 

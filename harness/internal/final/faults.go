@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
@@ -14,19 +15,22 @@ import (
 // lever is a way to take members out of service during the final reads.
 type lever struct {
 	fault   string
-	effects []history.Effect // the schedule must have a fault with the first one, because the store may not allow others
+	effects []history.Effect
+	// allowedBy has the effects of which the schedule must have one, because the store may not be made for other faults.
+	allowedBy []history.Effect
 }
 
 var (
-	partition = lever{"partition", []history.Effect{history.CutsLinks, history.Isolates}}
-	pause     = lever{"pause", []history.Effect{history.Freezes}}
-	kill      = lever{"kill", []history.Effect{history.Kills, history.Crashes}}
+	partition = lever{"partition", []history.Effect{history.CutsLinks, history.Isolates}, []history.Effect{history.CutsLinks}}
+	pause     = lever{"pause", []history.Effect{history.Freezes}, []history.Effect{history.Freezes}}
+	kill      = lever{"kill", []history.Effect{history.Kills, history.Crashes}, []history.Effect{history.Crashes, history.CutsPower}}
+	stop      = lever{"stop", []history.Effect{history.Kills}, []history.Effect{history.Kills}}
 )
 
 // firstAllowed returns the first of some levers that the run may use, or nil.
 func (f *reading) firstAllowed(levers ...*lever) *lever {
 	for _, l := range levers {
-		if slices.ContainsFunc(f.Plan.Schedule, func(step nemesis.Step) bool { return step.Does(l.effects[0]) }) {
+		if slices.ContainsFunc(f.Plan.Schedule, func(step nemesis.Step) bool { return step.Does(l.allowedBy...) }) {
 			return l
 		}
 	}
@@ -42,7 +46,7 @@ type finalFault struct {
 	hub     history.NodeID // in a partition, the other members only reach this one; "" = they reach each other
 }
 
-// processTimeout limits the time to pause, resume, kill, or start a member.
+// processTimeout limits the time to pause, resume, end, or start a member.
 const processTimeout = 2 * time.Minute
 
 // during injects a fault, calls observe, and heals it. observe returns what it has seen, for the fault's record.
@@ -50,6 +54,7 @@ func (f *reading) during(ctx context.Context, fault finalFault, observe func() s
 	record := history.Fault{
 		ID: f.nextFaultID(), Name: fault.fault, Target: fault.purpose, Nodes: fault.targets, Effects: fault.effects, Purpose: fault.purpose,
 		LeaderBefore: fault.leader, Start: f.Rec.Now(), Step: fmt.Sprintf("%s %v after the load", fault.fault, fault.targets),
+		Storm: true,
 	}
 	heal, err := f.inject(ctx, fault)
 	record.Active, record.TookEffect = f.Rec.Now(), err == nil
@@ -68,7 +73,24 @@ func (f *reading) during(ctx context.Context, fault finalFault, observe func() s
 	}
 	record.End = f.Rec.Now()
 	f.Rec.AddFault(record)
+	if record.Does(history.Kills) {
+		f.awaitStart(ctx, fault.targets)
+	}
 	return err
+}
+
+// awaitStart waits until restarted members answer or have exited, so that a slow start doesn't count against the next step, and a crash
+// during the start is seen.
+func (f *reading) awaitStart(ctx context.Context, nodes []history.NodeID) {
+	starting := func(node history.NodeID) bool {
+		s := f.Status(ctx, node)
+		return !s.Up && s.State == "running"
+	}
+	for end := f.Rec.Now() + f.recoveryTime(); f.Rec.Now() < end && slices.ContainsFunc(nodes, starting); {
+		if f.Until(ctx, f.Rec.Now()+live.StatusEvery) != nil {
+			return
+		}
+	}
 }
 
 func (f *reading) nextFaultID() (id int) {
@@ -93,6 +115,8 @@ func (f *reading) inject(ctx context.Context, fault finalFault) (heal func() err
 		return func() error { return onTargets(healing, c.Process.Resume) }, onTargets(ctx, c.Process.Pause)
 	case &kill:
 		return func() error { return onTargets(healing, c.Process.Start) }, onTargets(ctx, c.Process.Kill)
+	case &stop:
+		return func() error { return onTargets(healing, c.Process.Start) }, onTargets(ctx, c.Process.Stop)
 	}
 	for _, from := range c.Nodes {
 		for _, to := range c.Nodes {

@@ -53,7 +53,7 @@ func (f *reading) readOwnStates(ctx context.Context) {
 		r := &replicas[i]
 		f.Rec.AddCoverage(history.Coverage{Check: "durable", Name: "replica-keys", Node: r.node, Needed: len(keys), Got: r.read,
 			Optional: f.Cluster.Lossy && f.Plan.Meta.Judge != "linearizable",
-			Gap:      fmt.Sprintf("only %d of %d keys were read from the replica of %s (%s)", r.read, len(keys), r.node, r.problem)})
+			Gap:      fmt.Sprintf("only %d of %d keys were read from the replica of %s (%s)", r.read, len(keys), r.node, cmp.Or(r.problem, "interrupted"))})
 	}
 }
 
@@ -63,7 +63,8 @@ const replicaTimeout = 30 * time.Minute
 // replicaReader reads one member's own state.
 type replicaReader struct {
 	*reading
-	node history.NodeID
+	node  history.NodeID
+	until time.Duration // when its time to recover is over
 
 	mu       sync.Mutex
 	read     int
@@ -83,7 +84,7 @@ func (r *replicaReader) readAll(ctx context.Context, keys []string) error {
 	}
 	defer usual.Close()
 	patient := &catchingUp{Client: own, usual: usual, run: r.Run, until: r.Rec.Now() + r.recoveryTime()}
-	r.progress = patient.until // one key may take that long
+	r.until, r.progress = patient.until, patient.until // one key may take that long
 	readers := r.readersPerClient()
 	var pending sync.WaitGroup
 	for i := range readers {
@@ -110,11 +111,11 @@ func (r *replicaReader) count(op *history.Op) {
 	r.progress = max(r.progress, op.Return)
 }
 
-// stalled reports whether the member has answered no read for as long as it had to recover.
+// stalled reports whether the member has answered no read for as long as it had to recover, or gets no more time.
 func (r *replicaReader) stalled() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.Rec.Now() > r.progress+r.recoveryTime()
+	return r.Rec.Now() > r.progress+r.recoveryTime() || r.Interrupted.Load() && r.Rec.Now() > r.until
 }
 
 // absentOrFailed is the error of a key that neither kind of read finds, in a store whose absent keys look like errors. The usual final
@@ -138,9 +139,9 @@ func (c *catchingUp) Do(ctx context.Context, r history.Request) history.Result {
 			got.KVs = want.KVs // if only one of the two reads shows revisions, they mustn't look different
 			return got
 		}
-		late := c.run.Rec.Now() >= c.until && (answered || attempt >= finalRepeats)
+		late := c.run.Rec.Now() >= c.until && (answered || attempt >= finalRepeats || c.run.Interrupted.Load())
 		switch {
-		case late && want.Outcome != history.OK && got.Outcome != history.OK && c.run.PresentKey != "":
+		case late && want.Outcome != history.OK && got.Outcome != history.OK && c.servesPresentKey(ctx):
 			return history.Result{Outcome: history.Fail, Error: absentOrFailed}
 		case late && want.Outcome != history.OK:
 			return want // without a working cluster, the member can't catch up
@@ -150,6 +151,12 @@ func (c *catchingUp) Do(ctx context.Context, r history.Request) history.Result {
 			return history.Result{Error: history.Cancelled}
 		}
 	}
+}
+
+// servesPresentKey tells an absent key from a member that fails, in a store that gives the same response for both.
+func (c *catchingUp) servesPresentKey(ctx context.Context) bool {
+	read := history.Request{Kind: history.Get, Key: c.run.PresentKey, Serializable: true}
+	return read.Key != "" && c.read(ctx, c.Client, read, 0).Outcome == history.OK
 }
 
 // alike reports whether two pairs agree in all that both of them show.

@@ -139,11 +139,10 @@ func (w *reader) finalRead(ctx context.Context, req history.Request) history.Op 
 		w.Do(limited, history.Final, w.run.Rec.Now(), &req)
 		cancel()
 		op := w.Last
-		if op.Result.Outcome == history.OK {
+		if op.Result.Outcome == history.OK && w.run.PresentKey == "" { // otherwise, each absent key would use up all attempts
 			w.repeats = 0
-			return op
 		}
-		if w.repeats == finalRepeats || w.run.Until(ctx, op.Call+history.Tempo(w.run.Cluster.ElectionTimeout)) != nil {
+		if op.Result.Outcome == history.OK || w.repeats == finalRepeats || w.run.Until(ctx, op.Call+history.Tempo(w.run.Cluster.ElectionTimeout)) != nil {
 			return op
 		}
 		w.repeats++

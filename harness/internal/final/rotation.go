@@ -38,7 +38,7 @@ func (f *reading) hidesCopies() bool {
 
 // rotates reports whether a rotation can read those copies. Something must show which member an answer comes from.
 func (f *reading) rotates() bool {
-	return f.hidesCopies() && (!f.Cluster.Leaderless || f.LeaderReads) && f.firstAllowed(&partition, &pause, &kill) != nil
+	return f.hidesCopies() && (!f.Cluster.Leaderless || f.LeaderReads) && f.firstAllowed(&partition, &pause, &kill, &stop) != nil
 }
 
 // readAsLeaders reads the keys from each member while it leads, if that is needed. It records the members for which that isn't possible,
@@ -89,7 +89,7 @@ func (r *rotation) run(ctx context.Context) error {
 // depose forces an election, and returns the new leader or "". It cuts the leader off from all members, and the others from all but the
 // one that should follow it. In a run without partitions, it pauses or kills the leader.
 func (r *rotation) depose(ctx context.Context, leader, next history.NodeID) (successor history.NodeID, err error) {
-	fault := finalFault{lever: r.firstAllowed(&partition, &pause, &kill), purpose: history.ForcesElection, targets: []history.NodeID{leader}, leader: leader}
+	fault := finalFault{lever: r.firstAllowed(&partition, &pause, &kill, &stop), purpose: history.ForcesElection, targets: []history.NodeID{leader}, leader: leader}
 	if next != leader {
 		fault.hub = next
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
@@ -28,7 +29,9 @@ func (f *reading) accountForStatuses(ctx context.Context, converged []history.St
 			}
 			gap := fmt.Sprintf("%s reported %s in %d of %d statuses", s.Node, entry.Name, got, polls)
 			if s.Problem != "" {
-				gap += " (" + s.Problem + ")"
+				problems := strings.Split(s.Problem, "; ")
+				own := slices.IndexFunc(problems, func(problem string) bool { return strings.HasPrefix(problem, entry.Name) })
+				gap += " (" + problems[max(0, own)] + ")"
 			}
 			entry.Gap = cmp.Or(entry.Gap, gap)
 		}

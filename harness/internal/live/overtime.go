@@ -106,7 +106,7 @@ func (r *Run) Slowed(gap time.Duration) time.Duration {
 // known, that takes a minute.
 const afterStorm, afterStormIfUnknown = 55, 75
 
-// stormDelay allows for the time that a storm waits for service, in multiples of history.Tempo.
+// stormDelay allows for the time that a storm waits for service (servicePatience in package nemesis), in multiples of history.Tempo.
 const stormDelay = 60
 
 // StormOvertime returns how much longer than planned the load of a storm may last.

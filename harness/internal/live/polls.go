@@ -31,6 +31,7 @@ type Polls struct {
 type memberPolls struct {
 	last     history.Status
 	answered int
+	hadTerm  bool
 	with     map[string]int // by field
 }
 
@@ -44,12 +45,14 @@ func (p *Polls) add(s *history.Status) {
 	if m.with == nil {
 		m.with = map[string]int{}
 	}
-	m.last = *s
+	m.last, m.hadTerm = *s, m.hadTerm || s.Term > 0
 	if s.Up {
 		m.answered++
 	}
 	for _, field := range statusFields {
-		if field.In(s) {
+		// Some stores count their terms from 0.
+		firstTerm := field.Name == "term" && s.Up && !m.hadTerm && !slices.Contains(s.Unreadable, field.Name)
+		if field.In(s) || firstTerm {
 			m.with[field.Name]++
 		}
 		if (field.In(s) || slices.Contains(s.Unreadable, field.Name)) && !slices.Contains(p.expected, field.Name) {

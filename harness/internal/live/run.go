@@ -48,8 +48,10 @@ type Run struct {
 	Written   WrittenKeys
 	ReadsWork atomic.Bool // a Get has succeeded
 	Polls     Polls
-	// Acknowledged counts the puts that have succeeded, in a run with a storm.
+	// Acknowledged counts the puts that have succeeded at face value, in a run with a storm.
 	Acknowledged atomic.Int64
+	// Interrupted says that the user waits for the run to end, so it isn't extended for more evidence.
+	Interrupted atomic.Bool
 
 	// Background has the goroutines that outlast the load.
 	Background sync.WaitGroup

@@ -146,7 +146,7 @@ func (s *Sender) Complete(req *history.Request, result history.Result) {
 		s.run.ReadsWork.Store(true)
 	}
 	acknowledged := req.Kind == history.Put && s.Last.Result.Outcome == history.OK
-	if acknowledged && s.run.Stormy {
+	if s.run.Stormy && (acknowledged || req.Kind == history.Put && result.Ambiguous()) {
 		s.run.Acknowledged.Add(1)
 	}
 	if c := s.run.Cluster; acknowledged && c.Serving != nil && slices.Contains(c.Nodes, s.Last.Answerer()) {
