@@ -32,6 +32,10 @@ type plantedBug struct {
 var plantedBugs = []plantedBug{
 	{"hash-differs", "register", []string{"hashes"}, inFiles(func(e *history.Evidence) { e.Hash.Hash++ })},
 	{"panic", "register", []string{"crashes"}, inFiles(func(e *history.Evidence) { e.Crashes = []history.LogLine{{Class: "panic", Line: "panic: oops"}} })},
+	{"failed-assertion", "register", []string{"assertions"}, inFiles(func(e *history.Evidence) {
+		e.Assertions = []history.Assertion{{Kind: history.AssertAlways, Message: "the log has no holes", Failed: true}}
+	})},
+	{"stall", "register", []string{"availability"}, stall},
 	{"lost-write", "set", []string{"linearizable", "durable", "revisions", "set"}, nil},
 	{"term-goes-back", "register", []string{"leader-terms"}, nil},
 	{"serializable-back", "kv", []string{"serializable"}, nil},
@@ -49,7 +53,7 @@ var plantedBugs = []plantedBug{
 }
 
 // checksWithOwnInput need more than the in-memory store gives them, such as disks or a client program. TestChecksWithoutInput has them.
-var checksWithOwnInput = []string{"survival", "power-cuts", "objects", "client", "availability", "leaks", "program", "assertions"}
+var checksWithOwnInput = []string{"survival", "power-cuts", "objects", "client", "leaks", "program"}
 
 // victim is the member whose evidence is lost.
 const victim = "n3"
@@ -135,10 +139,16 @@ func runInMemory(t *testing.T, bug plantedBug, degrade func(*cluster.Cluster), c
 	s.Load.Workloads, s.Load.Rate = []string{bug.workload}, 30
 	s.Load.Duration, s.Load.Warmup, s.Load.Timeout = 12*time.Second, 0, 3*time.Second
 	s.Faults.Random, s.Faults.At = nil, []scenarios.Step{{T: 4 * time.Second, For: 2 * time.Second, Do: "kill", Target: "follower"}}
+	if bug.workload == "api" { // it has many kinds of requests
+		s.Load.Rate *= 4
+	}
+	if bug.name == "stall" {
+		s.Load.Duration = stallUntil + 2*time.Second
+	}
 	driver := memkv.Driver
 	driver.Launch = func(_ context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		options := memkv.Options{Seed: 1, Since: spec.Since, Every: 2}
-		if bug.name == "stays-behind" || bug.name == "lease-expires-early" { // they have few chances to strike
+		if slices.Contains([]string{"stays-behind", "lease-expires-early", "lists-a-stranger"}, bug.name) { // they have few chances to strike
 			options.Every = 1
 		}
 		if bug.plant == nil {
@@ -197,32 +207,51 @@ func inStatuses(change func(*history.Status)) func(*cluster.Cluster) {
 // inResponses changes every fifth response, once the workload is set up.
 func inResponses(change func(context.Context, *history.Result)) func(*cluster.Cluster) {
 	return func(c *cluster.Cluster) {
-		dial, began := c.Dial, time.Now()
 		var responses atomic.Int64
-		sometimes := func(ctx context.Context, r *history.Result) {
-			if time.Since(began) > time.Second && responses.Add(1)%5 == 0 {
-				change(ctx, r)
+		wrapClients(c, func(ctx context.Context, client cluster.Client, r history.Request, age time.Duration) history.Result {
+			result := client.Do(ctx, r)
+			if age > time.Second && responses.Add(1)%5 == 0 {
+				change(ctx, &result)
 			}
-		}
-		c.Dial = func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-			client, err := dial(ctx, node)
-			if err != nil {
-				return nil, err
-			}
-			return degradedClient{client, sometimes}, nil
-		}
+			return result
+		})
 	}
 }
 
-type degradedClient struct {
-	cluster.Client
-	change func(context.Context, *history.Result)
+const stallFrom, stallUntil = 10 * time.Second, 40 * time.Second
+
+// stall has all members refuse requests for a long time, without any fault.
+func stall(c *cluster.Cluster) {
+	wrapClients(c, func(ctx context.Context, client cluster.Client, r history.Request, age time.Duration) history.Result {
+		if stallFrom < age && age < stallUntil {
+			return history.Result{Outcome: history.Fail, Error: "no leader"}
+		}
+		return client.Do(ctx, r)
+	})
 }
 
-func (c degradedClient) Do(ctx context.Context, r history.Request) history.Result {
-	result := c.Client.Do(ctx, r)
-	c.change(ctx, &result)
-	return result
+// interceptor stands between the harness and a client. It also gets the time since the cluster's launch.
+type interceptor func(context.Context, cluster.Client, history.Request, time.Duration) history.Result
+
+func wrapClients(c *cluster.Cluster, intercept interceptor) {
+	dial, launched := c.Dial, time.Now()
+	c.Dial = func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
+		client, err := dial(ctx, node)
+		if err != nil {
+			return nil, err
+		}
+		return wrappedClient{client, intercept, launched}, nil
+	}
+}
+
+type wrappedClient struct {
+	cluster.Client
+	intercept interceptor
+	launched  time.Time
+}
+
+func (c wrappedClient) Do(ctx context.Context, r history.Request) history.Result {
+	return c.intercept(ctx, c.Client, r, time.Since(c.launched))
 }
 
 // unkillable reports that kills and restarts have succeeded, and does nothing.

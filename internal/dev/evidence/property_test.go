@@ -73,7 +73,10 @@ func TestEveryCheckTakesPart(t *testing.T) {
 // configuration has the fields of target files that say how to start or use a store. No evidence reaches a check through them.
 var configuration = strings.Fields(`version name doc nodes command first-args restart-args join-args start settings env files ports
 	peers.join peers.self setup proto init join after-start faults max-value election-timeout presets snapshot-after promises
-	simulate.server simulate.client simulate.tags simulate.version send headers port to`)
+	simulate.server simulate.client simulate.tags simulate.version send headers port to events`)
+
+// probes have only two results. One that keeps failing is the store's own statement that a member doesn't work, and not lost evidence.
+var probes = strings.Fields("ready.http ready.command ready.contains leader.http leader.command leader.contains")
 
 // The manual's tables are generated from those of the parser.
 func TestEveryTargetFieldTakesPart(t *testing.T) {
@@ -81,7 +84,7 @@ func TestEveryTargetFieldTakesPart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	assigned := slices.Clone(configuration)
+	assigned := slices.Concat(configuration, probes)
 	for _, c := range targetChannels {
 		assigned = append(assigned, strings.Fields(c.fields)...)
 	}

@@ -29,30 +29,47 @@ type targetChannel struct {
 	bug    string   // that only this channel shows
 	lines  string   // of the target file, which open the channel
 	faults string   // "" = a partition of n3
+	load   string   // "" = reads and writes of registers
+	passes []string // the losses with which a correct store must still pass
 	losses []string // nil = the usual four
 	cause  string   // matches the reason of a result that is no violation
 }
 
 const (
-	fullStatus = "status: { send: GET /status, leader: leader, term: term, applied: applied, hash: hash }"
-	partition  = "{ t: 4s, for: 4s, do: partition, target: n3 }"
-	storm      = "{ t: 1s, for: 1s, do: pause, target: n2 }, { t: 4s, for: 4s, do: partition, target: n3, storm: true }"
+	settlingLine = "in the target file, and otherwise `"
+	registers    = "workload: register, mix: { read: 1, write: 1 }"
+	fullStatus   = "status: { send: GET /status, leader: leader, term: term, applied: applied, hash: hash }"
+	partition    = "{ t: 4s, for: 4s, do: partition, target: n3 }"
+	storm        = "{ t: 1s, for: 1s, do: pause, target: n2 }, { t: 4s, for: 4s, do: partition, target: n3, storm: true }"
 )
 
 var fieldLosses = []string{missing, unfamiliar, misspelled}
 
 var targetChannels = []targetChannel{
-	{name: "writes", fields: "api client write cas delete append ok conflict not-leader doubtful", bug: "lost-write", cause: "otherwise `write: "},
-	{name: "reads", fields: "read read-list value encoding absent", bug: "foreign-value", cause: "otherwise `read: "},
-	{name: "reads", fields: "levels", bug: "foreign-value", lines: "levels: { usual: { reads: stale } }", cause: "otherwise `read: "},
+	{name: "writes", fields: "api client write ok not-leader doubtful", bug: "lost-write", passes: losses, cause: settlingLine},
+	{
+		name: "writes", fields: "delete", bug: "lost-write", lines: "delete: PUT /kv?key={key}", faults: storm, // which deletes some keys
+		losses: []string{unfamiliar}, passes: losses, cause: settlingLine,
+	},
+	{
+		name: "writes", fields: "cas conflict", bug: "lost-write", lines: "cas: PUT /kv?key={key}&if={expected} {value}",
+		load: "workload: register, mix: { read: 2, write: 1, cas: 1 }", losses: []string{truncated, unfamiliar}, passes: losses, cause: settlingLine,
+	},
+	{
+		name: "writes", fields: "append read-list", bug: "lost-write", load: "workload: list-append",
+		lines:  "append: PUT /kv?key={key}&append {value}\nread-list: { send: 'GET /kv?key={key}', value: value }",
+		losses: []string{missing, unfamiliar}, passes: losses, cause: settlingLine,
+	},
+	{name: "reads", fields: "read value encoding absent", bug: "foreign-value", passes: []string{missing, slow}, cause: settlingLine},
+	{
+		name: "reads", fields: "levels", bug: "foreign-value", lines: "levels: { usual: { reads: stale } }",
+		passes: []string{missing, slow}, cause: settlingLine,
+	},
 	{
 		name: "local-reads", fields: "local-read", bug: "replica-skips-writes", cause: "replica of n3|local-read",
 		lines: `local-read: { send: "GET /local?key={key}", value: value }`,
 	},
-	{
-		name: "status", fields: "status ready.http ready.command ready.contains leader.http leader.command leader.contains",
-		bug: "replica-skips-writes", lines: fullStatus, cause: "status of n3",
-	},
+	{name: "status", fields: "status", bug: "replica-skips-writes", lines: fullStatus, cause: "status of n3"},
 	{name: "status.hash", fields: "hash", bug: "replica-skips-writes", lines: fullStatus, losses: fieldLosses, cause: `status\.hash`},
 	{name: "status.term", fields: "term", bug: "term-goes-back", lines: fullStatus, losses: fieldLosses, cause: `status\.term`},
 	{name: "status.leader", fields: "leader id", bug: "stuck-follower", lines: fullStatus, losses: fieldLosses, cause: `status\.leader|leads`},
@@ -62,13 +79,13 @@ var targetChannels = []targetChannel{
 	},
 	{
 		name: "status.applied", fields: "applied", bug: "stuck-follower", losses: append([]string{omitted}, fieldLosses...), cause: `status\.applied`,
-		lines: "status: { send: GET /status, leader: leader, applied: applied }",
+		lines: "status: { send: GET /status, leader: leader, applied: applied }", passes: []string{omitted},
 	},
 	{
 		name: "status.rev", fields: "rev", bug: "stuck-follower", losses: fieldLosses, cause: `status\.rev`,
 		lines: "status: { send: GET /status, leader: leader, applied: applied, rev: rev }",
 	},
-	{name: "logs", fields: "events", bug: "crash", cause: "log"},
+	{name: "logs", bug: "crash", passes: losses, cause: "log"},
 	{name: "faults", fields: "peers.each", bug: "stale-read", lines: fullStatus, cause: "partition|operations succeeded"},
 	{
 		name: "faults", fields: "snapshot transfer-leadership remove-member add-member add-learner members votes", // see TestIgnoredRequests
@@ -90,7 +107,11 @@ func TestTargetFiles(t *testing.T) {
 		for _, loss := range c.losses {
 			t.Run(c.name+"/"+loss, func(t *testing.T) {
 				expectNoSilentPass(t, simulate(t, c, c.bug, loss), c.cause)
-				expectNoFalseAlarm(t, simulate(t, c, "", loss))
+				correct := simulate(t, c, "", loss)
+				expectNoFalseAlarm(t, correct)
+				if slices.Contains(c.passes, loss) {
+					expectExit(t, correct, reports.ExitPass)
+				}
 			})
 		}
 	}
@@ -101,7 +122,7 @@ func TestSlowEvidenceIsAwaited(t *testing.T) {
 	t.Parallel()
 	simulate := simulator(t)
 	for _, c := range targetChannels {
-		if c.name == "local-reads" || c.faults == storm {
+		if c.name == "local-reads" || c.name == "faults" && c.faults == storm {
 			expectExit(t, simulate(t, c, "", slow), reports.ExitPass)
 			expectExit(t, simulate(t, c, c.bug, slow), reports.ExitViolation)
 		}
@@ -136,7 +157,7 @@ not-leader: not ready
 `
 
 const scenarioTemplate = `version: 1
-load: { workload: register, mix: { read: 1, write: 1 }, rate: 40/s, clients: 12, duration: 10s, warmup: 0s, timeout: 1s }
+load: { %s, rate: 40/s, clients: 12, duration: 10s, warmup: 0s, timeout: 1s }
 faults: { at: [%s] }
 `
 
@@ -174,7 +195,7 @@ func simulator(t *testing.T) func(t *testing.T, c targetChannel, bug, loss strin
 		leaks := c.name == "faults" && loss != slow // only in real time, because nothing can bypass a simulated network
 		r := runners[!leaks]
 		checked, err := r.Check(t.Context(), runner.Request{
-			Name:    write(t, fmt.Sprintf(scenarioTemplate, cmp.Or(c.faults, partition))),
+			Name:    write(t, fmt.Sprintf(scenarioTemplate, cmp.Or(c.load, registers), cmp.Or(c.faults, partition))),
 			Changes: []runner.Change{{Path: "target.name", Value: write(t, fmt.Sprintf(targetTemplate, bug, c.name, loss, c.lines))}},
 			Adapt:   func(s *scenarios.Scenario) { s.Seed = 1 },
 		})

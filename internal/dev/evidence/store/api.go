@@ -39,11 +39,11 @@ func (m *member) get(r *http.Request) (int, string) {
 func (m *member) getLocal(r *http.Request) (int, string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	value, found := m.values[r.FormValue("key")]
+	value := m.values[r.FormValue("key")]
 	if m.has("foreign-value") && m.writes < 2*bugFrom { // the final reads are right again
 		value = m.log[m.applied-1].Value
 	}
-	if !found {
+	if value == "" {
 		return http.StatusNotFound, `{"found":false}`
 	}
 	return http.StatusOK, fmt.Sprintf(`{"value":%q}`, value)
@@ -57,9 +57,22 @@ func (m *member) put(r *http.Request) (int, string) {
 	case m.name != leaderName:
 		return m.send(leaderName, r.Method, "/forwarded"+r.RequestURI, string(value))
 	}
-	committed := m.write(r.Context(), entry{r.URL.Query().Get("key"), string(value)})
-	if !committed {
+	query, conflict := r.URL.Query(), false
+	committed := m.write(r.Context(), query.Get("key"), func(old string) string {
+		conflict = query.Has("if") && query.Get("if") != old
+		switch {
+		case conflict:
+			return old
+		case query.Has("append"):
+			return old + string(value) + " "
+		}
+		return string(value)
+	})
+	switch {
+	case !committed:
 		return http.StatusGatewayTimeout, "no quorum"
+	case conflict:
+		return http.StatusPreconditionFailed, `{"result":"conflict"}`
 	}
 	return http.StatusOK, `{"result":"stored"}`
 }

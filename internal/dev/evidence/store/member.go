@@ -50,10 +50,17 @@ func (m *member) notify() {
 	m.changed = make(chan struct{})
 }
 
-// write appends an entry to the leader's log, and reports whether it was committed in time.
-func (m *member) write(ctx context.Context, e entry) bool {
+// write appends a key's new value to the leader's log, and reports whether it was committed in time. An absent key has the value "".
+func (m *member) write(ctx context.Context, key string, update func(old string) string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	old := m.values[key]
+	for _, pending := range m.log[m.applied:] {
+		if pending.Key == key {
+			old = pending.Value
+		}
+	}
+	e := entry{key, update(old)}
 	if m.has("lost-write") {
 		return true
 	}
@@ -80,7 +87,7 @@ func (m *member) commit(index int) {
 			m.values[e.Key] = e.Value
 		}
 		m.notify()
-		if strings.HasPrefix(e.Key, "whitewater") {
+		if strings.Contains(e.Key, "whitewater") {
 			continue
 		}
 		m.writes++
