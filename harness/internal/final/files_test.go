@@ -1,0 +1,43 @@
+package final
+
+import (
+	"context"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+func TestFileCoverage(t *testing.T) {
+	hash, wal := &history.HashKV{}, &history.WAL{}
+	for name, c := range map[string]struct {
+		driver     string
+		others, n3 history.Evidence
+		damaged    bool
+		gaps       string
+	}{
+		"only logs":      {n3: history.Evidence{Node: "n3"}},
+		"missing member": {gaps: "the log of n3 couldn't be read"},
+		"damaged disk":   {damaged: true, gaps: "optional: the log of n3 couldn't be read"},
+		"incomplete log": {
+			n3:   history.Evidence{Node: "n3", LogIncomplete: true, Notes: []string{"other", "too long"}},
+			gaps: "the log of n3 couldn't be read (too long)",
+		},
+		"one hash missing": {others: history.Evidence{Hash: hash}, n3: history.Evidence{Node: "n3"}, gaps: "the hash of n3 couldn't be read"},
+		"etcd needs hashes": {
+			driver: "etcd", others: history.Evidence{WAL: wal}, n3: history.Evidence{Node: "n3", WAL: wal},
+			gaps: "the hash of n1 couldn't be read",
+		},
+	} {
+		withModel(t, name, func(t *testing.T, m *modelStore) {
+			all := []history.Evidence{c.others, c.others, c.n3}
+			all[0].Node, all[1].Node = "n1", "n2"
+			m.Plan.Evidence, m.Cluster.Driver = true, c.driver
+			m.Cluster.Collect = func(context.Context) ([]history.Evidence, error) { return all, nil }
+			if c.damaged {
+				m.Rec.AddFault(history.Fault{Nodes: []history.NodeID{"n3"}, Effects: []history.Effect{history.BreaksDisk}})
+			}
+			expect(t, "error", Collect(t.Context(), m.Run, false), nil)
+			expect(t, "gaps", m.gaps(), c.gaps)
+		})
+	}
+}
