@@ -1,0 +1,29 @@
+package hunt
+
+import (
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// A gap in the coverage record can make a run UNKNOWN although every check has passed.
+func TestUndecidedRunsWithoutAnUnknownCheck(t *testing.T) {
+	for exit, want := range map[int]string{reports.ExitPass: "", reports.ExitUnknown: "incomplete"} {
+		if got, _ := reasonOf(campaign.Result{Summary: &reports.Summary{Exit: exit}}); got != want {
+			t.Errorf("exit code %d: got %q, want %q", exit, got, want)
+		}
+	}
+}
+
+func TestAStormCountsAsAFault(t *testing.T) {
+	for _, withFault := range []counts{nil, {"storm": 1}} {
+		h := &Hunt{state: &State{Runs: 1, Passed: 1, WithFault: withFault}}
+		h.space = &Space{Base: scenarios.Default(), Faults: []nemesis.Fault{{Name: "kill"}}}
+		if gaps := untested(h.coverage()); (len(gaps) > 0) != (withFault == nil) {
+			t.Errorf("after the faults %v, the gaps are %q", withFault, gaps)
+		}
+	}
+}
