@@ -13,7 +13,7 @@ func TestOnlyScheduledFaultsAreCounted(t *testing.T) {
 		{Name: "kill", TookEffect: true},
 		{ID: 1, Name: "compact", TookEffect: true, Beside: true},
 		{ID: 2, Name: "pause", TookEffect: true, Storm: true},
-		{ID: 3, Name: "partition", TookEffect: true, Purpose: history.ForcesElection},
+		{ID: 3, Name: "partition", TookEffect: true, Storm: true, Purpose: history.ForcesElection},
 	}}
 	s := Summarise(h, []checker.Result{{Checker: "durable", Verdict: checker.Pass, Ops: 1}}, Options{})
 	if s.Exit != ExitUnknown || s.Reason != "1 of 2 planned faults never ran" {

@@ -20,7 +20,7 @@ func TestReplicaCoverage(t *testing.T) {
 		"local reads fail": {localOutage: time.Hour, presentKey: "p", reads: majorityReads, gaps: gap},
 		"usual reads fail": {usualOutage: time.Hour, presentKey: "p", reads: majorityReads, gaps: gap},
 		"both fail":        {localOutage: time.Hour, usualOutage: time.Hour, reads: majorityReads, gaps: gap},
-		"absent keys":      {localOutage: time.Hour, usualOutage: time.Hour, presentKey: "p", reads: majorityReads},
+		"all keys fail":    {localOutage: time.Hour, usualOutage: time.Hour, presentKey: "p", reads: majorityReads, gaps: gap},
 		"lossy store":      {localOutage: time.Hour, lossy: true, reads: majorityReads, gaps: "optional: " + gap},
 	} {
 		withModel(t, name, func(t *testing.T, m *modelStore) {
@@ -31,6 +31,20 @@ func TestReplicaCoverage(t *testing.T) {
 			expect(t, "gaps", m.gaps(), c.gaps)
 		})
 	}
+}
+
+func TestAbsentKeysThatLookLikeErrorsAreNoGap(t *testing.T) {
+	withModel(t, "only one key exists", func(t *testing.T, m *modelStore) {
+		m.respond = func(_ history.NodeID, req history.Request) history.Result {
+			if req.Key == "p" {
+				return readResult("p", "1")
+			}
+			return notLeader
+		}
+		m.DialLocal, m.PresentKey = m.respond.dial, "p"
+		m.readOwnStates(t.Context())
+		expect(t, "gaps", m.gaps(), "")
+	})
 }
 
 func TestUnreadListsAreReported(t *testing.T) {

@@ -71,6 +71,11 @@ func TestStatusCoverage(t *testing.T) {
 	}
 	rareTerm := func(s *history.Status) {
 		if s.At < time.Second {
+			s.Term, s.Unreadable = 0, []string{"term"}
+		}
+	}
+	fromZero := func(s *history.Status) {
+		if s.At < time.Second {
 			s.Term = 0
 		}
 	}
@@ -86,8 +91,9 @@ func TestStatusCoverage(t *testing.T) {
 		"no position":     {func(s *history.Status) { s.Applied, s.Hash = 0, "h" }, uncompared, false, 1},
 		"uneven":          {uneven, uncompared, false, 11},
 		"late hash":       {lateHash, "", true, 3},
-		"typo":            {typo, "n1 reported status.hash in only 0 of 56 statuses (typo)", true, 11},
-		"rare term":       {on("n2", rareTerm), "n2 reported status.term in only 1 of 6 statuses", true, 1},
+		"typo":            {typo, "n1 reported status.hash in 0 of 56 statuses (typo)", true, 11},
+		"terms from 0":    {fromZero, "", true, 1},
+		"rare term":       {on("n2", rareTerm), "n2 reported status.term in 1 of 6 statuses", true, 1},
 	} {
 		withModel(t, name, func(t *testing.T, m *modelStore) {
 			m.editStatus, m.Cluster.Leaderless = c.edit, true
