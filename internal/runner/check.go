@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -73,15 +74,16 @@ func (c *Checked) Notes() []string {
 }
 
 // Gaps returns what the store or this machine doesn't allow, as "NAMES: REASON", for the coverage record of its runs.
-func (c *Checked) Gaps() (gaps []string) {
+func (c *Checked) Gaps() []string {
+	var gaps Gaps
 	for _, note := range c.unsupported {
-		gap, ofFault := strings.CutPrefix(note, "without ")
-		if !ofFault {
-			gap = "load: " + note
+		name, reason := "load", note
+		if rest, ofFault := strings.CutPrefix(note, "without "); ofFault {
+			name, reason, _ = strings.Cut(rest, ": ")
 		}
-		gaps = append(gaps, gap)
+		gaps.Add(name, errors.New(reason))
 	}
-	return append(gaps, c.Untested...)
+	return append(gaps.Lines(), c.Untested...)
 }
 
 func (c *Checked) note(format string, args ...any) {
