@@ -38,7 +38,7 @@ var plantedBugs = []plantedBug{
 	{"stall", "register", []string{"availability"}, stall},
 	{"lost-write", "set", []string{"linearizable", "durable", "revisions", "set"}, nil},
 	{"term-goes-back", "register", []string{"leader-terms"}, nil},
-	{"serializable-back", "kv", []string{"serializable"}, nil},
+	{"wrong-version", "kv", []string{"serializable"}, nil},
 	{"watch-gap", "watch", []string{"watch"}, nil},
 	{"log-mismatch", "register", []string{"raft"}, nil},
 	{"stale-compare", "append", []string{"transactions"}, nil},
@@ -138,9 +138,13 @@ func runInMemory(t *testing.T, bug plantedBug, degrade func(*cluster.Cluster), c
 	s.Seed, s.Target.Name, s.Checks = 1, memkv.Driver.Name, checks
 	s.Load.Workloads, s.Load.Rate = []string{bug.workload}, 30
 	s.Load.Duration, s.Load.Warmup, s.Load.Timeout = 12*time.Second, 0, 3*time.Second
-	s.Faults.Random, s.Faults.At = nil, []scenarios.Step{{T: 4 * time.Second, For: 2 * time.Second, Do: "kill", Target: "follower"}}
-	if bug.workload == "api" { // it has many kinds of requests
+	s.Faults.Random, s.Faults.At = nil, []scenarios.Step{{T: 4 * time.Second, For: 500 * time.Millisecond, Do: "kill", Target: "follower"}}
+	switch bug.workload {
+	case "api": // few of its requests can show the bug
 		s.Load.Rate *= 4
+	case "discovery": // leases only expire early if they are seldom renewed
+		s.Load.Rate /= 2
+		s.Load.Duration *= 2
 	}
 	if bug.name == "stall" {
 		s.Load.Duration = stallUntil + 2*time.Second
