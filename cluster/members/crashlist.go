@@ -82,6 +82,20 @@ func (l *crashList) beginInterleaved() {
 	}
 }
 
+// cutOff ends the current crash where Whitewater killed the process. A thread's report that hadn't named its exception yet is dropped,
+// as if the kill had come a moment earlier.
+func (l *crashList) cutOff() {
+	if l.trace != nil && l.current.Class == lastwords.Exception {
+		if l.interleaved != nil {
+			l.trace, l.interleaved = l.interleaved.Report(l.current.Line), nil
+		}
+		if exception, _ := stacktrace.OfThread(l.trace); exception.Message == "" {
+			l.trace = nil
+		}
+	}
+	l.finish()
+}
+
 // finish gives the current crash its stack, if it has one, and keeps it if there is room.
 func (l *crashList) finish() {
 	if l.trace == nil {

@@ -56,6 +56,10 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 		}
 		line = strings.TrimRight(line, "\r\n")
 		e.LogIncomplete = e.LogIncomplete || line == procs.LostOutput
+		if line == procs.KilledInReport {
+			crashes.cutOff()
+			continue
+		}
 		stamp, dated := timestamp(line)
 		if dated {
 			at = dates.correct(stamp, stamp.Sub(r.Epoch)-r.Skew)

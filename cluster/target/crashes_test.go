@@ -33,6 +33,9 @@ const (
 // The moments at which a member runs a program.
 const atStart, underLoad, afterRestart, whileRemoved, inShutdown = "start", "load", "restart", "removed", "shutdown"
 
+// beforeKill is underLoad, followed by a kill.
+const beforeKill = "kill"
+
 // way is a command with its outcome, and what a violation must quote. $P is the directory of the programs.
 type way struct {
 	command string
@@ -146,6 +149,9 @@ func TestCrashVerdictsWithDamagedLogs(t *testing.T) {
 	} {
 		w.check(t, programs, underLoad)
 	}
+	const named = `printf "Exception in thread \"applier\" java.lang.AssertionError\n  at " >&2`
+	way{`sh -c '` + truncated + `'`, harmless, ""}.check(t, programs, beforeKill)
+	way{`sh -c '` + named + `'`, damaged, "AssertionError"}.check(t, programs, beforeKill)
 	way{`sh -c 'echo "Traceback (most recent call last):" >&2; exit 1'`, dies, "exit status 1"}.check(t, programs, whileRemoved, inShutdown)
 }
 
@@ -228,6 +234,9 @@ func runUntil(t *testing.T, s *Store, moment string) *history.History {
 			break
 		}
 		time.Sleep(5 * time.Millisecond)
+	}
+	if moment == beforeKill {
+		succeed(t, c.Process.Kill(t.Context(), "n1"))
 	}
 	outline := "meta nodes=(n1)\n"
 	if moment == whileRemoved {

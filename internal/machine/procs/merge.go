@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -28,6 +29,7 @@ type merger struct {
 	mu             sync.Mutex
 	stdout, stderr spool
 	unwritten      []byte // lines that the log hasn't taken yet, for example because the disk is full
+	lastStderr     string // the last line of stderr
 	ended          bool
 	complete       bool // the log has all output of the ended process
 }
@@ -101,6 +103,23 @@ func (m *merger) finish() {
 	}
 }
 
+// KilledInReport is the line of a log that follows a stack trace which a requested kill may have cut off.
+const KilledInReport = "whitewater: the process was killed here"
+
+// markKill follows finish, if the process was killed on request.
+func (m *merger) markKill() {
+	if m == nil {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	last := m.lastStderr
+	if strings.HasPrefix(last, "  ") || strings.HasPrefix(last, "Traceback ") || lastwords.Class(last) == lastwords.Exception {
+		m.unwritten = append(m.unwritten, KilledInReport+"\n"...)
+		_ = m.write() // without the line, the report counts as unclear
+	}
+}
+
 // removeSpools follows finish. It keeps the files if they have output that the log lacks.
 func (m *merger) removeSpools() {
 	if m != nil && m.complete {
@@ -118,7 +137,11 @@ func (m *merger) copyLines() error {
 		err := errors.Join(m.stderr.read(), m.stdout.read())
 		m.unwritten = m.stdout.takeLines(m.ended)
 		if !m.stdout.behind {
-			m.unwritten = interleave(m.unwritten, m.stderr.takeLines(m.ended))
+			lines := m.stderr.takeLines(m.ended)
+			if text := bytes.TrimRight(lines, "\n"); len(text) > 0 {
+				m.lastStderr = string(text[bytes.LastIndexByte(text, '\n')+1:])
+			}
+			m.unwritten = interleave(m.unwritten, lines)
 		}
 		if err != nil { // the other stream still gets through
 			return errors.Join(err, m.write())

@@ -157,6 +157,9 @@ func (p *Process) reap(cmd *exec.Cmd) {
 	if end := EndOf(status); slices.Contains(p.asked, end) {
 		p.state = end
 	}
+	if p.state == "killed" {
+		p.merger.markKill()
+	}
 	p.exit = Exit{At: time.Now(), Status: status, Asked: p.state != "exited"}
 	if !p.exit.Asked {
 		p.exit.Full = full(filepath.Dir(p.log.path))
