@@ -22,7 +22,7 @@ type Matrix struct {
 	Exit  int      // of the whole
 	Axes  []string // in the order of the file; what included cells set beside them follows
 	Cells []MatrixCell
-	// Untested says what the machine couldn't test, with the reasons.
+	// Untested says what the store or the machine didn't allow, with the reasons.
 	Untested []string
 }
 

@@ -19,7 +19,7 @@ type Series struct {
 	UntilFail bool   // stop after the first run that doesn't pass
 	Replays   string // the run whose violation is expected to show again; "" = none
 	Again     string // the command that runs the series again, without a budget; "" = there is none
-	// Untested says what this machine can't test, with the reasons.
+	// Untested says what the store or this machine doesn't allow, with the reasons.
 	Untested []string
 	Allow    []string // with "unknown", jobs that were not begun don't keep the series from passing
 	Page     *Page    // shows all cells of a matrix; nil = there is none
