@@ -7,28 +7,19 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// account completes a check's coverage with what the harness has recorded, and lets any blocking gap decide a verdict that isn't a
-// violation. named says that the user chose the check.
-func account(h *history.History, r *Result, named bool) {
+// account adds what the harness has recorded to a check's coverage, and lets any blocking gap decide a verdict that isn't a violation.
+func account(h *history.History, r *Result) {
 	for _, c := range h.Meta.Coverage {
-		if c != nil && c.Check == r.Checker {
-			r.Coverage = append(r.Coverage, *c)
+		if c == nil || c.Check != r.Checker {
+			continue
 		}
-	}
-	for i := range r.Coverage {
-		c := &r.Coverage[i]
-		c.Check = r.Checker
+		r.Coverage = append(r.Coverage, *c)
 		switch {
-		case !c.Short():
-			c.Gap = ""
-		case c.Optional, c.Gap == r.Why, slices.Contains(r.Details, c.Gap):
+		case !c.Blocks(), c.Gap == r.Why, slices.Contains(r.Details, c.Gap):
 		case r.Verdict == Pass || r.Verdict == Skipped:
 			r.Verdict, r.Why, r.Doubt = Unknown, c.Gap, c.Name
 		case len(r.Details) < verdict.Lines:
 			r.Details = append(r.Details, c.Gap)
 		}
-	}
-	if named && r.Verdict == Skipped && !slices.ContainsFunc(r.Coverage, history.Coverage.Short) {
-		r.Coverage = append(r.Coverage, history.Coverage{Check: r.Checker, Name: "records", Needed: 1, Optional: true, Gap: r.Why})
 	}
 }

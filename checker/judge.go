@@ -52,7 +52,7 @@ func JudgeFrom(ctx context.Context, s *history.Stream, names []string, lim Limit
 		results, err = j.judgeBothWays(ctx, results, &ambiguous)
 	}
 	for i := range results {
-		account(s.Outline, &results[i], len(names) > 0)
+		account(s.Outline, &results[i])
 	}
 	return results, err
 }

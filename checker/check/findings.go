@@ -145,6 +145,9 @@ func (f *Findings) Doubt(name, format string, args ...any) {
 
 // Need states how much of some evidence the check needed and got. If that is too little, the entry's gap is a Doubt with the given name.
 func (f *Findings) Need(doubt string, c history.Coverage) {
+	if !c.Short() {
+		c.Gap = ""
+	}
 	f.Filed.Coverage = append(f.Filed.Coverage, c)
 	if c.Blocks() {
 		f.Doubt(doubt, "%s", c.Gap)

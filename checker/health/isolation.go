@@ -83,30 +83,33 @@ func changesData(op *history.Op) bool {
 	return kind == history.Put || kind == history.Append || kind == history.CAS && op.Result.Succeeded
 }
 
-// judge files one entry for all partitions. Its gap is about the first leak, or else about the first one that was bypassed.
+// judge files an entry for each partition that leaked, one for the first that may only have been bypassed, and one for all that held.
 func (in *isolation) judge(f *check.Findings) {
-	entry := history.Coverage{Fault: "partition", Name: "partitions-held", Needed: len(in.all)}
-	unhindered := in.hinderedNobody()
+	const name = "partitions-held"
+	held, leaks, bypassed, unhindered := 0, 0, false, in.hinderedNobody()
 	for _, p := range in.all {
 		i := slices.IndexFunc(p.cutOff, p.keptWriting)
 		if i < 0 {
-			entry.Got++
+			held++
 			continue
 		}
 		node := p.cutOff[i]
 		writes, when := verdict.Count(p.writes[node], "write"), in.h.When(p.Active)
-		switch {
-		case (entry.Gap == "" || entry.Optional) && (unhindered || in.replicated(p, node)):
-			entry.At, entry.Optional = p.Start, false
+		entry := history.Coverage{Fault: p.Name, Name: name, Node: node, At: p.Start, Needed: 1}
+		switch leaked := unhindered || in.replicated(p, node); {
+		case leaked && leaks < verdict.Lines:
+			leaks++
 			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: its traffic bypasses the links (try --net), or it needs no quorum",
 				node, writes, when)
-		case entry.Gap == "":
-			entry.At, entry.Optional = p.Start, true
+			f.Need(name, entry)
+		case !leaked && !bypassed:
+			bypassed, entry.Optional = true, true
 			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: it may forward them past the links (try --net)", node, writes, when)
+			f.Need(name, entry)
 		}
 	}
-	if entry.Needed > 0 {
-		f.Filed.Coverage = append(f.Filed.Coverage, entry)
+	if held > 0 {
+		f.Need(name, history.Coverage{Fault: "partition", Name: name, Needed: held, Got: held})
 	}
 }
 

@@ -127,11 +127,12 @@ func (a *app) checkForeign(ctx context.Context, h *history.History, s *scenarios
 	if err != nil {
 		return nil, usage(err)
 	}
+	chosen := s.Checks
 	if len(s.Checks) == 0 {
 		s.Checks = a.foreignChecks(h)
 	}
 	results := checker.Judge(ctx, h, s.Checks, harness.LimitsOf(s))
-	return reports.Summarise(h, results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Claims: stated,
+	return reports.Summarise(h, results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Claims: stated, Chosen: chosen,
 		Reproduce: summary.Reproduce{Command: followup.CallWith(a.args), Commands: commands}}), nil
 }
 

@@ -86,10 +86,15 @@ func (s *Summary) accountForCheck(r *checker.Result) {
 	switch {
 	case r.Verdict == checker.Unknown && !stated:
 		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: 1, Gap: r.Why})
+	case r.Verdict == checker.Skipped && slices.Contains(s.chosen, r.Checker) && !slices.ContainsFunc(r.Coverage, history.Coverage.Short):
+		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: 1, Optional: true, Gap: r.Why})
 	case r.Verdict == checker.Pass || r.Verdict == checker.Fail:
 		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: min(1, r.Ops), Got: r.Ops})
 	}
-	s.coverage = append(s.coverage, r.Coverage...)
+	for _, c := range r.Coverage {
+		c.Check = r.Checker
+		s.cover(c)
+	}
 }
 
 // accountForFaults adds an entry for each kind of fault. One that wasn't carried out, or that had no effect, has tested nothing.

@@ -86,7 +86,8 @@ type Summary struct {
 	LeadersSeen int
 
 	coverage []history.Coverage
-	cut      string // see CutOff
+	chosen   []string // see Options.Chosen
+	cut      string   // see CutOff
 	sent     sentTally
 	silence  Span // the longest time without an answer; zero = it was short, or the load was too thin to show one
 	outages  []outage
@@ -100,6 +101,7 @@ type Options struct {
 	Program     string // "whitewater 0.1.0"
 	Expect      string // "violation" inverts the verdict of the checks
 	Allow       []string
+	Chosen      []string // the checks that the user has named; one that had nothing to judge is a gap
 	Warnings    []string // sentences to be shown beside the verdict
 	Claims      []claims.Claim
 	Fidelity    Fidelity
@@ -223,7 +225,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.judgeClaims(t)
 	s.cut = CutOff(h, t.lastReturn)
 	s.Symptoms = symptom.Of(t.requests.In(h), results)
-	s.coverage = t.unfamiliar.gaps()
+	s.coverage, s.chosen = t.unfamiliar.gaps(), opts.Chosen
 	s.conclude(h, opts)
 	s.tell(h, opts)
 	return s

@@ -33,6 +33,9 @@ func (s *State) countCoverage(run []history.Coverage) {
 			total.Got++
 			continue
 		}
+		if blocking := slices.IndexFunc(run, func(other history.Coverage) bool { return sameKind(c)(other) && other.Blocks() }); blocking >= 0 {
+			short = blocking
+		}
 		total.Gap = cmp.Or(total.Gap, summary.Clip(run[short].Gap, 300))
 		total.Optional = total.Optional || run[short].Optional
 	}
