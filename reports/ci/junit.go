@@ -61,7 +61,7 @@ func junitSuite(s *summary.Summary, names classes) junit.Suite {
 		if c.Fault != "" {
 			class, name = names.faults, c.Fault
 		}
-		out.Cases = append(out.Cases, junit.Case{Class: class, Name: name, Time: "0", Skipped: &junit.Reason{Message: "not tested: " + c.Gap}})
+		out.Cases = append(out.Cases, junit.Case{Class: class, Name: name, Time: "0", Skipped: &junit.Reason{Message: "not tested: " + c.Subject() + ": " + c.Gap}})
 	}
 	out.Excuse(s.Exit == summary.ExitPass, s.Allowed)
 	if rest := runCase(s, &out, names.run); rest != nil {

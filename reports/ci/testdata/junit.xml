@@ -26,7 +26,7 @@
       <error type="unknown" message="measured 1.93 ms 1.77 ms – 2.09 ms: the interval contains the limit; run ~650 s longer"></error>
     </testcase>
     <testcase classname="register-chaos.seed=42.faults" name="clock" time="0">
-      <skipped message="not tested: no CAP_SYS_TIME"></skipped>
+      <skipped message="not tested: clock: no CAP_SYS_TIME"></skipped>
     </testcase>
   </testsuite>
   <testsuite name="register-chaos" tests="7" failures="0" errors="0" skipped="0" time="20.000" timestamp="2026-11-22T06:15:00">
