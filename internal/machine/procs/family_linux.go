@@ -10,7 +10,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
+	"time"
 )
 
 // waitAndKillGroup waits for the command, and kills what is left of its process group.
@@ -51,11 +53,48 @@ func family(what string, groups map[string]bool) (members []string) {
 
 // marked reports whether a process has the family's variable, or that of one of its branches.
 func marked(process, token string) bool {
-	environment, _ := os.ReadFile(process + "/environ") // it has ended, or belongs to another user
-	return slices.ContainsFunc(strings.Split(string(environment), "\x00"), func(pair string) bool {
+	return slices.ContainsFunc(environment(process), func(pair string) bool {
 		return strings.HasPrefix(pair+".", FamilyVariable+"="+token+".")
 	})
 }
+
+// execTimeout limits how long environment waits for a process to finish loading a program.
+const execTimeout = 2 * time.Second
+
+// environment returns the variables of a process. They read as empty or truncated during execve, so it only accepts what it has read
+// while the same program was loaded.
+func environment(process string) []string {
+	retry := time.NewTicker(time.Millisecond)
+	defer retry.Stop()
+	for deadline := time.Now().Add(execTimeout); ; <-retry.C {
+		before, _ := memoryLayout(process)
+		data, err := os.ReadFile(process + "/environ")
+		if err != nil { // it has ended, or belongs to another user
+			return nil
+		}
+		after, loading := memoryLayout(process)
+		if !loading && before == after || !showsLayouts() || time.Now().After(deadline) {
+			return strings.Split(string(data), "\x00")
+		}
+	}
+}
+
+// memoryLayout returns the addresses of a process's code and stack, and whether it is still loading a program. The kernel sets the
+// address of the code after that of the environment.
+func memoryLayout(process string) (addresses [3]string, loading bool) {
+	const virtualSize, codeStart = 20, 23 // fields 23 and 26 in proc(5)
+	fields, err := stat(process + "/stat")
+	if err != nil || len(fields) < codeStart+len(addresses) {
+		return addresses, false
+	}
+	return [3]string(fields[codeStart:]), fields[virtualSize] != "0" && fields[codeStart] == "0"
+}
+
+// showsLayouts reports whether /proc has addresses at all. Sandboxes may report zeros.
+var showsLayouts = sync.OnceValue(func() bool {
+	_, loading := memoryLayout("/proc/self")
+	return !loading
+})
 
 // within reports whether a process belongs to one of the groups and works below the folder.
 func within(process, folder string, groups map[string]bool) bool {

@@ -4,6 +4,7 @@ package procs
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -46,5 +47,22 @@ func TestFamilyByFolder(t *testing.T) {
 	}
 	if ended, err := Cleanup(bounded(t), []Owned{{Family, "one " + folder}, {"pid", group + " 1"}}); len(ended) != 1 || err != nil || Alive(child) {
 		t.Errorf("ended %q, %v", ended, err)
+	}
+}
+
+// The environment of a process is unreadable for a moment whenever it executes another program.
+func TestFamilyDuringExec(t *testing.T) {
+	const script = `exec /bin/sh -c "$0" "$0"`
+	cmd := exec.Command("/bin/sh", "-c", script, script)
+	cmd.Env = append(os.Environ(), FamilyVariable+"=restless")
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer cmd.Wait()
+	defer cmd.Process.Kill()
+	for attempt := range 500 {
+		if !marked("/proc/"+strconv.Itoa(cmd.Process.Pid), "restless") {
+			t.Fatalf("attempt %d missed the process", attempt)
+		}
 	}
 }
