@@ -70,6 +70,7 @@ var Formats = []Format{
 	one("bench-json", "bench.json", "figures for which smaller is better, for github-action-benchmark", ci.WriteBenchJSON),
 	one("perfdash", "perfdash.json", "latencies for Kubernetes' perfdash", ci.WritePerfdash),
 	one("metrics", "metrics.prom", "OpenMetrics text", metrics.Write),
+	one("metrics-json", summary.FiguresFile, "every metric, by the name that claims use", writeFigures),
 	one("hlog", "latency.hlog", "HdrHistogram interval log, second by second", func(w io.Writer, s *Summary) error {
 		return latency.WriteLog(w, s.Latency)
 	}),
@@ -109,6 +110,12 @@ func writeVerdict(w io.Writer, s *Summary) error {
 	}
 	_, err = w.Write(data)
 	return err
+}
+
+func writeFigures(w io.Writer, s *Summary) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(summary.FiguresOf(s))
 }
 
 func renderStories(s *Summary) ([]Output, error) {

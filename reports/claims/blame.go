@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -42,7 +43,14 @@ func (j *Judged) needsMoreClients(r *latency.Recording) bool {
 	case !r.Delayed(j.Op, j.Phase):
 		return false
 	case j.Unit == Share: // fewer requests met the trouble than would have
-		return j.Limit > 0 && (j.Value > 0 || r.LeftShare() > errorShare)
+		limit, value := j.Limit, j.Value
+		if j.Metric.Higher {
+			limit, value = 1-limit, 1-value
+		}
+		if j.exceedsBudgetAnyway(r, limit) {
+			return false
+		}
+		return limit > 0 && (value > 0 || r.LeftShare() > errorShare)
 	case j.Unit == Duration:
 		return j.looksSlow(r) && j.Holds(float64(j.withoutWaits(r))) != (j.Verdict == Met)
 	}
@@ -61,4 +69,12 @@ func (j *Judged) withoutWaits(r *latency.Recording) time.Duration {
 		return 0
 	}
 	return sent.Quantile(1 - beyond/float64(sent.Count()))
+}
+
+// exceedsBudgetAnyway reports whether the errors of the operations that were sent exceed an error budget by themselves.
+func (j *Judged) exceedsBudgetAnyway(r *latency.Recording, budget float64) bool {
+	if j.Metric.Name != "error_rate" && j.Metric.Name != "availability" {
+		return false
+	}
+	return float64(r.Count(j.filter(history.Fail, history.Unknown))) > budget*float64(j.due(r))
 }

@@ -1,9 +1,10 @@
 package claims
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -43,6 +44,29 @@ const (
 	Bytes                 // 2GB
 	Ratio                 // 80% of quiet, 3x quiet
 )
+
+// base is the unit in which files store such a value.
+func (u Unit) base() units.Unit {
+	switch u {
+	case Duration:
+		return units.Time
+	case Rate:
+		return units.PerSecond
+	case Share:
+		return units.Share
+	case Bytes:
+		return units.Bytes
+	}
+	return units.Number
+}
+
+// Quantity converts a value of a claim.
+func (u Unit) Quantity(value float64) units.Quantity {
+	if u == Duration {
+		value /= float64(time.Second)
+	}
+	return units.Quantity{Unit: u.base(), Value: value}
+}
 
 // Error says what is wrong with a claim and where.
 type Error struct {
@@ -112,19 +136,20 @@ func (p *parser) metric() *Error {
 	if strings.HasPrefix(text, work.Prefix) {
 		return p.work(text, at)
 	}
-	for _, m := range Metrics {
-		if !m.PerOp && m.Name == text {
-			p.claim.Metric, p.claim.Unit = m, m.Unit
-			return nil
+	if m, known := find(withDefaults(text)); known {
+		p.claim.Metric, p.claim.Unit = m, m.Unit
+		if m.PerOp {
+			p.claim.Op = latency.All
 		}
+		return nil
 	}
 	op, stat, dotted := strings.Cut(text, ".")
 	if op == "checks" && stat != "" {
 		p.claim.Metric, p.claim.Unit, p.claim.Op = Metrics[len(Metrics)-1], Truth, stat
 		return nil
 	}
-	ops := append([]string{latency.All}, latency.OpNames()...)
-	if !slices.Contains(ops, op) {
+	ops := slices.Concat(latency.Groups, latency.OpNames())
+	if !slices.Contains(ops, cmp.Or(synonyms[op], op)) {
 		known := specials()
 		for _, op := range ops {
 			known = append(known, strings.TrimSuffix(op+"."+stat, "."))
@@ -132,30 +157,31 @@ func (p *parser) metric() *Error {
 		return &Error{At: at, Len: max(1, len(op)), Problem: fmt.Sprintf("unknown metric %q%s", op, spelling.Meant(text, known)),
 			Allowed: strings.Join(specials(), ", ") + "; or an operation and a statistic: read.p99, all.rate"}
 	}
-	m, ok := statistic(stat)
-	if !dotted || !ok {
+	if !dotted && strings.HasSuffix(p.claim.Expr, "/s") { // reads >= 2k/s
+		stat = "rate"
+	}
+	m, ok := find(cmp.Or(synonyms[stat], stat))
+	if !ok || !m.PerOp {
 		return &Error{At: at + len(op) + min(1, len(stat)), Len: len(stat), Problem: fmt.Sprintf("unknown statistic %q of %q%s", stat, op, spelling.Meant(stat, statistics())),
 			Allowed: strings.Join(statistics(), ", ")}
 	}
-	p.claim.Metric, p.claim.Unit, p.claim.Op = m, m.Unit, op
+	p.claim.Metric, p.claim.Unit, p.claim.Op = m, m.Unit, cmp.Or(synonyms[op], op)
 	return nil
 }
 
-// statistic finds a per-operation metric. Any percentile of at least 1 and less than 100 is one.
-func statistic(name string) (Metric, bool) {
-	if digits, ok := strings.CutPrefix(name, "p"); ok {
-		percent, err := strconv.ParseFloat(digits, 64)
-		if err != nil || percent < 1 || percent >= 100 || strings.ContainsAny(digits, "eExX_+-") {
-			return Metric{}, false
-		}
-		return Metric{Name: name, Unit: Duration, PerOp: true, Quantile: percent / 100}, true
+// synonyms are the names that other tools have for operations and statistics.
+var synonyms = map[string]string{
+	"get": "read", "put": "write", "set": "write", "latency": latency.All,
+	"throughput": "rate", "errors": "error_rate", "median": "p50", "med": "p50", "avg": "mean", "p999": "p99.9",
+}
+
+// withDefaults resolves a synonym at the end of a name, and completes "recovery" to "recovery.max".
+func withDefaults(name string) string {
+	if _, known := find(name + ".max"); known {
+		return name + ".max"
 	}
-	for _, m := range Metrics {
-		if m.PerOp && m.Name == name {
-			return m, true
-		}
-	}
-	return Metric{}, false
+	last := strings.LastIndexByte(name, '.') + 1
+	return name[:last] + cmp.Or(synonyms[name[last:]], name[last:])
 }
 
 // phase reads what is in braces: a phase, a time window, or both, as in {quiet, 10s..20s}.
@@ -222,11 +248,18 @@ func (p *parser) sign() *Error {
 	if p.claim.Unit == Truth {
 		return &Error{At: begin, Len: len(sign), Problem: "a check passes or fails; remove the comparison"}
 	}
-	if sign == "==" && p.claim.Unit != Number {
+	if sign == "==" && p.claim.Unit != Number && !p.limitIsExtreme() {
 		return &Error{At: begin, Len: len(sign), Problem: "== is not possible for measurements", Allowed: "<, <=, >, >="}
 	}
 	p.claim.Sign = sign
 	return nil
+}
+
+// limitIsExtreme reports whether the rest of the claim means "none" or "all". Unlike other values, those can be measured exactly.
+func (p *parser) limitIsExtreme() bool {
+	unit := p.claim.Unit
+	limit, err := unit.base().Parse(p.expr[p.at:])
+	return err == nil && !p.noWindow && (p.claim.Metric.Name == "rate" && limit == 0 || unit == Share && (limit == 0 || limit == 1))
 }
 
 func (p *parser) limit() *Error {
@@ -237,51 +270,34 @@ func (p *parser) limit() *Error {
 	if isRatio, err := p.ratio(text, at); isRatio {
 		return err
 	}
-	wrong := &Error{At: at, Len: len(text)}
-	switch p.claim.Unit {
-	case Bytes:
-		size, err := units.ParseSize(text)
-		if err != nil {
-			wrong.Problem, wrong.Allowed = fmt.Sprintf("%q is not a size", text), "2GB, 512MiB, 40kB"
-			return wrong
-		}
-		p.claim.Limit = float64(size)
-		return nil
-	case Duration:
-		wrong.Problem, wrong.Allowed = fmt.Sprintf("%q is not a duration", text), "25ms, 1.5s, 2m"
-		if count, ok := strings.CutSuffix(text, "elections"); ok && p.claim.Metric.Name == "leader_gap.max" {
-			p.claim.Unit = Elections
-			return p.number(strings.TrimSpace(count), 1, wrong)
-		}
-		d, err := time.ParseDuration(text)
-		if err != nil || d < 0 {
-			return wrong
-		}
-		p.claim.Limit = float64(d)
-		return nil
-	case Rate:
-		wrong.Problem, wrong.Allowed = fmt.Sprintf("%q is not a rate", text), "2000/s"
-		count, ok := strings.CutSuffix(text, "/s")
-		if !ok {
-			return wrong
-		}
+	noun, examples := p.claim.Unit.base().Describe()
+	wrong := &Error{At: at, Len: len(text), Problem: fmt.Sprintf("%q is not a %s", text, noun), Allowed: examples}
+	if count, ok := strings.CutSuffix(text, "elections"); ok && p.claim.Metric.Name == "leader_gap.max" {
+		p.claim.Unit = Elections
 		return p.number(count, 1, wrong)
-	case Share:
-		wrong.Problem, wrong.Allowed = fmt.Sprintf("%q is not a share", text), "0.5%"
-		count, ok := strings.CutSuffix(text, "%")
-		if !ok {
-			return wrong
-		}
-		return p.number(count, .01, wrong)
-	default:
-		wrong.Problem, wrong.Allowed = fmt.Sprintf("%q is not a number", text), "3"
-		return p.number(text, 1, wrong)
 	}
+	// Released versions take "+1%" for 1 % in claims about these two.
+	ignoresSign := p.claim.Metric.Name == "fail_rate" || p.claim.Metric.Name == "unknown_rate"
+	if isSigned(text) && strings.HasSuffix(text, "%") && !ignoresSign {
+		wrong.Problem = fmt.Sprintf("%q is a change, which needs two sides: use the claim with compare or bench --base", text)
+		return wrong
+	}
+	limit, err := p.claim.Unit.base().Parse(text)
+	if err != nil {
+		return wrong
+	}
+	if p.claim.Unit == Duration {
+		limit = math.Round(limit * float64(time.Second))
+	}
+	p.claim.Limit = limit
+	return nil
 }
 
+func isSigned(text string) bool { return strings.HasPrefix(text, "+") || strings.HasPrefix(text, "-") }
+
 func (p *parser) number(text string, scale float64, wrong *Error) *Error {
-	n, err := strconv.ParseFloat(text, 64)
-	if err != nil || !(n >= 0 && n < 1e15) {
+	n, err := units.Number.Parse(text)
+	if err != nil {
 		return wrong
 	}
 	p.claim.Limit = n * scale

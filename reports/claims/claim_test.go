@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
@@ -16,10 +17,18 @@ func TestParse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	var blocks []string
 	for i, block := range strings.Split(strings.TrimSpace(string(golden)), "\n\n") {
 		expr, want, _ := strings.Cut(block, "\n")
-		if got := parsed(expr); got != want {
+		got := parsed(expr)
+		blocks = append(blocks, expr+"\n"+got+"\n")
+		if got != want && !tier.Updating() {
 			t.Errorf("block %d, %q:\n%s\nwant\n%s", i+1, expr, got, want)
+		}
+	}
+	if tier.Updating() {
+		if err := os.WriteFile("testdata/grammar.txt", []byte(strings.Join(blocks, "\n")), 0o644); err != nil {
+			t.Fatal(err)
 		}
 	}
 }

@@ -29,6 +29,6 @@ func TestMetricsAreListed(t *testing.T) {
 		}
 		table += fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, m.Doc, window, simulated)
 	}
-	table += fmt.Sprintf("\n`OP` is `%s`, or one of `%s`.\n", latency.All, strings.Join(latency.OpNames(), "`, `"))
+	table += fmt.Sprintf("\n`OP` is one of the groups `%s`, or one of `%s`.\n", strings.Join(latency.Groups, "`, `"), strings.Join(latency.OpNames(), "`, `"))
 	tier.UpToDate(t, "../../docs/reference/metrics.md", "metrics", table)
 }

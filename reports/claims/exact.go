@@ -8,39 +8,6 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-func (j *Judged) recovery(all []Recovery) {
-	j.N = int64(len(all))
-	if j.N == 0 {
-		j.inconclusive("there was no fault to recover from")
-		return
-	}
-	worst, least := all[0], time.Duration(0)
-	for _, r := range all {
-		if r.FirstOK < 0 || worst.FirstOK >= 0 && r.FirstOK > worst.FirstOK {
-			worst = r
-		}
-		if r.Uncertain {
-			least = max(least, r.AtLeast)
-		} else {
-			least = max(least, r.FirstOK)
-		}
-	}
-	if worst.FirstOK < 0 {
-		j.Verdict, j.Why = Missed, "writes did not resume after "+worst.Fault
-		if worst.Uncertain && j.Holds(float64(least)) {
-			j.Value, j.AtLeast = float64(least), true
-			j.inconclusive("the load ended before writes had resumed after %s", worst.Fault)
-		}
-		return
-	}
-	j.exactly(float64(worst.FirstOK))
-	j.Lo, j.Why = float64(least), worst.Fault
-	if j.Holds(j.Lo) != j.Holds(j.Hi) {
-		j.inconclusive("%s: the cluster may have been back after %s, but no write was sent then; use a --rate, or a shorter --timeout",
-			worst.Fault, ShowDuration(least))
-	}
-}
-
 func (j *Judged) span(longest func(string) (time.Duration, bool), nothing string) {
 	if longest == nil {
 		j.inconclusive("%s", nothing)

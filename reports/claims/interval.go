@@ -22,6 +22,9 @@ const (
 	partAtMin = 30 // seconds in each of more than three parts
 	mostParts = 10
 
+	// clearMargin is the factor between a value and its limit from which even a short phase may be cut into mostParts.
+	clearMargin = 1.5
+
 	// Neighbouring parts still resemble one another a little: by about a tenth where every second is half the one before.
 	likeness = 1.1
 )
@@ -34,10 +37,10 @@ func parts(seconds int) int {
 	return max(3, min(mostParts, seconds/partAtMin))
 }
 
-// interval is the confidence interval of a statistic of the sample's seconds. Where the parts have nothing to compare, it
+// interval is the confidence interval of a statistic of the sample's seconds, from k parts. Where the parts have nothing to compare, it
 // is NaN; above a value that is not known (+Inf) there is no bound.
-func (s sample) interval(statistic func(weights []int64) float64) (lo, hi float64) {
-	n, k := len(s.seconds), parts(len(s.seconds))
+func (s sample) interval(statistic func(weights []int64) float64, k int) (lo, hi float64) {
+	n := len(s.seconds)
 	var of []float64
 	weights := make([]int64, n)
 	for i := range k {
@@ -117,10 +120,13 @@ func latencies(r *latency.Recording, f latency.Filter, atMost bool) sample {
 	return s
 }
 
-// counts gathers how many operations a phase's seconds had, and how many of them are in part.
-func counts(r *latency.Recording, whole, part latency.Filter) sample {
+// counts gathers how many operations a phase's seconds had, and how many of them are in part. The unsent ones count for both.
+func counts(r *latency.Recording, whole, part latency.Filter, unsent map[int]int64) sample {
 	at := places(r, whole.Phase)
 	s := sample{seconds: make([]second, len(at))}
+	for n, count := range unsent {
+		s.seconds[at[n]] = second{total: count, part: count}
+	}
 	for i := range r.Slices {
 		slice := &r.Slices[i]
 		if whole.Match(slice) {

@@ -83,7 +83,4 @@ func TestWrongMembersAndRatios(t *testing.T) {
 			t.Errorf("%s: %v, want %s", expr, err, want)
 		}
 	}
-	if _, err := claims.ParseDifference("members.memory.max{quiet} < +10%"); err == nil {
-		t.Error("a difference in a phase, which runs don't keep, was accepted")
-	}
 }

@@ -1,8 +1,14 @@
 package claims
 
-import "slices"
+import (
+	"slices"
+	"strconv"
+	"strings"
 
-// Metric is something that can be claimed.
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// Metric is something that runs measure. Claims, comparisons, series, and exports all take their metrics from one table.
 type Metric struct {
 	Name      string // "p99", "sustained", "recovery.max"
 	Doc       string
@@ -13,35 +19,71 @@ type Metric struct {
 	OfMembers bool    // it is about what the members use
 	Counted   bool    // it is work that only a simulation counts
 	Timeless  bool    // timeouts decide it, and not the speed of the code, so a simulation can judge it
+	Higher    bool    // more is better
+	WholeRun  bool    // it has no phases
+	// Negligible is set for the metrics that decide a comparison beside rates and latencies. Values below it count as equal.
+	Negligible float64
 	// Label and Chinese name a metric of the members in the HTML report.
 	Label, Chinese string
 }
 
-// Metrics are all of them. The percentiles p50 to p99.99 stand for any percentile.
-var Metrics = slices.Concat([]Metric{
-	{Name: "sustained", Unit: Rate, PerOp: true, Doc: "the rate that the store kept up with, whatever the latency: no growing backlog, no outage, and at most 0.1 % errors"},
-	{Name: "rate", Unit: Rate, PerOp: true, Doc: "operations answered per second"},
-	{Name: "p50", Unit: Duration, PerOp: true, Quantile: .5, Doc: "latency from the planned start, at least as long as its client waited where no answer came; p90, p99, p99.9, p99.99 likewise"},
-	{Name: "mean", Unit: Duration, PerOp: true, Doc: "the average latency from the planned start, waits without an answer included"},
-	{Name: "max", Unit: Duration, PerOp: true, Doc: "the longest latency from the planned start, waits without an answer included"},
-	{Name: "unknown_rate", Unit: Share, PerOp: true, Timeless: true, Doc: "operations whose effect is not known, of all"},
-	{Name: "fail_rate", Unit: Share, PerOp: true, Timeless: true, Doc: "operations that were refused, of all; they have no latency"},
-}, runMetrics(), workMetrics(), []Metric{
-	{Name: "checks", Unit: Truth, Timeless: true, Doc: "every check passes; checks.NAME: that one"},
-})
+// Metrics are all of them. A p50 stands for any percentile.
+var Metrics = func() (all []Metric) {
+	for _, row := range table {
+		all = append(all, row.Metric)
+	}
+	return all
+}()
 
-// ofRun has a row for each metric that isn't about one kind of operation.
-var ofRun = []struct {
+// definition is a metric, and how it is measured.
+type definition struct {
 	Metric
 	measure measure
-}{
-	{Metric{Name: "recovery.max", Unit: Duration, Gap: true, Timeless: true,
-		Doc: "longest time from a fault, or from any moment of its injection, until writes went on for good; outages less than 10 s apart count as one"},
-		func(j *Judged, f Facts) { j.recovery(f.Recoveries) }},
+}
+
+// measure finds the value of a claim's metric, and judges it.
+type measure func(*Judged, Facts)
+
+var table = slices.Concat(operationMetrics, faultMetrics(), runMetrics, workMetrics(), []definition{
+	{Metric{Name: "checks", Unit: Truth, Timeless: true, Doc: "every check passes; checks.NAME: that one"},
+		func(j *Judged, f Facts) { j.checks(f.Checks) }},
+})
+
+var operationMetrics = []definition{
+	{Metric{Name: "sustained", Unit: Rate, PerOp: true, Higher: true,
+		Doc: "the rate that the store kept up with, whatever the latency: no growing backlog, no outage, and at most 0.1 % errors"},
+		(*Judged).sustained},
+	{Metric{Name: "rate", Unit: Rate, PerOp: true, Higher: true,
+		Doc: "throughput: successful operations per second"},
+		(*Judged).rate},
+	{Metric{Name: "p50", Unit: Duration, PerOp: true, Quantile: .5,
+		Doc: "latency from the planned start, at least as long as its client waited where no answer came; p90, p99, p99.9, p99.99 likewise"},
+		(*Judged).percentile},
+	{Metric{Name: "mean", Unit: Duration, PerOp: true,
+		Doc: "the average latency from the planned start, waits without an answer included"},
+		(*Judged).mean},
+	{Metric{Name: "max", Unit: Duration, PerOp: true,
+		Doc: "the longest latency from the planned start, waits without an answer included"},
+		(*Judged).longest},
+	{Metric{Name: "error_rate", Unit: Share, PerOp: true, Timeless: true, Negligible: errorShare,
+		Doc: "share of operations that were refused or never answered"},
+		(*Judged).errorRate},
+	{Metric{Name: "availability", Unit: Share, PerOp: true, Timeless: true, Higher: true,
+		Doc: "share of operations that succeeded before their timeout: 100 % minus error_rate"},
+		(*Judged).availability},
+	{Metric{Name: "unknown_rate", Unit: Share, PerOp: true, Timeless: true,
+		Doc: "share of operations whose effect is not known"},
+		func(j *Judged, f Facts) { j.share(f, false, history.Unknown) }},
+	{Metric{Name: "fail_rate", Unit: Share, PerOp: true, Timeless: true,
+		Doc: "share of operations that were refused; they have no latency"},
+		func(j *Judged, f Facts) { j.share(f, false, history.Fail) }},
+}
+
+var runMetrics = []definition{
 	{Metric{Name: "leader_gap.max", Unit: Duration, Timeless: true,
 		Doc: "longest time without a leader that a majority agrees on; also in elections"},
 		(*Judged).leaderGap},
-	{Metric{Name: "leader_changes", Unit: Number, Timeless: true,
+	{Metric{Name: "leader_changes", Unit: Number, WholeRun: true, Timeless: true,
 		Doc: "how often the leader changed"},
 		(*Judged).leaderChanges},
 	{Metric{Name: "unavailable.max", Unit: Duration, Gap: true, Timeless: true,
@@ -50,10 +92,10 @@ var ofRun = []struct {
 	{Metric{Name: "write_gap.max", Unit: Duration, Gap: true, Timeless: true,
 		Doc: "longest time in which no write was acknowledged"},
 		func(j *Judged, f Facts) { j.span(f.WriteGap, "no write was sent") }},
-	{Metric{Name: "watch.lag.p99", Unit: Duration, Quantile: .99,
+	{Metric{Name: "watch.lag.p99", Unit: Duration, WholeRun: true, Quantile: .99,
 		Doc: "from a write's sending to its event at a watcher"},
 		func(j *Judged, f Facts) { j.distribution(f.WatchLag, "no watched write") }},
-	{Metric{Name: "slip.p99", Unit: Duration, Quantile: .99,
+	{Metric{Name: "slip.p99", Unit: Duration, WholeRun: true, Quantile: .99,
 		Doc: "how late the load generator sent operations although a client was free"},
 		func(j *Judged, f Facts) { j.distribution(f.Recording.Slips, "no operation was sent") }},
 	{Metric{Name: "members.memory.max", Unit: Bytes, OfMembers: true, Label: "most memory", Chinese: "最大内存",
@@ -82,20 +124,37 @@ var ofRun = []struct {
 		bucket(func(u Used) []int64 { return u.Commits })},
 }
 
-// measure finds the value of a claim's metric, and judges it.
-type measure func(*Judged, Facts)
-
-func runMetrics() (all []Metric) {
-	for _, row := range ofRun {
-		all = append(all, row.Metric)
+// measurer returns the function that measures a metric. All percentiles share the row of the p50.
+func (m Metric) measurer() measure {
+	if m.Counted {
+		return (*Judged).counted
 	}
-	return all
-}
-
-func (j *Judged) ofRun(f Facts) {
-	for _, row := range ofRun {
-		if row.Name == j.Metric.Name {
-			row.measure(j, f)
+	for _, row := range table {
+		if row.Name == m.Name || row.isMedian() && m.Quantile > 0 && row.family() == m.family() {
+			return row.measure
 		}
 	}
+	return func(j *Judged, _ Facts) { j.unmeasured() }
+}
+
+func (m Metric) isMedian() bool { return m.Quantile == .5 }
+
+// family is the part of a percentile's name before its digits: "p", "recovery.p".
+func (m Metric) family() string { return strings.TrimRight(m.Name, "0123456789.") }
+
+// find returns the metric with a name. Any percentile of at least 1 and less than 100 can stand for a p50.
+func find(name string) (Metric, bool) {
+	for _, m := range Metrics {
+		if m.Name == name {
+			return m, true
+		}
+		if !m.isMedian() || m.family() != (Metric{Name: name}).family() {
+			continue
+		}
+		if percent, err := strconv.ParseFloat(name[len(m.family()):], 64); err == nil && percent >= 1 && percent < 100 {
+			m.Name, m.Quantile = m.family()+strconv.FormatFloat(percent, 'f', -1, 64), percent/100
+			return m, true
+		}
+	}
+	return Metric{}, false
 }

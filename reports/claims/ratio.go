@@ -64,6 +64,13 @@ func (j *Judged) ratio(f Facts) {
 		j.Lo, j.Hi = 0, cmp.Or(a.Hi, math.SmallestNonzeroFloat64)/b.Lo
 	}
 	j.decide()
+	if j.Verdict == Inconclusive && a.Confidence == 1 && a.Lo > 0 && j.Limit > 0 && !math.IsInf(a.Hi, 1) {
+		// Only the other phase is uncertain, so the claim is in effect a limit for that.
+		other.Limit = a.Value / j.Limit
+		b = Judge(other, f, nil)
+		j.Lo, j.Hi = a.Lo/b.Hi, a.Hi/b.Lo
+		j.decide()
+	}
 	j.Why = strings.TrimSuffix(fmt.Sprintf("%s against %s; %s", a.ShowValue(), b.ShowValue(), j.Why), "; ")
 }
 

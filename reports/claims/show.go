@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -19,20 +20,12 @@ func (c Claim) Show(v float64) string {
 		return m.Kind.Show(v)
 	}
 	switch c.Unit {
-	case Duration:
-		return ShowDuration(time.Duration(v))
 	case Elections:
 		return strconv.FormatFloat(v, 'f', 2, 64) + " elections"
-	case Rate:
-		return Thousands(int64(math.Round(v))) + "/s"
-	case Bytes:
-		return ShowBytes(v)
 	case Ratio:
 		return strconv.FormatFloat(100*v, 'f', 0, 64) + " %"
-	case Share:
-		return strconv.FormatFloat(100*v, 'g', 2, 64) + " %"
 	}
-	return strconv.FormatFloat(v, 'g', 6, 64)
+	return c.Unit.Quantity(v).String()
 }
 
 // ShowValue writes the value: "4.6 ms", or "≥ 4.6 ms" where it is a lower bound.
@@ -106,50 +99,12 @@ func (j Judged) Advice() string {
 }
 
 // ShowDuration writes a duration with two or three significant digits and a space before the unit: "4.6 ms".
-func ShowDuration(d time.Duration) string {
-	for _, unit := range []struct {
-		size time.Duration
-		name string
-	}{{time.Hour, "h"}, {time.Second, "s"}, {time.Millisecond, "ms"}, {time.Microsecond, "µs"}} {
-		if v := float64(d) / float64(unit.size); math.Abs(v) >= .9995 { // what rounds to 1000 µs is 1.00 ms
-			decimals := 2
-			if math.Abs(v) >= 100 {
-				decimals = 0
-			} else if math.Abs(v) >= 10 {
-				decimals = 1
-			}
-			return fmt.Sprintf("%.*f %s", decimals, v, unit.name)
-		}
-	}
-	if d == 0 {
-		return "0"
-	}
-	return fmt.Sprintf("%d ns", d.Nanoseconds())
-}
+func ShowDuration(d time.Duration) string { return units.ShowDuration(d) }
 
 // ShowBytes writes a size with three significant digits: "45.1 MB".
-func ShowBytes(bytes float64) string {
-	unit := 0
-	for ; bytes >= 999.5 && unit < 4; unit++ {
-		bytes /= 1000
-	}
-	return strconv.FormatFloat(bytes, 'g', 3, 64) + " " + []string{"B", "kB", "MB", "GB", "TB"}[unit]
-}
-
-func round(v float64) int64 { return int64(math.Round(v)) }
-
-// digits writes a number with two significant digits.
-func digits(v float64) string { return strconv.FormatFloat(v, 'g', 2, 64) }
+func ShowBytes(bytes float64) string { return units.ShowBytes(bytes) }
 
 // Thousands writes a count with commas.
-func Thousands(n int64) string {
-	s := strconv.FormatInt(n, 10)
-	sign := ""
-	if n < 0 {
-		sign, s = "-", s[1:]
-	}
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return sign + s
-}
+func Thousands(n int64) string { return units.Thousands(n) }
+
+func round(v float64) int64 { return int64(math.Round(v)) }

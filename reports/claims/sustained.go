@@ -5,6 +5,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -32,7 +33,10 @@ func (j *Judged) sustained(f Facts) {
 		j.inconclusive("no %s fell due in a full second of %s", j.Op, j.place())
 		return
 	}
-	offered := whole.Due / float64(whole.Seconds)
+	offered := j.offered(f, whole)
+	if j.valueOnly() {
+		j.Limit = offered
+	}
 	j.Value, j.Why = offered, fmt.Sprintf("kept up for %d s", whole.Seconds)
 	short, fellBehind := j.shortfall(flow)
 	if fellBehind {
@@ -45,6 +49,10 @@ func (j *Judged) sustained(f Facts) {
 	sent := j.filter(latency.Every...)
 	sent.FullOnly = true
 	switch errors := whole.Errors / float64(max(1, f.Recording.Count(sent))); {
+	case j.valueOnly():
+		if errors > errorShare {
+			j.Value = min(j.Value, whole.Rate())
+		}
 	case !strings.HasPrefix(j.Sign, ">"):
 		j.inconclusive("sustained is a lower bound: the claim must be > or >=")
 	case !j.Holds(offered * (1 + paceTolerance)):
@@ -52,7 +60,7 @@ func (j *Judged) sustained(f Facts) {
 	case fellBehind && !j.Holds(short.Rate()):
 		j.Verdict = Missed
 	case errors > errorShare:
-		j.Verdict, j.Why = Missed, digits(100*errors)+" % were refused or never answered"
+		j.Verdict, j.Why = Missed, units.ShowShare(errors)+" were refused or never answered"
 	case whole.Seconds < leastSeconds:
 		j.inconclusive("only %d s of %s", whole.Seconds, j.place())
 		j.wait(float64(leastSeconds - whole.Seconds))
@@ -61,6 +69,40 @@ func (j *Judged) sustained(f Facts) {
 		j.wait(float64(whole.Seconds))
 	default:
 		j.Verdict = Met
+	}
+}
+
+// offered returns the rate that the store was offered. Arrival times and kinds of operations are drawn at random, so that is the
+// planned rate wherever the draw explains the difference.
+func (j *Judged) offered(f Facts, whole latency.Stretch) float64 {
+	planned, known := f.Planned[j.Op]
+	if !known {
+		for _, op := range f.Recording.Ops {
+			if latency.Includes(j.Op, op) {
+				planned += f.Planned[op]
+			}
+		}
+	}
+	const deviations = 4.5 // chance exceeds that in fewer than one run of 100,000
+	if expected := planned * float64(whole.Seconds); math.Abs(whole.Due-expected) <= deviations*math.Sqrt(expected) {
+		return planned
+	}
+	return whole.Due / float64(whole.Seconds)
+}
+
+// acceptPlannedRate meets a claim about a rate if the store has kept up with at least that rate. An open loop's throughput can't exceed
+// what is offered, so no confidence interval would ever show that.
+func (j *Judged) acceptPlannedRate(f Facts) {
+	held := *j
+	held.sustained(f)
+	if held.Verdict != Met || held.Value*(1+1e-9) < j.Limit {
+		return
+	}
+	// The backlog may differ between the start and the end, but not by more than chance explains.
+	flow := f.Recording.Flow(j.Op, j.Phase)
+	if whole := flow.Whole(); whole.Growth() <= flow.Noise+paceTolerance*whole.Due {
+		j.Verdict, j.Why, j.Longer = Met, "kept up with the planned "+j.Show(held.Value), 0
+		j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
 	}
 }
 

@@ -9,16 +9,16 @@ import (
 )
 
 // workMetrics returns the metrics of the work of all members together. Each also exists for the leader and for a follower.
-func workMetrics() (all []Metric) {
+func workMetrics() (all []definition) {
 	for _, kind := range work.Kinds {
-		all = append(all, workMetric(work.Metric{Kind: kind.Kind}))
+		all = append(all, definition{workMetric(work.Metric{Kind: kind.Kind}), (*Judged).counted})
 	}
 	return all
 }
 
 func workMetric(m work.Metric) Metric {
 	kind := work.Kinds[m.Kind]
-	metric := Metric{Name: m.Name(), Doc: kind.Doc + "; counted by bench --simulate", Unit: Number, Counted: true}
+	metric := Metric{Name: m.Name(), Doc: kind.Doc + "; counted by bench --simulate", Unit: Number, Counted: true, WholeRun: true}
 	if kind.Bytes {
 		metric.Unit = Bytes
 	}

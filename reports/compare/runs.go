@@ -33,9 +33,9 @@ type Run struct {
 }
 
 // Files are what Load reads of a run's folder.
-var Files = []string{"verdict.json", "latency.hlog", work.ProfileFile}
+var Files = []string{"verdict.json", summary.FiguresFile, "latency.hlog", work.ProfileFile}
 
-// Load reads a run by way of its folder's reader: verdict.json, and latency.hlog or the profile of its work if that is there.
+// Load reads a run by way of its folder's reader: verdict.json, and the other Files if they are there.
 func Load(read func(name string) ([]byte, error)) (Run, error) {
 	data, err := read("verdict.json")
 	if err != nil {
@@ -43,6 +43,9 @@ func Load(read func(name string) ([]byte, error)) (Run, error) {
 	}
 	run := Run{}
 	if err := decode(data, &run.Document, &run.Document); err != nil {
+		return Run{}, err
+	}
+	if err := run.loadFigures(read); err != nil {
 		return Run{}, err
 	}
 	if run.Document.Work != nil {
@@ -58,6 +61,17 @@ func Load(read func(name string) ([]byte, error)) (Run, error) {
 	}
 	run.Latencies, err = latency.ReadLog(bytes.NewReader(log))
 	return run, err
+}
+
+func (r *Run) loadFigures(read func(name string) ([]byte, error)) error {
+	data, err := read(summary.FiguresFile)
+	if err == nil && data != nil {
+		err = json.Unmarshal(data, &r.Document.Figures)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("read %s: %w", summary.FiguresFile, err)
+	}
+	return nil
 }
 
 func (r *Run) loadProfile(read func(name string) ([]byte, error)) error {

@@ -131,7 +131,7 @@ var Waited = []history.Outcome{history.OK, history.Unknown}
 
 // Match reports whether the filter chooses a slice.
 func (f Filter) Match(s *Slice) bool {
-	if f.Op != "" && f.Op != All && f.Op != s.Op || f.Phase != "" && f.Phase != All && f.Phase != s.Phase {
+	if !Includes(f.Op, s.Op) || f.Phase != "" && f.Phase != All && f.Phase != s.Phase {
 		return false
 	}
 	if all := f.Phase == "" || f.Phase == All; f.FullOnly && !s.Full && !(all && s.Whole) {
@@ -191,7 +191,7 @@ func (r *Recording) Rate(op, phase string) float64 {
 // Ends is how many operations ended in a phase with one of the outcomes, whenever they were due.
 func (r *Recording) Ends(op, phase string, outcomes ...history.Outcome) (sum int64) {
 	for name, a := range r.answers {
-		if op != "" && op != All && op != name {
+		if !Includes(op, name) {
 			continue
 		}
 		for of, n := range a.phases {
@@ -208,7 +208,7 @@ func (r *Recording) Ends(op, phase string, outcomes ...history.Outcome) (sum int
 // Answered is the number of OK answers that came in a second of the load, whenever the operations were due.
 func (r *Recording) Answered(op string, second int) (sum int64) {
 	for name, a := range r.answers {
-		if (op == "" || op == All || op == name) && second < len(a.seconds) {
+		if Includes(op, name) && second < len(a.seconds) {
 			for _, n := range a.seconds[second] {
 				sum += n
 			}
@@ -249,7 +249,7 @@ func (r *Recording) full(phase string, second int) bool {
 // due, how long they had waited at least when the load ended, and how many. It minds neither outcomes nor full seconds.
 func (r *Recording) EachUnsent(f Filter, each func(second int, waited time.Duration, count int64)) {
 	for _, u := range r.unsent {
-		if (f.Op == "" || f.Op == All || f.Op == u.op) && (f.Phase == "" || f.Phase == All || f.Phase == u.phase) {
+		if Includes(f.Op, u.op) && (f.Phase == "" || f.Phase == All || f.Phase == u.phase) {
 			each(u.second, u.waited, u.count)
 		}
 	}
@@ -263,7 +263,7 @@ func (r *Recording) Left(op string, second int) (left float64) {
 		if u.second > second {
 			break
 		}
-		if op == "" || op == All || op == u.op {
+		if Includes(op, u.op) {
 			left += float64(u.count)
 		}
 	}

@@ -34,7 +34,7 @@ func TestNext(t *testing.T) {
 		}
 		return summary.Options{Claims: []claims.Claim{c}}
 	}
-	untrusted := claim("read.p99 < 1s")
+	untrusted := claim("read.p99 < 1us")
 	untrusted.Fidelity.GCPauseMax = time.Second
 	for _, test := range []struct {
 		h       *history.History

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -85,6 +86,7 @@ type Summary struct {
 	// LeadersSeen counts the leaders by what each said of itself, or by its answers to writes; 0 = nothing shows them.
 	LeadersSeen int
 
+	figures  map[string]units.Quantity // by name
 	coverage []history.Coverage
 	chosen   []string // see Options.Chosen
 	cut      string   // see CutOff
@@ -104,6 +106,7 @@ type Options struct {
 	Chosen      []string // the checks that the user has named; one that had nothing to judge is a gap
 	Warnings    []string // sentences to be shown beside the verdict
 	Claims      []claims.Claim
+	Mix         map[string]float64 // the planned share of each operation in the rate; nil = unknown
 	Fidelity    Fidelity
 	Environment string // why the cluster could not be run: exit code 5
 	Internal    string // what went wrong in us: exit code 70
@@ -222,54 +225,13 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	}
 	s.Counterexamples = counterexamples(results)
 	s.Known, s.Excused = knownBugs(results), excused(results)
-	s.judgeClaims(t)
+	s.judgeClaims(t, opts.Mix)
 	s.cut = CutOff(h, t.lastReturn)
 	s.Symptoms = symptom.Of(t.requests.In(h), results)
 	s.coverage, s.chosen = t.unfamiliar.gaps(), opts.Chosen
 	s.conclude(h, opts)
 	s.tell(h, opts)
 	return s
-}
-
-func (s *Summary) judgeClaims(t *Tally) {
-	h := t.stream.Outline
-	facts := claims.Facts{
-		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
-		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
-		FewClients: s.fewClients(), Overworked: s.overworked(),
-	}
-	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
-		s.Uses = usesOf(facts)
-	}
-	facts.Part = func(from, to time.Duration) *latency.Recording {
-		return t.meter.Recording(latency.Window{From: from, To: to})
-	}
-	facts.Unavailable = func(phase string) (time.Duration, bool) {
-		return t.silences.in(phase), len(s.Outcomes) > 0 && s.Latency.Span(phase) > 0
-	}
-	if t.writes != nil && t.writes.sent {
-		s.WriteGap = t.writes.longest
-		facts.WriteGap = func(phase string) (time.Duration, bool) { return t.writes.in(phase), s.Latency.Span(phase) > 0 }
-	}
-	if t.lag != nil {
-		facts.WatchLag = t.lag.lag
-	}
-	if showsLeaders(h) {
-		facts.LeaderGap = func(phase string) (time.Duration, bool) {
-			return longestIn(s.Leaderless, s.Latency, phase), true
-		}
-	}
-	for _, f := range s.Faults {
-		r := claims.Recovery{Fault: s.Describe(f.Fault), FirstOK: f.Resumed, LeaderGap: f.LeaderGap, Uncertain: f.AtLeast != f.Resumed, AtLeast: f.AtLeast}
-		facts.Recoveries = append(facts.Recoveries, r)
-	}
-	for _, c := range t.claims {
-		judged := claims.Judge(c, facts, nil)
-		if h.Meta.Shortage != "" { // the figures describe that, and not the store
-			judged.Verdict, judged.Why, judged.Longer, judged.Limited = claims.Inconclusive, h.Meta.Shortage, 0, true
-		}
-		s.Claims = append(s.Claims, judged)
-	}
 }
 
 // Since is a moment as readers see it: seconds since the load's start.

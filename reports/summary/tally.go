@@ -2,7 +2,6 @@ package summary
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/known"
@@ -28,8 +27,8 @@ type Tally struct {
 	answers    moments.Sorter
 	silences   silences
 	faults     *faultTally
-	lag        *lagTally   // nil = the load has no watches, and no claim asks for it
-	writes     *writeTally // nil = neither a claim nor a rehearsal asks for it
+	lag        *lagTally // nil = the load has no watches, and no claim asks for it
+	writes     *writeTally
 	requests   known.Requests
 	joiner     latency.Joiner
 	yield      Yield
@@ -49,12 +48,10 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 		t.silences.at = h.Start()
 		t.end = max(h.Start(), h.End())
 	}
-	if loadWatches(h) > 0 || slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == "watch.lag.p99" }) {
+	if loadWatches(h) > 0 || isClaimed(stated, "watch.lag.p99") {
 		t.lag = newLagTally(recentRevisions)
 	}
-	if h.Meta.Rehearsal || slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == "write_gap.max" }) {
-		t.writes = &writeTally{silences: silences{at: t.silences.at}}
-	}
+	t.writes = &writeTally{silences: silences{at: t.silences.at}}
 	return t
 }
 
@@ -104,9 +101,7 @@ func (t *Tally) Add(p *history.Piece) {
 	t.faults.addAnswers(answers)
 	phases, until := t.meter.Phases()
 	t.silences.add(answers, phases, until)
-	if t.writes != nil {
-		t.writes.add(t.writes.answers.Before(p.Until), phases, until)
-	}
+	t.writes.add(t.writes.answers.Before(p.Until), phases, until)
 	if t.lag != nil {
 		t.lag.add(p)
 	}
@@ -116,9 +111,7 @@ func (t *Tally) addAnswer(op *history.Op) {
 	if t.answered(op) {
 		t.answers.Add(op.Return)
 	}
-	if t.writes != nil {
-		t.writes.addOp(op, t.answered(op))
-	}
+	t.writes.addOp(op, t.answered(op))
 }
 
 // answered reports whether an operation succeeded during the load. A store that is behind still answers those of the warm-up then.
@@ -132,9 +125,7 @@ func (t *Tally) answered(op *history.Op) bool {
 func (t *Tally) Finish(ctx context.Context) error {
 	t.recording = t.meter.Recording(latency.Window{})
 	t.silences.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
-	if t.writes != nil {
-		t.writes.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
-	}
+	t.writes.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
 	if err := t.faults.finish(ctx, t); err != nil || t.lag == nil {
 		return err
 	}

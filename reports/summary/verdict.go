@@ -44,6 +44,8 @@ type Document struct {
 	WriteGap   float64  `json:"write_gap_s,omitempty"` // longest time without an acknowledged write, in a rehearsal
 	Untimed    bool     `json:"untimed,omitempty"`     // the history has no times: nothing was measured
 
+	Figures
+
 	Checks    []CheckLine           `json:"checks"`
 	Coverage  []history.Coverage    `json:"coverage,omitempty"`
 	Porcupine *verdict.Opinion      `json:"porcupine,omitempty"` // missing if it wasn't asked
@@ -201,7 +203,7 @@ func (s *Summary) Document() Document {
 		Untested: s.Untested(), Coverage: s.Coverage(), Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}
-	d.Porcupine = Opinion(s)
+	d.Figures, d.Porcupine = FiguresOf(s), Opinion(s)
 	if len(s.Excused) > 0 {
 		d.Excused = map[string]int{}
 	}
@@ -330,6 +332,8 @@ func (d Document) JSON() ([]byte, error) {
 	files, faults, entries := len(d.Files), len(d.Faults), len(d.Coverage)
 	met := func(c history.Coverage) bool { return !c.Short() }
 	details := false
+	d.Figures = d.mainFigures()
+	hadFigures := d.Metrics != nil
 	for {
 		d.Omitted = nil
 		if n := files - len(d.Files); n > 0 {
@@ -340,6 +344,9 @@ func (d Document) JSON() ([]byte, error) {
 		}
 		if n := entries - len(d.Coverage); n > 0 {
 			d.Omitted = append(d.Omitted, fmt.Sprintf("%d coverage entries", n))
+		}
+		if hadFigures && d.Metrics == nil {
+			d.Omitted = append(d.Omitted, "metrics")
 		}
 		if details {
 			d.Omitted = append(d.Omitted, "details")
@@ -354,6 +361,8 @@ func (d Document) JSON() ([]byte, error) {
 			return data, nil
 		case slices.ContainsFunc(d.Coverage, met):
 			d.Coverage = slices.DeleteFunc(slices.Clone(d.Coverage), met)
+		case d.Metrics != nil:
+			d.Figures = Figures{}
 		case len(d.Files) > 0:
 			d.Files = d.Files[:len(d.Files)/2]
 		case len(d.Faults) > 0:

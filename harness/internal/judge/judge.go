@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/programs"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
+	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
@@ -131,7 +132,7 @@ func checksOf(s *scenarios.Scenario) []string {
 func (r *Recorded) options(s *scenarios.Scenario, results []checker.Result, opts reports.Options) reports.Options {
 	opts.Expect, opts.Internal, opts.Signal = s.Expect, bug(results), cmp.Or(opts.Signal, r.Signal)
 	opts.Fidelity, opts.Gauges, opts.Environment, opts.Space = r.Fidelity, r.Gauges, r.Environment, r.Space
-	opts.Chosen = s.Checks
+	opts.Chosen, opts.Mix = s.Checks, plans.Mix(s.Load)
 	opts.Warnings = append(opts.Warnings, r.warnings...)
 	if s.Target.Assertions {
 		opts.Warnings = append(opts.Warnings, slowedByAssertions)

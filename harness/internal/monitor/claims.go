@@ -82,6 +82,7 @@ func (w *claimWatch) missed(until time.Duration) *claims.Judged {
 		if c.To > until || c.To == 0 && facts.Recording == nil {
 			continue
 		}
+		facts.Running = c.To == 0
 		if j := claims.Judge(c, facts, nil); j.Verdict == claims.Missed {
 			return &j
 		}

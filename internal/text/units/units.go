@@ -37,10 +37,10 @@ func ParseSize(text string) (Size, error) {
 	if err == nil && bytes >= math.MaxInt64 {
 		return 0, fmt.Errorf("%q is too large", text)
 	}
-	if err != nil || bytes != math.Trunc(bytes) {
+	if err != nil || math.Abs(bytes-math.Round(bytes)) > 1e-15*bytes {
 		return 0, fmt.Errorf("%q is not a size, such as 256, 1KiB, or 10MB", text)
 	}
-	return Size(bytes), nil
+	return Size(math.Round(bytes)), nil
 }
 
 // String returns the shortest exact text. ParseSize gives the same size again.
@@ -87,11 +87,10 @@ func ParseRate(text string) (Rate, error) {
 			number, per = rest, seconds
 		}
 	}
-	times := 1.0
-	for suffix, factor := range map[string]float64{"k": 1e3, "M": 1e6} {
-		if rest, ok := strings.CutSuffix(number, suffix); ok {
-			number, times = rest, factor
-		}
+	digits := strings.TrimRight(number, "kKM")
+	times, known := multipliers[number[len(digits):]]
+	if known {
+		number = digits
 	}
 	value, err := plain(number)
 	if err == nil && value*times > 1e9 {

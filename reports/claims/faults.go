@@ -1,0 +1,125 @@
+package claims
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+)
+
+// Recovery is how long something took after a fault.
+type Recovery struct {
+	Fault     string
+	FirstOK   time.Duration // until it was seen to be complete; negative = it never was
+	LeaderGap time.Duration
+	// Uncertain says that the store is only known to have needed AtLeast: nothing asked it for a while, or the load ended first.
+	Uncertain bool
+	AtLeast   time.Duration
+}
+
+func (r Recovery) lower() float64 {
+	if r.Uncertain {
+		return float64(r.AtLeast)
+	}
+	return r.upper()
+}
+
+func (r Recovery) upper() float64 {
+	if r.FirstOK < 0 {
+		return math.Inf(1)
+	}
+	return float64(r.FirstOK)
+}
+
+// faultTiming is a time that is measured after each fault.
+type faultTiming struct {
+	name, noun, doc string
+	byClients       bool          // it is measured by the load's requests
+	negligible      time.Duration // see Metric.Negligible
+	trials          func(Facts) []Recovery
+	// These are the reasons for a verdict. All but the first are formats for the fault's name, and imprecise also for a time.
+	none, never, unfinished, imprecise string
+}
+
+var faultTimings = []faultTiming{{
+	name: "recovery", noun: "recovery time", byClients: true, negligible: 250 * time.Millisecond,
+	doc:        "longest time from a fault, or from any moment of its injection, until writes went on for good; outages less than 10 s apart count as one",
+	trials:     func(f Facts) []Recovery { return f.Recoveries },
+	none:       "there was no fault to recover from",
+	never:      "writes did not resume after %s",
+	unfinished: "the load ended before writes had resumed after %s",
+	imprecise:  "%s: the cluster may have been back after %s, but no write was sent then; use a --rate, or a shorter --timeout",
+}, {
+	name: "failover", noun: "failover time",
+	doc:        "longest time from a fault that took away the leader until another leader served",
+	trials:     func(f Facts) []Recovery { return f.Failovers },
+	none:       "no fault was seen to cause a failover",
+	never:      "no other leader took over after %s",
+	unfinished: "no other leader was seen after %s",
+	imprecise:  "%s: it took at least %s, and the limit is within the measurement's resolution",
+}, {
+	name: "catchup", noun: "catch-up time", negligible: 500 * time.Millisecond,
+	doc:        "longest time from the healing of a fault until a member had applied what the cluster had committed by then",
+	trials:     func(f Facts) []Recovery { return f.CatchUps },
+	none:       "no member was seen to catch up after a fault",
+	never:      "%s: it did not catch up",
+	unfinished: "%s: it was not seen to catch up",
+	imprecise:  "%s: it took at least %s, and the limit is within the measurement's resolution",
+}}
+
+func faultMetrics() (all []definition) {
+	for _, t := range faultTimings {
+		for _, m := range []Metric{
+			{Name: ".max", Doc: t.doc, Negligible: t.negligible.Seconds()},
+			{Name: ".p50", Doc: "median " + t.noun + " over the run's faults; any other percentile likewise", Quantile: .5},
+			{Name: ".mean", Doc: "average " + t.noun + " over the run's faults"},
+		} {
+			m.Name, m.Unit, m.Gap = t.name+m.Name, Duration, t.byClients
+			m.Timeless, m.WholeRun = true, true
+			all = append(all, definition{m, t.measure})
+		}
+	}
+	return all
+}
+
+// measure judges a statistic of the trials twice: by the least and by the most that each may have taken.
+func (t faultTiming) measure(j *Judged, f Facts) {
+	trials := t.trials(f)
+	j.N = int64(len(trials))
+	if j.N == 0 {
+		j.inconclusive("%s", t.none)
+		return
+	}
+	lower, _ := t.statistic(j.Metric, trials, Recovery.lower)
+	upper, fault := t.statistic(j.Metric, trials, Recovery.upper)
+	j.exactly(upper)
+	j.Lo, j.Why = lower, fault
+	undecided := j.Holds(lower) != j.Holds(upper)
+	switch {
+	case !math.IsInf(upper, 1):
+		if undecided {
+			j.inconclusive(t.imprecise, fault, j.Show(lower))
+		}
+		return
+	case j.Holds(lower) && undecided:
+		j.inconclusive(t.unfinished, fault)
+	default:
+		j.Verdict, j.Why = Missed, fmt.Sprintf(t.never, fault)
+	}
+	j.Value, j.AtLeast = lower, !math.IsInf(lower, 1)
+}
+
+// statistic returns a metric of the trials, and the fault that decides it. Percentiles go by the nearest rank.
+func (t faultTiming) statistic(m Metric, trials []Recovery, bound func(Recovery) float64) (value float64, fault string) {
+	sorted := slices.SortedStableFunc(slices.Values(trials), func(a, b Recovery) int { return cmp.Compare(bound(b), bound(a)) })
+	rank := int(math.Ceil(cmp.Or(m.Quantile, 1) * float64(len(sorted))))
+	trial := sorted[len(sorted)-rank]
+	if m.Name != t.name+".mean" {
+		return bound(trial), trial.Fault
+	}
+	for _, r := range trials {
+		value += bound(r) / float64(len(trials))
+	}
+	return value, trial.Fault
+}

@@ -1,0 +1,131 @@
+package claims
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// ParseName reads the name of a figure, which is a claim without its comparison: "read.p99{quiet}". Its error is an *Error.
+func ParseName(name string) (Claim, error) { return parse(name, (*parser).metric, (*parser).phase) }
+
+// Name returns the canonical name of the figure that a claim is about.
+func (c Claim) Name() string {
+	name := c.Metric.Name
+	if c.Metric.PerOp {
+		name = c.Op + "." + name
+	}
+	var scope []string
+	if c.Phase != latency.All && !c.Metric.WholeRun {
+		scope = append(scope, c.Phase)
+	}
+	if c.To > 0 {
+		scope = append(scope, units.FormatDuration(c.From)+".."+units.FormatDuration(c.To))
+	}
+	if scope == nil {
+		return name
+	}
+	return name + "{" + strings.Join(scope, ",") + "}"
+}
+
+// storedPercentiles are those that every run stores, if it has enough samples for them.
+var storedPercentiles = []string{"50", "75", "90", "95", "99", "99.9", "99.99"}
+
+// Subjects returns a claim without a comparison for each figure that a run with these operations can have, in the table's order.
+func Subjects(ops []string) (all []Claim) {
+	for _, op := range slices.Concat(latency.Groups, ops, []string{""}) {
+		for _, m := range Metrics {
+			if m.PerOp != (op != "") || m.Unit == Truth {
+				continue
+			}
+			for _, variant := range m.variants() {
+				all = append(all, Claim{Metric: variant, Unit: m.Unit, Op: op, Phase: latency.All})
+			}
+		}
+	}
+	return all
+}
+
+// variants returns the metrics that a row of the table stands for.
+func (m Metric) variants() (all []Metric) {
+	switch {
+	case m.isMedian():
+		for _, digits := range storedPercentiles {
+			percentile, _ := find(m.family() + digits) // they are all valid
+			all = append(all, percentile)
+		}
+	case m.Counted:
+		counted, _ := work.Find(m.Name) // the table is made of those
+		for _, counted.Role = range work.Roles {
+			all = append(all, workMetric(counted))
+		}
+	default:
+		all = []Metric{m}
+	}
+	return all
+}
+
+// Figures measures every metric of a run, and whatever else its claims are about. It returns them by name. Phases only have figures of
+// their own if the run had faults.
+func Figures(f Facts, stated []Claim) map[string]units.Quantity {
+	if f.Recording.Untimed {
+		return nil
+	}
+	phases := []string{latency.All}
+	if (Claim{}).coversFault(f.Recording) {
+		phases = append(phases, latency.Quiet, latency.Faulty, latency.Recovery)
+	}
+	figures := map[string]units.Quantity{}
+	add := func(c Claim, f Facts) {
+		if quantity, measured := c.figure(f); measured {
+			figures[c.Name()] = quantity
+		}
+	}
+	for _, c := range stated {
+		add(c, f)
+	}
+	f.histograms = map[[2]string]*latency.Histogram{}
+	op := ""
+	for _, c := range Subjects(f.Recording.Ops) {
+		if c.Op != op { // histograms are large
+			clear(f.histograms)
+			op = c.Op
+		}
+		if !slices.ContainsFunc(f.Recording.Ops, func(sent string) bool { return latency.Includes(op, sent) }) && op != "" {
+			continue
+		}
+		for _, c.Phase = range phases {
+			if c.Phase == latency.All || !c.Metric.WholeRun {
+				add(c, f)
+			}
+		}
+	}
+	return figures
+}
+
+// figure measures what a claim is about, with the function that also judges it.
+func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
+	m := c.Metric
+	if m.Unit == Truth || f.Work != nil && !m.Counted && !m.Timeless {
+		return quantity, false
+	}
+	if c.To > 0 && f.Part != nil {
+		f.Recording = f.Part(c.From, c.To)
+	}
+	c.Unit, c.Sign, c.Limit = m.Unit, "", 0
+	j := Judged{Claim: c, Value: math.NaN(), part: 1, observed: true}
+	m.measurer()(&j, f)
+	quantity = m.Unit.Quantity(j.Value)
+	quantity.AtLeast = j.AtLeast
+	// A high percentile of a few faults is just their maximum.
+	redundant := c.Expr == "" && m.WholeRun && m.Timeless && m.Quantile > .5 && float64(j.N)*(1-m.Quantile) < .999
+	meaningless := j.unsupported || j.AtLeast && j.Value < float64(LeastBound)
+	return quantity, !redundant && !meaningless && !math.IsNaN(j.Value) && !math.IsInf(j.Value, 0)
+}
+
+// valueOnly reports whether there is no limit to judge the value by.
+func (j *Judged) valueOnly() bool { return j.Sign == "" }

@@ -1,0 +1,182 @@
+package claims
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+func (j *Judged) filter(outcomes ...history.Outcome) latency.Filter {
+	return latency.Filter{Op: j.Op, Phase: j.Phase, Outcomes: outcomes}
+}
+
+// histogram returns the latencies that the claim is about.
+func (j *Judged) histogram(f Facts) *latency.Histogram {
+	key := [2]string{j.Op, j.Phase}
+	if h := f.histograms[key]; h != nil {
+		return h
+	}
+	h := f.Recording.Latency(j.Op, j.Phase, latency.Due)
+	if f.histograms != nil {
+		f.histograms[key] = h
+	}
+	return h
+}
+
+// percentile needs a few latencies beyond the percentile: without them it is the maximum by another name.
+//
+// Operations that were never answered are counted twice. With the time that they waited, they give the value and the
+// interval's lower end; and as if they had waited for ever, like those that were refused, its upper end. So a claim is
+// missed if the waits alone exceed its limit, and never met if those without an answer could.
+func (j *Judged) percentile(f Facts) {
+	r := f.Recording
+	h := j.histogram(f)
+	if j.N = h.Count(); j.N == 0 {
+		j.inconclusive("no %s was answered in %s", j.Op, j.place())
+		return
+	}
+	q := j.Metric.Quantile
+	j.AtLeast = !h.Exact(q)
+	if j.valueOnly() {
+		j.Value, j.unsupported = float64(h.Quantile(q)), !h.Supports(q)
+		return
+	}
+	s := latencies(r, j.filter(), false)
+	if tail := float64(j.N) * (1 - q); !h.Supports(q) {
+		j.Value, j.unsupported = s.quantile(q)(s.once()), true
+		j.inconclusive("%d samples are too few for %s", j.N, j.Metric.Name)
+		j.wait(float64(len(s.seconds)) * (latency.LeastBeyond/tail - 1))
+		return
+	}
+	if j.estimate(s, s.quantile(q)); math.IsNaN(j.Lo) {
+		return
+	}
+	j.Lo = max(j.Lo, s.quantile(surely(q))(s.once()))
+	if j.served(r) < 1 {
+		most := latencies(r, j.filter(), true)
+		if j.observed {
+			j.Hi = most.quantile(q)(most.once())
+		} else {
+			_, j.Hi = j.interval(most, most.quantile(q))
+		}
+	}
+	if j.decide(); j.Verdict == Inconclusive && (j.observed || math.IsInf(j.Hi, 1)) {
+		j.unserved(r)
+	}
+}
+
+// surely is a lower quantile of which the value is hardly ever above the true q-quantile, however unequal a phase's parts
+// are: a share of 1-q is seen twenty times too large in one run of twenty at most (Markov's inequality). So a single long
+// stall is enough to miss a claim by far.
+func surely(q float64) float64 { return max(0, 1-(1-q)/(1-Confidence)) }
+
+// served is the share of the operations that were answered.
+func (j *Judged) served(r *latency.Recording) float64 {
+	return float64(r.Count(j.filter())) / float64(max(1, j.due(r)))
+}
+
+// due is how many operations the phase had, never sent ones included.
+func (j *Judged) due(r *latency.Recording) int64 {
+	all := r.Count(j.filter(latency.Every...))
+	r.EachUnsent(j.filter(), func(_ int, _ time.Duration, count int64) { all += count })
+	return all
+}
+
+func (j *Judged) unserved(r *latency.Recording) {
+	j.inconclusive("%s were refused or never answered: how long they would have taken is not known", units.ShowShare(1-j.served(r)))
+	j.Longer = 0
+}
+
+// rate is of answers, whenever the operations were due: what a store works off of a backlog counts.
+func (j *Judged) rate(f Facts) {
+	r := f.Recording
+	s := sample{}
+	for _, n := range r.Seconds(j.Phase, true) {
+		answered := r.Answered(j.Op, n)
+		s.seconds = append(s.seconds, second{total: answered})
+		j.N += answered
+	}
+	switch {
+	case j.N == 0 && j.due(r) == 0:
+		j.inconclusive("no %s was sent in %s", j.Op, j.place())
+		return
+	case j.observed && j.Sign != "==": // for "== 0/s", answers that were in flight when the phase began don't count
+		j.exactly(r.Rate(j.Op, j.Phase))
+	case len(s.seconds) == 0:
+		j.inconclusive("no full second of %s", j.place())
+		return
+	default:
+		j.estimate(s, s.mean)
+	}
+	if j.valueOnly() {
+		return
+	}
+	if j.Verdict != Met {
+		j.acceptPlannedRate(f)
+	}
+	if j.Verdict == Inconclusive && len(s.seconds) >= Block && j.neverReached(r) {
+		j.Verdict, j.Longer = Missed, 0
+		j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
+	}
+	if r.Open && j.Verdict == Missed && (r.LeftShare() > errorShare || r.Flow(j.Op, j.Phase).Growing()) {
+		j.Why = fmt.Sprintf("the store handled about %s/s of the %s/s that were due", Thousands(round(j.Value)), Thousands(round(r.Offered)))
+	}
+}
+
+// neverReached reports whether the store was behind its load all the time, and did not answer as much as is claimed in any
+// second of it.
+func (j *Judged) neverReached(r *latency.Recording) bool {
+	for _, n := range r.Seconds(j.Phase, true) {
+		if j.Holds(float64(r.Answered(j.Op, n))) || r.Left(j.Op, n) == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// mean is the average latency. It has no upper bound if an operation got no answer. A few refusals are forgiven.
+func (j *Judged) mean(f Facts) {
+	r := f.Recording
+	h := j.histogram(f)
+	j.N, j.AtLeast = h.Count(), h.Unanswered() > 0
+	if j.N == 0 {
+		j.inconclusive("no %s was answered in %s", j.Op, j.place())
+		return
+	}
+	if j.valueOnly() {
+		j.Value = float64(h.Mean())
+		return
+	}
+	s := latencies(r, j.filter(), false)
+	j.estimate(s, s.average)
+	if math.IsNaN(j.Lo) || !j.AtLeast && j.served(r) >= 1-errorShare {
+		return
+	}
+	j.Hi = math.Inf(1)
+	j.decide()
+	if j.Verdict == Inconclusive {
+		j.unserved(r)
+	}
+}
+
+// longest is the maximum, which an operation without an answer may have exceeded. A few refusals are forgiven.
+func (j *Judged) longest(f Facts) {
+	h := j.histogram(f)
+	if j.N = h.Count(); j.N == 0 {
+		j.inconclusive("no %s was answered in %s", j.Op, j.place())
+		return
+	}
+	j.exactly(float64(h.Max()))
+	refused := f.Recording.Count(j.filter(history.Fail))
+	if j.AtLeast = !h.Exact(1); !j.AtLeast && float64(refused) <= errorShare*float64(j.N+refused) {
+		return
+	}
+	j.Hi = math.Inf(1)
+	if j.decide(); j.Verdict == Inconclusive {
+		j.unserved(f.Recording)
+	}
+}

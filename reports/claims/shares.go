@@ -1,0 +1,67 @@
+package claims
+
+import (
+	"math"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+func (j *Judged) errorRate(f Facts) { j.share(f, true, history.Fail, history.Unknown) }
+
+var oppositeSign = strings.NewReplacer("<", ">", ">", "<")
+
+// availability judges the equivalent claim about the error rate.
+func (j *Judged) availability(f Facts) {
+	stated := j.Claim
+	const precision = 1e12 // so that the complement of 99.9 % is exactly 0.1 %
+	j.Sign, j.Limit = oppositeSign.Replace(j.Sign), math.Round((1-j.Limit)*precision)/precision
+	j.errorRate(f)
+	j.Claim = stated
+	j.Value, j.Lo, j.Hi = 1-j.Value, max(0, 1-j.Hi), 1-j.Lo
+}
+
+// share judges the share of operations with some outcomes. With withUnsent, it includes those that were still waiting for a client
+// when the load ended, unless they fell due in its last second.
+//
+// Where none was seen, the interval's upper end is the rule of three (Hanley and Lippman-Hand 1983): with n tries and no event, 3/n.
+// A limit of 0 % is about this run alone, because no rate can be proven to be zero.
+func (j *Judged) share(f Facts, withUnsent bool, outcomes ...history.Outcome) {
+	r, whole, part := f.Recording, j.filter(latency.Every...), j.filter(outcomes...)
+	j.N = r.Count(whole)
+	seen := r.Count(part)
+	if j.N == 0 { // a store that is far behind spends the load on what was due before it
+		j.N, seen = r.Ends(j.Op, j.Phase, latency.Every...), r.Ends(j.Op, j.Phase, outcomes...)
+	}
+	unsent := map[int]int64{}
+	r.EachUnsent(whole, func(second int, waited time.Duration, count int64) {
+		if withUnsent && waited > 0 {
+			unsent[second] += count
+			j.N += count
+			seen += count
+		}
+	})
+	resolvable := seen > 0 || j.Limit*float64(j.N) >= 1
+	switch {
+	case j.N == 0:
+		j.inconclusive("no %s was sent in %s", j.Op, j.place())
+	case j.Limit == 0 || j.observed && resolvable:
+		j.exactly(float64(seen) / float64(j.N))
+	case seen == 0:
+		j.Value, j.Lo, j.Hi = 0, 0, min(1, 3/float64(j.N))
+		j.decide()
+		if j.Verdict == Inconclusive {
+			j.wait(r.Span(j.Phase).Seconds() * (j.Hi/j.Limit - 1))
+		}
+	default:
+		s := counts(r, whole, part, unsent)
+		j.estimate(s, s.share)
+		// See surely: a single burst of errors is enough to miss a claim by far.
+		if least := j.Value * (1 - Confidence); j.final && least > j.Lo {
+			j.Lo = least
+			j.decide()
+		}
+	}
+}

@@ -1,0 +1,80 @@
+package summary
+
+import (
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// judgeClaims measures all metrics, and judges the claims about them.
+func (s *Summary) judgeClaims(t *Tally, mix map[string]float64) {
+	h := t.stream.Outline
+	facts := claims.Facts{
+		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
+		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
+		FewClients: s.fewClients(), Overworked: s.overworked(), Contention: s.Fidelity.contention(), Planned: s.plannedRates(mix),
+	}
+	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
+		s.Uses = usesOf(facts)
+	}
+	facts.Part = func(from, to time.Duration) *latency.Recording {
+		return t.meter.Recording(latency.Window{From: from, To: to})
+	}
+	facts.Unavailable = func(phase string) (time.Duration, bool) {
+		return t.silences.in(phase), len(s.Outcomes) > 0 && s.Latency.Span(phase) > 0
+	}
+	if t.writes.sent {
+		if h.Meta.Rehearsal || isClaimed(t.claims, "write_gap.max") {
+			s.WriteGap = t.writes.longest
+		}
+		facts.WriteGap = func(phase string) (time.Duration, bool) { return t.writes.in(phase), s.Latency.Span(phase) > 0 }
+	}
+	if t.lag != nil {
+		facts.WatchLag = t.lag.lag
+	}
+	if showsLeaders(h) {
+		facts.LeaderGap = func(phase string) (time.Duration, bool) {
+			return longestIn(s.Leaderless, s.Latency, phase), true
+		}
+	}
+	for _, f := range s.Faults {
+		r := claims.Recovery{Fault: s.Describe(f.Fault), FirstOK: f.Resumed, LeaderGap: f.LeaderGap, Uncertain: f.AtLeast != f.Resumed, AtLeast: f.AtLeast}
+		facts.Recoveries = append(facts.Recoveries, r)
+	}
+	if s.Measured() || s.Work != nil {
+		s.figures = claims.Figures(facts, t.claims)
+	}
+	for _, c := range t.claims {
+		judged := claims.Judge(c, facts, nil)
+		if h.Meta.Shortage != "" { // the figures describe that, and not the store
+			judged.Verdict, judged.Why, judged.Longer, judged.Limited = claims.Inconclusive, h.Meta.Shortage, 0, true
+		}
+		s.Claims = append(s.Claims, judged)
+	}
+}
+
+func isClaimed(stated []claims.Claim, metric string) bool {
+	return slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == metric })
+}
+
+// plannedRates divides the rate that was asked for among the operations.
+func (s *Summary) plannedRates(mix map[string]float64) map[string]float64 {
+	if len(s.Latency.Ops) == 1 {
+		mix = map[string]float64{s.Latency.Ops[0]: 1}
+	}
+	rates := map[string]float64{latency.All: s.Meta.Rate}
+	for op, share := range mix {
+		rates[op] = s.Meta.Rate * share
+	}
+	return rates
+}
+
+func (f Fidelity) contention() claims.Contention {
+	if f.Cores == 0 || f.AllCPU == 0 {
+		return claims.Contention{}
+	}
+	cores := float64(f.Cores)
+	return claims.Contention{Own: (f.AllCPU - f.OtherCPU) / cores, Others: max(f.OtherCPU, f.OtherCPUPeak)/cores + f.Steal}
+}

@@ -1,0 +1,96 @@
+package summary
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// FiguresFile has all the Figures of a run. verdict.json only has room for the main ones.
+const FiguresFile = "metrics.json"
+
+// Figures are the values of a run's metrics, by the names that claims use. They are in seconds, bytes, operations per second, or shares
+// from 0 to 1.
+type Figures struct {
+	Metrics     map[string]float64 `json:"metrics,omitempty"`
+	LowerBounds []string           `json:"lower_bounds,omitempty"` // the metrics whose true values may be higher
+}
+
+// FiguresOf returns all figures of a run, with nine significant digits.
+func FiguresOf(s *Summary) (f Figures) {
+	for _, name := range slices.Sorted(maps.Keys(s.figures)) {
+		quantity := s.figures[name]
+		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(quantity.Value, 'g', 9, 64), 64) // it is a number
+		f.add(name, rounded, quantity.AtLeast)
+	}
+	return f
+}
+
+func (f *Figures) add(name string, value float64, atLeast bool) {
+	if f.Metrics == nil {
+		f.Metrics = map[string]float64{}
+	}
+	f.Metrics[name] = value
+	if atLeast && !slices.Contains(f.LowerBounds, name) {
+		f.LowerBounds = append(f.LowerBounds, name)
+	}
+}
+
+// mainFigures returns the claimed figures, and those of the whole load that no other field of verdict.json has.
+func (d Document) mainFigures() (main Figures) {
+	names := d.ClaimedMetrics()
+	for _, c := range claims.Subjects(nil) {
+		m := c.Metric
+		if c.Op == latency.All || m.Name == "availability" || !m.PerOp && !m.OfMembers && !m.Counted {
+			names = append(names, c.Name())
+		}
+	}
+	for _, name := range names {
+		if value, known := d.Metrics[name]; known {
+			main.add(name, value, slices.Contains(d.LowerBounds, name))
+		}
+	}
+	return main
+}
+
+// Measure returns a figure of the run, such as "read.p99{quiet}".
+func (d Document) Measure(name string) (units.Quantity, bool) {
+	c, err := claims.ParseName(name)
+	if err != nil {
+		return units.Quantity{}, false
+	}
+	if _, known := d.Metrics[c.Name()]; !known && c.Phase == latency.Quiet && d.FaultCount() == 0 {
+		c.Phase = latency.All
+	}
+	quantity := c.Unit.Quantity(0)
+	value, known := d.Metrics[c.Name()]
+	quantity.Value, quantity.AtLeast = value, slices.Contains(d.LowerBounds, c.Name())
+	if !known && c.To == 0 && !d.Untimed {
+		quantity.Value, quantity.AtLeast, known = d.derive(c)
+	}
+	return quantity, known
+}
+
+// MetricNames lists the run's figures for the whole load, in the order of the metrics table.
+func (d Document) MetricNames() (names []string) {
+	for _, c := range claims.Subjects(slices.Sorted(maps.Keys(d.Ops))) {
+		if _, known := d.Measure(c.Name()); known {
+			names = append(names, c.Name())
+		}
+	}
+	return names
+}
+
+// ClaimedMetrics lists the figures that the run's claims are about.
+func (d Document) ClaimedMetrics() (names []string) {
+	for _, line := range d.Claims {
+		if c, err := claims.Parse(line.Expr); err == nil && c.Unit != claims.Truth && !slices.Contains(names, c.Name()) {
+			names = append(names, c.Name())
+		}
+	}
+	return names
+}
