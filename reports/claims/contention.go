@@ -42,13 +42,20 @@ func (j *Judged) mayHoldIfIdle(f Facts) bool {
 	switch {
 	case c.Others == 0 || c.Others >= .5 || f.Untrusted != "":
 		return true
-	case j.Unit == Rate:
-		return !(max(j.Value, j.Hi)*sharedResources/(1-c.Others) < j.Limit)
-	case j.Unit == Duration && c.Own+c.Others < 1:
-		slowdown := sharedResources * (1 - c.Own) / (1 - c.Own - c.Others)
-		return j.Holds((j.Lo - wakeUps*float64(j.schedulingDelay(f.Recording))) / slowdown)
+	case j.Metric.Unit == Rate:
+		return j.Holds(0) || j.Holds(j.Value*sharedResources/(1-c.Others))
+	case j.Metric.Unit != Duration || j.Unit == Elections || c.Own+c.Others >= 1 || !j.Holds(0):
+		return true
 	}
-	return true
+	took, waited := j.Value, wakeUps*float64(j.schedulingDelay(f.Recording))
+	if j.Confidence == 1 {
+		took = j.Lo
+	}
+	if j.Unit == Ratio {
+		waited /= j.baseValue
+	}
+	slowdown := sharedResources * (1 - c.Own) / (1 - c.Own - c.Others)
+	return j.Holds((took - waited) / slowdown)
 }
 
 // schedulingDelay estimates how long a thread waited for a CPU, by how late the load generator woke up.

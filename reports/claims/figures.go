@@ -89,17 +89,25 @@ func Figures(f Facts, stated []Claim) map[string]units.Quantity {
 		add(c, f)
 	}
 	f.histograms = map[[2]string]*latency.Histogram{}
-	op := ""
+	measuredAs := map[string]string{} // for a set of operations, the first name that stood for it
 	for _, c := range Subjects(f.Recording.Ops) {
-		if c.Op != op { // histograms are large
-			clear(f.histograms)
-			op = c.Op
+		twin := c
+		if c.Metric.PerOp {
+			ops := strings.Join(latency.Included(c.Op, f.Recording.Ops), " ")
+			if ops == "" {
+				continue
+			}
+			if measuredAs[ops] == "" {
+				measuredAs[ops] = c.Op
+				clear(f.histograms) // they are large
+			}
+			twin.Op = measuredAs[ops]
 		}
-		if !slices.ContainsFunc(f.Recording.Ops, func(sent string) bool { return latency.Includes(op, sent) }) && op != "" {
-			continue
-		}
-		for _, c.Phase = range phases {
-			if c.Phase == latency.All || !c.Metric.WholeRun {
+		for _, phase := range phases {
+			c.Phase, twin.Phase = phase, phase
+			if quantity, known := figures[twin.Name()]; known {
+				figures[c.Name()] = quantity
+			} else if twin.Op == c.Op {
 				add(c, f)
 			}
 		}

@@ -41,6 +41,7 @@ type Judged struct {
 	Limited     bool          // it is inconclusive because Whitewater was the limit
 	unsupported bool          // the value is a percentile of too few samples, so it isn't shown
 	part        float64       // of the run, that is of the claim's phase
+	baseValue   float64       // of the phase that a Ratio is relative to
 	observed    bool          // the value is judged as it was observed, without a confidence interval
 	final       bool          // the load is over
 }
@@ -204,7 +205,7 @@ func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 	j.Lo, j.Hi = j.interval(s, statistic)
 	j.decide()
 	if j.Verdict == Inconclusive {
-		j.longer(len(s.seconds))
+		j.longer(s, statistic)
 	}
 }
 
@@ -234,10 +235,13 @@ func (j *Judged) tooShort(seconds int) bool {
 
 // longer estimates how much more of the phase would narrow the interval to one side. The standard error falls with the square root of
 // the time, and the interval also reaches fewer standard errors far once the phase has more parts.
-func (j *Judged) longer(seconds int) {
-	reach, distance := j.Hi-j.Value, math.Abs(j.Value-j.Limit)
-	if j.Lo > 0 && j.Limit > 0 { // the interval is a factor
-		reach, distance = math.Log(j.Hi/j.Value), math.Abs(math.Log(j.Limit/j.Value))
+func (j *Judged) longer(s sample, statistic func([]int64) float64) {
+	seconds := len(s.seconds)
+	batches := min(seconds, mostParts) // two or three would estimate the standard error poorly
+	lo, hi := s.interval(statistic, batches)
+	reach, distance := hi-j.Value, math.Abs(j.Value-j.Limit)
+	if lo > 0 && j.Limit > 0 { // the interval is a factor
+		reach, distance = math.Log(hi/j.Value), math.Abs(math.Log(j.Limit/j.Value))
 	}
 	const (
 		precision = .002 // of a latency; no run tells a value from a limit that is closer
@@ -247,7 +251,7 @@ func (j *Judged) longer(seconds int) {
 		j.Longer = time.Hour
 		return
 	}
-	standardError := reach / work.Student(parts(seconds)-1)
+	standardError := reach / work.Student(batches-1)
 	distance = max(distance, standardError) // a value that is closer than that is probably so by chance
 	enough := seconds + Block
 	for ; enough-seconds < int(time.Hour.Seconds()); enough += Block {

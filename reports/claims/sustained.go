@@ -77,10 +77,8 @@ func (j *Judged) sustained(f Facts) {
 func (j *Judged) offered(f Facts, whole latency.Stretch) float64 {
 	planned, known := f.Planned[j.Op]
 	if !known {
-		for _, op := range f.Recording.Ops {
-			if latency.Includes(j.Op, op) {
-				planned += f.Planned[op]
-			}
+		for _, op := range latency.Included(j.Op, f.Recording.Ops) {
+			planned += f.Planned[op]
 		}
 	}
 	const deviations = 4.5 // chance exceeds that in fewer than one run of 100,000

@@ -19,6 +19,16 @@ func Includes(selector, op string) bool {
 	return selector == "" || selector == All || selector == op
 }
 
+// Included returns those of the operations that a selector includes.
+func Included(selector string, ops []string) (included []string) {
+	for _, op := range ops {
+		if Includes(selector, op) {
+			included = append(included, op)
+		}
+	}
+	return included
+}
+
 var readOnly = func() map[string]bool {
 	byName := map[string]bool{}
 	for kind := range history.Kinds {

@@ -49,10 +49,7 @@ func (d Document) outcomes(selector string) (sum OpLine) {
 
 // latencySets returns those of a claim's operations, or nil if any is about another phase. Without faults, the whole load is quiet.
 func (d Document) latencySets(c claims.Claim) (sets []LatencySet) {
-	for _, op := range slices.Sorted(maps.Keys(d.Latency)) {
-		if !latency.Includes(c.Op, op) {
-			continue
-		}
+	for _, op := range latency.Included(c.Op, slices.Sorted(maps.Keys(d.Latency))) {
 		set := d.Latency[op]
 		if set.Phase != c.Phase && (c.Phase != latency.All || d.FaultCount() > 0) {
 			return nil
