@@ -72,7 +72,7 @@ func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, re
 	if v.Claims, err = differenceClaims(c.claims); err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(v.Claims, func(c claims.Claim) bool { return c.Metric.Counted != r.Simulated }); i >= 0 {
+	if i := slices.IndexFunc(v.Claims, func(c claims.Claim) bool { return c.Metric.Counted != r.Simulated && !c.Metric.Timeless }); i >= 0 {
 		return usagef("--claim %q: with --simulate, claims are about work, such as 'work.instructions < +2%%'; without it, about anything else", c.claims[i])
 	}
 	switch {

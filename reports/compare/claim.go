@@ -15,7 +15,7 @@ import (
 type Judged struct {
 	claims.Claim
 	Verdict  claims.Verdict
-	From, To float64 // medians of the two sides, in milliseconds or per second; NaN if there are none
+	From, To float64 // medians of the two sides, in the unit of a Row; NaN if there are none
 	Change   float64 // as a share, with its 95 % interval
 	Lo, Hi   float64
 	Why      string // of one that is inconclusive
@@ -53,27 +53,27 @@ func (c *Comparison) judge(claim claims.Claim) Judged {
 		return c.judgeWork(claim)
 	}
 	j := Judged{Claim: claim, From: math.NaN(), To: math.NaN(), Change: math.NaN(), Lo: math.NaN(), Hi: math.NaN()}
-	m := metric{value: func(r Run) (float64, bool) { return r.measured(claim) }}
-	base, other := m.values(c.Base), m.values(c.New)
+	m := claimedMetric(claim)
+	base, other, paired := m.samples(c.Base, c.New)
 	switch {
 	case len(base) == 0 || len(other) == 0:
 		j.Why = "it was not measured on both sides"
-		if slices.ContainsFunc(slices.Concat(c.Base, c.New), func(r Run) bool { return r.Latencies == nil }) && !claim.Metric.OfMembers && !c.Counted() {
-			j.Why += "; a baseline file has the rate, p50, p99, and p99.9 of each kind of operation, and after faults only for {quiet}"
+		if slices.ContainsFunc(slices.Concat(c.Base, c.New), func(r Run) bool { return r.Document.Metrics == nil }) && !c.Counted() {
+			j.Why += "; runs and baselines of older releases have fewer metrics, and after faults only the latencies of {quiet}"
 		}
 		return j
 	case min(len(base), len(other)) < LeastRuns:
 		j.Why = fmt.Sprintf("each side needs %d runs, and there are %d and %d", LeastRuns, len(base), len(other))
 	}
 	j.From, j.To = median(base), median(other)
-	j.Change = j.To/j.From - 1
-	j.Lo, j.Hi = interval(base, other)
+	e := estimateChange(base, other, paired)
+	j.Change, j.Lo, j.Hi = e.change, e.lo, e.hi
 	if j.Why != "" {
 		return j
 	}
 	switch low, high := j.Holds(j.Lo), j.Holds(j.Hi); {
-	case math.IsNaN(j.Lo) || math.IsNaN(j.Hi):
-		j.Why = "there is no notable change"
+	case c.newlyCensored(m) && low != j.Holds(math.Inf(1)):
+		j.Why = "the new runs only have lower bounds for it"
 	case low && high:
 		j.Verdict = claims.Met
 	case !low && !high:
@@ -81,77 +81,21 @@ func (c *Comparison) judge(claim claims.Claim) Judged {
 	default:
 		j.Why = "the interval contains the limit: more runs would narrow it"
 	}
-	if j.Verdict == claims.Inconclusive || claim.Metric.OfMembers && claim.Metric.Unit != claims.Duration {
+	missed := j.Verdict == claims.Missed
+	if j.Verdict == claims.Inconclusive || !m.dependsOnMachine(missed) {
 		return j
 	}
-	missed := j.Verdict == claims.Missed
-	if j.Why = c.doubt(missed, func(base, other []Run) bool {
-		before, after := m.values(base), m.values(other)
+	if j.Why = c.doubt(missed, j.Change, func(base, other []Run) bool {
+		before, after, paired := m.samples(base, other)
 		if len(before) == 0 || len(after) == 0 {
 			return false
 		}
-		lo, hi := interval(before, after)
-		return j.Holds(lo) != missed && j.Holds(hi) != missed
+		e := estimateChange(before, after, paired)
+		return j.Holds(e.lo) != missed && j.Holds(e.hi) != missed
 	}); j.Why != "" {
 		j.Verdict = claims.Inconclusive
 	}
 	return j
-}
-
-// measured is what a run says of a claim's metric: a percentile in milliseconds, or a rate per second.
-func (r Run) measured(c claims.Claim) (float64, bool) {
-	if r.Document.Work != nil { // its times are simulated
-		return 0, false
-	}
-	if c.Metric.OfMembers {
-		return memberMetric(c.Metric).value(r)
-	}
-	if c.Metric.Name == "rate" {
-		return r.rate(c.Op, c.Phase)
-	}
-	set, ok := r.Document.Latency[c.Op]
-	if c.Op == latency.All && len(r.Document.Latency) == 1 {
-		for _, only := range r.Document.Latency {
-			set, ok = only, true
-		}
-	}
-	v, known := map[string]float64{"p50": set.P50, "p99": set.P99, "p99.9": set.P999, "mean": set.Mean}[c.Metric.Name]
-	known = known && (v > 0 || c.Metric.Name != "mean") // older releases wrote no mean
-	if ok && known && r.covers(set, c.Phase) {          // the figure of the table, which the log has with another precision
-		return v, true
-	}
-	if h := r.Histogram(c.Op, c.Phase); h.Count() > 0 {
-		if c.Metric.Name == "mean" {
-			return float64(h.Mean()) / 1e6, true
-		}
-		return float64(h.Quantile(c.Metric.Quantile)) / 1e6, true
-	}
-	return 0, false
-}
-
-// covers reports whether the figures of verdict.json are those of a phase. Without faults, the whole load is quiet.
-func (r Run) covers(set summary.LatencySet, phase string) bool {
-	whole := set.Phase == latency.Quiet && phase == latency.All && r.Document.FaultCount() == 0
-	return set.PerSecond > 0 && (set.Phase == phase || whole)
-}
-
-// rate is known of the phase that verdict.json tells of, and of the whole load.
-func (r Run) rate(op, phase string) (sum float64, ok bool) {
-	for name, set := range r.Document.Latency {
-		if (op == latency.All || op == name) && r.covers(set, phase) {
-			sum, ok = sum+set.PerSecond, true
-		}
-	}
-	if phase != latency.All || ok {
-		return sum, ok
-	}
-	var n int64
-	for name, count := range r.Document.Ops {
-		if op == latency.All || op == name {
-			n += count.OK
-		}
-	}
-	return float64(n) / r.Document.Seconds, n > 0 && r.Document.Seconds > 0
 }
 
 // Histogram is all that a run's log has of an operation in a phase, from due time; either may be "all".
@@ -165,7 +109,7 @@ func (r Run) Histogram(op, phase string) *latency.Histogram {
 		if of == latency.Send.String() || strings.HasPrefix(of, latency.Send.String()+".") {
 			continue
 		}
-		if (op == latency.All || op == name) && (phase == latency.All || phase == of) {
+		if latency.Includes(op, name) && (phase == latency.All || phase == of) {
 			sum.Merge(h)
 		}
 	}

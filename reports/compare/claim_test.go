@@ -65,14 +65,14 @@ func TestClaimsDecide(t *testing.T) {
 		t.Errorf("without claims: %s, exit %d", c.Word(), c.Exit)
 	}
 	c.Judge(difference(t, "read.p50{quiet} < +30%", "read.p95{quiet} < +5%", "read.p50{quiet} < +5%"))
-	if c.Exit != summary.ExitClaim || !strings.HasPrefix(c.Reason, "claim missed: read.p50{quiet} < +5%, measured +9.8 %") {
+	if c.Exit != summary.ExitClaim || !strings.HasPrefix(c.Reason, "claim missed: read.p50{quiet} < +5%, measured +9.1 %") {
 		t.Errorf("exit %d: %s", c.Exit, c.Reason)
 	}
 	var text, doc bytes.Buffer
 	if err := compare.WriteText(&text, c); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"\n  ✓ read.p50{quiet} < +30%  +9.8 % (", "\n  ? read.p95{quiet} < +5%   it was not measured", "\n  ✗ read.p50{quiet} < +5%   +9.8 % (", "CLAIM MISSED  claim missed"} {
+	for _, want := range []string{"\n  ✓ read.p50{quiet} < +30%  +9.1 % (", "\n  ? read.p95{quiet} < +5%   it was not measured", "\n  ✗ read.p50{quiet} < +5%   +9.1 % (", "CLAIM MISSED  claim missed"} {
 		if !strings.Contains(text.String(), want) {
 			t.Errorf("lacks %q:\n%s", want, text.String())
 		}

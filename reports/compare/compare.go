@@ -6,11 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/perf/benchmath"
-
-	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
+	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -19,15 +17,10 @@ import (
 // four, even the most extreme order comes by chance in 3 of 100 cases, and is undone by a single run out of place.
 const LeastRuns = 6
 
-// The test's level, and the size of the bootstrap.
-const (
-	alpha      = .05
-	resamples  = 1000
-	confidence = .95
-)
-
 // UsualTolerance stands for 5 % in rates and latencies, and for the tolerance that each kind of counted work has.
 const UsualTolerance = -1
+
+const defaultTolerance = .05
 
 // Comparison is what the comparison of two sets of runs came to.
 type Comparison struct {
@@ -52,27 +45,29 @@ type Comparison struct {
 // Row compares one metric.
 type Row struct {
 	Metric   string // "read p99"
-	Unit     string // "ms", "/s", "bytes", "runs", "count"
+	Unit     string // "ms", "/s", "%", "bytes", "runs", "count"
 	Higher   bool   // more is better
 	Base     []float64
 	New      []float64
 	From, To float64 // medians, or means for counted work
 	Change   float64 // of the median, as a share: .12 is 12 % more
 	Lo, Hi   float64 // the change's 95 % interval
-	P        float64 // Mann-Whitney; NaN for counted work
+	P        float64 // see pValue; NaN for counted work
 	Verdict  string  // "same", "better", "worse", "undecided", "too few runs"
-	// OfMembers marks what members use. It is shown, but only a claim about it decides a comparison.
+	// OfMembers marks a secondary metric, such as what members use. It is shown, but only a claim about it decides a comparison.
 	OfMembers bool
 	Tolerance float64 // only of counted work
 
-	counted *work.Metric // nil = it isn't work
-	outcome string       // for a bad outcome: its name, and how many runs of each side have it
-	doubt   string       // why it is undecided although the figures are clear
+	counted  *work.Metric // nil = it isn't work
+	outcome  string       // for a bad outcome: its name, and how many runs of each side have it
+	doubt    string       // why it is undecided although the figures are clear
+	suspect  bool         // its estimate is beyond the tolerance
+	resolved bool         // the runs rule out a gross regression; see Comparison.resolution
+	noisy    bool         // it only passes for that reason
 }
 
-// Compare compares new runs with base runs. A metric is worse only if the rank test says that the sets differ, and the
-// whole interval of the change lies beyond the tolerance: a difference may be sure, and still too small to matter. It is
-// the same only if the interval ends before the tolerance does; otherwise the runs cannot say.
+// Compare compares new runs with base runs. A metric is worse only if the sets differ significantly, and the whole interval of the
+// change lies beyond the tolerance. docs/reference/metrics.md has the rules for a pass.
 //
 // Runs that have counted work are only compared by that, with the interval of Student's t.
 func Compare(base, other []Run, tolerance float64) *Comparison {
@@ -85,7 +80,7 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 		c.compareWork()
 	} else {
 		if c.machines = otherMachines(base, other); c.usual {
-			c.Tolerance = .05
+			c.Tolerance = defaultTolerance
 		}
 		c.Warnings = append(c.Warnings, timeWarnings(base, other)...)
 		c.compareTimes()
@@ -98,107 +93,6 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 	c.compareOutcomes()
 	c.conclude()
 	return c
-}
-
-func (c *Comparison) compareTimes() {
-	for _, m := range metricsOf(c.Base, c.New) {
-		row := Row{Metric: m.name, Unit: m.unit, Higher: m.higher, Base: m.values(c.Base), New: m.values(c.New), OfMembers: m.ofMembers}
-		if len(row.Base) == 0 || len(row.New) == 0 {
-			if !m.ofMembers {
-				c.Warnings = append(c.Warnings, fmt.Sprintf("%s was measured on one side only", m.name))
-			}
-			continue
-		}
-		row.compare(c.Tolerance)
-		c.question(&row, m)
-		c.Rows = append(c.Rows, row)
-	}
-}
-
-func (r *Row) compare(tolerance float64) {
-	r.From, r.To = median(r.Base), median(r.New)
-	r.Change = r.To/r.From - 1
-	result := benchmath.AssumeNothing.Compare(sample(r.Base), sample(r.New))
-	r.P = result.P
-	r.Lo, r.Hi = interval(r.Base, r.New)
-	if r.Verdict = r.shows(tolerance); min(len(r.Base), len(r.New)) < LeastRuns {
-		r.Verdict = "too few runs"
-	}
-}
-
-// shows returns the verdict of a row's test and interval.
-func (r *Row) shows(tolerance float64) string {
-	worse, better, within := r.Lo > tolerance, r.Hi < -tolerance, r.Hi <= tolerance
-	if r.Higher {
-		worse, better, within = better, worse, r.Lo >= -tolerance
-	}
-	switch {
-	case r.P < alpha && worse:
-		return "worse"
-	case r.P < alpha && better:
-		return "better"
-	case within:
-		return "same"
-	}
-	return "undecided"
-}
-
-// question leaves a row about speed undecided if the machine may be the reason for its verdict.
-func (c *Comparison) question(r *Row, m metric) {
-	if r.Unit == "bytes" || r.Verdict == "too few runs" {
-		return
-	}
-	if r.Verdict == "undecided" {
-		r.doubt = c.machines
-		return
-	}
-	slower := r.Verdict == "worse"
-	r.doubt = c.doubt(slower, func(base, other []Run) bool {
-		part := Row{Higher: r.Higher, Base: m.values(base), New: m.values(other)}
-		if len(part.Base) == 0 || len(part.New) == 0 {
-			return false
-		}
-		part.compare(c.Tolerance)
-		verdict := part.shows(c.Tolerance)
-		return verdict != "undecided" && (verdict == "worse") == slower
-	})
-	if r.doubt != "" {
-		r.Verdict = "undecided"
-	}
-}
-
-func sample(values []float64) *benchmath.Sample {
-	return benchmath.NewSample(slices.Clone(values), &benchmath.Thresholds{CompareAlpha: alpha})
-}
-
-// interval is the bootstrap interval of the ratio of the medians, less one. The same figures always get the same interval, in any order, and
-// whether a row or a claim asks for it.
-func interval(base, other []float64) (lo, hi float64) {
-	base, other = slices.Sorted(slices.Values(base)), slices.Sorted(slices.Values(other))
-	rng := seed.Seed(len(base)).Stream("compare", len(other))
-	draws := make([]float64, resamples)
-	a, b := make([]float64, len(base)), make([]float64, len(other))
-	for i := range draws {
-		for j := range a {
-			a[j] = base[rng.IntN(len(base))]
-		}
-		for j := range b {
-			b[j] = other[rng.IntN(len(other))]
-		}
-		draws[i] = median(b)/median(a) - 1
-	}
-	slices.Sort(draws)
-	tail := int((1 - confidence) / 2 * resamples)
-	return draws[tail], draws[resamples-1-tail]
-}
-
-func median(values []float64) float64 {
-	sorted := slices.Sorted(slices.Values(values))
-	n := len(sorted)
-	if n%2 == 1 {
-		return sorted[n/2]
-	}
-	return (sorted[n/2-1] + sorted[n/2]) / 2
 }
 
 func (c *Comparison) conclude() {
@@ -226,11 +120,7 @@ func (c *Comparison) conclude() {
 		c.Exit = summary.ExitUnknown
 		c.Reason = fmt.Sprintf("undecided: %s may be worse by more than %.3g %%, or not: more runs would narrow the intervals", list(undecided), 100*c.Tolerance)
 	default:
-		c.Exit, c.Reason = summary.ExitPass, fmt.Sprintf("no metric is worse by more than %.3g %%", 100*c.Tolerance)
-		if i := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Verdict == "worse" }); i >= 0 {
-			c.Reason = fmt.Sprintf("no rate or latency is worse by more than %.3g %%; what members use only counts with a claim, such as '%s < +10%%'",
-				100*c.Tolerance, c.Rows[i].Metric)
-		}
+		c.Exit, c.Reason = summary.ExitPass, c.passReason()
 	}
 }
 
@@ -312,6 +202,10 @@ func (r Row) Show(v float64) string {
 		return claims.ShowDuration(millis(v))
 	case "bytes":
 		return claims.ShowBytes(v)
+	case "%":
+		return units.ShowShare(v / 100)
+	case "count":
+		return units.Quantity{Unit: units.Number, Value: v}.String()
 	case "runs":
 		return spelling.Count(int(v), "run")
 	case "/s":
@@ -332,8 +226,11 @@ func (r Row) ShowInterval() string {
 }
 
 func percent(share float64) string {
-	if math.IsNaN(share) || math.IsInf(share, 0) {
+	if math.IsNaN(share) || math.IsInf(share, -1) {
 		return ""
+	}
+	if math.IsInf(share, 1) {
+		return "+∞"
 	}
 	if share >= 9 { // a factor is easier to read than thousands of per cent
 		return "× " + claims.Thousands(int64(math.Round(1+share)))

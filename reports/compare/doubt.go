@@ -48,9 +48,12 @@ func undisturbed(runs []Run) []Run {
 // whether other runs lead to it, too.
 //
 // A busy machine only makes runs slower. So it can fake a regression if the new runs were disturbed, and hide one if only the base was.
-func (c *Comparison) doubt(slower bool, holds func(base, other []Run) bool) string {
+func (c *Comparison) doubt(slower bool, change float64, holds func(base, other []Run) bool) string {
 	if c.machines != "" {
 		return c.machines
+	}
+	if c.equallyBusy(change) {
+		return ""
 	}
 	base, other := undisturbed(c.Base), undisturbed(c.New)
 	enough := func(runs []Run) bool { return len(runs) >= LeastRuns/2 }
@@ -61,6 +64,36 @@ func (c *Comparison) doubt(slower bool, holds func(base, other []Run) bool) stri
 		return busy("base", c.Base)
 	}
 	return ""
+}
+
+func (c *Comparison) interleaved() bool {
+	return interleaved(chronological(c.Base), chronological(c.New))
+}
+
+// equallyBusy reports whether the machine has disturbed both sides alike. Taking turns ensures that, unless the disturbance has followed
+// the turns. Otherwise, other programs must have used as much CPU time, and the load generator must have waited as long for a CPU: the
+// first of these alone stops growing once the machine is full. That is only a rough match, so it only counts for a gross change.
+func (c *Comparison) equallyBusy(change float64) bool {
+	if c.interleaved() {
+		difference := len(undisturbed(c.Base)) - len(undisturbed(c.New))
+		return 2*max(difference, -difference) <= len(c.Base)
+	}
+	alike := func(of func(summary.FidelityLine) float64) bool {
+		var medians []float64
+		for _, side := range [][]Run{c.Base, c.New} {
+			var values []float64
+			for _, r := range side {
+				values = append(values, of(r.Document.Fidelity))
+			}
+			medians = append(medians, median(values))
+		}
+		const similar = 1.25
+		return slices.Min(medians) > 0 && slices.Max(medians) <= similar*slices.Min(medians)
+	}
+	const grossFactor = 1.5
+	return max(1+change, 1/(1+change)) >= grossFactor &&
+		alike(func(f summary.FidelityLine) float64 { return f.CPUOthers + f.CPUSteal }) &&
+		alike(func(f summary.FidelityLine) float64 { return f.SlipP99 })
 }
 
 // busy describes the disturbed runs of a side that has some.

@@ -14,7 +14,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
-	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -159,70 +158,6 @@ func ReadBaseline(r io.Reader) (runs []Run, err error) {
 		}
 		runs = append(runs, run)
 	}
-}
-
-// metric is something that runs are compared by.
-type metric struct {
-	name, unit string
-	higher     bool
-	ofMembers  bool
-	value      func(Run) (float64, bool)
-}
-
-func (m metric) values(runs []Run) (all []float64) {
-	for _, r := range runs {
-		if v, ok := m.value(r); ok {
-			all = append(all, v)
-		}
-	}
-	return all
-}
-
-// metricsOf are those of every operation that the runs measured: p50, p99 and rate, of the quiet phase where there is
-// one.
-func metricsOf(base, other []Run) (all []metric) {
-	ops := map[string]bool{}
-	for _, r := range slices.Concat(base, other) {
-		for op := range r.Document.Latency {
-			ops[op] = true
-		}
-	}
-	for _, op := range slices.Sorted(maps.Keys(ops)) {
-		worked := !slices.ContainsFunc(base, func(r Run) bool { return r.Document.Ops[op].OK == 0 })
-		of := func(figure string, pick func(summary.LatencySet) float64) func(Run) (float64, bool) {
-			return func(r Run) (float64, bool) {
-				set, ok := r.Document.Latency[op]
-				if figure == "rate" && neverSucceeds(r.Document.Ops[op]) && worked {
-					return 0, true
-				}
-				unknown := lowerBound(set, figure) && millis(pick(set)) < claims.LeastBound
-				return pick(set), ok && set.PerSecond > 0 && !unknown
-			}
-		}
-		all = append(all,
-			metric{name: op + " p50", unit: "ms", value: of("p50", func(s summary.LatencySet) float64 { return s.P50 })},
-			metric{name: op + " p99", unit: "ms", value: of("p99", func(s summary.LatencySet) float64 { return s.P99 })},
-			metric{name: op + " rate", unit: "/s", higher: true, value: of("rate", func(s summary.LatencySet) float64 { return s.PerSecond })},
-		)
-	}
-	for _, m := range claims.Metrics {
-		if m.OfMembers {
-			all = append(all, memberMetric(m))
-		}
-	}
-	return all
-}
-
-// memberMetric is something that members use, in milliseconds or bytes.
-func memberMetric(m claims.Metric) metric {
-	unit, scale := "bytes", 1.0
-	if m.Unit == claims.Duration {
-		unit, scale = "ms", 1000
-	}
-	return metric{name: m.Name, unit: unit, ofMembers: true, value: func(r Run) (float64, bool) {
-		value := r.Document.Members[m.Name]
-		return value * scale, value > 0
-	}}
 }
 
 func lowerBound(set summary.LatencySet, figure string) bool {

@@ -25,7 +25,7 @@ func WriteText(w io.Writer, c *Comparison) error {
 }
 
 // Text returns the comparison with its verdict first, in lines of a width; 0 = any. Unless it is verbose, it leaves out
-// what members use if that hasn't changed, the tests' figures, and all explanations but the first.
+// secondary metrics that haven't changed, the tests' figures, and all explanations but the first.
 func (c *Comparison) Text(verbose bool, width int) string {
 	var b strings.Builder
 	b.WriteString(layout.Fields([][]string{{c.Word(), fmt.Sprintf("%s  (exit %d)", c.Reason, c.Exit)}}, "", width))
@@ -34,7 +34,7 @@ func (c *Comparison) Text(verbose bool, width int) string {
 	if !verbose {
 		shown.Explanations, shown.Warnings = c.Explanations[:min(1, len(c.Explanations))], c.briefWarnings()
 		shown.Rows = slices.DeleteFunc(slices.Clone(c.Rows), func(r Row) bool {
-			return r.OfMembers && r.Verdict != "worse" && r.Verdict != "better"
+			return (r.OfMembers || r.Verdict == "same" && r.From+r.To == 0 && r.counted == nil) && r.Verdict != "worse" && r.Verdict != "better"
 		})
 	}
 	rows := shown.table()
@@ -101,6 +101,9 @@ func (c *Comparison) heading() string {
 	if c.Counted() {
 		return text + " · work for each operation, counted in simulations"
 	}
+	if c.interleaved() {
+		text += " · interleaved"
+	}
 	return fmt.Sprintf("%s · tolerance %.3g %%", text, 100*c.Tolerance)
 }
 
@@ -111,12 +114,12 @@ func (c *Comparison) table() [][]string {
 		rows[0][testColumn] = "tolerance"
 	}
 	for _, r := range c.Rows {
-		rows = append(rows, []string{r.Metric, r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict] + " " + r.Verdict})
+		rows = append(rows, []string{r.Metric, r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict] + " " + r.ShowVerdict()})
 	}
 	return rows
 }
 
-// ShowTest writes the probability of the rank test, or the tolerance of counted work.
+// ShowTest writes the p-value, or the tolerance of counted work.
 func (r Row) ShowTest() string {
 	if r.counted != nil {
 		return fmt.Sprintf("%.3g %%", 100*r.Tolerance)

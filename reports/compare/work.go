@@ -80,7 +80,8 @@ func (c *Comparison) workRow(m work.Metric) (r Row, measured bool) {
 		r.Tolerance = kind.Tolerance
 	}
 	base, other, paired := c.sides(m)
-	values := metric{value: func(r Run) (float64, bool) { return r.Document.Work.Value(m) }}.values
+	subject, _ := claims.ParseName(m.Name()) // all counted metrics are in the table
+	values := claimedMetric(subject).values
 	r.Base, r.New = values(base), values(other)
 	if len(base) == 0 || len(other) == 0 {
 		return r, false
@@ -306,13 +307,14 @@ func Describe(cause work.Cause) string {
 }
 
 // Repeated is for a comparison that is made again after every pair of runs, until it is decided. One of so many 95 %
-// intervals is bound to be wrong, so counted work then has to be further beyond its tolerance. It is called before Judge.
+// intervals is bound to be wrong, so a regression then needs stronger evidence. It is called before Judge.
 func (c *Comparison) Repeated() {
 	for i, r := range c.Rows {
 		if r.counted != nil && r.Verdict == "worse" && r.barelyWorse() {
 			c.Rows[i].Verdict = "undecided"
 		}
 	}
+	c.requireSignificance(alpha / repeatedLooks)
 	c.conclude()
 }
 

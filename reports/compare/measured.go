@@ -1,0 +1,188 @@
+package compare
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// This file compares what real runs have measured.
+
+// A few runs can rarely rule out a change of 5 %. Unless the user has set a tolerance, a metric without a significant regression passes if
+// the runs rule out that it has become worse by these factors.
+const (
+	steadyResolution = 1.3 // rates and median latencies
+	noisyResolution  = 1.8 // tail latencies, errors, and times after faults
+)
+
+// repeatedLooks is about how many independent tests it amounts to if runs are compared again after every pair.
+const repeatedLooks = 3
+
+func (c *Comparison) compareTimes() {
+	for _, m := range metricsOf(c.Base, c.New) {
+		row, measured := c.measuredRow(m, c.Base, c.New)
+		if !measured {
+			if m.decides() && len(row.Base)+len(row.New) > 0 {
+				c.Warnings = append(c.Warnings, fmt.Sprintf("%s was measured on one side only", m.name))
+			}
+			continue
+		}
+		if min(len(row.Base), len(row.New)) < LeastRuns {
+			row.Verdict = "too few runs"
+		}
+		c.question(&row, m)
+		c.Rows = append(c.Rows, row)
+	}
+	c.requireSignificance(alpha)
+}
+
+func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured bool) {
+	unit, scale := m.rowUnit()
+	before, after, paired := m.samples(base, other)
+	r = Row{Metric: m.name, Unit: unit, Higher: m.Higher, Base: before, New: after, OfMembers: !m.decides()}
+	if len(before) == 0 || len(after) == 0 {
+		return r, false
+	}
+	e := estimateChange(before, after, paired)
+	r.From, r.To, r.Change, r.Lo, r.Hi = median(before), median(after), e.change, e.lo, e.hi
+	if m.Negligible > 0 {
+		before, after = atLeast(before, m.Negligible*scale), atLeast(after, m.Negligible*scale)
+		e = estimateChange(before, after, paired)
+	}
+	r.P = pValue(before, after, paired)
+	worstFactor := 1 + e.hi
+	if m.Higher { // from here on, more is worse
+		worstFactor, e = 1/(1+e.lo), estimate{-e.change, -e.hi, -e.lo}
+	}
+	r.suspect = e.change > c.Tolerance
+	r.resolved = worstFactor <= c.resolution(m) || m.Negligible > 0 && e.hi*median(before) <= 2*m.Negligible*scale
+	switch {
+	case r.P < alpha && e.lo > c.Tolerance:
+		r.Verdict = "worse"
+	case r.P < alpha && e.hi < -c.Tolerance:
+		r.Verdict = "better"
+	case e.hi <= c.Tolerance:
+		r.Verdict = "same"
+	default:
+		r.concludeInsignificant()
+	}
+	return r, true
+}
+
+func atLeast(values []float64, floor float64) (raised []float64) {
+	for _, v := range values {
+		raised = append(raised, max(v, floor))
+	}
+	return raised
+}
+
+// resolution returns the factor that the runs have to rule out if they can't rule out the tolerance.
+func (c *Comparison) resolution(m metric) float64 {
+	switch {
+	case m.isSpeed() && !c.usual:
+		return 0
+	case m.isSpeed() && m.Quantile <= .5:
+		return steadyResolution
+	}
+	return noisyResolution
+}
+
+// concludeInsignificant ends a row whose runs neither show a regression nor rule one out.
+func (r *Row) concludeInsignificant() {
+	r.Verdict, r.noisy = "undecided", r.resolved
+	if r.noisy {
+		r.Verdict = "same"
+	}
+}
+
+// requireSignificance divides the risk of a false alarm among the rows that could raise one (Bonferroni).
+func (c *Comparison) requireSignificance(level float64) {
+	tests := 0
+	for _, r := range c.Rows {
+		if !r.OfMembers && !math.IsNaN(r.P) {
+			tests++
+		}
+	}
+	for i := range c.Rows {
+		if r := &c.Rows[i]; r.Verdict == "worse" && r.P >= level/float64(max(1, tests)) {
+			const large = .2 // such a change never passes for lack of significance alone
+			r.resolved = r.resolved && math.Abs(r.Change) <= large
+			r.concludeInsignificant()
+		}
+	}
+}
+
+// question leaves a row undecided if the machine may be the reason for its verdict, or if the new runs' figures may be too low.
+func (c *Comparison) question(r *Row, m metric) {
+	slower := r.Verdict == "worse"
+	switch {
+	case r.Verdict == "too few runs" || !m.dependsOnMachine(slower):
+	case r.Verdict == "undecided":
+		r.doubt = c.machines
+	default:
+		r.doubt = c.doubt(slower, r.Change, func(base, other []Run) bool {
+			part, measured := c.measuredRow(m, base, other)
+			return measured && part.Verdict != "undecided" && (part.Verdict == "worse") == slower
+		})
+	}
+	if r.doubt != "" || !slower && r.Verdict != "too few runs" && c.newlyCensored(m) {
+		r.Verdict, r.noisy = "undecided", false
+	}
+}
+
+// dependsOnMachine reports whether a slower machine could explain a verdict about the metric.
+func (m metric) dependsOnMachine(worse bool) bool {
+	return m.Unit == claims.Duration || m.Unit == claims.Rate || m.Unit != claims.Bytes && worse
+}
+
+// newlyCensored reports whether the new runs only have lower bounds for a metric that the base has measured.
+func (c *Comparison) newlyCensored(m metric) bool {
+	return m.mostlyLowerBounds(c.New) && !m.mostlyLowerBounds(c.Base)
+}
+
+// Settled reports whether more runs would be of no use: the comparison is decided, and no metric that looks worse has only passed for
+// lack of evidence.
+func (c *Comparison) Settled() bool {
+	suspect := slices.ContainsFunc(c.Rows, func(r Row) bool { return r.noisy && r.suspect && !r.OfMembers })
+	return c.Exit == summary.ExitClaim || c.Exit == summary.ExitPass && (!suspect || len(c.Claims) > 0)
+}
+
+// passReason says what the runs of a comparison without a regression have ruled out.
+func (c *Comparison) passReason() string {
+	reason := fmt.Sprintf("no metric is worse by more than %.3g %%", 100*c.Tolerance)
+	other := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Verdict == "worse" })
+	if other >= 0 {
+		reason = fmt.Sprintf("no rate or latency is worse by more than %.3g %%", 100*c.Tolerance)
+	}
+	var unseen []string
+	for _, r := range c.Rows {
+		if r.noisy && !r.OfMembers {
+			bound := r.Hi
+			if r.Higher {
+				bound = r.Lo
+			}
+			unseen = append(unseen, r.Metric+" "+percent(bound))
+		}
+	}
+	if unseen != nil {
+		reason = "no significant regression; the noise could hide up to " + list(unseen)
+	}
+	if other >= 0 {
+		reason += fmt.Sprintf("; other metrics only count with a claim, such as '%s < +10%%'", c.Rows[other].Metric)
+	}
+	return reason
+}
+
+// ShowVerdict writes the verdict for a reader. "same" stands for every row that passes without being better.
+func (r Row) ShowVerdict() string {
+	switch {
+	case r.noisy:
+		return "within noise"
+	case r.Verdict == "same" && math.Abs(r.Change) > defaultTolerance:
+		return "not worse"
+	}
+	return r.Verdict
+}
