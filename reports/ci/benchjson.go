@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -23,7 +25,10 @@ type benchItem struct {
 func WriteBenchJSON(w io.Writer, s *summary.Summary) error {
 	items := []benchItem{}
 	add := func(name string, value float64, unit string) {
-		items = append(items, benchItem{benchName(s.Meta.Scenario) + " " + name, unit, value})
+		name = scenarioName(s) + " " + name
+		if !slices.ContainsFunc(items, func(item benchItem) bool { return item.Name == name }) {
+			items = append(items, benchItem{name, unit, value})
+		}
 	}
 	if s.Timed() {
 		addTimes(s, func(name string, d time.Duration) { add(name, float64(d)/float64(time.Millisecond), "ms") })
@@ -33,6 +38,19 @@ func WriteBenchJSON(w io.Writer, s *summary.Summary) error {
 		metric := work.Metric{Kind: kind.Kind, Role: work.All}
 		if value, known := s.Work.Value(metric); known {
 			add(metric.Name(), value, benchUnit(kind.Kind, kind.Name))
+		}
+	}
+	for _, f := range figuresOf(s) {
+		value, unit := f.scaled()
+		switch {
+		case f.AtLeast: // a chart would show a lower bound as the value
+		case !f.claimed: // the action raises an alert for any item, and most metrics vary too much for that
+		case !f.Metric.Higher:
+			add(f.Name(), value, unit)
+		case f.Quantity.Unit == units.Share:
+			add("100 % - "+f.Name(), 100-value, unit)
+		case value > 0:
+			add("1 / "+f.Name(), 1000/value, "ms")
 		}
 	}
 	e := json.NewEncoder(w)

@@ -223,6 +223,9 @@ func TestBench(t *testing.T) {
 		case *benchfmt.SyntaxError:
 			t.Errorf("%v", r)
 		case *benchfmt.Result:
+			if string(r.Name.Base()) == "Metric" { // see TestEveryMetricEverywhere
+				continue
+			}
 			results++
 			if v, ok := r.Value("p99-sec"); !ok || v <= 0 || v > 60 {
 				t.Errorf("%s: p99 is %v", r.Name, v)

@@ -16,7 +16,7 @@ type perfItem struct {
 }
 
 // WritePerfdash writes the latencies in the format that Kubernetes' perfdash shows (github.com/kubernetes/perf-tests), for each
-// operation and phase.
+// operation and phase, and then every metric.
 func WritePerfdash(w io.Writer, s *summary.Summary) error {
 	items := []perfItem{}
 	for _, op := range s.Latency.Ops {
@@ -30,6 +30,15 @@ func WritePerfdash(w io.Writer, s *summary.Summary) error {
 				data[name] = float64(h.Quantile(q).Microseconds()) / 1000
 			}
 			items = append(items, perfItem{data, "ms", map[string]string{"Scenario": s.Meta.Scenario, "Operation": op, "Phase": phase}})
+		}
+	}
+	for _, f := range figuresOf(s) {
+		value, unit := f.scaled()
+		items = append(items, perfItem{map[string]float64{"Value": value}, unit, map[string]string{"Scenario": s.Meta.Scenario, "Metric": f.Name()}})
+	}
+	for _, item := range items {
+		if s.Meta.Consistency == "s" {
+			item.Labels["Consistency"] = "s"
 		}
 	}
 	e := json.NewEncoder(w)

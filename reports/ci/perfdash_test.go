@@ -25,6 +25,9 @@ func TestPerfdash(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, item := range doc.DataItems {
+		if item.Labels["Metric"] != "" { // see TestEveryMetricEverywhere
+			continue
+		}
 		want := s.Latency.Latency(item.Labels["Operation"], item.Labels["Phase"], latency.Due).Quantile(.99)
 		if got := item.Data["Perc99"]; item.Unit != "ms" || want == 0 || math.Abs(got-float64(want.Microseconds())/1000) > .002 {
 			t.Errorf("%v: p99 %v %s, want %v", item.Labels, got, item.Unit, want)

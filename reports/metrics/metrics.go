@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -134,6 +135,7 @@ func (e *exposition) run(s *summary.Summary) {
 			}
 		}
 	}
+	e.figures(summary.FiguresOf(s))
 	if s.Work != nil {
 		e.work(s.Work)
 		e.verdicts(s)
@@ -150,6 +152,18 @@ func (e *exposition) run(s *summary.Summary) {
 	e.pace(s)
 	e.cluster(s)
 	e.verdicts(s)
+}
+
+func (e *exposition) figures(f summary.Figures) {
+	e.family("whitewater_metric", "gauge", "", "Every metric, by the name that claims use. With bound=lower, the true value may be higher.")
+	for _, name := range slices.Sorted(maps.Keys(f.Metrics)) {
+		c, _ := claims.ParseName(name) // the names are canonical
+		labels := []string{"name", name, "unit", string(c.Unit.Quantity(0).Unit)}
+		if slices.Contains(f.LowerBounds, name) {
+			labels = append(labels, "bound", "lower")
+		}
+		e.sample("whitewater_metric", f.Metrics[name], labels...)
+	}
 }
 
 func (e *exposition) work(counts *work.Counts) {
