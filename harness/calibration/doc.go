@@ -5,4 +5,6 @@
 //
 // Other models have drawn outages. There, the truth is when the model was down, and its own notes of each request. Every file with figures
 // is read back and held to that truth, too. Advice to run longer is tested by following it.
+//
+// Gates must also decide: a store that is twice as bad as a limit or a baseline has to fail, and an unchanged one has to pass.
 package calibration

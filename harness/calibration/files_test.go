@@ -189,7 +189,10 @@ func (a *audit) benchmarkLines() {
 		case *benchfmt.SyntaxError:
 			a.Fatal(line)
 		case *benchfmt.Result:
-			_, phase, _ := strings.Cut(line.Name.String(), "/phase=")
+			_, phase, hasPhase := strings.Cut(line.Name.String(), "/phase=")
+			if !hasPhase {
+				continue
+			}
 			want := a.waits(phase)
 			for name, ms := range map[string]float64{"p50": want.quantile(.5), "p99": want.quantile(.99), "mean": want.mean()} {
 				got, _ := line.Value(name + "-sec")
@@ -235,6 +238,9 @@ func (a *audit) perfdash() {
 		a.Fatalf("perfdash.json has no items: %v", err)
 	}
 	for _, item := range document.DataItems {
+		if item.Labels["Metric"] != "" { // see TestEveryMetricEverywhere
+			continue
+		}
 		phase := item.Labels["Phase"]
 		a.compare("p90 of "+phase+" in perfdash.json", item.Data["Perc90"], a.waits(phase).quantile(.9))
 	}

@@ -14,8 +14,10 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -106,20 +108,35 @@ func parse(t *testing.T, text string) *scenarios.Scenario {
 
 // measure sends a scenario's load to the model, and returns Whitewater's result.
 func (m model) measure(t *testing.T, s *scenarios.Scenario) *reports.Summary {
-	return measure(t, s, func(number int, now func() time.Duration) cluster.Client {
-		running := &member{m, number, now, make(chan int, 1), make(chan struct{}, 1)}
-		running.counter <- 0
-		return running
-	})
+	return measure(t, s, m.start)
+}
+
+func (m model) start(number int, now func() time.Duration) cluster.Client {
+	running := &member{m, number, now, make(chan int, 1), make(chan struct{}, 1)}
+	running.counter <- 0
+	return running
 }
 
 // measure runs a scenario in virtual time. Its load goes to the members that start returns, and a memkv answers everything else.
 func measure(t *testing.T, s *scenarios.Scenario, start func(number int, now func() time.Duration) cluster.Client) *reports.Summary {
-	plan, err := harness.Resolve(s, "run")
+	recorded := record(t, s, start)
+	if recorded.Meta.LoadStart != s.Load.Warmup {
+		t.Fatalf("the warm-up didn't begin at time 0, so the stall is misplaced: it ended at %v", recorded.Meta.LoadStart)
+	}
+	return summarize(t, s, recorded, summary.Fidelity{})
+}
+
+// summarize judges a scenario's claims, as if the run had measured this about its machine.
+func summarize(t *testing.T, s *scenarios.Scenario, h *history.History, machine summary.Fidelity) *reports.Summary {
+	stated, err := harness.ParseClaims(s.Claims)
 	if err != nil {
 		t.Fatal(err)
 	}
-	stated, err := harness.ParseClaims(s.Claims)
+	return reports.Summarise(h, nil, reports.Options{Claims: stated, Mix: plans.Mix(s.Load), Fidelity: machine})
+}
+
+func record(t *testing.T, s *scenarios.Scenario, start func(number int, now func() time.Duration) cluster.Client) *history.History {
+	plan, err := harness.Resolve(s, "run")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -144,8 +161,5 @@ func measure(t *testing.T, s *scenarios.Scenario, start func(number int, now fun
 		}
 		recorded = rec.History()
 	})
-	if recorded.Meta.LoadStart != s.Load.Warmup {
-		t.Fatalf("the warm-up didn't begin at time 0, so the stall is misplaced: it ended at %v", recorded.Meta.LoadStart)
-	}
-	return reports.Summarise(recorded, nil, reports.Options{Claims: stated})
+	return recorded
 }
