@@ -109,6 +109,15 @@ type Fault struct {
 	// Purpose says why the harness has injected it after the load, such as ForcesElection; "" = it is a step of the schedule. Such a
 	// fault also has Storm set: it isn't counted and needn't meet the load, which older releases only accept of a storm's steps.
 	Purpose string `json:"purpose,omitempty"`
+	// Downtimes has the turn of each target, if the fault restarts them one after the other.
+	Downtimes []Downtime `json:"downtimes,omitempty"`
+}
+
+// Downtime lasts from asking a member to shut down until it is started again.
+type Downtime struct {
+	Node NodeID        `json:"node"`
+	From time.Duration `json:"from"`
+	To   time.Duration `json:"to"`
 }
 
 // Reign is the beginning of a time in which one member acknowledged all writes.

@@ -32,10 +32,7 @@ func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict
 	case m.Converged > 0:
 		checkService(f)
 		checkCatchUp(f)
-		if len(h.Faults) == 0 {
-			return f.Done(len(h.Statuses), "the members agreed "+certificate.Ago(m.Converged-m.Healed)+" after the load", "")
-		}
-		return f.Done(len(h.Statuses), "the members recovered "+certificate.Ago(m.Converged-m.Healed)+" after healing", "")
+		return f.Done(len(h.Statuses), "the members agreed "+certificate.Ago(m.Converged-m.Healed)+" after the load", "")
 	case m.FinalStart-m.Healed < m.RecoveryTime():
 		f.Doubt("no-time-to-recover", "the members didn't recover, but the run ended before their time was up")
 		return f.Done(len(h.Statuses), "", "")

@@ -215,7 +215,7 @@ func faultTable(s *summary.Summary) string {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString("| fault | at | for | took effect | without a leader | writes resumed | back at 90 % |\n|---|--:|--:|---|--:|--:|--:|\n")
+	b.WriteString("| fault | at | for | took effect | without a leader | writes resumed | back at 90 % | failover | catch-up |\n|---|--:|--:|---|--:|--:|--:|--:|--:|\n")
 	for _, f := range s.Notable() {
 		effect := "✓"
 		if f.Unverified {
@@ -223,8 +223,9 @@ func faultTable(s *summary.Summary) string {
 		} else if !f.TookEffect {
 			effect = "✗ **no**"
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s |\n", escape.Markdown(s.Describe(f.Fault)), s.Moment(f.Begin()),
-			claims.ShowDuration(f.Over()-f.Begin()), effect, claims.ShowDuration(f.LeaderGap), summary.ShowRecovery(f.Resumed), summary.ShowRecovery(f.Back))
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s | %s | %s |\n", escape.Markdown(s.Describe(f.Fault)), s.Moment(f.Begin()),
+			claims.ShowDuration(f.Over()-f.Begin()), effect, claims.ShowDuration(f.LeaderGap), summary.ShowRecovery(f.Resumed), summary.ShowRecovery(f.Back),
+			summary.ShowFailover(f), escape.Markdown(summary.ShowCatchUp(f)))
 	}
 	if more := len(s.Faults) - summary.FaultsShown; more > 0 {
 		fmt.Fprintf(&b, "\nThese had no effect or took longest to recover from; faults.jsonl has %s more.\n", claims.Thousands(int64(more)))

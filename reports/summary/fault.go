@@ -25,6 +25,11 @@ type Fault struct {
 	AtLeast time.Duration
 	// Unverified says that the fault is from another tool's history, which doesn't show whether it took effect.
 	Unverified bool
+	// Failover is the time from taking away the leader until a newly elected one served; the true time lies between FailoverAtLeast and
+	// this. It is 0 if the fault caused no failover or left no quorum for one, and Never if the next fault or the end of the run came first.
+	Failover, FailoverAtLeast time.Duration
+	// CatchUp has an entry for each target whose statuses show its progress.
+	CatchUp []CatchUp
 
 	episode episode // that Resumed is about
 }
@@ -146,6 +151,15 @@ func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) [
 		out = append(out, fault)
 	}
 	return out
+}
+
+// measureMembers adds the failover and catch-up times to the faults.
+func (s *Summary) measureMembers(h *history.History, t *faultTally) {
+	for i := range s.Faults {
+		f := &s.Faults[i]
+		f.FailoverAtLeast, f.Failover = s.failover(h, i, t.firstWrites)
+		f.CatchUp = s.catchUps(h, &f.Fault)
+	}
 }
 
 func longestBetween(spans []Span, from, to time.Duration) (longest time.Duration) {

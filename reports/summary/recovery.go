@@ -22,6 +22,7 @@ type faultTally struct {
 	comebacks   []comeback
 	outages     []history.Outage
 	unasked     map[time.Duration]time.Duration // by the ends of the outages
+	firstWrites map[uint64]time.Duration        // when the first write of each term was acknowledged
 }
 
 // Answers are counted in tenths of a second from the beginning of a fault until usualComeback after its end, and for mostTenths at most.
@@ -32,7 +33,7 @@ const (
 )
 
 func newFaultTally(h *history.History) *faultTally {
-	t := &faultTally{loadStart: h.Meta.LoadStart}
+	t := &faultTally{loadStart: h.Meta.LoadStart, firstWrites: map[uint64]time.Duration{}}
 	var begins []time.Duration
 	for i := range h.Faults {
 		if f := &h.Faults[i]; !f.Beside && !f.Storm {
@@ -82,6 +83,10 @@ func (t *faultTally) add(op *history.Op) {
 	}
 	if t.any.Add(op.Call, op.Return); write {
 		t.writes.Add(op.Call, op.Return)
+		term := op.Result.Header.Term
+		if first, seen := t.firstWrites[term]; !seen || op.Return < first {
+			t.firstWrites[term] = op.Return
+		}
 	}
 }
 

@@ -210,6 +210,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Yield, s.expiry = t.yield, t.expiry.parts(t.end)
 	s.Lanes = lanes(h)
 	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless, h.Meta.Target == "import"), beside(h)
+	s.measureMembers(h, t.faults)
 	s.Storm, s.LeadersSeen = stormSteps(h), leadersSeen(h)
 	s.AfterLoad = slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" })
 	s.Outcomes = s.outcomes(&t.outcomes)

@@ -147,6 +147,17 @@ type FaultLine struct {
 	Resumed        *float64 `json:"resumed_s"`
 	ResumedAtLeast *float64 `json:"resumed_at_least_s,omitempty"`
 	Unverified     bool     `json:"unverified,omitempty"` // the history doesn't show whether it took effect
+	// Both bounds of the failover time are absent if the fault caused none. The upper one is also absent if no new leader was seen.
+	Failover        *float64      `json:"failover_s,omitempty"`
+	FailoverAtLeast *float64      `json:"failover_at_least_s,omitempty"`
+	CatchUp         []CatchUpLine `json:"catch_up,omitempty"`
+}
+
+// CatchUpLine has the bounds of a member's catch-up time; null if it wasn't seen to catch up.
+type CatchUpLine struct {
+	Node    history.NodeID `json:"node"`
+	Took    *float64       `json:"took_s"`
+	AtLeast float64        `json:"at_least_s"`
 }
 
 // FidelityLine says how far the numbers can be trusted.
@@ -246,6 +257,12 @@ func (s *Summary) Document() Document {
 		}
 		if f.AtLeast != f.Resumed {
 			line.ResumedAtLeast = reached(f.AtLeast)
+		}
+		if f.Failover != 0 {
+			line.Failover, line.FailoverAtLeast = reached(f.Failover), reached(f.FailoverAtLeast)
+		}
+		for _, c := range f.CatchUp {
+			line.CatchUp = append(line.CatchUp, CatchUpLine{Node: c.Node, Took: reached(c.Took), AtLeast: c.AtLeast.Seconds()})
 		}
 		d.Faults = append(d.Faults, line)
 	}

@@ -1,0 +1,160 @@
+package summary
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+)
+
+// CatchUp is the time from healing a fault until a member answered and had applied what the cluster had committed at that moment.
+// Statuses are polled, so the true time lies between AtLeast and Took.
+type CatchUp struct {
+	Node    history.NodeID
+	AtLeast time.Duration
+	Took    time.Duration // Never = it wasn't seen to catch up before another fault hit it, or the run ended
+}
+
+// String returns the time and the member for a table: "2.1 s (n3)".
+func (c CatchUp) String() string {
+	return fmt.Sprintf("%s (%s)", showBounds(c.AtLeast, c.Took), c.Node)
+}
+
+// showBounds returns the upper bound of a time, or the lower one if there is no other.
+func showBounds(atLeast, atMost time.Duration) string {
+	if atMost == Never {
+		return "> " + claims.ShowDuration(atLeast)
+	}
+	return claims.ShowDuration(atMost)
+}
+
+// ShowCatchUp returns the catch-up time of the slowest member after these faults, or claims.NoFigure.
+func ShowCatchUp(faults ...Fault) string {
+	var slowest *CatchUp
+	for _, f := range faults {
+		for _, c := range f.CatchUp {
+			if slowest == nil || max(c.Took, c.AtLeast) > max(slowest.Took, slowest.AtLeast) {
+				slowest = &c
+			}
+		}
+	}
+	if slowest == nil {
+		return claims.NoFigure
+	}
+	return slowest.String()
+}
+
+// pollMargin is longer than the time between two statuses of a member, even if a request times out.
+const pollMargin = 2 * time.Second
+
+// catchUps measures the targets of a fault. It leaves out those about which the statuses say nothing.
+func (s *Summary) catchUps(h *history.History, f *history.Fault) (all []CatchUp) {
+	if !f.TookEffect || !hinders(f) || f.Does(history.ResetsTerms, history.Storms) {
+		return nil
+	}
+	for _, node := range sortedNodes(f.Nodes) {
+		down := downtimeOf(f, node)
+		if down.To == 0 {
+			continue
+		}
+		if c, measured := s.catchUp(h, node, down, nextHindrance(h, f, node, down.To)); measured {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// hinders reports whether a fault can make its targets fall behind.
+func hinders(f *history.Fault) bool {
+	return !f.Beside && f.Does(history.Kills, history.Freezes, history.Slows, history.CutsLinks, history.StallsDisk, history.BreaksDisk,
+		history.Starves, history.Removes)
+}
+
+// downtimeOf returns when a fault hit a member, and when it let the member return. To is 0 if that isn't known.
+func downtimeOf(f *history.Fault, node history.NodeID) Span {
+	for _, down := range f.Downtimes {
+		if down.Node == node {
+			return Span{down.From, down.To}
+		}
+	}
+	if f.Does(history.Finishes) || f.HealFailed() {
+		return Span{From: f.Start}
+	}
+	return Span{f.Start, f.Heal}
+}
+
+// nextHindrance returns the first moment, from healed on, at which another fault hinders a member.
+func nextHindrance(h *history.History, own *history.Fault, node history.NodeID, healed time.Duration) time.Duration {
+	next := history.Forever
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		if f.ID == own.ID || f.Start >= next || verdict.FaultEnd(*f) <= healed {
+			continue
+		}
+		if slices.Contains(f.Nodes, node) && hinders(f) && !f.Does(history.Slows) { // a slow member still catches up
+			next = max(f.Start, healed)
+		}
+	}
+	return next
+}
+
+func (s *Summary) catchUp(h *history.History, node history.NodeID, down Span, until time.Duration) (c CatchUp, measured bool) {
+	healed := down.To
+	least, most := committedAt(h, node, down)
+	if most.Applied == 0 && most.Revision == 0 {
+		return c, false
+	}
+	c = CatchUp{Node: node, Took: Never}
+	if converged := h.Meta.Converged; converged > healed && converged < until && len(s.Leaders) > 0 { // polling may end right after that
+		c.Took, until, measured = converged-healed, converged, true
+	}
+	for _, status := range h.StatusesBetween(healed, until) {
+		switch {
+		case status.Node != node || slices.Contains(status.Unreadable, "applied"):
+			continue
+		case hasApplied(status, most):
+			c.Took = status.At - healed
+			return c, true
+		case !hasApplied(status, least):
+			c.AtLeast = status.At - healed
+		}
+		measured = true
+	}
+	return c, measured
+}
+
+// committedAt brackets what the cluster had committed at the end of a member's downtime. It returns the most advanced status of the last
+// poll before that moment, and of the first poll after it.
+func committedAt(h *history.History, node history.NodeID, down Span) (least, most history.Status) {
+	seen := map[history.NodeID]bool{}
+	for _, status := range slices.Backward(h.StatusesBetween(down.From-pollMargin, down.To)) {
+		if status.Up && !seen[status.Node] {
+			least, seen[status.Node] = furthest(least, status), true
+		}
+	}
+	most, seen = least, map[history.NodeID]bool{node: true}
+	for _, status := range h.StatusesBetween(down.To, down.To+pollMargin) {
+		if !seen[status.Node] {
+			most, seen[status.Node] = furthest(most, status), true
+		}
+	}
+	return least, most
+}
+
+func furthest(a, b history.Status) history.Status {
+	if b.Applied > a.Applied || b.Applied == a.Applied && b.Revision > a.Revision {
+		return b
+	}
+	return a
+}
+
+// hasApplied reports whether a member answers and is as far as a goal: by its applied index, or else by its revision.
+func hasApplied(status, goal history.Status) bool {
+	if goal.Applied == 0 {
+		return status.Up && status.Revision >= goal.Revision
+	}
+	return status.Up && status.Has(goal)
+}

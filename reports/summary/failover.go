@@ -1,0 +1,124 @@
+package summary
+
+import (
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+)
+
+// ShowFailover returns the longest failover time of these faults, or claims.NoFigure.
+func ShowFailover(faults ...Fault) string {
+	var slowest Fault
+	for _, f := range faults {
+		if max(f.Failover, f.FailoverAtLeast) > max(slowest.Failover, slowest.FailoverAtLeast) {
+			slowest = f
+		}
+	}
+	if slowest.Failover == 0 {
+		return claims.NoFigure
+	}
+	return showBounds(slowest.FailoverAtLeast, slowest.Failover)
+}
+
+// failover returns the bounds of the failover time of the fault at index i. firstWrites has the first acknowledged write of each term.
+func (s *Summary) failover(h *history.History, i int, firstWrites map[uint64]time.Duration) (atLeast, took time.Duration) {
+	f := &s.Faults[i]
+	keepsQuorum := 2*len(f.Nodes) < len(h.Meta.Nodes) || len(f.Downtimes) > 0 && len(h.Meta.Nodes) > 1
+	if !f.TookEffect || !hinders(&f.Fault) || !slices.Contains(f.Nodes, f.LeaderBefore) || !keepsQuorum {
+		return 0, 0
+	}
+	struck := Span{f.Start, verdict.FaultBegin(f.Fault)}
+	if len(f.Downtimes) > 0 {
+		at := downtimeOf(&f.Fault, f.LeaderBefore).From
+		struck = Span{at, at}
+	}
+	next, leaderlessUntil := s.successor(h, i, struck.From)
+	switch {
+	case next.Node == "" && leaderlessUntil > struck.To:
+		return leaderlessUntil - struck.To, Never
+	case next.Node == "":
+		return 0, 0
+	case len(s.Leaders) == 0: // only acknowledged writes show who leads
+		return min(f.AtLeast, max(0, next.At-struck.To)), next.At - struck.From
+	}
+	elected, served := s.electedAfter(h, next, struck.From), next.At
+	if write := firstWrites[next.Term]; next.Term > 0 && write > elected {
+		served = min(served, write)
+	}
+	return max(0, elected-struck.To), served - struck.From
+}
+
+// successor returns the leader that took over because of the fault at index i. If there was none, and the old one didn't return either,
+// it returns until when that was observed.
+func (s *Summary) successor(h *history.History, i int, struck time.Duration) (next Leader, leaderlessUntil time.Duration) {
+	f := &s.Faults[i]
+	isNew := func(l Leader) bool {
+		return l.Term > f.TermBefore || l.Node != f.LeaderBefore && l.Term == f.TermBefore
+	}
+	// Any later election has another cause.
+	until := max(f.Over()+pollMargin, f.Start+f.FirstOK)
+	var gap Span
+	for _, span := range s.Leaderless {
+		if span.To > struck && span.From < f.Over()+pollMargin {
+			gap, until = span, max(until, span.To)
+			break
+		}
+	}
+	observed := history.Forever
+	if n := len(h.Statuses); n > 0 {
+		observed = h.Statuses[n-1].At
+	}
+	for _, later := range s.Faults[i+1:] {
+		if later.Start > until {
+			break
+		}
+		found := Leader{At: later.Start, Node: later.LeaderBefore, Term: later.TermBefore}
+		if found.Node != "" && isNew(found) && found.At > struck { // the later fault may have hit it before any poll saw it
+			next = found
+		}
+		if next.Node != "" || later.Start >= f.Over() {
+			until, observed = later.Start, later.Start
+			break
+		}
+	}
+	for _, l := range s.knownLeaders() {
+		if l.At > struck && l.At <= until && (isNew(l) || l.Term == 0 && l.At > f.Over()) {
+			return l, 0
+		}
+	}
+	if next.Node == "" && gap.From < observed && gap.To >= observed {
+		return next, observed
+	}
+	return next, 0
+}
+
+// knownLeaders returns the leaders by the members' statuses, or else by their acknowledged writes.
+func (s *Summary) knownLeaders() (all []Leader) {
+	if len(s.Leaders) > 0 {
+		return s.Leaders
+	}
+	for _, reign := range s.Meta.Reigns {
+		if reign != nil {
+			all = append(all, Leader{At: reign.At, Node: reign.Node})
+		}
+	}
+	return all
+}
+
+// electedAfter returns the last moment at which a leader is known not to have led yet, or else from.
+func (s *Summary) electedAfter(h *history.History, l Leader, from time.Duration) time.Duration {
+	for _, e := range s.Elections {
+		if e.Term == l.Term && e.Leads >= from && e.Leads <= l.At {
+			return e.Leads
+		}
+	}
+	for _, status := range slices.Backward(h.StatusesBetween(from, l.At)) {
+		if state := stateOf(status); status.Node == l.Node && state != "leader" && state != "silent" {
+			return status.At
+		}
+	}
+	return from
+}
