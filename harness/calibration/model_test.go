@@ -135,6 +135,7 @@ func summarize(t *testing.T, s *scenarios.Scenario, h *history.History, machine 
 	return reports.Summarise(h, nil, reports.Options{Claims: stated, Mix: plans.Mix(s.Load), Fidelity: machine})
 }
 
+// record returns the history of such a run. Without start, the memkv also gets the load.
 func record(t *testing.T, s *scenarios.Scenario, start func(number int, now func() time.Duration) cluster.Client) *history.History {
 	plan, err := harness.Resolve(s, "run")
 	if err != nil {
@@ -149,12 +150,14 @@ func record(t *testing.T, s *scenarios.Scenario, start func(number int, now func
 		defer c.Close()
 		plan.Meta.Nodes = c.Nodes
 		rec := history.NewRecorder(plan.Meta)
-		var members []cluster.Client
-		for number := range c.Nodes {
-			members = append(members, start(number, rec.Now))
-		}
-		plan.Dial = func(_ context.Context, node history.NodeID) (cluster.Client, error) {
-			return members[slices.Index(c.Nodes, node)], nil
+		if start != nil {
+			var members []cluster.Client
+			for number := range c.Nodes {
+				members = append(members, start(number, rec.Now))
+			}
+			plan.Dial = func(_ context.Context, node history.NodeID) (cluster.Client, error) {
+				return members[slices.Index(c.Nodes, node)], nil
+			}
 		}
 		if err := harness.Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
 			t.Fatal(err)

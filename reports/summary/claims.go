@@ -42,6 +42,13 @@ func (s *Summary) judgeClaims(t *Tally, mix map[string]float64) {
 	for _, f := range s.Faults {
 		r := claims.Recovery{Fault: s.Describe(f.Fault), FirstOK: f.Resumed, LeaderGap: f.LeaderGap, Uncertain: f.AtLeast != f.Resumed, AtLeast: f.AtLeast}
 		facts.Recoveries = append(facts.Recoveries, r)
+		if f.Failover != 0 {
+			facts.Failovers = append(facts.Failovers, claims.Recovery{Fault: r.Fault, FirstOK: f.Failover, Uncertain: true, AtLeast: f.FailoverAtLeast})
+		}
+		for _, c := range f.CatchUp {
+			name := string(c.Node) + " after " + r.Fault
+			facts.CatchUps = append(facts.CatchUps, claims.Recovery{Fault: name, FirstOK: c.Took, Uncertain: true, AtLeast: c.AtLeast})
+		}
 	}
 	if s.Measured() || s.Work != nil {
 		s.figures = claims.Figures(facts, t.claims)
