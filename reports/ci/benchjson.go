@@ -43,7 +43,6 @@ func WriteBenchJSON(w io.Writer, s *summary.Summary) error {
 	for _, f := range figuresOf(s) {
 		value, unit := f.scaled()
 		switch {
-		case f.AtLeast: // a chart would show a lower bound as the value
 		case !f.claimed: // the action raises an alert for any item, and most metrics vary too much for that
 		case !f.Metric.Higher:
 			add(f.Name(), value, unit)

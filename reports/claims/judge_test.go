@@ -1,6 +1,7 @@
 package claims_test
 
 import (
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"strings"
@@ -367,6 +368,31 @@ func TestTimeWindow(t *testing.T) {
 	} {
 		if j := judge(t, expr, facts); j.Verdict != want {
 			t.Errorf("%s: %v (%s, %s), want %v", expr, j.Verdict, j.ShowValue(), j.Why, want)
+		}
+	}
+}
+
+// The rest of the load may still dilute a fault's errors, so they must not stop it.
+func TestRunningLoadKeepsItsInterval(t *testing.T) {
+	facts := claims.Facts{Recording: latency.Measure(example.Run(example.Options{Seed: 1, Faults: true})), Running: true}
+	if j := judge(t, "unknown_rate{faulty} < 1%", facts); j.Verdict != claims.Inconclusive {
+		t.Errorf("%s at %s", j.Verdict, j.ShowValue())
+	}
+}
+
+// The plan only stands for a load that chance can explain, and never for more than was planned.
+func TestPlannedRate(t *testing.T) {
+	r := latency.Measure(example.Run(example.Options{Seed: 1, Length: 12 * time.Second}))
+	observed := r.Rate("read", latency.All)
+	for _, test := range []struct {
+		planned, claimed float64
+		met              bool
+	}{{1.04, 1.04, true}, {1.04, 1.06, false}, {1.2, 1.2, false}} {
+		facts := claims.Facts{Recording: r, Planned: map[string]float64{"read": test.planned * observed}}
+		for _, metric := range []string{"read.sustained", "reads.rate"} {
+			if j := judge(t, fmt.Sprintf("%s >= %g/s", metric, test.claimed*observed), facts); (j.Verdict == claims.Met) != test.met {
+				t.Errorf("%+v: %s is %s: %s", test, j.Expr, j.Verdict, j.Why)
+			}
 		}
 	}
 }

@@ -50,6 +50,8 @@ func TestTheMachineIsNotBlamedOnTheCode(t *testing.T) {
 		"as fast on a larger machine":   {on("a", "2", base()), on("b", "14", fresh(1)), 4, "differ in machine"},
 		"slower on an equal machine":    {on("a", "2", base()), on("b", "2", fresh(2)), 3, ""},
 		"slower on a busy machine":      {base(), busyIn(6, fresh(2)), 4, "busy in 6 of the 6 new runs"},
+		"slower in busy turns":          {busyIn(6, base()), busyIn(6, fresh(2)), 3, ""},
+		"slower and busy, later":        {busyIn(6, base()), busyIn(6, quick(501, 6, 2)), 4, "busy in 6"},
 		"slower, also when not busy":    {base(), busyIn(2, fresh(2)), 3, ""},
 		"slower than a busy base":       {busyIn(6, base()), fresh(2), 3, ""},
 		"as fast, although busy":        {base(), busyIn(6, fresh(1)), 0, ""},

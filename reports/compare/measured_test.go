@@ -1,0 +1,77 @@
+package compare_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/reports/compare"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// withMetric returns six runs that have these values of a metric, in turn.
+func withMetric(from uint64, name string, values ...float64) []compare.Run {
+	runs := quick(from, 6, 1)
+	for i := range runs {
+		runs[i].Document.Metrics = map[string]float64{name: values[i%len(values)]}
+	}
+	return runs
+}
+
+func TestErrorsAndRecoveryDecide(t *testing.T) {
+	for _, test := range []struct {
+		name        string
+		base, other []float64
+		exit        int
+	}{
+		{"recovery.max", []float64{2, 2.1}, []float64{5, 5.2}, summary.ExitClaim},
+		{"recovery.max", []float64{.01}, []float64{.05}, summary.ExitPass},
+		{"recovery.max", []float64{.01}, []float64{1}, summary.ExitClaim},
+		{"recovery.max", []float64{2}, []float64{1, 9}, summary.ExitUnknown},
+		{"all.error_rate", []float64{0}, []float64{.02, .03}, summary.ExitClaim},
+		{"all.error_rate", []float64{0}, []float64{0, .0005}, summary.ExitPass},
+	} {
+		c := compare.Compare(withMetric(1, test.name, test.base...), withMetric(1001, test.name, test.other...), .2)
+		if err := compare.WriteJSON(&strings.Builder{}, c); c.Exit != test.exit || err != nil {
+			t.Errorf("%+v: exit code %d, %s, %v", test, c.Exit, c.Reason, err)
+		}
+	}
+}
+
+func TestRecoveryOfAnOlderBaseline(t *testing.T) {
+	base, took := quick(1, 6, 1), 2.0
+	for i := range base {
+		base[i].Document.Faults = []summary.FaultLine{{Resumed: &took}}
+	}
+	if c := judged(t, base, withMetric(1001, "recovery.max", 5, 5.1)); c.Reason != "worse: recovery.max" {
+		t.Error(c.Reason)
+	}
+}
+
+// The load ended before the new build had recovered, so it may be any amount slower.
+func TestLowerBoundsDoNotPass(t *testing.T) {
+	other := withMetric(1001, "recovery.max", 2)
+	for i := range other {
+		other[i].Document.LowerBounds = []string{"recovery.max"}
+	}
+	for _, exprs := range [][]string{nil, {"recovery.max < +20%"}} {
+		if c := judged(t, withMetric(1, "recovery.max", 2), other, exprs...); c.Exit != summary.ExitUnknown {
+			t.Errorf("claims %q: exit code %d, %s", exprs, c.Exit, c.Reason)
+		}
+	}
+}
+
+func TestNoisePassesUnlessAToleranceIsGiven(t *testing.T) {
+	base, other := quick(1, 6, 1), quick(1001, 6, 1)
+	for i, factor := range []float64{.8, 1.3, .9, 1.4, 1.1, 1.2} {
+		set := other[i].Document.Latency["read"]
+		set.P99 *= factor
+		other[i].Document.Latency["read"] = set
+	}
+	c := compare.Compare(base, other, compare.UsualTolerance)
+	if c.Exit != summary.ExitPass || c.Settled() || !strings.Contains(c.Reason, "could hide") || !strings.Contains(c.Reason, "read p99 +") {
+		t.Errorf("exit code %d, settled: %t, %s", c.Exit, c.Settled(), c.Reason)
+	}
+	if c := compare.Compare(base, other, .05); c.Exit != summary.ExitUnknown {
+		t.Errorf("with a tolerance: exit code %d, %s", c.Exit, c.Reason)
+	}
+}
