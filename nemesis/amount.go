@@ -67,13 +67,13 @@ func (f *Fault) checkShape(shape string) error {
 		return nil
 	case f.amounts[name] != nil:
 		if err := f.amounts[name].check(text); err != nil {
-			return fmt.Errorf("%s: %w", strings.TrimSpace(f.Name+" "+name), err)
+			return fmt.Errorf("%s: %w%s", strings.TrimSpace(f.Name+" "+name), err, lossHint(f.Name, shape))
 		}
 		return nil
 	case slices.Contains(f.Shapes, name):
 		return fmt.Errorf("the shape %s of %s takes no amount, so %q isn't possible", name, f.Name, shape)
 	}
-	return fmt.Errorf("%s has no shape %q%s; allowed: %s", f.Name, shape, spelling.Meant(shape, f.Shapes), f.allowedShapes())
+	return fmt.Errorf("%s has no shape %q%s; allowed: %s%s", f.Name, shape, spelling.Meant(shape, f.Shapes), f.allowedShapes(), lossHint(f.Name, shape))
 }
 
 // allowedShapes lists the shapes for an error.

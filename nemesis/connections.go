@@ -53,6 +53,7 @@ var reset = Fault{
 	Verify: func(_ context.Context, _ *cluster.Cluster, hit Hit) (string, bool) {
 		return fmt.Sprintf("%d connections were closed", hit.Count.Load()), hit.Count.Load() > 0
 	},
+	cumulative: true,
 }
 
 // closeAll closes the targets' connections once, and returns how many there were.

@@ -87,11 +87,7 @@ func rolling(by int) func(context.Context, *cluster.Cluster, Hit) (Heal, error) 
 				return nil, err
 			}
 		}
-		order := slices.DeleteFunc(slices.Clone(hit.Nodes), func(n history.NodeID) bool { return n == hit.Leader })
-		if len(order) < len(hit.Nodes) {
-			order = append(order, hit.Leader)
-		}
-		for _, n := range order {
+		for _, n := range leaderLast(hit) {
 			if err := replace(ctx, c, hit, n, next); err != nil {
 				return func(ctx context.Context) error { return back(ctx, c, n, now) }, err
 			}
@@ -123,9 +119,15 @@ func releaseOf(ctx context.Context, c *cluster.Cluster, n history.NodeID) (int, 
 
 // replace restarts a member with another release, and waits until it answers and knows a leader.
 func replace(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID, release int) error {
-	if err := shutDown(ctx, c, hit, n, stopPatience); err != nil {
+	end, patience := shutDown, stopPatience
+	if hit.KeepsLoad {
+		end, patience = stopGracefully, gracePeriod
+	}
+	endDowntime := hit.beginDowntime(n)
+	if err := end(ctx, c, hit, n, patience); err != nil {
 		return err
 	}
+	endDowntime()
 	if err := errors.Join(c.Releases.Use(n, release), c.Process.Start(ctx, n)); err != nil {
 		return err
 	}

@@ -44,6 +44,7 @@ var lose = Fault{
 	Verify: func(_ context.Context, _ *cluster.Cluster, hit Hit) (string, bool) {
 		return fmt.Sprintf("%d messages were lost", hit.Count.Load()), hit.Count.Load() > 0
 	},
+	cumulative: true,
 }
 
 // lost decides about one message.

@@ -13,12 +13,13 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
 // All lists the faults, in the order in which they are shown.
 var All = []Fault{
-	kill, stop, crashLoop, pause, duty,
+	kill, stop, restart, rollingRestart, crashLoop, pause, duty,
 	partition, clients, delay, greyLeader,
 	reset, holdConnection, bandwidth, slowReaders, lose, packets,
 	moveLeader, defrag, compact, killDefrag, killCompact, upgrade, downgrade, replaceMember, removeMember, lostQuorum, restore, quota,
@@ -74,11 +75,13 @@ type Fault struct {
 	// Verify checks whether the fault has an effect, and returns what it saw. It is called again until ok is true or
 	// the fault ends.
 	Verify func(ctx context.Context, c *cluster.Cluster, hit Hit) (evidence string, ok bool)
+	// cumulative says that the evidence is a running count, so Verify is called once more at the end of the fault.
+	cumulative bool
 }
 
 // HuntUse says how hunts may use a fault. The zero value lets them draw it like any other.
 type HuntUse struct {
-	// Never says that even a correct store may not survive the fault.
+	// Never says that even a correct store may not survive the fault, or that it adds nothing to those that hunts have.
 	Never bool
 	// Restarts says that it starts its targets again and again, so no other fault may need a process at the same time.
 	Restarts bool
@@ -134,6 +137,9 @@ type Hit struct {
 	struck func() // is called after Inject; nil = nobody waits for that
 	// serves sends a write through a node, and reports whether it was acknowledged; nil = not possible.
 	serves func(context.Context, history.NodeID) bool
+	// now and drain are Deps.Now and Deps.Drain.
+	now   func() time.Duration
+	drain func(history.NodeID) (resume func())
 }
 
 // notes is what happened in the course of a fault, for its record.
@@ -145,7 +151,8 @@ type notes struct {
 	heldBack          bool
 	killed, restarted []history.NodeID
 	link              []history.NodeID // see history.Fault
-	held              func() int64     // returns the bytes in the connection that the fault holds
+	downtimes         []history.Downtime
+	held              func() int64 // returns the bytes in the connection that the fault holds
 }
 
 // say adds a note.
@@ -182,7 +189,7 @@ func Find(name string) (Fault, error) {
 			}
 		}
 	}
-	return Fault{}, fmt.Errorf("unknown fault %q%s; allowed: %s", name, spelling.Meant(name, Names()), strings.Join(Names(), ", "))
+	return Fault{}, fmt.Errorf("unknown fault %q%s; allowed: %s", name, spelling.Meant(name, faultnames.WithAliases(Names())), strings.Join(Names(), ", "))
 }
 
 // Names lists the faults.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -12,10 +14,13 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/capability"
 )
 
+// The shapes that lose packets in one direction.
+const lossOut, lossIn = "loss-out", "loss-in"
+
 // disturbanceOf returns what a shape does to packets.
 func disturbanceOf(shape string) cluster.Disturbance {
 	switch shapeName(shape) {
-	case "loss":
+	case "loss", lossOut, lossIn:
 		return cluster.Disturbance{Lose: aShare.in(shape, 10) / 100}
 	case "repeat":
 		return cluster.Disturbance{Repeat: aShare.in(shape, 30) / 100}
@@ -30,13 +35,13 @@ var packets = Fault{
 	Doc: "Disturb the IP packets between the targets and the other members, in both directions. A shape can have its own share, as in " +
 		"loss=2%. loss: one packet in ten is lost. cut: all packets " +
 		"are lost, so TCP needs seconds to recover. repeat: three packets in ten arrive twice. reorder: three packets in ten arrive out of " +
-		"order.",
+		"order. loss-out: one in ten of the packets from the targets is lost, and none to them. loss-in: the same for packets to the targets.",
 	Proof: "packets were lost, repeated, or reordered",
 	Limits: "this only works with etcd. It needs Linux with access to /dev/net/tun, or Kubernetes with Chaos Mesh. With /dev/net/tun, all messages " +
 		"between members are slower for the whole run",
 	Levers: []Lever{Links, Packets}, Least: 2, Target: at("leader"),
-	Shapes:  []string{"loss", "cut", "repeat", "reorder"},
-	amounts: amounts{"loss": aShare, "repeat": aShare, "reorder": aShare},
+	Shapes:  []string{"loss", "cut", "repeat", "reorder", lossOut, lossIn},
+	amounts: amounts{lossOut: aShare, lossIn: aShare, "loss": aShare, "repeat": aShare, "reorder": aShare},
 	Effects: func(shape string) []history.Effect {
 		if shape == "cut" {
 			return []history.Effect{history.CutsLinks, history.Isolates}
@@ -70,12 +75,16 @@ var packets = Fault{
 		n := disturbed(c, hit) - hit.Count.Load()
 		return fmt.Sprintf("%d packets were disturbed", n), n > 0
 	},
+	cumulative: true,
 }
 
 // packetLinks returns the links of a fault. A cut isolates each target, also from the other targets.
 func packetLinks(hit Hit) []link {
 	hit.listed = hit.listed && hit.Shape != "cut"
-	return linksOf(hit)
+	name := shapeName(hit.Shape)
+	return slices.DeleteFunc(linksOf(hit), func(l link) bool {
+		return name == lossOut && !slices.Contains(hit.Nodes, l.from) || name == lossIn && !slices.Contains(hit.Nodes, l.to)
+	})
 }
 
 // alike reports whether two links have the same error, because both were changed together.
@@ -88,3 +97,17 @@ func disturbed(c *cluster.Cluster, hit Hit) (n int64) {
 	}
 	return n
 }
+
+// lossHint points to the right form if the words after a fault's name look like one-way packet loss, or like a range of it.
+func lossHint(fault, words string) string {
+	switch {
+	case fault != "packets":
+	case strings.Contains(words, oneWay):
+		return "; for one-way loss, use the shape loss-out=20% or loss-in=20%"
+	case shareRange.MatchString(words):
+		return "; to try a range, make the shape an axis of a matrix (docs/SCENARIOS.md#matrices)"
+	}
+	return ""
+}
+
+var shareRange = regexp.MustCompile(`[0-9%](\.\.|-|–|,)[0-9]`)

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
 
 // The targets of random faults that end processes, and of those that pause them.
@@ -43,30 +44,48 @@ var kill = Fault{
 	Verify: inState("killed"),
 }
 
-// stopPatience is how long a process usually gets to shut down. etcd waits up to 7 s for clients to end their watches.
+// stopPatience is how long a brief stop lets a process shut down. etcd waits up to 7 s for clients to end their watches.
 const stopPatience = time.Second
+
+// gracePeriod is how long a graceful stop waits, like the default of Kubernetes.
+const gracePeriod = 30 * time.Second
 
 // patient is the shape of stop that waits long enough to tell whether a shutdown hangs.
 const patient = "patient"
 
 var stop = Fault{
 	Name: "stop",
-	Doc: "Shut down the processes (SIGTERM), which lets a leader transfer its leadership first. Heal by restarting them. brief: a process that " +
-		"still runs after a second is killed. patient: a process gets a minute to exit, so that `recovery` can report a shutdown that hangs.",
+	Doc: "Shut down the processes (SIGTERM), which lets a leader transfer its leadership first. Heal by restarting them. Without a shape, " +
+		"a stop is graceful, except in hunts, provoking steps, and schedule files, where it is brief. brief: a process that still runs after a " +
+		"second is killed. graceful: Whitewater closes its watches so that the server can drain, and kills it only after 30 s. patient: " +
+		"watches stay open, and a process gets a minute to exit, so that `recovery` can report a shutdown that hangs.",
 	Proof:  "the operating system no longer has the processes",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
-	Shapes: []string{"brief", patient}, amounts: amounts{"brief": aDuration},
+	Shapes: []string{"brief", faultnames.Graceful, patient}, amounts: amounts{"brief": aDuration, faultnames.Graceful: aDuration},
 	Phrases: map[string]string{"": "an orderly restart"},
 	Effects: does(history.Kills), draws: killTargets,
 	Hunts: HuntUse{ExtraShape: patient},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		patience := aDuration.in(hit.Shape, stopPatience)
-		if hit.Shape == patient {
-			patience += history.TimeToShutDown
-		}
-		return restarting(c, hit), each(hit.Nodes, func(n history.NodeID) error { return shutDown(ctx, c, hit, n, patience) })
+		return restarting(c, hit), each(hit.Nodes, func(n history.NodeID) error {
+			switch shapeName(hit.Shape) {
+			case faultnames.Graceful:
+				return stopGracefully(ctx, c, hit, n, aDuration.in(hit.Shape, gracePeriod))
+			case patient:
+				return shutDown(ctx, c, hit, n, stopPatience+history.TimeToShutDown)
+			}
+			return shutDown(ctx, c, hit, n, aDuration.in(hit.Shape, stopPatience))
+		})
 	},
 	Verify: inState("stopped", "killed"),
+}
+
+// stopGracefully is shutDown without any stream of ours that the server would wait for.
+func stopGracefully(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID, patience time.Duration) error {
+	if hit.drain != nil {
+		resume := hit.drain(n)
+		defer resume()
+	}
+	return shutDown(ctx, c, hit, n, patience)
 }
 
 // shutDown stops a process, and kills it if that takes too long. Like endProcess, it goes on when the run ends.

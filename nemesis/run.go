@@ -70,6 +70,8 @@ type Deps struct {
 	Service Service
 	// AfterStorm is called when only the steps of a storm are left that stay. They are healed when it returns; nil = at once.
 	AfterStorm func(context.Context)
+	// Drain closes the caller's streams to a member that is about to stop gracefully, until resume is called; nil = it has none.
+	Drain func(history.NodeID) (resume func())
 }
 
 // Run carries out the schedule and returns when every fault is healed. When ctx ends, it heals active faults at once and
@@ -304,11 +306,12 @@ func (r *run) serves(ctx context.Context, n history.NodeID) bool {
 func (r *run) inject(ctx context.Context, patience time.Duration, fault Fault, hit Hit, f *history.Fault) (heal Heal, struck bool) {
 	ctx, cancel := context.WithTimeout(ctx, patience+r.c.Data.Patience())
 	defer cancel()
+	hit.now, hit.drain = r.Now, r.Drain
 	heal, err := fault.Inject(ctx, r.c, hit)
 	if hit.struck != nil {
 		hit.struck()
 	}
-	f.Active, f.Killed, f.Link = r.Now(), hit.notes.killed, hit.notes.link
+	f.Active, f.Killed, f.Link, f.Downtimes = r.Now(), hit.notes.killed, hit.notes.link, hit.notes.downtimes
 	if err != nil {
 		fail(f, history.FailedToStrike, fmt.Errorf("inject: %w", err))
 	}
@@ -370,6 +373,10 @@ func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration,
 	}
 	if r.Until(ctx, end) == nil && !hit.KeepsLoad {
 		r.probe(ctx, BeforeHeal, hit)
+	}
+	if f.TookEffect && fault.cumulative {
+		f.Evidence = slices.Clone(f.Evidence) // an earlier record shares it
+		f.Evidence[len(f.Evidence)-1], _ = fault.Verify(ctx, r.c, hit)
 	}
 	if !f.TookEffect && !verify(askTimeout) {
 		f.Evidence = append(f.Evidence, "not seen: "+last)

@@ -91,7 +91,7 @@ func TestEveryFault(t *testing.T) {
 		"defrag":      "defrag [n1] [1s 1s 4s 4s] effect=true n1 answered that it is done",
 		"compact":     "is compacted up to revision 400",
 
-		"reset":     "reset [n1] [1s 1s 4s 4s] effect=true 1 connections were closed",
+		"reset":     "reset [n1] [1s 1s 4s 4s] effect=true 14 connections were closed",
 		"bandwidth": "bandwidth [n1] [1s 1s 4s 4s] effect=true 100 bytes wait in the link n1 to n2",
 		"lose":      "messages were lost",
 

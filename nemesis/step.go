@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
 
 // DefaultHold is the length of a fault if none is given.
@@ -118,7 +119,8 @@ func ParseFaultFlag(text string) (Step, error) {
 	what, provokes := strings.CutSuffix(what, ":"+provokeWord)
 	words := strings.Split(what, ":")
 	if !ok || len(words) > 3 {
-		return Step{}, fmt.Errorf("fault %q: expected FAULT[:TARGET][:SHAPE]@TIME[+TIME], such as kill:leader@20s+4s", text)
+		name, _ := faultnames.Resolve(words[0], "")
+		return Step{}, fmt.Errorf("fault %q: expected FAULT[:TARGET][:SHAPE]@TIME[+TIME], such as kill:leader@20s+4s%s", text, lossHint(name, what))
 	}
 	when, command, _ := strings.Cut(when, "=")
 	from, length, ok := strings.Cut(when, "+")
@@ -142,23 +144,24 @@ func step(at, length, fault string, words []string, command string) (Step, error
 	if s.For, err = time.ParseDuration(length); err != nil || s.For <= 0 {
 		return s, fmt.Errorf("%q is not a duration, such as 4s", length)
 	}
-	s.Fault = fault
-	f, err := Find(fault)
+	s.Fault, _ = faultnames.Resolve(fault, "")
+	f, err := Find(s.Fault)
 	if err != nil {
 		return s, err
 	}
 	for i, word := range words {
-		switch {
-		case word != "" && f.knows(word) && s.Shape == "":
+		switch _, shape := faultnames.Resolve(fault, word); {
+		case word != "" && f.knows(shape) && s.Shape == "":
 			s.Shape = word
 		case i == 0 && Target(word).check() == nil:
 			s.Target = Target(word)
 		case len(f.Shapes) == 0 && (i == 0 || f.amounts == nil), i == 0 && strings.Contains(word, ","):
 			return s, cmp.Or(Target(word).check(), fmt.Errorf("%q is a second target; list several members with commas, such as n1,n3", word))
 		default:
-			return s, fmt.Errorf("%q is neither a target nor a shape of %s; allowed shapes: %s", word, fault, f.allowedShapes())
+			return s, fmt.Errorf("%q is neither a target nor a shape of %s; allowed shapes: %s%s", word, fault, f.allowedShapes(), lossHint(f.Name, word))
 		}
 	}
+	_, s.Shape = faultnames.Resolve(fault, s.Shape)
 	return s, s.check()
 }
 

@@ -58,7 +58,7 @@ func TestStepErrors(t *testing.T) {
 		"at 8s for 2s kill leader one-way":  `unknown target "one-way"`,
 		"at 8s for 2s partition leader odd": `"odd" is neither a target nor a shape of partition; allowed shapes: isolate,`,
 		"at 8s for 2s partition bridge one": `"one" is neither a target nor a shape`,
-		"at 8s for 2s partition p2":         `partition can't hit p2, which has no links between members; proxies can have kill, stop, crash-loop, pause, duty, clients`,
+		"at 8s for 2s partition p2":         `partition can't hit p2, which has no links between members; proxies can have kill, stop, restart, rolling-restart, crash-loop, pause, duty, clients`,
 		"at 8s for 2s kill n0":              `unknown target "n0"`,
 	} {
 		if s, err := nemesis.ParseStep(text); err == nil || !strings.Contains(err.Error(), want) {

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
 
 // rows is a list of objects with the same fields.
@@ -68,7 +70,7 @@ func steps(to *[]Step, faults []string) rows[Step] {
 	return rows[Step]{to, "list of steps", "{ t: 20s, do: kill, target: leader, for: 4s }", func(s *Step) object {
 		return object{
 			{"t", "when the fault starts, counted from the start of the load", duration(&s.T)},
-			{"do", "name of the fault", choice{&s.Do, faults}},
+			{"do", "name of the fault", choice{&s.Do, faultnames.WithAliases(faults)}},
 			{"target", "members to hit: " + targetDoc + "; default: the fault's own", stepTarget{text{&s.Target}}},
 			{"shape", "variant of the fault, or its amount: one-way, 35ms..55ms, slow=20ms (docs/FAULTS.md#your-own-numbers)", text{&s.Shape}},
 			{"on", "what the fault waits for: new-leader, saved, a Raft message from or to a target, such as Snap, a line in its log, such as log:snapshot, a single file operation, such as call:.snap+3, or for power-loss a file, such as file:.wal (docs/SCHEDULES.md#faults-at-events)", text{&s.On}},

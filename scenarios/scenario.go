@@ -154,6 +154,8 @@ type Faults struct {
 	NoProbes bool
 	// LastWrite limits the value that a member gets just before a provoking fault kills it; 0 = Keys.ValSize, or else DefaultLastWrite.
 	LastWrite units.Size
+	// Variants has the entries of Random that fix a target or shape, such as "kill:leader", by the name of their fault.
+	Variants map[string]string
 }
 
 // DefaultLastWrite is a little less than the 1.5 MiB that etcd accepts.

@@ -45,6 +45,9 @@ func node(v value, text string) (*yaml.Node, error) {
 	if o, ok := v.(optional); ok {
 		v = o.value
 	}
+	if random, ok := v.(randomFaults); ok {
+		v = random.wordList
+	}
 	if _, ok := v.(wordList); ok {
 		list := &yaml.Node{Kind: yaml.SequenceNode}
 		for word := range strings.SplitSeq(text, ",") {

@@ -123,13 +123,13 @@ func loadTable(l *Load, n Names) object {
 
 func faultsTable(f *Faults, n Names) object {
 	return object{
-		{"random", "faults to choose from at random", wordList{&f.Random, "fault", n.Faults}},
+		{"random", "faults to choose from at random; an entry such as kill:leader fixes the target or shape", randomFaults{wordList{&f.Random, "fault", n.Faults}, &f.Variants}},
 		{"beside", "routine work of operators that goes on all the time, also while faults are active, and may then fail", wordList{&f.Beside, "routine work", n.Routine}},
 		{"interval", "average time from the start of one random fault to the start of the next", duration(&f.Interval)},
 		{"hold", "how long a random fault lasts: 3s, or 2s..4s; 0s = 50 to 76 % of the interval", span(&f.Hold)},
 		{"gap", "minimum time from the end of a random fault to the start of the next; 0 = 24 to 36 % of the interval", duration(&f.Gap)},
 		{"calm", "time before the first random fault, for figures without faults: at most a third of the load, but at least 2s", optional{duration(&f.Calm), f.Calm > 0}},
-		{"at", "faults at fixed times, in addition to the random ones", steps(&f.At, withCommand(n.Faults))},
+		{"at", "faults at fixed times, in addition to the random ones", timedFaults{steps(&f.At, withCommand(n.Faults))}},
 		{"script", "a fault that waits for Raft messages between members, step by step (docs/SCHEDULES.md#scripts); it is repeated like a random fault", textList{&f.Script}},
 		{"storm", "many short faults that overlap, until the load ends (docs/STORMS.md)", stormTable(&f.Storm, n)},
 		{"overtime", "how much longer the load may go on, so that late faults still run and those without effect are repeated (docs/SCHEDULES.md#overtime); 0s = it ends on time", duration(&f.Overtime)},

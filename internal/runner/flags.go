@@ -103,7 +103,7 @@ var BenchFlags = []Flag{
 // FaultFlags say what breaks.
 var FaultFlags = []Flag{
 	{Name: "nemesis", Path: "faults.random", List: true, set: setRandomFaults,
-		Doc: "faults to choose from at random, separated by commas; or none, or all"},
+		Doc: "faults to choose from at random, separated by commas, such as pause,kill:leader; or none, or all"},
 	{Name: "fault", Path: "faults.at", Form: "FAULT@TIME+LENGTH", set: addFault,
 		Doc: "fault at a fixed time: kill:leader@20s+4s kills the leader after 20 s, for 4 s; delay:n2,n3:35ms..55ms@5s+10s " +
 			"has its own members and amount; run@20s+1m=COMMAND runs a command; may be repeated"},

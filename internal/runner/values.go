@@ -85,6 +85,7 @@ func addStage(s *scenarios.Scenario, text string) error {
 // setRandomFaults also leaves out all other faults for "none", so that the run is calm. In a scenario that only has a storm, it chooses the
 // storm's faults.
 func setRandomFaults(s *scenarios.Scenario, text string) error {
+	s.Faults.Variants = nil
 	switch onlyStorm := len(s.Faults.Storm.Of) > 0 && len(s.Faults.Random) == 0; {
 	case text == "none":
 		s.Faults.Random, s.Faults.At, s.Faults.Storm = nil, nil, scenarios.Storm{}

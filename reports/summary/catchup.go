@@ -50,6 +50,9 @@ func ShowCatchUp(faults ...Fault) string {
 // pollMargin is longer than the time between two statuses of a member, even if a request times out.
 const pollMargin = 2 * time.Second
 
+// reconnectTime is how long a restarted member may have served before the polls have connected to it again.
+const reconnectTime = 100 * time.Millisecond
+
 // catchUps measures the targets of a fault. It leaves out those about which the statuses say nothing.
 func (s *Summary) catchUps(h *history.History, f *history.Fault) (all []CatchUp) {
 	if !f.TookEffect || !hinders(f) || f.Does(history.ResetsTerms, history.Storms) {
@@ -118,6 +121,8 @@ func (s *Summary) catchUp(h *history.History, node history.NodeID, down Span, un
 		case hasApplied(status, most):
 			c.Took = status.At - healed
 			return c, true
+		case stateOf(status) == "silent":
+			c.AtLeast = max(c.AtLeast, status.At-healed-reconnectTime)
 		case !hasApplied(status, least):
 			c.AtLeast = status.At - healed
 		}

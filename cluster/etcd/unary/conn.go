@@ -155,6 +155,7 @@ func (c *conn) abandon(call *Call) {
 		c.out = binary.BigEndian.AppendUint32(c.out, uint32(http2.ErrCodeCancel))
 		c.more()
 		c.flush()
+		c.closeIfDrained()
 		return
 	}
 	<-call.done // just answered; empty the channel for the next call
@@ -166,6 +167,15 @@ func (c *conn) end(call *Call, err error) {
 	call.err = err
 	call.done <- struct{}{}
 	c.more()
+	c.closeIfDrained()
+}
+
+// closeIfDrained closes a connection that accepts no more calls once its last one has ended, because a server that shuts down waits for
+// that. The lock must be held.
+func (c *conn) closeIfDrained() {
+	if c.gone && len(c.streams) == 0 && c.failed == nil {
+		c.net.Close() // the reader notices it, and ends the writer
+	}
 }
 
 // more wakes the calls that wait for room. The lock must be held.

@@ -191,6 +191,7 @@ func (c *conn) goAway(last uint32) {
 		}
 	}
 	c.more()
+	c.closeIfDrained()
 }
 
 func (c *conn) data(h head, payload []byte) error {

@@ -370,3 +370,32 @@ func TestToken(t *testing.T) {
 		t.Errorf("sent %t: %v", call.Sent, err)
 	}
 }
+
+// A server that shuts down waits until its clients have closed their connections.
+func TestClosesAfterGoAway(t *testing.T) {
+	for _, inFlight := range []bool{true, false} {
+		closed := make(chan struct{})
+		c := start(t, func(_ int, s *server) {
+			defer close(closed)
+			s.greet()
+			stream, _, _ := s.take()
+			if inFlight {
+				s.WriteGoAway(lastStream, http2.ErrCodeNo, nil)
+			}
+			s.answer(stream, "done")
+			if !inFlight {
+				s.WriteGoAway(lastStream, http2.ErrCodeNo, nil)
+			}
+			io.Copy(io.Discard, s.conn)
+		})
+		call := &Call{Method: echo}
+		if err := c.Do(within(t), call); err != nil || string(call.Response) != "done" {
+			t.Errorf("call in flight: %t: got %q, %v", inFlight, call.Response, err)
+		}
+		select {
+		case <-closed:
+		case <-within(t).Done():
+			t.Errorf("call in flight: %t: the connection stays open", inFlight)
+		}
+	}
+}

@@ -81,6 +81,7 @@ func (in *Injector) inject(ctx context.Context) {
 		Execute: executor(run),
 		Insist:  run.Plan.Overtime > 0,
 		Leader:  run.Reigns.Current,
+		Drain:   run.Drains.Drain,
 
 		Service:    in.service(),
 		AfterStorm: afterStorm,

@@ -44,6 +44,7 @@ type Run struct {
 	measuredFrom atomic.Int64  // LoadStart, for what runs since before the load
 
 	Gates     Gates
+	Drains    Drains
 	Reigns    Reigns
 	Written   WrittenKeys
 	ReadsWork atomic.Bool // a Get has succeeded

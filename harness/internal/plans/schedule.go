@@ -1,6 +1,8 @@
 package plans
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/search/storm"
 	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -18,6 +21,11 @@ const faultMargin = 2 * time.Second
 // scheduleOf draws the random faults around the exact ones.
 func scheduleOf(s *scenarios.Scenario) (nemesis.Schedule, error) {
 	exact := ExactSchedule(s)
+	for i, step := range exact {
+		if step.KeepsLoad {
+			exact[i] = gracefully(step)
+		}
+	}
 	schedule, random, length := exact, s.Faults.Random, s.Load.Duration
 	if storm := exact.Storm().Sorted(); len(storm) > 0 { // it has the rest of the load to itself
 		length = storm[0].At
@@ -28,17 +36,51 @@ func scheduleOf(s *scenarios.Scenario) (nemesis.Schedule, error) {
 		random = append(slices.Clip(random), "script")
 	}
 	if len(random) > 0 {
-		schedule = append(schedule, nemesis.Plan(seed.Seed(s.Seed).Stream("schedule"), nemesis.PlanOptions{
+		drawn, err := withVariants(s, nemesis.Plan(seed.Seed(s.Seed).Stream("schedule"), nemesis.PlanOptions{
 			Faults: random, Duration: length, Nodes: s.Target.Nodes, Proxies: s.Target.Fronted(), Interval: s.Faults.Interval,
 			Quiet:   max(faultMargin, min(s.Faults.Calm, length/3).Truncate(time.Second)),
 			HoldMin: s.Faults.Hold.Min, HoldMax: s.Faults.Hold.Max, GapMin: s.Faults.Gap, Around: exact,
-		})...)
+		}))
+		if err != nil {
+			return nil, err
+		}
+		schedule = append(schedule, drawn...)
 	}
 	schedule = schedule.With(nemesis.PlanBeside(seed.Seed(s.Seed).Stream("beside"), s.Faults.Beside, s.Faults.Interval/2, length))
 	if err := schedule.Check(); err != nil {
 		return nil, fmt.Errorf("faults: %w", err)
 	}
 	return schedule, nil
+}
+
+// gracefully makes a stop without a shape a graceful one. The schedule has to say so, because a plain stop in a stored one is brief.
+func gracefully(step nemesis.Step) nemesis.Step {
+	if step.Fault == "stop" {
+		step.Shape = cmp.Or(step.Shape, faultnames.Graceful)
+	}
+	return step
+}
+
+// withVariants gives random steps the targets and shapes that the scenario has fixed.
+func withVariants(s *scenarios.Scenario, drawn nemesis.Schedule) (steps nemesis.Schedule, err error) {
+	fixed := map[string]nemesis.Step{}
+	for _, name := range s.Faults.Random {
+		entry, has := s.Faults.Variants[name]
+		if !has {
+			continue
+		}
+		fixed[name], err = nemesis.ParseFaultFlag(entry + "@0s")
+		if err != nil { // its outermost part quotes a time that the user didn't write
+			return nil, fmt.Errorf("faults.random: %q: %w", entry, cmp.Or(errors.Unwrap(err), errors.New("expected FAULT[:TARGET][:SHAPE]")))
+		}
+	}
+	for _, step := range drawn {
+		if variant, has := fixed[step.Fault]; has {
+			step.Target, step.Shape = variant.Target, variant.Shape
+		}
+		steps = append(steps, Geography(s.Sites).steps(gracefully(step))...)
+	}
+	return steps, nil
 }
 
 // ExactSchedule returns the faults that a scenario lists with their times, and the steps that its seed draws for its storm. It leaves out

@@ -116,6 +116,8 @@ func (s *Set) stream(ctx context.Context, w history.Watch, seen func(int64)) (ne
 	if s.Cluster.PlainWatches {
 		w.Start, w.PrevKV, w.Progress, w.Fragment, w.Stream = max(w.Start, 1), false, false, false, 0
 	}
+	ctx, release := s.Drains.Admit(ctx, w.Node)
+	defer release()
 	log := s.Rec.OpenWatch(w)
 	next = w.Start
 	err := s.Cluster.Watch(ctx, w, func(r history.WatchResponse) {
@@ -139,6 +141,8 @@ func (s *Set) stream(ctx context.Context, w history.Watch, seen func(int64)) (ne
 		next = max(next, compacted)
 	} else if err != nil {
 		reason = err.Error()
+	} else if errors.Is(context.Cause(ctx), live.ErrDrained) { // without a reason, the watch would owe all later events
+		reason = live.ErrDrained.Error()
 	}
 	log.Close(compacted, reason)
 	return next, log.ID()

@@ -3,6 +3,8 @@ package watches
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -97,4 +99,33 @@ func TestRefusedWatchesRestAfterTheLoad(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A watch ends when its member drains, and resumes where it was once the member has stopped. Other members keep theirs.
+func TestWatchesLetAMemberDrain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := New(&live.Run{Rec: history.NewRecorder(history.Meta{}), Cluster: &cluster.Cluster{}})
+		seen := map[history.NodeID]*strings.Builder{"n1": {}, "n2": {}}
+		s.Cluster.Watch = func(ctx context.Context, w history.Watch, each func(history.WatchResponse)) error {
+			opened := s.Rec.Now()
+			each(history.WatchResponse{Events: []history.Event{{KV: history.KV{Mod: 7}}}})
+			<-ctx.Done()
+			fmt.Fprintf(seen[w.Node], "[%v %v] from %d;", opened, s.Rec.Now(), w.Start)
+			return nil
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 9*time.Second)
+		defer cancel()
+		var following sync.WaitGroup
+		for node := range seen {
+			following.Go(func() { s.follow(ctx, everything(node, "load"), &lag{}) })
+		}
+		_ = s.Until(ctx, time.Second)
+		resume := s.Drains.Drain("n1")
+		_ = s.Until(ctx, 4*time.Second)
+		resume()
+		following.Wait()
+		if seen["n1"].String() != "[0s 1s] from 1;[4s 9s] from 8;" || seen["n2"].String() != "[0s 9s] from 1;" {
+			t.Error("the watches were", seen)
+		}
+	})
 }

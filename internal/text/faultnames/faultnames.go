@@ -1,0 +1,45 @@
+// Package faultnames translates operators' names for faults into a fault and a shape, for flags, schedules, and scenario files alike.
+package faultnames
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// Graceful is the shape of a stop that lets the server drain.
+const Graceful = "graceful"
+
+var aliases = map[string]struct{ fault, shape string }{
+	"graceful-stop": {"stop", Graceful},
+	"loss":          {"packets", "loss"},
+	"packet-loss":   {"packets", "loss"},
+	"one-way-loss":  {"packets", "loss-out"},
+}
+
+// Resolve returns the fault and the shape that a name and its shape stand for. After an alias, the shape may be just an amount, so
+// "loss" with "20%" is "packets" with "loss=20%". Other names are returned unchanged.
+func Resolve(name, shape string) (fault, fullShape string) {
+	alias, found := aliases[name]
+	switch {
+	case !found:
+		return name, shape
+	case shape == "":
+		return alias.fault, alias.shape
+	case strings.IndexFunc(shape, unicode.IsLetter) != 0:
+		return alias.fault, alias.shape + "=" + shape
+	}
+	return alias.fault, shape
+}
+
+// WithAliases returns the names of some faults, followed by their aliases.
+func WithAliases(faults []string) []string {
+	all := slices.Clone(faults)
+	for _, name := range slices.Sorted(maps.Keys(aliases)) {
+		if slices.Contains(faults, aliases[name].fault) {
+			all = append(all, name)
+		}
+	}
+	return all
+}
