@@ -117,13 +117,14 @@ import "embed"
 //go:embed internal/stores/secrets/*[^t].go
 //go:embed internal/stores/trial/*[^t].go internal/stores/trial/attempt.go
 //go:embed internal/text/escape/*[^t].go
+//go:embed internal/text/faultnames/*[^t].go
 //go:embed internal/text/jsonfile/*[^t].go
 //go:embed internal/text/layout/*[^t].go internal/text/layout/layout.go
 //go:embed internal/text/padding/*[^t].go
 //go:embed internal/text/spelling/*[^t].go
 //go:embed internal/text/stacktrace/*[^t].go
 //go:embed internal/text/units/*[^t].go
-//go:embed nemesis/*[^t].go nemesis/amount.go nemesis/event.go nemesis/interrupt.go nemesis/limit.go nemesis/logevent.go nemesis/raftevent.go nemesis/repeat.go nemesis/script.go nemesis/stepevent.go nemesis/target.go
+//go:embed nemesis/*[^t].go nemesis/amount.go nemesis/event.go nemesis/interrupt.go nemesis/limit.go nemesis/logevent.go nemesis/raftevent.go nemesis/repeat.go nemesis/restart.go nemesis/script.go nemesis/stepevent.go nemesis/target.go
 //go:embed reports/*[^t].go reports/exit.go
 //go:embed reports/cause/*[^t].go reports/cause/text.go
 //go:embed reports/ci/*[^t].go reports/ci/junit.go

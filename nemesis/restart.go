@@ -43,6 +43,10 @@ var rollingRestart = Fault{
 	Effects: does(history.Kills, history.Finishes), Patience: restartPatience, heals: 5 * time.Second,
 	Hunts: HuntUse{Never: true},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
+		// An earlier fault may have left a member behind.
+		if err := each(hit.Nodes, func(n history.NodeID) error { return awaitHealth(ctx, c, n) }); err != nil {
+			return nil, err
+		}
 		for _, n := range leaderLast(hit) {
 			if err := restartMember(ctx, c, hit, n); err != nil {
 				return healAfterFailure(c, hit, err)
@@ -86,9 +90,6 @@ func restartMember(ctx context.Context, c *cluster.Cluster, hit Hit, n history.N
 	if err := c.Process.Start(ctx, n); err != nil {
 		return doing("start", n, err)
 	}
-	if slices.Contains(c.Proxies, n) { // it has no status
-		return nil
-	}
 	return awaitHealth(ctx, c, n)
 }
 
@@ -104,6 +105,9 @@ func (h Hit) beginDowntime(n history.NodeID) (end func()) {
 
 // awaitHealth waits until a member answers, knows a leader, and has applied what that leader had when the member first named it.
 func awaitHealth(ctx context.Context, c *cluster.Cluster, n history.NodeID) error {
+	if slices.Contains(c.Proxies, n) { // it has no status
+		return nil
+	}
 	var goal history.Status
 	for {
 		s := c.Status(ctx, n)
@@ -115,10 +119,10 @@ func awaitHealth(ctx context.Context, c *cluster.Cluster, n history.NodeID) erro
 			return nil
 		}
 		if c.Process.State(n) != "running" {
-			return fmt.Errorf("%s is no longer running after its restart", n)
+			return fmt.Errorf("%s is no longer running", n)
 		}
 		if err := sleep.For(ctx, askEvery); err != nil {
-			return fmt.Errorf("%s wasn't healthy again before the load or the time limit ended: %w", n, err)
+			return fmt.Errorf("%s wasn't healthy again in time (if the load ended first, add --overtime 5m): %w", n, err)
 		}
 	}
 }

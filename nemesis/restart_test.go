@@ -54,16 +54,18 @@ func TestGracefulFaultsLetTheServerDrain(t *testing.T) {
 }
 
 func TestRollingRestartWaitsForHealth(t *testing.T) {
-	for behindUntil, want := range map[time.Duration]string{
-		4 * time.Second: "true [{n2 1s 1s} {n3 4s 4s} {n1 4s 4s}]",
-		time.Hour:       "false [{n2 1s 1s}]",
+	for behind, want := range map[struct{ from, until time.Duration }]string{
+		{0, 4 * time.Second}:               "true [{n2 4s 9s} {n3 9s 14s} {n1 14s 19s}]",
+		{2 * time.Second, 8 * time.Second}: "true [{n2 1s 6s} {n3 8s 13s} {n1 13s 18s}]",
+		{2 * time.Second, time.Hour}:       "false [{n2 1s 6s}]",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			f, c := newFake(3)
 			s := newStage()
+			c.Process = drainingProcess{c.Process}
 			c.Status = func(ctx context.Context, n history.NodeID) history.Status {
 				status := f.status(ctx, n)
-				if n != "n2" || s.now() >= behindUntil {
+				if n != "n2" || s.now() < behind.from || s.now() >= behind.until {
 					status.Applied = 900
 				}
 				return status

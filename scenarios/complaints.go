@@ -141,6 +141,12 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	for _, step := range s.Faults.At {
 		s.checkStep(step, say)
 	}
+	for _, name := range s.Faults.Random {
+		entry := s.Faults.Variants[name]
+		if words := strings.Split(entry, ":"); len(words) > 1 && targetForm.MatchString(words[1]) {
+			s.checkTargetExists("faults.random", entry, Step{Do: name, Target: words[1]}, say)
+		}
+	}
 	s.checkStorm(say)
 	s.Load.checkBenchmark(say)
 	s.Timing.check(say)
@@ -162,16 +168,21 @@ func (s *Scenario) checkStep(step Step, say func(path, format string, args ...an
 	if step.Target != "" && !targetForm.MatchString(step.Target) {
 		say("faults.at", "%s: unknown target %q%s; allowed: %s", step, step.Target, spelling.Meant(step.Target, targets), targetDoc)
 	}
+	s.checkTargetExists("faults.at", step.String(), step, say)
+}
+
+// checkTargetExists complains about members, sites, and proxies that the cluster doesn't have. written is the fault as errors quote it.
+func (s *Scenario) checkTargetExists(path, written string, step Step, say func(path, format string, args ...any)) {
 	for node := range strings.SplitSeq(step.Target, ",") {
 		if n, err := strconv.Atoi(strings.TrimLeft(node, "np")); err == nil && n > s.Target.Nodes {
-			say("faults.at", "%s: unknown node %s; the cluster has %d members", step, node, s.Target.Nodes)
+			say(path, "%s: unknown node %s; the cluster has %d members", written, node, s.Target.Nodes)
 		}
 	}
 	if why := s.whyNotAtSite(step); why != "" {
-		say("faults.at", "%s: %s", step, why)
+		say(path, "%s: %s", written, why)
 	}
 	if strings.HasPrefix(step.Target, "p") && !s.Target.Fronted() {
-		say("faults.at", "%s: there are no proxies to hit; target.front adds them", step)
+		say(path, "%s: there are no proxies to hit; target.front adds them", written)
 	}
 }
 

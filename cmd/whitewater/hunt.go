@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	acceptance "github.com/whitewater-kv/whitewater/scenarios/accepted"
@@ -224,6 +225,9 @@ func huntTarget(s *scenarios.Scenario) string {
 
 // prepareHunt builds the server. Unless the user has chosen, the hunt is simulated if that is possible.
 func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scenario, chosen bool) error {
+	if len(base.Faults.Variants) > 0 {
+		return failure.Usagef("--nemesis: a hunt chooses targets and shapes itself; use --nemesis %s", strings.Join(base.Faults.Random, ","))
+	}
 	if !r.Simulated && !chosen && *r.metricsAddr == "" {
 		r.Simulated = true
 		why := r.Build(ctx, calm(*base))

@@ -95,6 +95,11 @@ func TestFailoverAndCatchUpInSpecialCases(t *testing.T) {
 			h.Statuses, h.Faults[0].TermBefore = nil, 0
 			h.Meta.Reigns = []*history.Reign{{Node: "n1"}, {At: 5 * s, Node: "n2"}}
 		}, 3 * s, 0},
+		{"all members restart at once", s, s, func(h *history.History) {
+			for _, node := range h.Meta.Nodes {
+				h.Faults[0].Downtimes = append(h.Faults[0].Downtimes, history.Downtime{Node: node, From: modelStrike, To: modelHeal})
+			}
+		}, 0, s},
 		{"a rolling restart counts from the member's own turn", s, 2 * s, func(h *history.History) {
 			f := &h.Faults[0]
 			f.Nodes, f.Effects = h.Meta.Nodes, []history.Effect{history.Kills, history.Finishes}

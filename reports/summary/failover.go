@@ -26,7 +26,7 @@ func ShowFailover(faults ...Fault) string {
 // failover returns the bounds of the failover time of the fault at index i. firstWrites has the first acknowledged write of each term.
 func (s *Summary) failover(h *history.History, i int, firstWrites map[uint64]time.Duration) (atLeast, took time.Duration) {
 	f := &s.Faults[i]
-	keepsQuorum := 2*len(f.Nodes) < len(h.Meta.Nodes) || len(f.Downtimes) > 0 && len(h.Meta.Nodes) > 1
+	keepsQuorum := 2*downWithLeader(&f.Fault) < len(h.Meta.Nodes)
 	if !f.TookEffect || !hinders(&f.Fault) || !slices.Contains(f.Nodes, f.LeaderBefore) || !keepsQuorum {
 		return 0, 0
 	}
@@ -49,6 +49,20 @@ func (s *Summary) failover(h *history.History, i int, firstWrites map[uint64]tim
 		served = min(served, write)
 	}
 	return max(0, elected-struck.To), served - struck.From
+}
+
+// downWithLeader counts the targets that a fault hit at the same time as the leader, including it.
+func downWithLeader(f *history.Fault) (n int) {
+	if len(f.Downtimes) == 0 {
+		return len(f.Nodes)
+	}
+	leader := downtimeOf(f, f.LeaderBefore)
+	for _, down := range f.Downtimes {
+		if down.Node == f.LeaderBefore || down.From < leader.To && leader.From < down.To {
+			n++
+		}
+	}
+	return n
 }
 
 // successor returns the leader that took over because of the fault at index i. If there was none, and the old one didn't return either,

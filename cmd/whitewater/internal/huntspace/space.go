@@ -73,8 +73,6 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 	}
 	switch {
 	case err != nil:
-	case o.Faults && len(base.Faults.Variants) > 0:
-		err = failure.Usagef("--nemesis: a hunt chooses targets and shapes itself; use --nemesis %s", strings.Join(base.Faults.Random, ","))
 	case base.Target.FileSystem != "" && !space.UsesDisks():
 		err = failure.Usagef("--file-system would have no effect: this hunt has no faults of disks, and no check of power cuts")
 	case space.DefaultSettings && driver.Profile == nil:
