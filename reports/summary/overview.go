@@ -45,6 +45,9 @@ type Speed struct {
 	Rarer  int        // kinds of operations that have no row
 	Bounds bool       // some latencies are lower bounds
 	Gaps   bool       // some have too few samples
+
+	// FaultyByOp splits Faulty by operation; nil = they fared alike.
+	FaultyByOp []SpeedRow
 }
 
 // SpeedRow has the figures of one kind of operation.
@@ -89,6 +92,11 @@ func SpeedOf(s *Summary, mostRows int) Speed {
 	}
 	if table.Apart {
 		table.Faulty = rowOf(latency.All, latency.Faulty, latency.Due)
+	}
+	if table.Apart && faredUnevenly(r, ops) {
+		for _, op := range ops {
+			table.FaultyByOp = append(table.FaultyByOp, rowOf(op, latency.Faulty, latency.Due))
+		}
 	}
 	return table
 }

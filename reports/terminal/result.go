@@ -20,20 +20,10 @@ func Header(program string, m history.Meta) string {
 	return fmt.Sprintf("%s · %s · %s × %d · seed %d", program, m.Scenario, m.System(), len(m.Nodes), m.Seed)
 }
 
-// A result should fit on a screen of this size. The histogram takes the lines that are left, within limits.
-const (
-	screenLines, screenColumns = 30, 100
-	leastBars, mostBars        = 4, 8
-)
-
 // WriteResult writes the last block of a run. It says whether the store is correct, whether the claims are met, what was tested, how
 // fast it was, what the faults did, and where the report is.
 func WriteResult(w io.Writer, s *summary.Summary, style Style) error {
-	text := result(s, style, mostBars)
-	for bars := mostBars - 1; bars >= leastBars && !style.Verbose && strings.Count(text, "\n") > screenLines; bars-- {
-		text = result(s, style, bars)
-	}
-	_, err := io.WriteString(w, text)
+	_, err := io.WriteString(w, fitted(s, style))
 	return err
 }
 
@@ -54,7 +44,7 @@ func result(s *summary.Summary, style Style, bars int) string {
 type block struct {
 	s     *summary.Summary
 	style Style
-	bars  int // the most rows of the histogram
+	bars  int // the most rows of the histogram; 0 = none
 	text  strings.Builder
 }
 

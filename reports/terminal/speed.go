@@ -30,7 +30,9 @@ func (b *block) speed() {
 	b.gap()
 	b.parts("speed", parts...)
 	b.speedTable(table)
-	b.histogram(table)
+	if b.bars > 0 {
+		b.histogram(table)
+	}
 }
 
 func (b *block) speedTable(table summary.Speed) {
@@ -49,8 +51,11 @@ func (b *block) speedTable(table summary.Speed) {
 	for _, row := range table.Rows {
 		write(pad(row.Op, 10)+when, row)
 	}
-	if table.Apart {
+	if table.Apart && table.FaultyByOp == nil {
 		write(pad(table.Faulty.Op, 10)+"in faults", table.Faulty)
+	}
+	for _, row := range table.FaultyByOp {
+		write(pad(row.Op, 10)+"in faults", row)
 	}
 	if table.Sent != nil {
 		b.raw(b.style.paint("  from sending, without the wait for a free client:", dim))
