@@ -26,7 +26,8 @@ func Varying(all []map[string]string) []string {
 	return slices.Sorted(maps.Keys(varies))
 }
 
-// otherSettings names the fields in which the scenarios of the sides differ, and those in which the runs of one side do.
+// otherSettings names the fields in which the scenarios of the sides differ, and those in which the runs of one side do. If the sides
+// are different stores, it adds what makes that unfair.
 func otherSettings(base, other []Run) (all []string) {
 	before, after := settingsOf(base), settingsOf(other)
 	varying := func(settings []map[string]string) []string { // these two have warnings of their own
@@ -47,7 +48,7 @@ func otherSettings(base, other []Run) (all []string) {
 	if mixed := varying(after); len(mixed) > 0 {
 		all = append(all, "the new runs differ among themselves in "+list(mixed))
 	}
-	return all
+	return append(all, unfairness(slices.Concat(base, other))...)
 }
 
 // settingsOf returns the settings of the runs that have some.

@@ -189,6 +189,8 @@ type TargetLine struct {
 	Overrides []string `json:"overrides,omitempty"` // see history.Meta
 	// Differences are the parts of etcd's API that another server lacks.
 	Differences []string `json:"differences,omitempty"`
+	// Writes is "durable" if the store claims to keep acknowledged writes, or else "lossy"; "" = not known.
+	Writes string `json:"writes,omitempty"`
 }
 
 // VerdictWord is a check's verdict in small letters, as files have it.
@@ -283,6 +285,11 @@ func (d *Document) fill(s *Summary) {
 		SlipP99: s.Latency.Slips.Quantile(.99).Seconds(), Offered: s.Latency.Offered, GCPauseMax: s.Fidelity.GCPauseMax.Seconds(),
 		CPUSteal: s.Fidelity.Steal, FsyncP99: s.Fidelity.FsyncP99.Seconds(), Untrusted: s.Untrusted(),
 		Achieved: s.Throughput(), Unsent: s.Latency.LeftCount(), CPUOthers: s.Fidelity.OtherCPU, Busy: s.Busy(), Limited: s.Limited(),
+	}
+	if s.Meta.Lossy {
+		d.Target.Writes = "lossy"
+	} else if s.Meta.Origin != "" {
+		d.Target.Writes = "durable"
 	}
 	for _, pair := range s.Reproduce.Env {
 		d.Env[pair.Name] = Clip(pair.Value, 200)
