@@ -2,11 +2,34 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 )
+
+// SetAxis adds an axis, in place of any with the same path. Each value has the form that Scenario.Set takes.
+func (m *Matrix) SetAxis(path string, values []string, names Names) error {
+	f, allowed := axisField(path, names)
+	if f == nil {
+		return Unknown("field", path, allowed)
+	}
+	axis := Axis{Path: path}
+	for i, text := range values {
+		if slices.Contains(values[:i], text) {
+			return fmt.Errorf("%s is there twice", text)
+		}
+		n, err := f.set(path, text)
+		if err != nil {
+			return err
+		}
+		axis.Values = append(axis.Values, Setting{text, n})
+	}
+	m.Axes = slices.DeleteFunc(m.Axes, func(a Axis) bool { return a.Path == path })
+	m.Axes = append(m.Axes, axis)
+	return nil
+}
 
 // axes maps fields of scenarios to lists of values.
 type axes struct {
@@ -32,10 +55,9 @@ func (v axes) read(p *parser, n *yaml.Node) {
 
 // trySetting parses a value for a field of a scenario, so that errors are reported at the value's place.
 func trySetting(p *parser, key, content *yaml.Node, names Names) (setting, bool) {
-	all := table(Default(), names)
-	f := all.at(key.Value)
+	f, allowed := axisField(key.Value, names)
 	if f == nil {
-		p.unknown(key, "field", "a scenario", all.paths(""))
+		p.unknown(key, "field", "a scenario", allowed)
 		return setting{}, false
 	}
 	before := len(p.problems)

@@ -189,13 +189,12 @@ func newCell(file string, settings []setting, seed uint64, build func(Cell, func
 		cell.Name += fmt.Sprintf(" seed=%d", seed)
 	}
 	var name string
+	var missingItem error
 	s, err := build(cell, func(s *Scenario) {
 		name = s.Name
-		for _, set := range settings {
-			table(s, Names{}).at(set.path).value.read(newParser("", "", nil), set.node)
-		}
+		missingItem = applySettings(s, settings)
 		s.Seed = cmp.Or(seed, s.Seed)
 	})
 	cell.Name, cell.Scenario = name+cell.Name, s
-	return cell, err
+	return cell, cmp.Or(missingItem, err)
 }

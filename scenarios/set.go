@@ -21,15 +21,21 @@ func (s *Scenario) Set(path, text string, names Names) error {
 	if f == nil {
 		return Unknown("field", path, table(s, names).paths(""))
 	}
+	_, err := f.set(path, text)
+	return err
+}
+
+// set gives a field a value in text form, and returns its YAML form.
+func (f *field) set(path, text string) (*yaml.Node, error) {
 	n, err := node(f.value, text)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	p := newParser("value", "", []byte(text))
 	p.path = []string{path}
 	f.value.read(p, n)
 	if len(p.problems) == 0 {
-		return nil
+		return n, nil
 	}
 	first := p.problems[0]
 	// The caller adds the name of the field.
@@ -37,7 +43,7 @@ func (s *Scenario) Set(path, text string, names Names) error {
 	if len(first.Allowed) > 0 {
 		what += "\n   allowed: " + strings.Join(first.Allowed, ", ")
 	}
-	return errors.New(what)
+	return nil, errors.New(what)
 }
 
 // node returns the YAML form of a value given as text.
