@@ -26,7 +26,7 @@ const (
 	curveDecades            float64 = 5 // the rarest shown: one of 100,000
 )
 
-// curveChart is the percentile curves of one operation, both sides: each run faint, all runs of a side together strong.
+// curveChart is the percentile curves of one operation.
 type curveChart struct {
 	Op, Aria string
 	Lines    []curveLine
@@ -79,11 +79,34 @@ func sideCurves(runs []compare.Run, op string) []*latency.Histogram {
 	return each
 }
 
+// newCurveChart draws both sides of a comparison: each run as a thin line, and all runs of a side as a thick one.
 func newCurveChart(op string, before, after []*latency.Histogram) curveChart {
-	chart := curveChart{Op: op, Aria: fmt.Sprintf("%s, latency by percentile: base p50 %s, p99 %s; new p50 %s, p99 %s", op, claims.ShowDuration(before[0].Quantile(.5)),
-		claims.ShowDuration(before[0].Quantile(.99)), claims.ShowDuration(after[0].Quantile(.5)), claims.ShowDuration(after[0].Quantile(.99)))}
+	aria := fmt.Sprintf("%s, latency by percentile: base p50 %s, p99 %s; new p50 %s, p99 %s", op, claims.ShowDuration(before[0].Quantile(.5)),
+		claims.ShowDuration(before[0].Quantile(.99)), claims.ShowDuration(after[0].Quantile(.5)), claims.ShowDuration(after[0].Quantile(.99)))
+	var curves []percentileCurve
+	add := func(class string, side []*latency.Histogram) {
+		for _, h := range slices.Backward(side[1:]) {
+			curves = append(curves, percentileCurve{class + " each", h})
+		}
+		curves = append(curves, percentileCurve{class, side[0]})
+	}
+	add("base", before)
+	add("new", after)
+	return drawCurves(op, aria, curves)
+}
+
+// percentileCurve is a latency distribution with the CSS class of its line.
+type percentileCurve struct {
+	class     string
+	histogram *latency.Histogram
+}
+
+// drawCurves overlays distributions on logarithmic axes, with the last one on top.
+func drawCurves(op, aria string, curves []percentileCurve) curveChart {
+	chart := curveChart{Op: op, Aria: aria}
 	low, high, decades := math.Inf(1), 0.0, 1.0
-	for _, h := range slices.Concat(before, after) {
+	for _, c := range curves {
+		h := c.histogram
 		low, high = min(low, max(1e-6, h.Quantile(0).Seconds())), max(high, h.Max().Seconds())
 		decades = min(curveDecades, max(decades, math.Log10(float64(h.Count()))))
 	}
@@ -92,17 +115,8 @@ func newCurveChart(op string, before, after []*latency.Histogram) curveChart {
 	y := func(d time.Duration) float64 {
 		return curveTop + (top-math.Log10(max(1e-6, d.Seconds())))/(top-bottom)*curveSpanY
 	}
-	for _, side := range []struct {
-		class string
-		all   []*latency.Histogram
-	}{{"base", before}, {"new", after}} {
-		for i := len(side.all) - 1; i >= 0; i-- {
-			class := side.class
-			if i > 0 {
-				class += " each"
-			}
-			chart.Lines = append(chart.Lines, curveLine{class, polyline(side.all[i], decades, x, y)})
-		}
+	for _, c := range curves {
+		chart.Lines = append(chart.Lines, curveLine{c.class, polyline(c.histogram, decades, x, y)})
 	}
 	for decade := 0.0; decade <= decades; decade++ {
 		chart.Down = append(chart.Down, curveTick{tenth(x(decade)), strconv.FormatFloat(100*(1-math.Pow(10, -decade)), 'g', 6, 64) + " %"})

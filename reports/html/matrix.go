@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -24,6 +25,8 @@ type Matrix struct {
 	Cells []MatrixCell
 	// Untested says what the store or the machine didn't allow, with the reasons.
 	Untested []string
+	Figures  figures.Table // its groups refer to Cells by index
+	Caveats  []string      // about the figures
 }
 
 // MatrixCell is one cell of a matrix, with its run if there is one.
@@ -42,6 +45,7 @@ type MatrixCell struct {
 type matrix struct {
 	Matrix
 	Verdict, Tone string
+	Measured      *matrixFigures // nil = there are no figures
 	Facts         []fact
 	Failing       []*matrixRow
 	MoreFailing   int // that are in the table alone
@@ -68,9 +72,10 @@ const failingShown = 50
 
 // WriteMatrix writes the page of a matrix that is kept in a folder: from there it leads to the reports of the runs.
 func WriteMatrix(w io.Writer, m Matrix, folder string) error {
+	measured := m.measured()
 	m.Axes, m.Cells = axes(m), slices.Clone(m.Cells)
 	slices.SortStableFunc(m.Cells, worstFirst)
-	page := matrix{Matrix: m, Verdict: summary.Word(m.Exit), Tone: tone(m.Exit), Facts: matrixFacts(m)}
+	page := matrix{Matrix: m, Verdict: summary.Word(m.Exit), Tone: tone(m.Exit), Facts: matrixFacts(m), Measured: measured}
 	for _, c := range m.Cells {
 		row := m.row(c, folder)
 		page.Rows = append(page.Rows, row)
@@ -83,7 +88,7 @@ func WriteMatrix(w io.Writer, m Matrix, folder string) error {
 	}
 	page.Seeds, page.Grid = m.grid(page.Rows)
 	page.Releases = m.releases(page.Rows)
-	return write(w, "matrix.gohtml", "", page, []byte("null"))
+	return write(w, "matrix.gohtml", "", page, []byte("null"), "figures.css")
 }
 
 // axes are the columns of settings.

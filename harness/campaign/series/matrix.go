@@ -71,9 +71,7 @@ func FailedFirst(all []scenarios.Cell, root string) error {
 // content shows the cells, as far as the series came.
 func (p *Page) content(s *Series) html.Matrix {
 	page := html.Matrix{What: s.What, Tally: s.tally(), Exit: s.exit(), Untested: s.Untested}
-	for _, axis := range p.Axes {
-		page.Axes = append(page.Axes, axis.Path)
-	}
+	page.Axes, page.Figures, page.Caveats = p.axisPaths(), s.measure().table, s.measure().caveats
 	results := map[*scenarios.Scenario]campaign.Result{}
 	for _, r := range s.results {
 		results[r.Scenario] = r
@@ -87,6 +85,13 @@ func (p *Page) content(s *Series) html.Matrix {
 		page.Cells = append(page.Cells, cell)
 	}
 	return page
+}
+
+func (p *Page) axisPaths() (paths []string) {
+	for _, axis := range p.Axes {
+		paths = append(paths, axis.Path)
+	}
+	return paths
 }
 
 // store writes the page beside the scenarios' folders, where its links stay right when the store is moved.

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
+	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/html"
 	"github.com/whitewater-kv/whitewater/reports/metrics"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -113,9 +114,11 @@ type document struct {
 	Verdict  string              `json:"verdict"`
 	ExitCode int                 `json:"exit_code"`
 	Runs     []line              `json:"runs"`
-	Work     map[string]workLine `json:"work,omitempty"`  // by the names of the metrics
-	Left     []string            `json:"left,omitempty"`  // not begun
-	Index    string              `json:"index,omitempty"` // the page that shows all
+	Figures  []groupLine         `json:"figures,omitempty"`
+	Caveats  []string            `json:"caveats,omitempty"` // about the figures
+	Work     map[string]workLine `json:"work,omitempty"`    // by the names of the metrics
+	Left     []string            `json:"left,omitempty"`    // not begun
+	Index    string              `json:"index,omitempty"`   // the page that shows all
 	Warning  string              `json:"warning,omitempty"`
 	Untested []string            `json:"untested,omitempty"`
 	Next     *summary.Step       `json:"next,omitempty"`
@@ -135,6 +138,7 @@ func (s *Series) document() document {
 	doc := document{
 		Schema: "whitewater/series/1", What: s.What, Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit(),
 		Work: s.workLines(), Left: s.left(), Runs: []line{}, Warning: s.warning(), Untested: s.Untested, Next: s.nextStep(),
+		Figures: s.measure().lines(), Caveats: s.measure().caveats,
 	}
 	for _, r := range s.results {
 		l := line{
@@ -163,7 +167,7 @@ func (s *Series) table() (rows [][]string) {
 }
 
 func (s *Series) text() string {
-	text := s.workText() + fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
+	text := s.measure().text() + s.workText() + fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
 	if s.warning() != "" {
 		text += "warning  " + s.warning() + "\n"
 	}
@@ -172,8 +176,9 @@ func (s *Series) text() string {
 	}
 	if s.Page != nil && s.Page.Path != "" {
 		text += "index  " + s.Page.Path + "\n"
-		if s.Page.Compare != "" {
-			text += "compare  " + s.Page.Compare + "\n         compares the speed of all stored runs that have these settings\n"
+		if s.Page.Compare != "" && len(s.Runs()) == len(s.Jobs) { // otherwise, a side may have no runs
+			text += "compare  " + s.Page.Compare + "\n"
+			text += fmt.Sprintf("         compares all stored runs that have these settings; a verdict needs %d of each\n", compare.LeastRuns)
 		}
 	}
 	if next := s.nextStep(); next != nil {
@@ -216,7 +221,9 @@ func (s *Series) warning() string { return notAgain(s.Replays, s.results...) }
 // markdown returns the series as a table, cut where a step summary would end.
 func (s *Series) markdown() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "### %s %s\n\n%s\n\n| | run | verdict | reason |\n|---|---|---|---|\n", campaign.Mark(s.exit()), s.What, s.tally())
+	fmt.Fprintf(&b, "### %s %s\n\n%s\n\n", campaign.Mark(s.exit()), s.What, s.tally())
+	b.WriteString(s.measure().markdown())
+	b.WriteString("| | run | verdict | reason |\n|---|---|---|---|\n")
 	for i, r := range s.results {
 		name, reason := escape.Markdown(r.Name), escape.Markdown(summary.Clip(titled(r), 300))
 		row := fmt.Sprintf("| %s | %s | %s | %s |\n", campaign.Mark(r.Exit()), name, reports.Word(r.Exit()), reason)

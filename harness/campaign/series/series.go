@@ -28,6 +28,8 @@ type Series struct {
 	repeats bool // the jobs only differ in their seeds
 	begun   int
 	results []campaign.Result
+
+	measured *measurements // cached by measure
 }
 
 // Repeat returns the series that runs a job several times, each time with the next seed.
@@ -61,6 +63,7 @@ func (s *Series) Record(r campaign.Result) error {
 		at--
 	}
 	s.results = slices.Insert(s.results, at, r)
+	s.measured = nil
 	return nil
 }
 

@@ -30,10 +30,10 @@ var layers = map[string][]string{
 	"cluster/target":        append([]string{"cluster", "nemesis"}, belowCluster...), // a fault names the requests that it needs
 	"store":                 {"history", "internal/text"},
 	"checker":               {"history", "internal/stores/listable", "internal/simulation", "internal/program", "internal/text"},
-	"internal/search":       {"history", "nemesis"},
+	"internal/search":       {"history", "nemesis", "internal/text"},
 	"internal/runfiles":     {"cluster/machine", "store"},
 	"internal/program/play": {"history", "cluster", "nemesis", "internal/machine/sleep", "internal/program", "internal/seed", "internal/text"},
-	"reports":               {"history", "checker", "internal/search/blame", "internal/simulation", "internal/program", "internal/seed", "internal/text"},
+	"reports":               {"history", "checker", "internal/search/blame", "internal/search/figures", "internal/simulation", "internal/program", "internal/seed", "internal/text"},
 	"scenarios":             {"history", "cluster", "checker/known", "checker/symptom", "internal/stores", "internal/program", "internal/text"},
 	"internal/fit":          {"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "internal/machine/cache", "internal/stores", "internal/program", "internal/text"},
 	"serve":                 {"history", "checker", "reports", "store", "internal/text"},

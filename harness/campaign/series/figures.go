@@ -1,0 +1,124 @@
+package series
+
+import (
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/internal/search/figures"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/ci"
+	"github.com/whitewater-kv/whitewater/reports/compare"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// measurements are the figures of a repetition or a matrix, with the caveats that a reader needs beside them.
+type measurements struct {
+	table   figures.Table
+	caveats []string
+}
+
+// measure summarizes the runs so far. A series of unrelated jobs has no figures.
+func (s *Series) measure() *measurements {
+	if s.measured != nil {
+		return s.measured
+	}
+	var runs []compare.Run
+	documents := map[*scenarios.Scenario]figures.Run{}
+	for _, r := range s.results {
+		if (s.repeats || s.Page != nil) && hasFigures(r.Summary) {
+			document := r.Summary.Document()
+			documents[r.Scenario] = &document
+			runs = append(runs, compare.Run{Document: document, Settings: r.Scenario.Settings()})
+		}
+	}
+	var axes []string
+	var cells []figures.Cell
+	if s.Page == nil {
+		for _, r := range s.results {
+			cells = append(cells, figures.Cell{Scenario: s.What, Run: documents[r.Scenario]})
+		}
+	} else {
+		axes = s.Page.axisPaths()
+		for _, c := range s.Page.Cells {
+			cells = append(cells, figures.Cell{Scenario: c.Scenario.Name, Settings: c.Settings, Run: documents[c.Scenario]})
+		}
+	}
+	s.measured = &measurements{figures.New(axes, cells), compare.Caveats(runs)}
+	return s.measured
+}
+
+// hasFigures reports whether a run has measured a load and reached a verdict. The figures of an aborted run would distort the range.
+func hasFigures(run *summary.Summary) bool {
+	verdicts := []int{reports.ExitPass, reports.ExitViolation, reports.ExitClaim, reports.ExitUnknown}
+	return run != nil && run.Measured() && !run.Meta.Programmed() && slices.Contains(verdicts, run.Exit)
+}
+
+func (m *measurements) text() string {
+	text := m.table.Text()
+	for _, caveat := range m.caveats {
+		text += "warning  " + escape.Terminal(caveat) + "\n"
+	}
+	return text
+}
+
+// markdown leaves at least half of a step summary to the list of runs.
+func (m *measurements) markdown() string {
+	text := m.table.Markdown(ci.MarkdownBytes / 3)
+	for _, caveat := range m.caveats {
+		text += "Warning: " + escape.Markdown(summary.Clip(caveat, 600)) + "\n\n"
+	}
+	return text
+}
+
+// groupLine has every metric of the runs that differ only in their seeds.
+type groupLine struct {
+	Scenario string                `json:"scenario"`
+	Settings map[string]string     `json:"settings,omitempty"`
+	Runs     int                   `json:"runs"`
+	Metrics  map[string]spreadLine `json:"metrics"`
+}
+
+// spreadLine is one metric of a group, in seconds, per second, bytes, or as a share from 0 to 1.
+type spreadLine struct {
+	Median  float64    `json:"median"`
+	Min     float64    `json:"min"`
+	Max     float64    `json:"max"`
+	AtLeast []string   `json:"at_least,omitempty"` // which of these three are lower bounds
+	Values  []*float64 `json:"values"`             // one for each run; null = not measured
+}
+
+func (m *measurements) lines() (lines []groupLine) {
+	for _, g := range m.table.Groups {
+		line := groupLine{Scenario: g.Scenario, Settings: g.Settings, Runs: len(g.Runs), Metrics: map[string]spreadLine{}}
+		for _, name := range g.AllMetrics() {
+			if spread := g.Spread(name); spread.Measured > 0 {
+				line.Metrics[name] = spreadLine{spread.Median.Value, spread.Min.Value, spread.Max.Value, lowerBounds(spread), valuesOf(g, name)}
+			}
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func lowerBounds(spread figures.Spread) []string {
+	switch {
+	case spread.Min.AtLeast:
+		return []string{"median", "min", "max"}
+	case spread.Median.AtLeast:
+		return []string{"median", "max"}
+	case spread.Max.AtLeast:
+		return []string{"max"}
+	}
+	return nil
+}
+
+func valuesOf(g figures.Group, name string) []*float64 {
+	values := make([]*float64, len(g.Runs))
+	for i, run := range g.Runs {
+		if quantity, ok := run.Measure(name); ok {
+			values[i] = &quantity.Value
+		}
+	}
+	return values
+}

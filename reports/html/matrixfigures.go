@@ -1,0 +1,85 @@
+package html
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/search/figures"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// matrixFigures is the part of a matrix's page that shows what was measured.
+type matrixFigures struct {
+	Metrics  []string
+	Plots    *axisPlots // nil = there is nothing to compare
+	Curves   []curveChart
+	CurveKey chartKey
+}
+
+// maxSeries is the number of series that a chart can tell apart by color and dash pattern.
+const maxSeries = 8
+
+// chartKey names the series of some charts. The nth has the class seriesClass(n).
+type chartKey struct {
+	Names []string
+	Total int // including the series beyond maxSeries
+}
+
+func newChartKey(names []string) chartKey {
+	return chartKey{names[:min(len(names), maxSeries)], len(names)}
+}
+
+func seriesClass(n int) string { return fmt.Sprintf("series series%d", n) }
+
+// measured returns nil if the matrix has no figures. The cells must still be in the order to which m.Figures refers.
+func (m Matrix) measured() *matrixFigures {
+	metrics := m.Figures.Metrics("members.cpu_per_op", "members.memory.max")
+	if len(metrics) == 0 {
+		return nil
+	}
+	var names []string
+	for _, g := range m.Figures.Groups {
+		names = append(names, g.Name)
+	}
+	key := newChartKey(names)
+	return &matrixFigures{Metrics: metrics, Plots: plotAlongAxis(m.Figures, metrics), Curves: m.overlays(m.Figures.Groups[:len(key.Names)]), CurveKey: key}
+}
+
+// overlays draws a chart for each operation, with the latency distribution of each group. It pools the runs of a group.
+func (m Matrix) overlays(groups []figures.Group) (charts []curveChart) {
+	var ops []string
+	pooled := map[string][]*latency.Histogram{}
+	for n, g := range groups {
+		for _, index := range g.Cells {
+			run := m.Cells[index].Run
+			if !run.Timed() {
+				continue
+			}
+			for _, op := range run.Latency.Ops {
+				if pooled[op] == nil {
+					ops, pooled[op] = append(ops, op), make([]*latency.Histogram, len(groups))
+				}
+				pooled[op][n] = cmp.Or(pooled[op][n], latency.NewHistogram())
+				pooled[op][n].Merge(run.Latency.Latency(op, latency.All, latency.Due))
+			}
+		}
+	}
+	slices.Sort(ops)
+	for _, op := range ops {
+		var curves []percentileCurve
+		var medians []string
+		for n, h := range pooled[op] {
+			if h != nil && h.Count() > 0 {
+				curves = append(curves, percentileCurve{seriesClass(n), h})
+				medians = append(medians, groups[n].Name+" p50 "+claims.ShowQuantile(h, .5))
+			}
+		}
+		if len(curves) > 0 {
+			charts = append(charts, drawCurves(op, op+": "+strings.Join(medians, "; "), curves))
+		}
+	}
+	return charts
+}
