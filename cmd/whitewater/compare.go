@@ -37,13 +37,16 @@ func compareCommand(a *app) *cobra.Command {
 		ValidArgsFunction: completeRuns,
 	}
 	root := storeFlag(cmd)
-	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
+	output := wordFlag(cmd, "output", "o", "output format", "text", "json", "markdown")
 	tolerance := toleranceFlag(cmd)
 	stated := cmd.Flags().StringArray("claim", nil, "claim about the difference, such as 'read.p99{quiet} < +5%'; may be repeated")
 	page := cmd.Flags().String("html", "", "also write the comparison as an HTML page to this file")
 	junit := cmd.Flags().String("junit", "", "also write JUnit XML to this file")
+	markdown := cmd.Flags().String("markdown", "", "also write the comparison in Markdown to this file")
 	allow := allowFlag(cmd, "outcomes that also exit 0: unknown (undecided), claim (a regression, or a missed claim)")
 	baseline := cmd.Flags().String("write-baseline", "", "write the runs of BASE to this baseline file, and compare nothing")
+	cmd.Flags().StringVar(baseline, "save-baseline", "", "the same as --write-baseline")
+	must(cmd.Flags().MarkHidden("save-baseline"))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		limit, err := toleranceOf(cmd, *tolerance)
 		if err != nil {
@@ -57,7 +60,7 @@ func compareCommand(a *app) *cobra.Command {
 			return err
 		}
 		if *baseline != "" {
-			if err := refuse(cmd, "cannot be used with --write-baseline, which compares nothing", "output", "tolerance", "claim", "html", "junit", "allow"); err != nil {
+			if err := refuse(cmd, "cannot be used with --write-baseline, which compares nothing", "output", "tolerance", "claim", "html", "junit", "markdown", "allow"); err != nil {
 				return err
 			}
 			return writeBaseline(*root, slices.DeleteFunc(args, func(arg string) bool { return arg == divider }), *baseline)
@@ -73,10 +76,16 @@ func compareCommand(a *app) *cobra.Command {
 		c.Judge(differences)
 		c.Allow(*allow)
 		a.files.present(c.Exit, nil)
-		unwritten := errors.Join(writeComparison("html", *page, c, html.WriteComparison), writeComparison("junit", *junit, c, compare.WriteJUnit))
+		unwritten := errors.Join(
+			writeComparison("html", *page, c, html.WriteComparison),
+			writeComparison("junit", *junit, c, compare.WriteJUnit),
+			writeComparison("markdown", *markdown, c, compare.WriteMarkdown))
 		write := pairedruns.WriteText
-		if output.value == "json" {
+		switch output.value {
+		case "json":
 			write = compare.WriteJSON
+		case "markdown":
+			write = compare.WriteMarkdown
 		}
 		return finish(c.Exit, errors.Join(write(a.out, c), unwritten))
 	}
@@ -106,7 +115,8 @@ func splitSides(args []string) (base, fresh []string, err error) {
 		dash = 1
 	}
 	if dash < 1 || dash >= len(args) || slices.Contains(args, divider) {
-		return nil, nil, usagef("expected two sides: compare BASE NEW, or compare BASE... -- NEW...")
+		return nil, nil, usagef("expected two sides: compare BASE NEW, or compare BASE... -- NEW...\n" +
+			"   to measure more than two side by side: whitewater matrix run SCENARIO --axis FIELD=A,B,C")
 	}
 	return args[:dash], args[dash:], nil
 }

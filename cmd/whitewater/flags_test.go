@@ -67,6 +67,7 @@ var trials = map[string]string{
 	// Several runs
 	"bench --base": "3.6.4", "bench --tolerance": "7% with --base=3.6.4",
 	"repeat": "2", "until-fail": "true", "budget": "1ns", "runs": "2", "shard": "1/2", "interleave": "true", "list": "true",
+	"axis": "load.timeout=3s,7s", "seeds": "3", "save-baseline": "$OUT/file",
 	"good": "3.5.20", "bad": "3.5.11", "check": "watch", "finding": "lost", "max-runs": "1",
 	"schedule": "true", "attempts": "7 with --schedule", "shrink --budget": "1ns with --schedule", "shrink --keep": "always with --schedule",
 	"shrink --metrics-addr": "127.0.0.1:0 with --schedule", "shrink --quiet": "true beside --schedule", "shrink --progress": "json beside --schedule",

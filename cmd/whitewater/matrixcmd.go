@@ -21,8 +21,8 @@ func matrixCommand(a *app) *cobra.Command {
 }
 
 // cells are the cells of a matrix, or a shard of them.
-func (r *running) cells(ctx context.Context, like runner.Request, args, etcd []string, shard string) (*scenarios.Matrix, []scenarios.Cell, error) {
-	m, err := readMatrix(args, etcd)
+func (r *running) cells(ctx context.Context, like runner.Request, args []string, axes *axisFlags, shard string) (*scenarios.Matrix, []scenarios.Cell, error) {
+	m, err := axes.read(args)
 	if err != nil {
 		return nil, nil, usage(err)
 	}
@@ -62,25 +62,13 @@ func parseShard(text string) (part, of int, err error) {
 	return part, of, nil
 }
 
-// matrixArgs lets a matrix be a file or, with --etcd, names of scenarios.
-func matrixArgs(cmd *cobra.Command, args []string) error {
-	if cmd.Flags().Changed("etcd") {
-		return nil
-	}
-	return cobra.ExactArgs(1)(cmd, args)
-}
-
-func etcdAxis(cmd *cobra.Command) *[]string {
-	return cmd.Flags().StringSlice("etcd", nil, "compare these etcd releases: the same as the axis target.etcd; with it, scenarios can take the place of FILE")
-}
-
 func matrixList(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "list FILE|SCENARIO...", Short: "List the cells of a matrix (-o json for a CI matrix)", Args: matrixArgs}
-	etcd := etcdAxis(cmd)
+	cmd := &cobra.Command{Use: "list FILE|SCENARIO...", Short: "List the cells of a matrix (-o json for a CI matrix)"}
+	axes := addAxes(cmd)
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	shard := cmd.Flags().String("shard", "", "run only a part of the cells: 2/6 = the second of six parts")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		_, all, err := newRunning().cells(cmd.Context(), runner.Request{Anywhere: true}, args, *etcd, *shard)
+		_, all, err := newRunning().cells(cmd.Context(), runner.Request{Anywhere: true}, args, axes, *shard)
 		if err != nil {
 			return err
 		}
@@ -102,16 +90,17 @@ func matrixRun(a *app) *cobra.Command {
 		Long: "Run all cells of a matrix, one after the other, so that they don't disturb each other's measurements. Scenarios whose\n" +
 			"last stored run did not pass come first. Cells that the budget doesn't reach are reported as unknown. With --simulate, each\n" +
 			"CPU runs a cell.\n\n" +
-			"The result is a table, and an HTML page below --store with links to the report of each run. To compare the speed along\n" +
-			"an axis, use six seeds, and then `whitewater compare FIELD=VALUE FIELD=OTHER`.\n\n" +
-			"--etcd compares releases. It needs no file: without one, it runs the named scenarios (default: " + scenarios.DefaultName + ").",
+			"The result has the throughput, latency, errors, recovery, and claimed metrics of each combination. An HTML page below\n" +
+			"--store plots them, and --json has all metrics. To test a difference for significance, use six seeds, and then\n" +
+			"`whitewater compare FIELD=VALUE FIELD=OTHER`.\n\n" +
+			"--axis and --etcd need no file: without one, they run the named scenarios (default: " + scenarios.DefaultName + ").",
 		Example: "  whitewater matrix run chaos.yaml\n" +
+			"  whitewater matrix run bench-puts --axis target.nodes=3,5,7 --seeds 3\n" +
 			"  whitewater matrix run calm watch-chaos --etcd 3.4.3,3.5.21,3.6.8",
-		Args: matrixArgs,
 	}
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
-	etcd := etcdAxis(cmd)
+	axes := addAxes(cmd)
 	shard := cmd.Flags().String("shard", "", "run only a part of the cells: 2/6 = the second of six parts")
 	budget := durationFlag(cmd, "budget", 0, "start no new cell after this time; default: the file's budget")
 	interleave := cmd.Flags().Bool("interleave", false, "alternate between the cells (A B A B, not A A B B), so that a slow machine affects all equally")
@@ -119,31 +108,26 @@ func matrixRun(a *app) *cobra.Command {
 		if err := r.out.check(); err != nil {
 			return err
 		}
-		m, all, err := r.cells(cmd.Context(), runner.Request{NoClaims: *r.noClaims}, args, *etcd, *shard)
+		m, all, err := r.cells(cmd.Context(), runner.Request{NoClaims: *r.noClaims}, args, axes, *shard)
 		if err != nil {
 			return err
 		}
 		if !cmd.Flags().Changed("budget") {
 			*budget = m.Budget
 		}
-		command := comparing(all, r.Root) // while the cells are in the order of the axes
 		if *interleave {
 			series.Interleave(all)
 		} else if err := series.FailedFirst(all, r.Root); err != nil {
 			return environment(err)
 		}
-		name := "releases"
-		if len(args) > 0 {
-			name = strings.Join(args, " ")
-		}
-		page := &series.Page{Store: r.Root, File: name, Shard: *shard, Axes: m.Axes, Cells: all}
-		if !r.Simulated && *shard == "" {
-			page.Compare = command
-		}
+		page := &series.Page{Store: r.Root, File: axes.title(args), Shard: *shard, Axes: m.Axes, Cells: all}
 		planned := len(all)
 		all, untested := r.Possible(all, a.err)
 		if left := planned - len(all); left > 0 {
 			r.note(fmt.Sprintf("%d of the %d cells were left out, because they aren't possible here", left, planned))
+		}
+		if !r.Simulated && *shard == "" {
+			page.Compare = comparing(all, r.Root)
 		}
 		s := series.Matrix(page, all)
 		s.Untested = untested

@@ -3,59 +3,123 @@ package main
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// readMatrix reads a matrix file, or makes a matrix of the named scenarios if releases are given.
-func readMatrix(args, etcd []string) (*scenarios.Matrix, error) {
-	if len(etcd) == 0 {
-		return matrixFile(args[0])
+// axisFlags are the flags that add axes to a matrix, or make one without a file.
+type axisFlags struct {
+	cmd   *cobra.Command
+	etcd  *[]string
+	axes  *[]string
+	seeds *int
+}
+
+func addAxes(cmd *cobra.Command) *axisFlags {
+	f := &axisFlags{
+		cmd:   cmd,
+		etcd:  cmd.Flags().StringSlice("etcd", nil, "compare these etcd releases: the same as the axis target.etcd; with it, scenarios can take the place of FILE"),
+		axes:  cmd.Flags().StringArray("axis", nil, "vary a field, such as target.nodes=3,5; may be repeated; with it, scenarios can take the place of FILE"),
+		seeds: cmd.Flags().Int("seeds", 0, "number of runs of each combination; default: the file's seeds, or 1"),
 	}
-	releases, err := releasesMatrix(args, etcd)
-	if err != nil || len(args) != 1 {
-		return releases, err
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if f.hasAxes() {
+			return nil
+		}
+		return cobra.ExactArgs(1)(cmd, args)
 	}
-	if _, err := os.Stat(args[0]); err != nil {
-		return releases, nil
-	}
-	m, err := matrixFile(args[0])
+	return f
+}
+
+func (f *axisFlags) hasAxes() bool { return len(*f.etcd)+len(*f.axes) > 0 }
+
+// read returns the matrix of a file or of the named scenarios, with the flags applied.
+func (f *axisFlags) read(args []string) (*scenarios.Matrix, error) {
+	m, err := f.base(args)
 	if err != nil {
 		return nil, err
 	}
-	m.Axes = slices.DeleteFunc(m.Axes, func(a scenarios.Axis) bool { return a.Path == releases.Axes[0].Path })
-	m.Axes = append(m.Axes, releases.Axes...)
+	if len(*f.etcd) > 0 {
+		if err := setReleases(m, *f.etcd); err != nil {
+			return nil, err
+		}
+	}
+	var paths []string
+	for _, axis := range *f.axes {
+		path, list, _ := strings.Cut(axis, "=")
+		values := strings.Split(list, ",")
+		if slices.Contains(values, "") {
+			return nil, fmt.Errorf("--axis %s: expected FIELD=VALUE,VALUE, such as target.nodes=3,5", axis)
+		}
+		if slices.Contains(paths, path) || path == "target.etcd" && len(*f.etcd) > 0 {
+			return nil, fmt.Errorf("--axis %s: another flag already sets %s; list all values in one flag", axis, path)
+		}
+		paths = append(paths, path)
+		if err := m.SetAxis(path, values, names()); err != nil {
+			return nil, fmt.Errorf("--axis %s: %w", axis, err)
+		}
+	}
+	if f.cmd.Flags().Changed("seeds") {
+		const maxSeeds = 1000
+		if *f.seeds < 1 || *f.seeds > maxSeeds {
+			return nil, fmt.Errorf("--seeds %d: from 1 to %d", *f.seeds, maxSeeds)
+		}
+		m.Seeds = nil
+		for n := range uint64(*f.seeds) {
+			m.Seeds = append(m.Seeds, n+1)
+		}
+	}
 	return m, nil
 }
 
-func matrixFile(file string) (*scenarios.Matrix, error) {
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
+// matrixField matches the fields that tell an invalid matrix file from a scenario file.
+var matrixField = regexp.MustCompile(`(?m)^(scenarios|axes|include):`)
+
+// base returns the matrix that the arguments name. In one made of scenarios, all cells get the same seed, and so the same requests.
+func (f *axisFlags) base(args []string) (*scenarios.Matrix, error) {
+	if len(args) == 1 {
+		var m *scenarios.Matrix
+		data, err := os.ReadFile(args[0])
+		if err == nil {
+			m, err = scenarios.ParseMatrix(args[0], data, names())
+		}
+		if err == nil || !f.hasAxes() || matrixField.Match(data) {
+			return m, err
+		}
 	}
-	return scenarios.ParseMatrix(file, data, names())
+	if len(args) == 0 {
+		args = []string{scenarios.DefaultName}
+	}
+	return &scenarios.Matrix{Version: scenarios.Version, Scenarios: args, Seeds: []uint64{1}}, nil
 }
 
-// releasesMatrix is the matrix of some scenarios with the axis target.etcd. All releases get the same seed, and so the same requests.
-func releasesMatrix(wanted, etcd []string) (*scenarios.Matrix, error) {
+func setReleases(m *scenarios.Matrix, etcd []string) error {
 	versions, _, err := parseReleases(etcd)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "version: 1\nseeds: 1\nscenarios: [%s]\naxes:\n  target.etcd: [", scenarios.DefaultName)
-	for i, v := range versions {
-		if slices.Contains(versions[:i], v) {
-			return nil, fmt.Errorf("--etcd: %s is there twice", v)
-		}
-		fmt.Fprintf(&b, "%q, ", string(v))
+	var values []string
+	for _, v := range versions {
+		values = append(values, string(v))
 	}
-	b.WriteString("]\n")
-	m, err := scenarios.ParseMatrix("--etcd", []byte(b.String()), names())
-	if err == nil && len(wanted) > 0 {
-		m.Scenarios = wanted
+	if err := m.SetAxis("target.etcd", values, names()); err != nil {
+		return fmt.Errorf("--etcd: %w", err)
 	}
-	return m, err
+	return nil
+}
+
+// title names the matrix in its result.
+func (f *axisFlags) title(args []string) string {
+	switch {
+	case len(args) > 0:
+		return strings.Join(args, " ")
+	case len(*f.etcd) > 0:
+		return "releases"
+	}
+	return scenarios.DefaultName
 }

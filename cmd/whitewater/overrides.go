@@ -146,6 +146,9 @@ func (v *overrideValue) Set(text string) error {
 	if v.path == "target.name" && slices.ContainsFunc(v.o.changes, func(c runner.Change) bool { return c.Path == v.path && c.Name != v.flag }) {
 		return errors.New("--target and --maelstrom can't be used together")
 	}
+	if v.flag == "target" && isStoreList(text) {
+		return errors.New("a run tests one store")
+	}
 	text = v.prefix + text
 	if runner.FlagOf(v.path).List {
 		if whole := []string{"", "none", "all"}; !slices.Contains(whole, v.list) && !slices.Contains(whole, text) {

@@ -44,7 +44,7 @@ func newRoot(a *app) *cobra.Command {
 	}
 	root.SetVersionTemplate(program() + "\n")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return usagef("%s%s\n   see: %s --help", plainly(err), meantFlag(cmd, err), cmd.CommandPath())
+		return usagef("%s%s\n   see: %s --help", plainly(err), cmp.Or(seriesHint(cmd, err), meantFlag(cmd, err)), cmd.CommandPath())
 	})
 	root.AddCommand(commands(a)...)
 	root.AddCommand(flagsTopic(root))

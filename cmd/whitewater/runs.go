@@ -85,31 +85,6 @@ func verdictOf(e store.Entry) string {
 	return "not judged"
 }
 
-func showCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:               "show [RUN]",
-		Short:             "Print the result of a stored run (RUN: a path, an ID, latest, or -1, -2, …)",
-		Args:              cobra.MaximumNArgs(1),
-		ValidArgsFunction: completeRuns,
-	}
-	root := storeFlag(cmd)
-	format := wordFlag(cmd, "output", "o", "output format", "text", "json", "markdown")
-	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		run, err := a.open(*root, args)
-		if err != nil {
-			return err
-		}
-		file := map[string]string{"text": "summary.txt", "json": store.VerdictFile, "markdown": "summary.md"}[format.value]
-		data, err := run.Read(file)
-		if err != nil {
-			return usagef("run %s has no %s; to create it, run: %s check %s%s", run.ID(), file, followup.Invocation(), run.ID(), followup.StoreOption(*root))
-		}
-		_, err = a.printed(format.value).Write(data)
-		return err
-	}
-	return cmd
-}
-
 // open finds the run that the arguments name, the latest if they name none. It says so if a newer version wrote the run: then
 // an unknown field is not damage.
 func (a *app) open(root string, args []string) (*store.Run, error) {

@@ -54,11 +54,18 @@ func brieflySet(settings map[string]string) string {
 
 // comparing returns the command that compares the first cell of a matrix with its neighbor on an axis, or "" if it has none.
 func comparing(cells []scenarios.Cell, root string) string {
+	var all []map[string]string
+	for _, c := range cells {
+		all = append(all, c.Scenario.Settings())
+	}
+	differing := compare.Varying(all)
 	side := func(c scenarios.Cell) string {
 		settings, text := c.Scenario.Settings(), "name="+c.Scenario.Name
-		for _, path := range slices.Sorted(maps.Keys(c.Settings)) {
-			if value, ok := settings[path]; path != "name" && (ok || path != "seed" && path != "doc") {
-				text += "," + path + "=" + value
+		paths := slices.AppendSeq(slices.Clone(differing), maps.Keys(settings))
+		slices.Sort(paths)
+		for _, path := range slices.Compact(paths) {
+			if path != "name" && setByAxis(c, path) {
+				text += "," + path + "=" + settings[path]
 			}
 		}
 		return escape.Shell(text)
@@ -67,9 +74,22 @@ func comparing(cells []scenarios.Cell, root string) string {
 		first := cells[0]
 		axes := compare.Varying([]map[string]string{first.Settings, c.Settings})
 		neighbor := c.File == first.File && len(axes) == 1
-		if neighbor && runner.Ineffective(c.Scenario)[axes[0]] == "" && side(c) != side(first) {
-			return fmt.Sprintf("%s compare %s %s%s", followup.Invocation(), side(first), side(c), followup.StoreOption(root))
+		if !neighbor || runner.Ineffective(c.Scenario)[axes[0]] != "" {
+			continue
+		}
+		if base, other := side(first), side(c); base != other {
+			return fmt.Sprintf("%s compare %s %s%s", followup.Invocation(), base, other, followup.StoreOption(root))
 		}
 	}
 	return ""
+}
+
+// setByAxis reports whether an axis of a cell sets a field, an item of it, or the section that contains it.
+func setByAxis(c scenarios.Cell, path string) bool {
+	for axis := range c.Settings {
+		if axis == path || strings.HasPrefix(axis, path+"[") || strings.HasPrefix(path, axis+".") {
+			return true
+		}
+	}
+	return false
 }

@@ -36,6 +36,9 @@ type Pair struct {
 func Find(ctx context.Context, r *runner.Runner, s *scenarios.Scenario, name string) (p *Pair, err error) {
 	t, dir := s.Target, ""
 	switch {
+	case filepath.Ext(name) == ".jsonl" && !isDirectory(name):
+		return nil, failure.Usagef("--base %s: expected a Git revision, a release, or a directory\n"+
+			"   to compare with a baseline file, measure with --repeat 6 --store new, and then run: whitewater compare %[1]s new", name)
 	case !scenarios.IsTargetFile(t.Name) && t.Name != etcd.Driver.Name:
 		return nil, failure.Usagef("--base: %s has only one build; it works with etcd and with target files", t.Name)
 	case isDirectory(t.Binary):

@@ -64,11 +64,15 @@ func selected(root, ref string) ([]string, error) {
 	return folders, nil
 }
 
-// termsOf splits a selector at the commas that a field follows. Other commas belong to values.
+// termsOf splits a selector at the commas that a field follows. Other commas, and all within braces, belong to values.
 func termsOf(ref string) (terms []string) {
+	depth := 0
 	for i, part := range strings.Split(ref, ",") {
 		path, _, assigns := strings.Cut(part, "=")
-		if i == 0 || assigns && (isField(path) || strings.Contains(path, ".")) {
+		section, _, _ := strings.Cut(path, ".")
+		startsTerm := depth <= 0 && assigns && isField(section)
+		depth += strings.Count(part, "{") - strings.Count(part, "}")
+		if i == 0 || startsTerm {
 			terms = append(terms, part)
 		} else {
 			terms[len(terms)-1] += "," + part
