@@ -5,6 +5,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/compare"
@@ -79,8 +80,9 @@ type groupLine struct {
 	Metrics  map[string]spreadLine `json:"metrics"`
 }
 
-// spreadLine is one metric of a group, in seconds, per second, bytes, or as a share from 0 to 1.
+// spreadLine is one metric of a group.
 type spreadLine struct {
+	Unit    units.Unit `json:"unit"`
 	Median  float64    `json:"median"`
 	Min     float64    `json:"min"`
 	Max     float64    `json:"max"`
@@ -93,7 +95,10 @@ func (m *measurements) lines() (lines []groupLine) {
 		line := groupLine{Scenario: g.Scenario, Settings: g.Settings, Runs: len(g.Runs), Metrics: map[string]spreadLine{}}
 		for _, name := range g.AllMetrics() {
 			if spread := g.Spread(name); spread.Measured > 0 {
-				line.Metrics[name] = spreadLine{spread.Median.Value, spread.Min.Value, spread.Max.Value, lowerBounds(spread), valuesOf(g, name)}
+				line.Metrics[name] = spreadLine{
+					Unit: spread.Median.Unit, Median: spread.Median.Value, Min: spread.Min.Value, Max: spread.Max.Value,
+					AtLeast: lowerBounds(spread), Values: valuesOf(g, name),
+				}
 			}
 		}
 		lines = append(lines, line)
