@@ -13,6 +13,7 @@ import (
 
 type faultRow struct {
 	Text, Colour, At, For, Effect, Evidence, Leaderless, Resumed, Back string
+	Failover, CatchUp                                                  string
 	Step                                                               string
 	Output                                                             []string // of its command
 }
@@ -21,6 +22,7 @@ func faultRows(s *summary.Summary) (rows []faultRow) {
 	for _, f := range s.Notable() {
 		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: s.Moment(f.Begin()), For: claims.ShowDuration(f.Over() - f.Begin()), Effect: "no",
 			Evidence: summary.Clip(strings.Join(f.Evidence, "; "), 200), Leaderless: claims.ShowDuration(f.LeaderGap), Resumed: summary.ShowRecovery(f.Resumed), Back: summary.ShowRecovery(f.Back)}
+		row.Failover, row.CatchUp = summary.ShowFailover(f), summary.ShowCatchUp(f)
 		row.Step, row.Output = f.Step, f.Output
 		if f.TookEffect {
 			row.Effect = "yes"

@@ -184,6 +184,8 @@ var words = []struct{ Key, English, Chinese string }{
 	{"leaderless", "without a leader", "无领导者"},
 	{"resumed", "writes resumed", "写入恢复"},
 	{"back", "back at 90 %", "恢复至 90 %"},
+	{"failover", "failover", "故障转移"},
+	{"catch-up", "catch-up", "追平"},
 	{"faults lead", "A fault's time is when it took effect. Recovery counts from the start of its injection. Writes have resumed when they succeed again for good: outages less than ten seconds apart count as one.", "故障的时刻是它生效的时刻。恢复时间从开始注入故障时计算。“写入恢复”指写入重新持续成功：间隔不到十秒的多次中断算作一次。"},
 	{"operation", "operation", "操作"},
 	{"from", "from", "起点"},

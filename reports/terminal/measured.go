@@ -204,6 +204,21 @@ func (b *block) recovery() {
 	default:
 		b.parts("recovery", "writes resumed within "+claims.ShowDuration(worst.Resumed), "slowest: "+escape.Terminal(what))
 	}
+	if b.style.Verbose || len(b.s.Faults) == 1 {
+		b.failoverAndCatchUp()
+	}
+}
+
+// failoverAndCatchUp continues the row about recovery with the longest of these times.
+func (b *block) failoverAndCatchUp() {
+	var parts []string
+	if took := summary.ShowFailover(b.s.Faults...); took != claims.NoFigure {
+		parts = append(parts, "failover "+took)
+	}
+	if took := summary.ShowCatchUp(b.s.Faults...); took != claims.NoFigure {
+		parts = append(parts, "catch-up "+escape.Terminal(took))
+	}
+	b.parts("", parts...)
 }
 
 // data says what the store started with, what became of it, and how long writes stood still.
