@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 
 // status asks a member directly, so it also works while links are cut.
@@ -38,7 +39,8 @@ func (r *system) explainedStatus(ctx context.Context, id history.NodeID) (report
 		report.Member = uint64(r.addresses.serial(id))
 	}
 	if said.Leader != "" && r.probes[said.Leader] == nil {
-		said.Leader, err = "", fmt.Errorf("it names the leader %q; expected one of n1 to n%d", said.Leader, len(r.probes))
+		name := secrets.Values(r.Secrets).Redactor().Redact(string(said.Leader))
+		said.Leader, err = "", fmt.Errorf("it names the leader %q; expected one of n1 to n%d", name, len(r.probes))
 		noteUnreadable(&said, "leader", fmt.Sprintf("status.leader: %.200s", err))
 	}
 	report.Leader, report.Inferred = r.leaderKnownTo(ctx, p, said)
