@@ -20,13 +20,13 @@ func compareCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "compare BASE... [--] NEW...",
 		Short: "Compare the performance of two sets of runs (exit 3: slower, 4: undecided)",
-		Long: "Compare two sets of runs with the Mann-Whitney rank test, and show the difference of the medians with its confidence\n" +
+		Long: "Compare the rates, latencies, errors, and recovery times of two sets of runs, and show each change with its confidence\n" +
 			"interval. Each side is a store, a run, a baseline file, or several of them. With more than two arguments, put -- between\n" +
 			"the sides.\n\n" +
 			"A side can also be FIELD=VALUE: all runs in --store whose scenario has that setting. Join several settings with commas.\n" +
 			"This compares along an axis of a matrix. `whitewater ls` shows the settings in which runs differ.\n\n" +
-			fmt.Sprintf("Each side needs %d runs. On a shared machine, alternate between the sides (matrix run --interleave). A metric is undecided\n"+
-				"(exit 4) if its interval reaches beyond the tolerance: add runs, or raise --tolerance.\n\n", compare.LeastRuns) +
+			fmt.Sprintf("Each side needs %d runs. On a shared machine, alternate between the sides (matrix run --interleave). The result is undecided\n"+
+				"(exit 4) if the runs are too noisy to rule out a gross regression, or one beyond an explicit --tolerance.\n\n", compare.LeastRuns) +
 			"A claim about the difference, such as --claim 'read.p99{quiet} < +5%' or 'all.rate > -2%', is met if the whole confidence\n" +
 			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.\n\n" +
 			"The result is also undecided if the sides were measured on different hardware, or if a busy machine may have decided it.\n\n" +
@@ -134,7 +134,7 @@ func comparison(root string, base, fresh []string, tolerance float64) (*compare.
 }
 
 func toleranceFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5% in rates and latencies, and 1% or 3% in counted work")
+	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5% in measurements, and 1% or 3% in counted work")
 }
 
 func toleranceOf(cmd *cobra.Command, text string) (float64, error) {

@@ -24,10 +24,10 @@ type comparison struct {
 }
 
 type comparedRow struct {
-	Metric, Verdict, Base, New, Change, Interval, P string
-	Before, After                                   []float64 // hundredths of the strip's width, a dot for each run
-	From, To                                        float64
-	Strip                                           bool
+	Metric, Verdict, Label, Base, New, Change, Interval, P string
+	Before, After                                          []float64 // hundredths of the strip's width, a dot for each run
+	From, To                                               float64
+	Strip                                                  bool
 }
 
 type side struct {
@@ -79,7 +79,7 @@ func about(runs, others []compare.Run) string {
 }
 
 func compared(r compare.Row) comparedRow {
-	row := comparedRow{Metric: r.Metric, Verdict: r.Verdict, Base: r.Show(r.From), New: r.Show(r.To), Change: r.ShowChange(), Interval: r.ShowInterval()}
+	row := comparedRow{Metric: r.Metric, Verdict: r.Verdict, Label: r.ShowVerdict(), Base: r.Show(r.From), New: r.Show(r.To), Change: r.ShowChange(), Interval: r.ShowInterval()}
 	if row.P = r.ShowTest(); row.P == "" {
 		return row
 	}

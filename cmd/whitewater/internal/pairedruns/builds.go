@@ -77,7 +77,7 @@ func (v *Builds) decided() bool {
 		}
 	}
 	c := v.compare(bare)
-	return c.Exit != reports.ExitUnknown || len(c.Rows) == 0
+	return c.Settled() || len(c.Rows) == 0
 }
 
 func (v *Builds) compare(runs [2][]compare.Run) *compare.Comparison {
