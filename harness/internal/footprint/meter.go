@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/machine/alarm"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -29,7 +30,7 @@ func (m *Meter) Start() { m.before = takeGauge() }
 // Beside has the meter measure other programs, too, if the members are processes of this one. Otherwise, they run on other machines, or would
 // count as other programs themselves.
 func (m *Meter) Beside(c *cluster.Cluster) {
-	if c.Post == nil && c.Prefix == "" && !virtualTime() {
+	if c.Post == nil && c.Prefix == "" && !alarm.VirtualTime() {
 		m.others = &others{}
 	}
 }
@@ -68,15 +69,9 @@ type gauge struct {
 	pauses  *metrics.Float64Histogram
 }
 
-// virtualTime reports whether the clock is that of testing/synctest, the only one without a monotonic reading. The machine's load has
-// no effect on what happens in that time.
-func virtualTime() bool {
-	now := time.Now()
-	return now == now.Round(0)
-}
-
+// takeGauge measures nothing in virtual time, on which the machine's load has no effect.
 func takeGauge() gauge {
-	if virtualTime() {
+	if alarm.VirtualTime() {
 		return gauge{}
 	}
 	g := gauge{at: time.Now(), cpu: CPUTime()}

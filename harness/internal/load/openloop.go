@@ -144,7 +144,7 @@ func (l *lane) take() (turn, bool) {
 // counted, not sent. Operations that fall due while the member's gate is shut are not part of the load; earlier ones wait until it opens.
 func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 	run := w.run
-	_ = run.DuringLoad(ctx, min(t.due, run.LoadEnd()))
+	l.group.waitUntil(ctx, min(t.due, run.LoadEnd()))
 	if t.due >= run.LoadEnd() || ctx.Err() != nil && t.due >= run.Interruption() {
 		return false
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/watches"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/alarm"
 )
 
 // Workloads is the usual kind of load: the workers of this process send what the plan's workloads generate.
@@ -23,6 +24,8 @@ type Workloads struct {
 	targets     []history.NodeID // the members that get the load
 	part, parts int              // in a generator: which part of the load it sends, from 0, and of how many; parts 0 = all of it
 	groups      []*loadWorkers
+	alarm       *alarm.Clock  // wakes the workers of open loops on time; nil = plain timers do
+	lead        time.Duration // see wakeupLead
 
 	mu     sync.Mutex
 	opened []cluster.Client
@@ -64,6 +67,10 @@ func (k *Workloads) Open(ctx, _ context.Context) error {
 
 // Send implements Kind.
 func (k *Workloads) Send(ctx context.Context) {
+	if !k.Choices.Simulated { // simulated timers are exact
+		k.alarm, k.lead = alarm.Open(), wakeupLead(k.Plan.Loads)
+		defer k.alarm.Close()
+	}
 	var working sync.WaitGroup
 	for _, group := range k.groups {
 		k.startWorkers(ctx, &working, group)
