@@ -173,11 +173,30 @@ func (s *jsonScanner) escaped(start int) []byte {
 		return nil
 	}
 	s.at++
+	if text, ok := unescapeQuotes(s.b[start : s.at-1]); ok {
+		return text
+	}
 	var text string
 	if err := json.Unmarshal(s.b[start-1:s.at], &text); err != nil {
 		s.fail("bad string: %v", err)
 	}
 	return []byte(text)
+}
+
+// unescapeQuotes is the fast path for a string in which only quotes and backslashes are escaped, such as a store's JSON response.
+func unescapeQuotes(escaped []byte) (text []byte, ok bool) {
+	text = make([]byte, 0, len(escaped))
+	for {
+		n := plainBytes(escaped)
+		text, escaped = append(text, escaped[:n]...), escaped[n:]
+		if len(escaped) == 0 {
+			return text, utf8.Valid(text)
+		}
+		if !bytes.HasPrefix(escaped, []byte(`\"`)) && !bytes.HasPrefix(escaped, []byte(`\\`)) {
+			return nil, false
+		}
+		text, escaped = append(text, escaped[1]), escaped[2:]
+	}
 }
 
 // text is a string, {"base64":"…"}, or a number or a word as it is written: other tools write values as numbers.

@@ -22,7 +22,7 @@ var layers = map[string][]string{
 	"internal/program":    {"history", "internal/machine/sleep"},
 
 	"cluster":         belowCluster,
-	"internal/stores": {"history", "cluster", "internal/machine/budget", "internal/machine/sleep", "internal/program"},
+	"internal/stores": {"history", "cluster", "internal/machine/budget", "internal/machine/sleep", "internal/machine/sockets", "internal/program"},
 	"examples":        {"history", "cluster"},
 
 	"workloads":             {"history", "internal/stores/listable", "internal/seed", "internal/text"},

@@ -25,9 +25,21 @@ func Direct(conn net.Conn) net.Conn {
 	return &direct{Conn: conn, reads: newTransfer("read", syscall.SYS_READ, raw.Read), writes: newTransfer("write", syscall.SYS_WRITE, raw.Write)}
 }
 
+// Quiet reports whether an idle TCP connection is still open, and has nothing to read. If not, it may have consumed a byte.
+func Quiet(conn net.Conn) bool {
+	d, isTCP := Direct(conn).(*direct)
+	if !isTCP {
+		return false
+	}
+	t := d.reads
+	t.data = d.probe[:]
+	return t.await(t.attemptOnce) == nil && t.errno == syscall.EAGAIN
+}
+
 type direct struct {
 	net.Conn
 	reads, writes *transfer
+	probe         [1]byte // the buffer of Quiet
 }
 
 func (d *direct) Read(p []byte) (int, error) {
@@ -52,10 +64,11 @@ func (d *direct) Write(p []byte) (written int, err error) {
 
 // transfer is one direction of a connection. It has the arguments and results of the current call, so that calls allocate nothing.
 type transfer struct {
-	name    string
-	trap    uintptr
-	await   func(attempt func(fd uintptr) bool) error // repeats attempt whenever the socket is ready, until that returns true
-	attempt func(fd uintptr) bool
+	name        string
+	trap        uintptr
+	await       func(attempt func(fd uintptr) bool) error // repeats attempt whenever the socket is ready, until that returns true
+	attempt     func(fd uintptr) bool
+	attemptOnce func(fd uintptr) bool // never waits
 
 	data  []byte
 	n     uintptr
@@ -69,6 +82,10 @@ func newTransfer(name string, trap uintptr, await func(func(uintptr) bool) error
 			t.n, _, t.errno = syscall.RawSyscall(t.trap, fd, uintptr(unsafe.Pointer(&t.data[0])), uintptr(len(t.data)))
 		}
 		return t.errno != syscall.EAGAIN
+	}
+	t.attemptOnce = func(fd uintptr) bool {
+		t.attempt(fd)
+		return true
 	}
 	return t
 }

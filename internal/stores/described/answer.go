@@ -171,6 +171,12 @@ func textOf(part any) string {
 	if text, ok := part.(string); ok || part == nil {
 		return text
 	}
+	switch part := part.(type) {
+	case json.Number:
+		return part.String()
+	case bool:
+		return strconv.FormatBool(part)
+	}
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
@@ -184,9 +190,7 @@ func (a *Answer) document() any {
 		return a.json
 	}
 	if body := strings.TrimSpace(a.Body); body != "" && strings.ContainsRune(`{["`, rune(body[0])) && !tooManyItems(body) {
-		decoder := json.NewDecoder(strings.NewReader(body))
-		decoder.UseNumber()
-		_ = decoder.Decode(&a.json) // it stays nil
+		a.json = parseJSON(body)
 	}
 	a.parsed = true
 	return a.json

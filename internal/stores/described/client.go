@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -139,12 +140,13 @@ func (all *Clients) failure(ctx context.Context, err error) history.Result {
 		return history.Result{Outcome: history.Fail, Error: all.redact(why.Error())}
 	}
 	_, broken := errors.AsType[*net.OpError](err)
+	_, failedCall := errors.AsType[*os.SyscallError](err)
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return history.Result{Error: history.DeadlineExceeded}
 	case ctx.Err() != nil:
 		return history.Result{Error: history.Cancelled}
-	case broken: // its text has the ports
+	case broken, failedCall: // the text may have the ports
 		return history.Result{Error: "connection lost"}
 	}
 	return history.Result{Error: all.excerpt(err.Error(), 120)}

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
+	"github.com/whitewater-kv/whitewater/internal/machine/sockets"
 )
 
 // connections is the Transport of protocols that have one request at a time on a connection. It opens as many as it has
@@ -57,7 +58,7 @@ func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error)
 
 func (all *connections) take(ctx context.Context) (*connection, error) {
 	for c := all.takeIdle(); c != nil; c = all.takeIdle() {
-		if c.in.Buffered() == 0 && quiet(c.Conn) {
+		if c.in.Buffered() == 0 && sockets.Quiet(c.Conn) { // a write on a connection that the member has closed would have an unknown outcome
 			return c, nil
 		}
 		c.Close()
@@ -66,6 +67,7 @@ func (all *connections) take(ctx context.Context) (*connection, error) {
 	if err != nil {
 		return nil, err
 	}
+	conn = sockets.Direct(conn)
 	c := &connection{Conn: conn, limit: limitedReader{from: conn}}
 	c.in = bufio.NewReader(&c.limit)
 	c.exchange = all.speak(c)

@@ -8,11 +8,20 @@ import (
 
 // The conventional ways to report an outcome in the body of a response. They are matched in lowercase.
 var (
-	successWord = regexp.MustCompile(`^(ok|success(ful)?|succeeded|done|stored|written|committed|applied|acknowledged)\b`)
 	errorWord   = regexp.MustCompile(`\berr|fail(\b|_|ed|s|ure|ing)|time(d )?out|unavailable|busy|reject|refus|abort|(not?|wrong)[ _-]?(the )?(leader|quorum)`)
 	errorCode   = regexp.MustCompile(`^(-\d+|[45]\d\d)$`)
 	outcomeWord = regexp.MustCompile(`err|fail|status|code|reason|wrong|^(rc|ret|result|state)$`)
 )
+
+// startsWithSuccess reports whether the first word of a text means success. Unlike the patterns above, it is needed for every response.
+func startsWithSuccess(text string) bool {
+	rest := strings.TrimLeftFunc(text, func(c rune) bool { return c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '_' })
+	switch strings.TrimSuffix(text, rest) {
+	case "ok", "success", "successful", "succeeded", "done", "stored", "written", "committed", "applied", "acknowledged":
+		return true
+	}
+	return false
+}
 
 // name returns the last step of the leaf's path, in lowercase.
 func (l leaf) name() string { return strings.ToLower(l.path[strings.LastIndexByte(l.path, '.')+1:]) }
@@ -20,15 +29,15 @@ func (l leaf) name() string { return strings.ToLower(l.path[strings.LastIndexByt
 // affirms reports whether a leaf says that the request succeeded, as "status": "ok" and "ok": true do.
 func (l leaf) affirms() bool {
 	if l.pattern == "true" || l.pattern == "1" {
-		return successWord.MatchString(l.name())
+		return startsWithSuccess(l.name())
 	}
-	return successWord.MatchString(l.pattern) || l.pattern == "200" && l.mayBeOutcome()
+	return startsWithSuccess(l.pattern) || l.pattern == "200" && l.mayBeOutcome()
 }
 
 // mayBeOutcome reports whether a leaf is where stores usually report the outcome. No value tells "code": 2 from "term": 2, so a change
 // there is never taken for incidental.
 func (l leaf) mayBeOutcome() bool {
-	return l.path == "" || outcomeWord.MatchString(l.name()) || l.text == "" && successWord.MatchString(l.name())
+	return l.path == "" || outcomeWord.MatchString(l.name()) || l.text == "" && startsWithSuccess(l.name())
 }
 
 // isNewError reports whether a changed leaf reads as an error, in a way that the shape's own responses don't.

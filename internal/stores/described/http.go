@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"compress/gzip"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -25,7 +26,18 @@ func speakHTTP(node history.NodeID, way cluster.Way) func(*connection) exchanger
 				return Answer{}, err
 			}
 			unwritten := out.Flush() // a server may refuse a large request without reading it, so there can be an answer after an error
+			if _, err := c.in.Peek(1); errors.Is(err, io.EOF) {
+				return Answer{}, io.ErrUnexpectedEOF
+			} else if err != nil {
+				return Answer{}, err
+			}
 			request.Method = r.Words[0]
+			if unwritten == nil && request.Method != http.MethodHead {
+				answer, simple := readSimpleResponse(c.in)
+				if simple {
+					return answer, nil
+				}
+			}
 			response, err := http.ReadResponse(c.in, request)
 			for err == nil && response.StatusCode < http.StatusOK {
 				response, err = http.ReadResponse(c.in, request)

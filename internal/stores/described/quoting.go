@@ -24,6 +24,9 @@ func head(text string, maxBytes int) string { return text[:min(len(text), maxByt
 
 // clip shortens what a store has said to a part of one line.
 func clip(text string, most int) string {
+	if len(text) <= most && isPlainLine(text) {
+		return strings.Clone(text)
+	}
 	short := strings.Join(strings.Fields(strings.Clone(head(text, most))), " ") // a substring would keep the whole text in memory
 	if len(text) > most {
 		short += "…"
@@ -34,4 +37,19 @@ func clip(text string, most int) string {
 		}
 		return c
 	}, short)
+}
+
+// isPlainLine reports whether a text is printable ASCII with single spaces between its words.
+func isPlainLine(text string) bool {
+	previous := byte(' ')
+	for _, c := range []byte(text) {
+		if c < ' ' || c > '~' {
+			return false
+		}
+		if c == ' ' && previous == ' ' {
+			return false
+		}
+		previous = c
+	}
+	return previous != ' '
 }

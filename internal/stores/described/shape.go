@@ -99,7 +99,13 @@ func (x *exchange) leaves() (all []leaf) {
 		}
 		switch content := content.(type) {
 		case map[string]any:
-			for _, name := range slices.Sorted(maps.Keys(content)) {
+			names := make([]string, 0, 8)
+			for name := range content {
+				names = append(names, name)
+			}
+			slices.Sort(names)
+			all = slices.Grow(all, min(len(names), maxLeaves))
+			for _, name := range names {
 				walk(at.below(name, name == x.key), content[name])
 			}
 		case []any:

@@ -1,15 +1,14 @@
-//go:build unix
+//go:build unix && (!linux || whitewater_portable)
 
-package described
+package sockets
 
 import (
 	"net"
 	"syscall"
 )
 
-// quiet reports whether an idle connection is still open, and has nothing to read. A write on one that the member has
-// closed would have an unknown outcome.
-func quiet(conn net.Conn) (yes bool) {
+// Quiet reports whether an idle connection is still open, and has nothing to read. If not, it may have consumed a byte.
+func Quiet(conn net.Conn) (yes bool) {
 	raw, err := conn.(syscall.Conn).SyscallConn()
 	return err == nil && raw.Read(func(fd uintptr) bool {
 		_, err := syscall.Read(int(fd), make([]byte, 1))
