@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"math"
+	"math/bits"
 	"math/rand/v2"
 )
 
@@ -51,13 +52,29 @@ func scatter(number uint64, n int) int {
 	return int((number ^ number>>31) % uint64(n))
 }
 
+// keyOfRank maps a rank to one of n keys, of which the first were preloaded. Each inserted key takes an equal share of the ranks, and all other
+// ranks keep their keys, so hot keys stay hot. This is jump consistent hashing.
+func keyOfRank(rank uint64, preloaded, n int) int {
+	const resolution = 1 << 30
+	key := scatter(rank, preloaded)
+	for keys := preloaded; keys < n; keys = key + 1 {
+		draw := 1 + scatter(rank^bits.Reverse64(uint64(keys)), resolution)
+		next := int64(keys) * resolution / int64(draw)
+		if next >= int64(n) {
+			break
+		}
+		key = int(next)
+	}
+	return key
+}
+
 // among chooses one of n keys, of which the last is the newest. In order, all workers go through the keys together.
 func (g *benchmark) among(n int) int {
 	switch {
 	case g.Sequential:
 		return int((g.shared.turns.Add(1) - 1) % int64(n))
 	case g.Distribution == "zipf":
-		return scatter(popularity.draw(g.rng), n)
+		return keyOfRank(popularity.draw(g.rng), g.size, n)
 	case g.Distribution == "latest":
 		if g.ages.ranks != float64(n) {
 			g.ages = newZipf(float64(n))

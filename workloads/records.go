@@ -55,7 +55,7 @@ func (g *benchmark) record() history.Request {
 		g.inserting = g.shared.fresh.Add(1)
 		return put(g.insertedKey(g.inserting), g.values.next())
 	}
-	if g.Distribution != "latest" { // YCSB's other distributions stay among the preloaded keys
+	if g.Distribution != "latest" && g.Distribution != "zipf" { // YCSB's other distributions stay among the preloaded keys
 		inserted = nil
 	}
 	var key string

@@ -65,6 +65,25 @@ func TestReadsOfTheLatestRecordsFindThem(t *testing.T) {
 	}
 }
 
+func TestWhichDistributionsReadInsertedRecords(t *testing.T) {
+	for distribution, want := range map[string]bool{"zipf": true, "uniform": false} {
+		p := workloads.Params{Workers: 2, KeySpace: 20, ValSize: 1, Distribution: distribution, Mix: map[string]int{"read": 1, "insert": 1}}
+		got := false
+		for _, op := range together(t, workloads.Records, p, 100, nil).ops {
+			if op.Request.Kind != history.Get {
+				continue
+			}
+			if len(op.Result.KVs) == 0 {
+				t.Fatalf("%s: %s found nothing", distribution, op.Request)
+			}
+			got = got || strings.Contains(op.Request.Key, ".")
+		}
+		if got != want {
+			t.Errorf("%s: inserted records were read: %v, want %v", distribution, got, want)
+		}
+	}
+}
+
 func TestPagesCoverTheList(t *testing.T) {
 	var sizes []int
 	for _, op := range inTurn(t, workloads.Pages, workloads.Params{KeySpace: 25, RangeLimit: 10}, 4).ops {
