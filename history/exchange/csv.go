@@ -47,7 +47,7 @@ func rowOf(op *history.Op, untimed bool) []string {
 	if len(op.Result.KVs) > 0 {
 		read, mod = op.Result.KVs[0].Value, strconv.FormatInt(op.Result.KVs[0].Mod, 10)
 	}
-	row := []string{strconv.Itoa(op.ID), strconv.Itoa(int(op.Process)), cell(string(op.Node)), op.Stage.String(), op.Request.Kind.Function(), cell(op.Request.Key),
+	row := []string{strconv.Itoa(op.ID), strconv.Itoa(int(op.Process)), cell(string(op.Answerer())), op.Stage.String(), op.Request.Kind.Function(), cell(op.Request.Key),
 		cell(op.Request.Value), cell(op.Request.Expect), op.Result.Outcome.String(), strconv.FormatBool(op.Result.Succeeded), cell(op.Result.Error), cell(read), mod,
 		strconv.FormatInt(op.Result.Header.Revision, 10), strconv.FormatUint(op.Result.Header.Term, 10),
 	}

@@ -3,6 +3,7 @@ package exchange
 import (
 	"bytes"
 	"encoding/csv"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,5 +37,16 @@ func TestCSVCells(t *testing.T) {
 	out.Reset()
 	if err := WriteCSV(t.Context(), &out, h.Stream()); err != nil || !strings.HasSuffix(out.String(), ",,,\n") {
 		t.Errorf("%v: times of a history that has none:\n%s", err, out.String())
+	}
+}
+
+func TestExportsNameTheMemberThatAnswered(t *testing.T) {
+	op := &history.Op{Node: "n2", Request: history.Request{Kind: history.Get, Key: "k"}, Result: history.Result{Outcome: history.OK, By: "n1"}}
+	if got := rowOf(op, false)[slices.Index(columns, "node")]; got != "n1" {
+		t.Errorf("the CSV names %s", got)
+	}
+	fields := (&half{op: op, kind: "ok"}).node().items
+	if !slices.ContainsFunc(fields, func(n node) bool { return n.text == "n1" }) {
+		t.Errorf("Jepsen's formats have %v", fields)
 	}
 }

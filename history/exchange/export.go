@@ -113,8 +113,8 @@ func (e *half) node() node {
 	n := node{kind: 'm', items: []node{keyword("type"), keyword(e.kind), keyword("process"), number(int64(e.op.Process)),
 		keyword("f"), keyword(e.f), keyword("value"), e.value, keyword("time"), number(int64(e.at))}}
 	add := func(key string, value node) { n.items = append(n.items, keyword(key), value) }
-	if e.op.Node != "" {
-		add("node", quoted(string(e.op.Node)))
+	if member := e.op.Answerer(); member != "" {
+		add("node", quoted(string(member)))
 	}
 	if e.kind == "invoke" {
 		if e.op.Due != e.op.Call {
