@@ -95,6 +95,8 @@ type Meta struct {
 	Seed        uint64    `json:"seed"`
 	Epoch       time.Time `json:"epoch"` // wall clock at time zero
 	Consistency string    `json:"consistency,omitempty"`
+	// Level is the name of the target file's level that the load used; "" = the store has no levels.
+	Level string `json:"level,omitempty"`
 	// Judge is the consistency that reads are judged by: "" = each by what it asked for; "linearizable" = serializable
 	// reads too, in a negative control; "serializable" = linearizable reads too.
 	Judge       string  `json:"judge,omitempty"`

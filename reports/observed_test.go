@@ -171,6 +171,12 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 			},
 			want: map[string][]string{"text": {"1 client · 1 watch", "watch lag p50 7.00 ms, p99 7.00 ms from sending a write to its event"}},
 		},
+		"the load used a level": {
+			change: func(h *history.History) {
+				h.Meta.Workload, h.Meta.Clients, h.Meta.Level, h.Meta.Consistency = "reads", 1, "nearby", "s"
+			},
+			want: map[string][]string{"text": {"1 client · level nearby · reads may be stale"}},
+		},
 		"the user chose settings": {
 			change: func(h *history.History) {
 				h.Meta.Target, h.Meta.Version, h.Meta.Origin, h.Meta.Setup = "memkv", "memkv", "started", []string{"TLS", "fsync off"}

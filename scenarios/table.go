@@ -82,7 +82,7 @@ func loadTable(l *Load, n Names) object {
 		{"total", "number of measured operations, after which the load ends; 0 = no limit. If the duration ends the load first, the run is unknown", integer(&l.Total)},
 		{"timeout", "how long a client waits for an answer; after that, the operation's outcome is unknown", duration(&l.Timeout)},
 		{"give-up", "share of the requests that clients cancel after 0.2 to 50 ms, from 0 to 0.5; not for client programs", optional{ratio(&l.GiveUp), l.GiveUp != 0}},
-		{"consistency", "consistency of reads: l = linearizable, s = serializable", choice{&l.Consistency, []string{"l", "s"}}},
+		{"consistency", "consistency of reads: l = linearizable, s = serializable", consistency{choice{&l.Consistency, []string{"l", "s"}}}},
 		{"judge", "consistency to check reads against; default: the one that they were sent with", choice{&l.Judge, []string{"linearizable", "serializable"}}},
 		{"level", "how to use the store of a target file: one of its levels; default: the first one", text{&l.Level}},
 		{"keys", "keys that clients use; default: the workload's", object{

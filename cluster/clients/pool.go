@@ -118,7 +118,7 @@ func (p *Pool) Describe(m *history.Meta) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	m.Client, m.ClientCPU, m.ClientFaults, m.ClientNotes = p.Program.Name, p.cpu, p.faults.list(), p.notes.list()
-	m.ClientFaultKinds = slices.Clone(p.faults.kinds)
+	m.ClientFaultKinds, m.Level = slices.Clone(p.faults.kinds), p.Program.Level
 }
 
 // Cores returns how many cores the processes of a load with this length used for its requests: all of them, and the busiest one. Call it

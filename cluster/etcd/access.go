@@ -141,7 +141,7 @@ var remedies = []struct{ text, hint string }{
 	{"has expired or is not yet valid", "the member's certificate has expired, or a clock is wrong"},
 	{"remote error: tls: ", "--cert and --key: the cluster requires a client certificate"},
 	{"TLS handshake: ", "if the member does not use TLS, write http://"},
-	{"greet: ", "if the member uses TLS, write https://"},
+	{"greet: ", "if the member uses TLS, write https://; a store without etcd's API needs --target FILE in place of --endpoints"},
 	{"authentication is not enabled", "leave out --user"},
 	{"authentication failed, invalid user ID or password", "--user, and its password"},
 	{"user name is empty", "the cluster requires a login: --user"},

@@ -48,6 +48,7 @@ func benchCommand(a *app) *cobra.Command {
 	}
 	flags.addAll(cmd, runner.ClusterFlags, runner.LoadFlags, runner.BenchFlags, runner.CheckFlags)
 	addBenchmarkFlags(cmd)
+	cmd.SetFlagErrorFunc(explainBenchFlag)
 	r := addRunning(cmd)
 	r.addHosts(cmd)
 	r.addGenerators(cmd)
@@ -101,7 +102,8 @@ func benchCommand(a *app) *cobra.Command {
 			if err := benchmark.check(&s.Load); err != nil {
 				return err
 			}
-			r.note(benchmark.notes(cmd, s, len(elsewhere.Endpoints))...)
+			store, _ := r.Store(s.Target.Name) // r.scenario has read it
+			r.note(benchmark.notes(cmd, s, store, len(elsewhere.Endpoints))...)
 		}
 		if *against.base != "" {
 			return a.compareBuilds(cmd.Context(), r, against, rep, s)

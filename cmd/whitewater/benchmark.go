@@ -134,7 +134,7 @@ func parseBenchmark(cmd *cobra.Command, args []string) (*benchmarkCommand, error
 	case at >= 0:
 		return new(benchmarkCommands[at]), nil
 	}
-	if meant := "bench-" + args[0]; runner.BuiltIn(meant) && !runner.BuiltIn(args[0]) {
+	if meant := cmp.Or(scenarioHints[args[0]], "bench-"+args[0]); runner.BuiltIn(meant) && !runner.BuiltIn(args[0]) {
 		return nil, usagef("unknown scenario %q (did you mean %q?)", args[0], meant)
 	}
 	return nil, nil

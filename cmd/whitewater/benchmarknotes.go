@@ -8,18 +8,21 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // notes says what users of the command may not expect, and how its load differs from that of etcd's benchmark. endpoints is the number of those
-// of an existing cluster, or 0.
-func (b *benchmarkCommand) notes(cmd *cobra.Command, s *scenarios.Scenario, endpoints int) []string {
+// of an existing cluster, or 0. store is nil without a target file.
+func (b *benchmarkCommand) notes(cmd *cobra.Command, s *scenarios.Scenario, store *target.Store, endpoints int) []string {
 	members := endpoints
 	if members == 0 {
 		members = s.Target.Nodes
 	}
 	all := []string{b.noteOnKeys(cmd, &s.Load, endpoints > 0), b.noteOnRanges(&s.Load, endpoints > 0), noteOnMembers(&s.Load, members)}
-	if differences := b.differences(&s.Load); len(differences) > 0 {
+	etcdClient := !runner.HasClientProgram(s) && (store == nil || store.API != "")
+	if differences := b.differences(&s.Load, etcdClient); len(differences) > 0 {
 		all = append(all, "unlike in etcd's benchmark, "+strings.Join(differences, "; "))
 	}
 	return slices.DeleteFunc(all, func(note string) bool { return note == "" })
@@ -82,10 +85,13 @@ func noteOnMembers(l *scenarios.Load, members int) string {
 // uniqueBytes is about how long a value must be to name its run, its client, and its number.
 const uniqueBytes = 12
 
-// differences returns what else a server can see of the difference between the two tools.
-func (b *benchmarkCommand) differences(l *scenarios.Load) (all []string) {
+// differences returns what else a server can see of the difference between the two tools. etcdClient says that
+// Whitewater's own client for etcd sent the requests.
+func (b *benchmarkCommand) differences(l *scenarios.Load, etcdClient bool) (all []string) {
 	if l.Keys.ValSize > 0 && len(b.keys) == 0 { // the command writes
-		all = append(all, "puts asked for the previous value")
+		if etcdClient {
+			all = append(all, "puts asked for the previous value")
+		}
 		if l.Keys.ValSize < uniqueBytes {
 			all = append(all, fmt.Sprintf("values were unique, and so up to about %d bytes long", uniqueBytes))
 		}

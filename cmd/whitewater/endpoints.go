@@ -70,6 +70,9 @@ func (r *running) useExisting(cmd *cobra.Command, e *existing.Cluster, s *scenar
 		}
 		return given(cmd, why, "prefix", "quota", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
 	}
+	if scenarios.IsTargetFile(s.Target.Name) && cmd.Flags().Changed("target") {
+		return usagef("--target cannot be used with --endpoints: %s", existing.OnlyEtcd)
+	}
 	launching := strings.Fields("hosts kube namespace image fill maelstrom " + namesOf(without(runner.ClusterFlags, "client")))
 	if err := cmp.Or(given(cmd, existing.Running, launching...), refuse(cmd, existing.Running, "keep")); err != nil {
 		return err

@@ -143,11 +143,17 @@ func (v *overrideValue) Set(text string) error {
 	if strings.TrimSpace(text) == "" {
 		return errors.New("it is empty: give the flag a value, or leave it out")
 	}
-	if v.path == "target.name" && slices.ContainsFunc(v.o.changes, func(c runner.Change) bool { return c.Path == v.path && c.Name != v.flag }) {
+	if v.path == "target.name" && v.setByOtherFlag(v.path) {
 		return errors.New("--target and --maelstrom can't be used together")
 	}
 	if v.flag == "target" && isStoreList(text) {
 		return errors.New("a run tests one store")
+	}
+	if v.path == "load.mix" && v.setByOtherFlag(v.path) {
+		return errTwoMixes
+	}
+	if v.path == "load.rate" && strings.Contains(text, "=") {
+		return v.setRates(text)
 	}
 	text = v.prefix + text
 	if runner.FlagOf(v.path).List {
@@ -168,6 +174,11 @@ func (v *overrideValue) Set(text string) error {
 	}
 	v.o.changes = append(v.o.changes, runner.Change{Path: v.path, Value: text, Name: v.flag})
 	return nil
+}
+
+// setByOtherFlag reports whether another flag has set the field with a path.
+func (v *overrideValue) setByOtherFlag(path string) bool {
+	return slices.ContainsFunc(v.o.changes, func(c runner.Change) bool { return c.Path == path && c.Name != v.flag })
 }
 
 // storeFlag adds the flag that says where runs are kept.

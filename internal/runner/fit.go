@@ -28,6 +28,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	if err := c.takeTuning(req); err != nil {
 		return failure.Usage(err)
 	}
+	chooseLevel(req, &s.Load, store)
 	c.noteSecrets(store)
 	c.LeftOut = append(c.LeftOut, written.Remarks...)
 	r.separate(req, c, s, store)

@@ -109,8 +109,7 @@ func (r *Runner) checkStore(s *scenarios.Scenario, store *target.Store) error {
 	case store.API != "" && s.Target.Client != "":
 		return fmt.Errorf("target.client: %s has api: %s, so the built-in client sends the operations", store.Name, store.API)
 	case s.Load.Consistency == "s" && level.Reads == target.Linearizable && store.API == "":
-		return fmt.Errorf("load.consistency: reads of %s are linearizable; load.level chooses another of its levels, if it has any",
-			store.Name)
+		return noStaleReads(store, level)
 	case store.Nodes > 0 && store.Nodes != s.Target.Nodes:
 		return fmt.Errorf("target.nodes: %s needs %d, got %d", store.Name, store.Nodes, s.Target.Nodes)
 	}

@@ -136,7 +136,12 @@ func (s *Summary) loadParts() []string {
 	if m.Client != "" {
 		parts = append(parts, "sent by "+Clip(m.Client, 60))
 	}
-	if m.Consistency == "s" {
+	if m.Level != "" {
+		parts = append(parts, "level "+Clip(m.Level, 40))
+	}
+	if m.Consistency == "s" && m.Level != "" { // "serializable" is etcd's term
+		parts = append(parts, "reads may be stale")
+	} else if m.Consistency == "s" {
 		parts = append(parts, "serializable reads")
 	}
 	if s.sent.valueBytes > 0 {
@@ -248,6 +253,7 @@ type LoadLine struct {
 	Clients      int              `json:"clients"`
 	Client       string           `json:"client,omitempty"` // the program; "" = Whitewater's own client
 	Consistency  string           `json:"consistency,omitempty"`
+	Level        string           `json:"level,omitempty"` // of a target file
 	LargestBytes int              `json:"largest_value_bytes"`
 	Unloaded     []history.NodeID `json:"members_without_load,omitempty"`
 	MostClients  int              `json:"most_clients,omitempty"` // see history.Meta
@@ -279,7 +285,7 @@ func (d *Document) fillScope(s *Summary) {
 		d.Load = &LoadLine{
 			Workload: Clip(m.Workload, 200), Client: Clip(m.Client, 200), Consistency: Clip(m.Consistency, 20),
 			Clients: m.Clients, MostClients: m.MostClients, AddedClients: m.AddedClients, Failover: m.Failover,
-			LargestBytes: s.sent.valueBytes, Unloaded: s.unloaded(),
+			Level: Clip(m.Level, 40), LargestBytes: s.sent.valueBytes, Unloaded: s.unloaded(),
 		}
 	}
 	if added := s.sent.added; added != (AddedLine{}) {

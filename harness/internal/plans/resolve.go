@@ -41,7 +41,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		Observe: !s.Target.Direct, Evidence: s.Checker.Evidence, Random: len(s.Faults.At)+len(s.Faults.Script) == 0,
 		Meta: history.Meta{
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,
-			Consistency: s.Load.Consistency, Judge: s.Load.Judge, Rate: MeanRate(s.Load),
+			Consistency: s.Load.Consistency, Level: s.Load.Level, Judge: s.Load.Judge, Rate: MeanRate(s.Load),
 			Open: slices.ContainsFunc(loads, IsOpen), Planned: schedule.Faults(), ExistingKeys: fit.ExistingKeys(s), Total: s.Load.Total,
 			Unusual: workloads.Unusual(s.Load.Workloads, s.Load.Mix),
 		},

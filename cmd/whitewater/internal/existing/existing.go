@@ -47,11 +47,17 @@ const Prefix = "b/"
 // Running ends the error of a setting for the launch of a cluster.
 const Running = "cannot be used with --endpoints: that cluster is already running"
 
+// OnlyEtcd ends the error for the endpoints of another store.
+const OnlyEtcd = "only stores with etcd's API can be measured while they are already running; " +
+	"for another store, use --target FILE without --endpoints, and Whitewater starts it (docs/STORES.md)"
+
 // Use makes a scenario one for the cluster. Nothing of it is broken, and nothing is written but keys with the benchmarks'
 // prefix, if that is allowed. fromFile says that the scenario is the user's.
 func (e *Cluster) Use(s *scenarios.Scenario, generators int, fromFile bool) error {
 	socket := slices.ContainsFunc(e.Endpoints, func(endpoint string) bool { return socketOf(endpoint) != "" })
-	switch {
+	switch scheme := foreignScheme(e.Endpoints); {
+	case scheme != "":
+		return failure.Usagef("--endpoints: the scheme %s:// isn't supported: %s", scheme, OnlyEtcd)
 	case s.Seeded():
 		return failure.Usagef("load.fill and target.from %s", Running)
 	case len(s.Sites) > 0:
@@ -108,6 +114,17 @@ func OnlyReads(s *scenarios.Scenario) bool { return s.Load.Keys.Prefix != "" || 
 func readsOnly(workload string) bool {
 	w, err := workloads.Find(workload)
 	return err == nil && w.OnlyReads()
+}
+
+// foreignScheme returns the first scheme among some endpoints that belongs to another store, or "".
+func foreignScheme(endpoints []string) string {
+	for _, endpoint := range endpoints {
+		scheme, _, found := strings.Cut(endpoint, "://")
+		if found && slices.Contains([]string{"redis", "rediss", "valkey", "consul", "nats", "zk", "mongodb"}, scheme) {
+			return scheme
+		}
+	}
+	return ""
 }
 
 // socketOf returns the path of an endpoint that is a Unix socket, or "".
