@@ -335,7 +335,7 @@ func (o *origin) restore(size int, flags ...string) {
 	o.startAll()
 }
 
-// builtInEtcdutl returns the etcdutl that goes with the built-in server. A test that restores a snapshot calls it first, so that the
+// builtInEtcdutl returns the etcdutl that goes with the built-in server. A test that runs that tool calls it first, so that the
 // build doesn't count against a deadline.
 func builtInEtcdutl(t *testing.T) string {
 	tier.Slow(t, "it builds etcdutl")

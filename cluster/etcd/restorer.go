@@ -13,6 +13,9 @@ import (
 // there is one. Otherwise it is the tool of the nearest release, which is built first if necessary.
 func (s *system) restorer(ctx context.Context) (string, error) {
 	b, tool := s.programs[0].binary, string(releases.Etcdutl)
+	if len(b.env) > 0 && s.spec.Tools == nil { // the built-in server has the tool built in, too
+		return b.path, nil
+	}
 	if !b.atLeast(3, 5) {
 		tool = string(releases.Etcdctl)
 	}

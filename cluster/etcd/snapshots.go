@@ -180,7 +180,9 @@ func (x snapshots) restore(ctx context.Context, n *node, file string, flags ...s
 	n.removed.Store(false)
 	args := []string{"snapshot", "restore", file, "--name", string(n.id), "--data-dir", data,
 		"--initial-cluster", x.s.initialCluster(), "--initial-cluster-token", x.s.token, "--initial-advertise-peer-urls", x.s.peerURL(n.id)}
-	if _, err := x.s.programs[0].tools.Run(ctx, machine.Command{Path: x.tool, Args: append(args, flags...), Env: []string{"ETCDCTL_API=3"}}); err != nil {
+	server := x.s.programs[0]
+	env := append([]string{"ETCDCTL_API=3"}, server.env...)
+	if _, err := server.tools.Run(ctx, machine.Command{Path: x.tool, Args: append(args, flags...), Env: env}); err != nil {
 		reason, more, _ := strings.Cut(err.Error(), "\n")
 		tail := strings.FieldsFunc(more, func(r rune) bool { return r == '\n' })
 		if x.s.private() {

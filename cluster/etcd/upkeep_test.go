@@ -92,7 +92,7 @@ func TestUpkeep(t *testing.T) {
 // A store goes on in a new cluster from a snapshot, with everything that was acknowledged.
 func TestRestore(t *testing.T) {
 	t.Parallel()
-	builtInEtcdutl(t)
+	tier.Slow(t, "it restores a cluster")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true}), bounded(t)
 	client := dial(t, c, "n1")
 	var last history.Result
@@ -132,7 +132,7 @@ func TestRestore(t *testing.T) {
 // A simple token names an entry of the old log, which the restored cluster may never reach.
 func TestClientsLogInAgainAfterARestore(t *testing.T) {
 	t.Parallel()
-	builtInEtcdutl(t)
+	tier.Slow(t, "it restores a cluster")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true, AuthToken: "simple"}), bounded(t)
 	client := dial(t, c, "n1")
 	put := history.Request{Kind: history.Put, Key: "k", Value: "1"}
@@ -153,7 +153,7 @@ func TestClientsLogInAgainAfterARestore(t *testing.T) {
 // A follower may not know of the last commits, so no new cluster is made from it, and the old one goes on.
 func TestNoNewClusterFromAFollower(t *testing.T) {
 	t.Parallel()
-	builtInEtcdutl(t)
+	tier.Slow(t, "it restores a cluster")
 	c, ctx := launch(t, cluster.Spec{Nodes: 3, Snapshots: true}), bounded(t)
 	put := func() bool {
 		return dial(t, c, "n1").Do(ctx, history.Request{Kind: history.Put, Key: "k", Value: "1"}).Outcome == history.OK

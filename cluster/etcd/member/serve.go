@@ -9,12 +9,16 @@ import (
 )
 
 // MaybeMain runs the etcd server if this process was started as a member, and reports whether it did. Call it first in
-// main, and in TestMain if tests launch clusters.
+// main, and in TestMain if tests launch clusters. With the arguments of `etcdutl snapshot restore`, it restores a snapshot instead.
 func MaybeMain() bool {
 	if os.Getenv(Env) != "1" {
 		return false
 	}
 	os.Unsetenv(Env) // etcd warns about unknown variables
+	if len(os.Args) > 3 && os.Args[1] == "snapshot" && os.Args[2] == "restore" {
+		restoreMain(os.Args[3], os.Args[4:])
+		return true
+	}
 	Main(os.Args)
 	return true
 }
