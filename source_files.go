@@ -78,6 +78,7 @@ import "embed"
 //go:embed history/moments/*[^t].go
 //go:embed history/traffic/*[^t].go
 //go:embed internal/fit/*[^t].go internal/fit/client.go internal/fit/fit.go
+//go:embed internal/machine/alarm/*[^t].go
 //go:embed internal/machine/budget/*[^t].go internal/machine/budget/budget.go
 //go:embed internal/machine/cache/*[^t].go
 //go:embed internal/machine/capability/*[^t].go
@@ -101,6 +102,7 @@ import "embed"
 //go:embed internal/runner/handshake/*[^t].go
 //go:embed internal/search/blame/*[^t].go internal/search/blame/count.go
 //go:embed internal/search/ddmin/*[^t].go
+//go:embed internal/search/figures/*[^t].go internal/search/figures/text.go
 //go:embed internal/search/overlap/*[^t].go
 //go:embed internal/search/storm/*[^t].go
 //go:embed internal/seed/*[^t].go
@@ -109,7 +111,7 @@ import "embed"
 //go:embed internal/simulation/overlay/wire/*[^t].go
 //go:embed internal/simulation/work/*[^t].go
 //go:embed internal/stores/antithesis/*[^t].go
-//go:embed internal/stores/described/*[^t].go internal/stores/described/client.go internal/stores/described/cut.go internal/stores/described/request.go internal/stores/described/sent.go
+//go:embed internal/stores/described/*[^t].go internal/stores/described/client.go internal/stores/described/cut.go internal/stores/described/httpfast.go internal/stores/described/request.go internal/stores/described/sent.go
 //go:embed internal/stores/described/grpc/*[^t].go internal/stores/described/grpc/without.go
 //go:embed internal/stores/leaders/*[^t].go internal/stores/leaders/client.go
 //go:embed internal/stores/listable/*[^t].go
@@ -139,7 +141,7 @@ import "embed"
 //go:embed reports/plots/*[^t].go reports/plots/plot.go
 //go:embed reports/story/*[^t].go reports/story/text.go
 //go:embed reports/summary/*[^t].go reports/summary/exit.go reports/summary/fault.go reports/summary/next.go reports/summary/trust.go reports/summary/verdict.go
-//go:embed reports/terminal/*[^t].go reports/terminal/result.go
+//go:embed reports/terminal/*[^t].go reports/terminal/fit.go reports/terminal/result.go
 //go:embed scenarios/*[^t].go scenarios/builtin/*.yaml scenarios/claims/*.yaml scenarios/set.go scenarios/target.go
 //go:embed store/*[^t].go store/adopt.go store/intact.go store/list.go
 //go:embed workloads/*[^t].go workloads/set.go
