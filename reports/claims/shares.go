@@ -58,10 +58,19 @@ func (j *Judged) share(f Facts, withUnsent bool, outcomes ...history.Outcome) {
 	default:
 		s := counts(r, whole, part, unsent)
 		j.estimate(s, s.share)
-		// See surely: a single burst of errors is enough to miss a claim by far.
-		if least := j.Value * (1 - Confidence); j.final && least > j.Lo {
-			j.Lo = least
-			j.decide()
+		if !math.IsNaN(j.Lo) {
+			j.boundShare(float64(seen))
 		}
 	}
+}
+
+// boundShare corrects the interval of a share at both extremes. A few events are uncertain however evenly they are spread, so it is at
+// least the score interval of a Poisson count. And a single burst is enough to miss a claim by far; see surely.
+func (j *Judged) boundShare(events float64) {
+	if j.final {
+		j.Lo = max(j.Lo, j.Value*(1-Confidence))
+	}
+	center, margin := events+2, 2*math.Sqrt(events+1)
+	j.Lo, j.Hi = min(j.Lo, (center-margin)/float64(j.N)), max(j.Hi, (center+margin)/float64(j.N))
+	j.decide()
 }
