@@ -72,8 +72,8 @@ func (c *Comparison) judge(claim claims.Claim) Judged {
 		return j
 	}
 	switch low, high := j.Holds(j.Lo), j.Holds(j.Hi); {
-	case c.newlyCensored(m) && low != j.Holds(math.Inf(1)):
-		j.Why = "the new runs only have lower bounds for it"
+	case c.censored(m, low == j.Holds(math.Inf(1))):
+		j.Why = "many runs only have lower bounds for it"
 	case low && high:
 		j.Verdict = claims.Met
 	case !low && !high:

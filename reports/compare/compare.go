@@ -58,12 +58,13 @@ type Row struct {
 	OfMembers bool
 	Tolerance float64 // only of counted work
 
-	counted  *work.Metric // nil = it isn't work
-	outcome  string       // for a bad outcome: its name, and how many runs of each side have it
-	doubt    string       // why it is undecided although the figures are clear
-	suspect  bool         // its estimate is beyond the tolerance
-	resolved bool         // the runs rule out a gross regression; see Comparison.resolution
-	noisy    bool         // it only passes for that reason
+	counted    *work.Metric // nil = it isn't work
+	outcome    string       // for a bad outcome: its name, and how many runs of each side have it
+	doubt      string       // why it is undecided although the figures are clear
+	suspect    bool         // its estimate is beyond the tolerance
+	resolved   bool         // the runs rule out a gross regression; see Comparison.resolution
+	noisy      bool         // it only passes for that reason
+	negligible bool         // it only passes because its values are so small
 }
 
 // Compare compares new runs with base runs. A metric is worse only if the sets differ significantly, and the whole interval of the

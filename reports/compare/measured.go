@@ -18,6 +18,9 @@ const (
 	noisyResolution  = 1.8 // tail latencies, errors, and times after faults
 )
 
+// evidentLevel is the p-value below which a change beyond the tolerance is never put down to noise.
+const evidentLevel = .005
+
 // repeatedLooks is about how many independent tests it amounts to if runs are compared again after every pair.
 const repeatedLooks = 3
 
@@ -58,14 +61,16 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 		worstFactor, e = 1/(1+e.lo), estimate{-e.change, -e.hi, -e.lo}
 	}
 	r.suspect = e.change > c.Tolerance
-	r.resolved = worstFactor <= c.resolution(m) || m.Negligible > 0 && e.hi*median(before) <= 2*m.Negligible*scale
+	evident := r.suspect && r.P < evidentLevel
+	slight := m.Negligible > 0 && e.hi*median(before) <= 2*m.Negligible*scale
+	r.resolved = !evident && (slight || worstFactor <= c.resolution(m))
 	switch {
 	case r.P < alpha && e.lo > c.Tolerance:
 		r.Verdict = "worse"
 	case r.P < alpha && e.hi < -c.Tolerance:
 		r.Verdict = "better"
 	case e.hi <= c.Tolerance:
-		r.Verdict = "same"
+		r.Verdict, r.negligible = "same", !m.Higher && r.Change > c.Tolerance
 	default:
 		r.concludeInsignificant()
 	}
@@ -82,7 +87,7 @@ func atLeast(values []float64, floor float64) (raised []float64) {
 // resolution returns the factor that the runs have to rule out if they can't rule out the tolerance.
 func (c *Comparison) resolution(m metric) float64 {
 	switch {
-	case m.isSpeed() && !c.usual:
+	case !c.usual:
 		return 0
 	case m.isSpeed() && m.Quantile <= .5:
 		return steadyResolution
@@ -115,7 +120,7 @@ func (c *Comparison) requireSignificance(level float64) {
 	}
 }
 
-// question leaves a row undecided if the machine may be the reason for its verdict, or if the new runs' figures may be too low.
+// question leaves a row undecided if the machine may be the reason for its verdict, or if it rests on lower bounds.
 func (c *Comparison) question(r *Row, m metric) {
 	slower := r.Verdict == "worse"
 	switch {
@@ -128,7 +133,11 @@ func (c *Comparison) question(r *Row, m metric) {
 			return measured && part.Verdict != "undecided" && (part.Verdict == "worse") == slower
 		})
 	}
-	if r.doubt != "" || !slower && r.Verdict != "too few runs" && c.newlyCensored(m) {
+	censored := r.Verdict != "too few runs" && c.censored(m, slower)
+	if censored && !m.isSpeed() { // latencies have a warning of their own
+		c.Warnings = append(c.Warnings, m.name+" is only a lower bound in many runs; leave more time after each fault")
+	}
+	if r.doubt != "" || censored {
 		r.Verdict, r.noisy = "undecided", false
 	}
 }
@@ -138,9 +147,14 @@ func (m metric) dependsOnMachine(worse bool) bool {
 	return m.Unit == claims.Duration || m.Unit == claims.Rate || m.Unit != claims.Bytes && worse
 }
 
-// newlyCensored reports whether the new runs only have lower bounds for a metric that the base has measured.
-func (c *Comparison) newlyCensored(m metric) bool {
-	return m.mostlyLowerBounds(c.New) && !m.mostlyLowerBounds(c.Base)
+// censored reports whether a verdict may only come from lower bounds: those of the base can fake a regression, and those of the new runs
+// can hide one. Latencies that reach the timeout on both sides are left to the error rate.
+func (c *Comparison) censored(m metric, worse bool) bool {
+	base, other := m.mostlyLowerBounds(c.Base), m.mostlyLowerBounds(c.New)
+	if m.isSpeed() && base && other {
+		return false
+	}
+	return worse && base || !worse && other
 }
 
 // Settled reports whether more runs would be of no use: the comparison is decided, and no metric that looks worse has only passed for
@@ -156,6 +170,9 @@ func (c *Comparison) passReason() string {
 	other := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Verdict == "worse" })
 	if other >= 0 {
 		reason = fmt.Sprintf("no rate or latency is worse by more than %.3g %%", 100*c.Tolerance)
+	}
+	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.negligible }) {
+		reason += ", apart from negligible amounts"
 	}
 	var unseen []string
 	for _, r := range c.Rows {
@@ -179,6 +196,8 @@ func (c *Comparison) passReason() string {
 // ShowVerdict writes the verdict for a reader. "same" stands for every row that passes without being better.
 func (r Row) ShowVerdict() string {
 	switch {
+	case r.negligible && r.Verdict == "same":
+		return "negligible"
 	case r.noisy:
 		return "within noise"
 	case r.Verdict == "same" && math.Abs(r.Change) > defaultTolerance:

@@ -47,15 +47,17 @@ func TestRecoveryOfAnOlderBaseline(t *testing.T) {
 	}
 }
 
-// The load ended before the new build had recovered, so it may be any amount slower.
-func TestLowerBoundsDoNotPass(t *testing.T) {
+// The load ended before a build had recovered, so it may be any amount slower.
+func TestLowerBoundsDoNotDecide(t *testing.T) {
 	other := withMetric(1001, "recovery.max", 2)
 	for i := range other {
 		other[i].Document.LowerBounds = []string{"recovery.max"}
 	}
 	for _, exprs := range [][]string{nil, {"recovery.max < +20%"}} {
-		if c := judged(t, withMetric(1, "recovery.max", 2), other, exprs...); c.Exit != summary.ExitUnknown {
-			t.Errorf("claims %q: exit code %d, %s", exprs, c.Exit, c.Reason)
+		for i, sides := range [][2][]compare.Run{{withMetric(1, "recovery.max", 2), other}, {other, other}, {other, withMetric(1, "recovery.max", 5)}} {
+			if c := judged(t, sides[0], sides[1], exprs...); c.Exit != summary.ExitUnknown {
+				t.Errorf("case %d, claims %q: exit code %d, %s", i, exprs, c.Exit, c.Reason)
+			}
 		}
 	}
 }
@@ -73,5 +75,12 @@ func TestNoisePassesUnlessAToleranceIsGiven(t *testing.T) {
 	}
 	if c := compare.Compare(base, other, .05); c.Exit != summary.ExitUnknown {
 		t.Errorf("with a tolerance: exit code %d, %s", c.Exit, c.Reason)
+	}
+}
+
+func TestASignificantChangeIsNoNoise(t *testing.T) {
+	base, other := withMetric(1, "recovery.max", 2, 2.05), withMetric(501, "recovery.max", 2.1, 2.1, 3, 3.2, 3.4, 3.5)
+	if c := compare.Compare(base, other, compare.UsualTolerance); c.Exit == summary.ExitPass {
+		t.Error(c.Reason)
 	}
 }

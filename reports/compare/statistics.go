@@ -3,6 +3,7 @@ package compare
 import (
 	"cmp"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -30,21 +31,30 @@ func estimateChange(base, other []float64, paired bool) estimate {
 	base, other = slices.Sorted(slices.Values(base)), slices.Sorted(slices.Values(other))
 	rng := seed.Seed(len(base)).Stream("compare", len(other))
 	draws := make([]float64, resamples)
-	a, b := make([]float64, len(base)), make([]float64, len(other))
+	counts := make([]int, max(len(base), len(other)))
 	for i := range draws {
-		for j := range a {
-			a[j] = base[rng.IntN(len(base))]
-		}
-		for j := range b {
-			b[j] = other[rng.IntN(len(other))]
-		}
-		slices.Sort(a)
-		slices.Sort(b)
-		draws[i] = ratio(middle(b), middle(a)) - 1
+		before := resampledMedian(base, rng, counts)
+		draws[i] = ratio(resampledMedian(other, rng, counts), before) - 1
 	}
 	slices.Sort(draws)
 	tail := int((1 - confidence) / 2 * resamples)
 	return estimate{ratio(middle(other), middle(base)) - 1, draws[tail], draws[resamples-1-tail]}
+}
+
+// resampledMedian returns the median of a sample that is drawn with replacement. counts is scratch space.
+func resampledMedian(sorted []float64, rng *rand.Rand, counts []int) float64 {
+	clear(counts)
+	for range sorted {
+		counts[rng.IntN(len(sorted))]++
+	}
+	atRank := func(rank int) float64 {
+		i := 0
+		for ; rank >= counts[i]; i++ {
+			rank -= counts[i]
+		}
+		return sorted[i]
+	}
+	return (atRank((len(sorted)-1)/2) + atRank(len(sorted)/2)) / 2
 }
 
 // pairRatios scales each pair so that its base is 1.
