@@ -63,7 +63,11 @@ func (s *Summary) catchUps(h *history.History, f *history.Fault) (all []CatchUp)
 		if down.To == 0 {
 			continue
 		}
-		if c, measured := s.catchUp(h, node, down, nextHindrance(h, f, node, down.To)); measured {
+		c, measured := s.catchUp(h, node, down, nextHindrance(h, f, node, down.To))
+		if lost := quorumLoss(h, down.To, down.To+c.AtLeast); c.AtLeast > 0 && lost != history.Forever {
+			c, measured = s.catchUp(h, node, down, lost)
+		}
+		if measured {
 			all = append(all, c)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -158,6 +159,15 @@ func (s *Summary) measureMembers(h *history.History, t *faultTally) {
 	for i := range s.Faults {
 		f := &s.Faults[i]
 		f.FailoverAtLeast, f.Failover = s.failover(h, i, t.firstWrites)
+		if f.Failover != 0 && len(f.Downtimes) == 0 {
+			struck := verdict.FaultBegin(f.Fault)
+			switch lost := quorumLoss(h, struck, f.Start+max(f.Failover, f.FailoverAtLeast)); {
+			case lost == struck:
+				f.FailoverAtLeast, f.Failover = 0, 0
+			case lost < struck+f.FailoverAtLeast:
+				f.FailoverAtLeast, f.Failover = lost-struck, Never
+			}
+		}
 		f.CatchUp = s.catchUps(h, &f.Fault)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
@@ -30,5 +31,23 @@ func TestFailoverAndCatchUpGatesDecide(t *testing.T) {
 				t.Errorf("seed %d: %s is %s: %s", seed, claim.Expr, claim.Verdict, claim.Why)
 			}
 		}
+	}
+}
+
+// Time in which another fault has removed the quorum counts neither as failover nor as catching up.
+func TestTimeWithoutQuorumIsNotCounted(t *testing.T) {
+	with := func(from, to time.Duration, nodes ...history.NodeID) Fault {
+		h := killedLeader(rand.New(rand.NewPCG(1, 2)), 4*time.Second, 4*time.Second)
+		h.Faults = append(h.Faults, history.Fault{ID: 1, Name: "kill", Nodes: nodes, TookEffect: true, Start: from, Active: from, Heal: to, End: to})
+		return Summarise(h, nil, Options{}).Faults[0]
+	}
+	if f := with(modelStrike, modelStrike+3*time.Second, "n3"); f.Failover != 0 {
+		t.Errorf("without a quorum, the failover took %v", f.Failover)
+	}
+	if f := with(modelStrike+time.Second, modelStrike+3*time.Second, "n3"); f.Failover != Never || f.FailoverAtLeast != time.Second {
+		t.Errorf("with a quorum for a second, the failover took %v to %v", f.FailoverAtLeast, f.Failover)
+	}
+	if c := with(modelHeal+time.Second, modelHeal+3*time.Second, "n2", "n3").CatchUp[0]; c.Took != Never || c.AtLeast > time.Second {
+		t.Errorf("with peers for a second: %v", c)
 	}
 }
