@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -31,6 +32,9 @@ func (v randomFaults) read(p *parser, n *yaml.Node) {
 		switch {
 		case strings.Contains(entry, "@"):
 			p.problem(item, "a random fault has no time; use --fault or faults.at for "+strconv.Quote(entry))
+			continue
+		case len(*v.variants) > 0 && strings.TrimRight(entry, "0123456789") == "n":
+			p.problem(item, fmt.Sprintf("commas separate faults here, so %q can't be a second target; use minority or majority, or --fault", entry))
 			continue
 		case name.Value == entry:
 		case *v.variants == nil:

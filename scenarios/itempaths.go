@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
@@ -54,6 +55,7 @@ func applySettings(s *Scenario, settings []setting) error {
 			f.value.read(newParser("", "", nil), set.node)
 		}
 	}
+	earlier := s.Faults.At // items copies the list
 	for _, set := range settings {
 		list, index, name := table(s, Names{}).splitItemPath(set.path)
 		if list == nil {
@@ -64,6 +66,11 @@ func applySettings(s *Scenario, settings []setting) error {
 			return fmt.Errorf("matrix: axis %s: that list has %s in scenario %s; indexes start at 0", set.path, spelling.Count(len(items), "item"), s.Name)
 		}
 		items[index].at(name).value.read(newParser("", "", nil), set.node)
+	}
+	for i, before := range earlier {
+		if step := &s.Faults.At[i]; step.Do != before.Do || step.Shape != before.Shape {
+			step.Do, step.Shape = faultnames.Vary(before.Shape, step.Do, step.Shape)
+		}
 	}
 	return nil
 }

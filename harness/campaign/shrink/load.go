@@ -109,6 +109,9 @@ func (c *candidate) settled() *scenarios.Scenario {
 	s := c.scenario
 	s.Load, s.Faults.Random, s.Faults.At, s.Faults.Storm = within(s.Load), nil, nil, scenarios.Storm{}
 	for _, step := range c.steps {
+		if step.Fault == "stop" && step.KeepsLoad && step.Shape == "" { // in a scenario, that would mean a graceful one
+			step.Shape = "brief"
+		}
 		if !step.Beside && step.At+step.For <= s.Load.Duration {
 			s.Faults.At = append(s.Faults.At, harness.StepOf(step))
 		}

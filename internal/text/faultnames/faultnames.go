@@ -11,7 +11,9 @@ import (
 // Graceful is the shape of a stop that lets the server drain.
 const Graceful = "graceful"
 
-var aliases = map[string]struct{ fault, shape string }{
+type meaning struct{ fault, shape string }
+
+var aliases = map[string]meaning{
 	"graceful-stop": {"stop", Graceful},
 	"loss":          {"packets", "loss"},
 	"packet-loss":   {"packets", "loss"},
@@ -27,10 +29,29 @@ func Resolve(name, shape string) (fault, fullShape string) {
 		return name, shape
 	case shape == "":
 		return alias.fault, alias.shape
-	case strings.IndexFunc(shape, unicode.IsLetter) != 0:
+	case isAmount(shape):
 		return alias.fault, alias.shape + "=" + shape
 	}
 	return alias.fault, shape
+}
+
+// Vary is Resolve for a fault whose name or shape has been replaced. It keeps the other half of the earlier shape: after "loss=10%", the
+// shape "20%" gives "loss=20%", and the name "one-way-loss" gives "loss-out=10%".
+func Vary(earlierShape, name, shape string) (fault, fullShape string) {
+	kind, amount, hasAmount := strings.Cut(earlierShape, "=")
+	_, isAlias := aliases[name]
+	fromAlias := slices.Contains(slices.Collect(maps.Values(aliases)), meaning{name, kind})
+	switch {
+	case isAlias && shape == earlierShape:
+		shape = amount
+	case !isAlias && isAmount(shape) && (hasAmount || fromAlias):
+		shape = kind + "=" + shape
+	}
+	return Resolve(name, shape)
+}
+
+func isAmount(shape string) bool {
+	return shape != "" && strings.IndexFunc(shape, unicode.IsLetter) != 0
 }
 
 // WithAliases returns the names of some faults, followed by their aliases.
