@@ -50,7 +50,7 @@ func (r *runner) run(worse string) compare.Run {
 		election := 1 + min(r.rng.Float64(), r.rng.Float64())
 		d.Metrics = map[string]float64{
 			"recovery.max": election * factor("recovery.max"), "all.error_rate": election / 20 * vary(.05) * factor("error_rate"),
-			"catchup.max": 2 * slowdown * vary(.1) * factor("catchup.max"),
+			"failover.max": election * factor("failover.max"), "catchup.max": 2 * slowdown * vary(.1) * factor("catchup.max"),
 		}
 	}
 	return compare.Run{Document: d}
@@ -127,7 +127,7 @@ func TestComparisonsDecide(t *testing.T) {
 			try("benchmark", nil, "p50", "p99", "rate")
 			try("claim", []claims.Claim{limit}, "p99")
 			r.faults = true
-			try("faults", nil, "recovery.max", "error_rate", "catchup.max")
+			try("faults", nil, "recovery.max", "failover.max", "error_rate", "catchup.max")
 		}
 	}
 	scores.check(t, .95)

@@ -39,7 +39,7 @@ func (s scoreboard) check(t *testing.T, share float64) {
 		score := s[gate]
 		needed := share * float64(score.total)
 		if score.total < 200 {
-			needed -= 2 * math.Sqrt((1-share)*needed)
+			needed = math.Floor(needed-2*math.Sqrt((1-share)*needed))
 		}
 		t.Logf("%3d of %d  %s", score.right, score.total, gate)
 		if float64(score.right) < needed {
@@ -177,6 +177,7 @@ var experiments = map[string]func(*driftingStore) (load, faults string, gates []
 		s.median, s.brownout = s.median/4, span{10 * time.Second, 14 * time.Second}
 		return "workload: puts, rate: 60/s", "{t: 10s, do: kill, target: n1, for: 4s}", []gate{
 			timeLimit("p50{faulty}", 4*s.quantile(0)), {"p50{faulty} < %fx quiet", 8, 2, true},
+			{format: "rate{faulty} >= %f/s", lenient: 60},
 		}
 	},
 }
@@ -240,6 +241,18 @@ func TestSlowMachinesCauseNoFailures(t *testing.T) {
 			if claim := summarize(t, s, h, on.measured).Claims[0]; claim.Verdict == claims.Missed {
 				t.Errorf("%s, seed %d: %s is missed at %s", on.name, s.Seed, claim.Expr, claim.ShowValue())
 			}
+		}
+	}
+}
+
+// Each stage has offered its own rate, and not the load's average.
+func TestPlannedRatesOfStages(t *testing.T) {
+	for number := range tier.Rounds(20, 200) {
+		m := model{seed: uint64(number + 1), members: 1, median: time.Millisecond}
+		s := m.scenario(t, "rate: 20/s, warmup: 0s, duration: 23s, stages: [{for: 11s, rate: 20/s}, {for: 1s, rate: 30/s}, {for: 11s, rate: 30/s}]")
+		s.Claims = []scenarios.Claim{{Expr: "sustained{0s..11s} >= 24/s"}, {Expr: "sustained{12s..23s} >= 30/s"}}
+		if judged := m.measure(t, s).Claims; judged[0].Verdict == claims.Met || judged[1].Verdict != claims.Met {
+			t.Errorf("seed %d: %s; %s", m.seed, judged[0].Why, judged[1].Why)
 		}
 	}
 }

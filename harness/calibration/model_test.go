@@ -132,7 +132,7 @@ func summarize(t *testing.T, s *scenarios.Scenario, h *history.History, machine 
 	if err != nil {
 		t.Fatal(err)
 	}
-	return reports.Summarise(h, nil, reports.Options{Claims: stated, Mix: plans.Mix(s.Load), Fidelity: machine})
+	return reports.Summarise(h, nil, reports.Options{Claims: stated, Planned: plans.Expected(s.Load), Fidelity: machine})
 }
 
 // record returns the history of such a run. Without start, the memkv also gets the load.

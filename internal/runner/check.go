@@ -116,7 +116,7 @@ func (r *Runner) Check(ctx context.Context, req Request) (*Checked, error) {
 	if req.Anywhere {
 		return c, nil
 	}
-	if err := cmp.Or(r.checkMode(s, store), r.checkWorkClaims(s)); err != nil {
+	if err := cmp.Or(r.checkMode(s, store), r.checkClaimsApply(s)); err != nil {
 		return c, err
 	}
 	return c, r.fitMachine(&req, c, store)

@@ -191,10 +191,15 @@ func (r *Runner) checkMode(s *scenarios.Scenario, store *target.Store) error {
 	return nil
 }
 
-func (r *Runner) checkWorkClaims(s *scenarios.Scenario) error {
+func (r *Runner) checkClaimsApply(s *scenarios.Scenario) error {
 	all, _ := harness.ParseClaims(s.Claims) // they are valid
 	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return c.Metric.Counted }); i >= 0 && !r.Simulated {
 		return failure.Usagef("the claim %q needs --simulate, because only simulations count work", all[i].Expr)
+	}
+	for _, c := range all {
+		if s.Load.GiveUp > 0 && (c.Metric.Name == "error_rate" || c.Metric.Name == "availability") {
+			return failure.Usagef("the claim %q would count the requests that load.give-up cancels; set that to 0, or use fail_rate", c.Expr)
+		}
 	}
 	return nil
 }

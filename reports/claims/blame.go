@@ -78,3 +78,21 @@ func (j *Judged) exceedsBudgetAnyway(r *latency.Recording, budget float64) bool 
 	}
 	return float64(r.Count(j.filter(history.Fail, history.Unknown))) > budget*float64(j.due(r))
 }
+
+// allowForOmission keeps a closed loop from meeting a claim by coordinated omission: while a fault stalls its clients, they don't send
+// the requests that would have been slow or failed.
+func (j *Judged) allowForOmission(f Facts) {
+	if j.Verdict != Met || f.Recording.Open || !j.Metric.PerOp || !j.coversFault(f.Recording) {
+		return
+	}
+	const stall = time.Second
+	longest := j.histogram(f).Max()
+	worst := 1.0
+	if j.Metric.Higher {
+		worst = 0
+	}
+	understated := j.Unit == Duration && !j.Holds(float64(longest)) || j.Unit == Share && j.Value != 1-worst && !j.Holds(worst)
+	if understated && longest >= stall {
+		j.inconclusive("a closed loop sends few requests while the store stalls, as it did for %s; use a --rate", ShowDuration(longest))
+	}
+}

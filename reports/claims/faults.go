@@ -51,7 +51,7 @@ var faultTimings = []faultTiming{{
 	unfinished: "the load ended before writes had resumed after %s",
 	imprecise:  "%s: the cluster may have been back after %s, but no write was sent then; use a --rate, or a shorter --timeout",
 }, {
-	name: "failover", noun: "failover time",
+	name: "failover", noun: "failover time", negligible: 500 * time.Millisecond,
 	doc:        "longest time from a fault that took away the leader until another leader served",
 	trials:     func(f Facts) []Recovery { return f.Failovers },
 	none:       "no fault was seen to cause a failover",

@@ -68,8 +68,8 @@ type Facts struct {
 	Busy string
 	// Contention bounds how much that can have slowed down the store.
 	Contention Contention
-	// Planned has the rates that the load was asked for, by operation; it may be incomplete.
-	Planned map[string]float64
+	// Planned returns how many operations of a kind ("" = all) were asked for between two times of the load; nil or 0 = it isn't known.
+	Planned func(op string, from, to time.Duration) float64
 	// Running says that the load isn't over, so its figures may still change.
 	Running bool
 	// FewClients says that operations had to wait for a client, and Overworked that sending them took too much CPU time.
@@ -102,6 +102,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	}
 	j.allowForMachine(f)
 	j.spareStore(f)
+	j.allowForOmission(f)
 	j.trimInterval(f.Recording)
 	if c.To > 0 {
 		j.Longer = 0 // a longer run has no longer window

@@ -388,11 +388,25 @@ func TestPlannedRate(t *testing.T) {
 		planned, claimed float64
 		met              bool
 	}{{1.04, 1.04, true}, {1.04, 1.06, false}, {1.2, 1.2, false}} {
-		facts := claims.Facts{Recording: r, Planned: map[string]float64{"read": test.planned * observed}}
+		facts := claims.Facts{Recording: r, Planned: func(_ string, from, to time.Duration) float64 {
+			return test.planned * observed * (to - from).Seconds()
+		}}
 		for _, metric := range []string{"read.sustained", "reads.rate"} {
 			if j := judge(t, fmt.Sprintf("%s >= %g/s", metric, test.claimed*observed), facts); (j.Verdict == claims.Met) != test.met {
 				t.Errorf("%+v: %s is %s: %s", test, j.Expr, j.Verdict, j.Why)
 			}
+		}
+	}
+}
+
+func TestClosedLoopsHideStalls(t *testing.T) {
+	facts := claims.Facts{Recording: latency.Measure(example.Run(example.Options{Seed: 1, Faults: true, Closed: true, Slow: 50}))}
+	for expr, want := range map[string]claims.Verdict{
+		"reads.availability >= 99%": claims.Inconclusive, "read.p90 < 1s": claims.Inconclusive,
+		"read.p90{quiet} < 1s": claims.Met, "read.p90 < 1m": claims.Met, "read.p90 < 1us": claims.Missed,
+	} {
+		if j := judge(t, expr, facts); j.Verdict != want {
+			t.Errorf("%s is %s at %s: %s", expr, j.Verdict, j.ShowValue(), j.Why)
 		}
 	}
 }

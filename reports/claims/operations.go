@@ -106,6 +106,7 @@ func (j *Judged) rate(f Facts) {
 		return
 	case j.observed && j.Sign != "==": // for "== 0/s", answers that were in flight when the phase began don't count
 		j.exactly(r.Rate(j.Op, j.Phase))
+		j.allowForDraw(f)
 	case len(s.seconds) == 0:
 		j.inconclusive("no full second of %s", j.place())
 		return

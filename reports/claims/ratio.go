@@ -67,6 +67,7 @@ func (j *Judged) ratio(f Facts) {
 	if j.Verdict == Inconclusive && a.Confidence == 1 && a.Lo > 0 && j.Limit > 0 && !math.IsInf(a.Hi, 1) {
 		// Only the other phase is uncertain, so the claim is in effect a limit for that.
 		other.Limit = a.Value / j.Limit
+		other.Sign = "<" // which the planned rate never decides
 		b = Judge(other, f, nil)
 		j.Lo, j.Hi = a.Lo/b.Hi, a.Hi/b.Lo
 		j.decide()

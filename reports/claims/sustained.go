@@ -33,7 +33,7 @@ func (j *Judged) sustained(f Facts) {
 		j.inconclusive("no %s fell due in a full second of %s", j.Op, j.place())
 		return
 	}
-	offered := j.offered(f, whole)
+	offered := j.offered(f, flow)
 	if j.valueOnly() {
 		j.Limit = offered
 	}
@@ -61,7 +61,7 @@ func (j *Judged) sustained(f Facts) {
 		j.Verdict = Missed
 	case errors > errorShare:
 		j.Verdict, j.Why = Missed, units.ShowShare(errors)+" were refused or never answered"
-	case whole.Seconds < leastSeconds:
+	case whole.Seconds < leastSeconds && j.Metric.Name == "sustained":
 		j.inconclusive("only %d s of %s", whole.Seconds, j.place())
 		j.wait(float64(leastSeconds - whole.Seconds))
 	case j.mayFallBehind(flow):
@@ -69,38 +69,6 @@ func (j *Judged) sustained(f Facts) {
 		j.wait(float64(whole.Seconds))
 	default:
 		j.Verdict = Met
-	}
-}
-
-// offered returns the rate that the store was offered. Arrival times and kinds of operations are drawn at random, so that is the
-// planned rate wherever the draw explains the difference.
-func (j *Judged) offered(f Facts, whole latency.Stretch) float64 {
-	planned, known := f.Planned[j.Op]
-	if !known {
-		for _, op := range latency.Included(j.Op, f.Recording.Ops) {
-			planned += f.Planned[op]
-		}
-	}
-	const deviations = 4.5 // chance exceeds that in fewer than one run of 100,000
-	if expected := planned * float64(whole.Seconds); math.Abs(whole.Due-expected) <= deviations*math.Sqrt(expected) {
-		return planned
-	}
-	return whole.Due / float64(whole.Seconds)
-}
-
-// acceptPlannedRate meets a claim about a rate if the store has kept up with at least that rate. An open loop's throughput can't exceed
-// what is offered, so no confidence interval would ever show that.
-func (j *Judged) acceptPlannedRate(f Facts) {
-	held := *j
-	held.sustained(f)
-	if held.Verdict != Met || held.Value*(1+1e-9) < j.Limit {
-		return
-	}
-	// The backlog may differ between the start and the end, but not by more than chance explains.
-	flow := f.Recording.Flow(j.Op, j.Phase)
-	if whole := flow.Whole(); whole.Growth() <= flow.Noise+paceTolerance*whole.Due {
-		j.Verdict, j.Why, j.Longer = Met, "kept up with the planned "+j.Show(held.Value), 0
-		j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
 	}
 }
 

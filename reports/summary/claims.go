@@ -9,12 +9,12 @@ import (
 )
 
 // judgeClaims measures all metrics, and judges the claims about them.
-func (s *Summary) judgeClaims(t *Tally, mix map[string]float64) {
+func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	h := t.stream.Outline
 	facts := claims.Facts{
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
 		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
-		FewClients: s.fewClients(), Overworked: s.overworked(), Contention: s.Fidelity.contention(), Planned: s.plannedRates(mix),
+		FewClients: s.fewClients(), Overworked: s.overworked(), Contention: s.Fidelity.contention(), Planned: opts.Planned,
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)
@@ -64,18 +64,6 @@ func (s *Summary) judgeClaims(t *Tally, mix map[string]float64) {
 
 func isClaimed(stated []claims.Claim, metric string) bool {
 	return slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == metric })
-}
-
-// plannedRates divides the rate that was asked for among the operations.
-func (s *Summary) plannedRates(mix map[string]float64) map[string]float64 {
-	if len(s.Latency.Ops) == 1 {
-		mix = map[string]float64{s.Latency.Ops[0]: 1}
-	}
-	rates := map[string]float64{latency.All: s.Meta.Rate}
-	for op, share := range mix {
-		rates[op] = s.Meta.Rate * share
-	}
-	return rates
 }
 
 func (f Fidelity) contention() claims.Contention {

@@ -106,7 +106,6 @@ type Options struct {
 	Chosen      []string // the checks that the user has named; one that had nothing to judge is a gap
 	Warnings    []string // sentences to be shown beside the verdict
 	Claims      []claims.Claim
-	Mix         map[string]float64 // the planned share of each operation in the rate; nil = unknown
 	Fidelity    Fidelity
 	Environment string // why the cluster could not be run: exit code 5
 	Internal    string // what went wrong in us: exit code 70
@@ -120,6 +119,8 @@ type Options struct {
 	Report      string   // the report's path, as the terminal shows it
 	Files       []File
 	Counted     int // operations that the caller counted and left out of the history, so that none is measured
+	// Planned is as in claims.Facts.
+	Planned func(op string, from, to time.Duration) float64
 	// Sources reads the logs and the traffic of a simulated run. It is only called if the run has a symptom; nil = there are none.
 	Sources func() story.Sources
 	Cause   *cause.Cause // what experiments have shown about a simulated violation
@@ -226,7 +227,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	}
 	s.Counterexamples = counterexamples(results)
 	s.Known, s.Excused = knownBugs(results), excused(results)
-	s.judgeClaims(t, opts.Mix)
+	s.judgeClaims(t, opts)
 	s.cut = CutOff(h, t.lastReturn)
 	s.Symptoms = symptom.Of(t.requests.In(h), results)
 	s.coverage, s.chosen = t.unfamiliar.gaps(), opts.Chosen

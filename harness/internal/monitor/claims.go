@@ -82,7 +82,7 @@ func (w *claimWatch) missed(until time.Duration) *claims.Judged {
 		if c.To > until || c.To == 0 && facts.Recording == nil {
 			continue
 		}
-		facts.Running = c.To == 0
+		facts.Running = c.To == 0 || c.Unit == claims.Rate // only the final judgment knows the planned rate
 		if j := claims.Judge(c, facts, nil); j.Verdict == claims.Missed {
 			return &j
 		}

@@ -1,13 +1,29 @@
 package plans
 
 import (
+	"time"
+
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
-// Mix returns the share of a load's rate that each kind of operation is planned to have, or nil if that changes during the load. An
+// Expected returns a function that says how many operations of a kind a load is planned to send between two of its times, on average over
+// all seeds. An empty kind stands for all. The result is 0 if it isn't known.
+func Expected(load scenarios.Load) func(op string, from, to time.Duration) float64 {
+	shares := sharesOf(load)
+	ramp := workloads.Ramp{Rate: float64(load.Rate), Stages: stagesOf(load, 1)}
+	return func(op string, from, to time.Duration) float64 {
+		all := ramp.Due(to) - ramp.Due(from)
+		if op == "" {
+			return all
+		}
+		return shares[op] * all
+	}
+}
+
+// sharesOf returns the share of a load's rate that each kind of operation is planned to have, or nil if that changes during the load. An
 // operation with several requests counts as its last one.
-func Mix(load scenarios.Load) map[string]float64 {
+func sharesOf(load scenarios.Load) map[string]float64 {
 	if len(load.Mixes) > 0 {
 		return nil
 	}

@@ -1,0 +1,77 @@
+package claims
+
+import (
+	"math"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// Arrival times and kinds of operations are drawn at random, so a run offers a little more or less than its plan. This file keeps that
+// draw from deciding a claim.
+
+// plannedRate returns the average rate that was asked for in some seconds, or 0.
+func (j *Judged) plannedRate(f Facts, seconds []int) (rate float64) {
+	if f.Planned == nil || !f.Recording.Open {
+		return 0
+	}
+	ops := latency.Included(j.Op, f.Recording.Ops)
+	if len(ops) == len(f.Recording.Ops) {
+		ops = []string{""}
+	}
+	for _, second := range seconds {
+		from := j.From + time.Duration(second)*time.Second
+		for _, op := range ops {
+			rate += f.Planned(op, from, from+time.Second)
+		}
+	}
+	return rate / float64(max(1, len(seconds)))
+}
+
+// byChance reports whether the draw explains a count of operations.
+func byChance(count, expected float64) bool {
+	const deviations = 4.5 // chance exceeds that in fewer than one run of 100,000
+	return count > 0 && math.Abs(count-expected) <= deviations*math.Sqrt(expected)
+}
+
+// offered returns the planned rate if the draw explains what was due, and otherwise the rate that was due.
+func (j *Judged) offered(f Facts, flow latency.Flow) float64 {
+	whole, planned := flow.Whole(), j.plannedRate(f, flow.Seconds)
+	if byChance(whole.Due, planned*float64(whole.Seconds)) {
+		return planned
+	}
+	return whole.Due / float64(whole.Seconds)
+}
+
+// allowForDraw widens an observed rate up to what it may have been with exactly the planned load.
+func (j *Judged) allowForDraw(f Facts) {
+	r := f.Recording
+	due, expected := float64(j.due(r)), j.plannedRate(f, r.Seconds(j.Phase, false))*r.Span(j.Phase).Seconds()
+	if !byChance(due, expected) {
+		return
+	}
+	scaled := j.Value * expected / due
+	j.Lo, j.Hi = min(j.Value, scaled), max(j.Value, scaled)
+	j.decide()
+	if j.Verdict == Inconclusive {
+		j.Why = "the random arrivals decide it; use --arrival constant, or a claim about availability"
+	}
+}
+
+// acceptPlannedRate meets a claim about a rate if the store has kept up with at least that rate. An open loop's throughput can't exceed
+// what is offered, so no confidence interval would ever show that.
+func (j *Judged) acceptPlannedRate(f Facts) {
+	held := *j
+	held.sustained(f)
+	if held.Verdict != Met || held.Value*(1+1e-9) < j.Limit || j.served(f.Recording) < 1-errorShare {
+		return
+	}
+	flow := f.Recording.Flow(j.Op, j.Phase)
+	whole := flow.Whole()
+	longEnough := j.observed || whole.Seconds >= Block
+	// The backlog may differ between the start and the end, but not by more than chance explains.
+	if longEnough && whole.Growth() <= min(flow.Noise+paceTolerance*whole.Due, doubtfulShare*whole.Due) {
+		j.Verdict, j.Why, j.Longer = Met, "kept up with the planned "+j.Show(held.Value), 0
+		j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
+	}
+}
