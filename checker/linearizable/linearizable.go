@@ -33,6 +33,8 @@ type Follower struct {
 	verifier  *certificate.Verifier
 	compacted compacting
 	ops       int // that are judged
+	started   bool
+	retiring  *retiring // has learned from all operations so far; nil = a search must read the stream for that
 }
 
 // Follow begins to judge a stream. The caller lets the rules learn from each piece.
@@ -52,7 +54,23 @@ func (f *Follower) Take(ctx context.Context, p *history.Piece, news []history.Re
 	if out := f.order.Outcome(); out.Undecided == "" || out.Revision > 1 || out.Total > 0 {
 		f.verifier.Take(p.Ops, steps, p.Until == history.Forever || out.Undecided != "")
 	}
+	f.prepareSearch(p)
 	return f.order.Missed()
+}
+
+// prepareSearch saves searchAll a pass over a long history, if its first piece shows that the revisions won't decide.
+func (f *Follower) prepareSearch(p *history.Piece) {
+	if !f.started && !f.stream.InMemory() && f.Outcome().Undecided != "" {
+		f.retiring = newRetiring()
+	}
+	f.started = f.started || len(p.Ops) > 0
+	if f.retiring == nil {
+		return
+	}
+	for _, op := range p.Ops {
+		f.retiring.learn(op)
+	}
+	f.retiring.complete = p.Until == history.Forever
 }
 
 // Forget lets go of the revisions before one.
@@ -77,7 +95,8 @@ func (f *Follower) Result(ctx context.Context, lim verdict.Limits) (verdict.Resu
 	if l.certify(); !l.certified {
 		l.findings(ctx)
 		if len(l.refuted) == 0 {
-			l.searchAll(ctx)
+			l.searchAll(ctx, f.retiring)
+			f.retiring = nil
 		}
 	}
 	l.compactions(ctx, &f.compacted)

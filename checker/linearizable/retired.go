@@ -12,15 +12,17 @@ import (
 )
 
 // searchAll searches a whole history. A long one is searched a few keys at a time, as the load retires them: one pass finds the last
-// operation on each key, and a second collects a key's operations up to there.
-func (l *linear) searchAll(ctx context.Context) {
+// operation on each key, and a second collects a key's operations up to there. r may have the result of the first pass.
+func (l *linear) searchAll(ctx context.Context, r *retiring) {
 	if l.stream.InMemory() {
 		l.searchIn(ctx, l.h)
 		return
 	}
-	r := &retiring{groups: map[string]*keyGroup{}}
-	if !l.read(ctx, l.stream.EachOp(ctx, r.learn)) {
-		return
+	if r == nil || !r.complete {
+		r = newRetiring()
+		if !l.read(ctx, l.stream.EachOp(ctx, r.learn)) {
+			return
+		}
 	}
 	if r.tangled {
 		if h, err := verdict.Whole(ctx, l.stream, l.lim); l.read(ctx, err) {
@@ -63,7 +65,11 @@ type retiring struct {
 	retired []*history.Op        // on keys that the load is done with, and not searched yet
 	ranges  []*history.Op        // final ones, which are about any key
 	rest    []*history.Op        // final reads of keys that the load didn't use
+
+	complete bool // a Follower has let it learn from the whole history
 }
+
+func newRetiring() *retiring { return &retiring{groups: map[string]*keyGroup{}} }
 
 // keyGroup is keys that requests name together.
 type keyGroup struct {
