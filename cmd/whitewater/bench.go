@@ -192,6 +192,7 @@ func perf(size string) func(*scenarios.Scenario) error {
 		s.Claims = append(s.Claims,
 			scenarios.Claim{Expr: fmt.Sprintf("write.rate >= %g/s", float64(l.rate)*.9)},
 			scenarios.Claim{Expr: "write.max <= 500ms"},
+			scenarios.Claim{Expr: "write.stddev <= 100ms"},
 			scenarios.Claim{Expr: "all.fail_rate <= 0%"},
 		)
 		return nil

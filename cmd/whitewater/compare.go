@@ -63,7 +63,7 @@ func compareCommand(a *app) *cobra.Command {
 			if err := refuse(cmd, "cannot be used with --write-baseline, which compares nothing", "output", "tolerance", "claim", "html", "junit", "markdown", "allow"); err != nil {
 				return err
 			}
-			return writeBaseline(*root, slices.DeleteFunc(args, func(arg string) bool { return arg == divider }), *baseline)
+			return a.writeBaseline(*root, slices.DeleteFunc(args, func(arg string) bool { return arg == divider }), *baseline)
 		}
 		old, fresh, err := splitSides(args)
 		if err != nil {
@@ -161,11 +161,12 @@ func gather(root string, refs []string) ([]compare.Run, error) {
 	return pairedruns.Load(root, refs)
 }
 
-func writeBaseline(root string, refs []string, file string) error {
+func (a *app) writeBaseline(root string, refs []string, file string) error {
 	runs, err := gather(root, refs)
 	if err != nil {
 		return err
 	}
+	a.notes(compare.RunWarnings(runs))
 	return environment(writeFile(file, func(w io.Writer) error { return compare.WriteBaseline(w, runs) }))
 }
 

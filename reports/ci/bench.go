@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -68,10 +69,18 @@ func metricLines(s *summary.Summary) string {
 
 // scenarioName names what a run has measured. Reads with a weaker consistency are a different benchmark.
 func scenarioName(s *summary.Summary) string {
-	if s.Meta.Consistency == "s" && !strings.Contains(s.Variant, "consistency=") {
-		return benchName(s.Meta.Scenario) + "/consistency=s"
+	if level := consistencyOf(s); level != "" && !strings.Contains(s.Variant, "consistency=") {
+		return benchName(s.Meta.Scenario) + "/consistency=" + benchName(level)
 	}
 	return benchName(s.Meta.Scenario)
+}
+
+// consistencyOf names the consistency level of a run whose reads may be stale, and is "" for any other.
+func consistencyOf(s *summary.Summary) string {
+	if s.Meta.Consistency != "s" {
+		return ""
+	}
+	return cmp.Or(s.Meta.Level, s.Meta.Consistency)
 }
 
 // runName names a run's scenario and the settings of its variant: "scenario=calm/target.nodes=3". Runs that only differ in their seeds

@@ -37,8 +37,8 @@ func WritePerfdash(w io.Writer, s *summary.Summary) error {
 		items = append(items, perfItem{map[string]float64{"Value": value}, unit, map[string]string{"Scenario": s.Meta.Scenario, "Metric": f.Name()}})
 	}
 	for _, item := range items {
-		if s.Meta.Consistency == "s" {
-			item.Labels["Consistency"] = "s"
+		if level := consistencyOf(s); level != "" {
+			item.Labels["Consistency"] = level
 		}
 	}
 	e := json.NewEncoder(w)

@@ -64,6 +64,9 @@ func (j *Judged) withoutWaits(r *latency.Recording) time.Duration {
 	if j.Metric.Name == "mean" {
 		return time.Duration(float64(sent.Mean()) * float64(sent.Count()) / float64(max(1, all.Count())))
 	}
+	if j.Metric.Name == "stddev" {
+		return sent.StdDev()
+	}
 	beyond := (1 - cmp.Or(j.Metric.Quantile, 1)) * float64(all.Count())
 	if beyond >= float64(sent.Count()) {
 		return 0

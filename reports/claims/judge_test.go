@@ -267,6 +267,8 @@ func TestReadsWithoutAnswer(t *testing.T) {
 		{"read.max < 25ms", refusals, claims.Inconclusive, "1.00 ms"},
 		{"read.p99 < 500us", refusals, claims.Missed, "1.00 ms"},
 		{"read.p90 < 25ms", refusals, claims.Met, "1.00 ms"},
+		{"read.stddev < 25ms", timeouts, claims.Missed, "≥ 1.09 s"},
+		{"read.stddev < 25ms", few, claims.Met, "0"},
 		{"read.max < 25ms", few, claims.Met, "1.00 ms"},
 	} {
 		if j := judge(t, test.expr, test.facts); j.Verdict != test.want || j.ShowValue() != test.value {

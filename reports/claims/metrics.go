@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // Metric is something that runs measure. Claims, comparisons, series, and exports all take their metrics from one table.
@@ -64,7 +65,10 @@ var operationMetrics = []definition{
 		(*Judged).mean},
 	{Metric{Name: "max", Unit: Duration, PerOp: true,
 		Doc: "the longest latency from the planned start, waits without an answer included"},
-		(*Judged).longest},
+		observedLatency((*latency.Histogram).Max)},
+	{Metric{Name: "stddev", Unit: Duration, PerOp: true,
+		Doc: "the standard deviation of those latencies, as observed in this run"},
+		observedLatency((*latency.Histogram).StdDev)},
 	{Metric{Name: "error_rate", Unit: Share, PerOp: true, Timeless: true, Negligible: errorShare,
 		Doc: "share of operations that were refused or never answered"},
 		(*Judged).errorRate},

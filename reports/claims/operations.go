@@ -164,20 +164,23 @@ func (j *Judged) mean(f Facts) {
 	}
 }
 
-// longest is the maximum, which an operation without an answer may have exceeded. A few refusals are forgiven.
-func (j *Judged) longest(f Facts) {
-	h := j.histogram(f)
-	if j.N = h.Count(); j.N == 0 {
-		j.inconclusive("no %s was answered in %s", j.Op, j.place())
-		return
-	}
-	j.exactly(float64(h.Max()))
-	refused := f.Recording.Count(j.filter(history.Fail))
-	if j.AtLeast = !h.Exact(1); !j.AtLeast && float64(refused) <= errorShare*float64(j.N+refused) {
-		return
-	}
-	j.Hi = math.Inf(1)
-	if j.decide(); j.Verdict == Inconclusive {
-		j.unserved(f.Recording)
+// observedLatency judges a statistic that the slowest operations dominate, so one without an answer may have raised it by any amount. A few
+// refusals are forgiven.
+func observedLatency(statistic func(*latency.Histogram) time.Duration) measure {
+	return func(j *Judged, f Facts) {
+		h := j.histogram(f)
+		if j.N = h.Count(); j.N == 0 {
+			j.inconclusive("no %s was answered in %s", j.Op, j.place())
+			return
+		}
+		j.exactly(float64(statistic(h)))
+		refused := f.Recording.Count(j.filter(history.Fail))
+		if j.AtLeast = !h.Exact(1); !j.AtLeast && float64(refused) <= errorShare*float64(j.N+refused) {
+			return
+		}
+		j.Hi = math.Inf(1)
+		if j.decide(); j.Verdict == Inconclusive {
+			j.unserved(f.Recording)
+		}
 	}
 }

@@ -62,8 +62,7 @@ type Row struct {
 	outcome    string       // for a bad outcome: its name, and how many runs of each side have it
 	doubt      string       // why it is undecided although the figures are clear
 	suspect    bool         // its estimate is beyond the tolerance
-	resolved   bool         // the runs rule out a gross regression; see Comparison.resolution
-	noisy      bool         // it only passes for that reason
+	noisy      bool         // it only passes because the runs rule out a gross regression; see Comparison.resolution
 	negligible bool         // it only passes because its values are so small
 }
 

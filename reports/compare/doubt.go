@@ -47,7 +47,8 @@ func undisturbed(runs []Run) []Run {
 // doubt returns why the machine, and not the code, may have decided a verdict about speed, or "". slower is that verdict, and holds says
 // whether other runs lead to it, too.
 //
-// A busy machine only makes runs slower. So it can fake a regression if the new runs were disturbed, and hide one if only the base was.
+// A busy machine only makes runs slower. So it can fake a regression if the new runs were disturbed, and hide one if the base was
+// disturbed more.
 func (c *Comparison) doubt(slower bool, change float64, holds func(base, other []Run) bool) string {
 	if c.machines != "" {
 		return c.machines
@@ -60,7 +61,7 @@ func (c *Comparison) doubt(slower bool, change float64, holds func(base, other [
 	switch {
 	case slower && len(other) < len(c.New) && !(enough(other) && holds(c.Base, other)):
 		return busy("new", c.New)
-	case !slower && len(base) < len(c.Base) && len(other) == len(c.New) && !(enough(base) && holds(base, c.New)):
+	case !slower && len(base) < len(c.Base) && (len(other) == len(c.New) || c.baseWasBusier()) && !(enough(base) && holds(base, c.New)):
 		return busy("base", c.Base)
 	}
 	return ""
@@ -78,22 +79,40 @@ func (c *Comparison) equallyBusy(change float64) bool {
 		difference := len(undisturbed(c.Base)) - len(undisturbed(c.New))
 		return 2*max(difference, -difference) <= len(c.Base)
 	}
-	alike := func(of func(summary.FidelityLine) float64) bool {
-		var medians []float64
-		for _, side := range [][]Run{c.Base, c.New} {
-			var values []float64
-			for _, r := range side {
-				values = append(values, of(r.Document.Fidelity))
-			}
-			medians = append(medians, median(values))
+	for _, sign := range contentionSigns {
+		base, other := medianOf(c.Base, sign), medianOf(c.New, sign)
+		if min(base, other) <= 0 || max(base, other) > similarContention*min(base, other) {
+			return false
 		}
-		const similar = 1.25
-		return slices.Min(medians) > 0 && slices.Max(medians) <= similar*slices.Min(medians)
 	}
 	const grossFactor = 1.5
-	return max(1+change, 1/(1+change)) >= grossFactor &&
-		alike(func(f summary.FidelityLine) float64 { return f.CPUOthers + f.CPUSteal }) &&
-		alike(func(f summary.FidelityLine) float64 { return f.SlipP99 })
+	return max(1+change, 1/(1+change)) >= grossFactor
+}
+
+// baseWasBusier reports whether the base shows clearly more contention than the new runs.
+func (c *Comparison) baseWasBusier() bool {
+	return slices.ContainsFunc(contentionSigns, func(sign contentionSign) bool {
+		return medianOf(c.Base, sign) > similarContention*medianOf(c.New, sign)
+	})
+}
+
+// contentionSign is a figure of a run that grows with the load on its machine.
+type contentionSign func(summary.FidelityLine) float64
+
+var contentionSigns = []contentionSign{
+	func(f summary.FidelityLine) float64 { return f.CPUOthers + f.CPUSteal },
+	func(f summary.FidelityLine) float64 { return f.SlipP99 },
+}
+
+// similarContention is the factor within which such figures count as equal.
+const similarContention = 1.25
+
+func medianOf(runs []Run, sign contentionSign) float64 {
+	var values []float64
+	for _, r := range runs {
+		values = append(values, sign(r.Document.Fidelity))
+	}
+	return median(values)
 }
 
 // busy describes the disturbed runs of a side that has some.

@@ -24,6 +24,13 @@ func busyIn(n int, runs []compare.Run) []compare.Run {
 	return runs
 }
 
+func late(runs []compare.Run) []compare.Run {
+	for i := range runs {
+		runs[i].Document.Fidelity.SlipP99 = .05
+	}
+	return runs
+}
+
 func judged(t *testing.T, base, other []compare.Run, exprs ...string) *compare.Comparison {
 	c := compare.Compare(base, other, .2)
 	var stated []claims.Claim
@@ -52,6 +59,7 @@ func TestTheMachineIsNotBlamedOnTheCode(t *testing.T) {
 		"slower on a busy machine":      {base(), busyIn(6, fresh(2)), 4, "busy in 6 of the 6 new runs"},
 		"slower in busy turns":          {busyIn(6, base()), busyIn(6, fresh(2)), 3, ""},
 		"slower and busy, later":        {busyIn(6, base()), busyIn(6, quick(501, 6, 2)), 4, "busy in 6"},
+		"as fast as a busier base":      {late(busyIn(6, base())), busyIn(6, quick(501, 6, 1)), 4, "6 base runs"},
 		"slower, also when not busy":    {base(), busyIn(2, fresh(2)), 3, ""},
 		"slower than a busy base":       {busyIn(6, base()), fresh(2), 3, ""},
 		"as fast, although busy":        {base(), busyIn(6, fresh(1)), 0, ""},

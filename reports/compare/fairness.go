@@ -18,7 +18,7 @@ func Caveats(runs []Run) []string {
 	if slices.ContainsFunc(timed, func(r Run) bool { return r.Document.Target.Simulated }) {
 		return append(caveats, "times are simulated, so they reflect timeouts and not the speed of the code")
 	}
-	return append(caveats, runWarnings(timed)...)
+	return append(caveats, RunWarnings(timed)...)
 }
 
 // condition is something that must be equal for all stores if their comparison is to be fair.

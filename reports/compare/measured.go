@@ -63,7 +63,6 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 	r.suspect = e.change > c.Tolerance
 	evident := r.suspect && r.P < evidentLevel
 	slight := m.Negligible > 0 && e.hi*median(before) <= 2*m.Negligible*scale
-	r.resolved = !evident && (slight || worstFactor <= c.resolution(m))
 	switch {
 	case r.P < alpha && e.lo > c.Tolerance:
 		r.Verdict = "worse"
@@ -71,8 +70,10 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 		r.Verdict = "better"
 	case e.hi <= c.Tolerance:
 		r.Verdict, r.negligible = "same", !m.Higher && r.Change > c.Tolerance
+	case !evident && (slight || worstFactor <= c.resolution(m)):
+		r.Verdict, r.noisy = "same", true
 	default:
-		r.concludeInsignificant()
+		r.Verdict = "undecided"
 	}
 	return r, true
 }
@@ -95,14 +96,6 @@ func (c *Comparison) resolution(m metric) float64 {
 	return noisyResolution
 }
 
-// concludeInsignificant ends a row whose runs neither show a regression nor rule one out.
-func (r *Row) concludeInsignificant() {
-	r.Verdict, r.noisy = "undecided", r.resolved
-	if r.noisy {
-		r.Verdict = "same"
-	}
-}
-
 // requireSignificance divides the risk of a false alarm among the rows that could raise one (Bonferroni).
 func (c *Comparison) requireSignificance(level float64) {
 	tests := 0
@@ -113,9 +106,7 @@ func (c *Comparison) requireSignificance(level float64) {
 	}
 	for i := range c.Rows {
 		if r := &c.Rows[i]; r.Verdict == "worse" && r.P >= level/float64(max(1, tests)) {
-			const large = .2 // such a change never passes for lack of significance alone
-			r.resolved = r.resolved && math.Abs(r.Change) <= large
-			r.concludeInsignificant()
+			r.Verdict = "undecided"
 		}
 	}
 }

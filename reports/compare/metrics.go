@@ -112,8 +112,11 @@ func claimedMetric(c claims.Claim) metric {
 		}
 		h := r.Histogram(c.Op, c.Phase)
 		took := h.Quantile(cmp.Or(c.Metric.Quantile, 1))
-		if c.Metric.Name == "mean" {
+		switch c.Metric.Name {
+		case "mean":
 			took = h.Mean()
+		case "stddev":
+			took = h.StdDev()
 		}
 		return units.Quantity{Unit: units.Time, Value: took.Seconds()}, h.Count() > 0
 	}}

@@ -193,7 +193,7 @@ func timeWarnings(base, other []Run) (all []string) {
 	} else if a, b := distinct(base, host), distinct(other, host); !slices.Equal(a, b) && !slices.Contains(slices.Concat(a, b), "") {
 		all = append(all, fmt.Sprintf("the runs differ in machine, although the machines look alike: %s against %s", list(a), list(b)))
 	}
-	all = append(all, runWarnings(slices.Concat(base, other))...)
+	all = append(all, RunWarnings(slices.Concat(base, other))...)
 	for _, run := range other {
 		if run.Document.Run != "" && slices.ContainsFunc(base, func(r Run) bool { return r.Document.Run == run.Document.Run }) {
 			all = append(all, fmt.Sprintf("run %s is on both sides", run.Document.Run))
@@ -209,8 +209,8 @@ func timeWarnings(base, other []Run) (all []string) {
 	return all
 }
 
-// runWarnings says what is wrong with single runs, in one line for each kind of problem.
-func runWarnings(runs []Run) (all []string) {
+// RunWarnings says what is wrong with single runs, in one line for each kind of problem.
+func RunWarnings(runs []Run) (all []string) {
 	type problem struct {
 		one, several string // how it is said
 		run, why     string // of the first run that has it

@@ -102,7 +102,7 @@ func (c *Comparison) heading() string {
 		return text + " · work for each operation, counted in simulations"
 	}
 	if c.interleaved() {
-		text += " · interleaved"
+		text += " · interleaved, so changes are within pairs"
 	}
 	return fmt.Sprintf("%s · tolerance %.3g %%", text, 100*c.Tolerance)
 }

@@ -14,7 +14,7 @@ func TestRunsWithTheSameProblemShareAWarning(t *testing.T) {
 		runs[i].Document.Run, runs[i].Document.Fidelity.Busy = fmt.Sprint("r", i), "other machines got 9% of its CPU time"
 	}
 	runs[3].Document.Fidelity.Untrusted = "late"
-	got, want := runWarnings(runs), []string{
+	got, want := RunWarnings(runs), []string{
 		"the latencies of r3 cannot be trusted: late",
 		"11 of 12 runs were measured on a busy machine, such as r0: other machines got 9% of its CPU time",
 	}

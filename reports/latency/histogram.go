@@ -151,6 +151,9 @@ func (h *Histogram) Mean() time.Duration {
 	return time.Duration(h.dense.Mean())
 }
 
+// StdDev is the standard deviation.
+func (h *Histogram) StdDev() time.Duration { return time.Duration(h.dense.StdDev()) }
+
 // Point is one point of a percentile curve.
 type Point struct {
 	Quantile float64 // 0 to 1
