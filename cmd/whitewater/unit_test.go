@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
@@ -185,7 +187,7 @@ func TestNamesExist(t *testing.T) {
 		}
 	}
 	matrix := filepath.Join("..", "..", ".github", "chaos.yaml")
-	if _, _, err := newRunning().cells(t.Context(), runner.Request{}, []string{matrix}, nil, "1/4"); err != nil {
+	if _, _, err := newRunning().cells(t.Context(), runner.Request{}, []string{matrix}, addAxes(&cobra.Command{}), "1/4"); err != nil {
 		t.Error(err)
 	}
 	for _, size := range []string{"s", "m", "l", "xl"} {
