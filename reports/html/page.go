@@ -154,7 +154,7 @@ func tested(s *summary.Summary) (parts []string) {
 		parts = append(parts, fmt.Sprintf("%s × %d", s.Meta.System(), len(s.Meta.Nodes)))
 	}
 	if s.Meta.Workload != "" {
-		parts = append(parts, strings.TrimSuffix("workload "+s.Meta.Workload+", "+consistency(s.Meta.Consistency), ", "))
+		parts = append(parts, strings.TrimSuffix("workload "+s.Meta.Workload+", "+consistency(s.Meta.Level, s.Meta.Consistency), ", "))
 	}
 	if s.Timeline != nil {
 		parts = append(parts, "simulated time")
@@ -222,8 +222,11 @@ func facts(s *summary.Summary) (all []fact) {
 	return all
 }
 
-// consistency spells out the letters of etcd's benchmark.
-func consistency(name string) string {
+// consistency names the level of a target file, or else spells out the letters of etcd's benchmark.
+func consistency(level, name string) string {
+	if level != "" {
+		return "level " + summary.Clip(level, 40)
+	}
 	switch name {
 	case "l":
 		return "linearizable"

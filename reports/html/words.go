@@ -239,6 +239,8 @@ var words = []struct{ Key, English, Chinese string }{
 	{"needed", "needed", "需要"},
 	{"got", "got", "得到"},
 	{"coverage gap", "gap", "缺口"},
+	{"scope errors", "errors", "错误"},
+	{"scope prolonged", "prolonged faults", "延长的故障"},
 	{"scope post-load", "faults after the load", "负载之后的故障"},
 	{"untested by a hunt", "Not tested by at least one hunt:", "至少一次搜寻未测试："},
 	{"failing", "Not passed", "未通过"},

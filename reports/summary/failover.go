@@ -23,18 +23,14 @@ func ShowFailover(faults ...Fault) string {
 	return showBounds(slowest.FailoverAtLeast, slowest.Failover)
 }
 
-// failover returns the bounds of the failover time of the fault at index i. firstWrites has the first acknowledged write of each term.
-func (s *Summary) failover(h *history.History, i int, firstWrites map[uint64]time.Duration) (atLeast, took time.Duration) {
+// failover returns the bounds of the failover time of the fault at index i.
+func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, took time.Duration) {
 	f := &s.Faults[i]
 	keepsQuorum := 2*downWithLeader(&f.Fault) < len(h.Meta.Nodes)
 	if !f.TookEffect || !hinders(&f.Fault) || !slices.Contains(f.Nodes, f.LeaderBefore) || !keepsQuorum {
 		return 0, 0
 	}
-	struck := Span{f.Start, verdict.FaultBegin(f.Fault)}
-	if len(f.Downtimes) > 0 {
-		at := downtimeOf(&f.Fault, f.LeaderBefore).From
-		struck = Span{at, at}
-	}
+	struck := leaderStruck(h, &f.Fault)
 	next, leaderlessUntil := s.successor(h, i, struck.From)
 	switch {
 	case next.Node == "" && leaderlessUntil > struck.To:
@@ -45,10 +41,61 @@ func (s *Summary) failover(h *history.History, i int, firstWrites map[uint64]tim
 		return min(f.AtLeast, max(0, next.At-struck.To)), next.At - struck.From
 	}
 	elected, served := s.electedAfter(h, next, struck.From), next.At
-	if write := firstWrites[next.Term]; next.Term > 0 && write > elected {
+	if write := t.firstWriteUnder(next, i); write > elected {
 		served = min(served, write)
 	}
 	return max(0, elected-struck.To), served - struck.From
+}
+
+// leaderStruck returns the span in which a fault reached the leader. That may be long before the injection is complete: a process can
+// step down at once, and take many seconds to exit.
+func leaderStruck(h *history.History, f *history.Fault) Span {
+	if len(f.Downtimes) > 0 {
+		at := downtimeOf(f, f.LeaderBefore).From
+		return Span{at, at}
+	}
+	struck := Span{f.Start, verdict.FaultBegin(*f)}
+	for _, status := range slices.Backward(h.StatusesBetween(struck.From, struck.To)) {
+		if status.Node != f.LeaderBefore {
+			continue
+		}
+		if stateOf(status) == "leader" && status.Term == f.TermBefore {
+			break
+		}
+		struck.To = status.At
+	}
+	return struck
+}
+
+// leaderAbsence returns a span in which the leader from before a fault can't have committed a write in its old term, or the zero Span.
+// A leader that is only silent or slow may still commit.
+func leaderAbsence(h *history.History, f *history.Fault) Span {
+	if !slices.Contains(f.Nodes, f.LeaderBefore) {
+		return Span{}
+	}
+	for _, status := range h.StatusesBetween(f.Start, max(f.Start, f.End)) {
+		switch state := stateOf(status); {
+		case status.Node != f.LeaderBefore, state == "leader", state == "silent":
+		case state != "paused":
+			return Span{status.At, history.Forever}
+		case f.Does(history.Freezes):
+			return Span{status.At, f.Heal}
+		}
+	}
+	return Span{}
+}
+
+// firstWriteUnder returns when a write first showed that the leader elected after the fault at index i was serving, or 0. If responses
+// have no terms, only a write during the old leader's absence shows that.
+func (t *faultTally) firstWriteUnder(next Leader, i int) time.Duration {
+	if write, ok := t.firstWrites[next.Term]; ok && next.Term > 0 {
+		return write
+	}
+	absence := t.absences[i]
+	if write, ok := t.writes.After(absence.From); ok && write < absence.To {
+		return write
+	}
+	return 0
 }
 
 // downWithLeader counts the targets that a fault hit at the same time as the leader, including it.

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -158,9 +157,9 @@ func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) [
 func (s *Summary) measureMembers(h *history.History, t *faultTally) {
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		f.FailoverAtLeast, f.Failover = s.failover(h, i, t.firstWrites)
+		f.FailoverAtLeast, f.Failover = s.failover(h, i, t)
 		if f.Failover != 0 && len(f.Downtimes) == 0 {
-			struck := verdict.FaultBegin(f.Fault)
+			struck := leaderStruck(h, &f.Fault).To
 			switch lost := quorumLoss(h, struck, f.Start+max(f.Failover, f.FailoverAtLeast)); {
 			case lost == struck:
 				f.FailoverAtLeast, f.Failover = 0, 0

@@ -2,12 +2,16 @@ package summary
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// leadersSeen returns how often a member was seen to have become the leader, or 0 if nothing shows who leads.
-func leadersSeen(h *history.History) int { return len(successiveLeaders(h)) }
+// leadersSeen returns how often a member was seen to have become the leader, and how often it had also been the previous one.
+func leadersSeen(h *history.History) (seen, reelections int) {
+	leaders := successiveLeaders(h)
+	return len(leaders), len(leaders) - len(slices.Compact(leaders))
+}
 
 // successiveLeaders returns the members that were seen to become the leader, in order. A leader that is replaced before anything is asked
 // of it isn't seen.
@@ -34,8 +38,10 @@ func successiveLeaders(h *history.History) (leaders []history.NodeID) {
 // SayLeaders says how many leaders the run saw. It returns "" for a history that doesn't show a cluster.
 func (s *Summary) SayLeaders() string {
 	switch {
+	case s.reelections > 0 && len(s.Meta.Nodes) > 1:
+		return plural(s.LeadersSeen-s.reelections, "leader") + ", " + plural(s.reelections, "re-election")
 	case s.LeadersSeen > 0:
-		return plural(s.LeadersSeen, "leader")
+		return plural(s.LeadersSeen-s.reelections, "leader")
 	case len(s.Lanes) > 1 && s.Meta.Origin != "":
 		return "no leader seen"
 	}

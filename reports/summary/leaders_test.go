@@ -36,3 +36,12 @@ func TestLeadersAreNotInvented(t *testing.T) {
 		}
 	}
 }
+
+func TestReelectionIsNotAnotherLeader(t *testing.T) {
+	for want, nodes := range map[string][]history.NodeID{"1 leader": {"n1"}, "1 leader, 1 re-election": {"n1", "n2", "n3"}} {
+		h := &history.History{Meta: history.Meta{Nodes: nodes, Reigns: []*history.Reign{{Node: "n1"}, {At: time.Second, Node: "n1"}}}}
+		if s := Summarise(h, nil, Options{}); s.SayLeaders() != want || s.LeadersSeen != 2 {
+			t.Errorf("got %q and a count of %d, want %q and 2", s.SayLeaders(), s.LeadersSeen, want)
+		}
+	}
+}

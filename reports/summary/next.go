@@ -197,7 +197,7 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.changed(s.moreClients()), "adds clients whenever all are busy"}}
 	case s.Limited() != "" && s.Busy() == "" && c.Lighter != "":
 		return []Step{{c.Lighter, "measures a lighter load, which Whitewater can send on this machine"}}
-	case s.Untrusted() != "" || s.Busy() != "":
+	case (s.Untrusted() != "" || s.Busy() != "") && !slices.ContainsFunc(s.Claims, needsLongerRun):
 		return []Step{c.again("measures again; stop other programs on this machine first")}
 	}
 	var more time.Duration
@@ -207,12 +207,17 @@ func (s *Summary) deciding() (steps []Step) {
 			timeout := max(tenth, time.Duration(claim.Limit/4).Truncate(tenth))
 			return []Step{{c.changed("--timeout " + units.FormatDuration(timeout)), "lets clients give up sooner, so that they notice when the cluster is back"}}
 		}
-		if claim.Verdict == claims.Inconclusive && claim.Longer < time.Hour {
+		if needsLongerRun(claim) {
 			more = max(more, claim.Longer)
 		}
 	}
 	length := s.Latency.Length + max(more, s.Latency.Length)
 	return []Step{{c.lasting(length), "runs longer, so that there are enough samples to decide the claims"}}
+}
+
+// needsLongerRun reports whether a claim lacks samples that a run of a reasonable length would have.
+func needsLongerRun(c claims.Judged) bool {
+	return c.Verdict == claims.Inconclusive && c.Longer > 0 && c.Longer < time.Hour
 }
 
 // again is the step that repeats an undecided run for this purpose.

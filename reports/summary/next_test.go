@@ -36,6 +36,8 @@ func TestNext(t *testing.T) {
 	}
 	untrusted := claim("read.p99 < 1us")
 	untrusted.Fidelity.GCPauseMax = time.Second
+	tooShort := claim("read.p99.99 < 1s")
+	tooShort.Fidelity = untrusted.Fidelity
 	for _, test := range []struct {
 		h       *history.History
 		results []checker.Result
@@ -49,6 +51,7 @@ func TestNext(t *testing.T) {
 		{calm, example.Passed(calm), claim("read.rate > 9000/s"), "several"},
 		{calm, example.Passed(calm), claim("read.p99.99 < 1s"), "run --duration"},
 		{calm, example.Passed(calm), untrusted, "replay"},
+		{calm, example.Passed(calm), tooShort, "run --duration"},
 		{calm, example.Passed(calm), summary.Options{Expect: "violation"}, "several"},
 		{calm, example.Undecided(calm), summary.Options{}, "check X --strict=true --checker-timeout 10m"},
 		{calm, unknown("the memory limit of 8GiB was reached"), summary.Options{}, "check X --checker-timeout 2m --strict=true --checker-memory 16GiB"},

@@ -22,14 +22,23 @@ func (s *Summary) Observed() []Scope {
 	all := []Scope{
 		{"watch lag", s.lagParts()}, {"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
 		{"majority", s.majorityParts()}, {"outage", s.outageParts()}, {"silence", s.silenceParts()},
+		{"errors", s.errorParts()}, {"prolonged", firstFew(s.prolongedParts())},
 		{"conflicts", s.conflictParts()}, {"expiry", s.expiry}, {"post-load", s.afterLoadParts()},
 	}
 	return withParts(all)
 }
 
 // BriefObserved is Observed without the loss of a majority and the faults after the load, which are no surprise in a run with faults that passes.
+// It only has the errors and the prolonged faults of a run with few faults and no violation.
 func BriefObserved(s *Summary) []Scope {
+	const fewFaults = 2
 	return slices.DeleteFunc(s.Observed(), func(line Scope) bool {
+		if line.Name == "errors" || line.Name == "prolonged" {
+			return len(s.Faults) > fewFaults || s.Exit == ExitViolation
+		}
+		if line.Name == "silence" {
+			return s.outageCoversSilence()
+		}
 		return (line.Name == "majority" || line.Name == "post-load") && s.Exit == ExitPass
 	})
 }
@@ -73,6 +82,22 @@ func (s *Summary) killedParts() (parts []string) {
 	for _, f := range s.Faults {
 		if len(f.Killed) > 0 {
 			parts = append(parts, fmt.Sprintf("%s did not shut down in time after %s at %s", verdict.NodeList(f.Killed), f.Name, s.Moment(f.Begin())))
+		}
+	}
+	return parts
+}
+
+// slowInjection is longer than an ordinary shutdown.
+const slowInjection = 2 * time.Second
+
+// prolongedParts has the faults that ended notably later than their steps suggest, because a fault's length counts from when it took effect.
+func (s *Summary) prolongedParts() (parts []string) {
+	for _, f := range s.Faults {
+		if !f.TookEffect || f.Does(history.Finishes) || f.Does(history.Storms) {
+			continue
+		}
+		if took := f.Active - f.Start; took >= slowInjection && f.Heal >= f.Active {
+			parts = append(parts, fmt.Sprintf("%s needed %s to take effect, so it lasted %s", f.Name, claims.ShowDuration(took), s.fromUntil(Span{f.Start, f.Heal})))
 		}
 	}
 	return parts

@@ -23,6 +23,7 @@ type faultTally struct {
 	outages     []history.Outage
 	unasked     map[time.Duration]time.Duration // by the ends of the outages
 	firstWrites map[uint64]time.Duration        // when the first write of each term was acknowledged
+	absences    []Span                          // the leaderAbsence of each fault
 }
 
 // Answers are counted in tenths of a second from the beginning of a fault until usualComeback after its end, and for mostTenths at most.
@@ -38,6 +39,8 @@ func newFaultTally(h *history.History) *faultTally {
 	for i := range h.Faults {
 		if f := &h.Faults[i]; !f.Beside && !f.Storm {
 			t.faults, begins = append(t.faults, f), append(begins, t.injection(f)[1:]...)
+			absence := leaderAbsence(h, f)
+			t.absences, begins = append(t.absences, absence), append(begins, absence.From)
 			active := verdict.FaultBegin(*f)
 			lead := int((active - f.Start) / tenth)
 			begin := active - time.Duration(lead)*tenth

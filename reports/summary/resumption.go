@@ -116,7 +116,10 @@ func (s *Summary) outageParts() (parts []string) {
 	f := s.SlowestFault()
 	if f.episode.outages > 1 {
 		parts = append(parts, fmt.Sprintf("writes stopped %d times, %s", f.episode.outages, s.fromUntil(f.episode.Span)))
-	} else if after := f.episode.To - f.End; f.episode.From < f.End && after >= shortestOutage && f.End > 0 {
+	} else if s.outageBeganLater(f) {
+		parts = append(parts, fmt.Sprintf("writes stopped %s after the fault began, %s", claims.ShowDuration(f.episode.From-f.Start), s.fromUntil(f.episode.Span)))
+	}
+	if after := f.episode.To - f.End; f.episode.outages <= 1 && f.episode.From < f.End && after >= shortestOutage && f.End > 0 {
 		parts = append(parts, fmt.Sprintf("no write succeeded for %s after the healing", claims.ShowDuration(after)))
 	}
 	unasked := f.Resumed - f.AtLeast
@@ -128,4 +131,22 @@ func (s *Summary) outageParts() (parts []string) {
 		parts = append(parts, fmt.Sprintf("it had no leader for %s", claims.ShowDuration(f.LeaderGap)))
 	}
 	return parts
+}
+
+// outageBeganLater reports whether a fault's longest outage is notable, and began well after the moment from which recovery counts.
+func (s *Summary) outageBeganLater(f Fault) bool {
+	start := max(f.Start, s.Meta.LoadStart)
+	if f.Does(history.Storms) {
+		start = f.Heal
+	}
+	return f.episode.Length() >= leastSilence && f.episode.From-start >= shortestOutage
+}
+
+// outageCoversSilence reports whether outageParts already gives the span of the longest silence.
+func (s *Summary) outageCoversSilence() bool {
+	if len(s.Faults) == 0 {
+		return false
+	}
+	f := s.SlowestFault()
+	return s.outageBeganLater(f) && s.fromUntil(f.episode.Span) == s.fromUntil(s.silence)
 }

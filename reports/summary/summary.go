@@ -86,16 +86,18 @@ type Summary struct {
 	// LeadersSeen counts the leaders by what each said of itself, or by its answers to writes; 0 = nothing shows them.
 	LeadersSeen int
 
-	figures  map[string]units.Quantity // by name
-	coverage []history.Coverage
-	chosen   []string // see Options.Chosen
-	cut      string   // see CutOff
-	sent     sentTally
-	silence  Span // the longest time without an answer; zero = it was short, or the load was too thin to show one
-	outages  []outage
-	expiry   []string           // how late leases expired
-	watchLag *latency.Histogram // nil = not measured
-	findings Findings           // what Exit is made of
+	figures     map[string]units.Quantity // by name
+	coverage    []history.Coverage
+	chosen      []string // see Options.Chosen
+	cut         string   // see CutOff
+	sent        sentTally
+	errors      errorTally
+	reelections int  // how many of LeadersSeen succeeded themselves
+	silence     Span // the longest time without an answer; zero = it was short, or the load was too thin to show one
+	outages     []outage
+	expiry      []string           // how late leases expired
+	watchLag    *latency.Histogram // nil = not measured
+	findings    Findings           // what Exit is made of
 }
 
 // Options are what a summary needs beside the history and the checks. The zero value will do.
@@ -212,9 +214,10 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Lanes = lanes(h)
 	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless, h.Meta.Target == "import"), beside(h)
 	s.measureMembers(h, t.faults)
-	s.Storm, s.LeadersSeen = stormSteps(h), leadersSeen(h)
+	s.Storm = stormSteps(h)
+	s.LeadersSeen, s.reelections = leadersSeen(h)
 	s.AfterLoad = slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" })
-	s.Outcomes = s.outcomes(&t.outcomes)
+	s.Outcomes, s.errors = s.outcomes(&t.outcomes), t.errors
 	if !h.Meta.Untimed {
 		s.Points = t.points.points()
 	}

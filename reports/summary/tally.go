@@ -22,6 +22,7 @@ type Tally struct {
 	recorded   int // without the initial values that package exchange puts before the operations
 	lastReturn time.Duration
 	outcomes   outcomeTally
+	errors     errorTally
 	points     pointTally
 	sent       sentTally
 	answers    moments.Sorter
@@ -43,6 +44,7 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	h := s.Outline
 	t := &Tally{stream: s, claims: stated, meter: latency.NewMeter(s, claims.Windows(stated)...), faults: newFaultTally(h)}
 	t.outcomes.rows = map[outcomeKey]*outcomeRow{}
+	t.errors = errorTally{}
 	t.expiry = newExpiryTally(&h.Meta)
 	if !h.Meta.Untimed {
 		t.silences.at = h.Start()
@@ -93,6 +95,7 @@ func (t *Tally) Add(p *history.Piece) {
 			continue
 		}
 		t.outcomes.add(op)
+		t.errors.add(op)
 		t.points.add(op)
 		t.faults.add(op)
 		t.addAnswer(op)

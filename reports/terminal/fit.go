@@ -12,18 +12,24 @@ const (
 	leastBars, mostBars        = 4, 8
 )
 
+// charts says how much room the charts of a result get.
+type charts struct {
+	bars       int // the most rows of the histogram; 0 = none
+	noTimeline bool
+}
+
 // fitted returns the most generous layout of a result that fits the screen. It first shortens the histogram, then drops the blank
-// lines, and then the histogram; it never drops a statement. A result that must scroll anyway keeps both, and so does a violation.
+// lines, the histogram, and the timeline; it never drops a statement. A result that must scroll anyway keeps them, and so does a violation.
 func fitted(s *summary.Summary, style Style) string {
 	var text string
 	for bars := mostBars; bars >= leastBars; bars-- {
-		text = result(s, style, bars)
+		text = result(s, style, charts{bars: bars})
 		if style.Verbose || s.Headline() != nil || fits(text, style) {
 			return text
 		}
 	}
-	withoutHistogram := result(s, style, 0)
-	for _, shorter := range []string{withoutBlankLines(text), withoutHistogram, withoutBlankLines(withoutHistogram)} {
+	withoutHistogram, withoutCharts := result(s, style, charts{}), result(s, style, charts{noTimeline: true})
+	for _, shorter := range []string{withoutBlankLines(text), withoutHistogram, withoutBlankLines(withoutHistogram), withoutBlankLines(withoutCharts)} {
 		if fits(shorter, style) {
 			return shorter
 		}

@@ -32,7 +32,7 @@ func TestDefaultResultFitsTheScreen(t *testing.T) {
 		Report:    "runs/register-chaos/20261122T061500Z-7f3a/report.html",
 		Reproduce: summary.Reproduce{Command: "whitewater replay 20261122T061500Z-7f3a"},
 	})
-	for warnings := range 6 {
+	for warnings := range 8 {
 		var out strings.Builder
 		if err := terminal.WriteResult(&out, s, terminal.Style{Width: 100}); err != nil {
 			t.Fatal(err)

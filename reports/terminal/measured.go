@@ -26,7 +26,9 @@ func (b *block) measured() {
 		b.speed()
 		b.work()
 		b.gap()
-		b.overTime()
+		if !b.noTimeline {
+			b.overTime()
+		}
 		b.recovery()
 	}
 	b.observed()
@@ -181,6 +183,9 @@ func (b *block) elections() {
 		b.row("elections", "%s; the members report no terms, so other elections can't be seen", plural(e.LeaderChanges, "leader change"))
 	case e.Count == 0:
 		b.row("elections", "none; %s was the leader", escape.Terminal(string(b.s.Leaders[0].Node)))
+	case e.LeaderChanges > 0 && !slices.ContainsFunc(b.s.Leaders, func(l summary.Leader) bool { return l.Node != b.s.Leaders[0].Node }):
+		b.row("elections", "%s; %s was re-elected, which counts as %s",
+			claims.Thousands(int64(e.Count)), escape.Terminal(string(b.s.Leaders[0].Node)), plural(e.LeaderChanges, "leader change"))
 	default:
 		b.row("elections", "%s, with %s", claims.Thousands(int64(e.Count)), plural(e.LeaderChanges, "leader change"))
 	}

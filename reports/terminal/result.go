@@ -27,8 +27,8 @@ func WriteResult(w io.Writer, s *summary.Summary, style Style) error {
 	return err
 }
 
-func result(s *summary.Summary, style Style, bars int) string {
-	b := &block{s: s, style: style, bars: bars}
+func result(s *summary.Summary, style Style, shown charts) string {
+	b := &block{s: s, style: style, charts: shown}
 	b.verdict()
 	b.counterexample()
 	b.story()
@@ -44,8 +44,8 @@ func result(s *summary.Summary, style Style, bars int) string {
 type block struct {
 	s     *summary.Summary
 	style Style
-	bars  int // the most rows of the histogram; 0 = none
-	text  strings.Builder
+	charts
+	text strings.Builder
 }
 
 // labelColumns is where the text of a labelled line begins.
