@@ -29,7 +29,7 @@ type baseFlags struct {
 func addBase(cmd *cobra.Command) *baseFlags {
 	return &baseFlags{
 		cmd:       cmd,
-		base:      cmd.Flags().String("base", "", "also build this Git revision, release, or directory, and compare with it (exit 3: slower, 4: undecided)"),
+		base:      cmd.Flags().String("base", "", "also build this Git revision, release, directory, or target file, and compare with it (exit 3: slower, 4: undecided)"),
 		tolerance: toleranceFlag(cmd),
 	}
 }

@@ -78,8 +78,8 @@ var withheldBenchmarkFlags = map[string][]string{
 
 // addBenchmarkFlags adds what only commands of etcd's benchmark need.
 func addBenchmarkFlags(cmd *cobra.Command) {
-	cmd.Flags().Uint16(perStreamFlag, 0, "`number` of watchers on each of the --streams of watch and watch-latency")
-	cmd.Flags().Uint32(watchedKeysFlag, 1, "`number` of keys that watch draws from --key-space-size, for its watchers and its puts")
+	cmd.Flags().Uint16(perStreamFlag, 0, "number of watchers on each of the --streams of watch and watch-latency")
+	cmd.Flags().Uint32(watchedKeysFlag, 1, "number of keys that watch draws from --key-space-size, for its watchers and its puts")
 	for instead, names := range withheldBenchmarkFlags {
 		for _, name := range names {
 			cmd.Flags().VarPF(&anyValue{}, name, "", "").NoOptDefVal = "true"

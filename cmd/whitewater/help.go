@@ -167,7 +167,8 @@ func flagSections(cmd *cobra.Command) (sections []flagSection) {
 type plainType struct{ pflag.Value }
 
 func (v plainType) Type() string {
-	return strings.NewReplacer("stringArray", "text", "stringSlice", "names", "string", "text").Replace(v.Value.Type())
+	return strings.NewReplacer("stringArray", "text", "stringSlice", "names", "string", "text",
+		"uint16", "int", "uint32", "int", "uint64", "int").Replace(v.Value.Type())
 }
 
 // ungrouped returns those of some flags that no group has: the ones that are special to a command.

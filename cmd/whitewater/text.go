@@ -27,7 +27,7 @@ func (w *word) Set(text string) error {
 
 func (w *word) String() string { return w.value }
 
-func (w *word) Type() string { return strings.Join(w.allowed, "|") }
+func (w *word) Type() string { return strings.TrimPrefix(strings.Join(w.allowed, "|"), "|") }
 
 // wordFlag adds a flag that is one of a few words, the first if it is not given.
 func wordFlag(cmd *cobra.Command, name, short, doc string, allowed ...string) *word {

@@ -29,6 +29,9 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 		return failure.Usage(err)
 	}
 	chooseLevel(req, &s.Load, store)
+	if err := checkLinearizable(req, &s.Load, store); err != nil {
+		return failure.Usage(err)
+	}
 	c.noteSecrets(store)
 	c.LeftOut = append(c.LeftOut, written.Remarks...)
 	r.separate(req, c, s, store)

@@ -30,6 +30,22 @@ func chooseLevel(req *Request, l *scenarios.Load, store *target.Store) {
 	}
 }
 
+// checkLinearizable refuses an explicit request for linearizable reads at a level that doesn't have them.
+func checkLinearizable(req *Request, l *scenarios.Load, store *target.Store) error {
+	if store == nil || !req.Has("load.consistency") || l.Consistency != "l" {
+		return nil
+	}
+	level, _ := store.Level(l.Level) // checkStore reports an unknown level
+	if level.Reads != target.Stale && level.Reads != target.Sequential {
+		return nil
+	}
+	advice := "its target file has no level with linearizable reads"
+	if i := slices.IndexFunc(store.Levels, func(other target.Level) bool { return other.Reads == target.Linearizable }); i >= 0 {
+		advice = "for linearizable reads, use --level " + store.Levels[i].Name
+	}
+	return fmt.Errorf("load.consistency: reads of %s may be stale at the level %s; %s", store.Name, level.Name, advice)
+}
+
 // staleLevels returns the names of the levels whose reads aren't linearizable.
 func staleLevels(store *target.Store) (names []string) {
 	for _, level := range store.Levels {

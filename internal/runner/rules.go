@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -123,6 +124,9 @@ func checkFaults(s *scenarios.Scenario, store *target.Store) error {
 			continue // the client program says whether it can, when it is started
 		}
 		if why := harness.Impossible(store, name, s.Target.Net); why != nil {
+			if s.Checker.PowerCuts {
+				why = fmt.Errorf("%w\n   to check power cuts without this fault: whitewater run calm --power-cuts --target %s", why, escape.Shell(s.Target.Name))
+			}
 			return fmt.Errorf("faults: %s isn't possible: %w", name, why)
 		}
 	}

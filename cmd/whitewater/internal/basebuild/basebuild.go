@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -55,6 +56,10 @@ func Find(ctx context.Context, r *runner.Runner, s *scenarios.Scenario, name str
 	if err = p.resolve(ctx, name, dir); err == nil {
 		err = p.inspect(ctx)
 	}
+	if err != nil && isOtherStore(name, t.Name) {
+		return nil, fmt.Errorf("--base %s: %w\n   to compare two stores: whitewater matrix run SCENARIO --axis %s",
+			name, err, escape.Shell("target.name="+name+","+t.Name))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("--base %s: %w", name, err)
 	}
@@ -62,6 +67,14 @@ func Find(ctx context.Context, r *runner.Runner, s *scenarios.Scenario, name str
 		p.Title += fmt.Sprintf(" (%.10s)", p.base.Commit)
 	}
 	return p, nil
+}
+
+// isOtherStore reports whether one of a base and a target is the built-in etcd, and the other a target file.
+func isOtherStore(base, target string) bool {
+	if scenarios.IsTargetFile(target) {
+		return base == etcd.Driver.Name
+	}
+	return scenarios.IsTargetFile(base)
 }
 
 // resolve gives the base its build. dir is in the checkout; "" = there is none.

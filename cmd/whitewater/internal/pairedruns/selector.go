@@ -52,7 +52,7 @@ func selected(root, ref string) ([]string, error) {
 		folders = slices.DeleteFunc(folders, func(folder string) bool {
 			has := settings[folder][path]
 			others[cmp.Or(has, "not set")] = true
-			return settings[folder] == nil || !slices.Contains(spellings, has)
+			return settings[folder] == nil || !slices.Contains(spellings, has) && !samePath(value, has)
 		})
 		switch {
 		case !isField(path):
@@ -62,6 +62,15 @@ func selected(root, ref string) ([]string, error) {
 		}
 	}
 	return folders, nil
+}
+
+// samePath reports whether two values are the relative and the absolute path of the same file.
+func samePath(a, b string) bool {
+	if filepath.IsAbs(a) {
+		a, b = b, a
+	}
+	absolute, err := filepath.Abs(a)
+	return a != "" && err == nil && absolute == b
 }
 
 // termsOf splits a selector at the commas that a field follows. Other commas, and all within braces, belong to values.
