@@ -70,5 +70,9 @@ func TestSilentLeaderMayStillCommit(t *testing.T) {
 func TestLateOutageSaysWhenItBegan(t *testing.T) {
 	h := killedLeader(rand.New(rand.NewPCG(1, 0)), 0, 0)
 	addWrites(h, Span{12 * time.Second, 14 * time.Second})
+	wantObserved(t, Summarise(h, nil, Options{}), "silence", "no operation was answered for 2.01 s, from 12.0 s until 14.0 s · 9.99 s after the fault")
+
+	read := &h.Ops[1300] // in the middle of the outage
+	read.Request.Kind, read.Result = history.Get, history.Result{Outcome: history.OK}
 	wantObserved(t, Summarise(h, nil, Options{}), "outage", "writes stopped 10.0 s after the fault began, from 12.0 s until 14.0 s")
 }

@@ -36,9 +36,6 @@ func BriefObserved(s *Summary) []Scope {
 		if line.Name == "errors" || line.Name == "prolonged" {
 			return len(s.Faults) > fewFaults || s.Exit == ExitViolation
 		}
-		if line.Name == "silence" {
-			return s.outageCoversSilence()
-		}
 		return (line.Name == "majority" || line.Name == "post-load") && s.Exit == ExitPass
 	})
 }
@@ -134,7 +131,11 @@ func (s *Summary) silenceParts() []string {
 	if s.silence.Length() == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("no operation was answered for %s, %s", claims.ShowDuration(s.silence.Length()), s.fromUntil(s.silence))}
+	parts := []string{fmt.Sprintf("no operation was answered for %s, %s", claims.ShowDuration(s.silence.Length()), s.fromUntil(s.silence))}
+	if s.silenceIsLateOutage() {
+		parts = append(parts, fmt.Sprintf("%s after the fault", claims.ShowDuration(s.silence.From-s.SlowestFault().Start)))
+	}
+	return parts
 }
 
 func (s *Summary) fromUntil(span Span) string {

@@ -116,7 +116,7 @@ func (s *Summary) outageParts() (parts []string) {
 	f := s.SlowestFault()
 	if f.episode.outages > 1 {
 		parts = append(parts, fmt.Sprintf("writes stopped %d times, %s", f.episode.outages, s.fromUntil(f.episode.Span)))
-	} else if s.outageBeganLater(f) {
+	} else if s.outageBeganLater(f) && !s.silenceIsLateOutage() {
 		parts = append(parts, fmt.Sprintf("writes stopped %s after the fault began, %s", claims.ShowDuration(f.episode.From-f.Start), s.fromUntil(f.episode.Span)))
 	}
 	if after := f.episode.To - f.End; f.episode.outages <= 1 && f.episode.From < f.End && after >= shortestOutage && f.End > 0 {
@@ -142,8 +142,8 @@ func (s *Summary) outageBeganLater(f Fault) bool {
 	return f.episode.Length() >= leastSilence && f.episode.From-start >= shortestOutage
 }
 
-// outageCoversSilence reports whether outageParts already gives the span of the longest silence.
-func (s *Summary) outageCoversSilence() bool {
+// silenceIsLateOutage reports whether the longest silence is the slowest fault's late outage, so that one line describes both.
+func (s *Summary) silenceIsLateOutage() bool {
 	if len(s.Faults) == 0 {
 		return false
 	}
