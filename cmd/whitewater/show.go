@@ -18,7 +18,6 @@ func showCommand(a *app) *cobra.Command {
 	}
 	root := storeFlag(cmd)
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json", "markdown")
-	cmd.Flags().Bool("verbose", false, "accepted as in run; show always prints all details")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		file := map[string]string{"text": "summary.txt", "json": store.VerdictFile, "markdown": "summary.md"}[format.value]
 		if len(args) == 0 {

@@ -2,6 +2,7 @@ package claims
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -40,6 +41,9 @@ const (
 func (j *Judged) mayHoldIfIdle(f Facts) bool {
 	c := f.Contention
 	switch {
+	case strings.HasPrefix(j.Metric.Name, "failover.") && f.Recording.Open:
+		// An election among running members consists of timeouts and a few messages, and needs little CPU time.
+		return j.Holds((j.Lo - wakeUps*float64(f.Recording.Slips.Max())) / clearMargin)
 	case c.Others == 0 || c.Others >= .5 || f.Untrusted != "":
 		return true
 	case j.Metric.Unit == Rate:
