@@ -115,7 +115,6 @@ var shownElsewhere = map[string]string{
 	"hunt --corpus": "testdata/script/hunt.txtar", "hunt --base": "../../docs/guides/pull-request.md",
 	"hunt --same-answers": "../../docs/guides/pull-request.md",
 	"selftest --duration": "testdata/script/selftest.txtar", "hunt --parallel": "testdata/script/hunt-side-by-side.txtar",
-	"show --verbose":    "testdata/script/target-hints.txtar",
 	"hunt --until-fail": "testdata/script/target-go.txtar",
 }
 
