@@ -24,6 +24,7 @@ const (
 
 	// clearMargin is the factor between a value and its limit from which even a short phase may be cut into mostParts.
 	clearMargin = 1.5
+	veryShort   = 8 // seconds: one disturbance can cover all of a shorter phase, so that needs a wider margin
 
 	// Neighbouring parts still resemble one another a little: by about a tenth where every second is half the one before.
 	likeness = 1.1

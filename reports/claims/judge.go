@@ -214,7 +214,11 @@ func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 // contains a distant limit. More batches then decide: they are more strongly correlated, for which the distance makes up.
 func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi float64) {
 	lo, hi = s.interval(statistic, parts(len(s.seconds)))
-	distant := j.Value >= clearMargin*j.Limit || j.Limit >= clearMargin*j.Value
+	margin := clearMargin
+	if len(s.seconds) < veryShort {
+		margin = 2
+	}
+	distant := j.Value >= margin*j.Limit || j.Limit >= margin*j.Value
 	if !j.final || !distant || j.Holds(lo) == j.Holds(hi) {
 		return lo, hi
 	}

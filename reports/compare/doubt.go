@@ -76,7 +76,15 @@ func (c *Comparison) interleaved() bool {
 // first of these alone stops growing once the machine is full. That is only a rough match, so it only counts for a gross change.
 func (c *Comparison) equallyBusy(change float64) bool {
 	if c.interleaved() {
-		difference := len(undisturbed(c.Base)) - len(undisturbed(c.New))
+		base, other, difference := chronological(c.Base), chronological(c.New), 0
+		for i := range base {
+			switch {
+			case base[i].calmerThan(other[i]):
+				difference++
+			case other[i].calmerThan(base[i]):
+				difference--
+			}
+		}
 		return 2*max(difference, -difference) <= len(c.Base)
 	}
 	for _, sign := range contentionSigns {
@@ -87,6 +95,16 @@ func (c *Comparison) equallyBusy(change float64) bool {
 	}
 	const grossFactor = 1.5
 	return max(1+change, 1/(1+change)) >= grossFactor
+}
+
+// calmerThan reports whether a run is known to have escaped what disturbed another. A load may be too short to measure other programs,
+// and the same amount of them may only count as busy beside a build that needs more CPU time.
+func (r Run) calmerThan(other Run) bool {
+	const shortLoad = 3 // seconds
+	own, theirs := r.Document.Fidelity.CPUOthers, other.Document.Fidelity.CPUOthers
+	unmeasured := own == 0 && r.Document.Seconds > 0 && r.Document.Seconds < shortLoad
+	alike := own > 0 && theirs <= similarContention*own && other.Document.Fidelity.Untrusted == ""
+	return r.disturbed() == "" && other.disturbed() != "" && !unmeasured && !alike
 }
 
 // baseWasBusier reports whether the base shows clearly more contention than the new runs.

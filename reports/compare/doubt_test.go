@@ -31,6 +31,13 @@ func late(runs []compare.Run) []compare.Run {
 	return runs
 }
 
+func brief(runs []compare.Run) []compare.Run {
+	for i := range runs {
+		runs[i].Document.Seconds = .8
+	}
+	return runs
+}
+
 func judged(t *testing.T, base, other []compare.Run, exprs ...string) *compare.Comparison {
 	c := compare.Compare(base, other, .2)
 	var stated []claims.Claim
@@ -60,6 +67,7 @@ func TestTheMachineIsNotBlamedOnTheCode(t *testing.T) {
 		"slower in busy turns":          {busyIn(6, base()), busyIn(6, fresh(2)), 3, ""},
 		"slower and busy, later":        {busyIn(6, base()), busyIn(6, quick(501, 6, 2)), 4, "busy in 6"},
 		"as fast as a busier base":      {late(busyIn(6, base())), busyIn(6, quick(501, 6, 1)), 4, "6 base runs"},
+		"slower than very short turns":  {brief(base()), busyIn(6, fresh(2)), 3, ""},
 		"slower, also when not busy":    {base(), busyIn(2, fresh(2)), 3, ""},
 		"slower than a busy base":       {busyIn(6, base()), fresh(2), 3, ""},
 		"as fast, although busy":        {base(), busyIn(6, fresh(1)), 0, ""},
