@@ -68,7 +68,7 @@ func (f *Search) Conclude(signal int) (campaign.Outcome, error) {
 		return campaign.Outcome{Exit: f.broken.Exit, Run: f.broken}, nil
 	case signal != 0:
 		k.ExitCode = signal
-	case k.unclear() || k.limited() != "":
+	case k.unclear() || k.unbounded() || k.limited() != "":
 		k.ExitCode = reports.ExitUnknown
 	case k.Met == 0:
 		k.ExitCode = reports.ExitClaim

@@ -86,3 +86,26 @@ func TestOutOfSpace(t *testing.T) {
 		t.Errorf("%d steps, exit %d, warnings %q", len(k.Steps), o.Exit, o.Run.Warnings)
 	}
 }
+
+func TestInconclusiveRatesAreNotMissed(t *testing.T) {
+	for _, test := range []struct {
+		unclearUpTo, capacity float64
+		exit                  int
+		says                  string
+	}{
+		{200, 800, reports.ExitPass, "met up to 800/s, and missed at 825/s"},
+		{300, 300, reports.ExitPass, "met up to 100/s, inconclusive at 103/s, and missed at 400/s"},
+		{1e9, 1e9, reports.ExitUnknown, "met at 100/s, and inconclusive above that"},
+	} {
+		o, _ := find(t, func(rate float64, sum *reports.Summary) {
+			if rate > test.capacity {
+				sum.Claims[0].Verdict = claims.Missed
+			} else if rate > 100 && rate <= test.unclearUpTo {
+				sum.Claims[0].Verdict = claims.Inconclusive
+			}
+		})
+		if o.Exit != test.exit || !strings.Contains(o.Text, test.says) {
+			t.Errorf("%+v: exit code %d, %s", test, o.Exit, o.Text)
+		}
+	}
+}

@@ -17,6 +17,7 @@ import (
 const (
 	closeEnough = 1.05
 	maxSteps    = 16
+	maxUnclear  = 8 // it gives up if all rates up to this multiple of the highest one that was met are inconclusive
 )
 
 // heldShare is how much of a rate must be answered for it to count as held.
@@ -41,7 +42,7 @@ type step struct {
 // knee is the latency-versus-rate curve, and where the claims stop being met.
 type knee struct {
 	Schema string `json:"schema"`
-	// The highest rate at which every claim was met, and the lowest at which one was not: the knee is between them.
+	// The highest rate at which every claim was met, and the lowest at which one was missed: the knee is between them.
 	Met      float64 `json:"met"`
 	Missed   float64 `json:"missed,omitempty"`
 	ExitCode int     `json:"exit_code"`
@@ -76,7 +77,7 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	k.Steps = append(k.Steps, st)
 	if st.Met {
 		k.Met = max(k.Met, rate)
-	} else if st.Busy == "" && (k.Missed == 0 || rate < k.Missed) {
+	} else if st.Busy == "" && (!st.Unclear || st.Limited != "") && (k.Missed == 0 || rate < k.Missed) {
 		k.Missed = rate
 	}
 }
@@ -115,12 +116,27 @@ func (k *knee) limited() string {
 func (k *knee) next() float64 {
 	switch {
 	case k.Missed == 0:
-		return k.Met * 2
+		return k.lastRate() * 2
 	case k.Met == 0:
-		return k.Missed / 2
+		return k.ceiling() / 2
 	}
-	return (k.Met + k.Missed) / 2
+	return (k.Met + k.ceiling()) / 2
 }
+
+func (k *knee) lastRate() float64 { return k.Steps[len(k.Steps)-1].Rate }
+
+// ceiling returns the lowest rate above Met that was tried, or 0. It may have been inconclusive.
+func (k *knee) ceiling() (rate float64) {
+	for _, s := range k.Steps {
+		if s.Rate > k.Met && (rate == 0 || s.Rate < rate) {
+			rate = s.Rate
+		}
+	}
+	return rate
+}
+
+// unbounded reports whether inconclusive rates have left the maximum without an upper or a lower bound.
+func (k *knee) unbounded() bool { return k.ceiling() != k.Missed && (k.Missed == 0 || k.Met == 0) }
 
 // unclear reports that the first rate already leaves a claim open: going down would bring fewer samples, not more. A busy machine ends
 // the search, too.
@@ -139,18 +155,22 @@ func (k *knee) done() bool {
 	case k.unclear() || len(k.Steps) >= maxSteps:
 		return true
 	case k.Missed == 0:
-		return false
+		return k.Met > 0 && k.lastRate() >= maxUnclear*k.Met
 	case k.Met == 0:
-		return k.Missed < 1
+		return k.ceiling() < 1
 	}
-	return k.Missed <= k.Met*closeEnough
+	return k.ceiling() <= k.Met*closeEnough
 }
 
 func (k *knee) table() [][]string {
 	rows := [][]string{{"", "rate", "answered", "p50", "p99", "max", ""}}
 	for _, s := range k.Steps {
+		mark := campaign.Tick(s.Met)
+		if s.Unclear {
+			mark = "?"
+		}
 		rows = append(rows, []string{
-			campaign.Tick(s.Met), fmt.Sprintf("%.0f/s", s.Rate), fmt.Sprintf("%.0f/s", s.Answered),
+			mark, fmt.Sprintf("%.0f/s", s.Rate), fmt.Sprintf("%.0f/s", s.Answered),
 			fmt.Sprintf("%.2f ms", s.P50), fmt.Sprintf("%.2f ms", s.P99), fmt.Sprintf("%.1f ms", s.Max), s.Reason,
 		})
 	}
@@ -166,7 +186,13 @@ func (k *knee) text() string {
 	case k.limited() != "":
 		return fmt.Sprintf("\nthe claims are met at %.0f/s, and the store may do more: at %.0f/s, %s\n", k.Met, k.Missed, k.limited())
 	case k.unclear():
-		return "\nthe runs are too short to judge the claims; use a longer --duration, or a higher --rate\n"
+		return "\nthe runs are too short to judge the claims; use a longer --duration, such as 20s, or a higher --rate\n"
+	case k.unbounded() && k.Met == 0:
+		return fmt.Sprintf("\nthe claims are missed at %.0f/s, and inconclusive below that; use a longer --duration\n", k.Missed)
+	case k.unbounded():
+		return fmt.Sprintf("\nthe claims are met at %.0f/s, and inconclusive above that; use a longer --duration, or an idle machine\n", k.Met)
+	case k.ceiling() != k.Missed:
+		return fmt.Sprintf("\nthe claims are met up to %.0f/s, inconclusive at %.0f/s, and missed at %.0f/s\n", k.Met, k.ceiling(), k.Missed)
 	case k.Met == 0:
 		return fmt.Sprintf("\nthe claims were met at no rate, down to %.0f/s\n", k.Missed)
 	case k.Missed == 0:
