@@ -178,7 +178,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		f.End = r.Now()
 		return
 	}
-	if c := r.c; c.Leaderless && c.Serving == nil && (step.Target == "leader" || step.Target == "follower") {
+	if c := r.c; c.Leaderless && c.Serving == nil && step.Target.roles() != nil {
 		step.Target, f.Unaimed = "one", true
 	}
 	f.Target, f.Shape, f.Effects = string(step.Target), step.Shape, fault.record(step.Shape).Effects
@@ -388,7 +388,7 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 	if step.Storm {
 		return r.pickInStorm(ctx, rng, step, f)
 	}
-	if byRole := step.Target == "leader" || step.Target == "follower"; byRole && r.c.Doomed != nil && step.Does(history.Kills) {
+	if byRole := step.Target.roles() != nil; byRole && r.c.Doomed != nil && step.Does(history.Kills) {
 		step.Target = cmp.Or(Target(r.c.Doomed()), step.Target)
 	}
 	for deadline := r.Now() + targetPatience*r.tempo; ; {
@@ -426,7 +426,7 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 func newHit(step Step, nodes, among []history.NodeID, leader history.NodeID, rng *rand.Rand) Hit {
 	return Hit{
 		Nodes: nodes, Others: others(among, nodes), Leader: leader, Shape: step.Shape, Seed: rng.Uint64(), Count: new(atomic.Int64),
-		file: step.file(), beside: step.Beside, listed: named(step.Target), KeepsLoad: step.KeepsLoad, storm: step.Storm,
+		file: step.file(), beside: step.Beside, listed: named(step.Target) || step.Target.listed() > 1, KeepsLoad: step.KeepsLoad, storm: step.Storm,
 	}
 }
 

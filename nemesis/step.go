@@ -201,11 +201,11 @@ func (s Step) check() error {
 	if f.Needs(Files) && (s.Target == "majority" || s.Target == "all") {
 		return fmt.Errorf("%s can't hit %s: only a minority can be damaged without a loss of data", s.Fault, s.Target)
 	}
-	if len(s.Target.names()) > 1 && (s.Shape == bridge || s.Fault == moveLeader.Name) {
+	if s.Target.listed() > 1 && (s.Shape == bridge || s.Fault == moveLeader.Name) {
 		return fmt.Errorf("%s can only hit one member, not %s", strings.TrimSpace(s.Fault+" "+s.Shape), s.Target)
 	}
 	oneLinkOnly := s.Shape == oneLink || s.Shape == oneWayLink || s.Fault == holdConnection.Name
-	if oneLinkOnly && len(s.Target.names()) > 2 {
+	if oneLinkOnly && s.Target.listed() > 2 {
 		return fmt.Errorf("%s can only hit one or two members, not %s", strings.TrimSpace(s.Fault+" "+s.Shape), s.Target)
 	}
 	if s.Target.proxied() && f.Needs(Links, Admin, Disks, Files) {

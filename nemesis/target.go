@@ -9,11 +9,12 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
-// Target selects the nodes that a step hits: "leader", "follower", "one", "minority", "majority", "all", "n2", or "n1,n3"; or proxies between
-// clients and members: "proxy", "proxies", or "p2". It is resolved among the running nodes when the step starts. The harness
+// Target selects the nodes that a step hits: "leader", "follower", "one", "minority", "majority", "all", "leader,follower", "n2", or "n1,n3"; or
+// proxies between clients and members: "proxy", "proxies", or "p2". It is resolved among the running nodes when the step starts. The harness
 // replaces a site, "site=east", with its members before that.
 type Target string
 
@@ -42,6 +43,12 @@ func (t Target) names() (nodes []history.NodeID) {
 	return nodes
 }
 
+// roles returns the roles that the target lists, or nil if it doesn't depend on who leads.
+func (t Target) roles() []string { return faultnames.Roles(string(t)) }
+
+// listed returns how many members the target lists, by name or by role.
+func (t Target) listed() int { return len(t.names()) + len(t.roles()) }
+
 // proxied reports whether the target is one or more proxies, and not members.
 func (t Target) proxied() bool {
 	return t == oneProxy || t == allProxies || proxyName.MatchString(string(t))
@@ -69,7 +76,7 @@ func (t Target) check() error {
 	if names := t.names(); len(slices.Compact(slices.Sorted(slices.Values(names)))) < len(names) {
 		return fmt.Errorf("target %q names a node twice", t)
 	}
-	if slices.Contains(Targets, t) || siteName.MatchString(string(t)) || nodeName.MatchString(string(t)) {
+	if slices.Contains(Targets, t) || t.roles() != nil || siteName.MatchString(string(t)) || nodeName.MatchString(string(t)) {
 		return nil
 	}
 	var known []string
@@ -85,17 +92,11 @@ func (t Target) Pick(rng *rand.Rand, nodes []history.NodeID, leader history.Node
 	if err := t.check(); err != nil {
 		return nil, err
 	}
+	if t.roles() != nil {
+		return t.pickRoles(rng, leader, up)
+	}
 	majority := len(nodes)/2 + 1
 	switch t {
-	case "leader", "follower":
-		if leader == "" || !slices.Contains(up, leader) {
-			return nil, ErrNoLeader
-		}
-		if t == "leader" {
-			return []history.NodeID{leader}, nil
-		}
-		followers := slices.DeleteFunc(slices.Clone(up), func(n history.NodeID) bool { return n == leader })
-		return choose(rng, followers, 1, t)
 	case "one", oneProxy:
 		return choose(rng, up, 1, t)
 	case "minority":
@@ -120,6 +121,23 @@ func (t Target) Pick(rng *rand.Rand, nodes []history.NodeID, leader history.Node
 		}
 	}
 	return t.names(), nil
+}
+
+func (t Target) pickRoles(rng *rand.Rand, leader history.NodeID, up []history.NodeID) (picked []history.NodeID, err error) {
+	if leader == "" || !slices.Contains(up, leader) {
+		return nil, ErrNoLeader
+	}
+	if slices.Contains(t.roles(), "leader") {
+		picked = append(picked, leader)
+	}
+	if len(picked) == t.listed() {
+		return picked, nil
+	}
+	followers := slices.DeleteFunc(slices.Clone(up), func(n history.NodeID) bool { return n == leader })
+	if followers, err = choose(rng, followers, t.listed()-len(picked), t); err != nil {
+		return nil, err
+	}
+	return append(picked, followers...), nil
 }
 
 // choose returns k of the nodes at random, in their original order.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
@@ -165,7 +166,7 @@ func (s *Scenario) checkStep(step Step, say func(path, format string, args ...an
 	if step.For <= 0 {
 		say("faults.at", "%s has no duration: add one, such as 4s", step)
 	}
-	if step.Target != "" && !targetForm.MatchString(step.Target) {
+	if step.Target != "" && !targetForm.MatchString(step.Target) && faultnames.Roles(step.Target) == nil {
 		say("faults.at", "%s: unknown target %q%s; allowed: %s", step, step.Target, spelling.Meant(step.Target, targets), targetDoc)
 	}
 	s.checkTargetExists("faults.at", step.String(), step, say)
