@@ -79,7 +79,8 @@ func noteOnMembers(l *scenarios.Load, members int) string {
 	if l.Clients.For(members) < even {
 		flags += fmt.Sprint(" --clients ", even)
 	}
-	return fmt.Sprintf("%s, because each connection goes to one member; etcd's benchmark spreads them evenly, and so does %s", got, flags)
+	return fmt.Sprintf("%s, because each connection goes to one member; etcd's benchmark spreads them evenly, and so does %s; "+
+		"whether a member leads varies between runs, unless you give --target-leader", got, flags)
 }
 
 // uniqueBytes is about how long a value must be to name its run, its client, and its number.

@@ -115,20 +115,20 @@ func (c *Comparison) baseWasBusier() bool {
 }
 
 // contentionSign is a figure of a run that grows with the load on its machine.
-type contentionSign func(summary.FidelityLine) float64
+type contentionSign = func(summary.Document) float64
 
 var contentionSigns = []contentionSign{
-	func(f summary.FidelityLine) float64 { return f.CPUOthers + f.CPUSteal },
-	func(f summary.FidelityLine) float64 { return f.SlipP99 },
+	func(d summary.Document) float64 { return d.Fidelity.CPUOthers + d.Fidelity.CPUSteal },
+	func(d summary.Document) float64 { return d.Fidelity.SlipP99 },
 }
 
 // similarContention is the factor within which such figures count as equal.
 const similarContention = 1.25
 
-func medianOf(runs []Run, sign contentionSign) float64 {
+func medianOf(runs []Run, figure func(summary.Document) float64) float64 {
 	var values []float64
 	for _, r := range runs {
-		values = append(values, sign(r.Document.Fidelity))
+		values = append(values, figure(r.Document))
 	}
 	return median(values)
 }

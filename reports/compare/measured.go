@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -33,6 +35,7 @@ func (c *Comparison) compareTimes() {
 			}
 			continue
 		}
+		c.discountSampling(&row, m)
 		if min(len(row.Base), len(row.New)) < LeastRuns {
 			row.Verdict = "too few runs"
 		}
@@ -76,6 +79,29 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 		r.Verdict = "undecided"
 	}
 	return r, true
+}
+
+// discountSampling keeps a row from leaving the comparison open if its variation says nothing about the store: a rate that only follows
+// the random draw of an open loop, or a percentile of too few samples.
+func (c *Comparison) discountSampling(r *Row, m metric) {
+	if !m.isSpeed() || r.Verdict != "undecided" && !r.noisy {
+		return
+	}
+	op, _, _ := strings.Cut(m.name, " ")
+	samples := func(runs []Run) float64 {
+		return medianOf(runs, func(d summary.Document) float64 { return float64(d.Latency[op].Count) })
+	}
+	fellBehind := func(run Run) bool {
+		f := run.Document.Fidelity
+		return run.Document.Loop != "open" || f.Offered == 0 || f.Achieved < (1-min(c.Tolerance, .02))*f.Offered
+	}
+	switch most := max(samples(c.Base), samples(c.New)); {
+	case m.Unit == claims.Rate && !slices.ContainsFunc(c.New, fellBehind):
+		r.Verdict, r.noisy = "same", false
+	case m.Quantile > .5 && most > 0 && most*(1-m.Quantile) < latency.LeastBeyond:
+		r.OfMembers = true
+		c.Warnings = append(c.Warnings, m.name+" has too few samples in each run to decide; use longer runs")
+	}
 }
 
 func atLeast(values []float64, floor float64) (raised []float64) {
@@ -189,6 +215,8 @@ func (r Row) ShowVerdict() string {
 	switch {
 	case r.negligible && r.Verdict == "same":
 		return "negligible"
+	case r.OfMembers && r.Verdict == "worse":
+		return "worse, not gated"
 	case r.noisy:
 		return "within noise"
 	case r.Verdict == "same" && math.Abs(r.Change) > defaultTolerance:

@@ -84,3 +84,18 @@ func TestASignificantChangeIsNoNoise(t *testing.T) {
 		t.Error(c.Reason)
 	}
 }
+
+// A rare operation's rate and p99 vary with the draw of the mix.
+func TestRareOperationsLeaveNothingOpen(t *testing.T) {
+	for achieved, exit := range map[float64]int{300: summary.ExitPass, 280: summary.ExitUnknown} {
+		base, other := quick(1, 6, 1), quick(1001, 6, 1)
+		for i, factor := range []float64{.5, 1.6, .6, 1.8, .7, 1.5} {
+			base[i].Document.Latency["cas"] = summary.LatencySet{P50: 1, P99: 3, PerSecond: 9, Count: 18}
+			other[i].Document.Latency["cas"] = summary.LatencySet{P50: 1, P99: 3 * factor, PerSecond: 9 * factor, Count: 18}
+			other[i].Document.Fidelity = summary.FidelityLine{Offered: 300, Achieved: achieved}
+		}
+		if c := compare.Compare(base, other, .2); c.Exit != exit {
+			t.Errorf("with %v of 300/s: exit code %d, %s", achieved, c.Exit, c.Reason)
+		}
+	}
+}

@@ -102,7 +102,7 @@ func (c *Comparison) heading() string {
 		return text + " · work for each operation, counted in simulations"
 	}
 	if c.interleaved() {
-		text += " · interleaved, so changes are within pairs"
+		text += " · interleaved: a change is the median of the pairs' changes"
 	}
 	return fmt.Sprintf("%s · tolerance %.3g %%", text, 100*c.Tolerance)
 }
