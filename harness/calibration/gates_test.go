@@ -39,7 +39,7 @@ func (s scoreboard) check(t *testing.T, share float64) {
 		score := s[gate]
 		needed := share * float64(score.total)
 		if score.total < 200 {
-			needed = math.Floor(needed-2*math.Sqrt((1-share)*needed))
+			needed = math.Floor(needed - 2*math.Sqrt((1-share)*needed))
 		}
 		t.Logf("%3d of %d  %s", score.right, score.total, gate)
 		if float64(score.right) < needed {
