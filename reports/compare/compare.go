@@ -63,6 +63,7 @@ type Row struct {
 	doubt      string       // why it is undecided although the figures are clear
 	suspect    bool         // its estimate is beyond the tolerance
 	noisy      bool         // it only passes because the runs rule out a gross regression; see Comparison.resolution
+	sparse     bool         // it doesn't decide, because each run has too few samples for it
 	negligible bool         // it only passes because its values are so small
 }
 
@@ -97,6 +98,9 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 
 func (c *Comparison) conclude() {
 	worse, undecided := c.named("worse"), c.named("undecided")
+	if !c.usual { // the user's tolerance is about every metric
+		undecided = append(undecided, c.named("too few runs")...)
+	}
 	defer c.concludeOutcomes()
 	if len(c.Claims) > 0 && !c.broken() {
 		c.concludeClaims()

@@ -99,7 +99,7 @@ func (c *Comparison) discountSampling(r *Row, m metric) {
 	case m.Unit == claims.Rate && !slices.ContainsFunc(c.New, fellBehind):
 		r.Verdict, r.noisy = "same", false
 	case m.Quantile > .5 && most > 0 && most*(1-m.Quantile) < latency.LeastBeyond:
-		r.OfMembers = true
+		r.OfMembers, r.sparse = true, true
 		c.Warnings = append(c.Warnings, m.name+" has too few samples in each run to decide; use longer runs")
 	}
 }
@@ -203,6 +203,15 @@ func (c *Comparison) passReason() string {
 	}
 	if unseen != nil {
 		reason = "no significant regression; the noise could hide up to " + list(unseen)
+	}
+	var unjudged []string
+	for _, r := range c.Rows {
+		if r.sparse || r.Verdict == "too few runs" && !r.OfMembers {
+			unjudged = append(unjudged, r.Metric)
+		}
+	}
+	if unjudged != nil {
+		reason += "; not judged, for lack of samples: " + list(unjudged)
 	}
 	if other >= 0 {
 		reason += fmt.Sprintf("; other metrics only count with a claim, such as '%s < +10%%'", c.Rows[other].Metric)

@@ -96,6 +96,20 @@ func TestRareOperationsLeaveNothingOpen(t *testing.T) {
 		}
 		if c := compare.Compare(base, other, .2); c.Exit != exit {
 			t.Errorf("with %v of 300/s: exit code %d, %s", achieved, c.Exit, c.Reason)
+		} else if exit == summary.ExitPass && !strings.Contains(c.Reason, "not judged, for lack of samples: cas p99") {
+			t.Errorf("the reason claims too much: %s", c.Reason)
+		}
+	}
+}
+
+func TestAMetricOfFewRunsIsNotPassedSilently(t *testing.T) {
+	base, other := withMetric(1, "failover.max", 2), withMetric(1001, "failover.max", 9)
+	for i := range other[1:] {
+		other[i].Document.Metrics = nil
+	}
+	for tolerance, exit := range map[float64]int{compare.UsualTolerance: summary.ExitPass, .2: summary.ExitUnknown} {
+		if c := compare.Compare(base, other, tolerance); c.Exit != exit || !strings.Contains(c.Reason, "failover.max") {
+			t.Errorf("tolerance %v: exit code %d, %s", tolerance, c.Exit, c.Reason)
 		}
 	}
 }
