@@ -7,7 +7,7 @@ import (
 
 // Ambiguity describes a response that has two readings: the request was served, or its outcome is indeterminate.
 type Ambiguity struct {
-	// Outcome is the response's meaning at face value: "ok", or "won" for a compare-and-swap that succeeded.
+	// Outcome is the response's meaning at face value: "ok", or "won" or "aborted" for a compare-and-swap.
 	Outcome string `json:"outcome"`
 	// Value is what a read returned at face value; "" = the key is absent.
 	Value string `json:"value,omitempty"`
@@ -32,6 +32,7 @@ func (op *Op) Assume(outcome Outcome) {
 		return
 	}
 	op.Result.Succeeded = said.Ambiguous.Outcome == "won"
+	op.Result.Aborted = said.Ambiguous.Outcome == "aborted"
 	if value := said.Ambiguous.Value; value != "" {
 		op.Result.KVs = []KV{{Key: op.Request.Key, Value: value}}
 	}

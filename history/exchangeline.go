@@ -91,6 +91,9 @@ func DecodeAnswer(line []byte, pending func(id int) (Request, bool)) (id int, re
 			res.KVs = []KV{read}
 		}
 	}
+	if res.Aborted && (r.Kind != CAS || res.Succeeded) {
+		s.fail("%q is only allowed for a cas that hasn't won", "aborted")
+	}
 	if r.Kind == CAS && !res.Succeeded && !pairs {
 		res.Header.Revision = 0 // with a revision, a missing pair would mean an absent key
 	}

@@ -34,6 +34,7 @@ var requestFields = tableOf([]field[Request]{
 var resultFields = tableOf([]field[Result]{
 	{"", "kvs", func(r *Result) any { return &r.KVs }}, // first, so that the short form of a get can leave it out
 	{"", "won", func(r *Result) any { return &r.Succeeded }},
+	{"cas_aborted", "aborted", func(r *Result) any { return &r.Aborted }},
 	{"count", "count", func(r *Result) any { return &r.Count }},
 	{"deleted", "deleted", func(r *Result) any { return &r.Deleted }},
 	{"key", "holder", func(r *Result) any { return &r.Key }},

@@ -72,7 +72,8 @@ type service struct {
 
 func (f *outageFinder) add(op *Op) {
 	call := max(op.Call, f.reached) // during a load, one that takes longer than its timeout is added late
-	e := edge{at: max(op.Return, call+1), took: op.Return - op.Call, node: op.Node, ok: op.Result.Outcome == OK, write: !op.Request.ReadOnly()}
+	write := !op.Request.ReadOnly() && !op.Result.Aborted
+	e := edge{at: max(op.Return, call+1), took: op.Return - op.Call, node: op.Node, ok: op.Result.Outcome == OK, write: write}
 	f.edges = append(f.edges, e)
 	e.at, e.isCall = call, true
 	f.edges = append(f.edges, e)

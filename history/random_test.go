@@ -100,6 +100,7 @@ func (r random) result(req Request, depth int) Result {
 		res.KVs = append(res.KVs, kv)
 	})
 	res.Succeeded, res.Unasked = r.maybe(), r.maybe()
+	res.Aborted = req.Kind == CAS && !res.Succeeded && r.maybe()
 	if r.maybe() {
 		res.Header = r.header()
 	}

@@ -122,6 +122,9 @@ type KV struct {
 type Result struct {
 	Outcome   Outcome
 	Succeeded bool // CAS, Txn: the compare held
+	// Aborted marks a CAS by version that was served, but wrote nothing. It can fail although the value matches, and may have ended after
+	// its read. So it shows neither what the key holds, nor that the store accepts writes.
+	Aborted   bool
 	More      bool
 	Unasked   bool   // the client program sent or heard nothing between call and return, so the answer is its own
 	Error     string // the reason's class from the driver's error table, for Fail and Unknown: "deadline exceeded"

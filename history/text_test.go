@@ -48,6 +48,7 @@ p9 n3 [56ms 57ms probe] get x -> 4 mod=12 rev=12
 p6 n1 [58ms 59ms] range a b user=u1:secret sort=value no-order max-mod=9 min-create=2 -> ok unasked by=n2 answer="200 ok" rule="read.ok in line 5" earlier=((n1 "503 not leader" "not-leader in line 7")) ambiguous=(ok 7 "read: { ok: 200 }" "doubtful: ok")
 p6 n1 [60ms 61ms] delete a no-prev -> ok
 p6 n1 [62ms 63ms] step pause 5ms -> ok
+p6 n1 [64ms 65ms] cas x 4 5 -> lost cas_aborted
 watch 0 n1 [1ms 10s] observer end="\x00" start=1 prev-kv progress compacted=4
 response 0 [2ms] rev=1 created
 response 0 [5ms] rev=7 member=81 put (x 1 create=7 mod=7 version=1) delete (y "" mod=7) prev (y 3 mod=2)
@@ -152,7 +153,7 @@ func TestParseErrors(t *testing.T) {
 		`p1 n1 [1ms 2ms] txn if {age x = 3} -> ok`:         `column 25: expected what to compare, found "age x = 3} -> ok"; allowed: value, version, mod, create, lease`,
 		`p1 n1 [1ms 2ms] txn if {mod x ~ 3} -> ok`:         `column 31: expected a comparison, found "~ 3} -> ok"; allowed: != = < >`,
 		`p1 n1 [1ms 2ms] txn then {get x -> ok`:            `column 33: expected "}", found "-> ok"`,
-		`p1 n1 [1ms 2ms] get naïve -> 3 mod=5 rev=7 ver=1`: `column 44: unknown option "ver"; allowed: count, deleted, key, lease, ttl, granted, keys, leader, prev, rev, member, cluster, term, more, unasked, by, answer, rule, earlier, ambiguous`,
+		`p1 n1 [1ms 2ms] get naïve -> 3 mod=5 rev=7 ver=1`: `column 44: unknown option "ver"; allowed: cas_aborted, count, deleted, key, lease, ttl, granted, keys, leader, prev, rev, member, cluster, term, more, unasked, by, answer, rule, earlier, ambiguous`,
 	} {
 		if _, err := ParseOp(line); err == nil || err.Error() != want {
 			t.Errorf("%s\ngot  %v\nwant %s", line, err, want)

@@ -145,7 +145,7 @@ func (s *scanner) valueAhead() bool {
 		return true
 	}
 	word := s.peek()
-	return word != "" && !s.optionAhead() && word != "won" && word != "more" && word != "unasked"
+	return word != "" && !s.optionAhead() && word != "won" && word != "more" && word != "unasked" && word != "cas_aborted"
 }
 
 func resultWords(req Request) string {
@@ -161,7 +161,7 @@ func resultWords(req Request) string {
 // resultWord reports whether a value would be taken for a word of the language.
 func resultWord(value string) bool {
 	switch value {
-	case "ok", "lost", "fail", "unknown", "won", "absent", "more", "unasked":
+	case "ok", "lost", "fail", "unknown", "won", "absent", "more", "unasked", "cas_aborted":
 		return true
 	}
 	return false

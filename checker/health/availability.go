@@ -49,7 +49,7 @@ func (a *availability) Step(_ context.Context, w *check.Window) {
 			continue
 		}
 		a.end = max(a.end, op.Return)
-		if op.Result.Outcome != history.OK || op.Request.Local() { // a member answers these alone
+		if op.Result.Outcome != history.OK || op.Request.Local() || op.Result.Aborted { // a member may answer these alone
 			continue
 		}
 		a.returns.Add(op.Return)
@@ -62,7 +62,7 @@ func (a *availability) Step(_ context.Context, w *check.Window) {
 }
 
 func isWrite(op *history.Op) bool {
-	return !op.Request.ReadOnly() && op.Request.Kind != history.KeepAlive
+	return !op.Request.ReadOnly() && op.Request.Kind != history.KeepAlive && !op.Result.Aborted
 }
 
 // measure takes the next returns, in order.

@@ -38,7 +38,7 @@ const (
 // add takes the next operation in the order of calls.
 func (s *service) add(op *history.Op) {
 	switch {
-	case op.Request.Local(): // a member answers these alone
+	case op.Request.Local(), op.Result.Aborted: // a member may answer these alone
 	case op.Result.Outcome == history.OK:
 		s.returns.Add(op.Return)
 	case history.Unfamiliar(op.Result.Error): // the store may have served it

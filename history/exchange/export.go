@@ -128,7 +128,7 @@ func (e *half) node() node {
 	if reason := e.op.Result.Error; reason != "" {
 		add("error", literal(reason))
 	}
-	if e.op.Request.Kind == history.CAS && e.op.Result.Outcome == history.Fail {
+	if e.op.Request.Kind == history.CAS && (e.op.Result.Outcome == history.Fail || e.op.Result.Aborted) {
 		add("refused", node{kind: 'b', text: "true"})
 	}
 	return n

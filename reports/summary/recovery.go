@@ -84,7 +84,7 @@ func (t *faultTally) add(op *history.Op) {
 	if op.Result.Outcome != history.OK {
 		return
 	}
-	if t.any.Add(op.Call, op.Return); write {
+	if t.any.Add(op.Call, op.Return); write && !op.Result.Aborted {
 		t.writes.Add(op.Call, op.Return)
 		term := op.Result.Header.Term
 		if first, seen := t.firstWrites[term]; !seen || op.Return < first {

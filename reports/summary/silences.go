@@ -64,7 +64,7 @@ type writeTally struct {
 }
 
 func (w *writeTally) addOp(op *history.Op, answered bool) {
-	if op.Request.ReadOnly() {
+	if op.Request.ReadOnly() || op.Result.Aborted {
 		return
 	}
 	if w.sent = true; answered {

@@ -141,7 +141,7 @@ func (l *learned) Names(folders ...string) bool {
 
 // Judged reports whether the order has a place for the operation: it answered, or may have written, on keys.
 func (r *Rules) Judged(op *history.Op) bool {
-	if op.Result.Outcome == history.Fail || op.Request.Local() && !r.Serializable {
+	if op.Result.Outcome == history.Fail || op.Result.Aborted || op.Request.Local() && !r.Serializable {
 		return false
 	}
 	return OnKeys(op.Request.Kind) && (op.Result.Outcome == history.OK || !op.Request.ReadOnly())

@@ -78,6 +78,7 @@ type Result struct {
 	Found   bool   // the key existed
 	Value   string // that was read
 	Swapped bool   // CAS wrote the key
+	Aborted bool   // a CAS by version wrote nothing, which doesn't show that the key has another value
 
 	// Revision is for stores that number their changes: the number of a write, or of the store's last change when it answered anything else.
 	// Modified is the number of the last change of the key that was read. Both are optional. A CAS that didn't swap may only set Revision if

@@ -145,6 +145,8 @@ func (r Result) ofCAS(key string) line {
 	switch {
 	case r.Swapped:
 		return r.with(line{"won": true})
+	case r.Aborted:
+		return line{"aborted": true}
 	case r.Revision == 0:
 		return r.with(line{})
 	case !r.Found:

@@ -41,7 +41,7 @@ func (o *Overtime) Count(op *history.Op) {
 		o.wrote = op.Call
 	}
 	o.tally.Add(op)
-	if op.Result.Outcome == history.OK && !op.Request.Local() {
+	if op.Result.Outcome == history.OK && !op.Request.Local() && !op.Result.Aborted {
 		o.served++
 	}
 }

@@ -77,7 +77,7 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 		}
 		if next == "" {
 			c.away.Store(node == c.own && result.Outcome != history.OK)
-			return c.named(node, withAttempts(result, earlier))
+			return c.named(node, WithAttempts(result, earlier))
 		}
 		earlier, node = append(earlier, attemptOf(node, &result)), next
 	}
@@ -149,7 +149,8 @@ func attemptOf(asked history.NodeID, result *history.Result) history.Attempt {
 	return a
 }
 
-func withAttempts(result history.Result, earlier []history.Attempt) history.Result {
+// WithAttempts adds the attempts that came before those of a result.
+func WithAttempts(result history.Result, earlier []history.Attempt) history.Result {
 	if len(earlier) == 0 {
 		return result
 	}
@@ -157,7 +158,7 @@ func withAttempts(result history.Result, earlier []history.Attempt) history.Resu
 	if result.Said != nil {
 		said = *result.Said
 	}
-	said.Earlier = earlier
+	said.Earlier = append(earlier, said.Earlier...)
 	result.Said = &said
 	return result
 }

@@ -174,6 +174,7 @@ func (f *Finder) end(s sending, result *history.Result, timedOut bool) {
 		service.since = now
 	}
 	switch {
+	case result.Aborted: // a follower may have served its read
 	case result.Outcome == history.OK:
 		service.usual = max(now.Sub(s.at), service.usual-service.usual/4)
 		f.served(cmp.Or(result.By, s.node), s)
