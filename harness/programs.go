@@ -76,6 +76,10 @@ func try(ctx context.Context, p *Plan, programs *clients.Pool, c *cluster.Cluste
 		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting,
 		Slashes: slices.ContainsFunc(p.Loads, func(l Load) bool { return strings.Contains(l.Workload.Prefix, "/") }),
 	}
+	store.DeletesAndSwaps = slices.ContainsFunc(p.Loads, func(l Load) bool {
+		kinds := l.Workload.Sends(l.Params.Mix)
+		return slices.Contains(kinds, history.Delete) && slices.Contains(kinds, history.CAS)
+	})
 	if program.Level != program.Best {
 		store.DialLoad = programs.Dial
 	}

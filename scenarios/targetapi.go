@@ -27,16 +27,17 @@ func apiTable(s *target.Store) object {
 		{"proto", "the .proto file of a gRPC store, from this file's directory; default: ask by reflection", text{&api.Proto}},
 		{described.Read, "how to read `{key}`", callOf{s, described.Read}},
 		{described.Write, "how to write `{value}`", callOf{s, described.Write}},
-		{described.CAS, "how to write `{value}` if the key has `{expected}`", callOf{s, described.CAS}},
+		{described.CAS, "how to write `{value}` if the key has `{expected}`, or the version `{read.PATH}`", callOf{s, described.CAS}},
 		{described.Delete, "how to delete `{key}`", callOf{s, described.Delete}},
 		{described.Append, "how to append `{value}` to the list `{key}`", callOf{s, described.Append}},
 		{described.ReadList, "how to read the whole list `{key}`", callOf{s, described.ReadList}},
 		{described.LocalRead, "how to read `{key}` from the member's own state", callOf{s, described.LocalRead}},
 		{"not-leader", "answers after which a request never takes effect", conditions{&api.NotLeader}},
 		{"doubtful", "answers that look definite, but leave the outcome unknown", conditions{&api.Doubtful}},
-		{described.Init, "creates the cluster, or a table, at the first member", callOf{s, described.Init}},
+		{described.Login, "returns a token, which other requests send as `{login.PATH}`", callOf{s, described.Login}},
+		{described.Init, "creates the cluster, or a table, at the first member; it may be a list", callOf{s, described.Init}},
 		{described.Join, "makes each further member join", callOf{s, described.Join}},
-		{described.AfterStart, "is sent to a member after each of its starts", callOf{s, described.AfterStart}},
+		{described.AfterStart, "is sent to a member after each of its starts; it may be a list", callOf{s, described.AfterStart}},
 		{described.Status, "asks a member for its leader, term, applied index, and more", callOf{s, described.Status}},
 		{described.Snapshot, "has a member take a snapshot", callOf{s, described.Snapshot}},
 		{described.Transfer, "asks the leader to make another member the leader", callOf{s, described.Transfer}},
@@ -61,7 +62,7 @@ func (p *parser) settleAPI(s *target.Store) {
 	}
 	if !slices.Contains([]string{described.HTTP, described.GRPC, described.Redis}, api.Protocol) && len(p.problems) == 0 {
 		calls := slices.DeleteFunc(slices.Collect(maps.Keys(api.Calls)), func(name string) bool {
-			return api.Protocol == "" && slices.Contains(described.OfOperators, name)
+			return api.Protocol == "" && (described.IsOperatorCall(name) || name == described.Login)
 		})
 		refuse("it needs api: http, grpc, or redis", append(calls, "proto", "not-leader", "doubtful")...)
 	}
@@ -120,7 +121,25 @@ type callOf struct {
 	name  string
 }
 
+// takesList reports whether the field may have several requests, which are sent in order.
+func (v callOf) takesList() bool { return v.name == described.Init || v.name == described.AfterStart }
+
 func (v callOf) read(p *parser, n *yaml.Node) {
+	if n.Kind != yaml.SequenceNode || !v.takesList() {
+		v.readRequest(p, n, v.name)
+		return
+	}
+	if len(n.Content) == 0 {
+		p.problem(n, v.name+": the list is empty; expected at least one request")
+	}
+	for i, item := range n.Content {
+		step := described.StepName(v.name, i)
+		p.nodes[step] = item
+		v.readRequest(p, resolve(item), step)
+	}
+}
+
+func (v callOf) readRequest(p *parser, n *yaml.Node, name string) {
 	call, before := &described.Call{}, len(p.problems)
 	if n.Kind == yaml.ScalarNode {
 		text{&call.Send}.read(p, n)
@@ -135,7 +154,7 @@ func (v callOf) read(p *parser, n *yaml.Node) {
 	case call.Send == "":
 		p.problem(n, v.name+": missing send: it is the text of the request")
 	default:
-		v.store.Described.Calls[v.name] = call
+		v.store.Described.Calls[name] = call
 	}
 }
 
@@ -160,7 +179,10 @@ func (v callOf) fields(c *described.Call) object {
 		{"absent", "answers that mean that the key doesn't exist", conditions{&c.Absent}},
 	})
 	add([]string{described.CAS}, object{
-		{"conflict", "answers that mean that the key had another value than `{expected}`", conditions{&c.Conflict}},
+		{"conflict", "answers that mean that the key had another value than `{expected}`, or another version", conditions{&c.Conflict}},
+	})
+	add([]string{described.Login}, object{
+		{"expired", "answers with which the store rejects a token; default: 401, `Unauthenticated`", conditions{&c.Expired}},
 	})
 	add([]string{described.Read, described.Write, described.CAS, described.Delete, described.Append, described.ReadList}, object{
 		{"levels", "texts to send in place of `send`, by the names of the file's levels", namedTexts{texts{&c.Levels}}},
@@ -196,7 +218,12 @@ func statusTable(report *described.Report) object {
 
 func (v callOf) write() *yaml.Node { return nil } // target files are only read
 
-func (v callOf) schema() schema { return schema{"type": []string{"string", "object"}} }
+func (v callOf) schema() schema {
+	if v.takesList() {
+		return schema{"type": []string{"string", "object", "array"}}
+	}
+	return schema{"type": []string{"string", "object"}}
+}
 
 func (v callOf) form() string { return "request" }
 

@@ -25,28 +25,53 @@ const formPatience = 30 * time.Second
 
 // form sends the file's request init to the first member, and has the others join one by one.
 func (r *system) form(ctx context.Context) error {
-	first := r.addresses.all[0].id
-	for _, p := range r.addresses.all {
-		var hint string
-		step := r.joinStep(p.id)
-		switch {
-		case r.resumed:
-		case p.id == first && r.call(described.Init) != nil:
-			hint = "check " + r.requests().Place(described.Init)
-			step = func(ctx context.Context) error { return r.sendAbout(ctx, described.Init, first, first) }
-		case p.id != first && r.call(described.Join) != nil:
-			hint = "check " + r.requests().Place(described.Join)
-		case p.id != first && r.Join.Command != nil:
-			hint = "check join.command in the target file"
-		}
-		if hint == "" {
-			continue
-		}
+	if r.resumed {
+		return nil
+	}
+	if err := r.initialize(ctx); err != nil {
+		return err
+	}
+	hint := "check join.command in the target file"
+	if r.call(described.Join) != nil {
+		hint = "check " + r.requests().Place(described.Join)
+	} else if r.Join.Command == nil {
+		return nil
+	}
+	for _, p := range r.addresses.all[1:] {
 		if err := r.await(ctx, r.probes[p.id].connect); err != nil {
 			return err
 		}
-		if err := r.insist(ctx, hint, step); err != nil {
+		if err := r.insist(ctx, hint, r.joinStep(p.id)); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// initialize sends the requests of init to the first member, each until it succeeds.
+func (r *system) initialize(ctx context.Context) error {
+	if r.call(described.Init) == nil {
+		return nil
+	}
+	first := r.addresses.all[0].id
+	if err := r.await(ctx, r.probes[first].connect); err != nil {
+		return err
+	}
+	for _, step := range r.requests().Steps(described.Init) {
+		var response described.Trace
+		hint := "check " + r.requests().Place(step)
+		err := r.insist(ctx, hint, func(ctx context.Context) (err error) {
+			response, err = r.send(ctx, step, first, first, first)
+			return err
+		})
+		if unprepared := r.probes[first].unprepared.Load(); err != nil && step != described.Init && unprepared != nil {
+			return fmt.Errorf("%w; %w", *unprepared, err)
+		}
+		if err != nil {
+			return err
+		}
+		if response.Uncaptured != nil {
+			return &cluster.EnvironmentError{Doing: "launch " + r.Name, Err: response.Uncaptured, Hint: hint}
 		}
 	}
 	return nil

@@ -161,6 +161,7 @@ func (a *addresses) valuesFor(call *described.Call, of *place, status func(path 
 type lines struct {
 	mu   sync.Mutex
 	open map[[2]string]cluster.Client
+	own  *described.Clients // unless the requests go through the run's built-in client
 }
 
 // line returns the client for a port of a member.
@@ -172,10 +173,12 @@ func (r *system) line(ctx context.Context, id history.NodeID, port string) (clie
 		return client, nil
 	}
 	endpoint, err := r.bypass(id, r.addresses.placeOf(id).nearPorts[port])
+	sharesCredentials := r.Described != nil && r.spec.Program != nil && r.Described.CapturesSecrets()
 	switch way := (cluster.Way{Endpoint: endpoint}); {
 	case err != nil:
-	case !r.requests().Is(described.GRPC):
-		client, err = (&described.Clients{API: r.requests()}).Open(id, way, "")
+	case !r.requests().Is(described.GRPC) && !sharesCredentials:
+		r.lines.own = cmp.Or(r.lines.own, &described.Clients{API: r.requests()})
+		client, err = r.lines.own.Open(id, way, "")
 	case r.spec.Program == nil: // only the harness links that library
 		err = fmt.Errorf("the requests of %s need a client for gRPC, which only runs have", r.Name)
 	default:
@@ -212,7 +215,7 @@ func (s *Store) checkCalls(say func(field string, err error)) {
 			_, err := s.Level(level)
 			say(name+".levels."+level, err)
 		}
-		if slices.Contains(described.OfOperators, name) {
+		if described.IsOperatorCall(name) {
 			_, err := made.valuesFor(call, &made.all[0], func(string) (string, error) { return "", nil })
 			say(name, err)
 		}

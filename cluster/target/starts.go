@@ -70,7 +70,7 @@ func (r *system) followStart(p *prober, start int64) {
 	id := p.member.ID()
 	for state := "running"; state == "running" || state == "paused"; state = p.member.State() {
 		ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
-		_, err := r.send(ctx, described.AfterStart, id, id, r.leader())
+		err := r.sendAfterStart(ctx, id)
 		cancel()
 		switch {
 		case p.starts.Load() != start:
@@ -79,13 +79,23 @@ func (r *system) followStart(p *prober, start int64) {
 			p.unprepared.Store(nil)
 			return
 		}
-		p.unprepared.Store(new(fmt.Errorf("%s: %w", r.requests().Place(described.AfterStart), err)))
+		p.unprepared.Store(&err)
 		select {
 		case <-time.After(pause):
 		case <-r.closing:
 			return
 		}
 	}
+}
+
+// sendAfterStart sends the requests of AfterStart in order, up to the first that fails.
+func (r *system) sendAfterStart(ctx context.Context, id history.NodeID) error {
+	for _, step := range r.requests().Steps(described.AfterStart) {
+		if _, err := r.send(ctx, step, id, id, r.leader()); err != nil {
+			return fmt.Errorf("%s: %w", r.requests().Place(step), err)
+		}
+	}
+	return nil
 }
 
 // retire ends a member's process, and keeps it from being started with its old data.

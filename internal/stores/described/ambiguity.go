@@ -2,6 +2,7 @@ package described
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,9 @@ func (x *exchange) ambiguousResult(known *familiar) history.Result {
 	}
 	if x.form.name == CAS && r.meaning == Success {
 		both.Outcome = "won"
+	}
+	if x.aborted() {
+		both.Outcome = "aborted"
 	}
 	op := history.Op{Request: *x.request, Result: history.Result{By: x.answer.By, Said: &history.Said{Answer: x.quote(), Ambiguous: both}}}
 	if r.resemblance == likelyServed {
@@ -91,6 +95,9 @@ func (f *form) valueField() string {
 	return f.Value
 }
 
+// redacted matches the beginning of what a secret is replaced with.
+var redacted = regexp.MustCompile(`\{(env|init|login)\b`)
+
 // conditionFor describes the response by a field, or else by its first words.
 func (x *exchange) conditionFor(field string) *Condition {
 	const mostWords, longest = 4, 60
@@ -99,7 +106,8 @@ func (x *exchange) conditionFor(field string) *Condition {
 	if field != "" {
 		text = a.field(strings.Split(field, ".")...)
 	}
-	text, _, hasSecret := strings.Cut(excerpt(text, longest), "{env.")
+	parts := redacted.Split(excerpt(text, longest), 2)
+	text, hasSecret := parts[0], len(parts) > 1
 	text, clipped := strings.CutSuffix(text, "…")
 	words := strings.Fields(text)
 	if !hasSecret && !clipped && len(words) <= 1 {

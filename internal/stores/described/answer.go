@@ -3,6 +3,7 @@ package described
 import (
 	"encoding/json"
 	"maps"
+	"net/http"
 	"strconv"
 	"strings"
 
@@ -16,7 +17,8 @@ type Answer struct {
 	Meaning Meaning
 	By      history.NodeID // "" = the member that was asked
 
-	redirect string // "redirect to n2"; "" = it isn't one
+	headers  http.Header // nil unless the request has asked for them
+	redirect string      // "redirect to n2"; "" = it isn't one
 	// openEnded says that only the end of the connection marked the end of the body, so a crash may have cut it off.
 	openEnded bool
 	// isStatus says that the body describes the member, so errors in it aren't about the request.

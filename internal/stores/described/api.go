@@ -40,6 +40,8 @@ const (
 	ReadList  = "read-list"
 	LocalRead = cluster.AskLocalRead
 
+	Login = "login"
+
 	Init       = "init"
 	Join       = "join"
 	AfterStart = "after-start"
@@ -53,6 +55,31 @@ const (
 
 // OfOperators lists the calls that are about members, and not about keys. The driver sends them.
 var OfOperators = []string{Init, Join, AfterStart, Status, Snapshot, Transfer, Remove, Add, AddLearner}
+
+// StepName returns the name of one request in a list of them. The first one has the name of the list.
+func StepName(call string, index int) string {
+	if index == 0 {
+		return call
+	}
+	return fmt.Sprintf("%s[%d]", call, index)
+}
+
+// listName is the inverse of StepName.
+func listName(step string) string {
+	call, _, _ := strings.Cut(step, "[")
+	return call
+}
+
+// IsOperatorCall reports whether a call, or the list that it is part of, is one of OfOperators.
+func IsOperatorCall(name string) bool { return slices.Contains(OfOperators, listName(name)) }
+
+// Steps returns the names of the requests that a call consists of, in order.
+func (a *API) Steps(call string) (names []string) {
+	for i := 0; a.Calls[StepName(call, i)] != nil; i++ {
+		names = append(names, StepName(call, i))
+	}
+	return names
+}
 
 // API describes a store's requests and answers.
 type API struct {
@@ -79,6 +106,7 @@ type Call struct {
 	OK       Conditions
 	Absent   Conditions // the key doesn't exist
 	Conflict Conditions // a compare-and-swap has found another value
+	Expired  Conditions `json:",omitempty"` // of Login: the store has rejected another request for its token
 }
 
 // Is reports whether a store has a description with this protocol.
@@ -130,11 +158,17 @@ func (a *API) CheckCalls(say func(field string, err error)) {
 			say(pair[0], fmt.Errorf("it needs the field %s, too", pair[1]))
 		}
 	}
+	if a.Calls[Login] != nil && a.referencesTo(Login) == nil {
+		say(Login, errors.New(`no request uses its response; add a placeholder, as in headers: { Authorization: "Bearer {login.token}" }`))
+	}
 	for _, name := range slices.Sorted(maps.Keys(a.Calls)) {
 		call := a.Calls[name]
 		for _, level := range append([]string{""}, slices.Sorted(maps.Keys(call.Levels))...) {
 			f, err := a.formOf(name, level)
-			if err == nil && operands[name] != nil {
+			if err == nil {
+				err = a.checkReferences(f)
+			}
+			if err == nil && !IsOperatorCall(name) {
 				err = f.checkOperands(operands[name])
 			}
 			if err != nil {
@@ -161,5 +195,5 @@ func (a *API) rule(field string) string {
 // Replaceable reports whether a client program could take the place of the built-in client.
 func (a *API) Replaceable() bool {
 	operates := slices.ContainsFunc(OfOperators, func(name string) bool { return a.Calls[name] != nil })
-	return a.Protocol != Maelstrom && (a.Protocol != GRPC || !operates)
+	return a.Protocol != Maelstrom && (a.Protocol != GRPC && !a.CapturesSecrets() || !operates)
 }

@@ -37,20 +37,22 @@ type Clients struct {
 	// ValueBytes is the size of the load's values.
 	ValueBytes int64
 
-	requests  atomic.Int64
-	borrowed  atomic.Int64 // see Room
-	plainKeys atomic.Bool
-	numbers   numbering
-	sessions  sessions
-	sent      sentValues
-	redactor  atomic.Pointer[secrets.Redactor] // nil until it is needed
-	learned   familiar
-	known     atomic.Pointer[familiar] // nil until the trial has ended
+	requests    atomic.Int64
+	borrowed    atomic.Int64 // see Room
+	plainKeys   atomic.Bool
+	numbers     numbering
+	sessions    sessions
+	credentials credentials
+	sent        sentValues
+	redactor    atomic.Pointer[secrets.Redactor] // nil until it is needed
+	learned     familiar
+	known       atomic.Pointer[familiar] // nil until the trial has ended
 }
 
 // Open returns a client of a member. It connects when it has a request.
 func (all *Clients) Open(node history.NodeID, way cluster.Way, level string) (cluster.Client, error) {
 	c := &client{Clients: all, node: node, way: way, level: level, forms: map[string]*form{}, transports: map[string]Transport{}}
+	c.hasSecrets = len(all.API.Secrets) > 0 || all.API.CapturesSecrets()
 	for name := range all.API.Calls {
 		f, err := all.API.formOf(name, level)
 		if err == nil && c.transports[f.protocol] == nil {
@@ -82,6 +84,7 @@ type client struct {
 	node       history.NodeID
 	way        cluster.Way
 	level      string
+	hasSecrets bool
 	forms      map[string]*form
 	transports map[string]Transport // by protocol
 }
@@ -104,9 +107,21 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 	if r.Kind == history.Append {
 		r.Value = strings.TrimSuffix(r.Value, " ")
 	}
-	x := &exchange{client: c, form: f, request: &r, key: c.keyFor(&r), operation: c.identify(ctx, f), room: Room{clients: c.Clients}}
+	x := &exchange{client: c, form: f, request: &r, key: c.keyFor(&r), room: Room{clients: c.Clients}, referenced: listName(f.name) == Init}
 	defer x.room.release()
+	if f.uses(Read) {
+		if result, proceed := x.readVersion(ctx); !proceed {
+			return result
+		}
+	}
+	x.operation = c.identify(ctx, f)
 	return x.carryOut(ctx)
+}
+
+// prerequisite returns an exchange whose response another request needs. It has numbers of its own, or the store would drop that one as a duplicate.
+func (c *client) prerequisite(call string, r history.Request) *exchange {
+	f := c.forms[call]
+	return &exchange{client: c, form: f, request: &r, key: c.keyFor(&r), operation: c.newOperation(f), room: Room{clients: c.Clients}, referenced: true}
 }
 
 // plain reports whether a request needs nothing but a key and values that any answer can carry.

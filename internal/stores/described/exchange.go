@@ -18,21 +18,50 @@ type exchange struct {
 	operation leaders.Operation
 	room      Room
 
-	sent    Request
-	answer  Answer
-	reading reading
+	referenced bool // another request may use the response
+	// The values of the request's own references.
+	initial, version captured
+	token            *token
+
+	sent       Request
+	answer     Answer
+	reading    reading
+	uncaptured error // see Trace
 }
 
+// carryOut only sends the request again if the store has rejected its token, and so hasn't served it.
 func (x *exchange) carryOut(ctx context.Context) history.Result {
+	result := x.attempt(ctx)
+	if x.reading.field != expiredField {
+		return result
+	}
+	rejected := history.Attempt{Node: x.client.node, Error: result.Error, Rule: x.rule()}
+	return leaders.WithAttempts(x.attempt(ctx), []history.Attempt{rejected})
+}
+
+// unsent returns the result of a request that lacks a value from an earlier response.
+func (x *exchange) unsent(ctx context.Context, why *unsentError) history.Result {
+	x.answer, x.reading = Answer{Body: why.reason}, reading{}
+	if why.misfit {
+		x.reading.meaning = Misfit
+	}
+	x.trace(ctx)
+	return history.Result{Outcome: history.Fail, Error: why.reason}
+}
+
+func (x *exchange) attempt(ctx context.Context) history.Result {
+	if why := x.authorize(ctx); why != nil {
+		return x.unsent(ctx, why)
+	}
 	c, known := x.client, x.client.known.Load()
 	if x.request.Kind == history.Call { // the trial doesn't try those
 		known = nil
 	}
 	if x.request.Value != "" {
-		c.sent.add(x.key, x.request.Value, known != nil && known.openEnded || len(c.API.Secrets) > 0)
+		c.sent.add(x.key, x.request.Value, known != nil && known.openEnded || c.hasSecrets)
 	}
 	x.sent = x.form.fill(x.operand)
-	x.sent.Room = &x.room
+	x.sent.Room, x.sent.wantsHeaders = &x.room, x.referenced
 	if err := x.send(ctx, known); err != nil {
 		why, _ := errors.AsType[NotSent](err)
 		x.answer, x.reading = Answer{Body: err.Error()}, reading{}
@@ -44,6 +73,9 @@ func (x *exchange) carryOut(ctx context.Context) history.Result {
 	}
 	if known != nil {
 		x.confirm(ctx, known)
+	}
+	if listName(x.form.name) == Init && x.reading.meaning == Success {
+		x.uncaptured = c.keepInitial(x.form.name, &x.answer)
 	}
 	x.trace(ctx)
 	return x.result(known)
@@ -83,6 +115,7 @@ func (x *exchange) result(known *familiar) history.Result {
 		c.sessions.put(x.operation)
 	}
 	result := history.Result{Outcome: history.OK, By: x.answer.By, Succeeded: x.form.name == CAS && r.meaning == Success, Said: x.said()}
+	result.Aborted = x.aborted()
 	if r.value != "" {
 		result.KVs = []history.KV{{Key: x.request.Key, Value: x.valueRead(known)}}
 	}
@@ -156,7 +189,7 @@ func (x *exchange) valueRead(known *familiar) string {
 	if most := int(c.sent.longest.Load()) + ownBytes; known != nil && len(value) > most {
 		value = value[:most] + "…"
 	}
-	if len(c.API.Secrets) == 0 || c.sent.hasWhole(x.key, value) || c.sent.hasMessage(value) {
+	if !c.hasSecrets || c.sent.hasWhole(x.key, value) || c.sent.hasMessage(value) {
 		return value
 	}
 	return c.redact(value) // the store may have echoed the request
@@ -170,7 +203,7 @@ func (x *exchange) quote() string {
 	} else if x.bodyIsValue() {
 		return a.Status + " …"
 	}
-	text := a.words()
+	text := x.quotable()
 	if r.Kind == history.Call || x.form.protocol == Maelstrom {
 		return x.client.excerpt(text, longestQuote)
 	}
@@ -198,6 +231,8 @@ type Trace struct {
 	Misfit    bool // waiting is unlikely to bring another answer
 	Described bool // the target file has a condition for the answer
 
+	Uncaptured error // a successful response to Init lacks a value that other requests use
+
 	Fields Fields // of a successful answer to a call of operators
 
 	sample *sample // nil = the answer isn't definite
@@ -216,11 +251,11 @@ func (x *exchange) trace(ctx context.Context) {
 		return
 	}
 	r := &x.reading
-	*t = Trace{Request: clip(x.form.text, 300), Answer: x.client.excerpt(x.answer.words(), 300), Misfit: r.meaning == Misfit, Described: r.by != nil}
+	*t = Trace{Request: clip(x.form.text, 300), Answer: x.client.excerpt(x.quotable(), 300), Misfit: r.meaning == Misfit, Described: r.by != nil}
 	switch {
 	case !r.definite(), r.resemblance != confirmed:
 	case x.request.Kind == history.Call:
-		t.Fields = fieldsOf(x.answer)
+		t.Fields, t.Uncaptured = fieldsOf(x.answer), x.uncaptured
 	default:
 		t.sample = &sample{outcome: outcome{x.form.name, r.meaning, x.answer.Status}, answer: x.answer, wholeBody: x.bodyIsValue()}
 		t.sample.leaves, t.sample.condition = x.leaves(), x.usualCondition()

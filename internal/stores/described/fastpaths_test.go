@@ -53,7 +53,7 @@ func FuzzSimpleResponses(f *testing.F) {
 			t.Fatalf("%q: net/http has %+v, %v", wire, response, err)
 		}
 		want := Answer{Status: strconv.Itoa(response.StatusCode), Meaning: httpMeaning(response.StatusCode)}
-		if err := want.readBody(response, nil); err != nil || got != want {
+		if err := want.readBody(response, nil); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: got %+v; want %+v, %v", wire, got, want, err)
 		}
 	})

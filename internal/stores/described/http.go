@@ -32,7 +32,7 @@ func speakHTTP(node history.NodeID, way cluster.Way) func(*connection) exchanger
 				return Answer{}, err
 			}
 			request.Method = r.Words[0]
-			if unwritten == nil && request.Method != http.MethodHead {
+			if unwritten == nil && request.Method != http.MethodHead && !r.wantsHeaders {
 				answer, simple := readSimpleResponse(c.in)
 				if simple {
 					return answer, nil
@@ -47,6 +47,9 @@ func speakHTTP(node history.NodeID, way cluster.Way) func(*connection) exchanger
 			}
 			c.last = response.Close || unwritten != nil
 			answer := Answer{Status: strconv.Itoa(response.StatusCode), Meaning: httpMeaning(response.StatusCode)}
+			if r.wantsHeaders {
+				answer.headers = response.Header
+			}
 			if to, bad := response.Location(); bad == nil && response.StatusCode/100 == 3 {
 				answer.redirectTo(response.StatusCode, to, leaders.Named(to.Host, way.Addresses, node))
 			}

@@ -30,6 +30,16 @@ func (x *exchange) operand(name string) (text string) {
 	case "sequence":
 		return strconv.FormatInt(x.operation.Sequence, 10)
 	}
+	switch earlier := reference(name); earlier.source() {
+	case Init:
+		return x.initial[earlier]
+	case Read:
+		return x.version[earlier]
+	case Login:
+		if x.token != nil {
+			return x.token.values[earlier]
+		}
+	}
 	if isSecret(name) {
 		return c.API.Secrets[strings.TrimPrefix(name, "env.")]
 	}
@@ -73,13 +83,18 @@ func (c *client) identify(ctx context.Context, f *form) (op leaders.Operation) {
 	if shared != nil && shared.Number != 0 {
 		return *shared
 	}
+	op = c.newOperation(f)
+	if shared != nil {
+		*shared = op
+	}
+	return op
+}
+
+func (c *client) newOperation(f *form) (op leaders.Operation) {
 	if f.sessions {
 		op = c.sessions.take()
 	}
 	op.Number = c.requests.Add(1)
-	if shared != nil {
-		*shared = op
-	}
 	return op
 }
 

@@ -15,7 +15,7 @@ func (all *Clients) excerpt(text string, maxBytes int) string {
 
 func (all *Clients) redact(text string) string {
 	if all.redactor.Load() == nil {
-		all.redactor.Store(new(all.API.Secrets.Redactor()))
+		all.redactor.CompareAndSwap(nil, new(all.API.Secrets.Redactor()))
 	}
 	return all.redactor.Load().Redact(text)
 }

@@ -30,6 +30,9 @@ func (f *form) read(a *Answer, api *API) reading {
 	if c := api.Doubtful.match(a); c != nil {
 		return reading{meaning: Doubtful, field: "doubtful", by: c}
 	}
+	if c := f.expiry(a, api); c != nil {
+		return reading{meaning: Refusal, field: expiredField, by: c}
+	}
 	if c := api.NotLeader.match(a); c != nil {
 		return reading{meaning: Refusal, field: "not-leader", by: c}
 	}

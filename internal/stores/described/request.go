@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
@@ -20,20 +21,23 @@ type Request struct {
 	Headers map[string]string
 	Body    string
 	Room    *Room // for its answer
+
+	wantsHeaders bool // of its answer
 }
 
 // form is a call that is ready to be filled in.
 type form struct {
 	*Call
-	name     string
-	text     string // the template, as the target file has it
-	protocol string
-	sessions bool // it sends {client} or {sequence}
-	words    []template
-	headers  map[string]template
-	body     template
-	value    []template // the steps of the value's path
-	last     atomic.Pointer[quoted]
+	name       string
+	text       string // the template, as the target file has it
+	protocol   string
+	sessions   bool        // it sends {client} or {sequence}
+	references []reference // to earlier responses
+	words      []template
+	headers    map[string]template
+	body       template
+	value      []template // the steps of the value's path
+	last       atomic.Pointer[quoted]
 }
 
 // reads reports whether the call returns what a key has.
@@ -51,6 +55,15 @@ var (
 
 // formOf parses a call for a level.
 func (a *API) formOf(name, level string) (*form, error) {
+	f, err := a.parseForm(name, level)
+	if err != nil {
+		return nil, err
+	}
+	f.references = referencesIn(f.placeholders())
+	return f, nil
+}
+
+func (a *API) parseForm(name, level string) (*form, error) {
 	call := a.Calls[name]
 	send := strings.TrimSpace(cmp.Or(call.Levels[level], call.Send))
 	f := &form{Call: call, name: name, text: send, protocol: a.Protocol, headers: map[string]template{}}
@@ -63,7 +76,7 @@ func (a *API) formOf(name, level string) (*form, error) {
 	for _, step := range pathStep.FindAllString(call.Value, -1) {
 		f.value = append(f.value, parseTemplate(step, nil))
 	}
-	if slices.Contains(OfOperators, name) && httpRequest.MatchString(send) {
+	if (IsOperatorCall(name) || name == Login) && httpRequest.MatchString(send) {
 		f.protocol = HTTP // operators often have an API of their own
 	}
 	switch f.protocol {
@@ -134,13 +147,19 @@ func (f *form) parseJSON(body string) error {
 // checkOperands returns an error unless a form sends these placeholders, and has no unknown ones.
 func (f *form) checkOperands(needed []string) error {
 	sent := f.placeholders()
-	allowed := slices.Concat(needed, []string{"level", "request", "client", "sequence", "env.NAME"})
+	allowed := slices.Concat(needed, []string{"level", "request", "client", "sequence", "env.NAME", "init.PATH", "login.PATH"})
+	if f.uses(Read) { // the client compares the value, and the store compares the version
+		sent = append(sent, "expected")
+	}
 	for _, name := range sent {
-		if !slices.Contains(allowed, name) && !isSecret(name) {
+		if !slices.Contains(allowed, name) && !isSecret(name) && !isReference(name) {
 			return fmt.Errorf("unknown placeholder {%s}; allowed: {%s}, also with .hex or .base64", name, strings.Join(allowed, "}, {"))
 		}
 	}
 	for _, name := range needed {
+		if name == "expected" && !slices.Contains(sent, name) {
+			return errors.New("the request must have {expected}, or the key's version as {read.PATH}")
+		}
 		if !slices.Contains(sent, name) {
 			return fmt.Errorf("the request must have {%s}", name)
 		}
@@ -179,7 +198,7 @@ type template struct {
 
 type hole struct{ before, name, encoding string }
 
-var placeholder = regexp.MustCompile(`\{(env\.[A-Z_]\w*|status(?:\.[\w-]+)+?|[a-z][a-z0-9]*(?:\.[a-z0-9-]+)*?)(?:\.(hex|base64))?\}`)
+var placeholder = regexp.MustCompile(`\{(env\.[A-Z_]\w*|(?:status|init|login|read)(?:\.[\w-]+)+?|[a-z][a-z0-9]*(?:\.[a-z0-9-]+)*?)(?:\.(hex|base64))?\}`)
 
 // isSecret reports whether a placeholder is an environment variable, whose name begins with a capital letter.
 func isSecret(name string) bool {
@@ -232,16 +251,15 @@ func escapeJSON(text string) string {
 	return string(quoted[1 : len(quoted)-1])
 }
 
-// Placeholders returns the names of those that a call uses, except for secrets.
-func (c *Call) Placeholders() (names []string) {
-	text := c.Send
-	for _, header := range c.Headers {
-		text += " " + header
-	}
-	for _, h := range parseTemplate(text, nil).holes {
-		if !isSecret(h.name) {
-			names = append(names, h.name)
-		}
+// Placeholders returns the names of those whose values the driver has to supply.
+func (c *Call) Placeholders() []string {
+	return slices.DeleteFunc(c.allPlaceholders(), func(name string) bool { return isSecret(name) || isReference(name) })
+}
+
+func (c *Call) allPlaceholders() (names []string) {
+	texts := slices.Concat([]string{c.Send}, slices.Sorted(maps.Values(c.Headers)), slices.Sorted(maps.Values(c.Levels)))
+	for _, h := range parseTemplate(strings.Join(texts, " "), nil).holes {
+		names = append(names, h.name)
 	}
 	return names
 }

@@ -33,12 +33,19 @@ type redaction struct {
 // Redactor returns one that recognizes the values as they are, in hex, and in base64, with any mix of JSON, URL, HTML, and C escapes.
 func (all Values) Redactor() (r Redactor) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if len(all[name]) < minBytes {
-			continue
-		}
-		for _, encoded := range encodings(all[name]) {
-			r = append(r, redaction{patternFor(encoded), "{env." + name + "}"})
-		}
+		r = r.With(all[name], "{env."+name+"}")
+	}
+	return r
+}
+
+// With returns a Redactor that also replaces one more value.
+func (r Redactor) With(value, placeholder string) Redactor {
+	if len(value) < minBytes {
+		return r
+	}
+	r = slices.Clip(r)
+	for _, encoded := range encodings(value) {
+		r = append(r, redaction{patternFor(encoded), placeholder})
 	}
 	return r
 }

@@ -134,7 +134,7 @@ func (t *trial) write(ctx context.Context, nodes []history.NodeID, key, value st
 
 // confirm sends a request, and learns its answer if the key then has the right value; "" = none.
 func (t *trial) confirm(ctx context.Context, nodes []history.NodeID, r history.Request, want string) bool {
-	a, ok := t.repeat(ctx, nodes, r, briefPatience, answered)
+	a, ok := t.repeat(ctx, nodes, r, briefPatience, func(a attempt) bool { return answered(a) && (!a.Aborted || want != r.Value) })
 	if !ok || r.Kind == history.CAS && a.Succeeded != (want == r.Value) || !t.read(ctx, nodes, r.Key, want) {
 		return false
 	}

@@ -26,7 +26,9 @@ type Store struct {
 	Election time.Duration // 0 = not known
 	Timeout  time.Duration // of a request of the load
 	Slashes  bool          // the load's keys have them
-	Waiting  func(what string)
+	// DeletesAndSwaps says that the load has both deletes and compare-and-swaps.
+	DeletesAndSwaps bool
+	Waiting         func(what string)
 }
 
 // Outcome is what a trial has found out.
@@ -73,7 +75,7 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 	switch ranges := s.supports(history.Range); { // they would show the key
 	case s.BuiltIn != nil:
 		t.api = s.BuiltIn.API
-		steps = []func(context.Context) error{t.awaitWrite, t.readAbsent, t.readEverywhere, t.writeEverywhere, t.swap, t.delete, t.rehearse}
+		steps = []func(context.Context) error{t.awaitWrite, t.readAbsent, t.readEverywhere, t.writeEverywhere, t.swap, t.delete, t.checkVersions, t.rehearse}
 	case ranges && s.supports(history.Delete):
 		steps = append(steps, t.delete)
 	case ranges:
@@ -252,7 +254,7 @@ func (t *trial) swap(ctx context.Context) error {
 	doubtful := false // an attempt may have won unseen
 	last, ok := t.repeat(ctx, t.leaderFirst(), r, spreadPatience, func(a attempt) bool {
 		doubtful = doubtful || a.Outcome == history.Unknown
-		return answered(a)
+		return answered(a) && (!a.Aborted || doubtful) // its read may have been stale
 	})
 	if ok = ok && (last.Succeeded || doubtful); ok {
 		_, ok = t.repeat(ctx, t.leaderFirst(), get(t.key), spreadPatience, has(other))
