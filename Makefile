@@ -1,5 +1,5 @@
 # make check is exactly what continuous integration runs.
-.PHONY: check slow lint race fuzz golden bench bench-checker simulation-figures soak soak-tests
+.PHONY: check slow lint race fuzz golden bench bench-checker simulation-figures soak soak-products soak-etcd soak-tests
 
 check:
 	.ci/run
@@ -47,9 +47,18 @@ bench-checker:
 simulation-figures:
 	tools/simulations.sh
 
-# Every workload with every kind of fault on the newest release of each etcd branch. It takes hours; call it again to go on
-# where docs/maintainers/soak.tsv ends: make soak HOURS=2
+# A finding in one of the products doesn't keep etcd from being tested.
 soak:
+	$(MAKE) -k soak-products soak-etcd
+
+# Consul, Vault, Nomad, and ZooKeeper: a positive control, ten default runs, and a hunt for each. It takes about two hours:
+# make soak-products PRODUCTS=vault RUNS=3 BUDGET=5m
+soak-products:
+	tools/soak-products.sh
+
+# Every workload with every kind of fault on the newest release of each etcd branch. It takes hours; call it again to go on
+# where docs/maintainers/soak.tsv ends: make soak-etcd HOURS=2
+soak-etcd:
 	tools/soak.sh
 
 # The tests that have random histories, with many more seeds.

@@ -25,9 +25,20 @@ settings:
   snapshot-threshold: [16384, 200, 20]
   trailing-logs: [10240, 50, 5]
 election-timeout: 2s
-simulate: { server: github.com/hashicorp/consul, client: ./client }
+simulate: { server: github.com/hashicorp/consul }
 
-# The client program sends the operations, because a compare-and-swap takes two requests.
+api: http
+read:
+  send: GET /v1/kv/{key}?consistent
+  levels: { default: "GET /v1/kv/{key}", stale: "GET /v1/kv/{key}?stale" }
+  value: 0.Value
+  encoding: base64
+write: PUT /v1/kv/{key} {value}
+cas: PUT /v1/kv/{key}?cas={read.0.ModifyIndex} {value}
+delete: DELETE /v1/kv/{key}
+local-read: GET /v1/kv/{key}?stale
+not-leader: [No cluster leader, node is not the leader]
+
 status:
   send: GET /v1/agent/self
   ok: 200
