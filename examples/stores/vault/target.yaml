@@ -60,7 +60,9 @@ cas:
   headers: *token
   ok: 200
   conflict: { status: 400, says: did not match the current version }
-doubtful: no handler for route    # a 404 while a new leader loads its mounts
+doubtful:
+  - no handler for route          # a 404 while a new leader loads its mounts
+  - 307                           # a standby also redirects a request that it has already forwarded, if that connection breaks
 
 status:
   send: GET /v1/sys/leader
