@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/ports"
 )
 
 // knockTimeout limits the attempt to reach a host directly.
@@ -78,9 +79,33 @@ func (h *Host) Forwarded() bool { return h.forward != nil }
 // Reserve implements machine.Machine. It is always a TCP port, because other machines must reach it.
 func (h *Host) Reserve(ctx context.Context, _ string) (machine.Port, error) {
 	addr, err := call[string](ctx, h, "Reserve", None(false))
-	port := machine.Port{Network: "tcp", Addr: addr, Near: addr}
-	if err != nil || h.forward == nil {
-		return port, err
+	if err != nil {
+		return machine.Port{}, err
+	}
+	return h.portAt(ctx, addr)
+}
+
+// ReservePorts reserves all ports of a member.
+func (h *Host) ReservePorts(ctx context.Context, request ports.Request) ([]machine.Port, error) {
+	addresses, err := call[[]string](ctx, h, "ReservePorts", request.Layout)
+	if err != nil {
+		return nil, err
+	}
+	all := make([]machine.Port, len(addresses))
+	for i, addr := range addresses {
+		all[i], err = h.portAt(ctx, addr)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// portAt makes a reserved address of the host reachable from here.
+func (h *Host) portAt(ctx context.Context, addr string) (port machine.Port, err error) {
+	port = machine.Port{Network: "tcp", Addr: addr, Near: addr}
+	if h.forward == nil {
+		return port, nil
 	}
 	port.Accepts = func(ctx context.Context) error { // a forwarded port accepts all connections
 		refused, err := call[bool](ctx, h, "Refuses", addr)
@@ -97,6 +122,15 @@ func (h *Host) Reserve(ctx context.Context, _ string) (machine.Port, error) {
 func (a *Agent) Reserve(_ None, addr *string) error {
 	port, err := a.host.Reserve(context.Background(), "")
 	*addr = port.Addr
+	return err
+}
+
+// ReservePorts reserves all ports of a member, until the connection ends.
+func (a *Agent) ReservePorts(layout ports.Layout, addresses *[]string) error {
+	reserved, err := a.host.ReservePorts(context.Background(), ports.Request{Layout: layout})
+	for _, port := range reserved {
+		*addresses = append(*addresses, port.Addr)
+	}
 	return err
 }
 

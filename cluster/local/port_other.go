@@ -29,12 +29,20 @@ func reservePort(ip [4]byte, port uint16) (addr string, held io.Closer, err erro
 		return reclaimPort(ip, port)
 	}
 	for range portCount {
-		addr, held, err = claimPort(ip, nextPort())
+		addr, held, err = claimPort(ip, nextPort(), false)
 		if !errors.Is(err, syscall.EADDRINUSE) {
 			return addr, held, err
 		}
 	}
 	return "", nil, fmt.Errorf("none of %d ports is free: %w", portCount, err)
+}
+
+// reserveNewPort reserves a port that no other member has; 0 = any. A fixed port may still have connections of an earlier run.
+func reserveNewPort(ip [4]byte, port uint16, fixed bool) (addr string, held io.Closer, err error) {
+	if port == 0 {
+		return reservePort(ip, 0)
+	}
+	return claimPort(ip, port, fixed)
 }
 
 // nextPort returns the next even port to try. Processes start at different places in the range.
@@ -48,13 +56,13 @@ func nextPort() uint16 {
 	return uint16(first + 2*index)
 }
 
-// claimPort reserves a port that is neither reserved nor in use.
-func claimPort(ip [4]byte, port uint16) (addr string, lock io.Closer, err error) {
+// claimPort reserves a port that is neither reserved nor in use. reuse is as in tryBind.
+func claimPort(ip [4]byte, port uint16, reuse bool) (addr string, lock io.Closer, err error) {
 	lock, err = lockPort(ip, port)
 	if err != nil {
 		return "", nil, err
 	}
-	if err := tryBind(ip, port, false); err != nil {
+	if err := checkFree(ip, port, reuse); err != nil {
 		lock.Close()
 		return "", nil, err
 	}
@@ -63,7 +71,7 @@ func claimPort(ip [4]byte, port uint16) (addr string, lock io.Closer, err error)
 
 // reclaimPort reserves a port on which nothing listens. As on Linux, the cluster that had it before may still hold its reservation.
 func reclaimPort(ip [4]byte, port uint16) (addr string, lock io.Closer, err error) {
-	if err := tryBind(ip, port, true); err != nil {
+	if err := tryBind(syscall.SOCK_STREAM, ip, port, true); err != nil {
 		return "", nil, err
 	}
 	lock, err = lockPort(ip, port)
@@ -74,25 +82,8 @@ func reclaimPort(ip [4]byte, port uint16) (addr string, lock io.Closer, err erro
 }
 
 // lockPort keeps all Whitewater processes from choosing a port. The lock is a UDP socket, which can't outlive this process. It is bound
-// to the adjacent port, because a member may use its own for UDP as well.
+// to another port, because a member may use its own for UDP as well. Their distance varies, so that every offset of a derived port works.
 func lockPort(ip [4]byte, port uint16) (io.Closer, error) {
-	return net.ListenPacket("udp4", netip.AddrPortFrom(netip.AddrFrom4(ip), port^1).String())
-}
-
-// tryBind returns why a TCP port can't be bound, or nil. With reuse, connections in TIME_WAIT are no obstacle, but on BSD systems,
-// neither is a program that listens on the wildcard address.
-func tryBind(ip [4]byte, port uint16, reuse bool) error {
-	syscall.ForkLock.RLock() // a child must not inherit the socket
-	defer syscall.ForkLock.RUnlock()
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
-	if err != nil {
-		return os.NewSyscallError("socket", err)
-	}
-	defer syscall.Close(fd)
-	if reuse {
-		if err := syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
-			return os.NewSyscallError("setsockopt", err)
-		}
-	}
-	return os.NewSyscallError("bind", syscall.Bind(fd, &syscall.SockaddrInet4{Addr: ip, Port: int(port)}))
+	const mirror = 0x3ff
+	return net.ListenPacket("udp4", netip.AddrPortFrom(netip.AddrFrom4(ip), port^mirror).String())
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
+	"github.com/whitewater-kv/whitewater/internal/machine/ports"
 )
 
 // Reserve reserves a port for the member; the first one is for clients. If socket isn't "", it may be a Unix socket with this name in the
@@ -40,6 +41,25 @@ func (m *Member) ReserveAgain(ctx context.Context, addr string) (machine.Port, e
 	}
 	m.ports = append(m.ports, port)
 	return port, nil
+}
+
+// layoutReserver is a machine that can reserve ports with fixed and derived numbers.
+type layoutReserver interface {
+	ReservePorts(context.Context, ports.Request) ([]machine.Port, error)
+}
+
+// ReservePorts reserves all ports of a member at once, which fixed and derived numbers need.
+func (m *Member) ReservePorts(ctx context.Context, request ports.Request) ([]machine.Port, error) {
+	reserver, can := m.Machine.(layoutReserver)
+	if !can {
+		return nil, Environment("launch "+m.Name, fmt.Errorf("%s can't reserve fixed or derived ports", m.Machine.Describe().Name))
+	}
+	reserved, err := reserver.ReservePorts(ctx, request)
+	if err != nil {
+		return nil, Environment("launch "+m.Name, err)
+	}
+	m.ports = append(m.ports, reserved...)
+	return reserved, nil
 }
 
 // Dial connects to the member at the Addr of one of its ports. It bypasses the links.

@@ -7,14 +7,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
+	"net/netip"
 	"os"
 	"strings"
+	"syscall"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/local"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/machine/ports"
 )
 
 // Machine implements machine.Machine. Files and links are those of the local machine.
@@ -92,6 +96,49 @@ func (m *Machine) Reserve(context.Context, string) (machine.Port, error) {
 
 // Reclaim implements machine.Reclaimer.
 func (m *Machine) Reclaim(port uint16) (machine.Port, error) { return m.reserve(int(port)), nil }
+
+// ReservePorts reserves all ports of a member, at the address of its host.
+func (m *Machine) ReservePorts(_ context.Context, request ports.Request) (all []machine.Port, err error) {
+	addresses := request.Earlier
+	if len(addresses) == 0 || addresses[0].Addr() != toNetip(m.host.ip) {
+		addresses, err = m.choosePorts(request.Layout)
+	}
+	for i, addr := range addresses {
+		if request.Layout[i].Fixed == 0 { // a fixed number doesn't identify a host
+			m.reserve(int(addr.Port()))
+		}
+		all = append(all, machine.Port{Network: "tcp", Addr: addr.String(), Near: addr.String()})
+	}
+	return all, err
+}
+
+// choosePorts returns addresses for a layout. Only fixed numbers are shared with other hosts.
+func (m *Machine) choosePorts(layout ports.Layout) (addresses []netip.AddrPort, err error) {
+	tried := map[uint16]bool{}
+	isTaken := func(number uint16) bool {
+		m.conductor.mu.Lock()
+		defer m.conductor.mu.Unlock()
+		return tried[number] || m.conductor.network.reserved[int(number)] != nil
+	}
+	chosen, err := layout.Reserve(func(number uint16, fixed bool) (ports.Reservation, error) {
+		if number == 0 {
+			// Growing gaps leave room for any offset, also a negative one.
+			number = firstReserved
+			for gap := uint16(1); isTaken(number); gap++ {
+				number += gap
+			}
+		}
+		if !fixed && isTaken(number) {
+			return ports.Reservation{}, syscall.EADDRINUSE
+		}
+		tried[number] = true
+		return ports.Reservation{Addr: netip.AddrPortFrom(toNetip(m.host.ip), number), Closer: io.NopCloser(nil)}, nil
+	})
+	for _, port := range chosen {
+		addresses = append(addresses, port.Addr)
+	}
+	return addresses, err
+}
 
 func (m *Machine) reserve(port int) machine.Port {
 	m.conductor.mu.Lock()
