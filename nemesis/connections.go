@@ -76,8 +76,9 @@ var bandwidth = Fault{
 	Name: "bandwidth",
 	Doc: "Limit the bandwidth between the targets and the other members. The shape is the number of bytes per second in each " +
 		"direction, and can be any size.",
-	Proof:  "bytes wait in the links",
-	Limits: "excess data is queued and never dropped, so senders see full buffers but no packet loss",
+	Proof: "bytes wait in the links",
+	Limits: "excess TCP data is queued and never dropped, so senders see full buffers but no packet loss. UDP datagrams are dropped while " +
+		"the queue is longer than a second",
 	Levers: []Lever{Links, Connections}, Least: 2, Target: at("leader"),
 	Shapes: []string{"20KB", "100KB", "5KB"}, Effects: does(history.Slows), amounts: amounts{"": aRate},
 	draws: []choice{

@@ -22,7 +22,7 @@ var delay = Fault{
 	Doc: "Delay messages between the targets and the other members, in both directions. The shape is the delay in each direction: a " +
 		"range such as 35ms..55ms or 45ms±10ms, or a single duration, which has a jitter of half its length.",
 	Proof:  "the fastest of three linearizable reads at a target takes at least one delayed round trip, or bytes are waiting in the links",
-	Limits: "within a connection, bytes are only delayed, not lost or reordered",
+	Limits: "within a connection, bytes are only delayed, not lost or reordered. UDP datagrams can overtake each other",
 	Levers: []Lever{Links}, Least: 2, Target: at("leader"),
 	Phrases: map[string]string{"": "late messages"},
 	Shapes:  []string{"50ms", "20ms", "200ms"}, Effects: does(history.Slows), amounts: amounts{"": aDelay},

@@ -37,8 +37,8 @@ var packets = Fault{
 		"are lost, so TCP needs seconds to recover. repeat: three packets in ten arrive twice. reorder: three packets in ten arrive out of " +
 		"order. loss-out: one in ten of the packets from the targets is lost, and none to them. loss-in: the same for packets to the targets.",
 	Proof: "packets were lost, repeated, or reordered",
-	Limits: "this only works with etcd. It needs Linux with access to /dev/net/tun, or Kubernetes with Chaos Mesh. With /dev/net/tun, all messages " +
-		"between members are slower for the whole run",
+	Limits: "it needs Linux with access to /dev/net/tun, or Kubernetes with Chaos Mesh. With /dev/net/tun, all messages " +
+		"between members are slower for the whole run, and a UDP datagram counts as one packet. Hunts only use this fault with etcd",
 	Levers: []Lever{Links, Packets}, Least: 2, Target: at("leader"),
 	Shapes:  []string{"loss", "cut", "repeat", "reorder", lossOut, lossIn},
 	amounts: amounts{lossOut: aShare, lossIn: aShare, "loss": aShare, "repeat": aShare, "reorder": aShare},

@@ -32,9 +32,9 @@ var partition = Fault{
 		"split in two halves, and only the target can reach both. one-way-out: only messages from the target are blocked. one-way-in: only " +
 		"messages to the target are blocked. one-way: one of these two directions is blocked, chosen at random. link: only the link between " +
 		"two targets is cut, or between one target and a random other member. one-way-link: the same, but only for messages from the first one.",
-	Proof: "all affected links are cut, and bytes are waiting in them",
+	Proof: "all affected links are cut, and bytes are waiting in them or datagrams were dropped",
 	Limits: "connections stay open and recover within milliseconds, whereas TCP needs seconds after real packet loss. Bytes that reached a member " +
-		"before the cut are still delivered",
+		"before the cut are still delivered. UDP datagrams are dropped",
 	Levers: []Lever{Links}, Least: 2,
 	Shapes: []string{isolate, majorityMinority, majoritiesRing, bridge, oneWay, oneWayOut, oneWayIn, oneLink, oneWayLink},
 	draws: []choice{
@@ -212,26 +212,35 @@ func dropping(c *cluster.Cluster, links []link, mend Heal) Heal {
 	}
 }
 
-// stuck is the Verify of cuts: all links are cut, and at least one holds bytes. Without these, the cut had no effect on
-// the members.
+// stuck is the Verify of cuts: all links are cut, and at least one holds bytes or has dropped a datagram. Otherwise, the cut had no
+// effect on the members.
 func stuck(network cluster.Network, links []link) (string, bool) {
 	type held struct {
 		link
 		bytes int64
 	}
 	var full []held
+	var dropped int64
 	for _, l := range links {
 		t := network.Traffic(l.from, l.to)
 		if !t.Cut {
 			return fmt.Sprintf("%s to %s is not cut", l.from, l.to), false
 		}
+		dropped += t.Dropped
 		if t.Held > 0 {
 			full = append(full, held{l, t.Held})
 		}
+	}
+	if len(full) == 0 && dropped > 0 {
+		return fmt.Sprintf("%d links cut; datagrams dropped: %d", len(links), dropped), true
 	}
 	if len(full) == 0 {
 		return fmt.Sprintf("%d links cut, nothing held in them", len(links)), false
 	}
 	most := slices.MaxFunc(full, func(a, b held) int { return cmp.Compare(a.bytes, b.bytes) })
-	return fmt.Sprintf("%d links cut, bytes held in %d of them; %s to %s holds %d", len(links), len(full), most.from, most.to, most.bytes), true
+	evidence := fmt.Sprintf("%d links cut, bytes held in %d of them; %s to %s holds %d", len(links), len(full), most.from, most.to, most.bytes)
+	if dropped > 0 {
+		evidence += fmt.Sprintf("; datagrams dropped: %d", dropped)
+	}
+	return evidence, true
 }

@@ -8,6 +8,8 @@ type Traffic struct {
 	Passed int64 // bytes delivered
 	Held   int64 // bytes that arrived at the link but aren't delivered yet
 	Cut    bool
+	// Dropped counts the UDP datagrams that the current cut has dropped.
+	Dropped int64
 }
 
 // Straggler is one connection that is held, while the others of its link go on.

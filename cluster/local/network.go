@@ -3,6 +3,7 @@ package local
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 
@@ -33,14 +34,11 @@ func (m *Machine) Reserve(_ context.Context, socket string) (machine.Port, error
 
 // Reclaim implements machine.Reclaimer. Port 0 is any that is free.
 func (m *Machine) Reclaim(port uint16) (machine.Port, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
 	addr, held, err := reservePort(m.IP.As4(), port)
 	if err != nil {
 		return machine.Port{}, fmt.Errorf("reserve a port at %s: %w", m.IP, err)
 	}
-	m.held = append(m.held, held)
-	return machine.Port{Network: "tcp", Addr: addr, Near: addr}, nil
+	return m.hold(addr, held), nil
 }
 
 // socketPath returns a path to a socket that is short enough for this process. Members use names relative to their working directory.
@@ -65,6 +63,15 @@ func (m *Machine) Links() machine.Links { return fabricLinks{m.Fabric} }
 
 // fabricLinks implements machine.Links.
 type fabricLinks struct{ *links.Fabric }
+
+// Listen opens a link, which also carries UDP if it connects two members.
+func (f fabricLinks) Listen(from, to history.NodeID, network, addr string) (string, error) {
+	peer, err := netip.ParseAddrPort(addr)
+	if err != nil || from == history.Clients {
+		return f.Fabric.Listen(from, to, network, addr)
+	}
+	return f.ListenPeer(from, to, peer)
+}
 
 func (f fabricLinks) Proxy(from history.NodeID, routes []machine.Route) (string, error) {
 	for _, r := range routes {

@@ -38,7 +38,7 @@ func (g *Group) ReadMessages(protocol *links.Protocol) cluster.Messages {
 }
 
 // UsePackets carries the links between members through a network of packets. Where that isn't possible, the cluster has no such lever.
-// It must be called before the first link is opened.
+// It must be called before Separate, and before the first link is opened.
 func (g *Group) UsePackets(ctx context.Context) error {
 	if g.spec.Direct || !g.oneFabric() {
 		return nil
@@ -47,13 +47,14 @@ func (g *Group) UsePackets(ctx context.Context) error {
 	for _, m := range g.order {
 		ids = append(ids, m.ID())
 	}
-	network, err := packets.Open(ctx, ids, g.networkKeeper(""))
+	network, err := packets.Open(ctx, ids, g.networkKeeper(""), g.dialMember)
 	if err != nil {
 		const hint = "the fault packets needs network namespaces and /dev/net/tun"
 		return &cluster.EnvironmentError{Doing: "make a network of packets", Err: err, Hint: hint}
 	}
 	g.packets = network
 	g.fabric.Dial = network.Dial
+	g.fabric.DisturbDatagram = network.DisturbDatagram
 	return nil
 }
 
@@ -139,6 +140,7 @@ func (n networkLever) Traffic(from, to history.NodeID) (sum cluster.Traffic) {
 	for _, part := range parts {
 		sum.Passed += part.Passed
 		sum.Held += part.Held
+		sum.Dropped += part.Dropped
 		sum.Cut = sum.Cut || part.Cut
 	}
 	return sum

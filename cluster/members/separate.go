@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
+	"syscall"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 )
 
@@ -33,9 +36,10 @@ func (g *Group) Separate(ctx context.Context) error {
 		m.network = space
 		g.networks = append(g.networks, space)
 	}
-	g.fabric.Dial = func(ctx context.Context, _, to history.NodeID, _, address string) (net.Conn, error) {
-		return g.Processes[to].network.Dial(ctx, address)
+	if g.packets == nil { // otherwise, that network calls dialMember
+		g.fabric.Dial = g.dialMember
 	}
+	g.fabric.ListenUDP = g.listenUDP
 	for _, from := range g.order {
 		for _, to := range g.order {
 			if err := g.connect(from, to); err != nil {
@@ -46,7 +50,7 @@ func (g *Group) Separate(ctx context.Context) error {
 	return nil
 }
 
-// connect opens links from a member to all ports of another one. In the member's own network, it reserves the ports for it.
+// connect opens TCP and UDP links from a member to all ports of another one. In the member's own network, it reserves the ports for it.
 func (g *Group) connect(from, to *Member) error {
 	for _, port := range to.ports {
 		if from == to {
@@ -64,6 +68,40 @@ func (g *Group) connect(from, to *Member) error {
 		if err := g.fabric.Carry(l, from.ID(), to.ID(), "tcp", port.Addr); err != nil {
 			return err
 		}
+		addr := netip.MustParseAddrPort(port.Addr) // Listen has parsed it
+		socket, err := from.network.ListenUDP(addr)
+		if err != nil {
+			return err
+		}
+		if err := g.fabric.CarryUDP(socket, from.ID(), to.ID(), addr); err != nil {
+			return err
+		}
 	}
 	return nil
 }
+
+// dialMember connects to a member's listener. If members have their own networks and addresses, it sees the sender's address.
+func (g *Group) dialMember(ctx context.Context, from, to history.NodeID, network, address string) (net.Conn, error) {
+	if len(g.networks) == 0 {
+		return budget.Dial(ctx, network, address)
+	}
+	sender, receiver := g.Processes[from], g.Processes[to]
+	if sender == nil || sender.ip() == receiver.ip() {
+		return receiver.network.Dial(ctx, address)
+	}
+	return receiver.network.DialFrom(ctx, sender.ip(), address)
+}
+
+// listenUDP opens a socket in one member's network at the address of another member's socket. If that port is taken, it uses another
+// one, as a NAT does.
+func (g *Group) listenUDP(from, to history.NodeID, port uint16) (*net.UDPConn, error) {
+	network, ip := g.Processes[from].network, g.Processes[to].ip()
+	socket, err := network.ListenUDP(netip.AddrPortFrom(ip, port))
+	if errors.Is(err, syscall.EADDRINUSE) {
+		return network.ListenUDP(netip.AddrPortFrom(ip, 0))
+	}
+	return socket, err
+}
+
+// ip returns the address of the ports of a member that has its own network.
+func (m *Member) ip() netip.Addr { return netip.MustParseAddrPort(m.ports[0].Addr).Addr() }

@@ -23,11 +23,13 @@ type edge struct {
 	lifted        chan struct{} // closed when this rate no longer holds
 	rng           *rand.Rand
 	stragglers    []*straggler // that wait for a connection, or hold one
+	datagramBytes int          // the memory that delayed datagrams take
 
 	clear   atomic.Bool // neither cut nor delayed: streams without a queue may pass at once
 	arrived atomic.Int64
 	passed  atomic.Int64 // bytes
 	held    atomic.Int64 // bytes
+	dropped atomic.Int64 // datagrams, during the current cut
 }
 
 func newEdge(rng *rand.Rand) *edge {
@@ -43,6 +45,9 @@ func (e *edge) pass(limit int64) {
 	if limit > e.limit {
 		close(e.raised)
 		e.raised = make(chan struct{})
+	}
+	if limit == everything {
+		e.dropped.Store(0)
 	}
 	e.limit = limit
 	e.changed()

@@ -8,6 +8,8 @@
 //
 // Bytes that reached the receiver's socket before a cut are delivered. The proxy accepts connections across a cut, so
 // the client gets no answer instead of an error.
+//
+// UDP datagrams between members pass the same edges. A cut edge drops them, and a delayed one may reorder them.
 package links
 
 import (
@@ -39,6 +41,12 @@ type pair struct{ from, to history.NodeID }
 type Fabric struct {
 	// Dial connects one member to another; nil = through this machine's own network. It is set before the first link is opened.
 	Dial func(ctx context.Context, from, to history.NodeID, network, addr string) (net.Conn, error)
+	// ListenUDP opens the socket at which one member reaches a port of another; nil = any port in this machine's own network. It is set
+	// before the first link is opened.
+	ListenUDP func(from, to history.NodeID, port uint16) (*net.UDPConn, error)
+	// DisturbDatagram says how many copies of the next datagram arrive, and how late; nil = one, on time. It is set before the first link
+	// is opened.
+	DisturbDatagram func(from, to history.NodeID) (copies int, late time.Duration)
 	// Protocol recognizes the messages between members; nil = there are only bytes. It is set before the first link is opened.
 	Protocol *Protocol
 	// Secrets open the encrypted connections between members; nil = they pass as bytes. It is set before the first link is opened.
@@ -52,6 +60,8 @@ type Fabric struct {
 	wg   sync.WaitGroup
 
 	reclaims bool // the budget calls Reclaim
+
+	udp udpProxies
 
 	watching sync.Mutex // one message at a time
 	watchers []*watcher
@@ -71,6 +81,7 @@ func New(log *slog.Logger) *Fabric {
 	f := &Fabric{
 		log: log, ctx: ctx, stop: stop,
 		edges: map[pair]*edge{}, hosts: map[string]target{}, conns: map[*conn]struct{}{},
+		udp: udpProxies{routes: map[udpRoute]*udpProxy{}},
 	}
 	f.reclaims = budget.Process.Register(f)
 	return f
@@ -256,12 +267,13 @@ func (f *Fabric) MendAll() error {
 // Traffic returns the counters of an edge.
 func (f *Fabric) Traffic(from, to history.NodeID) levers.Traffic {
 	e := f.edge(from, to)
-	return levers.Traffic{Passed: e.passed.Load(), Held: e.held.Load(), Cut: e.isCut()}
+	return levers.Traffic{Passed: e.passed.Load(), Held: e.held.Load(), Cut: e.isCut(), Dropped: e.dropped.Load()}
 }
 
 // Close ends all listeners and connections, and waits for their goroutines.
 func (f *Fabric) Close() error {
 	budget.Process.Unregister(f)
+	f.udp.close()
 	f.mu.Lock()
 	f.closed = true
 	f.stop()

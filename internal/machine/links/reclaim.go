@@ -10,8 +10,9 @@ import (
 )
 
 // Reclaim closes the connections that clients have given up. Each timeout at a member that is paused or cut off leaves one behind, which
-// otherwise stays open until the member has seen its end.
+// otherwise stays open until the member has seen its end. It also closes idle UDP proxies.
 func (f *Fabric) Reclaim() {
+	f.udp.closeIdle()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for c := range f.conns {

@@ -16,9 +16,12 @@ import (
 // ready is the keeper's first message. Any other one is the reason why there is no network.
 const ready = "ready"
 
+// The messages that ask the keeper for a socket.
+const tcpSocket, udpSocket = "t", "u"
+
 // MaybeKeep keeps a network if this process was started for that, and reports whether it did. Call it first in main, and in TestMain
 // if tests open networks. The keeper's standard input is a socket, on which it answers each message with a descriptor: an address of four
-// bytes with the end of a new tunnel, and any other message with a TCP socket.
+// bytes with the end of a new tunnel, udpSocket with a UDP socket, and any other message with a TCP socket.
 func MaybeKeep() bool {
 	if keeps = true; os.Getenv(Env) != "1" {
 		return false
@@ -45,10 +48,13 @@ func MaybeKeep() bool {
 		if n == 0 || err != nil {
 			return true // the harness has ended, or needs the network no longer
 		}
-		if n == len(request) {
+		switch {
+		case n == len(request):
 			err = handTunnel(harness, [4]byte(request))
-		} else {
-			err = hand(harness)
+		case string(request[:n]) == udpSocket:
+			err = hand(harness, syscall.SOCK_DGRAM)
+		default:
+			err = hand(harness, syscall.SOCK_STREAM)
 		}
 		if err != nil {
 			return true
@@ -57,8 +63,8 @@ func MaybeKeep() bool {
 }
 
 // hand sends a new socket, or the reason why there is none.
-func hand(to *net.UnixConn) error {
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, 0)
+func hand(to *net.UnixConn, socketType int) error {
+	fd, err := syscall.Socket(syscall.AF_INET, socketType|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, 0)
 	if err != nil {
 		return procs.Hand(to, 0, os.NewSyscallError("socket", err))
 	}

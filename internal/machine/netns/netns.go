@@ -1,4 +1,4 @@
-// Package netns gives processes a network of their own, in which only 127.0.0.1 exists. Nothing enters or leaves it, except through
+// Package netns gives processes a network of their own, in which only loopback exists. Nothing enters or leaves it, except through
 // sockets that this package opens there for the harness.
 //
 // It uses network namespaces of Linux. A process of this same program, the keeper, holds the namespace open and makes the sockets, so

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 	"os"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
@@ -30,6 +31,12 @@ func (*Space) Listen(string) (net.Listener, error) { return nil, errSystem }
 
 // Dial returns an error.
 func (*Space) Dial(context.Context, string) (net.Conn, error) { return nil, errSystem }
+
+// DialFrom returns an error.
+func (*Space) DialFrom(context.Context, netip.Addr, string) (net.Conn, error) { return nil, errSystem }
+
+// ListenUDP returns an error.
+func (*Space) ListenUDP(netip.AddrPort) (*net.UDPConn, error) { return nil, errSystem }
 
 // Tunnel returns an error.
 func (*Space) Tunnel(string) (*os.File, error) { return nil, errSystem }

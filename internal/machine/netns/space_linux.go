@@ -90,7 +90,7 @@ func (s *Space) await(ctx context.Context) error {
 }
 
 // socket returns a new TCP socket in this network.
-func (s *Space) socket() (*os.File, error) { return s.request([]byte("?")) }
+func (s *Space) socket() (*os.File, error) { return s.request([]byte(tcpSocket)) }
 
 // request asks the keeper for a descriptor.
 func (s *Space) request(what []byte) (*os.File, error) {
@@ -160,8 +160,35 @@ func (s *Space) Listen(address string) (net.Listener, error) {
 	return net.FileListener(f)
 }
 
+// ListenUDP opens a UDP socket at an IPv4 address in this network.
+func (s *Space) ListenUDP(address netip.AddrPort) (*net.UDPConn, error) {
+	f, err := s.request([]byte(udpSocket))
+	if err != nil {
+		return nil, fmt.Errorf("listen for UDP at %s: %w", address, err)
+	}
+	defer f.Close() // the connection has its own handle
+	if err := bind(f, address); err != nil {
+		return nil, fmt.Errorf("listen for UDP at %s: %w", address, err)
+	}
+	conn, err := net.FilePacketConn(f)
+	if err != nil {
+		return nil, err
+	}
+	return conn.(*net.UDPConn), nil
+}
+
+func bind(f *os.File, address netip.AddrPort) error {
+	at := &syscall.SockaddrInet4{Port: int(address.Port()), Addr: address.Addr().As4()}
+	return control(f, func(fd int) error { return syscall.Bind(fd, at) })
+}
+
 // Dial connects to a process in this network.
 func (s *Space) Dial(ctx context.Context, address string) (net.Conn, error) {
+	return s.DialFrom(ctx, netip.Addr{}, address)
+}
+
+// DialFrom is Dial with a source address. The zero value leaves that to the kernel.
+func (s *Space) DialFrom(ctx context.Context, source netip.Addr, address string) (net.Conn, error) {
 	to, err := parse(address)
 	if err != nil {
 		return nil, err
@@ -171,6 +198,11 @@ func (s *Space) Dial(ctx context.Context, address string) (net.Conn, error) {
 		return nil, fmt.Errorf("dial %s: %w", address, err)
 	}
 	defer f.Close() // the connection has its own handle
+	if source.IsValid() {
+		if err := bind(f, netip.AddrPortFrom(source, 0)); err != nil {
+			return nil, fmt.Errorf("dial %s from %s: %w", address, source, err)
+		}
+	}
 	defer context.AfterFunc(ctx, func() { _ = f.SetDeadline(time.Unix(1, 0)) })()
 	if err := connect(f, to); err != nil {
 		return nil, fmt.Errorf("dial %s: %w", address, errors.Join(err, ctx.Err()))

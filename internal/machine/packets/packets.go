@@ -37,12 +37,16 @@ const (
 // Count is what became of the packets from one node to another.
 type Count struct{ Passed, Lost, Repeated, Reordered int64 }
 
+// DialFunc connects to a listener of one node on behalf of another.
+type DialFunc func(ctx context.Context, from, to history.NodeID, network, addr string) (net.Conn, error)
+
 // Network connects nodes. Its methods are safe for concurrent use.
 type Network struct {
-	nodes  []node
-	ctx    context.Context // ends with the network
-	cancel context.CancelFunc
-	wg     sync.WaitGroup
+	nodes   []node
+	lastHop DialFunc
+	ctx     context.Context // ends with the network
+	cancel  context.CancelFunc
+	wg      sync.WaitGroup
 }
 
 type node struct {
@@ -58,11 +62,15 @@ type node struct {
 type course struct {
 	rule                              atomic.Pointer[levers.Disturbance]
 	passed, lost, repeated, reordered atomic.Int64
+
+	mu  sync.Mutex
+	rng *rand.Rand
 }
 
 // Open makes a network for these nodes, 250 at most. The command says how the keepers of the namespaces are named, logged, and recorded.
-func Open(ctx context.Context, ids []history.NodeID, keeper procs.Command) (*Network, error) {
-	n := &Network{nodes: make([]node, len(ids))}
+// lastHop connects to the nodes' listeners.
+func Open(ctx context.Context, ids []history.NodeID, keeper procs.Command, lastHop DialFunc) (*Network, error) {
+	n := &Network{nodes: make([]node, len(ids)), lastHop: lastHop}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	for i, id := range ids {
 		keeper.Name = "network of " + string(id)
@@ -72,8 +80,8 @@ func Open(ctx context.Context, ids []history.NodeID, keeper procs.Command) (*Net
 	}
 	for i := range n.nodes {
 		from := &n.nodes[i]
-		n.wg.Go(func() { n.route(from, rand.New(rand.NewPCG(uint64(i), 0))) })
-		n.wg.Go(func() { n.accept(from.relay) })
+		n.wg.Go(func() { n.route(from) })
+		n.wg.Go(func() { n.accept(from) })
 	}
 	return n, nil
 }
@@ -82,6 +90,7 @@ func (x *node) open(ctx context.Context, id history.NodeID, number, all int, kee
 	x.id, x.addr, x.to = id, fmt.Sprintf("10.77.0.%d", number+1), make([]course, all)
 	for i := range x.to {
 		x.to[i].rule.Store(new(levers.Disturbance))
+		x.to[i].rng = rand.New(rand.NewPCG(uint64(number), uint64(i)))
 	}
 	if x.space, err = netns.Open(ctx, keeper); err != nil {
 		return err
@@ -94,7 +103,7 @@ func (x *node) open(ctx context.Context, id history.NodeID, number, all int, kee
 }
 
 // route passes on the packets of one node, until its tunnel is closed.
-func (n *Network) route(from *node, rng *rand.Rand) {
+func (n *Network) route(from *node) {
 	packet := make([]byte, packetBytes)
 	for {
 		size, err := from.tunnel.Read(packet)
@@ -108,23 +117,46 @@ func (n *Network) route(from *node, rng *rand.Rand) {
 		if to < 0 || to >= len(n.nodes) {
 			continue
 		}
-		c, tunnel := &from.to[to], n.nodes[to].tunnel
-		switch rule, luck := c.rule.Load(), rng.Float64(); {
-		case luck < rule.Lose:
-			c.lost.Add(1)
-			continue
-		case luck < rule.Lose+rule.Reorder:
-			c.reordered.Add(1)
+		tunnel := n.nodes[to].tunnel
+		copies, delay := from.to[to].draw()
+		if delay > 0 {
 			copied := slices.Clone(packet[:size])
-			time.AfterFunc(time.Duration(rng.Int64N(int64(late))), func() { _, _ = tunnel.Write(copied) })
+			time.AfterFunc(delay, func() { _, _ = tunnel.Write(copied) })
 			continue
-		case luck < rule.Lose+rule.Reorder+rule.Repeat:
-			c.repeated.Add(1)
-			_, _ = tunnel.Write(packet[:size])
 		}
-		c.passed.Add(1)
-		_, _ = tunnel.Write(packet[:size]) // a full queue loses packets, as everywhere
+		for range copies {
+			_, _ = tunnel.Write(packet[:size]) // a full queue loses packets, as everywhere
+		}
 	}
+}
+
+// draw decides how many copies of the next packet arrive, and how late, and counts the outcome.
+func (c *course) draw() (copies int, delay time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	copies = 1
+	switch rule, luck := c.rule.Load(), c.rng.Float64(); {
+	case luck < rule.Lose:
+		c.lost.Add(1)
+		return 0, 0
+	case luck < rule.Lose+rule.Reorder:
+		c.reordered.Add(1)
+		return 1, time.Duration(c.rng.Int64N(int64(late)))
+	case luck < rule.Lose+rule.Reorder+rule.Repeat:
+		c.repeated.Add(1)
+		copies = 2
+	}
+	c.passed.Add(1)
+	return copies, 0
+}
+
+// DisturbDatagram treats a datagram that the caller carries as one packet. It returns how many copies arrive, and how late.
+func (n *Network) DisturbDatagram(from, to history.NodeID) (copies int, delay time.Duration) {
+	i, j := n.find(from), n.find(to)
+	if i < 0 || j < 0 {
+		return 1, 0
+	}
+	return n.nodes[i].to[j].draw()
 }
 
 func (n *Network) find(id history.NodeID) int {
@@ -161,14 +193,14 @@ func (n *Network) Disturbed(from, to history.NodeID) int64 {
 func (n *Network) Dial(ctx context.Context, from, to history.NodeID, network, addr string) (net.Conn, error) {
 	i, j := n.find(from), n.find(to)
 	if i < 0 || j < 0 {
-		return budget.Dial(ctx, network, addr)
+		return n.lastHop(ctx, from, to, network, addr)
 	}
 	conn, err := n.nodes[i].space.Dial(ctx, fmt.Sprintf("%s:%d", n.nodes[j].addr, relayPort))
 	if err != nil {
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
-	err = ask(conn, network+" "+addr)
+	err = ask(conn, string(from)+" "+network+" "+addr)
 	if !stop() {
 		err = errors.Join(err, ctx.Err())
 	}
@@ -179,7 +211,7 @@ func (n *Network) Dial(ctx context.Context, from, to history.NodeID, network, ad
 	return conn, nil
 }
 
-// ask names the listener to the relay, and waits until it is connected.
+// ask names the sender and the listener to the relay, and waits until it is connected.
 func ask(conn net.Conn, target string) error {
 	if _, err := conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(target))), target...)); err != nil {
 		return err
@@ -192,9 +224,9 @@ func ask(conn net.Conn, target string) error {
 }
 
 // accept connects what arrives at a node with its listeners.
-func (n *Network) accept(relay net.Listener) {
+func (n *Network) accept(at *node) {
 	for {
-		conn, err := relay.Accept()
+		conn, err := at.relay.Accept()
 		if err != nil {
 			_ = budget.Process.Observe(err)
 			return
@@ -202,12 +234,12 @@ func (n *Network) accept(relay net.Listener) {
 		n.wg.Go(func() {
 			defer conn.Close()
 			defer context.AfterFunc(n.ctx, func() { conn.Close() })()
-			n.relay(conn)
+			n.relay(conn, at.id)
 		})
 	}
 }
 
-func (n *Network) relay(conn net.Conn) {
+func (n *Network) relay(conn net.Conn, to history.NodeID) {
 	size := make([]byte, 2)
 	if _, err := io.ReadFull(conn, size); err != nil {
 		return
@@ -216,8 +248,9 @@ func (n *Network) relay(conn net.Conn) {
 	if _, err := io.ReadFull(conn, target); err != nil {
 		return
 	}
-	network, addr, _ := strings.Cut(string(target), " ")
-	member, err := budget.Dial(n.ctx, network, addr)
+	from, listener, _ := strings.Cut(string(target), " ")
+	network, addr, _ := strings.Cut(listener, " ")
+	member, err := n.lastHop(n.ctx, history.NodeID(from), to, network, addr)
 	if err != nil {
 		return
 	}

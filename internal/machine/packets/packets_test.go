@@ -4,6 +4,7 @@ package packets
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"net"
 	"os"
@@ -26,7 +27,13 @@ func TestMain(m *testing.M) {
 
 // Connections arrive whole, whatever happens to their packets, and nothing passes when all of them are lost.
 func TestNetwork(t *testing.T) {
-	n, err := Open(t.Context(), []history.NodeID{"n1", "n2"}, procs.Command{Log: filepath.Join(t.TempDir(), "log")})
+	dial := func(ctx context.Context, from, to history.NodeID, network, addr string) (net.Conn, error) {
+		if from != "n1" || to != "n2" {
+			t.Errorf("the last hop is from %s to %s, want n1 to n2", from, to)
+		}
+		return new(net.Dialer).DialContext(ctx, network, addr)
+	}
+	n, err := Open(t.Context(), []history.NodeID{"n1", "n2"}, procs.Command{Log: filepath.Join(t.TempDir(), "log")}, dial)
 	tier.Needs(t, "network namespaces", err)
 	defer n.Close()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
