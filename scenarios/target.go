@@ -177,7 +177,8 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"settings", "values that runs may choose for `{setting.name}`, such as snapshot thresholds; the first one is the default, and `target.vary` draws one from the seed, as hunts do", storeSettings{&s.Settings}},
 		{"env", "environment variables of the members; they also get PATH, HOME, TMPDIR, and the variables that make Python, Rust, and UBSan print stacks", namedTexts{texts{&s.Env}}},
 		{"files", "texts of files to write into a member's working directory before its first start", textFiles{texts{&s.Files}}},
-		{"ports", "names of the ports on which a member listens; the first one is for clients", portNames{&s.Ports}},
+		{"ports", "names of the ports on which a member listens; the first one is for clients. `cql=9042` fixes a number, and " +
+			"`grpc=client+1000` derives it", portNames{&s.Ports, &s.PortNumbers}},
 		{"peers", "the list of members that each member gets as `{peers}`", object{
 			{"each", "how a member is written in the list", text{&s.Peers.Each}},
 			{"join", "separator between the entries of two members; with a space, an argument that is only `{peers}` becomes several", text{&s.Peers.Join}},
@@ -327,8 +328,11 @@ func (v storeSettings) schema() schema {
 
 func (v storeSettings) form() string { return "lists of values by name" }
 
-// portNames are the names of a member's ports.
-type portNames struct{ to *[]string }
+// portNames are the names of a member's ports, each with an optional number after an equals sign.
+type portNames struct {
+	to      *[]string
+	numbers *map[string]string
+}
 
 var portForm = regexp.MustCompile(`^[a-z0-9-]+$`)
 
@@ -341,14 +345,33 @@ func (v portNames) read(p *parser, n *yaml.Node) {
 	if len(*v.to) == 0 {
 		p.problem(n, p.inside()+" needs at least one name, for the clients' port")
 	}
-	for _, name := range *v.to {
+	numbers := map[string]string{}
+	for i, entry := range *v.to {
+		name, number, hasNumber := strings.Cut(entry, "=")
+		name = strings.TrimSpace(name)
+		if slices.Contains((*v.to)[:i], name) {
+			p.problem(n, fmt.Sprintf("port %q is named twice", name))
+		}
+		(*v.to)[i] = name
+		if hasNumber {
+			numbers[name] = strings.TrimSpace(number)
+			*v.numbers = numbers
+		}
 		if !portForm.MatchString(name) {
-			p.problem(n, fmt.Sprintf("port %q: expected a name of lower-case letters, digits, and dashes; Whitewater chooses the numbers", name))
+			p.problem(n, fmt.Sprintf("port %q: expected a name of lower-case letters, digits, and dashes, as in raft, cql=9042, or grpc=client+1000", name))
 		}
 	}
 }
 
-func (v portNames) write() *yaml.Node { return wordList{to: v.to}.write() }
+func (v portNames) write() *yaml.Node {
+	entries := slices.Clone(*v.to)
+	for i, name := range entries {
+		if number, given := (*v.numbers)[name]; given {
+			entries[i] += "=" + number
+		}
+	}
+	return wordList{to: &entries}.write()
+}
 
 func (v portNames) schema() schema { return wordList{what: "port"}.schema() }
 

@@ -237,6 +237,8 @@ func (s *Store) Check() (problems []Problem) {
 			say("presets."+preset.Name, s.CheckSettings(choice.Args))
 		}
 	}
+	_, err := s.portLayout()
+	say("ports", err)
 	trial := s.trial()
 	value := func(name string) (string, error) {
 		if name == "peers" && s.Peers.Each != "" {
@@ -252,7 +254,7 @@ func (s *Store) Check() (problems []Problem) {
 			}
 		}
 	}
-	_, err := expand(s.Peers.Each, func(name string) (string, error) { return trial.peer(&trial.all[0], &trial.all[0], name) })
+	_, err = expand(s.Peers.Each, func(name string) (string, error) { return trial.peer(&trial.all[0], &trial.all[0], name) })
 	say("peers.each", err)
 	check("command", s.Command...)
 	check("first-args", s.FirstArgs...)

@@ -116,6 +116,11 @@ func (r *system) start(ctx context.Context, all []*members.Member) error {
 	if err := r.reserveAll(ctx, all); err != nil {
 		return err
 	}
+	if r.spec.Packets {
+		if err := r.group.UsePackets(ctx); err != nil {
+			return err
+		}
+	}
 	if r.spec.Net {
 		if err := r.separate(ctx); err != nil {
 			return err
@@ -191,6 +196,9 @@ func (r *system) await(ctx context.Context, missing func(context.Context) error)
 			if err := r.group.Processes[p.id].Died(); err != nil {
 				if strings.Contains(strings.ToLower(strings.Join(err.Tail, "\n")), "address already in use") {
 					err.Hint = "the port is reserved for this member: the server must set SO_REUSEADDR before it listens"
+					if layout, _ := r.portLayout(); layout.HasFixed() {
+						err.Hint += ", and listen on {host} only, because the other members have the same port number"
+					}
 				}
 				return err
 			}

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/netip"
 	"os"
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/ports"
 )
 
 // AddressesFile has the members' addresses in a run that checks power cuts. Many stores keep these in their data, so a launch in a folder
@@ -50,11 +52,12 @@ func (r *system) reserveAll(ctx context.Context, all []*members.Member) error {
 func (r *system) reserve(ctx context.Context, m *members.Member, earlier map[string]string) (place, error) {
 	p := place{id: m.ID(), data: filepath.Join(m.Machine.Describe().Folder, m.Name, machine.Data), ports: map[string]string{},
 		nearPorts: map[string]string{}}
+	reserved, err := r.reservePorts(ctx, m, earlier)
+	if err != nil {
+		return p, err
+	}
 	for i, name := range r.Ports {
-		port, err := m.ReserveAgain(ctx, earlier[name])
-		if err != nil {
-			return p, err
-		}
+		port := reserved[i]
 		p.ports[name], p.nearPorts[name] = port.Addr, port.Near
 		r.owners[port.Addr] = p.id
 		if i == 0 {
@@ -62,4 +65,38 @@ func (r *system) reserve(ctx context.Context, m *members.Member, earlier map[str
 		}
 	}
 	return p, nil
+}
+
+// reservePorts returns a member's ports in the order of their names. Every machine can reserve single ports, so a whole layout is only
+// requested if it has fixed or derived numbers.
+func (r *system) reservePorts(ctx context.Context, m *members.Member, earlier map[string]string) (all []machine.Port, err error) {
+	if len(r.PortNumbers) > 0 {
+		layout, err := r.portLayout()
+		if err != nil {
+			return nil, fmt.Errorf("ports: %w", err)
+		}
+		return m.ReservePorts(ctx, ports.Request{Layout: layout, Earlier: r.parseAddresses(earlier)})
+	}
+	for _, name := range r.Ports {
+		port, err := m.ReserveAgain(ctx, earlier[name])
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, port)
+	}
+	return all, nil
+}
+
+func (s *Store) portLayout() (ports.Layout, error) { return ports.Parse(s.Ports, s.PortNumbers) }
+
+// parseAddresses returns the addresses of all ports in order, or nil if one is missing.
+func (s *Store) parseAddresses(byName map[string]string) (all []netip.AddrPort) {
+	for _, name := range s.Ports {
+		addr, err := netip.ParseAddrPort(byName[name])
+		if err != nil || !addr.Addr().Is4() {
+			return nil
+		}
+		all = append(all, addr)
+	}
+	return all
 }

@@ -42,6 +42,8 @@ type Store struct {
 	API     string   // EtcdAPI has the built-in client send the operations; "" = Client does
 	Levels  []Level  // the first one is the strictest, and the default
 	Faults  []string // that the store is made for; empty = all that are possible
+	// PortNumbers has the fixed and derived numbers by the names of their ports, such as "9042" or "client+1000".
+	PortNumbers map[string]string `json:",omitempty"`
 	// Described has the requests of a built-in client that takes the place of Client; nil = there is none.
 	Described *described.API `json:",omitempty"`
 	// Operator has the requests about members that the file describes beside a client program; nil = there are none.
