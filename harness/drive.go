@@ -36,6 +36,7 @@ func drive(ctx context.Context, run *live.Run) error {
 	watching, stopWatching := context.WithCancel(context.WithoutCancel(ctx))
 	defer run.Background.Wait()
 	defer stopWatching()
+	defer run.Rec.UpdateMeta(run.Limiter.Describe)
 	if run.Cluster.Lost == nil {
 		return carryOut(ctx, watching, run)
 	}
@@ -118,6 +119,7 @@ func loadAndBreak(ctx context.Context, run *live.Run, kind load.Kind) {
 	run.Rec.UpdateMeta(func(m *history.Meta) {
 		m.LoadEnd, m.Interrupted = min(end, run.LoadEnd()), ctx.Err() != nil
 		run.Reigns.Describe(m)
+		run.Limiter.Describe(m)
 	})
 	run.FinishedAt.Store(int64(end))
 }

@@ -42,6 +42,7 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 	if err != nil {
 		return err
 	}
+	run.NoteStartup(run.Startup + tried.FirstResponse)
 	if tried.Revision == 0 && c.Watch != nil {
 		return fmt.Errorf(`client %s supports watch, but its answers have no "rev"`, programs.Program.Name)
 	}
@@ -59,6 +60,9 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 		run.View = view.View{Offset: tried.Revision - 1}
 		run.View.Apply(c)
 		run.Rec.UpdateMeta(func(m *history.Meta) { m.RevisionOffset = run.View.Offset })
+	}
+	if run.StartsPrograms() && len(p.Schedule) > 0 { // any member may become the leader
+		follow, search = finder.Eagerly(follow), finder.Eagerly(search)
 	}
 	p.Dial, p.DialProbe = run.View.Dial(follow(programs.DialLoad)), run.View.Dial(search(programs.Dial))
 	run.DialWitness, run.DialMember, run.LeaderReads = run.View.Dial(programs.Dial), run.View.Dial(programs.DialBest), tried.Route.Reads

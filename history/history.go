@@ -184,6 +184,14 @@ type Meta struct {
 	// answered so much more slowly than at first that more clients wouldn't have helped.
 	Waited    int64 `json:"waited,omitempty"`
 	Congested int64 `json:"congested,omitempty"`
+	// RateLimit is the lowest limit, in requests per second, at which planned operations were dropped; 0 = none were. RateLowered says that
+	// the limit followed the store's capacity, and wasn't the scenario's own.
+	RateLimit   float64 `json:"rate_limit,omitempty"`
+	RateLowered bool    `json:"rate_lowered,omitempty"`
+	// FloodedUntil is until when an overloaded store may have worked on requests that had timed out; 0 = it never had many of those.
+	FloodedUntil time.Duration `json:"flooded_until,omitempty"`
+	// Startup is how long the store took from its launch until it served requests; 0 = not measured.
+	Startup time.Duration `json:"startup,omitempty"`
 	// SerialClient says that each client had a process of its own, because the client program works on one request at a time.
 	SerialClient bool `json:"serial_client,omitempty"`
 	// Failover says that clients went to another member while their own one accepted no connection; see Op.Answerer.

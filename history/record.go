@@ -129,8 +129,10 @@ type Reign struct {
 // TimeToRecover is how long members have at least to catch up once all faults are healed, and then again to serve a read.
 const TimeToRecover = 30 * time.Second
 
-// RecoveryTime is TimeToRecover, or longer for a store with slow elections: several in a row may fail.
-func (m *Meta) RecoveryTime() time.Duration { return max(TimeToRecover, 15*m.ElectionTimeout) }
+// RecoveryTime is TimeToRecover, or longer for a store with slow elections, of which several in a row may fail, or with a slow start.
+func (m *Meta) RecoveryTime() time.Duration {
+	return max(TimeToRecover, 15*m.ElectionTimeout, 3*m.Startup)
+}
 
 // Tempo returns the unit of the times that must allow for an election: the election timeout, but at least a second.
 func Tempo(electionTimeout time.Duration) time.Duration { return max(electionTimeout, time.Second) }

@@ -72,6 +72,8 @@ type Deps struct {
 	AfterStorm func(context.Context)
 	// Drain closes the caller's streams to a member that is about to stop gracefully, until resume is called; nil = it has none.
 	Drain func(history.NodeID) (resume func())
+	// Startup is how long the store took to start. Waits for members allow for it; 0 = it starts quickly.
+	Startup time.Duration
 }
 
 // Run carries out the schedule and returns when every fault is healed. When ctx ends, it heals active faults at once and
@@ -304,7 +306,7 @@ func (r *run) serves(ctx context.Context, n history.NodeID) bool {
 
 // inject starts a fault, and notes the result in its record. It returns how to end the fault, even if that has failed.
 func (r *run) inject(ctx context.Context, patience time.Duration, fault Fault, hit Hit, f *history.Fault) (heal Heal, struck bool) {
-	ctx, cancel := context.WithTimeout(ctx, patience+r.c.Data.Patience())
+	ctx, cancel := context.WithTimeout(ctx, patience+r.restartTime())
 	defer cancel()
 	hit.now, hit.drain = r.Now, r.Drain
 	heal, err := fault.Inject(ctx, r.c, hit)
@@ -318,11 +320,19 @@ func (r *run) inject(ctx context.Context, patience time.Duration, fault Fault, h
 	return heal, err == nil
 }
 
+// leaderTimeout returns how long a step waits for its targets. An earlier fault may have restarted them.
+func (r *run) leaderTimeout() time.Duration {
+	return max(targetPatience*r.tempo, 2*r.Startup.Round(time.Second))
+}
+
+// restartTime returns the extra time that members get to start again.
+func (r *run) restartTime() time.Duration { return r.c.Data.Patience() + 2*r.Startup }
+
 // heal ends a fault, and completes its record. It has its own time limit and doesn't end with the run.
 func (r *run) heal(ctx context.Context, patience time.Duration, heal Heal, hit Hit, f *history.Fault) {
 	f.Heal = r.Now()
 	if heal != nil {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(healTimeout, patience)+r.c.Data.Patience())
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(healTimeout, patience)+r.restartTime())
 		defer cancel()
 		if err := heal(ctx); err != nil {
 			fail(f, history.FailedToHeal, fmt.Errorf("heal: %w", err))
@@ -391,7 +401,7 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 	if byRole := step.Target.roles() != nil; byRole && r.c.Doomed != nil && step.Does(history.Kills) {
 		step.Target = cmp.Or(Target(r.c.Doomed()), step.Target)
 	}
-	for deadline := r.Now() + targetPatience*r.tempo; ; {
+	for deadline := r.Now() + r.leaderTimeout(); ; {
 		var leader history.NodeID
 		var term uint64
 		if !step.waits() || !named(step.Target) { // a member that is starting answers late, and the message wouldn't wait for that
@@ -414,7 +424,7 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 			return Hit{}, err
 		}
 		if r.Now() >= deadline {
-			return Hit{}, fmt.Errorf("%w, for %v", err, targetPatience*r.tempo)
+			return Hit{}, fmt.Errorf("%w, for %v", err, r.leaderTimeout())
 		}
 		if err := r.Until(ctx, r.Now()+askEvery); err != nil {
 			return Hit{}, err

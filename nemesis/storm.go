@@ -105,7 +105,7 @@ func (r *run) carryOutStorm(ctx context.Context, steps Schedule, first, id int) 
 		Step: fmt.Sprintf("at %v a storm of %d steps", steps[0].At, len(steps)),
 	}
 	r.Record(whole)
-	patience := servicePatience * r.tempo
+	patience := max(servicePatience*r.tempo, 2*r.Startup)
 	if recovered != nil {
 		patience -= r.awaitWrite(ctx, recovered, patience)
 		whole.Active = r.Now()
@@ -116,6 +116,10 @@ func (r *run) carryOutStorm(ctx context.Context, steps Schedule, first, id int) 
 	defer leave()
 	var passing, lasting sync.WaitGroup
 	leftOut := 0
+	var written <-chan struct{} // during the storm
+	if r.Service != nil && len(steps) > fewSteps {
+		written = r.Service.NextWrite()
+	}
 	for i, step := range steps {
 		if !r.wait(ctx, step.At+late, nil) {
 			break
@@ -125,6 +129,10 @@ func (r *run) carryOutStorm(ctx context.Context, steps Schedule, first, id int) 
 		}
 		if 2*leftOut >= len(steps) && !step.Stays && down() {
 			waited := r.awaitWrite(ctx, r.Service.NextWrite(), patience)
+			late, patience = late+waited, patience-waited
+		}
+		if i == len(steps)/2 && written != nil && !step.Stays {
+			waited := r.letServe(ctx, written, patience)
 			late, patience = late+waited, patience-waited
 		}
 		own, seed := s.runOf(r, first+i), r.Rand.Uint64()
@@ -160,6 +168,17 @@ func (r *run) awaitWrite(ctx context.Context, written <-chan struct{}, patience 
 	began := r.Now()
 	r.awaitChange(ctx, written, began+max(0, patience))
 	return r.Now() - began
+}
+
+// letServe interrupts a storm that has seen no write until the store has served for a while, and returns how long that took. Members that
+// start or elect slowly may otherwise be down from the first step to the last.
+func (r *run) letServe(ctx context.Context, written <-chan struct{}, patience time.Duration) time.Duration {
+	waited := r.awaitWrite(ctx, written, patience-r.tempo)
+	if waited == 0 {
+		return 0
+	}
+	_ = r.Until(ctx, r.Now()+r.tempo)
+	return waited + r.tempo
 }
 
 // end returns when all steps are planned to be over.

@@ -102,6 +102,23 @@ func TestAStormLetsUpWhileTheStoreDoesNotServe(t *testing.T) {
 	})
 }
 
+func TestAStormWithoutAnyWriteWaitsHalfway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, c := newFake(3)
+		s, written := newStage(), make(chan struct{})
+		s.more = func(d *nemesis.Deps) { d.Service = service{stage: s, written: written} }
+		at(25, func() { close(written) })
+		var lines []string
+		for second := 1; second <= 30; second++ {
+			lines = append(lines, fmt.Sprintf("at %ds for 500ms pause n2 storm", second))
+		}
+		got := s.run(t.Context(), c, lines...)
+		if before, after := got[14].Start, got[15].Start; before != 15*time.Second || after != 26*time.Second {
+			t.Errorf("the storm paused from %v until %v, want from 15s until 26s", before, after)
+		}
+	})
+}
+
 // syncs are the file operations of a fake cluster. A member that syncs sends a message 2 ms later.
 type syncs struct {
 	cluster.Network

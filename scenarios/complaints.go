@@ -111,6 +111,11 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	if g := s.Load.GiveUp; g > .5 {
 		say("load.give-up", "expected at most 0.5, got %v", g)
 	}
+	if limit := s.Load.MaxRate; limit > 0 && limit < 1 {
+		say("load.max-rate", "expected at least 1/s, got %v", limit)
+	} else if limit > 0 && len(s.Claims) > 0 {
+		say("load.max-rate", "can't be used with claims, because dropped operations would hide latency; lower load.rate instead")
+	}
 	if s.Load.Timeout <= 0 {
 		say("load.timeout", "must be above 0")
 	}

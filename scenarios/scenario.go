@@ -79,6 +79,8 @@ type Load struct {
 	Mixes          []MixChange    // changes of the mix during the measured load
 	Rate           units.Rate     // planned operations per second of all clients; 0 = closed loop
 	Stages         []Stage        // changes of the rate during the measured load
+	MaxRate        units.Rate     // limits all requests together, including probes and final reads; 0 = no limit
+	Adaptive       bool           // the limit follows the store's capacity
 	Arrival        string         // "poisson" or "constant"
 	Clients        units.Count
 	Conns          int  // number of connections, spread over the members and shared by the clients; 0 = one per client

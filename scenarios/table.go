@@ -72,6 +72,8 @@ func loadTable(l *Load, n Names) object {
 		{"mixes", "changes of the mix during the measured load, in order of time", mixes(&l.Mixes)},
 		{"rate", "total rate of operations of all clients, such as 2000/s (open loop); 0 = each client sends again as soon as it has an answer (closed loop)", rate(&l.Rate)},
 		{"stages", "changes of the rate, one after the other, from the start of the measured load; in each, it changes evenly", stages(&l.Stages)},
+		{"max-rate", "limit for all requests together, including probes and final reads; planned operations above it are dropped", optional{rate(&l.MaxRate), l.MaxRate > 0}},
+		{"adaptive", "lower the rate of all requests while the store can't keep up; not in simulations, or with claims", optional{boolean{&l.Adaptive}, l.Adaptive}},
 		{"arrival", "intervals between the operations of an open loop: random (poisson) or equal (constant)", choice{&l.Arrival, []string{"poisson", "constant"}}},
 		{"clients", "number of clients, each with one operation at a time; 4n = four per member; 8..500 = an open loop adds more as needed, up to 500", count(&l.Clients)},
 		{"conns", "number of connections, spread over the members and shared by the clients; 0 = one per client", integer(&l.Conns)},

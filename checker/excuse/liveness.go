@@ -119,6 +119,25 @@ var ofLiveness = []Excuse{
 		Covers:   func(h *history.History, _ *verdict.Finding) bool { return 2*h.Meta.LoadStart > h.Meta.RecoveryTime() },
 	},
 	{
+		Name:     "flooded-store",
+		Reason:   "the store got more requests than it could serve, and may still have been working them off; lower the rate",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: stuckKinds + "; " + stallKinds,
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			return f.From < h.Meta.FloodedUntil && f.At < h.Meta.FloodedUntil+h.Meta.RecoveryTime()
+		},
+	},
+	{
+		Name:     "restarted-client",
+		Reason:   "a process of the client program ended, and couldn't reach the store until it was started again",
+		Unknown:  true,
+		Symptoms: "recovery: no-answer, no-service; " + stallKinds,
+		Covers: func(h *history.History, _ *verdict.Finding) bool {
+			return slices.Contains(h.Meta.ClientFaultKinds, history.ClientGone) && shortage.Of(h) == ""
+		},
+	},
+	{
 		Name:     ClientOrProxy,
 		Reason:   "the members looked healthy, so the client program or the proxies may be at fault",
 		Guess:    true,

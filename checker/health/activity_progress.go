@@ -32,6 +32,7 @@ type progress struct {
 func newProgress(h *history.History) *progress {
 	phaser := history.NewPhaser(h.Faults, h.Meta.LoadStart, h.End())
 	p := &progress{h: h, tempo: history.Tempo(h.Meta.ElectionTimeout), phaser: phaser, last: h.Meta.LoadStart, excused: withoutMajority(h), ok: map[string]int{}}
+	p.tempo = max(p.tempo, 2*h.Meta.Startup/electing)
 	p.returns.Add(h.Meta.LoadStart)
 	p.returns.Add(h.Meta.LoadEnd)
 	return p
@@ -124,9 +125,19 @@ func (p *progress) judge(f *check.Findings) (lost time.Duration) {
 		name  string
 		limit time.Duration
 	}{{"quiet", lasting * p.tempo}, {"faulty", lasting * p.tempo}, {"recovery", recovering * p.tempo}} {
-		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit && n < enoughInPhase {
+		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit+p.timeForEnough() && n < enoughInPhase {
 			f.Doubt("idle-phase", "only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
 		}
 	}
 	return lost
+}
+
+// timeForEnough returns how much longer a phase must last under a rate limit. Probes use up to half of the limit, and faulty members get up
+// to half of the rest.
+func (p *progress) timeForEnough() time.Duration {
+	const requestsPerSuccess = 4
+	if p.h.Meta.RateLimit == 0 {
+		return 0
+	}
+	return time.Duration(requestsPerSuccess * enoughInPhase / p.h.Meta.RateLimit * float64(time.Second))
 }

@@ -33,7 +33,7 @@ func newStalls(h *history.History) *stalls {
 	}
 	s := &stalls{cluster: service{shortest: shortestStall(m)}, members: map[history.NodeID]*service{}}
 	if m.ElectionTimeout == 0 {
-		s.brief = &service{shortest: shortestStall(&history.Meta{ElectionTimeout: history.Tempo(0), Simulated: m.Simulated})}
+		s.brief = &service{shortest: shortestStall(&history.Meta{ElectionTimeout: history.Tempo(0), Simulated: m.Simulated, Startup: m.Startup})}
 	}
 	if h.Storm() != nil {
 		s.writes = &service{shortest: s.cluster.shortest}
@@ -47,15 +47,15 @@ func newStalls(h *history.History) *stalls {
 }
 
 // shortestStall returns for how long a majority may serve nothing. Stores also have timeouts that don't shrink with their election timeout:
-// etcd may wait 7 s for a lost request of its own, and that can happen twice.
+// etcd may wait 7 s for a lost request of its own, and that can happen twice. Members that were restarted also need their start-up time.
 func shortestStall(m *history.Meta) time.Duration {
 	switch election := history.Tempo(m.ElectionTimeout); {
 	case m.ElectionTimeout == 0:
-		return time.Minute
+		return max(time.Minute, 2*m.Startup)
 	case m.Simulated:
 		return 15 * election
 	default:
-		return 20 * election
+		return max(20*election, 2*m.Startup)
 	}
 }
 

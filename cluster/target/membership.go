@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
 // removal is what is known of a member that was removed.
@@ -20,17 +21,47 @@ type removal struct {
 
 // These limits are multiples of history.Tempo.
 const (
-	answerPatience = 3 // for the answer to a removal; a leader that is cut off may never give one
+	answerPatience = 3 // for the first answer to a removal; a leader that is cut off may never give one
 	againAfter     = 2 // until an accepted change that doesn't show is asked for again
 	joinPatience   = 5 // until a member begins again whose joining was disturbed, and that makes no progress
 )
 
 // ProposeRemoval implements cluster.Proposer.
 func (o operator) ProposeRemoval(ctx context.Context, leader, id history.NodeID) error {
+	return o.askToRemove(ctx, leader, id, o.removalTimeout())
+}
+
+func (o operator) removalTimeout() time.Duration {
+	return min(requestTimeout, answerPatience*o.tempo())
+}
+
+// attempts is what has come of the requests for one removal.
+type attempts struct {
+	refusals int // by the member to remove itself
+	timeouts int
+}
+
+// awaitRemoval is ProposeRemoval for a store that may be slow to answer. The timeout doubles whenever it has run out. A member that is asked
+// to leave gets the longest one at once, even if the load ends: it may exit afterwards, and can't be asked again.
+func (o operator) awaitRemoval(ctx context.Context, leader, id history.NodeID, tried *attempts) error {
+	const maxTimeout, maxDoublings = time.Minute, 3
+	doublings := min(tried.timeouts, maxDoublings)
+	if call := o.call(described.Remove); call != nil && call.To == ToMember {
+		ctx, doublings = context.WithoutCancel(ctx), maxDoublings
+	}
+	began, timeout := time.Now(), min(o.removalTimeout()<<doublings, maxTimeout)
+	err := o.askToRemove(ctx, leader, id, timeout)
+	if time.Since(began) >= timeout {
+		tried.timeouts++
+	}
+	return err
+}
+
+func (o operator) askToRemove(ctx context.Context, leader, id history.NodeID, timeout time.Duration) error {
 	p := o.probes[id]
 	p.leaving.Store(true)
 	p.spared.Store(false)
-	_, err := o.probes[leader].request(ctx, min(requestTimeout, answerPatience*o.tempo()), cluster.Question{F: cluster.AskRemove, Member: o.subject(id)})
+	_, err := o.probes[leader].request(ctx, timeout, cluster.Question{F: cluster.AskRemove, Member: o.subject(id)})
 	if err == nil {
 		p.accepted.Store(&acceptance{leader, time.Now()})
 	}
@@ -45,16 +76,16 @@ type acceptance struct {
 
 // Remove implements cluster.Upkeep. The member's process is left alone, so the store must cope with one that doesn't know of its removal.
 func (o operator) Remove(ctx context.Context, id history.NodeID) error {
-	refusals := 0
-	err := o.persist(ctx, func(s survey) error { return o.advanceRemoval(ctx, s, id, &refusals) })
+	var tried attempts
+	err := o.persist(ctx, func(s survey) error { return o.advanceRemoval(ctx, s, id, &tried) })
 	if err != nil && !errors.Is(err, errSpared) {
 		return fmt.Errorf("remove %s: %w", id, err)
 	}
 	return nil
 }
 
-// advanceRemoval takes the next step of a removal, and returns nil if none is left. It counts how often the member has refused to remove itself.
-func (o operator) advanceRemoval(ctx context.Context, s survey, id history.NodeID, refusals *int) error {
+// advanceRemoval takes the next step of a removal, and returns nil if none is left.
+func (o operator) advanceRemoval(ctx context.Context, s survey, id history.NodeID, tried *attempts) error {
 	const mostRefusals = 2
 	p, status := o.probes[id], s.said[s.leader]
 	accepted, listing := p.accepted.Load(), len(status.Members) > 0
@@ -65,20 +96,20 @@ func (o operator) advanceRemoval(ctx context.Context, s survey, id history.NodeI
 	if accepted != nil && accepted.by == s.leader && time.Since(accepted.at) < againAfter*o.tempo() {
 		return fmt.Errorf("%s answered that %s is removed, but its status doesn't show that", s.leader, id)
 	}
-	if s.leader == id && *refusals >= mostRefusals {
+	if s.leader == id && tried.refusals >= mostRefusals {
 		if s.lastTwoAgree() {
 			p.accepted.Store(nil)
 			p.leaving.Store(false)
 			p.spared.Store(true)
 			return hopeless{errSpared}
 		}
-		*refusals = 0
+		tried.refusals = 0
 		o.depose(ctx, s)
 		return fmt.Errorf("%s leads, and doesn't remove itself", id)
 	}
-	if err := o.ProposeRemoval(ctx, s.leader, id); err != nil {
+	if err := o.awaitRemoval(ctx, s.leader, id, tried); err != nil {
 		if s.leader == id {
-			*refusals++
+			tried.refusals++
 		}
 		return err
 	}
@@ -158,11 +189,11 @@ func (o operator) Add(ctx context.Context, id history.NodeID, learner bool) erro
 
 // renew completes a member's removal, and starts it again without its data.
 func (o operator) renew(ctx context.Context, p *prober) error {
-	id, refusals := p.member.ID(), 0
+	id, tried := p.member.ID(), attempts{}
 	var last survey
 	err := o.persist(ctx, func(s survey) error {
 		last = s
-		if err := o.advanceRemoval(ctx, s, id, &refusals); err != nil {
+		if err := o.advanceRemoval(ctx, s, id, &tried); err != nil {
 			return err
 		}
 		if state := p.member.State(); state != "running" && state != "exited" && !p.retired.Load() {

@@ -8,9 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
@@ -108,4 +111,24 @@ func TestInferredLeader(t *testing.T) {
 	if leader.NamedLeader() != "n1" || follower.Leader != "n1" || follower.NamedLeader() != "" {
 		t.Errorf("the leader's status is %+v, and a follower's is %+v", leader, follower)
 	}
+}
+
+func TestASlowRemovalIsAwaited(t *testing.T) {
+	p := &scripted{answer: func(history.NodeID, cluster.Question) (cluster.Reply, error) {
+		return cluster.Reply{SaysLeader: true, Leader: "n1"}, nil
+	}}
+	c, _ := launch(t, withoutProbes(), cluster.Spec{Nodes: 1, Program: p.program(cluster.AskStatus, cluster.AskRemove, cluster.AskAdd)})
+	o := c.Upkeep.(operator)
+	o.probes["n1"].asker = func(ctx context.Context, _ cluster.Question) (cluster.Reply, error) {
+		return cluster.Reply{}, sleep.For(ctx, o.removalTimeout()+time.Second)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		var tried attempts
+		if err := o.awaitRemoval(t.Context(), "n1", "n1", &tried); err == nil {
+			t.Error("the first request didn't time out")
+		}
+		if err := o.awaitRemoval(t.Context(), "n1", "n1", &tried); err != nil {
+			t.Errorf("the second request: %v", err)
+		}
+	})
 }

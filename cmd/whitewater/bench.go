@@ -46,7 +46,7 @@ func benchCommand(a *app) *cobra.Command {
 		Args:              cobra.MaximumNArgs(3),
 		ValidArgsFunction: completeScenarios,
 	}
-	flags.addAll(cmd, runner.ClusterFlags, runner.LoadFlags, runner.BenchFlags, runner.CheckFlags)
+	flags.addAll(cmd, runner.ClusterFlags, without(runner.LoadFlags, "max-rate"), runner.BenchFlags, runner.CheckFlags)
 	addBenchmarkFlags(cmd)
 	cmd.SetFlagErrorFunc(explainBenchFlag)
 	r := addRunning(cmd)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/huntspace"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
+	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -33,6 +34,8 @@ func addSearching(cmd *cobra.Command) *searching {
 		"nemesis":            "faults to choose from, separated by commas, or none; default: all that are possible",
 		"seed":               "seed of the hunt; a stored hunt with this seed is continued",
 	})
+	s.flags.addAll(cmd, []runner.Flag{{Name: "rate", Path: "load.max-rate",
+		Doc: "limit for all requests of a run together, such as 20/s; default: what the store can serve"}})
 	s.settings = wordFlag(cmd, "settings", "", "vary the server's settings and lower its limits, or keep its defaults apart from those that other flags give", "varied", "default")
 	s.fileSystem = wordFlag(cmd, "file-system", "", "file system whose rules decide what a power failure leaves; all = ext4 and XFS, and posix if the store promises to survive it", "all", "ext4", "xfs", "posix")
 	s.programs = wordFlag(cmd, "programs", "", "whether to run test programs and compare their answers (docs/PROGRAMS.md); none by default with --workload or --checks",

@@ -37,6 +37,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	r.separate(req, c, s, store)
 	r.fitStorm(req, c, store)
 	r.allowOvertime(req, s, written)
+	r.adaptRate(req, s, written)
 	timed := req.Has("load.duration") || HasFaults(s) || len(s.Load.Stages) > 0 || r.Simulated
 	if req.Has("load.total") && s.Load.Total > 0 && !timed {
 		s.Load.Duration = 0

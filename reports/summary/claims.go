@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -55,8 +56,8 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	}
 	for _, c := range t.claims {
 		judged := claims.Judge(c, facts, nil)
-		if h.Meta.Shortage != "" { // the figures describe that, and not the store
-			judged.Verdict, judged.Why, judged.Longer, judged.Limited = claims.Inconclusive, h.Meta.Shortage, 0, true
+		if why := cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)); why != "" { // the figures describe that, and not the store
+			judged.Verdict, judged.Why, judged.Longer, judged.Limited = claims.Inconclusive, why, 0, true
 		}
 		s.Claims = append(s.Claims, judged)
 	}

@@ -163,6 +163,7 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if r, ok := s.mainRefusal(); ok {
 		s.Warnings = append(s.Warnings, r.String())
 	}
+	s.Warnings = append(s.Warnings, s.withheld()...)
 	if limit := s.Limited(); limit != "" {
 		s.Warnings = append(s.Warnings, limit)
 	}

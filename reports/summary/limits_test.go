@@ -67,3 +67,18 @@ func halfSent(t *testing.T, congested int64) (*history.History, claims.Claim) {
 	}
 	return h, claim
 }
+
+func TestAWithheldLoadDecidesNoClaim(t *testing.T) {
+	for warning, edit := range map[string]func(*history.Meta){
+		"the rate was lowered, at times to 14/s": func(m *history.Meta) { m.RateLimit, m.RateLowered = 14, true },
+		"above the rate limit of 20/s":           func(m *history.Meta) { m.RateLimit = 20 },
+		"the client program had to be restarted": func(m *history.Meta) { m.ClientFaultKinds = []string{history.ClientGone} },
+	} {
+		h, claim := halfSent(t, 1000)
+		edit(&h.Meta)
+		s := summary.Summarise(h, nil, summary.Options{Claims: []claims.Claim{claim}})
+		if s.Claims[0].Verdict != claims.Inconclusive || !strings.Contains(strings.Join(s.Warnings, "\n"), warning) {
+			t.Errorf("the claim is %s, with the warnings %q; want %q", s.Claims[0].Verdict, s.Warnings, warning)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -19,6 +20,8 @@ type Learned struct {
 	// Failover is the longest time in these runs from the loss of a leader until a write succeeded, in seconds.
 	Failover   float64 `json:"failover_seconds,omitempty"`
 	Leaderless bool    `json:"leaderless,omitempty"` // the members don't say which one leads
+	// Capacity is how many requests per second the store served in the run without faults; 0 = it kept up.
+	Capacity float64 `json:"capacity,omitempty"`
 	// Usual has the messages of a run without faults, and how often one member logged each at most.
 	Usual     map[string]int `json:"usual_messages,omitempty"`
 	Lines     []*Line        `json:"log_events,omitempty"`
@@ -66,6 +69,22 @@ func (sp *Space) givenElection() time.Duration {
 	return cmp.Or(sp.Base.Target.Election, sp.Election, sp.profile().Election)
 }
 
+// leastCapacity keeps one bad calibration run from starving all later runs. Each of them can still lower its own rate.
+const leastCapacity = 15
+
+// limitRate holds a load to the user's rate limit, or else to the store's capacity. A run can't measure that during faults, so it starts
+// from what the calibration has shown.
+func (sp *Space) limitRate(l *scenarios.Load) {
+	l.MaxRate = sp.Base.Load.MaxRate
+	l.Adaptive = l.MaxRate == 0 && !sp.simulated && scenarios.IsTargetFile(sp.Base.Target.Name)
+	if l.Adaptive && sp.learned != nil {
+		l.MaxRate = units.Rate(sp.learned.Capacity)
+	}
+	if l.MaxRate > 0 { // a slow store would time out on most requests of an impatient client
+		l.Timeout = max(l.Timeout, time.Second)
+	}
+}
+
 // trial returns the scenario of the next calibration run, or nil if there is none left that the space allows.
 func (sp *Space) trial(d dice) *scenarios.Scenario {
 	l, s := sp.learned, sp.blank(d)
@@ -76,7 +95,10 @@ func (sp *Space) trial(d dice) *scenarios.Scenario {
 	s.Load.Duration, s.Load.Rate, s.Load.Timeout = 3*time.Second, 50, 500*time.Millisecond
 	for ; l.Trials < trials; l.Trials++ {
 		if l.Trials == calmTrial {
-			s.Load.Rate = 200 // so that the store may take a snapshot
+			s.Load.Rate = 200  // so that the store may take a snapshot
+			if !sp.simulated { // only responses show the capacity of a slow store
+				s.Load.Timeout = 5 * time.Second
+			}
 			return sp.finish(s)
 		}
 		if step, ok := sp.trialFault(s.Target.Nodes); ok {
@@ -111,6 +133,9 @@ func (l *Learned) calibrate(r campaign.Result, logs memberLogs) {
 	}
 	if len(r.Scenario.Faults.At) == 0 {
 		l.readCalm(logs)
+		if r.Summary.Meta.RateLowered {
+			l.Capacity = max(leastCapacity, math.Round(r.Summary.Throughput()))
+		}
 	}
 	for _, f := range r.Summary.Faults {
 		if !f.TookEffect {
@@ -134,6 +159,9 @@ func (sp *Space) describe() string {
 	} else if l.Failover > 0 {
 		text = fmt.Sprintf("writes resumed up to %.1f s after a leader was lost, so scenarios assume an election timeout of %s",
 			l.Failover, units.FormatDuration(sp.election()))
+	}
+	if l.Capacity > 0 {
+		text += fmt.Sprintf("; the rate was lowered to %.0f/s, because the store did not keep up", l.Capacity)
 	}
 	if text += "; faults can wait for " + l.counts(); l.PowerCuts.futile() {
 		text += "; power cuts are no longer checked, because that check came to no verdict"

@@ -114,3 +114,18 @@ func TestPowerCutsAreGivenUpIfTheyAreNeverJudged(t *testing.T) {
 		t.Error("they are still checked")
 	}
 }
+
+func TestScenariosStartFromTheMeasuredCapacity(t *testing.T) {
+	sp := &Space{Base: scenarios.Default(), learned: &Learned{Capacity: 30}}
+	sp.Base.Target.Name = "store.yaml"
+	var load scenarios.Load
+	sp.limitRate(&load)
+	if load.MaxRate != 30 || !load.Adaptive {
+		t.Errorf("in real time: %+v", load)
+	}
+	sp.simulated = true
+	sp.limitRate(&load)
+	if load.MaxRate != 0 || load.Adaptive {
+		t.Errorf("in simulated time: %+v", load)
+	}
+}

@@ -92,6 +92,7 @@ func (sp *Space) portable(s *draft) *draft {
 	}
 	maps.DeleteFunc(kept.Target.Args, func(name, _ string) bool { return sp.Base.Target.Args[name] != "" || sp.profile().Own.Args[name] != "" })
 	kept.Checks, kept.Load.Level, kept.Timing = nil, "", scenarios.Timing{Disturbances: scenarios.Disturbances{Races: s.Timing.Races}}
+	kept.Load.MaxRate, kept.Load.Adaptive = 0, false
 	return &kept
 }
 

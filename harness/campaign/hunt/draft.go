@@ -199,6 +199,7 @@ func (sp *Space) finish(s *draft) *scenarios.Scenario {
 	}
 	s.Name, s.Doc, s.Expect, s.Hunt, s.Checks, s.Claims, s.Abort = scenarioName, base.Doc, base.Expect, scenarios.Hunting{}, base.Checks, base.Claims, base.Abort
 	l.Level, l.Consistency, l.Judge, l.Warmup = base.Load.Level, base.Load.Consistency, base.Load.Judge, 0
+	sp.limitRate(l)
 	// The size of values that the hunt draws for its loads doesn't limit the last write, but the user's does, and so does a target file's max-value.
 	s.Faults.LastWrite = cmp.Or(base.Faults.LastWrite, base.Load.Keys.ValSize, scenarios.DefaultLastWrite)
 	l.Keys.ValSize = min(l.Keys.ValSize, s.Faults.LastWrite)

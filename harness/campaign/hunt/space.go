@@ -142,6 +142,9 @@ func (sp *Space) names() string {
 	if sp.DefaultSettings {
 		names += " with default settings"
 	}
+	if limit := sp.Base.Load.MaxRate; limit > 0 {
+		names += " at " + limit.String()
+	}
 	return names
 }
 

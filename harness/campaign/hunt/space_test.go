@@ -232,3 +232,13 @@ func TestTheNamesOfASpaceStay(t *testing.T) {
 		t.Errorf("got %s", sp.names())
 	}
 }
+
+func TestEveryScenarioStatesTheUsersRateLimit(t *testing.T) {
+	sp := wholeSpace()
+	sp.Base.Load.MaxRate = 12
+	drafts(sp, 1, func(source string, s *draft) {
+		if !bytes.Contains(s.YAML(), []byte("max-rate: 12/s")) || s.Load.Adaptive || sp.portable(s).Load.MaxRate != 0 {
+			t.Fatalf("from %s:\n%s", source, s.Brief())
+		}
+	})
+}

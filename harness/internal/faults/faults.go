@@ -22,6 +22,8 @@ type Injector struct {
 	probes    *probes    // nil until they are needed
 	witnesses *witnesses // nil = there is no storm, or it has none
 	storm     stormCoverage
+
+	witnessSenders map[history.NodeID][]*live.Sender // nil = the witnesses connect during the load
 }
 
 // Prepare returns the injector of a run. exact forbids it to hold back the load. The load would slow down the start of client programs, so
@@ -29,6 +31,9 @@ type Injector struct {
 func Prepare(ctx context.Context, run *live.Run, exact bool) *Injector {
 	defer run.Waits.For("the probes to connect")()
 	in := &Injector{run: run, exact: exact}
+	if run.StartsPrograms() && run.Stormy && !run.Choices.NoProbes {
+		in.witnessSenders = connectWitnesses(ctx, run)
+	}
 	if run.Plan.DialProbe == nil || !probed(run.Plan.Schedule) {
 		return in
 	}
@@ -69,6 +74,7 @@ func (in *Injector) inject(ctx context.Context) {
 		Start: run.LoadStart,
 		Record: func(f history.Fault) {
 			run.Rec.AddFault(f)
+			run.Limiter.SeeFault(&f)
 			in.accountForStorm(&f)
 			if f.End > 0 && !f.Beside && !f.Storm {
 				ended.Add(1)
@@ -81,6 +87,7 @@ func (in *Injector) inject(ctx context.Context) {
 		Execute: executor(run),
 		Insist:  run.Plan.Overtime > 0,
 		Leader:  run.Reigns.Current,
+		Startup: run.Startup,
 		Drain:   run.Drains.Drain,
 
 		Service:    in.service(),
@@ -107,9 +114,9 @@ const (
 // endOvertime is called after the last fault. It ends the load as soon as its planned time is up and enough operations have succeeded.
 func (in *Injector) endOvertime(ctx context.Context) {
 	run := in.run
-	o, patience := run.Overtime, lastWait*history.Tempo(run.Cluster.ElectionTimeout)
+	o, patience := run.Overtime, lastWait*run.Tempo()
 	if run.Cluster.ElectionTimeout == 0 {
-		patience = lastWaitIfUnknown * time.Second
+		patience = max(patience, lastWaitIfUnknown*time.Second)
 	}
 	if run.Stormy {
 		patience = run.StormOvertime()

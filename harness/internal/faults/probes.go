@@ -149,6 +149,7 @@ func (p *probes) writeLast(ctx context.Context, hit nemesis.Hit) {
 	if hit.KeepsLoad {
 		patience = probeBrief
 	}
+	p.run.Limiter.Charge()
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	p.count++
@@ -194,6 +195,7 @@ func (p *probes) readWith(ctx context.Context, w *live.Sender) bool {
 		return false
 	}
 	defer p.reading.Delete(w)
+	p.run.Limiter.Charge() // it must arrive before the fault ends
 	return w.Now(ctx, history.Probe, p.get()).Result.Outcome == history.OK
 }
 
@@ -212,6 +214,7 @@ func (p *probes) ask(ctx context.Context, node history.NodeID, write bool) bool 
 		return p.readWith(ctx, senders[len(senders)-1])
 	}
 	p.count++
+	p.run.Limiter.WaitProbe(ctx)
 	ctx, cancel := context.WithTimeout(ctx, probeWrite/2)
 	defer cancel()
 	op := senders[0].Now(ctx, history.Probe, history.Request{Kind: history.Put, Key: probeKey, Value: fmt.Sprintf("probe.%d", p.count)})
@@ -229,6 +232,7 @@ func (p *probes) tail(ctx context.Context, hit nemesis.Hit) {
 		w := p.senders[node][0]
 		tailing.Go(func() {
 			for ctx.Err() == nil && p.run.Rec.Now() < deadline {
+				p.run.Limiter.WaitProbe(ctx)
 				tryCtx, cancel := context.WithTimeout(ctx, probeTail)
 				w.Now(tryCtx, history.Probe, p.get())
 				cancel()

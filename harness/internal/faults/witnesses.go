@@ -31,7 +31,9 @@ func (in *Injector) joinStorm(ctx context.Context) (afterStorm func(context.Cont
 		client := run.Client
 		deletes := client == nil || slices.Contains(client.Supports, history.Delete.Function()) && run.PresentKey == ""
 		in.witnesses = &witnesses{run: run, pace: run.ElectionTimeout(), deletes: deletes}
-		working.Go(func() { in.witnesses.sendEvidence(sending, run.LoadStart+steps[0].At-2*run.ElectionTimeout()) })
+		working.Go(func() {
+			in.witnesses.sendEvidence(sending, in.witnessSenders, run.LoadStart+steps[0].At-2*run.ElectionTimeout())
+		})
 	}
 	end = func() {
 		stop()
@@ -84,9 +86,11 @@ const (
 )
 
 // sendEvidence has the witnesses work from some time on until ctx ends. Requests that are under way then get their time.
-func (w *witnesses) sendEvidence(ctx context.Context, from time.Duration) {
+func (w *witnesses) sendEvidence(ctx context.Context, senders map[history.NodeID][]*live.Sender, from time.Duration) {
 	run := w.run
-	senders := run.Senders(ctx, run.DialWitness, slices.Repeat(run.Cluster.Nodes, 1+writersOfMember), "witnesses")
+	if senders == nil {
+		senders = connectWitnesses(ctx, run)
+	}
 	defer closeAll(run.Cluster.Nodes, senders)
 	if run.Until(ctx, from) != nil {
 		return
@@ -97,6 +101,10 @@ func (w *witnesses) sendEvidence(ctx context.Context, from time.Duration) {
 		}
 	}
 	w.working.Wait()
+}
+
+func connectWitnesses(ctx context.Context, run *live.Run) map[history.NodeID][]*live.Sender {
+	return run.Senders(ctx, run.DialWitness, slices.Repeat(run.Cluster.Nodes, 1+writersOfMember), "witnesses")
 }
 
 // watch asks one member for the newest key, over and over. Unless the member refuses that, it also gets writes.
@@ -206,6 +214,7 @@ func (w *witnesses) nextWrite(rng *rand.Rand) history.Request {
 const witnessKey = "once-"
 
 func (w *witnesses) send(ctx context.Context, with *live.Sender, patience time.Duration, req history.Request) history.Op {
+	w.run.Limiter.WaitProbe(ctx)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
 	op := with.Now(ctx, history.Probe, req)

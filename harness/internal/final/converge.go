@@ -30,7 +30,7 @@ func (f *reading) converge(ctx context.Context) (converged bool, working []histo
 			hopeless = cmp.Or(hopeless, f.Rec.Now())
 			working := workingMajority(now, f.Cluster.Leaderless)
 			alive := len(now) - dead
-			if len(working) == alive || 2*alive <= len(now) || f.Rec.Now()-hopeless >= electionsWithoutDead*history.Tempo(f.Cluster.ElectionTimeout) {
+			if len(working) == alive || 2*alive <= len(now) || f.Rec.Now()-hopeless >= electionsWithoutDead*f.Tempo() {
 				return false, working
 			}
 		}
@@ -41,7 +41,7 @@ func (f *reading) converge(ctx context.Context) (converged bool, working []histo
 			f.accountForStatuses(unlimited, now)
 			return true, f.Cluster.Nodes
 		}
-		if f.Until(ctx, f.Rec.Now()+f.Slowed(live.StatusEvery/4)) != nil {
+		if f.Until(ctx, f.Rec.Now()+f.PollPeriod(f.Slowed(live.StatusEvery/4))) != nil {
 			return false, workingMajority(before, f.Cluster.Leaderless) // the last look may have been cut short
 		}
 		before = now

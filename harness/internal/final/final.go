@@ -31,6 +31,7 @@ func Heal(ctx context.Context, run *live.Run) error {
 type reading struct {
 	*live.Run
 	caughtUp map[history.NodeID]bool // the members that are known to have caught up
+	progress
 }
 
 // Read waits until the members agree, reads every key through every member, and replays their histories. It reports whether all members

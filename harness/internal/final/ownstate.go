@@ -20,7 +20,7 @@ func (f *reading) readOwnStates(ctx context.Context) {
 	if f.DialLocal == nil {
 		return
 	}
-	all := f.Written.All()
+	all := f.writtenKeys()
 	keys := slices.DeleteFunc(slices.Clone(all), func(key string) bool { return described.IsList(key) && f.Client.BuiltIn != nil })
 	unread := history.Coverage{Check: "durable", Name: "replica-keys", Needed: max(1, len(all)), Got: len(keys), Optional: true}
 	switch {
@@ -35,7 +35,7 @@ func (f *reading) readOwnStates(ctx context.Context) {
 	if len(keys) == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, f.AfterLoad(replicaTimeout))
+	ctx, cancel := f.whileAnswered(ctx, f.AfterLoad(replicaTimeout))
 	defer cancel()
 	replicas := make([]replicaReader, len(f.Cluster.Nodes))
 	var pending sync.WaitGroup
@@ -57,7 +57,7 @@ func (f *reading) readOwnStates(ctx context.Context) {
 	}
 }
 
-// replicaTimeout limits the reads of replicas that keep answering, however slowly.
+// replicaTimeout ends the reads of replicas if none of them succeeds.
 const replicaTimeout = 30 * time.Minute
 
 // replicaReader reads one member's own state.
@@ -68,7 +68,7 @@ type replicaReader struct {
 
 	mu       sync.Mutex
 	read     int
-	progress time.Duration // when a read has last succeeded
+	lastRead time.Duration // when a read has last succeeded
 	problem  string        // of the first one that failed
 }
 
@@ -83,15 +83,21 @@ func (r *replicaReader) readAll(ctx context.Context, keys []string) error {
 		return err
 	}
 	defer usual.Close()
-	patient := &catchingUp{Client: own, usual: usual, run: r.Run, until: r.Rec.Now() + r.recoveryTime()}
-	r.until, r.progress = patient.until, patient.until // one key may take that long
+	patient := &catchingUp{Client: own, usual: usual, run: r.Run, confirms: r.confirms, until: r.Rec.Now() + r.recoveryTime()}
+	r.until, r.lastRead = patient.until, patient.until // one key may take that long
 	readers := r.readersPerClient()
+	if r.Client.Concurrent && r.StartsPrograms() { // a local read only goes to one member, so readers can share a process
+		readers = min(finalReaders, 1+len(keys)/keysPerProgram)
+	}
 	var pending sync.WaitGroup
 	for i := range readers {
 		w := r.Sender(r.node, patient)
 		pending.Go(func() {
 			for k := i; k < len(keys) && ctx.Err() == nil && !r.stalled(); k += readers {
-				w.Do(ctx, history.Final, r.Rec.Now(), &history.Request{Kind: history.Get, Key: keys[k], Serializable: true})
+				req := history.Request{Kind: history.Get, Key: keys[k], Serializable: true}
+				w.Invoke(history.Final, r.Rec.Now(), &req)
+				w.Complete(&req, patient.Do(ctx, req))
+				r.advance(ctx, &w.Last.Result)
 				r.count(&w.Last)
 			}
 		})
@@ -108,14 +114,14 @@ func (r *replicaReader) count(op *history.Op) {
 		return
 	}
 	r.read++
-	r.progress = max(r.progress, op.Return)
+	r.lastRead = max(r.lastRead, op.Return)
 }
 
 // stalled reports whether the member has answered no read for as long as it had to recover, or gets no more time.
 func (r *replicaReader) stalled() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.Rec.Now() > r.progress+r.recoveryTime() || r.Interrupted.Load() && r.Rec.Now() > r.until
+	return r.Rec.Now() > r.lastRead+r.recoveryTime() || r.Interrupted.Load() && r.Rec.Now() > r.until
 }
 
 // absentOrFailed is the error of a key that neither kind of read finds, in a store whose absent keys look like errors. The usual final
@@ -129,11 +135,17 @@ type catchingUp struct {
 	usual cluster.Client
 	run   *live.Run
 	until time.Duration
+	// confirms reports whether an earlier usual read agrees with a result; nil = none is known.
+	confirms func(key string, result *history.Result) bool
 }
 
 func (c *catchingUp) Do(ctx context.Context, r history.Request) history.Result {
 	for attempt := 0; ; attempt++ {
-		want, got := c.read(ctx, c.usual, history.Request{Kind: history.Get, Key: r.Key}, attempt), c.read(ctx, c.Client, r, attempt)
+		got := c.read(ctx, c.Client, r, attempt)
+		if c.confirms != nil && c.confirms(r.Key, &got) {
+			return got
+		}
+		want := c.read(ctx, c.usual, history.Request{Kind: history.Get, Key: r.Key}, attempt)
 		answered := want.Outcome == history.OK && got.Outcome == history.OK
 		if answered && slices.EqualFunc(want.KVs, got.KVs, alike) {
 			got.KVs = want.KVs // if only one of the two reads shows revisions, they mustn't look different
@@ -165,7 +177,5 @@ func alike(a, b history.KV) bool {
 }
 
 func (c *catchingUp) read(ctx context.Context, from cluster.Client, r history.Request, attempt int) history.Result {
-	ctx, cancel := context.WithTimeout(ctx, timeoutOf(c.run, attempt))
-	defer cancel()
-	return from.Do(ctx, r)
+	return c.run.Ask(ctx, from, r, timeoutOf(c.run, attempt))
 }

@@ -24,21 +24,21 @@ const (
 // reader sends final reads.
 type reader struct {
 	*live.Sender
-	run     *live.Run
+	run     *reading
 	repeats int
 }
 
 func (f *reading) reader(node history.NodeID, client cluster.Client) *reader {
-	return &reader{Sender: f.Sender(node, client), run: f.Run}
+	return &reader{Sender: f.Sender(node, client), run: f}
 }
 
 // finalReads reads every key that a client ever wrote, and the whole store, through some members. It returns the revision of
 // each member of the cluster, or 0 if it isn't known, and whether all that were asked serve. If a rotation follows, it leaves the
 // single keys to that.
 func (f *reading) finalReads(ctx context.Context, through []history.NodeID, rotates bool) (revisions []int64, served bool) {
-	ctx, cancel := context.WithTimeout(ctx, f.AfterLoad(live.ReadAllTimeout)+f.recoveryTime()-history.TimeToRecover+f.timeToCatchUp())
+	ctx, cancel := f.whileAnswered(ctx, f.AfterLoad(live.ReadAllTimeout)+f.recoveryTime()-history.TimeToRecover+f.timeToCatchUp())
 	defer cancel()
-	keys := f.Written.All()
+	keys := f.writtenKeys()
 	if f.Written.TooMany.Load() {
 		f.Log.Info("final reads: too many keys to read one by one, ranges alone")
 	}
@@ -89,7 +89,8 @@ func (f *reading) finalReadsAt(ctx context.Context, node history.NodeID, client 
 	for i, w := range readers {
 		pending.Go(func() {
 			for k := i; k < len(keys) && ctx.Err() == nil; k += len(readers) {
-				w.finalRead(ctx, history.Request{Kind: history.Get, Key: keys[k]})
+				op := w.finalRead(ctx, history.Request{Kind: history.Get, Key: keys[k]})
+				f.remember(keys[k], &op.Result)
 			}
 		})
 	}
@@ -135,14 +136,16 @@ func (f *reading) readersPerClient() int {
 // finalRepeats further attempts until one succeeds, so a member that is down costs little time.
 func (w *reader) finalRead(ctx context.Context, req history.Request) history.Op {
 	for attempt := 0; ; attempt++ {
-		limited, cancel := context.WithTimeout(ctx, timeoutOf(w.run, attempt))
+		w.run.Limiter.Wait(ctx)
+		limited, cancel := context.WithTimeout(ctx, timeoutOf(w.run.Run, attempt))
 		w.Do(limited, history.Final, w.run.Rec.Now(), &req)
 		cancel()
 		op := w.Last
+		w.run.advance(ctx, &op.Result)
 		if op.Result.Outcome == history.OK && w.run.PresentKey == "" { // otherwise, each absent key would use up all attempts
 			w.repeats = 0
 		}
-		if op.Result.Outcome == history.OK || w.repeats == finalRepeats || w.run.Until(ctx, op.Call+history.Tempo(w.run.Cluster.ElectionTimeout)) != nil {
+		if op.Result.Outcome == history.OK || w.repeats == finalRepeats || w.run.Until(ctx, op.Call+w.run.Tempo()) != nil {
 			return op
 		}
 		w.repeats++

@@ -33,7 +33,7 @@ const (
 // hidesCopies reports whether the run had a storm, and neither usual nor local reads show each member's own copy of the data.
 func (f *reading) hidesCopies() bool {
 	hidden := f.DialMember != nil && f.DialLocal == nil && !f.Cluster.StaleReads
-	return f.Stormy && hidden && len(f.Cluster.Nodes) >= 3 && len(f.Written.All()) > 0
+	return f.Stormy && hidden && len(f.Cluster.Nodes) >= 3 && len(f.writtenKeys()) > 0
 }
 
 // rotates reports whether a rotation can read those copies. Something must show which member an answer comes from.
@@ -47,7 +47,7 @@ func (f *reading) readAsLeaders(ctx context.Context) {
 	if !f.hidesCopies() {
 		return
 	}
-	r := &rotation{reading: f, keys: f.Written.All(), clients: map[history.NodeID]cluster.Client{}, unread: slices.Clone(f.Cluster.Nodes)}
+	r := &rotation{reading: f, keys: f.writtenKeys(), clients: map[history.NodeID]cluster.Client{}, unread: slices.Clone(f.Cluster.Nodes)}
 	if f.rotates() {
 		if err := r.run(ctx); err != nil {
 			f.Log.Warn("read each member's own copy", "err", err)
@@ -103,7 +103,7 @@ func (r *rotation) depose(ctx context.Context, leader, next history.NodeID) (suc
 // awaitLeader returns the first member but one that serves a read as the leader, or "" if none does in time.
 func (r *rotation) awaitLeader(ctx context.Context, except history.NodeID) (leader history.NodeID) {
 	const perElection = 4
-	ctx, cancel := context.WithTimeout(ctx, electionPatience*history.Tempo(r.Cluster.ElectionTimeout))
+	ctx, cancel := context.WithTimeout(ctx, electionPatience*r.Tempo())
 	defer cancel()
 	var asking sync.WaitGroup
 	var first sync.Once
@@ -127,9 +127,8 @@ func (r *rotation) leads(ctx context.Context, node history.NodeID) bool {
 	if !r.Cluster.Leaderless && r.Status(ctx, node).Leader != node {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(r.ElectionTimeout(), time.Second))
-	defer cancel()
-	result := r.clients[node].Do(ctx, history.Request{Kind: history.Get, Key: r.keys[0]})
+	read := history.Request{Kind: history.Get, Key: r.keys[0]}
+	result := r.Ask(context.WithoutCancel(ctx), r.clients[node], read, max(r.ElectionTimeout(), time.Second))
 	return result.Outcome == history.OK && (result.By == "" || result.By == node)
 }
 
@@ -142,7 +141,9 @@ func (r *rotation) readAll(ctx context.Context, node history.NodeID) bool {
 		w := r.Sender(node, r.clients[node])
 		pending.Go(func() {
 			for k := i; k < len(r.keys); k += readers {
+				r.Limiter.Wait(ctx)
 				op := w.Now(ctx, history.Final, history.Request{Kind: history.Get, Key: r.keys[k]})
+				r.advance(ctx, &op.Result)
 				if op.Result.Outcome != history.OK || op.Answerer() != node {
 					return
 				}

@@ -40,12 +40,12 @@ func (f *reading) awaitService(ctx context.Context, node history.NodeID, key str
 
 // recoveryTime returns how long the members have to recover.
 func (f *reading) recoveryTime() time.Duration {
-	return (&history.Meta{ElectionTimeout: f.Cluster.ElectionTimeout}).RecoveryTime()
+	return (&history.Meta{ElectionTimeout: f.Cluster.ElectionTimeout, Startup: f.Startup}).RecoveryTime()
 }
 
 // recordRefusals asks the members that haven't recovered for a key, and records why they don't serve it. That often says what is wrong.
 func (f *reading) recordRefusals(ctx context.Context, working []history.NodeID) {
-	keys := f.Written.All()
+	keys := f.writtenKeys()
 	var asking sync.WaitGroup
 	for _, node := range f.Cluster.Nodes {
 		if len(keys) == 0 || slices.Contains(working, node) {
@@ -69,6 +69,12 @@ var errUnserved = errors.New("the member serves no reads")
 
 // tryRead returns a new client that has read a key, or else a status's Unserved and Refusal.
 func (f *reading) tryRead(ctx context.Context, node history.NodeID, key string) (client cluster.Client, why, refusal string) {
+	f.Limiter.Wait(ctx)
+	if f.StartsPrograms() { // the start doesn't count against the timeout, because a closed client's process is reused
+		if started, err := f.Cluster.Dial(ctx, node); err == nil {
+			started.Close()
+		}
+	}
 	ctx, cancel := context.WithTimeout(ctx, f.Patience(history.Final))
 	defer cancel()
 	client, err := f.Cluster.Dial(ctx, node)
@@ -92,9 +98,7 @@ func (f *reading) askMember(ctx context.Context, node history.NodeID, req histor
 		return history.Result{Error: err.Error()}
 	}
 	defer client.Close()
-	ctx, cancel := context.WithTimeout(ctx, f.Patience(history.Final))
-	defer cancel()
-	return client.Do(ctx, req)
+	return f.Ask(ctx, client, req, f.Patience(history.Final))
 }
 
 // problemOf returns the error of a result. For an ambiguous response, it adds the lines of the target file that would settle it.

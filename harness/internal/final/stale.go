@@ -72,11 +72,7 @@ func (f *reading) readSettled(ctx context.Context, readers []*reader, key string
 		late := f.Rec.Now() >= until
 		var pending sync.WaitGroup
 		for i, w := range readers {
-			pending.Go(func() {
-				ctx, cancel := context.WithTimeout(ctx, timeoutOf(f.Run, attempt))
-				defer cancel()
-				results[i] = w.Client.Do(ctx, req)
-			})
+			pending.Go(func() { results[i] = f.Ask(ctx, w.Client, req, timeoutOf(f.Run, attempt)) })
 		}
 		pending.Wait()
 		if late || f.settled(key, results) || f.Until(ctx, f.Rec.Now()+live.StatusEvery) != nil {
@@ -85,6 +81,8 @@ func (f *reading) readSettled(ctx context.Context, readers []*reader, key string
 	}
 	for i, w := range readers {
 		w.Complete(&req, results[i])
+		f.remember(key, &results[i])
+		f.advance(ctx, &results[i])
 	}
 }
 

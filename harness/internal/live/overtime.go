@@ -112,7 +112,7 @@ const stormDelay = 60
 // StormOvertime returns how much longer than planned the load of a storm may last.
 func (r *Run) StormOvertime() time.Duration {
 	if r.Cluster.ElectionTimeout == 0 {
-		return afterStormIfUnknown * time.Second
+		return max(afterStormIfUnknown*time.Second, afterStorm*r.Tempo())
 	}
-	return afterStorm * history.Tempo(r.Cluster.ElectionTimeout)
+	return afterStorm * r.Tempo()
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/quota"
+	"github.com/whitewater-kv/whitewater/harness/internal/throttle"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/store"
@@ -30,9 +31,11 @@ type Run struct {
 	Log       *slog.Logger
 	Folder    *store.Run // nil = the run has none
 	Meter     *footprint.Meter
-	Allowance *quota.Allowance // limits the writes to an existing cluster; nil = no limit
-	Stormy    bool             // the schedule has a storm
-	Waits     *Waits           // nil = long waits aren't shown
+	Allowance *quota.Allowance  // limits the writes to an existing cluster; nil = no limit
+	Limiter   *throttle.Limiter // nil = requests are neither limited nor observed
+	Startup   time.Duration     // see history.Meta
+	Stormy    bool              // the schedule has a storm
+	Waits     *Waits            // nil = long waits aren't shown
 	Access
 	Resources
 
@@ -75,10 +78,12 @@ type Access struct {
 
 // New returns a run whose load hasn't begun.
 func New(c *cluster.Cluster, plan plans.Plan, rec *history.Recorder, log *slog.Logger) *Run {
-	return &Run{
+	r := &Run{
 		Plan: plan, Choices: *plans.ChoicesOf(&plan), Cluster: c, Rec: rec, Log: log,
 		Meter: new(footprint.Meter), Stormy: plan.Schedule.HasStorm(),
 	}
+	r.Limiter = r.newLimiter()
+	return r
 }
 
 // Begin sets the times of the load.
@@ -88,7 +93,7 @@ func (r *Run) Begin(start time.Duration) {
 	r.End = r.LoadStart + r.Plan.Duration
 	r.measuredFrom.Store(int64(r.LoadStart))
 	if r.Stormy {
-		r.Overtime = newOvertime(r.End + r.Plan.Overtime + stormDelay*history.Tempo(r.Cluster.ElectionTimeout) + r.StormOvertime())
+		r.Overtime = newOvertime(r.End + r.Plan.Overtime + stormDelay*r.Tempo() + r.StormOvertime())
 	} else if r.Plan.Overtime > 0 {
 		r.Overtime = newOvertime(r.End + r.Plan.Overtime)
 	}

@@ -124,7 +124,7 @@ func (s *Sender) Now(ctx context.Context, stage history.Stage, req history.Reque
 // somewhere for its effect, so its number is retired and the sender goes on as a new process.
 func (s *Sender) Do(ctx context.Context, stage history.Stage, due time.Duration, req *history.Request) {
 	s.Invoke(stage, due, req)
-	s.Complete(req, s.Client.Do(ctx, *req))
+	s.Complete(req, s.run.send(ctx, s.Client, req))
 }
 
 // Invoke records the call of an operation that the caller sends itself.

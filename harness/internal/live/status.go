@@ -34,7 +34,7 @@ func (r *Run) PollStatuses(ctx context.Context) {
 					r.Polls.add(&status)
 					r.Reigns.SeeStatus(&status)
 				}
-				next := r.Rec.Now() + r.statusPeriod()
+				next := r.Rec.Now() + r.PollPeriod(r.statusPeriod())
 				if r.Until(ctx, next) != nil {
 					return
 				}

@@ -142,6 +142,7 @@ func (l *lane) take() (turn, bool) {
 
 // carryOut sends an operation when it is due, and reports whether the worker should go on. What is still waiting when the load ends is
 // counted, not sent. Operations that fall due while the member's gate is shut are not part of the load; earlier ones wait until it opens.
+// Operations above the rate limit aren't part of the load either.
 func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 	run := w.run
 	l.group.waitUntil(ctx, min(t.due, run.LoadEnd()))
@@ -159,6 +160,10 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 	if ctx.Err() != nil || shut || run.Rec.Now() >= lastChance(run, t) {
 		l.skip(false)
 		l.leave(t)
+		return true
+	}
+	if !run.Limiter.Allow() {
+		l.skip(t.due >= run.LoadStart)
 		return true
 	}
 	l.occupy(ctx)
@@ -294,12 +299,12 @@ func paceOf(l plans.Load, warmup time.Duration, rng *rand.Rand) workloads.Pace {
 	return workloads.Ramp{Rate: l.Rate, Steady: warmup, Stages: l.Stages}.Pace(pace)
 }
 
-// overtimeRate is the rate of all open loops together in overtime, in operations per second. It is enough for faults to show their
-// effects, and so low that a long overtime costs little. With slow elections, everything takes longer, and the rate is lower.
-const overtimeRate = 50
-
-// overtimePace returns the pace of an open loop after its planned end.
+// overtimePace returns the pace of an open loop after its planned end. With slow elections, everything takes longer, and the rate is lower.
 func overtimePace(run *live.Run) workloads.Pace {
-	gap := run.Slowed(time.Second) * time.Duration(max(1, len(run.Plan.Loads))) / overtimeRate
+	loads := time.Duration(max(1, len(run.Plan.Loads)))
+	gap := run.Slowed(time.Second) * loads / plans.VerdictRate
+	if rate := run.Choices.OvertimeRate; rate > 0 {
+		gap = max(gap, time.Duration(float64(loads*time.Second)/rate))
+	}
 	return func(n int) time.Duration { return run.End - run.Start + time.Duration(n)*gap }
 }

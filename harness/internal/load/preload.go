@@ -96,6 +96,7 @@ func (w *worker) preload(ctx context.Context, req history.Request) error {
 	if !w.run.Allowance.Admit(&req) {
 		return errors.New("the database has no room for its keys")
 	}
+	w.run.Limiter.Wait(ctx)
 	if op := w.Now(ctx, history.Warmup, req); op.Result.Outcome != history.OK {
 		return fmt.Errorf("%s at %s: %s", req.Kind, w.Node, op.Result.Error)
 	}

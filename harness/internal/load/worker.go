@@ -47,6 +47,7 @@ func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 			}
 			continue
 		}
+		w.run.Limiter.Wait(ctx)
 		req, ok := w.request(ctx)
 		if !ok {
 			return
@@ -114,6 +115,7 @@ func (w *worker) finishOperation(ctx context.Context) {
 		if !ok || !w.run.Allowance.Admit(&req) {
 			return
 		}
+		w.run.Limiter.Charge()
 		w.Do(ctx, w.Last.Stage, w.Last.Due, &req)
 	}
 }

@@ -24,6 +24,8 @@ func Name(p *Plan, run string) {
 func Simulate(p *Plan) {
 	p.choices.Simulated = true
 	p.choices.KeepsRate = false // a simulation measures no throughput
+	// Computing takes no simulated time, so no rate overloads the store.
+	p.choices.Adaptive, p.choices.UnknownSpeed, p.choices.OvertimeRate = false, false, 0
 	for i := range p.Loads {
 		if l := &p.Loads[i]; l.Workload.Prefix != workloads.Puts.Prefix {
 			l.Params.Compressible = true
@@ -76,6 +78,9 @@ func Divisible(s *scenarios.Scenario, generators int) error {
 	}
 	if len(s.Load.Requests) > 0 {
 		return errors.New("load.requests: only possible with one load generator")
+	}
+	if s.Load.MaxRate > 0 || s.Load.Adaptive {
+		return errors.New("load.max-rate and load.adaptive: only possible with one load generator")
 	}
 	if s.Faults.Overtime > 0 {
 		return errors.New("faults.overtime: only possible with one load generator")

@@ -64,6 +64,13 @@ type Choices struct {
 	Sites      Geography        // nil = members and clients are in one place
 	KeepsRate  bool             // overtime continues at the planned rate, so that it doesn't distort the run's figures
 	Simulated  bool             // the run is in simulated time
+
+	MaxRate  float64 // limits all requests together, per second; 0 = no limit
+	Adaptive bool    // the limit follows the store's capacity
+	// OvertimeRate is the rate of all open loops together in overtime, unless KeepsRate is set; 0 = VerdictRate.
+	OvertimeRate float64
+	// UnknownSpeed says that the store may be much slower than etcd, so the run measures its capacity and its start-up time.
+	UnknownSpeed bool
 }
 
 // Load is one workload of a run and how hard it is driven.

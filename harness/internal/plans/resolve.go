@@ -13,7 +13,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/nemesis"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -51,7 +50,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	}
 	plan.choices.ToLeader, plan.choices.Only = s.Load.TargetLeader, onlyRead(s.Load)
 	plan.choices.NoProbes, plan.choices.LastWrite = s.Faults.NoProbes, lastWriteOf(s)
-	plan.choices.KeepsRate = keepsRate(s)
+	plan.choices.chooseRates(s)
 	plan.choices.Sites, plan.choices.GiveUp = s.Sites, s.Load.GiveUp
 	for i, load := range loads {
 		if i > 0 {
@@ -171,12 +170,4 @@ func lastWriteOf(s *scenarios.Scenario) int {
 		last = min(last, max(1, limit-requestOverhead))
 	}
 	return last
-}
-
-// keepsRate reports whether a scenario's load continues unchanged in overtime. Hunts and storms only need a verdict, for which a low
-// rate is enough, and a load that ends with a pause has no rate to continue at.
-func keepsRate(s *scenarios.Scenario) bool {
-	stages := s.Load.Stages
-	endsWithPause := len(stages) > 0 && stages[len(stages)-1].Rate == 0
-	return s.Name != summary.HuntScenario && !s.Faults.HasStorm() && !endsWithPause
 }

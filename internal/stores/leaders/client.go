@@ -22,6 +22,26 @@ func (f *Finder) Follow(dial Dial) Dial { return f.wrap(dial, false) }
 // it serves would never meet a second one.
 func (f *Finder) Search(dial Dial) Dial { return f.wrap(dial, true) }
 
+// Eagerly returns Follow or Search with clients that connect to all members at once. Otherwise, a client program for a new leader would be
+// started during the failover.
+func (f *Finder) Eagerly(wrap func(Dial) Dial) func(Dial) Dial {
+	if !f.route.Reads && !f.route.Writes {
+		return wrap
+	}
+	return func(dial Dial) Dial {
+		return func(ctx context.Context, own history.NodeID) (cluster.Client, error) {
+			opened, err := wrap(dial)(ctx, own)
+			if err != nil {
+				return nil, err
+			}
+			for _, node := range f.route.Nodes {
+				_, _ = opened.(*client).member(ctx, node) // after an error, the first request for that member tries again
+			}
+			return opened, nil
+		}
+	}
+}
+
 func (f *Finder) wrap(dial Dial, ownFirst bool) Dial {
 	r := f.route
 	if !r.Reads && !r.Writes && !r.OneWriter {

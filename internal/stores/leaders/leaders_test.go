@@ -161,3 +161,19 @@ func TestNewLeaderIsFoundBeforeAnyRequestTimesOut(t *testing.T) {
 		}
 	})
 }
+
+func TestEagerClientsStartNoProgramDuringAFailover(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, f := &store{}, finder(leaders.Route{})
+		slowDial := func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
+			<-time.After(2 * time.Second)
+			return s.dial(ctx, node)
+		}
+		client, _ := f.Eagerly(f.Follow)(slowDial)(t.Context(), "n1")
+		s.answer(refusal, refusal, ok)
+		began := time.Now()
+		if result := client.Do(t.Context(), write); result.By != "n3" || time.Since(began) > time.Second {
+			t.Errorf("got %+v after %v", result, time.Since(began))
+		}
+	})
+}

@@ -36,6 +36,8 @@ type Outcome struct {
 	Warnings []string
 	// PresentKey has a value. It is only set if a read of an absent key looks like an error, so that only such a key shows that a member serves.
 	PresentKey string
+	// FirstResponse is how long the store took to serve its first request.
+	FirstResponse time.Duration
 }
 
 const (
@@ -79,9 +81,13 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 	case ranges:
 		steps = []func(context.Context) error{t.awaitRead, t.readEverywhere}
 	}
-	for _, step := range steps {
+	began := time.Now()
+	for i, step := range steps {
 		if err := step(ctx); err != nil {
 			return Outcome{}, cmp.Or(ctx.Err(), err)
+		}
+		if i == 0 {
+			t.FirstResponse = time.Since(began)
 		}
 	}
 	if t.refusal != "" {

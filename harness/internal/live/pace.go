@@ -1,0 +1,69 @@
+package live
+
+import (
+	"context"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/harness/internal/throttle"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// newLimiter returns the run's rate limit. It is nil if there is no limit, and no need to measure the store's capacity.
+func (r *Run) newLimiter() *throttle.Limiter {
+	c := &r.Choices
+	if c.MaxRate == 0 && !c.Adaptive && !c.UnknownSpeed {
+		return nil
+	}
+	return throttle.New(throttle.Config{
+		MaxRate: c.MaxRate, Adaptive: c.Adaptive, Tempo: history.Tempo(r.Cluster.ElectionTimeout),
+		Now: r.Rec.Now, Rand: r.Plan.Seed.Stream("rate limit"),
+	})
+}
+
+// Ask sends a request without recording it. The timeout begins when the rate limit admits the request.
+func (r *Run) Ask(ctx context.Context, client cluster.Client, req history.Request, timeout time.Duration) history.Result {
+	r.Limiter.Wait(ctx)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return r.send(ctx, client, &req)
+}
+
+func (r *Run) send(ctx context.Context, client cluster.Client, req *history.Request) history.Result {
+	ticket := r.Limiter.Begin(req)
+	result := client.Do(ctx, *req)
+	r.Limiter.End(ticket, &result)
+	return result
+}
+
+// NoteStartup records how long the store took from its launch until it served requests.
+func (r *Run) NoteStartup(took time.Duration) {
+	if r.Choices.UnknownSpeed {
+		r.Startup = took
+		r.Rec.UpdateMeta(func(m *history.Meta) { m.Startup = took })
+	}
+}
+
+// Tempo returns the unit of the waits for the store. It is history.Tempo, unless the store has needed more time to start or to recover
+// than its election timeout suggests.
+func (r *Run) Tempo() time.Duration {
+	const temposPerRecovery = 4
+	return max(history.Tempo(r.Cluster.ElectionTimeout), max(r.Startup, r.Limiter.SlowestRecovery())/temposPerRecovery)
+}
+
+// PollPeriod stretches the time between two status requests, so that they add about a quarter to the rate limit. They never wait for the
+// limit, because the checks would take a gap between them for a busy machine.
+func (r *Run) PollPeriod(usual time.Duration) time.Duration {
+	const share = .25
+	rate := r.Limiter.Rate()
+	if rate == 0 {
+		return usual
+	}
+	period := time.Duration(float64(len(r.Cluster.Nodes)) / (share * rate) * float64(time.Second))
+	return max(usual, min(period, mostSlowdown*StatusEvery))
+}
+
+// StartsPrograms reports whether opening a client takes time, because it starts a process. That time must not look like an outage.
+func (r *Run) StartsPrograms() bool {
+	return r.Client != nil && r.Client.BuiltIn == nil && !r.Choices.Simulated
+}

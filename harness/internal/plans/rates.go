@@ -1,0 +1,33 @@
+package plans
+
+import (
+	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// VerdictRate is enough operations per second for faults to show their effects, and so few that a long overtime costs little.
+const VerdictRate = 50
+
+// chooseRates sets the limits on the rate of a scenario's requests.
+func (c *Choices) chooseRates(s *scenarios.Scenario) {
+	c.MaxRate, c.Adaptive = float64(s.Load.MaxRate), s.Load.Adaptive && len(s.Claims) == 0
+	c.KeepsRate, c.UnknownSpeed = keepsRate(s), scenarios.IsTargetFile(s.Target.Name)
+	if s.Name == summary.HuntScenario { // its rate was drawn at random, and says nothing about the store
+		return
+	}
+	last := s.Load.Rate
+	for _, stage := range s.Load.Stages {
+		if stage.Rate > 0 {
+			last = stage.Rate
+		}
+	}
+	c.OvertimeRate = min(float64(last), VerdictRate)
+}
+
+// keepsRate reports whether a scenario's load continues unchanged in overtime. Hunts and storms only need a verdict, for which a low
+// rate is enough, and a load that ends with a pause has no rate to continue at.
+func keepsRate(s *scenarios.Scenario) bool {
+	stages := s.Load.Stages
+	endsWithPause := len(stages) > 0 && stages[len(stages)-1].Rate == 0
+	return s.Name != summary.HuntScenario && !s.Faults.HasStorm() && !endsWithPause
+}
