@@ -124,3 +124,30 @@ func TestActivityOfBacklog(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// A leader is dead for 4 s, and nothing succeeds meanwhile. That is to be expected of a store that is slow, or that gets few requests.
+func TestActivityAllowsForASlowStore(t *testing.T) {
+	for _, test := range []struct {
+		election, startup time.Duration
+		limit             float64
+		want              Verdict
+	}{
+		{time.Second, time.Second, 0, Unknown},
+		{3 * time.Second, time.Second, 0, Pass},
+		{time.Second, 25 * time.Second, 0, Pass},
+		{time.Second, time.Second, 10, Pass},
+		{time.Second, time.Second, 100, Unknown},
+	} {
+		h := withFaults(t, 3, "fault 0 [10s 10s 13s 14s] kill leader nodes=(n1) took-effect")
+		h.Meta.LoadEnd, h.Meta.Planned = 30*time.Second, 1
+		h.Meta.ElectionTimeout, h.Meta.Startup, h.Meta.RateLimit = test.election, test.startup, test.limit
+		answered(h, 0, 10*time.Second)
+		answered(h, 14*time.Second, h.Meta.LoadEnd)
+		h.Ops = append(h.Ops, history.Op{Process: 2, Node: "n1", Stage: history.Load, Due: 11 * time.Second, Call: 11 * time.Second,
+			Return: 12 * time.Second, Request: history.Request{Kind: history.Get, Key: "y"}})
+		h.Sort()
+		if got := check.Alone(health.Activity)(t.Context(), h, Limits{}); got.Verdict != test.want {
+			t.Errorf("%+v: %s: %s", test, got.Verdict, got.Why)
+		}
+	}
+}

@@ -124,12 +124,21 @@ func (p *progress) judge(f *check.Findings) (lost time.Duration) {
 	for _, phase := range []struct {
 		name  string
 		limit time.Duration
-	}{{"quiet", lasting * p.tempo}, {"faulty", lasting * p.tempo}, {"recovery", recovering * p.tempo}} {
+	}{{"quiet", lasting * p.tempo}, {"faulty", p.failoverTime()}, {"recovery", recovering * p.tempo}} {
 		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit+p.timeForEnough() && n < enoughInPhase {
 			f.Doubt("idle-phase", "only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
 		}
 	}
 	return lost
+}
+
+// failoverTime returns how long faults may last without any success. A store whose start-up was measured is that of a target file, and
+// may need two election timeouts to replace its leader.
+func (p *progress) failoverTime() time.Duration {
+	if p.h.Meta.Startup == 0 {
+		return lasting * p.tempo
+	}
+	return max(lasting*p.tempo, 2*p.h.Meta.ElectionTimeout)
 }
 
 // timeForEnough returns how much longer a phase must last under a rate limit. Probes use up to half of the limit, and faulty members get up

@@ -72,15 +72,20 @@ func (sp *Space) givenElection() time.Duration {
 // leastCapacity keeps one bad calibration run from starving all later runs. Each of them can still lower its own rate.
 const leastCapacity = 15
 
+// adaptsRate reports whether the rate of the hunt's runs follows the store's capacity.
+func (sp *Space) adaptsRate() bool {
+	return sp.Base.Load.MaxRate == 0 && !sp.simulated && scenarios.IsTargetFile(sp.Base.Target.Name)
+}
+
 // limitRate holds a load to the user's rate limit, or else to the store's capacity. A run can't measure that during faults, so it starts
 // from what the calibration has shown.
 func (sp *Space) limitRate(l *scenarios.Load) {
-	l.MaxRate = sp.Base.Load.MaxRate
-	l.Adaptive = l.MaxRate == 0 && !sp.simulated && scenarios.IsTargetFile(sp.Base.Target.Name)
+	l.MaxRate, l.Adaptive = sp.Base.Load.MaxRate, sp.adaptsRate()
 	if l.Adaptive && sp.learned != nil {
 		l.MaxRate = units.Rate(sp.learned.Capacity)
 	}
-	if l.MaxRate > 0 { // a slow store would time out on most requests of an impatient client
+	slowElections := l.Adaptive && sp.election() > time.Second
+	if l.MaxRate > 0 || slowElections { // a slow store would time out on most requests of an impatient client
 		l.Timeout = max(l.Timeout, time.Second)
 	}
 }

@@ -62,7 +62,9 @@ func (h *Hunt) nextStorm() (campaign.Job, bool) {
 func (h *Hunt) stormIsDue() bool {
 	sp, state := h.space, &h.state.Storms
 	paceUnknown := sp.Unknown && sp.givenElection() == 0 && sp.learned.Trials < trials
-	if len(h.storms) == 0 || sp.Programs == OnlyPrograms || paceUnknown {
+	capacityUnknown := sp.Unknown && sp.adaptsRate() && sp.learned.Trials == calmTrial
+	mustWait := paceUnknown || capacityUnknown && h.opts.Runs == 0 // a hunt of a few runs has none to spare
+	if len(h.storms) == 0 || sp.Programs == OnlyPrograms || mustWait {
 		return false
 	}
 	// Storms that mostly end with a bug which the hunt already has leave their time to scenarios that can avoid it.
