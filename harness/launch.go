@@ -50,7 +50,6 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	activities := survey.WatchActivities(&plan, &spec)
 
 	launched := cfg.waits().For("the members to start")
-	began := rec.Now()
 	c, err := cfg.Driver.Launch(ctx, spec)
 	launched()
 	if err != nil {
@@ -65,7 +64,6 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	run := live.New(c, plan, rec, logs.own)
 	run.Folder, run.Plan.Meta.Nodes = r.Run, c.Nodes
 	run.Resources, run.Waits = resources, cfg.waits()
-	run.NoteStartup(rec.Now() - began)
 	if err := cfg.hideData(run, r); err != nil {
 		return err
 	}

@@ -38,11 +38,10 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 		}
 	}
 	defer run.Waits.For("the store to answer its first requests")()
-	tried, err := try(ctx, p, programs, c, waiting)
+	tried, err := try(ctx, run, programs, waiting)
 	if err != nil {
 		return err
 	}
-	run.NoteStartup(run.Startup + tried.FirstResponse)
 	if tried.Revision == 0 && c.Watch != nil {
 		return fmt.Errorf(`client %s supports watch, but its answers have no "rev"`, programs.Program.Name)
 	}
@@ -73,11 +72,11 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 }
 
 // try sends a few requests before the load; see package trial.
-func try(ctx context.Context, p *Plan, programs *clients.Pool, c *cluster.Cluster, waiting func(string)) (trial.Outcome, error) {
-	program := &programs.Program
+func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting func(string)) (trial.Outcome, error) {
+	p, c, program := &run.Plan, run.Cluster, &programs.Program
 	store := trial.Store{
 		Nodes: c.Nodes, Dial: c.Dial, Addresses: c.Addresses, Supports: program.Supports, BuiltIn: program.BuiltIn,
-		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting,
+		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting, Serving: run.NoteStartup,
 		Slashes: slices.ContainsFunc(p.Loads, func(l Load) bool { return strings.Contains(l.Workload.Prefix, "/") }),
 	}
 	if program.Level != program.Best {

@@ -117,7 +117,7 @@ func (r *run) carryOutStorm(ctx context.Context, steps Schedule, first, id int) 
 	var passing, lasting sync.WaitGroup
 	leftOut := 0
 	var written <-chan struct{} // during the storm
-	if r.Service != nil && len(steps) > fewSteps {
+	if r.Startup > 0 && r.Service != nil && len(steps) > fewSteps {
 		written = r.Service.NextWrite()
 	}
 	for i, step := range steps {

@@ -106,7 +106,7 @@ func TestAStormWithoutAnyWriteWaitsHalfway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, c := newFake(3)
 		s, written := newStage(), make(chan struct{})
-		s.more = func(d *nemesis.Deps) { d.Service = service{stage: s, written: written} }
+		s.more = func(d *nemesis.Deps) { d.Service, d.Startup = service{stage: s, written: written}, time.Second }
 		at(25, func() { close(written) })
 		var lines []string
 		for second := 1; second <= 30; second++ {

@@ -132,7 +132,7 @@ var ofLiveness = []Excuse{
 		Name:     "restarted-client",
 		Reason:   "a process of the client program ended, and couldn't reach the store until it was started again",
 		Unknown:  true,
-		Symptoms: "recovery: no-answer, no-service; " + stallKinds,
+		Symptoms: stuckKinds + "; " + stallKinds,
 		Covers: func(h *history.History, _ *verdict.Finding) bool {
 			return slices.Contains(h.Meta.ClientFaultKinds, history.ClientGone) && shortage.Of(h) == ""
 		},

@@ -49,9 +49,8 @@ func (o operator) awaitRemoval(ctx context.Context, leader, id history.NodeID, t
 	if call := o.call(described.Remove); call != nil && call.To == ToMember {
 		ctx, doublings = context.WithoutCancel(ctx), maxDoublings
 	}
-	began, timeout := time.Now(), min(o.removalTimeout()<<doublings, maxTimeout)
-	err := o.askToRemove(ctx, leader, id, timeout)
-	if time.Since(began) >= timeout {
+	err := o.askToRemove(ctx, leader, id, min(o.removalTimeout()<<doublings, maxTimeout))
+	if _, late := errors.AsType[timeoutError](err); late {
 		tried.timeouts++
 	}
 	return err

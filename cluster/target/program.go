@@ -124,5 +124,14 @@ func (p *prober) request(ctx context.Context, timeout time.Duration, q cluster.Q
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	return p.asker(ctx, q)
+	reply, err := p.asker(ctx, q)
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		err = timeoutError{err}
+	}
+	return reply, err
 }
+
+// timeoutError is the error of a request whose time has run out.
+type timeoutError struct{ error }
+
+func (e timeoutError) Unwrap() error { return e.error }

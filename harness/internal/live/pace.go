@@ -36,11 +36,11 @@ func (r *Run) send(ctx context.Context, client cluster.Client, req *history.Requ
 	return result
 }
 
-// NoteStartup records how long the store took from its launch until it served requests.
-func (r *Run) NoteStartup(took time.Duration) {
+// NoteStartup records that the store has begun to serve. A simulation doesn't even read the clock, because that would change its runs.
+func (r *Run) NoteStartup() {
 	if r.Choices.UnknownSpeed {
-		r.Startup = took
-		r.Rec.UpdateMeta(func(m *history.Meta) { m.Startup = took })
+		r.Startup = r.Rec.Now()
+		r.Rec.UpdateMeta(func(m *history.Meta) { m.Startup = r.Startup })
 	}
 }
 

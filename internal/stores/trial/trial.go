@@ -27,6 +27,7 @@ type Store struct {
 	Timeout  time.Duration // of a request of the load
 	Slashes  bool          // the load's keys have them
 	Waiting  func(what string)
+	Serving  func() // is called when the store has served its first request; nil = not needed
 }
 
 // Outcome is what a trial has found out.
@@ -36,8 +37,6 @@ type Outcome struct {
 	Warnings []string
 	// PresentKey has a value. It is only set if a read of an absent key looks like an error, so that only such a key shows that a member serves.
 	PresentKey string
-	// FirstResponse is how long the store took to serve its first request.
-	FirstResponse time.Duration
 }
 
 const (
@@ -81,13 +80,12 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 	case ranges:
 		steps = []func(context.Context) error{t.awaitRead, t.readEverywhere}
 	}
-	began := time.Now()
 	for i, step := range steps {
 		if err := step(ctx); err != nil {
 			return Outcome{}, cmp.Or(ctx.Err(), err)
 		}
-		if i == 0 {
-			t.FirstResponse = time.Since(began)
+		if i == 0 && s.Serving != nil {
+			s.Serving()
 		}
 	}
 	if t.refusal != "" {
