@@ -38,7 +38,7 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 		}
 	}
 	defer run.Waits.For("the store to answer its first requests")()
-	tried, err := try(ctx, p, programs, c, waiting)
+	tried, err := try(ctx, run, programs, waiting)
 	if err != nil {
 		return err
 	}
@@ -60,6 +60,9 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 		run.View.Apply(c)
 		run.Rec.UpdateMeta(func(m *history.Meta) { m.RevisionOffset = run.View.Offset })
 	}
+	if run.StartsPrograms() && len(p.Schedule) > 0 { // any member may become the leader
+		follow, search = finder.Eagerly(follow), finder.Eagerly(search)
+	}
 	p.Dial, p.DialProbe = run.View.Dial(follow(programs.DialLoad)), run.View.Dial(search(programs.Dial))
 	run.DialWitness, run.DialMember, run.LeaderReads = run.View.Dial(programs.Dial), run.View.Dial(programs.DialBest), tried.Route.Reads
 	if slices.Contains(supports, cluster.AskLocalRead) {
@@ -69,11 +72,11 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 }
 
 // try sends a few requests before the load; see package trial.
-func try(ctx context.Context, p *Plan, programs *clients.Pool, c *cluster.Cluster, waiting func(string)) (trial.Outcome, error) {
-	program := &programs.Program
+func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting func(string)) (trial.Outcome, error) {
+	p, c, program := &run.Plan, run.Cluster, &programs.Program
 	store := trial.Store{
 		Nodes: c.Nodes, Dial: c.Dial, Addresses: c.Addresses, Supports: program.Supports, BuiltIn: program.BuiltIn,
-		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting,
+		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting, Serving: run.NoteStartup,
 		Slashes: slices.ContainsFunc(p.Loads, func(l Load) bool { return strings.Contains(l.Workload.Prefix, "/") }),
 	}
 	store.DeletesAndSwaps = slices.ContainsFunc(p.Loads, func(l Load) bool {

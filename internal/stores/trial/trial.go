@@ -29,6 +29,7 @@ type Store struct {
 	// DeletesAndSwaps says that the load has both deletes and compare-and-swaps.
 	DeletesAndSwaps bool
 	Waiting         func(what string)
+	Serving         func() // is called when the store has served its first request; nil = not needed
 }
 
 // Outcome is what a trial has found out.
@@ -81,9 +82,12 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 	case ranges:
 		steps = []func(context.Context) error{t.awaitRead, t.readEverywhere}
 	}
-	for _, step := range steps {
+	for i, step := range steps {
 		if err := step(ctx); err != nil {
 			return Outcome{}, cmp.Or(ctx.Err(), err)
+		}
+		if i == 0 && s.Serving != nil {
+			s.Serving()
 		}
 	}
 	if t.refusal != "" {
