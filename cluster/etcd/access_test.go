@@ -165,7 +165,7 @@ func TestConnectRefused(t *testing.T) {
 		{"another name", other, Files{CA: othersCA}, "", "x509: certificate is valid for 127.0.0.2, not 127.0.0.1 (use a host name"},
 		{"expired", old, Files{CA: oldCA}, "", "x509: certificate has expired or is not yet valid"},
 		{"no certificate of ours", at, Files{CA: ours.CA}, "", "remote error: tls: certificate required (--cert and --key"},
-		{"TLS is spoken", "http://" + at, Files{}, "", "if the member uses TLS, write https://; a store without etcd's API needs --target FILE in place of --endpoints"},
+		{"TLS is spoken", "http://" + at, Files{}, "", "if the member uses TLS, write https://; a store without etcd's API also needs --target FILE"},
 		{"TLS is not spoken", "https://" + plain.Endpoints["n1"], Files{}, "", "if the member does not use TLS, write http://"},
 		{"nobody", open.Endpoints["n1"], Files{}, "", "etcdserver: user name is empty (the cluster requires a login: --user)"},
 		{"a wrong password", at, ours, "root:sesam", "authenticate root: etcdserver: authentication failed, invalid user ID or password (--user"},

@@ -10,6 +10,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
 
 // leaderTimeout limits the search for the leader of an existing cluster.
@@ -38,7 +39,7 @@ func (s *system) addLeader(ctx context.Context) error {
 	}
 	urls, wrong := list.Members[at].GetClientURLs(), errors.New("none of them is like the endpoints")
 	for _, url := range urls {
-		addr, secure, err := parseEndpoint(url, false)
+		addr, secure, err := dialer.ParseEndpoint(url, false)
 		if err != nil || secure != (s.dials.tls != nil) {
 			continue
 		}

@@ -2,6 +2,7 @@ package described
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net"
 	"os"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 
@@ -33,13 +35,14 @@ const NoConnection NotSent = "no connection"
 // Clients makes the clients of one run.
 type Clients struct {
 	API  *API
-	GRPC func(endpoint string) (Transport, error) // only stores with that protocol need it
+	GRPC func(dialer.Dialer) (Transport, error) // only stores with that protocol need it
 	// ValueBytes is the size of the load's values.
 	ValueBytes int64
 
 	requests  atomic.Int64
 	borrowed  atomic.Int64 // see Room
 	plainKeys atomic.Bool
+	tlsConfig atomic.Pointer[tls.Config]
 	numbers   numbering
 	sessions  sessions
 	sent      sentValues
@@ -66,15 +69,19 @@ func (all *Clients) Open(node history.NodeID, way cluster.Way, level string) (cl
 }
 
 func (all *Clients) transport(protocol string, node history.NodeID, way cluster.Way) (Transport, error) {
+	d, err := all.Dialer(way)
+	if err != nil {
+		return nil, err
+	}
 	switch protocol {
 	case GRPC:
-		return all.GRPC(way.Endpoint)
+		return all.GRPC(d)
 	case Redis:
-		return newConnections(way.Endpoint, speakRedis), nil
+		return newConnections(d, speakRedisAs(way.User, way.Password)), nil
 	case Maelstrom:
-		return newConnections(way.Endpoint, all.speakMaelstrom(node)), nil
+		return newConnections(d, all.speakMaelstrom(node)), nil
 	}
-	return newConnections(way.Endpoint, speakHTTP(node, way)), nil
+	return newConnections(d, speakHTTP(node, way)), nil
 }
 
 type client struct {

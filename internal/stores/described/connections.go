@@ -7,22 +7,22 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
-	"github.com/whitewater-kv/whitewater/internal/machine/sockets"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
 
 // connections is the Transport of protocols that have one request at a time on a connection. It opens as many as it has
 // requests, so none waits for another. Unlike http.Transport, it never sends anything again.
 type connections struct {
-	endpoint string
-	speak    func(*connection) exchanger
+	dialer dialer.Dialer
+	speak  func(*connection) exchanger
 
 	mu     sync.Mutex
 	idle   []*connection
 	closed bool
 }
 
-func newConnections(endpoint string, speak func(*connection) exchanger) *connections {
-	all := &connections{endpoint: endpoint, speak: speak}
+func newConnections(d dialer.Dialer, speak func(*connection) exchanger) *connections {
+	all := &connections{dialer: d, speak: speak}
 	budget.Process.Register(all)
 	return all
 }
@@ -35,6 +35,7 @@ type connection struct {
 	in       *bufio.Reader
 	limit    limitedReader // below in
 	exchange exchanger
+	used     bool // it has carried a request
 	last     bool // the connection takes no further request
 }
 
@@ -42,14 +43,18 @@ type connection struct {
 func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error) {
 	c, err := all.take(ctx)
 	if err != nil {
-		return Answer{}, NoConnection
+		return Answer{}, dialFailure(err)
 	}
-	stop := context.AfterFunc(ctx, func() { c.Close() })
+	stop := context.AfterFunc(ctx, func() { dialer.Socket(c.Conn).Close() })
 	c.limit.room = r.Room
 	answer, err := c.exchange(r)
 	if c.limit.full {
 		err = errLongAnswer
 	}
+	if rejection := dialer.Rejection(err); rejection != nil && !c.used {
+		err = NotSent(rejection.Error())
+	}
+	c.used = true
 	if !stop() || err != nil || c.last || !all.keep(c) {
 		c.Close()
 	}
@@ -58,16 +63,15 @@ func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error)
 
 func (all *connections) take(ctx context.Context) (*connection, error) {
 	for c := all.takeIdle(); c != nil; c = all.takeIdle() {
-		if c.in.Buffered() == 0 && sockets.Quiet(c.Conn) { // a write on a connection that the member has closed would have an unknown outcome
+		if c.in.Buffered() == 0 && dialer.Reusable(c.Conn) { // a write on a connection that the member has closed would have an unknown outcome
 			return c, nil
 		}
 		c.Close()
 	}
-	conn, err := budget.Dial(ctx, "tcp", all.endpoint)
+	conn, err := all.dialer.Dial(ctx)
 	if err != nil {
 		return nil, err
 	}
-	conn = sockets.Direct(conn)
 	c := &connection{Conn: conn, limit: limitedReader{from: conn}}
 	c.in = bufio.NewReader(&c.limit)
 	c.exchange = all.speak(c)

@@ -4,12 +4,13 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
 
 func TestCallsShareOneTransport(t *testing.T) {
 	opened := 0
 	all := &Clients{API: &API{Protocol: GRPC, Calls: map[string]*Call{Read: {Send: "kv.Store/Get"}, Write: {Send: "kv.Store/Put"}}}}
-	all.GRPC = func(string) (Transport, error) {
+	all.GRPC = func(dialer.Dialer) (Transport, error) {
 		opened++
 		return brokenTransport(nil), nil
 	}

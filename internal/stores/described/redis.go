@@ -14,6 +14,29 @@ import (
 // stores also say that when a leader is replaced during a write.
 var redisRefusals = []string{"MOVED", "READONLY", "LOADING", "MASTERDOWN"}
 
+// speakRedisAs is speakRedis with a login at the start of each connection, unless the user is "".
+func speakRedisAs(user, password string) func(*connection) exchanger {
+	if user == "" {
+		return speakRedis
+	}
+	return func(c *connection) exchanger {
+		exchange := speakRedis(c)
+		return func(r Request) (Answer, error) {
+			if c.used {
+				return exchange(r)
+			}
+			answer, err := exchange(Request{Words: []string{"AUTH", user, password}})
+			if err != nil {
+				return Answer{}, dialFailure(err)
+			}
+			if answer.Meaning != Success { // the error's text may repeat the password
+				return Answer{}, NotSent("the store refused the login of --user " + user)
+			}
+			return exchange(r)
+		}
+	}
+}
+
 func speakRedis(c *connection) exchanger {
 	out := bufio.NewWriter(c.Conn)
 	return func(r Request) (Answer, error) {

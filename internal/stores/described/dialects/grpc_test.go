@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
 
 // serveGRPC serves testdata/kv.proto until the listener is closed.
@@ -125,10 +126,10 @@ func (r *realTime) do(job func()) {
 	<-r.done
 }
 
-type dialler = func(endpoint string) (described.Transport, error)
+type dialler = func(endpoint dialer.Dialer) (described.Transport, error)
 
 func (r *realTime) dial(dial dialler) dialler {
-	return func(endpoint string) (_ described.Transport, err error) {
+	return func(endpoint dialer.Dialer) (_ described.Transport, err error) {
 		t := &realTransport{time: r}
 		r.do(func() { t.real, err = dial(endpoint) })
 		return t, err

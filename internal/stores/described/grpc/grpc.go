@@ -13,29 +13,36 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
 
 // Dialer returns described.Clients.GRPC for the services of a .proto file. Without one, members are asked for them.
 // Imports are searched in the file's directory, and in those above it.
-func Dialer(protoFile string) (func(endpoint string) (described.Transport, error), error) {
+func Dialer(protoFile string) (func(dialer.Dialer) (described.Transport, error), error) {
 	known := &services{}
 	if protoFile != "" {
 		if err := known.compile(protoFile); err != nil {
 			return nil, err
 		}
 	}
-	return func(endpoint string) (described.Transport, error) {
+	return func(d dialer.Dialer) (described.Transport, error) {
+		d.HTTP2 = true
+		dial := func(ctx context.Context, _ string) (net.Conn, error) { return d.Dial(ctx) }
+		security := insecure.NewCredentials()
+		if d.TLS != nil {
+			security = dialerTLS{security}
+		}
 		// The usual pauses between attempts to connect would count as an outage of a member that is back.
 		quickly := backoff.Config{BaseDelay: 20 * time.Millisecond, Multiplier: 1.5, MaxDelay: 100 * time.Millisecond}
-		conn, err := grpc.NewClient("passthrough:///"+endpoint, grpc.WithTransportCredentials(insecure.NewCredentials()),
+		conn, err := grpc.NewClient("passthrough:///"+d.Address, grpc.WithTransportCredentials(security),
 			grpc.WithDisableRetry(), grpc.WithDisableServiceConfig(), grpc.WithNoProxy(), grpc.WithContextDialer(dial),
 			grpc.WithConnectParams(grpc.ConnectParams{Backoff: quickly, MinConnectTimeout: 20 * time.Second}),
 			grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(described.AnswerBytes)))
@@ -43,9 +50,16 @@ func Dialer(protoFile string) (func(endpoint string) (described.Transport, error
 	}, nil
 }
 
-func dial(ctx context.Context, endpoint string) (net.Conn, error) {
-	return budget.Dial(ctx, "tcp", endpoint)
+// dialerTLS tells gRPC that the dialer has already encrypted the connection, so that requests get the scheme https.
+type dialerTLS struct {
+	credentials.TransportCredentials
 }
+
+func (dialerTLS) Info() credentials.ProtocolInfo {
+	return credentials.ProtocolInfo{SecurityProtocol: "tls"}
+}
+
+func (c dialerTLS) Clone() credentials.TransportCredentials { return c }
 
 type transport struct {
 	*grpc.ClientConn

@@ -1,17 +1,21 @@
 package grpc_test
 
 import (
+	"crypto/tls"
 	"net"
 	"strings"
 	"testing"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"github.com/whitewater-kv/whitewater/internal/dev/testcert"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	client "github.com/whitewater-kv/whitewater/internal/stores/described/grpc"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
 
 // A store may refuse with Unavailable. The library has the same code for a connection that breaks, which is no answer.
@@ -35,7 +39,7 @@ func TestOnlyTheStoreAnswers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	member, err := dial(listener.Addr().String())
+	member, err := dial(dialer.Dialer{Address: listener.Addr().String()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,5 +59,36 @@ func TestOnlyTheStoreAnswers(t *testing.T) {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s %s: got %s, want %s", c.method, c.body, got, c.want)
 		}
+	}
+}
+
+func TestMutualTLS(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pair := testcert.New(t)
+	server := grpc.NewServer(grpc.Creds(credentials.NewTLS(pair.Config)), grpc.UnknownServiceHandler(func(any, grpc.ServerStream) error {
+		return status.Error(codes.NotFound, "no such key")
+	}))
+	go server.Serve(listener)
+	defer server.Stop()
+	dial, err := client.Dialer("testdata/store/kv.proto")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ask := func(config *tls.Config) (described.Answer, error) {
+		member, err := dial(dialer.Dialer{Address: listener.Addr().String(), TLS: config})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer member.Close()
+		return member.Exchange(t.Context(), described.Request{Words: []string{"kv.Store/Do"}, Body: "{}"})
+	}
+	if answer, err := ask(pair.Config); err != nil || answer.Meaning != described.Absent {
+		t.Errorf("with a client certificate: %+v, %v", answer, err)
+	}
+	if _, err := ask(&tls.Config{RootCAs: pair.Config.RootCAs}); err != described.NoConnection {
+		t.Errorf("without a client certificate: %v", err)
 	}
 }

@@ -55,7 +55,11 @@ func (s *speaker) conn(node history.NodeID, _ bool) (*grpc.ClientConn, error) {
 		if err != nil {
 			return nil, err
 		}
-		opened, err := s.clients.GRPC(way.Endpoint)
+		d, err := s.clients.Dialer(way)
+		if err != nil {
+			return nil, err
+		}
+		opened, err := s.clients.GRPC(d)
 		if err != nil {
 			return nil, err
 		}

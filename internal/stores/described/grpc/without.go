@@ -9,10 +9,11 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/program/play"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
 
 // Dialer fails. Simulations of other stores are built without gRPC, which takes a minute to compile.
-func Dialer(string) (func(endpoint string) (described.Transport, error), error) {
+func Dialer(string) (func(dialer.Dialer) (described.Transport, error), error) {
 	return nil, errors.New("this program was built without gRPC")
 }
 
