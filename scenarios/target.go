@@ -141,7 +141,7 @@ func ParseTarget(file string, data []byte, names Names) (*target.Store, error) {
 		why     string
 	}{
 		{formatVersion, version == 0, fmt.Sprintf("begin the file with %s: %d", formatVersion, Version)},
-		{"command", len(s.Command) == 0, "it starts a member"},
+		{"command", len(s.Command) == 0 && p.describesLaunch(), "it starts a member"},
 		{"client", s.Client == "" && p.nodes["api"] == nil && s.Simulate.Client == "", "it sends the operations, unless api names a built-in one (docs/STORES.md)"},
 	} {
 		if required.missing && p.nodes[required.name] == nil && root.Kind == yaml.MappingNode {
@@ -162,6 +162,12 @@ func ParseTarget(file string, data []byte, names Names) (*target.Store, error) {
 	return s, nil
 }
 
+// describesLaunch reports whether a target file has a field that is useless without a command.
+func (p *parser) describesLaunch() bool {
+	fields := []string{"first-args", "restart-args", "join-args", "start", "env", "files", "peers", "setup", "simulate.server"}
+	return slices.ContainsFunc(fields, func(field string) bool { return p.nodes[field] != nil })
+}
+
 // storeTable lists all fields of a target file, bound to s. Parser and documentation use it.
 func storeTable(s *target.Store, version *int, n Names) object {
 	return slices.Concat(object{
@@ -169,14 +175,14 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"name", "name of the store; default: the file's name", text{&s.Name}},
 		{"doc", "what the store is", text{&s.Doc}},
 		{"nodes", "number of members, if the store needs a certain one; 0 = any", integer(&s.Nodes)},
-		{"command", "program that runs a member, and its arguments; it must not go into the background", wordsOf{&s.Command}},
+		{"command", "program that runs a member, and its arguments; it must not go into the background; only `bench --endpoints` works without it", wordsOf{&s.Command}},
 		{"first-args", "arguments in place of those of `command`, for the first member, which creates the cluster that the others join", argumentsOf{wordsOf{&s.FirstArgs}}},
 		{"restart-args", "arguments in place of those of `command`, for any member that is started again with its data; default: those that it had", argumentsOf{wordsOf{&s.RestartArgs}}},
 		{"join-args", "arguments in place of those of `command`, for a member that was removed and joins again without its data; default: those of `command`", argumentsOf{wordsOf{&s.JoinArgs}}},
 		{"start", "how the members of a new cluster are started: all at once, or each when the one before it is ready; default: in order if the file has `first-args`", choice{&s.Start, []string{target.Together, target.InOrder}}},
 		{"settings", "values that runs may choose for `{setting.name}`, such as snapshot thresholds; the first one is the default, and `target.vary` draws one from the seed, as hunts do", storeSettings{&s.Settings}},
 		{"env", "environment variables of the members; they also get PATH, HOME, TMPDIR, and the variables that make Python, Rust, and UBSan print stacks", namedTexts{texts{&s.Env}}},
-		{"files", "texts of files to write into a member's working directory before its first start", textFiles{texts{&s.Files}}},
+		{"files", "texts of files to write into a member's working directory, or as `{data}/NAME` into its data directory, before each start without data", textFiles{texts{&s.Files}}},
 		{"ports", "names of the ports on which a member listens; the first one is for clients", portNames{&s.Ports}},
 		{"peers", "the list of members that each member gets as `{peers}`", object{
 			{"each", "how a member is written in the list", text{&s.Peers.Each}},
@@ -365,8 +371,9 @@ type textFiles struct{ texts }
 func (v textFiles) read(p *parser, n *yaml.Node) {
 	v.texts.read(p, n)
 	for name := range *v.to {
-		if !filepath.IsLocal(name) || strings.ContainsAny(name, `/\`) {
-			p.problem(n, fmt.Sprintf("file %q: expected a name without directories", name))
+		base := strings.TrimPrefix(name, "{data}/")
+		if !filepath.IsLocal(base) || base == "." || strings.ContainsAny(base, `/\`) {
+			p.problem(n, fmt.Sprintf("file %q: expected a name without directories, or {data}/NAME", name))
 		}
 	}
 }

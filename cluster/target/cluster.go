@@ -131,7 +131,7 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 
 // elsewhere says what shows that a member's files aren't on the disk that faults can break, or returns "".
 func (r *system) elsewhere(m *members.Member) string {
-	if stray := r.stray(m.Dir); stray != "" || hasData(m.Dir) {
+	if stray := r.stray(m.Dir); stray != "" || r.wroteData(m.Dir) {
 		return stray
 	}
 	return "{data} is empty"

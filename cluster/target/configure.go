@@ -59,18 +59,18 @@ func (r *system) prepare(ctx context.Context, m *members.Member, at *place) erro
 	if texts.wrong != nil {
 		return fmt.Errorf("prepare %s: %w", m.Name, texts.wrong)
 	}
-	args, err := r.configure(ctx, p, &r.addresses)
-	if err != nil {
-		return err
-	}
-	m.SetArgs(args.first)
-	err = os.MkdirAll(filepath.Join(m.Dir, machine.Data), 0o755)
+	err := os.MkdirAll(filepath.Join(m.Dir, machine.Data), 0o755)
 	if err == nil {
 		err = m.Machine.Send(ctx, filepath.Join(m.Name, machine.Data))
 	}
 	if err != nil {
 		return members.Environment("prepare "+m.Name, err)
 	}
+	args, err := r.configure(ctx, p, &r.addresses)
+	if err != nil {
+		return err
+	}
+	m.SetArgs(args.first)
 	return nil
 }
 
@@ -109,10 +109,5 @@ func (r *system) configure(ctx context.Context, p *prober, a *addresses) (argume
 	}
 	m.SetEnv(shown.Env)
 	p.restartArgs = args.restart
-	for name, text := range files {
-		if err := m.WriteFile(ctx, name, text); err != nil {
-			return args, err
-		}
-	}
-	return args, nil
+	return args, r.writeFiles(ctx, m, files)
 }

@@ -35,7 +35,8 @@ func TestOnHost(t *testing.T) {
 	}
 	s.Command = append([]string{"{here}/my start.sh"}, s.Command...)
 	s.Files["kv.conf"] = "{host} {here}/lib/"
-	s.Ready = Probe{Command: []string{"sh", "-c", "test -s child && cat {here}/lib/greeting"}, Contains: "hello"}
+	s.Files["{data}/myid"] = "{number}"
+	s.Ready = Probe{Command: []string{"sh", "-c", "test -s {data}/myid && test -s child && cat {here}/lib/greeting"}, Contains: "hello"}
 	s.Setup = []string{"sh", "-c", "case $PWD in " + host.Folder + "/*) ;; *) false ;; esac"}
 	c, dir := launch(t, s, cluster.Spec{Nodes: 3, Hosts: []cluster.Host{host}, Site: hosts.OpenSite, KeepData: true})
 

@@ -74,6 +74,9 @@ type system struct {
 }
 
 func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+	if s.program() == "" {
+		return nil, fmt.Errorf("launch %s: its target file has no command", s.Name)
+	}
 	if spec.Nodes == 0 {
 		spec.Nodes = max(s.Nodes, 1)
 	}

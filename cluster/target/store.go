@@ -20,7 +20,7 @@ type Store struct {
 	Folder string
 
 	Nodes   int      // number of members; 0 = any
-	Command []string // the program and its arguments, for one member
+	Command []string // the program and its arguments, for one member; empty = the store can only be measured while it is running
 	// These replace the arguments of Command: FirstArgs for the first member, JoinArgs for a member that is added again, and RestartArgs for
 	// any member that is started again with its data. nil = they stay.
 	FirstArgs   []string `json:",omitzero"`
@@ -32,7 +32,7 @@ type Store struct {
 	Env      map[string]string // in addition to PATH, HOME, and TMPDIR
 	// Secrets has the variables of Whitewater's environment that Env and the requests name as {env.NAME}. No file of a run gets them.
 	Secrets map[string]string `json:",omitempty"`
-	Files   map[string]string // texts by path in the member's folder, written before its first start
+	Files   map[string]string // texts by path in the member's folder or in {data}, written before each start without data
 	Ports   []string          // names of the ports that a member listens on; the first is for clients
 	Peers   Peers
 	Ready   Probe    // the zero value asks whether the member accepts connections
@@ -131,6 +131,14 @@ func (s *Store) Level(name string) (Level, error) {
 		return Level{}, fmt.Errorf("unknown level %q: %s has no levels", name, s.Name)
 	}
 	return Level{}, fmt.Errorf("unknown level %q of %s; allowed: %s", name, s.Name, strings.Join(names, ", "))
+}
+
+// program returns the first word of Command, or "".
+func (s *Store) program() string {
+	if len(s.Command) == 0 {
+		return ""
+	}
+	return s.Command[0]
 }
 
 // Linked reports whether members reach each other through links that faults can cut.

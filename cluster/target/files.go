@@ -1,0 +1,63 @@
+package target
+
+import (
+	"context"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/cluster/members"
+	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
+)
+
+// inData begins the names in Store.Files that belong in the data directory.
+const inData = "{data}/"
+
+// writeFiles writes a member's files. If the member resumes after a power cut, its data directory stays as the cut has left it.
+func (r *system) writeFiles(ctx context.Context, m *members.Member, files map[string]string) error {
+	resumes := r.resumed && hasData(m.Dir)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		var err error
+		switch base, isData := strings.CutPrefix(name, inData); {
+		case !isData:
+			err = m.WriteFile(ctx, name, files[name])
+		case !resumes:
+			err = r.writeDataFile(ctx, m, base, files[name])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeDataFile bypasses the member's disk, so no power loss can undo the write. It adds the file to the log of file operations, from which
+// the check of power cuts rebuilds that disk.
+func (r *system) writeDataFile(ctx context.Context, m *members.Member, name, text string) error {
+	err := m.WriteFile(ctx, filepath.Join(machine.Data, name), text)
+	if err != nil || r.spec.Written == nil {
+		return err
+	}
+	for _, op := range []writelog.Op{
+		{Kind: writelog.Create, Path: name},
+		{Kind: writelog.Write, Path: name, Data: []byte(text)},
+		{Kind: writelog.Sync, Path: name},
+		{Kind: writelog.SyncDir, Path: "."},
+	} {
+		op.Node, op.At = m.ID(), r.spec.Since()
+		r.spec.Written(op)
+	}
+	return nil
+}
+
+// wroteData reports whether a member's data directory has any file that doesn't come from the target file.
+func (s *Store) wroteData(member string) bool {
+	entries, _ := os.ReadDir(filepath.Join(member, machine.Data)) // a missing directory has no files
+	return slices.ContainsFunc(entries, func(entry os.DirEntry) bool {
+		_, given := s.Files[inData+entry.Name()]
+		return !given
+	})
+}
