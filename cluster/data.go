@@ -6,11 +6,14 @@ import "time"
 type Data struct {
 	Doc      string   // for reports: "backup.db: 1204 keys, 5310 revisions, 3 leases"; "" = nothing to say
 	Bytes    int64    // of one member's database; 0 = not known
-	Prefix   string   // no key begins with this; it ends with a slash
+	Prefix   string   // no key begins with this
 	Revision int64    // the newest one
 	Leases   []string // their IDs, as history.IDs writes them
 	Private  bool     // nothing that may show its keys or values may be kept
 	Notes    []string // sentences for the result: what is unusual about the data, and what was changed in the copy because of that
+
+	// Track wraps each client of the view, to see its requests with their full keys; nil = not needed.
+	Track func(Client) Client `json:"-"`
 }
 
 // slowestBytesPerSecond is how fast a busy machine with a slow disk gets through a database.

@@ -17,6 +17,8 @@ type View struct {
 	Prefix string   // of the load's keys in the store
 	Offset int64    // the store's revision, less that of the history
 	Leases []string // that aren't shown
+
+	track func(cluster.Client) cluster.Client // see cluster.Data
 }
 
 // Of returns the view that hides the data; d may be nil.
@@ -24,7 +26,7 @@ func Of(d *cluster.Data) View {
 	if d == nil {
 		return View{}
 	}
-	return View{Prefix: d.Prefix, Offset: d.Revision - 1, Leases: d.Leases}
+	return View{Prefix: d.Prefix, Offset: d.Revision - 1, Leases: d.Leases, track: d.Track}
 }
 
 // Apply changes a cluster so that all of its functions show the view.
@@ -74,6 +76,9 @@ func (v View) Dial(dial dialler) dialler {
 		c, err := dial(ctx, node)
 		if err != nil {
 			return nil, err
+		}
+		if v.track != nil {
+			c = v.track(c)
 		}
 		return client{c, v}, nil
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
-	"github.com/whitewater-kv/whitewater/history"
 )
 
 // forecastHorizon is how much of a load is forecast. Kubernetes compacts every five minutes, after which etcd reuses the space, so a longer
@@ -41,15 +40,8 @@ func forecastOf(plan *plans.Plan) (f forecast) {
 // putsPerRequest samples a workload. It doesn't see puts that depend on earlier answers.
 func putsPerRequest(plan *plans.Plan, l plans.Load) float64 {
 	const samples = 200
-	params := l.Params
-	params.ValSize, params.Changes = 1, nil
-	var shared any
-	if l.Workload.Share != nil {
-		shared = l.Workload.Share(params)
-	}
-	next, puts := l.Workload.New(params, 0, shared, plan.Seed.Stream("forecast")), 0
-	for range samples {
-		req, _ := next(history.Op{})
+	puts := 0
+	for _, req := range plans.SampleRequests(plan, l, samples) {
 		verdict.EachPut(&req, func(verdict.Pair) { puts++ })
 	}
 	return float64(puts) / samples

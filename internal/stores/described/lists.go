@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/keyprefix"
 )
 
 // In a history, a list is a text in which each element ends with a space. A store gets the elements without it, and needs another request to
@@ -21,6 +22,7 @@ const (
 
 // IsList reports whether a key is that of a list.
 func IsList(key string) bool {
+	key = keyprefix.Trim(key)
 	return strings.HasPrefix(key, ListPrefix) || strings.HasPrefix(key, TrialListPrefix)
 }
 

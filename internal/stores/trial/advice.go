@@ -23,6 +23,9 @@ func (t *trial) warn(format string, args ...any) {
 
 // formation says what to check if members don't work together.
 func (t *trial) formation() string {
+	if t.Running {
+		return "check that --endpoints names members of one cluster, with the leader among them, and whether they need TLS or credentials"
+	}
 	if t.api.Is(described.Maelstrom) {
 		return "the node may need one of Maelstrom's services, such as lin-kv, which Whitewater doesn't have; its member.log says so then"
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 )
 
-// Store is a cluster that has just been started.
+// Store is a cluster that has had no load yet.
 type Store struct {
 	Nodes     []history.NodeID
 	Dial      leaders.Dial
@@ -27,6 +27,9 @@ type Store struct {
 	Timeout  time.Duration // of a request of the load
 	Slashes  bool          // the load's keys have them
 	Waiting  func(what string)
+	// LoadKeys are some keys of the load. If one of them has a value, the trial ends with ErrUsed; nil = it doesn't look for old data.
+	LoadKeys []string
+	Running  bool // Whitewater hasn't started the store
 }
 
 // Outcome is what a trial has found out.
@@ -69,15 +72,15 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 	if err := t.connect(ctx, s.Dial); err != nil {
 		return Outcome{}, err
 	}
-	steps := []func(context.Context) error{t.awaitRead, t.awaitWrite, t.readEverywhere, t.writeEverywhere}
+	steps := []func(context.Context) error{t.awaitRead, t.findOldData, t.awaitWrite, t.readEverywhere, t.writeEverywhere}
 	switch ranges := s.supports(history.Range); { // they would show the key
 	case s.BuiltIn != nil:
 		t.api = s.BuiltIn.API
-		steps = []func(context.Context) error{t.awaitWrite, t.readAbsent, t.readEverywhere, t.writeEverywhere, t.swap, t.delete, t.rehearse}
+		steps = []func(context.Context) error{t.awaitWrite, t.readAbsent, t.findOldData, t.readEverywhere, t.writeEverywhere, t.swap, t.delete, t.rehearse}
 	case ranges && s.supports(history.Delete):
 		steps = append(steps, t.delete)
 	case ranges:
-		steps = []func(context.Context) error{t.awaitRead, t.readEverywhere}
+		steps = []func(context.Context) error{t.awaitRead, t.findOldData, t.readEverywhere}
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
