@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/existing"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -29,7 +30,7 @@ const benchHelp = "Measure throughput and latency without faults. The default sc
 	"warm-up, unless you give --rate or --warmup. YCSB's workloads are the scenarios ycsb-a to ycsb-f.\n\n" +
 	"On an existing cluster, --prefix reads keys that are already there, and writes nothing. With --allow-writes, the\n" +
 	"benchmark writes keys of its own, and removes them afterwards. It stops before a database reaches 80% of its quota,\n" +
-	"and says how much the database grew and how to get that space back.\n\n" +
+	"and says how much the database grew and how to get that space back. For a store other than etcd, add --target FILE.\n\n" +
 	"--simulate counts the work for each operation instead, such as instructions, allocations, and syncs, with six seeds. Those\n" +
 	"counts are the same on any machine, however busy it is.\n\n" +
 	"--base measures another build, too, until it is decided whether the new one is worse, or --budget ends (default: 5m with\n" +
@@ -90,6 +91,9 @@ func benchCommand(a *app) *cobra.Command {
 		}
 		if *against.base != "" {
 			flags.differences = &against.claims
+		}
+		if len(elsewhere.Endpoints) > 0 {
+			r.Connects, r.Amend = true, existing.WithoutLaunch
 		}
 		s, err := r.scenario(flags, name)
 		if err != nil {

@@ -17,7 +17,7 @@ var shorthandHints = map[string]string{
 	"z": "for the length of the load, use --duration",
 	"R": "for the request rate, use --rate",
 	"P": "for a property file of YCSB, use `bench FILE`; in place of pipelining, use more --clients",
-	"p": "for a running etcd, use --endpoints HOST:PORT; for properties of YCSB, use `bench FILE`",
+	"p": "for a running store, use --endpoints HOST:PORT, with --target FILE unless it is etcd; for properties of YCSB, use `bench FILE`",
 }
 
 // scenarioHints are the scenarios for other tools' names of operations.

@@ -39,8 +39,6 @@ func cleanupCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		ctx, cancel := context.WithTimeout(cmd.Context(), cleanupTimeout)
-		defer cancel()
 		var wrong []error
 		ended := 0
 		for _, e := range entries {
@@ -48,8 +46,10 @@ func cleanupCommand(a *app) *cobra.Command {
 				fmt.Fprintf(a.err, "%s is still running: left alone\n", e.ID)
 				continue
 			}
+			ctx, cancel := context.WithTimeout(cmd.Context(), cleanupTimeout)
 			lines, err := sweep(ctx, e.Path)
-			removed, owed := access.SettleDebts(ctx, e.Path)
+			cancel()
+			removed, owed := access.SettleDebts(cmd.Context(), e.Path) // each of its requests has a timeout
 			lines, err = append(lines, removed...), errors.Join(err, owed)
 			for _, line := range lines {
 				fmt.Fprintf(a.out, "%s: %s\n", e.ID, line)

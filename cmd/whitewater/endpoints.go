@@ -17,7 +17,7 @@ func addEndpoints(cmd *cobra.Command) *existing.Cluster {
 	e := addAccess(cmd)
 	cmd.Flags().StringSliceVar(&e.Endpoints, "endpoints", nil, "endpoints of an existing cluster to measure: host:port, https://host:port, or unix://path; one for each member, or a load balancer")
 	cmd.Flags().BoolVar(&e.AllowWrites, "allow-writes", false,
-		"allow writes to the cluster at --endpoints, to keys that begin with "+existing.Prefix+" (there must be none yet; they are removed afterwards)")
+		"allow writes to the cluster at --endpoints, to keys that begin with "+existing.Prefix+" (there must be none yet), or with a new prefix for a target file; they are removed afterwards")
 	cmd.Flags().Var(&e.Quota, "quota", "storage quota of the cluster at --endpoints, such as 8GiB; default: what its members report, or else 2GiB")
 	return e
 }
@@ -43,7 +43,7 @@ const endpointsVariable = "ETCDCTL_ENDPOINTS"
 func (r *running) noteUnusedEndpoints(getenv func(string) string) {
 	named := strings.Split(getenv(endpointsVariable), ",")
 	switch {
-	case named[0] == "":
+	case named[0] == "", r.existing.Endpoints != nil && r.existing.Etcdctl == "":
 	case r.existing.Endpoints == nil:
 		r.note(fmt.Sprintf(`%s is set, but wasn't used: Whitewater started a cluster of its own. To measure that one, use bench --endpoints "$%[1]s"`, endpointsVariable))
 	case slices.ContainsFunc(r.existing.Endpoints, func(e string) bool { return !slices.Contains(named, e) }):
@@ -70,10 +70,10 @@ func (r *running) useExisting(cmd *cobra.Command, e *existing.Cluster, s *scenar
 		}
 		return given(cmd, why, "prefix", "quota", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
 	}
-	if scenarios.IsTargetFile(s.Target.Name) && cmd.Flags().Changed("target") {
-		return usagef("--target cannot be used with --endpoints: %s", existing.OnlyEtcd)
+	launching := strings.Fields("hosts kube namespace image fill maelstrom " + namesOf(without(runner.ClusterFlags, "client", "target")))
+	if !scenarios.IsTargetFile(s.Target.Name) {
+		launching = append(launching, "target")
 	}
-	launching := strings.Fields("hosts kube namespace image fill maelstrom " + namesOf(without(runner.ClusterFlags, "client")))
 	if err := cmp.Or(given(cmd, existing.Running, launching...), refuse(cmd, existing.Running, "keep")); err != nil {
 		return err
 	}
@@ -81,5 +81,9 @@ func (r *running) useExisting(cmd *cobra.Command, e *existing.Cluster, s *scenar
 		return usagef("--quota would have no effect: this benchmark writes nothing")
 	}
 	r.existing, e.Log, e.Note = e, cmd.ErrOrStderr(), r.note
-	return e.Use(s, r.Generators, fromFile)
+	described, err := r.Store(s.Target.Name)
+	if err != nil {
+		return err
+	}
+	return e.Use(s, described, r.Generators, fromFile)
 }

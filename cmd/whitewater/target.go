@@ -36,6 +36,10 @@ func targetValidate(a *app) *cobra.Command {
 					continue
 				}
 				fmt.Fprintln(a.out, name, "is valid")
+				if len(store.Command) == 0 {
+					fmt.Fprintln(a.out, "It has no command, so it only works with bench --endpoints.")
+					continue
+				}
 				huntspace.Preview(cmd.Context(), a.out, name, store)
 			}
 			if len(wrong) > 0 {

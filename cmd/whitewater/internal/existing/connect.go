@@ -43,15 +43,18 @@ func (e *Cluster) borrow(ctx context.Context, access etcd.Access, spec cluster.S
 		return nil, err
 	}
 	l := &Loan{access: access, run: spec.Dir, own: spec.Own, err: e.Log}
-	l.cluster, err = vacant(ctx, c, filepath.Dir(filepath.Dir(spec.Dir)))
+	id, err := vacant(ctx, c, filepath.Dir(filepath.Dir(spec.Dir)))
+	l.remove = func(ctx context.Context) error {
+		_, _, err := etcd.Remove(ctx, access, etcd.Leftover{Cluster: id, Mark: markOf(l.run), Leases: l.requestedLeases()})
+		return err
+	}
 	if err == nil {
-		err = l.note(e)
+		err = e.begin(ctx, l, c, Debt{Cluster: id})
 	}
 	if err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
-	c.Prefix = Prefix
-	dial, end := c.Dial, c.Close
+	dial := c.Dial
 	c.Dial = func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
 		client, err := dial(ctx, node)
 		if err != nil {
@@ -59,11 +62,21 @@ func (e *Cluster) borrow(ctx context.Context, access etcd.Access, spec cluster.S
 		}
 		return &tenant{client, l}, nil
 	}
+	return c, nil
+}
+
+// begin records a debt before the first write, and has the cluster repay it when it is closed.
+func (e *Cluster) begin(ctx context.Context, l *Loan, c *cluster.Cluster, d Debt) error {
+	if err := l.note(e, d); err != nil {
+		return err
+	}
+	c.Prefix = Prefix
+	end := c.Close
 	repay := sync.OnceValue(func() error { return l.Repay(context.WithoutCancel(ctx)) })
 	c.CleanUp = func() { _ = repay() } // Close returns the error
 	c.Close = func() error { return errors.Join(repay(), end()) }
 	e.Borrowed(l)
-	return c, nil
+	return nil
 }
 
 // vacant makes sure that there is nothing where the benchmark will write, and returns the cluster's ID.

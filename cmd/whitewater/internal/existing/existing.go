@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
+	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/runner"
@@ -38,7 +39,7 @@ type Cluster struct {
 	// Use sets these. The commands have nothing secret.
 	Driver  cluster.Driver
 	Flags   string // that reach the cluster again
-	Etcdctl string // etcdctl with those flags
+	Etcdctl string // etcdctl with those flags; "" = the store has another API
 }
 
 // Prefix begins every key of the benchmarks' workloads.
@@ -47,17 +48,14 @@ const Prefix = "b/"
 // Running ends the error of a setting for the launch of a cluster.
 const Running = "cannot be used with --endpoints: that cluster is already running"
 
-// OnlyEtcd ends the error for the endpoints of another store.
-const OnlyEtcd = "only stores with etcd's API can be measured while they are already running; " +
-	"for another store, use --target FILE without --endpoints, and Whitewater starts it (docs/STORES.md)"
-
 // Use makes a scenario one for the cluster. Nothing of it is broken, and nothing is written but keys with the benchmarks'
-// prefix, if that is allowed. fromFile says that the scenario is the user's.
-func (e *Cluster) Use(s *scenarios.Scenario, generators int, fromFile bool) error {
+// prefix, if that is allowed. fromFile says that the scenario is the user's. described is its target file, or nil.
+func (e *Cluster) Use(s *scenarios.Scenario, described *target.Store, generators int, fromFile bool) error {
 	socket := slices.ContainsFunc(e.Endpoints, func(endpoint string) bool { return socketOf(endpoint) != "" })
 	switch scheme := foreignScheme(e.Endpoints); {
 	case scheme != "":
-		return failure.Usagef("--endpoints: the scheme %s:// isn't supported: %s", scheme, OnlyEtcd)
+		return failure.Usagef("--endpoints: the scheme %s:// isn't supported: write host:port, or https://host:port for TLS, "+
+			"and describe the store with --target FILE (docs/BENCH.md)", scheme)
 	case s.Seeded():
 		return failure.Usagef("load.fill and target.from %s", Running)
 	case len(s.Sites) > 0:
@@ -69,8 +67,37 @@ func (e *Cluster) Use(s *scenarios.Scenario, generators int, fromFile bool) erro
 	if err != nil {
 		return failure.Usagef("--endpoints: %w", err)
 	}
+	if described == nil || described.API == target.EtcdAPI {
+		err = e.useEtcd(s, described, access, generators)
+	} else {
+		err = e.useTargetFile(s, described, access)
+	}
+	if err != nil {
+		return err
+	}
+	running := scenarios.Default().Target
+	running.Name, running.Version, running.Client, running.Direct = "etcd", s.Target.Version, s.Target.Client, true
+	if described != nil {
+		running = scenarios.Target{Name: s.Target.Name, Nodes: running.Nodes, Client: s.Target.Client, Direct: true, FileSystem: running.FileSystem}
+	}
+	if n := len(access.Endpoints); n%2 == 1 && n <= 9 { // what a scenario may say
+		running.Nodes = n
+	}
+	own := s.Target
+	own.Nodes, own.Direct = running.Nodes, true
+	if fromFile && !sameTarget(own, running) {
+		e.Note(fmt.Sprintf("the settings under target in %s had no effect, because the cluster at --endpoints is already running", s.Name))
+	}
+	s.Target = running
+	s.Load.Clients = units.Count{N: s.Load.Clients.For(len(access.Endpoints)), Most: s.Load.Clients.Most}
+	e.Flags = e.again(access)
+	return nil
+}
+
+// useEtcd sets the driver for a cluster with etcd's API. described may be nil.
+func (e *Cluster) useEtcd(s *scenarios.Scenario, described *target.Store, access etcd.Access, generators int) error {
 	access.Leader = s.Load.TargetLeader
-	launch := func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+	connect := func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		if OnlyReads(s) {
 			return e.connectToRead(ctx, access, spec, s.Load.Keys)
 		}
@@ -87,19 +114,10 @@ func (e *Cluster) Use(s *scenarios.Scenario, generators int, fromFile bool) erro
 	if err := removable(s, generators); err != nil {
 		return err
 	}
-	target := scenarios.Default().Target
-	target.Name, target.Version, target.Client, target.Direct = "etcd", s.Target.Version, s.Target.Client, true
-	if n := len(access.Endpoints); n%2 == 1 && n <= 9 { // what a scenario may say
-		target.Nodes = n
+	e.Etcdctl, e.Driver = e.etcdctl(access), cluster.Driver{Name: "etcd", Launch: connect}
+	if described != nil {
+		e.Driver = driverOf(described, s.Load.Level, connect)
 	}
-	own := s.Target
-	if own.Nodes, own.Direct = target.Nodes, true; fromFile && !sameTarget(own, target) {
-		e.Note(fmt.Sprintf("the settings under target in %s had no effect, because the cluster at --endpoints is already running", s.Name))
-	}
-	s.Target = target
-	s.Load.Clients = units.Count{N: s.Load.Clients.For(len(access.Endpoints)), Most: s.Load.Clients.Most}
-	e.Flags, e.Etcdctl = e.again(access), e.etcdctl(access)
-	e.Driver = cluster.Driver{Name: "etcd", Launch: launch}
 	return nil
 }
 

@@ -35,6 +35,11 @@ type Debt struct {
 	User         string     `json:"user,omitempty"`
 	PasswordFile string     `json:"password_file,omitempty"`
 	Cluster      uint64     `json:"cluster"`
+
+	// These are only set for a store without etcd's API.
+	Target    string `json:"target,omitempty"` // the path of its target file
+	Client    string `json:"client,omitempty"` // the value of --client
+	KeyPrefix string `json:"key_prefix,omitempty"`
 }
 
 // markOf begins every value that a run writes: its ID's last part.
@@ -42,12 +47,12 @@ func markOf(run string) string { return run[strings.LastIndexByte(run, '-')+1:] 
 
 // Loan is a borrowed cluster while a benchmark uses it.
 type Loan struct {
-	access  etcd.Access
-	cluster uint64
-	run     string // its folder
-	noted   string // the debt, as it was written down
-	own     func(kind, what string) error
-	err     io.Writer // stderr
+	access etcd.Access
+	remove func(context.Context) error // removes what the run wrote
+	run    string                      // its folder
+	noted  string                      // the debt, as it was written down
+	own    func(kind, what string) error
+	err    io.Writer // stderr
 
 	unanswered atomic.Int64 // grants of leases
 
@@ -87,6 +92,12 @@ func (t *tenant) Do(ctx context.Context, r history.Request) history.Result {
 	return result
 }
 
+func (l *Loan) requestedLeases() []int64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.leases)
+}
+
 // newLeaseID returns a positive ID. It doesn't depend on the run's seed, because it must differ from the leases of all other runs.
 func newLeaseID() int64 {
 	var random [8]byte
@@ -95,15 +106,16 @@ func newLeaseID() int64 {
 }
 
 // note writes down what it takes to remove the run's keys, before there are any.
-func (l *Loan) note(e *Cluster) error {
+func (l *Loan) note(e *Cluster, d Debt) error {
 	endpoints := slices.Clone(l.access.Endpoints)
 	for i, endpoint := range endpoints {
 		if path := socketOf(endpoint); path != "" {
 			endpoints[i] = strings.TrimSuffix(endpoint, path) + followup.Absolute(path)
 		}
 	}
-	data, err := json.Marshal(Debt{Endpoints: endpoints, Files: l.access.Files,
-		User: l.access.User, PasswordFile: followup.Absolute(e.PasswordFile), Cluster: l.cluster})
+	d.Endpoints, d.Files = endpoints, l.access.Files
+	d.User, d.PasswordFile = l.access.User, followup.Absolute(e.PasswordFile)
+	data, err := json.Marshal(d)
 	if err != nil {
 		return err
 	}
@@ -113,13 +125,9 @@ func (l *Loan) note(e *Cluster) error {
 
 // Repay removes what the run wrote, and notes that nothing is left. If it cannot, it says where the keys are.
 func (l *Loan) Repay(ctx context.Context) error {
-	l.mu.Lock()
-	leases := slices.Clone(l.leases)
-	l.mu.Unlock()
-	_, _, err := etcd.Remove(ctx, l.access, etcd.Leftover{Cluster: l.cluster, Mark: markOf(l.run), Leases: leases})
-	if err != nil {
+	if err := l.remove(ctx); err != nil {
 		fmt.Fprintf(l.err, "whitewater: the benchmark's keys (they begin with %s) are still on %s; once it answers, remove them with\n   %s cleanup%s\n",
-			Prefix, strings.Join(l.access.Endpoints, ","), followup.Invocation(), followup.StoreOption(filepath.Dir(filepath.Dir(l.run))))
+			l.access.Prefix, strings.Join(l.access.Endpoints, ","), followup.Invocation(), followup.StoreOption(filepath.Dir(filepath.Dir(l.run))))
 		return fmt.Errorf("remove the benchmark's keys: %w", err)
 	}
 	return l.own(returnedKind, l.noted)
@@ -153,27 +161,14 @@ func (e *Cluster) SettleDebts(ctx context.Context, path string) (said []string, 
 	if err != nil {
 		return nil, err
 	}
-	leases, err := grantedLeases(run)
-	if err != nil {
-		return nil, err
-	}
 	for _, what := range noted {
 		var d Debt
 		if err := json.Unmarshal([]byte(what), &d); err != nil {
 			return said, fmt.Errorf("read %s: %w", run.File(store.OwnedFile), err)
 		}
-		at := strings.Join(d.Endpoints, ",")
-		access, err := e.AccessTo(d)
+		line, err := e.settle(ctx, run, d)
 		if err != nil {
-			return said, fmt.Errorf("remove the keys of run %s from %s: %w", run.ID(), at, err)
-		}
-		removed, others, err := etcd.Remove(ctx, access, etcd.Leftover{Cluster: d.Cluster, Mark: markOf(run.ID()), Leases: leases})
-		if err != nil {
-			return said, fmt.Errorf("remove the keys of run %s from %s: %w", run.ID(), at, err)
-		}
-		line := fmt.Sprintf("removed from %s: keys %d, leases %d", at, removed, len(leases))
-		if others > 0 {
-			line += fmt.Sprintf("; keys that begin with %s and are not the run's: %d, left alone", Prefix, others)
+			return said, fmt.Errorf("remove the keys of run %s from %s: %w", run.ID(), strings.Join(d.Endpoints, ","), err)
 		}
 		said = append(said, line)
 		if err := run.Own(returnedKind, what); err != nil {
@@ -181,6 +176,27 @@ func (e *Cluster) SettleDebts(ctx context.Context, path string) (said []string, 
 		}
 	}
 	return said, nil
+}
+
+// settle removes what a run left on one cluster, and says what that was.
+func (e *Cluster) settle(ctx context.Context, run *store.Run, d Debt) (string, error) {
+	access, err := e.AccessTo(d)
+	if err != nil {
+		return "", err
+	}
+	if d.Target != "" {
+		return settleTargetFile(ctx, run, d, access)
+	}
+	leases, err := grantedLeases(run)
+	if err != nil {
+		return "", err
+	}
+	removed, others, err := etcd.Remove(ctx, access, etcd.Leftover{Cluster: d.Cluster, Mark: markOf(run.ID()), Leases: leases})
+	line := fmt.Sprintf("removed from %s: keys %d, leases %d", strings.Join(d.Endpoints, ","), removed, len(leases))
+	if others > 0 {
+		line += fmt.Sprintf("; keys that begin with %s and are not the run's: %d, left alone", Prefix, others)
+	}
+	return line, err
 }
 
 // AccessTo is how to reach a cluster that a run noted. Flags of this call come before what was noted.

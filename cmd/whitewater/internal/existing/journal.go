@@ -1,0 +1,99 @@
+package existing
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+)
+
+// journalFile lists the keys that a run may have written to a running store, one on each line.
+const journalFile = "written-keys.txt"
+
+// journal records each key before its first write, because few stores can list their keys. The history wouldn't do: it lacks the trial,
+// and the last second before a kill -9.
+type journal struct {
+	file         *os.File
+	pending      atomic.Int64 // writes that haven't returned
+	acknowledged atomic.Bool  // any write has succeeded
+
+	mu      sync.Mutex
+	known   map[string]bool
+	refusal error // why no more writes are allowed
+}
+
+func createJournal(dir string) (*journal, error) {
+	file, err := os.Create(filepath.Join(dir, journalFile))
+	return &journal{file: file, known: map[string]bool{}}, err
+}
+
+// readJournal returns the recorded keys that begin with a prefix.
+func readJournal(dir, prefix string) (keys []string, err error) {
+	text, err := os.ReadFile(filepath.Join(dir, journalFile))
+	for line := range strings.Lines(string(text)) {
+		key, complete := strings.CutSuffix(line, "\n")
+		if complete && strings.HasPrefix(key, prefix) {
+			keys = append(keys, key)
+		}
+	}
+	return keys, err
+}
+
+// track implements cluster.Data.Track.
+func (j *journal) track(c cluster.Client) cluster.Client { return journaled{c, j} }
+
+type journaled struct {
+	cluster.Client
+	journal *journal
+}
+
+// Do only sends a write if its keys are on record.
+func (c journaled) Do(ctx context.Context, r history.Request) history.Result {
+	if r.ReadOnly() {
+		return c.Client.Do(ctx, r)
+	}
+	c.journal.pending.Add(1)
+	defer c.journal.pending.Add(-1)
+	if err := c.journal.record(&r); err != nil {
+		return history.Result{Outcome: history.Fail, Error: history.Unsent + err.Error()}
+	}
+	result := c.Client.Do(ctx, r)
+	if result.Outcome == history.OK {
+		c.journal.acknowledged.Store(true)
+	}
+	return result
+}
+
+func (j *journal) record(r *history.Request) error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	verdict.EachPut(r, func(put verdict.Pair) {
+		if j.refusal == nil && !j.known[put.Key] {
+			j.known[put.Key] = true
+			_, j.refusal = j.file.WriteString(put.Key + "\n")
+		}
+	})
+	return j.refusal
+}
+
+// seal refuses further writes, and waits for those in flight. After a second Ctrl-C, the load may still be running.
+func (j *journal) seal(ctx context.Context) error {
+	j.mu.Lock()
+	j.refusal = errors.New("the cleanup has begun")
+	j.mu.Unlock()
+	for j.pending.Load() > 0 {
+		if err := sleep.For(ctx, 10*time.Millisecond); err != nil {
+			return err
+		}
+	}
+	return nil
+}

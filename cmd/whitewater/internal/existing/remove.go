@@ -1,0 +1,142 @@
+package existing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients"
+	"github.com/whitewater-kv/whitewater/cluster/etcd"
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+const (
+	deleters      = 16 // deletes in flight, if the client can send several at a time
+	deleteTimeout = 10 * time.Second
+	deleteRounds  = 5           // how often each member is asked to delete a key
+	deletePause   = time.Second // between two rounds, for an election
+)
+
+// keysStay is followed by the run's key prefix.
+const keysStay = "the client has no delete, so this run's keys stay in the store; they begin with "
+
+var errNoDelete = errors.New("the client has no delete")
+
+// settleTargetFile removes the keys of a killed run with the requests of its target file, and says what it did.
+func settleTargetFile(ctx context.Context, run *store.Run, d Debt, access etcd.Access) (string, error) {
+	file, err := scenarios.LoadTarget(d.Target, harness.Names())
+	if err != nil {
+		return "", err
+	}
+	WithoutLaunch(file)
+	if err := secrets.Values(file.Secrets).Check(); err != nil {
+		return "", err
+	}
+	all, err := membersAt(access, file)
+	if err != nil {
+		return "", err
+	}
+	removed, err := all.removeKeys(ctx, run.Path(), run.Own, d)
+	if errors.Is(err, errNoDelete) {
+		return keysStay + d.KeyPrefix, nil
+	}
+	return fmt.Sprintf("removed from %s: keys %d", strings.Join(d.Endpoints, ","), removed), err
+}
+
+// removeKeys deletes the keys in the journal of the run in dir, and returns their number.
+func (m *members) removeKeys(ctx context.Context, dir string, own func(kind, what string) error, d Debt) (int, error) {
+	keys, err := readJournal(dir, d.KeyPrefix)
+	if err != nil || len(keys) == 0 {
+		return 0, err
+	}
+	program, err := m.deletingClient(ctx, d)
+	if err != nil {
+		return 0, err
+	}
+	began := time.Now()
+	pool := &clients.Pool{Program: program, Reach: m.reach, Dir: filepath.Join(dir, "cleanup"), Timeout: deleteTimeout, Own: own,
+		Now: func() time.Duration { return time.Since(began) }}
+	defer os.Remove(pool.Dir) // only if no client program has logged anything
+	var connected []cluster.Client
+	for _, node := range m.nodes {
+		client, err := pool.Dial(ctx, node)
+		if err != nil {
+			return 0, err
+		}
+		defer client.Close()
+		connected = append(connected, client)
+	}
+	share := len(keys)
+	if program.Concurrent {
+		share = (len(keys) + deleters - 1) / deleters
+	}
+	errs := make(chan error, deleters)
+	var deleting sync.WaitGroup
+	for part := range slices.Chunk(keys, share) {
+		deleting.Go(func() {
+			if err := deleteKeys(ctx, connected, part); err != nil {
+				errs <- err
+			}
+		})
+	}
+	deleting.Wait()
+	close(errs)
+	return len(keys), <-errs
+}
+
+// deletingClient returns the client that wrote a run's keys, at the store's strictest level.
+func (m *members) deletingClient(ctx context.Context, d Debt) (clients.Program, error) {
+	file := *m.store
+	if err := harness.Provide(ctx, &file); err != nil {
+		return clients.Program{}, err
+	}
+	program, err := harness.ClientOf(&scenarios.Scenario{Target: scenarios.Target{Client: d.Client}}, &file)
+	if err != nil {
+		return program, err
+	}
+	if err := program.Check(ctx, nil); err != nil {
+		return program, err
+	}
+	if !slices.Contains(program.Supports, described.Delete) {
+		return program, errNoDelete
+	}
+	if program.BuiltIn != nil { // as in every run with a key prefix
+		program.BuiltIn.UsePlainKeys()
+	}
+	return program, nil
+}
+
+// deleteKeys deletes keys one by one. It stays with a member for as long as that one serves.
+func deleteKeys(ctx context.Context, members []cluster.Client, keys []string) error {
+	current, failures := 0, 0
+	for len(keys) > 0 {
+		limited, cancel := context.WithTimeout(ctx, deleteTimeout)
+		result := members[current].Do(limited, history.Request{Kind: history.Delete, Key: keys[0]})
+		cancel()
+		if result.Outcome == history.OK {
+			keys, failures = keys[1:], 0
+			continue
+		}
+		current, failures = (current+1)%len(members), failures+1
+		if failures == deleteRounds*len(members) || ctx.Err() != nil {
+			return fmt.Errorf("delete %s: %s", keys[0], result.Error)
+		}
+		if failures%len(members) == 0 {
+			_ = sleep.For(ctx, deletePause) // the next attempt notices if ctx has ended
+		}
+	}
+	return nil
+}

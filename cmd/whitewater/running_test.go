@@ -1,0 +1,181 @@
+//go:build unix
+
+package main
+
+import (
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+)
+
+const (
+	runningFile   = "version: 1\napi: http\nread: GET /kv/{key}\nwrite: PUT /kv/{key} {value}\n"
+	runningDelete = "delete: DELETE /kv/{key}\n"
+	runningBench  = "bench bench-puts --target kv.yaml -q --no-claims --clients 2 --timeout 1m --key-space-size 20 "
+)
+
+// userData has keys that a benchmark and its trial would use in an empty store.
+var userData = map[string]string{"whitewater": "mine", "b/000001": "mine", "bz2f000001": "mine"}
+
+// runningStore is an HTTP store that fails the test if it gets anything but a request for a key without slashes.
+type runningStore struct {
+	url  string
+	busy chan struct{} // closed when the trial must be over
+
+	mu     sync.Mutex
+	keys   map[string]string
+	writes int
+}
+
+func startRunningStore(t *testing.T) *runningStore {
+	s := &runningStore{keys: maps.Clone(userData), busy: make(chan struct{})}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		switch key := strings.TrimPrefix(r.URL.Path, "/kv/"); {
+		case strings.Contains(key, "/"):
+			t.Errorf("the store got %s %s", r.Method, r.URL)
+		case r.Method == http.MethodPut:
+			s.keys[key] = string(body)
+			s.writes++
+			if s.writes == 50 {
+				close(s.busy)
+			}
+		case r.Method == http.MethodDelete:
+			delete(s.keys, key)
+		case s.keys[key] == "":
+			w.WriteHeader(http.StatusNotFound)
+		default:
+			io.WriteString(w, s.keys[key])
+		}
+	}))
+	t.Cleanup(server.Close)
+	s.url = server.URL
+	return s
+}
+
+func (s *runningStore) contents() (keys map[string]string, writes int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.keys), s.writes
+}
+
+func (s *runningStore) expectUnchanged(t *testing.T) {
+	t.Helper()
+	if keys, _ := s.contents(); !maps.Equal(keys, userData) {
+		t.Errorf("the store has %v, want %v", keys, userData)
+	}
+}
+
+// workspace is a directory with the target file kv.yaml.
+type workspace struct {
+	t   *testing.T
+	dir string
+	env []string
+}
+
+func newWorkspace(t *testing.T, targetFile string) *workspace {
+	w := &workspace{t: t, dir: t.TempDir()}
+	w.env = slices.DeleteFunc(os.Environ(), func(pair string) bool {
+		return strings.HasPrefix(pair, "WHITEWATER_") || strings.HasPrefix(pair, "GITHUB_")
+	})
+	w.write("kv.yaml", targetFile)
+	return w
+}
+
+func (w *workspace) write(name, text string) {
+	if err := os.WriteFile(filepath.Join(w.dir, name), []byte(text), 0o600); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *workspace) command(args string) *exec.Cmd {
+	cmd := exec.CommandContext(w.t.Context(), "whitewater", strings.Fields(args)...)
+	cmd.Dir, cmd.Env = w.dir, w.env
+	return cmd
+}
+
+// expect runs Whitewater, and checks its exit code and its output.
+func (w *workspace) expect(code int, args, words string) {
+	w.t.Helper()
+	cmd := w.command(args)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != code || !strings.Contains(strings.Join(strings.Fields(string(out)), " "), words) {
+		w.t.Errorf("whitewater %s: %v, want exit code %d and %q:\n%s", args, err, code, words, out)
+	}
+}
+
+func TestRunningStore(t *testing.T) {
+	t.Parallel()
+	s := startRunningStore(t)
+	w := newWorkspace(t, runningFile+runningDelete+"init: PUT /init\nafter-start: PUT /started\nsnapshot: PUT /snapshot\n"+
+		"append: POST /lists/{key} {value}\nread-list: GET /lists/{key}\n")
+	bench := runningBench + "--total 200 --endpoints " + s.url
+	w.expect(0, "target validate kv.yaml", "only works with bench --endpoints")
+	w.expect(64, "run --target kv.yaml", "missing command")
+	w.expect(64, bench, "needs --allow-writes")
+	w.expect(64, "bench --target kv.yaml --prefix b/ --endpoints "+s.url, "reading existing keys needs etcd's API")
+	bench += " --allow-writes"
+	w.expect(64, bench+" --user me:secret", "--user would have no effect")
+	w.expect(64, bench+" --target-leader", "name only the leader")
+	w.expect(64, bench+" --endpoints "+s.url, "listed twice")
+	w.expect(5, bench+" --quota 1KiB", "the load wasn't started")
+	if _, writes := s.contents(); writes > 0 {
+		t.Errorf("refused benchmarks sent %d writes", writes)
+	}
+	w.expect(0, bench, "already running at")
+	w.expect(5, bench+" --quota 2MiB", "the load ended early")
+	w.expect(0, "cleanup", "nothing to clean up")
+	s.expectUnchanged(t)
+
+	w.write("kv.yaml", runningFile)
+	for range 2 {
+		w.expect(0, bench, "keys stay in the store; they begin with whitewater")
+	}
+}
+
+func TestRunningStoreAfterSignal(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it waits for two benchmarks")
+	for signal, cleanupSays := range map[syscall.Signal]string{syscall.SIGINT: "nothing to clean up", syscall.SIGKILL: "removed from http://"} {
+		s, w := startRunningStore(t), newWorkspace(t, runningFile+runningDelete)
+		cmd := w.command(runningBench + "--rate 100/s --duration 10m --allow-writes --endpoints " + s.url)
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		ended := make(chan error)
+		go func() { ended <- cmd.Wait() }()
+		select {
+		case <-s.busy:
+		case err := <-ended:
+			t.Fatalf("the benchmark ended by itself: %v", err)
+		}
+		cmd.Process.Signal(signal)
+		<-ended
+		w.expect(0, "cleanup", cleanupSays)
+		s.expectUnchanged(t)
+	}
+}
+
+// A benchmark that wasn't let in leaves nothing for the cleanup, which wouldn't be let in either.
+func TestRunningStoreRefusesAll(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it waits until the trial gives up")
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }))
+	defer server.Close()
+	w := newWorkspace(t, runningFile+runningDelete)
+	w.expect(5, runningBench+"--total 200 --allow-writes --endpoints "+server.URL, "answer: 401")
+	w.expect(0, "cleanup", "nothing to clean up")
+}
