@@ -1,0 +1,100 @@
+// Command client is the client program for ZooKeeper. It uses no library, because those reconnect to other members and retry.
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/url"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster/clients/program"
+)
+
+func main() {
+	program.Main(program.Client{Get: get, GetLocal: getLocal, Put: put, CAS: cas, Status: status})
+}
+
+func get(ctx context.Context, t program.Target, key string) (program.Result, error) {
+	if t.Level == "sequential" {
+		return getLocal(ctx, t, key)
+	}
+	return withSession(ctx, t, func(s *session) (program.Result, error) {
+		node, err := readLatest(s, pathOf(key))
+		return program.Result{Found: node.exists, Value: node.data}, err
+	})
+}
+
+func getLocal(ctx context.Context, t program.Target, key string) (program.Result, error) {
+	return withSession(ctx, t, func(s *session) (program.Result, error) {
+		node, err := s.getData(pathOf(key))
+		return program.Result{Found: node.exists, Value: node.data}, err
+	})
+}
+
+// put takes effect at most once, because each further request follows a definite refusal.
+func put(ctx context.Context, t program.Target, key, value string) (program.Result, error) {
+	return withSession(ctx, t, func(s *session) (program.Result, error) {
+		path := pathOf(key)
+		err := s.setData(path, value, anyVersion)
+		if errors.Is(err, errNoNode) {
+			err = s.create(path, value)
+		}
+		if errors.Is(err, errNodeExists) { // another client was faster
+			err = s.setData(path, value, anyVersion)
+		}
+		return program.Result{}, err
+	})
+}
+
+// cas compares the value itself, and writes on condition that the version is still the same. The client has no delete, which would let a
+// version come back.
+func cas(ctx context.Context, t program.Target, key, expected, value string) (program.Result, error) {
+	return withSession(ctx, t, func(s *session) (program.Result, error) {
+		node, err := readLatest(s, pathOf(key))
+		if err != nil {
+			return program.Result{}, program.Failed(err)
+		}
+		if !node.exists || node.data != expected {
+			return program.Result{Swapped: false}, nil
+		}
+		err = s.setData(pathOf(key), value, node.version)
+		if errors.Is(err, errBadVersion) { // this says nothing about the value, which may still match
+			return program.Result{}, program.Failed(err)
+		}
+		return program.Result{Swapped: err == nil}, err
+	})
+}
+
+// readLatest is a linearizable read. A member only acknowledges the write to the root when it has applied all earlier writes.
+func readLatest(s *session, path string) (znode, error) {
+	if err := s.setData("/", "", anyVersion); err != nil {
+		return znode{}, err
+	}
+	return s.getData(path)
+}
+
+// pathOf puts each key directly below the root.
+func pathOf(key string) string { return "/key-" + url.PathEscape(key) }
+
+// status uses the four-letter command srvr, which needs no session.
+func status(ctx context.Context, t program.Target) (program.Status, error) {
+	conn, err := dial(ctx, t.Endpoint)
+	if err != nil {
+		return program.Status{}, err
+	}
+	defer conn.Close()
+	if _, err := io.WriteString(conn, "srvr"); err != nil {
+		return program.Status{}, err
+	}
+	report, err := io.ReadAll(conn)
+	switch {
+	case err != nil:
+		return program.Status{}, err
+	case strings.Contains(string(report), "Mode: leader"):
+		return program.Status{Leader: t.Node}, nil
+	case len(report) == 0:
+		return program.Status{}, io.ErrUnexpectedEOF
+	}
+	return program.Status{}, nil
+}
