@@ -113,6 +113,8 @@ import "embed"
 //go:embed internal/stores/antithesis/*[^t].go
 //go:embed internal/stores/described/*[^t].go internal/stores/described/client.go internal/stores/described/cut.go internal/stores/described/httpfast.go internal/stores/described/request.go internal/stores/described/sent.go
 //go:embed internal/stores/described/grpc/*[^t].go internal/stores/described/grpc/without.go
+//go:embed internal/stores/dialer/*[^t].go
+//go:embed internal/stores/keyprefix/*[^t].go
 //go:embed internal/stores/leaders/*[^t].go internal/stores/leaders/client.go
 //go:embed internal/stores/listable/*[^t].go
 //go:embed internal/stores/maelstrom/*[^t].go

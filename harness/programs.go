@@ -10,7 +10,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
-	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/harness/internal/judge"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
@@ -30,15 +29,16 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 	}
 	supports := programs.Program.Supports
 	c.Dial, p.NoRanges = programs.DialBest, !slices.Contains(supports, history.Range.Function())
+	var tried trial.Outcome
 	if slices.Contains(supports, cluster.AskWatch) {
 		c.PlainWatches = true
 		c.Watch = func(ctx context.Context, w history.Watch, each func(history.WatchResponse)) error {
-			w.Start = max(w.Start, run.View.Offset+2) // what was written before the load isn't part of the history
+			w.Start = max(w.Start, tried.Revision+1, 2) // what was written before the load isn't part of the history
 			return programs.Watch(ctx, w, each)
 		}
 	}
 	defer run.Waits.For("the store to answer its first requests")()
-	tried, err := try(ctx, p, programs, c, waiting)
+	tried, err := try(ctx, run, programs, waiting)
 	if err != nil {
 		return err
 	}
@@ -55,11 +55,11 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 	}
 	follow, search := finder.Follow, finder.Search
 	c.Dial = search(c.Dial)
-	if tried.Revision > 1 { // checks expect a history to begin at 1, as in an empty etcd
-		run.View = view.View{Offset: tried.Revision - 1}
-		run.View.Apply(c)
-		run.Rec.UpdateMeta(func(m *history.Meta) { m.RevisionOffset = run.View.Offset })
+	if tried.Revision > 1 && c.Prefix == "" { // checks expect the history of a store without other clients to begin at 1, as in an empty etcd
+		run.View.Offset = tried.Revision - 1
 	}
+	run.View.Apply(c)
+	run.Rec.UpdateMeta(func(m *history.Meta) { m.KeyPrefix, m.RevisionOffset = run.View.Prefix, run.View.Offset })
 	p.Dial, p.DialProbe = run.View.Dial(follow(programs.DialLoad)), run.View.Dial(search(programs.Dial))
 	run.DialWitness, run.DialMember, run.LeaderReads = run.View.Dial(programs.Dial), run.View.Dial(programs.DialBest), tried.Route.Reads
 	if slices.Contains(supports, cluster.AskLocalRead) {
@@ -69,8 +69,8 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 }
 
 // try sends a few requests before the load; see package trial.
-func try(ctx context.Context, p *Plan, programs *clients.Pool, c *cluster.Cluster, waiting func(string)) (trial.Outcome, error) {
-	program := &programs.Program
+func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting func(string)) (trial.Outcome, error) {
+	p, c, program := &run.Plan, run.Cluster, &programs.Program
 	store := trial.Store{
 		Nodes: c.Nodes, Dial: c.Dial, Addresses: c.Addresses, Supports: program.Supports, BuiltIn: program.BuiltIn,
 		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting,
@@ -79,7 +79,7 @@ func try(ctx context.Context, p *Plan, programs *clients.Pool, c *cluster.Cluste
 	if program.Level != program.Best {
 		store.DialLoad = programs.Dial
 	}
-	tried, err := trial.Run(ctx, store)
+	tried, err := tryBesideData(ctx, run, store)
 	if failed, ok := errors.AsType[*cluster.EnvironmentError](err); ok && c.Collect != nil {
 		evidence, _ := c.Collect(ctx) // the error says enough without it
 		if i := slices.IndexFunc(evidence, func(e history.Evidence) bool { return len(e.Exits) > 0 }); i >= 0 {

@@ -267,7 +267,7 @@ func (s *Store) Check() (problems []Problem) {
 	for name, text := range s.Files {
 		check("files."+name, text)
 	}
-	if program := s.Command[0]; strings.Contains(program, "/") && !strings.HasPrefix(program, "{here}/") && !strings.HasPrefix(program, "/") {
+	if program := s.program(); strings.Contains(program, "/") && !strings.HasPrefix(program, "{here}/") && !strings.HasPrefix(program, "/") {
 		say("command", fmt.Errorf("%q is relative to the member's directory; write {here}/… for a path from this file's directory", program))
 	}
 	for field, p := range map[string]Probe{"ready": s.Ready, "leader": s.Leader} {

@@ -28,6 +28,7 @@ type Runner struct {
 	Simulator   simulation.Simulator // its Building also shows the builds for real time
 	Workers     *Workers             // carry out the runs in real time; nil = this machine does
 	UsesWorkers bool                 // other machines carry out the runs, although their workers may not have been started yet
+	Connects    bool                 // the store is already running, so its target file needs no command
 	Original    *Original            // nil = the runs don't replay a simulated one
 
 	// These may be nil.
@@ -117,6 +118,10 @@ func (r *Runner) Store(name string) (*target.Store, error) {
 	read, err := r.ReadStore(name)
 	if err != nil {
 		return nil, failure.Usage(err)
+	}
+	if len(read.Command) == 0 && !r.Connects {
+		return nil, failure.Usagef("target %s: missing command: it starts a member; "+
+			"to measure a store that is already running, use bench --endpoints", name)
 	}
 	store := *read
 	if r.Amend != nil {

@@ -78,7 +78,7 @@ func (s *Space) steps(c Commands) []Step {
 		return []Step{{c.changed("--val-size " + units.Size(s.FittingValueBytes).String()), "tries again, with values that are small enough for the load to fit"}}
 	case s.WrittenBytes == 0 && s.AfterBytes < s.QuotaBytes/2: // there is little to free
 		return []Step{{c.Replay, "tries again; first make the load smaller with --duration, --rate, or --key-space-size"}}
-	case s.WrittenBytes == 0 && s.QuotaAssumed:
+	case s.WrittenBytes == 0 && s.QuotaAssumed, s.AfterBytes == 0 && c.Etcdctl == "":
 		return []Step{{c.Replay, "tries again; add --quota with the cluster's real quota"}}
 	}
 	return []Step{{s.reclaim(c.Etcdctl), "frees space in the database" + sideEffects}}

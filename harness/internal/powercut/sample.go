@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
+	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/images"
@@ -137,6 +138,7 @@ func (c *Check) startAfter(ctx context.Context, cut images.Cut, promises []*powe
 		followed := slices.ContainsFunc(c.History.Ops, func(op history.Op) bool { return op.Result.By != "" })
 		route := leaders.Route{Nodes: members.Nodes, Addresses: members.Addresses, Reads: followed, Writes: followed}
 		programs.Reach, dial = members.Reach, leaders.NewFinder(route).Follow(programs.DialBest)
+		dial = view.View{Prefix: c.History.Meta.KeyPrefix}.Dial(dial)
 	}
 	var asking sync.WaitGroup
 	answers := make([]history.DiskStart, len(members.Nodes))
