@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 	"github.com/whitewater-kv/whitewater/internal/stores/trial"
 )
 
@@ -66,7 +67,7 @@ func TestVersions(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			store := versionedStore{c.quirk, map[string]string{}, map[string]int{}}
-			clients := &described.Clients{API: api, GRPC: func(string) (described.Transport, error) { return store, nil }}
+			clients := &described.Clients{API: api, GRPC: func(dialer.Dialer) (described.Transport, error) { return store, nil }}
 			_, err := trial.Run(t.Context(), trial.Store{
 				Nodes: []history.NodeID{"n1"}, Supports: api.Supports(), BuiltIn: clients, DeletesAndSwaps: c.deletes, Waiting: func(string) {},
 				Dial: func(_ context.Context, node history.NodeID) (cluster.Client, error) {
