@@ -71,6 +71,7 @@ import "embed"
 //go:embed harness/internal/problems/*[^t].go
 //go:embed harness/internal/quota/*[^t].go harness/internal/quota/forecast.go
 //go:embed harness/internal/survey/*[^t].go
+//go:embed harness/internal/throttle/*[^t].go
 //go:embed harness/internal/watches/*[^t].go
 //go:embed harness/simulation/inside/*[^t].go
 //go:embed history/*[^t].go history/effect.go history/inspect.go history/plaintext.go history/request.go history/text.go history/textrequest.go history/textresult.go history/textsent.go
@@ -91,6 +92,7 @@ import "embed"
 //go:embed internal/machine/netns/*[^t].go
 //go:embed internal/machine/packets/*[^t].go
 //go:embed internal/machine/platform/*[^t].go
+//go:embed internal/machine/ports/*[^t].go
 //go:embed internal/machine/procs/*[^t].go
 //go:embed internal/machine/room/*[^t].go
 //go:embed internal/machine/sleep/*[^t].go

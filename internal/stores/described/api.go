@@ -158,7 +158,11 @@ func (a *API) CheckCalls(say func(field string, err error)) {
 			say(pair[0], fmt.Errorf("it needs the field %s, too", pair[1]))
 		}
 	}
-	if a.Calls[Login] != nil && a.referencesTo(Login) == nil {
+	if a.logsInPerConnection() {
+		if others := slices.DeleteFunc(a.Calls[Login].allPlaceholders(), isSecret); len(others) > 0 {
+			say(Login, fmt.Errorf("{%s} isn't possible at the start of a connection; allowed: {env.NAME}", others[0]))
+		}
+	} else if a.Calls[Login] != nil && a.referencesTo(Login) == nil {
 		say(Login, errors.New(`no request uses its response; add a placeholder, as in headers: { Authorization: "Bearer {login.token}" }`))
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.Calls)) {

@@ -79,7 +79,11 @@ func (all *Clients) transport(protocol string, node history.NodeID, way cluster.
 	case GRPC:
 		return all.GRPC(d)
 	case Redis:
-		return newConnections(d, speakRedisAs(way.User, way.Password)), nil
+		speak, err := all.speakRedis(way)
+		if err != nil {
+			return nil, err
+		}
+		return newConnections(d, speak), nil
 	case Maelstrom:
 		return newConnections(d, all.speakMaelstrom(node)), nil
 	}

@@ -8,29 +8,50 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster"
 )
 
 // redisRefusals are the errors with which Redis declines to run a command. CLUSTERDOWN is missing, because some
 // stores also say that when a leader is replaced during a write.
 var redisRefusals = []string{"MOVED", "READONLY", "LOADING", "MASTERDOWN"}
 
-// speakRedisAs is speakRedis with a login at the start of each connection, unless the user is "".
-func speakRedisAs(user, password string) func(*connection) exchanger {
-	if user == "" {
-		return speakRedis
+// logsInPerConnection reports whether Login is a Redis command such as AUTH, which returns no token.
+func (a *API) logsInPerConnection() bool {
+	login := a.Calls[Login]
+	return a.Protocol == Redis && login != nil && !httpRequest.MatchString(login.Send) && a.referencesTo(Login) == nil
+}
+
+// speakRedis returns the protocol with the login of --user, or else with that of the target file.
+func (all *Clients) speakRedis(way cluster.Way) (func(*connection) exchanger, error) {
+	if way.User != "" {
+		return speakRedisAfter(Request{Words: []string{"AUTH", way.User, way.Password}}, "the login of --user "+way.User), nil
 	}
+	if !all.API.logsInPerConnection() {
+		return speakRedis, nil
+	}
+	f, err := all.API.formOf(Login, "")
+	if err != nil {
+		return nil, err
+	}
+	login := f.fill(func(name string) string { return all.API.Secrets[strings.TrimPrefix(name, "env.")] })
+	return speakRedisAfter(login, all.API.Place(Login)), nil
+}
+
+// speakRedisAfter is speakRedis with a login at the start of each connection. Messages call that login by its origin.
+func speakRedisAfter(login Request, origin string) func(*connection) exchanger {
 	return func(c *connection) exchanger {
 		exchange := speakRedis(c)
 		return func(r Request) (Answer, error) {
 			if c.used {
 				return exchange(r)
 			}
-			answer, err := exchange(Request{Words: []string{"AUTH", user, password}})
+			answer, err := exchange(login)
 			if err != nil {
 				return Answer{}, dialFailure(err)
 			}
 			if answer.Meaning != Success { // the error's text may repeat the password
-				return Answer{}, NotSent("the store refused the login of --user " + user)
+				return Answer{}, NotSent("the store refused " + origin)
 			}
 			return exchange(r)
 		}

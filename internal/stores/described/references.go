@@ -54,8 +54,11 @@ func (a *API) referencesTo(source string) []reference {
 
 // CapturesSecrets reports whether requests use the responses to Init or Login. All of a run's clients must then come from one Clients.
 func (a *API) CapturesSecrets() bool {
-	return a.referencesTo(Init) != nil || a.referencesTo(Login) != nil
+	return a.NeedsInit() || a.referencesTo(Login) != nil
 }
+
+// NeedsInit reports whether any request uses the response to Init.
+func (a *API) NeedsInit() bool { return a.referencesTo(Init) != nil }
 
 // uses reports whether a request refers to the response to a call.
 func (f *form) uses(source string) bool {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -164,6 +165,31 @@ func TestImpossibleReferences(t *testing.T) {
 		_, err := scenarios.ParseTarget("kv.yaml", []byte(head+plainHTTP+line), scenarios.Names{})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", line, err, want)
+		}
+	}
+}
+
+func TestRedisLogsInOnEachConnection(t *testing.T) {
+	t.Setenv("KV_PASSWORD", "hunter2")
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	const want = "*2\r\n$4\r\nAUTH\r\n$7\r\nhunter2\r\n"
+	go func() {
+		for conn, err := server.Accept(); err == nil; conn, err = server.Accept() {
+			got := make([]byte, len(want))
+			if io.ReadFull(conn, got); string(got) == want {
+				io.WriteString(conn, "-WRONGPASS hunter2\r\n")
+			}
+			conn.Close()
+		}
+	}()
+	client := open(t, "api: redis\nlogin: AUTH {env.KV_PASSWORD}", server)
+	for range 2 {
+		if result := client.Do(t.Context(), somePut); result.Error != "not sent: the store refused login in line 4 of the target file" {
+			t.Errorf("got %q", result.Error)
 		}
 	}
 }

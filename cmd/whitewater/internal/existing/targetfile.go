@@ -30,9 +30,9 @@ func WithoutLaunch(s *target.Store) {
 	}
 	api := *s.Described
 	api.Calls = maps.Clone(api.Calls)
-	for _, name := range append([]string{described.Append, described.ReadList}, described.OfOperators...) {
-		delete(api.Calls, name)
-	}
+	maps.DeleteFunc(api.Calls, func(name string, _ *described.Call) bool {
+		return name == described.Append || name == described.ReadList || described.IsOperatorCall(name)
+	})
 	s.Described = &api
 }
 
@@ -40,6 +40,9 @@ func WithoutLaunch(s *target.Store) {
 func (e *Cluster) useTargetFile(s *scenarios.Scenario, store *target.Store, access etcd.Access) error {
 	if err := cmp.Or(e.checkTargetFile(s, store), removable(s, 1)); err != nil {
 		return err
+	}
+	if store.Described != nil && store.Described.NeedsInit() {
+		return errors.New("the target file's requests have {init.…}, but a running store gets no init; use {env.NAME} or {login.PATH} instead")
 	}
 	all, err := membersAt(access, store)
 	if err != nil {

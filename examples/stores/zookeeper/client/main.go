@@ -60,7 +60,7 @@ func cas(ctx context.Context, t program.Target, key, expected, value string) (pr
 		}
 		err = s.setData(pathOf(key), value, node.version)
 		if errors.Is(err, errBadVersion) { // this says nothing about the value, which may still match
-			return program.Result{}, program.Failed(err)
+			return program.Result{Aborted: true}, nil
 		}
 		return program.Result{Swapped: err == nil}, err
 	})
