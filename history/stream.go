@@ -142,34 +142,6 @@ func (s *Stream) EachOp(ctx context.Context, each func(*Op)) error {
 	})
 }
 
-// Finals returns the final reads, without reading what came before them.
-func (s *Stream) Finals(ctx context.Context) (finals []*Op, err error) {
-	keep := func(op *Op) {
-		if op.Stage == Final {
-			finals = append(finals, op)
-		}
-	}
-	switch {
-	case s.file == nil:
-		err = s.EachOp(ctx, keep)
-		return finals, err
-	case s.file.firstFinal == Forever:
-		return nil, nil
-	}
-	read := 0
-	err = s.readFile(ctx, selection{since: s.file.firstFinal}, func(p *Piece) error {
-		read += len(p.Ops)
-		for _, op := range p.Ops {
-			keep(op)
-		}
-		return nil
-	})
-	for _, op := range finals {
-		op.ID += s.Ops - read
-	}
-	return finals, err
-}
-
 // Replay returns the responses of one of the outline's watches. An error ends them.
 func (s *Stream) Replay(ctx context.Context, w *Watch) iter.Seq2[*WatchResponse, error] {
 	if s.file != nil {

@@ -23,6 +23,8 @@ type streamFile struct {
 	watches    map[int]*Watch    // those of the outline, by ID
 	delivered  map[int]lineRange // by watch: where its responses are
 	logs       map[*WAL]logPlace // those of the outline
+
+	finals finalReads
 }
 
 // lineRange is some whole lines of a journal.
