@@ -7,12 +7,14 @@ import (
 	"net"
 	"net/netip"
 	"syscall"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // Separate gives each member a network of its own. There, all other members' ports are links: a member reaches the others at the same
@@ -86,10 +88,31 @@ func (g *Group) dialMember(ctx context.Context, from, to history.NodeID, network
 		return budget.Dial(ctx, network, address)
 	}
 	sender, receiver := g.Processes[from], g.Processes[to]
-	if sender == nil || sender.ip() == receiver.ip() {
+	if sender == nil {
 		return receiver.network.Dial(ctx, address)
 	}
-	return receiver.network.DialFrom(ctx, sender.ip(), address)
+	running := func() bool { return receiver.State() == "running" }
+	return awaitListener(ctx, running, func() (net.Conn, error) {
+		if sender.ip() == receiver.ip() {
+			return receiver.network.Dial(ctx, address)
+		}
+		return receiver.network.DialFrom(ctx, sender.ip(), address)
+	})
+}
+
+// awaitListener dials again for a while if a running member refuses the connection. The link has already accepted it, so the sender would
+// get a reset in place of the refusal. ZooKeeper's followers retry after a refusal by their new leader, but a reset costs an election.
+func awaitListener(ctx context.Context, running func() bool, dial func() (net.Conn, error)) (net.Conn, error) {
+	const patience, pause = time.Second, 50 * time.Millisecond
+	for began := time.Now(); ; {
+		conn, err := dial()
+		if !errors.Is(err, syscall.ECONNREFUSED) || !running() || time.Since(began) >= patience {
+			return conn, err
+		}
+		if sleep.For(ctx, pause) != nil {
+			return nil, err
+		}
+	}
 }
 
 // listenUDP opens a socket in one member's network at the address of another member's socket. If that port is taken, it uses another
