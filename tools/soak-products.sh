@@ -28,18 +28,22 @@ record() {
 	printf '%s\t%s\t%s\t%s\t%s\n' "$product" "$name" "$code" $(($(date +%s) - begun)) "$(head -1 "$output")" | tee -a "$results"
 }
 
+# stale_read_control LEVEL judges a weak level as if it were linearizable.
+stale_read_control() {
+	record control run calm --level "$1" --judge linearizable --rate 60/s --duration 32s \
+		--fault pause:leader@2s+8s --fault pause:leader@12s+8s --fault pause:leader@22s+8s
+}
+
 for product in ${PRODUCTS:-consul vault nomad zookeeper}; do
 	case $product in
-	consul | nomad) weak_level=stale ;;
-	vault) weak_level=active ;;
-	zookeeper) weak_level=sequential ;;
+	consul | nomad) stale_read_control stale ;;
+	vault) stale_read_control active ;;
+	zookeeper) record control run calm --node-arg force-sync=no --rate 50/s --duration 10s --fault power-loss:all@5s+1s ;;
 	*)
 		echo "PRODUCTS: unknown product \"$product\"; allowed: consul, vault, nomad, zookeeper" >&2
 		exit 64
 		;;
 	esac
-	record control run calm --level "$weak_level" --judge linearizable --rate 60/s --duration 32s \
-		--fault pause:leader@2s+8s --fault pause:leader@12s+8s --fault pause:leader@22s+8s
 	for number in $(seq "${RUNS:-10}"); do
 		record "run-$number" run
 	done
