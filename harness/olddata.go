@@ -31,8 +31,8 @@ func tryBesideData(ctx context.Context, run *live.Run, store trial.Store) (trial
 }
 
 func tryWithPrefix(ctx context.Context, run *live.Run, store trial.Store) (trial.Outcome, error) {
-	if store.BuiltIn != nil { // slashes crash some stores, so they aren't tried on one that has data
-		store.BuiltIn.UsePlainKeys()
+	if store.BuiltIn != nil {
+		store.BuiltIn.ShareStore()
 	}
 	store.Dial, store.DialLoad = run.View.Dial(store.Dial), run.View.Dial(store.DialLoad)
 	return trial.Run(ctx, store)

@@ -28,7 +28,8 @@ const (
 // userData has keys that a benchmark and its trial would use in an empty store.
 var userData = map[string]string{"whitewater": "mine", "b/000001": "mine", "bz2f000001": "mine"}
 
-// runningStore is an HTTP store that fails the test if it gets anything but a request for a key without slashes.
+// runningStore is an HTTP store that fails the test if it gets anything but a request for a key without slashes. It drops requests
+// whose query it has seen before, and refuses to delete an absent key.
 type runningStore struct {
 	url  string
 	busy chan struct{} // closed when the trial must be over
@@ -40,19 +41,25 @@ type runningStore struct {
 
 func startRunningStore(t *testing.T) *runningStore {
 	s := &runningStore{keys: maps.Clone(userData), busy: make(chan struct{})}
+	seen := map[string]bool{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		s.mu.Lock()
 		defer s.mu.Unlock()
+		duplicate := r.URL.RawQuery != "" && seen[r.URL.RawQuery]
+		seen[r.URL.RawQuery] = true
 		switch key := strings.TrimPrefix(r.URL.Path, "/kv/"); {
 		case strings.Contains(key, "/"):
 			t.Errorf("the store got %s %s", r.Method, r.URL)
+		case duplicate:
 		case r.Method == http.MethodPut:
 			s.keys[key] = string(body)
 			s.writes++
 			if s.writes == 50 {
 				close(s.busy)
 			}
+		case r.Method == http.MethodDelete && s.keys[key] == "":
+			http.Error(w, "no such key", http.StatusBadRequest)
 		case r.Method == http.MethodDelete:
 			delete(s.keys, key)
 		case s.keys[key] == "":
@@ -140,9 +147,24 @@ func TestRunningStore(t *testing.T) {
 	w.expect(0, "cleanup", "nothing to clean up")
 	s.expectUnchanged(t)
 
+	w.write("kv.yaml", runningFile+"init: PUT /init\ndelete: DELETE /kv/{key}?{init.token}\n")
+	w.expect(64, bench, "a running store gets no init")
+
 	w.write("kv.yaml", runningFile)
 	for range 2 {
 		w.expect(0, bench, "keys stay in the store; they begin with whitewater")
+	}
+}
+
+func TestRunningStoreThatDropsDuplicates(t *testing.T) {
+	t.Parallel()
+	for _, numbers := range []string{"{request}", "{client}-{sequence}"} {
+		s := startRunningStore(t)
+		w := newWorkspace(t, strings.ReplaceAll(runningFile+runningDelete, "{key}", "{key}?id="+numbers))
+		for range 2 {
+			w.expect(0, runningBench+"--total 200 --allow-writes --endpoints "+s.url, "already running at")
+			s.expectUnchanged(t)
+		}
 	}
 }
 

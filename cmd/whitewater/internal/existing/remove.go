@@ -114,7 +114,7 @@ func (m *members) deletingClient(ctx context.Context, d Debt) (clients.Program, 
 		return program, errNoDelete
 	}
 	if program.BuiltIn != nil { // as in every run with a key prefix
-		program.BuiltIn.UsePlainKeys()
+		program.BuiltIn.ShareStore()
 	}
 	return program, nil
 }
@@ -123,10 +123,9 @@ func (m *members) deletingClient(ctx context.Context, d Debt) (clients.Program, 
 func deleteKeys(ctx context.Context, members []cluster.Client, keys []string) error {
 	current, failures := 0, 0
 	for len(keys) > 0 {
-		limited, cancel := context.WithTimeout(ctx, deleteTimeout)
-		result := members[current].Do(limited, history.Request{Kind: history.Delete, Key: keys[0]})
-		cancel()
-		if result.Outcome == history.OK {
+		result := send(ctx, members[current], history.Delete, keys[0])
+		allAsked := (failures+1)%len(members) == 0
+		if result.Outcome == history.OK || allAsked && isAbsent(ctx, members, keys[0]) {
 			keys, failures = keys[1:], 0
 			continue
 		}
@@ -134,9 +133,29 @@ func deleteKeys(ctx context.Context, members []cluster.Client, keys []string) er
 		if failures == deleteRounds*len(members) || ctx.Err() != nil {
 			return fmt.Errorf("delete %s: %s", keys[0], result.Error)
 		}
-		if failures%len(members) == 0 {
+		if allAsked {
 			_ = sleep.For(ctx, deletePause) // the next attempt notices if ctx has ended
 		}
 	}
 	return nil
+}
+
+// isAbsent reports whether some member serves a read of a key, and none finds it. The journal also lists keys that were never written or
+// are already deleted, and some stores answer a delete of those with an error.
+func isAbsent(ctx context.Context, members []cluster.Client, key string) bool {
+	served := false
+	for _, member := range members {
+		result := send(ctx, member, history.Get, key)
+		if len(result.KVs) > 0 || result.Error == history.DeadlineExceeded {
+			return false
+		}
+		served = served || result.Outcome == history.OK
+	}
+	return served
+}
+
+func send(ctx context.Context, member cluster.Client, kind history.Kind, key string) history.Result {
+	ctx, cancel := context.WithTimeout(ctx, deleteTimeout)
+	defer cancel()
+	return member.Do(ctx, history.Request{Kind: kind, Key: key})
 }

@@ -42,7 +42,7 @@ func (e *Cluster) useTargetFile(s *scenarios.Scenario, store *target.Store, acce
 		return err
 	}
 	if store.Described != nil && store.Described.NeedsInit() {
-		return errors.New("the target file's requests have {init.…}, but a running store gets no init; use {env.NAME} or {login.PATH} instead")
+		return failure.Usagef("the target file's requests have {init.…}, but a running store gets no init; use {env.NAME} or {login.PATH} instead")
 	}
 	all, err := membersAt(access, store)
 	if err != nil {
