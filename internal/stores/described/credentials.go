@@ -168,12 +168,22 @@ func (c *client) logIn(ctx context.Context) (*token, *unsentError) {
 		return nil, &unsentError{reason: history.Unsent + c.redact(err.Error()), misfit: true}
 	}
 	fresh, all := &token{values: values, redactor: redactorFor(values)}, &c.credentials
+	c.redactToken(fresh)
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	all.newest = fresh
-	all.recent = append(all.recent[max(0, len(all.recent)+1-recentTokens):], fresh)
-	c.updateRedactor()
 	return fresh, nil
+}
+
+// redactToken adds a token to the recent ones, unless it is among them.
+func (c *client) redactToken(t *token) {
+	all := &c.credentials
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if !slices.Contains(all.recent, t) {
+		all.recent = append(all.recent[max(0, len(all.recent)+1-recentTokens):], t)
+		c.updateRedactor()
+	}
 }
 
 // usuallyExpired are the responses with which HTTP and gRPC reject a token.

@@ -86,6 +86,9 @@ func (x *exchange) send(ctx context.Context, known *familiar) (err error) {
 	c := x.client
 	x.room.release()
 	x.answer, err = c.roundTrip(ctx, c.transports[x.form.protocol], x.sent)
+	if x.token != nil { // logins at other members may have displaced it
+		c.redactToken(x.token)
+	}
 	if err != nil {
 		return err
 	}

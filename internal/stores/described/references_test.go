@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -52,6 +53,34 @@ func TestConcurrentRequestsShareEachLogin(t *testing.T) {
 	}
 	if logins.Load() != 20 || writes.Load() != 100 {
 		t.Errorf("%d logins and %d writes, want 20 and 100", logins.Load(), writes.Load())
+	}
+}
+
+func TestATokenStaysSecretAfterManyLoginsElsewhere(t *testing.T) {
+	var logins atomic.Int64
+	var address atomic.Value
+	all, first := clientsOf(t, withLogin, func(w http.ResponseWriter, r *http.Request) {
+		address.Store(r.Host)
+		switch {
+		case r.URL.Path == "/login":
+			fmt.Fprintf(w, `{"auth": {"token": "hunter%03d"}}`, logins.Add(1))
+		case r.Method == http.MethodGet:
+			w.WriteHeader(http.StatusUnauthorized)
+		default:
+			http.Error(w, r.Header.Get("X-Token"), http.StatusInternalServerError)
+		}
+	})
+	first.Do(t.Context(), somePut)
+	second, err := all.Open("n2", cluster.Way{Endpoint: address.Load().(string)}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer second.Close()
+	for range 20 {
+		second.Do(t.Context(), history.Request{Kind: history.Get, Key: "k1"})
+	}
+	if result := first.Do(t.Context(), somePut); result.Error != "500 {login.auth.token}" {
+		t.Errorf("got %q", result.Error)
 	}
 }
 
