@@ -140,6 +140,14 @@ func TestAllRequestsShareTheUsersLimit(t *testing.T) {
 	}
 }
 
+func TestALimitedClosedLoopIsRecorded(t *testing.T) {
+	s := small("register", 3)
+	s.Load.Rate, s.Load.MaxRate, s.Faults = 0, 20, scenarios.Default().Faults
+	if m := (&slowStore{capacity: 10_000}).run(t, s).Meta; m.RateLimit != 20 {
+		t.Errorf("limited to %v/s, want 20/s", m.RateLimit)
+	}
+}
+
 func TestOnlyAStoreThatWasNotFloodedIsAccused(t *testing.T) {
 	s := demanding()
 	s.Load.Rate, s.Load.Duration, s.Faults = 100, 20*time.Second, scenarios.Default().Faults

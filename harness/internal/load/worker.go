@@ -47,7 +47,7 @@ func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 			}
 			continue
 		}
-		w.run.Limiter.Wait(ctx)
+		w.run.Limiter.WaitLoad(ctx)
 		req, ok := w.request(ctx)
 		if !ok {
 			return

@@ -31,7 +31,7 @@ type Limiter struct {
 	adapted    float64       // the limit that follows the store's capacity; 0 = the store has kept up
 	drainUntil time.Duration // when the store should have worked off its backlog
 	silent     bool          // the store has stopped serving, and hasn't served promptly since
-	lowest     float64       // the lowest limit at which the load dropped an operation
+	lowest     float64       // the lowest limit at which the load dropped or delayed an operation
 	meter
 }
 
@@ -76,6 +76,13 @@ func (l *Limiter) Allow() bool {
 func (l *Limiter) Wait(ctx context.Context) {
 	if l != nil {
 		l.wait(ctx, &l.next, 1)
+	}
+}
+
+// WaitLoad is Wait for an operation of a closed loop. If it has to wait, the run's throughput is that of the limit, which Describe records.
+func (l *Limiter) WaitLoad(ctx context.Context) {
+	if !l.Allow() {
+		l.Wait(ctx)
 	}
 }
 

@@ -94,7 +94,8 @@ func (l *Limiter) End(t Ticket, result *history.Result) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.cfg.Now()
-	latency, served := now-t.sent, result.Outcome == history.OK || result.Ambiguous()
+	latency, answered := now-t.sent, result.Outcome == history.OK || result.Ambiguous()
+	served := answered && !result.Aborted // an aborted compare-and-swap may never have joined the queue of writes
 	slow := latency > max(minQueued, queuedFactor*cmp.Or(q.fastest, latency))
 	timedOut := !served && result.Outcome == history.Unknown && latency >= minQueued // client programs word their own timeouts
 	if served {
