@@ -37,6 +37,7 @@ const (
 	memberFiles  = 10 // a member's process, ports, listeners, and status requests, and room to restart it
 	diskFiles    = 16 // that a member has open on its disk, if this process serves that
 	proxyFiles   = 2  // both sides of a proxied connection
+	udpFiles     = 4  // a socket for each port of another member; those for replies are closed when files run short
 	programFiles = 3  // the two pipes and the handle of a client program
 )
 
@@ -72,7 +73,7 @@ func (r Run) cautious() guess {
 	g := guess{visited: 1, peerFiles: 3 * proxyFiles, extraSockets: 1, programThreads: 6}
 	if r.TargetFile {
 		g.visited, g.extraSockets, g.probeTasks = min(r.Members, 3), 0, 4
-		g.peerFiles = 7 * proxyFiles // Redis with Sentinel has about that many
+		g.peerFiles = 7*proxyFiles + udpFiles // Redis with Sentinel has about that many connections
 	}
 	return g
 }
