@@ -69,8 +69,22 @@ type Target struct {
 	// settings in this run. Both are only set for Ready, Setup, Status, and the requests of operators.
 	Ports    map[string]string `json:"ports"`
 	Settings map[string]string `json:"settings"`
+	// TLS is nil unless the member uses TLS. The function HTTP doesn't use it.
+	TLS *TLSFiles `json:"tls"`
+	// User and Password are the login for a store that is already running. Don't print the password, because standard error is stored.
+	User     string `json:"user"`
+	Password string `json:"password"`
 	// Timeout is how long an operation may take. Its context ends shortly before that.
 	Timeout time.Duration `json:"-"`
+}
+
+// TLSFiles are the paths of PEM files. An empty path means the system's authorities, or no client certificate.
+type TLSFiles struct {
+	CA   string `json:"cacert"`
+	Cert string `json:"cert"`
+	Key  string `json:"key"`
+	// SkipVerify says that the client shouldn't verify the member's certificate.
+	SkipVerify bool `json:"insecure_skip_tls_verify"`
 }
 
 // Result is the answer to an operation.

@@ -41,14 +41,20 @@ func testClient() Client {
 			return ctx.Err()
 		},
 		Maintenance: map[string]func(context.Context, Target) (string, error){
-			"snapshot": func(context.Context, Target) (string, error) { return "saved", nil },
+			"snapshot": func(_ context.Context, t Target) (string, error) {
+				if login := fmt.Sprintf("%s:%s %v", t.User, t.Password, t.TLS); login != "me:secret &{ca.pem me.pem me.key true}" {
+					return "", errors.New(login)
+				}
+				return "saved", nil
+			},
 		},
 	}
 }
 
 // Lines with > go to the program, and it must answer with those with <.
 const dialog = `< {"concurrent":true,"supports":["add-member","cas","delete","local-read","maintain:snapshot","read","status","watch","write"],"type":"ready","version":1}
-> {"type":"target","version":1,"node":"n2","timeout_ms":20,"ports":{"http":"h:1"}}
+> {"type":"target","version":1,"node":"n2","timeout_ms":20,"ports":{"http":"h:1"},"user":"me","password":"secret",` +
+	`"tls":{"cacert":"ca.pem","cert":"me.pem","key":"me.key","insecure_skip_tls_verify":true}}
 > {"index":0,"type":"invoke","f":"read","key":"k"}
 < {"index":0,"mod":3,"rev":4,"type":"ok","value":"n2"}
 > {"index":1,"type":"invoke","f":"local-read","key":"absent"}
