@@ -182,7 +182,7 @@ func (v callOf) fields(c *described.Call) object {
 		{"conflict", "answers that mean that the key had another value than `{expected}`, or another version", conditions{&c.Conflict}},
 	})
 	add([]string{described.Login}, object{
-		{"expired", "answers with which the store rejects a token; default: 401, `Unauthenticated`", conditions{&c.Expired}},
+		{"expired", "answers with which the store rejects a token; default: 401, 403, `Unauthenticated`, `PermissionDenied`", conditions{&c.Expired}},
 	})
 	add([]string{described.Read, described.Write, described.CAS, described.Delete, described.Append, described.ReadList}, object{
 		{"levels", "texts to send in place of `send`, by the names of the file's levels", namedTexts{texts{&c.Levels}}},

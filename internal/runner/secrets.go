@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 
@@ -18,6 +19,9 @@ func (c *Checked) noteSecrets(store *target.Store) {
 	if api := cmp.Or(store.Described, store.Operator); api != nil {
 		for _, call := range api.Calls {
 			names = append(names, secrets.Exposed(call.Headers)...)
+		}
+		if login := api.Calls[described.Login]; login != nil && secrets.ExposedIn(login.Send) {
+			names = append(names, described.Login)
 		}
 	}
 	if len(names) > 0 {

@@ -18,8 +18,16 @@ type credentials struct {
 	initial     captured
 	newest      *token // from any member
 	logins      map[history.NodeID]*memberLogin
+	denial      denial
 	initSecrets secrets.Redactor
 	recent      []*token // those that a response may still echo
+}
+
+// denial is the last refusal of a login that has never succeeded. Stores lock an account after a few of those, at whichever members.
+type denial struct {
+	why   *unsentError
+	at    time.Time
+	pause time.Duration // before the next attempt. A new cluster may not have had the user yet
 }
 
 // token is the result of one login.
@@ -128,7 +136,7 @@ func (c *client) tokenAfter(ctx context.Context, rejected *token) (*token, *unse
 	case login.turn <- struct{}{}:
 		defer func() { <-login.turn }()
 	case <-ctx.Done():
-		return nil, &unsentError{reason: history.Unsent + "login: " + history.DeadlineExceeded}
+		return nil, &unsentError{reason: LoginFailed + history.DeadlineExceeded}
 	}
 	if login.current == nil {
 		login.current = newest
@@ -138,7 +146,7 @@ func (c *client) tokenAfter(ctx context.Context, rejected *token) (*token, *unse
 	}
 	if login.failure == nil || !login.failure.misfit || time.Since(login.failedAt) >= loginBackoff {
 		var fresh *token
-		fresh, login.failure = c.logIn(ctx)
+		fresh, login.failure = c.logInSparingly(ctx)
 		if login.failure == nil {
 			login.current = fresh
 			return fresh, nil
@@ -152,6 +160,27 @@ func (c *client) tokenAfter(ctx context.Context, rejected *token) (*token, *unse
 	return nil, login.failure
 }
 
+// logInSparingly waits four times as long after each denial, until a login has succeeded.
+func (c *client) logInSparingly(ctx context.Context) (*token, *unsentError) {
+	all := &c.credentials
+	all.mu.Lock()
+	last, proven := all.denial, all.newest != nil
+	all.mu.Unlock()
+	if !proven && last.why != nil && time.Since(last.at) < last.pause {
+		return nil, last.why
+	}
+	fresh, failure := c.logIn(ctx)
+	if !proven && failure != nil && failure.misfit {
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		all.denial = denial{why: failure, at: time.Now(), pause: 4 * max(last.pause, loginBackoff)}
+	}
+	return fresh, failure
+}
+
+// LoginFailed begins the error of a request that has no token.
+const LoginFailed = history.Unsent + "login: "
+
 func (c *client) logIn(ctx context.Context) (*token, *unsentError) {
 	x := c.prerequisite(Login, history.Request{Kind: history.Call, Key: Login})
 	defer x.room.release()
@@ -160,12 +189,12 @@ func (c *client) logIn(ctx context.Context) (*token, *unsentError) {
 	case history.NotSent(result.Error):
 		return nil, &unsentError{reason: result.Error}
 	case result.Outcome != history.OK:
-		denied := x.reading.meaning == Misfit || x.answer.Status == "403" || usuallyExpired.match(&x.answer) != nil
-		return nil, &unsentError{reason: history.Unsent + "login: " + result.Error, misfit: denied}
+		denied := x.reading.meaning == Misfit || usuallyExpired.match(&x.answer) != nil
+		return nil, &unsentError{reason: LoginFailed + result.Error, misfit: denied}
 	}
 	values, err := capture(&x.answer, Login, c.API.referencesTo(Login))
 	if err != nil {
-		return nil, &unsentError{reason: history.Unsent + c.redact(err.Error()), misfit: true}
+		return nil, &unsentError{reason: LoginFailed + c.redact(err.Error()), misfit: true}
 	}
 	fresh, all := &token{values: values, redactor: redactorFor(values)}, &c.credentials
 	c.redactToken(fresh)
@@ -187,7 +216,7 @@ func (c *client) redactToken(t *token) {
 }
 
 // usuallyExpired are the responses with which HTTP and gRPC reject a token.
-var usuallyExpired = Conditions{{Status: "401"}, {Status: "Unauthenticated"}}
+var usuallyExpired = Conditions{{Status: "401"}, {Status: "403"}, {Status: "Unauthenticated"}, {Status: "PermissionDenied"}}
 
 // expiredField is the field of a target file that replaces those.
 const expiredField = Login + ".expired"

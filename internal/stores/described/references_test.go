@@ -33,7 +33,7 @@ func TestConcurrentRequestsShareEachLogin(t *testing.T) {
 			logins.Add(1)
 			fmt.Fprintf(w, `{"auth": {"token": %q}}`, token)
 		case r.Header.Get("X-Token") != token:
-			http.Error(w, "expired: "+r.Header.Get("X-Token"), http.StatusUnauthorized)
+			http.Error(w, "expired: "+r.Header.Get("X-Token"), []int{http.StatusUnauthorized, http.StatusForbidden}[generation.Load()%2])
 		default:
 			writes.Add(1)
 		}

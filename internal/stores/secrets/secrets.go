@@ -64,3 +64,10 @@ func Exposed(values map[string]string) (names []string) {
 	}
 	return names
 }
+
+var passwordWord = regexp.MustCompile(`(?i)passw|secret|(^|\s)auth\s`)
+
+// ExposedIn reports whether the text of a login seems to have a password in the target file itself.
+func ExposedIn(login string) bool {
+	return passwordWord.MatchString(login) && !placeholder.MatchString(login) && !strings.Contains(login, "{init")
+}

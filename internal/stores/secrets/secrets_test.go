@@ -26,3 +26,13 @@ func TestMissingSecret(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestPasswordsInLogins(t *testing.T) {
+	for login, want := range map[string]bool{
+		"AUTH hunter2": true, `POST /login {"password": "hunter2"}`: true, "AUTH {env.PASSWORD}": false, "POST /auth/cert": false,
+	} {
+		if got := secrets.ExposedIn(login); got != want {
+			t.Errorf("%s: got %t", login, got)
+		}
+	}
+}

@@ -10,6 +10,9 @@ import (
 )
 
 func (t *trial) failure(what string, last attempt, hint string) *cluster.EnvironmentError {
+	if t.api != nil && strings.HasPrefix(last.Error, described.LoginFailed) {
+		what, hint = "the login failed", t.change(described.Login, "")
+	}
 	return &cluster.EnvironmentError{Doing: "try the store before the load", Err: errors.New(what), Hint: hint, Tail: last.lines()}
 }
 
