@@ -14,6 +14,8 @@ type Yield struct {
 	// Commits and Conflicts are the transactions and compare-and-swaps whose conditions held, and those that lost.
 	Commits   int64 `json:"commits"`
 	Conflicts int64 `json:"conflicts"`
+	// Aborted are the conflicts of compare-and-swaps by version. Most of them end after their read.
+	Aborted int64 `json:"aborted,omitempty"`
 	// Retries are the conflicts after which the client tried again. They don't count as operations.
 	Retries     int64 `json:"retries"`
 	Reads       int64 `json:"reads"`
@@ -30,6 +32,9 @@ func (y *Yield) add(op *history.Op) {
 		}
 	case conditional && res.Succeeded:
 		y.Commits++
+	case res.Aborted:
+		y.Conflicts++
+		y.Aborted++
 	case conditional:
 		if y.Conflicts++; req.Step {
 			y.Retries++
@@ -57,9 +62,13 @@ func (s *Summary) yieldWarnings() (warnings []string) {
 	return warnings
 }
 
-// conflictParts leaves out runs with faults: their workloads seek conflicts, to test them.
+// conflictParts leaves out runs with faults: their workloads seek conflicts, to test them. It always shows aborts, which lower the latencies.
 func (s *Summary) conflictParts() []string {
 	y := s.Yield
+	if y.Aborted > 0 {
+		return []string{fmt.Sprintf("%s conditional writes won, and %s were aborted, which may take only a read",
+			claims.Thousands(y.Commits), claims.Thousands(y.Aborted))}
+	}
 	if y.Conflicts == 0 || y.Retries == 0 && (len(s.Faults) > 0 || s.Meta.Clients == 0) {
 		return nil
 	}
