@@ -25,7 +25,7 @@ record() {
 	case $code in
 	129 | 130 | 143) exit "$code" ;; # interrupted
 	esac
-	printf '%s\t%s\t%s\t%s\t%s\n' "$product" "$name" "$code" $(($(date +%s) - begun)) "$(head -1 "$output")" | tee -a "$results"
+	printf '%s\t%s\t%s\t%s\t%s\n' "$product" "$name" "$code" $(($(date +%s) - begun)) "$(grep -m1 . "$output")" | tee -a "$results"
 }
 
 # stale_read_control LEVEL judges a weak level as if it were linearizable.
@@ -47,7 +47,7 @@ for product in ${PRODUCTS:-consul vault nomad zookeeper}; do
 	for number in $(seq "${RUNS:-10}"); do
 		record "run-$number" run
 	done
-	record hunt hunt --budget "${BUDGET:-15m}"
+	record hunt hunt --simulate=false --budget "${BUDGET:-15m}"
 done
 
 awk -F'\t' '

@@ -66,9 +66,11 @@ func cas(ctx context.Context, t program.Target, key, expected, value string) (pr
 	})
 }
 
-// readLatest is a linearizable read. A member only acknowledges the write to the root when it has applied all earlier writes.
+// readLatest is a linearizable read. Even a write that fails goes through the log, and a member only answers it when it has applied all
+// earlier ones.
 func readLatest(s *session, path string) (znode, error) {
-	if err := s.setData("/", "", anyVersion); err != nil {
+	const impossibleVersion = -2
+	if err := s.setData("/", "", impossibleVersion); err != nil && !errors.Is(err, errBadVersion) {
 		return znode{}, err
 	}
 	return s.getData(path)

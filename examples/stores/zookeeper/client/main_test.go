@@ -14,21 +14,21 @@ func TestCASByVersion(t *testing.T) {
 		name, stored string
 		writeCode    int32
 		swapped      bool
-		err          error
+		aborted      bool
 	}{
 		{name: "the value matches", stored: "old", swapped: true},
 		{name: "the value differs", stored: "other"},
-		{name: "the version has changed", stored: "old", writeCode: -103, err: program.Failed(errBadVersion)},
+		{name: "the version has changed", stored: "old", writeCode: -103, aborted: true},
 	} {
 		client, server := net.Pipe()
 		idle <- &session{conn: client}
 		go respond(server,
-			record{}.int(1).long(0).int(0),
+			record{}.int(1).long(0).int(-103),
 			append(record{}.int(2).long(0).int(0).text(c.stored), make([]byte, 68)...),
 			record{}.int(3).long(0).int(c.writeCode))
 		result, err := cas(t.Context(), program.Target{}, "k", "old", "new")
 		closeIdle()
-		if result.Swapped != c.swapped || err != c.err {
+		if result.Swapped != c.swapped || result.Aborted != c.aborted || err != nil {
 			t.Errorf("%s: got %+v, %#v", c.name, result, err)
 		}
 	}
