@@ -163,6 +163,8 @@ func TestScenariosOfThePages(t *testing.T) {
 				line = "whitewater matrix list example.yaml"
 			case !strings.Contains(e.text, "version:"):
 				dir, line = dirWith(t, "example.yaml", "version: 1\n"+withExamplesFound(t, e.text)), "whitewater scenario validate example.yaml"
+			case e.page == "FOUND.md": // its scenarios are for other stores
+				line = "whitewater scenario validate example.yaml"
 			default:
 				reachesLaunch(t, dir, "whitewater run example.yaml")
 				simulates(t)

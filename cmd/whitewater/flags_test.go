@@ -45,7 +45,7 @@ var trials = map[string]string{
 	"consistency": "s", "judge": "serializable", "live-keys": "7", "ops-per-key": "7", "key-size": "70", "val-size": "70", "target-leader": "true",
 	"key-space-size": "7 with --workload=puts", "sequential-keys": "true with --workload=puts", "ttl": "7s with --workload=lease",
 	"hold": "7s with --workload=lock", "limit": "7 with --workload=ranges", "rw-ratio": "7 with --workload=txn-mixed", "txn-ops": "7 with --workload=stm",
-	"failover": "true", "max-rate": "20/s with --no-claims", "hunt --rate": "10/s", "porcupine": "only",
+	"failover": "true", "max-rate": "20/s with --no-claims", "bisect --max-rate": "20/s", "hunt --rate": "10/s", "porcupine": "only",
 	"watchers": "7 with --workload=watch-latency",
 	"streams":  "2 with --workload=watch-latency --watchers=4", "events": "3 with --workload=watch-get",
 	"distribution": "zipf with --workload=puts", "txn-wr-percent": "50 with --workload=stm",
