@@ -151,3 +151,21 @@ func TestActivityAllowsForASlowStore(t *testing.T) {
 		}
 	}
 }
+
+func TestActivityNeedsACompareAndSwapThatIsNotAborted(t *testing.T) {
+	for swapped, want := range []Verdict{Unknown, Pass} {
+		h := withFaults(t, 3)
+		h.Meta.LoadEnd = 30 * time.Second
+		answered(h, 0, h.Meta.LoadEnd)
+		for i := range 100 {
+			at := 10*time.Second + time.Duration(i)*time.Millisecond
+			h.Ops = append(h.Ops, history.Op{Process: 2, Node: "n1", Stage: history.Load, Due: at, Call: at, Return: at + 1,
+				Request: history.Request{Kind: history.CAS, Key: "y"},
+				Result:  history.Result{Outcome: history.OK, Succeeded: i < swapped, Aborted: i >= swapped}})
+		}
+		h.Sort()
+		if got := check.Alone(health.Activity)(t.Context(), h, Limits{}); got.Verdict != want {
+			t.Errorf("%d swapped: %s: %s", swapped, got.Verdict, got.Why)
+		}
+	}
+}

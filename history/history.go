@@ -112,6 +112,10 @@ type Meta struct {
 	ClientFaultKinds []string      `json:"client_fault_kinds,omitempty"` // one for each
 	ClientNotes      []string      `json:"client_notes,omitempty"`
 	ClientCPU        time.Duration `json:"client_cpu,omitempty"` // processor time of all its processes
+	// ClientGoneAt is when the first of its processes ended by itself.
+	ClientGoneAt time.Duration `json:"client_gone_at,omitempty"`
+	// DeniedSince is when the store began to reject the credentials from the environment for good; 0 = it didn't.
+	DeniedSince time.Duration `json:"denied_since,omitempty"`
 	// Generators is the number of processes that sent the load, each with keys of its own; 0 = the harness did. Process p is one of
 	// generator p mod (Generators+1), from 1, or of the harness itself if that is 0.
 	Generators int `json:"generators,omitempty"`

@@ -133,8 +133,18 @@ var ofLiveness = []Excuse{
 		Reason:   "a process of the client program ended, and couldn't reach the store until it was started again",
 		Unknown:  true,
 		Symptoms: stuckKinds + "; " + stallKinds,
-		Covers: func(h *history.History, _ *verdict.Finding) bool {
-			return slices.Contains(h.Meta.ClientFaultKinds, history.ClientGone) && shortage.Of(h) == ""
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			return slices.Contains(h.Meta.ClientFaultKinds, history.ClientGone) && h.Meta.ClientGoneAt <= outageEnd(h, f) && shortage.Of(h) == ""
+		},
+	},
+	{
+		Name:     "expired-credentials",
+		Reason:   "the store no longer accepted the credentials from the environment, which may have expired",
+		Guess:    true,
+		Unknown:  true,
+		Symptoms: stuckKinds + "; " + stallKinds,
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			return h.Meta.DeniedSince > 0 && h.Meta.DeniedSince <= outageEnd(h, f)
 		},
 	},
 	{
@@ -156,11 +166,15 @@ var ofLiveness = []Excuse{
 
 // duringOwnShortage reports whether Whitewater had run out of a resource by the end of an outage. That explains no crash.
 func duringOwnShortage(h *history.History, f *verdict.Finding) bool {
-	end := f.At
-	if f.Watch != nil || end == 0 { // a silent watch had until the end of the run to deliver its event
-		end = cmp.Or(h.Meta.FinalEnd, history.Forever)
+	return h.Meta.Shortage != "" && f.Crash == nil && h.Meta.ShortageAt <= outageEnd(h, f)
+}
+
+// outageEnd returns the latest time at which something can have contributed to a finding.
+func outageEnd(h *history.History, f *verdict.Finding) time.Duration {
+	if f.Watch != nil || f.At == 0 { // a silent watch had until the end of the run to deliver its event
+		return cmp.Or(h.Meta.FinalEnd, history.Forever)
 	}
-	return h.Meta.Shortage != "" && f.Crash == nil && h.Meta.ShortageAt <= end
+	return f.At
 }
 
 // UnlessMachineRanOut returns a finding about members that are stuck, with a plea if a shortage ended any member or client program.

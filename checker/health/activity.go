@@ -32,6 +32,7 @@ const (
 type Tally struct {
 	ok, all [history.Kinds]int // by kind
 	total   int                // that succeeded
+	aborted int                // compare-and-swaps among those
 }
 
 // Add counts an operation that has returned.
@@ -41,6 +42,9 @@ func (t *Tally) Add(op *history.Op) {
 	}
 	if op.Result.Outcome == history.OK {
 		t.total++
+	}
+	if op.Result.Aborted {
+		t.aborted++
 	}
 	if kind := op.Request.Kind; kind < history.Kinds {
 		if t.all[kind]++; op.Result.Outcome == history.OK || expectedRefusal(op) {
@@ -53,7 +57,12 @@ func (t *Tally) Add(op *history.Op) {
 // some more that are under way and will fail.
 func (t *Tally) Enough() bool {
 	const underWay = 10 // of each kind
-	return t.total >= enoughOps && len(t.scarce(underWay)) == 0
+	return t.total >= enoughOps && len(t.scarce(underWay)) == 0 && !t.onlyAborted()
+}
+
+// onlyAborted reports whether all compare-and-swaps were aborted, and there were too many for that to be chance.
+func (t *Tally) onlyAborted() bool {
+	return t.aborted >= enoughOps && t.aborted >= t.ok[history.CAS]
 }
 
 // scarce returns the kinds of operations of which too few have succeeded, if some more fail.
@@ -145,6 +154,9 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 		Gap: fmt.Sprintf("only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)})
 	for _, kind := range a.tally.scarce(0) {
 		f.Doubt("too-few-of-a-kind", "only %d of %d %s operations succeeded", a.tally.ok[kind], a.tally.all[kind], kind)
+	}
+	if a.tally.onlyAborted() {
+		f.Doubt("too-few-of-a-kind", "all %d compare-and-swaps that were served were aborted, so none of them could be checked", a.tally.aborted)
 	}
 	lost := a.progress.judge(f)
 	for len(a.unmet) > 0 {

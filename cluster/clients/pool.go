@@ -35,6 +35,7 @@ type Pool struct {
 	load   struct{ all, busiest time.Duration } // processor time for the requests of the load
 	faults remarks
 	notes  remarks
+	goneAt time.Duration // see history.Meta.ClientGoneAt
 
 	warnings []string
 }
@@ -119,6 +120,10 @@ func (p *Pool) Describe(m *history.Meta) {
 	defer p.mu.Unlock()
 	m.Client, m.ClientCPU, m.ClientFaults, m.ClientNotes = p.Program.Name, p.cpu, p.faults.list(), p.notes.list()
 	m.ClientFaultKinds, m.Level = slices.Clone(p.faults.kinds), p.Program.Level
+	m.ClientGoneAt = p.goneAt
+	if duration, denied := p.Program.BuiltIn.DeniedFor(); denied {
+		m.DeniedSince = p.Now() - duration
+	}
 }
 
 // Cores returns how many cores the processes of a load with this length used for its requests: all of them, and the busiest one. Call it
@@ -148,6 +153,9 @@ func (p *Pool) remark(to *remarks, client, kind, what string) {
 	at := p.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if kind == history.ClientGone && p.goneAt == 0 {
+		p.goneAt = at
+	}
 	to.add(kind, what, fmt.Sprintf("%s at %.1f s", client, at.Seconds()))
 }
 

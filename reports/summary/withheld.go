@@ -18,5 +18,8 @@ func (s *Summary) withheld() (reasons []string) {
 	if slices.Contains(s.Meta.ClientFaultKinds, history.ClientGone) {
 		reasons = append(reasons, "the client program had to be restarted, so failures and outages may not be the store's")
 	}
+	if s.Meta.DeniedSince > 0 {
+		reasons = append(reasons, "the store stopped accepting the credentials from the environment; use a token that outlasts the run, or a login")
+	}
 	return reasons
 }

@@ -201,3 +201,16 @@ func (a *API) Replaceable() bool {
 	operates := slices.ContainsFunc(OfOperators, func(name string) bool { return a.Calls[name] != nil })
 	return a.Protocol != Maelstrom && (a.Protocol != GRPC && !a.CapturesSecrets() || !operates)
 }
+
+// Templates returns the texts of all requests, with their headers. a may be nil.
+func (a *API) Templates() (texts []string) {
+	if a == nil {
+		return nil
+	}
+	for _, call := range a.Calls {
+		texts = append(texts, call.Send)
+		texts = slices.AppendSeq(texts, maps.Values(call.Levels))
+		texts = slices.AppendSeq(texts, maps.Values(call.Headers))
+	}
+	return texts
+}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 	"unicode/utf8"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -48,7 +49,8 @@ type Clients struct {
 	sent        sentValues
 	redactor    atomic.Pointer[secrets.Redactor] // nil until it is needed
 	learned     familiar
-	known       atomic.Pointer[familiar] // nil until the trial has ended
+	known       atomic.Pointer[familiar]  // nil until the trial has ended
+	deniedSince atomic.Pointer[time.Time] // see DeniedFor
 	tlsConfig   atomic.Pointer[tls.Config]
 }
 
@@ -65,6 +67,7 @@ func (all *Clients) Open(node history.NodeID, way cluster.Way, level string) (cl
 			return nil, err
 		}
 		f.sessions = slices.ContainsFunc(f.placeholders(), func(name string) bool { return name == "client" || name == "sequence" })
+		f.fromEnv = slices.ContainsFunc(f.placeholders(), func(name string) bool { return strings.HasPrefix(name, "env.") })
 		c.forms[name] = f
 	}
 	return c, nil

@@ -189,7 +189,7 @@ func (c *client) logIn(ctx context.Context) (*token, *unsentError) {
 	case history.NotSent(result.Error):
 		return nil, &unsentError{reason: result.Error}
 	case result.Outcome != history.OK:
-		denied := x.reading.meaning == Misfit || usuallyExpired.match(&x.answer) != nil
+		denied := x.reading.meaning == Misfit || x.denied()
 		return nil, &unsentError{reason: LoginFailed + result.Error, misfit: denied}
 	}
 	values, err := capture(&x.answer, Login, c.API.referencesTo(Login))

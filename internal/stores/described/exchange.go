@@ -94,6 +94,7 @@ func (x *exchange) send(ctx context.Context, known *familiar) (err error) {
 	}
 	x.answer.isStatus = x.form.name == Status
 	x.reading = x.form.read(&x.answer, c.API)
+	x.trackDenials()
 	if x.form.reads() && x.reading.meaning == Success {
 		x.form.findValue(&x.reading, &x.answer, x.operand, known)
 	}
@@ -232,6 +233,8 @@ type Trace struct {
 	Request   string // the template, because the filled request may contain secrets
 	Answer    string
 	Misfit    bool // waiting is unlikely to bring another answer
+	Responded bool // Answer comes from the store, and isn't an error of the connection
+	Denied    bool // the store has rejected the credentials
 	Described bool // the target file has a condition for the answer
 
 	Uncaptured error // a successful response to Init lacks a value that other requests use
@@ -255,6 +258,7 @@ func (x *exchange) trace(ctx context.Context) {
 	}
 	r := &x.reading
 	*t = Trace{Request: clip(x.form.text, 300), Answer: x.client.excerpt(x.quotable(), 300), Misfit: r.meaning == Misfit, Described: r.by != nil}
+	t.Responded, t.Denied = x.answer.Status != "", x.denied()
 	switch {
 	case !r.definite(), r.resemblance != confirmed:
 	case x.request.Kind == history.Call:

@@ -1,0 +1,33 @@
+package described_test
+
+import (
+	"net/http"
+	"sync/atomic"
+	"testing"
+)
+
+func TestOnlyALastingDenialOfOurCredentialsCounts(t *testing.T) {
+	t.Setenv("KV_TOKEN", "hunter2")
+	const withToken = "write: PUT /{key}?token={env.KV_TOKEN} {value}\n"
+	for _, c := range []struct {
+		description string
+		statuses    []int
+		want        bool
+	}{
+		{withToken, []int{200, 403, 500}, true},
+		{withToken, []int{403, 200, 500}, false},
+		{withToken + "not-leader: 403", []int{200, 403}, false},
+		{"write: PUT /{key} {value}", []int{200, 403}, false},
+	} {
+		var requests atomic.Int64
+		all, client := clientsOf(t, "api: http\nread: GET /{key}\n"+c.description, func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(c.statuses[requests.Add(1)-1])
+		})
+		for range c.statuses {
+			client.Do(t.Context(), somePut)
+		}
+		if _, denied := all.DeniedFor(); denied != c.want {
+			t.Errorf("%+v: got %v", c, denied)
+		}
+	}
+}
