@@ -137,7 +137,7 @@ func TestQuota(t *testing.T) {
 		{name: "nearly full", cluster: &filling{reported: cluster.Capacity{DBBytes: 9 * mib, QuotaBytes: 10 * mib}},
 			says: "wasn't started, because the database is nearly full", next: "defrag --cluster"},
 		{name: "quota unknown", cluster: &filling{reported: cluster.Capacity{DBBytes: 3 << 30}},
-			says: "etcd's default of 2.0 GiB is assumed", next: "replay"},
+			says: "so 2.0 GiB is assumed", next: "replay"},
 		{name: "quota unknown, but given", cluster: &filling{reported: cluster.Capacity{DBBytes: 3 << 30}}, quota: Quota{Bytes: 8 << 30},
 			change: steady, least: 1, most: 10 * mib, says: "the database grew by 6."},
 		{name: "size unknown, late in a series", cluster: &filling{}, quota: Quota{Bytes: 100 * mib, WrittenBytes: 4 * mib}, least: 1, most: mib,

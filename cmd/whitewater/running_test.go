@@ -147,6 +147,10 @@ func TestRunningStore(t *testing.T) {
 	w.expect(0, "cleanup", "nothing to clean up")
 	s.expectUnchanged(t)
 
+	w.write("kv.yaml", runningFile+runningDelete+"command: [store]\nenv: { LICENSE: '{env.ONLY_FOR_THE_LAUNCH}' }\n")
+	w.expect(0, strings.Replace(bench, "--key-space-size 20", "--workload register", 1), "already running at")
+	s.expectUnchanged(t)
+
 	w.write("kv.yaml", runningFile+"init: PUT /init\ndelete: DELETE /kv/{key}?{init.token}\n")
 	w.expect(64, bench, "a running store gets no init")
 
@@ -195,9 +199,28 @@ func TestRunningStoreAfterSignal(t *testing.T) {
 func TestRunningStoreRefusesAll(t *testing.T) {
 	t.Parallel()
 	tier.Slow(t, "it waits until the trial gives up")
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }))
-	defer server.Close()
-	w := newWorkspace(t, runningFile+runningDelete)
-	w.expect(5, runningBench+"--total 200 --allow-writes --endpoints "+server.URL, "answer: 401")
-	w.expect(0, "cleanup", "nothing to clean up")
+	for want, handler := range map[string]http.HandlerFunc{
+		"check the credentials": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) },
+		"answer: 401":           func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) },
+		"whether they need TLS": func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			server := httptest.NewServer(handler)
+			defer server.Close()
+			w := newWorkspace(t, runningFile+runningDelete)
+			w.expect(5, runningBench+"--total 200 --allow-writes --endpoints "+server.URL, want)
+			w.expect(0, "cleanup", "nothing to clean up")
+		})
+	}
+}
+
+func TestRunningStoreWithAWrongDelete(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it waits until the trial gives up")
+	s, w := startRunningStore(t), newWorkspace(t, runningFile+"delete: GET /kv/{key}\n")
+	w.expect(5, runningBench+"--total 200 --allow-writes --endpoints "+s.url, "are still on")
+	w.write("kv.yaml", runningFile+runningDelete)
+	w.expect(0, "cleanup", "removed from")
+	s.expectUnchanged(t)
 }

@@ -34,7 +34,7 @@ func (s *Space) Then(next Space) *Space {
 func (s *Space) Notes(etcdctl string) (notes []string) {
 	quota := units.Approximate(s.QuotaBytes)
 	if s.QuotaAssumed {
-		notes = append(notes, fmt.Sprintf("the cluster doesn't report a quota, so etcd's default of %s is assumed; set the real one with --quota", quota))
+		notes = append(notes, fmt.Sprintf("the cluster doesn't report a quota, so %s is assumed; set the real one with --quota", quota))
 	}
 	switch {
 	case s.WrittenBytes == 0:

@@ -166,7 +166,9 @@ func (f *reading) finalRanges(ctx context.Context, node history.NodeID, client c
 	}
 	req := history.Request{Kind: history.Range, Key: "\x00", End: "\x00", Limit: live.RangePage, Serializable: f.Cluster.StaleReads}
 	if prefix := f.Cluster.Prefix; prefix != "" {
-		req.Key, req.End = prefix, history.PrefixEnd(prefix)
+		if f.View.Prefix == "" { // otherwise, the clients only see the run's own keys
+			req.Key, req.End = prefix, history.PrefixEnd(prefix)
+		}
 		req.Limit = min(live.RangePage, 1+existingPageBytes/max(1, plans.LargestPair(f.Plan.Loads)))
 	}
 	for ctx.Err() == nil {

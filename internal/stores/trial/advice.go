@@ -7,11 +7,15 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/keyprefix"
 )
 
 func (t *trial) failure(what string, last attempt, hint string) *cluster.EnvironmentError {
 	if t.api != nil && strings.HasPrefix(last.Error, described.LoginFailed) {
 		what, hint = "the login failed", t.change(described.Login, "")
+	}
+	if last.Denied && t.Running {
+		hint = "check the credentials, and that they allow reading, writing, and deleting keys that begin with " + keyprefix.Stem
 	}
 	return &cluster.EnvironmentError{Doing: "try the store before the load", Err: errors.New(what), Hint: hint, Tail: last.lines()}
 }

@@ -36,7 +36,8 @@ func (t *trial) repeat(ctx context.Context, nodes []history.NodeID, r history.Re
 			}
 		}
 		waited := time.Since(began) - 2*t.Election
-		if waited > patience || waited > misfitPatience && last.Misfit {
+		hopeless := last.Misfit || last.Denied && t.Running // a new cluster may not have its users yet
+		if waited > patience || waited > misfitPatience && hopeless {
 			return last, false
 		}
 		if waited > refusalPatience && time.Since(t.told) > spreadPatience {

@@ -82,6 +82,9 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 		steps = []func(context.Context) error{
 			t.awaitWrite, t.readAbsent, t.findOldData, t.readEverywhere, t.writeEverywhere, t.swap, t.delete, t.checkVersions, t.rehearse,
 		}
+		if s.Running {
+			steps = slices.Insert(steps, 0, t.awaitResponse)
+		}
 	case ranges && s.supports(history.Delete):
 		steps = append(steps, t.delete)
 	case ranges:
@@ -141,6 +144,15 @@ type trial struct {
 func (t *trial) awaitRead(ctx context.Context) error {
 	last, ok := t.repeat(ctx, t.Nodes, get(t.key), formPatience, answered)
 	if t.Route.Leader = last.node; !ok {
+		return t.failure("no member answered a read", last, t.formation())
+	}
+	return nil
+}
+
+// awaitResponse keeps writes from a running store that speaks another protocol, such as TLS. Nobody could tell whether they left keys.
+func (t *trial) awaitResponse(ctx context.Context) error {
+	last, ok := t.repeat(ctx, t.Nodes, get(t.key), misfitPatience, func(a attempt) bool { return a.Responded || a.Misfit })
+	if !ok {
 		return t.failure("no member answered a read", last, t.formation())
 	}
 	return nil
@@ -267,6 +279,9 @@ func (t *trial) swap(ctx context.Context) error {
 	})
 	if ok = ok && (last.Succeeded || doubtful); ok {
 		_, ok = t.repeat(ctx, t.leaderFirst(), get(t.key), spreadPatience, has(other))
+	}
+	if history.NotSent(last.Error) { // its read lacks the version, as the error says
+		hint = t.change(described.CAS, "")
 	}
 	if !ok {
 		return t.failure("a compare-and-swap that expected the right value didn't win", last, hint)

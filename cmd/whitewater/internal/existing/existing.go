@@ -111,7 +111,7 @@ func (e *Cluster) useEtcd(s *scenarios.Scenario, described *target.Store, access
 	case !e.AllowWrites:
 		return failure.Usagef("--endpoints needs --prefix PREFIX, to read keys that the cluster already has, or --allow-writes, to write keys that begin with %s and remove them afterwards", Prefix)
 	}
-	if err := removable(s, generators); err != nil {
+	if err := removable(s, generators, confined()); err != nil {
 		return err
 	}
 	e.Etcdctl, e.Driver = e.etcdctl(access), cluster.Driver{Name: "etcd", Launch: connect}
@@ -153,8 +153,9 @@ func socketOf(endpoint string) string {
 	return ""
 }
 
-// removable returns an error if a scenario would leave something on an existing cluster that can't be removed afterwards.
-func removable(s *scenarios.Scenario, generators int) error {
+// removable returns an error if a scenario would leave something on an existing cluster that can't be removed afterwards. allowed are the
+// workloads whose keys the cleanup finds.
+func removable(s *scenarios.Scenario, generators int, allowed []string) error {
 	if len(s.Load.Program) > 0 {
 		return failure.Usagef("--endpoints: scenario %s has load.program, which may change anything; "+
 			"it needs a cluster that Whitewater starts", s.Name)
@@ -167,8 +168,8 @@ func removable(s *scenarios.Scenario, generators int) error {
 		if err != nil {
 			return failure.Usage(err)
 		}
-		if w.Prefix != Prefix {
-			return failure.Usagef("--endpoints: workload %s of scenario %s writes keys that do not begin with %s; allowed workloads: %s", name, s.Name, Prefix, strings.Join(confined(), ", "))
+		if !slices.Contains(allowed, w.Name) {
+			return failure.Usagef("--endpoints: workload %s of scenario %s writes keys that do not begin with %s; allowed workloads: %s", name, s.Name, Prefix, strings.Join(allowed, ", "))
 		}
 		if other := s.Target.Client; runner.HasClientProgram(s) && slices.Contains(w.Sends(s.Load.Mix), history.Grant) {
 			return failure.Usagef("--endpoints: workload %s needs leases, and those of --client %s could not be removed afterwards", name, other)

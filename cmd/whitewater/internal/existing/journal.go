@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
 // journalFile lists the keys that a run may have written to a running store, one on each line.
@@ -22,9 +23,9 @@ const journalFile = "written-keys.txt"
 // journal records each key before its first write, because few stores can list their keys. The history wouldn't do: it lacks the trial,
 // and the last second before a kill -9.
 type journal struct {
-	file         *os.File
-	pending      atomic.Int64 // writes that haven't returned
-	acknowledged atomic.Bool  // any write has succeeded
+	file    *os.File
+	pending atomic.Int64 // writes that haven't returned
+	dirty   atomic.Bool  // some write may have taken effect
 
 	mu      sync.Mutex
 	known   map[string]bool
@@ -67,8 +68,8 @@ func (c journaled) Do(ctx context.Context, r history.Request) history.Result {
 		return history.Result{Outcome: history.Fail, Error: history.Unsent + err.Error()}
 	}
 	result := c.Client.Do(ctx, r)
-	if result.Outcome == history.OK {
-		c.journal.acknowledged.Store(true)
+	if !described.Rejected(result) {
+		c.journal.dirty.Store(true)
 	}
 	return result
 }

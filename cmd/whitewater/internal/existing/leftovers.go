@@ -38,7 +38,7 @@ type Debt struct {
 
 	// These are only set for a store without etcd's API.
 	Target    string `json:"target,omitempty"` // the path of its target file
-	Client    string `json:"client,omitempty"` // the value of --client
+	Client    string `json:"client,omitempty"` // the command of --client
 	KeyPrefix string `json:"key_prefix,omitempty"`
 }
 

@@ -94,7 +94,36 @@ func (m *members) removeKeys(ctx context.Context, dir string, own func(kind, wha
 	}
 	deleting.Wait()
 	close(errs)
-	return len(keys), <-errs
+	if err := <-errs; err != nil {
+		return len(keys), err
+	}
+	return len(keys), confirmDeleted(ctx, connected, keys[0], keys[len(keys)-1])
+}
+
+// confirmDeleted reads a sample of the keys, because the response to a wrong delete request can look like success.
+func confirmDeleted(ctx context.Context, members []cluster.Client, sample ...string) error {
+	for round := 1; ; round++ {
+		sample = slices.DeleteFunc(sample, func(key string) bool { return !isPresent(ctx, members, key) })
+		if len(sample) == 0 {
+			return nil
+		}
+		if round == deleteRounds || sleep.For(ctx, deletePause) != nil { // the first reads may be stale
+			return fmt.Errorf("%s still has a value after its delete; check the target file's delete", sample[0])
+		}
+	}
+}
+
+// isPresent reports whether some member serves a read of a key, and all that do find it. A single one may be lagging behind.
+func isPresent(ctx context.Context, members []cluster.Client, key string) bool {
+	found := false
+	for _, member := range members {
+		result := send(ctx, member, history.Get, key)
+		if result.Outcome == history.OK && len(result.KVs) == 0 {
+			return false
+		}
+		found = found || len(result.KVs) > 0
+	}
+	return found
 }
 
 // deletingClient returns the client that wrote a run's keys, at the store's strictest level.

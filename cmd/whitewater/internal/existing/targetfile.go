@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/keyprefix"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -25,6 +26,7 @@ import (
 // WithoutLaunch reduces a target file to what a running store may get: no operator's request, and no lists, which can't be deleted.
 func WithoutLaunch(s *target.Store) {
 	s.Nodes, s.Simulate.Server, s.Operator = 0, "", nil
+	s.Env, s.Secrets = nil, nil
 	if s.Described == nil {
 		return
 	}
@@ -33,12 +35,13 @@ func WithoutLaunch(s *target.Store) {
 	maps.DeleteFunc(api.Calls, func(name string, _ *described.Call) bool {
 		return name == described.Append || name == described.ReadList || described.IsOperatorCall(name)
 	})
-	s.Described = &api
+	api.Secrets = secrets.In(api.Templates()...)
+	s.Described, s.Secrets = &api, api.Secrets
 }
 
 // useTargetFile sets the driver for a store that a built-in client or a client program talks to.
 func (e *Cluster) useTargetFile(s *scenarios.Scenario, store *target.Store, access etcd.Access) error {
-	if err := cmp.Or(e.checkTargetFile(s, store), removable(s, 1)); err != nil {
+	if err := cmp.Or(e.checkTargetFile(s, store), removable(s, 1, append(confined(), workloads.Register.Name))); err != nil {
 		return err
 	}
 	if store.Described != nil && store.Described.NeedsInit() {
@@ -48,7 +51,10 @@ func (e *Cluster) useTargetFile(s *scenarios.Scenario, store *target.Store, acce
 	if err != nil {
 		return failure.Usagef("--endpoints: %w", err)
 	}
-	debt := Debt{Target: followup.Absolute(s.Target.Name), Client: s.Target.Client}
+	debt := Debt{Target: followup.Absolute(s.Target.Name)}
+	if s.Target.Client != "" { // the cleanup may run in another directory
+		debt.Client = "cd " + escape.Shell(followup.Absolute(".")) + " && " + s.Target.Client
+	}
 	e.Driver = driverOf(store, s.Load.Level, func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		return e.borrowStore(ctx, all, debt, spec.Complete())
 	})
@@ -121,11 +127,11 @@ func (e *Cluster) borrowStore(ctx context.Context, all *members, debt Debt, spec
 	l := &Loan{access: all.access, run: spec.Dir, own: spec.Own, err: e.Log}
 	l.access.Prefix = debt.KeyPrefix
 	l.remove = func(ctx context.Context) error {
-		err := keys.seal(ctx)
-		if err == nil && deletes {
-			_, err = all.removeKeys(ctx, spec.Dir, spec.Own, debt)
+		if err := keys.seal(ctx); err != nil || !deletes {
+			return err
 		}
-		if !keys.acknowledged.Load() { // whatever stopped the trial's first write, such as a wrong token, also stops every delete
+		_, err := all.removeKeys(ctx, spec.Dir, spec.Own, debt)
+		if !keys.dirty.Load() { // whatever made the store reject every write, such as a wrong token, also stops the deletes
 			return nil
 		}
 		return err
