@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -174,5 +175,23 @@ func TestOvertimeAfterAStormKeepsALowRate(t *testing.T) {
 	}
 	if overtime := h.Meta.LoadEnd - plannedEnd; sent == 0 || float64(sent) > overtime.Seconds()+1 {
 		t.Errorf("%d operations in an overtime of %v, want 1/s", sent, overtime)
+	}
+}
+
+func TestWrittenRequestsWaitForTheLimit(t *testing.T) {
+	for field, line := range map[string]string{"requests": "p1 n1 put x %d", "program": "n1 put x %d"} {
+		text := "version: 1\nload:\n  max-rate: 10/s\n  " + field + ":\n"
+		for i := range 30 {
+			text += "    - " + fmt.Sprintf(line, i) + "\n"
+		}
+		s, err := scenarios.Parse("limited.yaml", []byte(text), Names())
+		if err != nil {
+			t.Fatal(err)
+		}
+		ops := (&slowStore{capacity: 10_000}).run(t, s).Ops
+		puts := slices.DeleteFunc(ops, func(op history.Op) bool { return op.Stage != history.Load })
+		if len(puts) < 30 || puts[29].Call-puts[0].Call < 2*time.Second {
+			t.Errorf("load.%s: got %v, want 30 requests in about 3 s", field, puts)
+		}
 	}
 }

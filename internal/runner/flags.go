@@ -57,7 +57,7 @@ var LoadFlags = []Flag{
 	{Name: "mix", Path: "load.mix", Form: "weights", List: true, set: setMix, needs: generatedLoad,
 		Doc: "relative weights of the operation types: read=60,write=30,cas=10"},
 	{Name: "rate", Short: "r", Path: "load.rate", needs: pacedWorkload},
-	{Name: "max-rate", Path: "load.max-rate", needs: generatedLoad},
+	{Name: "max-rate", Path: "load.max-rate"},
 	{Name: "stage", Path: "load.stages", Form: "DURATION:RATE", set: addStage, needs: pacedWorkload,
 		Doc: "change of the rate during the measured load: 30s:1000/s changes it evenly to 1000/s within 30 s; may be repeated"},
 	{Name: "arrival", Path: "load.arrival", needs: both(pacedWorkload, openLoop)},

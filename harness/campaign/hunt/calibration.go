@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -20,7 +21,7 @@ type Learned struct {
 	// Failover is the longest time in these runs from the loss of a leader until a write succeeded, in seconds.
 	Failover   float64 `json:"failover_seconds,omitempty"`
 	Leaderless bool    `json:"leaderless,omitempty"` // the members don't say which one leads
-	// Capacity is how many requests per second the store served in the run without faults; 0 = it kept up.
+	// Capacity is how many requests per second the store can serve; 0 = it kept up with the run without faults.
 	Capacity float64 `json:"capacity,omitempty"`
 	// Usual has the messages of a run without faults, and how often one member logged each at most.
 	Usual     map[string]int `json:"usual_messages,omitempty"`
@@ -87,6 +88,18 @@ func (sp *Space) limitRate(l *scenarios.Load) {
 	slowElections := l.Adaptive && sp.election() > time.Second
 	if l.MaxRate > 0 || slowElections { // a slow store would time out on most requests of an impatient client
 		l.Timeout = max(l.Timeout, time.Second)
+	}
+}
+
+// adjustCapacity corrects the estimate after a run that was held to it. The calibration is short, and may have met a cold or busy machine.
+func (l *Learned) adjustCapacity(limit units.Rate, m *history.Meta) {
+	const step = 1.25
+	switch {
+	case l.Capacity == 0 || float64(limit) != l.Capacity:
+	case m.RateLowered:
+		l.Capacity = max(leastCapacity, math.Round(l.Capacity/step))
+	case m.RateLimit > 0:
+		l.Capacity = math.Round(l.Capacity * step)
 	}
 }
 

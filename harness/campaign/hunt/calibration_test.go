@@ -129,3 +129,18 @@ func TestScenariosStartFromTheMeasuredCapacity(t *testing.T) {
 		t.Errorf("in simulated time: %+v", load)
 	}
 }
+
+func TestLaterRunsCorrectTheCapacity(t *testing.T) {
+	for want, meta := range map[float64]history.Meta{
+		50: {RateLimit: 40},
+		40: {}, // the load stayed below the limit
+		32: {RateLimit: 20, RateLowered: true},
+	} {
+		l := &Learned{Capacity: 40}
+		l.adjustCapacity(40, &meta)
+		l.adjustCapacity(40, &meta) // a run beside the first one
+		if l.Capacity != want {
+			t.Errorf("got %v/s, want %v/s", l.Capacity, want)
+		}
+	}
+}

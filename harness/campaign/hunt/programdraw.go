@@ -100,6 +100,7 @@ func (sp *Space) finishProgram(s *draft, steps []program.Step) *scenarios.Scenar
 	s.Name, s.Doc, s.Expect, s.Checks, s.Checker = scenarioName, base.Doc, base.Expect, nil, base.Checker
 	s.Claims, s.Abort, s.Hunt, s.Faults = nil, scenarios.Abort{}, scenarios.Hunting{}, scenarios.Default().Faults
 	s.Load, s.Timing, s.Target.FileSystem = scenarios.Default().Load, scenarios.Timing{}, ""
+	s.Load.MaxRate = sp.Base.Load.MaxRate
 	s.Load.Level, s.Timing.Calm = base.Load.Level, sp.simulated // calm runs seldom differ by chance
 	return answers.With(&s.Scenario, steps)
 }

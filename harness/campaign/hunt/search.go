@@ -217,6 +217,7 @@ func (h *Hunt) learn(r campaign.Result) (news []string) {
 	if r.Summary != nil {
 		l.readLater(r.Summary.Faults, logs)
 		l.follow(r)
+		l.adjustCapacity(r.Scenario.Load.MaxRate, &r.Summary.Meta)
 	}
 	return news
 }

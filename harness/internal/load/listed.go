@@ -100,6 +100,7 @@ func (l *listed) sendAs(ctx context.Context, c listedClient) int {
 		case line.Request.Kind == history.Pause:
 			_ = l.Until(ctx, l.Rec.Now()+min(time.Duration(line.Request.Wait), l.End-l.Rec.Now()))
 		default:
+			l.Limiter.Wait(ctx)
 			c.senders[line.Node].Now(ctx, history.Load, line.Request)
 		}
 	}

@@ -30,7 +30,7 @@ func (s *steps) Traits() Traits { return Traits{Alone: true} }
 
 func (s *steps) Open(ctx, _ context.Context) (err error) {
 	run := s.run
-	s.player = &play.Player{Cluster: run.Cluster, Recorder: run.Rec, Seed: run.Plan.Seed, Text: &s.answers, Lacks: s.lacks}
+	s.player = &play.Player{Cluster: run.Cluster, Recorder: run.Rec, Seed: run.Plan.Seed, Text: &s.answers, Lacks: s.lacks, Throttle: run.Limiter.Wait}
 	s.player.Speaker, s.hangUp = s.speaker(ctx)
 	if s.expanded, err = s.player.Expand(run.Choices.Program); err != nil {
 		return fmt.Errorf("load.program: %w", err)

@@ -28,6 +28,8 @@ type Player struct {
 	Text io.Writer
 	// Lacks reports whether a fault is impossible, although the cluster has its lever.
 	Lacks func(fault string) bool
+	// Throttle waits until the rate limit admits a request.
+	Throttle func(context.Context)
 
 	log     *history.Log
 	process map[history.NodeID]history.Process
@@ -141,6 +143,7 @@ func (p *Player) request(ctx context.Context, s program.Step) error {
 			return err
 		}
 	}
+	p.Throttle(ctx)
 	answer := p.record(s, s.Node, traits, func() program.Answer { return p.Speaker.Ask(ctx, s) })
 	if !traits.Reads {
 		clear(p.current)
@@ -165,6 +168,7 @@ func (p *Player) askAll(ctx context.Context, s program.Step, traits program.Trai
 			}
 			one := s
 			one.Node = node
+			p.Throttle(ctx)
 			answers = append(answers, p.Speaker.Ask(ctx, one))
 		}
 		differs := func(a program.Answer) bool { return len(a.Differences(answers[0], false)) > 0 }
