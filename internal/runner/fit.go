@@ -33,6 +33,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 		return failure.Usage(err)
 	}
 	c.noteSecrets(store)
+	c.noteLiterals(store)
 	c.LeftOut = append(c.LeftOut, written.Remarks...)
 	r.separate(req, c, s, store)
 	r.fitStorm(req, c, store)
