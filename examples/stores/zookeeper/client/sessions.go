@@ -18,7 +18,7 @@ func withSession(ctx context.Context, t program.Target, operate func(*session) (
 		return program.Result{}, program.Failed(errors.New("no session"))
 	}
 	result, err := operate(s)
-	if err != nil && !errors.Is(err, errBadVersion) {
+	if err != nil {
 		s.conn.Close()
 		closeIdle() // a member that loses its leader closes all connections
 		return result, err
