@@ -144,7 +144,8 @@ var ofLiveness = []Excuse{
 		Unknown:  true,
 		Symptoms: stuckKinds + "; " + stallKinds,
 		Covers: func(h *history.History, f *verdict.Finding) bool {
-			return h.Meta.DeniedSince > 0 && h.Meta.DeniedSince <= outageEnd(h, f)
+			// If a token expires during the wait for a recovery, only the final reads show that.
+			return h.Meta.DeniedSince > 0 && (h.Meta.DeniedSince <= outageEnd(h, f) || f.Check == "recovery")
 		},
 	},
 	{

@@ -164,6 +164,9 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 		s.Warnings = append(s.Warnings, r.String())
 	}
 	s.Warnings = append(s.Warnings, s.withheld()...)
+	if s.Meta.DeniedSince > s.Meta.LoadEnd { // the figures hold, but final reads are missing
+		s.Warnings = append(s.Warnings, credentialsExpired)
+	}
 	if limit := s.Limited(); limit != "" {
 		s.Warnings = append(s.Warnings, limit)
 	}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"time"
 	"unicode/utf8"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -49,8 +48,8 @@ type Clients struct {
 	sent        sentValues
 	redactor    atomic.Pointer[secrets.Redactor] // nil until it is needed
 	learned     familiar
-	known       atomic.Pointer[familiar]  // nil until the trial has ended
-	deniedSince atomic.Pointer[time.Time] // see DeniedFor
+	known       atomic.Pointer[familiar] // nil until the trial has ended
+	accesses    accessLog
 	tlsConfig   atomic.Pointer[tls.Config]
 }
 
@@ -67,7 +66,7 @@ func (all *Clients) Open(node history.NodeID, way cluster.Way, level string) (cl
 			return nil, err
 		}
 		f.sessions = slices.ContainsFunc(f.placeholders(), func(name string) bool { return name == "client" || name == "sequence" })
-		f.fromEnv = slices.ContainsFunc(f.placeholders(), func(name string) bool { return strings.HasPrefix(name, "env.") })
+		f.needsEnv = all.API.needsEnv(f)
 		c.forms[name] = f
 	}
 	return c, nil

@@ -3,6 +3,7 @@ package described
 import (
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -25,25 +26,63 @@ func (x *exchange) denied() bool {
 	return x.reading.by == nil && slices.Contains(denialStatuses, x.answer.Status)
 }
 
-// trackDenials notes whether the store still accepts the credentials from the environment, which Whitewater can't renew.
-func (x *exchange) trackDenials() {
-	switch since := &x.client.deniedSince; {
-	case !x.form.fromEnv, IsOperatorCall(x.form.name):
-	case x.reading.definite():
-		since.Store(nil)
-	case x.denied():
-		since.CompareAndSwap(nil, new(time.Now()))
+// needsEnv reports whether a request depends on credentials from the environment, which Whitewater can't renew.
+func (a *API) needsEnv(f *form) bool {
+	if len(a.Secrets) == 0 || IsOperatorCall(f.name) {
+		return false
+	}
+	isSecret := func(name string) bool { return strings.HasPrefix(name, "env.") }
+	return slices.ContainsFunc(f.placeholders(), isSecret) || f.uses(Login) || a.logsInPerConnection()
+}
+
+// accessLog records how the members have treated those credentials.
+type accessLog struct {
+	mu      sync.Mutex
+	members map[history.NodeID]access
+}
+
+// access is a member's last acceptance of the credentials, or its first denial after that.
+type access struct {
+	denied bool
+	at     time.Time
+}
+
+func (l *accessLog) record(node history.NodeID, denied bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.members == nil {
+		l.members = map[history.NodeID]access{}
+	}
+	if !denied || !l.members[node].denied {
+		l.members[node] = access{denied, time.Now()}
 	}
 }
 
-// DeniedFor returns for how long the store has rejected the credentials from the environment without accepting them once. all may be nil.
+func (x *exchange) recordAccess(denied bool) {
+	if x.form.needsEnv && (denied || x.reading.definite()) {
+		x.client.accesses.record(x.client.node, denied)
+	}
+}
+
+// DeniedFor returns for how long the store has rejected the credentials from the environment. They haven't expired if some member went on
+// accepting them. all may be nil.
 func (all *Clients) DeniedFor() (duration time.Duration, denied bool) {
 	if all == nil {
 		return 0, false
 	}
-	since := all.deniedSince.Load()
-	if since == nil {
+	all.accesses.mu.Lock()
+	defer all.accesses.mu.Unlock()
+	var firstDenial, lastAcceptance time.Time
+	for _, a := range all.accesses.members {
+		switch {
+		case a.denied && (firstDenial.IsZero() || a.at.Before(firstDenial)):
+			firstDenial = a.at
+		case !a.denied && a.at.After(lastAcceptance):
+			lastAcceptance = a.at
+		}
+	}
+	if firstDenial.IsZero() || lastAcceptance.After(firstDenial) {
 		return 0, false
 	}
-	return time.Since(*since), true
+	return time.Since(firstDenial), true
 }

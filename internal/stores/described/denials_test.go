@@ -2,8 +2,11 @@ package described_test
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"sync/atomic"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/cluster"
 )
 
 func TestOnlyALastingDenialOfOurCredentialsCounts(t *testing.T) {
@@ -28,6 +31,27 @@ func TestOnlyALastingDenialOfOurCredentialsCounts(t *testing.T) {
 		}
 		if _, denied := all.DeniedFor(); denied != c.want {
 			t.Errorf("%+v: got %v", c, denied)
+		}
+	}
+}
+
+func TestATokenThatAnotherMemberAcceptsHasNotExpired(t *testing.T) {
+	t.Setenv("KV_TOKEN", "hunter2")
+	all, denying := clientsOf(t, "api: http\nread: GET /{key}\nwrite: PUT /{key}?{env.KV_TOKEN} {value}", func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusForbidden)
+	})
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer server.Close()
+	accepting, err := all.Open("n2", cluster.Way{Endpoint: server.Listener.Addr().String()}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer accepting.Close()
+	for _, want := range []bool{true, false} {
+		accepting.Do(t.Context(), somePut)
+		denying.Do(t.Context(), somePut)
+		if _, denied := all.DeniedFor(); denied != want {
+			t.Errorf("got %v, want %v", denied, want)
 		}
 	}
 }

@@ -38,6 +38,9 @@ func (all *Clients) speakRedis(way cluster.Way) (func(*connection) exchanger, er
 	return speakRedisAfter(login, all.API.Place(Login)), nil
 }
 
+// authRefused begins the error of a request whose connection couldn't log in.
+const authRefused = "the store refused "
+
 // speakRedisAfter is speakRedis with a login at the start of each connection. Messages call that login by its origin.
 func speakRedisAfter(login Request, origin string) func(*connection) exchanger {
 	return func(c *connection) exchanger {
@@ -51,7 +54,7 @@ func speakRedisAfter(login Request, origin string) func(*connection) exchanger {
 				return Answer{}, dialFailure(err)
 			}
 			if answer.Meaning != Success { // the error's text may repeat the password
-				return Answer{}, NotSent("the store refused " + origin)
+				return Answer{}, NotSent(authRefused + origin)
 			}
 			return exchange(r)
 		}

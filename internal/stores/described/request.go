@@ -32,7 +32,7 @@ type form struct {
 	text       string // the template, as the target file has it
 	protocol   string
 	sessions   bool        // it sends {client} or {sequence}
-	fromEnv    bool        // it sends {env.NAME}
+	needsEnv   bool        // see API.needsEnv
 	references []reference // to earlier responses
 	words      []template
 	headers    map[string]template
