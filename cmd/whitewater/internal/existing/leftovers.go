@@ -37,8 +37,9 @@ type Debt struct {
 	Cluster      uint64     `json:"cluster"`
 
 	// These are only set for a store without etcd's API.
-	Target    string `json:"target,omitempty"` // the path of its target file
-	Client    string `json:"client,omitempty"` // the command of --client
+	Target    string `json:"target,omitempty"`     // the path of its target file
+	Client    string `json:"client,omitempty"`     // the value of --client
+	ClientDir string `json:"client_dir,omitempty"` // where that command ran
 	KeyPrefix string `json:"key_prefix,omitempty"`
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -97,7 +98,7 @@ func (m *members) removeKeys(ctx context.Context, dir string, own func(kind, wha
 	if err := <-errs; err != nil {
 		return len(keys), err
 	}
-	return len(keys), confirmDeleted(ctx, connected, keys[0], keys[len(keys)-1])
+	return len(keys), confirmDeleted(ctx, connected, keys[0], keys[len(keys)/2], keys[len(keys)-1])
 }
 
 // confirmDeleted reads a sample of the keys, because the response to a wrong delete request can look like success.
@@ -131,6 +132,9 @@ func (m *members) deletingClient(ctx context.Context, d Debt) (clients.Program, 
 	file := *m.store
 	if err := harness.Provide(ctx, &file); err != nil {
 		return clients.Program{}, err
+	}
+	if _, err := os.Stat(d.ClientDir); err == nil && d.Client != "" { // the command may have relative paths
+		d.Client = "cd " + escape.Shell(d.ClientDir) + " && " + d.Client
 	}
 	program, err := harness.ClientOf(&scenarios.Scenario{Target: scenarios.Target{Client: d.Client}}, &file)
 	if err != nil {

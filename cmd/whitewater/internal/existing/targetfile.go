@@ -18,7 +18,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/keyprefix"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
-	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -51,10 +50,7 @@ func (e *Cluster) useTargetFile(s *scenarios.Scenario, store *target.Store, acce
 	if err != nil {
 		return failure.Usagef("--endpoints: %w", err)
 	}
-	debt := Debt{Target: followup.Absolute(s.Target.Name)}
-	if s.Target.Client != "" { // the cleanup may run in another directory
-		debt.Client = "cd " + escape.Shell(followup.Absolute(".")) + " && " + s.Target.Client
-	}
+	debt := Debt{Target: followup.Absolute(s.Target.Name), Client: s.Target.Client, ClientDir: followup.Absolute(".")}
 	e.Driver = driverOf(store, s.Load.Level, func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		return e.borrowStore(ctx, all, debt, spec.Complete())
 	})
