@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -92,13 +91,13 @@ func (sp *Space) limitRate(l *scenarios.Load) {
 }
 
 // adjustCapacity corrects the estimate after a run that was held to it. The calibration is short, and may have met a cold or busy machine.
-func (l *Learned) adjustCapacity(limit units.Rate, m *history.Meta) {
-	const step = 1.25
+func (l *Learned) adjustCapacity(limit units.Rate, throughput float64, lowered bool) {
+	const step, keptUp = 1.25, .8
 	switch {
 	case l.Capacity == 0 || float64(limit) != l.Capacity:
-	case m.RateLowered:
+	case lowered:
 		l.Capacity = max(leastCapacity, math.Round(l.Capacity/step))
-	case m.RateLimit > 0:
+	case throughput >= keptUp*l.Capacity:
 		l.Capacity = math.Round(l.Capacity * step)
 	}
 }

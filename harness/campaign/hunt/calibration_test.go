@@ -131,14 +131,14 @@ func TestScenariosStartFromTheMeasuredCapacity(t *testing.T) {
 }
 
 func TestLaterRunsCorrectTheCapacity(t *testing.T) {
-	for want, meta := range map[float64]history.Meta{
-		50: {RateLimit: 40},
-		40: {}, // the load stayed below the limit
-		32: {RateLimit: 20, RateLowered: true},
-	} {
+	for want, run := range map[float64]struct {
+		throughput float64
+		lowered    bool
+	}{50: {38, false}, 40: {20, false}, 32: {20, true}} {
 		l := &Learned{Capacity: 40}
-		l.adjustCapacity(40, &meta)
-		l.adjustCapacity(40, &meta) // a run beside the first one
+		for range 2 { // runs side by side only count once
+			l.adjustCapacity(40, run.throughput, run.lowered)
+		}
 		if l.Capacity != want {
 			t.Errorf("got %v/s, want %v/s", l.Capacity, want)
 		}

@@ -99,7 +99,7 @@ func (e *entry) issue(steps []story.Step) string {
 	fence("", []string{e.First})
 	fmt.Fprintf(&b, "\nWhat it takes: %s.\n", escape.Markdown(e.TakesLine()))
 	if len(steps) > 0 {
-		b.WriteString("\nThese steps led to it, in simulated time since the start of the load:\n\n" + story.Markdown(steps))
+		b.WriteString("\nThese steps led to it, with the time since the start of the load:\n\n" + story.Markdown(steps))
 	}
 	if len(e.Consequences) > 0 {
 		fmt.Fprintf(&b, "\nThe same run also showed: %s.\n", escape.Markdown(strings.Join(e.Consequences, ", ")))

@@ -217,7 +217,7 @@ func (h *Hunt) learn(r campaign.Result) (news []string) {
 	if r.Summary != nil {
 		l.readLater(r.Summary.Faults, logs)
 		l.follow(r)
-		l.adjustCapacity(r.Scenario.Load.MaxRate, &r.Summary.Meta)
+		l.adjustCapacity(r.Scenario.Load.MaxRate, r.Summary.Throughput(), r.Summary.Meta.RateLowered)
 	}
 	return news
 }

@@ -57,6 +57,7 @@ func baseOf(s *scenarios.Scenario, shift time.Duration) scenarios.Scenario {
 	base.Load.Warmup, base.Load.Duration = 0, max(usual.Load.Duration, (shift+l.Duration+s.Faults.Overtime+2*l.Timeout).Round(time.Second))
 	base.Load.Timeout, base.Load.Consistency, base.Load.Judge, base.Load.Level = l.Timeout, l.Consistency, l.Judge, l.Level
 	base.Load.Fill, base.Load.FillSizes, base.Load.FillVersions = l.Fill, l.FillSizes, l.FillVersions
+	base.Load.MaxRate = l.MaxRate
 	// Symptoms are told apart by the unusual operations that they need, so the list still says where it came from.
 	base.Load.Workloads = l.Workloads
 	if unusual := workloads.Unusual(l.Workloads, l.Mix); len(unusual) > 0 {
