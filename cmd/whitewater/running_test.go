@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -223,4 +224,20 @@ func TestRunningStoreWithAWrongDelete(t *testing.T) {
 	w.write("kv.yaml", runningFile+runningDelete)
 	w.expect(0, "cleanup", "removed from")
 	s.expectUnchanged(t)
+}
+
+func TestRunningStoreGetsAWrongPasswordAtMostTwice(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it waits until the trial gives up")
+	var logins atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		logins.Add(1)
+		w.WriteHeader(http.StatusUnauthorized)
+	}))
+	defer server.Close()
+	w := newWorkspace(t, strings.ReplaceAll(runningFile+runningDelete, "{key}", "{key}?{login}")+"login: POST /login\n")
+	w.expect(5, runningBench+"--total 200 --allow-writes --endpoints "+server.URL, "the login failed")
+	if logins.Load() > 2 {
+		t.Errorf("the store got %d logins", logins.Load())
+	}
 }

@@ -23,6 +23,9 @@ func Rejected(r history.Result) bool {
 
 // denied reports whether the response rejects the request's credentials, and the target file gives it no other meaning.
 func (x *exchange) denied() bool {
+	if x.answer.Status == "" { // there was no response
+		return strings.HasPrefix(x.answer.Body, history.Unsent+authRefused)
+	}
 	return x.reading.by == nil && slices.Contains(denialStatuses, x.answer.Status)
 }
 
@@ -58,9 +61,9 @@ func (l *accessLog) record(node history.NodeID, denied bool) {
 	}
 }
 
-func (x *exchange) recordAccess(denied bool) {
-	if x.form.needsEnv && (denied || x.reading.definite()) {
-		x.client.accesses.record(x.client.node, denied)
+func (x *exchange) recordAccess() {
+	if x.form.needsEnv && (x.denied() || x.reading.definite()) {
+		x.client.accesses.record(x.client.node, x.denied())
 	}
 }
 

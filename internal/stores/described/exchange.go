@@ -68,7 +68,7 @@ func (x *exchange) attempt(ctx context.Context) history.Result {
 		if why != "" && why != NoConnection {
 			x.reading.meaning = Misfit
 		}
-		x.recordAccess(strings.HasPrefix(string(why), authRefused))
+		x.recordAccess()
 		x.trace(ctx)
 		return c.failure(ctx, err)
 	}
@@ -95,7 +95,7 @@ func (x *exchange) send(ctx context.Context, known *familiar) (err error) {
 	}
 	x.answer.isStatus = x.form.name == Status
 	x.reading = x.form.read(&x.answer, c.API)
-	x.recordAccess(x.denied())
+	x.recordAccess()
 	if x.form.reads() && x.reading.meaning == Success {
 		x.form.findValue(&x.reading, &x.answer, x.operand, known)
 	}

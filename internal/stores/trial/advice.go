@@ -16,6 +16,9 @@ func (t *trial) failure(what string, last attempt, hint string) *cluster.Environ
 	}
 	if last.Denied && t.Running {
 		hint = "check the credentials, and that they allow reading, writing, and deleting keys that begin with " + keyprefix.Stem
+		if t.api.Is(described.Redis) {
+			hint += "; for requirepass, use --user default"
+		}
 	}
 	return &cluster.EnvironmentError{Doing: "try the store before the load", Err: errors.New(what), Hint: hint, Tail: last.lines()}
 }

@@ -25,6 +25,7 @@ const journalFile = "written-keys.txt"
 type journal struct {
 	file    *os.File
 	pending atomic.Int64 // writes that haven't returned
+	sent    atomic.Bool  // some write has left its client
 	dirty   atomic.Bool  // some write may have taken effect
 
 	mu      sync.Mutex
@@ -68,6 +69,9 @@ func (c journaled) Do(ctx context.Context, r history.Request) history.Result {
 		return history.Result{Outcome: history.Fail, Error: history.Unsent + err.Error()}
 	}
 	result := c.Client.Do(ctx, r)
+	if !history.NotSent(result.Error) {
+		c.journal.sent.Store(true)
+	}
 	if !described.Rejected(result) {
 		c.journal.dirty.Store(true)
 	}

@@ -127,7 +127,7 @@ func (l *Loan) note(e *Cluster, d Debt) error {
 // Repay removes what the run wrote, and notes that nothing is left. If it cannot, it says where the keys are.
 func (l *Loan) Repay(ctx context.Context) error {
 	if err := l.remove(ctx); err != nil {
-		fmt.Fprintf(l.err, "whitewater: the benchmark's keys (they begin with %s) are still on %s; once it answers, remove them with\n   %s cleanup%s\n",
+		fmt.Fprintf(l.err, "whitewater: the benchmark's keys (they begin with %s) are still on %s; once the error is fixed, remove them with\n   %s cleanup%s\n",
 			l.access.Prefix, strings.Join(l.access.Endpoints, ","), followup.Invocation(), followup.StoreOption(filepath.Dir(filepath.Dir(l.run))))
 		return fmt.Errorf("remove the benchmark's keys: %w", err)
 	}

@@ -126,6 +126,9 @@ func (e *Cluster) borrowStore(ctx context.Context, all *members, debt Debt, spec
 		if err := keys.seal(ctx); err != nil || !deletes {
 			return err
 		}
+		if !keys.sent.Load() { // the login may have failed, and more attempts could lock the account
+			return nil
+		}
 		_, err := all.removeKeys(ctx, spec.Dir, spec.Own, debt)
 		if !keys.dirty.Load() { // whatever made the store reject every write, such as a wrong token, also stops the deletes
 			return nil
