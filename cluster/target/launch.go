@@ -61,10 +61,10 @@ type system struct {
 	abandoned error                // why the cluster didn't form while faults struck; nil = it did
 	linked    map[[3]string]string // the addresses of the links between members, by their ends
 
-	lines      lines
-	background sync.WaitGroup // the requests that follow starts
-	closing    chan struct{}
-	closeOnce  sync.Once
+	lines       lines
+	background  sync.WaitGroup  // the requests that follow starts
+	lifetime    context.Context // of those
+	endLifetime context.CancelFunc
 
 	disturbed    atomic.Bool    // faults strike while the cluster forms
 	saysLeader   atomic.Bool    // the statuses of the client program say which member leads
@@ -95,7 +95,8 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	r := &system{Store: s, spec: spec, epoch: time.Now().Add(-spec.Since()), probes: map[history.NodeID]*prober{}}
 	r.addresses = addresses{store: s, here: rand.Text(), link: r.link, settings: settings, rejoins: r.rejoinsOf}
 	r.owners, r.linked = map[string]history.NodeID{}, map[[3]string]string{}
-	r.lines.open, r.closing = map[[2]string]cluster.Client{}, make(chan struct{})
+	r.lines.open = map[[2]string]cluster.Client{}
+	r.lifetime, r.endLifetime = context.WithCancel(context.Background())
 	var all []*members.Member
 	for i := range spec.Nodes {
 		all = append(all, &members.Member{Command: machine.Command{Name: fmt.Sprintf("n%d", i+1), Log: logName, WholeLines: true, Forks: true}})

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
@@ -64,38 +65,30 @@ func (r *system) startMember(p *prober) error {
 	return nil
 }
 
-// followStart repeats the request AfterStart until it succeeds, the process has ended, or the cluster is closed.
+// followStart sends the requests of AfterStart in order, each until it succeeds. They may not be idempotent, so a slow one gets time to
+// finish, and one that has succeeded isn't repeated. It gives up when the process has ended, or the cluster is closed.
 func (r *system) followStart(p *prober, start int64) {
 	const pause = 20 * time.Millisecond
-	id := p.member.ID()
+	id, steps := p.member.ID(), r.requests().Steps(described.AfterStart)
 	for state := "running"; state == "running" || state == "paused"; state = p.member.State() {
-		ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
-		err := r.sendAfterStart(ctx, id)
+		ctx, cancel := context.WithTimeout(r.lifetime, requestTimeout)
+		_, err := r.send(ctx, steps[0], id, id, r.leader())
 		cancel()
 		switch {
 		case p.starts.Load() != start:
 			return
-		case err == nil:
+		case err != nil:
+			p.unprepared.Store(new(fmt.Errorf("%s: %w", r.requests().Place(steps[0]), err)))
+			if sleep.For(r.lifetime, pause) != nil {
+				return
+			}
+		case len(steps) > 1:
+			steps = steps[1:]
+		default:
 			p.unprepared.Store(nil)
 			return
 		}
-		p.unprepared.Store(&err)
-		select {
-		case <-time.After(pause):
-		case <-r.closing:
-			return
-		}
 	}
-}
-
-// sendAfterStart sends the requests of AfterStart in order, up to the first that fails.
-func (r *system) sendAfterStart(ctx context.Context, id history.NodeID) error {
-	for _, step := range r.requests().Steps(described.AfterStart) {
-		if _, err := r.send(ctx, step, id, id, r.leader()); err != nil {
-			return fmt.Errorf("%s: %w", r.requests().Place(step), err)
-		}
-	}
-	return nil
 }
 
 // retire ends a member's process, and keeps it from being started with its old data.
@@ -139,7 +132,7 @@ func (r *system) restartEmpty(ctx context.Context, p *prober, leader history.Nod
 
 // close ends the cluster.
 func (r *system) close() error {
-	r.closeOnce.Do(func() { close(r.closing) })
+	r.endLifetime()
 	err := r.group.Close()
 	r.background.Wait()
 	r.lines.close()

@@ -34,7 +34,7 @@ env:
 settings:
   snapshot-threshold: [8192, 200]
   trailing-logs: [10000, 50]
-election-timeout: 2s
+election-timeout: 5s              # up to 2 s for the election, and 2.5 s until the standbys notice; more after a start
 max-value: 256KB
 
 api: http
@@ -48,7 +48,7 @@ init:
   - { send: GET /v1/sys/storage/raft/autopilot/state, headers: *token, ok: { field: data.voters.2 } }
 after-start:
   send: 'PUT /v1/sys/unseal {"key": "{init.keys.0}"}'
-  ok: { field: sealed, is: false }
+  ok: 200                         # a member that is joining stays sealed for a moment, and a second request would unseal it twice
 
 read: { send: "GET /v1/kv/data/{key}", headers: *token, value: data.data.value }
 write:
