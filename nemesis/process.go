@@ -171,11 +171,11 @@ func endProcess(ctx context.Context, what string, end func(context.Context, hist
 	}
 }
 
-// restarting returns a Heal that starts all targets that aren't running.
+// restarting returns a Heal that starts all targets whose processes have ended. A paused one is left to the fault that has paused it.
 func restarting(c *cluster.Cluster, hit Hit) Heal {
 	return func(ctx context.Context) error {
 		return each(hit.Nodes, func(n history.NodeID) error {
-			if c.Process.State(n) == "running" {
+			if state := c.Process.State(n); state == "running" || state == "paused" {
 				return nil
 			}
 			return doing("start", n, c.Process.Start(ctx, n))

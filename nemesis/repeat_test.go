@@ -152,3 +152,15 @@ func TestOnlyOneShapeLosesARename(t *testing.T) {
 		}
 	})
 }
+
+func TestHealingADiskLeavesAPausedMemberAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fake, c := newFake(3)
+		c.Disks = watchedDisks{Disks: c.Disks}
+		time.AfterFunc(2*time.Second, func() { c.Process.Pause(t.Context(), "n2") }) // as a change of its clock does
+		faults := newStage().run(t.Context(), c, "at 1s for 2s disk n2 write-errors")
+		if faults[0].Error != "" || slices.Contains(fake.moved(), "start n2") {
+			t.Errorf("%s; %v", line(faults[0]), fake.moved())
+		}
+	})
+}
