@@ -1,0 +1,112 @@
+// Command searchbench measures how quickly hunts find the mistakes of the test store in internal/dev/exam, and how good their reproducers are.
+//
+//	go run -C tools ./searchbench -whitewater "$(which whitewater)" -work /tmp/searchbench
+//
+// Each mistake gets one single-threaded hunt per seed. The hunt with the first seed also shrinks its finding, and the result is run with
+// fresh seeds to measure its failure rate. A call skips the hunts that already have a result in the work directory.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+)
+
+type options struct {
+	whitewater, store, work  string
+	mistakes                 []string
+	firstSeed, seeds, jobs   int
+	searchLimit, shrinkLimit time.Duration
+	rateSeeds                int
+}
+
+func main() {
+	var o options
+	flag.StringVar(&o.whitewater, "whitewater", "whitewater", "program to measure")
+	flag.StringVar(&o.store, "store", "../internal/dev/exam", "directory of the test store")
+	flag.StringVar(&o.work, "work", "", "directory for the hunts and their results (required)")
+	mistakes := flag.String("mistakes", "open,set-aside", "comma-separated mistakes, or the groups open and set-aside")
+	flag.IntVar(&o.firstSeed, "first-seed", 1, "seed of the first hunt for each mistake")
+	flag.IntVar(&o.seeds, "seeds", 3, "number of hunts for each mistake")
+	flag.IntVar(&o.jobs, "jobs", 2, "number of hunts to run in parallel")
+	flag.DurationVar(&o.searchLimit, "search", 2*time.Minute, "CPU time after which a mistake counts as missed")
+	flag.DurationVar(&o.shrinkLimit, "shrink", 2*time.Minute, "CPU time for shrinking the first seed's finding; 0 = don't shrink")
+	flag.IntVar(&o.rateSeeds, "rate-seeds", 20, "number of fresh seeds that measure a reproducer's failure rate")
+	flag.Parse()
+
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	if err := run(ctx, o, *mistakes); err != nil {
+		fmt.Fprintln(os.Stderr, "searchbench:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, o options, mistakes string) (err error) {
+	if o.work == "" || o.seeds < 1 || o.jobs < 1 {
+		return errors.New("-work is required, and -seeds and -jobs must be at least 1")
+	}
+	o.store, err = filepath.Abs(o.store)
+	if err != nil {
+		return err
+	}
+	o.mistakes, err = expandGroups(ctx, o.store, strings.Split(mistakes, ","))
+	if err != nil {
+		return err
+	}
+	results, err := o.measureAll(ctx)
+	if err != nil {
+		return err
+	}
+	fmt.Print(report(results, o.searchLimit))
+	return nil
+}
+
+// expandGroups replaces the name of each group with its mistakes.
+func expandGroups(ctx context.Context, store string, names []string) (mistakes []string, err error) {
+	for _, name := range names {
+		if name != "open" && name != "set-aside" {
+			mistakes = append(mistakes, name)
+			continue
+		}
+		listed, err := exec.CommandContext(ctx, "go", "run", "-C", store, ".", "-list", name).Output()
+		if err != nil {
+			return nil, fmt.Errorf("list the mistakes in %s: %w", store, err)
+		}
+		mistakes = append(mistakes, strings.Fields(string(listed))...)
+	}
+	return mistakes, nil
+}
+
+// measureAll returns the results of each mistake, in the order of their seeds.
+func (o options) measureAll(ctx context.Context) ([][]result, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	results := make([][]result, len(o.mistakes))
+	slots := make(chan struct{}, o.jobs)
+	var running sync.WaitGroup
+	for i, mistake := range o.mistakes {
+		results[i] = make([]result, o.seeds)
+		for n := range o.seeds {
+			slots <- struct{}{}
+			running.Go(func() {
+				defer func() { <-slots }()
+				r, err := o.cachedMeasurement(ctx, mistake, o.firstSeed+n)
+				if err != nil {
+					cancel(fmt.Errorf("%s with seed %d: %w", mistake, o.firstSeed+n, err))
+				}
+				results[i][n] = r
+			})
+		}
+	}
+	running.Wait()
+	return results, context.Cause(ctx)
+}
