@@ -46,3 +46,18 @@ func TestUnknownMistake(t *testing.T) {
 		t.Error("the flag accepts an unknown mistake")
 	}
 }
+
+func TestSeveralMistakesAtOnce(t *testing.T) {
+	for i, first := range catalog {
+		second := catalog[(i+1)%len(catalog)]
+		var m mistake
+		if err := m.Set(string(first.name + "+" + second.name)); err != nil {
+			t.Fatal(err)
+		}
+		for _, a := range catalog {
+			if m.has(a.name) != (a == first || a == second) {
+				t.Errorf("%s has %s: %t", m, a.name, m.has(a.name))
+			}
+		}
+	}
+}

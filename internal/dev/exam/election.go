@@ -50,7 +50,7 @@ func (m *member) countVote(term uint64, voter string) {
 	if m.role != candidate {
 		return
 	}
-	if term != m.term && m.mistake != oldVoteCounted {
+	if term != m.term && !m.mistake.has(oldVoteCounted) {
 		return
 	}
 	m.votes[voter] = true
@@ -79,10 +79,10 @@ func (m *member) handleVote(term uint64, name string, last position) bool {
 // isUpToDate reports whether a log that ends at theirs is at least as up to date as this member's (section 5.4.1 of the paper).
 func (m *member) isUpToDate(theirs position) bool {
 	own := m.log.last()
-	if m.mistake == voteIgnoresSnapshot && len(m.log.entries) == 0 {
+	if m.mistake.has(voteIgnoresSnapshot) && len(m.log.entries) == 0 {
 		own.Term = 0
 	}
-	if theirs.Term == own.Term || m.mistake == voteByLength {
+	if theirs.Term == own.Term || m.mistake.has(voteByLength) {
 		return theirs.Index >= own.Index
 	}
 	return theirs.Term > own.Term
@@ -96,7 +96,7 @@ func (m *member) follow(term uint64, name string) {
 	if m.leaderName != name {
 		m.leaderName = name
 		m.logger.Info("following a leader", "term", term, "leader", name)
-		if m.mistake == voteForgotten {
+		if m.mistake.has(voteForgotten) {
 			m.votedFor = ""
 		}
 	}
@@ -109,7 +109,7 @@ func (m *member) becomeFollower(term uint64) {
 	if m.role == leader {
 		m.resetElectionTimer()
 		m.refuseReads()
-		if m.mistake == refusalAfterStepDown {
+		if m.mistake.has(refusalAfterStepDown) {
 			m.abandonWrites(m.log.last().Index, refused)
 		}
 	}

@@ -2,7 +2,7 @@ package main
 
 // handleAppend adds the entries of the current leader to the log. It releases the lock while it waits for them to be durable.
 func (m *member) handleAppend(a appendRequest) reply {
-	if m.mistake == heartbeatUnchecked && len(a.Entries) == 0 {
+	if m.mistake.has(heartbeatUnchecked) && len(a.Entries) == 0 {
 		return reply{OK: true}
 	}
 	if a.Previous.Index > m.log.last().Index {
@@ -11,19 +11,19 @@ func (m *member) handleAppend(a appendRequest) reply {
 	if !m.log.agreesWith(a.Previous) {
 		return reply{Next: m.log.startOfTerm(a.Previous.Index)}
 	}
-	if m.mistake == appendAlwaysTruncates {
+	if m.mistake.has(appendAlwaysTruncates) {
 		m.truncate(max(a.Previous.Index, m.log.snapshot.Index) + 1)
 	}
 	m.merge(a.Entries)
 
 	// The entries after this index may be left over from another leader.
 	verified := a.Previous.Index + uint64(len(a.Entries))
-	if m.mistake == followerCommitsTooFar {
+	if m.mistake.has(followerCommitsTooFar) {
 		m.commit(a.Committed)
 	} else {
 		m.commit(min(a.Committed, verified))
 	}
-	if m.mistake == followerRepliesUnsynced {
+	if m.mistake.has(followerRepliesUnsynced) {
 		return reply{OK: true}
 	}
 	return reply{OK: m.awaitSync(verified)}
@@ -37,7 +37,7 @@ func (m *member) merge(entries []entry) {
 	if len(entries) == 0 {
 		return
 	}
-	if m.mistake == conflictKeepsTail {
+	if m.mistake.has(conflictKeepsTail) {
 		after := entries[len(entries)-1].Index + 1
 		entries = append(entries[:len(entries):len(entries)], m.log.from(after)...)
 	}

@@ -105,18 +105,18 @@ func (m *member) handleReply(name string, message sent, answer reply) {
 	if m.role != leader {
 		return
 	}
-	if message.term != m.term && m.mistake != oldReplyCounted {
+	if message.term != m.term && !m.mistake.has(oldReplyCounted) {
 		return
 	}
 	p := m.peers[name]
 	if message.number == p.messages {
 		p.busy = false
 	}
-	if m.mistake == readConfirmedByOldReply {
+	if m.mistake.has(readConfirmedByOldReply) {
 		message.round = m.round
 	}
 	p.confirmed = max(p.confirmed, message.round)
-	if m.mistake == matchFromOwnLog {
+	if m.mistake.has(matchFromOwnLog) {
 		message.last = m.log.last().Index
 	}
 	if answer.OK {
@@ -131,12 +131,12 @@ func (m *member) handleReply(name string, message sent, answer reply) {
 // advanceCommit commits what a majority has on disk, and answers the clients that have waited for that.
 func (m *member) advanceCommit() {
 	own := m.synced
-	if m.mistake == leaderCountsUnsynced {
+	if m.mistake.has(leaderCountsUnsynced) {
 		own = m.log.last().Index
 	}
 	index := m.reachedByMajority(own, func(p *peer) uint64 { return p.match })
 	// An entry of an earlier term can still be overwritten although a majority has it (figure 8 of the paper).
-	if m.log.termAt(index) == m.term || m.mistake == oldTermCommitted {
+	if m.log.termAt(index) == m.term || m.mistake.has(oldTermCommitted) {
 		m.commit(index)
 	}
 	m.answerReads()

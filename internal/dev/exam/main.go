@@ -37,7 +37,7 @@ func main() {
 	flag.StringVar(&c.name, "name", "n1", "name of this member")
 	flag.Func("snapshot-entries", "take a snapshot after this `number` of entries (default 100)", setCount(&c.snapshotEntries))
 	flag.Func("batch-entries", "maximum `number` of entries in one message (default 64)", setCount(&c.batchEntries))
-	flag.Var(&c.mistake, "mistake", "`name` of the mistake to make, or none")
+	flag.Var(&c.mistake, "mistake", "`name` of the mistake to make, several names with + between them, or none")
 	address := flag.String("address", "127.0.0.1:7000", "address for clients")
 	raftAddress := flag.String("raft-address", "127.0.0.1:7001", "address for the other members")
 	flag.Func("peers", "the other `members`, as NAME=ADDRESS,NAME=ADDRESS", func(text string) (err error) {

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 )
 
-// mistake names a deviation from Raft. The zero value is the correct store.
+// mistake names a deviation from Raft, or several with + between them. The zero value is the correct store.
 type mistake string
 
 // account describes a mistake.
@@ -18,18 +19,23 @@ type account struct {
 	setAside bool   // searches must not be tuned on it
 }
 
-// Set chooses a mistake by its name, for package flag.
+// Set chooses mistakes by their names, for package flag.
 func (m *mistake) Set(name string) error {
 	if name == "none" {
 		*m = ""
 		return nil
 	}
-	if !slices.ContainsFunc(catalog, func(a account) bool { return a.name == mistake(name) }) {
-		return errors.New("unknown mistake")
+	for one := range strings.SplitSeq(name, "+") {
+		if !slices.ContainsFunc(catalog, func(a account) bool { return a.name == mistake(one) }) {
+			return errors.New("unknown mistake")
+		}
 	}
 	*m = mistake(name)
 	return nil
 }
+
+// has reports whether one mistake is among some. No name is a part of another one.
+func (m mistake) has(one mistake) bool { return strings.Contains(string(m), string(one)) }
 
 func (m *mistake) String() string {
 	return string(*m)

@@ -39,11 +39,11 @@ func (m *member) read(ctx context.Context, key string) result {
 // always reached a read's index.
 func (m *member) answerReads() {
 	// Until its no-op is committed, a leader doesn't know how much its predecessors have committed.
-	if m.committed < m.termStart && m.mistake != readBeforeNoOp {
+	if m.committed < m.termStart && !m.mistake.has(readBeforeNoOp) {
 		return
 	}
 	confirmed := m.reachedByMajority(m.round, func(p *peer) uint64 { return p.confirmed })
-	if m.mistake == readUnconfirmed {
+	if m.mistake.has(readUnconfirmed) {
 		confirmed = m.round
 	}
 	for len(m.reads) > 0 && m.reads[0].round <= confirmed {

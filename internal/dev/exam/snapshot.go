@@ -25,14 +25,14 @@ func (m *member) takeSnapshot() {
 // handleSnapshot installs the snapshot of the current leader, unless the member has already applied all of it.
 func (m *member) handleSnapshot(s snapshot) {
 	if s.Index <= m.applied {
-		if m.mistake == oldSnapshotInstalled {
+		if m.mistake.has(oldSnapshotInstalled) {
 			m.values = s.restore()
 			m.logger.Info("installed a snapshot", "index", s.Index, "term", s.Term)
 		}
 		return
 	}
 	m.saveSnapshot(s)
-	if m.mistake == snapshotMerged {
+	if m.mistake.has(snapshotMerged) {
 		maps.Copy(m.values, s.Values)
 	} else {
 		m.values = s.restore()

@@ -85,7 +85,7 @@ func (m *member) saveBallot() {
 		return
 	}
 	record := ballotRecord{Term: m.term, VotedFor: m.votedFor}
-	if m.mistake == voteNotSaved {
+	if m.mistake.has(voteNotSaved) {
 		record.VotedFor = ""
 	}
 	m.check(m.disk.append(ballotFile, encodeRecords(record)))

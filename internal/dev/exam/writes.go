@@ -60,7 +60,7 @@ func (m *member) commit(index uint64) {
 // answerWrites answers the clients that wait for an applied index. If its entry has another term than theirs, theirs can never be committed.
 func (m *member) answerWrites(applied position, o outcome) {
 	for _, w := range m.writes[applied.Index] {
-		if w.term == applied.Term || m.mistake == answerByIndex {
+		if w.term == applied.Term || m.mistake.has(answerByIndex) {
 			w.answer <- result{outcome: o}
 		} else {
 			w.answer <- result{outcome: refused}
