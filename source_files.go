@@ -146,7 +146,7 @@ import "embed"
 //go:embed reports/story/*[^t].go reports/story/text.go
 //go:embed reports/summary/*[^t].go reports/summary/exit.go reports/summary/fault.go reports/summary/next.go reports/summary/trust.go reports/summary/verdict.go
 //go:embed reports/terminal/*[^t].go reports/terminal/fit.go reports/terminal/result.go
-//go:embed scenarios/*[^t].go scenarios/builtin/*.yaml scenarios/claims/*.yaml scenarios/set.go scenarios/target.go
+//go:embed scenarios/*[^t].go scenarios/builtin/*.yaml scenarios/claims/*.yaml scenarios/repeat.go scenarios/set.go scenarios/target.go
 //go:embed store/*[^t].go store/adopt.go store/intact.go store/list.go
 //go:embed workloads/*[^t].go workloads/set.go
 var source embed.FS

@@ -153,7 +153,9 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 			s.checkTargetExists("faults.random", entry, Step{Do: name, Target: words[1]}, say)
 		}
 	}
+	s.checkRepeat(say)
 	s.checkStorm(say)
+	s.checkFinding(say)
 	s.Load.checkBenchmark(say)
 	s.Timing.check(say)
 	if s.Checker.Timeout < time.Second {

@@ -33,6 +33,7 @@ type Scenario struct {
 	Abort   Abort
 	Claims  []Claim
 	Hunt    Hunting
+	Finding Finding
 	// Remarks say how the load differs from what another tool would make of the file that it was read from. They aren't written to files.
 	Remarks []string
 }
@@ -148,6 +149,7 @@ type Faults struct {
 	Gap      time.Duration // minimum time from the end of a fault to the start of the next; 0 = a share of the interval
 	Calm     time.Duration // before the first random fault, but at most a third of the load; 0 = two seconds
 	At       []Step
+	Repeat   Repeat   // of the faults in At
 	Script   []string // lines of a fault that waits for messages
 	Storm    Storm    // comes after all of those
 	// Overtime is how much longer the load may go on, so that every fault takes effect; 0 = it ends on time.

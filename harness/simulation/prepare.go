@@ -117,6 +117,7 @@ func (p *prepared) checkSchedule(s *scenarios.Scenario) error {
 func essence(s *scenarios.Scenario) *scenarios.Scenario {
 	e := *s
 	e.Doc, e.Expect, e.Timing, e.Target.Variables = "", scenarios.Pass, scenarios.Timing{}, nil
+	e.Finding = scenarios.Finding{}
 	if e.Target.Name == etcdName {
 		e.Target.Binary, e.Target.Etcd = path.Join(inside.Programs, inside.Server), ""
 	}

@@ -88,7 +88,8 @@ func setRandomFaults(s *scenarios.Scenario, text string) error {
 	s.Faults.Variants = nil
 	switch onlyStorm := len(s.Faults.Storm.Of) > 0 && len(s.Faults.Random) == 0; {
 	case text == "none":
-		s.Faults.Random, s.Faults.At, s.Faults.Storm = nil, nil, scenarios.Storm{}
+		s.Faults.Random, s.Faults.At = nil, nil
+		s.Faults.Repeat, s.Faults.Storm = scenarios.Repeat{}, scenarios.Storm{}
 	case onlyStorm && text == "all":
 		s.Faults.Storm.Of = nemesis.UsualStormNames()
 	case onlyStorm:

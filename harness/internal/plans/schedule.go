@@ -89,7 +89,26 @@ func ExactSchedule(s *scenarios.Scenario) (steps nemesis.Schedule) {
 	for _, at := range s.Faults.At {
 		steps = append(steps, Geography(s.Sites).steps(ScheduledAs(at))...)
 	}
-	return append(steps, stormOf(s)...)
+	return append(inRounds(steps, s.Faults.Repeat), stormOf(s)...)
+}
+
+// inRounds returns the steps of all rounds. A step that hits the forming cluster is only in the first round, and one that stays until the
+// load ends is only in the last.
+func inRounds(steps nemesis.Schedule, repeat scenarios.Repeat) (all nemesis.Schedule) {
+	if repeat.Times <= 1 {
+		return steps
+	}
+	for round := range repeat.Times {
+		for _, step := range steps {
+			hitsFormation := nemesis.Schedule{step}.HitsFormation()
+			if hitsFormation && round > 0 || step.Stays && round < repeat.Times-1 {
+				continue
+			}
+			step.At += time.Duration(round) * repeat.Every
+			all = append(all, step)
+		}
+	}
+	return all.Sorted()
 }
 
 // StepOf returns a step of a schedule as a scenario has it.
