@@ -32,6 +32,7 @@ type Suspicion struct {
 	left      Text        // by newer
 	late      *history.Op // a write of what op saw that was called after op had returned
 	notSource *history.Op // an operation that asked for what op saw, and can't have left it
+	elsewhere *history.Op // a write of what op saw to another key
 }
 
 // Suspect is for an operation that answered. See must then be called with every operation of the history, in any order.
@@ -61,6 +62,9 @@ func (s *Suspicion) See(op *history.Op) {
 	}
 	writes, certain := s.writes(nil, &op.Request, &op.Result, op.Result.Outcome == history.OK)
 	if len(writes) == 0 {
+		if op.Request.Kind.SetsValue() && !s.saw.Absent && op.Request.Value == s.saw.Value && op.Request.Key != s.Key && s.elsewhere == nil {
+			s.elsewhere = op
+		}
 		return
 	}
 	last, asked := writes[len(writes)-1], slices.ContainsFunc(writes, s.leaves)
@@ -180,7 +184,6 @@ func (s *Suspicion) Kind() string {
 	return broken.Intermediate
 }
 
-// why says why an answer is wrong. possible means that the value may have been there at some time.
 // Finding is the value of an answer that has a proof.
 func (s *Suspicion) Finding() verdict.Finding {
 	found := verdict.OfOps(s.Kind(), s.op.ID).About(s.Key)
@@ -192,6 +195,7 @@ func (s *Suspicion) Finding() verdict.Finding {
 	return found
 }
 
+// why says why an answer is wrong. possible means that the value may have been there at some time.
 func (s *Suspicion) why(possible bool) string {
 	saw := s.op.Name() + " saw "
 	if s.op.Request.Kind == history.Append {
@@ -211,6 +215,8 @@ func (s *Suspicion) why(possible bool) string {
 		return fmt.Sprintf("%s, but %s, %s, had returned %s%s before it was called", saw, s.newer.Name(), wrote, certificate.Ago(s.op.Call-s.newer.Return), behind)
 	case s.late != nil:
 		return fmt.Sprintf("%s, but returned %s before %s, which wrote it, was called", saw, certificate.Ago(s.late.Call-s.op.Return), s.late.Name())
+	case s.notSource == nil && s.elsewhere != nil:
+		return fmt.Sprintf("%s, which was never written to this key; op %d wrote it to another key, %q", saw, s.elsewhere.ID, s.elsewhere.Request.Key)
 	case s.notSource == nil:
 		return saw + ", which was never written"
 	case s.notSource.Result.Outcome == history.Fail:
