@@ -100,6 +100,9 @@ var powerLoss = Fault{
 				state += " before " + e.At
 			}
 			state += fmt.Sprintf(", lost %d of %d changes that weren't synced, in %d files", e.Lost, e.Unsynced, e.Files)
+			if e.Cut != "" {
+				state += " (" + e.Cut + ")"
+			}
 			if e.WrittenBack {
 				state += ", and kept older ones that the file system had saved by itself"
 			}

@@ -53,6 +53,8 @@ type DiskEvents struct {
 	At string
 	// When the power failed last: writes and changes of names that weren't synced, those of them that were lost, and the files.
 	Unsynced, Lost, Files int
+	// Cut names the first few files that lost a write or their name then: "vote.json, wal/0.log".
+	Cut string
 	// WrittenBack says that other changes weren't synced either, but were old enough to be on the disk.
 	WrittenBack bool
 }

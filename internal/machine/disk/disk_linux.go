@@ -149,13 +149,12 @@ func (d *Disk) Lose(c levers.PowerCut) error {
 		rng = rand.New(rand.NewPCG(c.Seed, 0))
 	}
 	d.advance()
-	var err error
 	e, spared := &d.events, d.syncSpared()
 	if !c.Renames {
 		d.undo.CloseRenames()
 	}
-	e.Unsynced, e.Lost, e.Files, err = d.undo.restore(rng)
-	e.Unsynced += spared
+	l, err := d.undo.restore(rng)
+	e.Unsynced, e.Lost, e.Files, e.Cut = l.unsynced+spared, l.lost, l.files, l.names(d.Folder)
 	e.WrittenBack, d.waited = d.waited, false
 	return err
 }

@@ -4,31 +4,63 @@ package disk
 
 import (
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/durable"
 )
 
-// restore drops what isn't certain. With rng, some of it survives. It returns the number of pending writes and changes of names, how many
-// of them are lost at least in part, and the number of files with pending writes.
-func (u *undo) restore(rng *rand.Rand) (unsynced, lost, files int, err error) {
+// loss is what a power loss has done.
+type loss struct {
+	unsynced int      // pending writes and changes of names
+	lost     int      // those of them that are lost at least in part
+	files    int      // with pending writes
+	paths    []string // of the files that have lost something
+}
+
+// restore drops what isn't certain. With rng, some of it survives.
+func (u *undo) restore(rng *rand.Rand) (l loss, err error) {
 	errs := []error{u.evict()}
 	cut := u.Cut(rng)
 	for _, model := range u.Changed() {
 		f, left := u.files[model.ID], cut.Of(model)
 		errs = append(errs, f.revert(left.Parts, left.Size), f.own.Truncate(left.Size))
 		writes, broken := count(left)
-		unsynced, lost, files = unsynced+writes, lost+broken, files+1
+		l.unsynced, l.lost, l.files = l.unsynced+writes, l.lost+broken, l.files+1
+		if path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.own.Fd())); broken > 0 && err == nil {
+			l.paths = append(l.paths, path)
+		}
 	}
 	for _, c := range slices.Backward(cut.Lost) {
-		errs = append(errs, c.How.revert())
+		errs, l.paths = append(errs, c.How.revert()), append(l.paths, c.How.to)
 	}
 	u.Restart(cut)
 	u.renamed = false
 	u.tidy()
-	return unsynced + len(cut.Kept) + len(cut.Lost), lost + len(cut.Lost), files, errors.Join(errs...)
+	l.unsynced, l.lost = l.unsynced+len(cut.Kept)+len(cut.Lost), l.lost+len(cut.Lost)
+	return l, errors.Join(errs...)
+}
+
+// names lists the first few files of a loss by their paths in a folder. Files that had been removed are left out.
+func (l loss) names(folder string) string {
+	const shown = 4
+	var names []string
+	for _, path := range l.paths {
+		name, err := filepath.Rel(folder, path)
+		if err == nil && filepath.IsLocal(name) && !strings.HasSuffix(name, " (deleted)") {
+			names = append(names, filepath.ToSlash(name))
+		}
+	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	if len(names) > shown {
+		names = append(names[:shown], "…")
+	}
+	return strings.Join(names, ", ")
 }
 
 // count returns the number of a file's pending writes, and how many of them haven't survived completely.
