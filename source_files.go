@@ -97,6 +97,7 @@ import "embed"
 //go:embed internal/machine/room/*[^t].go
 //go:embed internal/machine/sleep/*[^t].go
 //go:embed internal/machine/sockets/*[^t].go
+//go:embed internal/machine/valuetrace/*[^t].go
 //go:embed internal/machine/writelog/*[^t].go
 //go:embed internal/program/*[^t].go
 //go:embed internal/program/play/*[^t].go

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/survey"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
+	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -48,9 +49,10 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	}
 	files := survey.WatchFileNames(cfg.Scenario, &spec)
 	activities := survey.WatchActivities(&plan, &spec)
+	values := survey.TraceValues(&plan, rec)
 
 	launched := cfg.waits().For("the members to start")
-	c, err := cfg.Driver.Launch(ctx, spec)
+	c, err := cfg.Driver.Launch(valuetrace.With(ctx, values), spec)
 	launched()
 	if err != nil {
 		return err
@@ -63,7 +65,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	}()
 	run := live.New(c, plan, rec, logs.own)
 	run.Folder, run.Plan.Meta.Nodes = r.Run, c.Nodes
-	run.Resources, run.Waits = resources, cfg.waits()
+	run.Resources, run.Waits, run.Values = resources, cfg.waits(), values
 	if err := cfg.hideData(run, r); err != nil {
 		return err
 	}
@@ -130,7 +132,7 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 	}
 	var noticed error
 	r.Online, noticed = finishMonitor()
-	return errors.Join(finishGuard(), err, noticed)
+	return errors.Join(finishGuard(), err, noticed, survey.WriteValues(run))
 }
 
 // waiting shows what keeps the load from beginning.

@@ -56,9 +56,9 @@ func explain(s *Summary, c summary.Counterexample) string {
 	for _, note := range c.Notes {
 		fmt.Fprintf(&b, "- %s\n", escape.Markdown(note))
 	}
-	if len(c.Context) > 0 {
+	if meanwhile := slices.Concat(c.Context, c.Facts); len(meanwhile) > 0 {
 		b.WriteString("\nThe cluster at that time:\n\n")
-		for _, note := range c.Context {
+		for _, note := range meanwhile {
 			fmt.Fprintf(&b, "- %s\n", escape.Markdown(note))
 		}
 	}

@@ -47,14 +47,17 @@ func (g *Group) addDisks(ctx context.Context) error {
 	return nil
 }
 
-// recorder returns what reports a member's file operations to Spec.Written, or nil.
+// recorder returns what reports a member's file operations to Spec.Written and to the tracer, or nil.
 func (g *Group) recorder(id history.NodeID) func(writelog.Op) {
-	if g.spec.Written == nil {
+	if g.spec.Written == nil && g.tracer == nil {
 		return nil
 	}
 	return func(op writelog.Op) {
 		op.Node, op.At = id, g.spec.Since()
-		g.spec.Written(op)
+		g.tracer.FileOp(op)
+		if g.spec.Written != nil {
+			g.spec.Written(op)
+		}
 	}
 }
 
@@ -146,12 +149,21 @@ func (d diskLever) CutPower(ctx context.Context, ids []history.NodeID, cut clust
 			// It can't be paused first: a thread that waits for the disk may be the one that gets the signal.
 			errs[i] = d.members.do(id, func(proc machine.Process) error { return proc.Kill(ctx) })
 			if errs[i] == nil {
-				errs[i] = d.members[id].Disk.Lose(cut)
+				errs[i] = d.members[id].losePower(cut)
 			}
 		})
 	}
 	cutting.Wait()
 	return errors.Join(errs...)
+}
+
+// losePower drops what a member that has ended hadn't synced.
+func (m *Member) losePower(cut cluster.PowerCut) error {
+	err := m.Disk.Lose(cut)
+	if m.tracer != nil {
+		m.tracer.PowerLoss(m.ID(), m.Disk.Events().Cut)
+	}
+	return err
 }
 
 func (d diskLever) Events(id history.NodeID) cluster.DiskEvents {

@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/machine/links"
 	"github.com/whitewater-kv/whitewater/internal/machine/packets"
+	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 )
 
 // closeTimeout limits the time to end the members and fetch their files.
@@ -32,6 +33,7 @@ type Group struct {
 	here   machine.Machine // the harness's machine
 	fabric *links.Fabric   // its links, where those of clients start
 	site   *cluster.Site
+	tracer *valuetrace.Tracer // nil = values aren't traced
 
 	messages cluster.Messages // nil = they aren't read
 	packets  *packets.Network // nil = links need no packets
@@ -74,7 +76,12 @@ func (g *Group) open(ctx context.Context) error {
 		_ = g.here.Close() // nothing was started or opened there
 		g.here, g.fabric = g.site.Machines[0], g.site.Shared
 	}
+	if g.site.Shared != nil || g.spec.Site == nil { // other machines have their own links and disks
+		g.tracer = valuetrace.From(ctx)
+		g.fabric.Tracer = g.tracer
+	}
 	for i, m := range g.order {
+		m.tracer = g.tracer
 		m.Machine = g.site.Machines[i%len(g.site.Machines)]
 		if hosts, can := m.Machine.(machine.Hosts); can {
 			host, err := hosts.Host(m.Name)

@@ -23,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
+	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
@@ -39,7 +40,8 @@ type Member struct {
 	Disk    machine.Disk // its own; nil = the machine's
 
 	ports   []machine.Port
-	network *netns.Space // its own; nil = the machine's
+	network *netns.Space       // its own; nil = the machine's
+	tracer  *valuetrace.Tracer // of its group
 	meter   meter
 	date    dateChanges
 

@@ -186,7 +186,7 @@ func (p *Process) sendDatagram(id int64, from, to wire.Addr, data []byte) {
 	}
 	due := now()
 	if there != here && here != c.network.own && there != c.network.own {
-		takes, arrives := p.machine.Fabric.Datagram(history.NodeID(here.name), history.NodeID(there.name), len(data))
+		takes, arrives := p.machine.Fabric.Datagram(history.NodeID(here.name), history.NodeID(there.name), data)
 		if !arrives {
 			return
 		}

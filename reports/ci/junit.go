@@ -143,7 +143,7 @@ func counterexampleText(s *summary.Summary, check string) string {
 		for _, t := range c.Tables {
 			text.WriteString("  " + strings.ReplaceAll(strings.TrimSpace(summary.TableText(t)), "\n", "\n  ") + "\n")
 		}
-		for _, note := range append(c.Notes[:len(c.Notes):len(c.Notes)], c.Context...) {
+		for _, note := range slices.Concat(c.Notes, c.Context, c.Facts) {
 			text.WriteString("  " + note + "\n")
 		}
 	}

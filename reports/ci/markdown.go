@@ -163,7 +163,7 @@ func counterexampleBlock(s *summary.Summary) string {
 	for _, t := range c.Tables {
 		b.WriteString(strings.ReplaceAll(summary.TableText(t), "```", "'''"))
 	}
-	for _, note := range append(c.Notes[:len(c.Notes):len(c.Notes)], c.Context...) {
+	for _, note := range slices.Concat(c.Notes, c.Context, c.Facts) {
 		b.WriteString(escape.Fenced(summary.Clip(note, 200)) + "\n")
 	}
 	return b.String() + s.Clock() + "\n```\n\n**Why this is wrong:** " + escape.Markdown(c.Rule) + "\n\n"

@@ -88,7 +88,7 @@ func linkTo(folder, name string) link {
 }
 
 func newCounterexample(s *summary.Summary, c summary.Counterexample, folder string) counterexample {
-	out := counterexample{Rule: c.Rule, Name: c.Name, Why: c.Why, Check: c.Check, Folder: c.Folder, Of: c.Of, Kept: len(c.Ops), Tables: filled(c.Tables), Notes: c.Notes, Context: c.Context}
+	out := counterexample{Rule: c.Rule, Name: c.Name, Why: c.Why, Check: c.Check, Folder: c.Folder, Of: c.Of, Kept: len(c.Ops), Tables: filled(c.Tables), Notes: c.Notes, Context: slices.Concat(c.Context, c.Facts)}
 	files := []string{"explain.md"}
 	if len(c.Ops) > 0 {
 		files = append(files, "ops.jsonl", "timeline.svg")

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/cause"
@@ -125,6 +126,8 @@ type Options struct {
 	Planned func(op string, from, to time.Duration) float64
 	// Sources reads the logs and the traffic of a simulated run. It is only called if the run has a symptom; nil = there are none.
 	Sources func() story.Sources
+	// Values reads where the run's values were seen. It is only called if the run has a counterexample; nil = they weren't traced.
+	Values  func() *valuetrace.Trace
 	Cause   *cause.Cause // what experiments have shown about a simulated violation
 	Work    *work.Counts // what a simulation has counted; nil = nothing
 	Profile *work.Profile
@@ -187,6 +190,8 @@ type Counterexample struct {
 	checker.Anomaly
 	Check  string
 	Folder string
+	// Facts are sentences about what the members' messages and files have shown.
+	Facts []string
 }
 
 // Summarise builds the summary of a run. The same history and options give the same summary.
@@ -235,6 +240,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Symptoms = symptom.Of(t.requests.In(h), results)
 	s.coverage, s.chosen = t.unfamiliar.gaps(), opts.Chosen
 	s.conclude(h, opts)
+	s.addFacts(opts)
 	s.tell(h, opts)
 	return s
 }
@@ -271,7 +277,7 @@ func counterexamples(results []checker.Result) (all []Counterexample) {
 				name = fmt.Sprintf("%s-%d", base, n)
 			}
 			taken[name], c.Finding = true, c.FindingOf(r.Checker)
-			all = append(all, Counterexample{c, anomalyOf(r.Checker, c.Kind), r.Checker, "counterexample/" + name})
+			all = append(all, Counterexample{Counterexample: c, Anomaly: anomalyOf(r.Checker, c.Kind), Check: r.Checker, Folder: "counterexample/" + name})
 		}
 	}
 	return all

@@ -37,6 +37,7 @@ func (b *block) counterexample() {
 	b.rows("why", c.Rule)
 	b.rows("note", c.Notes[:min(len(c.Notes), counterexampleNotes)]...)
 	b.rows("cluster", c.Context...)
+	b.rows("observed", c.Facts...)
 	if len(findings[0].Checks) > 1 {
 		b.rows("found by", strings.Join(findings[0].Checks, ", "))
 	}

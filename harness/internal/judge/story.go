@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/cause"
@@ -25,10 +26,14 @@ const storyLogBytes = 16 << 20
 // storyRequests is how many requests of a list a story can have. Shrinking keeps no longer lists.
 const storyRequests = 50
 
-// withStory adds what the reports of a simulated run, or of one with a storm, need from its directory. None of it decides the verdict, so a
-// file that can't be read is only mentioned.
+// withStory adds what reports need from a run's directory to explain a violation. None of it decides the verdict, so a file that can't be
+// read is only mentioned.
 func (r *Recorded) withStory(opts reports.Options) reports.Options {
-	if r.Run.Bare() || !r.History.Meta.Simulated && r.History.Storm() == nil {
+	if r.Run.Bare() {
+		return opts
+	}
+	opts.Values = r.values
+	if !r.History.Meta.Simulated && r.History.Storm() == nil {
 		return opts
 	}
 	var err error
@@ -82,6 +87,21 @@ func (r *Recorded) sources() story.Sources {
 		}
 	}
 	return s
+}
+
+// values returns the trace of the run's values, or nil if there is none that can be read.
+func (r *Recorded) values() *valuetrace.Trace {
+	const maxBytes = 64 << 20 // a tracer writes less
+	file, err := r.Run.Unpack(valuetrace.File)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	var trace valuetrace.Trace
+	if json.NewDecoder(io.LimitReader(file, maxBytes)).Decode(&trace) != nil {
+		return nil
+	}
+	return &trace
 }
 
 // beginningOf reads at most some bytes of a file of the run. Its name may come from the history, so it must not lead elsewhere.

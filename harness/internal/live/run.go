@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/throttle"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -50,7 +51,8 @@ type Run struct {
 	Drains    Drains
 	Reigns    Reigns
 	Written   WrittenKeys
-	ReadsWork atomic.Bool // a Get has succeeded
+	Values    *valuetrace.Tracer // nil = values aren't traced
+	ReadsWork atomic.Bool        // a Get has succeeded
 	Polls     Polls
 	// Acknowledged counts the puts that have succeeded at face value, in a run with a storm.
 	Acknowledged atomic.Int64

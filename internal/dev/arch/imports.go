@@ -33,10 +33,13 @@ var layers = map[string][]string{
 	"internal/search":       {"history", "nemesis", "internal/text"},
 	"internal/runfiles":     {"cluster/machine", "store"},
 	"internal/program/play": {"history", "cluster", "nemesis", "internal/machine/sleep", "internal/program", "internal/seed", "internal/text"},
-	"reports":               {"history", "checker", "internal/search/blame", "internal/search/figures", "internal/simulation", "internal/program", "internal/seed", "internal/text"},
-	"scenarios":             {"history", "cluster", "checker/known", "checker/symptom", "internal/stores", "internal/program", "internal/text"},
-	"internal/fit":          {"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "internal/machine/cache", "internal/stores", "internal/program", "internal/text"},
-	"serve":                 {"history", "checker", "reports", "store", "internal/text"},
+	"reports": {
+		"history", "checker", "internal/machine/valuetrace", "internal/search/blame", "internal/search/figures", "internal/simulation",
+		"internal/program", "internal/seed", "internal/text",
+	},
+	"scenarios":    {"history", "cluster", "checker/known", "checker/symptom", "internal/stores", "internal/program", "internal/text"},
+	"internal/fit": {"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "internal/machine/cache", "internal/stores", "internal/program", "internal/text"},
+	"serve":        {"history", "checker", "reports", "store", "internal/text"},
 
 	"harness":                   belowHarness,
 	"internal/runner":           append([]string{"harness"}, belowHarness...),

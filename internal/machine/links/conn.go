@@ -180,6 +180,7 @@ func (f *Fabric) splice(c *conn, e ends, sent, answered source) {
 	_, plain := sent.(*plainSource)
 	opaque := plain || f.Protocol == nil
 	up.witness, down.witness = f.witness(c.src, c.dst, opaque), f.witness(c.dst, c.src, opaque)
+	up.trace, down.trace = f.Tracer.Link(c.src, c.dst), f.Tracer.Link(c.dst, c.src)
 	if c.tally != nil {
 		up.count, down.count = c.tally.send, c.tally.hear
 	}

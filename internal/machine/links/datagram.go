@@ -15,16 +15,21 @@ const (
 	maxDatagramBacklog    = time.Second // limits how long a datagram waits for its turn under a bandwidth limit
 )
 
-// Datagram says how long a datagram of so many bytes takes from one node to another one, and whether it arrives at all. The caller carries it.
-func (f *Fabric) Datagram(from, to history.NodeID, size int) (takes time.Duration, arrives bool) {
-	e, t := f.edge(from, to), f.witness(from, to, true)
+// Datagram says how long a datagram takes from one node to another one, and whether it arrives at all. The caller carries it.
+func (f *Fabric) Datagram(from, to history.NodeID, data []byte) (takes time.Duration, arrives bool) {
+	e, t, size := f.edge(from, to), f.witness(from, to, true), len(data)
 	takes, arrives = e.enqueueDatagram(size)
 	if !arrives {
 		t.datagram(size, 0, traffic.Lost)
 		return 0, false
 	}
 	t.datagram(size, takes, traffic.Passed)
+	var traced []byte
+	if f.Tracer != nil {
+		traced = bytes.Clone(data)
+	}
 	after(takes, func() {
+		f.Tracer.Datagram(from, to, traced)
 		e.passed.Add(int64(size))
 		e.dequeueDatagram(size)
 	})
@@ -58,6 +63,7 @@ func (f *Fabric) sendDatagram(from, to history.NodeID, data []byte, deliver func
 			}
 			e.passed.Add(int64(len(c.data)))
 			t.left(&c, traffic.Passed)
+			f.Tracer.Datagram(from, to, c.data)
 			for range copies {
 				deliver(c.data)
 			}

@@ -29,6 +29,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 )
 
@@ -53,6 +54,8 @@ type Fabric struct {
 	Secrets *Secrets
 	// Recorder records what members send each other; nil = nothing does. It is set before the first link is opened.
 	Recorder *traffic.Recorder
+	// Tracer looks for written values in what members send each other; nil = nothing does. It is set before the first link is opened.
+	Tracer *valuetrace.Tracer
 
 	log  *slog.Logger
 	ctx  context.Context // ends with the fabric; used for dialling

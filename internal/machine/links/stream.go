@@ -51,6 +51,7 @@ type stream struct {
 	ended   atomic.Bool       // the end of the source has been delivered
 	peer    *stream           // the other direction
 	count   func(data []byte) // is told what is about to be delivered; nil = not needed
+	trace   func(data []byte) // the same, for the fabric's Tracer
 	witness *witness
 	caught  *straggler // the last one that has caught a chunk; only the reader uses it
 }
@@ -188,6 +189,9 @@ func (s *stream) pass(c chunk) traffic.Fate {
 	s.edge.passed.Add(n) // first, so that whoever sees an answer to these bytes sees them counted
 	if s.count != nil {
 		s.count(c.data)
+	}
+	if s.trace != nil {
+		s.trace(c.data)
 	}
 	if _, err := s.dst.Write(c.data); err != nil {
 		// Don't close the source here: that would inform the other end at once, even across a cut link. It learns of

@@ -72,7 +72,7 @@ func TestTrafficOfBytes(t *testing.T) {
 	must(t, f.Mend("n1", "n2"))
 	receive(b, 2)
 	hold("333")
-	f.Datagram("n1", "n2", 4)
-	f.Datagram("n2", "n1", 5)
+	f.Datagram("n1", "n2", make([]byte, 4))
+	f.Datagram("n2", "n1", make([]byte, 5))
 	recorded(t, f, "n2>n1 1 bytes passed", "n1>n2 2 bytes held", "n1>n2 3 bytes lost", "n1>n2 4 bytes lost", "n2>n1 5 bytes passed")
 }

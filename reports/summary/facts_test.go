@@ -1,0 +1,72 @@
+package summary_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// factsOf returns those about a read on n3 at 5 s that misses a write which n1 has acknowledged at 2 s.
+func factsOf(t *testing.T, trace *valuetrace.Trace) string {
+	t.Helper()
+	h := &history.History{Meta: history.Meta{Nodes: []history.NodeID{"n1", "n2", "n3"}}}
+	for id, line := range []string{"p1 n1 [1s 2s] put x 59f3.1.2 -> ok", "p2 n3 [4s 5s] get x -> ok"} {
+		op, err := history.ParseOp(line)
+		if err != nil {
+			t.Fatal(err)
+		}
+		op.ID = id
+		h.Ops = append(h.Ops, op)
+	}
+	c := checker.Counterexample{Name: "x", Kind: "stale", Ops: h.Ops, Finding: verdict.OfOps("stale", 1, 0).About("x")}
+	results := []checker.Result{{Checker: "linearizable", Verdict: checker.Fail, Counterexample: []checker.Counterexample{c}}}
+	s := summary.Summarise(h, results, summary.Options{Values: func() *valuetrace.Trace { return trace }})
+	return strings.Join(s.FactsAbout(&s.Symptoms[0]), "\n")
+}
+
+func TestFactsAboutAMissedValue(t *testing.T) {
+	const early, late = 1500 * time.Millisecond, 3 * time.Second
+	readable, hidden := valuetrace.Medium{Observed: true, Readable: true}, valuetrace.Medium{Observed: true}
+	type sightings = map[history.NodeID]*valuetrace.Sighting
+	traceOf := func(messages, files valuetrace.Medium, seen sightings) *valuetrace.Trace {
+		return &valuetrace.Trace{Messages: messages, Files: files, Values: map[string]sightings{"59f3.1.2": seen}}
+	}
+	cut, full := traceOf(readable, readable, sightings{"n3": {Written: early, Synced: late}}), traceOf(readable, readable, sightings{})
+	cut.PowerLosses = []valuetrace.PowerLoss{{At: 3500 * time.Millisecond, Node: "n3", Files: "vote.json"}, {At: time.Minute, Node: "n2", Files: "log"}}
+	full.Until = late
+	for _, c := range []struct {
+		trace *valuetrace.Trace
+		want  []string
+	}{
+		{nil, nil},
+		{traceOf(readable, readable, sightings{"n1": {Written: early, Synced: early}, "n2": {Received: early, Written: late, Synced: late}}), []string{
+			"When op 0 was acknowledged: n1 had synced its value; n2 had received its value, but not written it; n3 hadn't received its value.",
+			"Op 1 was sent to n3, where that value was never seen.",
+		}},
+		{traceOf(readable, valuetrace.Medium{}, sightings{"n3": {Received: time.Minute}}), []string{
+			"When op 0 was acknowledged: n1 had received its value; n2 hadn't received its value; n3 hadn't received its value.",
+			"Op 1 was sent to n3, where that value was only seen later, at 60.000 s.",
+			"Writes and syncs are only observed in runs with a disk fault or a power loss.",
+		}},
+		{cut, []string{
+			"When op 0 was acknowledged: n1 had received its value, but not written it; n2 hadn't received its value; n3 had written its value, but not synced it.",
+			"Op 1 was sent to n3, which had synced that value at 3.000 s.",
+			"At 3.500 s, a power loss dropped unsynced changes of vote.json on n3.",
+		}},
+		{traceOf(hidden, hidden, sightings{}), []string{
+			"The store's encoding hides values in its messages; they may be compressed or encrypted.",
+			"The store's encoding hides values in its files; they may be compressed or encrypted.",
+		}},
+		{full, []string{"The run had too many values or too much traffic to trace this value."}},
+	} {
+		if got, want := factsOf(t, c.trace), strings.Join(c.want, "\n"); got != want {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+	}
+}
