@@ -24,7 +24,7 @@ func (r *Run) faultsUntil(at time.Duration) (all []*history.Fault) {
 
 // faults adds the faults before the symptom, and their ends. Of each kind of routine work, it adds the last.
 func (t *teller) faults() {
-	later, routine, faults := 0, map[string]bool{}, t.faultsUntil(t.at)
+	later, routine, faults := 0, map[string]bool{}, t.faultsUntil(t.shown)
 	if t.stormy() && !t.shrunk() { // it has hundreds of steps
 		from, to := t.decisiveSpan()
 		faults = slices.DeleteFunc(faults, func(f *history.Fault) bool { return !verdict.Active(f, from, to) })
@@ -45,8 +45,12 @@ func (t *teller) faults() {
 		}
 		weight := t.weigh(important, 2*later, f.Nodes...)
 		later++
-		healed := f.Heal > 0 && f.Heal <= t.at
-		if revived := revivedBy(f); len(revived) > 0 && f.End <= t.at {
+		until, lasting := t.at, "It still lasts when the first symptom shows."
+		if s.At > t.at { // the proof is about a later symptom
+			until, lasting = t.shown, "It still lasts when the symptom shows."
+		}
+		healed := f.Heal > 0 && f.Heal <= until
+		if revived := revivedBy(f); len(revived) > 0 && f.End <= until {
 			t.add(max(filler+1, weight-earlier), Step{At: f.End, Member: single(revived), Kind: Heal, Says: restart(revived)}).fault = i + 1
 		}
 		if says := t.recovery(f); healed && says != "" {
@@ -54,7 +58,7 @@ func (t *teller) faults() {
 		} else if lasts := f.Heal - s.At; healed && lasts >= time.Millisecond {
 			s.Notes = slices.Insert(s.Notes, 0, "It lasts "+claims.ShowDuration(lasts)+".")
 		} else if !healed {
-			s.Notes = slices.Insert(s.Notes, 0, "It still lasts when the first symptom shows.")
+			s.Notes = slices.Insert(s.Notes, 0, lasting)
 		}
 		c := t.add(weight+1, s)
 		c.fault, c.needed = i+1, t.shrunk()
@@ -163,7 +167,7 @@ func (t *teller) interrupted(f *history.Fault) (notes []string, quote string) {
 			break
 		}
 	}
-	if n := t.hindered(f.Nodes, f.Start, min(t.at, verdict.FaultEnd(*f))); n > 0 && f.Does(history.CutsLinks) {
+	if n := t.hindered(f.Nodes, f.Start, min(t.shown, verdict.FaultEnd(*f))); n > 0 && f.Does(history.CutsLinks) {
 		notes = append(notes, "Meanwhile, the links hold back or lose "+count(n, "message")+".")
 	}
 	if len(f.Nodes) == 0 || !f.Does(history.Kills, history.Freezes) {
