@@ -56,11 +56,24 @@ const (
 type Claim struct {
 	Kind Kind   `json:"kind"`
 	Says string `json:"says"` // one sentence
+	// Trigger says that the claim is about something that brings the bug out, and says nothing about where the bug is.
+	Trigger bool `json:"trigger,omitempty"`
 	// Trials are the arms of the experiment. A claim without any only reports what was seen in the run.
 	Trials []Trial `json:"trials,omitempty"`
 	Stacks []Stack `json:"stacks,omitempty"`
 	// Unsynced lists what a member had written but not synced when it died.
 	Unsynced []string `json:"unsynced,omitempty"`
+}
+
+// Label says in one word what the claim is about: a "cause", a "trigger", or the "timing".
+func (c Claim) Label() string {
+	switch {
+	case c.Trigger || c.Kind == Fault:
+		return "trigger"
+	case c.Kind == NoTiming || c.Kind == NoReturn || c.Kind == NotLocated:
+		return "timing"
+	}
+	return "cause"
 }
 
 // AboutCrash reports whether the claim's stacks are those of a member that is about to die.

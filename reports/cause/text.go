@@ -16,7 +16,7 @@ const framesShown = 6
 func (c *Cause) Text() string {
 	var b strings.Builder
 	for _, claim := range c.supported() {
-		lines := []string{"- " + claim.Says}
+		lines := []string{"- " + claim.Labeled()}
 		if evidence := claim.Evidence(); evidence != "" {
 			lines = append(lines, "  ("+evidence+")")
 		}
@@ -28,6 +28,14 @@ func (c *Cause) Text() string {
 		}
 	}
 	return b.String()
+}
+
+// Labeled returns the claim's sentence, so that nobody takes a trigger for the cause.
+func (c Claim) Labeled() string {
+	if c.Label() == "trigger" {
+		return "Trigger: " + c.Says
+	}
+	return c.Says
 }
 
 // supported returns the claims without the stacks that no experiment points to. What a member happened to be doing when it
@@ -62,7 +70,7 @@ func (c *Cause) Rows(all bool) (rows [][]string) {
 			})
 			lines = s.listing()
 		}
-		rows = append(rows, []string{"cause", text})
+		rows = append(rows, []string{claim.Label(), text})
 		for _, line := range lines {
 			rows = append(rows, []string{layout.Verbatim, line})
 		}
@@ -77,7 +85,7 @@ func (c *Cause) Rows(all bool) (rows [][]string) {
 func (c *Cause) Markdown() string {
 	var b strings.Builder
 	for _, claim := range c.Claims {
-		b.WriteString("\n" + escape.Markdown(claim.Says))
+		b.WriteString("\n" + escape.Markdown(claim.Labeled()))
 		if evidence := claim.Evidence(); evidence != "" {
 			b.WriteString(" It showed in " + escape.Markdown(evidence) + ".")
 		}

@@ -59,7 +59,7 @@ func newCauseView(c *cause.Cause) *causeView {
 		v.Effort = fmt.Sprintf("The experiments took %s runs and %.0f s.", count(c.Runs), c.Seconds)
 	}
 	for _, claim := range first(c.Claims, claimsShown) {
-		out := causeClaim{Says: claim.Says, Unsynced: first(claim.Unsynced, unsyncedShown)}
+		out := causeClaim{Says: claim.Labeled(), Unsynced: first(claim.Unsynced, unsyncedShown)}
 		for _, t := range claim.Trials {
 			out.Trials = append(out.Trials, causeTrial{fmt.Sprintf("%d of %d %s", t.Shown, t.Runs, t.Of), percent(float64(t.Shown) / float64(max(1, t.Runs)))})
 		}
