@@ -1,6 +1,7 @@
 package blame
 
 import (
+	"math"
 	"math/rand/v2"
 	"testing"
 )
@@ -59,6 +60,23 @@ func TestWhatPasses(t *testing.T) {
 	} {
 		if got := c.facts.Judge(); got.Verdict != c.verdict || got.Passes != c.passes {
 			t.Errorf("%s: got %+v", story, got)
+		}
+	}
+}
+
+func TestChanceOfLead(t *testing.T) {
+	for _, test := range []struct {
+		with, without Count
+		want          float64
+	}{
+		{Count{Shown: 3, Runs: 3}, Count{Runs: 3}, 1. / 20},
+		{Count{Shown: 4, Runs: 12}, Count{Runs: 12}, 495. / 10626},
+		{Count{Shown: 3, Runs: 4}, Count{Shown: 1, Runs: 4}, 17. / 70},
+		{Count{Runs: 6}, Count{Runs: 6}, 1},
+		{Count{}, Count{}, 1},
+	} {
+		if got := test.with.ChanceOfLead(test.without); math.Abs(got-test.want) > 1e-6 {
+			t.Errorf("%v against %v: got %g, want %g", test.with, test.without, got, test.want)
 		}
 	}
 }

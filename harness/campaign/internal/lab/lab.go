@@ -75,8 +75,9 @@ func (l *Lab) Try(job campaign.Job) campaign.Result {
 
 // Doubt says that the store may not be able to carry out the next jobs at all, until end is called.
 func (l *Lab) Doubt() (end func()) {
+	before := l.mayFail
 	l.mayFail = true
-	return func() { l.mayFail = false }
+	return func() { l.mayFail = before }
 }
 
 // Session is an experiment that is under way.
