@@ -1,4 +1,4 @@
-// Package settings gives scenarios the settings of a store's profile, and spells out those that a seed has chosen.
+// Package settings applies the settings of a store's profile to scenarios, and lists those that differ from the defaults.
 package settings
 
 import (
