@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -103,6 +104,9 @@ func (r *Runner) Load(name string) (*scenarios.Scenario, error) {
 	s, err := scenarios.Parse(name, text, r.vetting())
 	if s == nil {
 		return nil, failure.Usage(err)
+	}
+	if s.IsFinding() {
+		regression.Locate(s, name)
 	}
 	if err == nil { // otherwise, it may have steps that couldn't be read
 		err = checkNames(s)

@@ -1,0 +1,57 @@
+package regression
+
+import (
+	"fmt"
+
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/internal/search/blame"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+const (
+	// A test goes on until the chance of having missed the bug is at most targetChance, but for at most maxSeeds.
+	targetChance, maxSeeds = .001, 100
+	// FixedBelow is the highest chance of having missed a bug at which it counts as fixed.
+	FixedBelow = .05
+)
+
+// ChanceOfMissing returns the probability that none of some seeds shows a bug that is still there, given its measured rate.
+//
+// The failure rates of bugs span orders of magnitude, so the prior is log-uniform. That is the same as a uniform prior with one failure
+// less. Without any measured failure, no number of passes rules the bug out.
+func ChanceOfMissing(rate blame.Count, seeds int) float64 {
+	if rate.Shown == 0 {
+		return 1
+	}
+	return blame.Count{Shown: rate.Shown - 1, Runs: rate.Runs - 1}.ChanceOfMissing(seeds)
+}
+
+// SeedsNeeded returns how many seeds a test tries if none of them fails.
+func SeedsNeeded(rate blame.Count) (seeds int) {
+	for seeds = 1; seeds < maxSeeds; seeds++ {
+		if ChanceOfMissing(rate, seeds) <= targetChance {
+			break
+		}
+	}
+	return seeds
+}
+
+// Decidable reports whether a bug with some rate can ever count as fixed, unless the user asks for more seeds.
+func Decidable(rate blame.Count) bool { return ChanceOfMissing(rate, maxSeeds) <= FixedBelow }
+
+func rateOf(f scenarios.Finding) blame.Count { return blame.Count{Shown: f.Failures, Runs: f.Runs} }
+
+// Describe says what the regression test of a finding is worth.
+func Describe(s *scenarios.Scenario) string {
+	rate, rounds := rateOf(s.Finding), ""
+	if times := s.Faults.Repeat.Times; times > 1 {
+		rounds = fmt.Sprintf("with %d rounds of its faults, ", times)
+	}
+	switch {
+	case rate.Runs == 0:
+		return "its failure rate isn't measured yet, so it can show the bug, but not confirm a fix"
+	case !Decidable(rate):
+		return fmt.Sprintf("%s%v seeds fail, which is too rare to confirm a fix", rounds, rate)
+	}
+	return fmt.Sprintf("%s%v seeds fail, so a fix is confirmed after %s", rounds, rate, verdict.Count(SeedsNeeded(rate), "seed"))
+}

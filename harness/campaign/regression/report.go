@@ -1,0 +1,174 @@
+package regression
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/ci"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// Title returns the name of the bug.
+func (t *Test) Title() string {
+	return cmp.Or(t.Scenario.Finding.Title, t.Scenario.Finding.Symptoms[0])
+}
+
+// Reason says in a sentence why the test has its status.
+func (t *Test) Reason() string {
+	recorded, seeds := t.recorded(), verdict.Count(t.Rate.Runs, "seed")
+	switch {
+	case t.rarer():
+		return fmt.Sprintf("only %v seeds have its symptom, and %v had it before; that is a rarer bug, or an incomplete fix", t.Rate, recorded)
+	case t.Rate.Shown > 0:
+		return fmt.Sprintf("%v seeds have it", t.Rate)
+	case t.Rate.Runs == 0 && t.others > 0:
+		return "every run has another violation, so it isn't known whether this one is fixed"
+	case t.Rate.Runs == 0:
+		return "no run came to a verdict on it"
+	case t.Scenario.Finding.Simulated != t.Simulated:
+		return fmt.Sprintf("%s didn't have it, but its failure rate was measured in %s time, so that proves no fix", seeds, timeOf(!t.Simulated))
+	case recorded.Runs == 0:
+		return seeds + " didn't have it, but its failure rate was never measured, so that proves no fix"
+	case !Decidable(recorded) && t.Chance() > FixedBelow:
+		return fmt.Sprintf("%s didn't have it, but it is too rare to decide: only %v seeds had it before", seeds, recorded)
+	}
+	return fmt.Sprintf("%s didn't have it, and %v had it before; the chance of having missed it is %.2g %%", seeds, recorded, max(100*t.Chance(), .01))
+}
+
+func timeOf(simulated bool) string {
+	if simulated {
+		return "simulated"
+	}
+	return "real"
+}
+
+// details names the runs that were kept, with a label each.
+func (t *Test) details() (rows [][]string) {
+	add := func(label string, r *campaign.Result, text string) {
+		rows = append(rows, []string{label, summary.Clip(text, 400)})
+		if r.Summary != nil {
+			rows = append(rows, []string{"report", r.Summary.Report})
+		}
+	}
+	if t.failure != nil {
+		add("proof", t.failure, t.failure.Reason())
+	}
+	if r := t.otherViolation; r != nil {
+		title := "a violation"
+		if len(r.Summary.Symptoms) > 0 {
+			title = r.Summary.Symptoms[0].Title
+		}
+		add("other", r, fmt.Sprintf("%s, in %s: %s", title, verdict.Count(t.others, "seed"), r.Reason()))
+	}
+	if t.withoutVerdict != nil && t.Status() == Undecided {
+		add("unknown", t.withoutVerdict, t.whyUnjudged)
+	}
+	return rows
+}
+
+// Text returns the result of the test for a terminal.
+func (t *Test) Text() string {
+	text := fmt.Sprintf("%s  %s\n", strings.ToUpper(string(t.Status())), t.Title())
+	for _, row := range append([][]string{{"test", t.Name}, {"result", t.Reason()}}, t.details()...) {
+		text += fmt.Sprintf("  %-8s %s\n", row[0], strings.ReplaceAll(row[1], "\n", " "))
+	}
+	return text
+}
+
+func (t *Test) progress() string {
+	return fmt.Sprintf("%s: %d of %s have failed", t.Name, t.Rate.Shown+t.others, verdict.Count(t.Rate.Runs+t.others, "seed"))
+}
+
+// document is a suite's result for programs.
+type document struct {
+	Verdict  string         `json:"verdict"`
+	ExitCode int            `json:"exit_code"`
+	Findings []testDocument `json:"findings"`
+}
+
+type testDocument struct {
+	File     string  `json:"file"`
+	Title    string  `json:"title"`
+	Status   Status  `json:"status"`
+	Reason   string  `json:"reason"`
+	Seeds    int     `json:"seeds"`    // that had a verdict on the bug
+	Failures int     `json:"failures"` // of those
+	Others   int     `json:"other_violations"`
+	Chance   float64 `json:"chance"`           // of having missed the bug
+	Report   string  `json:"report,omitempty"` // of a run with a violation
+}
+
+func (s *Suite) outcome() campaign.Outcome {
+	doc := document{Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit()}
+	var texts []string
+	markdown := fmt.Sprintf("### %s %s\n\n| test | finding | status | reason |\n|---|---|---|---|\n", campaign.Mark(doc.ExitCode), s.tally())
+	for _, t := range s.Tests {
+		entry := testDocument{t.Name, t.Title(), t.Status(), t.Reason(), t.Rate.Runs, t.Rate.Shown, t.others, t.Chance(), ""}
+		if t.Exit() == reports.ExitViolation {
+			entry.Report = t.Summary().Report
+		}
+		doc.Findings, texts = append(doc.Findings, entry), append(texts, t.Text())
+		markdown += fmt.Sprintf("| %s | %s | %s | %s |\n", escape.Markdown(t.Name), escape.Markdown(t.Title()), t.Status(), escape.Markdown(t.Reason()))
+	}
+	if len(s.Tests) > 1 {
+		texts = append(texts, fmt.Sprintf("%s  %s\n", reports.Word(doc.ExitCode), s.tally()))
+	}
+	return campaign.Outcome{Exit: doc.ExitCode, Text: strings.Join(texts, "\n"), Markdown: markdown, Document: doc}
+}
+
+// tally counts the tests by their status: "3 findings: 2 fixed, 1 still there".
+func (s *Suite) tally() string {
+	counts := map[Status]int{}
+	for _, t := range s.Tests {
+		counts[t.Status()]++
+	}
+	var parts []string
+	for _, status := range []Status{Fixed, StillThere, AnotherBug, Undecided} {
+		label := string(status)
+		if status == AnotherBug {
+			label = "with " + label
+		}
+		if counts[status] > 0 {
+			parts = append(parts, fmt.Sprint(counts[status], " ", label))
+		}
+	}
+	return verdict.Count(len(s.Tests), "finding") + ": " + strings.Join(parts, ", ")
+}
+
+// Runs returns the suite as one run with a check for each test, for reports that are made for runs.
+func (s *Suite) Runs() []*summary.Summary {
+	var checks []checker.Result
+	for _, t := range s.Tests {
+		c := checker.Result{Checker: t.Name, Verdict: checker.Fail, Why: fmt.Sprintf("%s: %s: %s", t.Status(), t.Title(), t.Reason())}
+		switch {
+		case t.Status() == Fixed:
+			c.Verdict = checker.Pass
+		case t.Status() == Undecided && s.AllowUnknown:
+			c.Verdict = checker.Skipped
+		case t.Status() == Undecided:
+			c.Verdict = checker.Unknown
+		}
+		for _, row := range t.details() {
+			c.Details = append(c.Details, row[0]+": "+row[1])
+		}
+		checks = append(checks, c)
+	}
+	meta := history.Meta{Scenario: "findings", Target: s.Tests[0].Scenario.Target.Name, Version: s.Tests[0].Version}
+	return []*summary.Summary{reports.Summarise(&history.History{Meta: meta}, checks, reports.Options{Signal: s.signal})}
+}
+
+// Export writes the concluded suite as "junit", "json", or "markdown".
+func (s *Suite) Export(w io.Writer, format, _ string) error {
+	if format == "junit" {
+		return ci.WriteJUnit(w, s.Runs()...)
+	}
+	return s.outcome().Write(w, format)
+}

@@ -1,0 +1,118 @@
+package regression
+
+import (
+	"context"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/search/blame"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// summaryWith returns that of a run in which a watch broke a rule; "" = none.
+func summaryWith(kind string) *reports.Summary {
+	found := checker.Result{Checker: "watch", Verdict: checker.Pass}
+	switch kind {
+	case "":
+	case "no verdict":
+		found.Verdict = checker.Unknown
+	default:
+		found.Verdict, found.Counterexample = checker.Fail, []checker.Counterexample{{Name: kind, Kind: kind}}
+	}
+	return reports.Summarise(&history.History{}, []checker.Result{found}, reports.Options{})
+}
+
+const bug, otherBug = "unreliable", "duplicate"
+
+func testOf(failures, runs int) *Test {
+	s := scenarios.Default()
+	s.Seed = 1
+	s.Finding = scenarios.Finding{Title: "Missed event", Symptoms: NamesOf(&summaryWith(bug).Symptoms[0]), Checks: []string{"watch"}, Failures: failures, Runs: runs}
+	return &Test{Name: "finding.yaml", Scenario: s}
+}
+
+// conduct runs some tests on a store whose violation depends on the seed.
+func conduct(t *testing.T, violation func(seed uint64) string, tests ...*Test) campaign.Outcome {
+	t.Helper()
+	run := func(_ context.Context, job campaign.Job) (*reports.Summary, error) {
+		return summaryWith(violation(job.Scenario.Seed)), nil
+	}
+	o, err := campaign.Campaign{Run: run}.Conduct(t.Context(), &Suite{Tests: tests})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o
+}
+
+// oneIn returns a store that has a violation with every nth seed.
+func oneIn(n uint64, kind string) func(uint64) string {
+	return func(seed uint64) string {
+		if seed%n == 0 {
+			return kind
+		}
+		return ""
+	}
+}
+
+func TestStatuses(t *testing.T) {
+	otherTime := testOf(6, 6)
+	otherTime.Simulated = false
+	otherTime.Scenario.Finding.Simulated = true
+	for name, c := range map[string]struct {
+		test  *Test
+		store func(uint64) string
+		want  Status
+		exit  int
+		says  string
+	}{
+		"fixed":                {testOf(5, 10), oneIn(1, ""), Fixed, reports.ExitPass, "the chance of having missed it is 0."},
+		"lucky first seeds":    {testOf(5, 15), oneIn(4, bug), StillThere, reports.ExitViolation, "seeds have it"},
+		"another symptom":      {testOf(6, 6), oneIn(2, otherBug), AnotherBug, reports.ExitViolation, "didn't have it"},
+		"hidden by another":    {testOf(6, 6), oneIn(1, otherBug), AnotherBug, reports.ExitViolation, "it isn't known whether this one is fixed"},
+		"a much rarer symptom": {testOf(12, 12), oneIn(3, bug), AnotherBug, reports.ExitViolation, "a rarer bug, or an incomplete fix"},
+		"too rare":             {testOf(1, 24), oneIn(1, ""), Undecided, reports.ExitUnknown, "too rare to decide"},
+		"never measured":       {testOf(0, 0), oneIn(1, ""), Undecided, reports.ExitUnknown, "never measured"},
+		"another kind of time": {otherTime, oneIn(1, ""), Undecided, reports.ExitUnknown, "measured in simulated time"},
+		"no verdicts":          {testOf(6, 6), oneIn(1, "no verdict"), Undecided, reports.ExitUnknown, "no run came to a verdict"},
+	} {
+		o := conduct(t, c.store, c.test)
+		if c.test.Status() != c.want || o.Exit != c.exit || !strings.Contains(o.Text, c.says) {
+			t.Errorf("%s: got the exit code %d and\n%s", name, o.Exit, o.Text)
+		}
+	}
+}
+
+// The rate in a file is only a sample. Even so, a bug that is still there hardly ever counts as fixed.
+func TestAnUnfixedBugHardlyEverPasses(t *testing.T) {
+	const tries, maxMeasured, enoughFailures = 4000, 24, 5
+	for _, probability := range []float64{.1, .3, .6, .9} {
+		rng, passed := rand.New(rand.NewPCG(1, 1)), 0.0
+		for range tries {
+			var rate blame.Count
+			for rate.Runs < 6 || rate.Runs < maxMeasured && rate.Shown < enoughFailures {
+				rate.Add(rng.Float64() < probability)
+			}
+			if Decidable(rate) {
+				passed += math.Pow(1-probability, float64(SeedsNeeded(rate)))
+			}
+		}
+		if passed/tries > .005 {
+			t.Errorf("a bug that fails with a probability of %g passes with one of %.4f", probability, passed/tries)
+		}
+	}
+}
+
+func TestASuiteFailsIfAnyTestDoes(t *testing.T) {
+	fixed, unfixed := testOf(6, 6), testOf(6, 6)
+	unfixed.Scenario.Seed = 1000
+	o := conduct(t, func(seed uint64) string { return map[bool]string{true: bug}[seed >= 1000] }, fixed, unfixed)
+	if o.Exit != reports.ExitViolation || !strings.Contains(o.Text, "2 findings: 1 fixed, 1 still there") {
+		t.Errorf("got the exit code %d and\n%s", o.Exit, o.Text)
+	}
+}
