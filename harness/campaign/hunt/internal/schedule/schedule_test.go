@@ -1,0 +1,47 @@
+package schedule
+
+import (
+	"math"
+	"slices"
+	"testing"
+)
+
+// spend runs some jobs, each of the first due share that has a candidate, and returns the part of the cost that each share has had.
+func spend(s *Scheduler, jobs int, costs map[Share]float64) map[Share]float64 {
+	parts, total := map[Share]float64{}, 0.0
+	for range jobs {
+		due := s.Due()
+		share := due[slices.IndexFunc(due, func(share Share) bool { return costs[share] > 0 })]
+		s.Charge(share, costs[share])
+		parts[share], total = parts[share]+costs[share], total+costs[share]
+	}
+	for share := range parts {
+		parts[share] /= total
+	}
+	return parts
+}
+
+func TestSharesFollowTheirWeightsWhateverTheirRunsCost(t *testing.T) {
+	costs := map[Share]float64{Scenarios: 2, Programs: 1, Storms: 7}
+	for goal, want := range map[Goal]float64{MatureStore: .1, Consensus: .5} {
+		if got := spend(&Scheduler{State: &State{}, Goal: goal}, 1000, costs)[Storms]; math.Abs(got-want) > .02 {
+			t.Errorf("goal %d: storms have %.2f of the cost, want %.2f", goal, got, want)
+		}
+	}
+}
+
+func TestAShareWithoutCandidatesCannotSaveUp(t *testing.T) {
+	s := &Scheduler{State: &State{}, Goal: Consensus}
+	spend(s, 500, map[Share]float64{Scenarios: 1})
+	if got := spend(s, 90, map[Share]float64{Scenarios: 1, Storms: 1})[Storms]; got > .6 {
+		t.Errorf("storms have %.2f of the cost", got)
+	}
+}
+
+func TestAShareThatRepeatsKnownBugsShrinks(t *testing.T) {
+	s := &Scheduler{State: &State{}, Goal: Consensus}
+	s.Count(Repeats{Runs: 50, Repeated: 50}, Storms.Feature())
+	if got := spend(s, 200, map[Share]float64{Scenarios: 1, Storms: 1})[Storms]; got == 0 || got > .2 {
+		t.Errorf("storms have %.2f of the cost", got)
+	}
+}
