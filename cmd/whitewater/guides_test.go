@@ -43,12 +43,12 @@ var guideSteps = map[string][]guideStep{
 	"hunt.md": {
 		{"", 0, nil},
 		{"", 1, []string{`✗ 1  Lost write \[kill\]`, `takes +a kill`}},
-		{"", 0, []string{`GONE: Lost write`}},
+		{"", 0, []string{`FIXED  Lost write`}},
 		{"", 0, nil},
 		{"", 1, []string{`✗ 1 `, `pauses for about\s+\d+\s+ms\s+in\s+main\.\(\*store\)\.put\s+\(mystore/store\.go:214\)`, `> +214 +s\.mu\.Lock\(\)`}},
 		{"", 0, []string{`function: main\.\(\*store\)\.put, file: store\.go, line: 214`}},
 		{"", 1, []string{`VIOLATION`, `proof `}},
-		{"", 0, []string{`GONE: `, `didn't show it with \d+ seeds`}},
+		{"", 0, []string{`FIXED  `, `\d+ seeds didn't have it`}},
 	},
 	"pull-request.md": {
 		{"", 0, nil},

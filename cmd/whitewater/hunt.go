@@ -134,7 +134,7 @@ func huntCommand(a *app) *cobra.Command {
 
 // conductHunt carries out a hunt, and presents it.
 func (a *app) conductHunt(ctx context.Context, r *running, c campaign.Campaign, opts hunt.Options) error {
-	display := a.huntDisplay(r)
+	display := hunt.Display{Line: a.statusLine(r)}
 	opts.Again, opts.Show, opts.Warnings = followup.CallWith(followup.WithoutFlag(a.args, "--seed")), display.Show, r.notes.take()
 	opts.Verbose, opts.Width = a.layout(r)
 	a.announceUntested(r, opts.Space.Untested)

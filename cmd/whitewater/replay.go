@@ -3,13 +3,15 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -27,8 +29,8 @@ func replayCommand(a *app) *cobra.Command {
 			"A simulated run is simulated again, and has the same history, byte for byte. --simulate=false repeats it in real time.\n\n" +
 			"With --stop-at, the whole simulated cluster stands still at a moment, and the members' stacks are printed. With --debug, it\n" +
 			"also waits for Delve to attach. The run then continues, and still has the same history.\n\n" +
-			"If the run is a hunt's finding and the server has changed since, one run proves little. replay then tries one seed after\n" +
-			"the other, until the bug shows again or is very likely gone.",
+			"If hunt or shrink has made the run a finding, and the server has changed since, one run proves little. replay then runs\n" +
+			"the finding's regression test, which tries seeds until the bug shows again or is ruled out.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -102,31 +104,49 @@ func replayCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// replay repeats a run. If it shows a finding of a hunt and can't be repeated exactly, it tries as many seeds as it takes to be sure.
+// replay repeats a run. If it shows a finding and can't be repeated exactly, the finding's regression test takes its place.
 func (a *app) replay(cmd *cobra.Command, r *running, rep *repeating, run *store.Run, s *scenarios.Scenario) error {
 	retest, err := huntStore(r.Root).Retest(run)
 	if err != nil {
 		return err
 	}
-	if retest == nil || r.halt != nil || a.repeatsExactly(cmd.Context(), r, s) {
+	var suite *regression.Suite
+	var strategy suiteStrategy
+	if retest != nil {
+		retest.Trial.Target, retest.Trial.At = huntTarget(s), time.Now()
+		suite, strategy = &retest.Suite, retest
+	} else {
+		suite, err = r.suiteOf(run, s)
+		strategy = suite
+	}
+	if err != nil {
+		return err
+	}
+	if suite == nil || r.halt != nil || a.repeatsExactly(cmd.Context(), r, s) {
 		return a.repeat(cmd.Context(), r, rep, s)
 	}
-	if cmd.Flags().Changed("repeat") {
-		retest.Seeds = *rep.times
+	test := suite.Tests[0]
+	gate.BuildOf(s.Target)(&test.Scenario.Target)
+	test.Simulated, r.Original = r.Simulated, nil
+	return a.testFindings(cmd.Context(), r, rep, suite, strategy)
+}
+
+// suiteOf returns the regression test that shrink has saved with a run, or that the run was a part of; nil = there is none. s is the
+// run's scenario.
+func (r *running) suiteOf(run *store.Run, s *scenarios.Scenario) (*regression.Suite, error) {
+	test := &regression.Test{Name: run.File(harness.ScenarioFile), Scenario: new(*s)}
+	saved := run.File(regression.FileOfRun)
+	if _, err := os.Stat(saved); err == nil {
+		test.Name = saved
+		test.Scenario, err = r.Load(saved)
+		if err != nil {
+			return nil, err
+		}
 	}
-	if err := checkRepeat(*rep.times); err != nil {
-		return err
+	if !test.Scenario.IsFinding() {
+		return nil, nil
 	}
-	if err := refuse(cmd, "is not available when a finding is tried with several seeds; "+eachHasItsOwn, append([]string{"allow"}, ofOneRun...)...); err != nil {
-		return err
-	}
-	r.Original, retest.Scenario = nil, s
-	retest.Trial.Target, retest.Trial.At = huntTarget(s), time.Now()
-	return a.campaign(cmd.Context(), r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
-		c.Budget = *rep.budget
-		r.useAllProcessors(&c)
-		return a.conduct(ctx, c, retest, r)
-	})
+	return &regression.Suite{Tests: []*regression.Test{test}}, nil
 }
 
 // repeatsExactly reports whether a replay must have the history of the original run. If it can't be built, the replay says why.

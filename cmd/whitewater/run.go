@@ -34,6 +34,8 @@ func runCommand(a *app) *cobra.Command {
 		Long: "Launch a cluster, send it requests at a steady rate, and inject faults. Then heal it, wait until all members have the\n" +
 			"same data, check every answer that clients got, and write a report. SCENARIO is a built-in name or a file.\n" +
 			"Without one, the store of a target file also gets a crash of all members and a storm of faults (docs/STORMS.md).\n\n" +
+			"SCENARIO can also be the file of a finding, or a directory of them. Each is a regression test: it is run with as many\n" +
+			"seeds as it takes to tell whether its bug is fixed (docs/FINDINGS.md#regression-tests).\n\n" +
 			"Press Ctrl-C once to stop the load early: the cluster is still healed, and the recorded part is checked and reported.\n" +
 			"Press it twice to stop at once.",
 		Example: "  whitewater run --junit junit.xml\n" +
@@ -61,6 +63,13 @@ func runCommand(a *app) *cobra.Command {
 			name = args[0]
 		}
 		flags.unnamed = len(args) == 0
+		findings, err := r.findingFiles(name)
+		if err != nil {
+			return err
+		}
+		if len(findings) > 0 {
+			return a.runFindings(cmd.Context(), r, repeated, flags, findings)
+		}
 		checked, err := r.check(flags, name)
 		if err != nil {
 			return err

@@ -21,15 +21,14 @@ func shrinkCommand(a *app) *cobra.Command {
 		Use:   "shrink [RUN]",
 		Short: "Reduce a violation to the fewest operations and faults that show it",
 		Long: "Check a stored run again and print, for each failed check, the smallest set of operations that shows the violation.\n\n" +
-			"With --schedule, also repeat the run with fewer and fewer faults, and with fewer lines of a script, as long as the\n" +
-			"same bug shows. Timing differs between runs, so each smaller schedule gets several attempts. Exits 4 if there\n" +
-			"is no violation.\n\n" +
-			"With --simulate, or --schedule for a simulated run, also make the load smaller. The result is a short run that shows the\n" +
-			"violation whenever it is replayed, if possible with an explicit list of requests. If that list needs no faults and no\n" +
-			"special timing, it is also written as a Go test that doesn't depend on Whitewater.\n\n" +
-			"Further simulated runs then show which faults, file systems, and settings the bug needs. They also search for its cause:\n" +
-			"a line at which a goroutine must pause, the moment after which the violation is unavoidable, or the work that a crash\n" +
-			"must interrupt (docs/CAUSES.md).",
+			"With --schedule, also repeat the run with fewer and fewer faults, script lines, and settings, as long as the same bug\n" +
+			"shows. Timing differs between runs, so each smaller scenario gets several attempts. The result is saved as a regression\n" +
+			"test, finding.yaml, with its failure rate across seeds. Further runs show which faults, file systems, and settings the\n" +
+			"bug needs. Exits 4 if there is no violation.\n\n" +
+			"With --simulate, or --schedule for a simulated run, also make the load smaller, if possible down to an explicit list of\n" +
+			"requests. If that list needs no faults and no special timing, it is also written as a Go test that doesn't depend on\n" +
+			"Whitewater. Experiments then search for the cause: a line at which a goroutine must pause, the moment after which the\n" +
+			"violation is unavoidable, or the work that a crash must interrupt (docs/CAUSES.md).",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeRuns,
 	}
@@ -37,7 +36,7 @@ func shrinkCommand(a *app) *cobra.Command {
 	r.addSimulate(cmd)
 	withhold(cmd, eachHasItsOwn, ofOneRun...)
 	withhold(cmd, "it only asks whether the violation shows", "allow", "no-claims")
-	schedule := cmd.Flags().Bool("schedule", false, "also shrink the schedule of faults, by repeating the run with fewer faults")
+	schedule := cmd.Flags().Bool("schedule", false, "also repeat the run with fewer faults, and save the result as a regression test")
 	attempts := cmd.Flags().Int("attempts", 3, "number of runs for each smaller schedule; it is given up if none of them shows the violation")
 	budget := durationFlag(cmd, "budget", 0, "end the search after this time, and keep the smallest run so far")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -86,16 +85,19 @@ func shrinkCommand(a *app) *cobra.Command {
 			single := study.OfRun(run.Path(), s, stored.Schedule, sum, *attempts, study.Options{
 				Root: r.Root, Simulated: r.Simulated, Code: code, Profile: r.profileOf(s)(sum.Meta.Version), Left: timeLeft(*budget),
 			})
-			single.Explaining = func() {
-				if !r.silent() {
-					fmt.Fprintln(a.err, "searching for the cause; that takes a few minutes, and Ctrl-C keeps what has been shrunk")
-				}
-				*r.quiet = true // there are up to hundreds of short runs
-			}
-			if c.Timeout = *budget; r.Simulated && *budget == 0 { // a busy machine then gets as many experiments as an idle one
+			progress := a.statusLine(r)
+			progress.Begin("shrinking " + run.ID() + "; that takes a few minutes, and Ctrl-C keeps the smallest run so far")
+			single.Show, *r.quiet = progress.Show, true // there are up to hundreds of short runs
+			c.Timeout = *budget
+			if r.Simulated && *budget == 0 { // a busy machine then gets as many experiments as an idle one
 				c.Clock = r.Simulator.Spent
 			}
-			return a.conduct(ctx, c, single, r)
+			o, err := c.Conduct(ctx, single)
+			progress.End()
+			if err != nil {
+				return err
+			}
+			return a.endWith(r, o, nil)
 		})
 	}
 	return cmd

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
@@ -41,14 +42,14 @@ const (
 
 // noteCode gives a run its footprint, and keeps that with those of the runs that only differ from it in their seeds and their timing.
 func (l *inquiry) noteCode(r *run) {
-	if l.code == nil || !r.judged {
+	if l.Code == nil || !r.judged {
 		return
 	}
 	counters, err := os.ReadFile(filepath.Join(r.dir, simulation.CountersFile))
 	if err != nil {
 		return
 	}
-	r.footprints = []footprint{{l.code.Reached(counters), r.symptom != nil, r.meta.FinalEnd}}
+	r.footprints = []footprint{{l.Code.Reached(counters), r.symptom != nil, r.meta.FinalEnd}}
 	plain := r.scenario
 	plain.Seed, plain.Timing = 0, scenarios.Timing{}
 	key := string(plain.YAML())
@@ -58,8 +59,8 @@ func (l *inquiry) noteCode(r *run) {
 // studyCode names the code that tells the runs with the violation from the others. It needs no further runs.
 func (l *inquiry) studyCode() []cause.Claim {
 	for _, key := range slices.Sorted(maps.Keys(l.footprints)) {
-		if found := l.markers(l.footprints[key], convincing); len(found) > 0 {
-			return claimsOf(found, l.code, "The runs with the violation reach %s, and most others don't. That code may cause it, or only follow from it.")
+		if found := l.markers(l.footprints[key], experiment.Significance); len(found) > 0 {
+			return claimsOf(found, l.Code, "The runs with the violation reach %s, and most others don't. That code may cause it, or only follow from it.")
 		}
 	}
 	return nil
@@ -74,7 +75,7 @@ func (l *inquiry) studyRecovery(harmful, harmless *arm) []cause.Claim {
 	l.until += l.budget / 8
 	l.fill(harmful, recoveryRuns)
 	l.fill(harmless, recoveryRuns)
-	return claimsOf(l.markers(both(), convincing), l.code, "After the crash that causes the violation, runs reach %s. That code may recover wrongly, or only react to the damage.")
+	return claimsOf(l.markers(both(), experiment.Significance), l.Code, "After the crash that causes the violation, runs reach %s. That code may recover wrongly, or only react to the damage.")
 }
 
 // anyChance accepts markers that few runs support.
@@ -86,7 +87,7 @@ func (l *inquiry) markers(runs []footprint, chance float64) (found []marker) {
 	if !fitToCompare(runs) {
 		return nil
 	}
-	all, with, violations := l.code.Tally(nil), l.code.Tally(nil), 0
+	all, with, violations := l.Code.Tally(nil), l.Code.Tally(nil), 0
 	for _, r := range runs {
 		if all.Add(r.blocks); r.shown {
 			with.Add(r.blocks)
@@ -94,7 +95,7 @@ func (l *inquiry) markers(runs []footprint, chance float64) (found []marker) {
 		}
 	}
 	varying := 0
-	for i, b := range l.code.Blocks() {
+	for i, b := range l.Code.Blocks() {
 		reached := probe.Rate{Shown: with.Runs[i], Runs: all.Runs[i]}
 		if reached.Runs == 0 || reached.Runs == len(runs) {
 			continue

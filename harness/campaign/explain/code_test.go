@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/reports/cause"
@@ -57,7 +58,7 @@ func TestNamesNoCodeThatOnlyRunsByChance(t *testing.T) {
 func TestRunsThatTakeLongerWithTheViolationAreNotCompared(t *testing.T) {
 	for length, want := range map[time.Duration]int{5 * time.Second: 1, 15 * time.Second: 0} {
 		runs := slices.Repeat([]footprint{{[]int{0, 3}, true, length}, {[]int{0}, false, 5 * time.Second}}, 10)
-		if found := (&inquiry{code: codeOfStore(t)}).markers(runs, convincing); len(found) != want {
+		if found := (&inquiry{Question: Question{Code: codeOfStore(t)}}).markers(runs, experiment.Significance); len(found) != want {
 			t.Errorf("with runs of %v, got %v", length, found)
 		}
 	}

@@ -57,6 +57,9 @@ func (l *inquiry) studyCrash(origin *run, d cause.Death) (claims []cause.Claim, 
 	if !found {
 		return nil, ""
 	}
+	if first.Trigger {
+		return []cause.Claim{first}, ""
+	}
 	claims, key = []cause.Claim{first}, "crash after "+functionsOf(first.Stacks)
 	if !powerLost { // after that, the member's disk does nothing any more
 		if last, found := c.edge(1); found {
@@ -74,10 +77,10 @@ func (l *inquiry) studyCrash(origin *run, d cause.Death) (claims []cause.Claim, 
 func (c *crashStudy) arm(at time.Duration, synced string) *arm {
 	d := c.origin.scenario.Timing.Disturbances
 	d.Calm = false
-	a := branchesOf(c.origin, at, d)
-	a.scenario.Timing.Crash = scenarios.Crash{Member: c.death.Member, Process: c.death.Number, At: a.scenario.Timing.Branch.At, Synced: synced}
+	a := c.branchesOf(c.origin, at, d)
+	a.Scenario.Timing.Crash = scenarios.Crash{Member: c.death.Member, Process: c.death.Number, At: a.Scenario.Timing.Branch.At, Synced: synced}
 	if c.together {
-		a.scenario.Timing.Crash = scenarios.Crash{Member: scenarios.AllMembers, Process: c.death.Number, Synced: synced}
+		a.Scenario.Timing.Crash = scenarios.Crash{Member: scenarios.AllMembers, Process: c.death.Number, Synced: synced}
 	}
 	return a
 }
@@ -93,13 +96,7 @@ func (c *crashStudy) shows(at time.Duration, synced string) bool {
 
 // differ reports whether the violation is likelier in one arm than in another. If that is close, both get more runs.
 func (c *crashStudy) differ(with, without *arm) bool {
-	c.fill(with, confirmations)
-	if c.fill(without, confirmations); !likelier(with.Rate, without.Rate) && with.Shown-without.Shown >= confirmations/2 {
-		c.fill(with, 2*confirmations)
-		c.fill(without, 2*confirmations)
-		return chanceOfLead(with.Rate, without.Rate) <= convincing/2 // this is the second look
-	}
-	return likelier(with.Rate, without.Rate)
+	return c.Compare(&with.Sample, &without.Sample, confirmations, 2*confirmations)
 }
 
 // lostChange finds the file or directory whose sync avoids the violation. same has the runs with the original crash.
@@ -171,6 +168,12 @@ func (c *crashStudy) edge(direction time.Duration) (claim cause.Claim, found boo
 		claim.Kind, claim.Stacks = cause.Harmless, c.lastSteps(ran, bad.last, moved(outside))
 		claim.Says = fmt.Sprintf("A crash of %s at %s still causes the violation, and a crash a millisecond later doesn't.", c.death.Member, badAt)
 	}
+	if direction < 0 && c.onlyTriggers(ran, claim.Stacks) {
+		claim.Trigger, claim.Stacks = true, nil
+		claim.Says = fmt.Sprintf("The violation needs %s to crash at %s or later. The member was doing routine work then, so the crash probably "+
+			"only decides which messages it has sent.", c.death.Member, badAt)
+		return claim, true
+	}
 	if c.recovery == nil {
 		c.recovery = c.studyRecovery(bad, good)
 	}
@@ -182,6 +185,20 @@ func (c *crashStudy) edge(direction time.Duration) (claim cause.Claim, found boo
 		}
 	}
 	return claim, true
+}
+
+// onlyTriggers reports whether a crash in a cluster with wrong data has interrupted nothing special. Any crash that races with replication
+// has a decisive millisecond, and whatever the member wrote then would be blamed.
+func (c *crashStudy) onlyTriggers(ran *run, interrupted []cause.Stack) bool {
+	const frequent = 8
+	if !c.Bug.OfData() || len(c.origin.meta.Nodes) == 1 {
+		return false
+	}
+	if len(interrupted) == 0 {
+		return true
+	}
+	_, uses := tellingFrame(&ran.trace, interrupted[0])
+	return uses == 0 || uses >= frequent
 }
 
 // lastSteps returns what the process of a run did in the turn before it died at some moment. Changes of files come first, the rarest one

@@ -16,9 +16,10 @@ const mostDeaths, deathsShown, mostStacks, mostUnsynced = 8, 2, 4, 3
 
 // crashes is what experiments have shown about the crashes of a run.
 type crashes struct {
-	located []cause.Claim // about the step that a crash must interrupt
-	seen    []cause.Claim // about what members were doing, without an experiment
-	key     string        // see Explained.Key
+	located  []cause.Claim // about the step that a crash must interrupt
+	seen     []cause.Claim // about what members were doing, without an experiment
+	triggers []cause.Claim // about crashes that only bring the violation out
+	key      string        // see Explained.Key
 }
 
 // studyDeaths says what the members were doing when they died, and which part of that matters.
@@ -26,14 +27,23 @@ func (l *inquiry) studyDeaths(origin *run) (c crashes) {
 	if origin.symptom.Check == "power-cuts" {
 		return crashes{seen: describeCut(origin)}
 	}
+	if l.WithoutCrashes {
+		return crashes{}
+	}
 	l.extend(.6)
 	deaths := suspectDeaths(origin)
 	for _, d := range deaths {
-		if c.located, c.key = l.studyCrash(origin, d); c.located != nil {
-			c.seen = []cause.Claim{describe(origin, d, false)}
+		claims, key := l.studyCrash(origin, d)
+		switch {
+		case len(claims) == 0:
+		case claims[0].Trigger: // another crash may still be the cause
+			c.triggers = append(c.triggers, claims...)
+		default:
+			c.located, c.key, c.seen = claims, key, []cause.Claim{describe(origin, d, false)}
 			return c
 		}
 	}
+	c.triggers = c.triggers[:min(len(c.triggers), deathsShown)]
 	for _, d := range deaths[:min(len(deaths), deathsShown)] {
 		c.seen = append(c.seen, describe(origin, d, true))
 	}

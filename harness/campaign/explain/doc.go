@@ -20,11 +20,11 @@
 //   - "The violation is much likelier with a pause at a line, with late messages, or with slow syncs." Whitewater tries each disturbance
 //     near the point of no return by itself with other seeds, and then tries pairs of them. It measures the one that caused the most
 //     violations again, with new seeds.
-//   - "In this scenario, the violation needs a fault." Other seeds are tried with and without that fault.
-//   - "The violation is much likelier with a step." The same, for each step that is left of a storm. Its timing and its code aren't studied.
+//   - "In this scenario, the violation needs a fault." Package study has tried other seeds with and without that fault. A fault is only a
+//     trigger, and never counts as the cause.
 //   - "A crash at some moment causes the violation, and a crash a millisecond earlier or later doesn't." Whitewater repeats the run
 //     exactly, moves the crash by up to two seconds in each direction, and continues with other seeds. It shows what the member did in the
-//     millisecond that makes the difference.
+//     millisecond that makes the difference. If a cluster has wrong data, and the member did nothing rare then, the crash is only a trigger.
 //   - "The violation needs a member to lose power before it has synced a file or directory." Whitewater repeats the run exactly, and lets
 //     one file or directory after the other survive the power loss. If several members lose power together, it survives on all of them.
 //   - "After the crash that causes the violation, runs reach a line." The harmful crash and the harmless one next to it get ten runs each,
@@ -39,7 +39,8 @@
 //     moment of the cut.
 //   - "No disturbance was found." None of the experiments above found a disturbance that makes the violation likelier with other seeds.
 //
-// A crash or a fault that comes after the violation and all operations of its proof is never named as a cause.
+// A crash that comes after the violation and all operations of its proof is never named as a cause. Neither is any crash if the violation
+// has also shown with a partition in its place.
 //
 // Only file operations are shown for a crash, although a message that the member sent can also make the difference. Lines that only the
 // runs with the violation reach aren't shown if more than four functions have such a line, or if those runs take much longer than the

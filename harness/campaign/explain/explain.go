@@ -31,14 +31,26 @@ type Explained struct {
 	Symptom *symptom.Symptom
 }
 
-// Cause carries out the experiments for a scenario with a seed that shows a bug. All its faults are at fixed times. code is that of its
-// server, and may be nil. left returns the time in which runs can still be started, and is nil if there is no limit.
-func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *coverage.Code, left func() time.Duration) (e Explained) {
-	l := &inquiry{Lab: in, bug: bug, code: code, before: *in, since: in.Spent, seeds: s.Seed + firstFreshSeed, footprints: map[string][]footprint{}}
-	if l.left, l.budget = left, usualBudget; left != nil {
-		l.budget = min(usualBudget, left()*3/4) // the runs about crashes and faults come on top
-	}
-	origin := l.reproduce(s)
+// Question is a violation to explain. Scenario and Bug are required.
+type Question struct {
+	// Scenario has a seed that shows the bug, and all its faults at fixed times.
+	Scenario scenarios.Scenario
+	Bug      *symptom.Symptom
+	// Reproducer has the same faults, and shows the bug with more seeds; nil = there is none.
+	Reproducer *scenarios.Scenario
+	// Triggers are claims about the faults that the bug needs.
+	Triggers []cause.Claim
+	// WithoutCrashes says that the bug has also shown without any crash, so that crashes can only be its trigger.
+	WithoutCrashes bool
+
+	Code *coverage.Code       // of the server; nil = it has no coverage counters
+	Left func() time.Duration // returns the time in which runs can still be started; nil = there is no limit
+}
+
+// Cause carries out the experiments for a violation.
+func Cause(in *lab.Lab, q Question) (e Explained) {
+	l := newInquiry(in, q)
+	origin := l.reproduce(q.Scenario)
 	if origin == nil {
 		e.Cause = l.conclude(cause.Claim{
 			Kind: cause.NotLocated, Says: "The violation didn't show again, so there was nothing to experiment with.",
@@ -54,11 +66,6 @@ func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *covera
 		})
 		return l.publish(e, origin)
 	}
-	if s.Faults.HasStorm() {
-		claims, key := l.studyStorm(origin)
-		e.Cause, e.Key = l.conclude(claims...), key
-		return l.publish(e, origin)
-	}
 	crash := l.studyDeaths(origin)
 	timing := l.studyTiming(origin, crash.located != nil)
 	if timing.origin != origin { // the claims must be about the run that is kept
@@ -68,11 +75,11 @@ func Cause(in *lab.Lab, s scenarios.Scenario, bug *symptom.Symptom, code *covera
 	if !timing.kept && crash.located == nil { // otherwise, it would mostly name what follows from the known cause
 		timing.claims = slices.Concat(l.studyCode(), timing.claims, l.studyLogic(timing.plain))
 	}
-	faults := l.studyFaults(origin, timing.rate)
-	e.Cause = l.conclude(slices.Concat(crash.located, timing.claims, faults, crash.seen)...)
+	claims := slices.Concat(crash.located, timing.claims, crash.seen)
 	if timing.kept { // what names a place comes first
-		e.Cause.Claims = slices.Concat(timing.claims, crash.located, faults, crash.seen)
+		claims = slices.Concat(timing.claims, crash.located, crash.seen)
 	}
+	e.Cause = l.conclude(slices.Concat(claims, crash.triggers, q.Triggers)...)
 	e.Cause.Curve, e.Cause.Decided = timing.curve.points(), timing.curve.decided
 	e.Key = cmp.Or(timing.key, crash.key)
 	if timing.kept {

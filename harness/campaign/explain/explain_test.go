@@ -3,7 +3,6 @@ package explain
 import (
 	"encoding/json"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
@@ -177,7 +177,7 @@ func (w world) explain(t *testing.T) *Explained {
 		last = filepath.Dir(sum.Report)
 		return campaign.Result{Job: job, Summary: sum, Took: w.took}
 	})
-	e := new(Cause(l, *s, &first.Symptoms[0], w.code, nil))
+	e := new(Cause(l, Question{Scenario: *s, Bug: &first.Symptoms[0], Code: w.code}))
 	if kept, _ := filepath.Glob(filepath.Join(root, "test", "2*")); len(kept) != 1 {
 		t.Fatalf("%d runs are left, want only the one with the cause", len(kept))
 	} else if stored, err := cause.Read(kept[0]); err != nil || stored == nil || stored.Text() != e.Cause.Text() {
@@ -289,10 +289,11 @@ func TestNamesTheChangeThatAPowerLossMustDrop(t *testing.T) {
 func TestDoubtsAPauseThatIsNotNeeded(t *testing.T) {
 	with := probe.Rate{Shown: 12, Runs: 12}
 	for without, want := range map[int]bool{0: false, 1: false, 3: true} {
-		l := &inquiry{Lab: lab.New(func(campaign.Job) campaign.Result { return campaign.Result{} })}
+		l := newInquiry(lab.New(func(job campaign.Job) campaign.Result { return campaign.Result{Job: job} }), Question{})
 		origin := &run{symptom: &symptom.Symptom{Lead: &symptom.Sighting{}}}
 		origin.scenario.Load.Requests = []string{"p1 n1 get x"}
-		got := l.located([]suspect{{kind: cause.Pause, stack: stackIn("store.f")}}, &arm{Rate: with, shown: origin}, &arm{Rate: probe.Rate{Shown: without, Runs: 12}})
+		plain := &arm{Sample: experiment.Sample{Rate: probe.Rate{Shown: without, Runs: 12}}}
+		got := l.located([]suspect{{kind: cause.Pause, stack: stackIn("store.f")}}, &arm{Sample: experiment.Sample{Rate: with}, shown: origin}, plain)
 		if doubted := strings.Contains(got.claims[0].Says, "may not be where it is"); doubted != want || (got.key == "") != want {
 			t.Errorf("with %d of 12 seeds without the pause: got the key %q and %q", without, got.key, got.claims[0].Says)
 		}
@@ -303,23 +304,6 @@ func TestKeepsToItsBudget(t *testing.T) {
 	w := world{chance: ifPaused(.7, guilty), took: 20 * time.Second}
 	if e := w.explain(t); e.Cause.Seconds > (usualBudget+2*w.took).Seconds() || len(e.Cause.Claims) == 0 {
 		t.Errorf("it took %g s:\n%s", e.Cause.Seconds, e.Cause.Text())
-	}
-}
-
-func TestChanceOfLead(t *testing.T) {
-	for _, test := range []struct {
-		with, without probe.Rate
-		want          float64
-	}{
-		{probe.Rate{Shown: 3, Runs: 3}, probe.Rate{Runs: 3}, 1. / 20},
-		{probe.Rate{Shown: 4, Runs: 12}, probe.Rate{Runs: 12}, 495. / 10626},
-		{probe.Rate{Shown: 3, Runs: 4}, probe.Rate{Shown: 1, Runs: 4}, 17. / 70},
-		{probe.Rate{Runs: 6}, probe.Rate{Runs: 6}, 1},
-		{probe.Rate{}, probe.Rate{}, 1},
-	} {
-		if got := chanceOfLead(test.with, test.without); math.Abs(got-test.want) > 1e-6 {
-			t.Errorf("%v against %v: got %g, want %g", test.with, test.without, got, test.want)
-		}
 	}
 }
 

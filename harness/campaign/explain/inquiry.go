@@ -9,19 +9,19 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/search/bisect"
-	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 const (
 	// usualBudget is how long the runs about timing may take together. Each step of the search gets a share of it, and then goes on with what it has.
-	// The runs about faults and crashes have time of their own.
+	// The runs about crashes have time of their own.
 	usualBudget = 4 * time.Minute
 	// firstFreshSeed keeps the seeds of experiments apart from those that shrinking has tried, and has kept because they show the violation.
 	firstFreshSeed = 1000
@@ -32,20 +32,27 @@ const (
 // inquiry is the search for one cause.
 type inquiry struct {
 	*lab.Lab
-	bug    *symptom.Symptom
-	code   *coverage.Code // of the server; nil = it has no counters
-	before lab.Lab        // as it was when the search began
+	Question
+	*experiment.Experiment
+	before lab.Lab // as it was when the search began
 
-	left    func() time.Duration // in which runs can still be started; nil = there is no limit
-	budget  time.Duration        // usualBudget, or less if little time is left
-	hurried bool                 // a step has ended early because of that
+	budget  time.Duration // usualBudget, or less if little time is left
+	hurried bool          // a step has ended early because of that
 
-	seeds   uint64        // the last one that was used
 	since   time.Duration // how much was spent when the budget began
 	until   time.Duration // the present step starts no run when this much is spent
 	unshown probe.Rate    // of the attempts to reproduce the violation
 
 	footprints map[string][]footprint // by the text of a scenario without its seed and its timing
+}
+
+func newInquiry(in *lab.Lab, q Question) *inquiry {
+	l := &inquiry{Lab: in, Question: q, before: *in, since: in.Spent, budget: usualBudget, footprints: map[string][]footprint{}}
+	l.Experiment = &experiment.Experiment{Lab: in, More: l.more, LastSeed: q.Scenario.Seed + firstFreshSeed}
+	if q.Left != nil {
+		l.budget = min(usualBudget, q.Left()*3/4) // the runs about crashes come on top
+	}
+	return l
 }
 
 // run is what an experiment keeps of one run.
@@ -71,7 +78,7 @@ func (l *inquiry) extend(share float64) { l.until = l.Spent + time.Duration(shar
 
 // more reports whether the present step may start another run.
 func (l *inquiry) more() bool {
-	closing := l.left != nil && l.left() < 3*l.Last // the last run must still publish the result
+	closing := l.Left != nil && l.Left() < 3*l.Last // the last run must still publish the result
 	l.hurried = l.hurried || closing || l.Spent >= l.until && l.budget < usualBudget
 	return !closing && l.Spent < l.until
 }
@@ -80,17 +87,17 @@ func (l *inquiry) more() bool {
 // experiment that leaves out this fault could never show it.
 func (l *inquiry) symptomIn(r campaign.Result) *symptom.Symptom {
 	return l.find(r, func(s *symptom.Symptom) bool {
-		return symptom.Same(l.bug, s) || s.Identity == l.bug.Identity && l.mayBe(s)
+		return symptom.Same(l.Bug, s) || s.Identity == l.Bug.Identity && l.mayBe(s)
 	})
 }
 
 // signIn is symptomIn for counting. One mistake in a store's data shows in many ways, so any wrong data is a sign of wrong data.
 func (l *inquiry) signIn(r campaign.Result) *symptom.Symptom {
-	return cmp.Or(l.symptomIn(r), l.find(r, func(s *symptom.Symptom) bool { return s.OfData() && l.bug.OfData() && s.Known == nil }))
+	return cmp.Or(l.symptomIn(r), l.find(r, func(s *symptom.Symptom) bool { return s.OfData() && l.Bug.OfData() && s.Known == nil }))
 }
 
 // mayBe reports whether a symptom isn't known to be another bug.
-func (l *inquiry) mayBe(s *symptom.Symptom) bool { return s.Known == nil || l.bug.Known == nil }
+func (l *inquiry) mayBe(s *symptom.Symptom) bool { return s.Known == nil || l.Bug.Known == nil }
 
 func (l *inquiry) find(r campaign.Result, fits func(*symptom.Symptom) bool) *symptom.Symptom {
 	for i := 0; r.Summary != nil && i < len(r.Summary.Symptoms); i++ {
@@ -103,9 +110,14 @@ func (l *inquiry) find(r campaign.Result, fits func(*symptom.Symptom) bool) *sym
 
 // try carries out a scenario, with a trace.
 func (l *inquiry) try(s scenarios.Scenario) *run {
-	traced := s
-	traced.Timing.Trace = true
-	r := l.Run(campaign.Job{Scenario: &traced, Fleeting: true})
+	s.Timing.Trace = true
+	return l.read(l.Run(campaign.Job{Scenario: &s, Fleeting: true}))
+}
+
+// read returns what an experiment keeps of a traced run.
+func (l *inquiry) read(r campaign.Result) *run {
+	s := *r.Scenario
+	s.Timing.Trace = false
 	tried := &run{scenario: s, symptom: l.signIn(r), exact: l.symptomIn(r) != nil}
 	if r.Summary == nil {
 		return tried
@@ -123,7 +135,7 @@ func (l *inquiry) try(s scenarios.Scenario) *run {
 			tried.answered = c.Ops[0].Return
 		}
 	}
-	tried.judged = tried.symptom != nil || probe.Bug{Symptom: l.bug, Checks: []string{l.bug.Check}}.In(r.Summary).Outcome != bisect.Unknown
+	tried.judged = tried.symptom != nil || probe.Bug{Symptom: l.Bug, Checks: []string{l.Bug.Check}}.In(r.Summary).Outcome != bisect.Unknown
 	if trace, err := cause.ReadTrace(tried.dir); err == nil && trace != nil { // without one, there are only fewer candidates
 		tried.trace = *trace
 	}
@@ -153,37 +165,61 @@ func (l *inquiry) reproduce(s scenarios.Scenario) *run {
 		if r := l.try(s); r.exact {
 			return r
 		}
-		s.Seed = l.freshSeed()
+		s.Seed = l.NextSeed()
 	}
 	return nil
 }
 
-func (l *inquiry) freshSeed() uint64 {
-	l.seeds++
-	return l.seeds
-}
-
 // arm is one side of an experiment: runs that differ only in their seeds.
 type arm struct {
-	probe.Rate
-	scenario   scenarios.Scenario
+	experiment.Sample
 	shown      *run // one with the violation, if possible with its own symptom; nil = there is none
 	last       *run // that has a verdict
-	unjudged   int
 	footprints []footprint
 }
 
+// armOf returns an arm with other seeds of a scenario. If the scenario branches, only its branch gets them.
+func (l *inquiry) armOf(s scenarios.Scenario) *arm {
+	a := &arm{}
+	a.Scenario = s
+	a.Reseed = func(s *scenarios.Scenario, seed uint64) {
+		s.Timing.Trace = true
+		if s.Timing.Branch.At > 0 {
+			s.Timing.Branch.Seed = seed
+		} else {
+			s.Seed = seed
+		}
+	}
+	a.Judge = func(r campaign.Result) experiment.Outcome { return a.add(l.read(r)) }
+	return a
+}
+
+// add keeps what an arm needs of a run, and returns the run's outcome.
+func (a *arm) add(r *run) experiment.Outcome {
+	if !r.judged {
+		return experiment.Undecided
+	}
+	a.footprints, a.last = append(a.footprints, r.footprints...), r
+	if r.symptom == nil {
+		return experiment.Passed
+	}
+	if r.exact || a.shown == nil {
+		a.shown = r
+	}
+	return experiment.Failed
+}
+
 // seedsOf returns an arm with other seeds of a scenario, and with some disturbances.
-func seedsOf(s scenarios.Scenario, d scenarios.Disturbances) *arm {
+func (l *inquiry) seedsOf(s scenarios.Scenario, d scenarios.Disturbances) *arm {
 	s.Timing = scenarios.Timing{Disturbances: d}
-	return &arm{scenario: s}
+	return l.armOf(s)
 }
 
 // branchesOf returns an arm whose runs repeat one up to a moment, and go on with some disturbances.
-func branchesOf(r *run, at time.Duration, d scenarios.Disturbances) *arm {
+func (l *inquiry) branchesOf(r *run, at time.Duration, d scenarios.Disturbances) *arm {
 	s := r.scenario
 	s.Timing.Branch = scenarios.Branch{At: max(time.Millisecond, at+r.loadStart()), Disturbances: d}
-	return &arm{scenario: s}
+	return l.armOf(s)
 }
 
 // loadStart returns how long after the start of the simulation the load began.
@@ -196,44 +232,12 @@ func (r *run) stackOf(p cause.Paused) cause.Stack {
 	return r.trace.StackAt(p.Place, p.Member, p.At, "pausing")
 }
 
-// mostUnjudged is after how many runs without a verdict an arm gets no more.
-const mostUnjudged = 4
-
 // fill gives an arm runs until it has so many, and returns it.
 func (l *inquiry) fill(a *arm, runs int) *arm {
-	for a.Runs < runs && a.unjudged < mostUnjudged && l.more() {
-		s := a.scenario
-		if s.Timing.Branch.At > 0 {
-			s.Timing.Branch.Seed = l.freshSeed()
-		} else {
-			s.Seed = l.freshSeed()
-		}
-		r := l.try(s)
-		if !r.judged {
-			a.unjudged++
-			continue
-		}
-		a.footprints = append(a.footprints, r.footprints...)
-		a.Add(r.symptom != nil)
-		a.last = r
-		if r.exact || r.symptom != nil && a.shown == nil {
-			a.shown = r
-		}
-	}
+	l.Fill(&a.Sample, runs)
 	return a
 }
 
 func trial(r probe.Rate, of string) cause.Trial {
 	return cause.Trial{Shown: r.Shown, Runs: r.Runs, Of: of}
 }
-
-func share(r probe.Rate) float64 { return float64(r.Shown) / float64(max(1, r.Runs)) }
-
-// convincing is the chance below which a difference between two arms counts as real.
-const convincing = .05
-
-// likelier reports whether the violation is convincingly more common in one arm than in another.
-func likelier(with, without probe.Rate) bool { return chanceOfLead(with, without) <= convincing }
-
-// chanceOfLead is a trifle less than the exact chance, so that rounding doesn't decide about a chance of exactly 1 in 20.
-func chanceOfLead(with, without probe.Rate) float64 { return with.ChanceOfLead(without) - 1e-9 }

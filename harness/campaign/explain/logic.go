@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
@@ -17,20 +18,14 @@ func (l *inquiry) studyLogic(plain *arm) []cause.Claim {
 	if plain == nil || len(plain.footprints) == 0 {
 		return nil
 	}
-	requests, faults := plain.scenario.Load.Requests, plain.scenario.Faults.At
-	if parts := len(requests) + len(faults); len(requests) < 2 || parts > mostParts {
+	neighbors := reduce.CaseOf(&plain.Scenario).WithoutEachPart()
+	if len(neighbors) == 0 || len(neighbors) > mostParts {
 		return nil
 	}
 	l.extend(.2)
 	var misses []footprint
-	for i := range len(requests) + len(faults) {
-		s := plain.scenario
-		if i < len(requests) {
-			s.Load.Requests = slices.Delete(slices.Clone(requests), i, i+1)
-		} else {
-			s.Faults.At = slices.Delete(slices.Clone(faults), i-len(requests), i-len(requests)+1)
-		}
-		if near := l.fill(&arm{scenario: s}, 2); near.Shown == 0 {
+	for _, c := range neighbors {
+		if near := l.fill(l.armOf(*c.Build()), 2); near.Shown == 0 {
 			misses = append(misses, near.footprints...)
 		}
 	}
@@ -43,7 +38,7 @@ func (l *inquiry) studyLogic(plain *arm) []cause.Claim {
 // rareCode returns a claim for each function with code that all of some runs reach, and none of some others. If there are many, it only names
 // the rare branches in functions that the others reach, too. Whole functions mostly follow from those.
 func (l *inquiry) rareCode(shown, misses []footprint) []cause.Claim {
-	with, without := l.code.Tally(nil), l.code.Tally(nil)
+	with, without := l.Code.Tally(nil), l.Code.Tally(nil)
 	for _, r := range shown {
 		with.Add(r.blocks)
 	}
@@ -53,7 +48,7 @@ func (l *inquiry) rareCode(shown, misses []footprint) []cause.Claim {
 	var first []marker
 	reached, missed := probe.Rate{Shown: len(shown), Runs: len(shown)}, probe.Rate{Runs: len(misses)}
 	common, named := map[string]bool{}, map[string]bool{}
-	for i, b := range l.code.Blocks() {
+	for i, b := range l.Code.Blocks() {
 		common[b.Function] = common[b.Function] || without.Runs[i] > 0
 		if with.Runs[i] == len(shown) && without.Runs[i] == 0 && !named[b.Function] {
 			first, named[b.Function] = append(first, marker{Block: b, reached: reached, missed: missed}), true
@@ -63,5 +58,5 @@ func (l *inquiry) rareCode(shown, misses []footprint) []cause.Claim {
 		first = slices.DeleteFunc(first, func(m marker) bool { return !common[m.Function] })
 	}
 	slices.SortStableFunc(first, func(a, b marker) int { return cmp.Compare(a.File, b.File) })
-	return claimsOf(first, l.code, "Only the runs with all requests and faults reach %s. That code may cause the violation, or only follow from it.")
+	return claimsOf(first, l.Code, "Only the runs with all requests and faults reach %s. That code may cause the violation, or only follow from it.")
 }

@@ -3,9 +3,8 @@ package explain
 import (
 	"path/filepath"
 
-	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -16,7 +15,7 @@ const mostShrinkRuns = 20
 // which they still convincingly matter.
 func (l *inquiry) smaller(with, without *arm) (_, _ *arm) {
 	s := with.shown.scenario
-	if len(s.Load.Requests) > 0 {
+	if reduce.CaseOf(&s).Form().Literal {
 		return with, without
 	}
 	s = l.lighter(s)
@@ -26,8 +25,8 @@ func (l *inquiry) smaller(with, without *arm) (_, _ *arm) {
 		}
 		l.until += l.budget / 20
 		// A smaller scenario must not make it much harder to check a fix.
-		if small := l.fill(seedsOf(s, s.Timing.Disturbances), fewSeeds); share(small.Rate) >= share(with.Rate)*.6 {
-			if control := seedsOf(s, calm); l.confirm(small, control) {
+		if small := l.fill(l.seedsOf(s, s.Timing.Disturbances), fewSeeds); experiment.Share(small.Rate) >= experiment.Share(with.Rate)*.6 {
+			if control := l.seedsOf(s, calm); l.confirm(small, control) {
 				return small, control
 			}
 		}
@@ -38,15 +37,14 @@ func (l *inquiry) smaller(with, without *arm) (_, _ *arm) {
 // lighter returns a scenario with the fewest faults and the lightest load that still show the violation.
 func (l *inquiry) lighter(s scenarios.Scenario) scenarios.Scenario {
 	last := l.Runs + mostShrinkRuns
-	search := shrink.Search{
-		Lab: l.Lab, Scenario: s, Steps: harness.ExactSchedule(&s), Attempts: 1,
-		Shows: func(r campaign.Result) bool { return l.symptomIn(r) != nil },
-		More:  func() bool { return l.more() && l.Runs < last },
-	}
-	search.Faults()
-	search.Script()
-	search.Load()
-	return *search.Smallest()
+	r := l.reducerOf(reduce.Failure{Case: reduce.CaseOf(&s)})
+	r.More = func() bool { return l.more() && l.Runs < last }
+	r.Run(reduce.Faults, reduce.Load)
+	return *r.Best.Build()
+}
+
+func (l *inquiry) reducerOf(f reduce.Failure) *reduce.Reducer {
+	return &reduce.Reducer{Lab: l.Lab, Best: f, Match: l.symptomIn, More: l.more}
 }
 
 // listed returns the scenario with the shortest list of requests that shows the violation, or none.
@@ -58,8 +56,11 @@ func (l *inquiry) listed(s scenarios.Scenario) []scenarios.Scenario {
 	if !r.exact {
 		return nil
 	}
-	if list := shrink.Requests(l.Lab, filepath.Dir(filepath.Dir(r.dir)), r.dir, &s, r.symptom, l.more); list.Scenario != nil {
-		return []scenarios.Scenario{*list.Scenario}
+	reducer := l.reducerOf(reduce.Failure{Case: reduce.CaseOf(&s), Symptom: r.symptom, Run: r.dir})
+	reducer.Root = filepath.Dir(filepath.Dir(r.dir))
+	reducer.Run(reduce.Requests)
+	if reducer.List == nil || reducer.List.Scenario == nil {
+		return nil
 	}
-	return nil
+	return []scenarios.Scenario{*reducer.List.Scenario}
 }

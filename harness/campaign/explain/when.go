@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
@@ -50,7 +51,7 @@ func (l *inquiry) when(origin *run, base probe.Rate) *curve {
 	from, to := c.span()
 	// The runs that have led here were chosen for their results, so only new ones can confirm it.
 	c.before, c.after = c.confirmWith(l, origin, from, confirmations), c.confirmWith(l, origin, to, confirmations)
-	if likelier(c.after, c.before) {
+	if experiment.Likelier(c.after, c.before) {
 		c.decided = &cause.Span{From: from, To: to}
 	}
 	for _, at := range []time.Duration{c.first, c.moment(len(c.weights) - 1)} { // the ends of the plot
@@ -148,7 +149,7 @@ func (c *curve) probe(l *inquiry, origin *run, at time.Duration, base probe.Rate
 		return
 	}
 	for i := range c.weights {
-		likely := max(unlikelyBefore, share(base))
+		likely := max(unlikelyBefore, experiment.Share(base))
 		if c.moment(i) <= at {
 			likely = likelyAfter
 		}
@@ -161,7 +162,7 @@ func (c *curve) probe(l *inquiry, origin *run, at time.Duration, base probe.Rate
 
 // confirmWith carries out some more runs from a moment, and returns the rate of these alone.
 func (c *curve) confirmWith(l *inquiry, origin *run, at time.Duration, runs int) probe.Rate {
-	a := cmp.Or(c.arms[at], branchesOf(origin, at, calm))
+	a := cmp.Or(c.arms[at], l.branchesOf(origin, at, calm))
 	had := a.Rate
 	c.arms[at] = l.fill(a, had.Runs+runs)
 	return probe.Rate{Shown: a.Shown - had.Shown, Runs: a.Runs - had.Runs}

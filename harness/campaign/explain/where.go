@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 )
@@ -34,7 +36,13 @@ const (
 func (l *inquiry) studyTiming(origin *run, crashLocated bool) timing {
 	l.since = l.Spent
 	l.allow(.25)
-	base := l.fill(seedsOf(origin.scenario, calm), fewSeeds)
+	if l.Reproducer != nil {
+		reliable := l.fill(l.seedsOf(*l.Reproducer, calm), fewSeeds)
+		if reliable.Shown >= fewSeeds/2 {
+			return l.withoutTiming(origin, reliable)
+		}
+	}
+	base := l.fill(l.seedsOf(origin.scenario, calm), fewSeeds)
 	if base.Shown >= fewSeeds/2 {
 		return l.withoutTiming(origin, base)
 	}
@@ -69,7 +77,7 @@ func (l *inquiry) withoutTiming(origin *run, base *arm) timing {
 	if base.Shown == base.Runs {
 		t.plain = base
 	}
-	if t.plain != nil && base.Runs >= fewSeeds && len(origin.faults) == 0 && len(origin.scenario.Load.Requests) > 0 {
+	if t.plain != nil && base.Runs >= fewSeeds && len(origin.faults) == 0 && reduce.CaseOf(&origin.scenario).Form().Literal {
 		says = "Timing plays no part: the violation follows from the requests alone."
 	}
 	if len(origin.faults) > 0 { // a fault may pause a member, or hold back messages
@@ -83,7 +91,7 @@ func (l *inquiry) withoutTiming(origin *run, base *arm) timing {
 // in place, so this shows it far more often than other seeds would. It returns the suspects in the order of their results.
 func (l *inquiry) screen(origin *run, suspects []suspect) []suspect {
 	for i := range suspects {
-		suspects[i].hits = l.fill(branchesOf(origin, suspects[i].from, only(suspects[i])), 2).Shown
+		suspects[i].hits = l.fill(l.branchesOf(origin, suspects[i].from, only(suspects[i])), 2).Shown
 	}
 	slices.SortStableFunc(suspects, func(a, b suspect) int { return cmp.Compare(b.hits, a.hits) })
 	return suspects
@@ -92,14 +100,14 @@ func (l *inquiry) screen(origin *run, suspects []suspect) []suspect {
 // likeliest returns the one or two suspects with which other seeds show the violation most often, and a new arm for them. It returns nil if
 // none seems to beat the base.
 func (l *inquiry) likeliest(origin *run, suspects []suspect, base *arm) (best []suspect, _ *arm) {
-	bestShare := share(base.Rate)
+	bestShare := experiment.Share(base.Rate)
 	try := func(some ...suspect) (enough bool) {
-		a := l.fill(seedsOf(origin.scenario, only(some...)), fewSeeds/2)
+		a := l.fill(l.seedsOf(origin.scenario, only(some...)), fewSeeds/2)
 		if a.Shown > 0 || some[0].hits > 0 {
 			l.fill(a, fewSeeds)
 		}
-		if a.Runs >= fewSeeds/2 && share(a.Rate) > bestShare {
-			best, bestShare = some, share(a.Rate)
+		if a.Runs >= fewSeeds/2 && experiment.Share(a.Rate) > bestShare {
+			best, bestShare = some, experiment.Share(a.Rate)
 		}
 		return bestShare >= .8
 	}
@@ -114,22 +122,12 @@ func (l *inquiry) likeliest(origin *run, suspects []suspect, base *arm) (best []
 		_ = slices.ContainsFunc(suspects[1:min(len(suspects), 1+mostPairs)], func(s suspect) bool { return try(suspects[0], s) })
 	}
 	// The best of many tries looks better than it is, so the claim gets seeds of its own.
-	return best, seedsOf(origin.scenario, only(best...))
+	return best, l.seedsOf(origin.scenario, only(best...))
 }
 
 // confirm reports whether the violation is likelier in one arm than in another. If that is close, both get more seeds.
 func (l *inquiry) confirm(with, without *arm) bool {
-	for _, seeds := range []int{fewSeeds, someSeeds, manySeeds} {
-		l.fill(with, seeds)
-		if with.Runs >= someSeeds && share(with.Rate) <= share(without.Rate) {
-			return false
-		}
-		// There are three looks, so each of the early ones must be clearer.
-		if chance := chanceOfLead(with.Rate, l.fill(without, seeds).Rate); chance <= convincing/3 {
-			return true
-		}
-	}
-	return likelier(with.Rate, without.Rate)
+	return l.Compare(&with.Sample, &without.Sample, fewSeeds, someSeeds, manySeeds)
 }
 
 // located makes the claims about disturbances that a violation needs. They are about a new run, which has those disturbances and no others.
@@ -147,7 +145,7 @@ func (l *inquiry) located(needed []suspect, with, without *arm) timing {
 			Trials: []cause.Trial{trial(with.Rate, "seeds with "+s.noun()), trial(without.Rate, "without")},
 		}
 		if len(needed) > 1 {
-			alone := l.fill(seedsOf(with.scenario, only(needed[1-i])), fewSeeds)
+			alone := l.fill(l.seedsOf(with.Scenario, only(needed[1-i])), fewSeeds)
 			claim.Says = fmt.Sprintf("This is one of two disturbances that together make the violation much likelier: %s.", s)
 			claim.Trials = []cause.Trial{trial(with.Rate, "seeds with both"), trial(alone.Rate, "with only the other"), trial(without.Rate, "with neither")}
 		}
@@ -177,7 +175,7 @@ func (l *inquiry) alsoProvokedBy(needed []suspect, with, without *arm) (suspect,
 	l.extend(.15)
 	for _, kind := range []cause.Kind{cause.SlowSync, cause.Late} {
 		other := suspect{kind: kind, length: needed[0].length}
-		if a := l.fill(seedsOf(with.scenario, only(other)), fewSeeds); a.Shown >= 2 && share(a.Rate) >= share(with.Rate)/2 && share(a.Rate) > share(without.Rate) {
+		if a := l.fill(l.seedsOf(with.Scenario, only(other)), fewSeeds); a.Shown >= 2 && experiment.Share(a.Rate) >= experiment.Share(with.Rate)/2 && experiment.Share(a.Rate) > experiment.Share(without.Rate) {
 			return other, a
 		}
 	}

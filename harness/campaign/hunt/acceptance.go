@@ -9,7 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
-	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
+	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
@@ -118,7 +118,7 @@ func (f *Finding) proposal(store string) *accepted.Entry {
 		return e
 	}
 	for _, setting := range slices.Concat(f.Takes.Settings, f.Takes.Limits) {
-		if name, _, _ := strings.Cut(setting, "="); name != shrink.Varied {
+		if name, _, _ := strings.Cut(setting, "="); name != settings.Varied {
 			e.Settings = append(e.Settings, name)
 		}
 	}

@@ -21,7 +21,7 @@ func TestUndecidedRunsWithoutAnUnknownCheck(t *testing.T) {
 func TestAStormCountsAsAFault(t *testing.T) {
 	for _, withFault := range []counts{nil, {"storm": 1}} {
 		h := &Hunt{state: &State{Runs: 1, Passed: 1, WithFault: withFault}}
-		h.space = &Space{Base: scenarios.Default(), Faults: []nemesis.Fault{{Name: "kill"}}}
+		h.opts.Space = &Space{Base: scenarios.Default(), Faults: []nemesis.Fault{{Name: "kill"}}}
 		if gaps := untested(h.coverage()); (len(gaps) > 0) != (withFault == nil) {
 			t.Errorf("after the faults %v, the gaps are %q", withFault, gaps)
 		}

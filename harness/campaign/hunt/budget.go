@@ -26,7 +26,7 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 	}
 	s := h.state
 	for _, familiar := range []bool{false, true} {
-		for _, f := range s.open() {
+		for _, f := range unratedFirst(s.open()) {
 			if h.familiar(f) != familiar {
 				continue
 			}
@@ -42,12 +42,20 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 	return nil, campaign.Job{}
 }
 
+// unratedFirst moves the findings to the front whose failure rate nobody has looked at. Without one, their files can't confirm a fix.
+// A finding that is urgent keeps its place.
+func unratedFirst(findings []*Finding) []*Finding {
+	rank := func(f *Finding) int { return slices.Index([]bool{f.urgent || f.Seeds < 2 && !f.Shrunk, true}, true) }
+	slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(rank(a), rank(b)) })
+	return findings
+}
+
 // studiesInShare reports whether findings may have another run. They get as much time as the search. Side by side, they get one run for
 // every two of the search instead, because times are only known when runs have ended. Until every kind of fault has had its turn,
 // they get much less.
 func (h *Hunt) studiesInShare() bool {
 	share := 1.0
-	if len(h.untriedFaults()) > 0 {
+	if len(h.search.UntriedFaults()) > 0 {
 		share = earlyShare
 	}
 	if !h.opts.SideBySide {
@@ -121,7 +129,7 @@ func (h *Hunt) nextAffordable() (campaign.Job, bool) {
 		}
 		h.begun--
 		h.passedOver, h.unbuilt = h.passedOver+1, union(h.unbuilt, programs)
-		h.ended(campaign.Result{Job: job, Interrupted: true})
+		h.search.Forget(job.Scenario)
 	}
 }
 

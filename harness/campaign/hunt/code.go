@@ -4,13 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 )
 
@@ -41,20 +38,6 @@ func (s Store) tally(h *State, code *coverage.Code) (*coverage.Tally, error) {
 		return nil, err
 	}
 	return code.Tally(profile), nil
-}
-
-// countCode adds what a run has reached, and returns the functions that it has entered.
-func (h *Hunt) countCode(r campaign.Result) (entered []string) {
-	if h.tally == nil || r.Summary == nil {
-		return nil
-	}
-	counters, _ := os.ReadFile(h.opts.Store.fileOf(r.Summary.Meta.Run, simulation.CountersFile)) // missing if no member started
-	reached := h.tally.Reached(counters)
-	h.tally.Add(reached)
-	h.lastReached = reached
-	h.noteReach(r, reached)
-	h.corpus.entered, h.corpus.total = h.tally.Entered(), h.state.Runs
-	return slices.Compact(slices.Sorted(slices.Values(h.tally.Rare(reached, math.MaxInt))))
 }
 
 // saveCode writes the files. It returns nil if the server has no counters.

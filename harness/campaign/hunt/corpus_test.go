@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,7 +23,7 @@ import (
 
 // huntWithCorpus carries out a hunt in a server that has some functions. Every run enters "serve", and a run with a fault enters the function
 // with the fault's name.
-func huntWithCorpus(t *testing.T, dir, binaryName string, functions []string, runs int) (h *Hunt, ran []*scenarios.Scenario, text string) {
+func huntWithCorpus(t *testing.T, dir, binaryName string, functions []string, runs int) (ran []*scenarios.Scenario, text string) {
 	t.Helper()
 	var description strings.Builder
 	for i, name := range functions {
@@ -36,10 +35,10 @@ func huntWithCorpus(t *testing.T, dir, binaryName string, functions []string, ru
 	}
 	sp, root := wholeSpace(), t.TempDir()
 	sp.Corpus, sp.Base.Target.Binary, sp.Base.Target.Args = dir, binaryName, map[string]string{"log-outputs": binaryName + ".log"}
-	if h, err = Open(Options{Space: sp, Store: Store{Root: root}, Simulated: true, Code: code, Seed: uint64(runs), Runs: runs, Verbose: true}); err != nil {
+	h, err := Open(Options{Space: sp, Store: Store{Root: root}, Simulated: true, Code: code, Seed: uint64(runs), Runs: runs, Verbose: true})
+	if err != nil {
 		t.Fatal(err)
 	}
-	h.corpus.runs = slices.DeleteFunc(h.corpus.runs, func(run *source) bool { return !h.corpus.saved[run.name] }) // the built-in ones
 	o, err := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
 		var counters []byte
 		for i, name := range functions {
@@ -54,13 +53,13 @@ func huntWithCorpus(t *testing.T, dir, binaryName string, functions []string, ru
 	if err != nil || o.Problem != nil {
 		t.Fatal(err, o.Problem)
 	}
-	return h, ran, o.Text
+	return ran, o.Text
 }
 
 func TestAHuntRemembersWhatReachedRareCode(t *testing.T) {
 	tier.Slow(t, "it carries out whole hunts")
 	dir := t.TempDir()
-	_, _, text := huntWithCorpus(t, dir, "/first/build", []string{"serve", "quota", "remove", "defrag"}, 80)
+	_, text := huntWithCorpus(t, dir, "/first/build", []string{"serve", "quota", "remove", "defrag"}, 80)
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
 	if len(files) == 0 || len(files) > 3 || !strings.Contains(text, dir+" has ") {
 		t.Fatalf("the corpus has the files %v\n%s", files, text)
@@ -70,22 +69,6 @@ func TestAHuntRemembersWhatReachedRareCode(t *testing.T) {
 		if _, err := scenarios.Parse(file, data, harness.Names()); err != nil || strings.Contains(string(data), "first/build") || strings.Contains(string(data), " serve") {
 			t.Errorf("%s isn't a scenario, or names the build or a common function: %v\n%s", file, err, data)
 		}
-	}
-
-	// Another build has lost a function, and has the others at other places.
-	h, _, _ := huntWithCorpus(t, dir, "/second/build", []string{"added", "remove", "quota", "serve"}, 2) // the first run shows the version
-	for _, fault := range []string{"quota", "remove"} {
-		runs := h.corpus.reaching("example.com/kv." + fault)
-		if len(runs) == 0 {
-			t.Fatalf("no run has reached %s", fault)
-		}
-		s := h.space.grow(diceOf(1, 1), runs[0])
-		if s == nil || !has(h.space.finish(s), fault) || !valid(&s.Scenario) || s.Target.Binary != "/second/build" {
-			t.Errorf("the run for %s can't be repeated with the second build:\n%s", fault, runs[0].first.Brief())
-		}
-	}
-	if runs := h.corpus.reaching("example.com/kv.serve"); len(runs) > 2 { // apart from the new ones
-		t.Errorf("%d runs are listed for a function that every run enters", len(runs))
 	}
 }
 
@@ -100,7 +83,7 @@ func TestAHuntStartsFromItsCorpus(t *testing.T) {
 		"kept-1.yaml": "version: 1\nseed: 77\nload: { duration: 3s, rate: 50/s }\nhunt: { reached: [example.com/kv " + strings.Join(functions[1:], " ") + "] }",
 		"kept-2.yaml": "version: 1\nfield-of-a-later-release: true",
 	})
-	_, ran, _ := huntWithCorpus(t, dir, "", functions, 30)
+	ran, _ := huntWithCorpus(t, dir, "", functions, 30)
 	repeats := slices.DeleteFunc(slices.Clone(ran), func(s *scenarios.Scenario) bool { return s.Seed != 77 })
 	if _, err := os.Stat(filepath.Join(dir, "kept-2.yaml")); ran[0].Seed != 77 || len(repeats) > 10 || err != nil {
 		t.Errorf("the first run has the seed %d, and %d of 30 repeat that of the corpus; the file of a later release: %v", ran[0].Seed, len(repeats), err)
@@ -125,7 +108,7 @@ func TestSeedsOfTheUser(t *testing.T) {
 		"impossible.yaml": "version: 1\nhunt: { needs: [damage] }",
 		"notes.txt":       "This isn't a seed.",
 	})
-	_, ran, text := huntWithCorpus(t, dir, "", []string{"serve"}, 25)
+	ran, text := huntWithCorpus(t, dir, "", []string{"serve"}, 25)
 	var kinds []string
 	for _, s := range ran {
 		if steps := s.Faults.At; s.Load.Keys.KeySize == 77 && len(steps) == 2 && steps[1].Do == "stop" && steps[0].Target == steps[1].Target && steps[1].T >= 3*time.Second {
@@ -134,23 +117,6 @@ func TestSeedsOfTheUser(t *testing.T) {
 	}
 	if len(kinds) < 2 || !strings.Contains(text, "2 seed files of yours; not tried: impossible") {
 		t.Errorf("the seed gave %q\n%s", kinds, text)
-	}
-}
-
-func TestTheSeedOfTheManual(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/HUNT.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, text, _ := strings.Cut(string(page), "### Seed files")
-	_, text, _ = strings.Cut(text, "```yaml\n")
-	text, _, _ = strings.Cut(text, "```")
-	sp := wholeSpace()
-	sp.Corpus = t.TempDir()
-	writeFiles(t, sp.Corpus, map[string]string{"mine.yaml": text})
-	h := drawing(t, 1, sp)
-	if s := h.space.grow(diceOf(1, 1), h.seeds[len(h.seeds)-1]); s == nil || !valid(h.space.finish(s)) || len(s.steps) != 3 || s.steps[1].On == "" {
-		t.Errorf("got %+v", s)
 	}
 }
 
@@ -171,20 +137,6 @@ func TestAWrongSeedIsRefused(t *testing.T) {
 		_, err := Open(Options{Space: sp, Store: Store{Root: t.TempDir()}})
 		if e, is := errors.AsType[*campaign.Error](err); !is || e.Exit != reports.ExitUsage || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", text, err, want)
-		}
-	}
-}
-
-func TestTheBuiltInCorpus(t *testing.T) {
-	h, err := Open(Options{Space: wholeSpace(), Store: Store{Root: t.TempDir()}, Simulated: true})
-	files, _ := fs.Glob(builtIn, "corpus/etcd/*")
-	if err != nil || len(h.corpus.runs) != len(files) {
-		t.Fatalf("%d of %d files were read: %v", len(h.corpus.runs), len(files), err)
-	}
-	h.space.version, h.space.described = "3.7.3", nil
-	for _, run := range h.corpus.runs {
-		if s := h.space.grow(diceOf(1, 1), run); s == nil || !valid(h.space.finish(s)) || len(run.reached) == 0 {
-			t.Errorf("%s can't be run, or has reached nothing", run.name)
 		}
 	}
 }

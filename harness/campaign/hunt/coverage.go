@@ -95,9 +95,9 @@ func (h *Hunt) ownCoverage() []history.Coverage {
 	all = append(all,
 		history.Coverage{Name: "passed-runs", Needed: 1, Got: s.Passed, Gap: "no run has passed"},
 		history.Coverage{Name: "decided-runs", Needed: s.Runs/2 + 1, Got: decided, Gap: "at least half of the runs have no verdict"})
-	lacks(s.onlySingleMembers(), "clusters", "no cluster of several members has started")
+	lacks(s.OnlySingleMembers(), "clusters", "no cluster of several members has started")
 	lacks(s.Change != nil && s.Change.Untested(), "changed-lines", "none of its lines are known to have run")
-	lacks(s.Change != nil && h.noFaultStruck() || len(h.space.Base.Faults.Random) > 0 && h.ranWithoutFaults(), "faults", "no fault has taken effect")
+	lacks(s.Change != nil && h.noFaultStruck() || len(h.opts.Space.Base.Faults.Random) > 0 && h.ranWithoutFaults(), "faults", "no fault has taken effect")
 	lacks(h.opts.SameAnswers && s.Programs.WithBase == 0, "compared-answers", "no answers were compared with those of the base")
 	lacks(h.opts.SameAnswers && s.Programs.Open > 0, "confirmed-answers", "an answer seems to differ, and no time was left to confirm that")
 	if h.ranWithoutFaults() && !s.violated() {

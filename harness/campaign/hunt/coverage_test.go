@@ -27,7 +27,7 @@ func TestCoverageOfRuns(t *testing.T) {
 		"only optional": {[]history.Coverage{optional, optional, optional}, "", true},
 	} {
 		h := &Hunt{state: &State{Runs: 10, Passed: 6, WithFault: counts{"storm": len(c.runs)}}}
-		h.space = &Space{Base: scenarios.Default()}
+		h.opts.Space = &Space{Base: scenarios.Default()}
 		for _, entry := range c.runs {
 			h.state.countCoverage([]history.Coverage{entry, entry})
 		}

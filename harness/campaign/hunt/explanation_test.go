@@ -30,7 +30,7 @@ func TestFindingsAreShownAndThenExplained(t *testing.T) {
 			t.Errorf("finding %d has the cause %v, and this text:\n%s", f.Number, f.Cause, issue)
 		}
 	}
-	if !strings.Contains(o.Text, "(6 of 6 seeds with it, 0 of 6 without)") || strings.Contains(o.Text, "continue") {
+	if !strings.Contains(o.Text, "(6 of 6 seeds with it, 0 of 3 without)") || strings.Contains(o.Text, "continue") {
 		t.Errorf("the result lacks the experiments, or leaves something to do:\n%s", o.Text)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/reports"
 )
@@ -36,8 +37,11 @@ type Finding struct {
 	elusive bool          // too few runs of its first scenario show it to tell whether a change is to blame
 	study   *lab.Session  // nil = it hasn't begun in this call
 	took    time.Duration // the run from which the study starts; 0 = not known
-	// first is the summary of that run, if it had a storm and was carried out in this call.
+	// first is the summary of that run, if it was carried out in this call.
 	first *reports.Summary
+	// encoded is the last result of fileText, and encodedFor is what that was made from.
+	encoded    []byte
+	encodedFor string
 }
 
 // unfinished reports whether a study could add to the finding.
@@ -45,6 +49,29 @@ func (f *Finding) unfinished(simulated bool) bool { return f.Trouble == nil && f
 
 // dismissed reports whether the finding needs no attention.
 func (f *Finding) dismissed() bool { return f.Blame.Passes() || f.Blame == nil && f.Accepted != nil }
+
+// fileText returns the content of the finding's file: a regression test, or only the scenario if it isn't a violation.
+func (f *Finding) fileText(simulated bool) []byte {
+	key := fmt.Sprint(f.Title, f.Scenario, f.Reproducer, f.Rate(), f.Variants, len(f.OtherSymptoms))
+	if key == f.encodedFor { // the hunt saves all findings after every run
+		return f.encoded
+	}
+	f.encodedFor, f.encoded = key, []byte(f.Scenario)
+	test, err := f.RegressionTest(simulated)
+	if err == nil && f.Trouble == nil {
+		f.encoded = regression.Encode(test)
+	}
+	return f.encoded
+}
+
+// describeTest says what the finding's regression test is worth.
+func (f *Finding) describeTest() string {
+	test, err := f.RegressionTest(false)
+	if err != nil {
+		return "its scenario can't be read"
+	}
+	return regression.Describe(test)
+}
 
 func inCommon[T comparable](a, b []T) (n int) {
 	for _, item := range a {

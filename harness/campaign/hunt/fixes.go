@@ -44,7 +44,7 @@ func (h *Hunt) findFixes(l *lab.Lab) {
 			}
 			tried = append(tried, entry.Title)
 			s := f.Spelled(h.storeProfile())
-			gate.BuildOf(h.space.Base.Target)(&s.Target)
+			gate.BuildOf(h.opts.Space.Base.Target)(&s.Target)
 			blame := h.opts.Gate.Fixes(l, s, h.opts.Gate.About(f.Symptom), h.inTime(1))
 			if blame != nil {
 				report.Fixed = append(report.Fixed, gate.Fix{Title: entry.Title, Blame: blame})

@@ -32,6 +32,9 @@ const (
 
 // countFloods looks for such an error in a run without a violation.
 func (h *Hunt) countFloods(r campaign.Result) {
+	if r.Summary == nil {
+		return
+	}
 	worst, most := "", floodLines-1
 	for _, node := range r.Summary.Meta.Nodes {
 		for _, name := range traffic.LogNames {

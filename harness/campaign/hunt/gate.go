@@ -89,8 +89,9 @@ func (h *Hunt) compare(l *lab.Lab, f *Finding) {
 	}
 	// Counts are about one scenario, so they begin again with a better one.
 	improve := func(experiment func(*lab.Lab, *study.Case, study.Options)) {
-		before := f.Scenario
-		if experiment(l, &f.Case, h.studyOptions(f, h.share(1.0/3, 0))); f.Scenario != before {
+		before := f.Scenario + f.Reproducer
+		experiment(l, &f.Case, h.studyOptions(f, h.share(1.0/3, 0)))
+		if f.Scenario+f.Reproducer != before {
 			h.beginComparison(f)
 		}
 	}

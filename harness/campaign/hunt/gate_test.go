@@ -64,7 +64,6 @@ func (p *madeUpPair) hunt(t *testing.T, opts Options) (*Hunt, campaign.Outcome) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.corpus.runs = nil
 	ctx, end := context.WithCancel(t.Context())
 	defer end()
 	run := func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {

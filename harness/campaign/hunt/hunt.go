@@ -14,6 +14,8 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/generate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/answers"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -68,16 +70,21 @@ type Options struct {
 
 // Hunt tries one new scenario after the other. Up to half of its time goes to shrinking and explaining what it has found.
 type Hunt struct {
-	search
+	search  *generate.Search
+	tally   *coverage.Tally // nil = there is no Code
+	sites   []*gate.Site    // of the change
+	answers *answerCache
+	code    *Code // what the search has reached, once that is saved
+
 	begun       int // scenarios in this call
 	underWay    int // jobs of any kind
 	opts        Options
 	state       *State
 	others      []*State                         // the other hunts in the store
 	running     map[*scenarios.Scenario]*Finding // jobs that reduce or explain a finding
+	studied     *Finding                         // that the last of those jobs was for
 	spentBefore time.Duration                    // at the last result
 	failures    int                              // runs in a row that couldn't be carried out
-	unstarted   map[int]int                      // by the number of members: how many clusters didn't start in this call
 	budget      time.Duration                    // of this call; 0 = it has none
 	passedOver  int                              // scenarios whose programs there was no time to build
 	unbuilt     []string                         // those programs
@@ -103,7 +110,7 @@ func Open(opts Options) (_ *Hunt, err error) {
 		state.Build = ""
 	}
 	state.Untested = opts.Space.Untested
-	h := &Hunt{opts: opts, state: state, lock: lock, running: map[*scenarios.Scenario]*Finding{}, unstarted: map[int]int{}}
+	h := &Hunt{opts: opts, state: state, lock: lock, running: map[*scenarios.Scenario]*Finding{}}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err
 	}
@@ -140,6 +147,9 @@ func (h *Hunt) Progress() Progress {
 		if f.unfinished(h.opts.Simulated) {
 			p.Unfinished++
 		}
+		if f == h.studied && f.unfinished(h.opts.Simulated) {
+			p.Studied = f.Size()
+		}
 	}
 	return p
 }
@@ -160,7 +170,7 @@ func (h *Hunt) next() (campaign.Job, bool) {
 		return job, true
 	}
 	if f, job := h.nextForFinding(!more); f != nil {
-		h.running[job.Scenario] = f
+		h.running[job.Scenario], h.studied = f, f
 		return job, true
 	}
 	if !more {
@@ -199,14 +209,10 @@ func (h *Hunt) Record(r campaign.Result) error {
 	} else if c := h.comparisonOf(r); c != nil {
 		news = h.recordCompared(c, r)
 	} else if !r.Interrupted || r.Violated() {
-		if h.state.Searching += r.Took.Seconds(); isProgram(r) {
-			news, err = h.recordProgram(r)
-		} else {
-			news, err = h.recordNew(r)
-			news = append(news, h.learn(r)...)
-		}
+		h.state.Searching += r.Took.Seconds()
+		news, err = h.recordProposed(r)
 	}
-	h.ended(r)
+	h.search.Forget(r.Scenario)
 	if r.Summary != nil {
 		kept = append(kept, r.Summary.Meta.Run)
 	}
@@ -231,10 +237,41 @@ func (h *Hunt) countTime() {
 	h.spentBefore = now
 }
 
-// recordNew takes the run of a new scenario.
-func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
-	s := h.state
-	if s.Runs++; r.Exit() == reports.ExitPass {
+// recordProposed takes the run of a scenario that the search has proposed. If it has a transcript, its answers are compared, too.
+func (h *Hunt) recordProposed(r campaign.Result) (news []string, err error) {
+	proposed, transcript := r.Scenario, answers.Of(h.opts.Store.Root, r)
+	if len(transcript) > 0 {
+		r.Scenario = answers.Spelled(r.Scenario, r.Summary.Meta.Settings, transcript)
+	}
+	h.state.countRun(r)
+	if !r.Violated() {
+		h.fileTroubles(r)
+		h.countFloods(r)
+		err = h.recordUndecided(r)
+	} else {
+		h.failures = 0
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, seen := range h.symptomsOf(r) {
+		if f := h.file(seen, r); f != nil {
+			news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
+		}
+	}
+	learned, err := h.observe(proposed, r, r.Violated() && news == nil)
+	if len(transcript) > 0 {
+		h.compareAnswers(r, transcript)
+	}
+	return append(news, learned...), err
+}
+
+// countRun adds a run of the search to the hunt's figures.
+func (s *State) countRun(r campaign.Result) {
+	s.Runs++
+	s.countFaults(r)
+	s.countGoals(r)
+	if r.Exit() == reports.ExitPass {
 		s.Passed++
 	}
 	if sum := r.Summary; sum != nil {
@@ -248,30 +285,6 @@ func (h *Hunt) recordNew(r campaign.Result) (news []string, err error) {
 			s.Excused = verdict.AddExcused(s.Excused, e)
 		}
 	}
-	if err := h.observe(r); err != nil {
-		return nil, err
-	}
-	if s.countFaults(r); !r.Violated() {
-		h.fileTroubles(r)
-	}
-	if r.Violated() {
-		h.failures = 0
-	} else if err := h.recordUndecided(r); err != nil {
-		return nil, err
-	}
-	if r.Summary == nil {
-		return nil, nil
-	}
-	if !r.Violated() {
-		h.countFloods(r)
-	}
-	for _, seen := range h.symptomsOf(r) {
-		if f := h.file(seen, r); f != nil {
-			news = append(news, fmt.Sprintf("finding %d: %s", f.Number, f.Title))
-		}
-	}
-	h.judged(r, r.Violated() && news == nil)
-	return news, err
 }
 
 // frequentAfter is after how many runs a finding counts as frequent.
@@ -280,6 +293,9 @@ const frequentAfter = 3
 // symptomsOf returns those of a run that become findings. Wrong data after a crash or an outage usually has the same cause. But if that
 // is in many runs, it would hide every other bug that comes later in a run. A known bug's consequences are known, too.
 func (h *Hunt) symptomsOf(r campaign.Result) []symptom.Symptom {
+	if r.Summary == nil {
+		return nil
+	}
 	all := slices.Clone(r.Summary.Symptoms)
 	for _, seen := range r.Summary.Symptoms {
 		if seen.Behind == nil || seen.Known != nil {
@@ -356,7 +372,7 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 			h.state.promote(f)
 		}
 	}
-	err := h.concludeSearch()
+	err := h.saveSearch()
 	h.state.Notes, h.state.Coverage = h.details(), h.coverage()
 	o := h.outcome()
 	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())

@@ -10,14 +10,17 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/etcdprofile"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/generate"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
@@ -28,6 +31,15 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
+
+func TestMain(m *testing.M) {
+	generate.BuiltInCorpus = fstest.MapFS{}
+	os.Exit(m.Run())
+}
+
+func wholeSpace() *Space {
+	return &Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: append(Faults(), FaultsWithOtherPrograms()...), Profile: etcdprofile.Of, Cancels: true, Edges: true}
+}
 
 // bugs says what the checks find in a run of a scenario.
 type bugs func(*scenarios.Scenario) []checker.Result
@@ -102,7 +114,6 @@ func (x *hunting) open(seed uint64, runs int) *Hunt {
 	if err != nil {
 		x.t.Fatal(err)
 	}
-	h.corpus.runs = nil // so that renewing the built-in ones changes no test
 	return h
 }
 
@@ -152,7 +163,7 @@ func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
 		t.Errorf("%d runs are kept, %v", len(runs), err)
 	}
 	issue, err := os.ReadFile(x.store.path(h.state, h.state.Findings[0], ".md"))
-	if !strings.Contains(string(issue), "whitewater run finding.yaml --simulate") || !strings.Contains(string(issue), "\nseed: ") {
+	if !strings.Contains(string(issue), "whitewater run finding.yaml") || !strings.Contains(string(issue), "simulated: true") || !strings.Contains(string(issue), "\nseed: ") {
 		t.Errorf("%s, %v", issue, err)
 	}
 
@@ -296,19 +307,19 @@ func TestRetests(t *testing.T) {
 		seeds, exit  int
 		status, text string
 	}{
-		{"3.5.16", noBugs, 1, reports.ExitUnknown, statusUnsure, "with 1 seed; if it were still there, the chance of that would be 12 %"},
-		{"3.5.16", noBugs, 0, reports.ExitPass, statusGone, "with 3 seeds; if it were still there, the chance of that would be 0.83 %"},
-		{"3.5.13", always, 0, reports.ExitViolation, statusThere, "it is etcd 18089, fixed in 3.5.16: the same scenario passes on that release"},
+		{"3.5.16", noBugs, 1, reports.ExitUnknown, statusUnsure, "1 seed didn't have it, and 6 of 6 had it before; the chance of having missed it is 14 %"},
+		{"3.5.16", noBugs, 0, reports.ExitPass, statusGone, "7 seeds didn't have it, and 6 of 6 had it before; the chance of having missed it is 0.058 %"},
+		{"3.5.13", always, 0, reports.ExitViolation, statusThere, "known    etcd 18089, fixed in 3.5.16: the same scenario passes on that release"},
 	} {
 		retest, err := x.store.Retest(run)
 		if err != nil {
 			t.Fatal(err)
 		}
 		x.now = x.now.Add(time.Hour)
-		retest.Scenario, _ = f.Parse()
-		retest.Seeds, retest.Trial.Target, retest.Trial.At = c.seeds, "etcd "+c.version, x.now
+		retest.Simulated, retest.Tests[0].Simulated = true, true
+		retest.Tests[0].Seeds, retest.Trial.Target, retest.Trial.At = c.seeds, "etcd "+c.version, x.now
 		o := x.conduct(retest, c.version, c.found)
-		if o.Exit != c.exit || x.statuses()[0] != c.status || !strings.Contains(o.Text, c.text) || strings.Contains(o.Text, "it is") != (c.version == "3.5.13") {
+		if o.Exit != c.exit || x.statuses()[0] != c.status || !strings.Contains(o.Text, c.text) || strings.Contains(o.Text, "known ") != (c.version == "3.5.13") {
 			t.Errorf("%s: exit %d, %s\n%s", c.version, o.Exit, x.statuses(), o.Text)
 		}
 	}
@@ -373,7 +384,8 @@ func TestKnownBugKeepsItsQuickestRunUntilItIsShrunk(t *testing.T) {
 	bug, _ := known.Find("15656")
 	seen := symptom.Symptom{Known: new(bug.For("3.5.1"))}
 	run := func(id string, took time.Duration) campaign.Result {
-		return campaign.Result{Job: campaign.Job{Scenario: h.draw()}, Summary: &reports.Summary{Meta: history.Meta{Run: id}}, Took: took}
+		job, _ := h.nextScenario()
+		return campaign.Result{Job: job, Summary: &reports.Summary{Meta: history.Meta{Run: id}}, Took: took}
 	}
 	f := &Finding{}
 	f.beginWith(seen, run("slow", 9*time.Second))

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 )
 
 // What has become of a finding.
@@ -20,9 +21,6 @@ const (
 )
 
 var statusOrder = []string{statusNew, statusThere, statusUnsure, statusGone, statusAccepted}
-
-// goneBelow is the highest chance of having missed a finding at which it counts as gone.
-const goneBelow = .05
 
 // entry is a finding across hunts. Its Finding is that of the last hunt that showed it.
 type entry struct {
@@ -85,7 +83,7 @@ func (e *entry) judge(later []*State) {
 	switch chance := (probe.Rate{Shown: e.shown, Runs: e.runs}).ChanceOfMissing(missed); {
 	case missed > 0:
 		e.status, e.why = statusUnsure, fmt.Sprintf("none of %d runs of later hunts showed it, the last on %s; %s", missed, last, doubt(chance))
-		if chance <= goneBelow {
+		if chance <= regression.FixedBelow {
 			e.status = statusGone
 		}
 	case e.hunts > 1:

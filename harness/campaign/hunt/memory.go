@@ -49,7 +49,7 @@ func (f *Finding) sameKind(other *Finding) bool {
 func (h *Hunt) baseShowsEarlierFinding(l *lab.Lab, f *Finding) bool {
 	for _, other := range slices.Backward(h.others) {
 		for _, old := range other.Findings {
-			if other.Store != h.state.Store || !other.Simulated || old.Shown == 0 || !f.sameKind(old) {
+			if other.Store != h.state.Store || !other.Simulated || old.Shown == 0 || !old.Shrunk || !f.sameKind(old) {
 				continue
 			}
 			if _, unreadable := old.Parse(); unreadable == nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -113,9 +114,9 @@ func (f *Finding) mayCount(seen *symptom.Symptom) bool {
 // a kind that the hunt hasn't met. They have to be accounted for like those of the search. Lists of requests and
 // programs are left out, because shrinking may have made them senseless.
 func (h *Hunt) fileStrays(f *Finding, r campaign.Result) {
-	own, ran := h.space.Base.Target, r.Scenario.Target
+	own, ran := h.opts.Space.Base.Target, r.Scenario.Target
 	onChange := ran.Name == own.Name && ran.Binary == own.Binary && ran.Etcd == own.Etcd
-	if r.Summary == nil || !onChange || h.state.violated() || r.Scenario.Checker.Strict || len(r.Scenario.Load.Requests) > 0 || isProgram(r) {
+	if r.Summary == nil || !onChange || h.state.violated() || r.Scenario.Checker.Strict || reduce.CaseOf(r.Scenario).Form().Literal {
 		return
 	}
 	for _, seen := range r.Summary.Symptoms {

@@ -94,21 +94,15 @@ func (h *Hunt) stopComparisons() {
 	}
 }
 
-// recordProgram takes the first run of a program. It is judged like that of any scenario, and then compared.
-func (h *Hunt) recordProgram(r campaign.Result) (news []string, err error) {
-	own, p := answers.Of(h.opts.Store.Root, r), &h.state.Programs
-	if len(own) > 0 {
-		r.Scenario = answers.Spelled(r.Scenario, r.Summary.Meta.Settings, own)
-	}
-	if news, err = h.recordNew(r); err != nil || len(own) == 0 {
-		return news, err
-	}
+// compareAnswers starts the comparisons that follow the first run of a program.
+func (h *Hunt) compareAnswers(r campaign.Result, own program.Transcript) {
+	p := &h.state.Programs
 	p.Runs, p.Steps = p.Runs+1, p.Steps+len(own)
 	if r.Exit() == reports.ExitPass {
-		h.library.offer(r.Scenario, h.lastReached, h.opts.Build, own)
+		h.answers.put(r.Scenario, h.opts.Build, own)
 	}
 	if r.Violated() {
-		return news, nil
+		return
 	}
 	c, withTwin := &comparison{}, own.HasTwin() && (h.opts.Gate == nil || p.Runs%twinOneIn == 0)
 	c.Session = lab.Start(func(l *lab.Lab) {
@@ -126,12 +120,11 @@ func (h *Hunt) recordProgram(r campaign.Result) (news []string, err error) {
 	if !c.Done() {
 		h.comparisons = append(h.comparisons, c)
 	}
-	return news, nil
 }
 
 // sides returns those of a program and its twin.
 func (h *Hunt) sides(l *lab.Lab) *answers.Sides {
-	sides := &answers.Sides{Lab: l, Root: h.opts.Store.Root}
+	sides := &answers.Sides{Lab: l, Root: h.opts.Store.Root, Profile: h.storeProfile()}
 	sides.Known = func(kind string) bool { return h.state.Programs.Kinds[kindOn(sides, kind)] > 0 }
 	return sides
 }
@@ -150,7 +143,7 @@ func (h *Hunt) compareWithBase(c *comparison, l *lab.Lab, s *scenarios.Scenario,
 	if g.Fit != nil {
 		g.Fit(fitted)
 	}
-	other, refusal := unlessDifferent(sides, own, h.library.answers(s, h.state.Change.BaseBuild)), ""
+	other, refusal := unlessDifferent(sides, own, h.answers.get(s, h.state.Change.BaseBuild)), ""
 	if other == nil && maps.Equal(fitted.Target.Args, s.Target.Args) {
 		other, refusal = sides.Other(s)
 	}
@@ -165,7 +158,7 @@ func (h *Hunt) compareWithBase(c *comparison, l *lab.Lab, s *scenarios.Scenario,
 	}
 	if len(other) > 0 {
 		h.state.Programs.WithBase++
-		h.library.remember(s, h.state.Change.BaseBuild, other)
+		h.answers.put(s, h.state.Change.BaseBuild, other)
 		h.pursue(c, sides, s, own, other)
 	}
 }
@@ -257,8 +250,7 @@ func (h *Hunt) report(c *comparison, sides *answers.Sides, s *scenarios.Scenario
 	h.state.Programs.Kinds.add(c.pursuing)
 	settle := func(to *study.Case) {
 		if sure != nil {
-			to.Settle(*sure)
-			to.Seeds, to.Shown = timingsBefore+timingsAfter, timingsBefore+timingsAfter
+			to.Settle(r, &sides.Profile, *sure, timingsBefore+timingsAfter)
 		}
 	}
 	if sides.Base != nil {

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/generate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/answers"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/history"
@@ -105,7 +107,7 @@ func TestARestartMustNotShow(t *testing.T) {
 		t.Fatal(o.Text)
 	}
 	f := s.Findings[0]
-	if f.Title != "Maintenance changes an answer (delete deleted)" || f.Steps != 4 || !strings.Contains(f.TakesLine(), "the step kill") {
+	if f.Title != "Maintenance changes an answer (delete deleted)" || f.Steps != 4 || f.TakesLine() != "a kill; default settings" {
 		t.Errorf("%s\n%s", o.Text, f.Scenario)
 	}
 	entry := f.proposal(s.Store)
@@ -154,31 +156,37 @@ func TestALaterHuntHasTheProgramsAndTheirAnswers(t *testing.T) {
 		t.Fatal(err)
 	}
 	root := t.TempDir()
-	open := func() *library {
-		h := &Hunt{opts: Options{Store: Store{Root: root}, Code: code}}
-		h.space = &Space{Programs: AlsoPrograms, Corpus: root}
-		if err := h.openLibrary(); err != nil {
+	open := func(seed uint64) *Hunt {
+		sp := wholeSpace()
+		sp.Programs, sp.Corpus = AlsoPrograms, root
+		h, err := Open(Options{Space: sp, Store: Store{Root: root}, Code: code, Simulated: true, Seed: seed})
+		if err != nil {
 			t.Fatal(err)
 		}
-		return &h.library
+		t.Cleanup(func() { h.lock.Close() })
+		return h
 	}
-	first := open()
-	for i, blocks := range [][]int{{0}, {0}, {0, 1}} { // the second one reaches nothing new
+	first := open(1)
+	var programs []*scenarios.Scenario
+	for i, blocks := range [][]int{{0}, {0}, {1}} { // the second one reaches nothing new
 		step := program.Step{Verb: program.Wait, Wait: time.Duration(1+i) * time.Second}
 		reply := program.Reply{Answer: program.Refusal(step.String())}
-		transcript := program.Transcript{{Step: step, Replies: []program.Reply{reply}}}
-		first.offer(answers.With(scenarios.Default(), []program.Step{step}), blocks, "main", transcript)
+		s := answers.With(scenarios.Default(), []program.Step{step})
+		first.tally.Add(blocks)
+		first.search.Observe(&generate.Run{Result: campaign.Result{Job: campaign.Job{Scenario: s}, Summary: &reports.Summary{}}, Proposed: s, Blocks: blocks})
+		first.answers.put(s, "main", program.Transcript{{Step: step, Replies: []program.Reply{reply}}})
+		programs = append(programs, s)
 	}
-	if err := first.save(); err != nil {
+	if err := errors.Join(first.search.Save(), first.answers.save()); err != nil {
 		t.Fatal(err)
 	}
-	later, got := open(), []string(nil)
-	for s := later.nextKept(nil); s != nil; s = later.nextKept(nil) {
+	later, got := open(2).answers, []string(nil)
+	for _, s := range programs {
 		s.Seed, s.Target.Binary = 7, "a checkout"
-		if later.answers(s, "another build") != nil {
+		if later.get(s, "another build") != nil {
 			t.Error("the answers of one build are taken for those of another")
 		}
-		for _, e := range later.answers(s, "main") {
+		for _, e := range later.get(s, "main") {
 			got = append(got, e.Answer().Value(program.Error))
 		}
 	}

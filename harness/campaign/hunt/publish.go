@@ -57,7 +57,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 		if _, err := os.Stat(report); err == nil {
 			f.Report = report
 		} else { // the run was pruned, or is on another machine
-			f.Command = s.Program + " run " + f.Scenario + e.hunt.options()
+			f.Command = s.runFile(e.hunt, &e.Finding)
 		}
 		page.Findings = append(page.Findings, f)
 	}
@@ -97,6 +97,9 @@ func (e *entry) issue(steps []story.Step) string {
 	tested := escape.Markdown(strings.TrimSpace(e.hunt.Store + " " + e.hunt.Version))
 	fmt.Fprintf(&b, "# %s\n\n## What happened\n\nWhitewater's check %s found this in %s:\n", escape.Markdown(e.Title), escape.Code(e.Check), tested)
 	fence("", []string{e.First})
+	for _, fact := range e.Facts {
+		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(fact))
+	}
 	fmt.Fprintf(&b, "\nWhat it takes: %s.\n", escape.Markdown(e.TakesLine()))
 	if len(steps) > 0 {
 		b.WriteString("\nThese steps led to it, with the time since the start of the load:\n\n" + story.Markdown(steps))
@@ -120,19 +123,13 @@ func (e *entry) issue(steps []story.Step) string {
 	if e.Cause != nil {
 		b.WriteString("\n## What experiments have shown about the cause\n" + e.Cause.Markdown())
 	}
-	fmt.Fprintf(&b, "\n## How to reproduce it\n\nThe scenario has %s.", e.size())
+	fmt.Fprintf(&b, "\n## How to reproduce it\n\nThe smallest run has %s.", e.Size())
 	if e.hunt.Simulated {
 		b.WriteString(" With the same builds, the simulation shows it every time.")
 	}
-	if e.Seeds > 0 {
-		fmt.Fprintf(&b, " Of %d other seeds, %d showed it.", e.Seeds, e.Shown)
-	}
-	b.WriteString(" Save the scenario as `finding.yaml`:\n")
-	fence("sh", []string{"whitewater run finding.yaml" + e.hunt.options()})
-	scenario := e.Scenario
-	if s, err := e.Parse(); err == nil { // hunts of earlier releases have stored all fields
-		scenario = string(s.Brief())
-	}
+	b.WriteString(" Save this regression test as `finding.yaml`, and run it:\n")
+	fence("sh", []string{"whitewater run finding.yaml"})
+	scenario := string(e.fileText(e.hunt.Simulated))
 	fence("yaml", strings.Split(strings.TrimSpace(scenario), "\n"))
 	if e.Test != "" {
 		b.WriteString("\nThis Go test shows it without Whitewater. It expects what a correct store answers, so it passes after a fix:\n")

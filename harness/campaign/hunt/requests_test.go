@@ -45,7 +45,7 @@ func TestFindingsGetAListAndATest(t *testing.T) {
 		t.Fatalf("%v\n%s", err, o.Text)
 	}
 	f := h.state.Findings[0]
-	for _, want := range []string{"Missed watch event\n  requests  p1 n1 put x v1\n", "6 of 6 other seeds", x.store.path(h.state, f, testExtension)} {
+	for _, want := range []string{"Missed watch event\n  requests  p1 n1 put x v1\n", "6 of 6 seeds fail", x.store.path(h.state, f, testExtension)} {
 		if !strings.Contains(o.Text, want) {
 			t.Errorf("%q is missing in\n%s", want, o.Text)
 		}

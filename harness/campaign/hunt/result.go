@@ -31,6 +31,8 @@ type Progress struct {
 	Leaders    int     `json:"leaders,omitempty"` // that the runs saw
 	// Unfinished counts the findings that are still to be shrunk or explained. The runs for that aren't in Runs.
 	Unfinished int `json:"unfinished,omitempty"`
+	// Studied is the size so far of the finding that is being worked on.
+	Studied string `json:"studied,omitempty"`
 }
 
 func (s *State) progress() Progress {
@@ -50,7 +52,9 @@ func (p Progress) String() string {
 		how += ", " + verdict.Count(p.Leaders, "leader")
 	}
 	findings := verdict.Count(p.Findings, "finding")
-	if p.Unfinished > 0 {
+	if p.Studied != "" {
+		findings += fmt.Sprintf(" (studying %d: %s)", p.Unfinished, p.Studied)
+	} else if p.Unfinished > 0 {
 		findings += fmt.Sprintf(" (studying %d)", p.Unfinished)
 	}
 	return fmt.Sprintf("%s, %v %s, %s, %s", verdict.Count(p.Runs, "run"), seconds(p.Tested), how, verdict.Count(p.Situations, "situation"), findings)
@@ -77,7 +81,7 @@ func (h *Hunt) Report() string { return h.opts.Store.Page() }
 
 func (h *Hunt) outcome() campaign.Outcome {
 	s, exit := h.state, h.exit()
-	doc := document{s, strings.ToLower(h.word(exit)), exit, h.opts.Space.unreached(s.Situations), h.code, h.opts.Warnings, h.opts.Store.Page()}
+	doc := document{s, strings.ToLower(h.word(exit)), exit, h.search.Unreached(), h.code, h.opts.Warnings, h.opts.Store.Page()}
 	markdown := h.markdown
 	if s.Change != nil {
 		markdown = h.review
@@ -104,23 +108,21 @@ func (f *Finding) hint() string {
 	return "it may be etcd " + strings.Join(f.Suspects, " or ") + "; a replay on a release with the fix can decide that"
 }
 
-func (f *Finding) size() string {
-	text := verdict.Count(f.Ops, "operation") + " and " + verdict.Count(len(f.Faults), "fault")
-	if f.Steps > 0 {
-		return "a program of " + verdict.Count(f.Steps, "step")
-	}
-	if f.Requests > 0 {
-		text = verdict.Count(f.Requests, "request") + " and " + verdict.Count(len(f.Faults), "fault")
-	}
-	return text
-}
-
 // replay is the command that shows a finding.
 func (s Store) replay(h *State, f *Finding) string {
 	if f.Run == "" {
-		return s.Program + " run " + s.path(h, f, ".yaml") + h.options()
+		return s.runFile(h, f)
 	}
 	return s.Program + " replay " + f.Run + s.Option
+}
+
+// runFile is the command that runs a finding's file. That of a violation says itself how it is run.
+func (s Store) runFile(h *State, f *Finding) string {
+	command := s.Program + " run " + s.path(h, f, ".yaml")
+	if f.Trouble != nil {
+		command += h.options()
+	}
+	return command
 }
 
 // findingsInMarkdown limits a table, which must fit into the summary of a CI step.

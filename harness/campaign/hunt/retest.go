@@ -2,39 +2,36 @@ package hunt
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
-	"github.com/whitewater-kv/whitewater/internal/search/bisect"
+	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// Retest is the strategy that finds out whether another build of the store still has a finding, and adds the answer to the finding's hunt.
+// Retest is the strategy that runs the regression test of a finding on another build of the store, and adds the answer to the finding's hunt.
 type Retest struct {
-	// Probe needs the finding's scenario, with the build to test.
-	probe.Probe
+	regression.Suite
 	Trial Trial
 
-	store    Store
-	hunt     *State
-	finding  *Finding
-	unjudged string           // the first run that says nothing about the finding, and why
-	violated *campaign.Result // the first with another violation
+	store   Store
+	hunt    *State
+	finding *Finding
 }
 
 // Trial is the result of a retest. The caller sets Target and At.
@@ -46,6 +43,8 @@ type Trial struct {
 	Seeds   int       `json:"seeds"`         // that were tried and judged
 	Run     string    `json:"run,omitempty"` // that showed the finding; "" = none did
 	Chance  float64   `json:"chance"`        // that so many seeds miss the finding if it is still there
+	// Status also says whether another bug has shown; "" = an earlier release has made the trial.
+	Status regression.Status `json:"status,omitempty"`
 }
 
 const trialsFile = "replays.jsonl"
@@ -59,8 +58,12 @@ func (s Store) Retest(run *store.Run) (*Retest, error) {
 	for _, h := range hunts {
 		if i := slices.IndexFunc(h.Findings, func(f *Finding) bool { return s.repeats(run, f) }); i >= 0 {
 			f := h.Findings[i]
-			p := probe.Probe{Bug: probe.Bug{Symptom: &f.Symptom, Checks: []string{f.Check}}, Elsewhere: probe.Rate{Shown: f.Shown, Runs: f.Seeds}}
-			return &Retest{Probe: p, store: s, hunt: h, finding: f, Trial: Trial{Finding: f.Number, Chance: 1}}, nil
+			scenario, err := f.RegressionTest(h.Simulated)
+			if err != nil {
+				return nil, fmt.Errorf("the scenario of finding %d in %s: %w", f.Number, s.folder(h), err)
+			}
+			suite := regression.Suite{Tests: []*regression.Test{{Name: s.path(h, f, ".yaml"), Scenario: scenario}}}
+			return &Retest{Suite: suite, store: s, hunt: h, finding: f, Trial: Trial{Finding: f.Number, Chance: 1}}, nil
 		}
 	}
 	return nil, err
@@ -73,68 +76,48 @@ func (s Store) repeats(run *store.Run, f *Finding) bool {
 		return true
 	}
 	own, err := run.Read(harness.ScenarioFile)
+	if err == nil && f.isTestedBy(own) {
+		return true
+	}
 	original, missing := os.ReadFile(s.fileOf(f.Run, harness.ScenarioFile))
 	return err == nil && missing == nil && bytes.Equal(seedLine.ReplaceAll(own, nil), seedLine.ReplaceAll(original, nil))
 }
 
+// isTestedBy reports whether a scenario is the finding's regression test, with any seed and any build.
+func (f *Finding) isTestedBy(text []byte) bool {
+	ran, err := scenarios.Parse(harness.ScenarioFile, text, scenarios.Names{})
+	if err != nil || ran.Finding.Title != f.Title {
+		return false
+	}
+	test, err := f.RegressionTest(ran.Finding.Simulated)
+	return err == nil && reflect.DeepEqual([]any{ran.Finding, ran.Faults, ran.Load}, []any{test.Finding, test.Faults, test.Load})
+}
+
 var seedLine = regexp.MustCompile(`(?m)^seed: \d+$`)
-
-// Next implements campaign.Strategy.
-func (t *Retest) Next() (campaign.Job, bool) {
-	if t.Done() {
-		return campaign.Job{}, false
-	}
-	return t.Probe.Next(), true
-}
-
-// Record implements campaign.Strategy.
-func (t *Retest) Record(r campaign.Result) error {
-	if r.Summary == nil && r.Interrupted {
-		return nil
-	}
-	if r.Err != nil {
-		return r.Err
-	}
-	sum, answer := r.Summary, t.Probe.Record(r)
-	t.Trial.Version, t.Trial.Seeds = cmp.Or(t.Trial.Version, sum.Meta.Version), t.Runs
-	shown, keep := answer.Outcome == bisect.Present, false
-	if shown {
-		t.Trial.Run = cmp.Or(t.Trial.Run, sum.Meta.Run)
-	}
-	if answer.Outcome == bisect.Unknown && t.unjudged == "" {
-		t.unjudged, keep = sum.Meta.Run+": "+answer.Reason, true
-	}
-	if r.Violated() && !shown && t.violated == nil {
-		t.violated, keep = &r, true
-	}
-	if keep {
-		return nil
-	}
-	return t.store.removeRuns([]string{sum.Meta.Run}, []string{t.Trial.Run})
-}
 
 // Conclude implements campaign.Strategy.
 func (t *Retest) Conclude(signal int) (campaign.Outcome, error) {
-	f, trial := *t.finding, &t.Trial
-	trial.Chance = t.Elsewhere.ChanceOfMissing(trial.Seeds)
-	exit := map[string]int{statusThere: reports.ExitViolation, statusUnsure: reports.ExitUnknown}[trial.status()]
-	text := fmt.Sprintf("%s: %s\n%s\n", strings.ToUpper(trial.status()), f.Title, trial)
-	if trial.Run != "" {
-		text += "run " + trial.Run + " shows it\n"
-	} else {
-		text += fmt.Sprintf("on %s, %d of %d other seeds showed it\n", t.hunt.tested(), f.Shown, f.Seeds)
-	}
-	if t.Unjudged > 0 {
-		text += fmt.Sprintf("%s had no verdict on it, such as run %s\n", verdict.Count(t.Unjudged, "seed"), t.unjudged)
-	}
-	if r := t.violated; r != nil {
-		exit, text = reports.ExitViolation, text+fmt.Sprintf("run %s has another violation: %s\n", r.Summary.Meta.Run, r.Reason())
+	o, err := t.Suite.Conclude(signal)
+	f, test, trial := *t.finding, t.Tests[0], &t.Trial
+	trial.Version, trial.Seeds, trial.Chance, trial.Status = test.Version, test.Rate.Runs, test.Chance(), test.Status()
+	if failure := test.Failure(); failure != nil {
+		trial.Run = failure.Meta.Run
 	}
 	trials, problem := t.save()
-	if f.nameByReleases(t.hunt.Version, trialsOf(&f, trials)); f.Known != nil {
-		text += "it is " + f.known() + "\n"
+	f.nameByReleases(t.hunt.Version, trialsOf(&f, trials))
+	if f.Known != nil {
+		o.Text += "  known    " + f.known() + "\n"
 	}
-	return campaign.Outcome{Exit: summary.Worst(exit, signal), Text: text, Document: trial, Problem: problem}, nil
+	o.Document, o.Problem = trial, problem
+	return o, err
+}
+
+// Export writes the concluded retest as "junit", "json", or "markdown".
+func (t *Retest) Export(w io.Writer, format, folder string) error {
+	if format == "json" {
+		return layout.JSON(w, t.Trial)
+	}
+	return t.Suite.Export(w, format, folder)
 }
 
 // save adds the trial to those of the hunt, and returns all.
@@ -153,7 +136,7 @@ func (t Trial) status() string {
 	switch {
 	case t.Run != "":
 		return statusThere
-	case t.Chance <= goneBelow:
+	case t.Chance <= regression.FixedBelow:
 		return statusGone
 	}
 	return statusUnsure

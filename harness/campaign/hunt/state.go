@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/generate"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -51,8 +52,7 @@ type State struct {
 	Interrupted bool      `json:"interrupted"`
 	Untested    []string  `json:"untested,omitempty"` // see Space.Untested
 
-	Begun     int     `json:"begun"`             // scenarios
-	Runs      int     `json:"runs"`              // of them that came to an end
+	Runs      int     `json:"runs"`              // scenarios that came to an end
 	Passed    int     `json:"passed"`            // of those
 	Leaders   int     `json:"leaders,omitempty"` // that those runs saw
 	Tested    float64 `json:"tested_seconds"`
@@ -68,13 +68,14 @@ type State struct {
 	Excused     []verdict.Excused    `json:"excused,omitempty"`
 	Goals       []verdict.Goal       `json:"goals,omitempty"`             // among the server's own assertions
 	WithFault   counts               `json:"runs_with_fault,omitempty"`   // by the name of the fault
-	Started     map[int]bool         `json:"started,omitempty"`           // by the number of members: whether any such cluster has started
 	WithTrouble counts               `json:"runs_with_trouble,omitempty"` // by the title of a gate.Trouble
 	// RunCoverage counts the runs that needed each kind of evidence, and those that got it.
 	RunCoverage []history.Coverage `json:"run_coverage,omitempty"`
 	// Coverage is the coverage record of the hunt, as of its last conclusion.
 	Coverage []history.Coverage `json:"coverage,omitempty"`
-	searchState
+	generate.State
+	Programs programState `json:"programs,omitzero"`
+	Storms   stormCounts  `json:"storms,omitzero"`
 
 	// Troubles are the other bad outcomes of a hunt that judges a change. Those that keep it from passing become findings.
 	Troubles []*Finding `json:"troubles,omitempty"`
@@ -122,7 +123,7 @@ func (s Store) choose(opts Options) (*State, error) {
 		return nil, err
 	}
 	all = slices.DeleteFunc(all, func(h *State) bool {
-		return h.Target != opts.Target || h.Space != opts.Space.names() || h.Simulated != opts.Simulated || !h.judges(opts.Gate)
+		return h.Target != opts.Target || h.Space != opts.Space.Name() || h.Simulated != opts.Simulated || !h.judges(opts.Gate)
 	})
 	for i, h := range all {
 		if h.Seed == opts.Seed || opts.Seed == 0 && i == len(all)-1 && h.Interrupted {
@@ -132,7 +133,7 @@ func (s Store) choose(opts Options) (*State, error) {
 	seeded := scenarios.Scenario{Seed: opts.Seed}
 	harness.DrawSeed(&seeded)
 	h := &State{
-		Schema: schema, Target: opts.Target, Space: opts.Space.names(), Seed: seeded.Seed, Simulated: opts.Simulated, Began: opts.Now.UTC(),
+		Schema: schema, Target: opts.Target, Space: opts.Space.Name(), Seed: seeded.Seed, Simulated: opts.Simulated, Began: opts.Now.UTC(),
 		Build: opts.Build, Findings: []*Finding{}, Undecided: map[string]Undecided{},
 	}
 	h.name = fmt.Sprint(h.Began.Format("20060102T150405Z"), "-", h.Seed)
@@ -160,7 +161,7 @@ func (s Store) hunts() (all []*State, err error) {
 		if !folder.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.outcomes(), nil) || h.searchState.broken()) {
+		if err == nil && (h.Schema != schema || h.Undecided == nil || slices.Contains(h.outcomes(), nil) || h.Broken() || slices.Contains(h.Programs.Changed, nil)) {
 			err = fmt.Errorf("expected a hunt in the format %s", schema)
 		}
 		if err != nil {
@@ -195,7 +196,7 @@ func (s Store) save(h *State) error {
 		errs = append(errs, campaign.Save(s.acceptPath(h), []byte(h.proposals())))
 	}
 	for _, f := range h.Findings {
-		errs = append(errs, campaign.Save(s.path(h, f, ".yaml"), []byte(f.Scenario)))
+		errs = append(errs, campaign.Save(s.path(h, f, ".yaml"), f.fileText(h.Simulated)))
 		if f.Test != "" {
 			errs = append(errs, campaign.Save(s.path(h, f, testExtension), []byte(f.Test)))
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -63,7 +64,11 @@ func (f *Finding) mark() string {
 
 // facts describes a finding, a label and a sentence each.
 func (h *Hunt) facts(f *Finding, all bool) [][]string {
-	rows := slices.Concat(f.steps(), [][]string{{"proof", summary.Clip(f.First, 400)}}, f.blameFacts())
+	rows := slices.Concat(f.steps(), [][]string{{"proof", summary.Clip(f.First, 400)}})
+	if all {
+		rows = append(rows, f.FactRows()...)
+	}
+	rows = append(rows, f.blameFacts()...)
 	add := func(label, text string) {
 		if text != "" {
 			rows = append(rows, []string{label, text})
@@ -78,7 +83,10 @@ func (h *Hunt) facts(f *Finding, all bool) [][]string {
 	if f.Trouble == nil && all {
 		rows = append(rows, h.studyFacts(f)...)
 	}
-	if all {
+	if f.Trouble == nil {
+		add("test", h.opts.Store.path(h.state, f, ".yaml"))
+		add("", f.describeTest())
+	} else if all {
 		add("scenario", h.opts.Store.path(h.state, f, ".yaml"))
 	}
 	if all && f.Trouble == nil && f.Accepted == nil {
@@ -103,19 +111,27 @@ func (f *Finding) steps() (rows [][]string) {
 			rows = append(rows, []string{"", fmt.Sprintf("… and %d more", more)})
 		}
 	}
-	switch s, err := f.Parse(); {
+	s, err := f.Parse()
+	switch {
 	case f.Trouble != nil:
 		return nil
-	case f.Steps > 0 && f.Shrunk:
-		return programRows(&f.Case)
-	case err == nil && len(s.Load.Requests) > 0:
-		list("requests", s.Load.Requests)
-	case f.Shrunk:
-		list("requests", []string{fmt.Sprintf("%d of the workload %s", f.Ops, strings.Join(f.Workloads, " and "))})
-	default:
-		return [][]string{{"not shrunk", f.size()}}
+	case err != nil || !f.Shrunk:
+		return [][]string{{"not shrunk", f.Size()}}
 	}
-	list("faults", f.Faults)
+	c := reduce.CaseOf(s)
+	if !c.Form().Literal {
+		list("requests", []string{fmt.Sprintf("%d of the workload %s", f.Ops, strings.Join(f.Workloads, " and "))})
+	}
+	for _, section := range c.Sections() {
+		if section.Label == reduce.ProgramSection { // its last steps matter most
+			rows = append(rows, programRows(&f.Case)...)
+		} else {
+			list(section.Label, section.Lines)
+		}
+	}
+	if c.Rounds > 1 {
+		rows = append(rows, []string{"", fmt.Sprintf("in %d rounds, one every %v", c.Rounds, s.Faults.Repeat.Every)})
+	}
 	return rows
 }
 
@@ -134,9 +150,6 @@ func (h *Hunt) studyFacts(f *Finding) [][]string {
 	shown := fmt.Sprintf("in %d of %s", f.Runs, verdict.Count(h.state.Runs, "run"))
 	if f.FoundAt > 0 && h.opts.Verbose {
 		shown += fmt.Sprintf(", first after %v of CPU time", seconds(f.FoundAt))
-	}
-	if f.Seeds > 0 {
-		shown += fmt.Sprintf("; once shrunk, with %d of %d other seeds", f.Shown, f.Seeds)
 	}
 	if rows = append(rows, []string{"shown", shown}); len(f.Consequences) > 0 && h.opts.Verbose {
 		rows = append(rows, []string{"followed by", strings.Join(f.Consequences, ", ")})

@@ -79,9 +79,10 @@ func (w *world) gate(opts Options) *Hunt {
 	opts.Overtime = OvertimeAfter(w.budget)
 	opts.Left = func() time.Duration { return max(0, w.budget+opts.Overtime-now) }
 	s := &State{Passed: 1, Change: &gate.Report{BaseBuild: "base"}}
-	h := &Hunt{opts: opts, state: s, search: search{space: &Space{Base: scenarios.Default()}}}
+	opts.Space = &Space{Base: scenarios.Default()}
+	h := &Hunt{opts: opts, state: s}
 	usual := scenarios.Default()
-	usual.Faults.Random = nil
+	usual.Name, usual.Faults.Random = "run", nil
 	for opts.Left() > 0 && !s.violated() {
 		if f, job := h.nextForFinding(h.inOvertime()); f != nil {
 			r := w.run(job)

@@ -33,7 +33,7 @@ func TestFindingsDoNotStarveTheSearch(t *testing.T) {
 			running, tried = append(running, job), append(tried, faultsOf(campaign.Result{Job: job})...)
 		}
 		mostStudies = max(mostStudies, len(h.running))
-		if untried := h.untriedFaults(); len(untried) > 0 && mostStudies > 1 {
+		if untried := h.search.UntriedFaults(); len(untried) > 0 && mostStudies > 1 {
 			t.Fatalf("%d runs go to findings, and %s hasn't been tried", mostStudies, untried[0].Name)
 		}
 		sum, err := run(t.Context(), running[0])

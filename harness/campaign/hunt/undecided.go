@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -89,11 +90,11 @@ func reasonOf(r campaign.Result) (name string, u Undecided) {
 
 // faultsOf returns the names of the faults of a run's scenario, each once.
 func faultsOf(r campaign.Result) (names []string) {
-	if r.Scenario.Faults.HasStorm() {
-		return []string{"storm"}
-	}
-	for _, step := range r.Scenario.Faults.At {
-		names = append(names, step.Do)
+	for _, step := range harness.ExactSchedule(r.Scenario) {
+		if step.Storm { // its steps have all kinds of faults
+			step.Fault = "storm"
+		}
+		names = append(names, step.Fault)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(names)))
 }

@@ -52,18 +52,18 @@ func (s *State) violated() bool {
 
 // noFaultStruck reports whether the hunt has faults, and hasn't tested any of them.
 func (h *Hunt) noFaultStruck() (hasFaults bool) {
-	for _, f := range h.space.Faults {
+	for _, f := range h.opts.Space.Faults {
 		if slices.Contains(h.state.Situations, f.Name) {
 			return false
 		}
-		hasFaults = hasFaults || h.space.Nodes == 0 || f.Least <= h.space.Nodes
+		hasFaults = hasFaults || h.opts.Space.Nodes == 0 || f.Least <= h.opts.Space.Nodes
 	}
 	return hasFaults
 }
 
 // ranWithoutFaults reports whether a hunt that should inject faults has had none, not even in a storm.
 func (h *Hunt) ranWithoutFaults() bool {
-	return h.space.Programs != OnlyPrograms && len(h.state.WithFault) == 0 && h.noFaultStruck()
+	return h.opts.Space.Programs != OnlyPrograms && len(h.state.WithFault) == 0 && h.noFaultStruck()
 }
 
 // answer says in a sentence what the hunt has found out.

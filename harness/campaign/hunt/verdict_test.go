@@ -31,7 +31,7 @@ func TestExitCodeFollowsTheCoverageRecord(t *testing.T) {
 		"changed answer":     {func(h *Hunt) { h.state.Programs.Changed = []*changedAnswer{{}} }, reports.ExitChanged},
 	} {
 		h := &Hunt{state: &State{Runs: 10, Passed: 4, Undecided: map[string]Undecided{}}}
-		h.space = &Space{Base: scenarios.Default()}
+		h.opts.Space = &Space{Base: scenarios.Default()}
 		h.opts.SameAnswers, h.state.Programs.WithBase = true, 1
 		c.edit(h)
 		got := h.exit()

@@ -67,7 +67,10 @@ func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string)
 		news = blameNews(f, blame)
 	}
 	if f.Shrunk && (!was.Shrunk || f.Requests != was.Requests) {
-		news = append(news, fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.size()))
+		news = append(news, fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.Size()))
+	}
+	if f.Measured && !was.Measured {
+		news = append(news, fmt.Sprintf("finding %d has a regression test: %s", f.Number, f.describeTest()))
 	}
 	if f.Takes != nil && f.Takes != was.Takes {
 		news = append(news, fmt.Sprintf("finding %d takes %s", f.Number, f.TakesLine()))
@@ -91,10 +94,7 @@ func (f *Finding) stop() {
 // beginWith makes a run the one from which a finding is shrunk.
 func (f *Finding) beginWith(seen symptom.Symptom, result campaign.Result) {
 	f.Adopt(seen, result)
-	f.took = result.Took
-	if result.Scenario.Faults.HasStorm() {
-		f.first = result.Summary
-	}
+	f.took, f.first = result.Took, result.Summary
 }
 
 // preferQuicker takes another run of a known bug. Those are shrunk last, so until then they keep the quickest run that names them.

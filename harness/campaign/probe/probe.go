@@ -1,8 +1,8 @@
 // Package probe asks whether a build still shows a bug.
 //
 // With other code, a seed is another run, so one pass proves little. A Probe runs a scenario with seed after seed, decides for each run whether
-// it shows the bug, lacks it, or says nothing, and knows when more seeds are pointless. A replay of a finding is one probe, specimens has one
-// for the release with a bug and one for the release with its fix, and bisect has one for each release.
+// it shows the bug, lacks it, or says nothing, and counts the answers. The command specimens has one probe for the release
+// with a bug and one for the release with its fix, and bisect has one for each release.
 package probe
 
 import (
@@ -105,9 +105,6 @@ func unfinished(s *reports.Summary) string {
 type Probe struct {
 	Bug
 	Scenario *scenarios.Scenario // with the build, and the first seed
-	// Elsewhere is how often the bug showed in a build that has it. That says what a run without it is worth.
-	Elsewhere Rate
-	Seeds     int // to try; 0 = as many as it takes to be sure
 
 	Begun    int // runs; a caller that continues a search sets it
 	Rate         // of the runs with an answer
@@ -116,14 +113,6 @@ type Probe struct {
 
 // Rate is in how many runs a bug showed.
 type Rate = blame.Count
-
-const (
-	// A probe goes on until the chance of having missed the bug is sureBelow, but for mostSeeds at most.
-	sureBelow = .01
-	mostSeeds = 100
-	// mostUnjudged is after how many runs it gives up if none had an answer.
-	mostUnjudged = 5
-)
 
 // Next returns the run with the next seed.
 func (p *Probe) Next() campaign.Job {
@@ -143,10 +132,4 @@ func (p *Probe) Record(r campaign.Result) Answer {
 		p.Add(answer.Outcome == bisect.Present)
 	}
 	return answer
-}
-
-// Done reports whether no further run is needed, beside those that are under way.
-func (p *Probe) Done() bool {
-	sure := p.Seeds == 0 && p.Elsewhere.ChanceOfMissing(p.Begun-p.Unjudged) <= sureBelow
-	return sure || p.Shown > 0 || p.Begun >= cmp.Or(p.Seeds, mostSeeds) || p.Runs == 0 && p.Unjudged >= mostUnjudged
 }

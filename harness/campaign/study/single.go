@@ -5,167 +5,201 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
-	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
+	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// Single is the strategy that studies the first symptom of one stored run. In real time, it only shrinks the faults.
+// Single is the strategy that studies the first symptom of one stored run. Of its own runs, it only keeps the smallest.
 type Single struct {
-	// Explaining is called when the run has been shrunk, and many short runs follow; nil = not needed.
-	Explaining func()
+	// Show is called after each run with a line that says how far the study has come; nil = not needed.
+	Show func(progress string)
 
 	*study
-	session   *lab.Session
-	original  struct{ faults, lines, operations int }
-	described int  // the runs that the text has counted
-	short     bool // the short runs have begun
-	stopped   bool // before the last step was done
-	text      strings.Builder
-	problem   error
+	session  *lab.Session
+	original reduce.Case
+	ops      int // of the original run
+	problem  error
 }
 
 // OfRun returns the study of the run at a path, which had a scenario and a schedule. Each smaller run gets some attempts.
 func OfRun(path string, s *scenarios.Scenario, schedule nemesis.Schedule, sum *reports.Summary, attempts int, opts Options) *Single {
-	t := &Single{study: newStudy(&Case{Symptom: sum.Symptoms[0], Run: path, Chosen: sum.Meta.Settings}, opts, s)}
-	t.Steps = len(s.Load.Program)
-	t.original.faults, t.original.lines, t.original.operations = len(schedule), len(s.Faults.Script), sum.Total
-	t.search.Steps, t.search.Attempts, t.search.SameSeed, t.search.Trim = schedule, max(1, attempts), !opts.Simulated, true
-	t.search.First = sum
-	original := shrink.Search{Scenario: *t.scenario, Steps: schedule}
-	if t.scenario = original.Smallest(); !opts.Simulated { // its seed stays, and with it its settings
-		t.search.Scenario = original.Scenario
+	c := &Case{Chosen: sum.Meta.Settings, Symptom: sum.Symptoms[0]}
+	t := &Single{original: reduce.CaseOfRun(c.pin(s, &opts.Profile), schedule), ops: sum.Total}
+	c.Adopt(sum.Symptoms[0], campaign.Result{Job: campaign.Job{Scenario: t.original.Build()}, Summary: sum})
+	c.Run, opts.First = path, sum
+	some := steps
+	if !opts.Simulated { // one run after the other in real time would take too long for these
+		some = slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return slices.Contains([]string{estimateStep, loadStep, requestsStep}, s.name) })
 	}
+	t.session = lab.Start(func(l *lab.Lab) {
+		t.study = newStudy(l, c, opts, t.original)
+		t.reducer.Attempts, t.reducer.Trim = attempts, true
+		t.follow(some)
+	})
 	return t
 }
 
 // Next implements campaign.Strategy.
 func (t *Single) Next() (campaign.Job, bool) {
-	if t.session == nil {
-		some := steps
-		if t.Steps > 0 {
-			some = programSteps[:1]
-		} else if !t.Simulated {
-			some = steps[:2]
-		}
-		t.session = lab.Start(func(l *lab.Lab) { t.follow(l, some, t.begin) })
+	if t.problem != nil {
+		return campaign.Job{}, false
 	}
 	return t.session.Next()
 }
 
-// begin ends one step, and begins another one.
-func (t *Single) begin(step string) {
-	t.describe(t.cut)
-	if step != "settings" { // it is described together with the load
-		t.described = t.search.Lab.Runs
+// Record implements campaign.Strategy.
+func (t *Single) Record(r campaign.Result) error {
+	if t.smallest.Summary == nil && r.Err != nil && !r.Interrupted && t.lab.Runs == 0 { // no run is possible at all
+		t.session.Close()
+		return r.Err
 	}
-	if t.step = step; step == "seeds" || step == "program" {
-		if t.short = true; t.Explaining != nil {
-			t.Explaining()
+	t.problem = t.session.Failure(r)
+	if t.problem != nil {
+		return nil
+	}
+	before := t.smallest.Summary
+	t.session.Take(r)
+	if t.Show != nil {
+		t.Show(t.progress())
+	}
+	var err error
+	for _, sum := range []*reports.Summary{before, r.Summary} {
+		if sum != nil && sum != t.smallest.Summary && sum.Report != "" {
+			err = errors.Join(err, store.Remove(filepath.Dir(sum.Report)))
 		}
 	}
+	return err
 }
 
-// Record implements campaign.Strategy. Of the short runs, it only keeps the one that has the cause.
-func (t *Single) Record(r campaign.Result) error {
-	if err := t.session.Failure(r); err != nil {
-		if t.problem = err; t.step == steps[0].name { // there is nothing to show yet
-			t.session.Close()
-			return err
-		}
-		return nil
+// activities say what each step does.
+var activities = map[string]string{"rate": "measuring the failure rate", "conditions": "testing what it takes", causeStep: "searching for the cause"}
+
+func (t *Single) progress() string {
+	text := fmt.Sprintf("%s, %s: %s", verdict.Count(t.lab.Runs, "run"), cmp.Or(activities[t.step], "shrinking"), t.Size())
+	if rate := t.reducer.Rate(); rate.Runs > 0 {
+		text += fmt.Sprintf("; %v seeds fail", rate)
 	}
-	short := t.short
-	if t.session.Take(r); !short || r.Summary == nil || r.Summary == t.smallest.Summary {
-		return nil
-	}
-	return store.Remove(filepath.Dir(r.Summary.Report))
+	return text
 }
 
 // Conclude implements campaign.Strategy.
 func (t *Single) Conclude(signal int) (campaign.Outcome, error) {
-	t.Next() // the time may have been up at once
 	t.session.Close()
-	if t.stopped = !t.session.Done(); !t.stopped || t.problem == nil {
-		t.describe(t.cut || t.stopped)
+	stopped := !t.session.Done()
+	var b strings.Builder
+	b.WriteString(t.describeSize(stopped && !t.Shrunk || t.Hurried))
+	if t.Cause != nil {
+		took := time.Duration(t.Cause.Seconds * float64(time.Second)).Round(time.Second)
+		fmt.Fprintf(&b, "\nwhat %s in %v have shown about the cause:\n\n%s", verdict.Count(t.Cause.Runs, "run"), took, t.Cause.Text())
+	} else if stopped && t.step == causeStep {
+		b.WriteString("\nthe search for the cause was ended before it had a result\n")
 	}
-	if t.Takes != nil {
-		fmt.Fprintf(&t.text, "\ntakes     %s\n", t.TakesLine())
+	b.WriteString("\n")
+	files, err := t.saveFiles()
+	for _, row := range slices.Concat(t.resultRows(), files, t.runRows()) {
+		fmt.Fprintf(&b, "%-9s %s\n", row[0], row[1])
 	}
-	if sum := t.smallest.Summary; t.Cause != nil && sum != nil {
-		fmt.Fprintf(&t.text, "report    %s\nrepeat    %s\n", sum.Report, sum.Reproduce.Command)
-		if next := sum.Next(); next != nil {
-			fmt.Fprintf(&t.text, "next      %s\n          %s\n", next.Command, next.Purpose)
-		}
-	}
-	o := campaign.Outcome{Exit: signal, Text: t.text.String(), Problem: t.problem}
+	o := campaign.Outcome{Exit: signal, Text: b.String(), Problem: errors.Join(t.problem, err)}
 	if t.Cause != nil {
 		o.Document = t.Cause
 	}
 	return o, nil
 }
 
-// describe says what the present step has achieved. early says that it didn't come to its end.
-func (t *Single) describe(early bool) {
-	caveat := ""
-	if early {
-		caveat = "; the budget ran out, so fewer may be enough"
+// describeSize says what is left of the run. early says that shrinking didn't come to its end.
+func (t *Single) describeSize(early bool) string {
+	var b strings.Builder
+	left := t.original
+	if t.smallest.Scenario != nil {
+		left = reduce.CaseOf(t.smallest.Scenario)
 	}
-	say := func(format string, args ...any) { fmt.Fprintf(&t.text, format, args...) }
-	runs, s, sum := t.search.Lab.Runs-t.described, &t.search.Scenario, t.smallest.Summary
-	shrunk := t.step == "settings" || t.step == "load" && t.stopped
+	for _, had := range t.original.Sections() {
+		lines := left.Lines(had.Label)
+		fmt.Fprintf(&b, "\n%d of %d %ss still show the violation%s", len(lines), len(had.Lines), had.Unit, listed(lines))
+	}
+	if t.original.Lines(reduce.RequestsSection) == nil && t.Requests > 0 {
+		fmt.Fprintf(&b, "\n%s in place of the load%s", verdict.Count(t.Requests, "request"), listed(left.Lines(reduce.RequestsSection)))
+	}
+	if list := t.reducer.List; list != nil && list.Scenario == nil {
+		fmt.Fprintf(&b, "\nthere is no list of requests: %s\n", list.WhyNone)
+	} else if list != nil && list.Remark() != "" {
+		b.WriteString(list.Remark() + "\n")
+	}
+	fmt.Fprintf(&b, "\n%d of %d operations are left, after %s", t.Ops, t.ops, verdict.Count(t.lab.Runs, "run"))
 	switch {
-	case t.step == "program" && sum == nil:
-		say("\nno smaller program showed the violation\n")
-	case t.step == "program":
-		say("\n%d of %d steps still show the violation, after %d runs%s:\n    - %s\n\nthis shows it again:\n   %s\n",
-			t.Steps, t.original.operations, runs, caveat, strings.Join(t.scenario.Load.Program, "\n    - "), sum.Reproduce.Command)
-	case t.step == "faults":
-		say("\n%d of %d faults still show the violation, in a load of %s, after %d runs%s:\n%s",
-			len(t.search.Steps), t.original.faults, s.Load.Duration, runs, caveat, t.search.Steps)
-	case t.step == "script" && t.search.Scripted():
-		say("\n%d of %d lines of the script still show the violation, after %d runs%s:\n    - %s\n",
-			len(s.Faults.Script), t.original.lines, runs, caveat, strings.Join(s.Faults.Script, "\n    - "))
-	case shrunk && sum == nil:
-		say("\nno smaller run showed the violation; more --attempts may find one\n")
-	case shrunk:
-		say("\n%d of %d operations still show it, from %d clients in a load of %s, after %d more runs%s:\n%s",
-			sum.Total, t.original.operations, s.Load.Clients.For(s.Target.Nodes), s.Load.Duration, runs, caveat, t.search.Steps)
-		say("\nthis shows it every time, in about %s:\n   %s\n", t.smallest.Took.Round(100*time.Millisecond), sum.Reproduce.Command)
-	case t.step == "requests" && t.list.Scenario == nil:
-		say("\nthere is no list of requests, after %s: %s\n", verdict.Count(runs, "more run"), cmp.Or(t.list.WhyNone, "the search was ended early"))
-	case t.step == "requests":
-		say("%s%s", t.list.Text(runs), t.saveList())
-	case t.step == "cause" && t.Cause != nil:
-		took := time.Duration(t.Cause.Seconds * float64(time.Second)).Round(time.Second)
-		say("\nwhat %s in %v have shown about the cause:\n\n%s", verdict.Count(t.Cause.Runs, "run"), took, t.Cause.Text())
-	case t.short && t.Cause == nil && t.stopped:
-		say("\nthe search for the cause was ended after %s, before it had a result\n", verdict.Count(runs, "run"))
+	case early:
+		b.WriteString("; the time ran out, so less may be enough")
+	case t.smallest.Summary == nil:
+		b.WriteString("; no smaller run showed the violation, but more --attempts may find one")
 	}
+	return b.String() + "\n"
 }
 
-// saveList adds the scenario without its defaults, and the test, to the directory of the list's run, and says so.
-func (t *Single) saveList() string {
+// listed returns the end of a sentence that introduces some lines, and those lines.
+func listed(lines []string) string {
+	const maxLength = 256
+	if len(lines) == 0 {
+		return "\n"
+	}
+	text := ":\n"
+	for _, line := range lines {
+		text += "   " + verdict.ClipText(line, maxLength) + "\n"
+	}
+	return text
+}
+
+func (t *Single) resultRows() [][]string {
+	rows := append([][]string{{"proof", summary.Clip(t.Symptom.First, 400)}}, t.FactRows()...)
+	if t.Takes != nil {
+		rows = append(rows, []string{"takes", t.TakesLine()})
+	}
+	return rows
+}
+
+// saveFiles adds the regression test, and the Go test if there is one, to the directory of the smallest run.
+func (t *Single) saveFiles() (rows [][]string, err error) {
 	run, err := store.Open(t.Root, t.Run)
+	if err != nil {
+		return nil, err
+	}
+	test, err := t.RegressionTest(t.Simulated)
 	if err == nil {
-		err = campaign.Save(run.File("finding.yaml"), t.list.Scenario.Brief())
+		err = campaign.Save(run.File(regression.FileOfRun), regression.Encode(test))
 	}
-	if err == nil && t.Test != "" {
+	if err != nil {
+		return nil, err
+	}
+	rows = [][]string{{"test", run.File(regression.FileOfRun)}, {"", regression.Describe(test)}}
+	switch {
+	case t.Test != "":
+		rows = append(rows, []string{"Go test", run.File("finding_test.go")})
 		err = campaign.Save(run.File("finding_test.go"), []byte(t.Test))
+	case t.NoTest != "":
+		rows = append(rows, []string{"Go test", "there is none: " + t.NoTest})
 	}
-	switch t.problem = errors.Join(t.problem, err); {
-	case err != nil:
-		return ""
-	case t.Test == "":
-		return fmt.Sprintf("the scenario is in %s\nthere is no Go test: %s\n", run.File("finding.yaml"), t.NoTest)
+	return rows, err
+}
+
+func (t *Single) runRows() [][]string {
+	sum := t.smallest.Summary
+	if sum == nil {
+		return nil
 	}
-	return fmt.Sprintf("the scenario is in %s\na Go test that shows it without Whitewater is in %s\n", run.File("finding.yaml"), run.File("finding_test.go"))
+	rows := [][]string{{"report", sum.Report}, {"repeat", sum.Reproduce.Command}}
+	if next := sum.Next(); next != nil && t.Cause != nil {
+		rows = append(rows, []string{"next", next.Command}, []string{"", next.Purpose})
+	}
+	return rows
 }

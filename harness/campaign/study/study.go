@@ -4,13 +4,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
-	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
-	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
+	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -19,16 +21,10 @@ import (
 const (
 	// huntAttempts is how many seeds a smaller scenario of a hunt gets to show a finding.
 	huntAttempts = 2
-	// mostShrinkRuns ends one step of the shrinking in a hunt.
-	mostShrinkRuns = 40
-	// mostMisses ends all of them. After so many runs in a row without the finding, further ones would only find it by luck.
-	mostMisses = 20
-	// otherSeeds is how many further seeds of a shrunk scenario are tried. Their rate says what a run without the finding is worth later.
-	otherSeeds = 6
-	// fewestRuns is how many runs a study needs at least to come to a cause. With less time, it does its first steps properly instead.
-	fewestRuns = 25
-	// fewestForList is how many it takes to find a list of requests.
-	fewestForList = 20
+	// minRuns is how many runs a study needs at least to come to a cause. With less time, it does its first steps properly instead.
+	minRuns = 25
+	// minRunsForList is how many it takes to find a list of requests.
+	minRunsForList = 20
 )
 
 // Options say where a study takes place.
@@ -50,17 +46,22 @@ type Options struct {
 type study struct {
 	*Case
 	Options
-	search   shrink.Search
-	scenario *scenarios.Scenario // of the case's run
-	misses   int                 // runs in a row without the violation, while it is shrunk
-	smallest campaign.Result     // the case's run, if this study has carried it out
-	list     shrink.List
+	lab      *lab.Lab
+	reducer  *reduce.Reducer
+	smallest campaign.Result // the case's run, if this study has carried it out
+	// latest and fallback are the reproducer that is being measured, and the best earlier one.
+	latest, fallback reproducer
 
 	// These are about the step that is under way.
 	step  string
-	began int           // the lab's runs before it
 	until time.Duration // it starts no run once the lab has spent this much; 0 = no limit
 	cut   bool          // that has ended it early
+}
+
+// reproducer is a scenario, as YAML, with its failure rate.
+type reproducer struct {
+	scenario string
+	rate     experiment.Rate
 }
 
 // step is one part of a study.
@@ -68,122 +69,103 @@ type step struct {
 	name  string
 	share float64 // of the time that is left when it begins
 	due   func(*study) bool
-	do    func(*study, *lab.Lab)
+	do    func(*study)
 }
+
+// The names of the steps that callers treat specially.
+const estimateStep, loadStep, settingsStep, requestsStep, causeStep = "estimate", "load", "settings", "requests", "cause"
 
 // steps are the way from a violation to its cause.
 var steps = []step{
-	{"faults", .2, unshrunk, func(s *study, _ *lab.Lab) { s.search.Faults() }},
-	{"script", .1, unshrunk, func(s *study, _ *lab.Lab) { s.search.Script() }},
-	{"load", .2, func(s *study) bool { return !s.Shrunk && !s.stormy() }, func(s *study, _ *lab.Lab) { s.search.Load() }},
-	{"settings", .25, unshrunk, (*study).makeOrdinary},
-	{"requests", .25, func(s *study) bool { return s.Seeds == 0 && s.Test+s.NoTest == "" && !s.stormy() }, (*study).listRequests},
-	{"seeds", 1, func(s *study) bool { return s.Seeds < otherSeeds && s.Cause == nil }, (*study).tryOtherSeeds},
-	{"conditions", .25, conditionsOpen, (*study).findConditions},
-	{"cause", 1, func(s *study) bool { return s.Simulated && s.Cause == nil }, (*study).findCause},
+	{estimateStep, .1, unshrunk, func(s *study) { s.reducer.Run(reduce.Estimate) }},
+	{"faults", .4, unshrunk, func(s *study) { s.reducer.Run(reduce.Truncate, reduce.Faults) }},
+	{loadStep, .2, unshrunk, func(s *study) { s.reducer.Run(reduce.Load) }},
+	{settingsStep, .25, unshrunk, (*study).makeOrdinary},
+	{requestsStep, .25, func(s *study) bool { return !s.measured() && s.Test+s.NoTest == "" }, (*study).listRequests},
+	{"rate", .6, func(s *study) bool { return !s.measured() && s.Cause == nil }, (*study).amplify},
+	{"conditions", .3, conditionsOpen, (*study).findConditions},
+	{causeStep, 1, func(s *study) bool { return s.Simulated && s.Cause == nil }, (*study).findCause},
 	{"conditions", 1, conditionsOpen, (*study).findConditions}, // the timing that was found can make a rare violation common
 }
 
 func unshrunk(s *study) bool { return !s.Shrunk }
 
-// stormy reports whether the smallest run still has steps of a storm. Its load is light already, and its own clients send most requests.
-func (s *study) stormy() bool { return s.search.Steps.HasStorm() }
-
-// stormShare is the share of the time that is left for shrinking a storm, which takes hundreds of short runs.
-const stormShare = .6
-
-// shrinkOn reports whether a step of the shrinking in a hunt may start another run.
-func (s *study) shrinkOn() bool {
-	if s.stormy() && s.step == "faults" { // that search ends by itself
-		return s.inTime()
-	}
-	return s.search.Lab.Runs < s.began+mostShrinkRuns && s.misses < mostMisses && s.inTime()
-}
-
 // Unfinished reports whether a study could add to the case.
 func (c *Case) Unfinished(simulated bool) bool {
 	s := &study{Case: c, Options: Options{Simulated: simulated}}
-	return c.Hurried || slices.ContainsFunc(c.steps(), func(step step) bool { return step.due(s) })
+	return c.Hurried || slices.ContainsFunc(steps, func(step step) bool { return step.due(s) })
 }
 
-// Follow carries out the study of a hunt's case, or continues it. One that had too little time begins again, from its smallest run. It does
+// Follow carries out the study of a hunt's case, or continues it. One that had too little time begins again, from where it has got. It does
 // nothing if the case's scenario can't be read.
-func Follow(l *lab.Lab, c *Case, opts Options) { take(l, c, opts, c.steps()) }
+func Follow(l *lab.Lab, c *Case, opts Options) { resume(l, c, opts, steps) }
 
-func take(l *lab.Lab, c *Case, opts Options, steps []step) {
-	scenario, err := c.Parse()
+// Reduce only removes the faults, operations, and settings that a case doesn't need.
+func Reduce(l *lab.Lab, c *Case, opts Options) {
+	last := slices.IndexFunc(steps, func(s step) bool { return s.name == settingsStep })
+	resume(l, c, opts, steps[1:last+1])
+}
+
+func resume(l *lab.Lab, c *Case, opts Options, steps []step) {
+	scenario, err := c.pinned(&opts.Profile)
 	if err != nil {
 		return
 	}
+	s := newStudy(l, c, opts, reduce.CaseOf(scenario))
+	s.reducer.Attempts, s.reducer.Impatient = huntAttempts, true
 	if c.Hurried {
-		c.Hurried, c.Shrunk, c.Seeds, c.Shown, c.Takes, c.Cause = false, false, 0, 0, nil, nil
+		c.Reproducer = string(scenario.Brief())
+		c.Hurried, c.Shrunk, c.Measured, c.Takes, c.Cause = false, false, false, nil, nil
+	} else if c.measured() {
+		s.reducer.Assume(c.Rate())
 	}
-	s := newStudy(c, opts, scenario)
-	s.search.Steps, s.search.Attempts = harness.ExactSchedule(scenario), huntAttempts
-	s.search.More, s.search.First = s.shrinkOn, opts.First
-	s.follow(l, steps, func(string) {})
+	s.follow(steps)
 }
 
 // Lighten only makes the run of a case quicker, for an experiment that needs many seeds of it. It takes as long as a few such runs.
 func Lighten(l *lab.Lab, c *Case, opts Options) {
 	const quick, runs = 3 * time.Second, 4
-	scenario, err := c.Parse()
-	if err != nil || opts.Took <= quick || c.Steps > 0 {
+	scenario, err := c.pinned(&opts.Profile)
+	if err != nil || opts.Took <= quick || c.Measured {
 		return
 	}
-	s, took, until := newStudy(c, opts, scenario), opts.Took, l.Spent+runs*opts.Took
-	s.search.Lab, s.search.Steps, s.search.Attempts, s.search.Trim = l, harness.ExactSchedule(scenario), 1, true
-	s.search.More = func() bool { return took > quick && l.Spent < until && (opts.Left == nil || opts.Left() > 0) }
-	s.search.Shows = func(r campaign.Result) bool {
-		shown := s.keepIfShown(r)
-		if shown {
-			took = r.Took
-		}
-		return shown
+	s, until := newStudy(l, c, opts, reduce.CaseOf(scenario)), l.Spent+runs*opts.Took
+	s.reducer.Trim = true
+	s.reducer.More = func() bool {
+		slow := s.smallest.Summary == nil || s.smallest.Took > quick
+		return slow && l.Spent < until && (opts.Left == nil || opts.Left() > 0)
 	}
-	s.search.Faults()
-	s.search.Load()
+	s.reducer.Run(reduce.Faults, reduce.Load)
 }
 
-// Reduce only leaves out the faults, operations, and settings that a case doesn't need.
-func Reduce(l *lab.Lab, c *Case, opts Options) {
-	all := c.steps()
-	take(l, c, opts, all[:slices.IndexFunc(all, func(s step) bool { return s.name == "requests" || s.name == "seeds" })])
-}
-
-// Spelled returns the case's scenario, with the settings that its seed has chosen, so that other seeds have them, too. It must be readable.
-func (c *Case) Spelled(p profile.Profile) *scenarios.Scenario {
-	scenario, _ := c.Parse()
-	return &newStudy(c, Options{Profile: p}, scenario).search.Scenario
-}
-
-func newStudy(c *Case, opts Options, scenario *scenarios.Scenario) *study {
-	s := &study{Case: c, Options: opts, scenario: new(*scenario)}
-	// The check of power cuts takes longer than the run. That of leaks changes the run, so it has to stay.
-	s.scenario.Checker.PowerCuts = scenario.Checker.PowerCuts && c.Check == "power-cuts"
-	s.search = shrink.Search{Scenario: *spelledOut(s.scenario, c.Chosen, &s.Profile), Shows: s.keepIfShown, More: s.inTime}
+func newStudy(l *lab.Lab, c *Case, opts Options, first reduce.Case) *study {
+	s := &study{Case: c, Options: opts, lab: l}
+	s.reducer = &reduce.Reducer{
+		Lab: l, Best: reduce.Failure{Case: first, Symptom: new(c.Symptom), Run: c.Run, Summary: opts.First},
+		Root: opts.Root, Profile: opts.Profile, Confirm: opts.Simulated, Lengthen: !opts.Simulated,
+		Match: s.symptomIn, More: s.inTime, Improved: s.adopt, Measured: s.offerReproducer,
+	}
+	if c.Reproducer != "" {
+		s.latest = reproducer{c.Reproducer, c.Rate()}
+	}
 	return s
 }
 
-// follow takes the steps that are due, and calls begin before each.
-func (s *study) follow(l *lab.Lab, steps []step, begin func(name string)) {
-	s.search.Lab, l.SideBySide = l, s.SideBySide
-	if !s.Simulated || s.Left != nil && s.Left() < fewestRuns*s.Took {
+// follow takes the steps that are due.
+func (s *study) follow(steps []step) {
+	s.lab.SideBySide = s.SideBySide
+	if !s.Simulated || s.Left != nil && s.Left() < minRuns*s.Took {
 		s.Left = nil
 	}
 	for _, step := range steps {
 		if !step.due(s) {
 			continue
 		}
-		begin(step.name)
-		s.step, s.began, s.cut = step.name, l.Runs, false
-		if s.stormy() && step.name == "faults" {
-			step.share = stormShare
-		}
+		s.step, s.cut = step.name, false
 		if s.Left != nil {
-			s.until = l.Spent + max(1, time.Duration(step.share*float64(s.Left())))
+			s.until = s.lab.Spent + max(1, time.Duration(step.share*float64(s.Left())))
 		}
-		step.do(s, l)
+		step.do(s)
 	}
 }
 
@@ -192,87 +174,120 @@ func (s *study) inTime() bool { return s.hasTimeFor(0) }
 
 // hasTimeFor reports whether that step could still start a run after some others. If it can't, the case is marked as hurried.
 func (s *study) hasTimeFor(runs time.Duration) bool {
-	if l := s.search.Lab; s.until > 0 && l.Spent+runs*l.Last >= s.until {
+	if s.until > 0 && s.lab.Spent+runs*s.lab.Last >= s.until {
 		s.cut, s.Hurried = true, true
 	}
 	return !s.cut
 }
 
-// in says whether a run has the case's violation. Any other one would lead the study to another bug.
-func (s *study) in(r campaign.Result) probe.Answer {
+// symptomIn returns the case's violation in a run, or nil. Any other one would lead the study to another bug.
+func (s *study) symptomIn(r campaign.Result) *symptom.Symptom {
 	if r.Summary == nil {
-		return probe.Answer{}
+		return nil
 	}
-	answer := probe.Bug{Symptom: &s.Symptom}.In(r.Summary)
-	if answer.Symptom != nil || !s.stormy() || !s.OfData() || s.Known != nil {
-		return answer
-	}
-	// In a storm, chance decides which request meets the wrong data first.
-	for i := range r.Summary.Symptoms {
-		if seen := &r.Summary.Symptoms[i]; seen.OfData() && seen.Known == nil {
-			return probe.Bug{Symptom: seen}.In(r.Summary)
+	seen := probe.Bug{Symptom: &s.Symptom}.In(r.Summary).Symptom
+	if seen == nil && s.OfData() && s.Known == nil && s.reducer.Best.Form().SymptomVaries {
+		i := slices.IndexFunc(r.Summary.Symptoms, func(other symptom.Symptom) bool { return other.OfData() && other.Known == nil })
+		if i >= 0 {
+			seen = &r.Summary.Symptoms[i]
 		}
 	}
-	return answer
+	if seen != nil {
+		s.Variants = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Variants, regression.NamesOf(seen)))))
+	}
+	return seen
 }
 
-// keepIfShown makes a run that of the case if it has the violation.
-func (s *study) keepIfShown(r campaign.Result) bool {
-	seen := s.in(r).Symptom
-	if s.misses++; seen != nil {
-		s.Adopt(*seen, r)
-		s.scenario, s.smallest, s.misses = r.Scenario, r, 0
-	}
-	return seen != nil
+// adopt makes a run the smallest one. What was known about the bug as a whole stays.
+func (s *study) adopt(seen *symptom.Symptom, r campaign.Result) {
+	shrunk, elusive := s.Shrunk, s.Elusive
+	s.Adopt(*seen, r)
+	s.Shrunk, s.Elusive, s.smallest = shrunk, elusive, r
 }
 
-func (s *study) listRequests(l *lab.Lab) {
-	if !s.hasTimeFor(fewestForList) {
-		return
+// offerReproducer takes the failure rate of the reducer's best case. An earlier, larger scenario stays the regression test for as long as
+// it decides with clearly fewer seeds.
+func (s *study) offerReproducer(scenario *scenarios.Scenario, rate experiment.Rate) {
+	const affordableSeeds = 30
+	text := s.encode(*scenario)
+	if text != s.latest.scenario && s.latest.scenario != "" && s.latest.seeds() <= s.fallback.seeds() {
+		s.fallback = s.latest
 	}
-	s.list = shrink.Requests(l, s.Root, s.Run, s.scenario, new(s.Symptom), s.inTime)
-	if s.list.Scenario == nil || !s.keepIfShown(s.list.Run) {
-		return
+	s.latest = reproducer{text, rate}
+	chosen := s.latest
+	if chosen.seeds() > max(affordableSeeds, s.fallback.seeds()) {
+		chosen = s.fallback
 	}
+	s.Reproducer, s.Shown, s.Seeds = chosen.scenario, chosen.rate.Shown, chosen.rate.Runs
+}
+
+// seeds returns how many the regression test would need.
+func (r reproducer) seeds() int { return regression.SeedsNeeded(r.rate) }
+
+func (s *study) makeOrdinary() {
+	s.reducer.Run(reduce.Settings)
 	s.Shrunk = true
-	if test, whyNot := s.list.Test(s.Title); whyNot != nil {
+}
+
+func (s *study) listRequests() {
+	if s.reducer.Best.Form().SymptomVaries || s.hasTimeFor(minRunsForList) {
+		s.reducer.Run(reduce.Requests)
+	}
+	list := s.reducer.List
+	if list == nil || list.Scenario == nil {
+		return
+	}
+	test, whyNot := list.Test(s.Title)
+	if whyNot != nil {
 		s.NoTest = whyNot.Error()
-	} else {
-		s.Test = string(test)
 	}
+	s.Test = string(test)
 }
 
-func (s *study) tryOtherSeeds(l *lab.Lab) {
-	var jobs []campaign.Job
-	for n := s.Seeds; n < otherSeeds; n++ {
-		// Shrinking has tried the seeds before these.
-		scenario := campaign.Nth(spelledOut(s.scenario, s.Chosen, &s.Profile), s.search.Attempts+n)
-		jobs = append(jobs, campaign.Job{Scenario: scenario, Fleeting: true})
-	}
-	for _, r := range l.Each(jobs...) {
-		s.Seeds++
-		if s.in(r).Symptom != nil {
-			s.Shown++
-		}
-	}
-	s.Elusive = s.Shown == 0
+func (s *study) amplify() {
+	s.reducer.Run(reduce.Amplify)
+	s.Measured, s.Elusive = true, s.reducer.Rate().Shown == 0
 }
 
-func (s *study) findCause(l *lab.Lab) {
-	e := explain.Cause(l, *s.scenario, new(s.Symptom), s.Code, s.Left)
-	if was := *s.Case; e.Symptom != nil {
-		s.Adopt(*e.Symptom, e.Run)
-		if s.scenario, s.smallest = e.Run.Scenario, e.Run; !s.ShownBy(&was.Symptom) {
-			s.OtherSymptoms = append(s.OtherSymptoms, was.Symptom)
-		}
-		if s.Shrunk, s.Elusive, s.Takes = true, was.Elusive, was.Takes; e.Rate.Runs > 0 {
-			s.Shown, s.Seeds, s.Elusive = e.Rate.Shown, e.Rate.Runs, false
-		} else { // the scenario is the same
-			s.Test, s.NoTest = was.Test, was.NoTest
-		}
-		if s.Takes != nil && len(s.Faults) < len(was.Faults) { // with that timing, it needs less
-			s.Takes.Sure = false
-		}
+// findCause explains the smallest run. If a pause or another disturbance makes that fail more often, it becomes the regression test, too.
+func (s *study) findCause() {
+	reliable, measured := s.reducer.Best, s.reducer.Rate()
+	s.reducer.Unroll()
+	smallest, err := s.Parse()
+	if err != nil {
+		return
+	}
+	q := explain.Question{Scenario: *s.pin(smallest, &s.Profile), Bug: new(s.Symptom), Code: s.Code, Left: s.Left}
+	if reliable.Rounds > 1 {
+		q.Reproducer = reliable.Build()
+	}
+	if s.Takes != nil {
+		q.Triggers, q.WithoutCrashes = s.Takes.Triggers, s.Takes.WithoutCrashes
+	}
+	e := explain.Cause(s.lab, q)
+	s.reducer.Best = reliable
+	s.reducer.Assume(measured)
+	if e.Symptom != nil {
+		s.adoptExplained(e)
 	}
 	s.Cause, s.CauseKey, s.Hurried = &e.Cause, e.Key, s.Hurried || e.Hurried
+}
+
+func (s *study) adoptExplained(e explain.Explained) {
+	was := *s.Case
+	s.adopt(e.Symptom, e.Run)
+	if !s.ShownBy(&was.Symptom) {
+		s.OtherSymptoms = append(s.OtherSymptoms, was.Symptom)
+	}
+	if e.Rate.Runs == 0 { // the scenario is the same
+		s.Test, s.NoTest = was.Test, was.NoTest
+		return
+	}
+	s.Elusive = false
+	s.reducer.Best = reduce.Failure{Case: reduce.CaseOf(e.Run.Scenario), Symptom: e.Symptom, Run: s.Run, Summary: e.Run.Summary}
+	s.reducer.Assume(e.Rate)
+	s.offerReproducer(e.Run.Scenario, e.Rate)
+	if s.Takes != nil && len(s.Faults) < len(was.Faults) { // with that timing, it needs less
+		s.Takes.Sure = false
+	}
 }

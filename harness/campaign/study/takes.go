@@ -3,22 +3,19 @@ package study
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
-	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
-	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
-	"github.com/whitewater-kv/whitewater/harness/campaign/shrink"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
 // Conditions say what it takes for a violation to happen. One run has shown it with no more than these.
@@ -32,56 +29,39 @@ type Conditions struct {
 	NotOn []string `json:"not_on,omitempty"`
 	// Sure says that the runs without one of the conditions were enough to miss the violation with a chance of at most 5 %.
 	Sure bool `json:"sure"`
+
+	// Rate is the failure rate with which the experiments began. With a higher one, they might become sure.
+	Rate experiment.Rate `json:"rate,omitzero"`
+	// Triggers has the evidence for each fault that is needed.
+	Triggers []cause.Claim `json:"triggers,omitempty"`
+	// WithoutCrashes says that the smallest run has crashes, but that the violation needs none.
+	WithoutCrashes bool `json:"without_crashes,omitempty"`
 }
 
-// The file systems.
-const ext4, xfs, posix = "ext4", "xfs", "posix"
-
-const (
-	// unsureAbove is the highest chance of having missed a violation at which a condition counts as needed.
-	unsureAbove = .05
-	// mostTries is how many seeds a scenario without a condition gets at most.
-	mostTries = 6
-)
-
-// tries returns how many runs without the violation show that it needs something, or false if that would take too many.
-func (c *Case) tries() (n int, enough bool) {
-	for n = 1; n <= mostTries; n++ {
-		if (probe.Rate{Shown: c.Shown, Runs: c.Seeds}).ChanceOfMissing(n) <= unsureAbove {
-			return n, true
+// conditionsOf names what a test case has. sum is that of a run of it with the symptom, and may be nil.
+func conditionsOf(c reduce.Case, seen *symptom.Symptom, sum *reports.Summary, p *profile.Profile) *Conditions {
+	t := &Conditions{Requests: seen.UnusualRequests()}
+	if sum != nil {
+		t.Faults = faultsOf(sum, seen, max(1, c.Rounds))
+	} else { // the build has changed, or the run was in real time
+		t.Faults = slices.DeleteFunc(seen.Brief(), func(word string) bool { return slices.Contains(t.Requests, word) })
+	}
+	for _, setting := range settings.Changed(c.Target, p) {
+		if setting.Limit {
+			t.Limits = append(t.Limits, setting.String())
+		} else {
+			t.Settings = append(t.Settings, setting.String())
 		}
 	}
-	return huntAttempts, false
+	return t
 }
 
-// conditionsOpen reports whether experiments could say more about the conditions than is known.
-func conditionsOpen(s *study) bool {
-	_, enough := s.tries()
-	return s.Takes == nil || !s.Takes.Sure && enough
-}
-
-// spelledOut returns a scenario that names the settings which its seed has chosen, so that other seeds have them, too. Those that would be
-// the same without being named are left out, because another release may have other names for them.
-func spelledOut(s *scenarios.Scenario, chosen []string, p *profile.Profile) *scenarios.Scenario {
-	if !s.Target.Vary || len(chosen) == 0 {
-		return s
-	}
-	spelled, possible := settings.SpellOut(s, chosen)
-	if possible {
-		spelled.Target.Args = maps.Clone(spelled.Target.Args)
-		maps.DeleteFunc(spelled.Target.Args, func(name, value string) bool { return cmp.Or(p.Own.Args[name], p.Defaults.Args[name]) == value })
-	}
-	return spelled
-}
-
-// withOwnSettings returns a scenario that also names the settings with which the driver departs from the store's defaults.
-func withOwnSettings(s scenarios.Scenario, p *profile.Profile) scenarios.Scenario {
-	if !s.Target.Vary && len(p.Own.Args) > 0 {
-		args := maps.Clone(p.Own.Args)
-		maps.Copy(args, s.Target.Args)
-		s.Target.Args = args
-	}
-	return s
+// Settle completes a case that another search has shrunk, and takes its conditions from what is left of its run. sure says that this search
+// has tried everything, and seeds is how many have confirmed the result.
+func (c *Case) Settle(r campaign.Result, p *profile.Profile, sure bool, seeds int) {
+	c.Shrunk, c.Measured, c.Shown, c.Seeds = true, true, seeds, seeds
+	c.Takes = conditionsOf(reduce.CaseOf(r.Scenario), &c.Symptom, r.Summary, p)
+	c.Takes.Sure, c.Takes.Rate = sure, c.Rate()
 }
 
 // Setup returns the names of the settings of the case's run that aren't the defaults, and its file system.
@@ -90,75 +70,10 @@ func (c *Case) Setup(p *profile.Profile) (names []string, fileSystem string) {
 	if err != nil {
 		return nil, ""
 	}
-	for _, setting := range shrink.SettingsOf(withOwnSettings(*spelledOut(s, c.Chosen, p), p).Target, p) {
+	for _, setting := range settings.Changed(settings.WithDriverSettings(settings.Pin(s, c.Chosen, p).Target, p), p) {
 		names = append(names, setting.Name)
 	}
-	return names, cmp.Or(s.Target.FileSystem, posix) // a disk of no particular kind can lose more than ext4 or XFS
-}
-
-// involvesDisks reports whether the file system can matter for a symptom. A kill leaves the same files on all of them.
-func involvesDisks(s *symptom.Symptom) bool {
-	return s.Met(symptom.PowerFailure) || s.Met(symptom.DiskErrors)
-}
-
-// makeOrdinary moves the case to the most ordinary conditions under which it still shows.
-func (s *study) makeOrdinary(*lab.Lab) {
-	s.search.Kills()
-	if involvesDisks(&s.Symptom) {
-		_ = s.search.On(ext4) || s.search.On(xfs)
-	}
-	s.search.Settings(&s.Profile, false)
-	s.Shrunk = true
-}
-
-// findConditions tests each condition that is left, with as many seeds as the violation's rate asks for. It doesn't change the case's run.
-func (s *study) findConditions(l *lab.Lab) {
-	tries, sure := s.tries()
-	seen, faults := &s.Symptom, []string(nil)
-	search := shrink.Search{Lab: l, Scenario: *s.scenario, Steps: harness.ExactSchedule(s.scenario), Attempts: tries, More: s.inTime}
-	search.Shows = func(r campaign.Result) bool {
-		found := s.in(r).Symptom
-		if found != nil {
-			seen, faults = found, faultsOf(r.Summary, found)
-		}
-		return found != nil
-	}
-	if !search.Shows(l.Run(campaign.Job{Scenario: s.scenario, Fleeting: true})) { // the build has changed, or the run was in real time
-		faults = slices.DeleteFunc(seen.Brief(), func(word string) bool { return slices.Contains(seen.UnusualRequests(), word) })
-	}
-	search.Scenario = withOwnSettings(*spelledOut(s.scenario, s.Chosen, &s.Profile), &s.Profile)
-	if last := l.Runs + mostTries; !sure { // a run without the violation then says next to nothing
-		search.More = func() bool { return l.Runs < last && s.inTime() }
-	}
-	search.Settings(&s.Profile, true)
-	search.Kills()
-	search.More = s.inTime
-	takes := &Conditions{Faults: faults, Requests: seen.UnusualRequests()}
-	for _, setting := range shrink.SettingsOf(search.Scenario.Target, &s.Profile) {
-		if setting.Limit {
-			takes.Limits = append(takes.Limits, setting.String())
-		} else {
-			takes.Settings = append(takes.Settings, setting.String())
-		}
-	}
-	if involvesDisks(seen) {
-		takes.tryFileSystems(search)
-	}
-	takes.Sure = sure && !s.cut
-	s.Takes = takes
-}
-
-// tryFileSystems notes on which file systems the run of a search shows its bug.
-func (t *Conditions) tryFileSystems(search shrink.Search) {
-	for _, name := range []string{ext4, xfs, posix} {
-		switch on := search; {
-		case name == posix && len(t.On) > 0: // it allows all that the others do
-		case on.On(name):
-			t.On = append(t.On, name)
-		case on.More():
-			t.NotOn = append(t.NotOn, name)
-		}
-	}
+	return names, cmp.Or(s.Target.FileSystem, reduce.POSIX) // a disk of no particular kind can lose more than ext4 or XFS
 }
 
 // phrases name the faults that have no phrase of their own, by the circumstances that they bring about.
@@ -168,8 +83,8 @@ var phrases = map[string]string{
 	"full store": "a full store", "slowness": "a slow member", "lack of resources": "a lack of resources",
 }
 
-// faultsOf names the faults of a run with a symptom, in their order.
-func faultsOf(sum *reports.Summary, seen *symptom.Symptom) (all []string) {
+// faultsOf names the faults of a run with a symptom, in their order. It counts those of one round.
+func faultsOf(sum *reports.Summary, seen *symptom.Symptom, rounds int) (all []string) {
 	count := map[string]int{}
 	var faults []history.Fault
 	for _, f := range sum.Faults {
@@ -181,9 +96,6 @@ func faultsOf(sum *reports.Summary, seen *symptom.Symptom) (all []string) {
 		words := append(symptom.WordsFor(&f), "the fault "+f.Name)
 		entry, _ := nemesis.Find(f.Name)
 		phrase := cmp.Or(entry.Phrases[f.Shape], entry.Phrases[""], phrases[f.Name], phrases[words[0]], words[0])
-		if f.Storm && f.Does(history.CutsPower) { // a few runs without the violation can't show that a storm needs more than a kill
-			phrase = "a kill or a power failure"
-		}
 		if everyone := len(f.Nodes) > 1 && len(f.Nodes) == len(sum.Meta.Nodes); everyone && f.Does(history.Kills) && f.Shape != "each-call" {
 			phrase += " on all members"
 		}
@@ -192,8 +104,8 @@ func faultsOf(sum *reports.Summary, seen *symptom.Symptom) (all []string) {
 		}
 	}
 	for i, phrase := range all {
-		if count[phrase] > 1 {
-			all[i] = fmt.Sprintf("%s (%d times)", phrase, count[phrase])
+		if times := (count[phrase] + rounds - 1) / rounds; times > 1 {
+			all[i] = fmt.Sprintf("%s (%d times)", phrase, times)
 		}
 	}
 	if followsForcedElection(sum) {
@@ -223,17 +135,17 @@ func (c *Case) TakesLine() string {
 	if where := t.fileSystems(); where != "" {
 		parts = append(parts, where)
 	}
-	if parts = append(parts, t.settings()...); !t.Sure {
+	if parts = append(parts, t.settingsPhrases()...); !t.Sure {
 		parts = append(parts, "less may be enough, since there were too few runs to be sure")
 	}
 	return strings.Join(parts, "; ")
 }
 
 func (t *Conditions) fileSystems() string {
-	names := strings.NewReplacer(xfs, "XFS")
-	not := slices.DeleteFunc(slices.Clone(t.NotOn), func(name string) bool { return name == posix })
+	names := strings.NewReplacer(reduce.XFS, "XFS")
+	not := slices.DeleteFunc(slices.Clone(t.NotOn), func(name string) bool { return name == reduce.POSIX })
 	var parts []string
-	if slices.Contains(t.On, posix) {
+	if slices.Contains(t.On, reduce.POSIX) {
 		parts = []string{"on a file system that keeps no more than POSIX promises"}
 	} else if len(t.On) > 0 {
 		parts = []string{"on " + listOf(t.On)}
@@ -246,11 +158,11 @@ func (t *Conditions) fileSystems() string {
 	return names.Replace(strings.Join(parts, ", but "))
 }
 
-func (t *Conditions) settings() (parts []string) {
+func (t *Conditions) settingsPhrases() (parts []string) {
 	switch n := len(t.Settings) + len(t.Limits); {
 	case n == 0:
 		return []string{"default settings"}
-	case slices.Contains(t.Settings, shrink.Varied+"=true"):
+	case slices.Contains(t.Settings, settings.Varied+"=true"):
 		return []string{"settings that the seed chooses"}
 	case n > mostDoubtful && !t.Sure:
 		return []string{fmt.Sprintf("%d settings that aren't the defaults", n)}
@@ -279,7 +191,7 @@ func (c *Case) Rarity() []int {
 		return []int{0, 0, 1, len(c.Had)}
 	}
 	elsewhere, disks := 0, 0
-	if slices.Contains(t.NotOn, ext4) && slices.Contains(t.NotOn, xfs) {
+	if slices.Contains(t.NotOn, reduce.Ext4) && slices.Contains(t.NotOn, reduce.XFS) {
 		elsewhere = 1
 	}
 	if len(t.On)+len(t.NotOn) > 0 { // a power failure is rarer than a kill

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -27,13 +28,14 @@ func resultOf(s *scenarios.Scenario, bug func(*scenarios.Scenario) bool) campaig
 	h, had := &history.History{Meta: history.Meta{Run: "gone", Nodes: []history.NodeID{"n1", "n2", "n3"}}}, s
 	if s.Target.Vary && s.Seed == 1 {
 		h.Meta.Settings = []string{"--snapshot-count=50", "--retention=2s", "--batch=100"}
-		had = spelledOut(s, h.Meta.Settings, &storeProfile)
+		had = settings.Pin(s, h.Meta.Settings, &storeProfile)
 	}
-	for _, step := range s.Faults.At {
-		h.Faults = append(h.Faults, history.Fault{Name: step.Do, Shape: step.Shape, Nodes: []history.NodeID{"n1"}, TookEffect: true})
-		if step.Do == "power-loss" {
-			h.Faults[len(h.Faults)-1].Effects = []history.Effect{history.Kills}
+	for i, name := range faultsIn(s) {
+		f := history.Fault{Name: name, Nodes: []history.NodeID{"n1"}, TookEffect: true}
+		if name == "power-loss" {
+			f.Shape, f.Effects = s.Faults.At[i%len(s.Faults.At)].Shape, []history.Effect{history.Kills}
 		}
+		h.Faults = append(h.Faults, f)
 	}
 	found := checker.Result{Checker: "watch", Verdict: checker.Pass}
 	if bug(had) {
@@ -87,7 +89,7 @@ func TestWhatItTakes(t *testing.T) {
 		},
 		"no fault; with snapshot-count=50 and retention=2s": func(s scenario) bool { return s.Target.SnapshotCount == 50 && s.Target.Args["retention"] == "2s" },
 		"no fault; with batch=20":                           func(s scenario) bool { return s.Target.Args["batch"] != "1000" },
-		"a partition; default settings; less may be enough, since there were too few runs to be sure": func(s scenario) bool {
+		"a partition; with batch=20; less may be enough, since there were too few runs to be sure": func(s scenario) bool {
 			return has(s, "partition") && s.Seed == 1
 		},
 	} {

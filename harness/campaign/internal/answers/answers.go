@@ -11,8 +11,11 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -20,8 +23,8 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// Read returns the transcript of a run in the directory of all runs, or nil if it can't be read.
-func Read(root, id string) program.Transcript {
+// read returns the transcript of a run in the directory of all runs, or nil if it can't be read.
+func read(root, id string) program.Transcript {
 	run, err := store.Open(root, id)
 	if err != nil {
 		return nil
@@ -33,12 +36,18 @@ func Read(root, id string) program.Transcript {
 	return program.TranscriptOf(h)
 }
 
-// Of returns the transcript of a job, or nil if it had no run.
+// Of returns the transcript of a job, or nil if it had no run or no program.
 func Of(root string, r campaign.Result) program.Transcript {
-	if r.Summary == nil {
+	if r.Summary == nil || len(r.Scenario.Load.Program) == 0 {
 		return nil
 	}
-	return Read(root, r.Summary.Meta.Run)
+	return read(root, r.Summary.Meta.Run)
+}
+
+// Complete reports whether a transcript has the steps of a scenario's program, each with a reply.
+func Complete(t program.Transcript, s *scenarios.Scenario) bool {
+	unanswered := slices.ContainsFunc(t, func(e program.Entry) bool { return len(e.Replies) == 0 })
+	return !unanswered && slices.Equal(program.Lines(t.Steps()), s.Load.Program)
 }
 
 // Spelled returns a scenario with the steps and the settings that its run has drawn, so that another seed only changes the timing.
@@ -82,6 +91,8 @@ func (d Difference) Kind() string {
 type Sides struct {
 	Lab  *lab.Lab
 	Root string // the directory of all runs
+	// Profile is that of the store.
+	Profile profile.Profile
 	// Base gives a scenario the other build; nil = the other side is the twin.
 	Base func(*scenarios.Scenario)
 	// Known reports whether a kind of difference needs no second look.
@@ -153,24 +164,25 @@ func (p *Sides) Confirm(s *scenarios.Scenario, all []Difference, timings int) []
 // Shrink returns a smaller scenario with a difference of the same kind, as far as more allows.
 func (p *Sides) Shrink(s *scenarios.Scenario, d Difference, more func() bool) (*scenarios.Scenario, Difference) {
 	s, kind := With(s, StepsOf(s)[:d.Step+1]), d.Kind()
-	s = Shrink(s, more, func(smaller *scenarios.Scenario) bool {
-		if p.Base == nil && !slices.ContainsFunc(StepsOf(smaller), program.Step.Disturbs) {
-			return false
-		}
-		own := p.Own(smaller)
+	r := &reduce.Reducer{Lab: p.Lab, Best: reduce.Failure{Case: reduce.CaseOf(s)}, Profile: p.Profile, More: more}
+	r.Match = func(result campaign.Result) *symptom.Symptom {
+		smaller, own := result.Scenario, Of(p.Root, result)
 		last := len(smaller.Load.Program) - 1
-		if last >= len(own) || d.Path == program.Error && own[last].Answer().Value(d.Path) != d.Own.Answer().Value(d.Path) {
-			return false // which saves the other run
+		hasTwin := p.Base != nil || slices.ContainsFunc(StepsOf(smaller), program.Step.Disturbs)
+		if !hasTwin || last >= len(own) || d.Path == program.Error && own[last].Answer().Value(d.Path) != d.Own.Answer().Value(d.Path) {
+			return nil // which saves the other run
 		}
 		other, _ := p.Other(smaller)
 		found, _ := p.Differences(own, other)
-		if n := len(found); n == 0 || found[n-1].Step != last || found[n-1].Kind() != kind {
-			return false
+		n := len(found)
+		if n == 0 || found[n-1].Step != last || found[n-1].Kind() != kind {
+			return nil
 		}
-		d = found[len(found)-1]
-		return true
-	})
-	return s, d
+		d = found[n-1]
+		return &symptom.Symptom{} // a difference only gets a real one when it is proven
+	}
+	r.Run(reduce.Faults, reduce.Settings, reduce.Requests)
+	return r.Best.Build(), d
 }
 
 // Prove returns the run of a scenario that ends with a difference, and expects the other side's answer.

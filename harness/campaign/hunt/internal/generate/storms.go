@@ -1,0 +1,87 @@
+package generate
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/schedule"
+	"github.com/whitewater-kv/whitewater/internal/program"
+)
+
+// storms draws from the seeds that have a storm, and from the storms in the corpus. It proposes one candidate, so that novelty has no
+// choice: mistakes in Raft need the same faults many times.
+type storms struct{ stateless }
+
+func newStorms(s *Search) Generator { return storms{stateless{s}} }
+
+func (g storms) Propose(rng Random) []Candidate {
+	if !g.knowsPace() {
+		return nil
+	}
+	const tries = 10 // the hunt may not allow the number of members that was drawn
+	for range tries {
+		t := g.drawTemplate(rng)
+		if t == nil {
+			return nil
+		}
+		d := g.space.grow(rng, t)
+		if d == nil || g.givenUp(d.Target.Nodes) {
+			continue
+		}
+		if t.kept != nil {
+			d.Seed = rng.seed()
+		}
+		if s := g.space.finish(d); valid(s) {
+			return []Candidate{{Scenario: s, Features: []schedule.Feature{t.feature()}}}
+		}
+	}
+	return nil
+}
+
+// drawTemplate draws a seed whose needs the hunt meets, by the weights, or a storm of an earlier hunt that this one hasn't run. It returns
+// nil if there is none.
+func (g storms) drawTemplate(rng Random) *template {
+	var possible []*template
+	var weights []float64
+	for _, t := range slices.Concat(g.seeds, g.keptTemplates()) {
+		unmet := slices.ContainsFunc(t.first.Hunt.Needs, func(need string) bool { return !g.space.offers(need) })
+		if !t.isStorm() || unmet || t.kept != nil && g.state.Tried(t.name) {
+			continue
+		}
+		possible, weights = append(possible, t), append(weights, cmp.Or(t.first.Hunt.Weight, 1))
+	}
+	if len(possible) == 0 {
+		return nil
+	}
+	return possible[program.Weighted(rng.Rand, weights)]
+}
+
+func (t *template) isStorm() bool { return t.first.Faults.HasStorm() }
+
+func withoutStorms(all []*template) []*template {
+	return slices.DeleteFunc(slices.Clone(all), (*template).isStorm)
+}
+
+// fitStorm leaves out those faults of a draft's storm that the hunt doesn't have. It reports whether any is left that takes a leader away.
+func (sp *Space) fitStorm(s *draft) bool {
+	storm := &s.Faults.Storm
+	if len(storm.Of) == 0 {
+		return true
+	}
+	storm.Of = slices.DeleteFunc(slices.Clone(storm.Of), func(fault string) bool { return !sp.has(fault) })
+	return intersects(storm.Of, []string{"partition", "pause", "kill", "power-loss"})
+}
+
+// consensusWords match the names of files and functions that take part in Raft.
+var consensusWords = regexp.MustCompile(`(?i)raft|consensus|(^|[^s])elect|campaign|vote|ballot|leader|follower|candidate|quorum|heartbeat|` +
+	`replicat|append_?entries|read_?index|hard_?state|commit_?index|install_?snapshot|log_?unstable`)
+
+// touchesConsensus reports whether any changed line is in such a file or function, or has such a word.
+func touchesConsensus(sites []*gate.Site) bool {
+	return slices.ContainsFunc(sites, func(s *gate.Site) bool {
+		names, text := s.Names()
+		return consensusWords.MatchString(names + " " + text)
+	})
+}

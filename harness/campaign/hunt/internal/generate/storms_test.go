@@ -1,0 +1,97 @@
+package generate
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/schedule"
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/nemesis"
+)
+
+// stormsIn draws some jobs of a search. It returns the places of the storms among them, and their share of the cost.
+func stormsIn(t *testing.T, h *Search, jobs int) (places []int, share float64) {
+	t.Helper()
+	for i := range jobs {
+		job, ok := h.Next()
+		if !ok {
+			t.Fatalf("there is no job %d", i)
+		}
+		if len(job.Scenario.Faults.Storm.Of) > 0 {
+			places = append(places, i)
+		}
+	}
+	total := 0.0
+	for _, usage := range h.state.Shares {
+		total += usage.Cost
+	}
+	return places, h.state.Shares[schedule.Storms].Cost / total
+}
+
+func TestStormsGetATenthOfAnotherSearch(t *testing.T) {
+	if places, share := stormsIn(t, drawing(t, 1, wholeSpace()), 120); len(places) == 0 || places[0] < 5 || share > .15 {
+		t.Errorf("the storms at %v have %.2f of the cost", places, share)
+	}
+}
+
+func TestAStormOnlyHasTheFaultsOfItsHunt(t *testing.T) {
+	for fault, storms := range map[string]bool{"pause": true, "delay": false} {
+		sp := wholeSpace()
+		sp.Faults = slices.DeleteFunc(sp.Faults, func(f nemesis.Fault) bool { return f.Name != fault })
+		h := drawing(t, 1, sp)
+		h.scheduler.Goal = schedule.Consensus
+		h.state.Shares = map[schedule.Share]schedule.Usage{schedule.Textbook: {Cost: 3}}
+		job, _ := h.Next()
+		if of := job.Scenario.Faults.Storm.Of; slices.Equal(of, []string{fault}) != storms || len(of) > 1 {
+			t.Errorf("a hunt with %s begins with a storm of %v", fault, of)
+		}
+	}
+}
+
+func TestWhichChangesTouchConsensus(t *testing.T) {
+	for name, want := range map[string]bool{
+		"go.etcd.io/raft/v3/log.go": true, "main.(*node).requestVote": true, "server.go (*Server).ReadIndex": true,
+		"mvcc/kvstore.go (*store).Compact": false, "store.go (*store).put selected := keys[i]": false,
+	} {
+		if got := consensusWords.MatchString(name); got != want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+func TestStormsGetHalfOfASearchAboutConsensus(t *testing.T) {
+	tier.Slow(t, "it draws many scenarios")
+	h := drawing(t, 1, wholeSpace())
+	h.scheduler.Goal = schedule.Consensus
+	places, share := stormsIn(t, h, 400)
+	if len(places) == 0 || places[0] > 4 || share < .45 || share > .62 {
+		t.Errorf("the storms at %v have %.2f of the cost", places, share)
+	}
+}
+
+// The textbook scenarios come early, each of them once, and one has a follower that misses thousands of writes.
+func TestASearchAboutConsensusBeginsWithTheTextbook(t *testing.T) {
+	h := drawing(t, 1, wholeSpace())
+	h.scheduler.Goal = schedule.Consensus
+	first, _ := h.Next()
+	if len(first.Scenario.Faults.Storm.Of) > 0 || h.state.Shares[schedule.Textbook].Runs != 1 {
+		t.Errorf("the first scenario is\n%s", first.Scenario.Brief())
+	}
+	mostMissed := 0.0
+	for range 40 {
+		job, _ := h.Next()
+		if steps := job.Scenario.Faults.At; len(steps) > 0 && steps[0].Storm && steps[0].Target == "follower" {
+			for _, stage := range job.Scenario.Load.Stages {
+				mostMissed = max(mostMissed, float64(stage.Rate)*min(stage.For, steps[0].For).Seconds())
+			}
+		}
+	}
+	for _, scenario := range builtInTemplates("textbook") {
+		if runs := h.state.Repeats[scenario.feature().Name].Runs; runs != 1 {
+			t.Errorf("%s has had %d runs", scenario.name, runs)
+		}
+	}
+	if mostMissed < 2000 {
+		t.Errorf("a follower misses at most %.0f writes", mostMissed)
+	}
+}
