@@ -44,7 +44,8 @@ type Config struct {
 	Env map[string]string
 	// Driver launches the store in place of a target file.
 	Driver cluster.Driver
-	// Scenario is the name of a built-in scenario, or a file; "" = register-chaos.
+	// Scenario is the name of a built-in scenario, or a file; "" = register-chaos. The file of a finding, or a directory of such files, is
+	// run as a regression test, which decides itself how many seeds it needs, and whether they are simulated (docs/FINDINGS.md).
 	Scenario string
 	// Change changes the scenario before it runs; nil = it runs as it is.
 	Change func(*scenarios.Scenario)
@@ -67,6 +68,12 @@ const (
 // its first fault needs. It always ends early enough for -timeout. The summary has all results.
 func Test(t *testing.T, c Config) *reports.Summary {
 	t.Helper()
+	if c.namesDirectory() {
+		return c.testDirectory(t)
+	}
+	if finding := c.finding(); finding != nil {
+		return c.testFinding(t, finding)
+	}
 	if c.Simulate != 0 {
 		return c.simulate(t)
 	}

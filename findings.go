@@ -1,0 +1,109 @@
+package whitewater
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
+	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// finding returns the scenario in the configuration's file if that is a finding, or nil. A file that can't be read is reported later.
+func (c Config) finding() *scenarios.Scenario {
+	s, _ := new(runner.Runner).Load(cmp.Or(c.Scenario, scenarios.DefaultName))
+	if s == nil || !s.IsFinding() {
+		return nil
+	}
+	return s
+}
+
+// namesDirectory reports whether the configuration's scenario is a directory of findings.
+func (c Config) namesDirectory() bool {
+	info, err := os.Stat(c.Scenario)
+	return err == nil && info.IsDir() && !runner.BuiltIn(c.Scenario)
+}
+
+// testDirectory runs each finding of a directory as a subtest. It returns the summary of the first one that fails, or else of the last one.
+func (c Config) testDirectory(t *testing.T) (result *reports.Summary) {
+	t.Helper()
+	files, others, err := regression.Files(c.Scenario)
+	if err != nil {
+		t.Fatalf("whitewater: %v", err)
+	}
+	for _, file := range others {
+		t.Logf("%s isn't run, because it lacks the field finding", file)
+	}
+	failed := false
+	for _, file := range files {
+		one := c
+		one.Scenario = file
+		var sum *reports.Summary
+		passed := t.Run(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), func(t *testing.T) { sum = Test(t, one) })
+		if !failed && sum != nil {
+			result, failed = sum, !passed
+		}
+	}
+	return result
+}
+
+// testFinding tries as many seeds of a finding as it takes to tell whether the store still has its bug.
+func (c Config) testFinding(t *testing.T, written *scenarios.Scenario) *reports.Summary {
+	t.Helper()
+	test := &regression.Test{Name: c.Scenario, Simulated: written.Finding.Simulated}
+	c.Simulate = 0
+	if test.Simulated {
+		c.Simulate = 1
+	}
+	if c.Target == "" && scenarios.IsTargetFile(written.Target.Name) {
+		c.Target = written.Target.Name
+	}
+	r, checked, err := c.check(t)
+	if _, machine := errors.AsType[*cluster.EnvironmentError](err); machine && test.Simulated {
+		t.Skipf("whitewater: %v", err)
+	}
+	if err == nil && test.Simulated {
+		err = r.Build(t.Context(), checked.Scenario)
+	}
+	if err != nil {
+		t.Fatalf("whitewater: %v", err)
+	}
+	if len(checked.Untested) > 0 { // what is left of the scenario may well pass with the bug
+		t.Skipf("whitewater: this machine lacks %s", strings.Join(checked.Untested, "; "))
+	}
+	logNotes(t, checked)
+	test.Scenario = checked.Scenario
+	all := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
+		ready, err := r.Prepare(ctx, job)
+		if err != nil {
+			return nil, err
+		}
+		return ready.Run(ctx, reporting(checked, reproduce(t.Name())))
+	}}
+	if test.Simulated {
+		all.Parallel = runtime.GOMAXPROCS(0)
+	}
+	if deadline, ok := t.Deadline(); ok {
+		all.Budget = max(time.Until(deadline)-afterwards, time.Second)
+	}
+	_, err = all.Conduct(t.Context(), &regression.Suite{Tests: []*regression.Test{test}, Simulated: test.Simulated})
+	switch {
+	case err != nil:
+		t.Fatalf("whitewater: %v", err)
+	case test.Status() == regression.Fixed:
+		t.Log(test.Text())
+	default:
+		t.Error(test.Text())
+	}
+	return test.Summary()
+}
