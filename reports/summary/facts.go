@@ -136,9 +136,9 @@ func (f *valueFacts) stateOf(node history.NodeID, at time.Duration) string {
 		return "had synced its value"
 	case by(seen.Written):
 		return "had written its value, but not synced it"
-	case (had || node == f.missed.Node) && f.trace.Files.Readable:
+	case (had || node == f.missed.Answerer()) && f.trace.Files.Readable:
 		return "had received its value, but not written it"
-	case had || node == f.missed.Node:
+	case had || node == f.missed.Answerer():
 		return "had received its value"
 	case f.trace.Messages.Readable:
 		return "hadn't received its value"
@@ -148,15 +148,15 @@ func (f *valueFacts) stateOf(node history.NodeID, at time.Duration) string {
 
 // atAnswer says whether the member that gave the wrong answer ever had the value.
 func (f *valueFacts) atAnswer() []string {
-	node := f.answer.Node
+	node := f.answer.Answerer()
 	if !slices.Contains(f.Meta.Nodes, node) {
 		return nil
 	}
 	seen := cmp.Or(f.trace.Values[f.missed.value][node], &valuetrace.Sighting{})
 	times := slices.DeleteFunc([]time.Duration{seen.Sent, seen.Received, seen.Written}, func(at time.Duration) bool { return at == 0 })
-	subject := fmt.Sprintf("Op %d was sent to %s", f.answer.ID, node)
+	subject := fmt.Sprintf("Op %d was answered by %s", f.answer.ID, node)
 	switch {
-	case node == f.missed.Node:
+	case node == f.missed.Answerer():
 		return []string{fmt.Sprintf("%s, which had acknowledged op %d itself.", subject, f.missed.ID)}
 	case len(times) == 0:
 		return []string{subject + ", where that value was never seen."}

@@ -12,16 +12,16 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// factsOf returns those about a read on n3 at 5 s that misses a write which n1 has acknowledged at 2 s.
+// factsOf returns those about a read that n3 answers at 5 s, and that misses a write which n1 has acknowledged at 2 s.
 func factsOf(t *testing.T, trace *valuetrace.Trace) string {
 	t.Helper()
 	h := &history.History{Meta: history.Meta{Nodes: []history.NodeID{"n1", "n2", "n3"}}}
-	for id, line := range []string{"p1 n1 [1s 2s] put x 59f3.1.2 -> ok", "p2 n3 [4s 5s] get x -> ok"} {
+	for id, line := range []string{"p1 n1 [1s 2s] put x 59f3.1.2 -> ok", "p2 n2 [4s 5s] get x -> ok"} {
 		op, err := history.ParseOp(line)
 		if err != nil {
 			t.Fatal(err)
 		}
-		op.ID = id
+		op.ID, op.Result.By = id, []history.NodeID{"", "n3"}[id] // the client of the read has followed a redirect
 		h.Ops = append(h.Ops, op)
 	}
 	c := checker.Counterexample{Name: "x", Kind: "stale", Ops: h.Ops, Finding: verdict.OfOps("stale", 1, 0).About("x")}
@@ -47,16 +47,16 @@ func TestFactsAboutAMissedValue(t *testing.T) {
 		{nil, nil},
 		{traceOf(readable, readable, sightings{"n1": {Written: early, Synced: early}, "n2": {Received: early, Written: late, Synced: late}}), []string{
 			"When op 0 was acknowledged: n1 had synced its value; n2 had received its value, but not written it; n3 hadn't received its value.",
-			"Op 1 was sent to n3, where that value was never seen.",
+			"Op 1 was answered by n3, where that value was never seen.",
 		}},
 		{traceOf(readable, valuetrace.Medium{}, sightings{"n3": {Received: time.Minute}}), []string{
 			"When op 0 was acknowledged: n1 had received its value; n2 hadn't received its value; n3 hadn't received its value.",
-			"Op 1 was sent to n3, where that value was only seen later, at 60.000 s.",
+			"Op 1 was answered by n3, where that value was only seen later, at 60.000 s.",
 			"Writes and syncs are only observed in runs with a disk fault or a power loss.",
 		}},
 		{cut, []string{
 			"When op 0 was acknowledged: n1 had received its value, but not written it; n2 hadn't received its value; n3 had written its value, but not synced it.",
-			"Op 1 was sent to n3, which had synced that value at 3.000 s.",
+			"Op 1 was answered by n3, which had synced that value at 3.000 s.",
 			"At 3.500 s, a power loss dropped unsynced changes of vote.json on n3.",
 		}},
 		{traceOf(hidden, hidden, sightings{}), []string{

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/history"
@@ -129,6 +130,11 @@ func (s *Sender) Do(ctx context.Context, stage history.Stage, due time.Duration,
 
 // Invoke records the call of an operation that the caller sends itself.
 func (s *Sender) Invoke(stage history.Stage, due time.Duration, req *history.Request) {
+	if s.run.Values != nil {
+		for step := range model.Requests(req) {
+			s.run.Values.Expect(step.Value)
+		}
+	}
 	s.log.Invoke(s.process, s.Node, stage, due, *req)
 }
 

@@ -6,7 +6,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -24,13 +23,7 @@ type WrittenKeys struct {
 }
 
 // NoteWrites notes the keys that a request may write, if they will be read one by one. A benchmark only needs that without ranges.
-// It also has the request's values traced.
 func (r *Run) NoteWrites(req *history.Request) {
-	if r.Values != nil {
-		for step := range model.Requests(req) {
-			r.Values.Expect(step.Value)
-		}
-	}
 	if r.Plan.Observe || r.Plan.NoRanges {
 		r.Written.Add(req, r.Plan.NoRanges)
 	}

@@ -177,7 +177,7 @@ func texts(t *testing.T, path string) (all []string) {
 func TestFactsAboutValues(t *testing.T) {
 	for _, text := range []string{
 		"When op 7 was acknowledged: n1 had synced its value; n2 had written its value, but not synced it; n3 hadn't received its value.",
-		"Op 9 was sent to n3, where that value was only seen later, at 2.000 s.",
+		"Op 9 was answered by n3, where that value was only seen later, at 2.000 s.",
 		"At 2.112 s, a power loss dropped unsynced changes of a, b on n2.",
 		`Trigger: In this scenario, the violation needs the fault "x".`,
 	} {
