@@ -81,6 +81,9 @@ func (c Config) testFinding(t *testing.T, written *scenarios.Scenario) *reports.
 	if len(checked.Untested) > 0 { // what is left of the scenario may well pass with the bug
 		t.Skipf("whitewater: this machine lacks %s", strings.Join(checked.Untested, "; "))
 	}
+	if changed := regression.Altered(written, checked.Scenario); changed != "" {
+		t.Fatalf("whitewater: %s: the configuration changes its %s, so its failure rate no longer applies", c.Scenario, changed)
+	}
 	logNotes(t, checked)
 	test.Scenario = checked.Scenario
 	all := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {

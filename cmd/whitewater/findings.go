@@ -5,14 +5,12 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/internal/runner"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // findingFiles returns the files of the findings that an argument of run names: itself, or those in its directory. It returns none for an
@@ -56,29 +54,13 @@ func (a *app) runFindings(ctx context.Context, r *running, rep *repeating, flags
 		if len(checked.Untested) > 0 { // what is left of the scenario may well pass with the bug
 			return environment(fmt.Errorf("%s can't run on this machine, which lacks %s", file, strings.Join(checked.Untested, "; ")))
 		}
-		if changed := changedByFlags(written, checked.Scenario); changed != "" {
+		if changed := regression.Altered(written, checked.Scenario); changed != "" {
 			return usagef("%s: your flags change its %s, so its failure rate no longer applies; "+
 				"remove the field finding from a copy to run that as an ordinary scenario", file, changed)
 		}
 		suite.Tests = append(suite.Tests, test)
 	}
 	return a.testFindings(ctx, r, rep, suite, suite)
-}
-
-// changedByFlags names the part of a finding's scenario that decides its failure rate and differs from its file; "" = there is none. The
-// build and the settings of the store may differ, because a fix may be in either.
-func changedByFlags(written, final *scenarios.Scenario) string {
-	before, after := *written, *final
-	before.Faults.Overtime, before.Load.MaxRate, before.Load.Adaptive = after.Faults.Overtime, after.Load.MaxRate, after.Load.Adaptive
-	switch {
-	case !reflect.DeepEqual(before.Faults, after.Faults):
-		return "faults"
-	case !reflect.DeepEqual(before.Load, after.Load):
-		return "load"
-	case before.Target.Nodes != after.Target.Nodes:
-		return "number of members"
-	}
-	return ""
 }
 
 // suiteStrategy is a suite of regression tests, or a strategy around one.

@@ -60,6 +60,10 @@ func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []s
 	if scenarios.IsTargetFile(old.Name) {
 		s.Target.Election, s.Target.Vary, s.Target.Args = old.Election, old.Vary, old.Args
 	}
+	if scenarios.IsTargetFile(old.Name) && s.IsFinding() { // its failure rate was measured with all of its settings
+		s.Target = old
+		s.Target.Name, s.Target.Binary = file, ""
+	}
 	limitLastWrite(s, store)
 	drawn := slices.Concat(s.Faults.Random, s.Faults.Storm.Of)
 	if slices.ContainsFunc(drawn, func(fault string) bool { return target.Requests(fault) != nil }) {

@@ -184,7 +184,7 @@ func (r *Runner) Apply(req *Request, s *scenarios.Scenario) error {
 func (c *Checked) findIneffective(req *Request, written *scenarios.Scenario) error {
 	s := c.Scenario
 	reasons, values, usual := Ineffective(s), s.Settings(), scenarios.Default().Settings()
-	ownFile := req.ownFile() && withoutWorkloads(&s.Load) == ""
+	ownFile := req.ownFile() && withoutWorkloads(&s.Load) == "" && !s.IsFinding() // a hunt has drawn the fields of a finding
 	for _, f := range Flags {
 		switch why, change := reasons[f.Path], req.last(f.Path); {
 		case why == "":

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
@@ -108,6 +109,11 @@ func (t *Test) record(r campaign.Result) (keep bool) {
 	}
 	t.last, t.Version = r.Summary, cmp.Or(t.Version, r.Summary.Meta.Version)
 	absence := probe.Bug{Checks: t.Scenario.Finding.Checks, Says: func(string) bool { return false }}.In(r.Summary)
+	for _, name := range t.Scenario.Finding.Checks {
+		if !slices.ContainsFunc(r.Summary.Checks, func(c checker.Result) bool { return c.Checker == name }) {
+			absence = probe.Answer{Outcome: bisect.Unknown, Reason: "the check " + name + " wasn't run"}
+		}
+	}
 	switch {
 	case t.hasSymptom(r.Summary):
 		t.Rate.Add(true)

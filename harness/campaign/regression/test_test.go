@@ -62,7 +62,8 @@ func oneIn(n uint64, kind string) func(uint64) string {
 
 func TestStatuses(t *testing.T) {
 	otherTime := testOf(6, 6)
-	otherTime.Simulated = false
+	unchecked := testOf(6, 6)
+	unchecked.Scenario.Finding.Checks = []string{"durable"}
 	otherTime.Scenario.Finding.Simulated = true
 	for name, c := range map[string]struct {
 		test  *Test
@@ -79,6 +80,7 @@ func TestStatuses(t *testing.T) {
 		"too rare":             {testOf(1, 24), oneIn(1, ""), Undecided, reports.ExitUnknown, "too rare to decide"},
 		"never measured":       {testOf(0, 0), oneIn(1, ""), Undecided, reports.ExitUnknown, "never measured"},
 		"another kind of time": {otherTime, oneIn(1, ""), Undecided, reports.ExitUnknown, "measured in simulated time"},
+		"its check is off":     {unchecked, oneIn(1, ""), Undecided, reports.ExitUnknown, "the check durable wasn't run"},
 		"no verdicts":          {testOf(6, 6), oneIn(1, "no verdict"), Undecided, reports.ExitUnknown, "no run came to a verdict"},
 	} {
 		o := conduct(t, c.store, c.test)
