@@ -59,6 +59,7 @@ func (s *study) findConditions() {
 	for _, f := range a.factors() {
 		a.test(f)
 	}
+	a.tryOneRound()
 	takes := conditionsOf(a.minimal.Case, a.symptom, a.summary, &s.Profile)
 	if reduce.InvolvesDisks(a.symptom) {
 		a.tryFileSystems(takes)
@@ -130,6 +131,20 @@ func (a *ablation) test(f reduce.Factor) {
 		})
 	}
 	a.measureMinimal()
+}
+
+// tryOneRound looks for a failure without further rounds. They may only have been further chances, so their need can't be shown.
+func (a *ablation) tryOneRound() {
+	const runsPerRound, maxRuns = 3, 12
+	c := a.minimal.Case
+	if c.Rounds <= 1 || len(c.Steps) == 0 {
+		return
+	}
+	runs := min(maxRuns, runsPerRound*c.Rounds)
+	c.Rounds = 1
+	single := &experiment.Sample{Scenario: *c.Build(), Judge: a.witness}
+	a.experiment.FillUntil(single, runs, func() bool { return single.Shown > 0 })
+	a.sure = a.sure && single.Shown > 0
 }
 
 // measureMinimal makes the minimal case the reliable one if it fails often enough.

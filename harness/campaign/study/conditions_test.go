@@ -63,3 +63,19 @@ func faultsIn(s *scenarios.Scenario) (names []string) {
 	}
 	return names
 }
+
+// Rounds can stand in for a second step, so one round must fail before the line counts the faults of only one.
+func TestTakesCountsTheFaultsOfAllRoundsThatWereNeeded(t *testing.T) {
+	for kills, want := range map[int]string{1: "a kill; default settings", 2: "a kill (2 times); default settings; less may be enough"} {
+		s := scenarios.Default()
+		s.Seed, s.Faults.Random = 1, nil
+		s.Faults.At = []scenarios.Step{{T: time.Second, For: time.Second, Do: "kill"}}
+		s.Faults.Repeat = scenarios.Repeat{Times: 2, Every: 3 * time.Second}
+		bug := func(s *scenarios.Scenario) bool { return len(faultsIn(s)) >= kills }
+		first, c := resultOf(s, bug), &Case{}
+		c.Adopt(first.Summary.Symptoms[0], first)
+		if got := studied(t, c, 0, bug).TakesLine(); !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

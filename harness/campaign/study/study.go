@@ -114,7 +114,6 @@ func resume(l *lab.Lab, c *Case, opts Options, steps []step) {
 	s := newStudy(l, c, opts, reduce.CaseOf(scenario))
 	s.reducer.Attempts, s.reducer.Impatient = huntAttempts, true
 	if c.Hurried {
-		c.Reproducer = string(scenario.Brief())
 		c.Hurried, c.Shrunk, c.Measured, c.Takes, c.Cause = false, false, false, nil, nil
 	} else if c.measured() {
 		s.reducer.Assume(c.Rate())

@@ -42,7 +42,7 @@ type Conditions struct {
 func conditionsOf(c reduce.Case, seen *symptom.Symptom, sum *reports.Summary, p *profile.Profile) *Conditions {
 	t := &Conditions{Requests: seen.UnusualRequests()}
 	if sum != nil {
-		t.Faults = faultsOf(sum, seen, max(1, c.Rounds))
+		t.Faults = faultsOf(sum, seen)
 	} else { // the build has changed, or the run was in real time
 		t.Faults = slices.DeleteFunc(seen.Brief(), func(word string) bool { return slices.Contains(t.Requests, word) })
 	}
@@ -83,8 +83,8 @@ var phrases = map[string]string{
 	"full store": "a full store", "slowness": "a slow member", "lack of resources": "a lack of resources",
 }
 
-// faultsOf names the faults of a run with a symptom, in their order. It counts those of one round.
-func faultsOf(sum *reports.Summary, seen *symptom.Symptom, rounds int) (all []string) {
+// faultsOf names the faults of a run with a symptom, in their order.
+func faultsOf(sum *reports.Summary, seen *symptom.Symptom) (all []string) {
 	count := map[string]int{}
 	var faults []history.Fault
 	for _, f := range sum.Faults {
@@ -104,8 +104,8 @@ func faultsOf(sum *reports.Summary, seen *symptom.Symptom, rounds int) (all []st
 		}
 	}
 	for i, phrase := range all {
-		if times := (count[phrase] + rounds - 1) / rounds; times > 1 {
-			all[i] = fmt.Sprintf("%s (%d times)", phrase, times)
+		if count[phrase] > 1 {
+			all[i] = fmt.Sprintf("%s (%d times)", phrase, count[phrase])
 		}
 	}
 	if followsForcedElection(sum) {

@@ -49,12 +49,17 @@ func (c Case) Factors(p *profile.Profile) []Factor {
 
 // faultFactors returns a factor for each step, and for each way in which a crash can be made milder.
 func (c Case) faultFactors() (all []Factor) {
-	for _, step := range c.Steps {
+	original := c.Steps
+	for _, step := range original {
 		// find returns the step in another case, in which it may have become milder.
 		find := func(c *Case) int {
 			c.Steps = slices.Clone(c.Steps)
+			if i := slices.Index(c.Steps, step); i >= 0 {
+				return i
+			}
 			return slices.IndexFunc(c.Steps, func(other nemesis.Step) bool {
-				return other.At == step.At && other.For == step.For && other.Target == step.Target && other.On == step.On
+				milder := step.Does(history.Kills) && !slices.Contains(original, other)
+				return milder && other.At == step.At && other.For == step.For && other.Target == step.Target && other.On == step.On
 			})
 		}
 		replace := func(kind FactorKind, from history.Effect, fault, shape string) Factor {

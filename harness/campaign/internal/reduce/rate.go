@@ -116,6 +116,7 @@ func (r *Reducer) addRounds() bool {
 	c.Rounds = min(wanted, maxAmplifiedRounds, int(maxAmplifiedLength*pace/c.period()))
 	r.expected = 0 // more rounds can't make failures rarer, so they need no confirmation
 	const attempts = 6
+	c.Seed = r.experiment().NextSeed() // its own seed would fail in the first round
 	return 2*c.Rounds >= 3*had && r.tryTimes(c, attempts)
 }
 
@@ -127,6 +128,7 @@ func (r *Reducer) lengthenLoad() {
 		return
 	}
 	c.Load.Duration = min(maxLength, c.Load.Duration*time.Duration(r.runsPerFailure(1.4)))
+	c.Seed = r.experiment().NextSeed()
 	if 2*c.Load.Duration >= 3*r.Best.Load.Duration && r.tryTimes(c, attempts) {
 		r.measureRate()
 	}

@@ -100,3 +100,17 @@ func TestOnlyTheHoldThatMattersStays(t *testing.T) {
 		t.Errorf("%+v is left, and the original has %+v", left, s.Timing.Holds)
 	}
 }
+
+func TestAFactorOnlyRemovesItsOwnStep(t *testing.T) {
+	s := scenarios.Default()
+	s.Faults.At = []scenarios.Step{
+		{T: time.Second, For: time.Second, Do: "partition", Target: "leader"}, {T: time.Second, For: time.Second, Do: "pause", Target: "leader"},
+	}
+	whole := CaseOf(s)
+	for _, f := range whole.Factors(&profile.Profile{}) {
+		c := whole
+		if !f.Remove(&c) || len(c.Steps) != 1 || c.Steps[0].String() == f.Name || f.Remove(&c) {
+			t.Errorf("without %q, this is left:\n%s", f.Name, c.Steps)
+		}
+	}
+}
