@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // Save replaces a file of a campaign, and makes its folder. A reader never sees a part of it. The error is one of the environment.
@@ -45,4 +46,16 @@ func environment(err error) error {
 		return nil
 	}
 	return &Error{Exit: reports.ExitEnvironment, Err: err}
+}
+
+// RemoveRun removes the directory of a run, if it has one. The summary may be nil.
+func RemoveRun(sum *reports.Summary) error {
+	if sum == nil {
+		return nil
+	}
+	dir := filepath.Dir(sum.Report)
+	if _, stored := store.EntryOf(dir); !stored || sum.Report == "" {
+		return nil
+	}
+	return store.Remove(dir)
 }

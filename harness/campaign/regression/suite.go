@@ -2,13 +2,11 @@ package regression
 
 import (
 	"cmp"
-	"path/filepath"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/store"
 )
 
 // Suite is the strategy that runs some tests. A campaign only has one kind of time, so it only gets the tests with that of Simulated.
@@ -58,10 +56,10 @@ func (s *Suite) Record(r campaign.Result) error {
 	if s.Show != nil {
 		s.Show(t.progress())
 	}
-	if keep || r.Summary == nil || r.Summary.Report == "" {
+	if keep {
 		return nil
 	}
-	return store.Remove(filepath.Dir(r.Summary.Report))
+	return campaign.RemoveRun(r.Summary)
 }
 
 // Conclude implements campaign.Strategy.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -76,8 +75,8 @@ func (t *Single) Record(r campaign.Result) error {
 	}
 	var err error
 	for _, sum := range []*reports.Summary{before, r.Summary} {
-		if sum != nil && sum != t.smallest.Summary && sum.Report != "" {
-			err = errors.Join(err, store.Remove(filepath.Dir(sum.Report)))
+		if sum != t.smallest.Summary {
+			err = errors.Join(err, campaign.RemoveRun(sum))
 		}
 	}
 	return err
