@@ -43,7 +43,7 @@ var weights = []struct {
 	share  Share
 	byGoal [4]float64
 }{
-	{Calibration, [4]float64{1e6, 1e6, 1e6, 1e6}},
+	{Calibration, [4]float64{72, 40, 15, 8}}, // it stands in for the scenarios that wait for it
 	{Textbook, [4]float64{0, 20, 0, 10}},
 	{Scenarios, [4]float64{72, 40, 15, 8}},
 	{Directed, [4]float64{0, 0, 45, 25}},
