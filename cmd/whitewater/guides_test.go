@@ -57,7 +57,7 @@ var guideSteps = map[string][]guideStep{
 			`new +\d+ of \d+ runs show it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:244, in commit \w+\s+\(Spare\s+followers`,
 			`\+ +if !local && s\.leads\(\) \{`, `VIOLATION  the change from main \(\w+\) breaks raft-store`,
 		}},
-		{"", 0, []string{`PASS `}},
+		{"", 0, []string{`FIXED  Stale read`}},
 		{"", 0, []string{`PASS  the change from main \S+ broke nothing that was tested`, `change +\d of 3 changed lines ran`, `hunt +seed 1, 8 runs`}},
 		{"", 6, []string{
 			`CHANGED  the change from main \S+ changes \d answers? of`, `program +\w+ \w+ pk{40}`, `before +ok: true`,

@@ -87,7 +87,7 @@ var aboutChange = regexp.MustCompile(`[<>=] *[+-]`)
 
 // checkScenarioName loads a built-in scenario.
 func checkScenarioName(name string) error {
-	if strings.HasPrefix(name, "workloads/") { // one of YCSB's property files, which the reader has
+	if strings.HasPrefix(name, "workloads/") || name == "findings/" { // one of YCSB's property files, or a directory, which the reader has
 		return nil
 	}
 	_, err := load(name)
