@@ -43,7 +43,7 @@ var weights = []struct {
 	share  Share
 	byGoal [4]float64
 }{
-	{Calibration, [4]float64{72, 40, 15, 8}}, // it stands in for the scenarios that wait for it
+	{Calibration, [4]float64{1e6, 1e6, 1e6, 1e6}}, // others wait for it, so it must be asked before them
 	{Textbook, [4]float64{0, 20, 0, 10}},
 	{Scenarios, [4]float64{72, 40, 15, 8}},
 	{Directed, [4]float64{0, 0, 45, 25}},
@@ -52,16 +52,22 @@ var weights = []struct {
 	{Storms, [4]float64{10, 50, 10, 50}},
 }
 
-// opening comes before fair queuing in a search about consensus. Each line lasts until its share has spent that much in all.
-var opening = []struct {
+// phase is a part of an opening. It lasts until its share has spent that much in all.
+type phase struct {
 	share Share
 	until float64
-}{
-	{Textbook, 3}, // the tiny ones
-	{Storms, 25},
-	{Textbook, math.Inf(1)},
-	{Storms, 70},
 }
+
+// An opening comes before fair queuing in a search about consensus. A short search only begins with one storm, so that it tests faults.
+var (
+	longOpening = []phase{
+		{Textbook, 3}, // the tiny ones
+		{Storms, 25},
+		{Textbook, math.Inf(1)},
+		{Storms, 70},
+	}
+	shortOpening = []phase{{Storms, math.SmallestNonzeroFloat64}}
+)
 
 // State is what a scheduler remembers. Hunts store it.
 type State struct {
@@ -81,7 +87,7 @@ type Usage struct {
 type Scheduler struct {
 	*State
 	Goal Goal
-	// Opens says that the search is long and cheap enough for an opening.
+	// Opens says that the search is long and cheap enough for the long opening.
 	Opens bool
 }
 
@@ -99,10 +105,14 @@ func (s *Scheduler) Due() []Share {
 
 // opening returns the shares whose part of the opening isn't over.
 func (s *Scheduler) opening() (shares []Share) {
-	if !s.Opens || s.Goal != Consensus && s.Goal != ConsensusChange {
+	if s.Goal != Consensus && s.Goal != ConsensusChange {
 		return nil
 	}
-	for _, line := range opening {
+	phases := shortOpening
+	if s.Opens {
+		phases = longOpening
+	}
+	for _, line := range phases {
 		if s.Shares[line.share].Cost < line.until && !slices.Contains(shares, line.share) {
 			shares = append(shares, line.share)
 		}

@@ -45,3 +45,13 @@ func TestAShareThatRepeatsKnownBugsShrinks(t *testing.T) {
 		t.Errorf("storms have %.2f of the cost", got)
 	}
 }
+
+func TestAShortSearchBeginsWithOneStormAndThenCalibrates(t *testing.T) {
+	s := &Scheduler{State: &State{}, Goal: Consensus}
+	for _, want := range []Share{Storms, Calibration, Calibration, Calibration} {
+		if got := s.Due()[0]; got != want {
+			t.Fatalf("got %s, want %s", got, want)
+		}
+		s.Charge(want, 2)
+	}
+}
