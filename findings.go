@@ -2,20 +2,15 @@ package whitewater
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -68,16 +63,7 @@ func (c Config) testFinding(t *testing.T, written *scenarios.Scenario) *reports.
 	if c.Target == "" && scenarios.IsTargetFile(written.Target.Name) {
 		c.Target = written.Target.Name
 	}
-	r, checked, err := c.check(t)
-	if _, machine := errors.AsType[*cluster.EnvironmentError](err); machine && test.Simulated {
-		t.Skipf("whitewater: %v", err)
-	}
-	if err == nil && test.Simulated {
-		err = r.Build(t.Context(), checked.Scenario)
-	}
-	if err != nil {
-		t.Fatalf("whitewater: %v", err)
-	}
+	r, checked := c.checkAndBuild(t)
 	if len(checked.Untested) > 0 { // what is left of the scenario may well pass with the bug
 		t.Skipf("whitewater: this machine lacks %s", strings.Join(checked.Untested, "; "))
 	}
@@ -86,20 +72,8 @@ func (c Config) testFinding(t *testing.T, written *scenarios.Scenario) *reports.
 	}
 	logNotes(t, checked)
 	test.Scenario = checked.Scenario
-	all := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
-		ready, err := r.Prepare(ctx, job)
-		if err != nil {
-			return nil, err
-		}
-		return ready.Run(ctx, reporting(checked, reproduce(t.Name())))
-	}}
-	if test.Simulated {
-		all.Parallel = runtime.GOMAXPROCS(0)
-	}
-	if deadline, ok := t.Deadline(); ok {
-		all.Budget = max(time.Until(deadline)-afterwards, time.Second)
-	}
-	_, err = all.Conduct(t.Context(), &regression.Suite{Tests: []*regression.Test{test}, Simulated: test.Simulated})
+	all := campaignOf(t, r, checked, func(uint64) summary.Reproduce { return reproduce(t.Name()) })
+	_, err := all.Conduct(t.Context(), &regression.Suite{Tests: []*regression.Test{test}, Simulated: test.Simulated})
 	switch {
 	case err != nil:
 		t.Fatalf("whitewater: %v", err)

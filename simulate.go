@@ -1,17 +1,12 @@
 package whitewater
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"testing"
-	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -28,29 +23,11 @@ func (c Config) simulate(t *testing.T) *reports.Summary {
 	if c.Simulate < 0 || c.Driver.Launch != nil {
 		t.Fatal("whitewater: Config.Simulate must be a number of runs, and needs a target file, not a Driver")
 	}
-	r, checked, err := c.check(t)
-	if _, machine := errors.AsType[*cluster.EnvironmentError](err); machine {
-		t.Skipf("whitewater: %v", err)
-	}
-	if err == nil {
-		err = r.Build(t.Context(), checked.Scenario)
-	}
-	if err != nil {
-		t.Fatalf("whitewater: %v", err)
-	}
+	r, checked := c.checkAndBuild(t)
 	search := c.seedsOf(t, checked.Scenario)
 	t.Logf("scenario %s, simulated from seed %d on; runs are stored in %s", checked.Scenario.Name, checked.Scenario.Seed, r.Root)
 	logNotes(t, checked)
-	all := campaign.Campaign{Parallel: runtime.GOMAXPROCS(0), Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
-		ready, err := r.Prepare(ctx, job)
-		if err != nil {
-			return nil, err
-		}
-		return ready.Run(ctx, reporting(checked, reproduceSeed(t.Name(), job.Scenario.Seed)))
-	}}
-	if deadline, ok := t.Deadline(); ok {
-		all.Budget = max(time.Until(deadline)-afterwards, time.Second)
-	}
+	all := campaignOf(t, r, checked, func(seed uint64) summary.Reproduce { return reproduceSeed(t.Name(), seed) })
 	outcome, err := all.Conduct(t.Context(), search)
 	switch {
 	case err != nil:
