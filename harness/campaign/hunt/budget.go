@@ -45,7 +45,12 @@ func (h *Hunt) nextForFinding(searchOver bool) (*Finding, campaign.Job) {
 // unratedFirst moves the findings to the front whose failure rate nobody has looked at. Without one, their files can't confirm a fix.
 // A finding that is urgent keeps its place.
 func unratedFirst(findings []*Finding) []*Finding {
-	rank := func(f *Finding) int { return slices.Index([]bool{f.urgent || f.Seeds < 2 && !f.Shrunk, true}, true) }
+	rank := func(f *Finding) int {
+		if unrated := f.Seeds < 2 && !f.Shrunk; unrated || f.urgent {
+			return 0
+		}
+		return 1
+	}
 	slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(rank(a), rank(b)) })
 	return findings
 }
