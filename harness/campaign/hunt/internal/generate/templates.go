@@ -144,6 +144,8 @@ func (sp *Space) pace(rng Random, s *draft) {
 	scale := tempo.Seconds()
 	switch election := sp.electionOf(s); {
 	case election >= time.Second:
+	case sp.Unknown && s.Hunt.Elastic && s.steps.HasStorm(): // these steps are aimed at the stages of an election
+		scale = election.Seconds()
 	case sp.Unknown && !sp.simulated: // the seeds that aren't elastic are written for other timers of etcd
 		tempo = sp.tempo(s)
 		scale = tempo.Seconds()
