@@ -47,6 +47,12 @@ func Plan(rng *rand.Rand, o Options) nemesis.Schedule {
 	return p.steps.Sorted()
 }
 
+// SameFault reports whether two steps only differ in their times, as the rounds of one step do.
+func SameFault(a, b nemesis.Step) bool {
+	a.At, a.For = b.At, b.For
+	return a == b
+}
+
 // planner collects the steps of one storm.
 type planner struct {
 	Options

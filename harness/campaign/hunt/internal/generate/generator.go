@@ -32,6 +32,7 @@ var All = []Entry{
 	{schedule.Calibration, newCalibration, true},
 	{schedule.Textbook, newTextbook, true},
 	{schedule.Storms, newStorms, true},
+	{schedule.StormMutants, newStormMutants, true},
 	{schedule.Programs, newPrograms, false},
 	{schedule.UntriedFaults, newUntriedFaults, false},
 	{schedule.Directed, newDirected, false},

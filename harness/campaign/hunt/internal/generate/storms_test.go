@@ -9,7 +9,8 @@ import (
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
-// stormsIn draws some jobs of a search. It returns the places of the storms among them, and their share of the cost.
+// stormsIn draws some jobs of a search. It returns the places of the drawn storms among them, and the share of the cost
+// that storms and their mutants have had.
 func stormsIn(t *testing.T, h *Search, jobs int) (places []int, share float64) {
 	t.Helper()
 	for i := range jobs {
@@ -25,7 +26,7 @@ func stormsIn(t *testing.T, h *Search, jobs int) (places []int, share float64) {
 	for _, usage := range h.state.Shares {
 		total += usage.Cost
 	}
-	return places, h.state.Shares[schedule.Storms].Cost / total
+	return places, (h.state.Shares[schedule.Storms].Cost + h.state.Shares[schedule.StormMutants].Cost) / total
 }
 
 func TestStormsGetATenthOfAnotherSearch(t *testing.T) {

@@ -21,6 +21,7 @@ const (
 	Calibration   Share = "calibration"
 	Textbook      Share = "textbook"
 	Storms        Share = "storms"
+	StormMutants  Share = "storm mutants"
 	Programs      Share = "programs"
 	UntriedFaults Share = "untried faults"
 	Directed      Share = "directed"
@@ -49,24 +50,27 @@ var weights = []struct {
 	{Directed, [4]float64{0, 0, 45, 25}},
 	{UntriedFaults, [4]float64{72, 40, 15, 8}},
 	{Programs, [4]float64{18, 10, 30, 17}},
-	{Storms, [4]float64{10, 50, 10, 50}},
+	{Storms, [4]float64{10, 25, 10, 25}},
+	{StormMutants, [4]float64{0, 25, 0, 25}},
 }
 
-// phase is a part of an opening. It lasts until its share has spent that much in all.
+// phase is a part of an opening. Its shares take turns, each until it has spent that much in all.
 type phase struct {
-	share Share
-	until float64
+	shares []Share
+	until  float64
 }
 
 // An opening comes before fair queuing in a search about consensus. A short search only begins with one storm, so that it tests faults.
 var (
 	longOpening = []phase{
-		{Textbook, 3}, // the tiny ones
-		{Storms, 25},
-		{Textbook, math.Inf(1)},
-		{Storms, 70},
+		{[]Share{Textbook}, 3}, // the simplest ones
+		{[]Share{Storms}, 4},
+		{[]Share{Textbook}, 10}, // the other tiny ones
+		{[]Share{Storms, StormMutants}, 18},
+		{[]Share{Textbook}, math.Inf(1)},
+		{[]Share{Storms, StormMutants}, 45},
 	}
-	shortOpening = []phase{{Storms, math.SmallestNonzeroFloat64}}
+	shortOpening = []phase{{[]Share{Storms}, math.SmallestNonzeroFloat64}}
 )
 
 // State is what a scheduler remembers. Hunts store it.
@@ -112,9 +116,12 @@ func (s *Scheduler) opening() (shares []Share) {
 	if s.Opens {
 		phases = longOpening
 	}
-	for _, line := range phases {
-		if s.Shares[line.share].Cost < line.until && !slices.Contains(shares, line.share) {
-			shares = append(shares, line.share)
+	byCost := func(a, b Share) int { return cmp.Compare(s.Shares[a].Cost, s.Shares[b].Cost) }
+	for _, phase := range phases {
+		for _, share := range slices.SortedStableFunc(slices.Values(phase.shares), byCost) {
+			if s.Shares[share].Cost < phase.until && !slices.Contains(shares, share) {
+				shares = append(shares, share)
+			}
 		}
 	}
 	return shares
