@@ -59,6 +59,8 @@ var passes = []pass{
 	{Truncate, []*Form{programForm}, (*Reducer).truncateProgram, true},
 
 	{Faults, []*Form{programForm}, (*Reducer).shrinkProgram, true},
+	{Faults, []*Form{stormForm}, (*Reducer).removeStorm, true},
+	{Faults, []*Form{stormForm}, (*Reducer).foldRounds, true},
 	{Faults, []*Form{stormForm}, (*Reducer).narrowStorm, true},
 	{Faults, []*Form{stormForm}, (*Reducer).thinStorm, true},
 	{Faults, []*Form{scenarioForm, listForm}, (*Reducer).removeFaults, false},

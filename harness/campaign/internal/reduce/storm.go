@@ -33,14 +33,16 @@ const (
 	maxStormMisses, maxStormMissesInRealTime = 40, 16
 )
 
-// narrowStorm cuts a storm down to a window around the failure.
-func (r *Reducer) narrowStorm() {
+// removeStorm tries the load alone, because many bugs need no fault at all.
+func (r *Reducer) removeStorm() {
 	calm := r.Best.clone()
 	calm.Steps = nil
 	calm.setLoadLength(min(calm.Load.Duration, stormLength/2*calm.StormPace()))
-	if r.tryTimes(calm, 1) { // many bugs need no fault at all
-		return
-	}
+	r.tryTimes(calm, 1)
+}
+
+// narrowStorm cuts a storm down to a window around the failure.
+func (r *Reducer) narrowStorm() {
 	rng := r.stream("narrow a storm")
 	r.redraw(r.stormPatience(), func(misses int) (Case, bool) {
 		c, evidence := r.Best.clone(), r.evidence()
