@@ -41,7 +41,7 @@ func TestAStormOnlyHasTheFaultsOfItsHunt(t *testing.T) {
 		sp.Faults = slices.DeleteFunc(sp.Faults, func(f nemesis.Fault) bool { return f.Name != fault })
 		h := drawing(t, 1, sp)
 		h.scheduler.Goal = schedule.Consensus
-		h.state.Shares = map[schedule.Share]schedule.Usage{schedule.Textbook: {Cost: 3}}
+		h.state.Shares = map[schedule.Share]schedule.Usage{schedule.Textbook: {Cost: 10}}
 		job, _ := h.Next()
 		if of := job.Scenario.Faults.Storm.Of; slices.Equal(of, []string{fault}) != storms || len(of) > 1 {
 			t.Errorf("a hunt with %s begins with a storm of %v", fault, of)
@@ -60,12 +60,12 @@ func TestWhichChangesTouchConsensus(t *testing.T) {
 	}
 }
 
-func TestStormsGetHalfOfASearchAboutConsensus(t *testing.T) {
+func TestStormsGetMostOfASearchAboutConsensus(t *testing.T) {
 	tier.Slow(t, "it draws many scenarios")
 	h := drawing(t, 1, wholeSpace())
 	h.scheduler.Goal = schedule.Consensus
 	places, share := stormsIn(t, h, 400)
-	if len(places) == 0 || places[0] > 4 || share < .45 || share > .62 {
+	if len(places) == 0 || places[0] > 9 || share < .55 || share > .72 {
 		t.Errorf("the storms at %v have %.2f of the cost", places, share)
 	}
 }

@@ -50,7 +50,7 @@ var weights = []struct {
 	{Directed, [4]float64{0, 0, 45, 25}},
 	{UntriedFaults, [4]float64{72, 40, 15, 8}},
 	{Programs, [4]float64{18, 10, 30, 17}},
-	{Storms, [4]float64{10, 25, 10, 25}},
+	{Storms, [4]float64{10, 50, 10, 50}},
 	{StormMutants, [4]float64{0, 25, 0, 25}},
 }
 
@@ -63,12 +63,11 @@ type phase struct {
 // An opening comes before fair queuing in a search about consensus. A short search only begins with one storm, so that it tests faults.
 var (
 	longOpening = []phase{
-		{[]Share{Textbook}, 3}, // the simplest ones
-		{[]Share{Storms}, 4},
-		{[]Share{Textbook}, 10}, // the other tiny ones
-		{[]Share{Storms, StormMutants}, 18},
+		{[]Share{Textbook}, 10}, // the tiny ones
+		{[]Share{Storms, StormMutants}, 20},
 		{[]Share{Textbook}, math.Inf(1)},
-		{[]Share{Storms, StormMutants}, 45},
+		{[]Share{Storms, StormMutants}, 40},
+		{[]Share{Storms}, 70},
 	}
 	shortOpening = []phase{{[]Share{Storms}, math.SmallestNonzeroFloat64}}
 )

@@ -23,7 +23,7 @@ func spend(s *Scheduler, jobs int, costs map[Share]float64) map[Share]float64 {
 
 func TestSharesFollowTheirWeightsWhateverTheirRunsCost(t *testing.T) {
 	costs := map[Share]float64{Scenarios: 2, Programs: 1, Storms: 7, StormMutants: 3}
-	for goal, want := range map[Goal]float64{MatureStore: .1, Consensus: .25} {
+	for goal, want := range map[Goal]float64{MatureStore: .1, Consensus: .4} {
 		if got := spend(&Scheduler{State: &State{}, Goal: goal}, 1000, costs)[Storms]; math.Abs(got-want) > .02 {
 			t.Errorf("goal %d: storms have %.2f of the cost, want %.2f", goal, got, want)
 		}
@@ -33,7 +33,7 @@ func TestSharesFollowTheirWeightsWhateverTheirRunsCost(t *testing.T) {
 func TestAShareWithoutCandidatesCannotSaveUp(t *testing.T) {
 	s := &Scheduler{State: &State{}, Goal: Consensus}
 	spend(s, 500, map[Share]float64{Scenarios: 1})
-	if got := spend(s, 90, map[Share]float64{Scenarios: 1, Storms: 1})[Storms]; got > .45 {
+	if got := spend(s, 90, map[Share]float64{Scenarios: 1, Storms: 1})[Storms]; got > .6 {
 		t.Errorf("storms have %.2f of the cost", got)
 	}
 }
