@@ -24,7 +24,7 @@ func huntingTable(h *Hunting) object {
 	list := func(to *[]string, what string) value { return optional{wordList{to, what, nil}, len(*to) > 0} }
 	return object{
 		{"weight", "how much a hunt wants to try the scenario; default: 1", optional{ratio(&h.Weight), h.Weight > 0}},
-		{"needs", "what the scenario is useless without: faults, presets of the store, `simulation`, `power-cuts`, `target-file`, or `posix`", list(&h.Needs, "need")},
+		{"needs", "what the scenario is useless without: faults, presets of the store, `simulation`, `power-cuts`, `disks`, `target-file`, or `posix`", list(&h.Needs, "need")},
 		{"presets", "presets that the scenario gets if the store has them (docs/STORES.md#presets)", list(&h.Presets, "preset")},
 		{"requests", "which requests clients send: given = those of the file; drawn = others; added = both; one-kind = a single kind until the first fault; all-kinds = nearly all of one workload; crowd = nearly all of four",
 			choice{&h.Requests, []string{"given", "drawn", "added", "one-kind", "all-kinds", "crowd"}}},

@@ -116,7 +116,7 @@ func readSeeds(files fs.FS, dir, shown string, store *profile.Profile) (all []*t
 }
 
 // What a seed may need, apart from faults and presets.
-const needsSimulation, needsPowerCuts, needsEdges, needsTargetFile = "simulation", "power-cuts", "edges", "target-file"
+const needsSimulation, needsPowerCuts, needsEdges, needsDisks, needsTargetFile = "simulation", "power-cuts", "edges", "disks", "target-file"
 
 // checkSeed returns what is wrong with a seed, by the paths of its fields.
 func checkSeed(s *scenarios.Scenario, store *profile.Profile) map[string]error {
@@ -130,7 +130,7 @@ func checkSeed(s *scenarios.Scenario, store *profile.Profile) map[string]error {
 		}
 	}
 	among("hunt.presets", s.Hunt.Presets, presets)
-	among("hunt.needs", s.Hunt.Needs, slices.Concat([]string{needsSimulation, needsPowerCuts, needsEdges, needsTargetFile, history.SurvivesPOSIX}, nemesis.Names(), presets))
+	among("hunt.needs", s.Hunt.Needs, slices.Concat([]string{needsSimulation, needsPowerCuts, needsEdges, needsDisks, needsTargetFile, history.SurvivesPOSIX}, nemesis.Names(), presets))
 	for path, n := range map[string]int{"sites": len(s.Sites), "faults.script": len(s.Faults.Script), "faults.beside": len(s.Faults.Beside), "load.total": s.Load.Total} {
 		if n > 0 {
 			wrong[path] = errors.New("a hunt can't use this field")

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/schedule"
 	"github.com/whitewater-kv/whitewater/internal/program"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // storms draws from the seeds that have a storm, and from the storms in the corpus. It proposes one candidate, so that novelty has no
@@ -20,31 +21,39 @@ func (g storms) Propose(rng Random) []Candidate {
 	if !g.knowsPace() {
 		return nil
 	}
-	const tries = 10 // the hunt may not allow the number of members that was drawn
-	for range tries {
-		t := g.drawTemplate(rng)
-		if t == nil {
-			return nil
+	const triesOfSeeds = 10 // the hunt may not allow the number of members that was drawn
+	pool, weights := g.pool()
+	for tries := 0; tries < triesOfSeeds && len(pool) > 0; {
+		i := program.Weighted(rng.Rand, weights)
+		if s := g.draw(rng, pool[i]); s != nil {
+			return []Candidate{{Scenario: s, Features: []schedule.Feature{pool[i].feature()}}}
 		}
-		d := g.space.grow(rng, t)
-		if d == nil || g.givenUp(d.Target.Nodes) {
-			continue
-		}
-		if t.kept != nil {
-			d.Seed = rng.seed()
-		}
-		if s := g.space.finish(d); valid(s) {
-			return []Candidate{{Scenario: s, Features: []schedule.Feature{t.feature()}}}
+		if pool[i].kept == nil {
+			tries++
+		} else { // it would be the same at each try
+			pool, weights = slices.Delete(pool, i, i+1), slices.Delete(weights, i, i+1)
 		}
 	}
 	return nil
 }
 
-// drawTemplate draws a seed whose needs the hunt meets, by the weights, or a storm of an earlier hunt that this one hasn't run. It returns
-// nil if there is none.
-func (g storms) drawTemplate(rng Random) *template {
-	var possible []*template
-	var weights []float64
+// draw returns a valid scenario of a template, or nil.
+func (g storms) draw(rng Random, t *template) *scenarios.Scenario {
+	d := g.space.grow(rng, t)
+	if d == nil || g.givenUp(d.Target.Nodes) {
+		return nil
+	}
+	if t.kept != nil {
+		d.Seed = rng.seed()
+	}
+	if s := g.space.finish(d); valid(s) {
+		return s
+	}
+	return nil
+}
+
+// pool returns the seeds whose needs the hunt meets, and the storms of earlier hunts that this one hasn't run.
+func (g storms) pool() (possible []*template, weights []float64) {
 	for _, t := range slices.Concat(g.seeds, g.keptTemplates()) {
 		unmet := slices.ContainsFunc(t.first.Hunt.Needs, func(need string) bool { return !g.space.offers(need) })
 		if !t.isStorm() || unmet || t.kept != nil && g.state.Tried(t.name) {
@@ -52,10 +61,7 @@ func (g storms) drawTemplate(rng Random) *template {
 		}
 		possible, weights = append(possible, t), append(weights, cmp.Or(t.first.Hunt.Weight, 1))
 	}
-	if len(possible) == 0 {
-		return nil
-	}
-	return possible[program.Weighted(rng.Rand, weights)]
+	return possible, weights
 }
 
 func (t *template) isStorm() bool { return t.first.Faults.HasStorm() }

@@ -3,7 +3,10 @@ package generate
 import (
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/corpus"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/schedule"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -94,5 +97,32 @@ func TestASearchAboutConsensusBeginsWithTheTextbook(t *testing.T) {
 	}
 	if mostMissed < 2000 {
 		t.Errorf("a follower misses at most %.0f writes", mostMissed)
+	}
+}
+
+func TestKeptStormsThatAHuntCannotUseDoNotCrowdOutDrawnOnes(t *testing.T) {
+	h := drawing(t, 1, wholeSpace())
+	kept := h.space.portable(draftOf(newTextbook(h).Propose(newRandom(1, "test", 0))[0].Scenario))
+	h.scenarios.Entries = slices.Repeat([]*corpus.Entry{{Name: "kept-storm", Scenario: kept}}, 40)
+	h.space.Nodes = 5
+	for n := range 5 {
+		if len(newStorms(h).Propose(newRandom(1, "test", n))) == 0 {
+			t.Errorf("there is no storm %d", n)
+		}
+	}
+}
+
+func TestTextbookScenariosFitTheStore(t *testing.T) {
+	h := drawing(t, 1, wholeSpace())
+	h.space.Unknown, h.space.NoDisks, h.space.Election = true, true, 5*time.Second
+	for _, scenario := range builtInTemplates("textbook") {
+		d := h.space.grow(newRandom(1, "test", 0), scenario)
+		needsDisks := harness.ExactSchedule(scenario.first).Needs(nemesis.Disks)
+		switch {
+		case needsDisks != (d == nil):
+			t.Errorf("%s: it needs disks: %v; it was drawn without them: %v", scenario.name, needsDisks, d != nil)
+		case d != nil && d.Load.Timeout < h.space.Election:
+			t.Errorf("%s: clients give up after %v", scenario.name, d.Load.Timeout)
+		}
 	}
 }

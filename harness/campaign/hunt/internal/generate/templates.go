@@ -19,7 +19,7 @@ import (
 func (sp *Space) offers(need string) bool {
 	return sp.has(need) || len(sp.choices(need)) > 0 || slices.Contains(sp.fileSystems(), need) ||
 		need == needsSimulation && sp.simulated || need == needsPowerCuts && sp.PowerCuts || need == needsEdges && sp.Edges ||
-		need == needsTargetFile && scenarios.IsTargetFile(sp.Base.Target.Name)
+		need == needsDisks && !sp.NoDisks || need == needsTargetFile && scenarios.IsTargetFile(sp.Base.Target.Name)
 }
 
 // grow draws a scenario from a template, or returns nil if the hunt can't have what the template is for.
@@ -143,9 +143,11 @@ func (sp *Space) pace(rng Random, s *draft) {
 	tempo := history.Tempo(sp.election())
 	scale := tempo.Seconds()
 	switch election := sp.electionOf(s); {
-	case election >= time.Second:
-	case sp.Unknown && s.Hunt.Elastic && s.steps.HasStorm(): // these steps are aimed at the stages of an election
-		scale = election.Seconds()
+	case election >= time.Second && s.steps.HasStorm(): // requests must wait at an old leader until there is a new one
+		s.Load.Timeout = time.Duration(scale * float64(s.Load.Timeout)).Round(time.Millisecond)
+	case election >= time.Second, s.steps.HasStorm() && !s.Hunt.Elastic:
+	case sp.Unknown && s.steps.HasStorm(): // these steps are aimed at the stages of an election
+		scale = max(election, minTempo).Seconds()
 	case sp.Unknown && !sp.simulated: // the seeds that aren't elastic are written for other timers of etcd
 		tempo = sp.tempo(s)
 		scale = tempo.Seconds()

@@ -1,7 +1,7 @@
 # Figure 8 of the Raft paper. A leader collects writes while it is cut off. Its successor is cut off before it can replicate anything. The
 # first leader returns, and is lost again as soon as it acknowledges a write. The second one may then overwrite what wasn't committed.
 version: 1
-hunt: { needs: [partition], presets: [quick-elections], elastic: true, repeat: 4 }
+hunt: { needs: [partition, disks], presets: [quick-elections], elastic: true, repeat: 4 }
 target: { nodes: 3 }
 load: { workload: register, mix: { read: 30, write: 50, cas: 20 }, rate: 6/s, clients: 15, timeout: 4s, keys: { live: 3, val-size: 0 } }
 faults:
