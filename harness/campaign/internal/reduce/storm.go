@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -37,7 +38,9 @@ const (
 func (r *Reducer) removeStorm() {
 	calm := r.Best.clone()
 	calm.Steps = nil
-	calm.setLoadLength(min(calm.Load.Duration, stormLength/2*calm.StormPace()))
+	if !r.Best.hasBurst() {
+		calm.setLoadLength(min(calm.Load.Duration, stormLength/2*calm.StormPace()))
+	}
 	r.tryTimes(calm, 1)
 }
 
@@ -46,7 +49,7 @@ func (r *Reducer) narrowStorm() {
 	rng := r.stream("narrow a storm")
 	r.redraw(r.stormPatience(), func(misses int) (Case, bool) {
 		c, evidence := r.Best.clone(), r.evidence()
-		if c.span() <= 3*minWindow*c.StormPace() {
+		if c.span() <= 3*minWindow*c.StormPace() || c.hasBurst() {
 			return c, false
 		}
 		c.Steps = evidence.effective
@@ -147,6 +150,9 @@ func (c *Case) keepWindow(rng *rand.Rand, moments []time.Duration, misses int) {
 
 // fitRounds returns the case without idle time before and after its steps, and with enough rounds to last stormLength.
 func (c Case) fitRounds() Case {
+	if c.hasBurst() {
+		return c
+	}
 	pace := c.StormPace()
 	idle := max(0, c.Steps[0].At-leadTime*pace)
 	c.Steps = slices.Clone(c.Steps)
@@ -160,6 +166,12 @@ func (c Case) fitRounds() Case {
 		c.Rounds = 1
 	}
 	return c
+}
+
+// hasBurst reports whether the load rises above both its first and its last rate. The steps must then keep their times.
+func (c Case) hasBurst() bool {
+	stages := c.Load.Stages
+	return slices.ContainsFunc(stages, func(s scenarios.Stage) bool { return s.Rate > max(stages[0].Rate, stages[len(stages)-1].Rate) })
 }
 
 // setLoadLength gives the case a load of some length, at a steady rate.

@@ -47,3 +47,17 @@ func TestAStormShrinksToTheStepsThatTheBugNeeds(t *testing.T) {
 		t.Errorf("the smallest scenario doesn't show the bug:\n%s", small.YAML())
 	}
 }
+
+func TestAStormKeepsTheBurstOfItsLoad(t *testing.T) {
+	s := scenarios.Default()
+	s.Seed, s.Load.Duration, s.Faults.Random = 1, 30*time.Second, nil
+	s.Load.Stages = []scenarios.Stage{{Rate: 20}, {For: 5 * time.Second, Rate: 1000}, {Rate: 5}}
+	s.Faults.At = []scenarios.Step{{T: time.Second, For: 5 * time.Second, Do: "kill", Storm: true}, {T: 20 * time.Second, For: time.Second, Do: "pause", Storm: true}}
+	r := reducerOf(s, labOf(func(s *scenarios.Scenario) bool {
+		return len(s.Load.Stages) == 3 && len(s.Faults.At) > 0 && s.Faults.At[0].Do == "kill"
+	}))
+	r.Run(Faults)
+	if len(r.Best.Steps) != 1 {
+		t.Errorf("these steps are left:\n%s", r.Best.Steps)
+	}
+}
