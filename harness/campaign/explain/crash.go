@@ -170,7 +170,7 @@ func (c *crashStudy) edge(direction time.Duration) (claim cause.Claim, found boo
 	}
 	if direction < 0 && c.onlyTriggers(ran, claim.Stacks) {
 		claim.Trigger, claim.Stacks = true, nil
-		claim.Says = fmt.Sprintf("The violation needs %s to crash at %s or later. The member was doing routine work then, so the crash probably "+
+		claim.Says = fmt.Sprintf("The violation needs %s to crash no earlier than %s. The member was doing routine work then, so the crash probably "+
 			"only decides which messages it has sent.", c.death.Member, badAt)
 		return claim, true
 	}
@@ -190,7 +190,7 @@ func (c *crashStudy) edge(direction time.Duration) (claim cause.Claim, found boo
 // onlyTriggers reports whether a crash in a cluster with wrong data has interrupted nothing special. Any crash that races with replication
 // has a decisive millisecond, and whatever the member wrote then would be blamed.
 func (c *crashStudy) onlyTriggers(ran *run, interrupted []cause.Stack) bool {
-	const frequent = 8
+	const frequent = 8 // for each member
 	if !c.Bug.OfData() || len(c.origin.meta.Nodes) == 1 {
 		return false
 	}
@@ -198,7 +198,7 @@ func (c *crashStudy) onlyTriggers(ran *run, interrupted []cause.Stack) bool {
 		return true
 	}
 	_, uses := tellingFrame(&ran.trace, interrupted[0])
-	return uses == 0 || uses >= frequent
+	return uses == 0 || uses >= frequent*len(c.origin.meta.Nodes)
 }
 
 // lastSteps returns what the process of a run did in the turn before it died at some moment. Changes of files come first, the rarest one
