@@ -39,6 +39,7 @@ func (h *Hunt) openSearch() (err error) {
 		g.Count(state.Change, h.sites, h.tally.Runs)
 		search.Gate, search.Sites = g, h.sites
 	}
+	h.state.restoreShares()
 	h.search, err = generate.Open(search)
 	if err != nil {
 		return &campaign.Error{Exit: reports.ExitUsage, Err: err}
@@ -55,6 +56,16 @@ func (h *Hunt) nextScenario() (campaign.Job, bool) {
 		h.state.countShares()
 	}
 	return job, ok
+}
+
+// restoreShares gives the scheduler the counts of a hunt that was stored before it had any.
+func (s *State) restoreShares() {
+	if s.Shares == nil && s.Begun > 0 {
+		s.Shares = map[schedule.Share]schedule.Usage{
+			schedule.Storms:   {Runs: s.Storms.Begun, Cost: s.Storms.Cost},
+			schedule.Programs: {Runs: s.Programs.Begun},
+		}
+	}
 }
 
 // countShares copies the scheduler's counts into the fields in which the results of hunts have always had them.
