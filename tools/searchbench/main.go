@@ -3,11 +3,12 @@
 //	go run -C tools ./searchbench -whitewater "$(which whitewater)" -work /tmp/searchbench
 //
 // Each mistake gets one single-threaded hunt per seed. The hunt with the first seed also shrinks its finding, and the result is run with
-// fresh seeds to measure its failure rate. A call skips the hunts that already have a result in the work directory.
+// fresh seeds to measure its failure rate. A call skips the hunts that already have a result of the same program and limits in the work directory.
 package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"flag"
 	"fmt"
@@ -26,6 +27,7 @@ type options struct {
 	firstSeed, seeds, jobs   int
 	searchLimit, shrinkLimit time.Duration
 	rateSeeds                int
+	method                   string // identifies the program and the limits
 }
 
 func main() {
@@ -62,12 +64,25 @@ func run(ctx context.Context, o options, mistakes string) (err error) {
 	if err != nil {
 		return err
 	}
+	o.method, err = o.describeMethod()
+	if err != nil {
+		return err
+	}
 	results, err := o.measureAll(ctx)
 	if err != nil {
 		return err
 	}
 	fmt.Print(report(results, o.searchLimit))
 	return nil
+}
+
+func (o options) describeMethod() (string, error) {
+	path, err := exec.LookPath(o.whitewater)
+	if err != nil {
+		return "", err
+	}
+	program, err := os.ReadFile(path)
+	return fmt.Sprintf("%.8x %v %v %d %d", sha256.Sum256(program), o.searchLimit, o.shrinkLimit, o.firstSeed, o.rateSeeds), err
 }
 
 // expandGroups replaces the name of each group with its mistakes.

@@ -16,6 +16,7 @@ import (
 
 // result is the outcome of one hunt. Times are CPU seconds.
 type result struct {
+	Method     string      `json:"method"` // the program and the limits that it was measured with
 	Mistake    string      `json:"mistake"`
 	Found      bool        `json:"found"`
 	Seconds    float64     `json:"seconds"`
@@ -55,8 +56,8 @@ func (o options) cachedMeasurement(ctx context.Context, mistake string, seed int
 	dir := filepath.Join(o.work, fmt.Sprint(mistake, "-", seed))
 	path := filepath.Join(dir, "result.json")
 	saved, err := os.ReadFile(path)
-	if err == nil {
-		return r, json.Unmarshal(saved, &r)
+	if err == nil && json.Unmarshal(saved, &r) == nil && r.Method == o.method {
+		return r, nil
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		return r, err
@@ -65,6 +66,7 @@ func (o options) cachedMeasurement(ctx context.Context, mistake string, seed int
 	if err != nil {
 		return r, err
 	}
+	r.Method = o.method
 	data, err := json.Marshal(r)
 	if err != nil {
 		return r, err
@@ -138,7 +140,7 @@ func readState(dir string) (state huntState) {
 
 // measureRate runs a scenario with seeds that no hunt has chosen, and counts the violations. The store only has one mistake.
 func (o options) measureRate(ctx context.Context, dir, scenario string, r *reproducer) error {
-	const firstSeed, exitViolation = 7_000_000_001, 1
+	const firstSeed, exitViolation, exitUnknown = 7_000_000_001, 1, 4
 	path := filepath.Join(dir, "reproducer.yaml")
 	if err := os.WriteFile(path, []byte(scenario), 0o644); err != nil {
 		return err
@@ -151,8 +153,12 @@ func (o options) measureRate(ctx context.Context, dir, scenario string, r *repro
 			return errors.Join(err, ctx.Err())
 		}
 		r.Seeds++
-		if cmd.ProcessState.ExitCode() == exitViolation {
+		switch cmd.ProcessState.ExitCode() {
+		case exitViolation:
 			r.Failures++
+		case 0, exitUnknown:
+		default:
+			return fmt.Errorf("run %s: %w", path, err)
 		}
 		r.RunSeconds += (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds() / float64(o.rateSeeds)
 	}
