@@ -48,7 +48,7 @@ func (c Config) seedsOf(t *testing.T, s *scenarios.Scenario) *seeds {
 	if text := os.Getenv(seedVariable); text != "" {
 		seed, err := strconv.ParseUint(text, 10, 64)
 		if err != nil || seed == 0 {
-			t.Fatalf("whitewater: %s=%s: expected a number from 1 on", seedVariable, text)
+			t.Fatalf("whitewater: %s=%s: expected a positive integer", seedVariable, text)
 		}
 		s.Seed, search.runs = seed, 1
 	}

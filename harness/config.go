@@ -76,7 +76,7 @@ var (
 )
 
 // ErrOtherFiles is the error of a run that should check power cuts, and has faults that change members' files or releases.
-var ErrOtherFiles = errors.New("power cuts can't be checked in a run with faults that change disks, files, or releases, nor with remove " +
+var ErrOtherFiles = errors.New("power cuts can't be checked in a run with faults that change disks, files, or releases, or with the remove fault " +
 	"for a target file: the record of file operations doesn't include their changes")
 
 // Unrecordable reports whether a scenario checks power cuts, and its faults change files in a way that isn't recorded; see ErrOtherFiles.

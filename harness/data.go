@@ -19,7 +19,7 @@ func (cfg Config) hideData(run *live.Run, r *Recorded) error {
 	c := run.Cluster
 	if c.Data == nil {
 		if cfg.Scenario.Seeded() {
-			return errors.New("target.from and load.fill need members of etcd that Whitewater starts itself")
+			return errors.New("target.from and load.fill need etcd members that Whitewater starts itself")
 		}
 		return nil
 	}

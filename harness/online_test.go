@@ -73,7 +73,7 @@ func TestStopOnViolation(t *testing.T) {
 	if took := r.History.Meta.LoadEnd - r.History.Meta.LoadStart; took > 5*time.Minute || r.History.Meta.Converged == 0 || r.History.Meta.FinalEnd == 0 {
 		t.Errorf("the load lasted %v; %+v", took, r.History.Meta)
 	}
-	for _, want := range []string{"violation: op ", "the load ends early, because of the violation"} {
+	for _, want := range []string{"violation: op ", "stopping the load early, because of the violation"} {
 		if strings.Count(said, want) != 1 {
 			t.Errorf("%q is not said once:\n%s", want, said)
 		}
@@ -145,7 +145,7 @@ func TestOnlineOff(t *testing.T) {
 	unordered, benchmark := small("register", 1), small("register", 1)
 	unordered.Checks = []string{"durable", "activity"}
 	benchmark.Target.Direct, benchmark.Faults.Random = true, nil
-	for why, s := range map[string]*scenarios.Scenario{"the order of operations is not among the checks": unordered, "it is a benchmark": benchmark} {
+	for why, s := range map[string]*scenarios.Scenario{"no selected check verifies the order of operations": unordered, "it is a benchmark": benchmark} {
 		r, said := recorded(t, s)
 		log, err := r.Run.Read(LogFile)
 		if r.Online != nil || strings.Contains(said, "certified") || err != nil || !strings.Contains(string(log), why) {
@@ -184,7 +184,8 @@ func TestOtherClient(t *testing.T) {
 	if c := r.Online; c == nil || c.Findings > 0 || !strings.Contains(c.Stopped, `put "another client's" at r0`) {
 		t.Errorf("while it ran: %+v", c)
 	}
-	if !strings.Contains(said, "no further: another client may have written to the load's keys: ") || strings.Contains(said, "violation") {
+	if !strings.Contains(said, "online checking stopped at revision ") ||
+		!strings.Contains(said, ": another client may have written to the load's keys: ") || strings.Contains(said, "violation") {
 		t.Error(said)
 	}
 	whole, err := Judge(context.Background(), r, s, KeepNever, reports.Options{})

@@ -37,7 +37,7 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 			return programs.Watch(ctx, w, each)
 		}
 	}
-	defer run.Waits.For("the store to answer its first requests")()
+	defer run.Waits.For("the store to respond to its first requests")()
 	tried, err := try(ctx, run, programs, waiting)
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting fun
 
 // endPrograms ends the processes of a client program after a run, and records what they did.
 func endPrograms(run *live.Run, programs *clients.Pool, r *Recorded) {
-	defer run.Waits.For("the client programs to end")()
+	defer run.Waits.For("the client programs to exit")()
 	programs.CloseIdle()
 	judge.Note(r, programs.Warnings()...)
 	run.Rec.UpdateMeta(func(m *history.Meta) {

@@ -90,7 +90,7 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		r.Environment = problems.Line(err)
 	}
 	if cfg.Scenario.Checker.PowerCuts && err == nil && !empty {
-		cfg.Progress.Event(rec.Now(), "repeating the members' file operations")
+		cfg.Progress.Event(rec.Now(), "replaying the members' file operations")
 		if err := r.PowerCuts(context.WithoutCancel(ctx), cfg.Scenario, cfg.Driver); err != nil {
 			r.Environment = problems.Line(err)
 		}
@@ -163,6 +163,6 @@ func (cfg Config) accountForSimulationOnly(rec *history.Recorder) {
 		untested("variables", "target.variables had no effect, because only simulations can set them")
 	}
 	if cfg.Scenario.Checker.Leaks && cfg.Inventory == nil {
-		untested("leaks", "checker.leaks had no effect, because only simulations can count what members hold")
+		untested("leaks", "checker.leaks had no effect, because only simulations can count the members' resources")
 	}
 }

@@ -106,7 +106,7 @@ func (p *prepared) planHolds(asked []scenarios.Hold) error {
 		}
 	}
 	if copied := copy(p.plan.First.Holds[:], all); copied < len(all) {
-		p.warn("the holds are at %d addresses, and only the first %d of them work", len(all), copied)
+		p.warn("the holds resolve to %d code addresses, and only the first %d are used", len(all), copied)
 	}
 	return nil
 }

@@ -180,7 +180,7 @@ func (s *Simulator) buildRelease(ctx context.Context, from source) (program, err
 		module, err := fs.ReadFile(s.Source, "go.mod")
 		found := requiredEtcd.FindSubmatch(module)
 		if found == nil {
-			return program{}, errors.Join(errors.New("go.mod names no release of etcd"), err)
+			return program{}, errors.Join(errors.New("go.mod doesn't specify an etcd release"), err)
 		}
 		v = releases.Version(found[1])
 	}

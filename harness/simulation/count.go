@@ -34,13 +34,13 @@ func (p *prepared) planCounting(cfg Config, sources []named, elsewhere bool) err
 	server, timing := slices.IndexFunc(sources, func(n named) bool { return n.as == inside.Server }), &cfg.Scenario.Timing
 	switch {
 	case server < 0:
-		return impossible(what, "this store has no program of its own")
+		return impossible(what, "this store has no separate server binary")
 	case len(p.schedule) > 0:
-		return impossible(what+" under faults", "use bench, which leaves them out")
+		return impossible(what+" under faults", "use bench, which skips faults")
 	case timing.Races || len(timing.Slow)+len(timing.Branch.Slow) > 0 || cfg.Halt != nil:
 		return impossible(what+" with races, slow places, or a halt", "the instrumentation changes the server's machine code")
 	case elsewhere:
-		return impossible(what+" on other machines", "leave out the claims about work")
+		return impossible(what+" on other machines", "remove the claims about work metrics")
 	}
 	sources[server].counted, p.orders = true, &counting.Orders{Probe: cfg.probe}
 	return nil
@@ -64,7 +64,7 @@ func (s *Simulator) cached(from source, sum string, build func(scratch, out stri
 			binary, err = counting.Rewrite(binary)
 		}
 		if err != nil {
-			return fmt.Errorf("make it count its work: %w", err)
+			return fmt.Errorf("instrument the binary to count work: %w", err)
 		}
 		return os.WriteFile(out, binary, 0o755)
 	})

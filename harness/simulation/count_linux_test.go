@@ -114,7 +114,7 @@ func TestCountingIsRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"faults: {random: [kill]}": "counting work under faults",
 		"timing: {races: true}":    "with races, slow places, or a halt",
-		"target: {name: memkv}":    "no program of its own",
+		"target: {name: memkv}":    "no separate server binary",
 	} {
 		s := must(scenarios.Parse("s.yaml", []byte("version: 1\nseed: 1\nclaims: [work.syncs < 3]\n"+text), scenarios.Names{}))
 		err := (&Simulator{Source: os.DirFS("../..")}).Build(t.Context(), Config{Scenario: s, Store: t.TempDir()})

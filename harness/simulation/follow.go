@@ -207,7 +207,7 @@ func (f *follower) findSuspect(quiet *silence, harness int) {
 	default:
 		known := quiet.suspect.name != ""
 		if quiet.suspect = busiest(harness, quiet.usage); !known && quiet.suspect.name != "" && f.progress != nil {
-			f.progress.Event(time.Duration(f.at.Load()), quiet.suspect.name+" computes while simulated time hardly passes; it may be in a loop that never sleeps")
+			f.progress.Event(time.Duration(f.at.Load()), quiet.suspect.name+" is using CPU while simulated time barely advances; it may be in a loop that never sleeps")
 		}
 	}
 }

@@ -72,6 +72,6 @@ func runaway(heaps []heap, explained int64) *simulated.Problem {
 	}
 	return &simulated.Problem{
 		Process: largest.name, What: fmt.Sprintf("its memory has grown to %d MiB, which is far more than the load explains", largest.bytes>>20),
-		Hint: "that is probably a bug of the store; its log ends with the stacks of its goroutines",
+		Hint: "that is probably a bug in the store; its log ends with a goroutine dump",
 	}
 }

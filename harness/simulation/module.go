@@ -62,7 +62,7 @@ func (t *toolchain) list(ctx context.Context, r recipe) (all []listed, err error
 		all = append(all, p)
 	}
 	if err == nil && len(all) == 0 {
-		err = fmt.Errorf("%s is not one package main", r.pkg)
+		err = fmt.Errorf("%s is not a single main package", r.pkg)
 	}
 	return all, err
 }
@@ -215,7 +215,7 @@ func (t *toolchain) useRelease(ctx context.Context, r recipe, edited, version st
 	within := func(module string) bool { return strings.HasPrefix(r.pkg+"/", module+"/") }
 	if build.IsLocalImport(r.pkg) || within(m.Module.Path) {
 		return fmt.Errorf("version %s can't be chosen, because the server is part of the module %s itself; "+
-			"check out that version, or choose one of a library with --binary MODULE@VERSION", version, m.Module.Path)
+			"check out that version, or choose a library version with --binary MODULE@VERSION", version, m.Module.Path)
 	}
 	edit := []string{"mod", "edit", "-fmt"}
 	for _, required := range m.Require {

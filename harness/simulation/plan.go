@@ -58,13 +58,13 @@ func (p *prepared) translate(to *simulated.Disturbances, d scenarios.Disturbance
 		}
 		switch {
 		case len(all) == found:
-			p.warn("nothing pauses in %s: this build has no such function, or the function takes no lock and uses no channel", asked.Function)
+			p.warn("no goroutine is paused in %s: this build has no such function, or the function takes no lock and uses no channel", asked.Function)
 		case !exact && asked.Line > 0:
 			p.warn("line %d of %s has changed in this build, so goroutines pause at all locks and channels of that function", asked.Line, asked.Function)
 		}
 	}
 	if len(all) > len(to.Slow) {
-		p.warn("the slow places are at %d addresses, and only the first %d of them pause", len(all), len(to.Slow))
+		p.warn("the slow places resolve to %d code addresses, and only the first %d are used", len(all), len(to.Slow))
 	}
 	copy(to.Slow[:], all)
 	return nil

@@ -110,7 +110,7 @@ func (was record) changes(is record) (reasons []string) {
 		switch {
 		case is.Programs[name].Sum == was.Programs[name].Sum:
 		case name == harnessName || is.Programs[name].tracer:
-			reasons = append(reasons, "another build of Whitewater made the run")
+			reasons = append(reasons, "the run was recorded by a different Whitewater build")
 		default:
 			reasons = append(reasons, is.Programs[name].Title+" has changed")
 		}

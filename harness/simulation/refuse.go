@@ -38,7 +38,7 @@ func Check(s *scenarios.Scenario, store *target.Store) error {
 		return err
 	}
 	if client := s.Target.Client; client != "" && client != ownClient && (store == nil || store.API != "") {
-		return impossible("client "+client, "only Whitewater's own client speaks to etcd in simulated time")
+		return impossible("client "+client, "only Whitewater's own client can connect to etcd in simulated time")
 	}
 	if store != nil && len(store.Command) == 0 {
 		return impossible(store.Name, "its target file has no command")
@@ -77,7 +77,7 @@ func checkClaims(stated []scenarios.Claim) error {
 		return err
 	}
 	if i := slices.IndexFunc(all, func(c claims.Claim) bool { return !c.Metric.Counted && !c.Metric.Timeless }); i >= 0 {
-		return impossible(fmt.Sprintf("the claim %q", all[i].Expr), "computing takes no simulated time, so speed can't be measured; leave it out (--no-claims)")
+		return impossible(fmt.Sprintf("the claim %q", all[i].Expr), "computing takes no simulated time, so speed can't be measured; skip the claim (--no-claims)")
 	}
 	return nil
 }

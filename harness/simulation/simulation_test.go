@@ -98,7 +98,7 @@ func TestChanges(t *testing.T) {
 		"": was,
 		"the run was built with go1.26.1, and this is go1.26.2 (set GOTOOLCHAIN=go1.26.1)": made("go1.26.2", "j", "H", "S"),
 		"the scenario, its seed, or the target file has changed":                           made("go1.26.1", "J", "h", "s"),
-		"another build of Whitewater made the run; etcd in . has changed":                  made("go1.26.1", "j", "H", "S"),
+		"the run was recorded by a different Whitewater build; etcd in . has changed":      made("go1.26.1", "j", "H", "S"),
 	} {
 		if got := strings.Join(was.changes(is), "; "); got != want {
 			t.Errorf("got %q, want %q", got, want)

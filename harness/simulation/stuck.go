@@ -46,15 +46,15 @@ func busiest(harness int, since procs.Usage) (s suspect) {
 // stuck returns the error of a simulation that was ended after a silence. Its processes have written their stacks.
 func (s suspect) stuck(silence time.Duration) error {
 	if s.name == "" {
-		return fmt.Errorf("simulated time stood still for %v: a process computes without end, or waits for something outside of the "+
+		return fmt.Errorf("simulated time stood still for %v: a process is in a busy loop, or is waiting for something outside of the "+
 			"simulation; the logs end with the stacks of all goroutines", silence)
 	}
-	what := fmt.Sprintf("it computed for %v while less than a simulated second passed", s.spent.Round(time.Second))
+	what := fmt.Sprintf("it ran on the CPU for %v while less than a simulated second passed", s.spent.Round(time.Second))
 	if place := runningIn(endOf(s.log, stacksBytes)); place != "" {
 		what += ", in " + place
 	}
 	return &cluster.EnvironmentError{Doing: "simulate " + s.name, Err: errors.New(what),
-		Hint: "a loop that never sleeps or blocks can't be simulated: let it wait, even for a millisecond, or run in real time; the log ends with all stacks"}
+		Hint: "a loop that never sleeps or blocks can't be simulated: make it sleep, even for a millisecond, or run in real time; the log ends with all stacks"}
 }
 
 // endOf returns the end of a file, or "" if it can't be read.

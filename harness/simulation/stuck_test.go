@@ -31,9 +31,9 @@ example.com/kv/raft.(*Server).loop(0xc0000a0000)
 		t.Fatal(err)
 	}
 	for want, s := range map[string]suspect{
-		"simulate n2: it computed for 1m0s while less than a simulated second passed, in raft.(*Server).loop (server.go:88)": {"n2", path, time.Minute},
-		"simulate n3: it computed for 1m0s while less than a simulated second passed":                                        {"n3", path + ".gone", time.Minute},
-		"waits for something outside of the simulation":                                                                      {},
+		"simulate n2: it ran on the CPU for 1m0s while less than a simulated second passed, in raft.(*Server).loop (server.go:88)": {"n2", path, time.Minute},
+		"simulate n3: it ran on the CPU for 1m0s while less than a simulated second passed":                                        {"n3", path + ".gone", time.Minute},
+		"is waiting for something outside of the simulation":                                                                       {},
 	} {
 		if err := s.stuck(70 * time.Second); !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)

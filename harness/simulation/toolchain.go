@@ -35,7 +35,7 @@ func openToolchain(settings goSettings) (t *toolchain, err error) {
 	}
 	t.key = fmt.Sprintln(settings.GOVERSION, settings.GOEXPERIMENT, recipe{}.allFlags(), coverFlags(nil), t.files.Sum())
 	if err := t.openCache(settings.GOMODCACHE); err != nil {
-		return nil, cannotSimulate(fmt.Errorf("make a directory for the programs that it builds: %w", err), "set XDG_CACHE_HOME to a directory that you can write to")
+		return nil, cannotSimulate(fmt.Errorf("create the build cache directory: %w", err), "set XDG_CACHE_HOME to a directory that you can write to")
 	}
 	return t, nil
 }
@@ -113,7 +113,7 @@ func (t *toolchain) build(ctx context.Context, r recipe, out string) error {
 func (t *toolchain) compile(ctx context.Context, r recipe) (string, error) {
 	out, err := t.runInTurn(ctx, r, "list", "-deps", "-export", "-f", "{{.BuildID}}{{if not .DepOnly}} {{.Name}}{{end}}", "--", r.pkg)
 	if err == nil && (bytes.Count(out, []byte(" ")) != 1 || !bytes.HasSuffix(out, []byte(" main\n"))) {
-		err = fmt.Errorf("%s is not one package main", r.pkg)
+		err = fmt.Errorf("%s is not a single main package", r.pkg)
 	}
 	return string(out), err
 }

@@ -27,7 +27,7 @@ import (
 )
 
 // tracerSource takes the place of each program that isn't built from source.
-var tracerSource = source{title: "Whitewater's tracer", own: "./cmd/whitewater/simulated/tracer", tracer: true}
+var tracerSource = source{title: "the system call tracer", own: "./cmd/whitewater/simulated/tracer", tracer: true}
 
 const (
 	// commandName is the name of the tracer that runs the other commands of a target file. It takes a whole command as its arguments.

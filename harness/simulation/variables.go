@@ -18,7 +18,7 @@ func (p *prepared) setVariables(values map[string]int) error {
 	}
 	server, has := p.programs[inside.Server]
 	if !has {
-		return impossible("target.variables", "this store has no program of its own")
+		return impossible("target.variables", "this store has no separate server binary")
 	}
 	variables, err := server.variables()
 	if err != nil {

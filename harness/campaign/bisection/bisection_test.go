@@ -147,7 +147,7 @@ func TestBisectionWrongEnds(t *testing.T) {
 		good, bad releases.Version
 		want      string
 	}{
-		{"3.5.12", "3.5.21", "3.5.21, which should be bad, doesn't clearly show the violation: in 0 of 40 conclusive runs"},
+		{"3.5.12", "3.5.21", "3.5.21, which should be bad, doesn't clearly reproduce the violation: in 0 of 40 conclusive runs"},
 		{"3.5.13", "3.5.12", "3.5.13, which should be good, has the violation too: in 1 of "},
 	} {
 		var said strings.Builder

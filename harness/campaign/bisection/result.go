@@ -31,9 +31,9 @@ func (b *Bisection) describe(answer bisect.Answer) {
 	case bisect.GoodHasBug:
 		b.Result.Text = fmt.Sprintf("%s, which should be good, has %s too: %s", b.Good, what, counts(b.Good))
 	case bisect.BadLacksBug:
-		b.Result.Text = fmt.Sprintf("%s, which should be bad, doesn't clearly show %s: %s", b.Bad, what, counts(b.Bad))
+		b.Result.Text = fmt.Sprintf("%s, which should be bad, doesn't clearly reproduce %s: %s", b.Bad, what, counts(b.Bad))
 	case bisect.OutOfAttempts:
-		b.Result.Text = fmt.Sprintf("no release is certain enough after --max-runs %d; the change is probably between %s and %s (probability of error %s)",
+		b.Result.Text = fmt.Sprintf("the result is inconclusive after --max-runs %d; the change is probably between %s and %s (probability of error %s)",
 			b.search.MaxRuns, b.previous(answer.Release), answer.Release, odds(answer.Error))
 	default:
 		b.Result.Text = "the search is not finished; the same command continues it"

@@ -60,7 +60,7 @@ func (l *inquiry) noteCode(r *run) {
 func (l *inquiry) studyCode() []cause.Claim {
 	for _, key := range slices.Sorted(maps.Keys(l.footprints)) {
 		if found := l.markers(l.footprints[key], experiment.Significance); len(found) > 0 {
-			return claimsOf(found, l.Code, "The runs with the violation reach %s, and most others don't. That code may cause it, or only follow from it.")
+			return claimsOf(found, l.Code, "The runs with the violation reach %s, and most others don't. That code may be the cause or just a consequence.")
 		}
 	}
 	return nil
@@ -75,7 +75,7 @@ func (l *inquiry) studyRecovery(harmful, harmless *arm) []cause.Claim {
 	l.until += l.budget / 8
 	l.fill(harmful, recoveryRuns)
 	l.fill(harmless, recoveryRuns)
-	return claimsOf(l.markers(both(), experiment.Significance), l.Code, "After the crash that causes the violation, runs reach %s. That code may recover wrongly, or only react to the damage.")
+	return claimsOf(l.markers(both(), experiment.Significance), l.Code, "After the crash that causes the violation, runs reach %s. That code may have a recovery bug, or just react to the damage.")
 }
 
 // anyChance accepts markers that few runs support.

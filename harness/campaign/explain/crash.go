@@ -113,7 +113,7 @@ func (c *crashStudy) lostChange(same *arm) (claims []cause.Claim, key string) {
 		if c.shows(c.at, path) || !c.differ(same, spared) {
 			continue
 		}
-		claim := cause.Claim{Kind: cause.Unsynced, Trials: []cause.Trial{trial(same.Rate, "runs without a sync"), trial(spared.Rate, "with one just before")}}
+		claim := cause.Claim{Kind: cause.Unsynced, Trials: []cause.Trial{trial(same.Rate, "runs without an fsync"), trial(spared.Rate, "with an fsync just before the crash")}}
 		for _, change := range slices.Backward(changes) {
 			if change.ToSync() == path && len(claim.Stacks) < mostStacks {
 				claim.Stacks = append(claim.Stacks, trace.StackOf(change))

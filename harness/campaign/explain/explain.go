@@ -69,7 +69,7 @@ func Cause(in *lab.Lab, q Question) (e Explained) {
 	if origin.symptom.Lead.Kind == lastwords.Race { // its report is the cause, and no experiment could add to that
 		e.Cause = l.conclude(cause.Claim{
 			Kind: cause.Race, Says: "A goroutine was paused just before it accessed some memory, and another one accessed that memory meanwhile. " +
-				"Nothing orders these two accesses, and one of them is a write. The member's log has both stacks.",
+				"These two accesses aren't synchronized, and one of them is a write. The member's log has both stacks.",
 		})
 		return l.publish(e, origin)
 	}

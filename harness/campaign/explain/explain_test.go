@@ -261,7 +261,7 @@ func TestADataRaceNeedsNoExperiments(t *testing.T) {
 
 func TestSaysThatTimingDoesNotMatter(t *testing.T) {
 	e := world{chance: always(1)}.explain(t)
-	if kinds(e) != "no-timing" || e.Cause.Claims[0].Evidence() != "6 of 6 seeds without any" || e.Cause.Runs > 12 {
+	if kinds(e) != "no-timing" || e.Cause.Claims[0].Evidence() != "6 of 6 seeds without any disturbance" || e.Cause.Runs > 12 {
 		t.Errorf("after %d runs:\n%s", e.Cause.Runs, e.Cause.Text())
 	}
 }

@@ -58,5 +58,5 @@ func (l *inquiry) rareCode(shown, misses []footprint) []cause.Claim {
 		first = slices.DeleteFunc(first, func(m marker) bool { return !common[m.Function] })
 	}
 	slices.SortStableFunc(first, func(a, b marker) int { return cmp.Compare(a.File, b.File) })
-	return claimsOf(first, l.Code, "Only the runs with all requests and faults reach %s. That code may cause the violation, or only follow from it.")
+	return claimsOf(first, l.Code, "Only the runs with all requests and faults reach %s. That code may be the cause or just a consequence.")
 }

@@ -111,9 +111,9 @@ func only(suspects ...suspect) scenarios.Disturbances {
 func (s suspect) String() string {
 	switch s.kind {
 	case cause.Late:
-		return fmt.Sprintf("messages are about %s late", cause.Length(s.length))
+		return fmt.Sprintf("messages are delayed by about %s", cause.Length(s.length))
 	case cause.SlowSync:
-		return fmt.Sprintf("syncs take about %s", cause.Length(s.length))
+		return fmt.Sprintf("fsyncs take about %s", cause.Length(s.length))
 	}
 	text := fmt.Sprintf("a goroutine pauses for about %s in %s", cause.Length(s.length), s.stack.Frames[0])
 	if s.stack.Direct {

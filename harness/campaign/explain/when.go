@@ -186,7 +186,7 @@ func (c *curve) claims(origin *run, earlier []cause.Claim) []cause.Claim {
 	from, to := cause.Moment(c.decided.From), cause.Moment(c.decided.To)
 	claim := cause.Claim{
 		Kind: cause.NoReturn, Says: fmt.Sprintf("The point of no return lies between %s and %s.", from, to),
-		Trials: []cause.Trial{trial(c.after, "runs that go on undisturbed from "+to), trial(c.before, "from "+from)},
+		Trials: []cause.Trial{trial(c.after, "runs that continue undisturbed from "+to), trial(c.before, "from "+from)},
 	}
 	var pauses []cause.Stack
 	for _, p := range origin.trace.Pauses {
@@ -196,7 +196,7 @@ func (c *curve) claims(origin *run, earlier []cause.Claim) []cause.Claim {
 	}
 	named := slices.ContainsFunc(earlier, func(c cause.Claim) bool { return c.Kind == cause.Pause })
 	if len(pauses) > 0 && len(pauses) <= 2 && !named {
-		claim.Says, claim.Stacks = claim.Says+" In that time, only the following pauses begin.", pauses
+		claim.Says, claim.Stacks = claim.Says+" Only the following pauses start in that interval.", pauses
 	}
 	return append(earlier, claim)
 }

@@ -48,8 +48,8 @@ func (l *inquiry) studyTiming(origin *run, crashLocated bool) timing {
 	}
 	if crashLocated && (base.Shown > 0 || l.fill(base, someSeeds).Shown > 0) {
 		claim := cause.Claim{
-			Kind: cause.NoTiming, Says: "The violation also occurs without any pause, late message, or slow sync.",
-			Trials: []cause.Trial{trial(base.Rate, "seeds without any")},
+			Kind: cause.NoTiming, Says: "The violation also occurs without any goroutine pause, message delay, or slow fsync.",
+			Trials: []cause.Trial{trial(base.Rate, "seeds without any disturbance")},
 		}
 		return timing{origin: origin, rate: base.Rate, curve: newCurve(origin), claims: []cause.Claim{claim}}
 	}
@@ -73,7 +73,7 @@ func (l *inquiry) withoutTiming(origin *run, base *arm) timing {
 	for i := range 4 {
 		t.curve.confirmWith(l, origin, t.curve.moment(i*(len(t.curve.weights)-1)/3), 1)
 	}
-	says := "The violation needs no pause, no late message, and no slow sync."
+	says := "The violation needs no goroutine pause, message delay, or slow fsync."
 	if base.Shown == base.Runs {
 		t.plain = base
 	}
@@ -81,9 +81,9 @@ func (l *inquiry) withoutTiming(origin *run, base *arm) timing {
 		says = "Timing plays no part: the violation follows from the requests alone."
 	}
 	if len(origin.faults) > 0 { // a fault may pause a member, or hold back messages
-		says = "Apart from its faults, the violation needs no pause, no late message, and no slow sync."
+		says = "Apart from its faults, the violation needs no goroutine pause, message delay, or slow fsync."
 	}
-	t.claims = []cause.Claim{{Kind: cause.NoTiming, Says: says, Trials: []cause.Trial{trial(base.Rate, "seeds without any")}}}
+	t.claims = []cause.Claim{{Kind: cause.NoTiming, Says: says, Trials: []cause.Trial{trial(base.Rate, "seeds without any disturbance")}}}
 	return t
 }
 
@@ -188,11 +188,11 @@ func (l *inquiry) notLocated(suspects []suspect, base *arm) cause.Claim {
 		return cause.Claim{Kind: cause.NotLocated, Says: "The time budget ran out before experiments found which pause or delay triggers the violation."}
 	}
 	if base.Runs == 0 {
-		return cause.Claim{Kind: cause.NotLocated, Says: "No run with another seed came to a verdict, so it isn't known whether the violation needs a disturbance."}
+		return cause.Claim{Kind: cause.NotLocated, Says: "No run with another seed reached a verdict, so it isn't known whether the violation needs a disturbance."}
 	}
 	return cause.Claim{
 		Kind: cause.NotLocated, Trials: []cause.Trial{trial(base.Rate, "seeds without any disturbance")},
-		Says: fmt.Sprintf("No disturbance was found that makes the violation likelier with other seeds; the suspects were %s, late messages, and slow syncs.",
+		Says: fmt.Sprintf("No disturbance was found that makes the violation likelier with other seeds; the suspects were %s, message delays, and slow fsyncs.",
 			verdict.Count(len(suspects)-2, "place")),
 	}
 }

@@ -194,7 +194,7 @@ func (k *knee) text() string {
 	case k.ceiling() != k.Missed:
 		return fmt.Sprintf("\nthe claims are met up to %.0f/s, inconclusive at %.0f/s, and missed at %.0f/s\n", k.Met, k.ceiling(), k.Missed)
 	case k.Met == 0:
-		return fmt.Sprintf("\nthe claims were met at no rate, down to %.0f/s\n", k.Missed)
+		return fmt.Sprintf("\nthe claims weren't met at any rate, down to %.0f/s\n", k.Missed)
 	case k.Missed == 0:
 		return fmt.Sprintf("\nthe claims are met at %.0f/s and below; no higher rate was tried\n", k.Met)
 	default:

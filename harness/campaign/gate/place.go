@@ -47,7 +47,7 @@ func (p *Place) String() string {
 	case p.Parts == 1:
 		return parts[0]
 	case n == 1:
-		return fmt.Sprintf("%s; it also shows with the rest of the change undone (%s)", parts[0], verdict.Count(p.Parts-1, "hunk"))
+		return fmt.Sprintf("%s; the bug also reproduces with the rest of the change reverted (%s)", parts[0], verdict.Count(p.Parts-1, "hunk"))
 	}
 	return fmt.Sprintf("within these %d of the change's %d hunks: %s", len(parts), p.Parts, strings.Join(parts, "; "))
 }
@@ -55,7 +55,7 @@ func (p *Place) String() string {
 // Locate searches for the fewest hunks with which a guilty change still shows its finding. It updates the blame's place after each build.
 func (g *Gate) Locate(l *lab.Lab, b *Blame, s *scenarios.Scenario, question Question, more func() bool) {
 	if g.Checkout == nil {
-		b.Place = &Place{Unknown: "only the code of a checkout can be undone"}
+		b.Place = &Place{Unknown: "hunks can only be reverted in a checkout"}
 		return
 	}
 	parts, s := g.parts(), g.fair(s)
@@ -120,9 +120,9 @@ func (g *Gate) placeOf(kept []*change.Hunk, parts int) *Place {
 	p := &Place{Parts: parts, Dependencies: slices.Contains(kept, dependencies)}
 	switch {
 	case len(kept) == 0:
-		return &Place{Unknown: "the change only has imports"}
+		return &Place{Unknown: "the change only touches imports"}
 	case len(kept) > mostNamed:
-		return &Place{Parts: parts, Unknown: fmt.Sprintf("the search only got down to %d of the change's %d hunks", len(kept), parts)}
+		return &Place{Parts: parts, Unknown: fmt.Sprintf("the search only narrowed it down to %d of the change's %d hunks", len(kept), parts)}
 	}
 	for _, h := range kept {
 		if h != dependencies {

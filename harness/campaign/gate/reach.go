@@ -209,7 +209,7 @@ func (r *Report) Rows() [][]string {
 	if r.Lines+r.Unseen == 0 {
 		text = "the change touches no server statements, so every run counts as covering it"
 	} else if r.Unseen > 0 {
-		text += fmt.Sprintf("; it isn't known for %d more, whose files are generated or have no counters", r.Unseen)
+		text += fmt.Sprintf("; coverage is unknown for %d more, whose files are generated or not instrumented", r.Unseen)
 	}
 	rows := [][]string{{"change", text}}
 	if missed := r.Missed(); len(missed) > 0 {

@@ -92,14 +92,14 @@ func (s *State) proposals() string {
 		if f.Trouble != nil || f.Accepted != nil {
 			continue
 		}
-		comment := fmt.Sprintf("Finding %d takes: %s.", f.Number, f.TakesLine())
+		comment := fmt.Sprintf("Finding %d requires: %s.", f.Number, f.TakesLine())
 		if !f.Shrunk {
-			comment = fmt.Sprintf("Finding %d isn't shrunk yet, so it may need less than this entry says. The entry then misses some of its runs.", f.Number)
+			comment = fmt.Sprintf("Finding %d isn't shrunk yet, so this entry may list unnecessary conditions, and fail to match some of its runs.", f.Number)
 		}
 		text += "\n" + f.proposal(s.Store).Text(comment)
 	}
 	for _, a := range s.changed() {
-		text += "\n" + a.proposal(s.Store).Text(fmt.Sprintf("Changed answer %d.", a.Number))
+		text += "\n" + a.proposal(s.Store).Text(fmt.Sprintf("Changed response %d.", a.Number))
 	}
 	return text
 }

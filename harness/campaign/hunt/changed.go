@@ -50,7 +50,7 @@ func (h *Hunt) fileChanged(c *comparison, l *lab.Lab, shown study.Case, d answer
 	if a.Accepted, p.Changed = h.acceptanceOf(&a.Case), append(p.Changed, a); a.Accepted != nil {
 		return
 	}
-	c.news = append(c.news, fmt.Sprintf("changed answer %d: %s", a.Number, a.Key))
+	c.news = append(c.news, fmt.Sprintf("changed response %d: %s", a.Number, a.Key))
 	if s, err := a.Parse(); err == nil && len(h.state.changed()) <= mostLocated {
 		always := &gate.Blame{Facts: blame.Facts{WithIt: blame.Count{Shown: a.Seeds, Runs: a.Seeds}}}
 		defer func() { a.Place = always.Place }() // also if the time ends first

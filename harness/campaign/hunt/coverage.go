@@ -92,13 +92,13 @@ func (h *Hunt) ownCoverage() []history.Coverage {
 		}
 	}
 	open := len(s.unaccounted())
-	lacks(open > 0, "blame", "the change may be to blame for "+verdict.Count(open, "finding"))
+	lacks(open > 0, "blame", "the change may have caused "+verdict.Count(open, "finding"))
 	all = append(all,
 		history.Coverage{Name: "passed-runs", Needed: 1, Got: s.Passed, Gap: "no run has passed"},
 		history.Coverage{Name: "decided-runs", Needed: s.Runs/2 + 1, Got: decided, Gap: "at least half of the runs have no verdict"})
 	lacks(untraceable, "traceable-runs", "in some runs, the store did something that can't be traced; hunt with --simulate=false")
-	lacks(s.OnlySingleMembers(), "clusters", "no cluster of several members has started")
-	lacks(s.Change != nil && s.Change.Untested(), "changed-lines", "none of its lines are known to have run")
+	lacks(s.OnlySingleMembers(), "clusters", "no multi-member cluster has started")
+	lacks(s.Change != nil && s.Change.Untested(), "changed-lines", "none of the changed lines are known to have run")
 	lacks(s.Change != nil && h.noFaultStruck() || len(h.opts.Space.Base.Faults.Random) > 0 && h.ranWithoutFaults(), "faults", "no fault has taken effect")
 	lacks(h.opts.SameAnswers && s.Programs.WithBase == 0, "compared-answers", "no responses were compared with those of the base")
 	lacks(h.opts.SameAnswers && s.Programs.Open > 0, "confirmed-answers", "a response seems to differ, and no time was left to confirm that")

@@ -30,7 +30,7 @@ func (s *State) goalNotes() [][]string {
 		return nil
 	}
 	missed := verdict.MissedGoals(s.Goals)
-	text := fmt.Sprintf("%d of %d assertions that should be reached were reached", len(s.Goals)-len(missed), len(s.Goals))
+	text := fmt.Sprintf("%d of %d reachability assertions were reached", len(s.Goals)-len(missed), len(s.Goals))
 	if len(missed) > 0 {
 		text += "; the others: " + strings.Join(spelling.FirstFew(missed, shownGoals, "and %d more"), ", ")
 	}

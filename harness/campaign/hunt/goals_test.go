@@ -22,7 +22,7 @@ func TestGoalsAddUp(t *testing.T) {
 		}
 		s.countGoals(campaign.Result{Summary: &reports.Summary{Checks: []verdict.Result{check}}})
 	}
-	const want = `[[assertions 2 of 3 assertions that should be reached were reached; the others: "c" (raft.go:7)]]`
+	const want = `[[assertions 2 of 3 reachability assertions were reached; the others: "c" (raft.go:7)]]`
 	if got := fmt.Sprint(s.goalNotes()); got != want {
 		t.Errorf("got %s", got)
 	}

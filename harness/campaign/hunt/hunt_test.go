@@ -172,7 +172,7 @@ func TestFindingsAreDistinctShrunkAndFollowed(t *testing.T) {
 	}
 	done := h.Progress().String()
 	h.state.Findings[0].Shrunk = false
-	if busy := h.Progress().String(); busy != done+" (studying 1)" {
+	if busy := h.Progress().String(); busy != done+" (1 being analyzed)" {
 		t.Errorf("the progress is %q while a finding is shrunk, and %q afterwards", busy, done)
 	}
 

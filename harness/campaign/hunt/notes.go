@@ -88,7 +88,7 @@ func (h *Hunt) nextSteps() (rows [][]string) {
 		rows = append(rows, []string{"to accept", "copy a finding's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
 	}
 	if len(s.changed()) > 0 {
-		rows = append(rows, []string{"to accept", "copy the answer's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
+		rows = append(rows, []string{"to accept", "copy the changed response's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
 	}
 	unfinished := slices.ContainsFunc(s.open(), func(f *Finding) bool { return f.unfinished(s.Simulated) })
 	unknown := h.exit() == reports.ExitUnknown

@@ -100,12 +100,12 @@ func (e *entry) issue(steps []story.Step) string {
 	for _, fact := range e.Facts {
 		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(fact))
 	}
-	fmt.Fprintf(&b, "\nWhat it takes: %s.\n", escape.Markdown(e.TakesLine()))
+	fmt.Fprintf(&b, "\nRequired conditions: %s.\n", escape.Markdown(e.TakesLine()))
 	if len(steps) > 0 {
 		b.WriteString("\nThese steps led to it, with the time since the start of the load:\n\n" + story.Markdown(steps))
 	}
 	if len(e.Consequences) > 0 {
-		fmt.Fprintf(&b, "\nThe same run also showed: %s.\n", escape.Markdown(strings.Join(e.Consequences, ", ")))
+		fmt.Fprintf(&b, "\nThe same run also had: %s.\n", escape.Markdown(strings.Join(e.Consequences, ", ")))
 	}
 	if e.Known != nil {
 		fmt.Fprintf(&b, "\nThis is [%s](%s), %s: %s.\n", escape.Markdown(e.Known.Bug), e.Known.URL, e.Known.Status(), escape.Markdown(e.Evidence))

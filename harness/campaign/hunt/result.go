@@ -53,11 +53,11 @@ func (p Progress) String() string {
 	}
 	findings := verdict.Count(p.Findings, "finding")
 	if p.Studied != "" {
-		findings += fmt.Sprintf(" (studying %d: %s)", p.Unfinished, p.Studied)
+		findings += fmt.Sprintf(" (%d being analyzed: %s)", p.Unfinished, p.Studied)
 	} else if p.Unfinished > 0 {
-		findings += fmt.Sprintf(" (studying %d)", p.Unfinished)
+		findings += fmt.Sprintf(" (%d being analyzed)", p.Unfinished)
 	}
-	return fmt.Sprintf("%s, %v %s, %s, %s", verdict.Count(p.Runs, "run"), seconds(p.Tested), how, verdict.Count(p.Situations, "situation"), findings)
+	return fmt.Sprintf("%s, %v %s, %s, %s", verdict.Count(p.Runs, "run"), seconds(p.Tested), how, verdict.Count(p.Situations, "fault/load combination"), findings)
 }
 
 func seconds(s float64) time.Duration { return time.Duration(s) * time.Second }

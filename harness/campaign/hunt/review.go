@@ -81,7 +81,7 @@ func (h *Hunt) Remarks() (all []ci.Remark) {
 				all = append(all, ci.Remark{Error: true, File: hunk.File, Line: hunk.Line, Last: hunk.Last, Title: f.Title, Text: text})
 			}
 		case !b.Guilty() && !b.Passes():
-			all = append(all, ci.Remark{Title: "undecided whether the change is to blame", Text: f.Title + ": " + b.Evidence()})
+			all = append(all, ci.Remark{Title: "undecided whether the change is the cause", Text: f.Title + ": " + b.Evidence()})
 		}
 	}
 	all = append(all, h.changedRemarks()...)

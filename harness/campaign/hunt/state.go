@@ -191,7 +191,7 @@ func (s Store) hunts() (all []*State, err error) {
 			err = fmt.Errorf("expected a hunt in the format %s", schema)
 		}
 		if err != nil {
-			return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("read %s: %w; remove its directory to go on without it", path, err)}
+			return nil, &campaign.Error{Exit: reports.ExitEnvironment, Err: fmt.Errorf("read %s: %w; remove its directory to continue without it", path, err)}
 		}
 		for _, f := range h.Findings {
 			f.Upgrade()

@@ -84,7 +84,7 @@ func (h *Hunt) answer(exit int) string {
 	case s.violated():
 		return subject + " breaks " + s.tested()
 	case exit == reports.ExitChanged || exit == reports.ExitPass && len(s.changed()) > 0:
-		return subject + " changes " + verdict.Count(len(s.changed()), "answer") + " of " + s.tested()
+		return subject + " changes " + verdict.Count(len(s.changed()), "response") + " of " + s.tested()
 	case doubt != "" || exit != reports.ExitPass:
 		return subject + " isn't cleared: " + cmp.Or(doubt, "the hunt didn't finish")
 	}

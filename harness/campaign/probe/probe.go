@@ -95,7 +95,7 @@ func unfinished(s *reports.Summary) string {
 	}
 	for _, f := range s.Faults {
 		if !f.TookEffect && !f.Repeated {
-			return "a fault took no effect: " + s.Describe(f.Fault)
+			return "a fault had no effect: " + s.Describe(f.Fault)
 		}
 	}
 	return ""

@@ -85,6 +85,6 @@ func mutated(m generate.Mutation) campaign.Runner {
 				return &reports.Summary{Checks: checker.Judge(ctx, h, nil, checker.Limits{})}, nil
 			}
 		}
-		return nil, errors.New("no history was found that it could break")
+		return nil, errors.New("no history was found in which this error could be planted")
 	}
 }

@@ -159,7 +159,7 @@ func (t *Single) describeSize(early bool) string {
 		fmt.Fprintf(&b, "\n%s in place of the load%s", verdict.Count(t.Requests, "request"), listed(left.Lines(reduce.RequestsSection)))
 	}
 	if list := t.reducer.List; list != nil && list.Scenario == nil {
-		fmt.Fprintf(&b, "\nthere is no list of requests: %s\n", list.WhyNone)
+		fmt.Fprintf(&b, "\nthe load wasn't reduced to a request list: %s\n", list.WhyNone)
 	} else if list != nil && list.Remark() != "" {
 		b.WriteString(list.Remark() + "\n")
 	}
@@ -217,7 +217,7 @@ func (t *Single) saveFiles() (rows [][]string, err error) {
 		rows = append(rows, []string{"Go test", run.File("finding_test.go")})
 		err = campaign.Save(run.File("finding_test.go"), []byte(t.Test))
 	case t.NoTest != "":
-		rows = append(rows, []string{"Go test", "there is none: " + t.NoTest})
+		rows = append(rows, []string{"Go test", "not generated: " + t.NoTest})
 	}
 	return rows, err
 }

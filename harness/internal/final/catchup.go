@@ -25,7 +25,7 @@ func (f *reading) showCatchUp(ctx context.Context) {
 	test := &catchUpTest{reading: f, lever: f.firstAllowed(&pause, &kill, &stop, &partition), failures: map[history.NodeID]int{}}
 	if test.lever == nil && !f.allCaughtUp() {
 		f.Rec.AddCoverage(history.Coverage{Check: "recovery", Name: history.CoversCatchUp, Needed: len(c.Nodes), Optional: true,
-			Gap: "nothing shows that the followers caught up; that needs status.applied, local-read, or a run with a pause, partition, or kill"})
+			Gap: "there is no evidence that the followers caught up; that needs status.applied, local-read, or a run with a pause, partition, or kill"})
 		return
 	}
 	test.run(ctx)

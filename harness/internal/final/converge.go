@@ -62,7 +62,7 @@ func (f *reading) restartOnce(ctx context.Context, now []history.Status, restart
 		default:
 			restarted[s.Node] = true
 			if err := f.Cluster.Process.Start(ctx, s.Node); err != nil {
-				f.Log.Warn("start a member that ended", "node", s.Node, "err", err)
+				f.Log.Warn("restart a member that exited", "node", s.Node, "err", err)
 			}
 		}
 	}

@@ -70,7 +70,7 @@ func recordStacks(ctx context.Context, run *live.Run) {
 	for i, s := range running {
 		var err error
 		if stacks[i], err = run.Cluster.Logs.Stacks(ctx, s.Node); err != nil {
-			run.Log.Warn("ask for stacks", "node", s.Node, "err", err)
+			run.Log.Warn("request stack traces", "node", s.Node, "err", err)
 		}
 	}
 	for i, s := range running {

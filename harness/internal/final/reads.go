@@ -40,7 +40,7 @@ func (f *reading) finalReads(ctx context.Context, through []history.NodeID, rota
 	defer cancel()
 	keys := f.writtenKeys()
 	if f.Written.TooMany.Load() {
-		f.Log.Info("final reads: too many keys to read one by one, ranges alone")
+		f.Log.Info("final reads: too many keys to read one by one; using only range reads")
 	}
 	var pending sync.WaitGroup
 	var failed atomic.Bool

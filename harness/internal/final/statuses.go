@@ -93,7 +93,7 @@ func (f *reading) accountForUnreadable(ctx context.Context) (answering []history
 			result.Error != history.DeadlineExceeded && !slices.Equal(s.Unreadable, []string{"leader"})
 		if serves || refuses {
 			f.Rec.AddCoverage(history.Coverage{Check: "recovery", Name: history.CoversStatus, Node: node, Needed: 1,
-				Gap: fmt.Sprintf("the status of %s can't be read, although it answers clients (%s)", node, s.Problem)})
+				Gap: fmt.Sprintf("the status of %s can't be read, although it responds to clients (%s)", node, s.Problem)})
 			answering = append(answering, node)
 		}
 	}

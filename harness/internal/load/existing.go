@@ -28,7 +28,7 @@ func (k *Workloads) useExistingKeys(ctx context.Context) error {
 			err = errors.New("there are none")
 		}
 		if err != nil {
-			return &cluster.EnvironmentError{Doing: fmt.Sprintf("list the keys that begin with %q", prefix), Err: err}
+			return &cluster.EnvironmentError{Doing: fmt.Sprintf("list the keys that start with %q", prefix), Err: err}
 		}
 		redirect = func(c cluster.Client) cluster.Client { return existingKeys{c, keys} }
 	}

@@ -109,7 +109,7 @@ type remote struct {
 // assign gives each generator its part, and has it connect to the members.
 func (g *generators) assign(ctx context.Context) error {
 	plan, c := &g.Plan, g.Cluster
-	ctx, cancel := context.WithTimeoutCause(ctx, prepareTimeout+silentAfter, fmt.Errorf("no answer for %v", prepareTimeout+silentAfter))
+	ctx, cancel := context.WithTimeoutCause(ctx, prepareTimeout+silentAfter, fmt.Errorf("no response for %v", prepareTimeout+silentAfter))
 	defer cancel()
 	errs := make([]error, len(g.all))
 	var preparing sync.WaitGroup
@@ -215,7 +215,7 @@ func (g *generators) follow(ctx context.Context, r *remote) error {
 		n.Journal = nil
 		r.last = n
 		if n.Done {
-			g.Log.Info("load generator has ended", "generator", r.number, "cpu", n.CPU, "longest_pause", n.Pause)
+			g.Log.Info("load generator has exited", "generator", r.number, "cpu", n.CPU, "longest_pause", n.Pause)
 			return nil
 		}
 	}
@@ -223,7 +223,7 @@ func (g *generators) follow(ctx context.Context, r *remote) error {
 
 // limited is tell for a generator that is at work: if it doesn't answer in time, it is lost.
 func (r *remote) limited(ctx context.Context, o order) (news, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, silentAfter, fmt.Errorf("no answer for %v", silentAfter))
+	ctx, cancel := context.WithTimeoutCause(ctx, silentAfter, fmt.Errorf("no response for %v", silentAfter))
 	defer cancel()
 	return r.tell(ctx, o)
 }

@@ -60,7 +60,7 @@ func (l *listed) Open(ctx, ending context.Context) error {
 func (l *listed) check() error {
 	for i, line := range l.Plan.Requests {
 		if line.Watch != nil && l.Cluster.Watch == nil {
-			return errors.New("load.requests: the list has a watch, and the store has no watches")
+			return errors.New("load.requests: the list has a watch, and the store doesn't support watches")
 		}
 		if line.Request.Kind == history.Call && l.Cluster.Calls != nil {
 			if err := l.Cluster.Calls.Check(line.Request.Value); err != nil {

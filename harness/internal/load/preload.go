@@ -94,7 +94,7 @@ func preloadEach(ctx context.Context, workers []*worker, writes []history.Reques
 
 func (w *worker) preload(ctx context.Context, req history.Request) error {
 	if !w.run.Allowance.Admit(&req) {
-		return errors.New("the database has no room for its keys")
+		return errors.New("the database has no room for the workload's keys")
 	}
 	w.run.Limiter.Wait(ctx)
 	if op := w.Now(ctx, history.Warmup, req); op.Result.Outcome != history.OK {

@@ -68,7 +68,7 @@ func (e *earlyCheck) review(b batch) error {
 			e.found(b, "violation: "+c.First[0])
 		}
 		if c.Stopped != "" && was.Stopped == "" && c.Revision > 1 {
-			e.progress.Event(b.now-b.meta.LoadStart, fmt.Sprintf("certified to revision %d and no further: %s", c.Revision, c.Stopped))
+			e.progress.Event(b.now-b.meta.LoadStart, fmt.Sprintf("online checking stopped at revision %d: %s", c.Revision, c.Stopped))
 		}
 	}
 	if rule := e.scenario.Abort; rule.On == scenarios.Violation && e.foundAt > 0 && b.now >= e.foundAt+rule.Grace {

@@ -97,7 +97,7 @@ type abort struct {
 	complete bool // the run counts as complete, not as interrupted
 }
 
-func (a *abort) Error() string { return "the load ends early, because of " + a.because }
+func (a *abort) Error() string { return "stopping the load early, because of " + a.because }
 
 // monitor empties the recorder once a second, or when it is full, and hands the records to its observers. It is the only reader of the
 // recorder during a run, and never touches the measuring path.

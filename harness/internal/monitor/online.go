@@ -45,16 +45,16 @@ func startOnline(run *live.Run, s *scenarios.Scenario) *online {
 	why := ""
 	switch {
 	case judge == nil:
-		why = "the order of operations is not among the checks"
+		why = "no selected check verifies the order of operations"
 	case plan.Dial != nil:
 		why = "a client program sends the load, and may itself be the cause of a violation"
 	case run.Choices.Generators > 1 && run.Cluster.Post != nil:
-		why = "load generators on other machines have other clocks"
+		why = "load generators on other machines use different clocks"
 	case !plan.Observe && s.Abort.On == "":
 		why = "it is a benchmark"
 	}
 	if why != "" {
-		log.Info("not certified while it runs", "why", why)
+		log.Info("online checking is disabled", "why", why)
 		return nil
 	}
 	o := &online{queue: make(chan drained, onlineQueue), found: make(chan struct{}, 1), log: log}
@@ -82,10 +82,10 @@ func (o *online) put(c checker.Certified) {
 	o.state = c
 	o.mu.Unlock()
 	for i := len(before.First); i < len(c.First); i++ {
-		o.log.Warn("found while it runs", "finding", c.First[i])
+		o.log.Warn("online checking found a violation", "finding", c.First[i])
 	}
 	if c.Stopped != "" && before.Stopped == "" {
-		o.log.Info("not certified any further", "why", c.Stopped, "revision", c.Revision)
+		o.log.Info("online checking stopped", "why", c.Stopped, "revision", c.Revision)
 	}
 	if c.Findings > before.Findings {
 		select {

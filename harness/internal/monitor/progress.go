@@ -114,7 +114,7 @@ func (v *progressView) fault(f history.Fault, loadStart time.Duration) {
 		delete(v.faults, f.ID)
 		what := "healed " + name
 		if !f.TookEffect {
-			what = strings.TrimSuffix("fault "+name+" took no effect: "+f.Error, ": ")
+			what = strings.TrimSuffix("fault "+name+" had no effect: "+f.Error, ": ")
 		} else if f.Error != "" {
 			what = "fault " + name + ": " + f.Error
 		}

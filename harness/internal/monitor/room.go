@@ -56,7 +56,7 @@ func memoryLeft(now func() (room.Memory, bool), kept bool) func() error {
 		}
 		switch {
 		case known && kept && m.Used > 2*footprint.SteadyBytes && m.Used >= m.Free:
-			return fmt.Errorf("%w: it takes %s, and %s has only %s left to check it; use a lower rate, or several shorter runs (--repeat)",
+			return fmt.Errorf("%w: it uses %s, and %s has only %s left to check it; use a lower rate, or several shorter runs (--repeat)",
 				errHistoryTooLarge, roughly(m.Used), whose, roughly(m.Free))
 		case known && low(m.Free, 0):
 			return fmt.Errorf("%w: %s has %s left, and Whitewater itself uses %s", errMemoryNearlyFull, whose, roughly(m.Free), roughly(m.Used))

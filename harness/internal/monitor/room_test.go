@@ -28,7 +28,7 @@ func TestMemoryLeft(t *testing.T) {
 		want string
 	}{
 		{room.Memory{Used: 3 * gib, Free: 4 * gib}, true, ""},
-		{room.Memory{Used: 4 * gib, Free: 3 * gib}, true, "it takes 4.0 GiB, and the machine has only 3.0 GiB left"},
+		{room.Memory{Used: 4 * gib, Free: 3 * gib}, true, "it uses 4.0 GiB, and the machine has only 3.0 GiB left"},
 		{room.Memory{Used: 4 * gib, Free: 3 * gib}, false, ""},
 		{room.Memory{Used: 200 * mib, Free: 100 * mib, Limited: true}, false, "the container or control group has 100 MiB left"},
 	} {

@@ -61,11 +61,11 @@ func (p *Plan) allowCalls(s *scenarios.Scenario) error {
 	case !drawn && !slices.Contains(fit.KindsOf(p.Requests), history.Call):
 		return nil
 	case len(p.Loads) > 1:
-		return errors.New("the edges workload may change anything, so it can't run beside other workloads")
+		return errors.New("the edges workload may change anything, so it can't run alongside other workloads")
 	case t.Name != "etcd" || t.Fronted() || t.AuthToken != "" || s.Seeded() || program:
 		return ErrNoCalls
 	case drawn && p.Schedule.Needs(nemesis.Upkeep, nemesis.Files, nemesis.Releases):
-		return errors.New("the edges workload changes members and alarms, so it can't run with faults that do, or with upgrades")
+		return errors.New("the edges workload changes the membership and alarms, so it can't run with faults that do, or with upgrades")
 	}
 	p.Observe, p.Meta.Unusual = false, append(p.Meta.Unusual, workloads.Edges.Name) // watches would only show writes that no check knows
 	return nil
@@ -83,7 +83,7 @@ func onExistingKeys(loads []Load, keys scenarios.Keys) error {
 			return fmt.Errorf("%s: workload %s can't read existing keys; allowed: reads, serializable-reads, ranges", field, w.Name)
 		}
 		if ranges := w.Name == workloads.Ranges.Name; keys.Key != "" && ranges != (keys.RangeEnd != "") {
-			return fmt.Errorf("%s: the ranges workload, and no other, needs load.keys.range-end", field)
+			return fmt.Errorf("%s: load.keys.range-end is required for the ranges workload, and not allowed for others", field)
 		}
 		w.Setup = nil
 	}

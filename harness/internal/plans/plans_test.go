@@ -30,9 +30,9 @@ func TestEdgesAreRefusedWhereTheyCannotWork(t *testing.T) {
 		want   string
 	}{
 		"alone":            {func(*scenarios.Scenario) {}, "<nil>"},
-		"beside another":   {func(s *scenarios.Scenario) { s.Load.Workloads = []string{"edges", "kv"} }, "beside other workloads"},
+		"beside another":   {func(s *scenarios.Scenario) { s.Load.Workloads = []string{"edges", "kv"} }, "alongside other workloads"},
 		"behind a proxy":   {func(s *scenarios.Scenario) { s.Target.Front = "grpc-proxy" }, ErrNoCalls.Error()},
-		"with removals":    {func(s *scenarios.Scenario) { s.Faults.Random = []string{"remove"} }, "changes members and alarms"},
+		"with removals":    {func(s *scenarios.Scenario) { s.Faults.Random = []string{"remove"} }, "changes the membership and alarms"},
 		"a client program": {func(s *scenarios.Scenario) { s.Target.Client, s.Load.GiveUp = "program", .1 }, ErrNoGivingUp.Error()},
 	} {
 		s := scenarios.Default()

@@ -30,7 +30,7 @@ func scheduleOf(s *scenarios.Scenario) (nemesis.Schedule, error) {
 	if storm := exact.Storm().Sorted(); len(storm) > 0 { // it has the rest of the load to itself
 		length = storm[0].At
 	} else if of := s.Faults.Storm.Of; len(of) > 0 {
-		return nil, fmt.Errorf("faults.storm: %s can't make a storm in a cluster of %d; add kill or pause", strings.Join(of, ", "), s.Target.Nodes)
+		return nil, fmt.Errorf("faults.storm: %s can't produce a storm in a cluster of %d; add kill or pause", strings.Join(of, ", "), s.Target.Nodes)
 	}
 	if len(s.Faults.Script) > 0 {
 		random = append(slices.Clip(random), "script")

@@ -108,7 +108,7 @@ func (c *Check) blameCut(ctx context.Context, disk *history.Disk, at time.Durati
 			return err
 		}
 	}
-	disk.Damage = append(disk.Damage, history.DiskDamage{At: at, Why: "the member starts if all that it had written by then survives"})
+	disk.Damage = append(disk.Damage, history.DiskDamage{At: at, Why: "the member starts if none of its writes up to that point are lost"})
 	return nil
 }
 

@@ -206,7 +206,7 @@ func (g *Guard) describe(d *database) string {
 		endpoint, units.Approximate(d.last.DBBytes), usablePercent, quota)
 }
 
-const alarmRaised = "the cluster has raised a NOSPACE alarm, and refuses the writes of all clients until space is freed and the alarm is disarmed"
+const alarmRaised = "the cluster has raised a NOSPACE alarm, and rejects all clients' writes until space is freed and the alarm is disarmed"
 
 // finish cleans up and measures the databases once more. It returns an error if the load was ended for lack of space.
 func (g *Guard) finish(ctx context.Context) error {

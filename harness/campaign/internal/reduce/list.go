@@ -29,7 +29,7 @@ func (l *List) Test(title string) (source []byte, whyNot error) {
 	case len(l.Scenario.Target.Variables) > 0:
 		return nil, errors.New("the bug needs other values for variables in the server's code")
 	case needsTiming(l.Scenario):
-		return nil, errors.New("the bug has only reproduced with pauses, late messages, or slow syncs")
+		return nil, errors.New("the bug has only reproduced with goroutine pauses, message delays, or slow fsyncs")
 	case !l.calm:
 		return nil, errors.New("the bug doesn't reproduce if one client sends the requests one after the other")
 	case l.seeds < listSeeds:

@@ -124,7 +124,7 @@ func (r *listSearch) search(starts []listing) *List {
 		}
 	}
 	if list.seeds == 0 && (needsTiming(list.Scenario) || r.scenarioRepeats()) {
-		return &List{WhyNone: "a list only reproduced the bug with one seed, so it would be a worse test of a fix than the scenario"}
+		return &List{WhyNone: "the request list only reproduced the bug with one seed, so it would be a worse test of a fix than the scenario"}
 	}
 	c, seen, result := r.reducer.firstFailure([]Case{CaseOf(list.Scenario)}) // its earlier run may have been removed
 	if seen == nil {

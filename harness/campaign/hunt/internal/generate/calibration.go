@@ -245,8 +245,8 @@ func (sp *Space) describe() string {
 	if l.Capacity > 0 {
 		text += fmt.Sprintf("; the rate was lowered to %.0f/s, because the store did not keep up", l.Capacity)
 	}
-	if text += "; faults can wait for " + l.counts(); l.PowerCuts.futile() {
-		text += "; power cuts are no longer checked, because that check came to no verdict"
+	if text += "; faults can be triggered by " + l.counts(); l.PowerCuts.futile() {
+		text += "; power cuts are no longer checked, because that check was inconclusive"
 	}
 	return text
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-var errUsers = errors.New("a generated test has no users")
+var errUsers = errors.New("a generated test doesn't support authentication")
 
 // callOf returns the expression that sends a request with etcd's client.
 func callOf(node history.NodeID, req *history.Request) (string, error) {

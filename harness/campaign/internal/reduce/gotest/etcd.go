@@ -64,7 +64,7 @@ func (e *etcdTest) request(number int, l history.Line) error {
 	want := e.store.Do(req)
 	switch got := describe(req, &op.Result); {
 	case want.Outcome == history.Unknown || ambiguous(req, &want):
-		return fmt.Errorf("a correct store has more than one answer to %s", req)
+		return fmt.Errorf("there is more than one correct response to %s", req)
 	case got == noAnswer && !e.run.crashed:
 		return fmt.Errorf("it ended with %q, which a test can't check", op.Result.Error)
 	case req.Local() && got != noAnswer: // the member may have been behind, which the test rules out

@@ -39,7 +39,7 @@ func Write(title string, s *scenarios.Scenario, h *history.History) ([]byte, err
 	case !reflect.DeepEqual(s.Target, Plain(s.Target)) || s.Seeded():
 		return nil, errors.New("the bug needs settings or data that only Whitewater gives the members")
 	case s.Load.Judge != "":
-		return nil, errors.New("load.judge asks for more or less than the store promises")
+		return nil, errors.New("load.judge differs from the consistency that the store guarantees")
 	}
 	t := &test{Title: oneLine(title), System: oneLine(h.Meta.System()), Members: h.Meta.Nodes, Level: s.Load.Level, run: runOf(h)}
 	for name, value := range s.Target.Args {
@@ -54,7 +54,7 @@ func Write(title string, s *scenarios.Scenario, h *history.History) ([]byte, err
 		return nil, err
 	}
 	if !t.broken {
-		return nil, errors.New("the violation isn't in the answers, the events, or the final contents that a test would compare")
+		return nil, errors.New("the violation isn't in the responses, the events, or the final contents that a test would compare")
 	}
 	var source bytes.Buffer
 	if err := template.Must(template.ParseFS(templates, file)).Execute(&source, t); err != nil {

@@ -132,13 +132,13 @@ func TestNoTest(t *testing.T) {
 		store, want string
 		lines       []string
 	}{
-		{"etcd", "isn't in the answers", []string{"put x 1 -> ok rev=2", "get x -> 1 create=2 mod=2 version=1 rev=2", "get x rev=9 -> fail future revision"}},
-		{"mine", "isn't in the answers", []string{"put x 1 -> ok rev=9", "get x -> 1 rev=4"}},
+		{"etcd", "isn't in the responses", []string{"put x 1 -> ok rev=2", "get x -> 1 create=2 mod=2 version=1 rev=2", "get x rev=9 -> fail future revision"}},
+		{"mine", "isn't in the responses", []string{"put x 1 -> ok rev=9", "get x -> 1 rev=4"}},
 		{"etcd", "can't check", []string{"put x 1 -> unknown deadline exceeded"}},
 		{"mine", "can't check", []string{"put x 1 -> fail no leader"}},
 		{"etcd", "a lease that expires", []string{"grant 2 lease=7 -> ok"}},
-		{"etcd", "more than one answer", []string{"txn then {put a 1; put b 2} -> ok", "range a z sort=mod -> ok"}},
-		{"etcd", "no users", []string{"get x user=u:p -> 1"}},
+		{"etcd", "more than one correct response", []string{"txn then {put a 1; put b 2} -> ok", "range a z sort=mod -> ok"}},
+		{"etcd", "doesn't support authentication", []string{"get x user=u:p -> 1"}},
 		{"mine", "only has plain", []string{"get x serializable -> 1"}},
 	} {
 		if _, err := write(t, c.store, c.lines...); err == nil || !strings.Contains(err.Error(), c.want) {
