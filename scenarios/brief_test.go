@@ -68,7 +68,7 @@ func TestBadRequests(t *testing.T) {
 	for load, want := range map[string]string{
 		"requests: [p1 n1 fetch x]":                      `requests: column 7: expected a request, found "fetch x"`,
 		"requests: [p1 n4 get x]":                        `request 1 goes to the unknown member "n4"`,
-		`requests: ["p1 n1 [1m] get x"]`:                 "request 1 is due at 1m, and the load lasts only 30s",
+		`requests: ["p1 n1 [1m] get x"]`:                 "request 1 is scheduled at 1m, and the load lasts only 30s",
 		"requests: [p1 n1 get x], total: 5":              "can't be combined with load.total",
 		"requests: [p1 n1 get x], keys: { prefix: abc }": "can't be combined with load.keys",
 	} {

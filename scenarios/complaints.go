@@ -101,7 +101,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 		staged += stage.For
 	}
 	if staged > s.Load.Duration {
-		say("load.stages", "they take %s, and the load lasts only %s (load.duration)", units.FormatDuration(staged), units.FormatDuration(s.Load.Duration))
+		say("load.stages", "the stages last %s, and the load lasts only %s (load.duration)", units.FormatDuration(staged), units.FormatDuration(s.Load.Duration))
 	}
 	for i, change := range s.Load.Mixes {
 		if i > 0 && change.T <= s.Load.Mixes[i-1].T {
@@ -190,7 +190,7 @@ func (s *Scenario) checkTargetExists(path, written string, step Step, say func(p
 		say(path, "%s: %s", written, why)
 	}
 	if strings.HasPrefix(step.Target, "p") && !s.Target.Fronted() {
-		say(path, "%s: there are no proxies to hit; target.front adds them", written)
+		say(path, "%s: there are no proxies to target; target.front adds them", written)
 	}
 }
 

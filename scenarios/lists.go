@@ -71,7 +71,7 @@ func steps(to *[]Step, faults []string) rows[Step] {
 		return object{
 			{"t", "when the fault starts, counted from the start of the load", duration(&s.T)},
 			{"do", "name of the fault", choice{&s.Do, faultnames.WithAliases(faults)}},
-			{"target", "members to hit: " + targetDoc + "; default: the fault's own", stepTarget{text{&s.Target}}},
+			{"target", "members to target: " + targetDoc + "; default: the fault's own", stepTarget{text{&s.Target}}},
 			{"shape", "variant of the fault, or its amount: one-way, 35ms..55ms, slow=20ms (docs/FAULTS.md#your-own-numbers)", text{&s.Shape}},
 			{"on", "event that triggers the fault: new-leader, saved, a Raft message from or to a target, such as Snap, a line in its log, such as log:snapshot, a single file operation, such as call:.snap+3, or for power-loss a file, such as file:.wal (docs/SCHEDULES.md#faults-at-events)", text{&s.On}},
 			{"for", "how long the fault lasts; for run, the time limit of its command", duration(&s.For)},

@@ -99,7 +99,7 @@ func matrixTable(m *Matrix, n Names) object {
 		{"scenarios", "names of built-in scenarios, or files relative to this one", wordList{&m.Scenarios, "scenario", nil}},
 		{"axes", "scenario fields to vary, each with a list of values", axes{&m.Axes, n}},
 		{"seeds", "number of seeds (1, 2, …), or a list of seeds", seeds{&m.Seeds}},
-		{"exclude", "combinations to leave out", settings{&m.Exclude, nil, n}},
+		{"exclude", "combinations to skip", settings{&m.Exclude, nil, n}},
 		{"include", "extra cells, each a scenario and its settings", settings{nil, &m.Include, n}},
 		{"budget", "time after which no new cell starts", duration(&m.Budget)},
 	}

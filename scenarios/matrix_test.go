@@ -66,7 +66,7 @@ func TestMatrixProblems(t *testing.T) {
 	for text, want := range map[string]string{
 		"version: 1\n": "matrix m.yaml:1:1: missing scenarios: name at least one",
 		"version: 1\nscenarios: [calm]\naxes:\n  target.node: [3]":      `matrix m.yaml:4:3: unknown field "target.node" in a scenario (did you mean "target.nodes"?)`,
-		"version: 1\nscenarios: [calm]\naxes:\n  target.nodes: [three]": `matrix m.yaml:4:18: target.nodes: "three" is not a whole number of at least 0`,
+		"version: 1\nscenarios: [calm]\naxes:\n  target.nodes: [three]": `matrix m.yaml:4:18: target.nodes: "three" is not a non-negative integer`,
 		"version: 1\nscenarios: [calm]\naxes:\n  target.nodes: 3":       "matrix m.yaml:4:17: axis target.nodes must be a list of values",
 		"version: 1\nscenarios: [calm]\nseeds: 5000":                    "more than 1000 seeds",
 		"version: 1\ninclude: [{ load.rate: 5 }]":                       "this cell has no scenario",

@@ -34,14 +34,14 @@ func Parse(file string, data []byte, names Names) (*Scenario, error) {
 		}
 	}
 	if p.nodes[formatVersion] == nil && len(p.problems) == 0 {
-		p.problem(root, fmt.Sprintf("missing version: begin the file with %s: %d", formatVersion, Version))
+		p.problem(root, fmt.Sprintf("missing version: start the file with %s: %d", formatVersion, Version))
 	}
 	s.restoreHunted()
 	if s.Name == "" {
 		s.Name = notInName.ReplaceAllString(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), "-")
 	}
 	if !nameForm.MatchString(s.Name) {
-		p.problem(p.closest("name", root), fmt.Sprintf("name %q: only letters, digits, dots, and dashes are allowed, since a directory gets this name", s.Name))
+		p.problem(p.closest("name", root), fmt.Sprintf("name %q: only letters, digits, dots, and dashes are allowed, because it is used as a directory name", s.Name))
 	}
 	return s, p.err()
 }
@@ -107,7 +107,7 @@ func (p *parser) document(data []byte) *yaml.Node {
 	err := decoder.Decode(&doc)
 	if err == nil && len(doc.Content) == 1 {
 		if err = decoder.Decode(&more); err == nil {
-			p.problem(&more, "a second document begins here: expected one "+p.kind+" per file")
+			p.problem(&more, "a second document starts here: expected one "+p.kind+" per file")
 			return nil
 		}
 		if errors.Is(err, io.EOF) {

@@ -71,4 +71,4 @@ func (v events) write() *yaml.Node { return nil }
 
 func (v events) schema() schema { return schema{"type": "object"} }
 
-func (v events) form() string { return "lists by occasion" }
+func (v events) form() string { return "lists by phase" }

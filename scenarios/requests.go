@@ -45,7 +45,7 @@ func (s *Scenario) requestComplaints() (all []complaint) {
 		case !slices.Contains(members, l.Node):
 			return say("request %d goes to the unknown member %q; the cluster has %v", i+1, l.Node, members)
 		case l.At >= s.Load.Duration:
-			return say("request %d is due at %s, and the load lasts only %s (load.duration)", i+1, units.FormatDuration(l.At), units.FormatDuration(s.Load.Duration))
+			return say("request %d is scheduled at %s, and the load lasts only %s (load.duration)", i+1, units.FormatDuration(l.At), units.FormatDuration(s.Load.Duration))
 		case len(clients) > maxListedClients:
 			return say("too many clients: at most %d", maxListedClients)
 		}

@@ -76,7 +76,7 @@ func ParseSeed(file string, data []byte, names Names, check func(*Scenario) map[
 		}
 	}
 	if p.nodes[formatVersion] == nil && len(p.problems) == 0 {
-		p.problem(seed.root, "missing version: begin the file with version: 1")
+		p.problem(seed.root, "missing version: start the file with version: 1")
 	}
 	slices.SortStableFunc(p.problems, func(a, b Problem) int { return a.Line - b.Line })
 	if err := p.err(); err != nil {

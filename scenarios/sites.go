@@ -26,7 +26,7 @@ type Site struct {
 func sites(to *[]Site) rows[Site] {
 	return rows[Site]{to, "list of sites", "{ name: west, members: [n3], rtt: { east: 35ms..55ms } }", func(s *Site) object {
 		return object{
-			{"name", "name of the site; a fault hits it with the target site=NAME", text{&s.Name}},
+			{"name", "name of the site; faults can target it as site=NAME", text{&s.Name}},
 			{"members", "members in the site, such as [n1, n2]", optional{wordList{&s.Members, "member", nil}, len(s.Members) > 0}},
 			{"clients", "the site has clients; each member gets its load from the nearest such site. Default: clients are next to each member", optional{boolean{&s.Clients}, s.Clients}},
 			{"rtt", "round-trip times to other sites, as ping shows them, such as { east: 40ms } or { east: 35ms..55ms }", spans(&s.RTT)},
@@ -35,7 +35,9 @@ func sites(to *[]Site) rows[Site] {
 }
 
 // spans maps words to ranges of durations.
-func spans(to *map[string]units.Span) value { return quantities[units.Span]{to, span, "spans by site"} }
+func spans(to *map[string]units.Span) value {
+	return quantities[units.Span]{to, span, "durations by site"}
+}
 
 var siteName = regexp.MustCompile(`^[\w.-]{1,40}$`)
 
@@ -56,7 +58,7 @@ func (s *Scenario) siteComplaints() (all []complaint) {
 	case s.Target.Direct:
 		say("latencies need the proxies that target.direct turns off")
 	case s.Target.Fronted():
-		say("can't be combined with target.front: a site has no place for proxies")
+		say("can't be combined with target.front: proxies can't be assigned to a site")
 	}
 	names := s.siteNames()
 	for i, site := range s.Sites {
@@ -81,7 +83,7 @@ func (s *Scenario) siteComplaints() (all []complaint) {
 			there, given := site.RTT[earlier.Name]
 			switch back, givenBack := earlier.RTT[site.Name]; {
 			case !given && !givenBack:
-				say("the time between %s and %s is missing: give %[2]s an rtt, such as { %[1]s: 40ms }", earlier.Name, site.Name)
+				say("the rtt between %s and %s is missing: give %[2]s an rtt, such as { %[1]s: 40ms }", earlier.Name, site.Name)
 			case given && givenBack && there != back:
 				say("the rtt between %s and %s is both %s and %s; give it once", earlier.Name, site.Name, back, there)
 			}
@@ -110,7 +112,7 @@ func (s *Scenario) checkPlaces(say func(format string, args ...any)) {
 		}
 	}
 	if left := slices.DeleteFunc(members, func(m string) bool { return place[m] != "" }); len(left) > 0 {
-		say("every member needs a site, and none has %s", strings.Join(left, ", "))
+		say("every member needs a site, but no site lists %s", strings.Join(left, ", "))
 	}
 }
 

@@ -55,7 +55,7 @@ func (s *Scenario) checkStorm(say func(path, format string, args ...any)) {
 		return
 	}
 	if !s.StormFits() {
-		say("faults.storm", "it begins at %s, and the load lasts %s (load.duration); a storm must last %d to %d times its pace of %s",
+		say("faults.storm", "the storm starts at %s, and the load lasts %s (load.duration); a storm must last %d to %d times its pace of %s",
 			units.FormatDuration(storm.T), units.FormatDuration(s.Load.Duration), shortestStorm, longestStorm, units.FormatDuration(s.StormPace()))
 	}
 }

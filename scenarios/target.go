@@ -59,7 +59,7 @@ func (s *Scenario) misfits() (all []complaint) {
 		all = append(all, complaint{"checker.power-cuts", "can't be combined with target.direct: after a power cut, members find each other through the proxies"})
 	}
 	if s.Checker.PowerCuts && !s.Checker.Evidence {
-		all = append(all, complaint{"checker.power-cuts", "needs checker.evidence: the members' logs show which entry is which write"})
+		all = append(all, complaint{"checker.power-cuts", "needs checker.evidence: the members' logs show which Raft entry belongs to which write"})
 	}
 	if !IsTargetFile(s.Target.Name) {
 		if s.Target.Fronted() && s.Target.Name != "etcd" {
@@ -140,8 +140,8 @@ func ParseTarget(file string, data []byte, names Names) (*target.Store, error) {
 		missing bool
 		why     string
 	}{
-		{formatVersion, version == 0, fmt.Sprintf("begin the file with %s: %d", formatVersion, Version)},
-		{"command", len(s.Command) == 0 && p.describesLaunch(), "it starts a member"},
+		{formatVersion, version == 0, fmt.Sprintf("start the file with %s: %d", formatVersion, Version)},
+		{"command", len(s.Command) == 0 && p.describesLaunch(), "it specifies how to start a member"},
 		{"client", s.Client == "" && p.nodes["api"] == nil && s.Simulate.Client == "", "it sends the operations, unless api names a built-in one (docs/STORES.md)"},
 	} {
 		if required.missing && p.nodes[required.name] == nil && root.Kind == yaml.MappingNode {
@@ -402,7 +402,7 @@ func (v textFiles) read(p *parser, n *yaml.Node) {
 	}
 }
 
-func (v textFiles) form() string { return "texts by file name" }
+func (v textFiles) form() string { return "contents by file name" }
 
 // levels maps names of levels to what they guarantee. Their order counts.
 type levels struct{ to *[]target.Level }

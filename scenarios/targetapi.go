@@ -78,7 +78,7 @@ func (p *parser) settleAPI(s *target.Store) {
 		}
 		return
 	case described.Maelstrom:
-		refuse("a Maelstrom node only has its standard streams", "ports", "peers", "simulate")
+		refuse("a Maelstrom node only communicates over stdin and stdout", "ports", "peers", "simulate")
 		s.Peers = target.Peers{Each: "{peer.id}={peer.link}", Join: " ", Self: true}
 		env := map[string]string{maelstrom.Variable: "{id} {peers}"}
 		maps.Copy(env, s.Env)

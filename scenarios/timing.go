@@ -139,7 +139,7 @@ func holdRows(all *[]Hold) rows[Hold] {
 			{"skip", "number of earlier accesses on the same line", optional{integer(&h.Skip), h.Skip > 0}},
 			{"member", "the member, such as n2; default: all", optional{text{&h.Member}, h.Member != ""}},
 			{"from", "only hold goroutines from this moment on, counted from the start of the simulation", optional{duration(&h.From), h.From > 0}},
-			{"until", "only hold goroutines that come before this moment", optional{duration(&h.Until), h.Until > 0}},
+			{"until", "only hold goroutines that reach the access before this time", optional{duration(&h.Until), h.Until > 0}},
 			{"pause", "how long each goroutine waits", duration(&h.Pause)},
 		}
 	}, []string{"function", "line", "pause"}}
@@ -153,7 +153,7 @@ func (t *Timing) check(say func(path, format string, args ...any)) {
 	t.Branch.check("timing.branch", say)
 	t.checkHolds(say)
 	if b := t.Branch; b.At == 0 && (b.Seed > 0 || b.Any()) {
-		say("timing.branch", "needs a moment above 0, such as `at: 3.2s`")
+		say("timing.branch", "needs a time above 0, such as `at: 3.2s`")
 	}
 	switch c := t.Crash; {
 	case c == Crash{}:

@@ -37,7 +37,7 @@ timing:
 		"{ crash: { member: leader, process: 1, at: 1s } }":                                 "needs a member and the number of its process",
 		"{ crash: { member: n1, process: 1 } }":                                             "changes nothing without",
 		"{ late: 2h }":                                                                      "2h is too long: at most 1m",
-		"{ branch: { seed: 3 } }":                                                           "needs a moment above 0",
+		"{ branch: { seed: 3 } }":                                                           "needs a time above 0",
 		"{ slow: [" + strings.Repeat("{ function: f, pause: 1ms },", 9) + "] }":             "has 9 places, and at most 8 are allowed",
 	} {
 		if _, err := Parse("timing.yaml", []byte("version: 1\ntiming: "+timing), Names{}); err == nil || !strings.Contains(err.Error(), want) {

@@ -236,7 +236,7 @@ func (i *integerValue) Set(text string) error {
 		return fmt.Errorf("%q is too large: at most %d", text, 1<<31-1)
 	}
 	if err != nil {
-		return fmt.Errorf("%q is not a whole number of at least 0", text)
+		return fmt.Errorf("%q is not a non-negative integer", text)
 	}
 	*i = integerValue(parsed)
 	return nil
@@ -268,7 +268,7 @@ func (s *seedValue) Set(text string) error {
 		return fmt.Errorf("%q is too large: at most %d", text, uint64(math.MaxUint64))
 	}
 	if err != nil {
-		return fmt.Errorf("%q is not a seed: expected a whole number of at least 0", text)
+		return fmt.Errorf("%q is not a seed: expected a non-negative integer", text)
 	}
 	*s = seedValue(parsed)
 	return nil

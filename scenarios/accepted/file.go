@@ -65,7 +65,7 @@ func Parse(file string, data []byte) (entries []Entry, err error) {
 		}
 		list := document.Content[0]
 		if list.Kind != yaml.SequenceNode && list.Tag != "!!null" {
-			return nil, fmt.Errorf("%s:%d: expected a list of findings, each of which begins with \"- title:\"", file, list.Line)
+			return nil, fmt.Errorf("%s:%d: expected a list of findings, each of which starts with \"- title:\"", file, list.Line)
 		}
 		for _, item := range list.Content {
 			e, line, err := entryOf(item)
@@ -107,7 +107,7 @@ func entryOf(item *yaml.Node) (e Entry, line int, err error) {
 	for pair := range slices.Chunk(item.Content, 2) {
 		name := pair[0].Value
 		if slices.Contains(given, name) {
-			return e, pair[0].Line, fmt.Errorf("%s is given twice; each finding begins with a dash", name)
+			return e, pair[0].Line, fmt.Errorf("%s is given twice; each finding starts with a dash", name)
 		}
 		given = append(given, name)
 		if !slices.Contains(names, name) {
