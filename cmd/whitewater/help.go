@@ -29,7 +29,7 @@ var commandGroups = []group{
 
 // firstFlags are the flags that people need first, by command.
 var firstFlags = map[string]string{
-	"run":   "duration rate timeout nodes nemesis fault etcd target seed junit",
+	"run":   "duration rate nodes nemesis fault etcd binary target seed junit",
 	"hunt":  "budget runs etcd binary target base workload nemesis seed simulate",
 	"bench": "rate duration claim find-max clients nodes etcd endpoints target junit",
 }
