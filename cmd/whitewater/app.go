@@ -206,7 +206,7 @@ func misuse(root *cobra.Command, err error) error {
 		if of == strconv.Quote(root.Name()) {
 			return noCommand(root, word)
 		}
-		return usagef("unknown argument %q: %s takes none", word, strings.Trim(of, `"`))
+		return usagef("unknown argument %q: %s accepts no arguments", word, strings.Trim(of, `"`))
 	}
 	return usage(err)
 }

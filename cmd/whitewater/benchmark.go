@@ -64,16 +64,16 @@ const perStreamFlag, watchedKeysFlag = "watchers-per-stream", "watched-key-total
 
 // withheldBenchmarkFlags are the other flags of etcd's benchmark, by what to do instead.
 var withheldBenchmarkFlags = map[string][]string{
-	"leave it out, because every run's directory has perfdash.json":                        {"report-perfdash"},
-	"leave it out, because every run's directory has timeseries.csv":                       {"sample"},
-	"leave it out, because every run's verdict.json has more digits than the screen":       {"precise"},
-	"leave it out, because etcd's benchmark ignores it, too":                               {"end-key"},
-	"Whitewater only uses the given endpoints, and --timeout limits each request":          {"dial-timeout", "auto-sync-interval"},
-	"on a cluster that Whitewater starts, the hashes check compares the members":           {"check-hashkv"},
-	"use --node-arg auto-compaction-retention=DURATION, or run with --nemesis compact":     {"compact-interval", "compact-index-delta"},
-	"ranges return their keys and values in one response; bench-pages lists in pages":      {"count-only", "keys-only", "stream", "paginate"},
-	"stm always uses repeatable reads without a lock, as etcd's benchmark does by default": {"isolation", "stm-locker"},
-	"the watchers of a benchmark don't ask for previous values":                            {"prevkv"},
+	"omit it, because every run's directory has perfdash.json":                                {"report-perfdash"},
+	"omit it, because every run's directory has timeseries.csv":                               {"sample"},
+	"omit it, because every run's verdict.json has higher precision than the terminal output": {"precise"},
+	"omit it, because etcd's benchmark ignores it, too":                                       {"end-key"},
+	"Whitewater only uses the given endpoints, and --timeout limits each request":             {"dial-timeout", "auto-sync-interval"},
+	"on a cluster that Whitewater starts, the hashes check compares the members":              {"check-hashkv"},
+	"use --node-arg auto-compaction-retention=DURATION, or run with --nemesis compact":        {"compact-interval", "compact-index-delta"},
+	"ranges return their keys and values in one response; bench-pages lists in pages":         {"count-only", "keys-only", "stream", "paginate"},
+	"stm always uses repeatable reads without a lock, as etcd's benchmark does by default":    {"isolation", "stm-locker"},
+	"the watchers of a benchmark don't ask for previous values":                               {"prevkv"},
 }
 
 // addBenchmarkFlags adds what only commands of etcd's benchmark need.
@@ -102,12 +102,12 @@ func (*anyValue) Type() string     { return "string" }
 func parseBenchmark(cmd *cobra.Command, args []string) (*benchmarkCommand, error) {
 	at := slices.IndexFunc(benchmarkCommands, func(b benchmarkCommand) bool { return len(args) > 0 && b.name == args[0] })
 	if at < 0 || !benchmarkCommands[at].countsPerStream(cmd) {
-		if err := given(cmd, "is for the commands watch and watch-latency, without --watchers", perStreamFlag); err != nil {
+		if err := given(cmd, "only applies to the watch and watch-latency commands, without --watchers", perStreamFlag); err != nil {
 			return nil, err
 		}
 	}
 	if at < 0 || args[0] != "watch" {
-		if err := given(cmd, "is for the command watch", watchedKeysFlag); err != nil {
+		if err := given(cmd, "only applies to the watch command", watchedKeysFlag); err != nil {
 			return nil, err
 		}
 	}
@@ -122,7 +122,7 @@ func parseBenchmark(cmd *cobra.Command, args []string) (*benchmarkCommand, error
 	case args[0] == "range" && typed(cmd, "prefix"):
 		return nil, usagef("range can't be used with --prefix; give the end of the range, as in `range /registry/ /registry0`")
 	case args[0] == "range" && len(args) == 1:
-		return nil, usagef("range takes a key, or the start and the end of a range; to read the benchmark's own keys, use bench-reads or bench-ranges")
+		return nil, usagef("range requires a key, or the start and the end of a range; to read the benchmark's own keys, use bench-reads or bench-ranges")
 	case args[0] == "range":
 		b := benchmarkCommands[at]
 		b.keys = args[1:]
@@ -223,7 +223,7 @@ func (b *benchmarkCommand) check(l *scenarios.Load) error {
 	case l.TxnOps <= l.Keys.KeySpace:
 		return nil
 	case b.name == "stm":
-		return usagef("--keys-per-txn %d needs at least --keys %[1]d, because the keys of a transaction differ", l.TxnOps)
+		return usagef("--keys-per-txn %d needs at least --keys %[1]d, because a transaction's keys must be distinct", l.TxnOps)
 	}
 	return usagef("--txn-ops %d needs at least --key-space-size %[1]d, because a transaction can't put a key twice", l.TxnOps)
 }

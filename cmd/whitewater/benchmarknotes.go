@@ -35,7 +35,7 @@ func (b *benchmarkCommand) noteOnKeys(cmd *cobra.Command, l *scenarios.Load, exi
 	case b.name == "watch" && l.Keys.KeySpace == 1:
 		return "all puts went to one key, as in etcd's benchmark; raise both --watched-key-total and --key-space-size to spread them over more"
 	case b.name == "watch" && l.Keys.KeySpace < watchedKeyTotal(cmd):
-		return fmt.Sprintf("%d different keys were watched, because etcd's benchmark draws the --watched-key-total from --key-space-size, with repeats",
+		return fmt.Sprintf("%d different keys were watched, because etcd's benchmark samples --watched-key-total keys from --key-space-size, with replacement",
 			l.Keys.KeySpace)
 	case len(b.keys) == 0 && l.Keys.KeySpace == 1:
 		return "all puts went to one key, as in etcd's benchmark; --key-space-size spreads them over more"
@@ -80,7 +80,7 @@ func noteOnMembers(l *scenarios.Load, members int) string {
 		flags += fmt.Sprint(" --clients ", even)
 	}
 	return fmt.Sprintf("%s, because each connection goes to one member; etcd's benchmark spreads them evenly, and so does %s; "+
-		"whether a member leads varies between runs, unless you give --target-leader", got, flags)
+		"which member is the leader varies between runs, unless you give --target-leader", got, flags)
 }
 
 // uniqueBytes is about how long a value must be to name its run, its client, and its number.

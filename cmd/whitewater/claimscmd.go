@@ -24,7 +24,7 @@ func claimsCommand(a *app) *cobra.Command {
 	}
 	flags.addAll(cmd, runner.ClusterFlags)
 	r := addRunning(cmd)
-	withhold(cmd, "the claims are what it tests", "no-claims")
+	withhold(cmd, "this command only tests claims", "no-claims")
 	withhold(cmd, eachHasItsOwn, "html", "open")
 	list := cmd.Flags().Bool("list", false, "list the claims without running them")
 	budget := durationFlag(cmd, "budget", 0, "time after which no new claim is tested")

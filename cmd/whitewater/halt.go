@@ -96,7 +96,7 @@ func (h *halting) find(ctx context.Context, stored *harness.Recorded) error {
 		return environment(err)
 	}
 	if !found {
-		return usagef("--stop-at %s: the run has no such operation; its %d operations begin with op0", h.moment, ops)
+		return usagef("--stop-at %s: the run has no such operation; its %d operations are numbered from op0", h.moment, ops)
 	}
 	return nil
 }

@@ -259,7 +259,7 @@ func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scena
 // tracedHuntObstacle returns why a hunt that would need the tracer runs in real time by default, or nil. It may run the store briefly.
 func (r *running) tracedHuntObstacle(ctx context.Context, base *scenarios.Scenario) error {
 	if huntStore(r.Root).ContinuesInRealTime(huntTarget(base), base.Seed) {
-		return errors.New("the stored hunt that this call may continue wasn't simulated; --simulate starts a traced one")
+		return errors.New("the stored hunt that this command may resume wasn't simulated; --simulate starts a traced one")
 	}
 	return r.TracingDrawback(ctx, base)
 }

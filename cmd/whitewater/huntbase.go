@@ -31,8 +31,8 @@ func (r *running) gateFlags(cmd *cobra.Command, budget *time.Duration, programs 
 		return usagef("--simulate=false can't be combined with --base: only a simulation shows which lines have run")
 	}
 	if untilFail && !sameAnswers {
-		return usagef("--until-fail would have no effect: with --base, the search always ends when the change is to blame; " +
-			"with --same-answers, it ends the search at the first changed answer")
+		return usagef("--until-fail would have no effect: with --base, the search always stops at the first bug that the change introduced; " +
+			"with --same-answers, --until-fail stops it at the first changed response")
 	}
 	if !cmd.Flags().Changed("budget") {
 		*budget = gateBudget

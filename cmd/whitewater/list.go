@@ -32,7 +32,7 @@ var catalogs = []struct {
 	entries   func() ([]entry, error)
 }{
 	{"scenarios", "built-in scenarios, including the catalog of claims", scenarioEntries},
-	{"workloads", "kinds of load", func() (all []entry, _ error) {
+	{"workloads", "workloads that clients can run", func() (all []entry, _ error) {
 		for _, w := range workloads.All {
 			all = append(all, entry{Name: w.Name, Doc: w.Doc})
 		}

@@ -141,7 +141,7 @@ func (v *overrideValue) Type() string {
 // Set tries the value on a scenario of its own, so that what is wrong with it is said as a wrong flag, and keeps it.
 func (v *overrideValue) Set(text string) error {
 	if strings.TrimSpace(text) == "" {
-		return errors.New("it is empty: give the flag a value, or leave it out")
+		return errors.New("it is empty: give the flag a value, or omit it")
 	}
 	if v.path == "target.name" && v.setByOtherFlag(v.path) {
 		return errors.New("--target and --maelstrom can't be used together")

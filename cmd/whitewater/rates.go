@@ -11,7 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
-var errTwoMixes = errors.New("--mix can't be used with a --rate for each operation; leave it out, or give --rate the total")
+var errTwoMixes = errors.New("--mix can't be used with a --rate for each operation; omit --mix, or set --rate to the total rate")
 
 // setRates takes a value of --rate such as read=900/s,write=2700/s, which stands for a total rate and a mix. The flag may be repeated.
 func (v *overrideValue) setRates(text string) error {

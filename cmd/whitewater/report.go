@@ -36,7 +36,7 @@ func reportCommand(a *app) *cobra.Command {
 				return err
 			}
 			if run.Bare() && format.value == "" {
-				return usagef("%s is a history without a run's directory to write reports into: print one with --format", run.ID())
+				return usagef("%s is only a history, with no run directory for reports: print a report with --format", run.ID())
 			}
 			s, err := storedScenario(run)
 			if err != nil {

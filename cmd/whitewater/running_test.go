@@ -153,11 +153,11 @@ func TestRunningStore(t *testing.T) {
 	s.expectUnchanged(t)
 
 	w.write("kv.yaml", runningFile+"init: PUT /init\ndelete: DELETE /kv/{key}?{init.token}\n")
-	w.expect(64, bench, "a running store gets no init")
+	w.expect(64, bench, "init requests aren't sent to an existing cluster")
 
 	w.write("kv.yaml", runningFile)
 	for range 2 {
-		w.expect(0, bench, "keys stay in the store; they begin with whitewater")
+		w.expect(0, bench, "keys stay in the store; they start with whitewater")
 	}
 }
 

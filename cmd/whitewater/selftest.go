@@ -21,7 +21,7 @@ func selftestCommand(a *app) *cobra.Command {
 	}
 	r := addRunning(cmd)
 	withhold(cmd, eachHasItsOwn, ofOneRun...)
-	withhold(cmd, "it only asks whether the planted bugs are found", "allow", "no-claims")
+	withhold(cmd, "it only checks whether the planted bugs are found", "allow", "no-claims")
 	real := cmd.Flags().Bool("controls", true, "run the negative controls: scenarios on a real cluster that must find a violation")
 	bugs := cmd.Flags().Bool("bugs", true, "look for the planted bugs of the in-memory store")
 	mutated := cmd.Flags().Bool("mutations", true, "check valid histories with one error planted in each")

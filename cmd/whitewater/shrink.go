@@ -61,7 +61,7 @@ func shrinkCommand(a *app) *cobra.Command {
 			return err
 		}
 		if checker.Overall(sum.Checks) != checker.Fail {
-			return failure.WithCode(reports.ExitUnknown, fmt.Errorf("run %s shows no violation: there is nothing to shrink", run.ID()))
+			return failure.WithCode(reports.ExitUnknown, fmt.Errorf("run %s has no violation: there is nothing to shrink", run.ID()))
 		}
 		smallest(a.out, sum)
 		if !repeats {

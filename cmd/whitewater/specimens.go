@@ -72,7 +72,7 @@ func specimensRun(a *app) *cobra.Command {
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
 	withhold(cmd, eachHasItsOwn, ofOneRun...)
-	withhold(cmd, "it only asks whether the bugs are found", "allow", "no-claims")
+	withhold(cmd, "it only checks whether the bugs are found", "allow", "no-claims")
 	budget := durationFlag(cmd, "budget", 10*time.Minute, "give up a search after this time")
 	times := cmd.Flags().Int("repeat", 1, "number of searches for each bug")
 	seed := cmd.Flags().Uint64("seed", 0, "seed of the first run, incremented for each further run; 0 = random")

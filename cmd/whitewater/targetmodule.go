@@ -25,7 +25,7 @@ const ownFolder = "whitewater"
 func (a *app) addToModule(dir string) error {
 	module := gomod.Path(dir)
 	if module == "" {
-		return fmt.Errorf("%s has no line that names its module", filepath.Join(dir, "go.mod"))
+		return fmt.Errorf("%s has no module directive", filepath.Join(dir, "go.mod"))
 	}
 	programs := mainPackages(dir)
 	name := gomod.Name(module)

@@ -33,7 +33,7 @@ func typedFlags(cmd *cobra.Command, args []string) (all []argument) {
 func complete(cmd *cobra.Command, flags []argument, args []string) error {
 	for _, a := range flags {
 		if strings.TrimSpace(a.value) == "" {
-			return usagef("--%s is empty: give it a value, or leave it out\n   see: %s --help", a.flag, cmd.CommandPath())
+			return usagef("--%s is empty: give it a value, or omit it\n   see: %s --help", a.flag, cmd.CommandPath())
 		}
 		long, short := strings.TrimPrefix(a.value, "--"), strings.TrimPrefix(a.value, "-")
 		if long != a.value && cmd.Flags().Lookup(long) != nil || len(a.value) == 2 && len(short) == 1 && cmd.Flags().ShorthandLookup(short) != nil {

@@ -85,7 +85,7 @@ func (a *app) useWorkers(ctx context.Context, r *running, c *campaign.Campaign, 
 		return nil, environment(err)
 	}
 	lost := func(machine string, why error) {
-		fmt.Fprintf(a.err, "whitewater: lost a worker on %s, whose run is repeated: %s\n", machine, escape.Terminal(why.Error()))
+		fmt.Fprintf(a.err, "whitewater: lost a worker on %s; retrying its run: %s\n", machine, escape.Terminal(why.Error()))
 	}
 	if r.Simulated {
 		r.Simulator.Workers, err = simulation.StartWorkers(ctx, machines, lost)

@@ -191,7 +191,7 @@ func (p *Pair) InBase(err error) error {
 	hints := ""
 	if len(p.base.Ignored) > 0 {
 		hints += fmt.Sprintf("\nGit ignores %s, so the base got the checkout's version. "+
-			"If that doesn't fit, prepare the base in a directory, and give that to --base", some(p.base.Ignored))
+			"If that version is incompatible, prepare the base in a directory, and pass the directory to --base", some(p.base.Ignored))
 	}
 	if len(p.base.Absent) > 0 {
 		hints += fmt.Sprintf("\nThe base lacks the submodule %s. Check it out, and fetch its history", some(p.base.Absent))

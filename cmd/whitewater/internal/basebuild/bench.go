@@ -45,7 +45,7 @@ func (p *Pair) checkDifferent(ctx context.Context) error {
 	sameSetup := p.sameSetup()
 	if now != nil && !p.runner.Simulated && old.Command[0] == now.Command[0] && !strings.Contains(now.Command[0], "{here}") {
 		if sameSetup && !strings.Contains(fmt.Sprint(now.Command, now.Env), "{here}") { // an interpreter would get its script there
-			return failure.Usagef("--base %s: both sides would start the same program, %s; build each side in its own directory, begin command with "+
+			return failure.Usagef("--base %s: both sides would start the same program, %s; build each side in its own directory, start the command field with "+
 				"{here}/, and give the base's directory to --base", p.Title, now.Command[0])
 		}
 		p.warn("both sides start the same program, %s, so only the target file and the files below {here} are compared", now.Command[0])

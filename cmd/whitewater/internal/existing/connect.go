@@ -91,11 +91,11 @@ func vacant(ctx context.Context, c *cluster.Cluster, root string) (id uint64, er
 	} else if run != "" {
 		hint = fmt.Sprintf("run %s left them: %s cleanup%s removes them", run, followup.Invocation(), followup.StoreOption(root))
 	}
-	return 0, &cluster.EnvironmentError{Doing: "look for keys that begin with " + Prefix, Err: fmt.Errorf("found %d", res.Count), Hint: hint}
+	return 0, &cluster.EnvironmentError{Doing: "look for keys that start with " + Prefix, Err: fmt.Errorf("found %d", res.Count), Hint: hint}
 }
 
 // permitted is all that a benchmark's user must be allowed to do.
-const permitted = "the user must be allowed to read and write keys that begin with " + Prefix
+const permitted = "the user must be allowed to read and write keys that start with " + Prefix
 
 // ask sends one request through a member: again if the member no longer knew the token, because then it did nothing.
 func ask(ctx context.Context, c *cluster.Cluster, req history.Request) (history.Result, error) {

@@ -107,9 +107,9 @@ func (e *Cluster) useEtcd(s *scenarios.Scenario, described *target.Store, access
 	case OnlyReads(s): // the harness makes sure that nothing is written
 		access.Prefix = cmp.Or(s.Load.Keys.Prefix, s.Load.Keys.Key)
 	case !e.AllowWrites && !slices.ContainsFunc(s.Load.Workloads, readsOnly):
-		return failure.Usagef("--endpoints needs --allow-writes, because this benchmark writes keys that begin with %s, and removes them afterwards", Prefix)
+		return failure.Usagef("--endpoints needs --allow-writes, because this benchmark writes keys that start with %s, and removes them afterwards", Prefix)
 	case !e.AllowWrites:
-		return failure.Usagef("--endpoints needs --prefix PREFIX, to read keys that the cluster already has, or --allow-writes, to write keys that begin with %s and remove them afterwards", Prefix)
+		return failure.Usagef("--endpoints needs --prefix PREFIX, to read keys that the cluster already has, or --allow-writes, to write keys that start with %s and remove them afterwards", Prefix)
 	}
 	if err := removable(s, generators, confined()); err != nil {
 		return err
@@ -169,7 +169,7 @@ func removable(s *scenarios.Scenario, generators int, allowed []string) error {
 			return failure.Usage(err)
 		}
 		if !slices.Contains(allowed, w.Name) {
-			return failure.Usagef("--endpoints: workload %s of scenario %s writes keys that do not begin with %s; allowed workloads: %s", name, s.Name, Prefix, strings.Join(allowed, ", "))
+			return failure.Usagef("--endpoints: workload %s of scenario %s writes keys that do not start with %s; allowed workloads: %s", name, s.Name, Prefix, strings.Join(allowed, ", "))
 		}
 		if other := s.Target.Client; runner.HasClientProgram(s) && slices.Contains(w.Sends(s.Load.Mix), history.Grant) {
 			return failure.Usagef("--endpoints: workload %s needs leases, and those of --client %s could not be removed afterwards", name, other)
@@ -179,7 +179,7 @@ func removable(s *scenarios.Scenario, generators int, allowed []string) error {
 		}
 	}
 	if strings.HasPrefix(s.Target.Client, "clientv3-leasing") {
-		return failure.Usagef("--endpoints: --client %s writes keys that do not begin with %s", s.Target.Client, Prefix)
+		return failure.Usagef("--endpoints: --client %s writes keys that do not start with %s", s.Target.Client, Prefix)
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ func (j *journal) record(r *history.Request) error {
 // seal refuses further writes, and waits for those in flight. After a second Ctrl-C, the load may still be running.
 func (j *journal) seal(ctx context.Context) error {
 	j.mu.Lock()
-	j.refusal = errors.New("the cleanup has begun")
+	j.refusal = errors.New("the cleanup has started")
 	j.mu.Unlock()
 	for j.pending.Load() > 0 {
 		if err := sleep.For(ctx, 10*time.Millisecond); err != nil {

@@ -127,7 +127,7 @@ func (l *Loan) note(e *Cluster, d Debt) error {
 // Repay removes what the run wrote, and notes that nothing is left. If it cannot, it says where the keys are.
 func (l *Loan) Repay(ctx context.Context) error {
 	if err := l.remove(ctx); err != nil {
-		fmt.Fprintf(l.err, "whitewater: the benchmark's keys (they begin with %s) are still on %s; once the error is fixed, remove them with\n   %s cleanup%s\n",
+		fmt.Fprintf(l.err, "whitewater: the benchmark's keys (they start with %s) are still on %s; once the error is fixed, remove them with\n   %s cleanup%s\n",
 			l.access.Prefix, strings.Join(l.access.Endpoints, ","), followup.Invocation(), followup.StoreOption(filepath.Dir(filepath.Dir(l.run))))
 		return fmt.Errorf("remove the benchmark's keys: %w", err)
 	}
@@ -195,7 +195,7 @@ func (e *Cluster) settle(ctx context.Context, run *store.Run, d Debt) (string, e
 	removed, others, err := etcd.Remove(ctx, access, etcd.Leftover{Cluster: d.Cluster, Mark: markOf(run.ID()), Leases: leases})
 	line := fmt.Sprintf("removed from %s: keys %d, leases %d", strings.Join(d.Endpoints, ","), removed, len(leases))
 	if others > 0 {
-		line += fmt.Sprintf("; keys that begin with %s and are not the run's: %d, left alone", Prefix, others)
+		line += fmt.Sprintf("; keys that start with %s and are not the run's: %d, left alone", Prefix, others)
 	}
 	return line, err
 }

@@ -32,7 +32,7 @@ const (
 )
 
 // keysStay is followed by the run's key prefix.
-const keysStay = "the client has no delete, so this run's keys stay in the store; they begin with "
+const keysStay = "the client has no delete, so this run's keys stay in the store; they start with "
 
 var errNoDelete = errors.New("the client has no delete")
 

@@ -44,7 +44,7 @@ func (e *Cluster) useTargetFile(s *scenarios.Scenario, store *target.Store, acce
 		return err
 	}
 	if store.Described != nil && store.Described.NeedsInit() {
-		return failure.Usagef("the target file's requests have {init.…}, but a running store gets no init; use {env.NAME} or {login.PATH} instead")
+		return failure.Usagef("the target file's requests have {init.…}, but init requests aren't sent to an existing cluster; use {env.NAME} or {login.PATH} instead")
 	}
 	all, err := membersAt(access, store)
 	if err != nil {
@@ -70,7 +70,7 @@ func (e *Cluster) checkTargetFile(s *scenarios.Scenario, store *target.Store) er
 	case OnlyReads(s):
 		return failure.Usagef("--endpoints: reading existing keys needs etcd's API; with %s, use --allow-writes in place of --prefix or a key", s.Target.Name)
 	case !e.AllowWrites:
-		return failure.Usagef("--endpoints needs --allow-writes, because a benchmark with a target file writes keys that begin with %s", keyprefix.Stem)
+		return failure.Usagef("--endpoints needs --allow-writes, because a benchmark with a target file writes keys that start with %s", keyprefix.Stem)
 	case s.Load.TargetLeader:
 		return failure.Usagef("--target-leader needs etcd's API on a running store; name only the leader in --endpoints instead")
 	case slices.ContainsFunc(s.Load.Workloads, needsLeases):
