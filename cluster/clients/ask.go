@@ -77,7 +77,7 @@ type question struct {
 	done    chan struct{} // closed when the caller has stopped waiting
 }
 
-var errEnded = errors.New("the client program ended")
+var errEnded = errors.New("the client program exited")
 
 // ask implements cluster.Asker.
 func (c *client) ask(ctx context.Context, what cluster.Question) (cluster.Reply, error) {
@@ -111,7 +111,7 @@ func (c *client) invoke(ctx context.Context, line invocation) (*question, error)
 	line.Index, line.Type = q.index, "invoke"
 	if err := c.writeJSON(ctx, q.proc, line); err != nil {
 		c.forget(q)
-		return nil, fmt.Errorf("the client program does not read: %w", err)
+		return nil, fmt.Errorf("the client program isn't reading its input: %w", err)
 	}
 	return q, nil
 }
@@ -150,7 +150,7 @@ func (c *client) forget(q *question) {
 func (c *client) reply(line []byte) {
 	r, err := decodeReply(line)
 	if err != nil {
-		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line))))
+		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed response: %v: %s", err, shorten(string(line))))
 		return
 	}
 	c.mu.Lock()
@@ -175,7 +175,7 @@ func decodeReply(line []byte) (r reply, err error) {
 	case r.Index == nil:
 		return r, errors.New(`an answer without "index"`)
 	case r.Type != "ok" && r.Type != "fail" && r.Type != "info" && r.Type != "event":
-		return r, fmt.Errorf("unknown type %q of an answer; allowed: ok, fail, info, event", r.Type)
+		return r, fmt.Errorf("unknown response type %q; allowed: ok, fail, info, event", r.Type)
 	case r.Type == "event" && (r.Key == "" || r.Revision <= 0):
 		return r, errors.New(`an event needs "key" and "rev"`)
 	}

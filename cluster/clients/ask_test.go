@@ -53,7 +53,7 @@ func TestQuestions(t *testing.T) {
 	if r, err := ask(t.Context(), cluster.Question{F: cluster.AskStatus}); err != nil || r.Leader != "n2" || !r.SaysLeader {
 		t.Errorf("status: %+v, %v", r, err)
 	}
-	for _, c := range [][2]string{{cluster.AskReady, "no quorum"}, {cluster.AskSetup, "the client program ended"}} {
+	for _, c := range [][2]string{{cluster.AskReady, "no quorum"}, {cluster.AskSetup, "the client program exited"}} {
 		if _, err := ask(t.Context(), cluster.Question{F: c[0]}); err == nil || err.Error() != c[1] {
 			t.Errorf("%s: got %v, want %s", c[0], err, c[1])
 		}
@@ -101,7 +101,7 @@ func TestDecodeReply(t *testing.T) {
 		`{"index":0,"type":"ok","leader":"n2"}`:   `true "n2"`,
 		`{"index":0,"type":"ok","leader":true}`:   `"leader" must be the name of a member, or null`,
 		`{"type":"ok"}`:                           `an answer without "index"`,
-		`{"index":0,"type":"done"}`:               `unknown type "done" of an answer; allowed: ok, fail, info, event`,
+		`{"index":0,"type":"done"}`:               `unknown response type "done"; allowed: ok, fail, info, event`,
 		`{"index":0,"type":"event","key":"only"}`: `an event needs "key" and "rev"`,
 	} {
 		r, err := decodeReply([]byte(line))

@@ -61,7 +61,7 @@ const (
 )
 
 const (
-	answeredLate = "answered after the operation's timeout"
+	answeredLate = "responded after the operation's timeout"
 	readLate     = "did not read a request in time"
 )
 
@@ -168,7 +168,7 @@ func (c *client) send(ctx context.Context, r history.Request, encode func(id int
 		delete(c.pending, id)
 		delete(c.long, id)
 		c.mu.Unlock()
-		return history.Result{Outcome: history.Fail, Error: history.Unsent + "the client program does not read"}
+		return history.Result{Outcome: history.Fail, Error: history.Unsent + "the client program isn't reading its input"}
 	}
 	select {
 	case answer := <-waiting.answer:
@@ -272,16 +272,16 @@ func (c *client) read(life context.Context, proc *process) {
 		c.pool.note(c.name, readLate)
 		return
 	case closed && hangs:
-		why = "did not end when its input ended, and was killed"
+		why = "did not exit when its input was closed, and was killed"
 	case closed:
 		if exit.Status != "exit status 0" {
-			c.pool.note(c.name, "ended badly: "+exit.Status+wrote(proc.Tail(tailLines)))
+			c.pool.note(c.name, "exited abnormally: "+exit.Status+wrote(proc.Tail(tailLines)))
 		}
 		return
 	case errors.Is(err, bufio.ErrTooLong):
 		why = "wrote a line of more than " + units.Approximate(lineBytes)
 	case hangs:
-		why = "closed its output and did not end"
+		why = "closed its output but did not exit"
 	case err != nil:
 		why = "its output can't be read: " + err.Error()
 	default:
@@ -302,7 +302,7 @@ func (c *client) longLineHint() string {
 		return ""
 	}
 	longest := slices.Max(slices.Collect(maps.Values(c.long)))
-	return fmt.Sprintf("; it didn't answer a request line of %s, which may be too long for its input buffer (see docs/CLIENTS.md)", units.Approximate(int64(longest)))
+	return fmt.Sprintf("; no response to a request line of %s, which may be too long for its input buffer (see docs/CLIENTS.md)", units.Approximate(int64(longest)))
 }
 
 // abandon ends all open calls, and returns how many there were.
@@ -339,7 +339,7 @@ func (c *client) answer(line []byte) {
 	}
 	switch {
 	case err != nil:
-		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed answer: %v: %s", err, shorten(string(line)))+c.longLineHint())
+		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed response: %v: %s", err, shorten(string(line)))+c.longLineHint())
 	case waiting != nil:
 		if c.way.Traffic != nil && result.Outcome == history.OK {
 			sent, heard := c.way.Traffic()

@@ -192,7 +192,7 @@ func TestLongLine(t *testing.T) {
 	t.Parallel()
 	pool, client := poolOf(t, "small buffer")
 	res := client.Do(t.Context(), history.Request{Kind: history.Put, Key: "x", Value: strings.Repeat("x", 1400<<10)})
-	if res.Error != "the client program ended" {
+	if res.Error != "the client program exited" {
 		t.Errorf("got %+v", res)
 	}
 	client.Close()
@@ -206,10 +206,10 @@ func TestConduct(t *testing.T) {
 	for _, c := range []struct{ key, outcome, fault, note string }{
 		{"x", "ok", "", ""},
 		{"linger", "ok", "", ""},
-		{"crash", "unknown the client program ended", "ended by itself: exit status 3, with requests unanswered; it wrote: panic: a nil channel", ""},
-		{"hang", "unknown deadline exceeded", "did not end when its input ended, and was killed", ""},
-		{"late", "unknown deadline exceeded", "", "answered after the operation's timeout"},
-		{"noise", "ok", `malformed answer: column 1: expected '{', found "connecting…"`, ""},
+		{"crash", "unknown the client program exited", "ended by itself: exit status 3, with requests unanswered; it wrote: panic: a nil channel", ""},
+		{"hang", "unknown deadline exceeded", "did not exit when its input was closed, and was killed", ""},
+		{"late", "unknown deadline exceeded", "", "responded after the operation's timeout"},
+		{"noise", "ok", `malformed response: column 1: expected '{', found "connecting…"`, ""},
 		{"twice", "ok", "answered a request twice", ""},
 	} {
 		t.Run(c.key, func(t *testing.T) {
@@ -323,7 +323,7 @@ func TestCheck(t *testing.T) {
 		{self("odd"), []history.Kind{history.Get, history.Put}, ""},
 		{self("odd"), []history.Kind{history.Get, history.CAS, history.Txn}, "it doesn't support cas, txn; it supports read, write"},
 		{self("rude"), nil, `expected {"type":"ready",…}, got "Hello!"`},
-		{Program{Name: "true", Path: "/bin/sh", Args: []string{"-c", "echo no such module >&2"}}, nil, "it ended without a word"},
+		{Program{Name: "true", Path: "/bin/sh", Args: []string{"-c", "echo no such module >&2"}}, nil, "it exited without any output"},
 		{Program{Name: "absent", Path: "/nonexistent/client"}, nil, "no such file"},
 	} {
 		err := c.program.Check(t.Context(), c.needs)

@@ -12,7 +12,7 @@ import (
 )
 
 // bypassed is the warning about an operation that succeeded although the last thing that its links carried was a redirect.
-const bypassed = "the client program followed a redirect to a member's own address, which bypasses the proxies that inject client faults; let it answer fail " +
+const bypassed = "the client program followed a redirect to a member's own address, which bypasses the proxies that inject client faults; it must return fail " +
 	"instead, and Whitewater finds the leader"
 
 // Warn adds a sentence to Warnings, unless they have it.

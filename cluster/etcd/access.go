@@ -74,8 +74,8 @@ func (f Files) Load() (*tls.Config, error) {
 // remedies are hints for errors of connecting or logging in. The first match is used.
 var remedies = []struct{ text, hint string }{
 	{"greet: ", "if the member uses TLS, write https://; a store without etcd's API also needs --target FILE"},
-	{"authentication is not enabled", "leave out --user"},
-	{"authentication failed, invalid user ID or password", "--user, and its password"},
+	{"authentication is not enabled", "omit --user"},
+	{"authentication failed, invalid user ID or password", "check --user and its password"},
 	{"user name is empty", "the cluster requires a login: --user"},
 	{"permission denied", "the user lacks this permission"},
 }
@@ -85,7 +85,7 @@ func unreached(endpoint string, err error) error {
 	if s, ok := status.FromError(err); ok {
 		err = errors.New(s.Message())
 	}
-	hint := "it must be an etcd member that answers clients"
+	hint := "the endpoint must be an etcd member that serves clients"
 	for _, r := range remedies {
 		if strings.Contains(err.Error(), r.text) {
 			hint = r.hint

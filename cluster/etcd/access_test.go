@@ -170,7 +170,7 @@ func TestConnectRefused(t *testing.T) {
 		{"nobody", open.Endpoints["n1"], Files{}, "", "etcdserver: user name is empty (the cluster requires a login: --user)"},
 		{"a wrong password", at, ours, "root:sesam", "authenticate root: etcdserver: authentication failed, invalid user ID or password (--user"},
 		{"an unknown user", at, ours, "toor:sesame", "authenticate toor: etcdserver: authentication failed, invalid user ID or password (--user"},
-		{"no authentication", plain.Endpoints["n1"], Files{}, "root:sesame", "authenticate root: etcdserver: authentication is not enabled (leave out --user)"},
+		{"no authentication", plain.Endpoints["n1"], Files{}, "root:sesame", "authenticate root: etcdserver: authentication is not enabled (omit --user)"},
 	} {
 		config, err := test.files.Load()
 		if err != nil {

@@ -56,7 +56,7 @@ func ask(ctx context.Context, tools *cluster.Tools, path string) (*binary, error
 	}
 	match := regexp.MustCompile(`(?m)^etcd Version: (\S+)`).FindStringSubmatch(out)
 	if match == nil {
-		return nil, environment(fmt.Errorf("it answers %q", firstLine(out)), "the binary must be an etcd server")
+		return nil, environment(fmt.Errorf("it prints %q", firstLine(out)), "the binary must be an etcd server")
 	}
 	b.version = match[1]
 	if b.help, err = b.run(ctx, "--help"); err != nil {

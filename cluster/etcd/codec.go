@@ -143,7 +143,7 @@ func decodeKV(asked string, message []byte) (kv history.KV, err error) {
 	return kv, err
 }
 
-var errWire = errors.New("the answer is not a valid protobuf message")
+var errWire = errors.New("the response is not a valid protobuf message")
 
 // Field kinds. A tag consists of the field's number and kind; a known number with another kind is skipped.
 const (

@@ -86,7 +86,7 @@ func (s *system) withFiles(e history.Evidence, each func(history.Record) error) 
 	defer files.Close()
 	e.WAL, e.Snaps = files.WAL, files.Snaps
 	if files.WAL != nil && (files.Member != e.Member || files.Cluster != s.id) {
-		e.Notes = append(e.Notes, fmt.Sprintf("its files are those of member %x in cluster %x", files.Member, files.Cluster))
+		e.Notes = append(e.Notes, fmt.Sprintf("its files belong to member %x in cluster %x", files.Member, files.Cluster))
 	}
 	return history.InParts(e, files.Length(), files.Entries(), func() []string { return files.Notes }, each)
 }
@@ -128,7 +128,7 @@ func (s *system) hashes(ctx context.Context, all []history.Evidence) (notes []st
 	for i := range all {
 		all[i].Hash = nil
 		if !statuses[i].Up {
-			notes[i] = "no hash: it does not answer"
+			notes[i] = "no hash: the member does not respond"
 			again = again || statuses[i].State == "running"
 			continue
 		}

@@ -86,14 +86,14 @@ func TestStranger(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := stranger.prove(bounded(t)); err == nil || !strings.Contains(err.Error(), "answers instead of") {
+		if err := stranger.prove(bounded(t)); err == nil || !strings.Contains(err.Error(), "responds instead of") {
 			t.Errorf("%+v: %v", expect, err)
 		}
 		if result := stranger.Do(bounded(t), history.Request{Kind: history.Put, Key: "x", Value: "1"}); result.Outcome != history.Unknown || result.Error != "wrong member" {
 			t.Errorf("%+v: %+v", expect, result)
 		}
 		err = stranger.watch(bounded(t), history.Watch{Node: "n1", Key: "x"}, func(history.WatchResponse) { t.Error("a response") })
-		if err == nil || !strings.Contains(err.Error(), "answers instead of") {
+		if err == nil || !strings.Contains(err.Error(), "responds instead of") {
 			t.Errorf("%+v: watch: %v", expect, err)
 		}
 		stranger.Close()

@@ -68,7 +68,7 @@ func damage(file *os.File, d cluster.Damage) (string, error) {
 		}
 		return fmt.Sprintf("a bit of %s is flipped at %v", name, places), nil
 	case cluster.Cut:
-		return fmt.Sprintf("%s is cut off at byte %d", name, from), file.Truncate(int64(from))
+		return fmt.Sprintf("%s is truncated at byte %d", name, from), file.Truncate(int64(from))
 	case cluster.Zeros:
 		_, err := file.WriteAt(make([]byte, used-from), int64(from))
 		return fmt.Sprintf("%s has zeros from byte %d to %d", name, from, used), err

@@ -140,7 +140,7 @@ func (s *system) dialAt(ctx context.Context, id history.NodeID, endpoint string,
 	}
 	if err := c.await(ctx); err != nil {
 		if s.foreign && errors.Is(err, errOtherMember) {
-			err = fmt.Errorf("%w; %s may be a load balancer that has changed its choice: give --endpoints the members' own addresses", err, endpoint)
+			err = fmt.Errorf("%w; %s may be a load balancer that has switched backends: set --endpoints to the members' own addresses", err, endpoint)
 		}
 		return nil, errors.Join(fmt.Errorf("dial %s: %w", id, err), c.Close())
 	}
@@ -186,13 +186,13 @@ func (want identity) check(h history.Header) error {
 		return nil
 	}
 	if want.cluster != 0 && h.Cluster != want.cluster {
-		return fmt.Errorf("cluster %x answers instead of %x", h.Cluster, want.cluster)
+		return fmt.Errorf("cluster %x responds instead of %x", h.Cluster, want.cluster)
 	}
 	if want.current != nil {
 		want.member = want.current.Load()
 	}
 	if want.member != 0 && h.Member != want.member {
-		return fmt.Errorf("%w: %x answers instead of %x", errOtherMember, h.Member, want.member)
+		return fmt.Errorf("%w: %x responds instead of %x", errOtherMember, h.Member, want.member)
 	}
 	return nil
 }

@@ -15,7 +15,7 @@ type feature struct {
 	without  func(history.Request) history.Request // changes a request so that it doesn't use it; nil = not needed
 }
 
-const wrongAnswer = "the answer differs"
+const wrongAnswer = "the response differs"
 
 // features are tried in this order. Compaction comes last, because it affects all keys.
 var features = []feature{
@@ -67,7 +67,7 @@ var features = []feature{
 		_, second := t.twice(ctx)
 		t.watch(ctx, history.Watch{Start: second, PrevKV: true}, func(r history.WatchResponse) bool {
 			return len(r.Events) == 1 && r.Events[0].Prev != nil && r.Events[0].Prev.Value == "1"
-		}, "no event with its previous pair came")
+		}, "no event with the previous key-value arrived")
 	}},
 	{name: "bookmarks", try: func(ctx context.Context, t *trial) {
 		t.watch(ctx, history.Watch{Progress: true}, func(r history.WatchResponse) bool { return r.Progress }, "none came")

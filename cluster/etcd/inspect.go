@@ -75,7 +75,7 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 	}
 	const allowed = "everything, leases, members, alarms, addresses, hash, database, defragment, backup, metrics, status, health, livez, readyz, " +
 		"auth, users, user NAME, roles, role NAME, may CHANGE"
-	return history.Result{}, nil, malformed(fmt.Errorf("unknown thing to inspect: %q; allowed: %s", r.Value, allowed))
+	return history.Result{}, nil, malformed(fmt.Errorf("unknown inspect argument: %q; allowed: %s", r.Value, allowed))
 }
 
 // namesMember reports whether the answer to a request says which member it comes from.

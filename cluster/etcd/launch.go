@@ -110,7 +110,7 @@ func defaults(spec cluster.Spec) (cluster.Spec, error) {
 		return spec, fmt.Errorf("launch: unknown proxy %q; allowed: %s", spec.Front, strings.Join(Fronts, ", "))
 	}
 	if spec.AuthToken != "" && !slices.Contains(Tokens, spec.AuthToken) {
-		return spec, fmt.Errorf("launch: unknown kind of tokens %q; allowed: %s", spec.AuthToken, strings.Join(Tokens, ", "))
+		return spec, fmt.Errorf("launch: unknown token type %q; allowed: %s", spec.AuthToken, strings.Join(Tokens, ", "))
 	}
 	spec = vary(spec)
 	if spec.Heartbeat == 0 {
@@ -195,7 +195,7 @@ func (s *system) launch(ctx context.Context) error {
 	if s.spec.TLS {
 		var err error
 		if s.certs, err = issue(filepath.Join(s.spec.NodesDir(), tlsFolder), s.order, s.group.IPs()...); err != nil {
-			return members.Environment("make certificates", err)
+			return members.Environment("create certificates", err)
 		}
 		if s.fabric != nil {
 			s.fabric.Secrets = s.certs.peers

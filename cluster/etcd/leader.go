@@ -35,9 +35,9 @@ func (s *system) addLeader(ctx context.Context) error {
 	}
 	at := slices.IndexFunc(list.GetMembers(), func(m *pb.Member) bool { return m.GetID() == status.GetLeader() })
 	if at < 0 {
-		return &cluster.EnvironmentError{Doing: "find the leader", Err: errors.New("the cluster has none at the moment")}
+		return &cluster.EnvironmentError{Doing: "find the leader", Err: errors.New("the cluster currently has no leader")}
 	}
-	urls, wrong := list.Members[at].GetClientURLs(), errors.New("none of them is like the endpoints")
+	urls, wrong := list.Members[at].GetClientURLs(), errors.New("none of them is compatible with --endpoints")
 	for _, url := range urls {
 		addr, secure, err := dialer.ParseEndpoint(url, false)
 		if err != nil || secure != (s.dials.tls != nil) {

@@ -66,7 +66,7 @@ func died(m *members.Member) error {
 	}
 	switch text := strings.Join(e.Tail, "\n"); {
 	case strings.Contains(text, "address already in use"):
-		e.Hint, e.Err = "another program has its port", errors.Join(e.Err, errPortTaken)
+		e.Hint, e.Err = "another program is using its port", errors.Join(e.Err, errPortTaken)
 	case strings.Contains(text, "too many learner members"):
 		e.Hint = staleLearnerHint
 	case noSpace.MatchString(text):

@@ -31,15 +31,15 @@ var simple = []history.Kind{history.Get, history.Put, history.CAS, history.Delet
 
 // ClientPrograms lists the clients that can send a run's load instead of Whitewater's own.
 var ClientPrograms = []ClientProgram{
-	{Name: "clientv3", Doc: "etcd's Go client, which repeats requests by its default rules", tellsPrev: true, open: openClientV3,
+	{Name: "clientv3", Doc: "etcd's Go client, with its default retry policy", tellsPrev: true, open: openClientV3,
 		supports: append([]history.Kind{history.Txn, history.Append, history.Inspect, history.Compact, history.Grant, history.Revoke, history.KeepAlive, history.TimeToLive,
 			history.Lock, history.Unlock, history.Campaign, history.Proclaim, history.Resign, history.Leader}, simple...)},
-	{Name: "clientv3-leasing", Doc: "etcd's Go client with its cache, which answers reads while it holds a key's lease", tellsPrev: true, open: openLeasing,
+	{Name: "clientv3-leasing", Doc: "etcd's Go client with its cache, which serves reads while it holds a key's lease", tellsPrev: true, open: openLeasing,
 		supports: append([]history.Kind{history.Txn}, simple...)},
 	{Name: "gateway", Doc: "etcd's JSON gateway, over HTTP or HTTPS", tellsPrev: true, open: openGateway,
 		supports: append([]history.Kind{history.Txn, history.Append, history.Compact, history.Grant, history.Revoke, history.TimeToLive,
 			history.Lock, history.Unlock, history.Campaign, history.Proclaim, history.Resign, history.Leader}, simple...)},
-	{Name: "etcdctl", Doc: "etcdctl, started for each request; with a version (etcdctl 3.5.2) that of a release", open: openEtcdctl, supports: simple},
+	{Name: "etcdctl", Doc: "etcdctl, started for each request; add a version to choose a release (etcdctl 3.5.2)", open: openEtcdctl, supports: simple},
 }
 
 // clientEnv marks a process that should run as one of ClientPrograms; its value is the program's name and arguments.

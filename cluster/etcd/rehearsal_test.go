@@ -145,7 +145,7 @@ func TestFromLearners(t *testing.T) {
 	from := o.directories()
 	slices.Reverse(from)
 	wantPass(t, rehearsal(t, from), "with 3 keys", fmt.Sprintf("learner %x was removed", ids[0]), fmt.Sprintf("learner %x was removed", ids[1]))
-	if _, err := ExamineSource(from[:1]); err == nil || !strings.Contains(err.Error(), "2 voting members, and there are directories of 0") {
+	if _, err := ExamineSource(from[:1]); err == nil || !strings.Contains(err.Error(), "2 voting members, but directories were given for only 0") {
 		t.Errorf("only the learner's directory: %v", err)
 	}
 }

@@ -31,7 +31,7 @@ func (s *system) restorer(ctx context.Context) (string, error) {
 		path, err = b.tools.Find(ctx, string(release), tool)
 	}
 	if err != nil {
-		return "", fmt.Errorf("restoring a snapshot needs %s; put the one of your build next to %s: %w", tool, b.path, err)
+		return "", fmt.Errorf("restoring a snapshot needs %s; put your build of it next to %s: %w", tool, b.path, err)
 	}
 	return path, nil
 }

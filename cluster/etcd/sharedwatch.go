@@ -118,7 +118,7 @@ func (t *sharedStream) request(r *pb.WatchRequest) error {
 	case t.requests <- r:
 		return nil
 	default:
-		return errors.New("the member accepts no requests for watches")
+		return errors.New("the member doesn't accept watch requests")
 	}
 }
 

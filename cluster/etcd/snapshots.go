@@ -68,7 +68,7 @@ func (x snapshots) saveAll(ctx context.Context, leader history.NodeID, file stri
 	}
 	at := x.s.standingOf(ctx, leader)
 	if at.leads == 0 {
-		return fmt.Errorf("%s doesn't lead: %w", leader, cluster.ErrBehind)
+		return fmt.Errorf("%s isn't the leader: %w", leader, cluster.ErrBehind)
 	}
 	for {
 		before, err := x.quiet(ctx, leader)

@@ -105,7 +105,7 @@ func (s *Source) complete() error {
 	for i, f := range s.folders {
 		switch first := slices.IndexFunc(s.folders, func(other *member.Folder) bool { return other.Member == f.Member }); {
 		case f.Cluster != s.newest.Cluster:
-			return unusable(f.Path, fmt.Errorf("it belongs to another cluster than %s", s.newest.Path))
+			return unusable(f.Path, fmt.Errorf("it belongs to a different cluster than %s", s.newest.Path))
 		case first < i:
 			return unusable(f.Path, fmt.Errorf("it belongs to the same member as %s", s.folders[first].Path))
 		case s.newest.Peer(f.Member) == nil:
@@ -136,7 +136,7 @@ func (s *Source) enoughVoters() error {
 	}
 	switch given := len(s.folders); {
 	case len(missing) > 0:
-		return fmt.Errorf("its cluster has %d voting members, and there are directories of %d; add the directory of %s, or %s",
+		return fmt.Errorf("its cluster has %d voting members, but directories were given for only %d; add the directory of %s, or %s",
 			voters, given, strings.Join(missing, " and "), orSnapshot)
 	case given <= voters/2:
 		return fmt.Errorf("its cluster has no quorum, because only %d of its %d voting members ever started; %s", given, voters, orSnapshot)

@@ -34,7 +34,7 @@ func (s *system) survey(ctx context.Context, id history.NodeID, prefix string) (
 	}
 	mark := func(ctx context.Context, t *trial) { revision = t.write(ctx, t.key, 0, "1") }
 	if t := try("first", mark); t.how != "" || revision == 0 {
-		return nil, 0, errors.New("it can't create a key, and say at which revision: " + t.how)
+		return nil, 0, errors.New("the store can't create a key and report its revision: " + t.how)
 	}
 	for i := range features {
 		if t := try(fmt.Sprint(i), features[i].try); t.how != "" {
@@ -42,7 +42,7 @@ func (s *system) survey(ctx context.Context, id history.NodeID, prefix string) (
 		}
 	}
 	if t := try("last", mark); t.how != "" {
-		return nil, 0, errors.New("it can't create a key any more: " + t.how)
+		return nil, 0, errors.New("the store can no longer create a key: " + t.how)
 	}
 	return found, revision, ctx.Err()
 }
@@ -59,7 +59,7 @@ func (t *trial) send(ctx context.Context, r history.Request) (res history.Result
 		return res
 	}
 	res = t.client.Do(ctx, r)
-	t.expect(res.Outcome == history.OK || ctx.Err() == nil, "no answer came")
+	t.expect(res.Outcome == history.OK || ctx.Err() == nil, "no response arrived")
 	t.expect(res.Outcome == history.OK, "refused")
 	return res
 }

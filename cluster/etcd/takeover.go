@@ -146,7 +146,7 @@ func (s *system) dropAbsentMembers(ctx context.Context, conn *grpc.ClientConn) e
 func (s *system) finishPromotion(ctx context.Context, c pb.ClusterClient, id uint64) error {
 	if newest := s.source.newest; newest == nil || !newest.Peer(id).Promoting {
 		return &cluster.EnvironmentError{Doing: "start from " + s.source.name, Hint: staleLearnerHint,
-			Err: fmt.Errorf("member %x was promoted, but etcd %s takes it for a learner", id, s.version)}
+			Err: fmt.Errorf("member %x was promoted, but etcd %s treats it as a learner", id, s.version)}
 	}
 	s.note("the learner %x was about to be promoted, so it was promoted in the copy", id)
 	_, err := c.MemberPromote(ctx, &pb.MemberPromoteRequest{ID: id})

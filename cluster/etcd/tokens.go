@@ -39,7 +39,7 @@ func (s *system) authentication(f *flags) error {
 		f.varied = append(f.varied, f.args[before:]...)
 	}
 	if err := s.writeTokenKeys(method); err != nil {
-		return members.Environment("write the keys for tokens", err)
+		return members.Environment("write the token signing keys", err)
 	}
 	return nil
 }

@@ -83,7 +83,7 @@ func (u upgrades) Use(id history.NodeID, release int) error {
 		return fmt.Errorf("%s: no such member or release", id)
 	}
 	if state := n.State(); state == "running" || state == "paused" {
-		return fmt.Errorf("%s is %s, and can't get another program", id, state)
+		return fmt.Errorf("%s is %s, so its binary can't be replaced", id, state)
 	}
 	return u.s.equip(context.Background(), n, u.inOrder()[release]) // the program was installed at the launch
 }

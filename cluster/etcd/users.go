@@ -49,7 +49,7 @@ func (s *system) lock(ctx context.Context) error {
 func (c *client) sendAuth(ctx context.Context, r history.Request) (history.Result, *pb.ResponseHeader, error) {
 	change, ok := r.AuthChange()
 	if !ok {
-		return history.Result{}, nil, malformed(fmt.Errorf("invalid change of users and roles: %q", r.Value))
+		return history.Result{}, nil, malformed(fmt.Errorf("invalid user or role change: %q", r.Value))
 	}
 	auth := pb.NewAuthClient(c.conn)
 	key, end := span(r.Key, r.End)

@@ -152,7 +152,7 @@ func (a *Agent) Greet(at string, g *Greeting) error {
 	if at == "" {
 		fields := strings.Fields(os.Getenv("SSH_CONNECTION")) // both addresses, with their ports
 		if len(fields) < 3 {
-			return errors.New("the host doesn't say at which address SSH has reached it: set `members`")
+			return errors.New("the host doesn't report its address in SSH_CONNECTION: set `members`")
 		}
 		at = fields[2]
 	}

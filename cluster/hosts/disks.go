@@ -140,7 +140,7 @@ func (a *Agent) UseDisk(p Power, e *levers.DiskEvents) error {
 	case "lose":
 		err = own.Lose(p.Cut)
 	default:
-		err = fmt.Errorf("unknown use of a disk: %q", p.Do)
+		err = fmt.Errorf("unknown disk operation: %q", p.Do)
 	}
 	return err
 }

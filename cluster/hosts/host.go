@@ -199,7 +199,7 @@ func (h *Host) Close() error {
 		}
 		return nil
 	case <-ctx.Done():
-		return errors.Join(fmt.Errorf("%s has not ended its members after %v", h.Address, closeTimeout), h.shell.End())
+		return errors.Join(fmt.Errorf("%s has not stopped its members after %v", h.Address, closeTimeout), h.shell.End())
 	}
 }
 

@@ -50,7 +50,7 @@ func (l leftover) record(own func(kind, what string) error, kind string) error {
 func Remove(ctx context.Context, note string) (string, error) {
 	var l leftover
 	if err := json.Unmarshal([]byte(note), &l); err != nil || !folderForm.MatchString(l.Name) {
-		return "", fmt.Errorf("%s %q: not made by this program", Created, note)
+		return "", fmt.Errorf("%s %q: not created by Whitewater", Created, note)
 	}
 	const found = "whitewater: found"
 	script := fmt.Sprintf(`d=%s/%s; if [ -d "$d" ]; then echo %q; rm -rf "$d"; fi`, folder(l.Host.Folder), l.Name, found)

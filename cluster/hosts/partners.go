@@ -49,7 +49,7 @@ func (a *Agent) Ask(q Question, answer *[]byte) (err error) {
 	p := a.partners[q.Process]
 	a.mu.Unlock()
 	if p == nil {
-		return fmt.Errorf("process %d doesn't answer questions", q.Process)
+		return fmt.Errorf("process %d doesn't accept control requests", q.Process)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), q.Within)
 	defer cancel()

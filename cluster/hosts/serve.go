@@ -128,7 +128,7 @@ func (a *Agent) Obey(o Order, r *Report) error {
 	case "lift":
 		err = p.Limits().Lift()
 	default:
-		err = fmt.Errorf("unknown order %q", o.Do)
+		err = fmt.Errorf("unknown command %q", o.Do)
 	}
 	return err
 }

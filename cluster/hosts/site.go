@@ -11,7 +11,7 @@ import (
 )
 
 // ErrPowerCuts is the error for a Spec.Written, which only works on the harness's machine.
-var ErrPowerCuts = errors.New("power cuts of members on other hosts aren't possible: their disks are out of reach")
+var ErrPowerCuts = errors.New("power cuts of members on other hosts aren't possible: Whitewater can't access their disks")
 
 // OpenSite connects to the spec's Hosts by SSH. Those that get no member are for load generators. It is a value for cluster.Spec.Site.
 func OpenSite(ctx context.Context, spec cluster.Spec) (*cluster.Site, error) {

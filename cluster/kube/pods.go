@@ -76,7 +76,7 @@ func (c *Client) Launch(ctx context.Context, at cluster.Kube, members int, own f
 	}
 	failed := &cluster.EnvironmentError{Doing: "start pods in namespace " + c.Namespace, Err: err}
 	if apierrors.IsForbidden(err) {
-		failed.Hint = "docs/KUBERNETES.md has a Role with all necessary rights"
+		failed.Hint = "docs/KUBERNETES.md has a Role with all required permissions"
 	}
 	if p.Owner == nil && apierrors.ReasonForError(err) != metav1.StatusReasonUnknown { // the server has refused to create anything
 		return nil, errors.Join(failed, own(Removed, p.note))
@@ -214,7 +214,7 @@ func problem(pod *corev1.Pod) (why string, hopeless bool) {
 			return fmt.Sprintf("pod %s: %s: %s", pod.Name, c.State.Waiting.Reason, c.State.Waiting.Message), true
 		case c.State.Terminated != nil:
 			end := c.State.Terminated
-			return fmt.Sprintf("pod %s: its container ended with exit code %d: %s: %s", pod.Name, end.ExitCode, end.Reason, end.Message), true
+			return fmt.Sprintf("pod %s: its container exited with code %d: %s: %s", pod.Name, end.ExitCode, end.Reason, end.Message), true
 		}
 	}
 	for _, c := range pod.Status.Conditions {

@@ -44,7 +44,7 @@ func kubeconfigs() string {
 func Remove(ctx context.Context, note string) (string, error) {
 	var l leftover
 	if err := json.Unmarshal([]byte(note), &l); err != nil {
-		return "", fmt.Errorf("a note of pods can't be read: %w", err)
+		return "", fmt.Errorf("the record of leftover pods can't be read: %w", err)
 	}
 	c, err := open(l.Kubeconfig, l.Context, l.Namespace)
 	if err != nil {

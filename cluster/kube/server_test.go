@@ -251,7 +251,7 @@ func TestProblem(t *testing.T) {
 			"pod p: Unschedulable: 0/3 nodes are available", false},
 		{`{"containerStatuses": [{"name": "member", "state": {"waiting": {"reason": "ErrImagePull", "message": "not found"}}}]}`, "pod p: ErrImagePull: not found", true},
 		{`{"containerStatuses": [{"name": "member", "state": {"terminated": {"reason": "StartError", "exitCode": 128, "message": "no sh"}}}]}`,
-			"pod p: its container ended with exit code 128: StartError: no sh", true},
+			"pod p: its container exited with code 128: StartError: no sh", true},
 	} {
 		pod := corev1.Pod{}
 		pod.Name = "p"

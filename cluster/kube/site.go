@@ -52,13 +52,13 @@ type podMachine struct{ *hosts.Host }
 func (p podMachine) Describe() machine.Description {
 	d := p.Host.Describe()
 	if p.Forwarded() {
-		d.Detour = "the API server of Kubernetes"
+		d.Detour = "the Kubernetes API server"
 	}
 	return d
 }
 
 func (podMachine) Disk(context.Context, string, func(writelog.Op)) (machine.Disk, error) {
-	return nil, fmt.Errorf("pods have no right to mount disks: %w", errors.ErrUnsupported)
+	return nil, fmt.Errorf("pods aren't permitted to mount disks: %w", errors.ErrUnsupported)
 }
 
 // addChaos adds the levers for which members in pods need Chaos Mesh. Without it, their faults say that it's missing.

@@ -70,7 +70,7 @@ func (p processClock) Read(kind levers.ClockKind) (shown, right time.Duration, e
 	p.clock.Lock()
 	defer p.clock.Unlock()
 	if p.clock.open == nil {
-		return 0, 0, fmt.Errorf("%s has the machine's clock", p.name)
+		return 0, 0, fmt.Errorf("%s uses the machine's unmodified clock", p.name)
 	}
 	reading, err := p.clock.open.Read(kind)
 	return reading.Shown, reading.Right, err

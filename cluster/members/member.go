@@ -301,7 +301,7 @@ func Environment(doing string, err error) error {
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
 		e.Hint = "the directory must be writable"
 	case errors.Is(err, syscall.ENOTDIR), errors.Is(err, fs.ErrExist):
-		e.Hint = "something that is not a directory is in the way"
+		e.Hint = "a component of the path is not a directory"
 	}
 	return e
 }

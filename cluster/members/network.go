@@ -50,7 +50,7 @@ func (g *Group) UsePackets(ctx context.Context) error {
 	network, err := packets.Open(ctx, ids, g.networkKeeper(""), g.dialMember)
 	if err != nil {
 		const hint = "the packets fault needs network namespaces and /dev/net/tun"
-		return &cluster.EnvironmentError{Doing: "make a network of packets", Err: err, Hint: hint}
+		return &cluster.EnvironmentError{Doing: "set up the network for packet faults", Err: err, Hint: hint}
 	}
 	g.packets = network
 	g.fabric.Dial = network.Dial

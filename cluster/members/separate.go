@@ -23,16 +23,16 @@ func (g *Group) Separate(ctx context.Context) error {
 	if _, separate := g.here.(machine.Hosts); separate {
 		return nil
 	}
-	const doing = "make the members' networks"
+	const doing = "create the members' network namespaces"
 	if !g.oneFabric() {
 		err := errors.New("they are only possible on the machine that Whitewater runs on")
-		return &cluster.EnvironmentError{Doing: doing, Err: err, Hint: "leave out --net, and use {peer.link} in the target file"}
+		return &cluster.EnvironmentError{Doing: doing, Err: err, Hint: "omit --net, and use {peer.link} in the target file"}
 	}
 	for _, m := range g.order {
 		name := "network of " + m.Name
 		space, err := netns.Open(ctx, g.networkKeeper(name))
 		if err != nil {
-			const hint = "--net needs network namespaces; whitewater doctor says whether they work"
+			const hint = "--net needs network namespaces; whitewater doctor checks whether they work"
 			return &cluster.EnvironmentError{Doing: "make the " + name, Err: err, Hint: hint}
 		}
 		m.network = space

@@ -32,7 +32,7 @@ func (n networkLever) holdNext(from, to history.NodeID) (levers.Straggler, error
 		h, can := links.(holder)
 		if !can {
 			all.Release()
-			return levers.Straggler{}, errors.New("this machine can't hold single connections")
+			return levers.Straggler{}, errors.New("this machine can't stall individual connections")
 		}
 		part, err := h.HoldNext(from, to)
 		if err != nil {

@@ -156,7 +156,7 @@ var authBugs = []Bug{
 		Workload: "auth", Caught: []string{"auth"}, hooks: hooks{lingers: 200 * time.Millisecond},
 	},
 	{
-		Name: "permission-forgotten", Doc: "a member refuses reads that are permitted",
+		Name: "permission-forgotten", Doc: "a member rejects reads that are permitted",
 		Workload: "auth", Caught: []string{"auth"}, hooks: hooks{forgets: func(s *sim, _ *node) bool { return s.strikes() }},
 	},
 	{

@@ -6,13 +6,13 @@ import (
 
 // answerBugs leave the data right, and give wrong answers about keys, leases, revisions, members, and alarms.
 var answerBugs = []Bug{
-	answerBug("denies-lease", "a put is refused because of its lease, which exists", "lease", 3,
+	answerBug("denies-lease", "a put is rejected because of its lease, although the lease exists", "lease", 3,
 		func(req history.Request) bool { return req.Kind == history.Put && req.Lease != 0 }, refusal(errNoLease)),
-	answerBug("denies-revision", "a read of the past is refused as one of the future", "revisions", 3,
+	answerBug("denies-revision", "a read of a past revision is rejected as a future revision", "revisions", 3,
 		func(req history.Request) bool { return req.Kind == history.Range && req.Revision > 0 }, refusal(errFuture)),
-	answerBug("denies-key", "a put that keeps the value or the lease of its key is refused, although the key exists", "revisions", 2,
+	answerBug("denies-key", "a put that keeps the value or the lease of its key is rejected, although the key exists", "revisions", 2,
 		func(req history.Request) bool { return req.KeepsPart() }, refusal(errNoKey)),
-	in("election", answerBug("denies-leader", "a leader's proclamation is refused, although its key exists", "election", 2,
+	in("election", answerBug("denies-leader", "a leader's proclamation is rejected, although its key exists", "election", 2,
 		func(req history.Request) bool { return req.Kind == history.Proclaim }, refusal(errNotLeader))),
 	answerBug("remaining-time-grows", "a lease reports a minute more than it was granted", "lease", 1,
 		func(req history.Request) bool { return req.Kind == history.TimeToLive },

@@ -13,11 +13,11 @@ var readBugs = []Bug{
 		Workload: "register", Caught: []string{"linearizable", "revisions"}, hooks: hooks{readAt: staleRead},
 	},
 	{
-		Name: "dirty-read", Doc: "a put fails, but some reads show its value",
+		Name: "dirty-read", Doc: "a put fails, but some reads return its value",
 		Workload: "register", Caught: []string{"linearizable", "revisions", "watch"}, hooks: hooks{intercept: failDirty, report: readDirty},
 	},
 	{
-		Name: "phantom", Doc: "a read shows a value that was never written",
+		Name: "phantom", Doc: "a read returns a value that was never written",
 		Workload: "register", Caught: []string{"linearizable", "revisions"}, every: 50, hooks: hooks{report: phantom},
 	},
 	{
@@ -25,11 +25,11 @@ var readBugs = []Bug{
 		Workload: "register", Caught: []string{"revisions"}, hooks: hooks{report: revisionBack},
 	},
 	{
-		Name: "wrong-version", Doc: "a read shows a version that is one too high",
+		Name: "wrong-version", Doc: "a read returns a version that is one too high",
 		Workload: "kv", Caught: []string{"linearizable", "revisions", "serializable"}, hooks: hooks{report: wrongVersion},
 	},
 	{
-		Name: "wrong-create", Doc: "a read shows a create revision that is one too low",
+		Name: "wrong-create", Doc: "a read returns a create revision that is one too low",
 		Workload: "kv", Caught: []string{"linearizable", "revisions", "serializable"}, hooks: hooks{report: wrongCreate},
 	},
 	{
@@ -45,7 +45,7 @@ var readBugs = []Bug{
 		Workload: "kv", Caught: []string{"linearizable", "revisions"}, every: 2, hooks: hooks{report: denyMore},
 	},
 	{
-		Name: "past-read-now", Doc: "a read of a past revision shows the current state",
+		Name: "past-read-now", Doc: "a read of a past revision returns the current state",
 		Workload: "kv", Caught: []string{"linearizable", "revisions", "serializable"}, every: 5, hooks: hooks{report: presentPast},
 	},
 	{
@@ -53,7 +53,7 @@ var readBugs = []Bug{
 		Workload: "bank", Caught: []string{"linearizable", "revisions", "bank"}, every: 5, hooks: hooks{report: tear},
 	},
 	{
-		Name: "serializable-back", Doc: "a serializable read shows an older state than an earlier one from the same member",
+		Name: "serializable-back", Doc: "a serializable read returns an older state than an earlier one from the same member",
 		Workload: "kv", Caught: []string{"serializable"}, every: 4, hooks: hooks{report: serializableBack},
 	},
 }

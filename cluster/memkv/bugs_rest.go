@@ -9,15 +9,15 @@ import (
 
 var leaseBugs = []Bug{
 	{
-		Name: "lease-expires-early", Doc: "a lease ends after half its time to live",
+		Name: "lease-expires-early", Doc: "a lease expires after half its TTL",
 		Workload: "lease", Caught: []string{"lease"}, every: 1, hooks: hooks{early: halfTime},
 	},
 	{
-		Name: "old-leader-ends-leases", Doc: "a former leader ends leases after half their time to live",
+		Name: "old-leader-ends-leases", Doc: "a former leader expires leases after half their TTL",
 		Workload: "lease", Caught: []string{"lease"}, every: 1, hooks: hooks{early: halfTimeOfOldLeader, ender: oldLeader},
 	},
 	{
-		Name: "key-outlives-lease", Doc: "the keys of a lease remain after its end",
+		Name: "key-outlives-lease", Doc: "a lease's keys outlive the lease",
 		Workload: "lease", Caught: []string{"lease"}, every: 2, hooks: hooks{outlive: (*sim).strikes},
 	},
 	{
@@ -44,11 +44,11 @@ var raftBugs = []Bug{
 		Workload: "register", Caught: []string{"leader-terms"}, hooks: hooks{status: termBack},
 	},
 	{
-		Name: "stays-behind", Doc: "a follower that was started again reports that it has applied only one entry, for good",
+		Name: "stays-behind", Doc: "a restarted follower permanently reports that it has applied only one entry",
 		Workload: "register", Caught: []string{"recovery"}, every: 1, hooks: hooks{status: stayBehind},
 	},
 	{
-		Name: "never-serves", Doc: "the first member that was started again catches up, but refuses all requests",
+		Name: "never-serves", Doc: "the first restarted member catches up, but rejects all requests",
 		Workload: "register", Caught: []string{"recovery"}, every: 1, hooks: hooks{intercept: neverServe},
 	},
 	{

@@ -24,11 +24,11 @@ var watchBugs = []Bug{
 		Workload: "watch", Caught: []string{"watch"}, every: 3, hooks: hooks{deliver: watchSplit},
 	},
 	{
-		Name: "watch-early-bookmark", Doc: "a bookmark comes before events that it covers",
+		Name: "watch-early-bookmark", Doc: "a progress notification arrives before events that it covers",
 		Workload: "watch", Caught: []string{"watch"}, hooks: hooks{deliver: watchBookmark},
 	},
 	{
-		Name: "watch-wrong-previous", Doc: "an event has the wrong previous pair",
+		Name: "watch-wrong-previous", Doc: "an event has the wrong previous key-value",
 		Workload: "watch", Caught: []string{"watch"}, hooks: hooks{deliver: watchPrevious},
 	},
 	{

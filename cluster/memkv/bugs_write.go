@@ -48,7 +48,7 @@ var writeBugs = []Bug{
 		Workload: "append", Caught: []string{"linearizable", "transactions"}, every: 3, hooks: hooks{write: staleCompare},
 	},
 	{
-		Name: "wrong-previous", Doc: "a put returns an older pair than the one it replaced",
+		Name: "wrong-previous", Doc: "a put returns an older key-value than the one it replaced",
 		Workload: "kv", Caught: []string{"linearizable", "revisions"}, hooks: hooks{reply: wrongPrevious},
 	},
 	{

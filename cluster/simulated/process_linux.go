@@ -63,7 +63,7 @@ func (p *Process) Resume(context.Context) error { return p.change(func() { p.pau
 func (p *Process) change(do func()) (err error) {
 	p.conductor.between(func() {
 		if p.ended {
-			err = fmt.Errorf("%s has ended: %s", p.name, p.exit.Status)
+			err = fmt.Errorf("%s has exited: %s", p.name, p.exit.Status)
 			return
 		}
 		do()
@@ -81,7 +81,7 @@ func (p *Process) Stop(ctx context.Context) error {
 	case <-p.done:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%s did not end after %v: %w", p.name, syscall.SIGTERM, ctx.Err())
+		return fmt.Errorf("%s did not exit after %v: %w", p.name, syscall.SIGTERM, ctx.Err())
 	}
 }
 

@@ -29,7 +29,7 @@ var (
 		{"port", "the port on which it listens for clients; `{port.PORT}`: one of its other ports"},
 		{"address", "its host and client port, `127.0.0.1:41234`; `{address.PORT}`"},
 		{"host", "the host alone, `127.0.0.1`; also `{n1.host}`"},
-		{"n1.port", "a port of the first member, `{n2.port}` one of the second, …; also `{n1.port.PORT}`, `{n1.address}`, `{n1.address.PORT}`"},
+		{"n1.port", "the first member's port, `{n2.port}` the second member's, …; also `{n1.port.PORT}`, `{n1.address}`, `{n1.address.PORT}`"},
 		{"leader.address", "the leader's address, or the first member's while there is none; also `{leader.id}`, `{leader.port.PORT}`, and so on"},
 		{"peers", "the list of members that `peers` describes"},
 		{"setting.name", "the value that the setting with this name has in the run"},
@@ -167,7 +167,7 @@ func unknown(name string) error {
 		allowed = append(allowed, "{"+p.Name+"}")
 	}
 	if strings.HasPrefix(name, "peer.") {
-		return fmt.Errorf("{%s} is only possible in peers.each", name)
+		return fmt.Errorf("{%s} is only allowed in peers.each", name)
 	}
 	return fmt.Errorf("unknown placeholder {%s}; allowed: %s", name, strings.Join(allowed, ", "))
 }
@@ -175,7 +175,7 @@ func unknown(name string) error {
 // peers returns the list of members for one of them.
 func (a *addresses) peers(of *place) (string, error) {
 	if a.store.Peers.Each == "" {
-		return "", errors.New("{peers} needs peers.each, which says how a member is written in the list")
+		return "", errors.New("{peers} needs peers.each, which defines the format of each list entry")
 	}
 	var list []string
 	for i := range a.all {
@@ -197,7 +197,7 @@ func (a *addresses) peer(of, peer *place, name string) (string, error) {
 	what, isPeers := strings.CutPrefix(name, "peer.")
 	if !isPeers {
 		if name == "peers" {
-			return "", errors.New("{peers} isn't possible in peers.each")
+			return "", errors.New("{peers} isn't allowed in peers.each")
 		}
 		return a.value(of, name)
 	}
@@ -277,12 +277,12 @@ func (s *Store) Check() (problems []Problem) {
 		case p.HTTP != "" && len(p.Command) > 0:
 			say(field, errors.New("expected http or command, got both"))
 		case strings.Contains(p.HTTP+strings.Join(p.Command, " ")+p.Contains, "serial}"):
-			say(field, errors.New("{serial} isn't possible here, because the probe stays the same when the member joins again"))
+			say(field, errors.New("{serial} isn't allowed here, because the probe stays the same when the member joins again"))
 		case p.zero() && p.Contains != "":
-			say(field, errors.New("contains needs http or command, whose response is searched"))
+			say(field, errors.New("the contains field requires http or command, whose response it searches"))
 		}
 		if p.HTTP != "" && !ownAddress.MatchString(p.HTTP) {
-			say(field+".http", fmt.Errorf("%q: expected a path such as /health, or {address.PORT}/health: only members are asked", p.HTTP))
+			say(field+".http", fmt.Errorf("%q: expected a path such as /health, or {address.PORT}/health: only members can be probed", p.HTTP))
 			continue
 		}
 		check(field+".http", p.HTTP)
@@ -298,7 +298,7 @@ func (s *Store) Check() (problems []Problem) {
 func (s *Store) ClientCommand() (string, error) {
 	return expand(s.Client, func(name string) (string, error) {
 		if name != "here" {
-			return "", fmt.Errorf("{%s}: only {here} is possible in client, which gets its member by the protocol", name)
+			return "", fmt.Errorf("{%s}: only {here} is allowed in client; the program learns its member through the protocol", name)
 		}
 		return s.Folder, nil
 	})

@@ -76,7 +76,7 @@ func TestImpossibleOnHost(t *testing.T) {
 	}{
 		{"{here}/missing", false, "missing: no such file or directory (each {here}/PATH in the target file must be"},
 		{"not-installed", false, `launch n1: 127.0.0.1: start n1: exec: "not-installed": executable file not found in $PATH (programs outside`},
-		{"sleep", true, "only possible on the machine that Whitewater runs on (leave out --net"},
+		{"sleep", true, "only possible on the machine that Whitewater runs on (omit --net"},
 	} {
 		s := store()
 		s.Folder, s.Command = t.TempDir(), []string{test.program}

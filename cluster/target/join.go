@@ -108,7 +108,7 @@ func (s *Store) reportsVotes() bool { return s.requests() != nil && s.requests()
 func (p *prober) votes(ctx context.Context) error {
 	said, err := p.ownStatus(ctx)
 	if err == nil && said.Joining {
-		err = fmt.Errorf("%s doesn't vote yet", p.member.ID())
+		err = fmt.Errorf("%s isn't a voter yet", p.member.ID())
 	}
 	return err
 }

@@ -93,7 +93,7 @@ func (o operator) advanceRemoval(ctx context.Context, s survey, id history.NodeI
 	}
 	p.removal.Store(nil)
 	if accepted != nil && accepted.by == s.leader && time.Since(accepted.at) < againAfter*o.tempo() {
-		return fmt.Errorf("%s answered that %s is removed, but its status doesn't show that", s.leader, id)
+		return fmt.Errorf("%s acknowledged the removal of %s, but its status doesn't show that", s.leader, id)
 	}
 	if s.leader == id && tried.refusals >= mostRefusals {
 		if s.lastTwoAgree() {
@@ -104,7 +104,7 @@ func (o operator) advanceRemoval(ctx context.Context, s survey, id history.NodeI
 		}
 		tried.refusals = 0
 		o.depose(ctx, s)
-		return fmt.Errorf("%s leads, and doesn't remove itself", id)
+		return fmt.Errorf("%s is the leader, and doesn't remove itself", id)
 	}
 	if err := o.awaitRemoval(ctx, s.leader, id, tried); err != nil {
 		if s.leader == id {
@@ -112,11 +112,11 @@ func (o operator) advanceRemoval(ctx context.Context, s survey, id history.NodeI
 		}
 		return err
 	}
-	return fmt.Errorf("%s answered that %s is removed, but no status shows that yet", s.leader, id)
+	return fmt.Errorf("%s acknowledged the removal of %s, but no status shows that yet", s.leader, id)
 }
 
 // errSpared ends the removal of a leader that refuses it, and has only one follower. That one can hardly win an election, as its log is shorter.
-var errSpared = errors.New("it leads the last two members, and refuses to remove itself")
+var errSpared = errors.New("it is the leader of a two-member cluster, and refuses to remove itself")
 
 // lastTwoAgree reports whether the cluster has two members, and both know that, and who leads. No removal is under way then.
 func (s survey) lastTwoAgree() bool {
@@ -139,9 +139,9 @@ func (o operator) confirmRemoval(s survey, id history.NodeID) error {
 	if len(status.Members) > 0 && 2*knowing <= len(status.Members) {
 		return fmt.Errorf("%s lists the members %v, but most of them don't know that %s is removed", s.leader, status.Members, id)
 	}
-	gone := removal{evidence: fmt.Sprintf("no answer said that %s is removed", id), applied: status.Applied}
+	gone := removal{evidence: fmt.Sprintf("no member acknowledged the removal of %s", id), applied: status.Applied}
 	if accepted := p.accepted.Load(); accepted != nil {
-		gone.evidence = fmt.Sprintf("%s answered that %s is removed", accepted.by, id)
+		gone.evidence = fmt.Sprintf("%s acknowledged the removal of %s", accepted.by, id)
 	}
 	if len(status.Members) > 0 {
 		gone.evidence += fmt.Sprintf(", and %s lists the members %v", s.leader, status.Members)
@@ -236,7 +236,7 @@ func (o operator) allKnow(s survey, id history.NodeID) error {
 }
 
 // errInterrupted says that a fault has kept a member from joining. Few stores promise that such a member can go on.
-var errInterrupted = errors.New("its joining was interrupted")
+var errInterrupted = errors.New("it was interrupted while joining")
 
 // admit asks for a member that has been started without data to be added, and waits until it is.
 func (o operator) admit(ctx context.Context, p *prober, learner bool) error {
@@ -290,7 +290,7 @@ func (o operator) joined(s survey, id history.NodeID, accepted bool) error {
 	case len(s.said[s.leader].Members) > 0 && !s.lists(id):
 		return fmt.Errorf("%s doesn't list %s", s.leader, id)
 	case s.said[id].Joining:
-		return fmt.Errorf("%s doesn't vote yet", id)
+		return fmt.Errorf("%s isn't a voter yet", id)
 	}
 	return nil
 }

@@ -83,7 +83,7 @@ func unrecorded(s *Store, rebuilt *images.Disk, member, scratch string) (string,
 	actual, err := sums(data)
 	for _, name := range slices.Sorted(maps.Keys(actual)) {
 		if sum, has := recorded[name]; !has || sum != actual[name] {
-			return "{data}/" + name + " differs from its record", err
+			return "{data}/" + name + " differs from the recorded writes", err
 		}
 	}
 	return "", err

@@ -22,9 +22,9 @@ func TestUnrecordedFiles(t *testing.T) {
 	}
 	s, a := &Store{Files: map[string]string{"kv.conf": ""}}, &fstest.MapFile{Data: []byte("a")}
 	for want, files := range map[string]fstest.MapFS{
-		"":                                   {"n1/data/log": a, "n1/kv.conf": a, "n1/member.log": a, "n1/unsynced/1": a},
-		"{data}/log differs from its record": {"n1/data/log": {Data: []byte("b")}},
-		"wal is outside of {data}":           {"n1/data/log": a, "n1/wal/0": a},
+		"": {"n1/data/log": a, "n1/kv.conf": a, "n1/member.log": a, "n1/unsynced/1": a},
+		"{data}/log differs from the recorded writes": {"n1/data/log": {Data: []byte("b")}},
+		"wal is outside of {data}":                    {"n1/data/log": a, "n1/wal/0": a},
 	} {
 		members := t.TempDir()
 		if err := os.CopyFS(members, files); err != nil {

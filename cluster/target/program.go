@@ -43,7 +43,7 @@ func (s *Store) missingRequests(supports []string, needs ...string) error {
 	case len(missing) > 0:
 		return fmt.Errorf("the client program of %s doesn't support %s", s.Name, strings.Join(missing, " and "))
 	case needs != nil && s.Leader.zero() && !slices.Contains(supports, cluster.AskStatus):
-		return fmt.Errorf("the leader of %s isn't known: its client program must support status, or its target file needs leader", s.Name)
+		return fmt.Errorf("the leader of %s isn't known: its client program must support status, or its target file needs the leader field", s.Name)
 	}
 	return nil
 }
@@ -59,7 +59,7 @@ func (s *Store) undescribed(request string) error {
 	case s.call(field) == nil:
 		return errors.New("the target file needs " + field)
 	case field != described.Snapshot && s.Leader.zero() && report.Leader == "" && report.Leads == nil:
-		return errors.New("the target file needs a status with leader or leads")
+		return errors.New("the target file needs status.leader or status.leads")
 	}
 	return nil
 }

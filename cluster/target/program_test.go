@@ -119,7 +119,7 @@ func TestRemoveAndAdd(t *testing.T) {
 	if err := errors.Join(os.WriteFile(file, nil, 0o644), c.Upkeep.Remove(t.Context(), "n3")); err != nil {
 		t.Fatal(err)
 	}
-	if evidence, ok := c.Receipts.Removed("n3"); !ok || evidence != "n1 answered that n3 is removed" || c.Status(t.Context(), "n3").Up {
+	if evidence, ok := c.Receipts.Removed("n3"); !ok || evidence != "n1 acknowledged the removal of n3" || c.Status(t.Context(), "n3").Up {
 		t.Errorf("after the removal: %s, %v", evidence, ok)
 	}
 	brief, cancel := context.WithTimeout(t.Context(), time.Second)

@@ -124,7 +124,7 @@ func (r *system) send(ctx context.Context, call string, about, to, leader histor
 func deliver(ctx context.Context, client cluster.Client, to history.NodeID, request history.Request) (described.Trace, error) {
 	trace := described.Trace{Request: request.String()}
 	if result := client.Do(described.Traced(ctx, &trace), request); result.Outcome != history.OK {
-		return trace, fmt.Errorf("%s answers %s with %s", to, trace.Request, cmp.Or(trace.Answer, result.Error))
+		return trace, fmt.Errorf("%s responds to %s with %s", to, trace.Request, cmp.Or(trace.Answer, result.Error))
 	}
 	return trace, nil
 }
@@ -141,10 +141,10 @@ func (a *addresses) valuesFor(call *described.Call, of *place, status func(path 
 	for _, name := range call.Placeholders() {
 		switch path, ofStatus := strings.CutPrefix(name, statusPrefix); {
 		case name == "here":
-			err = errors.New("{here} isn't possible in a request")
+			err = errors.New("{here} isn't allowed in a request")
 		case name == "request":
 		case ofStatus && (a.store.call(described.Status) == nil || call == a.store.call(described.Status)):
-			err = fmt.Errorf("{%s} needs the status field, and is only possible in other requests", name)
+			err = fmt.Errorf("{%s} needs the status field, and is only allowed in other requests", name)
 		case ofStatus:
 			values[name], err = status(path)
 		default:
@@ -180,7 +180,7 @@ func (r *system) line(ctx context.Context, id history.NodeID, port string) (clie
 		r.lines.own = cmp.Or(r.lines.own, &described.Clients{API: r.requests()})
 		client, err = r.lines.own.Open(id, way, "")
 	case r.spec.Program == nil: // only the harness links that library
-		err = fmt.Errorf("the requests of %s need a client for gRPC, which only runs have", r.Name)
+		err = fmt.Errorf("the requests of %s need a gRPC client, which is only available during a run", r.Name)
 	default:
 		client, err = r.spec.Program.Dial(ctx, id, way)
 	}
@@ -224,6 +224,6 @@ func (s *Store) checkCalls(say func(field string, err error)) {
 	_, err := made.statusID(&made.all[0])
 	say("status.id", err)
 	if report.Hash != "" && report.Applied == "" {
-		say("status.hash", errors.New("it needs status.applied, because only hashes after the same entry are compared"))
+		say("status.hash", errors.New("it needs status.applied, because hashes are only compared at the same applied index"))
 	}
 }

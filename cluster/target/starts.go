@@ -59,7 +59,7 @@ func (r *system) startMember(p *prober) error {
 	}
 	start := p.starts.Add(1)
 	if r.call(described.AfterStart) != nil {
-		p.unprepared.Store(new(errors.New("it hasn't answered " + described.AfterStart)))
+		p.unprepared.Store(new(errors.New("it hasn't responded to " + described.AfterStart)))
 		r.background.Go(func() { r.followStart(p, start) })
 	}
 	return nil

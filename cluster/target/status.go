@@ -40,7 +40,7 @@ func (r *system) explainedStatus(ctx context.Context, id history.NodeID) (report
 	}
 	if said.Leader != "" && r.probes[said.Leader] == nil {
 		name := secrets.Values(r.Secrets).Redactor().Redact(string(said.Leader))
-		said.Leader, err = "", fmt.Errorf("it names the leader %q; expected one of n1 to n%d", name, len(r.probes))
+		said.Leader, err = "", fmt.Errorf("it reports the leader as %q; expected one of n1 to n%d", name, len(r.probes))
 		noteUnreadable(&said, "leader", fmt.Sprintf("status.leader: %.200s", err))
 	}
 	report.Leader, report.Inferred = r.leaderKnownTo(ctx, p, said)

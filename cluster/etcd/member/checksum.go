@@ -19,7 +19,7 @@ func (d Database) HasChecksum() bool { return d.Bytes%512 == sha256.Size }
 func (d Database) CheckIntegrity(path string) error {
 	if !d.HasChecksum() {
 		if extra := d.Bytes % d.pageBytes; extra != 0 {
-			return fmt.Errorf("it is damaged, and etcdutl would refuse it: %d bytes follow its last page, where a snapshot has a checksum of %d bytes",
+			return fmt.Errorf("it is damaged, and etcdutl would reject it: %d bytes follow its last page, where a snapshot has a checksum of %d bytes",
 				extra, sha256.Size)
 		}
 		return nil
@@ -38,7 +38,7 @@ func (d Database) CheckIntegrity(path string) error {
 		return err
 	}
 	if !bytes.Equal(stated, sum.Sum(nil)) {
-		return errors.New("it is damaged, and etcdutl would refuse it: its checksum doesn't match")
+		return errors.New("it is damaged, and etcdutl would reject it: its checksum doesn't match")
 	}
 	return nil
 }

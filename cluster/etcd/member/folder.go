@@ -91,7 +91,7 @@ func (f *Folder) readLog() error {
 		return err
 	}
 	if f.Member, f.Cluster = log.member, log.cluster; f.Member == 0 {
-		return errors.New("it names no member")
+		return errors.New("it has no member ID")
 	}
 	f.Membership, err = membershipAfter(snapshot, changes, f.Database)
 	return err

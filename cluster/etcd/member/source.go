@@ -30,7 +30,7 @@ type Database struct {
 func DatabaseIn(dataDir string) string { return filepath.Join(dataDir, "member", "snap", "db") }
 
 // errDamaged has no details, because they could show what the file contains.
-var errDamaged = errors.New("it is damaged or cut off")
+var errDamaged = errors.New("it is damaged or truncated")
 
 // Examine reads the little that describes a database. Errors complete a sentence about the file.
 func Examine(path string) (d Database, err error) {
@@ -47,7 +47,7 @@ func Examine(path string) (d Database, err error) {
 		return d, errors.New("it isn't an etcd database, or its beginning is damaged")
 	}
 	if d.Bytes < int64(b.pages)*b.pageSize {
-		return d, fmt.Errorf("it is cut off: it has %d of %d bytes", d.Bytes, int64(b.pages)*b.pageSize)
+		return d, fmt.Errorf("it is truncated: it has %d of %d bytes", d.Bytes, int64(b.pages)*b.pageSize)
 	}
 	if err := unused(path); err != nil {
 		return d, err

@@ -12,7 +12,7 @@ import (
 // Available returns all releases that can be built, oldest first. It asks the Go module proxy.
 func Available(ctx context.Context) ([]Version, error) {
 	failed := func(err error) error {
-		return &cluster.EnvironmentError{Doing: "list the releases of etcd", Err: err}
+		return &cluster.EnvironmentError{Doing: "list etcd releases", Err: err}
 	}
 	out, err := goCommand(ctx, os.TempDir(), "list", "-m", "-versions", "-json", "go.etcd.io/etcd/server/v3")
 	if err != nil {

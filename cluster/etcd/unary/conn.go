@@ -26,7 +26,7 @@ const (
 )
 
 // errGone means that the connection accepts no more calls and that the call wasn't sent.
-var errGone = errors.New("the connection takes no more calls")
+var errGone = errors.New("the connection accepts no more calls")
 
 // conn is one HTTP/2 connection, with one goroutine that reads and one that writes. Calls are added to the writer's
 // buffer in the order of their streams.

@@ -59,14 +59,14 @@ func TestEndings(t *testing.T) {
 				Priority: http2.PriorityParam{Weight: 3}, BlockFragment: s.fields(":status", "200", "grpc-status", "9")})
 		}, "code 9: "},
 		{"compressed", func(s *server, id uint32) { begin(s, id); s.WriteData(id, false, message(1, "fine")); end(s, id) },
-			"code 13: the answer is not one message"},
+			"code 13: the response is not a single message"},
 		{"two messages", func(s *server, id uint32) {
 			begin(s, id)
 			s.WriteData(id, false, append(message(0, "fine"), message(0, "fine")...))
 			end(s, id)
-		}, "code 13: the answer is not one message"},
+		}, "code 13: the response is not a single message"},
 		{"half a message", func(s *server, id uint32) { begin(s, id); s.WriteData(id, false, message(0, "fine")[:7]); end(s, id) },
-			"code 13: the answer is not one message"},
+			"code 13: the response is not a single message"},
 		{"a message without an end", func(s *server, id uint32) { begin(s, id); s.WriteData(id, true, message(0, "fine")) },
 			"code 13: the peer ended the stream without a status"},
 		{"a message, then an error", func(s *server, id uint32) {

@@ -187,7 +187,7 @@ func (c *conn) goAway(last uint32) {
 	c.gone = true
 	for stream, call := range c.streams {
 		if stream > last {
-			c.end(call, &Error{Unavailable, "the peer goes away"})
+			c.end(call, &Error{Unavailable, "the peer sent GOAWAY"})
 		}
 	}
 	c.more()
@@ -207,7 +207,7 @@ func (c *conn) data(h head, payload []byte) error {
 		return nil // the call was canceled
 	}
 	if len(call.body)+len(payload) > math.MaxInt32 {
-		return fmt.Errorf("answer has more than %d bytes", math.MaxInt32)
+		return fmt.Errorf("response has more than %d bytes", math.MaxInt32)
 	}
 	call.body = append(call.body, payload...)
 	if h.flags.Has(http2.FlagDataEndStream) {
@@ -277,7 +277,7 @@ func (call *Call) outcome() error {
 		return &Error{uint32(code), message}
 	case len(call.body) < messagePrefix || call.body[0] != 0 ||
 		int(binary.BigEndian.Uint32(call.body[1:])) != len(call.body)-messagePrefix:
-		return &Error{Internal, "the answer is not one message"}
+		return &Error{Internal, "the response is not a single message"}
 	}
 	call.Response = call.body[messagePrefix:]
 	return nil

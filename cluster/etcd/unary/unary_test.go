@@ -165,12 +165,12 @@ func TestFailures(t *testing.T) {
 			s.headers(id, true, ":status", "200", "grpc-status", "14", "grpc-message", "etcdserver: 100%25 gone")
 		}, "code 14: etcdserver: 100% gone"},
 		{"no status", func(s *server, id uint32) { s.headers(id, true, ":status", "200") }, "code 13: the peer ended the stream without a status"},
-		{"no message", func(s *server, id uint32) { s.headers(id, true, ":status", "200", "grpc-status", "0") }, "code 13: the answer is not one message"},
+		{"no message", func(s *server, id uint32) { s.headers(id, true, ":status", "200", "grpc-status", "0") }, "code 13: the response is not a single message"},
 		{"proxy", func(s *server, id uint32) { s.headers(id, true, ":status", "503") }, "code 14: HTTP status 503"},
 		{"page", func(s *server, id uint32) { s.headers(id, true, ":status", "404") }, `code 2: HTTP status "404"`},
 		{"refused", func(s *server, id uint32) { s.WriteRSTStream(id, http2.ErrCodeRefusedStream) }, "code 14: the peer ended the stream: REFUSED_STREAM"},
 		{"cancelled", func(s *server, id uint32) { s.WriteRSTStream(id, http2.ErrCodeCancel) }, "code 1: the peer ended the stream: CANCEL"},
-		{"goes away", func(s *server, id uint32) { s.WriteGoAway(0, http2.ErrCodeNo, nil) }, "code 14: the peer goes away"},
+		{"goes away", func(s *server, id uint32) { s.WriteGoAway(0, http2.ErrCodeNo, nil) }, "code 14: the peer sent GOAWAY"},
 		{"closed", func(s *server, id uint32) { s.conn.Close() }, "code 14: connection lost: unexpected EOF"},
 		{"nonsense", func(s *server, id uint32) { s.WriteRawFrame(http2.FrameWindowUpdate, 0, 0, []byte{1}) }, "code 14: connection lost: WINDOW_UPDATE has 1 bytes; the minimum is 4"},
 		{"padding", func(s *server, id uint32) {

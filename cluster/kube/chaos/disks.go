@@ -35,7 +35,7 @@ type diskFault struct {
 // tryTimeout limits the time for one look at a disk.
 const tryTimeout = 2 * time.Second
 
-var errDisk = errors.New("not possible in Kubernetes: Chaos Mesh can only delay syncs, and fail reads and changes")
+var errDisk = errors.New("not possible in Kubernetes: Chaos Mesh can only delay syncs, and fail reads and writes")
 
 // Break implements cluster.Disks.
 func (d *Disks) Break(id history.NodeID, f cluster.DiskFault) error {

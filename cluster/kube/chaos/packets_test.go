@@ -110,7 +110,7 @@ func TestBrokenMesh(t *testing.T) {
 	}{
 		{"absent", func(f *fake) { f.absent = true }, "the Kubernetes cluster has no Chaos Mesh: install it (https://"},
 		{"forbidden", func(f *fake) { f.refuses = true }, "NetworkChaos: networkchaos.chaos-mesh.org is forbidden"},
-		{"silent", func(f *fake) { f.silent = true }, "its controller reports nothing; does it run?"},
+		{"silent", func(f *fake) { f.silent = true }, "its controller reports nothing; is it running?"},
 		{"stuck", func(f *fake) { f.refusal, f.stuck = "no daemon", true }, "NetworkChaos etcd/ww-1 could not be removed"},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -24,7 +24,7 @@ func (m *Mesh) end(ctx context.Context, f fault, name string, usually time.Durat
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("the members may still suffer from a fault, because %s %s/%s could not be removed: %w", f.kind, m.Namespace, name, err)
+	err = fmt.Errorf("the members may still be affected by a fault, because %s %s/%s could not be removed: %w", f.kind, m.Namespace, name, err)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.dirty == nil {

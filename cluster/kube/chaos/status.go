@@ -49,7 +49,7 @@ func (s status) String() string {
 		return s.failure
 	}
 	if len(s.phases) == 0 {
-		return "its controller reports nothing; does it run?"
+		return "its controller reports nothing; is it running?"
 	}
 	return strings.Join(s.phases, ", ")
 }

@@ -107,7 +107,7 @@ func (s *Speaker) Read(request string) (program.Traits, error) {
 	case err != nil || call.Method == nil:
 		return program.Traits{}, err
 	case overHTTP && (stream != "" || gatewayPath(call.Method) == ""):
-		return program.Traits{}, fmt.Errorf("%s can't be sent with http, which takes no streams", rpc.NameOf(call.Method))
+		return program.Traits{}, fmt.Errorf("%s can't be sent with http, which doesn't support streams", rpc.NameOf(call.Method))
 	}
 	traits := program.Traits{Reads: stream == "" && onlyReads(call)}
 	switch call.Request.(type) {
