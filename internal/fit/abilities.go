@@ -124,7 +124,7 @@ func Gaps(store *target.Store) (gaps []Gap) {
 	if store.Described != nil && store.Described.Calls[described.Status] != nil {
 		report = &store.Described.Report
 	}
-	aiming := Gap{"faults that target the leader, if followers acknowledge writes, too", "the target file needs leader"}
+	aiming := Gap{"faults that target the leader, if followers acknowledge writes, too", "the target file needs the leader field"}
 	if store.Described == nil {
 		aiming.Needs = client(cluster.AskStatus, "Status") + ", or " + aiming.Needs
 	}

@@ -23,7 +23,7 @@ import (
 func Provide(ctx context.Context, store *target.Store) (err error) {
 	if pkg := store.Simulate.Server; pkg != "" && absent(store, store.Command[0]) {
 		if store.Simulate.Version != "" {
-			return &cluster.EnvironmentError{Doing: "build " + store.Name, Err: errors.New("only simulations can choose simulate.version"),
+			return &cluster.EnvironmentError{Doing: "build " + store.Name, Err: errors.New("simulate.version only applies to simulations"),
 				Hint: "add --simulate, or build " + store.Command[0] + " yourself"}
 		}
 		if store.Built.Server, err = buildPackage(ctx, store.Folder, pkg, store.Simulate.Tags); err != nil {

@@ -26,7 +26,7 @@ func Impossible(store *target.Store, fault string, net bool) error {
 		return err
 	}
 	if store.Described.Is(described.Maelstrom) && f.Needs(nemesis.Clocks, nemesis.Limits) {
-		return errors.New("it would hit the process that connects a Maelstrom node, and not the node")
+		return errors.New("it would affect Whitewater's bridge process, not the Maelstrom node")
 	}
 	return store.Lacks(fault, f.Needs(nemesis.Links) && !net, f.Needs(nemesis.Admin, nemesis.Files, nemesis.Upkeep))
 }
@@ -39,7 +39,7 @@ func Unasked(store *target.Store, fault string) error {
 	}
 	kills := func(shape string) bool { return slices.Contains(f.Effects(shape), history.Kills) }
 	if kills("") || slices.ContainsFunc(f.Shapes, kills) || f.Needs(nemesis.Disks) {
-		return errors.New("a Maelstrom node may keep nothing on disk, so it only gets this fault if --nemesis or --fault asks for it")
+		return errors.New("a Maelstrom node may not persist anything, so it only gets this fault if --nemesis or --fault asks for it")
 	}
 	return nil
 }

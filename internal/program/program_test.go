@@ -31,14 +31,14 @@ func TestWrongPrograms(t *testing.T) {
 		"defragment all":            `defragment "all": expected a member`,
 		"skip stop n1":              `"stop" can't be skipped; allowed: restart`,
 		"wait 2h":                   "of at most an hour",
-		"wait -1s":                  "expected a time such as 5s",
+		"wait -1s":                  "expected a duration of at most an hour",
 		"heal n1":                   "expected nothing after heal",
 		"draw":                      "expected draw NUMBER",
 		"draw 99999999999999999999": "expected a number of steps from 1 to 9999",
 		"draw 6000; draw 6000":      "step 2: a program can have at most 10000 steps",
 		"draw 5 without reboot":     "without reboot: expected one of restart",
 		"expect count 1":            "expect must follow the step",
-		"heal; expect count":        "needs a field of the last answer and its value",
+		"heal; expect count":        "needs a field of the last response and its value",
 	} {
 		if _, err := ParseAll(strings.Split(text, "; "), 2); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", text, err, want)

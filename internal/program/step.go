@@ -74,13 +74,13 @@ func Parse(line string) (s Step, err error) {
 		}
 	case Wait:
 		if s.Wait, err = time.ParseDuration(rest); err != nil || s.Wait <= 0 || s.Wait > longestWait {
-			err = fmt.Errorf("wait %q: expected a time such as 5s, of at most an hour", rest)
+			err = fmt.Errorf("wait %q: expected a duration of at most an hour, such as 5s", rest)
 		}
 	case Draw:
 		s.Wish, err = parseWish(strings.Fields(rest))
 	case Expect, Undisturbed:
 		if s.Field, s.Value = cutWord(rest); s.Value == "" {
-			err = fmt.Errorf("%s needs a field of the last answer and its value, such as: %[1]s count 2", first)
+			err = fmt.Errorf("%s needs a field of the last response and its value, such as: %[1]s count 2", first)
 		}
 	default:
 		s.Node = history.NodeID(rest)
@@ -179,7 +179,7 @@ func ParseAll(lines []string, members int) (steps []Step, err error) {
 		case LifeOf(s.Verb).Least > members:
 			err = fmt.Errorf("%s needs at least %d members", s.Verb, LifeOf(s.Verb).Least)
 		case s.Expects() && i == 0:
-			err = errors.New(s.Verb + " must follow the step whose answer it is about")
+			err = errors.New(s.Verb + " must follow the step whose response it checks")
 		}
 		if err != nil {
 			return nil, fmt.Errorf("step %d: %w", i+1, err)

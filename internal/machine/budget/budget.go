@@ -71,7 +71,7 @@ func (b *Budget) Reserve(ctx context.Context, need Amount) (*Lease, error) {
 		err := sleep.For(ctx, retryEvery)
 		b.mu.Lock()
 		if err != nil {
-			return nil, fmt.Errorf("wait for other runs to end: %w", err)
+			return nil, fmt.Errorf("wait for other runs to finish: %w", err)
 		}
 	}
 	l := &Lease{budget: b, held: need}

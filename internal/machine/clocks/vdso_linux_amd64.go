@@ -44,11 +44,11 @@ func find(ctx context.Context, pid int, memory io.ReaderAt) (v vdso, page int64,
 	}
 	file, err := elf.NewFile(bytes.NewReader(image))
 	if err != nil {
-		return v, 0, fmt.Errorf("the kernel's functions: %w", err)
+		return v, 0, fmt.Errorf("the vDSO: %w", err)
 	}
 	symbols, err := file.DynamicSymbols()
 	if err != nil {
-		return v, 0, fmt.Errorf("the kernel's functions: %w", err)
+		return v, 0, fmt.Errorf("the vDSO: %w", err)
 	}
 	v.functions = map[string]int64{}
 	for _, s := range symbols {
@@ -105,7 +105,7 @@ func (v *vdso) replace(ctx context.Context, c *Clock, functions []function) erro
 		}
 		text := copied(f.by, c.page.at)
 		if v.free+int64(len(text)) > v.end {
-			return errors.New("the kernel's functions leave no room for others")
+			return errors.New("the vDSO has no room for the replacement clock functions")
 		}
 		if _, err := c.memory.WriteAt(text, v.free); err != nil {
 			return err
@@ -120,7 +120,7 @@ func (v *vdso) replace(ctx context.Context, c *Clock, functions []function) erro
 }
 
 // errBusy says that a thread is executing the instructions that would be replaced.
-var errBusy = errors.New("a thread is in the kernel's functions all the time")
+var errBusy = errors.New("a thread is always executing in the vDSO")
 
 // patch replaces instructions while no thread executes them.
 func (v *vdso) patch(ctx context.Context, c *Clock, at int64, instructions []byte) error {

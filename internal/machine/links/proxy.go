@@ -125,7 +125,7 @@ func readHead(r *bufio.Reader, direct bool) (head, error) {
 	for {
 		line, err := readLine(r, headBytes-h.read)
 		if err != nil {
-			return head{}, fmt.Errorf("read the head of %s %s: %w", method, uri, err)
+			return head{}, fmt.Errorf("read the headers of %s %s: %w", method, uri, err)
 		}
 		h.read += len(line)
 		if strings.TrimRight(line, "\r\n") == "" {
@@ -151,7 +151,7 @@ func readLine(r *bufio.Reader, limit int) (string, error) {
 	for {
 		part, err := r.ReadSlice('\n')
 		if line = append(line, part...); len(line) > limit {
-			return "", fmt.Errorf("the request's head is over %d bytes", headBytes)
+			return "", fmt.Errorf("the request headers exceed %d bytes", headBytes)
 		}
 		switch {
 		case err == nil:

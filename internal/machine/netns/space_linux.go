@@ -104,7 +104,7 @@ func (s *Space) request(what []byte) (*os.File, error) {
 	}
 	fd, err := procs.Receive(s.harness)
 	if err != nil {
-		return nil, fmt.Errorf("keeper of the network: %w", err)
+		return nil, fmt.Errorf("network namespace helper process: %w", err)
 	}
 	if err := syscall.SetNonblock(fd, true); err != nil {
 		syscall.Close(fd)
@@ -119,7 +119,7 @@ func parse(address string) (*syscall.SockaddrInet4, error) {
 		return nil, err
 	}
 	if !to.Addr().Is4() {
-		return nil, fmt.Errorf("%s: want an address of IPv4", address)
+		return nil, fmt.Errorf("%s: expected an IPv4 address", address)
 	}
 	return &syscall.SockaddrInet4{Port: int(to.Port()), Addr: to.Addr().As4()}, nil
 }

@@ -20,7 +20,7 @@ const tunnelName = "packets"
 func (s *Space) Tunnel(address string) (*os.File, error) {
 	ip := net.ParseIP(address).To4()
 	if ip == nil {
-		return nil, fmt.Errorf("%s: want an address of IPv4", address)
+		return nil, fmt.Errorf("%s: expected an IPv4 address", address)
 	}
 	f, err := s.request(ip)
 	if err != nil {
@@ -55,7 +55,7 @@ func tunnel(ip [4]byte) (int, error) {
 	address.setAddress(ip)
 	mask.setAddress([4]byte{255, 255, 255, 0})
 	for _, step := range []func() error{
-		func() error { return create.send(fd, syscall.TUNSETIFF, "make a tunnel") },
+		func() error { return create.send(fd, syscall.TUNSETIFF, "create a tunnel") },
 		func() error { return address.send(socket, syscall.SIOCSIFADDR, "set the tunnel's address") },
 		func() error { return mask.send(socket, syscall.SIOCSIFNETMASK, "set the tunnel's mask") },
 		func() error { return raise(tunnelName) },

@@ -46,7 +46,7 @@ func (p *Process) throttle(share float64) error {
 		}
 		err = errors.Join(err, made, c.remove(p.group))
 	}
-	return fmt.Errorf("no control group for CPU time can be made; `duty` works without: %w", err)
+	return fmt.Errorf("can't create a CPU cgroup; the `duty` fault doesn't need one: %w", err)
 }
 
 // take sets the limit and moves the process.

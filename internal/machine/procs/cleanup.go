@@ -72,7 +72,7 @@ func Cleanup(ctx context.Context, owned []Owned) (ended []string, err error) {
 // removeGroup removes the control group of a process that has ended.
 func removeGroup(dir string) (removed bool, err error) {
 	if !strings.HasPrefix(filepath.Clean(dir), groupRoot+"/") || !strings.HasPrefix(filepath.Base(dir), groupPrefix) {
-		return false, fmt.Errorf("owned control group %q: not made by this program", dir)
+		return false, fmt.Errorf("owned control group %q: not created by Whitewater", dir)
 	}
 	err = os.Remove(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -132,7 +132,7 @@ func kill(ctx context.Context, pid int, start string) (bool, error) {
 	for Alive(what) {
 		select {
 		case <-ctx.Done():
-			return false, fmt.Errorf("process %d did not end after SIGKILL: %w", pid, ctx.Err())
+			return false, fmt.Errorf("process %d did not exit after SIGKILL: %w", pid, ctx.Err())
 		case <-tick.C:
 		}
 	}

@@ -39,7 +39,7 @@ func TestSlowStop(t *testing.T) {
 	for _, alsoKilled := range []bool{false, true} {
 		p, leave := linger(t)
 		err := p.Stop(dead)
-		if !errors.Is(err, context.Canceled) || !strings.HasPrefix(err.Error(), "n1 (pid ") || !strings.Contains(err.Error(), "did not end after terminated") {
+		if !errors.Is(err, context.Canceled) || !strings.HasPrefix(err.Error(), "n1 (pid ") || !strings.Contains(err.Error(), "did not exit after terminated") {
 			t.Errorf("stop: %v", err)
 		}
 		until(t, "it is leaving", func() bool { return slices.Contains(p.Tail(5), "leaving") })
@@ -83,7 +83,7 @@ func TestWaitsGiveUp(t *testing.T) {
 	if err := p.Kill(bounded(t)); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Resume(bounded(t)); err == nil || !strings.Contains(err.Error(), "it has ended: signal: killed") {
+	if err := p.Resume(bounded(t)); err == nil || !strings.Contains(err.Error(), "it has exited: signal: killed") {
 		t.Errorf("%v", err)
 	}
 }

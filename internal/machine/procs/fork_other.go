@@ -12,7 +12,7 @@ import (
 // Cleanup.
 func attributes(mounts bool) (*syscall.SysProcAttr, error) {
 	if mounts {
-		return nil, errors.New("only Linux has mounts for a single process")
+		return nil, errors.New("only Linux has mount namespaces")
 	}
 	return &syscall.SysProcAttr{Setpgid: true}, nil
 }

@@ -41,7 +41,7 @@ func Hand(to *net.UnixConn, fd int, reason error) error {
 }
 
 // ErrEnded means that the process at the other end has ended.
-var ErrEnded = errors.New("the process has ended")
+var ErrEnded = errors.New("the process has exited")
 
 // Receive returns the descriptor that Hand has sent, or the reason as an error.
 func Receive(from *net.UnixConn) (fd int, err error) {

@@ -80,7 +80,7 @@ func (p *Process) Use(resource levers.Resource) (has, most uint64, err error) {
 
 func (p *Process) limits(resource levers.Resource) (has uint64, limit syscall.Rlimit, err error) {
 	if exit, ended := p.Exit(); ended {
-		return 0, limit, fmt.Errorf("%s (pid %d) has ended: %s", p.name, p.group, exit.Status)
+		return 0, limit, fmt.Errorf("%s (pid %d) has exited: %s", p.name, p.group, exit.Status)
 	}
 	if err := prlimit(p.group, resources[resource], nil, &limit); err != nil {
 		return 0, limit, fmt.Errorf("limits of %s (pid %d): %w", p.name, p.group, err)

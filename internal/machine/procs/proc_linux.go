@@ -19,7 +19,7 @@ func startTime(pid int) (string, error) {
 		return "", err
 	}
 	if fields[0] == "Z" || fields[0] == "X" {
-		return "", fmt.Errorf("process %d has ended", pid)
+		return "", fmt.Errorf("process %d has exited", pid)
 	}
 	return fields[19], nil
 }

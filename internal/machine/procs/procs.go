@@ -259,7 +259,7 @@ func (p *Process) end(ctx context.Context, asked string, sig syscall.Signal) err
 	case <-p.done:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%s (pid %d) did not end after %v: %w", p.name, p.group, sig, ctx.Err())
+		return fmt.Errorf("%s (pid %d) did not exit after %v: %w", p.name, p.group, sig, ctx.Err())
 	}
 }
 
@@ -304,7 +304,7 @@ func (p *Process) until(ctx context.Context, sig syscall.Signal, want string) er
 		}
 		select {
 		case <-p.done:
-			return fmt.Errorf("%s (pid %d) ended before it was %s", p.name, p.group, want)
+			return fmt.Errorf("%s (pid %d) exited before it was %s", p.name, p.group, want)
 		case <-ctx.Done():
 			return fmt.Errorf("%s (pid %d) is %s, not %s, after %v: %w", p.name, p.group, state, want, sig, ctx.Err())
 		case <-tick.C:
@@ -329,7 +329,7 @@ func (p *Process) Interrupt() error {
 // time after that, the result is "no such process".
 func (p *Process) Signal(sig syscall.Signal) error {
 	if exit, ended := p.Exit(); ended {
-		return fmt.Errorf("%v to %s (pid %d): it has ended: %s", sig, p.name, p.group, exit.Status)
+		return fmt.Errorf("%v to %s (pid %d): it has exited: %s", sig, p.name, p.group, exit.Status)
 	}
 	if err := send(p.group, sig); err != nil {
 		return fmt.Errorf("%v to %s (pid %d): %w", sig, p.name, p.group, err)

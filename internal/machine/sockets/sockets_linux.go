@@ -82,7 +82,7 @@ func dump(fd int, family byte, peer netip.Addr) (all []Connection, err error) {
 
 func refusal(data []byte) error {
 	if len(data) < 4 {
-		return errors.New("the kernel refused to list them")
+		return errors.New("the kernel refused to list the sockets")
 	}
 	return syscall.Errno(-int32(binary.NativeEndian.Uint32(data)))
 }

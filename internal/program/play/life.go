@@ -86,7 +86,7 @@ func (p *Player) moveLeader(ctx context.Context, s program.Step) error {
 	if err := p.strike(ctx, s); err != nil || leads() {
 		return err
 	}
-	return fmt.Errorf("%s doesn't become the leader", s.Node)
+	return fmt.Errorf("%s didn't become the leader", s.Node)
 }
 
 // strike makes one attempt at the fault of a step. Its record replaces that of an earlier attempt.
@@ -169,7 +169,7 @@ func (p *Player) settle(ctx context.Context) error {
 			defer cancel()
 			_ = c.Admin.MoveLeader(ctx, leader, p.leader) // the next round shows whether it has worked
 		}
-		return fmt.Errorf("%s doesn't become the leader", p.leader)
+		return fmt.Errorf("%s didn't become the leader", p.leader)
 	})
 	if err != nil {
 		return err

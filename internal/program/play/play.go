@@ -51,7 +51,7 @@ func (p *Player) Expand(steps []program.Step) (all []program.Step, err error) {
 			var traits program.Traits
 			traits, err = p.Speaker.Read(s.Request)
 			if err == nil && s.Node == program.All && !traits.Reads {
-				err = fmt.Errorf("%s may change something, so it can't go to all members", s.Subject())
+				err = fmt.Errorf("%s may modify the store, so it can't be sent to all members", s.Subject())
 			}
 		case !p.can(s.Verb):
 			err = fmt.Errorf("%s isn't possible with this cluster", s.Verb)
@@ -150,7 +150,7 @@ func (p *Player) request(ctx context.Context, s program.Step) error {
 		p.current[s.Node] = !isolated
 	}
 	if answer.Value(program.Silence) != program.Nothing {
-		return fmt.Errorf("%s didn't answer", s.Node)
+		return fmt.Errorf("%s didn't respond", s.Node)
 	}
 	return p.exited()
 }

@@ -60,19 +60,19 @@ func logChoose(n, k int) float64 {
 func (f Facts) Evidence() string {
 	switch tried := f.WithIt.Runs+f.OnBase.Runs > 0; {
 	case f.BaseCannot():
-		return fmt.Sprintf("%v runs show it with the change, and the base can't run its scenario", f.WithIt)
+		return fmt.Sprintf("%v runs reproduce it with the change, and the base can't run its scenario", f.WithIt)
 	case !tried && f.Usual.Shown > 0:
-		return fmt.Sprintf("%v runs of earlier hunts show it on the base", f.Usual)
+		return fmt.Sprintf("%v runs of earlier hunts reproduce it on the base", f.Usual)
 	case !tried && f.Known:
-		return "the base has shown it before"
+		return "it has occurred on the base before"
 	case !tried:
 		return "it wasn't tried on both builds"
 	case f.WithIt.Runs == 0 && f.OnBase.Shown > 0:
-		return fmt.Sprintf("%v runs show it on the base", f.OnBase)
+		return fmt.Sprintf("%v runs reproduce it on the base", f.OnBase)
 	}
-	text := fmt.Sprintf("%v runs show it with the change, and %v without", f.WithIt, f.OnBase)
+	text := fmt.Sprintf("%v runs reproduce it with the change, and %v without", f.WithIt, f.OnBase)
 	if f.OnBase.Shown == 0 && (f.Known || f.Usual.Shown > 0) {
-		text += "; the base has shown it in another run"
+		text += "; it has occurred on the base in another run"
 	}
 	return text
 }

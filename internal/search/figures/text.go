@@ -153,7 +153,7 @@ func (t Table) Legend(metrics []string) []string {
 		for _, name := range metrics {
 			spread := g.Spread(name)
 			if spread.Max.AtLeast {
-				notes = appendNew(notes, "≥ = a lower bound: an operation got no answer, or a recovery wasn't seen to end")
+				notes = appendNew(notes, "≥ = a lower bound: an operation got no response, or the end of a recovery wasn't observed")
 			}
 			if spread.Measured == 0 {
 				notes = appendNew(notes, missing+" = not measured, or too few samples")

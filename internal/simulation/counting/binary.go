@@ -86,7 +86,7 @@ const (
 func (p *program) readFunctions(table []byte) error {
 	const sinceGo120 = 0xfffffff1
 	if order.Uint32(table) != sinceGo120 {
-		return errors.New("its table of functions has an unknown format")
+		return errors.New("its function table has an unknown format")
 	}
 	word := func(i int) uint64 { return order.Uint64(table[8+8*i:]) }
 	p.names, p.units, p.files, p.values = table[word(3):], table[word(4):], table[word(5):], table[word(6):]

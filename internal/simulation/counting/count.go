@@ -28,7 +28,7 @@ func (t *Tally) Profile() *work.Profile { return t.profile }
 func (t *Tally) Kinds() int { return len(t.mix) }
 
 // ErrNoOperations is the error of a run in which there is nothing to divide the work by.
-var ErrNoOperations = errors.New("no operation of the load was answered")
+var ErrNoOperations = errors.New("no operation of the load got a response")
 
 // kindOf has the kind of work that each meter counts.
 var kindOf = map[meter]work.Kind{
@@ -89,7 +89,7 @@ func (t *Tally) readLoad(h *history.History) {
 		t.mix[kind] = float64(n) / float64(t.Operations)
 	}
 	if others*100 > t.Operations {
-		t.Warnings = append(t.Warnings, "over 1 % of the operations failed or got no answer, and their work counts for the others")
+		t.Warnings = append(t.Warnings, "over 1 % of the operations failed or got no response, and their work is attributed to the others")
 	}
 }
 

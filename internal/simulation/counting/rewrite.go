@@ -61,7 +61,7 @@ func (t *translator) translateAll() (err error) {
 		}
 	}
 	if t.overflow == 0 || t.signal == 0 || t.signalWords == 0 {
-		return errors.New("it lacks the functions that take samples")
+		return errors.New("it lacks the sampling functions")
 	}
 	for _, j := range t.jumps {
 		to := t.copyOf(j.target)

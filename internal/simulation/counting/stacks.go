@@ -27,7 +27,7 @@ func Open(path string) (*Server, error) {
 	}
 	last := p.file.Progs[len(p.file.Progs)-1]
 	if uint64(len(content)) != last.Off+last.Filesz+4*uint64(len(p.functions)) {
-		return nil, errors.New("it doesn't count its work")
+		return nil, errors.New("the binary isn't instrumented for work counting")
 	}
 	return &Server{p, content[last.Off+last.Filesz:]}, nil
 }

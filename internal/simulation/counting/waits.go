@@ -35,7 +35,7 @@ func (t *Tally) Probe(samples io.Reader, h *history.History) error {
 		}
 	}
 	if !measured {
-		t.Warnings = append(t.Warnings, "round trips and syncs that operations wait for weren't measured, because too few operations ran alone")
+		t.Warnings = append(t.Warnings, "round trips and syncs that operations wait for weren't measured, because too few operations ran without concurrent ones")
 		return nil
 	}
 	return t.profileWaits(samples, ops, roles)

@@ -49,17 +49,17 @@ type Description struct {
 
 // Kinds describes all kinds.
 var Kinds = [kinds]Description{
-	{Instructions, "instructions", "instructions", "machine instructions for each operation, without the kernel's and the garbage collector's", false, .01},
-	{Allocations, "allocations", "allocations", "objects allocated for each operation", false, .01},
-	{Allocated, "allocated", "bytes allocated", "bytes allocated for each operation", true, .01},
+	{Instructions, "instructions", "instructions", "machine instructions per operation, excluding the kernel and the garbage collector", false, .01},
+	{Allocations, "allocations", "allocations", "objects allocated per operation", false, .01},
+	{Allocated, "allocated", "bytes allocated", "bytes allocated per operation", true, .01},
 	{Memory, "memory", "live memory", "heap in use at the end of the load, after a garbage collection", true, .03},
-	{SystemCalls, "system_calls", "system calls", "system calls for each operation, without those of Go's scheduler", false, .03},
-	{Syncs, "syncs", "syncs", "syncs of files for each operation", false, .03},
-	{Written, "written", "bytes written", "bytes written to files for each operation", true, .03},
-	{Messages, "messages", "messages sent", "writes to sockets for each operation, to members and to clients", false, .03},
-	{Sent, "sent", "bytes sent", "bytes written to sockets for each operation", true, .01},
-	{RoundTrips, "round_trips", "round trips waited for", "round trips that a lone operation waits for, with that of its client", false, .03},
-	{SyncWaits, "sync_waits", "syncs waited for", "syncs that a lone operation waits for, one after the other", false, .03},
+	{SystemCalls, "system_calls", "system calls", "system calls per operation, excluding Go's scheduler", false, .03},
+	{Syncs, "syncs", "syncs", "fsyncs per operation", false, .03},
+	{Written, "written", "bytes written", "bytes written to files per operation", true, .03},
+	{Messages, "messages", "messages sent", "writes to sockets per operation, to members and to clients", false, .03},
+	{Sent, "sent", "bytes sent", "bytes written to sockets per operation", true, .01},
+	{RoundTrips, "round_trips", "round trips waited for", "round trips that an uncontended operation waits for, including the client's", false, .03},
+	{SyncWaits, "sync_waits", "syncs waited for", "sequential fsyncs that an uncontended operation waits for", false, .03},
 }
 
 // Role says whose work a metric is. For waits, it says where the operation was sent.

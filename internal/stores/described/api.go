@@ -160,7 +160,7 @@ func (a *API) CheckCalls(say func(field string, err error)) {
 	}
 	if a.logsInPerConnection() {
 		if others := slices.DeleteFunc(a.Calls[Login].allPlaceholders(), isSecret); len(others) > 0 {
-			say(Login, fmt.Errorf("{%s} isn't possible at the start of a connection; allowed: {env.NAME}", others[0]))
+			say(Login, fmt.Errorf("{%s} isn't allowed in a per-connection login; allowed: {env.NAME}", others[0]))
 		}
 	} else if a.Calls[Login] != nil && a.referencesTo(Login) == nil {
 		say(Login, errors.New(`no request uses its response; add a placeholder, as in headers: { Authorization: "Bearer {login.token}" }`))

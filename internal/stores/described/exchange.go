@@ -138,7 +138,7 @@ func (x *exchange) unserved() history.Result {
 			result.Said = &history.Said{Rule: rule}
 		}
 	case r.cut:
-		result.Error = "the answer may be cut off: " + words
+		result.Error = "the response may be truncated: " + words
 	case r.resemblance == plainError:
 		result.Error = history.UnfamiliarAnswer + words
 	default:

@@ -252,7 +252,7 @@ func TestAnswersShareTheirRoom(t *testing.T) {
 	for range readers {
 		go func() { results <- client.Do(t.Context(), history.Request{Key: "k1"}) }()
 	}
-	if first := <-results; first.Outcome != history.Unknown || first.Error != "the answer is too long" {
+	if first := <-results; first.Outcome != history.Unknown || first.Error != "the response is too long" {
 		t.Errorf("got %s: %s", first.Outcome, first.Error)
 	}
 	close(enough)

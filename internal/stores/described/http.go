@@ -75,7 +75,7 @@ func writeRequest(out *bufio.Writer, endpoint string, r Request) error {
 			names = append(names, name)
 		}
 		if strings.ContainsAny(value, "\r\n\x00") || strings.TrimSpace(value) != value {
-			return NotSent("the header " + name + " can't carry its value")
+			return NotSent("the header " + name + " has an invalid value")
 		}
 	}
 	writeAll(out, method, " ", path, " HTTP/1.1\r\nHost: ", cmp.Or(r.Headers["host"], endpoint),
@@ -118,7 +118,7 @@ func (a *Answer) readBody(response *http.Response, room *Room) error {
 		}
 		body = &limitedReader{from: unpacked, room: room}
 	default:
-		return fmt.Errorf("the answer has the encoding %q; allowed: identity, gzip", response.Header.Get("Content-Encoding"))
+		return fmt.Errorf("the response has the encoding %q; allowed: identity, gzip", response.Header.Get("Content-Encoding"))
 	}
 	var bytes []byte
 	var err error

@@ -88,7 +88,7 @@ func speakRedis(c *connection) exchanger {
 // deepestReply limits how deeply the lists of a reply are nested.
 const deepestReply = 16
 
-var errNotRedis = errors.New("the answer isn't in Redis's protocol")
+var errNotRedis = errors.New("the response isn't valid Redis protocol")
 
 // readReply reads a reply in RESP2, and returns it as JSON would have it. It only takes memory for what has arrived, whatever lengths the
 // reply announces.

@@ -126,9 +126,9 @@ func availableFields(part any, path string) string {
 	}
 	switch part := part.(type) {
 	case map[string]any:
-		return "; the fields there are " + clip(strings.Join(slices.Sorted(maps.Keys(part)), ", "), 150)
+		return "; the available fields are " + clip(strings.Join(slices.Sorted(maps.Keys(part)), ", "), 150)
 	case []any:
-		return "; it is a list there, whose first item is 0"
+		return "; the value at that path is a list, indexed from 0"
 	}
 	return ""
 }

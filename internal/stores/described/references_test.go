@@ -86,7 +86,7 @@ func TestATokenStaysSecretAfterManyLoginsElsewhere(t *testing.T) {
 
 func TestAFailedLoginSendsAndRevealsNothing(t *testing.T) {
 	for response, want := range map[string]string{
-		`{"auth": {"client_token": "hunter2"}}`:                          "no value for {login.auth.token}; the fields there are client_token",
+		`{"auth": {"client_token": "hunter2"}}`:                          "no value for {login.auth.token}; the available fields are client_token",
 		`{"auth": {"token": "hunter2"}, "error": "weak password"}`:       "the body may contain secrets",
 		`{"auth": {"token": "` + strings.Repeat("hunter2", 2000) + `"}}`: "has 14000 bytes",
 	} {

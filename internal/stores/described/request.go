@@ -70,7 +70,7 @@ func (a *API) parseForm(name, level string) (*form, error) {
 	f := &form{Call: call, name: name, text: send, protocol: a.Protocol, headers: map[string]template{}}
 	for name, text := range call.Headers {
 		if !headerName.MatchString(name) {
-			return nil, fmt.Errorf("%q is not the name of a header; expected one such as X-Token", name)
+			return nil, fmt.Errorf("%q is not a header name; expected one such as X-Token", name)
 		}
 		f.headers[strings.ToLower(name)] = parseTemplate(text, nil)
 	}

@@ -16,7 +16,7 @@ const (
 	copies = 4
 )
 
-var errLongAnswer = errors.New("the answer is too long")
+var errLongAnswer = errors.New("the response is too long")
 
 // Room is the memory for the answers to one request. Without a limit for all clients together, a store whose answers never end could fill
 // the machine. A nil Room only has the limit for one answer.

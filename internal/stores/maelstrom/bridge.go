@@ -38,7 +38,7 @@ func Program() (string, error) {
 		return otherProgram, nil
 	}
 	if !enabled {
-		return "", errors.New("api: maelstrom is only possible with the command whitewater")
+		return "", errors.New("api: maelstrom only works with the whitewater command")
 	}
 	return os.Executable()
 }
@@ -121,7 +121,7 @@ func (b *bridge) serve() error {
 	select {
 	case <-b.ready:
 	case <-time.After(initTimeout):
-		return fmt.Errorf("the node didn't answer init with init_ok within %v; it must flush each line of its output", initTimeout)
+		return fmt.Errorf("the node didn't respond to init with init_ok within %v; it must flush each line of its output", initTimeout)
 	}
 	listener, err := net.Listen("tcp", b.addresses[b.name])
 	for err == nil {

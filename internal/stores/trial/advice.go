@@ -20,7 +20,7 @@ func (t *trial) failure(what string, last attempt, hint string) *cluster.Environ
 			hint += "; for requirepass, use --user default"
 		}
 	}
-	return &cluster.EnvironmentError{Doing: "try the store before the load", Err: errors.New(what), Hint: hint, Tail: last.lines()}
+	return &cluster.EnvironmentError{Doing: "smoke-test the store before the load", Err: errors.New(what), Hint: hint, Tail: last.lines()}
 }
 
 func (a attempt) lines() []string {
@@ -37,7 +37,7 @@ func (t *trial) formation() string {
 		return "check that --endpoints names members of one cluster, with the leader among them, and whether they need TLS or credentials"
 	}
 	if t.api.Is(described.Maelstrom) {
-		return "the node may need one of Maelstrom's services, such as lin-kv, which Whitewater doesn't have; its member.log says so then"
+		return "the node may need one of Maelstrom's services, such as lin-kv, which Whitewater doesn't have; check its member.log"
 	}
 	return "the cluster may not have formed: check command and peers, and try {peer.address} in place of {peer.link}"
 }

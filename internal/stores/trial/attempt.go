@@ -42,7 +42,7 @@ func (t *trial) repeat(ctx context.Context, nodes []history.NodeID, r history.Re
 		}
 		if waited > refusalPatience && time.Since(t.told) > spreadPatience {
 			t.told = time.Now()
-			t.Waiting(fmt.Sprintf("waiting: %s answers %s with %s", last.node, last.Request, last.Answer))
+			t.Waiting(fmt.Sprintf("waiting: %s responds to %s with %s", last.node, last.Request, last.Answer))
 		}
 		if sleep.For(ctx, pause) != nil {
 			return last, false

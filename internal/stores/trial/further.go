@@ -57,7 +57,7 @@ func (t *trial) readLocally(ctx context.Context) error {
 			}
 			read, ok := t.repeat(described.Locally(ctx), t.leaderFirst(), get(key), spreadPatience, t.shows(want))
 			if !ok {
-				return t.failure("no member's own state agrees with a usual read", read, hint)
+				return t.failure("no member's own state agrees with a regular read", read, hint)
 			}
 			t.learn(read)
 		}

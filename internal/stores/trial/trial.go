@@ -144,7 +144,7 @@ type trial struct {
 func (t *trial) awaitRead(ctx context.Context) error {
 	last, ok := t.repeat(ctx, t.Nodes, get(t.key), formPatience, answered)
 	if t.Route.Leader = last.node; !ok {
-		return t.failure("no member answered a read", last, t.formation())
+		return t.failure("no member responded to a read", last, t.formation())
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func (t *trial) awaitRead(ctx context.Context) error {
 func (t *trial) awaitResponse(ctx context.Context) error {
 	last, ok := t.repeat(ctx, t.Nodes, get(t.key), misfitPatience, func(a attempt) bool { return a.Responded || a.Misfit })
 	if !ok {
-		return t.failure("no member answered a read", last, t.formation())
+		return t.failure("no member responded to a read", last, t.formation())
 	}
 	return nil
 }
@@ -171,7 +171,7 @@ func (t *trial) awaitWrite(ctx context.Context) error {
 	read, ok := t.repeat(ctx, t.leaderFirst(), get(t.key), spreadPatience, has(value))
 	if !ok {
 		failure := t.failure(fmt.Sprintf("the write of %q was acknowledged, but no read returned it", value), read,
-			t.change(described.Read, "read.value must be the path of the value in the response")+"; or else the store keeps nothing")
+			t.change(described.Read, "read.value must be the path of the value in the response")+"; if it is, the store isn't saving writes")
 		if t.api != nil {
 			failure.Tail = append(write.lines(), failure.Tail...)
 			failure.Hint += strings.Replace(t.orRefusal(), "the response", "the first response", 1)
@@ -193,10 +193,10 @@ func (t *trial) readAbsent(ctx context.Context) error {
 	})
 	if !ok {
 		return t.failure("a key that was never written doesn't read as absent", last,
-			t.change(described.Read, "read.absent must match the store's response in that case")+"; if it says the same for errors, add the answer to doubtful")
+			t.change(described.Read, "read.absent must match the store's response in that case")+"; if errors get the same response, add it to the doubtful field")
 	}
 	if t.blind = !answered(last); t.blind {
-		t.warn("a read of an absent key gets %q, which the target file lists as an error, so a lost key only shows as a read that fails", last.Answer)
+		t.warn("a read of an absent key gets %q, which the target file lists as an error, so a lost key only appears as a failed read", last.Answer)
 	}
 	t.learn(last)
 	return nil
@@ -251,10 +251,10 @@ func (t *trial) survey(ctx context.Context, node history.NodeID, r history.Reque
 	switch {
 	case answered(last), last.Described:
 	case last.Outcome == history.Unknown && t.api != nil:
-		t.refusal = fmt.Sprintf("%s answered %q before the load, so clients look for the leader; "+
-			"if such a request never takes effect, add that answer to not-leader in the target file, and otherwise to doubtful", node, last.Error)
+		t.refusal = fmt.Sprintf("%s responded with %q before the load, so clients look for the leader; "+
+			"if such a request never takes effect, add that response to not-leader in the target file, and otherwise to doubtful", node, last.Error)
 	case !redirected(last) && (t.api == nil || history.NoConnection(last.Error)):
-		t.refusal = fmt.Sprintf("%s answered %q before the load, so clients look for the leader", node, last.Error)
+		t.refusal = fmt.Sprintf("%s responded with %q before the load, so clients look for the leader", node, last.Error)
 	}
 	return last
 }

@@ -125,7 +125,7 @@ func unsupported(format string, args ...any) result {
 // must gives up if one of the tracer's own operations has failed.
 func must(err error) {
 	if err != nil {
-		giveUp("its tracer failed: "+err.Error(), "whitewater doctor says what this machine lacks")
+		giveUp("its tracer failed: "+err.Error(), "whitewater doctor reports what this machine lacks")
 	}
 }
 

@@ -97,7 +97,7 @@ func (k *kernel) noteWritableMapping(path string) {
 	}
 	k.journal.Mapped = strings.TrimPrefix(path, k.dir+"/")
 	if k.start.Disk {
-		giveUp("it writes to "+k.journal.Mapped+" through mmap, which bypasses the simulated disk", "leave out disk faults with --nemesis, or run in real time")
+		giveUp("it writes to "+k.journal.Mapped+" through mmap, which bypasses the simulated disk", "exclude disk faults with --nemesis, or run in real time")
 	}
 }
 

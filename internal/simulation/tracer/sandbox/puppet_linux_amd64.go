@@ -25,7 +25,7 @@ const argumentBytes = 16 << 20
 func (p *puppet) takeOver() {
 	const options = unix.PTRACE_O_EXITKILL | unix.PTRACE_O_TRACESECCOMP | unix.PTRACE_O_TRACESYSGOOD |
 		unix.PTRACE_O_TRACECLONE | unix.PTRACE_O_TRACEFORK | unix.PTRACE_O_TRACEVFORK | unix.PTRACE_O_TRACEEXEC
-	p.check("set the options of ptrace", unix.PtraceSetOptions(p.TID, options))
+	p.check("set ptrace options", unix.PtraceSetOptions(p.TID, options))
 	stub, _, err := p.PlantStub()
 	p.check("change the code of a traced process", err)
 	p.stub = stub

@@ -110,7 +110,7 @@ func (s *Sandbox) fork(c Command) (*puppet, error) {
 	child.resetInheritedState()
 	child.call("trap RDTSC", unix.SYS_PRCTL, unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV)
 	child.call("drop capabilities", unix.SYS_PRCTL, unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL)
-	child.call("give up new privileges", unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1)
+	child.call("set no_new_privs", unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1)
 	program := child.values(len(c.Filter), ptrace.SliceBytes(c.Filter)) // a struct sock_fprog
 	child.call("install a seccomp filter", unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW, ptrace.SliceBytes(program))
 	return &child, errors.Join(init.err, child.err)

@@ -163,7 +163,7 @@ func (s *services) reflect(ctx context.Context, member *transport, service strin
 		MessageRequest: &reflection.ServerReflectionRequest_FileContainingSymbol{FileContainingSymbol: service},
 	})
 	if err == nil && first == nil {
-		err = described.NotSent("the store has no service " + service + "; its name begins with that of its package")
+		err = described.NotSent("the store has no service " + service + "; a service name starts with its package name")
 	}
 	if err != nil {
 		return err
@@ -203,5 +203,5 @@ func (t *transport) describe(ctx context.Context, request proto.Message) (*descr
 		}
 		return file, nil
 	}
-	return nil, described.NotSent("the store has no reflection; name its .proto file in the proto field")
+	return nil, described.NotSent("the store doesn't support gRPC reflection; name its .proto file in the proto field")
 }
