@@ -20,7 +20,7 @@ func nothing(context.Context) error { return nil }
 var moveLeader = Fault{
 	Name:   "move-leader",
 	Doc:    "Transfer leadership to the target.",
-	Proof:  "the target says that it is the leader",
+	Proof:  "the target reports that it is the leader",
 	Levers: []Lever{Admin}, Least: 2, Can: reportsStatus, Target: at("follower"),
 	Effects:  does(history.MovesLeader, history.Finishes),
 	Requests: []string{cluster.AskTransfer}, inStorms: true,
@@ -35,7 +35,7 @@ var moveLeader = Fault{
 	},
 	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		s := c.Status(ctx, hit.Nodes[0])
-		return fmt.Sprintf("%s says that %q leads in term %d", s.Node, s.Leader, s.Term), s.Up && s.Leader == hit.Nodes[0]
+		return fmt.Sprintf("%s reports %q as the leader in term %d", s.Node, s.Leader, s.Term), s.Up && s.Leader == hit.Nodes[0]
 	},
 }
 
@@ -58,7 +58,7 @@ var defrag = Fault{
 		if c.Receipts != nil {
 			return ofAll(hit.Nodes, "; ", func(n history.NodeID) (string, bool) { return c.Receipts.Maintained(n), true })
 		}
-		return join(hit.Nodes) + " answered that it is done", true
+		return join(hit.Nodes) + " reported completion", true
 	},
 }
 

@@ -71,7 +71,7 @@ func (f *Fault) checkShape(shape string) error {
 		}
 		return nil
 	case slices.Contains(f.Shapes, name):
-		return fmt.Errorf("the variant %s of %s takes no amount, so %q isn't possible", name, f.Name, shape)
+		return fmt.Errorf("the variant %s of %s accepts no amount, so %q isn't allowed", name, f.Name, shape)
 	}
 	return fmt.Errorf("%s has no variant (shape) %q%s; allowed: %s%s", f.Name, shape, spelling.Meant(shape, f.Shapes), f.allowedShapes(), lossHint(f.Name, shape))
 }
@@ -112,8 +112,8 @@ var (
 		}
 		return parseRange(text)
 	}}
-	aShare    = numberWith("%", .01, 99.99, "a share from 0.01% to 99.99%, such as 5%")
-	aCPUShare = numberWith("%", 1, 99, "a share from 1% to 99%, such as 25%")
+	aShare    = numberWith("%", .01, 99.99, "a percentage from 0.01% to 99.99%, such as 5%")
+	aCPUShare = numberWith("%", 1, 99, "a percentage from 1% to 99%, such as 25%")
 	aSpeedup  = numberWith("x", 1.0001, mostSpeedup, "a speed from 1.0001x to 1000000x, such as 1.5x")
 	aSlowdown = numberWith("x", .001, .9999, "a speed from 0.001x to 0.9999x, such as 0.5x")
 	aRate     = amount[int]{"a number of bytes per second from 1 to 1GiB, such as 500KB", func(text string) (int, bool) {

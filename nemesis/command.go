@@ -40,11 +40,11 @@ func (r *run) execute(ctx context.Context, step Step, hit Hit, f *history.Fault)
 	switch {
 	case err == nil:
 		f.TookEffect = true
-		f.Evidence = append(f.Evidence, fmt.Sprintf("the command ended with exit code 0 after %v", (r.Now()-f.Active).Round(time.Millisecond)))
+		f.Evidence = append(f.Evidence, fmt.Sprintf("the command exited with code 0 after %v", (r.Now()-f.Active).Round(time.Millisecond)))
 	case ctx.Err() != nil:
 		fail(f, history.FailedToStrike, errors.New("the command was still running when the load ended, and was killed"))
 	case errors.Is(limited.Err(), context.DeadlineExceeded):
-		fail(f, history.FailedToStrike, fmt.Errorf("the command didn't end within %v, and was killed", step.For))
+		fail(f, history.FailedToStrike, fmt.Errorf("the command didn't finish within %v, and was killed", step.For))
 	default:
 		fail(f, history.FailedToStrike, fmt.Errorf("the command failed: %w", err))
 	}

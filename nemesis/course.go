@@ -249,7 +249,7 @@ func (x *course) do(ctx context.Context, in *instruction) error {
 		})
 	case compacts, defrags:
 		if x.c.Admin == nil {
-			return fmt.Errorf("%s: this cluster has no administration", in.text)
+			return fmt.Errorf("%s: this cluster doesn't support admin requests", in.text)
 		}
 		x.reads.Go(func() { x.administer(context.WithoutCancel(ctx), in.verb, node) })
 	case answer:

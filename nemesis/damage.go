@@ -50,7 +50,7 @@ var damage = Fault{
 	Hunts: HuntUse{Never: true},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		if most := (len(c.Nodes) - 1) / 2; len(hit.Nodes) > most {
-			return nil, fmt.Errorf("only a minority can be damaged without a loss of data: %d of %d members", most, len(c.Nodes))
+			return nil, fmt.Errorf("only a minority can be damaged without data loss: %d of %d members", most, len(c.Nodes))
 		}
 		return noticing(c, hit), each(hit.Nodes, func(n history.NodeID) error { return damageNode(ctx, c, hit, n) })
 	},
@@ -107,10 +107,10 @@ func noticing(c *cluster.Cluster, hit Hit) Heal {
 			noticing, cancel := context.WithTimeout(ctx, noticeTime)
 			defer cancel()
 			if follows(noticing, c, n, revision) {
-				hit.say("%s started again with them", n)
+				hit.say("%s restarted with the damaged files", n)
 				return nil
 			}
-			hit.say("%s noticed it, and was replaced", n)
+			hit.say("%s detected the damage, and was replaced", n)
 			return doing("replace", n, c.Files.Replace(ctx, n))
 		})
 	}

@@ -133,11 +133,11 @@ var brokenDisk = Fault{
 		return seen(c, hit, func(_ history.NodeID, e cluster.DiskEvents) (string, bool) {
 			switch shapeName(hit.Shape) {
 			case oneSlow:
-				return "one operation waits", true // or Inject would have failed
+				return "one operation is blocked", true // or Inject would have failed
 			case stalled:
-				return fmt.Sprintf("%d changes wait, for up to %v", e.Held, e.Longest.Round(time.Millisecond)), e.Longest >= heldLong
+				return fmt.Sprintf("%d writes are blocked, for up to %v", e.Held, e.Longest.Round(time.Millisecond)), e.Longest >= heldLong
 			case flippedBits:
-				return fmt.Sprintf("%d reads had a wrong bit", e.Flipped), e.Flipped > 0
+				return fmt.Sprintf("%d reads returned a flipped bit", e.Flipped), e.Flipped > 0
 			case "slow":
 				return fmt.Sprintf("%d syncs were slow", e.Delayed), e.Delayed > 0
 			}

@@ -35,10 +35,10 @@ func TestDeadLevers(t *testing.T) {
 		"bandwidth":    "not seen: no bytes are buffered in the proxies",
 		"upgrade":      "not seen: n1 runs 1.50.0, not 1.51.0",
 		"downgrade":    "not seen: n1 runs 1.50.0, not 1.49.0",
-		"replace":      "not seen: n3 was member 7, and is 7",
+		"replace":      "not seen: n3 had the member ID 7, and now has 7",
 		"slow-readers": "not seen: 0 bytes are buffered in the proxies",
 		"lose":         "not seen: 0 messages were lost",
-		"move-leader":  `not seen: n3 says that "n1" leads in term 2`,
+		"move-leader":  `not seen: n3 reports "n1" as the leader in term 2`,
 		"compact":      "error: inject: n1 is compacted to revision 50, expected 400",
 		"limit":        "not seen: n1 has 40 of 1024 open files",
 		"clock":        "not seen: n1's clock ran as usual",
@@ -145,7 +145,7 @@ func TestStuckLever(t *testing.T) {
 		defer close(release)
 		c.Process = stuckProcess{c.Process, release}
 		got := newStage().run(t.Context(), c, "at 1s for 1s duty n1", "at 1s for 1s partition n2")
-		if want := "duty [n1] [1s 1s 2s 32s] effect=false not seen: n1 is running error: heal: n1: did not stop within its time: context deadline exceeded"; line(got[0]) != want {
+		if want := "duty [n1] [1s 1s 2s 32s] effect=false not seen: n1 is running error: heal: n1: the fault did not stop in time: context deadline exceeded"; line(got[0]) != want {
 			t.Errorf("got  %s\nwant %s", line(got[0]), want)
 		}
 		if want := "partition [n2] [1s 1s 2s 2s] effect=true"; !strings.HasPrefix(line(got[1]), want) {

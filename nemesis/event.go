@@ -89,7 +89,7 @@ func (s Step) checkEvent() error {
 		}
 		return nil
 	case s.Target.proxied():
-		return fmt.Errorf("%s can't wait for a message of %s: only members send Raft messages", s.Fault, s.Target)
+		return fmt.Errorf("%s can't wait for a message from %s: only members send Raft messages", s.Fault, s.Target)
 	}
 	_, err := parsePattern(s.On, nil)
 	return err

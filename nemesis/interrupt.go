@@ -15,7 +15,7 @@ import (
 const interruptWithin = 150 * time.Millisecond
 
 const (
-	interruptProof  = "the operating system no longer has the processes"
+	interruptProof  = "the processes no longer exist"
 	interruptLimits = "when a run is repeated in real time, the moment of the kill differs by milliseconds"
 )
 

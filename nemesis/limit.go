@@ -56,14 +56,14 @@ var limit = Fault{
 // exhausted reports whether a member can't get more of a resource, or has ended.
 func exhausted(c *cluster.Cluster, n history.NodeID, r cluster.Resource) (string, bool) {
 	if state := c.Process.State(n); state == "exited" {
-		return fmt.Sprintf("%s has ended for lack of %s", n, r), true
+		return fmt.Sprintf("%s exited after running out of %s", n, r), true
 	}
 	has, most, err := c.Limits.Use(n, r)
 	switch {
 	case err != nil:
 		return err.Error(), false
 	case r == cluster.Processor:
-		return fmt.Sprintf("%s had to wait for a CPU %d times", n, has), has > 0
+		return fmt.Sprintf("%s was CPU-throttled %d times", n, has), has > 0
 	case r == cluster.Memory:
 		return fmt.Sprintf("%s has %d of %d MiB", n, has>>20, most>>20), has >= most
 	default:

@@ -33,7 +33,7 @@ var crashLoop = Fault{
 	Name: "crash-loop",
 	Doc: "Repeatedly kill (SIGKILL) and restart the processes. Each process is killed again within 500 ms after it starts to respond. Heal by " +
 		"leaving them running. overloaded: the processes also run only a tenth of the time, so that they fall behind.",
-	Proof:  "the processes were seen to be gone at least once",
+	Proof:  "the processes have exited at least once",
 	Limits: "written data stays in the machine's page cache. The number of crashes depends on how fast the members start",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
 	Shapes: []string{"plain", overloaded}, amounts: amounts{overloaded: aCPUShare},
@@ -102,7 +102,7 @@ func repeating(ctx context.Context, hit Hit, rest Heal, loop func(context.Contex
 		case err := <-ended:
 			return errors.Join(err, rest(ctx))
 		case <-ctx.Done():
-			return fmt.Errorf("%s: did not stop within its time: %w", join(hit.Nodes), ctx.Err())
+			return fmt.Errorf("%s: the fault did not stop in time: %w", join(hit.Nodes), ctx.Err())
 		}
 	}
 }

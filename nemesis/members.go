@@ -58,14 +58,14 @@ var replaceMember = Fault{
 				return func(ctx context.Context) error { return doing("replace", n, c.Files.Replace(ctx, n)) }, doing("replace", n, err)
 			}
 			if !follows(ctx, c, n, 0) {
-				return restarting(c, hit), fmt.Errorf("%s doesn't answer after it was replaced", n)
+				return restarting(c, hit), fmt.Errorf("%s doesn't respond after it was replaced", n)
 			}
 		}
 		return nothing, nil
 	},
 	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		s := c.Status(ctx, hit.Nodes[0])
-		return fmt.Sprintf("%s was member %x, and is %x", s.Node, uint64(hit.Count.Load()), s.Member), s.Up && s.Member != uint64(hit.Count.Load())
+		return fmt.Sprintf("%s had the member ID %x, and now has %x", s.Node, uint64(hit.Count.Load()), s.Member), s.Up && s.Member != uint64(hit.Count.Load())
 	},
 }
 
@@ -139,7 +139,7 @@ func replace(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID,
 			return fmt.Errorf("%s with release %s has %s", n, c.Releases.Names()[release], state)
 		}
 		if err := sleep.For(ctx, askEvery); err != nil {
-			return fmt.Errorf("%s with release %s doesn't answer: %w", n, c.Releases.Names()[release], err)
+			return fmt.Errorf("%s with release %s doesn't respond: %w", n, c.Releases.Names()[release], err)
 		}
 	}
 }

@@ -36,7 +36,7 @@ var packets = Fault{
 		"as in loss=2%. loss: one packet in ten is lost. cut: all packets are lost, so TCP needs seconds to recover. repeat: three packets in ten " +
 		"arrive twice. reorder: three packets in ten arrive out of order. loss-out: one in ten of the packets from the targets is lost, and none to " +
 		"them. loss-in: the same for packets to the targets.",
-	Proof: "packets were lost, repeated, or reordered",
+	Proof: "packets were lost, duplicated, or reordered",
 	Limits: "it needs Linux with access to /dev/net/tun, or Kubernetes with Chaos Mesh. With /dev/net/tun, all messages " +
 		"between members are slower for the whole run, and a UDP datagram counts as one packet. Hunts only use this fault with etcd",
 	Levers: []Lever{Links, Packets}, Least: 2, Target: at("leader"),

@@ -33,7 +33,7 @@ var (
 var kill = Fault{
 	Name:   "kill",
 	Doc:    "Kill the processes (SIGKILL). Heal by restarting them with their data.",
-	Proof:  "the operating system no longer has the processes",
+	Proof:  "the processes no longer exist",
 	Limits: "written data stays in the machine's page cache, so this is a crash and not a power loss",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
 	Effects: does(history.Kills, history.Crashes), draws: killTargets,
@@ -59,7 +59,7 @@ var stop = Fault{
 		"a stop is graceful, except in hunts, provoking steps, and schedule files, where it is brief. brief: a process that still runs after a " +
 		"second is killed. graceful: Whitewater closes its watches so that the server can drain, and kills it only after 30 s. patient: " +
 		"watches stay open, and a process gets a minute to exit, so that `recovery` can report a shutdown that hangs.",
-	Proof:  "the operating system no longer has the processes",
+	Proof:  "the processes no longer exist",
 	Levers: []Lever{Processes}, Least: 1, Target: at("leader"),
 	Shapes: []string{"brief", faultnames.Graceful, patient}, amounts: amounts{"brief": aDuration, faultnames.Graceful: aDuration},
 	Phrases: map[string]string{"": "an orderly restart"},

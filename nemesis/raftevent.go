@@ -106,7 +106,7 @@ func (r *run) chooseAtSave(ctx context.Context, rng *rand.Rand, step Step, f *hi
 	parts := savedEvent.FindStringSubmatch(step.On)
 	later, _ := strconv.Atoi(parts[2]) // 0 without a number
 	node, err := r.awaitSave(waiting, hit.Nodes, parts[1])
-	evidence := fmt.Sprintf("after %s had saved something and sent a message", node)
+	evidence := fmt.Sprintf("after %s had persisted data and sent a message", node)
 	for i := 1; i <= later && node != ""; i++ {
 		node, hit.caught, err = catchFirst(waiting, r.c, []history.NodeID{node}, levers.Trap{Choice: anySync{}})
 		if hit.caught != nil && i < later {
@@ -117,7 +117,7 @@ func (r *run) chooseAtSave(ctx context.Context, rng *rand.Rand, step Step, f *hi
 	case node == "" && waiting.Err() == nil:
 		return Hit{}, err
 	case node == "":
-		return r.withoutEvent(ctx, hit, f, fmt.Errorf("%s didn't get to %s within %v", join(hit.Nodes), step.On, eventPatience*r.tempo))
+		return r.withoutEvent(ctx, hit, f, fmt.Errorf("%s didn't reach the event %s within %v", join(hit.Nodes), step.On, eventPatience*r.tempo))
 	case hit.caught != nil:
 		evidence += ", and before it could " + hit.caught.What
 	}

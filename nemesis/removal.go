@@ -52,7 +52,7 @@ func removeTargets(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, erro
 	case hit.Shape == Fumbled && !fumbles:
 		return nil, errors.New("the variant " + Fumbled + " only works with etcd")
 	case (hit.Shape == hasty || hit.storm) && !proposes:
-		return nil, errors.New("the variant " + hasty + ", and a removal in a storm, need a target file")
+		return nil, errors.New("the variant " + hasty + " and removals in storms require a target file")
 	case hit.Shape == hasty && (hit.Leader == "" || len(leavers(hit)) == 0):
 		return nil, fmt.Errorf("%w that could be asked to remove another member", ErrNoLeader)
 	}
@@ -118,7 +118,7 @@ func addAgain(ctx context.Context, c *cluster.Cluster, gone []history.NodeID, le
 		}
 		levers.Announce(ctx, levers.Completed)
 		if !confirms && !follows(ctx, c, n, 0) {
-			return fmt.Errorf("%s doesn't answer after it was added", n)
+			return fmt.Errorf("%s doesn't respond after it was added", n)
 		}
 	}
 	return nil

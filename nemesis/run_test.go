@@ -87,8 +87,8 @@ func TestEveryFault(t *testing.T) {
 		"clients":     "clients [n1] [1s 1s 4s 4s] effect=true 2 links cut, bytes buffered in 2 of them; clients to n1 holds 100",
 		"delay":       "delay [n1] [1s 1s 4s 4s] effect=true a linearizable read at n1 takes 100ms; one round trip takes at least 50ms",
 		"grey-leader": "effect=true n1 is paused; 4 links cut, bytes buffered in 4 of them; n1 to n2 holds 100",
-		"move-leader": `move-leader [n3] [1s 1s 4s 4s] effect=true n3 says that "n3" leads in term 3`,
-		"defrag":      "defrag [n1] [1s 1s 4s 4s] effect=true n1 answered that it is done",
+		"move-leader": `move-leader [n3] [1s 1s 4s 4s] effect=true n3 reports "n3" as the leader in term 3`,
+		"defrag":      "defrag [n1] [1s 1s 4s 4s] effect=true n1 reported completion",
 		"compact":     "is compacted up to revision 400",
 
 		"reset":     "reset [n1] [1s 1s 4s 4s] effect=true 14 connections were closed",

@@ -80,7 +80,7 @@ func (s Schedule) Check() error {
 			continue
 		}
 		if i > 0 && s[i-1].At > step.At {
-			errs = append(errs, fmt.Errorf("%s: steps must be in order of time, and the step before it is %s", step, s[i-1]))
+			errs = append(errs, fmt.Errorf("%s: steps must be in chronological order, but the previous step is %s", step, s[i-1]))
 		}
 		if i > 0 && s[i-1].Storm && !step.Storm {
 			errs = append(errs, fmt.Errorf("%s: only storm steps may follow the storm step %s", step, s[i-1]))

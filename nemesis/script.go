@@ -177,12 +177,12 @@ func (in *instruction) check(known map[string]bool) error {
 		if name == "L" || follower.MatchString(name) || known[name] {
 			return nil
 		}
-		return fmt.Errorf("%s is not a known member here; L is the leader, F1 a follower, and other names come from a message before", name)
+		return fmt.Errorf("%s is not a known member here; L is the leader, F1 a follower, and other names come from an earlier message", name)
 	}
 	if in.on != nil {
 		for _, c := range []condition{in.on.context, in.on.term} {
 			if c.name != "" && c.op != "=" && !known[c.name] {
-				return fmt.Errorf("%s has no value yet; a message before must have %s=%s", c.name, map[bool]string{true: "context", false: "term"}[c == in.on.context], c.name)
+				return fmt.Errorf("%s has no value yet; an earlier message must have %s=%s", c.name, map[bool]string{true: "context", false: "term"}[c == in.on.context], c.name)
 			}
 			known[c.name] = true
 		}

@@ -172,19 +172,19 @@ func (s Step) check() error {
 		return err
 	}
 	if s.Beside && !f.Routine() {
-		return fmt.Errorf("%s can't be done beside other faults; allowed: %s", s.Fault, strings.Join(RoutineNames(), ", "))
+		return fmt.Errorf("%s can't run alongside other faults; allowed: %s", s.Fault, strings.Join(RoutineNames(), ", "))
 	}
 	if s.Fault == CommandFault && strings.TrimSpace(s.Command) == "" {
 		return errors.New("run needs a command: `command:` in a file, or run@20s+1m=COMMAND in a flag")
 	}
 	if s.Fault != CommandFault && s.Command != "" {
-		return fmt.Errorf("%s takes no command; only run does", s.Fault)
+		return fmt.Errorf("%s accepts no command; only the run fault does", s.Fault)
 	}
 	if s.Fault == CommandFault && s.Target.proxied() {
-		return fmt.Errorf("run can't hit %s: commands get the addresses of members", s.Target)
+		return fmt.Errorf("the run fault can't target %s: commands only get member addresses", s.Target)
 	}
 	if s.At < 0 || s.For <= 0 {
-		return fmt.Errorf("%s at %v for %v: the time must not be negative, and the length must be above 0", s.Fault, s.At, s.For)
+		return fmt.Errorf("%s at %v for %v: the time must not be negative, and the duration must be above 0", s.Fault, s.At, s.For)
 	}
 	if err := f.checkShape(s.Shape); err != nil {
 		return err
@@ -199,17 +199,17 @@ func (s Step) check() error {
 		return err
 	}
 	if f.Needs(Files) && (s.Target == "majority" || s.Target == "all") {
-		return fmt.Errorf("%s can't hit %s: only a minority can be damaged without a loss of data", s.Fault, s.Target)
+		return fmt.Errorf("%s can't target %s: only a minority can be damaged without data loss", s.Fault, s.Target)
 	}
 	if s.Target.listed() > 1 && (s.Shape == bridge || s.Fault == moveLeader.Name) {
-		return fmt.Errorf("%s can only hit one member, not %s", strings.TrimSpace(s.Fault+" "+s.Shape), s.Target)
+		return fmt.Errorf("%s can only target one member, not %s", strings.TrimSpace(s.Fault+" "+s.Shape), s.Target)
 	}
 	oneLinkOnly := s.Shape == oneLink || s.Shape == oneWayLink || s.Fault == holdConnection.Name
 	if oneLinkOnly && s.Target.listed() > 2 {
-		return fmt.Errorf("%s can only hit one or two members, not %s", strings.TrimSpace(s.Fault+" "+s.Shape), s.Target)
+		return fmt.Errorf("%s can only target one or two members, not %s", strings.TrimSpace(s.Fault+" "+s.Shape), s.Target)
 	}
 	if s.Target.proxied() && f.Needs(Links, Admin, Disks, Files) {
-		return fmt.Errorf("%s can't hit %s, which has no %s; proxies can have %s", s.Fault, s.Target, f.Levers[len(f.Levers)-1], strings.Join(ofProxies(), ", "))
+		return fmt.Errorf("%s can't target %s, which has no %s; proxies support %s", s.Fault, s.Target, f.Levers[len(f.Levers)-1], strings.Join(ofProxies(), ", "))
 	}
 	return nil
 }

@@ -58,7 +58,7 @@ func TestStepErrors(t *testing.T) {
 		"at 8s for 2s kill leader one-way":  `unknown target "one-way"`,
 		"at 8s for 2s partition leader odd": `"odd" is neither a target nor a variant of the fault partition; allowed variants: isolate,`,
 		"at 8s for 2s partition bridge one": `"one" is neither a target nor a variant`,
-		"at 8s for 2s partition p2":         `partition can't hit p2, which has no links between members; proxies can have kill, stop, restart, rolling-restart, crash-loop, pause, duty, clients`,
+		"at 8s for 2s partition p2":         `partition can't target p2, which has no links between members; proxies support kill, stop, restart, rolling-restart, crash-loop, pause, duty, clients`,
 		"at 8s for 2s kill n0":              `unknown target "n0"`,
 	} {
 		if s, err := nemesis.ParseStep(text); err == nil || !strings.Contains(err.Error(), want) {
@@ -141,7 +141,7 @@ func TestScheduleOverlaps(t *testing.T) {
 	}
 	bad := nemesis.Schedule{{At: 2, For: 1, Fault: "kill"}, {At: 1, For: 1, Fault: "kill"}, {At: 5, For: 1, Fault: "kil"}, {At: 6, Fault: "kill"}}
 	err := bad.Check()
-	for _, want := range []string{"in order of time", `unknown fault "kil"`, "length must be above 0"} {
+	for _, want := range []string{"in chronological order", `unknown fault "kil"`, "duration must be above 0"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v; want %q", err, want)
 		}

@@ -41,9 +41,9 @@ func (s Step) checkStorm() error {
 	case shapes != nil && !slices.Contains(shapes, shapeName(s.Shape)):
 		return fmt.Errorf("%s can't have the variant %s in a storm; allowed: %s", s.Fault, s.Shape, strings.Join(shapes, ", "))
 	case s.Target.proxied():
-		return fmt.Errorf("a storm can't hit %s, but only members", s.Target)
+		return fmt.Errorf("a storm can only target members, not %s", s.Target)
 	case s.Stays && s.Fault == removeMember.Name:
-		return errors.New("a removal can't set `stays`, because its member must join again while the load goes on")
+		return errors.New("a removal can't set `stays`, because its member must rejoin while the load is running")
 	case s.Beside:
 		return errors.New("a storm step can't also be routine maintenance")
 	}

@@ -153,11 +153,11 @@ func (s syncs) Traffic(from, to history.NodeID) cluster.Traffic {
 func TestStepsFollowWhatHasJustHappened(t *testing.T) {
 	const ms = time.Millisecond
 	for event, want := range map[string]string{
-		"all on saved":         "[n1] at 1.102s: after n1 had saved something and sent a message",
-		"n3 on saved":          "[n3] at 1.122s: after n3 had saved something and sent a message",
-		"all on candidate":     "[n2] at 3.002s: after n2 had saved something and sent a message",
-		"all on vote":          "[n3] at 3.012s: after n3 had saved something and sent a message",
-		"all on candidate+1":   "[n2] at 3.02s: after n2 had saved something and sent a message, and before it could sync log",
+		"all on saved":         "[n1] at 1.102s: after n1 had persisted data and sent a message",
+		"n3 on saved":          "[n3] at 1.122s: after n3 had persisted data and sent a message",
+		"all on candidate":     "[n2] at 3.002s: after n2 had persisted data and sent a message",
+		"all on vote":          "[n3] at 3.012s: after n3 had persisted data and sent a message",
+		"all on candidate+1":   "[n2] at 3.02s: after n2 had persisted data and sent a message, and before it could sync log",
 		"n1 on acknowledged":   "[n1] at 1.5s: after a write had been acknowledged",
 		"leader on new-leader": "[n2] at 3.5s: after n2 had become the leader",
 		"n1 on vote":           "",

@@ -117,7 +117,7 @@ func (s *sweep) strike(ctx context.Context, caught *levers.Caught) (string, erro
 	defer cancel()
 	_ = awaitEnds(living, s.c, Hit{Nodes: []history.NodeID{s.node}}, func(history.NodeID) bool { return true }) // it only waits
 	how, err := s.crash(ctx)
-	return fmt.Sprintf("an error of %q and %s", caught.What, how), err
+	return fmt.Sprintf("an error in %q and %s", caught.What, how), err
 }
 
 // crash kills the member or cuts its power, and says which. What a kill leaves unsynced can be lost in a later power cut.

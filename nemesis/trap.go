@@ -91,7 +91,7 @@ func (r *run) chooseAtCall(ctx context.Context, rng *rand.Rand, step Step, f *hi
 	case waiting.Err() == nil:
 		return Hit{}, err
 	}
-	return r.withoutEvent(ctx, hit, f, fmt.Errorf("%s didn't get to %s within %v", join(hit.Nodes), step.On, trapPatience*r.tempo))
+	return r.withoutEvent(ctx, hit, f, fmt.Errorf("%s didn't reach the event %s within %v", join(hit.Nodes), step.On, trapPatience*r.tempo))
 }
 
 var errNoTraps = errors.New("not possible on this cluster: Whitewater can't intercept individual file operations")

@@ -49,7 +49,7 @@ var lostQuorum = Fault{
 	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		lost := slices.DeleteFunc(slices.Clone(hit.Nodes), func(n history.NodeID) bool { return c.Process.State(n) == "running" })
 		s := c.Status(ctx, c.Nodes[hit.Count.Load()])
-		return fmt.Sprintf("%s leads in term %d, and %s are lost", s.Node, s.Term, join(lost)), s.Up && s.Leader == s.Node && len(lost) == len(hit.Nodes)-1
+		return fmt.Sprintf("%s is the leader in term %d, and %s are lost", s.Node, s.Term, join(lost)), s.Up && s.Leader == s.Node && len(lost) == len(hit.Nodes)-1
 	},
 }
 
