@@ -62,7 +62,7 @@ func (j *judging) judgeBothWays(ctx context.Context, recorded []Result, found *a
 			if err != nil {
 				return nil, err
 			}
-			r.Excuse(fmt.Sprintf("the response %#q is ambiguous, and a violation at face value; "+
+			r.Excuse(fmt.Sprintf("the response %#q is ambiguous, and is a violation if taken literally; "+
 				"if it is an error, put `%s` in the target file, and otherwise `%s`", said.Answer, said.Ambiguous.IfError, said.Ambiguous.IfServed))
 			r.Doubt = "ambiguous-response"
 		case r.Verdict == Pass && recorded[i].Verdict == Pass:

@@ -10,7 +10,7 @@ import (
 // The verdict doesn't depend on which reading was recorded, or on whether the history is streamed.
 func TestAmbiguousResponsesAreJudgedBothWays(t *testing.T) {
 	const start = `p0 n1 [0ms 1ms] put y 1 -> ok answer=harmless ambiguous=(ok "" a b)` + "\np1 n1 [1ms 2ms] put x 1 -> ok\n"
-	const why = "the response `200 hm` is ambiguous, and a violation at face value; " +
+	const why = "the response `200 hm` is ambiguous, and is a violation if taken literally; " +
 		"if it is an error, put `doubtful: hm` in the target file, and otherwise `ok: hm`"
 	for _, c := range []struct {
 		request, faceValue, laterRead string

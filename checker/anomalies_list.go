@@ -74,7 +74,7 @@ var anomalies = []Anomaly{
 		"revisions: refused as future",
 	},
 	{
-		"Key wrongly denied", "a request was refused because of a missing key, although the key was there",
+		"Key wrongly denied", "a request was rejected because of a missing key, although the key was there",
 		"A key exists for all requests until it is deleted.",
 		"revisions: refused as missing; election: leader-refused",
 	},
@@ -85,7 +85,7 @@ var anomalies = []Anomaly{
 	},
 	{
 		"Wrong compaction", "a response contradicts how far the store's history was compacted",
-		"Revisions before a finished compaction must be refused, and later ones must stay readable.",
+		"Revisions before a finished compaction must be rejected, and later ones must stay readable.",
 		"linearizable: compaction; watch: wrongly-compacted",
 	},
 	{
@@ -146,7 +146,7 @@ var anomalies = []Anomaly{
 	},
 	{
 		"No recovery", "a member was still stuck long after all faults were healed",
-		"With all members running and connected, the cluster must elect a leader, and every member must answer and catch up.",
+		"With all members running and connected, the cluster must elect a leader, and every member must respond and catch up.",
 		"recovery: no-answer, no-leader, behind, no-service",
 	},
 	{
@@ -195,7 +195,7 @@ var anomalies = []Anomaly{
 		"leaks: leak",
 	},
 	{
-		"Data lost", "a member no longer has all the data that the run started from",
+		"Data lost", "a member no longer has all of the run's initial data",
 		"Every key, revision, and lease that a cluster starts with must survive, except what a compaction removes.",
 		"survival: data-lost",
 	},
@@ -205,7 +205,7 @@ var anomalies = []Anomaly{
 		"crashes: race",
 	},
 	{
-		"Sanitizer report", "a sanitizer found a mistake in a member, such as undefined behavior",
+		"Sanitizer report", "a sanitizer found an error in a member, such as undefined behavior",
 		"The program did something that its language forbids, or that can make it hang.",
 		"crashes: sanitizer",
 	},
@@ -262,7 +262,7 @@ var anomalies = []Anomaly{
 	},
 	// Watches.
 	{
-		"Missed watch event", "a watcher never got a change that it should have got",
+		"Missed watch event", "a watcher never received a change to a watched key",
 		"A watch must deliver every change of its keys, or end with an error.",
 		"watch: unreliable, silent; objects: skipped",
 	},
@@ -338,7 +338,7 @@ var anomalies = []Anomaly{
 		"election: won-without-key, proclaimed-without-key",
 	},
 	{
-		"Wrong leader reported", "a client was shown the wrong leader of an election",
+		"Wrong leader reported", "a client saw the wrong leader of an election",
 		"The oldest candidate is the only leader, and only while its key exists.",
 		"election: wrong-leader, wrong-leader-key, wrong-election, leader-gone, leader-not-shown",
 	},
@@ -359,12 +359,12 @@ var anomalies = []Anomaly{
 		"lists: damaged-backup, stale-backup",
 	},
 	{
-		"Wrong list of alarms", "a client was shown an alarm that wasn't active, or wasn't shown one that was",
-		"An alarm is listed from when it is raised until it is cleared, and the store refuses writes in that time.",
+		"Wrong list of alarms", "an alarm list included an inactive alarm, or omitted an active one",
+		"An alarm is listed from when it is raised until it is cleared, and the store rejects writes during that time.",
 		"lists: alarm-missing, alarm-without-effect, healthy-despite-alarm",
 	},
 	{
-		"Cleanup refused", "a full store refused a request that needs no space",
+		"Cleanup refused", "a full store rejected a request that needs no space",
 		"A full store must still allow reads, deletions, and compactions, or nobody can make room.",
 		"lists: refused-cleanup",
 	},
@@ -381,8 +381,8 @@ var anomalies = []Anomaly{
 		"auth: refused, login-refused",
 	},
 	{
-		"Wrong list of users or roles", "an administrator was shown users, roles, or permissions that aren't the real ones",
-		"What the store says of users and roles must follow from the changes that it has acknowledged.",
+		"Wrong list of users or roles", "an administrator received an incorrect list of users, roles, or permissions",
+		"The users and roles that the store reports must match the changes that it has acknowledged.",
 		"auth: wrong-list",
 	},
 	// Programs.
@@ -402,7 +402,7 @@ var anomalies = []Anomaly{
 		"program: unexpected",
 	},
 	{
-		"Request hangs", "a member never answered a request, although the cluster had a majority",
+		"Request hangs", "a member never responded to a request, although the cluster had a quorum",
 		"A member that can reach a quorum must respond, even if only with an error.",
 		"program: hangs",
 	},
@@ -418,8 +418,8 @@ var anomalies = []Anomaly{
 		"client: own-answer, made-up",
 	},
 	{
-		"Client broke the protocol", "the client program didn't answer as the protocol requires",
-		"A client program must give one valid answer to each request, and no others.",
+		"Client broke the protocol", "the client program didn't respond as the protocol requires",
+		"A client program must send one valid response to each request, and no others.",
 		"client: protocol, extra-answer",
 	},
 }

@@ -16,7 +16,7 @@ import (
 func (j *judging) doubt(results []Result) {
 	for i := range results {
 		if r := &results[i]; r.Verdict == Fail && !verdict.OfMembers(r.Checker) {
-			why := fmt.Sprintf("the client program or the load generators' clocks may be the reason for what was found: %s", j.tooLarge)
+			why := fmt.Sprintf("the client program or the load generators' clocks may explain the anomaly: %s", j.tooLarge)
 			excuse.TakeBack(r, excuse.TooLarge, why, &j.stream.Outline.Meta, j.lim)
 		}
 	}

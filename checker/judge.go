@@ -177,7 +177,7 @@ func (j *judging) whole(ctx context.Context) (*history.History, error) {
 	}
 	h, err := verdict.Whole(ctx, j.stream, j.lim)
 	if errors.Is(err, verdict.ErrMemory) {
-		j.tooLarge, err = fmt.Sprintf("the whole history is needed at once, and %v", err), nil
+		j.tooLarge, err = fmt.Sprintf("the whole history must fit in memory, and %v", err), nil
 	}
 	j.all = h
 	return h, err

@@ -32,7 +32,7 @@ func TestPanicIsABugOfOurs(t *testing.T) {
 // Whatever a checker concludes, a failed re-check of its evidence takes the verdict back.
 func TestBugIsNoVerdict(t *testing.T) {
 	res := judge(context.Background(), checker(func(context.Context, *history.History, Limits) Result {
-		return Result{Verdict: Fail, Bug: "the certificate does not hold"}
+		return Result{Verdict: Fail, Bug: "the certificate failed verification"}
 	}), &history.History{}, small)
 	if res.Verdict != Unknown {
 		t.Errorf("got %v", res.Verdict)

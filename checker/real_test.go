@@ -85,7 +85,7 @@ func TestViolationsAreReal(t *testing.T) {
 				continue
 			}
 			for _, c := range res.Counterexample {
-				if c.Name != "compaction" && !strings.Contains(strings.Join(c.Notes, ""), "carrying the order out again") {
+				if c.Name != "compaction" && !strings.Contains(strings.Join(c.Notes, ""), "replaying the operations in order") {
 					t.Fatalf("seed %d, %s: there is an order, but: %s\n%s", seed, kind, c.Why, h)
 				}
 			}

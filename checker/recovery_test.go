@@ -75,14 +75,14 @@ func TestRecovery(t *testing.T) {
 		want    string
 	}{
 		{"all is well", func(*history.Status) {}, func(h *history.History) { h.Meta.Converged = 12 * time.Second }, "pass: the members agreed 2 s after the load"},
-		{"a member hangs", ofN3(silent), nil, "healed, n3 runs, but doesn't answer"},
+		{"a member hangs", ofN3(silent), nil, "healed, n3 is running, but doesn't respond"},
 		{"a member stays behind", behind, nil, "healed, n3 is behind the leader, and stays at entry 7"},
 		{"it only doesn't count a snapshot as applied", func(s *history.Status) { s.Index, s.Revision = 100, 50; behind(s) }, nil, unclear},
-		{"no election ends", func(s *history.Status) { s.Leader = "" }, nil, "healed, all members answer, but none has a leader"},
-		{"a member never learns who leads", ofN3(func(s *history.Status) { s.Leader = "" }), nil, "healed, n3 answers, but doesn't know that n1 leads"},
+		{"no election ends", func(s *history.Status) { s.Leader = "" }, nil, "healed, all members respond, but none has a leader"},
+		{"a member never learns who leads", ofN3(func(s *history.Status) { s.Leader = "" }), nil, "healed, n3 responds, but doesn't know that n1 is the leader"},
 		{"all hang in simulated time", silent, func(h *history.History) { h.Meta.Simulated = true }, "fail: no-answer"},
 		{"another member's disk is no excuse", behind, fault("n2", history.BreaksDisk, ""), "fail: behind"},
-		{"a member serves nothing", func(*history.Status) {}, unserved(30, "n3"), "healed, n3 runs, but serves no reads (read: refused)"},
+		{"a member serves nothing", func(*history.Status) {}, unserved(30, "n3"), "healed, n3 is running, but serves no reads (read: refused)"},
 
 		{"a member serves after a while", func(*history.Status) {}, unserved(20, "n3"), "pass: "},
 		{"a member catches up slowly", ofN3(func(s *history.Status) { s.Applied = uint64(s.At.Seconds()) }), nil, unclear},

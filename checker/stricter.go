@@ -21,7 +21,7 @@ func stricter(h *history.History, r *Result) {
 		case r.Checker == "set" && c.Kind == broken.Stale:
 			c.Why = fmt.Sprintf("%s; Jepsen's set checkers accept a stale read by default", why)
 		case r.Checker == "linearizable" && readsNil(c.Ops):
-			c.Why = fmt.Sprintf("%s; Knossos would accept a read of nil, which it takes as not known", why)
+			c.Why = fmt.Sprintf("%s; Knossos would accept a read of nil, which it treats as an unknown value", why)
 		}
 		if i == 0 {
 			r.Why = strings.Replace(r.Why, why, c.Why, 1)

@@ -16,7 +16,7 @@ func TestUntimed(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := checker.Judge(context.Background(), h, []string{"linearizable"}, checker.Limits{})[0]
-	if r.Verdict != checker.Fail || !strings.HasSuffix(r.Why, "which wrote 2, had returned before it was called") || r.Counterexample[0].Why != r.Why {
+	if r.Verdict != checker.Fail || !strings.HasSuffix(r.Why, "which wrote \"2\", had returned before it was called") || r.Counterexample[0].Why != r.Why {
 		t.Errorf("%v: %s\n%s", r.Verdict, r.Why, r.Counterexample[0].Why)
 	}
 	if got := h.When(h.Ops[2].Call); got != "event 5" {

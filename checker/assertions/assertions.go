@@ -29,7 +29,7 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 			}
 			switch {
 			case a.Kind == history.AssertUnread:
-				f.Doubt("unread-assertions", "not all reports of %s about its assertions were read: %s", e.Node, a.Message)
+				f.Doubt("unread-assertions", "not all assertion reports from %s were read: %s", e.Node, a.Message)
 				continue
 			case a.Failed:
 				counted := f.Failures

@@ -35,12 +35,13 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 		a.judgeWatch(&h.Watches[i])
 	}
 	if a.unsure > 0 {
-		f.Note("%s could have been either: permissions changed at that time, or a change had an unknown outcome", verdict.Count(a.unsure, "answer"))
+		f.Note("%s could have been allowed or denied: permissions changed at that time, or a change had an unknown outcome", verdict.Count(a.unsure, "response"))
 	}
 	if a.allowed == 0 || a.refused == 0 {
-		f.Doubt("one-sided-permissions", "%d of the users' requests were allowed and %d refused, but the check needs some of each", a.allowed, a.refused)
+		f.Doubt("one-sided-permissions", "%d of the users' requests were allowed and %d denied, but the check needs some of each", a.allowed, a.refused)
 	}
-	return f.Done(a.allowed+a.refused, fmt.Sprintf("of the users' requests, %d were allowed and %d refused, all in line with their permissions", a.allowed, a.refused), "")
+	return f.Done(a.allowed+a.refused, fmt.Sprintf("of the users' requests, %d were allowed and %d denied, all in line with their permissions",
+		a.allowed, a.refused), "")
 }
 
 // access judges requests by what users could do.
@@ -72,7 +73,7 @@ func (a *access) judge(op *history.Op) {
 	user, password := history.Login(op.Request.User)
 	switch {
 	case user == "" && denied:
-		a.Fail(verdict.OfOps(broken.Refused, op.ID), fmt.Sprintf("op %d was refused, although the superuser sent it", op.ID), []history.Op{*op})
+		a.Fail(verdict.OfOps(broken.Refused, op.ID), fmt.Sprintf("op %d was denied, although the superuser sent it", op.ID), []history.Op{*op})
 	case user == "" && ok && op.Request.Kind == history.Inspect:
 		a.judgeList(op)
 	case user == "" || a.users[user] == nil:
@@ -81,7 +82,8 @@ func (a *access) judge(op *history.Op) {
 			a.refused++
 			return
 		}
-		a.Fail(verdict.OfOps(broken.LoginRefused, op.ID), fmt.Sprintf("op %d: the login of %s was refused, although the password is right", op.ID, user), a.since(user, op))
+		a.Fail(verdict.OfOps(broken.LoginRefused, op.ID), fmt.Sprintf("op %d: the login of %s was rejected, although the password is correct",
+			op.ID, user), a.since(user, op))
 	case ok || denied:
 		a.judgeAnswer(op, user, password)
 	}
@@ -136,7 +138,7 @@ func (a *access) rule(op *history.Op, user string, can *rights, former bool) rul
 		why := fmt.Sprintf("op %d of %s succeeded, but %s may not %s", op.ID, user, user, what)
 		return ruling{kind: allowedIn[missing[0].Part], why: why, notes: describeRights(user, granted)}
 	case !ok && may:
-		why := fmt.Sprintf("op %d of %s was refused, but %s may do this", op.ID, user, user)
+		why := fmt.Sprintf("op %d of %s was denied, but %s has permission", op.ID, user, user)
 		return ruling{kind: broken.Refused, why: why, notes: describeRights(user, granted)}
 	case ok && (may || stale(&op.Request)):
 		return ruling{count: &a.allowed}

@@ -53,7 +53,7 @@ func (a *access) judgeList(op *history.Op) {
 		}
 		shadowed := slices.ContainsFunc(a.values(f, a.lenient.replacedFrom(f, op.Call), op.Return), right)
 		found := verdict.OfOps(broken.WrongList, op.ID).Unless(shadowed, excuse.ShadowedPermission)
-		if why := fmt.Sprintf("op %d got a wrong answer about %s", op.ID, f); !a.Excused(found, why) {
+		if why := fmt.Sprintf("op %d got a wrong response about %s", op.ID, f); !a.Excused(found, why) {
 			a.Fail(found, why, a.lastSet(f, op))
 			return
 		}

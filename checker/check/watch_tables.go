@@ -50,7 +50,7 @@ func Responses(h *history.History, w *history.Watch, at int) func() verdict.Tabl
 				what = append(what, "created")
 			}
 			if r.Progress {
-				what = append(what, "bookmark")
+				what = append(what, "progress notification")
 			}
 			for j := range r.Events {
 				what = append(what, eventText(&r.Events[j]))
@@ -90,9 +90,9 @@ func purpose(w *history.Watch) string {
 	case "observer":
 		return "all changes during the run"
 	case "replay":
-		return "all changes, after the run"
+		return "post-run replay of all changes"
 	case "glimpse":
-		return "the oldest changes that are left"
+		return "the oldest uncompacted changes"
 	}
 	return w.Purpose
 }

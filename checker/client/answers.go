@@ -13,7 +13,7 @@ import (
 
 // Sentences about answers that may be the client's mistake or the store's begin with one of these.
 const (
-	clientSuspected = "the client is the suspect: " // the members' logs speak against it
+	clientSuspected = "the client is probably at fault: " // the members' logs speak against it
 	bothSuspected   = "the client or the store is wrong: "
 )
 

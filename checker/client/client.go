@@ -48,7 +48,7 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 		}
 	}
 	if own := ownAnswers(h); own > 0 {
-		f.Note("the client answered %s without asking the store", verdict.Count(own, "operation"))
+		f.Note("the client responded to %s without contacting the store", verdict.Count(own, "operation"))
 		judgeOwnAnswers(ctx, f, h, lim)
 	}
 	pass := "the client sent every write once, and introduced no wrong responses"
@@ -66,15 +66,16 @@ const mixedUp = broken.ExtraAnswer
 func judgeOwnAnswers(ctx context.Context, f *check.Findings, h *history.History, lim verdict.Limits) {
 	res := linearizable.Check(ctx, h, lim)
 	if res.Verdict == verdict.Unknown {
-		f.Doubt("own-answers-undecided", "whether the client's own answers are right is unknown: %s", res.Why)
+		f.Doubt("own-answers-undecided", "the client's locally served responses couldn't be verified: %s", res.Why)
 	}
 	for _, c := range res.Counterexample {
 		i := slices.IndexFunc(c.Ops, func(op history.Op) bool { return op.Result.Unasked })
 		if i < 0 {
-			f.Doubt("client-or-store", "the store or the client's cache gave a wrong answer: %s", c.Why)
+			f.Doubt("client-or-store", "the store or the client's cache returned a wrong response: %s", c.Why)
 			continue
 		}
-		f.Fail(verdict.OfOps(broken.OwnAnswer, c.Ops[i].ID), fmt.Sprintf("the client answered op %d without asking the store, and the answer is wrong: %s", c.Ops[i].ID, c.Why), c.Ops)
+		f.Fail(verdict.OfOps(broken.OwnAnswer, c.Ops[i].ID), fmt.Sprintf("the client responded to op %d without contacting the store, and the response is wrong: %s",
+			c.Ops[i].ID, c.Why), c.Ops)
 	}
 }
 
@@ -183,7 +184,7 @@ func Blame(results []verdict.Result, m *history.Meta, lim verdict.Limits) {
 		r := &results[i]
 		if r.Verdict == verdict.Fail && !verdict.OfMembers(r.Checker) {
 			if confused {
-				excuse.TakeBack(r, excuse.ConfusedClient, "the client gave more answers than it got requests, which may be the reason for what was found", m, lim)
+				excuse.TakeBack(r, excuse.ConfusedClient, "the client sent more responses than it got requests, which may explain the anomaly", m, lim)
 			} else if client.Doubt == eitherWrong {
 				r.Why = bothSuspected + r.Why
 			}

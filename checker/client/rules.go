@@ -27,18 +27,18 @@ func Qualify(ctx context.Context, c *verdict.Counterexample, outline *history.Hi
 	var notes []string
 	key := keyHistory{meta: outline.Meta, ops: ops, until: c.Finding.At, lim: lim}
 	if rules, certain := key.decisiveRules(ctx); len(rules) > 0 {
-		rests := "this rests on"
+		rests := "this depends on"
 		if !certain {
-			rests = "this may rest on"
+			rests = "this may depend on"
 		}
 		c.Finding.RestsOn = rules
-		notes = append(notes, fmt.Sprintf("%s %s of the target file, by which %q is definite; if the store can say that "+
-			"without knowing the outcome, it may be correct, and the answer belongs in doubtful", rests, strings.Join(rules, " and "), key.answerBy(rules, c.Ops)))
+		notes = append(notes, fmt.Sprintf("%s %s of the target file, under which %q is a definite outcome; if the store can return that "+
+			"without knowing the outcome, it may be correct, and the response belongs in the doubtful list", rests, strings.Join(rules, " and "), key.answerBy(rules, c.Ops)))
 	}
 	for i := range c.Ops {
 		if attempts := refusalsOf(&c.Ops[i]); len(attempts) > 0 {
 			last := attempts[len(attempts)-1]
-			notes = append(notes, fmt.Sprintf("op %d was sent again after %s had answered %q", c.Ops[i].ID, last.Node, last.Error))
+			notes = append(notes, fmt.Sprintf("op %d was retried after %s had responded with %q", c.Ops[i].ID, last.Node, last.Error))
 		}
 	}
 	c.Notes = append(notes, c.Notes...)

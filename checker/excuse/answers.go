@@ -37,7 +37,7 @@ var ofAnswers = []Excuse{
 	},
 	{
 		Name:     "proxy-cache",
-		Reason:   "etcd's gRPC proxy answers serializable reads from its cache",
+		Reason:   "etcd's gRPC proxy serves serializable reads from its cache",
 		Symptoms: "serializable: went-back",
 		Covers:   func(h *history.History, _ *verdict.Finding) bool { return h.Meta.Front == "grpc-proxy" },
 	},

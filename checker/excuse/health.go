@@ -35,7 +35,7 @@ var ofCrashes = []Excuse{
 	},
 	{
 		Name:     "injected-error",
-		Reason:   "the member crashed with the error that a fault was giving it: an I/O error, a full disk, or too little memory or too few files",
+		Reason:   "the member crashed with the error that a fault was injecting: an I/O error, a full disk, or too little memory or too few files",
 		Symptoms: crashKinds + "; assertions",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			log := strings.Join(f.Log, "\n")

@@ -13,7 +13,7 @@ const (
 var ofLeases = []Excuse{
 	{
 		Name:     DeposedLeader,
-		Reason:   "keep-alives and TTL queries don't go through Raft, so during an election or a pause, a leader that was already replaced may have answered",
+		Reason:   "keep-alives and TTL queries don't go through Raft, so during an election or a pause, a leader that was already replaced may have responded",
 		Guess:    true,
 		Symptoms: "lease: vanished, lease-not-found, lease-not-listed, wrong-remaining-time, renewed-after-revoke; discovery: vanished",
 	},
@@ -45,7 +45,7 @@ var ofLeases = []Excuse{
 	},
 	{
 		Name:     FullTransactions,
-		Reason:   "these releases refuse every transaction while the database is over its quota",
+		Reason:   "these releases reject every transaction while the database is over its quota",
 		Etcd:     true,
 		Releases: []string{"3.4.0–3.4.19", "3.5.0–3.5.6"},
 		Symptoms: "lists: refused-cleanup",

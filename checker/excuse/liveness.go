@@ -35,7 +35,7 @@ const (
 var ofLiveness = []Excuse{
 	{
 		Name:     "full-store",
-		Reason:   "the members reported an alarm, such as a full database, and refuse requests on purpose until it is cleared",
+		Reason:   "the members reported an alarm, such as a full database, and reject requests on purpose until it is cleared",
 		Symptoms: stallKinds,
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			return slices.ContainsFunc(h.StatusesBetween(f.From, f.At), history.Status.Alarmed)
@@ -130,7 +130,7 @@ var ofLiveness = []Excuse{
 	},
 	{
 		Name:     "restarted-client",
-		Reason:   "a process of the client program ended, and couldn't reach the store until it was started again",
+		Reason:   "a client process exited, and couldn't reach the store until it was restarted",
 		Unknown:  true,
 		Symptoms: stuckKinds + "; " + stallKinds,
 		Covers: func(h *history.History, f *verdict.Finding) bool {
@@ -157,7 +157,7 @@ var ofLiveness = []Excuse{
 	},
 	{
 		Name:     BusyMachine,
-		Reason:   "the machine may have been too busy: most members didn't answer status requests, Whitewater itself fell behind, or a sync took over half a second",
+		Reason:   "the machine may have been too busy: most members didn't respond to status requests, Whitewater itself fell behind, or an fsync took over half a second",
 		Guess:    true,
 		Unknown:  true,
 		Symptoms: livenessKinds,

@@ -17,7 +17,7 @@ const (
 var ofRaft = []Excuse{
 	{
 		Name:     ProposedAgain,
-		Reason:   "these releases propose a request again if they have refused it because permissions changed (etcd 10468); other checks notice if both take effect",
+		Reason:   "these releases propose a request again if they have rejected it because permissions changed (etcd 10468); other checks notice if both take effect",
 		Guess:    true,
 		Etcd:     true,
 		Releases: []string{"3.4.0–3.4.3"},
@@ -30,7 +30,7 @@ var ofRaft = []Excuse{
 	},
 	{
 		Name:     CachedHash,
-		Reason:   "for the revision of its last compaction, etcd may answer with the hash that it saved before that compaction",
+		Reason:   "for the revision of its last compaction, etcd may return the hash that it saved before that compaction",
 		Etcd:     true,
 		Symptoms: "hashes: compaction-skipped",
 	},

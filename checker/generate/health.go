@@ -14,8 +14,8 @@ var openEndedBase = Options{Ops: 100, Clients: 5, Keys: 3, Nodes: 3, Evidence: t
 var healthMutations = []Mutation{
 	{"panics-while-joining", "a new member panics while it replaces an old one", registerBase, crashes, panicWhileJoining},
 	{"majority-stalls", "two members serve nothing while the third one is down", openEndedBase, []string{"availability"}, stallMajority},
-	{"member-stalls", "one member refuses all requests for a minute, without any fault", openEndedBase, []string{"availability"}, stallMember},
-	{"nobody-serves", "all members catch up after healing, but refuse every read", openEndedBase, []string{"recovery"}, refuseAfterHealing},
+	{"member-stalls", "one member rejects all requests for a minute, without any fault", openEndedBase, []string{"availability"}, stallMember},
+	{"nobody-serves", "all members catch up after healing, but reject every read", openEndedBase, []string{"recovery"}, refuseAfterHealing},
 	{"shutdown-hangs", "a member still runs a minute after it was asked to shut down", openEndedBase, []string{"recovery"}, hangInShutdown},
 }
 

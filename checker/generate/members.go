@@ -32,7 +32,7 @@ var memberMutations = []Mutation{
 		member(func(e *history.Evidence) {
 			e.Crashes = append(e.Crashes, history.LogLine{At: 1, Class: "panic", Line: "panic: boom", No: 1})
 		})},
-	{"ends-unasked", "a member's process ends by itself", registerBase, crashes,
+	{"ends-unasked", "a member's process exits on its own", registerBase, crashes,
 		member(func(e *history.Evidence) { e.Exits = append(e.Exits, history.Exit{At: 1, Status: "exit status 2"}) })},
 	{"hashes-differ", "a member has a hash mismatch at the same revision", registerBase, []string{"hashes"},
 		member(func(e *history.Evidence) { e.Hash.Hash++ })},

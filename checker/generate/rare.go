@@ -19,7 +19,7 @@ var rareMutations = []Mutation{
 		one(func(op *history.Op) bool {
 			return arranged(op) && set(&op.Result.KVs, op.Result.KVs[:len(op.Result.KVs)-1]) && set(&op.Result.More, true)
 		})},
-	{"limit-ignored", "a range shows a pair that was last changed before the revisions that it asked for", rareBase, revisions,
+	{"limit-ignored", "a range returns a pair that was last changed before the revisions that it asked for", rareBase, revisions,
 		one(func(op *history.Op) bool {
 			return arranged(op) && set(&op.Request.Options.MinMod, op.Result.KVs[0].Mod+1)
 		})},

@@ -14,12 +14,12 @@ var registerMutations = []Mutation{
 		two(func(w, r *history.Op) bool {
 			return outdated(w, r) && set(&r.Result.Header.Revision, revisionOf(w)-1) && show(r, w.Result.Prev[0])
 		})},
-	{"stale-value", "a read answers an overwritten value at a fresh revision", registerBase, linear,
+	{"stale-value", "a read returns an overwritten value at a fresh revision", registerBase, linear,
 		two(func(w, r *history.Op) bool { return outdated(w, r) && show(r, w.Result.Prev[0]) })},
 	{"not-found", "a read misses a key that exists", registerBase, linear, two(notFound)},
-	{"phantom-value", "a read answers what was never written", registerBase, linear,
+	{"phantom-value", "a read returns what was never written", registerBase, linear,
 		one(func(r *history.Op) bool { return read(r) && set(&r.Result.KVs[0].Value, "nobody's") })},
-	{"dirty-read", "a write that was seen is refused afterwards", registerBase, linear,
+	{"dirty-read", "a write that was seen is reported as failed afterwards", registerBase, linear,
 		two(func(w, r *history.Op) bool {
 			return saw(r, w) && set(&w.Result, history.Result{Outcome: history.Fail, Error: "refused"})
 		})},
@@ -62,7 +62,7 @@ var registerMutations = []Mutation{
 				set(&lost.Result.Prev, won.Result.Prev)
 		})},
 	{"unknown-twice", "a write of unknown outcome takes effect again after it was overwritten", registerBase, linear, unknownTwice},
-	{"swapped-reads", "two reads of a key, one after the other, answer in the wrong order", registerBase, linear,
+	{"swapped-reads", "two reads of a key, one after the other, return values in the wrong order", registerBase, linear,
 		two(func(a, b *history.Op) bool {
 			return read(a) && read(b) && sameKey(a, b) && before(a, b) && a.Result.KVs[0].Value != b.Result.KVs[0].Value && swap(&a.Result, &b.Result)
 		})},

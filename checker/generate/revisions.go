@@ -18,7 +18,7 @@ var revisionMutations = []Mutation{
 		two(func(a, r *history.Op) bool {
 			return read(r) && before(a, r) && r.Result.KVs[0].Mod < revisionOf(a) && set(&r.Result.Header.Revision, revisionOf(a)-1)
 		})},
-	{"revision-ahead", "a read is answered at a later revision, and does not show what was written there", registerBase, revisions,
+	{"revision-ahead", "a read is served at a later revision, and does not return what was written there", registerBase, revisions,
 		two(func(w, r *history.Op) bool {
 			return write(w) && read(r) && sameKey(w, r) && revisionOf(r) < revisionOf(w) && set(&r.Result.Header.Revision, revisionOf(w))
 		})},
@@ -34,7 +34,7 @@ var revisionMutations = []Mutation{
 		one(func(r *history.Op) bool { return read(r) && set(&r.Result.KVs[0].Version, r.Result.KVs[0].Version+1) })},
 	{"created-off", "a read shows its key created a revision too late", registerBase, revisions,
 		one(func(r *history.Op) bool { return read(r) && set(&r.Result.KVs[0].Create, r.Result.KVs[0].Create+1) })},
-	{"modified-in-the-future", "a read shows its key changed after the revision of the answer", registerBase, revisions,
+	{"modified-in-the-future", "a read shows its key changed after the response's revision", registerBase, revisions,
 		one(func(r *history.Op) bool { return read(r) && set(&r.Result.KVs[0].Mod, revisionOf(r)+1) })},
 	{"stale-for-its-revision", "a serializable read returns a value that was already overwritten at its revision", staleBase, serializable,
 		two(func(w, r *history.Op) bool { return oldRead(r) && undo(w, r.Result.KVs) })},

@@ -16,17 +16,17 @@ var storeMutations = []Mutation{
 		})},
 	{"range-misses-a-key", "a range omits a key that exists", storeBase, linear,
 		one(func(r *history.Op) bool { return wholeRange(r) && show(r, r.Result.KVs[1:]...) })},
-	{"range-shows-a-deleted-key", "a range shows a key that was deleted", storeBase, linear, two(rangeShowsDeleted)},
-	{"range-mixes-two-states", "a range shows one key as it was before", storeBase, linear,
+	{"range-shows-a-deleted-key", "a range returns a key that was deleted", storeBase, linear, two(rangeShowsDeleted)},
+	{"range-mixes-two-states", "a range returns one key as it was before", storeBase, linear,
 		two(func(w, r *history.Op) bool { return wholeRange(r) && undo(w, r.Result.KVs) })},
-	{"range-of-an-old-state", "a range answers a state, whole, that had passed", storeBase, linear, rangeOld},
+	{"range-of-an-old-state", "a range returns a consistent but stale snapshot", storeBase, linear, rangeOld},
 	{"count-off", "a range counts one key too many", storeBase, linear,
 		one(func(r *history.Op) bool {
 			return is(r, history.Range) && r.Result.Count > 0 && set(&r.Result.Count, r.Result.Count+1)
 		})},
 	{"more-off", "a range wrongly reports more keys", storeBase, linear,
 		one(func(r *history.Op) bool { return wholeRange(r) && set(&r.Result.More, true) })},
-	{"past-read-wrong", "a read of a past revision shows a later state", storeBase, linear,
+	{"past-read-wrong", "a read of a past revision returns a later state", storeBase, linear,
 		two(func(w, r *history.Op) bool {
 			return write(w) && is(r, history.Range) && before(w, r) && r.Request.Revision != 0 && r.Request.Revision < revisionOf(w) &&
 				!r.Request.KeysOnly && len(r.Result.KVs) > 0 && r.Result.KVs[0].Key == w.Request.Key &&
@@ -50,13 +50,13 @@ var storeMutations = []Mutation{
 		})},
 	{"replaced-another", "a put says that it replaced an older value than it did", storeBase, linear,
 		two(func(older, w *history.Op) bool { return is(w, history.Put) && undo(older, w.Result.Prev) })},
-	{"compacted-and-answered", "a read of a revision is answered after that was compacted", compactBase, linear,
+	{"compacted-and-answered", "a read of a compacted revision succeeds", compactBase, linear,
 		two(func(c, r *history.Op) bool {
 			return is(c, history.Compact) && c.Request.Revision > 1 && r.Request.Kind == history.Range && r.Result.Error == history.RevisionCompacted && before(c, r) &&
 				set(&r.Request.Revision, 1) && // at which the store was empty
 				set(&r.Result, history.Result{Outcome: history.OK, Header: history.Header{Revision: revisionOf(c)}})
 		})},
-	{"refused-as-compacted", "a revision is refused as compacted that was never compacted", compactBase, linear, refusedAsCompacted},
+	{"refused-as-compacted", "a revision is rejected as compacted that was never compacted", compactBase, linear, refusedAsCompacted},
 }
 
 // removal reports whether an operation is a delete of one key that was there.

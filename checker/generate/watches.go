@@ -11,7 +11,7 @@ var watch = []string{"watch"}
 
 // watchMutations are events that watches deliver wrongly, or don't deliver.
 var watchMutations = []Mutation{
-	{"event-dropped", "a watch leaves an event out", registerBase, watch,
+	{"event-dropped", "a watch skips an event", registerBase, watch,
 		response(func(w *history.Watch, i int) bool { return set(&w.Responses, slices.Delete(w.Responses, i, i+1)) })},
 	{"event-repeated", "a watch delivers an event twice", registerBase, watch,
 		response(func(w *history.Watch, i int) bool {

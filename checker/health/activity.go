@@ -212,10 +212,11 @@ func faults(f *check.Findings, met map[*history.Fault]bool) {
 		case fault.Error != "":
 			f.Doubt(failureOf(fault), "fault %s on %s: %s", fault.Name, verdict.NodeList(fault.Nodes), fault.Error)
 		case !fault.TookEffect:
-			f.Doubt("fault-without-effect", "fault %s on %s at %s took no effect", fault.Name, verdict.NodeList(fault.Nodes), f.History.When(verdict.FaultBegin(*fault)))
+			f.Doubt("fault-without-effect", "fault %s on %s at %s had no effect", fault.Name, verdict.NodeList(fault.Nodes), f.History.When(verdict.FaultBegin(*fault)))
 		case fault.End > 0 && fault.End < f.History.Meta.LoadStart: // it has struck while the cluster formed
 		case !met[fault]:
-			f.Doubt("fault-without-load", "no operation was under way during fault %s on %s at %s", fault.Name, verdict.NodeList(fault.Nodes), f.History.When(verdict.FaultBegin(*fault)))
+			f.Doubt("fault-without-load", "no operation was in flight during fault %s on %s at %s",
+				fault.Name, verdict.NodeList(fault.Nodes), f.History.When(verdict.FaultBegin(*fault)))
 		}
 	}
 }

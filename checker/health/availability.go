@@ -95,13 +95,13 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 			continue
 		}
 		active := verdict.FaultBegin(*fault)
-		line := fmt.Sprintf("%s %v at %s: longest time without success %s, first success %s after it began",
+		line := fmt.Sprintf("%s %v at %s: longest time without success %s, first success %s after it started",
 			fault.Name, fault.Nodes, h.When(active), certificate.Ago(a.longest[i]), firstAfter(a.all, active))
 		if fault.Heal > 0 {
-			line += fmt.Sprintf(", %s after healing began", firstAfter(a.all, fault.Heal))
+			line += fmt.Sprintf(", %s after healing started", firstAfter(a.all, fault.Heal))
 		}
 		if write := firstAfter(a.writes, active); write != "never" {
-			line += fmt.Sprintf("; first write %s after it began", write)
+			line += fmt.Sprintf("; first write %s after it started", write)
 		}
 		f.Note("%s", line)
 	}

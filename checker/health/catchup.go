@@ -28,7 +28,7 @@ func checkCatchUp(f *check.Findings) {
 		if slices.ContainsFunc(quorum, func(n history.NodeID) bool { return !during.always(n, runs) }) {
 			continue
 		}
-		what := fmt.Sprintf("%s hasn't caught up: when Whitewater took out %s to test that, no write succeeded", suspects[0], verdict.NodeList(test.Nodes))
+		what := fmt.Sprintf("%s hasn't caught up: when Whitewater took %s offline to test that, no write succeeded", suspects[0], verdict.NodeList(test.Nodes))
 		fileStuck(f, stuckMember{kind: broken.Behind, what: what, node: suspects[0]}, during, test.Heal)
 	}
 }

@@ -25,13 +25,13 @@ func judgeChanges(f *check.Findings) {
 		}
 		what := fmt.Sprintf("a membership change for %v", fault.Nodes)
 		if fault.Does(history.Migrates) {
-			what = "a conversion of the members' data"
+			what = "a migration of the members' data"
 		}
-		why := fmt.Sprintf("%s was asked for from %s on, and wasn't done %s later, although the cluster had a leader",
+		why := fmt.Sprintf("%s was first requested at %s, and hadn't completed %s later, although the cluster had a leader",
 			what, h.When(asked.from), certificate.Ago(asked.to-asked.from))
 		found := excuse.UnlessMachineRanOut(h, verdict.OfMember(broken.StuckChange, "", asked.to).Since(asked.from))
 		last := byMember(h.StatusesBetween(asked.from, asked.to))
-		f.Fail(found, why, nil).Show(check.LinesTable("the last answer", strings.Split(fault.Error, "\n")), last.table(h, fault.Nodes...))
+		f.Fail(found, why, nil).Show(check.LinesTable("the last response", strings.Split(fault.Error, "\n")), last.table(h, fault.Nodes...))
 	}
 }
 

@@ -30,7 +30,7 @@ func checkHeals(f *check.Findings) {
 		reason := strings.Split(fault.HealError(), "\n")
 		why := fmt.Sprintf("the fault %s on %s couldn't be healed from %s on, although no other fault was active: %q", fault.Name, verdict.NodeList(fault.Nodes), h.When(fault.Heal), reason[0])
 		last := byMember(h.StatusesBetween(fault.Heal, max(fault.End, h.Meta.FinalStart)))
-		f.Fail(found, why, nil).Show(check.LinesTable("the last answer", reason), last.table(h, fault.Nodes...))
+		f.Fail(found, why, nil).Show(check.LinesTable("the last response", reason), last.table(h, fault.Nodes...))
 	}
 }
 

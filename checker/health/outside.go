@@ -15,7 +15,7 @@ func doubtOutside(f *check.Findings, fault *history.Fault) bool {
 	if i < 0 || fault.TookEffect || !fault.MayDo(history.CutsPower, history.SlowsDisk, history.StallsDisk, history.BreaksDisk) {
 		return false
 	}
-	f.Doubt("files-outside-data", "fault %s on %s took no effect, because disk faults only reach the files in {data}; on %s, %s",
+	f.Doubt("files-outside-data", "fault %s on %s had no effect, because disk faults only reach the files in {data}; on %s, %s",
 		fault.Name, verdict.NodeList(fault.Nodes), all[i].Node, all[i].Outside)
 	return true
 }

@@ -28,13 +28,13 @@ func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict
 	checkHeals(f)
 	switch {
 	case m.Healed == 0 || m.FinalStart == 0 || len(h.Statuses) == 0:
-		return f.Done(0, "", "the members were not watched after healing")
+		return f.Done(0, "", "the members were not monitored after healing")
 	case m.Converged > 0:
 		checkService(f)
 		checkCatchUp(f)
 		return f.Done(len(h.Statuses), "the members agreed "+certificate.Ago(m.Converged-m.Healed)+" after the load", "")
 	case m.FinalStart-m.Healed < m.RecoveryTime():
-		f.Doubt("no-time-to-recover", "the members didn't recover, but the run ended before their time was up")
+		f.Doubt("no-time-to-recover", "the members didn't recover, but the run ended before the recovery deadline")
 		return f.Done(len(h.Statuses), "", "")
 	}
 	last, found := byMember(h.StatusesBetween(m.FinalStart-m.RecoveryTime()*2/3, m.FinalStart)), false
@@ -106,19 +106,19 @@ func (last statuses) stuck(h *history.History, node history.NodeID) stuckMember 
 	}
 	switch {
 	case !led && len(answering) == len(members) && node == members[0]:
-		return stuckMember{kind: broken.NoLeader, what: "all members answer, but none has a leader", node: node, all: true}
+		return stuckMember{kind: broken.NoLeader, what: "all members respond, but none has a leader", node: node, all: true}
 	case 2*len(hanging) >= len(members) && len(hanging)+len(answering) == len(members) && node == hanging[0]:
-		return stuckMember{kind: broken.NoAnswer, what: fmt.Sprintf("all members run, but %v don't answer", hanging), node: node, all: true}
+		return stuckMember{kind: broken.NoAnswer, what: fmt.Sprintf("all members are running, but %v don't respond", hanging), node: node, all: true}
 	case !led || 2*len(answering) <= len(members): // without a working majority, a member may wait for the others
 	case slices.Contains(hanging, node) && staysRemoved(h, node): // it is no longer asked
 		return stuckMember{kind: broken.NoAnswer, what: fmt.Sprintf("%s hasn't been added again", node), node: node}
 	case slices.Contains(hanging, node):
-		return stuckMember{kind: broken.NoAnswer, what: fmt.Sprintf("%s runs, but doesn't answer", node), node: node}
+		return stuckMember{kind: broken.NoAnswer, what: fmt.Sprintf("%s is running, but doesn't respond", node), node: node}
 	case leader == "":
 	case first.Applied > 0 && !first.Has(last[leader][0]) && last.always(node, func(s history.Status) bool { return s.Up && s.Applied == first.Applied }):
 		return stuckMember{kind: broken.Behind, what: fmt.Sprintf("%s is behind the leader, and stays at entry %d", node, first.Applied), node: node}
 	case first.Term > 0 && last.always(node, func(s history.Status) bool { return s.Up && s.Leader == "" && !s.Inferred }):
-		return stuckMember{kind: broken.NoLeader, what: fmt.Sprintf("%s answers, but doesn't know that %s leads", node, leader), node: node}
+		return stuckMember{kind: broken.NoLeader, what: fmt.Sprintf("%s responds, but doesn't know that %s is the leader", node, leader), node: node}
 	}
 	return stuckMember{}
 }
@@ -161,7 +161,7 @@ func checkService(f *check.Findings) {
 		}
 		s := stuckMember{kind: broken.NoService, what: fmt.Sprintf("%s has caught up, but serves no reads (%s)", node, last.Unserved), node: node}
 		if last.Applied == 0 && last.Revision == 0 { // nothing shows how far it is
-			s.what = fmt.Sprintf("%s runs, but serves no reads (%s)", node, last.Unserved)
+			s.what = fmt.Sprintf("%s is running, but serves no reads (%s)", node, last.Unserved)
 		}
 		if s.all = 2*len(unserved) >= len(h.Meta.Nodes); s.all && indirect(&h.Meta) && (h.Meta.Front != "" || refusalOf(h, h.Meta.Nodes) == "") {
 			s.plea = excuse.ClientOrProxy
@@ -190,7 +190,7 @@ func fileStuck(f *check.Findings, s stuckMember, last statuses, at time.Duration
 	}
 	c := f.Fail(found, fmt.Sprintf("%s after all faults were healed, %s", certificate.Ago(at-h.Meta.Healed), s.what), nil).
 		Show(last.table(h, s.node)).During(h, h.Meta.Healed, at)
-	c.Show(check.LinesTable("the goroutines of "+string(s.node)+", whose log ends with their whole stacks", found.Log[:min(len(found.Log), verdict.TableRows)]))
+	c.Show(check.LinesTable("the goroutines of "+string(s.node)+", whose log ends with their full stack traces", found.Log[:min(len(found.Log), verdict.TableRows)]))
 }
 
 // table shows each member's last status, and marks some members.

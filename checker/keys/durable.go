@@ -281,7 +281,8 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 }
 
 func (d *durable) differ(name string, a, b *answer, finals []*history.Op) {
-	d.Fail(verdict.OfOps(broken.FinalMembersDiffer, a.reads[0].ID, b.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end %s answered %s to op %d and %s answered %s to op %d", name,
+	d.Fail(verdict.OfOps(broken.FinalMembersDiffer, a.reads[0].ID, b.reads[0].ID).About(name), fmt.Sprintf("key %s: at the end %s returned %s to op %d and %s returned %s to op %d",
+		name,
 		a.reads[0].Answerer(), a, a.reads[0].ID, b.reads[0].Answerer(), b, b.reads[0].ID), copied(finals))
 }
 

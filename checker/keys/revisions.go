@@ -75,8 +75,8 @@ func (f *revisions) Result(ctx context.Context, w *check.Window) verdict.Result 
 	if f.Failures == 0 {
 		f.replay(ctx)
 	}
-	return f.Done(f.judged, fmt.Sprintf("the revisions of %s agree with each other and with real time", verdict.Count(f.judged, "answer")),
-		"no answer carries a revision")
+	return f.Done(f.judged, fmt.Sprintf("the revisions of %s agree with each other and with real time", verdict.Count(f.judged, "response")),
+		"no response includes a revision")
 }
 
 // operation judges an answer that has a revision.
@@ -87,13 +87,14 @@ func (f *revisions) operation(op *history.Op) {
 	verdict.EachRead(&op.Result, func(kv *history.KV) {
 		switch {
 		case kv.Mod > rev && exact:
-			f.Fail(verdict.OfOps(broken.RevisionFromTheFuture, op.ID).About(kv.Key), fmt.Sprintf("op %d was answered at revision %d and saw %s changed at revision %d", op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
+			f.Fail(verdict.OfOps(broken.RevisionFromTheFuture, op.ID).About(kv.Key), fmt.Sprintf("op %d was served at revision %d and saw %s changed at revision %d",
+				op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
 		case kv.Create > kv.Mod && kv.Mod > 0:
 			f.Fail(verdict.OfOps(broken.CreatedLate, op.ID).About(kv.Key), fmt.Sprintf("op %d saw %s created at revision %d and last changed at revision %d", op.ID, kv.Key, kv.Create, kv.Mod), []history.Op{*op})
 		}
 	})
 	if i := slices.IndexFunc(op.Result.Responses, func(r history.Result) bool { return r.Header.Revision > rev }); i >= 0 {
-		why := fmt.Sprintf("op %d was answered at revision %d, but one of its reads names revision %d", op.ID, rev, op.Result.Responses[i].Header.Revision)
+		why := fmt.Sprintf("op %d was served at revision %d, but one of its reads names revision %d", op.ID, rev, op.Result.Responses[i].Header.Revision)
 		f.Fail(verdict.OfOps(broken.RevisionFromTheFuture, op.ID), why, []history.Op{*op})
 	}
 	wrote := op.Request.Kind != history.Get && rev > 0 && certificate.Wrote(&op.Request, &op.Result)
@@ -133,7 +134,7 @@ func (f *revisions) realTime(op *history.Op, wrote bool) {
 		found.Ops = append(found.Ops, first.ID)
 		ops, by = append(ops, *first), fmt.Sprintf("%s had returned at revision %d", first.Name(), before.rev)
 	}
-	why := fmt.Sprintf("%s was answered at revision %d, but %s %s before it was called", op.Name(), rev, by, certificate.Ago(op.Call-before.at))
+	why := fmt.Sprintf("%s was served at revision %d, but %s %s before it was called", op.Name(), rev, by, certificate.Ago(op.Call-before.at))
 	if c := f.Fail(found, why, ops); c != nil && op.Request.ReadOnly() {
 		c.Kind, c.Finding.Kind = broken.ReadWentBack, broken.ReadWentBack
 	}
@@ -225,7 +226,8 @@ func (f *revisions) change(x *check.Change) {
 	switch op.Request.Kind {
 	case history.Put, history.Append, history.CAS:
 		if x.Key != op.Request.Key {
-			f.Fail(verdict.OfOps(broken.TwoKeys, op.ID).About(x.Key), fmt.Sprintf("%s at key %s, but revision %d was op %d's, which wrote %s", f.c.Saw(x), x.Key, x.Rev, op.ID, op.Request.Key),
+			f.Fail(verdict.OfOps(broken.TwoKeys, op.ID).About(x.Key), fmt.Sprintf("%s at key %s, but revision %d belongs to op %d, which wrote key %s",
+				f.c.Saw(x), x.Key, x.Rev, op.ID, op.Request.Key),
 				append([]history.Op{*op}, f.c.Op(x)...))
 		}
 	}
@@ -240,7 +242,8 @@ func (f *revisions) lastChange(op *history.Op) {
 	for i := range op.Result.KVs {
 		kv := &op.Result.KVs[i]
 		if was := f.c.Last(kv.Key, op.Result.Header.Revision); was != nil && kv.Mod != 0 && was.Rev > kv.Mod {
-			f.Fail(verdict.OfOps(broken.KeyWentBack, op.ID).About(kv.Key), fmt.Sprintf("%s was answered at revision %d and found %s as of revision %d, yet %s", op.Name(), op.Result.Header.Revision, kv.Key, kv.Mod, f.c.Saw(was)),
+			f.Fail(verdict.OfOps(broken.KeyWentBack, op.ID).About(kv.Key), fmt.Sprintf("%s was served at revision %d and found %s as of revision %d, yet %s",
+				op.Name(), op.Result.Header.Revision, kv.Key, kv.Mod, f.c.Saw(was)),
 				append(f.c.Op(was), *op))
 		}
 	}
@@ -266,9 +269,9 @@ func (f *revisions) replay(ctx context.Context) {
 	}
 	switch {
 	case out.Certified():
-		f.Note("every answer is what the store held at its revision, from 1 to %d", out.Revision)
+		f.Note("every response matches the store's contents at its revision, from 1 to %d", out.Revision)
 	case out.Undecided != "" && f.judged > 0:
-		f.Note("answers were not compared with a replay: %s", out.Undecided)
+		f.Note("responses were not compared with a replay: %s", out.Undecided)
 	}
 }
 

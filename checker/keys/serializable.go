@@ -144,7 +144,7 @@ func (p *pastReads) read(op *history.Op, req *history.Request, res *history.Resu
 		}
 		if was := p.c.Last(key, rev); was != nil && was.KV != nil && p.c.CertainUntil(key, was.Rev) >= rev {
 			found := verdict.OfOps(broken.MissingKey, op.ID).About(key).Unless(p.c.Twofold(key, was.Rev), excuse.PutAndDeleted)
-			p.Fail(found, fmt.Sprintf("op %d read revision %d and was not shown %q, yet %s", op.ID, rev, key, p.c.Saw(was)), append(p.c.Op(was), *op))
+			p.Fail(found, fmt.Sprintf("op %d read revision %d and did not see %q, yet %s", op.ID, rev, key, p.c.Saw(was)), append(p.c.Op(was), *op))
 		}
 	}
 }
@@ -155,7 +155,8 @@ func (p *pastReads) shown(op *history.Op, kv *history.KV, keysOnly bool, rev int
 		return
 	}
 	if kv.Mod > rev {
-		p.Fail(verdict.OfOps(broken.FromTheFuture, op.ID).About(kv.Key), fmt.Sprintf("op %d read revision %d and was shown %q as changed at revision %d", op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
+		p.Fail(verdict.OfOps(broken.FromTheFuture, op.ID).About(kv.Key), fmt.Sprintf("op %d read revision %d and saw %q as changed at revision %d",
+			op.ID, rev, kv.Key, kv.Mod), []history.Op{*op})
 		return
 	}
 	was := p.c.Last(kv.Key, rev)
@@ -165,10 +166,11 @@ func (p *pastReads) shown(op *history.Op, kv *history.KV, keysOnly bool, rev int
 	saw := &check.Change{Key: kv.Key, Rev: kv.Mod, Sighting: check.Sighting{KV: kv, Full: kv.Version > 0, Hidden: keysOnly}}
 	switch {
 	case was.Rev > kv.Mod:
-		p.Fail(verdict.OfOps(broken.StaleForItsRevision, op.ID).About(kv.Key), fmt.Sprintf("op %d read revision %d and was shown %q as of revision %d, yet %s", op.ID, rev, kv.Key, kv.Mod, p.c.Saw(was)), append(p.c.Op(was), *op))
+		p.Fail(verdict.OfOps(broken.StaleForItsRevision, op.ID).About(kv.Key), fmt.Sprintf("op %d read revision %d and saw %q as of revision %d, yet %s",
+			op.ID, rev, kv.Key, kv.Mod, p.c.Saw(was)), append(p.c.Op(was), *op))
 	case !was.Agrees(saw.Sighting):
 		found := verdict.OfOps(broken.WrongValue, op.ID).About(kv.Key).Unless(p.c.Twofold(kv.Key, kv.Mod), excuse.PutAndDeleted)
-		p.Fail(found, fmt.Sprintf("op %d was shown %q as %s, yet %s", op.ID, kv.Key, saw, p.c.Saw(was)), append(p.c.Op(was), *op))
+		p.Fail(found, fmt.Sprintf("op %d saw %q as %s, yet %s", op.ID, kv.Key, saw, p.c.Saw(was)), append(p.c.Op(was), *op))
 	}
 }
 
@@ -189,7 +191,8 @@ func (p *pastReads) neverBack(op *history.Op) {
 	if was, is := last.Result.Header.Member, op.Result.Header.Member; was != is && was != 0 && is != 0 && p.History.Meta.Detour != "" {
 		return // a load balancer has chosen another member
 	}
-	why := fmt.Sprintf("op %d (client %d at %s) read revision %d, and op %d, its last on that member, had read revision %d", op.ID, op.Process, member,
+	why := fmt.Sprintf("op %d (client %d at %s) read revision %d, and op %d, that client's previous read on that member, had read revision %d",
+		op.ID, op.Process, member,
 		rev, last.ID, last.Result.Header.Revision)
 	p.Fail(verdict.OfOps(broken.WentBack, op.ID, last.ID), why, []history.Op{*last, *op})
 }

@@ -42,7 +42,7 @@ func Survival(_ context.Context, h *history.History, lim verdict.Limits) verdict
 
 func losses(node history.NodeID, s history.Survival) (all []string) {
 	if s.KeysLost+s.RevisionsLost > 0 {
-		all = append(all, fmt.Sprintf("%s lost or changed %d of %d keys and %d of %d revisions, first the store's revision %d",
+		all = append(all, fmt.Sprintf("%s lost or changed %d of %d keys and %d of %d revisions, starting at store revision %d",
 			node, s.KeysLost, s.Keys, s.RevisionsLost, s.Revisions, s.FirstLost))
 	}
 	if s.LeasesLost > 0 {

@@ -21,7 +21,7 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 		}
 		found := verdict.OfMember(broken.Leak, g.Node, h.Meta.FinalEnd).Since(h.Meta.LoadStart)
 		found.Variant, found.Log = describe(g), g.Stack
-		why := fmt.Sprintf("%s still had %d %s long after its last client had gone, and at most %d are expected; they added up during the load: %s",
+		why := fmt.Sprintf("%s still had %d %s long after its last client had gone, and at most %d are expected; they accumulated during the load: %s",
 			g.Node, g.Counts[len(g.Counts)-1], found.Variant, g.Calm, strings.ReplaceAll(strings.Trim(fmt.Sprint(g.Counts), "[]"), " ", ", "))
 		if c := f.Fail(found, why, nil); len(g.Stack) > 0 {
 			c.Show(check.LinesTable("the stack of one of them", g.Stack))

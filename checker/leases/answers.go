@@ -83,7 +83,7 @@ func (t *tenancy) judgeRevoked(op *history.Op, l *lease) {
 // judgeRemaining judges the times in the answer to TimeToLive. The remaining one is rounded down to seconds.
 func (t *tenancy) judgeRemaining(ctx context.Context, op *history.Op, l *lease) {
 	if granted := l.grant.Result.TTL; op.Result.Granted != 0 && granted > 0 && granted != op.Result.Granted {
-		why := fmt.Sprintf("lease %x was granted with %d s, and op %d was answered %d s", uint64(op.Request.Lease), granted, op.ID, op.Result.Granted)
+		why := fmt.Sprintf("lease %x was granted with a TTL of %d s, but op %d returned %d s", uint64(op.Request.Lease), granted, op.ID, op.Result.Granted)
 		t.Fail(verdict.OfOps(broken.GrantedChanged, op.ID, l.grant.ID), why, []history.Op{*l.grant, *op})
 		return
 	}
@@ -106,7 +106,7 @@ func (t *tenancy) judgeList(ctx context.Context, op *history.Op) {
 		id, err := strconv.ParseUint(text, 16, 64)
 		listed[int64(id)] = err == nil
 		if l := t.leases[int64(id)]; l != nil && !l.again() && l.ended != nil && l.ended.Answerer() == op.Answerer() && l.ended.Return < op.Call {
-			why := fmt.Sprintf("op %d was shown lease %x, whose revocation the same member had acknowledged at %s", op.ID, uint64(id), t.History.When(l.ended.Return))
+			why := fmt.Sprintf("op %d saw lease %x, whose revocation the same member had acknowledged at %s", op.ID, uint64(id), t.History.When(l.ended.Return))
 			t.Fail(verdict.OfOps(broken.ListedAfterRevoke, op.ID, l.ended.ID), why, []history.Op{*l.ended, *op})
 		}
 	}

@@ -68,7 +68,8 @@ func (d *discovery) afterLeaving(ops []*history.Op) {
 				kv := &res.KVs[j]
 				gone := d.left[kv.Key]
 				if gone != nil && !r.Serializable && r.Revision == 0 && gone.Return < op.Call && kv.Mod > 0 && kv.Mod < gone.Result.Header.Revision {
-					d.Fail(verdict.OfOps(broken.ListedAfterLeaving, op.ID), fmt.Sprintf("op %d was shown %s of revision %d, which left at revision %d", op.ID, kv.Key, kv.Mod, gone.Result.Header.Revision), []history.Op{*gone, *op})
+					d.Fail(verdict.OfOps(broken.ListedAfterLeaving, op.ID), fmt.Sprintf("op %d saw %s of revision %d, which left at revision %d",
+						op.ID, kv.Key, kv.Mod, gone.Result.Header.Revision), []history.Op{*gone, *op})
 				}
 			}
 		})

@@ -82,7 +82,7 @@ func (t *tenancy) judgeLate(op *history.Op, kv *history.KV) {
 		return
 	}
 	l.late = true
-	why := fmt.Sprintf("op %d was shown %s %s after its lease %x should have expired, with no keep-alive, fault, or election in that time",
+	why := fmt.Sprintf("op %d still saw %s %s after its lease %x should have expired, with no keep-alive, fault, or election in that time",
 		op.ID, kv.Key, certificate.Ago(op.Call-due), uint64(kv.Lease))
 	found := verdict.OfOps(broken.NeverExpired, op.ID, l.grant.ID).About(kv.Key).
 		Unless(t.changedClock(l.grant, op.Return) != nil, excuse.LeaderClock).Unless(t.changedDate(l.grant.Call, op.Return), excuse.LeaseByDate)

@@ -268,7 +268,7 @@ func (l *lease) over() time.Duration {
 func (t *tenancy) conclude() {
 	t.explainClocks()
 	if t.lateKey != "" {
-		t.Note("the key that outlived its lease the longest, as far as was seen: %s, by %s", t.lateKey, certificate.Ago(t.latest))
+		t.Note("the key that was seen to outlive its lease the longest: %s, by %s", t.lateKey, certificate.Ago(t.latest))
 	}
 }
 
@@ -328,7 +328,8 @@ func (t *tenancy) afterEnds() {
 				if end := t.over(kv.Lease, kv.Key, op.Call); end == nil {
 					t.judgeLate(op, kv)
 				} else {
-					t.Fail(verdict.OfOps(broken.AliveAfterRevoke, op.ID), fmt.Sprintf("op %d was shown %s under lease %x, whose revocation was acknowledged at %s", op.ID, kv.Key, uint64(kv.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
+					t.Fail(verdict.OfOps(broken.AliveAfterRevoke, op.ID), fmt.Sprintf("op %d saw %s under lease %x, whose revocation was acknowledged at %s",
+						op.ID, kv.Key, uint64(kv.Lease), t.History.When(end.Return)), []history.Op{*end, *op})
 				}
 			}
 		})

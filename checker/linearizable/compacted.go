@@ -112,11 +112,11 @@ func (c *compacting) early(op *history.Op) string {
 	need, what := refusedBelow(&op.Request), ""
 	switch {
 	case op.Request.Kind == history.Compact:
-		what = fmt.Sprintf("compacts up to revision %d, was refused as compacted already", need)
+		what = fmt.Sprintf("compacts up to revision %d, was rejected as already compacted", need)
 	case need == 1:
 		return "" // it asked for no past revision
 	default:
-		what = fmt.Sprintf("reads revision %d, was refused as compacted", need-1)
+		what = fmt.Sprintf("reads revision %d, was rejected as compacted", need-1)
 	}
 	reached := c.furthest(op.Return)
 	why := "but no compaction had been requested"
@@ -138,9 +138,10 @@ func (c *compacting) late(op *history.Op, oldest int64) {
 	rev, by := c.ended[at-1].rev, c.ended[at-1].by
 	what := fmt.Sprintf("had compacted up to revision %d", rev)
 	if by.Result.Outcome != history.OK {
-		what = fmt.Sprintf("had been refused, which shows a compaction up to revision %d at least", rev)
+		what = fmt.Sprintf("had been rejected, which implies a compaction up to revision %d at least", rev)
 	}
-	c.find(fmt.Sprintf("%s was answered from revision %d, but %s %s, %s before it was called", op.Name(), oldest, by.Name(), what, certificate.Ago(op.Call-by.Return)), op, by)
+	c.find(fmt.Sprintf("%s was served from revision %d, but %s %s, %s before it was called",
+		op.Name(), oldest, by.Name(), what, certificate.Ago(op.Call-by.Return)), op, by)
 }
 
 // find files a violation. The first operation has the wrong answer.
@@ -193,11 +194,12 @@ func (c *compacting) end(ctx context.Context, s *history.Stream, lim verdict.Lim
 func (c *compacting) note() string {
 	switch {
 	case c.left > 0:
-		return fmt.Sprintf("%s refused as compacted were not compared", verdict.Count(c.left, "request"))
+		return fmt.Sprintf("%s rejected as compacted were not checked", verdict.Count(c.left, "request"))
 	case c.refused == 0 || len(c.found) > 0 || len(c.excused.Excused) > 0:
 		return ""
 	}
-	return fmt.Sprintf("%s refused as compacted, and %s of the past answered, each as the compactions allow", verdict.Count(c.refused, "request"), verdict.Count(c.answered, "read"))
+	return fmt.Sprintf("%s rejected as compacted, and %s of past revisions served, all consistent with the compactions",
+		verdict.Count(c.refused, "request"), verdict.Count(c.answered, "read"))
 }
 
 // compactions adds what is wrong with the refusals because of compaction.

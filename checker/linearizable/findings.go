@@ -33,7 +33,7 @@ func (l *linear) findings(ctx context.Context) {
 			}
 		}
 	}
-	l.notes = append(l.notes, fmt.Sprintf("the revisions contradict %s, the first: %s", verdict.Count(l.whole.Total, "answer"), l.whole.Findings[0]))
+	l.notes = append(l.notes, fmt.Sprintf("the revisions contradict %s, the first: %s", verdict.Count(l.whole.Total, "response"), l.whole.Findings[0]))
 }
 
 // triedKeys is how many keys of a finding are judged by their values.
@@ -80,7 +80,7 @@ func (l *linear) confirm(ctx context.Context, s suspect) *verdict.Counterexample
 		return nil
 	}
 	if !l.verifier.Confirms(s.Finding) {
-		l.bugs = append(l.bugs, "a finding does not hold: "+s.String())
+		l.bugs = append(l.bugs, "a finding failed verification: "+s.String())
 		return nil
 	}
 	c := &verdict.Counterexample{Name: "store", Kind: string(s.Kind), Finding: FindingOf(string(s.Kind), *s.Finding), Why: s.String(), Ops: verdict.InOrder(s.Ops()), Of: l.ops}
@@ -90,7 +90,7 @@ func (l *linear) confirm(ctx context.Context, s suspect) *verdict.Counterexample
 	if len(s.Keys) > 0 {
 		c.Why = keysWord(s.Keys) + ": " + c.Why
 	}
-	c.Notes, c.Context = []string{"confirmed by carrying the order out again"}, verdict.Around(l.h, c.Ops)
+	c.Notes, c.Context = []string{"confirmed by replaying the operations in order"}, verdict.Around(l.h, c.Ops)
 	return c
 }
 

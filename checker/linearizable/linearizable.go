@@ -134,12 +134,12 @@ func (l *linear) certify() {
 		return
 	}
 	if err := l.verifier.Err(); err != nil {
-		l.bugs = append(l.bugs, "the certificate does not hold: "+err.Error())
+		l.bugs = append(l.bugs, "the certificate failed verification: "+err.Error())
 		return
 	}
 	note := fmt.Sprintf("certificate: revision 1 to %d", l.whole.Revision)
 	if n := l.whole.Unknown; n > 0 {
-		note += fmt.Sprintf("; of %s of unknown outcome, %d happened", verdict.Count(n, "write"), l.whole.Attributed)
+		note += fmt.Sprintf("; of %s of unknown outcome, %d took effect", verdict.Count(n, "write"), l.whole.Attributed)
 	}
 	if n := l.whole.Foreign; n > 0 {
 		note += fmt.Sprintf("; %s made by the store itself (expired leases, lock keys) or by other clients", verdict.Count(n, "revision"))
@@ -176,24 +176,25 @@ func (l *linear) result() verdict.Result {
 	}
 	res.Details = append(res.Details, l.undecided...)
 	if l.inOrder > 0 {
-		res.Details = append(res.Details, fmt.Sprintf("%s of keys found in order by search", verdict.Count(l.inOrder, "group")))
+		res.Details = append(res.Details, fmt.Sprintf("%s of keys found linearizable by search", verdict.Count(l.inOrder, "group")))
 	}
 	what := fmt.Sprintf("%s on %s", verdict.Count(l.ops, "operation"), verdict.Count(l.rules.Keys(), "key"))
 	switch {
 	case len(l.bugs) > 0:
-		res.Verdict, res.Bug, res.Why = verdict.Unknown, l.bugs[0], "evidence did not hold when it was checked again"
+		res.Verdict, res.Bug, res.Why = verdict.Unknown, l.bugs[0], "the checker's own result failed verification"
 	case len(l.refuted) > 0:
 		res.Verdict, res.Why = verdict.Fail, verdict.FirstOf(l.refuted[0].Why, len(l.refuted))
 	case l.certified:
-		res.Why = what + ": the revisions give one order, which explains every answer and was checked again"
+		res.Why = what + ": the revisions define a linearization, which was verified against every response"
 	case len(l.undecided) > 0:
-		res.Verdict, res.Why = verdict.Unknown, fmt.Sprintf("undecided: by revisions, because %s; by values, %s", l.uncertified(), verdict.FirstOf(l.undecided[0], len(l.undecided)))
+		res.Verdict, res.Why = verdict.Unknown, fmt.Sprintf("undecided: revisions are inconclusive because %s; in the search by value, %s",
+			l.uncertified(), verdict.FirstOf(l.undecided[0], len(l.undecided)))
 		// A server that speaks etcd's API may have other users, and the history shows only the keys of the run.
 		if res.OtherWriters = l.whole.Gap && l.whole.Total == 0 && l.h.Meta.Features > 0; res.OtherWriters {
 			res.Why = "other clients probably write to this store; " + res.Why
 		}
 	default:
-		res.Why = what + ": one order explains every value"
+		res.Why = what + ": a linearization explains every value"
 	}
 	return res
 }
@@ -201,7 +202,7 @@ func (l *linear) result() verdict.Result {
 // uncertified is why there is no certificate.
 func (l *linear) uncertified() string {
 	if n := l.whole.Total; n > 0 {
-		return "the revisions contradict " + verdict.Count(n, "answer")
+		return "the revisions contradict " + verdict.Count(n, "response")
 	}
 	return l.whole.Undecided
 }
@@ -213,5 +214,5 @@ func ShareOfTime(ctx context.Context, n int) (context.Context, context.CancelFun
 		return context.WithCancel(ctx)
 	}
 	part := 2 * time.Until(deadline) / time.Duration(n+1)
-	return context.WithTimeoutCause(ctx, part, fmt.Errorf("its share of %s, %v, was over", verdict.TimeLimit, part.Round(time.Millisecond)))
+	return context.WithTimeoutCause(ctx, part, fmt.Errorf("its share of %s, %v, ran out", verdict.TimeLimit, part.Round(time.Millisecond)))
 }

@@ -175,13 +175,13 @@ const shownOps = 2000
 func stuckAt(ctx context.Context, h *history.History, few *component.Part) (why string, accused []int) {
 	differs := component.Explain(ctx, few)
 	if differs == "" {
-		return fmt.Sprintf("no order of these %s explains their answers", verdict.Count(len(few.Ops), "operation")), nil
+		return fmt.Sprintf("no ordering of these %s explains their responses", verdict.Count(len(few.Ops), "operation")), nil
 	}
 	due := &h.Ops[few.Due]
 	if due.Request.Kind == history.Append { // which was searched for as a compare-and-swap
-		return fmt.Sprintf("no order explains what %s appended to", due.Name()), []int{due.ID}
+		return fmt.Sprintf("no ordering of the operations explains the value that %s appended to", due.Name()), []int{due.ID}
 	}
-	return fmt.Sprintf("no order explains the answer to %s: %s", due.Name(), inStore.ReplaceAllString(differs, "")), []int{due.ID}
+	return fmt.Sprintf("no ordering of the operations explains the response to %s: %s", due.Name(), inStore.ReplaceAllString(differs, "")), []int{due.ID}
 }
 
 // pictureTime bounds the drawing of one counterexample.

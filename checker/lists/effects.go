@@ -77,7 +77,7 @@ func (l *lists) judgeEffects(now time.Duration) {
 func (l *lists) fileChange(c listable.Change, first, second *history.Op, refused, between []*history.Op) {
 	kind, reason := broken.UnnamedChange, "no request in between names it"
 	if len(refused) > 0 {
-		kind, reason, between = broken.RefusedChange, fmt.Sprintf("op %d was refused with %q", refused[0].ID, refused[0].Result.Error), refused
+		kind, reason, between = broken.RefusedChange, fmt.Sprintf("op %d was rejected with %q", refused[0].ID, refused[0].Result.Error), refused
 	}
 	ops, found := []history.Op{*first, *second}, verdict.OfOps(kind, second.ID, first.ID)
 	for _, call := range between[max(0, len(between)-verdict.TableRows):] {

@@ -67,7 +67,7 @@ func (l *lists) Result(context.Context, *check.Window) verdict.Result {
 	if l.effects.compared > 0 {
 		passed = append(passed, verdict.Count(l.effects.compared, "comparison")+" of the whole state found only changes that requests had asked for")
 	}
-	return l.Done(l.count+l.backups+l.effects.compared, strings.Join(passed, "; "), "no list of members or alarms was asked for")
+	return l.Done(l.count+l.backups+l.effects.compared, strings.Join(passed, "; "), "no member list or alarm list was requested")
 }
 
 // judgeChanges reports the wrong answers that faults got to their changes of the members.
@@ -75,7 +75,7 @@ func (l *lists) judgeChanges() {
 	for _, f := range l.History.Faults {
 		if f.Failed(history.GotWrongChange) && f.Does(history.Removes) {
 			found := verdict.OfMember(broken.WrongChange, "", f.End).Since(f.Start)
-			l.Fail(found, f.WrongAnswer(), nil).Show(check.LinesTable("the last answer", strings.Split(f.Error, "\n")))
+			l.Fail(found, f.WrongAnswer(), nil).Show(check.LinesTable("the last response", strings.Split(f.Error, "\n")))
 		}
 	}
 }
@@ -91,14 +91,14 @@ func (l *lists) judgeMembers(op *history.Op) {
 	before := l.members
 	l.members = op
 	if own := op.Result.Header.Member; own != 0 && !changed && !slices.Contains(op.Result.Keys, history.IDs([]uint64{own})[0]) {
-		l.Fail(verdict.OfOps(broken.WrongMembers, op.ID), fmt.Sprintf("op %d got a list of members without the member that answered", op.ID), []history.Op{*op})
+		l.Fail(verdict.OfOps(broken.WrongMembers, op.ID), fmt.Sprintf("op %d got a member list that omits the responding member", op.ID), []history.Op{*op})
 		return
 	}
 	if before == nil || slices.Equal(before.Result.Keys, op.Result.Keys) ||
 		l.during(before.Call, max(before.Return, op.Return), history.Removes, history.Replaces, history.ResetsTerms) {
 		return
 	}
-	why := fmt.Sprintf("op %d was shown the members %s, and op %d had been shown %s, although no fault changed them",
+	why := fmt.Sprintf("op %d saw the members %s, and op %d had seen %s, although no fault changed them",
 		op.ID, strings.Join(op.Result.Keys, " "), before.ID, strings.Join(before.Result.Keys, " "))
 	l.Fail(verdict.OfOps(broken.WrongMembers, op.ID, before.ID).Unless(changed, excuse.LocalMembers), why, []history.Op{*before, *op})
 }
@@ -111,7 +111,7 @@ func (l *lists) judgeAlarms(op *history.Op) {
 	}
 	for _, f := range l.History.Faults {
 		if f.Does(history.Fills) && f.TookEffect && f.Error == "" && 0 < f.Active && f.Active < op.Call && op.Return < f.Heal && !l.overlapped(&f) {
-			why := fmt.Sprintf("op %d was shown no alarm, although the members had raised one at %s", op.ID, l.History.When(f.Active))
+			why := fmt.Sprintf("op %d saw no alarm, although the members had raised one at %s", op.ID, l.History.When(f.Active))
 			l.Fail(verdict.OfOps(broken.AlarmMissing, op.ID), why, []history.Op{*op})
 		}
 	}
@@ -131,7 +131,7 @@ func (l *lists) judgeWrite(op *history.Op) {
 		return
 	}
 	if l.alarm = nil; !l.cleared(alarm, op) {
-		why := fmt.Sprintf("op %d was shown the alarm %s, but op %d could write afterwards", alarm.ID, history.NoSpace, op.ID)
+		why := fmt.Sprintf("op %d saw the alarm %s, but op %d could write afterwards", alarm.ID, history.NoSpace, op.ID)
 		l.Fail(verdict.OfOps(broken.AlarmWithoutEffect, alarm.ID, op.ID), why, []history.Op{*alarm, *op})
 	}
 }
@@ -147,7 +147,7 @@ func (l *lists) judgeRefusal(op *history.Op) {
 		}
 	}
 	found := verdict.OfOps(broken.RefusedCleanup, op.ID).Unless(op.Request.Kind == history.Txn, excuse.FullTransactions)
-	l.Fail(found, fmt.Sprintf("op %d was refused for lack of space, although it only reads or removes data", op.ID), []history.Op{*op})
+	l.Fail(found, fmt.Sprintf("op %d was rejected for lack of space, although it only reads or removes data", op.ID), []history.Op{*op})
 }
 
 // judgeHealth checks that a member which has listed the alarm doesn't call itself healthy. Other members may not know of the alarm yet, and
@@ -158,7 +158,7 @@ func (l *lists) judgeHealth(op *history.Op) {
 		return
 	}
 	if slices.Contains(op.Result.Keys, history.Healthy) && !l.cleared(alarm, op) {
-		why := fmt.Sprintf("op %d was shown the alarm %s, but op %d was then told that the member is healthy", alarm.ID, history.NoSpace, op.ID)
+		why := fmt.Sprintf("op %d saw the alarm %s, but op %d was then told that the member is healthy", alarm.ID, history.NoSpace, op.ID)
 		l.Fail(verdict.OfOps(broken.HealthyDespiteAlarm, alarm.ID, op.ID), why, []history.Op{*alarm, *op})
 	}
 }

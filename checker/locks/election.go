@@ -171,11 +171,11 @@ func (e *election) campaigned(w *check.Window, op *history.Op) {
 // revision was that key the oldest.
 func (e *election) neverOldest(op *history.Op, mine, older life) {
 	if e.stillThere(older, op.Return) { // with the known bug, the winner at least waits for the older keys
-		e.Fail(verdict.OfOps(broken.WonTooEarly, op.ID), fmt.Sprintf("op %d won with %s, while an older candidate was there: %s", op.ID, mine, older), e.x.with(older, op))
+		e.Fail(verdict.OfOps(broken.WonTooEarly, op.ID), fmt.Sprintf("op %d won with %s, while an older candidate existed: %s", op.ID, mine, older), e.x.with(older, op))
 		return
 	}
 	found := verdict.OfOps(broken.WonWithoutKey, op.ID).Unless(clockShifted(e.History, op), excuse.ClockEndedSession)
-	why := fmt.Sprintf("op %d was answered that it leads %s, but its key had been deleted at revision %d, while it waited behind %s; the next candidate may lead at the same time",
+	why := fmt.Sprintf("op %d was told that it leads %s, but its key had been deleted at revision %d, while it waited behind %s; the next candidate may lead at the same time",
 		op.ID, op.Request.Key, mine.deleted, older)
 	e.Fail(found, why, e.x.with(older, op), afterCampaign)
 }
@@ -206,11 +206,13 @@ func (e *election) proclaimed(op *history.Op) {
 	}
 	mine := life{key: key.Key, created: key.Rev}
 	if l, there := e.x.at(key.Key, rev-1); !there && l.created == key.Rev {
-		e.Fail(verdict.OfOps(broken.ProclaimedWithoutKey, op.ID), fmt.Sprintf("op %d proclaimed at revision %d by a key that was gone: %s", op.ID, rev, l), []history.Op{*op})
+		e.Fail(verdict.OfOps(broken.ProclaimedWithoutKey, op.ID), fmt.Sprintf("op %d proclaimed at revision %d with a key that no longer existed: %s",
+			op.ID, rev, l), []history.Op{*op})
 		return
 	}
 	if other, ok := e.x.olderContender(contest(key.Key), mine, rev); ok && key.Rev > 0 {
-		e.Fail(verdict.OfOps(broken.TwoLeaders, op.ID), fmt.Sprintf("op %d proclaimed %q at revision %d as %s, while an older candidate was there: %s", op.ID, op.Request.Value, rev, mine, other), e.x.with(other, op))
+		e.Fail(verdict.OfOps(broken.TwoLeaders, op.ID), fmt.Sprintf("op %d proclaimed %q at revision %d as %s, while an older candidate existed: %s",
+			op.ID, op.Request.Value, rev, mine, other), e.x.with(other, op))
 	}
 }
 
@@ -238,23 +240,25 @@ func (e *election) observed(op *history.Op) {
 	}
 	if len(op.Result.KVs) == 0 {
 		if l, ok := e.x.olderContender(name, life{created: rev + 1}, rev); ok {
-			e.Fail(verdict.OfOps(broken.LeaderNotShown, op.ID), fmt.Sprintf("op %d was answered at revision %d that %s has no leader, but there was %s", op.ID, rev, op.Request.Key, l), []history.Op{*op})
+			e.Fail(verdict.OfOps(broken.LeaderNotShown, op.ID), fmt.Sprintf("op %d was told at revision %d that %s has no leader, but there was %s",
+				op.ID, rev, op.Request.Key, l), []history.Op{*op})
 		}
 		return
 	}
 	kv := &op.Result.KVs[0]
 	if !strings.HasPrefix(kv.Key, op.Request.Key) {
-		e.Fail(verdict.OfOps(broken.WrongElection, op.ID), fmt.Sprintf("op %d asked who leads %s and was shown %s",
+		e.Fail(verdict.OfOps(broken.WrongElection, op.ID), fmt.Sprintf("op %d asked who leads %s and saw %s",
 			op.ID, op.Request.Key, kv.Key), []history.Op{*op})
 		return
 	}
 	shown := life{key: kv.Key, created: kv.Create}
 	if l, there := e.x.at(kv.Key, rev); !there && l.created == kv.Create {
-		e.Fail(verdict.OfOps(broken.LeaderGone, op.ID), fmt.Sprintf("op %d was shown at revision %d a leader that was gone: %s",
+		e.Fail(verdict.OfOps(broken.LeaderGone, op.ID), fmt.Sprintf("op %d saw at revision %d a leader whose key no longer existed: %s",
 			op.ID, rev, l), []history.Op{*op})
 		return
 	}
 	if other, ok := e.x.olderContender(name, shown, rev); ok {
-		e.Fail(verdict.OfOps(broken.WrongLeader, op.ID), fmt.Sprintf("op %d was shown %s as the leader at revision %d, while an older candidate was there: %s", op.ID, shown, rev, other), []history.Op{*op})
+		e.Fail(verdict.OfOps(broken.WrongLeader, op.ID), fmt.Sprintf("op %d saw %s as the leader at revision %d, while an older candidate existed: %s",
+			op.ID, shown, rev, other), []history.Op{*op})
 	}
 }

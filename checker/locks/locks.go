@@ -76,8 +76,10 @@ func grant(f *check.Findings, x *contests, op *history.Op) {
 	mine, there := x.at(op.Result.Key, rev)
 	switch other, found := x.olderContender(name, mine, rev); {
 	case there && found:
-		f.Fail(verdict.OfOps(broken.TwoHolders, op.ID), fmt.Sprintf("op %d: %s was granted at revision %d to %s, while an older contender was there: %s", op.ID, op.Request.Key, rev, mine, other), x.with(other, op))
+		f.Fail(verdict.OfOps(broken.TwoHolders, op.ID), fmt.Sprintf("op %d: %s was granted at revision %d to %s, while an older contender existed: %s",
+			op.ID, op.Request.Key, rev, mine, other), x.with(other, op))
 	case !there && mine.deleted > 0 && x.c.WatchedUntil(mine.deleted) >= rev:
-		f.Fail(verdict.OfOps(broken.GrantedWithoutKey, op.ID), fmt.Sprintf("op %d: %s was granted at revision %d to a key that was gone: %s", op.ID, op.Request.Key, rev, mine), []history.Op{*op})
+		f.Fail(verdict.OfOps(broken.GrantedWithoutKey, op.ID), fmt.Sprintf("op %d: %s was granted at revision %d to a key that no longer existed: %s",
+			op.ID, op.Request.Key, rev, mine), []history.Op{*op})
 	}
 }

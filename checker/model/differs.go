@@ -102,7 +102,7 @@ func ReadDiffers(req *history.Request, got, want *history.Result) string {
 			return ""
 		}
 		if got.More != want.More {
-			return fmt.Sprintf("it said more=%v of %d keys", got.More, want.Count)
+			return fmt.Sprintf("it returned more=%v for %d keys", got.More, want.Count)
 		}
 	}
 	if o := req.Option(); o.Sort != "" {
@@ -126,7 +126,7 @@ func sortedDiffer(req *history.Request, got, want []history.KV) string {
 		at := slices.IndexFunc(left, func(kv history.KV) bool { return kv.Key == got[i].Key })
 		switch {
 		case at < 0:
-			return fmt.Sprintf("%s was there as %s, and should not have been", got[i].Key, text(&got[i]))
+			return fmt.Sprintf("%s was returned as %s, and should have been absent", got[i].Key, text(&got[i]))
 		case !same(&got[i], &left[at], req.KeysOnly):
 			return fmt.Sprintf("%s was %s, and should have been %s", got[i].Key, text(&got[i]), text(&left[at]))
 		case order(left[at], want[i]) != 0:
@@ -153,7 +153,7 @@ func kvsDiffer(got, want []history.KV, keysOnly bool) string {
 		case i >= len(got):
 			return fmt.Sprintf("%s was missing, and should have been %s", want[i].Key, text(&want[i]))
 		case i >= len(want) || got[i].Key < want[i].Key:
-			return fmt.Sprintf("%s was there as %s, and should not have been", got[i].Key, text(&got[i]))
+			return fmt.Sprintf("%s was returned as %s, and should have been absent", got[i].Key, text(&got[i]))
 		case got[i].Key > want[i].Key:
 			return fmt.Sprintf("%s was missing, and should have been %s", want[i].Key, text(&want[i]))
 		}

@@ -97,7 +97,8 @@ func (b *bank) read(op *history.Op) {
 	}
 	if len(shown) == 0 {
 		if all && b.right != nil && b.right.Return < op.Call && !op.Request.Serializable {
-			b.Fail(verdict.OfOps(broken.AccountsVanished, op.ID, b.right.ID), fmt.Sprintf("op %d was shown no account, although op %d had been shown all of them before", op.ID, b.right.ID), b.beside(op))
+			b.Fail(verdict.OfOps(broken.AccountsVanished, op.ID, b.right.ID), fmt.Sprintf("op %d saw no account, although op %d had seen all of them before",
+				op.ID, b.right.ID), b.beside(op))
 		}
 		return
 	}
@@ -105,14 +106,16 @@ func (b *bank) read(op *history.Op) {
 	total, wrong := sum(b.Findings, op, shown)
 	switch {
 	case wrong != "":
-		b.Fail(verdict.OfOps(broken.NoNumber, op.ID), fmt.Sprintf("op %d was shown %q as the balance of %s", op.ID, shown[wrong], wrong), []history.Op{*op})
+		b.Fail(verdict.OfOps(broken.NoNumber, op.ID), fmt.Sprintf("op %d saw %q as the balance of %s", op.ID, shown[wrong], wrong), []history.Op{*op})
 		return
 	case !all:
 		return
 	case missing != "":
-		b.Fail(verdict.OfOps(broken.AccountMissing, op.ID), fmt.Sprintf("op %d was shown %d accounts and not %s, which was created together with them", op.ID, len(shown), missing), b.beside(op))
+		b.Fail(verdict.OfOps(broken.AccountMissing, op.ID), fmt.Sprintf("op %d saw %d accounts and not %s, which was created together with them",
+			op.ID, len(shown), missing), b.beside(op))
 	case total != b.total:
-		b.Fail(verdict.OfOps(broken.WrongTotal, op.ID), fmt.Sprintf("op %d was shown balances that add up to %d; the accounts were created with %d", op.ID, total, b.total), b.beside(op))
+		b.Fail(verdict.OfOps(broken.WrongTotal, op.ID), fmt.Sprintf("op %d saw balances that add up to %d; the accounts were created with %d",
+			op.ID, total, b.total), b.beside(op))
 	default:
 		b.right = op
 	}
@@ -135,7 +138,7 @@ func sum(f *check.Findings, op *history.Op, shown map[string]string) (total int6
 			return 0, account
 		}
 		if balance < 0 {
-			f.Fail(verdict.OfOps(broken.BelowZero, op.ID), fmt.Sprintf("op %d was shown a balance of %d for %s", op.ID, balance, account), []history.Op{*op})
+			f.Fail(verdict.OfOps(broken.BelowZero, op.ID), fmt.Sprintf("op %d saw a balance of %d for %s", op.ID, balance, account), []history.Op{*op})
 		}
 		total += balance
 	}
@@ -159,13 +162,14 @@ func judgeAccounts(_ context.Context, f *check.Findings, name string, ops []*his
 		switch {
 		case wrong != "":
 			if !doubted {
-				f.Doubt("unreadable-value", "op %d shows %q as the balance of %s, which is not a whole number", op.ID, shown[wrong], wrong)
+				f.Doubt("unreadable-value", "op %d saw %q as the balance of %s, which is not a whole number", op.ID, shown[wrong], wrong)
 			}
 			doubted = true
 		case first == nil:
 			first, expected = op, total
 		case total != expected:
-			f.Fail(verdict.OfOps(broken.WrongTotal, op.ID, first.ID), fmt.Sprintf("op %d shows balances that add up to %d; op %d showed %d", op.ID, total, first.ID, expected), []history.Op{*first, *op})
+			f.Fail(verdict.OfOps(broken.WrongTotal, op.ID, first.ID), fmt.Sprintf("op %d saw balances that add up to %d; op %d saw %d",
+				op.ID, total, first.ID, expected), []history.Op{*first, *op})
 		}
 	}
 	if first == nil && !doubted {

@@ -83,7 +83,7 @@ func counterEvents(f *check.Findings, name string, ops []*history.Op) (events []
 		}
 		var err error
 		if c.amount, err = strconv.ParseInt(amount, 10, 64); err != nil {
-			f.Doubt("unreadable-value", "%s: op %d is about %q, which is not a whole number", name, op.ID, amount)
+			f.Doubt("unreadable-value", "%s: op %d has the value %q, which is not an integer", name, op.ID, amount)
 			return nil, false
 		}
 		calls = append(calls, counterEvent{op.Call, false, c})

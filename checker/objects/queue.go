@@ -54,7 +54,8 @@ func judgeQueue(_ context.Context, f *check.Findings, name string, ops []*histor
 		lost = append(lost, values[value].judge(f, name, value, drained)...)
 	}
 	if len(lost) > untold {
-		f.Fail(verdict.OfOps(broken.Lost, drained.ID, lost[0].ID), fmt.Sprintf("%s of %s never came out, and op %d drained it; the first was put in by op %d", verdict.Count(len(lost), "value"), name, drained.ID, lost[0].ID),
+		f.Fail(verdict.OfOps(broken.Lost, drained.ID, lost[0].ID), fmt.Sprintf("%s of %s never got dequeued, although op %d drained the queue; the first was enqueued by op %d",
+			verdict.Count(len(lost), "value"), name, drained.ID, lost[0].ID),
 			[]history.Op{*lost[0], *drained})
 	}
 }
@@ -66,14 +67,16 @@ func (q *queued) judge(f *check.Findings, name, value string, drained *history.O
 	for n, out := range q.out {
 		switch {
 		case len(q.in) == 0:
-			f.Fail(verdict.OfOps(broken.Unexpected, out.ID), fmt.Sprintf("op %d took %s from %s, which was never put in",
+			f.Fail(verdict.OfOps(broken.Unexpected, out.ID), fmt.Sprintf("op %d dequeued %s from %s, but it was never enqueued",
 				out.ID, value, name), []history.Op{*out})
 			return nil
 		case n >= len(q.in):
-			f.Fail(verdict.OfOps(broken.Duplicated, out.ID), fmt.Sprintf("op %d took %s from %s, which had come out before", out.ID, value, name), []history.Op{*q.out[n-1], *out})
+			f.Fail(verdict.OfOps(broken.Duplicated, out.ID), fmt.Sprintf("op %d dequeued %s from %s, but it had already been dequeued",
+				out.ID, value, name), []history.Op{*q.out[n-1], *out})
 			return nil
 		case q.in[n].Call > out.Return: // operations come in the order of their calls
-			f.Fail(verdict.OfOps(broken.Early, out.ID, q.in[n].ID), fmt.Sprintf("op %d took %s from %s before op %d put it in", out.ID, value, name, q.in[n].ID), []history.Op{*q.in[n], *out})
+			f.Fail(verdict.OfOps(broken.Early, out.ID, q.in[n].ID), fmt.Sprintf("op %d dequeued %s from %s before op %d enqueued it",
+				out.ID, value, name, q.in[n].ID), []history.Op{*q.in[n], *out})
 			return nil
 		}
 	}
@@ -109,7 +112,7 @@ func judgeWatchLogs(_ context.Context, f *check.Findings, name string, ops []*hi
 	order := logs[longest]
 	writes, unique := writesOf(f.History, name[len("watch/"):])
 	if shown[longest] == nil || !unique {
-		f.Doubt("never-read", "%s can't be checked: no watch was answered, or some value was written twice", name)
+		f.Doubt("never-read", "%s can't be checked: no watch got a response, or some value was written twice", name)
 		return
 	}
 	place := map[string]int{}
@@ -117,16 +120,17 @@ func judgeWatchLogs(_ context.Context, f *check.Findings, name string, ops []*hi
 	for i, value := range order {
 		write := writes[value]
 		if before, again := place[value]; again || write == nil {
-			why := fmt.Sprintf("client %d was shown %s, which was never written", longest, value)
+			why := fmt.Sprintf("client %d saw %s, which was never written", longest, value)
 			if again {
-				why = fmt.Sprintf("client %d was shown %s at places %d and %d, and it was written once", longest, value, before, i)
+				why = fmt.Sprintf("client %d saw %s at positions %d and %d, but it was written only once", longest, value, before, i)
 			}
 			f.Fail(verdict.Of(broken.Unexpected), why, []history.Op{*shown[longest]})
 			return
 		}
 		place[value] = i
 		if latest != nil && write.Result.Outcome == history.OK && write.Return < latest.Call {
-			f.Fail(verdict.Of(broken.OutOfOrder), fmt.Sprintf("client %d was shown %s after %s, which was written later", longest, value, latest.Request.Value), []history.Op{*write, *latest, *shown[longest]})
+			f.Fail(verdict.Of(broken.OutOfOrder), fmt.Sprintf("client %d saw %s after %s, which was written later",
+				longest, value, latest.Request.Value), []history.Op{*write, *latest, *shown[longest]})
 			return
 		}
 		if latest == nil || write.Call > latest.Call {
@@ -139,7 +143,7 @@ func judgeWatchLogs(_ context.Context, f *check.Findings, name string, ops []*hi
 		for i, value := range logs[process] {
 			at, known := place[value]
 			if last >= 0 && (!known && last < len(order)-1 || known && at != last+1) {
-				f.Fail(verdict.Of(broken.Diverged), fmt.Sprintf("client %d was shown %s right after %s, and client %d was not", process, value, logs[process][i-1], longest),
+				f.Fail(verdict.Of(broken.Diverged), fmt.Sprintf("client %d saw %s right after %s, but client %d did not", process, value, logs[process][i-1], longest),
 					[]history.Op{*shown[process], *shown[longest]})
 				return
 			}
@@ -164,7 +168,8 @@ func skipped(f *check.Findings, order []string, place map[string]int, writes map
 	for _, value := range verdict.SortedKeys(writes) {
 		w := writes[value]
 		if _, ok := place[value]; !ok && w.Result.Outcome == history.OK && w.Return < last.Call && w.Call > verdict.Over(first) {
-			f.Fail(verdict.Of(broken.Skipped), fmt.Sprintf("client %d was shown %s and %s, but not %s, which was written between them", shown.Process, order[0], last.Request.Value, value),
+			f.Fail(verdict.Of(broken.Skipped), fmt.Sprintf("client %d saw %s and %s, but not %s, which was written between them",
+				shown.Process, order[0], last.Request.Value, value),
 				[]history.Op{*first, *w, *last, *shown})
 			return
 		}

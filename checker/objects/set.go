@@ -37,7 +37,7 @@ func Sets(ctx context.Context, h *history.History, lim verdict.Limits) verdict.R
 	s.eachAnswer(ctx, s.miss)
 	s.conclude()
 	if s.reads == 0 && len(s.elements) > 0 {
-		f.Doubt("never-read", "no read of the set was answered: %s added", verdict.Count(len(s.elements), "element"))
+		f.Doubt("never-read", "no read of the set got a response: %s added", verdict.Count(len(s.elements), "element"))
 	}
 	if ctx.Err() != nil {
 		f.Doubt("limit", "%s", verdict.Stopped(ctx))
@@ -117,7 +117,7 @@ func (s *sets) adds(p verdict.Pair) *element {
 func (s *sets) added(i int) {
 	op := &s.History.Ops[i]
 	if r := &op.Request; r.Kind == history.Delete && (strings.HasPrefix(r.Key, elementPrefix) || r.Key < elementPrefix && r.Covers(elementPrefix)) {
-		s.Doubt("set-deletion", "op %d deletes elements of a set, which this check does not follow", op.ID)
+		s.Doubt("set-deletion", "op %d deletes elements of a set, which this check does not support", op.ID)
 	}
 	verdict.EachPut(&op.Request, func(p verdict.Pair) {
 		if e := s.adds(p); e != nil && (e.add < 0 || op.Result.Outcome == history.Unknown) {
@@ -191,11 +191,11 @@ func (s *sets) show(a setRead) {
 	for _, x := range a.elements {
 		e := s.element(a.set, x)
 		if e.answer == a.number {
-			s.Fail(verdict.OfOps(broken.Duplicated, op.ID), fmt.Sprintf("op %d was shown %s twice in %s", op.ID, x, a.set), s.ops(a.op))
+			s.Fail(verdict.OfOps(broken.Duplicated, op.ID), fmt.Sprintf("op %d saw %s twice in %s", op.ID, x, a.set), s.ops(a.op))
 		}
 		if !e.tried {
 			e.tried = true
-			s.Fail(verdict.OfOps(broken.Unexpected, op.ID), fmt.Sprintf("op %d was shown %s in %s, but no addition of it succeeded", op.ID, x, a.set), s.ops(e.add, a.op))
+			s.Fail(verdict.OfOps(broken.Unexpected, op.ID), fmt.Sprintf("op %d saw %s in %s, but no addition of it succeeded", op.ID, x, a.set), s.ops(e.add, a.op))
 		}
 		e.answer, e.shown = a.number, a.op
 		e.there(a.op, op.Return)
@@ -240,15 +240,15 @@ func (s *sets) conclude() {
 			continue
 		}
 		lacking := &s.History.Ops[e.missing]
-		kind, since, ops := broken.Stale, "later ones were", []int{e.add, e.knownBy, e.missing, e.shown}
+		kind, since, ops := broken.Stale, "later reads saw it", []int{e.add, e.knownBy, e.missing, e.shown}
 		if e.shown < e.missing {
-			kind, since, ops = broken.Lost, "no later read shows it", append(ops, s.overwrittenBy(e))
+			kind, since, ops = broken.Lost, "no later read saw it", append(ops, s.overwrittenBy(e))
 		}
-		s.Fail(verdict.OfOps(kind, lacking.ID, s.History.Ops[e.knownBy].ID).About(e.name), fmt.Sprintf("op %d, called at %s, was not shown %s, which was in %s by %s (op %d), and %s",
+		s.Fail(verdict.OfOps(kind, lacking.ID, s.History.Ops[e.knownBy].ID).About(e.name), fmt.Sprintf("op %d, called at %s, did not see %s, which was in %s by %s (op %d), and %s",
 			lacking.ID, s.History.When(lacking.Call), e.name, e.set, s.History.When(e.known), s.History.Ops[e.knownBy].ID, since), s.ops(ops...))
 	}
 	if neverRead > 0 {
-		s.Note("%d elements were added, but no later read could have shown them", neverRead)
+		s.Note("%d elements were added, but no later read could have seen them", neverRead)
 	}
 }
 

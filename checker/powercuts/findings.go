@@ -44,7 +44,7 @@ func fileLosses(f *check.Findings, p *powerCuts, risks []risk) {
 				p.fileNoStart(f, e, cut, []history.Op{*op}, stuck).Show(p.leftAt(cut, p.writes[write]))
 			}
 		case failed != "":
-			f.Doubt("no-answer-after-cut", "after a power cut at %s, members didn't answer: %s", f.History.When(cut.At), failed)
+			f.Doubt("no-answer-after-cut", "after a power cut at %s, members didn't respond: %s", f.History.When(cut.At), failed)
 		}
 	}
 	for _, kind := range []string{broken.NotDurable, broken.Skipped} {

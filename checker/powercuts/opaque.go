@@ -69,7 +69,7 @@ func (p *powerCuts) fileStarts(f *check.Findings, cut history.DiskStart) {
 	}
 	for _, e := range p.disks {
 		if s := started(e.Disk, cut); !s.Kept {
-			f.Doubt("no-answer-after-cut", "after a power cut at %s, members didn't answer: %s", p.h.When(cut.At), s.Error)
+			f.Doubt("no-answer-after-cut", "after a power cut at %s, members didn't respond: %s", p.h.When(cut.At), s.Error)
 			return
 		}
 	}

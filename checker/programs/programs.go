@@ -44,12 +44,12 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 	}
 	for _, fault := range h.Faults {
 		if h.Meta.Programmed() && !fault.TookEffect && fault.Error == "" { // an error has already ended the program
-			f.Doubt("fault-without-effect", "the step %q at %s took no effect", fault.Step, h.When(fault.Start))
+			f.Doubt("fault-without-effect", "the step %q at %s had no effect", fault.Step, h.When(fault.Start))
 		}
 	}
 	pass := fmt.Sprintf("%s succeeded, the members agreed on %d, and %s held",
 		verdict.Count(answered, "request"), compared, verdict.Count(expected, "expectation"))
-	return f.Done(len(transcript), pass, "the load wasn't a program")
+	return f.Done(len(transcript), pass, "the load wasn't a test program")
 }
 
 func checkReplies(f *check.Findings, e *program.Entry) {
@@ -58,7 +58,7 @@ func checkReplies(f *check.Findings, e *program.Entry) {
 		if patience := r.Value(program.Silence); patience != program.Nothing {
 			found := verdict.OfOps(broken.Hangs, r.Op.ID)
 			found.Variant = e.Subject()
-			why := fmt.Sprintf("%s didn't answer %.200s within %s", r.Op.Node, e.Request, patience)
+			why := fmt.Sprintf("%s didn't respond to %.200s within %s", r.Op.Node, e.Request, patience)
 			if e.Verb != "" {
 				why = fmt.Sprintf("%s after the step %q, a member still served no read", patience, e.Step)
 			}
@@ -68,7 +68,7 @@ func checkReplies(f *check.Findings, e *program.Entry) {
 		if paths := first.Differences(r.Answer, false); len(paths) > 0 {
 			found, path := verdict.OfOps(broken.MembersDiffer, r.Op.ID, first.Op.ID), paths[0]
 			found.Variant = program.Topic(e.Step, path)
-			why := fmt.Sprintf("in the answer to %.200s, %s is %s on %s, but %s on %s",
+			why := fmt.Sprintf("in the response to %.200s, %s is %s on %s, but %s on %s",
 				e.Request, path, r.Value(path), r.Op.Node, first.Value(path), first.Op.Node)
 			f.Fail(found, why, []history.Op{*first.Op, *r.Op})
 			return
@@ -87,5 +87,5 @@ func checkExpectation(f *check.Findings, e *program.Entry, want program.Step) {
 		found, instead = verdict.OfOps(broken.Disturbed, r.Op.ID), "in an undisturbed cluster"
 	}
 	found.Variant = program.Topic(e.Step, want.Field)
-	f.Fail(found, fmt.Sprintf("in the answer to %.200s, %s is %s, but %s %s", e.Step, want.Field, got, want.Value, instead), []history.Op{*r.Op})
+	f.Fail(found, fmt.Sprintf("in the response to %.200s, %s is %s, but %s %s", e.Step, want.Field, got, want.Value, instead), []history.Op{*r.Op})
 }

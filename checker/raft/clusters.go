@@ -27,7 +27,7 @@ func eachCluster(f *check.Findings, judge func(history.Cluster)) {
 // whichCluster says which of several clusters a finding is about.
 func whichCluster(c history.Cluster) string {
 	if c.Restored() {
-		return fmt.Sprintf("this is about the cluster that was restored at %s", c.When(c.From))
+		return fmt.Sprintf("this applies to the cluster that was restored at %s", c.When(c.From))
 	}
-	return fmt.Sprintf("this is about the cluster before the restore at %s", c.When(c.Until))
+	return fmt.Sprintf("this applies to the cluster before the restore at %s", c.When(c.Until))
 }

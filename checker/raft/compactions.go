@@ -29,7 +29,7 @@ func (f *hashes) sameCompactions(ctx context.Context, w *check.Window, members [
 		if m.Hash.Compact == furthest.Hash.Compact || index == 0 || lastApplied(w.History, m.Node) < index {
 			continue
 		}
-		why := fmt.Sprintf("%s is compacted up to revision %d and %s up to revision %d, although it has applied that compaction, entry %d",
+		why := fmt.Sprintf("%s is compacted up to revision %d and %s up to revision %d, although the former has applied that compaction, entry %d",
 			m.Node, m.Hash.Compact, furthest.Node, furthest.Hash.Compact, index)
 		found := verdict.OfMember(broken.CompactionSkipped, m.Node, verdict.Forever).Unless(m.Hash.Revision == furthest.Hash.Compact, excuse.CachedHash)
 		f.Fail(found, why, nil).Show(check.LazyTable("the members' compactions", []string{"member", "compacted up to"}, func(t *verdict.Table) {

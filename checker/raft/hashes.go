@@ -65,7 +65,7 @@ func (f *hashes) Result(ctx context.Context, w *check.Window) verdict.Result {
 	f.judgeAlarm()
 	switch {
 	case compared == 0:
-		return f.Done(during, fmt.Sprintf("%d hashes that clients asked for are equal", during), "fewer than two members gave a hash")
+		return f.Done(during, fmt.Sprintf("%d hashes that clients asked for are equal", during), "fewer than two members returned a hash")
 	case during > 0:
 		f.Note("%d hashes that clients asked for were compared", during)
 	}

@@ -52,12 +52,13 @@ func elections(f *check.Findings) {
 		}
 		commits += e.Sent.Commits
 		if c := e.Sent.Weakest; c != nil && c.Members <= len(members)/2 {
-			f.Fail(verdict.OfMember(broken.CommittedTooEarly, e.Node, c.At), fmt.Sprintf("%s, as leader of term %d, called entry %d committed at %s, when %d of %d members had it", e.Node,
+			f.Fail(verdict.OfMember(broken.CommittedTooEarly, e.Node, c.At), fmt.Sprintf("%s, as leader of term %d, marked entry %d as committed at %s, when %d of %d members had it",
+				e.Node,
 				c.Term, c.Index, f.History.When(c.At), c.Members, len(members)), nil).Show(termOf(f.History, c.Term)).During(f.History, c.At, c.At)
 		}
 	}
 	if leaders > 0 && f.Failures == 0 && len(f.Filed.Excused) == 0 {
-		f.Note("by the members' messages, a majority elected every leader (%d) and had every commit (%d)", leaders, commits)
+		f.Note("according to the Raft messages, a majority elected every leader (%d) and had every commit (%d)", leaders, commits)
 	}
 }
 

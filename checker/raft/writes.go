@@ -262,7 +262,7 @@ func (r *raft) acknowledged(w *check.Window) {
 		return
 	}
 	if r.since > 1 {
-		r.Note("the logs begin after a snapshot, at entry %d: writes before revision %d are not looked for", r.since, r.from)
+		r.Note("the logs start after a snapshot, at entry %d: writes before revision %d are not checked", r.since, r.from)
 	}
 	for _, write := range r.unlogged {
 		if slices.ContainsFunc(write.puts, func(put uint64) bool { return r.askers[put].ops == 1 }) {

@@ -18,7 +18,7 @@ func OtherWrites(ctx context.Context, s *history.Stream) (string, error) {
 	if err != nil || n == 0 {
 		return "", err
 	}
-	return fmt.Sprintf("another client wrote to the load's keys (%s, first entry %d of the log: %s), so it may have caused what was found",
+	return fmt.Sprintf("another client wrote to the load's keys (%s, first entry %d of the log: %s), so it may have caused the anomaly",
 		Count(n, "write"), first.Index, ClipText(first.Request.String(), 80)), nil
 }
 

@@ -12,9 +12,9 @@ func Count(n int, noun string) string { return spelling.Count(n, noun) }
 // Unanswered says that all n things were left without an answer.
 func Unanswered(n int, thing string) string {
 	if n == 1 {
-		return "the only " + thing + " was not answered"
+		return "the only " + thing + " got no response"
 	}
-	return "none of " + Count(n, thing) + " was answered"
+	return "none of " + Count(n, thing) + " got a response"
 }
 
 // Text shortens what was recorded to what fits a cell.

@@ -51,6 +51,7 @@ func (s *stream) followWrites(ops []*history.Op) {
 // reached: a replay shows the whole history only if it goes as far as that write.
 func (s *stream) reached() {
 	if last := s.delivered.Last; s.acked > last && s.w.Compacted == 0 {
-		s.Doubt("short-replay", "%s ended at revision %d, before revision %d, acknowledged when it was opened", verdict.WatchName(s.w), last, s.acked)
+		s.Doubt("short-replay", "%s ended at revision %d, before revision %d, which had been acknowledged before the watch was opened",
+			verdict.WatchName(s.w), last, s.acked)
 	}
 }

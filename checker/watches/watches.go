@@ -93,7 +93,8 @@ func (w *watchCheck) Result(context.Context, *check.Window) verdict.Result {
 			w.Filed.Counterexample[i].Finding.Variant = "no-previous-at-all"
 		}
 	}
-	return w.Done(w.events, fmt.Sprintf("%s of %s: ordered, unique, complete, atomic, and as in the store's history", verdict.Count(w.events, "event"), verdict.Count(len(w.History.Watches), "stream")),
+	return w.Done(w.events, fmt.Sprintf("%s of %s: ordered, unique, complete, atomic, and consistent with the store's history",
+		verdict.Count(w.events, "event"), verdict.Count(len(w.History.Watches), "stream")),
 		"no watch delivered an event")
 }
 
@@ -185,7 +186,7 @@ func (s *stream) event(r *history.WatchResponse, begins bool) {
 }
 
 func (s *stream) tooEarly(writer *history.Op, r *history.WatchResponse) {
-	s.bad(broken.FromTheFuture, []history.Op{*writer}, "delivered revision %d at %s, before a client asked for it", s.ev.KV.Mod, s.History.When(r.At))
+	s.bad(broken.FromTheFuture, []history.Op{*writer}, "delivered revision %d at %s, before any client had sent that write", s.ev.KV.Mod, s.History.When(r.At))
 }
 
 // foretold looks for writes whose events were judged in an earlier step, before the writes were called.
@@ -262,9 +263,10 @@ func (s *stream) previous(was *check.Change, ev *history.Event) {
 		}
 	case prev.Key != kv.Key || prev.Mod >= kv.Mod,
 		!ev.Delete && kv.Version > 0 && prev.Version > 0 && (prev.Version != kv.Version-1 || prev.Create != kv.Create):
-		s.bad(broken.WrongPrevious, nil, "delivered %q at revision %d (version %d) with the pair %q of revision %d (version %d) before it", kv.Key, kv.Mod, kv.Version, prev.Key, prev.Mod, prev.Version)
+		s.bad(broken.WrongPrevious, nil, "delivered %q at revision %d (version %d) with the previous key-value %q from revision %d (version %d)",
+			kv.Key, kv.Mod, kv.Version, prev.Key, prev.Mod, prev.Version)
 	case was != nil && was.Rev > prev.Mod:
-		s.bad(broken.WrongPrevious, s.c.Op(was), "delivered %q at revision %d with the pair of revision %d before it, yet %s",
+		s.bad(broken.WrongPrevious, s.c.Op(was), "delivered %q at revision %d with a previous key-value from revision %d, yet %s",
 			kv.Key, kv.Mod, prev.Mod, s.c.Saw(was))
 	}
 }
@@ -325,7 +327,8 @@ func (s *stream) ended() {
 	atKept := s.w.Start == s.w.Compacted && s.w.Start > 1
 	if next := max(s.w.Start, s.rev+1, s.bookmark+1); next > s.w.Compacted || atKept {
 		idle := !atKept && max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted // only progress notifications show that it was further
-		s.report(s.finding(broken.WronglyCompacted).Unless(idle, excuse.IdleWatch), nil, "was canceled as compacted up to revision %d, yet revision %d was its next", s.w.Compacted, next)
+		s.report(s.finding(broken.WronglyCompacted).Unless(idle, excuse.IdleWatch), nil, "was canceled as compacted up to revision %d, although the next revision to deliver was %d",
+			s.w.Compacted, next)
 		return
 	}
 	s.unlessCompacted(s.w.Compacted, s.w.Closed, broken.WronglyCompacted,

@@ -14,7 +14,7 @@ func Second(ours verdict.Result, o verdict.Opinion) verdict.Result {
 	ours.Porcupine = &o
 	if ours.Verdict == verdict.Pass && o.Wrong != "" && len(ours.Excused) == 0 {
 		ours.Verdict, ours.Why = verdict.Unknown, "Porcupine and Whitewater's own checker disagree"
-		ours.Bug = fmt.Sprintf("Porcupine finds no order for key %s, which Whitewater's own checker has passed", o.Wrong)
+		ours.Bug = fmt.Sprintf("Porcupine finds no linearization for key %s, which Whitewater's own checker has passed", o.Wrong)
 	}
 	return ours
 }
@@ -33,13 +33,13 @@ func Alone(ours verdict.Result, o verdict.Opinion) verdict.Result {
 	case o.Wrong != "":
 		found := verdict.Of(broken.NoOrder).About(o.Wrong)
 		found.Check = "linearizable"
-		res.Verdict, res.Why = verdict.Fail, fmt.Sprintf("key %s: Porcupine finds no order of its operations", o.Wrong)
+		res.Verdict, res.Why = verdict.Fail, fmt.Sprintf("key %s: Porcupine finds no linearization of its operations", o.Wrong)
 		res.Counterexample = []verdict.Counterexample{{Name: o.Wrong, Kind: found.Kind, Finding: found, Why: res.Why}}
 	case o.Decided < o.Keys || o.Keys == 0:
 		res.Doubt = "too-hard-for-porcupine"
 		res.Why = fmt.Sprintf("Porcupine decided only %d of %s within its limits", o.Decided, verdict.Count(o.Keys, "key"))
 	default:
-		res.Verdict, res.Why = verdict.Pass, "Porcupine found an order for the operations on "+verdict.Count(o.Keys, "key")
+		res.Verdict, res.Why = verdict.Pass, "Porcupine found a linearization of the operations on "+verdict.Count(o.Keys, "key")
 	}
 	return res
 }

@@ -89,12 +89,12 @@ p1 n1 [1ms 2ms] put x 1 -> ok rev=2
 p1 n1 [3ms 4ms] get x -> 1 mod=2 rev=3
 ` + watch + `response 0 [10ms] rev=3 put (y 1 create=3 mod=3 version=1)
 response 0 [11ms] rev=3 put (y 2 create=3 mod=3 version=1)
-`, "undecided: revision 3: answers and watches show it differently"},
-		{"an answer without what it replaced is wrong if others of its kind include that", `
+`, "undecided: revision 3: responses and watch events disagree about it"},
+		{"a response without what it replaced is wrong if others of its kind include that", `
 p1 n1 [1ms 2ms] put x 1 -> ok rev=2
 p1 n1 [3ms 4ms] put x 2 -> ok rev=3
 p1 n1 [5ms 6ms] put x 3 -> ok prev=(x 2 mod=3) rev=4
-`, `op 1 (put by client 1 at n1) was answered at revision 3, but the previous key-value is wrong: x was missing, and should have been "1" (create 2, mod 2, version 1)`},
+`, `op 1 (put by client 1 at n1) was served at revision 3, but the previous key-value is wrong: x was missing, and should have been "1" (create 2, mod 2, version 1)`},
 		{"nothing is known of a revision", "p1 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] get x -> 1 rev=9\n",
 			"undecided: nothing is known of revision 3"},
 	} {

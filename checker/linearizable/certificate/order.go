@@ -240,7 +240,7 @@ func (o *Order) add(op *history.Op) {
 		return
 	}
 	if x.rev < floor.rev || x.turn == writes && x.rev == floor.rev {
-		o.find(tooEarly("was answered at", op, x.rev, floor))
+		o.find(tooEarly("was served at", op, x.rev, floor))
 	}
 	if n := len(o.marks); n == 0 || o.marks[n-1].rev < x.rev {
 		o.marks = append(o.marks, mark{op.Return, x.rev, op})
@@ -252,7 +252,7 @@ func (o *Order) add(op *history.Op) {
 }
 
 func noRevision(op *history.Op) string {
-	return fmt.Sprintf("the answer to operation %d carries no revision", op.ID)
+	return fmt.Sprintf("the response to operation %d has no revision", op.ID)
 }
 
 // floor returns the answer with the highest revision that had returned before a moment.

@@ -28,7 +28,8 @@ func (o *Order) replay(x *item) {
 	}
 	if why != "" {
 		want := want // only this one is allocated
-		o.find(Finding{Kind: Answer, Op: op, Rev: x.rev, Keys: differing(&op.Request, &op.Result, &want), Why: fmt.Sprintf("was answered at revision %d, but %s", x.rev, why)})
+		o.find(Finding{Kind: Answer, Op: op, Rev: x.rev, Keys: differing(&op.Request, &op.Result, &want), Why: fmt.Sprintf("was served at revision %d, but %s",
+			x.rev, why)})
 	}
 	o.steps = append(o.steps, Step{Op: op, Revision: x.rev})
 	if write {
@@ -88,7 +89,7 @@ func (o *Order) pastRead(p pastRead) {
 	switch {
 	case rev > now:
 		o.find(Finding{Kind: Foretold, Op: p.op, Rev: rev, Keys: []string{p.req.Key},
-			Why: fmt.Sprintf("was answered from revision %d when the store was at revision %d", rev, now)})
+			Why: fmt.Sprintf("was served from revision %d when the store was at revision %d", rev, now)})
 	case o.stuck:
 		o.out.NotPast++
 	case rev > o.store.Revision:

@@ -22,7 +22,7 @@ func (o *Order) unclaimed(rev int64) bool {
 		o.giveUpAtGap("")
 		return false
 	case f.differ:
-		return o.doubtful(rev, "answers and watches show it differently")
+		return o.doubtful(rev, "responses and watch events disagree about it")
 	}
 	delete(o.facts, rev)
 	if Own(o.store, f.changes, o.rules) {
@@ -145,7 +145,7 @@ func asShown(seen, kv history.KV) bool {
 // unasked records a revision that no operation can have made. If one asked for it, the finding says why it can't be that one.
 func (o *Order) unasked(rev int64, f *fact, suspects []*candidate) bool {
 	if !f.complete || o.maybes.partial {
-		return o.doubtful(rev, "no operation explains what was seen of it")
+		return o.doubtful(rev, "no operation explains its observed changes")
 	}
 	ch := &f.changes[0]
 	what := fmt.Sprintf("revision %d put %s at %s", rev, model.Quote(ch.KV.Value), ch.KV.Key)

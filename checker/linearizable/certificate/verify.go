@@ -63,13 +63,13 @@ func (v *Verifier) Take(ops []*history.Op, steps []Step, last bool) {
 	}
 	for op := range v.expected {
 		if v.last || op.Result.Header.Revision < v.store.Revision {
-			v.fail(op, "operation %d has no place in the order", op.ID)
+			v.fail(op, "operation %d is missing from the order", op.ID)
 			delete(v.expected, op)
 		}
 	}
 	for ; v.last && len(v.past) > 0; v.past = v.past[1:] {
 		p := &v.past[0]
-		v.fail(p.op, "operation %d read revision %d, which was never there", p.op.ID, p.req.Revision)
+		v.fail(p.op, "operation %d read revision %d, which never existed", p.op.ID, p.req.Revision)
 	}
 }
 
@@ -196,7 +196,7 @@ func (v *Verifier) step(s Step) {
 		v.fail(op, "operation %d makes %d changes at revision %d", op.ID, len(changes), s.Revision)
 	case op.Result.Outcome != history.OK:
 	case op.Result.Header.Revision != s.Revision:
-		v.fail(op, "operation %d was answered at revision %d, but is in the order at %d", op.ID, op.Result.Header.Revision, s.Revision)
+		v.fail(op, "operation %d was served at revision %d, but is in the order at %d", op.ID, op.Result.Header.Revision, s.Revision)
 	default:
 		if d := model.Differs(&op.Request, &op.Result, &answer, v.shows); d != "" {
 			v.fail(op, "operation %d: %s", op.ID, d)

@@ -37,7 +37,7 @@ func TestTamperedCertificates(t *testing.T) {
 	}
 	last := len(cert) - 1
 	tamper("twice", "is in the order twice", func(c []certificate.Step) []certificate.Step { return append(c[:last], c[last-1]) })
-	tamper("missing", "has no place", func(c []certificate.Step) []certificate.Step { return c[:last] })
+	tamper("missing", "is missing from the order", func(c []certificate.Step) []certificate.Step { return c[:last] })
 	tamper("early", "had returned when it was called", func(c []certificate.Step) []certificate.Step {
 		c[0], c[last] = c[last], c[0]
 		return c

@@ -45,7 +45,7 @@ func Search(ctx context.Context, p *Part, deadEnds int) (Verdict, error) {
 		p.Due, p.deadEnds = s.deepest.op, s.cache.size()
 	case Legal:
 		if err := p.Verify(s.order); err != nil {
-			return Unknown, fmt.Errorf("an order of %d operations does not hold: %w", len(p.Ops), err)
+			return Unknown, fmt.Errorf("a linearization of %d operations failed verification: %w", len(p.Ops), err)
 		}
 	}
 	return got, nil
@@ -57,9 +57,9 @@ func (p *Part) Undecided() string {
 	case p.Lost != "":
 		return p.Lost
 	case len(p.Ops) > OpsLimit:
-		return fmt.Sprintf("%d operations are more than the %d that are searched together", len(p.Ops), OpsLimit)
+		return fmt.Sprintf("%d operations exceed the search limit of %d", len(p.Ops), OpsLimit)
 	}
-	return "too many orders are possible to try them within the limits of time and memory"
+	return "there are too many possible orders to search within the time and memory limits"
 }
 
 // Explain is for a part without an order. It sets p.Due to the operation at which the longest partial order ends, and returns how that
@@ -94,7 +94,7 @@ func Confirm(ctx context.Context, few *Part) error {
 	own, _ := Search(ctx, few.with(few.Ops), Easy)
 	switch other := Porcupine(ctx, few); {
 	case own == Legal || other == Legal:
-		return fmt.Errorf("%d suspect operations are in order", len(few.Ops))
+		return fmt.Errorf("%d suspect operations are linearizable", len(few.Ops))
 	case other == Unknown:
 		return ErrUnconfirmed
 	}
@@ -113,10 +113,10 @@ func (p *Part) Assumed() (notes []string) {
 		}
 	}
 	if unknown > 0 {
-		notes = append(notes, fmt.Sprintf("%d taken to be of unknown outcome: they may have taken effect at any time after their call, or never", unknown))
+		notes = append(notes, fmt.Sprintf("%d treated as having an unknown outcome: they may have taken effect at any time after their call, or never", unknown))
 	}
 	if leases > 0 {
-		notes = append(notes, fmt.Sprintf("%s may have run out at any time after the grant was called", verdict.Count(leases, "lease")))
+		notes = append(notes, fmt.Sprintf("%s may have expired at any time after the grant was called", verdict.Count(leases, "lease")))
 	}
 	return notes
 }

@@ -85,7 +85,7 @@ func (p *Part) Verify(order []int) error {
 	}
 	for i := range p.Ops {
 		if !placed[i] && !p.Ops[i].Maybe {
-			return fmt.Errorf("%s has no place in the order", p.Ops[i].name())
+			return fmt.Errorf("%s is missing from the order", p.Ops[i].name())
 		}
 	}
 	return nil

@@ -205,12 +205,12 @@ func (s *Suspicion) why(possible bool) string {
 	case possible:
 		wrote, behind := "which wrote "+s.left.String(), ""
 		if appended, ok := strings.CutPrefix(s.left.Value, "…"); ok {
-			wrote = "which appended " + strings.TrimSpace(appended)
+			wrote = fmt.Sprintf("which appended %q", strings.TrimSpace(appended))
 		} else if s.left.Absent {
 			wrote = "which deleted it"
 		}
 		if a, b := s.newer.Result.Header.Revision, s.op.Result.Header.Revision; 0 < b && b < a {
-			behind = fmt.Sprintf(" (revision %d against %d)", a, b)
+			behind = fmt.Sprintf(" (revision %d vs. %d)", a, b)
 		}
 		return fmt.Sprintf("%s, but %s, %s, had returned %s%s before it was called", saw, s.newer.Name(), wrote, certificate.Ago(s.op.Call-s.newer.Return), behind)
 	case s.late != nil:
@@ -229,7 +229,7 @@ func (t Text) String() string {
 	if t.Absent {
 		return "no value"
 	}
-	return cmp.Or(verdict.ClipText(strings.TrimSpace(t.Value), verdict.ValueShown), `""`)
+	return fmt.Sprintf("%q", verdict.ClipText(strings.TrimSpace(t.Value), verdict.ValueShown))
 }
 
 // written is a request that leaves the text at a key.
