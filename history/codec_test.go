@@ -179,7 +179,7 @@ func TestTorn(t *testing.T) {
 		}
 	}
 	_, err := NewDecoder(bytes.NewReader(b[:20])).Next()
-	if !errors.Is(err, ErrTorn) || err.Error() != "line 1: the last line is torn" {
+	if !errors.Is(err, ErrTorn) || err.Error() != "line 1: the last line is truncated" {
 		t.Errorf("a torn line: %v", err)
 	}
 }
@@ -191,7 +191,7 @@ func TestDecoderErrors(t *testing.T) {
 		`{"type":"ok","process":1}`:                         `line 1, column 26: no member "f"`,
 		`{"type":"ok","process":"one","f":"read"}`:          `line 1, column 24: expected a value, found "\"one\",\"f\":\"read\"}\n"`,
 		`{"type":"ok","process":1,"f":"reed"}`:              `line 1, column 36: unknown f "reed"; allowed: read, write, delete, cas, range, txn, compact, grant, revoke, keepalive, timetolive, lock, unlock, campaign, proclaim, resign, leader, append, pause, apply, auth, inspect, call; ` + NewerRelease,
-		`{"type":"ok","process":1,"f":"read","raet":7}`:     `line 1, column 44: unknown member "raet"; ` + NewerRelease,
+		`{"type":"ok","process":1,"f":"read","raet":7}`:     `line 1, column 44: unknown field "raet"; ` + NewerRelease,
 		`{"type":"ok","process":1.5,"f":"read"}`:            `line 1, column 27: expected a whole number, found "1.5"`,
 		`{"type":"ok","process":1,"f":"read"} {}`:           `line 1, column 38: expected the end of the line, found "{}\n"`,
 		`{"type":"status"}`:                                 `line 1, column 18: no member "status"`,

@@ -9,7 +9,7 @@ import (
 )
 
 // ErrTorn is the error of a last line that was cut off: its writer died. What came before it is whole.
-var ErrTorn = errors.New("the last line is torn")
+var ErrTorn = errors.New("the last line is truncated")
 
 // longestLine bounds a line: the evidence of a member with a long log.
 const longestLine = 1 << 30

@@ -27,7 +27,7 @@ func DecodeRequest(line []byte) (id int, r Request, err error) {
 		default:
 			f = f || string(name) == "f"
 			if !s.requestMember(name, &r) {
-				s.fail("unknown member %q of a request", name)
+				s.fail("unknown field %q in a request", name)
 			}
 		}
 	})
@@ -76,7 +76,7 @@ func DecodeAnswer(line []byte, pending func(id int) (Request, bool)) (id int, re
 		case string(name) == "version":
 			read.Version = s.number()
 		case string(name) == "unasked", string(name) == "said":
-			s.fail("unknown member %q", name)
+			s.fail("unknown field %q", name)
 		case readMember(s, name, &res, resultFields):
 			pairs = pairs || string(name) == "kvs"
 		default:
@@ -85,14 +85,14 @@ func DecodeAnswer(line []byte, pending func(id int) (Request, bool)) (id int, re
 	})
 	if read.Key = r.Key; r.Kind == Get && res.Outcome == OK && !pairs {
 		if !told {
-			s.fail("the answer to a read has no %q", "value")
+			s.fail("the response to a read has no %q", "value")
 		}
 		if !absent {
 			res.KVs = []KV{read}
 		}
 	}
 	if res.Aborted && (r.Kind != CAS || res.Succeeded) {
-		s.fail("%q is only allowed for a cas that hasn't won", "aborted")
+		s.fail("%q is only allowed for a cas that didn't succeed", "aborted")
 	}
 	if r.Kind == CAS && !res.Succeeded && !pairs {
 		res.Header.Revision = 0 // with a revision, a missing pair would mean an absent key
@@ -112,7 +112,7 @@ func (s *jsonScanner) answered() (id int, outcome Outcome) {
 			}
 		case "type":
 			if kind = s.name(); kind != "ok" && kind != "fail" && kind != "info" {
-				s.fail("unknown type %q of an answer; allowed: ok, fail, info", kind)
+				s.fail("unknown type %q in a response; allowed: ok, fail, info", kind)
 			}
 		default:
 			s.skip()
@@ -120,9 +120,9 @@ func (s *jsonScanner) answered() (id int, outcome Outcome) {
 	})
 	switch {
 	case id < 0:
-		s.fail("an answer without %q", "index")
+		s.fail("a response without %q", "index")
 	case kind == "":
-		s.fail("an answer without %q", "type")
+		s.fail("a response without %q", "type")
 	}
 	s.end()
 	return id, outcomeOf(kind)
@@ -134,7 +134,7 @@ func (s *jsonScanner) repeated(name []byte) {
 	case "index", "type", "process", "node", "time", "f":
 	default:
 		if requestFields.member(name) == nil {
-			s.fail("unknown member %q of an answer", name)
+			s.fail("unknown field %q in a response", name)
 		}
 	}
 	s.skip()

@@ -117,7 +117,7 @@ func (s *jsonScanner) op(kind string) *Op {
 		default:
 			f = f || string(name) == "f"
 			if !s.requestMember(name, &op.Request) && !readMember(s, name, &op.Result, resultFields) {
-				s.fail("unknown member %q", name)
+				s.fail("unknown field %q", name)
 			}
 		}
 	})
@@ -195,7 +195,7 @@ func (s *jsonScanner) request(r *Request) {
 	s.object(func(name []byte) {
 		f = f || string(name) == "f"
 		if !s.requestMember(name, r) {
-			s.fail("unknown member %q of a request", name)
+			s.fail("unknown field %q in a request", name)
 		}
 	})
 	if !f {
@@ -224,7 +224,7 @@ func (s *jsonScanner) answer(r *Result) {
 		if string(name) == "type" {
 			r.Outcome = outcomeOf(s.name())
 		} else if !readMember(s, name, r, resultFields) {
-			s.fail("unknown member %q of a response", name)
+			s.fail("unknown field %q in a response", name)
 		}
 	})
 }
@@ -237,7 +237,7 @@ func (s *jsonScanner) watch() *Watch {
 		if string(name) == "type" {
 			s.skip()
 		} else if !readMember(s, name, w, watchFields) {
-			s.fail("unknown member %q of a watch", name)
+			s.fail("unknown field %q in a watch", name)
 		}
 	})
 	return w
@@ -252,7 +252,7 @@ func (s *jsonScanner) response() (r *WatchResponse, watch int) {
 		case string(name) == "watch":
 			watch = int(s.number())
 		case !readMember(s, name, r, responseFields):
-			s.fail("unknown member %q of a response", name)
+			s.fail("unknown field %q in a response", name)
 		}
 	})
 	return r, watch
@@ -288,7 +288,7 @@ func (s *jsonScanner) event(e *Event) {
 			e.Prev = &KV{}
 			s.pair(e.Prev)
 		default:
-			s.fail("unknown member %q of an event", name)
+			s.fail("unknown field %q in an event", name)
 		}
 	})
 }

@@ -226,7 +226,7 @@ func (s *jsonScanner) binary() []byte {
 	var data []byte
 	s.object(func(name []byte) {
 		if string(name) != "base64" {
-			s.fail("unknown member %q of a string; allowed: base64", name)
+			s.fail("unknown field %q in a string; allowed: base64", name)
 			return
 		}
 		var err error

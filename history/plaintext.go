@@ -31,7 +31,7 @@ func PlainText(data []byte) ([]byte, error) {
 	}
 	if order != nil {
 		if len(data)%2 == 1 {
-			return nil, errors.New("the file is UTF-16 and ends within a character: it was cut off")
+			return nil, errors.New("the file is UTF-16 and is truncated in the middle of a character")
 		}
 		units := make([]uint16, len(data)/2)
 		for i := range units {

@@ -103,7 +103,7 @@ func (s *scanner) op(op *Op) {
 		if name != "due" {
 			s.fail("unknown option %q; allowed: due", name)
 		}
-		op.Due = s.duration("the time when it was due")
+		op.Due = s.duration("the scheduled start time")
 	}
 	if s.peek() != "" {
 		op.Stage = s.stage()

@@ -93,10 +93,10 @@ func (f *Form) op(op *Op) {
 		c.add("operation %d is out of order: called before operation %d, which is listed before it: %v", op.ID, f.previous.ID, *op)
 	}
 	if op.Request.Kind >= kinds || op.Request.Kind == Pause {
-		c.add("operation %d asks for nothing (kind %d)", op.ID, op.Request.Kind)
+		c.add("operation %d has no valid request (kind %d)", op.ID, op.Request.Kind)
 	}
 	if op.Result.Outcome > Fail {
-		c.add("operation %d has an outcome that does not exist (%d)", op.ID, op.Result.Outcome)
+		c.add("operation %d has an invalid outcome (%d)", op.ID, op.Result.Outcome)
 	}
 	switch prev, known := f.last[op.Process]; {
 	case !known:
@@ -115,7 +115,7 @@ func (h heardUntil) next(c *complaints, w *Watch, at time.Duration) heardUntil {
 		h.at = w.Opened
 	}
 	if at < h.at {
-		c.add("watch %d: response %d at %v comes before what is listed before it, at %v", w.ID, h.responses, at, h.at)
+		c.add("watch %d: response %d at %v is earlier than the preceding record, at %v", w.ID, h.responses, at, h.at)
 	}
 	return heardUntil{h.responses + 1, at}
 }

@@ -96,7 +96,7 @@ func (r *ednReader) form() node {
 	defer func() { r.depth-- }()
 	r.space()
 	if r.at >= len(r.text) {
-		r.fail("a form that does not end")
+		r.fail("unterminated form")
 		return node{}
 	}
 	switch rest, at := r.text[r.at:], r.at; {
@@ -127,7 +127,7 @@ func (r *ednReader) items(open int, end byte) []node {
 	for {
 		r.space()
 		if r.at >= len(r.text) {
-			r.fail("no %q to the end", end)
+			r.fail("missing closing %q", end)
 			return items
 		}
 		if r.text[r.at] == end {
@@ -159,7 +159,7 @@ func (r *ednReader) quoted() node {
 	}
 	if end >= len(r.text) {
 		first := r.err == nil
-		r.fail("a string that does not end")
+		r.fail("unterminated string")
 		r.ended = r.ended || first && !strings.Contains(strings.TrimSpace(r.text[start:]), "\n")
 		return node{}
 	}

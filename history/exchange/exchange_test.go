@@ -63,15 +63,15 @@ func TestImport(t *testing.T) {
 func TestImportErrors(t *testing.T) {
 	for input, want := range map[string]string{
 		"hello":                           "it begins with \"hello\": expected operation maps in EDN or JSON, or one list of them, or lines of Jepsen's log or history.txt",
-		"\n{:type :ok, :f :read":          "line 2: no '}' to the end: " + cutOff,
+		"\n{:type :ok, :f :read":          "line 2: missing closing '}': " + cutOff,
 		"{:type :ok, :f}":                 "line 1: a map with a key that has no value",
 		"{:type :ok, :f :read}":           "line 1: an operation without :process",
 		"[1]":                             "line 1: expected an operation map such as {:type :invoke, :f :read, :process 0}",
-		`{:f "a`:                          "line 1: a string that does not end: " + cutOff,
+		`{:f "a`:                          "line 1: unterminated string: " + cutOff,
 		strings.Repeat("[", 200):          "line 1: nested more than 100 deep",
 		"{:process 1 :type :no :f :read}": `line 1: unknown type "no"; allowed: invoke, ok, fail, info`,
 		"{:process 1 :type :ok :f :read :time 1.5}": `line 1: a :time that is not a whole number of nanoseconds: "1.5"`,
-		"1\t:invoke\t:write\t\"4":                   "line 1: a string that does not end: " + cutOff,
+		"1\t:invoke\t:write\t\"4":                   "line 1: unterminated string: " + cutOff,
 	} {
 		if _, _, err := Read([]byte(input), Dropped); err == nil || err.Error() != want {
 			t.Errorf("%q\ngot  %v\nwant %s", input, err, want)

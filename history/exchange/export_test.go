@@ -129,9 +129,9 @@ func TestWhole(t *testing.T) {
 func TestRecordErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		`{:process 1 :type :invoke :f :read :whitewater [0 "get"]}`:                                        `line 1: :whitewater: column 1: expected a process such as "p1", found "get"`,
-		`{:process 1 :type :invoke :f :read :whitewater ["0" "x"]}`:                                        `line 1: a :whitewater whose number of the operation is too large or not a number: 0`,
+		`{:process 1 :type :invoke :f :read :whitewater ["0" "x"]}`:                                        `line 1: a :whitewater whose operation number is too large or not a number: 0`,
 		`{:process 1 :type :info :f :x :whitewater "lead n1 [1s]"}`:                                        `:whitewater: line 1, column 8: no evidence line above for "n1"`,
-		`{:process 1 :type :invoke :f :x :whitewater [99999999999999999999 "p1 n1 [1ms 2ms] get x -> 3"]}`: `line 1: a :whitewater whose number of the operation is too large or not a number: 99999999999999999999`,
+		`{:process 1 :type :invoke :f :x :whitewater [99999999999999999999 "p1 n1 [1ms 2ms] get x -> 3"]}`: `line 1: a :whitewater whose operation number is too large or not a number: 99999999999999999999`,
 	} {
 		if _, _, err := Read([]byte(text), Dropped); err == nil || err.Error() != want {
 			t.Errorf("%s\ngot  %v\nwant %s", text, err, want)

@@ -115,12 +115,12 @@ func (t *translator) guessed(h *history.History) map[string]string {
 		what = "counters"
 	}
 	if empty || slices.ContainsFunc(names, func(name string) bool { return needed[name] != value }) {
-		h.Meta.Incomplete = fmt.Sprintf("the first reads show values that no write explains: "+
-			"if %s begin with them, add --initial %s; if they begin empty, add --initial nil", what, escape.Shell(t.mapOf(needed)))
+		h.Meta.Incomplete = fmt.Sprintf("the first reads return values that no write explains: "+
+			"if %s start with them, add --initial %s; if they start empty, add --initial nil", what, escape.Shell(t.mapOf(needed)))
 		return values
 	}
-	h.Meta.Incomplete = fmt.Sprintf("the first reads show %s, which no write explains: "+
-		"if %s begin with it, add --initial %s; if they begin empty, add --initial nil", value, what, escape.Shell(spelled(value)))
+	h.Meta.Incomplete = fmt.Sprintf("the first reads return %s, which no write explains: "+
+		"if %s start with it, add --initial %s; if they start empty, add --initial nil", value, what, escape.Shell(spelled(value)))
 	for name, b := range t.initial {
 		if b.counter == counters && !b.appended {
 			values[name] = value

@@ -87,7 +87,7 @@ func (in *importer) addLine(m []string, at int, open bool) error {
 	case r.err != nil:
 		return errors.New(r.err.message)
 	case open && e.kind == "ok" && in.shortened(e.value):
-		return fmt.Errorf("the last answer is only the beginning of a value: %s; if it is whole, end its line", cutOff)
+		return fmt.Errorf("the last response looks truncated: %s; if it is complete, add a final newline", cutOff)
 	}
 	return in.add(e)
 }

@@ -23,7 +23,7 @@ func advice(f string) string {
 		return "tests of " + about + " need the checker of Jepsen or Maelstrom"
 	}
 	if slices.Contains(modeled, f) {
-		return "it doesn't go with the other operations on its key, or its value has another form (docs/EXCHANGE.md)"
+		return "it is incompatible with the other operations on its key, or its value has an unexpected format (docs/EXCHANGE.md)"
 	}
 	if near := spelling.Nearest(f, modeled); near != "" && !strings.HasPrefix(f, near+"-") {
 		return "if it means :" + near + ", rename it"

@@ -89,9 +89,9 @@ func (t *translator) queue(op *operation, key string, asked, returned node) (his
 	case op.f == "drain" && (!ok || returned.isList() && wrote.holds(returned)):
 		return apply(op, name, "drain", nothing, returned.items...)
 	case op.f == "dequeue":
-		t.unread(op, returned, "a value like those that are enqueued")
+		t.unread(op, returned, "a value of the same type as the enqueued values")
 	case op.f == "drain":
-		t.unread(op, returned, "a list of values like those that are enqueued")
+		t.unread(op, returned, "a list of values of the same type as the enqueued values")
 	default:
 		return t.wordless(op)
 	}

@@ -27,12 +27,12 @@ func (in *importer) order() error {
 		if in.Order == Checked && (!indexed || in.joined()) { // joined logs may have been numbered afterwards
 			return err
 		}
-		in.untime("the times contradict the order of the lines, so no latency is taken from them")
+		in.untime("the times contradict the order of the lines, so latency isn't computed")
 	}
 	if missing := in.missing(); missing > 0 {
-		in.untime("%d events have no time, so no latency is taken from the others", missing)
+		in.untime("%d events have no time, so latency isn't computed", missing)
 	} else if typical := in.typical(); typical >= 0 && typical < int64(time.Microsecond) {
-		in.untime("by their times, operations took %d ns: :time is in nanoseconds, and these are taken as an order of events alone", typical)
+		in.untime("the timestamps imply that operations took %d ns (:time is in nanoseconds), so they are only used to order events", typical)
 	}
 	return nil
 }
@@ -97,7 +97,7 @@ func (in *importer) contradiction(indexed bool) error {
 			back = 0
 		}
 		if back > int64(time.Second) || back > (last-first)/4 || joined && back > 0 {
-			return fmt.Errorf("line %d: time %d is before %d, the time of an operation of process %s that the lines above complete: "+
+			return fmt.Errorf("line %d: time %d is before %d, the time of an operation of process %s that completed on an earlier line: "+
 				"if the file joins the logs of several clients, order it by time (--order time); if its lines are in the right order, say so (--order lines)",
 				in.line(e.at), e.time, whole, by)
 		}

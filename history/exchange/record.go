@@ -33,7 +33,7 @@ func (in *importer) record(op node) (alone bool, err error) {
 	}
 	id, ok := own.items[0].number()
 	if !ok {
-		return false, fmt.Errorf("a :%s whose number of the operation is too large or not a number: %s", ownRecord, own.items[0])
+		return false, fmt.Errorf("a :%s whose operation number is too large or not a number: %s", ownRecord, own.items[0])
 	}
 	line, err := history.ParseOp(own.items[1].text)
 	if err != nil {
@@ -49,7 +49,7 @@ func (in *importer) own() (h *history.History, ok bool, err error) {
 	r := &in.records
 	if len(r.ops)+len(r.lines) == 0 || r.bare > 0 {
 		if len(r.ops) > 0 {
-			in.note("%d operations lack :%s: read as Jepsen's", r.bare, ownRecord)
+			in.note("%d operations lack :%s: imported as plain Jepsen operations", r.bare, ownRecord)
 		}
 		return nil, false, nil
 	}

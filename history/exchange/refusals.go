@@ -8,7 +8,7 @@ import (
 )
 
 // cutOff is the advice for a file that ends too early.
-const cutOff = "the file is cut off, as when a test is killed; to check the rest, remove its unfinished last line and close any list around the operations"
+const cutOff = "the file is truncated, as when a test is killed; to check the rest, remove its unfinished last line and close any list around the operations"
 
 // errResults is the error of the file in which Jepsen writes its verdict.
 var errResults = errors.New("this is a test's verdict (results.edn), not its history: check the history.edn beside it, or the test's directory")
@@ -34,7 +34,7 @@ func otherName(op node, name string) string {
 // lacking is the error of an operation map without a member.
 func lacking(op node, name string) error {
 	if other := otherName(op, name); other != "" {
-		return fmt.Errorf("an operation without :%s; if %q is that, rename it to %q", name, other, name)
+		return fmt.Errorf("an operation without :%s; if %q is that field, rename it to %q", name, other, name)
 	}
 	return fmt.Errorf("an operation without :%s", name)
 }
@@ -42,7 +42,7 @@ func lacking(op node, name string) error {
 // overlapping is the error of an invocation by a process that is still waiting.
 func (in *importer) overlapping(e *event, open *operation) error {
 	return fmt.Errorf("line %d: process %s invokes :%s before its last operation has completed (line %d): "+
-		"give requests that are under way together different processes, and end one that got no answer with :info",
+		"use different processes for concurrent requests, and complete a request that got no response with :info",
 		in.line(e.at), e.process, e.f, in.line(open.at))
 }
 

@@ -94,7 +94,7 @@ func robustFile[T any](report fs.FS, name string, each func(*T) error) error {
 			return nil
 		}
 		if errors.Is(err, io.ErrUnexpectedEOF) {
-			err = fmt.Errorf("%w: the file is cut off, as when a test is killed", err)
+			err = fmt.Errorf("%w: the file is truncated, as when a test is killed", err)
 		} else if err == nil {
 			err = each(object)
 		}
@@ -161,7 +161,7 @@ func (in *robust) request(r *robustRequest) (history.Request, error) {
 	case r.Type == "compact" && r.Compact != nil:
 		return history.Request{Kind: history.Compact, Revision: r.Compact.Revision}, nil
 	}
-	return history.Request{}, fmt.Errorf("unknown request type %q, or a request without its part; allowed: range, txn, leaseGrant, leaseRevoke, compact, defragment", r.Type)
+	return history.Request{}, fmt.Errorf("unknown request type %q, or a request without its body; allowed: range, txn, leaseGrant, leaseRevoke, compact, defragment", r.Type)
 }
 
 func ranging(r *robustRange) history.Request {

@@ -46,12 +46,12 @@ func TestRobustness(t *testing.T) {
 // An error names the file, the line, the value, and what is allowed.
 func TestRobustnessErrors(t *testing.T) {
 	for _, c := range []struct{ file, text, want string }{
-		{"operations.json", "{}\n", `client-1/operations.json: line 1: unknown request type "", or a request without its part; allowed: range, txn, leaseGrant, leaseRevoke, compact, defragment`},
-		{"operations.json", `{"Input":{"Type":"txn"}}`, `client-1/operations.json: line 1: unknown request type "txn", or a request without its part; allowed: range, txn, leaseGrant, leaseRevoke, compact, defragment`},
+		{"operations.json", "{}\n", `client-1/operations.json: line 1: unknown request type "", or a request without its body; allowed: range, txn, leaseGrant, leaseRevoke, compact, defragment`},
+		{"operations.json", `{"Input":{"Type":"txn"}}`, `client-1/operations.json: line 1: unknown request type "txn", or a request without its body; allowed: range, txn, leaseGrant, leaseRevoke, compact, defragment`},
 		{"operations.json", `{"Input":{"Type":"txn","Txn":{"OperationsOnFailure":[{"Type":"put"}]}}}`, `client-1/operations.json: line 1: unknown operation type "put" in a transaction; allowed: range-operation, put-operation, delete-operation`},
 		{"operations.json", "{\"Input\":{\"Type\":\"defragment\"}}\n\n{\"Call\":\"soon\"}", `client-1/operations.json: line 3: json: cannot unmarshal string into Go struct field robustOp.Call of type int64`},
 		{"operations.json", `{"Input":{"Type":"range","Range":{}},"Call":2,"Return":1}`, `client-1/operations.json: line 1: an operation that returned at 1, before its call at 2`},
-		{"operations.json", `{"Input":`, `client-1/operations.json: line 1: unexpected EOF: the file is cut off, as when a test is killed`},
+		{"operations.json", `{"Input":`, `client-1/operations.json: line 1: unexpected EOF: the file is truncated, as when a test is killed`},
 		{"operations.json", `{"Input":{"Type":"range","Range":{"Start":"a","CountOnly":true}}}`, `client-1/operations.json: line 1: a request has the option "CountOnly", which this release of Whitewater doesn't know, so its response can't be checked`},
 		{"operations.json", `{"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Put":{"IgnoreValue":true}}]}}}`, `client-1/operations.json: line 1: a request has the option "IgnoreValue", which this release of Whitewater doesn't know, so its response can't be checked`},
 		{"watch.json", `{"Request":{"Key":"a","Filter":["put"]}}`, `client-1/watch.json: line 1: a request has the option "Filter", which this release of Whitewater doesn't know, so its response can't be checked`},

@@ -79,14 +79,14 @@ func (t *translator) listable(key string, answer node) bool {
 
 // What answers were expected to be.
 const (
-	likeWrites   = "a value like those that are written"
-	likeElements = "a list of elements like those that are added"
+	likeWrites   = "a value of the same type as the written values"
+	likeElements = "a list of elements of the same type as the added elements"
 )
 
 // unread notes that an answer has a form that isn't understood. It isn't judged, so the history can't pass.
 func (t *translator) unread(op *operation, answer node, expected string) {
 	if t.unreadable++; t.unreadable == 1 {
-		t.firstUnread = fmt.Sprintf("line %d: :%s answered %s; expected %s", t.in.line(op.answerAt), op.f, excerpt(answer), expected)
+		t.firstUnread = fmt.Sprintf("line %d: :%s returned %s; expected %s", t.in.line(op.answerAt), op.f, excerpt(answer), expected)
 	}
 }
 

@@ -279,7 +279,7 @@ func unpaired(value node) node {
 // bare is a value without the version that Jepsen's test of etcd puts beside it, with a note if it had one.
 func (t *translator) bare(value node) node {
 	if t.hasVersion(value) {
-		t.in.note("the versions beside values are ignored")
+		t.in.note("version numbers attached to values are ignored")
 	}
 	return t.unversioned(value)
 }

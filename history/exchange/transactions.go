@@ -91,7 +91,7 @@ func (t *translator) transaction(op *operation, group string, micros []node) (hi
 	res.Succeeded = op.kind == "ok"
 	for _, micro := range micros {
 		if len(micro.items) != 3 {
-			return t.end(op, "a transaction with parts that are not [function key value]")
+			return t.end(op, "a transaction with micro-operations that are not [function key value]")
 		}
 		f, key, value := strings.ToLower(micro.items[0].text), group+micro.items[1].String(), micro.items[2]
 		name := t.named(key)
@@ -128,7 +128,7 @@ func (t *translator) transaction(op *operation, group string, micros []node) (hi
 func (t *translator) understood(op *operation, key string, value node, isList bool) bool {
 	switch {
 	case value.kind == unanswered:
-		t.unread(op, op.returned, "its parts again, with the values that were read: [[:r key value] …]")
+		t.unread(op, op.returned, "the transaction's micro-operations, with the values that were read: [[:r key value] …]")
 	case isList && !t.listable(key, value):
 		t.unread(op, value, likeElements)
 	case !isList && !t.readable(key, value):

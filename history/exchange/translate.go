@@ -84,7 +84,7 @@ func (t *translator) incomplete(h *history.History) string {
 	if t.unreadable > 0 {
 		why := t.firstUnread
 		if t.unreadable > 1 {
-			why += fmt.Sprintf(" (and %d more such answers)", t.unreadable-1)
+			why += fmt.Sprintf(" (and %d more such responses)", t.unreadable-1)
 		}
 		t.in.note("not checked: %s", why)
 		reasons = append(reasons, why)
