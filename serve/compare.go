@@ -67,9 +67,9 @@ func comparisonOf(query url.Values) (url.Values, error) {
 	for _, side := range []string{"base", "new"} {
 		switch n := len(query[side]); {
 		case n == 0:
-			return nil, badRequest("no %s run is chosen: choose runs on both sides of the list", side)
+			return nil, badRequest("no %s run is selected: select runs on both sides of the list", side)
 		case n > comparedRuns:
-			return nil, badRequest("%d %s runs are chosen: at most %d are compared here; whitewater compare takes any number", n, side, comparedRuns)
+			return nil, badRequest("%d %s runs are selected: this page compares at most %d; whitewater compare has no limit", n, side, comparedRuns)
 		}
 	}
 	tolerance := strings.TrimSuffix(strings.TrimSpace(query.Get("tolerance")), "%")

@@ -35,8 +35,8 @@ func TestCompareRefuses(t *testing.T) {
 	unjudged := "calm/" + s.begin("calm", "2026-11-22T06:16:00Z").ID()
 	many := strings.Repeat("base="+good+"&", comparedRuns+1)
 	for query, want := range map[string]string{
-		"":                   "no base run is chosen",
-		"base=" + good:       "no new run is chosen",
+		"":                   "no base run is selected",
+		"base=" + good:       "no new run is selected",
 		many + "new=" + good: "at most 100",
 		"base=" + good + "&new=" + good + "&tolerance=x":   "tolerance &#34;x&#34;",
 		"base=" + good + "&new=" + good + "&tolerance=NaN": "tolerance",

@@ -21,10 +21,10 @@ const DefaultAddr = "127.0.0.1:8080"
 func Allowed(addr string, remote bool) error {
 	host, _, err := net.SplitHostPort(addr)
 	if err != nil {
-		return fmt.Errorf("listen at %q: an address is HOST:PORT, such as %s", addr, DefaultAddr)
+		return fmt.Errorf("listen on %q: expected HOST:PORT, such as %s", addr, DefaultAddr)
 	}
 	if !remote && !loopback(host) {
-		return fmt.Errorf("listen at %s: other machines could read every run there; use %s, or allow it with --remote", addr, DefaultAddr)
+		return fmt.Errorf("listen on %s: other machines could read every run there; use %s, or allow it with --remote", addr, DefaultAddr)
 	}
 	return nil
 }

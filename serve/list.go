@@ -81,7 +81,7 @@ func (s *site) choose(query url.Values) (*listPage, error) {
 	page := 1
 	if text := query.Get("page"); text != "" {
 		if page, err = strconv.Atoi(text); err != nil || page < 1 {
-			return nil, badRequest("page %q: a page is a number from 1", text)
+			return nil, badRequest("page %q: expected a positive integer", text)
 		}
 	}
 	p := &listPage{filter: filterOf(query), All: len(runs), Root: s.root}

@@ -97,7 +97,7 @@ func (s *site) liveJSON(w http.ResponseWriter, r *http.Request) error {
 	if text := r.URL.Query().Get("since"); text != "" {
 		var err error
 		if since, err = strconv.Atoi(text); err != nil {
-			return badRequest("since=%q: it is a second of the run, a whole number", text)
+			return badRequest("since=%q: expected a whole number of seconds into the run", text)
 		}
 	}
 	f, err := s.find(r)
@@ -143,7 +143,7 @@ var drawn = []string{
 	"ok", "unknown", "fail", "longest", "time", "closed loop", "term", "none", "now", "took effect", "no effect seen", "none so far", "The report",
 	"The cluster is being launched.", "Warm-up: checked, not measured.", "Under load.", "Faults are healed, members catch up.",
 	"Every key is read through every member.", "The history is being checked.", "Reading what was recorded so far.",
-	"The run has ended, and was not checked. To check it:", "The page has lost its server:",
+	"The run has ended, and was not checked. To check it:", "Lost the connection to the server:",
 	"leader", "follower", "no leader", "silent", "killed", "paused", "stopped", "exited", "running",
 	"PASS", "VIOLATION", "CLAIM MISSED", "UNKNOWN", "ENVIRONMENT", "INTERNAL ERROR", "INTERRUPTED", "RUNNING", "NOT JUDGED",
 }

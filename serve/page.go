@@ -74,7 +74,7 @@ func (s *site) answer(work func(http.ResponseWriter, *http.Request) error) http.
 		}
 		p := &problem{http.StatusInternalServerError, err.Error()}
 		if errors.Is(err, fs.ErrNotExist) {
-			p = &problem{http.StatusNotFound, "it is not there (any more)"}
+			p = &problem{http.StatusNotFound, "not found; it may have been deleted"}
 		}
 		errors.As(err, &p)
 		w.Header().Del("Content-Disposition")
@@ -103,7 +103,7 @@ func (s *site) show(w http.ResponseWriter, status int, name string, f frame) err
 func writeJSON(w http.ResponseWriter, status int, v any) error {
 	data, err := json.Marshal(v)
 	if err != nil {
-		return fmt.Errorf("encode answer: %w", err)
+		return fmt.Errorf("encode response: %w", err)
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)

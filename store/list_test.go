@@ -75,7 +75,7 @@ func TestOpen(t *testing.T) {
 	for ref, want := range map[string]string{
 		"-4":             "run -4 not found: " + root + " has 3 runs",
 		"2026":           `"2026" matches 3 runs: ` + runs[2].ID(),
-		"nonsense":       `run "nonsense" not found: neither a path nor a run in ` + root + ` (3 runs); expected a path, an ID or its beginning, latest, or -1, -2 …`,
+		"nonsense":       `run "nonsense" not found: neither a path nor a run in ` + root + ` (3 runs); expected a path, an ID or ID prefix, latest, or -1, -2 …`,
 		"":               "no run given",
 		"register-chaos": "is not a run: it has no history.jsonl.zst",
 	} {

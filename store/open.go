@@ -24,7 +24,7 @@ func Open(root, ref string) (*Run, error) {
 		return nth(root, -n)
 	}
 	if ref == "" {
-		return nil, errors.New("no run given; expected a path, an ID or its beginning, latest, or -1, -2 …")
+		return nil, errors.New("no run given; expected a path, an ID or ID prefix, latest, or -1, -2 …")
 	}
 	for _, path := range []string{filepath.Join(root, ref), ref} {
 		if r, err := openPath(path); r != nil || err != nil {
@@ -97,7 +97,7 @@ func byID(root, ref string) (*Run, error) {
 	case 1:
 		return &Run{path: found[0].Path, id: found[0].ID}, nil
 	case 0:
-		return nil, fmt.Errorf("run %q not found: neither a path nor a run in %s (%s); expected a path, an ID or its beginning, latest, or -1, -2 …: %w",
+		return nil, fmt.Errorf("run %q not found: neither a path nor a run in %s (%s); expected a path, an ID or ID prefix, latest, or -1, -2 …: %w",
 			ref, root, spelling.Count(len(entries), "run"), fs.ErrNotExist)
 	}
 	var ids []string

@@ -10,7 +10,7 @@ import (
 // scenario stays, because another run may be about to begin there.
 func Remove(path string) error {
 	if _, isRun := EntryOf(path); !isRun {
-		return fmt.Errorf("remove %s: not the directory of a run", path)
+		return fmt.Errorf("remove %s: not a run directory", path)
 	}
 	if err := os.RemoveAll(path); err != nil {
 		return fmt.Errorf("remove run %s: %w", filepath.Base(path), err)

@@ -12,7 +12,7 @@ import (
 // same revision, events that expire, compactions to an earlier revision, and watches with bookmarks.
 var Kubernetes = Workload{
 	Name:   "kubernetes",
-	Doc:    "what a Kubernetes API server does: guarded writes, paged lists, watches with bookmarks, events under leases, compaction",
+	Doc:    "what a Kubernetes API server does: guarded writes, paged lists, watches with progress notifications, events under leases, compaction",
 	Prefix: registry,
 	Params: Params{Keys: 100, TTL: 5, RangeLimit: 20, Mix: map[string]int{
 		"create": 10, "update": 40, "delete": 8, "get": 15, "list": 15, "event": 10, "compact": 2,

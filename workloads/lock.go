@@ -58,7 +58,7 @@ var LockSet = Workload{
 // exists, and the lease is used again. A delayed write may then find the key of a later acquisition.
 var LockEtcdSet = Workload{
 	Name:   "lock-etcd-set",
-	Doc:    "a set behind a lock, written only while the lock's key is there",
+	Doc:    "a set behind a lock, written only while the lock's key exists",
 	Prefix: "locketcdset/",
 	Params: Params{TTL: 2, Hold: 500 * time.Millisecond, Mix: map[string]int{"fenced": 100, "exists": 0}},
 	Closed: true,

@@ -171,7 +171,7 @@
       draw();
       return ended;
     } catch (err) {
-      put("reason", say("The page has lost its server:") + " " + err.message);
+      put("reason", say("Lost the connection to the server:") + " " + err.message);
       return false;
     }
   });
