@@ -129,7 +129,7 @@ func whyUnsendable(store *target.Store, w workloads.Workload) string {
 	return "the client program must support " + strings.Join(slices.Compact(slices.Sorted(slices.Values(missing))), ", ")
 }
 
-// tellOmissions says in one line what a hunt leaves out.
+// tellOmissions lists what a hunt skips, without the reasons.
 func tellOmissions(to io.Writer, file string, all []omission) {
 	faults, loads := omission{kind: "fault"}, 0
 	var parts []string
@@ -150,7 +150,8 @@ func tellOmissions(to io.Writer, file string, all []omission) {
 		parts = slices.Insert(parts, 0, faults.what())
 	}
 	if len(parts) > 0 {
-		fmt.Fprintf(to, "this hunt skips %s. To see why, run: %s target validate %s\n", strings.Join(parts, "; "), followup.Invocation(), file)
+		fmt.Fprintf(to, "this hunt skips:\n  %s\n", strings.Join(parts, "\n  "))
+		fmt.Fprintf(to, "to see why, run: %s target validate %s\n", followup.Invocation(), escape.Shell(file))
 	}
 }
 
@@ -180,7 +181,7 @@ func Preview(ctx context.Context, to io.Writer, file string, store *target.Store
 	if noSimulation == nil && store.Simulate.Server == "" {
 		fmt.Fprintln(to, "This assumes that the server can be traced. A hunt checks that, and otherwise runs in real time.")
 	}
-	fmt.Fprintln(to, "A hunt will leave out:")
+	fmt.Fprintln(to, "A hunt will skip:")
 	for i, o := range all {
 		if slices.ContainsFunc(all[:i], func(earlier omission) bool { return earlier.why == o.why }) {
 			continue
