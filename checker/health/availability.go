@@ -136,10 +136,10 @@ func (a *availability) unjudged(h *history.History, excused bool) string {
 		switch {
 		case !silent || excused || !calmFor(during, suspiciousTempos*history.Tempo(m.ElectionTimeout)):
 		case calmFor(during, shortest):
-			return fmt.Sprintf("not checked: nothing succeeded for %s around %s at %s, but there were too few failed requests to prove a stall",
+			return fmt.Sprintf("nothing succeeded for %s around %s at %s, but there were too few failed requests to prove a stall",
 				certificate.Ago(a.longest[i]), fault.Name, h.When(during.from))
 		default:
-			return fmt.Sprintf("not checked: the quorum served no requests during %s at %s, but a stall must last at least %s",
+			return fmt.Sprintf("the quorum served no requests during %s at %s, but a stall must last at least %s",
 				fault.Name, h.When(during.from), certificate.Ago(shortest))
 		}
 	}
@@ -147,7 +147,7 @@ func (a *availability) unjudged(h *history.History, excused bool) string {
 		return "" // the load went on until the majority had made progress, and would have lasted long enough for a stall
 	}
 	if !calmFor(period{m.LoadStart, m.LoadEnd}, shortest) {
-		return fmt.Sprintf("not checked: it needs a healthy quorum for at least %s", certificate.Ago(shortest))
+		return fmt.Sprintf("the check needs a healthy quorum for at least %s", certificate.Ago(shortest))
 	}
 	return ""
 }

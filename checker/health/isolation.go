@@ -87,6 +87,10 @@ func changesData(op *history.Op) bool {
 func (in *isolation) judge(f *check.Findings) {
 	const name = "partitions-held"
 	held, leaks, bypassed, unhindered := 0, 0, false, in.hinderedNobody()
+	hint := " (try --net)"
+	if in.h.Meta.Simulated { // the flag only applies in real time
+		hint = ""
+	}
 	for _, p := range in.all {
 		i := slices.IndexFunc(p.cutOff, p.keptWriting)
 		if i < 0 {
@@ -99,12 +103,12 @@ func (in *isolation) judge(f *check.Findings) {
 		switch leaked := unhindered || in.replicated(p, node); {
 		case leaked && leaks < verdict.Lines:
 			leaks++
-			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: its traffic bypasses the proxies (try --net), or it needs no quorum",
-				node, writes, when)
+			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: its traffic bypasses the partition%s, or it needs no quorum",
+				node, writes, when, hint)
 			f.Need(name, entry)
 		case !leaked && !bypassed:
 			bypassed, entry.Optional = true, true
-			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: it may forward them past the proxies (try --net)", node, writes, when)
+			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: it may forward them around the partition%s", node, writes, when, hint)
 			f.Need(name, entry)
 		}
 	}

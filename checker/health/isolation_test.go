@@ -2,6 +2,7 @@ package health
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -83,6 +84,18 @@ func TestLeakingPartitions(t *testing.T) {
 		}
 		if gap != c.gap {
 			t.Errorf("%s: the gap is %q, want %q: %+v", name, gap, c.gap, entries)
+		}
+	}
+}
+
+func TestNetworkNamespacesAreOnlySuggestedInRealTime(t *testing.T) {
+	for _, simulated := range []bool{false, true} {
+		h := partitioned()
+		h.Meta.Simulated = simulated
+		entries := check.Alone(Activity)(t.Context(), h, verdict.Limits{}).Coverage
+		suggested := slices.ContainsFunc(entries, func(c history.Coverage) bool { return strings.Contains(c.Gap, "--net") })
+		if suggested == simulated {
+			t.Errorf("simulated: %v, entries: %+v", simulated, entries)
 		}
 	}
 }

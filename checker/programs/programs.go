@@ -69,7 +69,7 @@ func checkReplies(f *check.Findings, e *program.Entry) {
 			found, path := verdict.OfOps(broken.MembersDiffer, r.Op.ID, first.Op.ID), paths[0]
 			found.Variant = program.Topic(e.Step, path)
 			why := fmt.Sprintf("in the response to %.200s, %s is %s on %s, but %s on %s",
-				e.Request, path, r.Value(path), r.Op.Node, first.Value(path), first.Op.Node)
+				e.Request, path, describeValue(r.Value(path)), r.Op.Node, describeValue(first.Value(path)), first.Op.Node)
 			f.Fail(found, why, []history.Op{*first.Op, *r.Op})
 			return
 		}
@@ -82,10 +82,18 @@ func checkExpectation(f *check.Findings, e *program.Entry, want program.Step) {
 	if got == want.Value {
 		return
 	}
-	found, instead := verdict.OfOps(broken.Unexpected, r.Op.ID), "was expected"
+	found, format := verdict.OfOps(broken.Unexpected, r.Op.ID), "in the response to %.200s, %s is %s, but should be %s"
 	if want.Verb == program.Undisturbed {
-		found, instead = verdict.OfOps(broken.Disturbed, r.Op.ID), "in an undisturbed cluster"
+		found, format = verdict.OfOps(broken.Disturbed, r.Op.ID), "in the response to %.200s, %s is %s, but %s in an undisturbed cluster"
 	}
 	found.Variant = program.Topic(e.Step, want.Field)
-	f.Fail(found, fmt.Sprintf("in the response to %.200s, %s is %s, but %s %s", e.Step, want.Field, got, want.Value, instead), []history.Op{*r.Op})
+	f.Fail(found, fmt.Sprintf(format, e.Step, want.Field, describeValue(got), describeValue(want.Value)), []history.Op{*r.Op})
+}
+
+// describeValue returns a field's value for use in a sentence.
+func describeValue(value string) string {
+	if value == program.Nothing {
+		return "missing"
+	}
+	return value
 }

@@ -13,10 +13,10 @@ func TestCheck(t *testing.T) {
 	for name, c := range map[string]struct{ lines, want string }{
 		"members agree":          {"n1|all get a|value 1\nn2|all get a|value 1", "1 request succeeded, the members agreed on 1"},
 		"loose fields":           {"n1|all get a|value 1|~leads true\nn2|all get a|value 1", "the members agreed on 1"},
-		"members differ":         {"n1|all get a|value 1\nn2|all get a", "members-differ: in the response to get a, value is nothing on n2, but 1 on n1"},
-		"one member refuses":     {"n1|all get a|value 1\nn2|all get a|error no", "error is no on n2, but nothing on n1"},
+		"members differ":         {"n1|all get a|value 1\nn2|all get a", "members-differ: in the response to get a, value is missing on n2, but 1 on n1"},
+		"one member refuses":     {"n1|all get a|value 1\nn2|all get a|error no", "error is no on n2, but missing on n1"},
 		"expectations hold":      {"n1|n1 get a|value 1\nn1|expect value 1\nn1|expect error nothing", "2 expectations held"},
-		"a later one doesn't":    {"n1|n1 get a|value 1\nn1|expect value 1\nn1|expect count 2", "unexpected: in the response to n1 get a, count is nothing"},
+		"a later one doesn't":    {"n1|n1 get a|value 1\nn1|expect value 1\nn1|expect count 2", "unexpected: in the response to n1 get a, count is missing"},
 		"a restart shows":        {"n1|n1 get a|value 1\nn1|undisturbed value 2", "disturbed: in the response to n1 get a, value is 1, but 2 in an"},
 		"a request hangs":        {"n1|n1 get a|no-answer 30s", "hangs: n1 didn't respond to get a within 30s"},
 		"no member comes back":   {"n1|kill n2|no-answer 30s", `hangs: 30s after the step "kill n2", a member still served no read`},
