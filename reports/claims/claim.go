@@ -197,7 +197,7 @@ func (p *parser) phase() *Error {
 		p.at++ // the brace or the comma
 		text, at := p.word(",}")
 		if p.at >= len(p.expr) {
-			return &Error{At: begin, Len: len(p.expr) - begin, Problem: "the phase's brace is not closed"}
+			return &Error{At: begin, Len: len(p.expr) - begin, Problem: "the phase has no closing brace"}
 		}
 		phases := []string{latency.Quiet, latency.Faulty, latency.Recovery, latency.All}
 		switch {
@@ -224,7 +224,7 @@ func (p *parser) window(text string, at int) *Error {
 	case err1 != nil || err2 != nil || from >= to:
 		return &Error{At: at, Len: len(text), Problem: fmt.Sprintf("%q is not a time window", text), Allowed: "two times from the start of the measured load, such as 10s..20s"}
 	case p.noWindow:
-		return &Error{At: at, Len: len(text), Problem: "a difference between runs can't be limited to a time", Allowed: "quiet, faulty, recovery, all"}
+		return &Error{At: at, Len: len(text), Problem: "a difference between runs can't be limited to a time window", Allowed: "quiet, faulty, recovery, all"}
 	case !p.claim.Metric.PerOp && !p.claim.Metric.OfMembers:
 		return &Error{At: at, Len: len(text), Problem: p.claim.Metric.Name + " is measured over the whole load", Allowed: "a time window for metrics of operations, such as read.p99{10s..20s}"}
 	}
@@ -279,7 +279,7 @@ func (p *parser) limit() *Error {
 	// Released versions take "+1%" for 1 % in claims about these two.
 	ignoresSign := p.claim.Metric.Name == "fail_rate" || p.claim.Metric.Name == "unknown_rate"
 	if isSigned(text) && strings.HasSuffix(text, "%") && !ignoresSign {
-		wrong.Problem = fmt.Sprintf("%q is a change, which needs two sides: use the claim with compare or bench --base", text)
+		wrong.Problem = fmt.Sprintf("%q is a relative change, which needs a baseline: use the claim with compare or bench --base", text)
 		return wrong
 	}
 	limit, err := p.claim.Unit.base().Parse(text)

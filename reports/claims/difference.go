@@ -37,7 +37,7 @@ func (p *parser) change() *Error {
 		return &Error{At: at, Len: len(text), Problem: fmt.Sprintf("%q is not a change", text), Allowed: "+5%, -2%, 0%"}
 	}
 	if p.claim.Metric.Unit == Share && !isSigned(text) {
-		return &Error{At: at, Len: len(text), Problem: fmt.Sprintf("%q could be a share or its relative change; a change needs a sign", text), Allowed: "+5%, -2%, +0%"}
+		return &Error{At: at, Len: len(text), Problem: fmt.Sprintf("%q is ambiguous: write a relative change with a + or - sign", text), Allowed: "+5%, -2%, +0%"}
 	}
 	p.claim.Limit = percent / 100
 	return nil

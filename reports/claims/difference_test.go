@@ -25,7 +25,7 @@ func TestParseDifference(t *testing.T) {
 		"read.p99 < 5":            `claim "read.p99 < 5", column 12: "5" is not a change (allowed: +5%, -2%, 0%)`,
 		"read.p99 < -100%":        `claim "read.p99 < -100%", column 12: "-100%" is not a change (allowed: +5%, -2%, 0%)`,
 		" checks":                 `claim " checks", column 2: "checks" cannot be used in a claim about a difference (allowed: any other metric; violations are always compared)`,
-		"error_rate < 1%":         `claim "error_rate < 1%", column 14: "1%" could be a share or its relative change; a change needs a sign (allowed: +5%, -2%, +0%)`,
+		"error_rate < 1%":         `claim "error_rate < 1%", column 14: "1%" is ambiguous: write a relative change with a + or - sign (allowed: +5%, -2%, +0%)`,
 		"read.p99 == +5%":         `claim "read.p99 == +5%", column 10: == is not possible for measurements (allowed: <, <=, >, >=)`,
 		"read.p99{calm} < +5%":    `claim "read.p99{calm} < +5%", column 10: unknown phase "calm" (allowed: quiet, faulty, recovery, all)`,
 		"":                        "",

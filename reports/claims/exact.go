@@ -52,7 +52,7 @@ func (j *Judged) checks(results []checker.Result) {
 	j.N = int64(seen)
 	switch {
 	case seen == 0:
-		j.inconclusive("no such check was made")
+		j.inconclusive("that check didn't run")
 	case j.Why == "":
 		j.Verdict = Met
 	}

@@ -54,18 +54,18 @@ var faultTimings = []faultTiming{{
 	name: "failover", noun: "failover time", negligible: 500 * time.Millisecond,
 	doc:        "longest time from a fault that took out the leader until a new leader served requests",
 	trials:     func(f Facts) []Recovery { return f.Failovers },
-	none:       "no fault was seen to cause a failover",
+	none:       "no failover was observed",
 	never:      "no other leader took over after %s",
 	unfinished: "no other leader was seen after %s",
-	imprecise:  "%s: it took at least %s, and the limit is within the measurement's resolution",
+	imprecise:  "%s: it took at least %s, too close to the threshold to decide",
 }, {
 	name: "catchup", noun: "catch-up time", negligible: 500 * time.Millisecond,
 	doc:        "longest time from healing a fault until a member had applied what the cluster had committed by then",
 	trials:     func(f Facts) []Recovery { return f.CatchUps },
-	none:       "no member was seen to catch up after a fault",
+	none:       "no catch-up was observed after a fault",
 	never:      "%s: it did not catch up",
-	unfinished: "%s: it was not seen to catch up",
-	imprecise:  "%s: it took at least %s, and the limit is within the measurement's resolution",
+	unfinished: "%s: no catch-up was observed",
+	imprecise:  "%s: it took at least %s, too close to the threshold to decide",
 }}
 
 func faultMetrics() (all []definition) {

@@ -37,6 +37,7 @@ type Judged struct {
 	N           int64   // operations, or faults, or seconds, that it rests on
 	Why         string
 	Longer      time.Duration // how much longer a run would have to be to decide; 0 = not the question
+	NeededRate  float64       // the total request rate per second at which a run could decide; 0 = the rate isn't the problem
 	Busy        bool          // it is inconclusive because it was missed on a busy machine
 	Limited     bool          // it is inconclusive because Whitewater was the limit
 	unsupported bool          // the value is a percentile of too few samples, so it isn't shown
@@ -94,7 +95,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	case c.Metric.Name == "checks":
 		j.checks(f.Checks)
 	case f.Recording.Untimed:
-		j.inconclusive("the history has no times")
+		j.inconclusive("the history has no timestamps")
 	case c.Unit == Ratio:
 		j.ratio(whole)
 	default:
@@ -125,12 +126,24 @@ func Windows(all []Claim) (windows []latency.Window) {
 	return windows
 }
 
+// opName names the claim's kind of operation in a sentence.
+func (c Claim) opName() string {
+	if c.Op == latency.All {
+		return "operation"
+	}
+	return c.Op
+}
+
 // place says which part of the load the claim is about.
 func (c Claim) place() string {
-	if c.To == 0 {
-		return "phase " + c.Phase
+	part := "the " + c.Phase + " phase"
+	if c.Phase == latency.All {
+		part = "this run"
 	}
-	return fmt.Sprintf("phase %s from %s to %s", c.Phase, units.FormatDuration(c.From), units.FormatDuration(c.To))
+	if c.To == 0 {
+		return part
+	}
+	return fmt.Sprintf("%s from %s to %s", part, units.FormatDuration(c.From), units.FormatDuration(c.To))
 }
 
 // latency reports whether the claim rests on the generator having been on time to the millisecond.
@@ -164,7 +177,7 @@ func (j *Judged) decide() {
 		j.Verdict, j.Why, j.Longer = Missed, "", 0
 	default:
 		j.Verdict = Inconclusive
-		j.Why = "the interval contains the limit"
+		j.Why = "the confidence interval includes the threshold"
 	}
 }
 
@@ -233,7 +246,7 @@ func (j *Judged) tooShort(seconds int) bool {
 	if seconds >= Block {
 		return false
 	}
-	j.inconclusive("only %d s of %s", seconds, j.place())
+	j.inconclusive("only %d s were measured in %s", seconds, j.place())
 	j.wait(float64(twoParts - seconds))
 	return true
 }

@@ -53,34 +53,34 @@ func TestJudge(t *testing.T) {
 		{"read.p99{quiet} < 25ms", faulty, met, ""},
 		{"read.p99{quiet} < 1ms", faulty, missed, ""},
 		{"read.p99{faulty} < 25ms", faulty, missed, ""},
-		{"read.p99{faulty} < 20s", faulty, inconclusive, "1.3 % were refused or never answered"},
+		{"read.p99{faulty} < 20s", faulty, inconclusive, "1.3 % were rejected or got no response"},
 		{"read.p50{faulty} < 1h", faulty, met, ""},
 		{"read.p99 > 1ms", calm, met, ""},
-		{"read.p50 < 900us", calm, inconclusive, "the interval contains the limit"},
-		{"read.p99{faulty} < 25ms", calm, inconclusive, "no read was answered in phase faulty"},
-		{"range.p99 < 25ms", calm, inconclusive, "no range was answered in phase all"},
-		{"read.p99 < 25ms", short, inconclusive, "only 4 s of phase all"},
+		{"read.p50 < 900us", calm, inconclusive, "the confidence interval includes the threshold"},
+		{"read.p99{faulty} < 25ms", calm, inconclusive, "no read completed in the faulty phase"},
+		{"range.p99 < 25ms", calm, inconclusive, "no range completed in this run"},
+		{"read.p99 < 25ms", short, inconclusive, "only 4 s were measured in this run"},
 		{"read.p99.99 < 25ms", short, inconclusive, "samples are too few for p99.99"},
 		{"read.p99 < 25ms", busy, met, ""},
 		{"read.p99 > 1ms", busy, inconclusive, "cannot be trusted"},
 		{"read.p99 < 1ms", busy, inconclusive, "the numbers cannot be trusted: schedule slip p99 40 ms"},
-		{"read.p99{faulty} < 25ms", busy, inconclusive, "no read was answered"},
+		{"read.p99{faulty} < 25ms", busy, inconclusive, "no read completed"},
 		{"read.max{quiet} < 1s", calm, met, ""},
 		{"read.max{faulty} < 1s", faulty, missed, ""},
 		{"read.max{faulty} < 1s", calm, inconclusive, "no read"},
 		{"read.sustained{quiet} >= 200/s", faulty, met, "kept up for 42 s"},
 		{"read.sustained{quiet} >= 2000/s", faulty, inconclusive, "only 2"},
-		{"read.sustained{faulty} >= 200/s", faulty, missed, "from 20 s to 48 s, the store answered 2,508 of the 3,599 that were due"},
-		{"read.sustained{faulty} >= 200/s", calm, inconclusive, "no read fell due"},
-		{"read.sustained >= 200/s", short, inconclusive, "only 4 s of phase all"},
+		{"read.sustained{faulty} >= 200/s", faulty, missed, "from 20 s to 48 s, the store completed 2,508 of 3,599 planned operations"},
+		{"read.sustained{faulty} >= 200/s", calm, inconclusive, "no read was planned"},
+		{"read.sustained >= 200/s", short, inconclusive, "only 4 s were measured in this run"},
 		{"read.sustained < 200/s", calm, inconclusive, "must be > or >="},
-		{"read.sustained >= 200/s", closed, inconclusive, "a closed loop offers no rate"},
+		{"read.sustained >= 200/s", closed, inconclusive, "a closed loop has no planned rate"},
 		{"all.rate{quiet} > 380/s", calm, met, ""},
 		{"all.rate{quiet} > 500/s", calm, missed, ""},
-		{"all.rate{faulty} > 500/s", calm, inconclusive, "no all was sent in phase faulty"},
+		{"all.rate{faulty} > 500/s", calm, inconclusive, "no operation was sent in the faulty phase"},
 		{"all.rate > 1000/s", closed, met, ""},
 		{"all.unknown_rate{quiet} < 1%", calm, met, ""},
-		{"all.unknown_rate{quiet} < 0.0001%", calm, inconclusive, "the interval contains the limit"},
+		{"all.unknown_rate{quiet} < 0.0001%", calm, inconclusive, "the confidence interval includes the threshold"},
 		{"all.unknown_rate{faulty} < 2%", faulty, met, ""},
 		{"all.unknown_rate{faulty} < 1%", faulty, missed, ""},
 		{"error_rate{faulty} < 1%", faulty, missed, ""},
@@ -96,7 +96,7 @@ func TestJudge(t *testing.T) {
 		{"recovery.p50 < 3s", stuck, met, "kill n1"},
 		{"recovery.mean < 1h", stuck, missed, "writes did not resume"},
 		{"all.unknown_rate{faulty} >= 90%", faulty, missed, ""},
-		{"all.unknown_rate{faulty} < 1%", calm, inconclusive, "no all was sent"},
+		{"all.unknown_rate{faulty} < 1%", calm, inconclusive, "no operation was sent"},
 		{"cas.fail_rate < 50%", calm, met, ""},
 		{"cas.fail_rate < 0.01%", calm, missed, ""},
 		{"recovery.max < 3s", faulty, met, "kill n1"},
@@ -122,8 +122,8 @@ func TestJudge(t *testing.T) {
 		{"checks", open, inconclusive, "durable: out of time"},
 		{"checks.linearizable", broken, met, ""},
 		{"checks.locks", faulty, inconclusive, "locks"},
-		{"checks.nothing", faulty, inconclusive, "no such check was made"},
-		{"checks", calm, inconclusive, "no such check was made"},
+		{"checks.nothing", faulty, inconclusive, "that check didn't run"},
+		{"checks", calm, inconclusive, "that check didn't run"},
 	} {
 		t.Run(test.expr, func(t *testing.T) {
 			j := judge(t, test.expr, test.facts)
@@ -289,12 +289,12 @@ func TestStoreThatCannotKeepUp(t *testing.T) {
 	}
 	facts := claims.Facts{Recording: latency.Measure(h)}
 	for expr, want := range map[string]string{
-		"write.rate >= 7200/s":  "missed: the store handled about 2,000/s of the 8,000/s that were due",
+		"write.rate >= 7200/s":  "missed: the store handled about 2,000/s of the 8,000/s that were planned",
 		"write.max <= 500ms":    "missed: ",
 		"all.fail_rate <= 0%":   "met: ",
-		"write.rate >= 1900/s":  "inconclusive: the interval contains the limit",
-		"read.rate >= 1/s":      "inconclusive: no read was sent in phase all",
-		"write.sustained > 5/s": "inconclusive: only 5 s of phase all",
+		"write.rate >= 1900/s":  "inconclusive: the confidence interval includes the threshold",
+		"read.rate >= 1/s":      "inconclusive: no read was sent in this run",
+		"write.sustained > 5/s": "inconclusive: only 5 s were measured in this run",
 	} {
 		if j := judge(t, expr, facts); !strings.HasPrefix(j.Verdict.String()+": "+j.Why, want) {
 			t.Errorf("%s: %s: %s (%s, %s); want %s", expr, j.Verdict, j.Why, j.ShowValue(), j.Interval(), want)
@@ -308,7 +308,7 @@ func TestUntimed(t *testing.T) {
 	h.Meta.Untimed = true
 	facts := claims.Facts{Recording: latency.Measure(h), Checks: []checker.Result{{Checker: "linearizable", Verdict: checker.Pass}}}
 	for _, expr := range []string{"read.p99 < 1h", "read.max < 1h", "all.rate > 1/s", "read.sustained >= 1/s", "all.unknown_rate < 50%", "slip.p99 < 1h"} {
-		if j := judge(t, expr, facts); j.Verdict != claims.Inconclusive || j.Why != "the history has no times" {
+		if j := judge(t, expr, facts); j.Verdict != claims.Inconclusive || j.Why != "the history has no timestamps" {
 			t.Errorf("%s: %s, %q", expr, j.Verdict, j.Why)
 		}
 	}

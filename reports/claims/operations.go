@@ -36,7 +36,7 @@ func (j *Judged) percentile(f Facts) {
 	r := f.Recording
 	h := j.histogram(f)
 	if j.N = h.Count(); j.N == 0 {
-		j.inconclusive("no %s was answered in %s", j.Op, j.place())
+		j.inconclusive("no %s completed in %s", j.opName(), j.place())
 		return
 	}
 	q := j.Metric.Quantile
@@ -87,7 +87,7 @@ func (j *Judged) due(r *latency.Recording) int64 {
 }
 
 func (j *Judged) unserved(r *latency.Recording) {
-	j.inconclusive("%s were refused or never answered: how long they would have taken is not known", units.ShowShare(1-j.served(r)))
+	j.inconclusive("%s were rejected or got no response, so their latency is unknown", units.ShowShare(1-j.served(r)))
 	j.Longer = 0
 }
 
@@ -102,13 +102,13 @@ func (j *Judged) rate(f Facts) {
 	}
 	switch {
 	case j.N == 0 && j.due(r) == 0:
-		j.inconclusive("no %s was sent in %s", j.Op, j.place())
+		j.inconclusive("no %s was sent in %s", j.opName(), j.place())
 		return
 	case j.observed && j.Sign != "==": // for "== 0/s", answers that were in flight when the phase began don't count
 		j.exactly(r.Rate(j.Op, j.Phase))
 		j.allowForDraw(f)
 	case len(s.seconds) == 0:
-		j.inconclusive("no full second of %s", j.place())
+		j.inconclusive("less than a second was measured in %s", j.place())
 		return
 	default:
 		j.estimate(s, s.mean)
@@ -124,7 +124,7 @@ func (j *Judged) rate(f Facts) {
 		j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
 	}
 	if r.Open && j.Verdict == Missed && (r.LeftShare() > errorShare || r.Flow(j.Op, j.Phase).Growing()) {
-		j.Why = fmt.Sprintf("the store handled about %s/s of the %s/s that were due", Thousands(round(j.Value)), Thousands(round(r.Offered)))
+		j.Why = fmt.Sprintf("the store handled about %s/s of the %s/s that were planned", Thousands(round(j.Value)), Thousands(round(r.Offered)))
 	}
 }
 
@@ -145,7 +145,7 @@ func (j *Judged) mean(f Facts) {
 	h := j.histogram(f)
 	j.N, j.AtLeast = h.Count(), h.Unanswered() > 0
 	if j.N == 0 {
-		j.inconclusive("no %s was answered in %s", j.Op, j.place())
+		j.inconclusive("no %s completed in %s", j.opName(), j.place())
 		return
 	}
 	if j.valueOnly() {
@@ -170,7 +170,7 @@ func observedLatency(statistic func(*latency.Histogram) time.Duration) measure {
 	return func(j *Judged, f Facts) {
 		h := j.histogram(f)
 		if j.N = h.Count(); j.N == 0 {
-			j.inconclusive("no %s was answered in %s", j.Op, j.place())
+			j.inconclusive("no %s completed in %s", j.opName(), j.place())
 			return
 		}
 		j.exactly(float64(statistic(h)))

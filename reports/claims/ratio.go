@@ -24,7 +24,7 @@ func (p *parser) ratio(text string, at int) (isRatio bool, err *Error) {
 	wrong := &Error{At: at, Len: len(text), Allowed: "write.rate{faulty} >= 80% of quiet, read.p99{faulty} < 3x quiet"}
 	switch m := c.Metric; {
 	case !m.OfMembers && !(m.PerOp && (m.Unit == Duration || m.Name == "rate")):
-		wrong.Problem = m.Name + " can't be compared with another phase; rates, latencies, and what members use can"
+		wrong.Problem = m.Name + " can't be compared with another phase; only rates, latencies, and resource usage can"
 	case !slices.Contains([]string{latency.Quiet, latency.Faulty, latency.Recovery}, base):
 		wrong.Problem, wrong.Allowed = fmt.Sprintf("unknown phase %q", base), "quiet, faulty, recovery"
 	case base == c.Phase && c.To == 0:

@@ -93,7 +93,7 @@ func (j Judged) Advice() string {
 	case j.Verdict != Inconclusive || j.Longer <= 0:
 		return ""
 	case j.Longer >= time.Hour:
-		return "run more than 1 h longer, or move the limit"
+		return "run more than 1 h longer, or change the threshold"
 	}
 	return fmt.Sprintf("run ~%d s longer", int(j.Longer.Seconds()))
 }

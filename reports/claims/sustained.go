@@ -27,10 +27,11 @@ func (j *Judged) sustained(f Facts) {
 	j.N = int64(whole.Seconds)
 	switch {
 	case !f.Recording.Open:
-		j.inconclusive("a closed loop offers no rate")
+		j.inconclusive("a closed loop has no planned rate")
+		j.adviseRate(f, flow.Seconds)
 		return
 	case whole.Due == 0:
-		j.inconclusive("no %s fell due in a full second of %s", j.Op, j.place())
+		j.inconclusive("no %s was planned in any full second of %s", j.opName(), j.place())
 		return
 	}
 	offered := j.offered(f, flow)
@@ -41,7 +42,7 @@ func (j *Judged) sustained(f Facts) {
 	short, fellBehind := j.shortfall(flow)
 	if fellBehind {
 		j.Value = min(short.Rate(), offered)
-		j.Why = fmt.Sprintf("from %d s to %d s, the store answered %s of the %s that were due",
+		j.Why = fmt.Sprintf("from %d s to %d s, the store completed %s of %s planned operations",
 			short.From, short.To, Thousands(round(short.Answered)), Thousands(round(short.Due)))
 	}
 	j.Lo, j.Hi, j.Confidence = j.Value, j.Value, 1
@@ -56,19 +57,39 @@ func (j *Judged) sustained(f Facts) {
 	case !strings.HasPrefix(j.Sign, ">"):
 		j.inconclusive("sustained is a lower bound: the claim must be > or >=")
 	case !j.Holds(offered * (1 + paceTolerance)):
-		j.inconclusive("only %.0f/s were offered", offered)
+		j.inconclusive("the planned rate was only %.0f/s", offered)
+		j.adviseRate(f, flow.Seconds)
 	case fellBehind && !j.Holds(short.Rate()):
 		j.Verdict = Missed
 	case errors > errorShare:
-		j.Verdict, j.Why = Missed, units.ShowShare(errors)+" were refused or never answered"
+		j.Verdict, j.Why = Missed, units.ShowShare(errors)+" were rejected or got no response"
 	case whole.Seconds < leastSeconds && j.Metric.Name == "sustained":
-		j.inconclusive("only %d s of %s", whole.Seconds, j.place())
+		j.inconclusive("only %d s were measured in %s", whole.Seconds, j.place())
 		j.wait(float64(leastSeconds - whole.Seconds))
 	case j.mayFallBehind(flow):
 		j.inconclusive("the backlog grew, but too little to rule out chance")
 		j.wait(float64(whole.Seconds))
 	default:
 		j.Verdict = Met
+	}
+}
+
+// adviseRate sets NeededRate to the total rate at which the claim's operations reach its threshold, given their share of the load.
+func (j *Judged) adviseRate(f Facts, seconds []int) {
+	if j.valueOnly() || !strings.HasPrefix(j.Sign, ">") {
+		return
+	}
+	total := *j
+	total.Op = latency.All
+	share := j.plannedRate(f, seconds) / total.plannedRate(f, seconds)
+	if math.IsNaN(share) { // there is no plan, so the share is estimated
+		share = float64(j.due(f.Recording)) / float64(total.due(f.Recording))
+		if share < 1 {
+			share *= 1 - doubtfulShare
+		}
+	}
+	if share > 0 {
+		j.NeededRate = math.Ceil(j.Limit / share)
 	}
 }
 

@@ -193,6 +193,8 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{extended(c.Program, "list checks"), "describes each check; select checks with --checks"}}
 	case s.findings.Safety != checker.Pass:
 		return nil
+	case s.neededRate() > s.Meta.Rate && c.Longer != "":
+		return []Step{{fmt.Sprintf("%s --rate %.0f/s", c.Longer, s.neededRate()), "sends enough requests per second to test the claimed rate"}}
 	case s.fewClients() != "" && s.moreClients() != "" && slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited }):
 		return []Step{{c.changed(s.moreClients()), "adds clients whenever all are busy"}}
 	case s.Limited() != "" && s.Busy() == "" && c.Lighter != "":
@@ -213,6 +215,14 @@ func (s *Summary) deciding() (steps []Step) {
 	}
 	length := s.Latency.Length + max(more, s.Latency.Length)
 	return []Step{{c.lasting(length), "runs longer, so that there are enough samples to decide the claims"}}
+}
+
+// neededRate returns the highest request rate that an inconclusive claim needs, or 0.
+func (s *Summary) neededRate() (rate float64) {
+	for _, claim := range s.Claims {
+		rate = max(rate, claim.NeededRate)
+	}
+	return rate
 }
 
 // needsLongerRun reports whether a claim lacks samples that a run of a reasonable length would have.

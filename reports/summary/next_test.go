@@ -38,6 +38,11 @@ func TestNext(t *testing.T) {
 	untrusted.Fidelity.GCPauseMax = time.Second
 	tooShort := claim("read.p99.99 < 1s")
 	tooShort.Fidelity = untrusted.Fidelity
+	closed := example.Run(example.Options{Seed: 1, Length: 10 * time.Second, Closed: true})
+	halfReads := claim("read.sustained >= 1000/s")
+	halfReads.Planned = func(op string, from, to time.Duration) float64 {
+		return map[string]float64{"": 400, "read": 200}[op] * (to - from).Seconds()
+	}
 	for _, test := range []struct {
 		h       *history.History
 		results []checker.Result
@@ -50,6 +55,9 @@ func TestNext(t *testing.T) {
 		{calm, example.Passed(calm), claim("read.p50 < 1us"), "find-max"},
 		{calm, example.Passed(calm), claim("read.rate > 9000/s"), "several"},
 		{calm, example.Passed(calm), claim("read.p99.99 < 1s"), "run --duration"},
+		{calm, example.Passed(calm), claim("all.sustained >= 1000/s"), "run --rate 1000/s"},
+		{calm, example.Passed(calm), halfReads, "run --rate 2000/s"},
+		{closed, example.Passed(closed), claim("all.sustained >= 1000/s"), "run --rate 1000/s"},
 		{calm, example.Passed(calm), untrusted, "replay"},
 		{calm, example.Passed(calm), tooShort, "run --duration"},
 		{calm, example.Passed(calm), summary.Options{Expect: "violation"}, "several"},
