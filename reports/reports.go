@@ -62,12 +62,12 @@ var Formats = []Format{
 	one("text", "summary.txt", "the result as the terminal shows it with --verbose", func(w io.Writer, s *Summary) error {
 		return terminal.WriteResult(w, s, terminal.Style{Verbose: true})
 	}),
-	one("json", "verdict.json", "all that a CI job needs", writeVerdict),
+	one("json", "verdict.json", "the machine-readable result, for CI jobs", writeVerdict),
 	one("markdown", "summary.md", "a step summary or a comment on a pull request", ci.WriteMarkdown),
 	one("html", "report.html", "the report as a single, self-contained HTML file", html.Write),
 	one("junit", "junit.xml", "a test case for each check and claim", func(w io.Writer, s *Summary) error { return ci.WriteJUnit(w, s) }),
 	one("bench", "bench.txt", "Go benchmark lines, for benchstat", func(w io.Writer, s *Summary) error { return ci.WriteBench(w, s) }),
-	one("bench-json", "bench.json", "figures for which smaller is better, for github-action-benchmark", ci.WriteBenchJSON),
+	one("bench-json", "bench.json", "smaller-is-better metrics, for github-action-benchmark", ci.WriteBenchJSON),
 	one("perfdash", "perfdash.json", "latencies for Kubernetes' perfdash", ci.WritePerfdash),
 	one("metrics", "metrics.prom", "OpenMetrics text", metrics.Write),
 	one("metrics-json", summary.FiguresFile, "every metric, by the name that claims use", writeFigures),
@@ -75,11 +75,11 @@ var Formats = []Format{
 		return latency.WriteLog(w, s.Latency)
 	}),
 	{"hgrm", "read.hgrm", "HdrHistogram percentile distributions, a file for each operation, from the planned start and from sending", renderCurves},
-	one("csv", "timeseries.csv", "the run second by second", func(w io.Writer, s *Summary) error { return latency.WriteCSV(w, s.Latency) }),
-	{"svg", "rate.svg", "throughput and latency over time, as pictures", renderPlots},
-	{"counterexample", "counterexample", "what breaks the property: operations, explanation, timeline", renderCounterexamples},
-	{"porcupine", verdict.PorcupinePage, "Porcupine's picture of some of the operations, in the order that it has found", renderOpinion},
-	{"story", story.File, "of a simulated run: the steps that led to each symptom", renderStories},
+	one("csv", "timeseries.csv", "per-second metrics", func(w io.Writer, s *Summary) error { return latency.WriteCSV(w, s.Latency) }),
+	{"svg", "rate.svg", "throughput and latency over time, as SVG charts", renderPlots},
+	{"counterexample", "counterexample", "the counterexample: operations, explanation, timeline", renderCounterexamples},
+	{"porcupine", verdict.PorcupinePage, "Porcupine's visualization of part of the history, with the linearization that it found", renderOpinion},
+	{"story", story.File, "the steps that led to each symptom in a simulated run", renderStories},
 }
 
 // one makes a format of a single file.

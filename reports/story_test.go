@@ -105,15 +105,15 @@ func TestStory(t *testing.T) {
 		got = append(got, strings.TrimSpace(fmt.Sprintf("%v %s %s", step.At, step.Text(), step.Quote)))
 	}
 	want := []string{
-		"0s The workload register begins on 3 members.",
-		"100ms Client 1 sends op 0 to n2, and has the answer 10.0 ms later. put x 1 → ok",
+		"0s The register workload starts on 3 members.",
+		"100ms Client 1 sends op 0 to n2, and gets the response 10.0 ms later. put x 1 → ok",
 		"1s The fault kill takes n1 down. n1 was the leader. n1 had just logged: defragmenting " + hostile,
 		"1.5s n2 becomes the leader in term 3, elected by n3.",
-		"2s Client 1 sends op 1 to n2, and has the answer 10.0 ms later. put x 2 → ok",
+		"2s Client 1 sends op 1 to n2, and gets the response 10.0 ms later. put x 2 → ok",
 		"3s n1 is started again.",
 		"3.2s n2 sends n1 a snapshot.",
 		"3.9s n1 logs a warning or an error: the file is short",
-		"4s Client 2 sends op 2 to n1, and has the answer 2.00 ms later. This is the accused operation. get x → 1",
+		"4s Client 2 sends op 2 to n1, and gets the response 2.00 ms later. This operation reveals the violation. get x → 1",
 		"4.002s Stale read: " + s.Headline().Seen + ".",
 	}
 	if !slices.Equal(got, want) {
@@ -211,7 +211,7 @@ func TestStoryWithoutSources(t *testing.T) {
 	h, _ := forgetful(t)
 	h.Faults, h.Evidence = nil, nil
 	s := told(h, story.Sources{}, nil)
-	if len(s.Steps) < 5 || !strings.Contains(rendered(t, s, "html"), "This run has no record of its messages.") {
+	if len(s.Steps) < 5 || !strings.Contains(rendered(t, s, "html"), "Messages between members weren&#39;t recorded in this run.") {
 		t.Errorf("steps: %v", s.Steps)
 	}
 	h.Meta.Simulated = false
@@ -278,14 +278,14 @@ func TestStoryOfOwnStore(t *testing.T) {
 		}
 	}
 	want := []string{
-		"The workload register begins on 3 members. Whitewater adds 1 request of its own around the faults.",
-		"Client 1 sends op 0 to n2, and has the answer 10.0 ms later. put x 1 → ok",
-		"Whitewater itself sends op 7 to n1, and is left without a definite answer 5.00 ms later. put probe-last (20.0 KiB) → unknown: EOF",
+		"The register workload starts on 3 members. Whitewater adds 1 request of its own around the faults.",
+		"Client 1 sends op 0 to n2, and gets the response 10.0 ms later. put x 1 → ok",
+		"Whitewater itself sends op 7 to n1, and gets no definite result 5.00 ms later. put probe-last (20.0 KiB) → unknown: EOF",
 		"The fault kill takes n1 down. n1 was the leader.",
-		"Client 1 sends op 1 to n2, and has the answer 10.0 ms later. put x 2 → ok",
+		"Client 1 sends op 1 to n2, and gets the response 10.0 ms later. put x 2 → ok",
 		"n1 is started again.",
 		"n1 logs this about restoring a snapshot: restored from snapshot 2-41",
-		"Client 2 sends op 2 to n1, and has the answer 2.00 ms later. This is the accused operation. get x → 1",
+		"Client 2 sends op 2 to n1, and gets the response 2.00 ms later. This operation reveals the violation. get x → 1",
 		"Stale read: " + s.Headline().Seen + ".",
 	}
 	if !slices.Equal(got, want) {

@@ -110,7 +110,7 @@ func pacedWorkload(s *scenarios.Scenario, _ string) string {
 }
 
 func openLoop(s *scenarios.Scenario, _ string) string {
-	return when(s.Load.Rate == 0 && len(s.Load.Stages) == 0, "a closed loop has no arrivals; add a --rate above 0")
+	return when(s.Load.Rate == 0 && len(s.Load.Stages) == 0, "a closed loop has no arrival schedule; add a --rate above 0")
 }
 
 func clientPerWorkload(s *scenarios.Scenario, _ string) string {

@@ -174,7 +174,7 @@ func (o *Original) compareReplay(replay *store.Run, targetFile bool) error {
 	line := func(text string) string {
 		return summary.Clip(cmp.Or(strings.TrimSpace(text), "(the history has ended)"), shown)
 	}
-	advice := "please report that as a bug of the simulation"
+	advice := "please report that as a bug in the simulator"
 	if targetFile {
 		advice = "unless the server reads a file below {here} that has changed, " + advice
 	}

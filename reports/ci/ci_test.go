@@ -141,7 +141,7 @@ func TestMarkdownLimit(t *testing.T) {
 		results = append(results, checker.Result{Checker: fmt.Sprintf("check-%d", i), Verdict: checker.Fail, Why: strings.Repeat("long ", 50)})
 	}
 	got := text(t, func(w io.Writer) error { return ci.WriteMarkdown(w, summary.Summarise(h, results, summary.Options{})) })
-	if len(got) > ci.MarkdownBytes || !strings.HasSuffix(got, "the report has everything.*\n") {
+	if len(got) > ci.MarkdownBytes || !strings.HasSuffix(got, "see the full report.*\n") {
 		t.Errorf("%d bytes, ends with %q", len(got), got[len(got)-80:])
 	}
 }

@@ -32,7 +32,7 @@ func WriteMarkdown(w io.Writer, s *summary.Summary) error {
 }
 
 func capped(sections []string) string {
-	const note = "\n*Cut at the limit of a step summary; the report has everything.*\n"
+	const note = "\n*Truncated at the size limit for step summaries; see the full report.*\n"
 	var text strings.Builder
 	for _, section := range sections {
 		if text.Len()+len(section)+len(note) <= MarkdownBytes {
@@ -203,9 +203,9 @@ func latencyTable(s *summary.Summary) string {
 	if b.Len() == 0 {
 		return ""
 	}
-	loop := "open loop: it counts from the planned start"
+	loop := "open loop: measured from the planned start"
 	if !s.Latency.Open {
-		loop = "closed loop: it counts from sending"
+		loop = "closed loop: measured from the send time"
 	}
 	return "| operation | phase | ok | p50 | p99 | p99.9 | max | p99 from sending |\n|---|---|--:|--:|--:|--:|--:|--:|\n" + b.String() + "\nLatency, " + loop + ".\n\n"
 }

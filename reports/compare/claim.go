@@ -79,7 +79,7 @@ func (c *Comparison) judge(claim claims.Claim) Judged {
 	case !low && !high:
 		j.Verdict = claims.Missed
 	default:
-		j.Why = "the interval contains the limit: more runs would narrow it"
+		j.Why = "the confidence interval includes the threshold: more runs would narrow it"
 	}
 	missed := j.Verdict == claims.Missed
 	if j.Verdict == claims.Inconclusive || !m.dependsOnMachine(missed) {

@@ -36,7 +36,7 @@ func TestClaimsOnTheDifference(t *testing.T) {
 	}{
 		{"read.p50{quiet} < +30%", claims.Met, ""},
 		{"read.p50{quiet} < +5%", claims.Missed, ""},
-		{"read.p50{quiet} < +10%", claims.Inconclusive, "the interval contains the limit"},
+		{"read.p50{quiet} < +10%", claims.Inconclusive, "the confidence interval includes the threshold"},
 		{"read.p50{quiet} > -5%", claims.Met, ""},
 		{"write.rate{quiet} > -5%", claims.Met, ""},
 		{"all.rate{quiet} >= -5%", claims.Met, ""},

@@ -122,7 +122,7 @@ func (c *Comparison) conclude() {
 		c.Reason = fmt.Sprintf("undecided: %s, so the figures may say more about the machine than about the code", c.Rows[doubted].doubt)
 	case len(undecided) > 0:
 		c.Exit = summary.ExitUnknown
-		c.Reason = fmt.Sprintf("undecided: %s may be worse by more than %.3g %%, or not: more runs would narrow the intervals", list(undecided), 100*c.Tolerance)
+		c.Reason = fmt.Sprintf("undecided: %s may be worse by more than %.3g %%: more runs would narrow the intervals", list(undecided), 100*c.Tolerance)
 	default:
 		c.Exit, c.Reason = summary.ExitPass, c.passReason()
 	}

@@ -172,7 +172,7 @@ func TestWarnings(t *testing.T) {
 	other[0].Document.Scenario, other[0].Document.Loop = "calm", "closed"
 	other[1].Document.Fidelity.Untrusted = "CPU steal 9 %"
 	text := strings.Join(compare.Compare(base, other, .05).Warnings, "\n")
-	for _, want := range []string{"differ in scenario: register-chaos against calm, register-chaos", "differ in loop", "cannot be trusted: CPU steal 9 %", "interleave them"} {
+	for _, want := range []string{"differ in scenario: register-chaos vs. calm, register-chaos", "differ in loop", "cannot be trusted: CPU steal 9 %", "interleave the runs"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("lacks %q:\n%s", want, text)
 		}

@@ -32,7 +32,7 @@ func otherMachines(base, other []Run) string {
 	if len(a) == 0 || len(b) == 0 || slices.Equal(a, b) {
 		return ""
 	}
-	return fmt.Sprintf("the runs differ in machine: %s against %s", list(a), list(b))
+	return fmt.Sprintf("the runs used different machines: %s vs. %s", list(a), list(b))
 }
 
 // disturbed returns why a run may have been slower than its store, or "".

@@ -60,8 +60,8 @@ func TestTheMachineIsNotBlamedOnTheCode(t *testing.T) {
 		exit        int
 		says        string
 	}{
-		"slower on a smaller machine":   {on("a", "14", base()), on("b", "2", fresh(2)), 4, "14 processors against linux/amd64 2 processors"},
-		"as fast on a larger machine":   {on("a", "2", base()), on("b", "14", fresh(1)), 4, "differ in machine"},
+		"slower on a smaller machine":   {on("a", "14", base()), on("b", "2", fresh(2)), 4, "14 processors vs. linux/amd64 2 processors"},
+		"as fast on a larger machine":   {on("a", "2", base()), on("b", "14", fresh(1)), 4, "used different machines"},
 		"slower on an equal machine":    {on("a", "2", base()), on("b", "2", fresh(2)), 3, ""},
 		"slower on a busy machine":      {base(), busyIn(6, fresh(2)), 4, "busy in 6 of the 6 new runs"},
 		"slower in busy turns":          {busyIn(6, base()), busyIn(6, fresh(2)), 3, ""},

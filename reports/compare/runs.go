@@ -179,7 +179,7 @@ func warnings(base, other []Run) (all []string) {
 	} {
 		a, b := distinct(base, w.of), distinct(other, w.of)
 		if !slices.Equal(a, b) || len(a) > 1 {
-			all = append(all, fmt.Sprintf("the runs differ in %s: %s against %s", w.what, list(a), list(b)))
+			all = append(all, fmt.Sprintf("the runs differ in %s: %s vs. %s", w.what, list(a), list(b)))
 		}
 	}
 	return append(all, otherSettings(base, other)...)
@@ -191,7 +191,7 @@ func timeWarnings(base, other []Run) (all []string) {
 	if machines := otherMachines(base, other); machines != "" {
 		all = append(all, machines)
 	} else if a, b := distinct(base, host), distinct(other, host); !slices.Equal(a, b) && !slices.Contains(slices.Concat(a, b), "") {
-		all = append(all, fmt.Sprintf("the runs differ in machine, although the machines look alike: %s against %s", list(a), list(b)))
+		all = append(all, fmt.Sprintf("the runs used different machines of the same type: %s vs. %s", list(a), list(b)))
 	}
 	all = append(all, RunWarnings(slices.Concat(base, other))...)
 	for _, run := range other {
@@ -204,7 +204,7 @@ func timeWarnings(base, other []Run) (all []string) {
 		all = append(all, "one side was measured by an older release, whose open loop could report latencies that were too high; measure it again")
 	}
 	if apart(base, other) {
-		all = append(all, "all runs of one side came before those of the other: what changed on the machine meanwhile looks like a difference; interleave them")
+		all = append(all, "one side ran entirely before the other, so a change in the machine's speed would look like a difference; interleave the runs")
 	}
 	return all
 }
@@ -276,7 +276,7 @@ func bounds(runs []Run) (all []string) {
 		all = append(all, fmt.Sprintf("%s is a lower bound in %d of %d runs: it includes operations that got no response", name, atLeast[name], len(runs)))
 	}
 	if old > 0 && old < len(runs) {
-		all = append(all, fmt.Sprintf("%d of %d runs were measured by an older version, which omitted operations without a response: whitewater report renews them", old, len(runs)))
+		all = append(all, fmt.Sprintf("%d of %d runs were measured by an older version, which omitted operations without a response: whitewater report recomputes them", old, len(runs)))
 	}
 	return all
 }

@@ -117,7 +117,7 @@ func (c *Comparison) concludeWork(undecided []string) {
 	case slices.ContainsFunc(c.Rows, func(r Row) bool { return r.doubt != "" }):
 		c.Reason = fmt.Sprintf("undecided: %s, so the figures may say more about Go than about the code", c.releases)
 	case len(undecided) > 0:
-		c.Reason = fmt.Sprintf("undecided: %s may have grown by more than the tolerance, or not: more runs would narrow the intervals", list(undecided))
+		c.Reason = fmt.Sprintf("undecided: %s may have grown by more than the tolerance: more runs would narrow the intervals", list(undecided))
 	case !slices.ContainsFunc(c.Rows, func(r Row) bool { return r.counted != nil }):
 		c.Reason = "nothing was measured on both sides"
 	default:
@@ -147,7 +147,7 @@ func (c *Comparison) judgeWork(claim claims.Claim) Judged {
 	case low && high:
 		j.Verdict = claims.Met
 	case low || high:
-		j.Why = "the interval contains the limit: more runs would narrow it"
+		j.Why = "the confidence interval includes the threshold: more runs would narrow it"
 	case c.releases != "":
 		j.Why = c.releases
 	default:
@@ -160,7 +160,7 @@ func (c *Comparison) judgeWork(claim claims.Claim) Judged {
 // otherReleases says which releases of Go have built the sides, or returns "" if that is the same one.
 func otherReleases(base, other []Run) string {
 	if a, b := ofWork(base, other, func(w *work.Counts) string { return w.Go }); a != nil {
-		return fmt.Sprintf("the sides were built with different releases of Go: %s against %s", list(a), list(b))
+		return fmt.Sprintf("the sides were built with different Go releases: %s vs. %s", list(a), list(b))
 	}
 	return ""
 }

@@ -57,7 +57,7 @@ func TestCountedWork(t *testing.T) {
 		"a store that is used again":  {slices.Concat(counted(1, 0), counted(1, 2000)), compare.UsualTolerance, 3, "worse: work.instructions"},
 		"the first sync":              {counted(1, 0, syncs(1)), compare.UsualTolerance, 3, "worse: work.syncs"},
 		"a sync in the background":    {counted(1, 0, syncs(.001)), compare.UsualTolerance, 0, "no kind of work has grown"},
-		"another Go":                  {counted(1, 2000, func(d *summary.Document) { d.Work.Go = "go1.27.3" }), compare.UsualTolerance, 4, "releases of Go: go1.26.8 against go1.27.3"},
+		"another Go":                  {counted(1, 2000, func(d *summary.Document) { d.Work.Go = "go1.27.3" }), compare.UsualTolerance, 4, "Go releases: go1.26.8 vs. go1.27.3"},
 		"real time":                   {quick(1, 6, 1), compare.UsualTolerance, 4, "nothing was measured on both sides"},
 	} {
 		got := compare.Compare(base, c.other, c.tolerance)
@@ -66,7 +66,7 @@ func TestCountedWork(t *testing.T) {
 		}
 		for _, write := range []func(io.Writer, *compare.Comparison) error{compare.WriteText, compare.WriteJSON, compare.WriteJUnit, compare.WriteMarkdown, html.WriteComparison} {
 			var b strings.Builder
-			if err := write(&b, got); err != nil || strings.Contains(b.String(), "NaN %") || strings.Contains(b.String(), "differ in machine") {
+			if err := write(&b, got); err != nil || strings.Contains(b.String(), "NaN %") || strings.Contains(b.String(), "used different machines") {
 				t.Errorf("%s: %v\n%s", name, err, b.String())
 			}
 		}

@@ -104,7 +104,7 @@ func memberRows(s *summary.Summary) (rows []memberRow) {
 			row.Troubles = append(row.Troubles, fmt.Sprintf("%s at line %d: %s", c.Class, c.No, summary.Clip(lastwords.Of([]string{c.Line}).Message, 200)))
 		}
 		for _, e := range m.Exits {
-			row.Troubles = append(row.Troubles, fmt.Sprintf("ended by itself at %s: %s", s.Moment(e.At), e.Status))
+			row.Troubles = append(row.Troubles, fmt.Sprintf("exited unexpectedly at %s: %s", s.Moment(e.At), e.Status))
 		}
 		row.Troubles = append(row.Troubles, m.Notes...)
 		rows = append(rows, row)

@@ -22,7 +22,7 @@ func (t *teller) symptom() {
 	}
 	t.add(essential, s)
 	if first := t.y.Earlier; first != nil && t.at < t.shown {
-		t.add(essential, Step{At: first.At, Member: first.Node, Kind: Shown, Says: "The first symptom is this: " + clip(t.y.EarlierWhy, 2*quoteLength) + "."})
+		t.add(essential, Step{At: first.At, Member: first.Node, Kind: Shown, Says: "First symptom: " + clip(t.y.EarlierWhy, 2*quoteLength) + "."})
 	}
 }
 
@@ -68,7 +68,7 @@ func evidence(c *cause.Claim) []string {
 	if len(c.Trials) == 0 {
 		return nil
 	}
-	return []string{"The violation shows in " + c.Evidence() + "."}
+	return []string{"The violation appears in " + c.Evidence() + "."}
 }
 
 // opsTold is how many operations are steps.
@@ -80,7 +80,7 @@ func (t *teller) operations() {
 		s, weight := Step{At: op.Call, Member: op.Answerer(), Kind: Operation, Says: op.sentence(), Quote: op.quote()}, important+involved-2*earlier*i
 		switch {
 		case t.y.Finding.Accuses(&op.Op):
-			s.Notes, weight = []string{"This is the accused operation."}, essential
+			s.Notes, weight = []string{"This operation reveals the violation."}, essential
 		case op.Call > t.shown && slices.Contains(t.y.Finding.Ops, op.ID):
 			s.Notes = []string{"It comes after the symptom, but is part of the proof."}
 		case op.Call > t.shown:
@@ -119,10 +119,10 @@ func (y *Symptom) foremost(most int) []Op {
 }
 
 func (op *Op) sentence() string {
-	end := "has the answer"
+	end := "gets the response"
 	switch op.Result.Outcome {
 	case history.Unknown:
-		end = "is left without a definite answer"
+		end = "gets no definite result"
 	case history.Fail:
 		end = "learns that it failed"
 	}

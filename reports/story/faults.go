@@ -75,7 +75,7 @@ var verbs = []struct {
 	{history.Isolates, "cuts %s off from the other members"},
 	{history.Splits, "cuts %s off from the other members"},
 	{history.Freezes, "freezes %s"},
-	{history.Hides, "comes between the clients and %s"},
+	{history.Hides, "disrupts client connections to %s"},
 	{history.StallsDisk, "stalls the disk of %s"},
 	{history.BreaksDisk, "breaks the disk of %s"},
 	{history.ShiftsClock, "changes the clock of %s"},
@@ -89,7 +89,7 @@ func strike(f *history.Fault) string {
 	case len(f.Nodes) == 0:
 		return fmt.Sprintf("The fault %s takes effect.", name(f))
 	case f.Beside:
-		return fmt.Sprintf("The routine task %s runs on %s.", name(f), list(f.Nodes))
+		return fmt.Sprintf("The maintenance task %s runs on %s.", name(f), list(f.Nodes))
 	case len(f.Link) == 2 && f.Does(history.HoldsBack):
 		return fmt.Sprintf("The fault %s holds back what %s sends to %s on one connection.", f.Name, f.Link[0], f.Link[1])
 	case len(f.Link) == 2 && f.Shape == "link":
@@ -163,7 +163,7 @@ func (t *teller) interrupted(f *history.Fault) (notes []string, quote string) {
 		work := &t.h.Faults[i]
 		shared := slices.ContainsFunc(work.Nodes, func(n history.NodeID) bool { return slices.Contains(f.Nodes, n) })
 		if work.Beside && shared && work.Start < begin && max(work.Active, work.End) >= f.Start {
-			notes = append(notes, fmt.Sprintf("The routine task %s was under way.", name(work)))
+			notes = append(notes, fmt.Sprintf("The maintenance task %s was in progress.", name(work)))
 			break
 		}
 	}

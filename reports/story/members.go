@@ -196,9 +196,9 @@ func (t *teller) warning() {
 // background adds the load, and what the members last said about themselves.
 func (t *teller) background() {
 	meta := &t.h.Meta
-	s := Step{At: t.start, Kind: Load, Says: fmt.Sprintf("The workload %s begins on %s.", meta.Workload, count(len(meta.Nodes), "member"))}
+	s := Step{At: t.start, Kind: Load, Says: fmt.Sprintf("The %s workload starts on %s.", meta.Workload, count(len(meta.Nodes), "member"))}
 	if !slices.ContainsFunc(t.h.Faults, func(f history.Fault) bool { return !f.Beside && f.Start <= t.at }) {
-		s.Notes = []string{"No fault comes before the first symptom."}
+		s.Notes = []string{"No fault was injected before the first symptom."}
 	}
 	if s.Notes = append(s.Notes, t.added()...); t.start <= t.at {
 		t.add(essential, s)

@@ -99,14 +99,14 @@ func NewRun(h *history.History, from Sources) *Run {
 	r := &Run{h: h, start: h.Start(), end: endOf(h), logs: map[history.NodeID][]line{}, probes: from.Probes, requests: from.Requests, gaps: slices.Clone(from.Gaps)}
 	var sizes map[history.NodeID][]traffic.LogSize
 	if t := from.Traffic; t == nil {
-		r.gaps = append(r.gaps, "This run has no record of its messages.")
+		r.gaps = append(r.gaps, "Messages between members weren't recorded in this run.")
 	} else {
 		sizes = t.Logs
 		r.messages = slices.DeleteFunc(slices.Clone(t.Messages), func(m traffic.Message) bool {
 			return m.Sent > r.end || !slices.Contains(h.Meta.Nodes, m.From) || !slices.Contains(h.Meta.Nodes, m.To)
 		})
 		if t.Full > 0 {
-			r.gaps = append(r.gaps, "The record of messages reached its limit at "+h.When(t.Full)+", so later ones may be missing.")
+			r.gaps = append(r.gaps, "The message trace reached its size limit at "+h.When(t.Full)+", so later ones may be missing.")
 		}
 	}
 	for node, text := range from.Logs {

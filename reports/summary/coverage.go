@@ -118,7 +118,7 @@ func (s *Summary) accountForFaults(h *history.History) {
 		if f.TookEffect {
 			kind.Got++
 		} else {
-			kind.Gap = cmp.Or(kind.Gap, fmt.Sprintf("a fault took no effect: %s at %s", s.Describe(f.Fault), s.Moment(f.Begin())))
+			kind.Gap = cmp.Or(kind.Gap, fmt.Sprintf("a fault had no effect: %s at %s", s.Describe(f.Fault), s.Moment(f.Begin())))
 		}
 	}
 	s.coverage = append(s.coverage, kinds...)

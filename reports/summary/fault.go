@@ -183,16 +183,16 @@ func longestBetween(spans []Span, from, to time.Duration) (longest time.Duration
 // throughputStory says in a sentence what the throughput did: what the chart shows, for those who cannot see it.
 func throughputStory(s *Summary, worst Span) string {
 	if s.Latency.Untimed {
-		return "the history has no times"
+		return "the history has no timestamps"
 	}
 	if !s.Timed() || s.Throughput() == 0 {
-		return "no operation was answered"
+		return "no operation got a response"
 	}
 	text := PerSecond(s.Throughput()) + " over the whole load"
 	if worst.Length() < leastSilence {
 		return text + ", with no gap of half a second or more"
 	}
-	text += fmt.Sprintf(", with no answer for %s from %s on", claims.ShowDuration(worst.Length()), s.Moment(worst.From))
+	text += fmt.Sprintf(", with no response for %s starting at %s", claims.ShowDuration(worst.Length()), s.Moment(worst.From))
 	for i := len(s.Faults) - 1; i >= 0; i-- {
 		f := s.Faults[i]
 		if f.Start <= worst.From+500*time.Millisecond && f.End > worst.From-2*time.Second {

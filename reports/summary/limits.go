@@ -27,7 +27,7 @@ func (s *Summary) Limited() string {
 	return ""
 }
 
-const ourLimit = "Whitewater was the limit: "
+const ourLimit = "Whitewater was the bottleneck: "
 
 // behindLimit is how late the load generator may send operations, at the 99th percentile, before that can show in the throughput.
 const behindLimit = 100 * time.Millisecond

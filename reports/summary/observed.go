@@ -94,7 +94,11 @@ func (s *Summary) prolongedParts() (parts []string) {
 			continue
 		}
 		if took := f.Active - f.Start; took >= slowInjection && f.Heal >= f.Active {
-			parts = append(parts, fmt.Sprintf("%s needed %s to take effect, so it lasted %s", f.Name, claims.ShowDuration(took), s.fromUntil(Span{f.Start, f.Heal})))
+			part := fmt.Sprintf("%s needed %s to take effect, so it lasted %s", f.Name, claims.ShowDuration(took), s.fromUntil(Span{f.Start, f.Heal}))
+			if f.Name == "power-loss" {
+				part += " (a power loss normally waits for the member's next fsync)"
+			}
+			parts = append(parts, part)
 		}
 	}
 	return parts
@@ -122,7 +126,7 @@ func (s *Summary) majorityParts() []string {
 	parts := []string{fmt.Sprintf("lost for %s, %s: %d of %s down or cut off (%s)",
 		claims.ShowDuration(worst.Length()), s.fromUntil(worst.Span), len(worst.out), plural(len(s.Meta.Nodes), "member"), verdict.NodeList(worst.out))}
 	if len(all) > 1 {
-		parts = append(parts, fmt.Sprintf("the longest of %d such times", len(all)))
+		parts = append(parts, fmt.Sprintf("the longest of %d quorum losses", len(all)))
 	}
 	return parts
 }
@@ -131,7 +135,7 @@ func (s *Summary) silenceParts() []string {
 	if s.silence.Length() == 0 {
 		return nil
 	}
-	parts := []string{fmt.Sprintf("no operation was answered for %s, %s", claims.ShowDuration(s.silence.Length()), s.fromUntil(s.silence))}
+	parts := []string{fmt.Sprintf("no operation got a response for %s, %s", claims.ShowDuration(s.silence.Length()), s.fromUntil(s.silence))}
 	if s.silenceIsLateOutage() {
 		parts = append(parts, fmt.Sprintf("%s after the fault", claims.ShowDuration(s.silence.From-s.SlowestFault().Start)))
 	}

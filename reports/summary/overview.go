@@ -26,9 +26,9 @@ func SayOpinion(o *verdict.Opinion) string {
 	case o.Wrong != "":
 		return "finds no linearization for key " + Clip(o.Wrong, 60)
 	case o.Decided == 0:
-		return "could decide no key within its limits"
+		return "reached its limits on every key"
 	case o.Alone:
-		return fmt.Sprintf("checked alone, and finds %s of %s keys linearizable", decided, keys)
+		return fmt.Sprintf("was the only checker, and finds %s of %s keys linearizable", decided, keys)
 	case o.Decided < o.Keys:
 		return fmt.Sprintf("confirms that %s of %s keys are linearizable; the rest were beyond its limits", decided, keys)
 	}

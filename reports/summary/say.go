@@ -26,7 +26,8 @@ func Say(op history.Op) (asked, told string) {
 		return slices.ContainsFunc([]string{"rev=", "mod=", "term=", "member=", "cluster="}, func(field string) bool { return strings.HasPrefix(word, field) })
 	})
 	if said != nil && !strings.Contains(op.Result.Error, said.Answer) && !onlyValue.MatchString(said.Answer) {
-		words = append(words, "said", "“"+said.Answer+"”")
+		// Outside of HTTP, the client records the status OK before the body of every successful response.
+		words = append(words, "(response: “"+strings.TrimPrefix(said.Answer, "OK ")+"”)")
 	}
 	return asked, strings.Join(words, " ")
 }

@@ -20,3 +20,19 @@ func TestSayLongValues(t *testing.T) {
 		t.Errorf("get: %q, %.300q", asked, told)
 	}
 }
+
+func TestSayQuotesTheResponse(t *testing.T) {
+	for recorded, want := range map[string]string{
+		"OK OK":      "ok (response: “OK”)",
+		"200 stored": "ok (response: “200 stored”)",
+		"200 …":      "ok",
+	} {
+		op := history.Op{
+			Request: history.Request{Kind: history.Put, Key: "k", Value: "v"},
+			Result:  history.Result{Outcome: history.OK, Said: &history.Said{Answer: recorded}},
+		}
+		if _, got := Say(op); got != want {
+			t.Errorf("%q is shown as %q, want %q", recorded, got, want)
+		}
+	}
+}

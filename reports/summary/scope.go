@@ -131,7 +131,7 @@ func (s *Summary) loadParts() []string {
 	if m.Failover {
 		parts = append(parts, "clients avoid members that are down")
 	} else if len(m.Nodes) > 1 && m.MostClients > 0 && m.Client == "" {
-		parts = append(parts, "each stays with one member")
+		parts = append(parts, "each pinned to one member")
 	}
 	if m.Client != "" {
 		parts = append(parts, "sent by "+Clip(m.Client, 60))

@@ -64,7 +64,7 @@ func TestFaultsAndRecovery(t *testing.T) {
 	if got := strings.Join(leaders, " "); got != "n1/2 n3/3" {
 		t.Errorf("leaders %s", got)
 	}
-	if !strings.Contains(s.Story, "no answer for 2.") || !strings.Contains(s.Story, "after kill n1 (leader) at 20.0 s") {
+	if !strings.Contains(s.Story, "no response for 2.") || !strings.Contains(s.Story, "after kill n1 (leader) at 20.0 s") {
 		t.Errorf("the story does not tell of the stall: %s", s.Story)
 	}
 }
@@ -156,7 +156,7 @@ func TestVerdicts(t *testing.T) {
 		{"limit allowed", h, example.Undecided(h), summary.Options{Allow: []string{"unknown"}},
 			"PASS 0: passes only because of --allow: linearizable: the time limit of 60 s was reached on 3 of 60 keys (r11, r12, r17)"},
 		{"nothing judged", h, nil, summary.Options{}, "UNKNOWN 4: no check had anything to check"},
-		{"no effect", noEffect, example.Passed(h), summary.Options{}, "UNKNOWN 4: a fault took no effect: pause n2 at 31.0 s"},
+		{"no effect", noEffect, example.Passed(h), summary.Options{}, "UNKNOWN 4: a fault had no effect: pause n2 at 31.0 s"},
 		{"never ran", missing, example.Passed(h), summary.Options{}, "UNKNOWN 4: 2 of 5 planned faults never ran"},
 		{"environment", &history.History{}, nil, summary.Options{Environment: "launch n2: port 2379 is taken"}, "ENVIRONMENT 5: launch n2: port 2379 is taken"},
 		{"internal", h, example.Passed(h), summary.Options{Internal: "checker durable: index out of range"}, "INTERNAL ERROR 70: checker durable: index out of range"},
@@ -169,7 +169,7 @@ func TestVerdicts(t *testing.T) {
 		{"interrupted, violation", early, example.Violated(h), summary.Options{Signal: 130}, "VIOLATION 1: key r17 is not linearizable"},
 		{"claim missed", h, example.Passed(h), summary.Options{Claims: claim(t, "read.p99 < 10us")}, "CLAIM MISSED 3: read.p99 < 10us, measured"},
 		{"claim without data", h, example.Passed(h), summary.Options{Claims: claim(t, "read.p99{faulty} < 10ms")},
-			"UNKNOWN 4: claim inconclusive: read.p99{faulty} < 10ms, no read was answered in phase faulty"},
+			"UNKNOWN 4: claim inconclusive: read.p99{faulty} < 10ms, no read completed in the faulty phase"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s := summary.Summarise(test.h, test.results, test.opts)

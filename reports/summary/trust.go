@@ -101,7 +101,7 @@ func (s *Summary) Busy() string {
 	case f.crowded():
 		return fmt.Sprintf("other programs used %.1f of %d cores, with a peak of %.1f", f.OtherCPU, f.Cores, f.OtherCPUPeak)
 	case f.Steal > stealLimit:
-		return fmt.Sprintf("other machines got %.0f%% of its CPU time", 100*f.Steal)
+		return fmt.Sprintf("other virtual machines took %.0f%% of its CPU time", 100*f.Steal)
 	}
 	return ""
 }

@@ -183,7 +183,7 @@ func anomalyOf(check, kind string) checker.Anomaly {
 func (s *Summary) otherFindings() (lines []string) {
 	for _, y := range s.Symptoms {
 		if s.Meta.Scenario == HuntScenario && y.Title != s.Title() {
-			lines = append(lines, "this run shows the hunt's finding: "+y.Title)
+			lines = append(lines, "this run reproduces the hunt's finding: "+y.Title)
 		}
 	}
 	return lines

@@ -129,6 +129,6 @@ func (t *expiryTally) parts(loadEnd time.Duration) []string {
 	if clear(t.keys); t.late.Count() == 0 {
 		return []string{"the load was too short to measure how leases expire"}
 	}
-	return []string{fmt.Sprintf("%s keys were removed p50 %s, p99 %s after their leases ran out",
+	return []string{fmt.Sprintf("%s keys were removed p50 %s, p99 %s after their leases expired",
 		claims.Thousands(t.late.Count()), claims.ShowQuantile(t.late, .5), claims.ShowQuantile(t.late, .99))}
 }

@@ -80,7 +80,7 @@ func (b *block) ran() {
 	r := b.s.Latency
 	parts := []string{plural(b.s.Operations(), "operation") + b.unanswered(), b.faults()}
 	if r.Untimed {
-		parts = append(parts, "the history has no times")
+		parts = append(parts, "the history has no timestamps")
 	} else {
 		parts = append([]string{length(r.Length)}, parts...)
 	}

@@ -85,7 +85,7 @@ func mount(folder string) (fd int, err error) {
 	}
 	options := fmt.Sprintf("fd=%d,rootmode=%o,user_id=%d,group_id=%d,max_read=%d", fd, syscall.S_IFDIR, os.Geteuid(), os.Getegid(), requestBytes)
 	if err := syscall.Mount("whitewater", folder, "fuse.whitewater", syscall.MS_NOSUID|syscall.MS_NODEV, options); err != nil {
-		return 0, fmt.Errorf("mount a file system of FUSE: %w", err)
+		return 0, fmt.Errorf("mount a FUSE file system: %w", err)
 	}
 	return fd, nil
 }
