@@ -104,7 +104,7 @@ func TestJudgeStreamFinds(t *testing.T) {
 			t.Errorf("%s, want %s: %s", got, want, sum.Checks[i].Why)
 		}
 	}
-	if c := sum.Checks[0].Counterexample; len(c) != 1 || len(c[0].Ops) > 3 || !strings.Contains(c[0].Why, "saw nobody wrote this, which was never written") || c[0].Files["porcupine.html"] == nil {
+	if c := sum.Checks[0].Counterexample; len(c) != 1 || len(c[0].Ops) > 3 || !strings.Contains(c[0].Why, "saw \"nobody wrote this\", which was never written") || c[0].Files["porcupine.html"] == nil {
 		t.Errorf("%d counterexamples: %s", len(c), sum.Checks[0].Why)
 	}
 }

@@ -24,7 +24,7 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, []string{`fsync +p50`, `✓  loopback`}},
 		{"--target memkv --seed 1 --duration 10s --warmup 0s --key-space-size 100", 0, []string{`✓ linearizable`, `claims +✓ read\.sustained >= 2000/s`}},
 		{"", 0, []string{`claims +✓ read\.sustained >= 2000/s.*\n +. read\.p99 < 25ms`}},
-		{"", 4, []string{`claims +\? read\.sustained >= 5000/s .*only 2000/s were offered`}},
+		{"", 4, []string{`claims +\? read\.sustained >= 5000/s .*the planned rate was only 2000/s`}},
 	},
 	"ci.md": {
 		{"", 0, []string{`failover\.yaml is valid`}},
@@ -54,7 +54,7 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, nil},
 		{"", 0, nil},
 		{"", 1, []string{
-			`new +\d+ of \d+ runs show it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:244, in commit \w+\s+\(Spare\s+followers`,
+			`new +\d+ of \d+ runs reproduce it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:244, in commit \w+\s+\(Spare\s+followers`,
 			`\+ +if !local && s\.leads\(\) \{`, `VIOLATION  the change from main \(\w+\) breaks raft-store`,
 		}},
 		{"", 0, []string{`FIXED  Stale read`}},

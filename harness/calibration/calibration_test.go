@@ -23,7 +23,7 @@ var quantiles = []struct {
 	q    float64
 }{{"p50", .5}, {"p90", .9}, {"p99", .99}, {"max", 1}}
 
-// Every figure is true, or the result says that Whitewater was the limit. No claim that is 10 % off its limit is judged wrongly.
+// Every figure is true, or the result says that Whitewater was the bottleneck. No claim that is 10 % off its limit is judged wrongly.
 func TestFiguresAndClaims(t *testing.T) {
 	cases := tier.Rounds(120, 1000)
 	var fixed, marked, stated, decided int
@@ -40,12 +40,12 @@ func TestFiguresAndClaims(t *testing.T) {
 			fixed++
 		}
 		switch {
-		case !warns(sum, "Whitewater was the limit"):
+		case !warns(sum, "Whitewater was the bottleneck"):
 			wrong = append(wrongFigures(sum.Latency, want), wrongBlame(sum, m, want)...)
 		case hasFixedClients:
 			marked++
 		default:
-			wrong = append(wrong, "Whitewater was the limit, although it could add clients")
+			wrong = append(wrong, "Whitewater was the bottleneck, although it could add clients")
 		}
 		for i, claim := range sum.Claims {
 			stated++

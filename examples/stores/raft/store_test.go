@@ -77,7 +77,7 @@ func TestOperators(t *testing.T) {
 	for _, f := range summary.Faults {
 		evidence = append(evidence, f.Evidence...)
 	}
-	for _, want := range []string{"leads in term", "answered snapshot: the log is compacted up to entry", "lists the members"} {
+	for _, want := range []string{"as the leader in term", "answered snapshot: the log is compacted up to entry", "lists the members"} {
 		if !strings.Contains(strings.Join(evidence, "\n"), want) {
 			t.Errorf("no evidence has %q: %q", want, evidence)
 		}

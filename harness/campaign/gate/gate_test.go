@@ -133,12 +133,12 @@ func TestVerdicts(t *testing.T) {
 		more func() bool
 		want string
 	}{
-		{labWith(1, rates(0, 1)), always, "new: 6 of 6 runs show it with the change, and 0 of 6 without"},
-		{labWith(1, rates(1, 1)), always, "old: 3 of 3 runs show it on the base"},
-		{labWith(1, rates(0, 0)), always, "undecided: 0 of 133 runs show it with the change, and 0 of 267 without"},
+		{labWith(1, rates(0, 1)), always, "new: 6 of 6 runs reproduce it with the change, and 0 of 6 without"},
+		{labWith(1, rates(1, 1)), always, "old: 3 of 3 runs reproduce it on the base"},
+		{labWith(1, rates(0, 0)), always, "undecided: 0 of 133 runs reproduce it with the change, and 0 of 267 without"},
 		{labWith(1, rates(0, 1)), func() bool { return false }, "undecided: it wasn't tried on both builds"},
-		{labWith(1, rates(-1, 1)), always, "undecided: 11 of 11 runs show it with the change, and 0 of 0 without"},
-		{silentBase, always, "undecided: 11 of 11 runs show it with the change, and 0 of 0 without"},
+		{labWith(1, rates(-1, 1)), always, "undecided: 11 of 11 runs reproduce it with the change, and 0 of 0 without"},
+		{silentBase, always, "undecided: 11 of 11 runs reproduce it with the change, and 0 of 0 without"},
 	} {
 		var b Blame
 		g.Compare(c.lab, &b, s, g.About(bug), c.more)

@@ -125,7 +125,7 @@ func TestEveryBadOutcomeIsAccountedFor(t *testing.T) {
 		madeUpPair
 		want string
 	}{
-		"a new bug":                    {madeUpPair{onBase: noBugs, withChange: afterKills(missed)}, `VIOLATION .*new +6 of 6 runs show it with the change, and 0 of 6 without`},
+		"a new bug":                    {madeUpPair{onBase: noBugs, withChange: afterKills(missed)}, `VIOLATION .*new +6 of 6 runs reproduce it with the change, and 0 of 6 without`},
 		"an old bug":                   {madeUpPair{onBase: afterKills(missed), withChange: afterKills(missed)}, `PASS .*1 of 1 changed line ran.* old +Missed watch event`},
 		"a bug that never shows again": {madeUpPair{onBase: noBugs, withChange: once(missed), budget: 20 * time.Second, overtime: 9 * time.Second}, `UNKNOWN .*extra time +9s .*\? 1  Missed.*continue`},
 		"a bug in the last run":        {madeUpPair{onBase: noBugs, withChange: broken, budget: time.Second, overtime: time.Minute}, `VIOLATION `},

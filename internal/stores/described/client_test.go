@@ -185,7 +185,7 @@ func TestWrongDescriptions(t *testing.T) {
 		plainHTTP + "proto: kv.proto":                 "it needs api: grpc",
 		jsonHTTP + "  levels: { a: 'GET /{key}' }":    `unknown level "a"`,
 		"client: c\nread: GET /{key}":                 "read: it needs api",
-		"api: maelstrom\nports: [a]":                  "only has its standard streams",
+		"api: maelstrom\nports: [a]":                  "only communicates over stdin and stdout",
 	} {
 		_, err := scenarios.ParseTarget("kv.yaml", []byte(head+description), scenarios.Names{})
 		if err == nil || !strings.Contains(err.Error(), want) {
