@@ -60,7 +60,7 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, []string{`FIXED  Stale read`}},
 		{"", 0, []string{`PASS  the change from main \S+ broke nothing that was tested`, `change +\d of 3 changed lines ran`, `hunt +seed 1, 8 runs`}},
 		{"", 6, []string{
-			`CHANGED  the change from main \S+ changes \d answers? of`, `program +\w+ \w+ pk{40}`, `before +ok: true`,
+			`CHANGED  the change from main \S+ changes \d responses? of`, `program +\w+ \w+ pk{40}`, `before +ok: true`,
 			`now +error: true, reason: "the key is too long"`, `place +examples/stores/raft/http\.go:58-61`,
 		}},
 	},

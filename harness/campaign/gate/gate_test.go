@@ -165,7 +165,7 @@ func TestLocate(t *testing.T) {
 	rate := map[bool]float64{true: 1}
 	unsynced := func(code string) bool { return !strings.Contains(code, "sync()") }
 	for want, shows := range map[string]func(code string) float64{
-		"store.go:7, commit 1a2b; the bug also reproduces with the rest of the change reverted (2 hunks)": func(code string) float64 { return rate[unsynced(code)] },
+		"store.go:7, commit 1a2b; it also reproduces with the rest of the change reverted (2 hunks)": func(code string) float64 { return rate[unsynced(code)] },
 		"within these 2 of the change's 3 hunks: store.go:4, commit 1a2b; store.go:7, commit 1a2b": func(code string) float64 {
 			return rate[unsynced(code) && strings.Contains(code, "count()")]
 		},

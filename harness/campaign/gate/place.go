@@ -47,7 +47,7 @@ func (p *Place) String() string {
 	case p.Parts == 1:
 		return parts[0]
 	case n == 1:
-		return fmt.Sprintf("%s; the bug also reproduces with the rest of the change reverted (%s)", parts[0], verdict.Count(p.Parts-1, "hunk"))
+		return fmt.Sprintf("%s; it also reproduces with the rest of the change reverted (%s)", parts[0], verdict.Count(p.Parts-1, "hunk"))
 	}
 	return fmt.Sprintf("within these %d of the change's %d hunks: %s", len(parts), p.Parts, strings.Join(parts, "; "))
 }
