@@ -3,12 +3,13 @@ package plans
 import (
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // Expected returns a function that says how many operations of a kind a load is planned to send between two of its times, on average over
-// all seeds. An empty kind stands for all. The result is 0 if it isn't known.
+// all seeds. An empty kind stands for all. The result is never too high, and 0 if it isn't known.
 func Expected(load scenarios.Load) func(op string, from, to time.Duration) float64 {
 	shares := sharesOf(load)
 	ramp := workloads.Ramp{Rate: float64(load.Rate), Stages: stagesOf(load, 1)}
@@ -21,8 +22,7 @@ func Expected(load scenarios.Load) func(op string, from, to time.Duration) float
 	}
 }
 
-// sharesOf returns the share of a load's rate that each kind of operation is planned to have, or nil if that changes during the load. An
-// operation with several requests counts as its last one.
+// sharesOf returns the share of a load's rate that each kind of operation is planned to have, or nil if that changes during the load.
 func sharesOf(load scenarios.Load) map[string]float64 {
 	if len(load.Mixes) > 0 {
 		return nil
@@ -44,10 +44,24 @@ func sharesOf(load scenarios.Load) map[string]float64 {
 			total += weight
 		}
 		for operation, weight := range weights {
-			if kinds := w.Requests[operation]; len(kinds) > 0 {
-				shares[kinds[len(kinds)-1].Label()] += float64(weight) / float64(total*len(open))
+			if kind, ok := measuredKind(w, operation); ok {
+				shares[kind.Label()] += float64(weight) / float64(total*len(open))
 			}
 		}
 	}
 	return shares
+}
+
+// measuredKind returns the kind under which an operation of a workload's mix is measured, if that doesn't depend on the store's responses.
+// In all other workloads, follow-up requests may use up a part of the rate, so the mix doesn't determine any share.
+func measuredKind(w workloads.Workload, operation string) (kind history.Kind, ok bool) {
+	kinds := w.Requests[operation]
+	isBenchmark := w.Prefix == workloads.Reads.Prefix
+	switch {
+	case isBenchmark && len(kinds) > 0: // the earlier requests only prepare the last one
+		return kinds[len(kinds)-1], true
+	case w.Name == workloads.Register.Name && len(kinds) == 1: // a cas becomes a read or a write if the client doesn't know the value
+		return kinds[0], true
+	}
+	return 0, false
 }

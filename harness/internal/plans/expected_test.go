@@ -1,0 +1,29 @@
+package plans
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+func TestExpectedCountsOnlyWhatTheMixDetermines(t *testing.T) {
+	for _, test := range []struct {
+		workload, op string
+		want         float64
+	}{
+		{"register", "", 100},
+		{"register", "read", 50},
+		{"register", "write", 30},
+		{"register", "cas", 0},
+		{"records", "read", 95},
+		{"stm", "txn", 100},
+		{"kubernetes", "read", 0},
+	} {
+		expected := Expected(scenarios.Load{Workloads: []string{test.workload}, Rate: 100})
+		if got := expected(test.op, 0, time.Second); math.Abs(got-test.want) > 1e-9 {
+			t.Errorf("%s, %q: %v operations are planned, want %v", test.workload, test.op, got, test.want)
+		}
+	}
+}
