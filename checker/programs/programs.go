@@ -82,12 +82,15 @@ func checkExpectation(f *check.Findings, e *program.Entry, want program.Step) {
 	if got == want.Value {
 		return
 	}
-	found, format := verdict.OfOps(broken.Unexpected, r.Op.ID), "in the response to %.200s, %s is %s, but should be %s"
+	// Accepted-findings files quote the end of this sentence in their says field, so its wording must not change.
+	kind, difference := broken.Unexpected, fmt.Sprintf("%s is %s, but %s was expected", want.Field, got, want.Value)
 	if want.Verb == program.Undisturbed {
-		found, format = verdict.OfOps(broken.Disturbed, r.Op.ID), "in the response to %.200s, %s is %s, but %s in an undisturbed cluster"
+		kind = broken.Disturbed
+		difference = fmt.Sprintf("%s is %s, but %s in an undisturbed cluster", want.Field, describeValue(got), describeValue(want.Value))
 	}
+	found := verdict.OfOps(kind, r.Op.ID)
 	found.Variant = program.Topic(e.Step, want.Field)
-	f.Fail(found, fmt.Sprintf(format, e.Step, want.Field, describeValue(got), describeValue(want.Value)), []history.Op{*r.Op})
+	f.Fail(found, fmt.Sprintf("in the response to %.200s, %s", e.Step, difference), []history.Op{*r.Op})
 }
 
 // describeValue returns a field's value for use in a sentence.
