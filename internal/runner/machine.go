@@ -103,10 +103,15 @@ func (r *Runner) checkMachine(s *scenarios.Scenario, store *target.Store) error 
 	switch {
 	case len(gaps) == 0:
 		return nil
-	case simulation.Check(s, store) == nil && (!fit.TracedOf(s, store).Any() || capability.Tracing() == nil):
+	case CanSimulate(s, store):
 		return failure.Environment(fmt.Errorf("%w\n   or add --simulate, which needs no privileges", gaps))
 	}
 	return failure.Environment(gaps)
+}
+
+// CanSimulate reports whether --simulate is possible for a scenario on this machine.
+func CanSimulate(s *scenarios.Scenario, store *target.Store) bool {
+	return simulation.Check(s, store) == nil && (!fit.TracedOf(s, store).Any() || capability.Tracing() == nil)
 }
 
 // gapsOf returns what this machine lacks according to an error, or nil.

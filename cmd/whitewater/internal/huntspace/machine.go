@@ -2,6 +2,7 @@ package huntspace
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
@@ -28,6 +29,9 @@ func FitMachines(ctx context.Context, r *runner.Runner, space *hunt.Space, o Opt
 	var possible []nemesis.Fault
 	for _, f := range space.Faults {
 		if why := obstacle(f.Name); why != nil {
+			if !r.Simulated && f.Needs(nemesis.Disks) && runner.CanSimulate(space.Base, store) {
+				why = fmt.Errorf("%w; or add --simulate, which needs no privileges", why)
+			}
 			gaps.Add(f.Name, why)
 		} else {
 			possible = append(possible, f)
