@@ -8,7 +8,7 @@ set -euo pipefail
 
 rounds=${ROUNDS:-5} total=${TOTAL:-40000} clients=${CLIENTS:-64} conns=${CONNS:-2} nodes=${NODES:-1 3}
 kinds=${KINDS:-puts reads serializable-reads}
-version=v3.6.8 valsize=256
+version=v3.7.3 valsize=256
 root=$(cd "$(dirname "$0")/.." && pwd)
 temp=$(mktemp -d)
 cluster=
