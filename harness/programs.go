@@ -127,5 +127,5 @@ func unusedConns(p *Plan, api *described.API) []string {
 	if api.Protocol == described.GRPC || !slices.ContainsFunc(p.Loads, shares) {
 		return nil
 	}
-	return []string{fmt.Sprintf("load.conns only decided which members got requests: with api: %s, each open request needs its own connection", api.Protocol)}
+	return []string{fmt.Sprintf("clients didn't share connections as the scenario's load.conns asks: with api: %s, each open request needs its own connection", api.Protocol)}
 }

@@ -141,7 +141,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 				"text": {
 					"killed n2 did not shut down in time after stop at 4.00 s",
 					"majority lost for 5.00 s, from 5.00 s until the load ended: 2 of 3 members down or cut off (n2, n3)",
-					"silence no operation got a response for 5.01 s, from 4.99 s until the load ended",
+					"silence no operation succeeded for 5.01 s, from 4.99 s until the load ended",
 					"no successful write after stop n2 n3 at 4.00 s", "200 operations were never sent, because",
 				},
 				"markdown": {"- majority: lost for 5.00 s"}, "html": {"lost for 5.00 s"},

@@ -39,7 +39,7 @@ func (r *Run) Record(records []history.Record) error {
 	if err := r.save(); err != nil || r.dropped == 0 {
 		return err
 	}
-	return fmt.Errorf("record to run %s: the last %d records were dropped, because too many disk writes failed", r.path, r.dropped)
+	return fmt.Errorf("record to run %s: the last %d records were dropped, because too much data couldn't be written to disk", r.path, r.dropped)
 }
 
 // add adds a record's line to the next frame.

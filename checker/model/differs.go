@@ -33,7 +33,7 @@ func differs(req *history.Request, got, want *history.Result, showsPrev ShowsPre
 		return prevDiffers(req, got, want, showsPrev, inner)
 	case history.CAS:
 		if got.Succeeded != want.Succeeded {
-			return fmt.Sprintf("it %s, and should have %s", outcome(got), outcome(want))
+			return fmt.Sprintf("it %s, but should have %s", outcome(got), outcome(want))
 		}
 		if got.Succeeded {
 			return prevDiffers(req, got, want, showsPrev, inner)
@@ -50,9 +50,9 @@ func differs(req *history.Request, got, want *history.Result, showsPrev ShowsPre
 
 func outcome(r *history.Result) string {
 	if r.Succeeded {
-		return "won"
+		return "succeeded"
 	}
-	return "lost"
+	return "failed"
 }
 
 // guardedPut reports whether a transaction only puts a key that has a certain value, or none. Searches put appends in this form.
@@ -74,7 +74,7 @@ func foundDiffers(c *history.Compare) string {
 
 func txnDiffers(req *history.Request, got, want *history.Result, showsPrev ShowsPrev) string {
 	if got.Succeeded != want.Succeeded {
-		return fmt.Sprintf("its compares %s, and should have %s", outcome(got), outcome(want))
+		return fmt.Sprintf("its comparisons %s, but should have %s", outcome(got), outcome(want))
 	}
 	side := Side(req, want.Succeeded)
 	if len(got.Responses) == 0 {

@@ -29,12 +29,12 @@ func TestDiffers(t *testing.T) {
 		"put x 3 -> ok rev=5":                                                             `the previous key-value is wrong: x was missing, and should have been "2" (create 2, mod 4, version 2)`,
 		"delete x -> ok rev=4":                                                            "it deleted 0 keys, and there were 1",
 		"delete a end=z -> ok deleted=2 rev=5":                                            "",
-		"cas x 2 3 -> lost 2 rev=4":                                                       "it lost, and should have won",
+		"cas x 2 3 -> lost 2 rev=4":                                                       "it failed, but should have succeeded",
 		"cas x 1 3 -> lost 2 rev=4":                                                       "",
-		"cas x 1 3 -> ok rev=5":                                                           "it won, and should have lost",
+		"cas x 1 3 -> ok rev=5":                                                           "it succeeded, but should have failed",
 		"txn if {value x = 2} then {get y} -> ok rev=4 {(y 1)}":                           "",
 		"txn if {value x = 2} then {get y} -> ok rev=4 {(y 7)}":                           `its request 1: y was "7" (create 0, mod 0, version 0), and should have been "1" (create 3, mod 3, version 1)`,
-		"txn if {value x = 1} then {get y} -> ok rev=4 {(y 1)}":                           "its compares won, and should have lost",
+		"txn if {value x = 1} then {get y} -> ok rev=4 {(y 1)}":                           "its comparisons succeeded, but should have failed",
 		"txn if {lease x = 0; mod y > 2; create x != 3} then {get y} -> ok rev=4 {(y 1)}": "",
 	} {
 		var lines []string

@@ -323,7 +323,7 @@ func TestCheck(t *testing.T) {
 		{self("odd"), []history.Kind{history.Get, history.Put}, ""},
 		{self("odd"), []history.Kind{history.Get, history.CAS, history.Txn}, "it doesn't support cas, txn; it supports read, write"},
 		{self("rude"), nil, `expected {"type":"ready",…}, got "Hello!"`},
-		{Program{Name: "true", Path: "/bin/sh", Args: []string{"-c", "echo no such module >&2"}}, nil, "it exited without any output"},
+		{Program{Name: "true", Path: "/bin/sh", Args: []string{"-c", "echo no such module >&2"}}, nil, "it exited without writing to stdout"},
 		{Program{Name: "absent", Path: "/nonexistent/client"}, nil, "no such file"},
 	} {
 		err := c.program.Check(t.Context(), c.needs)

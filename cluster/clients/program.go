@@ -182,7 +182,7 @@ func (c *process) greet(ctx context.Context) error {
 		case err != nil:
 			return err
 		}
-		return errors.New("it exited without any output")
+		return errors.New("it exited without writing to stdout")
 	}
 	line := c.lines.Text()
 	if json.Unmarshal([]byte(line), &c.offer) != nil || c.offer.Type != "ready" {

@@ -24,7 +24,7 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, []string{`fsync +p50`, `✓  loopback`}},
 		{"--target memkv --seed 1 --duration 10s --warmup 0s --key-space-size 100", 0, []string{`✓ linearizable`, `claims +✓ read\.sustained >= 2000/s`}},
 		{"", 0, []string{`claims +✓ read\.sustained >= 2000/s.*\n +. read\.p99 < 25ms`}},
-		{"", 4, []string{`claims +\? read\.sustained >= 5000/s .*the planned rate was only 2000/s`}},
+		{"", 4, []string{`claims +\? read\.sustained >= 5000/s .*the offered read rate was only 2000/s`}},
 	},
 	"ci.md": {
 		{"", 0, []string{`failover\.yaml is valid`}},

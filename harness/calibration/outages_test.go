@@ -317,7 +317,7 @@ func (c outageCase) wrongSilence(t *testing.T, sum *reports.Summary, served []re
 			last, longest = r.to, max(longest, r.to-last)
 		}
 	}
-	want := "no operation got a response for " + claims.ShowDuration(max(longest, sum.Latency.Length-last))
+	want := "no operation succeeded for " + claims.ShowDuration(max(longest, sum.Latency.Length-last))
 	if !strings.Contains(briefResult(t, sum), want) {
 		return []string{"the result doesn't say: " + want}
 	}

@@ -91,7 +91,7 @@ var runMetrics = []definition{
 		Doc: "number of leader changes"},
 		(*Judged).leaderChanges},
 	{Metric{Name: "unavailable.max", Unit: Duration, Gap: true, Timeless: true,
-		Doc: "longest time without any response"},
+		Doc: "longest time without a successful operation"},
 		func(j *Judged, f Facts) { j.span(f.Unavailable, "no operation was sent") }},
 	{Metric{Name: "write_gap.max", Unit: Duration, Gap: true, Timeless: true,
 		Doc: "longest time in which no write was acknowledged"},

@@ -57,7 +57,7 @@ func (j *Judged) sustained(f Facts) {
 	case !strings.HasPrefix(j.Sign, ">"):
 		j.inconclusive("sustained is a lower bound: the claim must be > or >=")
 	case !j.Holds(offered * (1 + paceTolerance)):
-		j.inconclusive("the planned rate was only %.0f/s", offered)
+		j.inconclusive("the offered %s rate was only %.0f/s", j.opName(), offered)
 		j.adviseRate(f, flow.Seconds)
 	case fellBehind && !j.Holds(short.Rate()):
 		j.Verdict = Missed
@@ -82,14 +82,15 @@ func (j *Judged) adviseRate(f Facts, seconds []int) {
 	total := *j
 	total.Op = latency.All
 	share := j.plannedRate(f, seconds) / total.plannedRate(f, seconds)
-	if math.IsNaN(share) { // there is no plan, so the share is estimated
-		share = float64(j.due(f.Recording)) / float64(total.due(f.Recording))
+	if math.IsNaN(share) || share == 0 { // there is no plan, so the share is estimated, with a margin for sampling error
+		count := float64(j.due(f.Recording))
+		share = count / float64(total.due(f.Recording))
 		if share < 1 {
-			share *= 1 - doubtfulShare
+			share /= 1 + doubtfulShare + 2/math.Sqrt(count)
 		}
 	}
 	if share > 0 {
-		j.NeededRate = math.Ceil(j.Limit / share)
+		j.NeededRate = math.Ceil(j.Limit/share - 1e-6) // a rounding error mustn't turn 2000 into 2001
 	}
 }
 

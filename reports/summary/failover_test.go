@@ -48,7 +48,9 @@ func wantObserved(t *testing.T, s *Summary, name, want string) {
 func TestLatePowerLossSaysWhatItWaitsFor(t *testing.T) {
 	h := slowShutdown()
 	h.Faults[0].Name = "power-loss"
-	wantObserved(t, Summarise(h, nil, Options{}), "prolonged",
+	s := Summarise(h, nil, Options{})
+	s.Exit = ExitViolation // the usual result for a store that never syncs
+	wantObserved(t, s, "prolonged",
 		"power-loss needed 5.00 s to take effect, so it lasted from 2.00 s until 8.00 s (a power loss normally waits for the member's next fsync)")
 }
 
@@ -77,7 +79,7 @@ func TestSilentLeaderMayStillCommit(t *testing.T) {
 func TestLateOutageSaysWhenItBegan(t *testing.T) {
 	h := killedLeader(rand.New(rand.NewPCG(1, 0)), 0, 0)
 	addWrites(h, Span{12 * time.Second, 14 * time.Second})
-	wantObserved(t, Summarise(h, nil, Options{}), "silence", "no operation got a response for 2.01 s, from 12.0 s until 14.0 s · 9.99 s after the fault")
+	wantObserved(t, Summarise(h, nil, Options{}), "silence", "no operation succeeded for 2.01 s, from 12.0 s until 14.0 s · 9.99 s after the fault")
 
 	read := &h.Ops[1300] // in the middle of the outage
 	read.Request.Kind, read.Result = history.Get, history.Result{Outcome: history.OK}

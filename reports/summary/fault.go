@@ -186,13 +186,13 @@ func throughputStory(s *Summary, worst Span) string {
 		return "the history has no timestamps"
 	}
 	if !s.Timed() || s.Throughput() == 0 {
-		return "no operation got a response"
+		return "no operation succeeded"
 	}
 	text := PerSecond(s.Throughput()) + " over the whole load"
 	if worst.Length() < leastSilence {
 		return text + ", with no gap of half a second or more"
 	}
-	text += fmt.Sprintf(", with no response for %s starting at %s", claims.ShowDuration(worst.Length()), s.Moment(worst.From))
+	text += fmt.Sprintf(", with no successful operation for %s starting at %s", claims.ShowDuration(worst.Length()), s.Moment(worst.From))
 	for i := len(s.Faults) - 1; i >= 0; i-- {
 		f := s.Faults[i]
 		if f.Start <= worst.From+500*time.Millisecond && f.End > worst.From-2*time.Second {

@@ -41,7 +41,7 @@ func (s *Summary) overworked() string {
 	case f.programsBusy():
 		return ourLimit + fmt.Sprintf("the client programs used %.1f of %d cores; use a faster program, or a larger machine", f.ProgramCPU, f.Cores)
 	case f.Cores > 0 && f.GeneratorCPU > shareLimit*float64(f.Cores):
-		return ourLimit + fmt.Sprintf("it used %.1f of %d cores; use a larger machine, or --generators on other --hosts", f.GeneratorCPU, f.Cores)
+		return ourLimit + fmt.Sprintf("it used %.1f of %d cores; use a larger machine, or (with etcd) --generators on other --hosts", f.GeneratorCPU, f.Cores)
 	case late > behindLimit && !s.Meta.Simulated:
 		return ourLimit + fmt.Sprintf("it sent requests %s late (p99); stop other programs, or use a larger machine", claims.ShowDuration(late))
 	}

@@ -31,6 +31,7 @@ type Commands struct {
 	Shrink    string   // repeats it with fewer faults
 	Longer    string   // repeats it, and takes --duration
 	Overtime  string   // repeats it with overtime, if it had none
+	AtRate    string   // repeats it, and takes --rate
 	FindMax   string   // repeats it at other rates
 	Changed   string   // repeats it, and takes flags that change the scenario
 	Upgrades  []string // the scenario's releases after the first one
@@ -193,8 +194,8 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{extended(c.Program, "list checks"), "describes each check; select checks with --checks"}}
 	case s.findings.Safety != checker.Pass:
 		return nil
-	case s.neededRate() > s.Meta.Rate && c.Longer != "":
-		return []Step{{fmt.Sprintf("%s --rate %.0f/s", c.Longer, s.neededRate()), "sends enough requests per second to test the claimed rate"}}
+	case s.neededRate() > 0:
+		return []Step{s.atNeededRate(), {c.Changed, "tries again; first change the scenario's load, so that it offers the claimed rate"}}
 	case s.fewClients() != "" && s.moreClients() != "" && slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited }):
 		return []Step{{c.changed(s.moreClients()), "adds clients whenever all are busy"}}
 	case s.Limited() != "" && s.Busy() == "" && c.Lighter != "":
@@ -223,6 +224,22 @@ func (s *Summary) neededRate() (rate float64) {
 		rate = max(rate, claim.NeededRate)
 	}
 	return rate
+}
+
+// atNeededRate is the step that repeats the run at neededRate, and for long enough to show that a rate is sustained.
+func (s *Summary) atNeededRate() Step {
+	const minLength = 12 * time.Second
+	rate := s.neededRate()
+	if s.Latency.Open && rate <= s.Meta.Rate { // the rate was high enough, but a part of the load was withheld
+		return Step{}
+	}
+	flags := fmt.Sprintf("--rate %.0f/s", rate)
+	if s.Meta.Total > 0 {
+		flags += fmt.Sprintf(" --total %.0f", max(float64(s.Meta.Total), rate*minLength.Seconds()))
+	} else if s.Latency.Length < minLength {
+		flags += " --duration " + units.FormatDuration(minLength)
+	}
+	return Step{extended(s.Reproduce.Commands.AtRate, flags), "sends enough requests per second to test the claimed rate"}
 }
 
 // needsLongerRun reports whether a claim lacks samples that a run of a reasonable length would have.

@@ -17,7 +17,7 @@ import (
 func TestNext(t *testing.T) {
 	commands := summary.Commands{
 		Program: "ww", Replay: "replay", Several: "several", UntilFail: "until-fail", Shrink: "shrink", Longer: "run", FindMax: "find-max",
-		Changed: "run", Doctor: "doctor", Check: []string{"check X", "--checker-timeout 2m", "--strict=true"},
+		Changed: "run", AtRate: "run", Doctor: "doctor", Check: []string{"check X", "--checker-timeout 2m", "--strict=true"},
 		Limits: checker.Limits{Timeout: 2 * time.Minute, MemoryBytes: 8 << 30},
 	}
 	calm, faulty := example.Run(example.Options{Seed: 1, Length: 10 * time.Second}), example.Run(example.Options{Seed: 1, Faults: true})
@@ -39,6 +39,8 @@ func TestNext(t *testing.T) {
 	tooShort := claim("read.p99.99 < 1s")
 	tooShort.Fidelity = untrusted.Fidelity
 	closed := example.Run(example.Options{Seed: 1, Length: 10 * time.Second, Closed: true})
+	counted := *calm
+	counted.Meta.Total = 1000
 	halfReads := claim("read.sustained >= 1000/s")
 	halfReads.Planned = func(op string, from, to time.Duration) float64 {
 		return map[string]float64{"": 400, "read": 200}[op] * (to - from).Seconds()
@@ -56,7 +58,8 @@ func TestNext(t *testing.T) {
 		{calm, example.Passed(calm), claim("read.rate > 9000/s"), "several"},
 		{calm, example.Passed(calm), claim("read.p99.99 < 1s"), "run --duration"},
 		{calm, example.Passed(calm), claim("all.sustained >= 1000/s"), "run --rate 1000/s"},
-		{calm, example.Passed(calm), halfReads, "run --rate 2000/s"},
+		{calm, example.Passed(calm), halfReads, "run --rate 2000/s --duration 12s"},
+		{&counted, example.Passed(calm), halfReads, "run --rate 2000/s --total 24000"},
 		{closed, example.Passed(closed), claim("all.sustained >= 1000/s"), "run --rate 1000/s"},
 		{calm, example.Passed(calm), untrusted, "replay"},
 		{calm, example.Passed(calm), tooShort, "run --duration"},

@@ -29,12 +29,12 @@ func (s *Summary) Observed() []Scope {
 }
 
 // BriefObserved is Observed without the loss of a majority and the faults after the load, which are no surprise in a run with faults that passes.
-// It only has the errors and the prolonged faults of a run with few faults and no violation.
+// It only has the errors and the prolonged faults of a run with few faults, and the errors only if there is no violation.
 func BriefObserved(s *Summary) []Scope {
 	const fewFaults = 2
 	return slices.DeleteFunc(s.Observed(), func(line Scope) bool {
 		if line.Name == "errors" || line.Name == "prolonged" {
-			return len(s.Faults) > fewFaults || s.Exit == ExitViolation
+			return len(s.Faults) > fewFaults || line.Name == "errors" && s.Exit == ExitViolation
 		}
 		return (line.Name == "majority" || line.Name == "post-load") && s.Exit == ExitPass
 	})
@@ -135,7 +135,7 @@ func (s *Summary) silenceParts() []string {
 	if s.silence.Length() == 0 {
 		return nil
 	}
-	parts := []string{fmt.Sprintf("no operation got a response for %s, %s", claims.ShowDuration(s.silence.Length()), s.fromUntil(s.silence))}
+	parts := []string{fmt.Sprintf("no operation succeeded for %s, %s", claims.ShowDuration(s.silence.Length()), s.fromUntil(s.silence))}
 	if s.silenceIsLateOutage() {
 		parts = append(parts, fmt.Sprintf("%s after the fault", claims.ShowDuration(s.silence.From-s.SlowestFault().Start)))
 	}

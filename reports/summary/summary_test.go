@@ -64,7 +64,7 @@ func TestFaultsAndRecovery(t *testing.T) {
 	if got := strings.Join(leaders, " "); got != "n1/2 n3/3" {
 		t.Errorf("leaders %s", got)
 	}
-	if !strings.Contains(s.Story, "no response for 2.") || !strings.Contains(s.Story, "after kill n1 (leader) at 20.0 s") {
+	if !strings.Contains(s.Story, "no successful operation for 2.") || !strings.Contains(s.Story, "after kill n1 (leader) at 20.0 s") {
 		t.Errorf("the story does not tell of the stall: %s", s.Story)
 	}
 }

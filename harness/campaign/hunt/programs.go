@@ -269,7 +269,7 @@ func (h *Hunt) programNotes() [][]string {
 	if p.Runs == 0 {
 		return nil
 	}
-	parts := []string{fmt.Sprintf("%d with %s", p.Runs, verdict.Count(p.Steps, "step"))}
+	parts := []string{fmt.Sprintf("%d ran, with %s in total", p.Runs, verdict.Count(p.Steps, "step"))}
 	if h.state.Change != nil {
 		parts = append(parts, fmt.Sprintf("%d compared with the base", p.WithBase))
 	}

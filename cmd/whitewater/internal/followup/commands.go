@@ -74,10 +74,19 @@ func (m Record) commands(run *store.Run, s *scenarios.Scenario) summary.Commands
 	if m.Elsewhere == "" && s.Target.Name == "etcd" {
 		c.NoQuota = c.Changed + " --node-arg quota-backend-bytes=-1"
 	}
+	if len(s.Load.Stages) == 0 && slices.ContainsFunc(s.Load.Workloads, hasRate) {
+		c.AtRate = c.Changed
+	}
 	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate
 		c.Longer, c.FindMax = "", ""
 	}
 	return c
+}
+
+// hasRate reports whether --rate applies to a workload.
+func hasRate(name string) bool {
+	w, err := workloads.Find(name)
+	return err == nil && !w.Closed
 }
 
 // What fits into a request to an etcd with default settings.
