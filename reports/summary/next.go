@@ -235,9 +235,10 @@ func (s *Summary) atNeededRate() Step {
 	}
 	flags := fmt.Sprintf("--rate %.0f/s", rate)
 	if s.Meta.Total > 0 {
-		flags += fmt.Sprintf(" --total %.0f", max(float64(s.Meta.Total), rate*minLength.Seconds()))
-	} else if s.Latency.Length < minLength {
-		flags += " --duration " + units.FormatDuration(minLength)
+		flags += " --total 0"
+	}
+	if s.Meta.Total > 0 || s.Latency.Length < minLength {
+		flags += " --duration " + units.FormatDuration(max(minLength, s.Latency.Length.Round(time.Second)))
 	}
 	return Step{extended(s.Reproduce.Commands.AtRate, flags), "sends enough requests per second to test the claimed rate"}
 }

@@ -59,7 +59,7 @@ func TestNext(t *testing.T) {
 		{calm, example.Passed(calm), claim("read.p99.99 < 1s"), "run --duration"},
 		{calm, example.Passed(calm), claim("all.sustained >= 1000/s"), "run --rate 1000/s"},
 		{calm, example.Passed(calm), halfReads, "run --rate 2000/s --duration 12s"},
-		{&counted, example.Passed(calm), halfReads, "run --rate 2000/s --total 24000"},
+		{&counted, example.Passed(calm), halfReads, "run --rate 2000/s --total 0 --duration 12s"},
 		{closed, example.Passed(closed), claim("all.sustained >= 1000/s"), "run --rate 1000/s"},
 		{calm, example.Passed(calm), untrusted, "replay"},
 		{calm, example.Passed(calm), tooShort, "run --duration"},

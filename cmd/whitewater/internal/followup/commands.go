@@ -74,7 +74,7 @@ func (m Record) commands(run *store.Run, s *scenarios.Scenario) summary.Commands
 	if m.Elsewhere == "" && s.Target.Name == "etcd" {
 		c.NoQuota = c.Changed + " --node-arg quota-backend-bytes=-1"
 	}
-	if len(s.Load.Stages) == 0 && slices.ContainsFunc(s.Load.Workloads, hasRate) {
+	if len(s.Load.Stages)+len(s.Load.Requests)+len(s.Load.Program) == 0 && slices.ContainsFunc(s.Load.Workloads, hasRate) {
 		c.AtRate = c.Changed
 	}
 	if len(s.Load.Stages) > 0 || s.Load.Total > 0 { // they decide the length and the rate
