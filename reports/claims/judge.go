@@ -69,7 +69,7 @@ type Facts struct {
 	Busy string
 	// Contention bounds how much that can have slowed down the store.
 	Contention Contention
-	// Planned returns how many operations of a kind ("" = all) were asked for between two times of the load; nil or 0 = it isn't known.
+	// Planned returns how many operations of a kind ("" = all) were asked for between two times of the load; nil or NaN = it isn't known.
 	Planned func(op string, from, to time.Duration) float64
 	// Running says that the load isn't over, so its figures may still change.
 	Running bool

@@ -10,7 +10,10 @@ import (
 // Arrival times and kinds of operations are drawn at random, so a run offers a little more or less than its plan. This file keeps that
 // draw from deciding a claim.
 
-// plannedRate returns the average rate that was asked for in some seconds, or 0.
+// maxDeviations is how many standard deviations a count may differ from its mean. Chance exceeds that in fewer than one run of 100,000.
+const maxDeviations = 4.5
+
+// plannedRate returns the average rate that was asked for in some seconds, or 0 if any part of it is unknown.
 func (j *Judged) plannedRate(f Facts, seconds []int) (rate float64) {
 	if f.Planned == nil || !f.Recording.Open {
 		return 0
@@ -22,7 +25,11 @@ func (j *Judged) plannedRate(f Facts, seconds []int) (rate float64) {
 	for _, second := range seconds {
 		from := j.From + time.Duration(second)*time.Second
 		for _, op := range ops {
-			rate += f.Planned(op, from, from+time.Second)
+			planned := f.Planned(op, from, from+time.Second)
+			if math.IsNaN(planned) {
+				return 0
+			}
+			rate += planned
 		}
 	}
 	return rate / float64(max(1, len(seconds)))
@@ -30,8 +37,7 @@ func (j *Judged) plannedRate(f Facts, seconds []int) (rate float64) {
 
 // byChance reports whether the draw explains a count of operations.
 func byChance(count, expected float64) bool {
-	const deviations = 4.5 // chance exceeds that in fewer than one run of 100,000
-	return count > 0 && math.Abs(count-expected) <= deviations*math.Sqrt(expected)
+	return count > 0 && math.Abs(count-expected) <= maxDeviations*math.Sqrt(expected)
 }
 
 // offered returns the planned rate if the draw explains what was due, and otherwise the rate that was due.
@@ -48,7 +54,11 @@ func (j *Judged) allowForDraw(f Facts) {
 	r := f.Recording
 	due, expected := float64(j.due(r)), j.plannedRate(f, r.Seconds(j.Phase, false))*r.Span(j.Phase).Seconds()
 	if !byChance(due, expected) {
-		return
+		servedAll := f.Planned != nil && r.Open && j.served(r) >= 1-errorShare
+		if j.Verdict != Missed || !servedAll {
+			return
+		}
+		expected = due + maxDeviations*math.Sqrt(due) // the true mean is unknown, and may be this high
 	}
 	scaled := j.Value * expected / due
 	j.Lo, j.Hi = min(j.Value, scaled), max(j.Value, scaled)

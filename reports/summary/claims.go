@@ -2,6 +2,7 @@ package summary
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -15,7 +16,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	facts := claims.Facts{
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
 		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
-		FewClients: s.fewClients(), Overworked: s.overworked(), Contention: s.Fidelity.contention(), Planned: opts.Planned,
+		FewClients: s.fewClients(), Overworked: s.overworked(), Contention: s.Fidelity.contention(), Planned: s.unlessHeldBack(opts.Planned),
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)
@@ -73,4 +74,26 @@ func (f Fidelity) contention() claims.Contention {
 	}
 	cores := float64(f.Cores)
 	return claims.Contention{Own: (f.AllCPU - f.OtherCPU) / cores, Others: max(f.OtherCPU, f.OtherCPUPeak)/cores + f.Steal}
+}
+
+// plannedOperations is the type of claims.Facts.Planned.
+type plannedOperations = func(op string, from, to time.Duration) float64
+
+// unlessHeldBack makes a plan unknown while a fault's targets got no load. The skipped operations would otherwise be attributed to chance.
+func (s *Summary) unlessHeldBack(planned plannedOperations) plannedOperations {
+	if planned == nil {
+		return nil
+	}
+	var heldBack []Span
+	for _, f := range s.Faults {
+		if f.HeldBack {
+			heldBack = append(heldBack, Span{f.Start - s.Latency.Start, cmp.Or(f.End, s.loadEnd()) - s.Latency.Start})
+		}
+	}
+	return func(op string, from, to time.Duration) float64 {
+		if slices.ContainsFunc(heldBack, func(span Span) bool { return span.From < to && from < span.To }) {
+			return math.NaN()
+		}
+		return planned(op, from, to)
+	}
 }

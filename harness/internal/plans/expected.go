@@ -1,6 +1,8 @@
 package plans
 
 import (
+	"math"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -9,16 +11,20 @@ import (
 )
 
 // Expected returns a function that says how many operations of a kind a load is planned to send between two of its times, on average over
-// all seeds. An empty kind stands for all. The result is never too high, and 0 if it isn't known.
+// all seeds. An empty kind stands for all. The result is never too high, and NaN if it isn't known.
 func Expected(load scenarios.Load) func(op string, from, to time.Duration) float64 {
 	shares := sharesOf(load)
 	ramp := workloads.Ramp{Rate: float64(load.Rate), Stages: stagesOf(load, 1)}
+	oneMayEndEarly := len(load.Workloads) > 1 && (load.Total > 0 || slices.Contains(load.Workloads, workloads.WatchGet.Name))
 	return func(op string, from, to time.Duration) float64 {
-		all := ramp.Due(to) - ramp.Due(from)
+		share, known := shares[op]
 		if op == "" {
-			return all
+			share, known = 1, true
 		}
-		return shares[op] * all
+		if !known || oneMayEndEarly {
+			return math.NaN()
+		}
+		return share * (ramp.Due(to) - ramp.Due(from))
 	}
 }
 
@@ -58,6 +64,8 @@ func measuredKind(w workloads.Workload, operation string) (kind history.Kind, ok
 	kinds := w.Requests[operation]
 	isBenchmark := w.Prefix == workloads.Reads.Prefix
 	switch {
+	case w.Name == workloads.LeaseKeepalive.Name: // its grants use up a part of the rate
+		return 0, false
 	case isBenchmark && len(kinds) > 0: // the earlier requests only prepare the last one
 		return kinds[len(kinds)-1], true
 	case w.Name == workloads.Register.Name && len(kinds) == 1: // a cas becomes a read or a write if the client doesn't know the value

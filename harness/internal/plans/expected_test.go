@@ -2,6 +2,7 @@ package plans
 
 import (
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 )
 
 func TestExpectedCountsOnlyWhatTheMixDetermines(t *testing.T) {
+	unknown := math.NaN()
 	for _, test := range []struct {
 		workload, op string
 		want         float64
@@ -16,13 +18,15 @@ func TestExpectedCountsOnlyWhatTheMixDetermines(t *testing.T) {
 		{"register", "", 100},
 		{"register", "read", 50},
 		{"register", "write", 30},
-		{"register", "cas", 0},
+		{"register", "cas", unknown},
 		{"records", "read", 95},
 		{"stm", "txn", 100},
-		{"kubernetes", "read", 0},
+		{"kubernetes", "read", unknown},
+		{"lease-keepalive", "keepalive", unknown},
+		{"puts,watch-get", "", unknown},
 	} {
-		expected := Expected(scenarios.Load{Workloads: []string{test.workload}, Rate: 100})
-		if got := expected(test.op, 0, time.Second); math.Abs(got-test.want) > 1e-9 {
+		expected := Expected(scenarios.Load{Workloads: strings.Split(test.workload, ","), Rate: 100})
+		if got := expected(test.op, 0, time.Second); math.IsNaN(got) != math.IsNaN(test.want) || math.Abs(got-test.want) > 1e-9 {
 			t.Errorf("%s, %q: %v operations are planned, want %v", test.workload, test.op, got, test.want)
 		}
 	}
