@@ -168,8 +168,8 @@ func TestConnectRefused(t *testing.T) {
 		{"TLS is spoken", "http://" + at, Files{}, "", "if the member uses TLS, write https://; a store without etcd's API also needs --target FILE"},
 		{"TLS is not spoken", "https://" + plain.Endpoints["n1"], Files{}, "", "if the member does not use TLS, write http://"},
 		{"nobody", open.Endpoints["n1"], Files{}, "", "etcdserver: user name is empty (the cluster requires a login: --user)"},
-		{"a wrong password", at, ours, "root:sesam", "authenticate root: etcdserver: authentication failed, invalid user ID or password (--user"},
-		{"an unknown user", at, ours, "toor:sesame", "authenticate toor: etcdserver: authentication failed, invalid user ID or password (--user"},
+		{"a wrong password", at, ours, "root:sesam", "authenticate root: etcdserver: authentication failed, invalid user ID or password (check --user"},
+		{"an unknown user", at, ours, "toor:sesame", "authenticate toor: etcdserver: authentication failed, invalid user ID or password (check --user"},
 		{"no authentication", plain.Endpoints["n1"], Files{}, "root:sesame", "authenticate root: etcdserver: authentication is not enabled (omit --user)"},
 	} {
 		config, err := test.files.Load()

@@ -98,7 +98,7 @@ func TestPartialStatuses(t *testing.T) {
 			cancel()
 		}
 	}
-	if _, err := withoutProbes().Driver("").Launch(ctx, spec); err == nil || !strings.Contains(err.Error(), `leader "10.0.0.2:7000"; expected one of n1 to n3`) {
+	if _, err := withoutProbes().Driver("").Launch(ctx, spec); err == nil || !strings.Contains(err.Error(), `leader as "10.0.0.2:7000"; expected one of n1 to n3`) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -33,7 +33,7 @@ func TestBusyMachine(t *testing.T) {
 		{open, "read.p99 < 1s", busy, "PASS"},
 		{open, "read.rate > 1000000/s", busy, "CLAIM MISSED"}, // that much wasn't offered
 		{closed, "read.rate > 1000000/s", busy, "UNKNOWN"},
-		{closed, "read.rate > 1000000/s", summary.Fidelity{Steal: .3}, "UNKNOWN claim inconclusive: read.rate > 1000000/s, the machine was busy: other machines"},
+		{closed, "read.rate > 1000000/s", summary.Fidelity{Steal: .3}, "UNKNOWN claim inconclusive: read.rate > 1000000/s, the machine was busy: other virtual machines"},
 		{open, "leader_changes == 5", busy, "CLAIM MISSED"},
 	} {
 		s := summary.Summarise(test.h, example.Passed(test.h), summary.Options{Claims: claim(t, test.expr), Fidelity: test.machine})
