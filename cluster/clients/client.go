@@ -2,6 +2,7 @@ package clients
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -233,7 +234,7 @@ func (c *client) read(life context.Context, proc *process) {
 	var backlogAtClose int // guarded by mu
 	defer context.AfterFunc(life, func() {
 		proc.in.Close()
-		patience := exitTimeout
+		patience := cmp.Or(c.pool.Program.exitTimeout, exitTimeout)
 		c.mu.Lock()
 		backlogAtClose = c.backlog()
 		if backlogAtClose > 0 || c.questions != nil {

@@ -173,6 +173,7 @@ func TestBehind(t *testing.T) {
 func TestBacklogAtTheEnd(t *testing.T) {
 	t.Parallel()
 	pool, client := poolOf(t, "sequential")
+	pool.Program.exitTimeout = time.Millisecond
 	for range 100 {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 		client.Do(ctx, history.Request{Kind: history.Put, Key: "x", Value: "1"})
@@ -228,6 +229,9 @@ func TestConduct(t *testing.T) {
 			}
 			if c.key == "late" {
 				do(t, client, "get hang") // takes long enough for the late answer
+			}
+			if c.key == "hang" || c.key == "late" { // the program will never exit
+				pool.Program.exitTimeout = time.Millisecond
 			}
 			client.Close()
 			var m history.Meta

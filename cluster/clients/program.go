@@ -49,7 +49,8 @@ type Program struct {
 	// Name is the folder of its Log.
 	Start func(machine.Command) (p machine.Process, in, out net.Conn, err error)
 
-	startCPU time.Duration // what a process needs without any request
+	startCPU    time.Duration // what a process needs without any request
+	exitTimeout time.Duration // replaces the constant when a client is closed, for tests of programs that never exit
 }
 
 // Offer is a program's first line: what it supports.
