@@ -1,13 +1,16 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // guideStep says what must come of one command of a guide.
@@ -110,6 +113,8 @@ type guideReader struct {
 	t     *testing.T
 	dir   string
 	steps []guideStep // that are still to come
+	// A hunt's directory ends with its seed. These are the patterns for the last hunt in the guide, and for the one that replaced it.
+	shownHunt, actualHunt string
 }
 
 // clone copies as much of the repository as it takes to build the example store.
@@ -128,9 +133,7 @@ func (r *guideReader) clone() {
 func (r *guideReader) commit() {
 	tier.NeedsProgram(r.t, "git")
 	for _, command := range []string{"init -b main", "config user.name reader", "config user.email reader@example.com", "config commit.gpgSign false", "add .", "commit -m clone"} {
-		if code, out := shell(r.t, r.dir, "git "+command); code != 0 {
-			r.t.Fatalf("git %s: %s", command, out)
-		}
+		r.mustRun("git " + command)
 	}
 }
 
@@ -169,11 +172,48 @@ func (r *guideReader) run(command, shown string) {
 	if strings.Contains(step.flags, "memkv") {
 		env = append(env, inVirtualTime(r.dir))
 	}
-	code, out := shell(r.t, r.dir, command+" "+step.flags, env...)
+	command = strings.ReplaceAll(command, r.shownHunt, r.actualHunt)
+	var code int
+	var out string
+	if strings.HasPrefix(command, "whitewater hunt ") && step.exit != summary.ExitPass {
+		code, out = r.huntWithSeveralSeeds(command, step)
+	} else {
+		code, out = shell(r.t, r.dir, command+" "+step.flags, env...)
+	}
 	if missing := step.missing(out); missing != "" || code != step.exit {
 		r.t.Fatalf("%s: exit code %d, want %d; missing pattern: %q\n%s", command, code, step.exit, missing, out)
 	}
 	r.t.Logf("$ %s %s\n%s", command, step.flags, out) // for updating the guide's samples
+}
+
+// huntWithSeveralSeeds repeats a hunt with the next seed until it has the finding that the guide shows. Any change to Whitewater changes
+// what a seed does, so no single seed can be relied on. Commands that must pass are never repeated, because that would hide false alarms.
+func (r *guideReader) huntWithSeveralSeeds(command string, step guideStep) (code int, out string) {
+	const maxSeeds = 8
+	flag := regexp.MustCompile(`--seed \d+`).FindString(command)
+	first, err := strconv.Atoi(strings.TrimPrefix(flag, "--seed "))
+	if err != nil {
+		r.t.Fatalf("%s has no seed", command)
+	}
+	backup := "BACKUP=" + r.t.TempDir()
+	r.mustRun(`sh -c 'mkdir -p runs && cp -RPp runs "$BACKUP"'`, backup)
+	for seed := first; seed < first+maxSeeds; seed++ {
+		r.shownHunt, r.actualHunt = fmt.Sprintf("hunts/*-%d/", first), fmt.Sprintf("hunts/*-%d/", seed)
+		code, out = shell(r.t, r.dir, strings.Replace(command, flag, fmt.Sprint("--seed ", seed), 1)+" "+step.flags)
+		unlucky := code == summary.ExitPass || code == step.exit && step.missing(out) != ""
+		if !unlucky {
+			break
+		}
+		r.t.Logf("seed %d didn't give the guide's finding:\n%s", seed, out)
+		r.mustRun(`sh -c 'rm -r runs && cp -RPp "$BACKUP/runs" .'`, backup) // a hunt remembers the findings of earlier ones
+	}
+	return code, out
+}
+
+func (r *guideReader) mustRun(command string, env ...string) {
+	if code, out := shell(r.t, r.dir, command, env...); code != 0 {
+		r.t.Fatalf("%s: %s", command, out)
+	}
 }
 
 // missing returns the first pattern that the output doesn't match, or "" if it matches all.
