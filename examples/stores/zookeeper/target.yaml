@@ -15,9 +15,6 @@ files:
     initLimit=8
     syncLimit=4
     standaloneEnabled=false
-    maxClientCnxns=0
-    clientPortListenBacklog=1024
-    maxSessionTimeout=600000
     preAllocSize=1024
     forceSync={setting.force-sync}
     snapCount={setting.snap-count}

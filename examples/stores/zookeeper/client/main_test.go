@@ -1,9 +1,7 @@
 package main
 
 import (
-	"encoding/binary"
-	"io"
-	"net"
+	"context"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster/clients/program"
@@ -13,32 +11,35 @@ func TestCASByVersion(t *testing.T) {
 	for _, c := range []struct {
 		name, stored string
 		writeCode    int32
-		swapped      bool
-		aborted      bool
+		want         program.Result
 	}{
-		{name: "the value matches", stored: "old", swapped: true},
+		{name: "the value matches", stored: "old", want: program.Result{Swapped: true}},
 		{name: "the value differs", stored: "other"},
-		{name: "the version has changed", stored: "old", writeCode: -103, aborted: true},
+		{name: "the version has changed", stored: "old", writeCode: codeBadVersion, want: program.Result{Aborted: true}},
 	} {
-		client, server := net.Pipe()
-		idle <- &session{conn: client}
-		go respond(server,
-			record{}.int(1).long(0).int(-103),
-			append(record{}.int(2).long(0).int(0).text(c.stored), make([]byte, 68)...),
-			record{}.int(3).long(0).int(c.writeCode))
-		result, err := cas(t.Context(), program.Target{}, "k", "old", "new")
-		closeIdle()
-		if result.Swapped != c.swapped || result.Aborted != c.aborted || err != nil {
-			t.Errorf("%s: got %+v, %#v", c.name, result, err)
-		}
+		t.Run(c.name, func(t *testing.T) {
+			withMember(t, func(m *member) {
+				m.openSession()
+				swap := m.start(func(ctx context.Context) (program.Result, error) {
+					return cas(ctx, program.Target{}, "k", "old", "new")
+				})
+				m.respond(m.expect(opSetData), codeBadVersion, "")
+				m.respond(m.expect(opGetData), codeOK, c.stored)
+				if c.stored == "old" {
+					m.respond(m.expect(opSetData), c.writeCode, "")
+				}
+				swap.expect(c.want, nil)
+			})
+		})
 	}
 }
 
-func respond(conn net.Conn, responses ...record) {
-	for _, response := range responses {
-		var length uint32
-		binary.Read(conn, binary.BigEndian, &length)
-		io.CopyN(io.Discard, conn, int64(length))
-		conn.Write(record{}.text(string(response)))
-	}
+func TestLinearizableReadFollowsAWrite(t *testing.T) {
+	withMember(t, func(m *member) {
+		m.openSession()
+		read := m.startGet("linearizable")
+		m.respond(m.expect(opSetData), codeBadVersion, "")
+		m.respond(m.expect(opGetData), codeOK, "a")
+		read.expect(found("a"), nil)
+	})
 }

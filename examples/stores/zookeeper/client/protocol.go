@@ -1,19 +1,21 @@
 package main
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
-	"net"
-	"os"
+	"time"
 )
 
 const (
 	opCreate  = 1
 	opGetData = 4
 	opSetData = 5
+	opPing    = 11
 
+	pingXid       = -2
 	anyVersion    = -1
 	maxFrameBytes = 2 << 20
 )
@@ -27,90 +29,103 @@ var (
 	errorsByCode = map[int32]error{-101: errNoNode, -103: errBadVersion, -110: errNodeExists}
 )
 
-// session is a ZooKeeper session with one request at a time. It ends with its connection.
-type session struct {
-	conn net.Conn
-	xid  int32 // of the last request
-}
-
 type znode struct {
 	exists  bool
 	data    string
 	version int32
 }
 
-func (s *session) open() error {
-	const protocolVersion, lastZxid, newSession, readOnly = 0, 0, 0, 0
-	const timeoutMS = 600_000 // long, because the client sends no pings
-	noPassword := string(make([]byte, 16))
-	_, err := s.exchange(record{}.int(protocolVersion).long(lastZxid).int(timeoutMS).long(newSession).text(noPassword).flag(readOnly))
-	return err
-}
-
-func (s *session) create(path, data string) error {
+func (c *client) create(ctx context.Context, path, data string) error {
 	const aclEntries, allPermissions, persistent = 1, 31, 0
-	request := record{}.text(path).text(data)
-	request = request.int(aclEntries).int(allPermissions).text("world").text("anyone")
-	_, err := s.call(opCreate, request.int(persistent))
+	body := record{}.text(path).text(data)
+	body = body.int(aclEntries).int(allPermissions).text("world").text("anyone")
+	_, err := c.call(ctx, opCreate, body.int(persistent))
 	return err
 }
 
-func (s *session) setData(path, data string, version int32) error {
-	_, err := s.call(opSetData, record{}.text(path).text(data).int(version))
+func (c *client) setData(ctx context.Context, path, data string, version int32) error {
+	_, err := c.call(ctx, opSetData, record{}.text(path).text(data).int(version))
 	return err
 }
 
-func (s *session) getData(path string) (znode, error) {
+func (c *client) getData(ctx context.Context, path string) (znode, error) {
 	const noWatch = 0
 	const lengthBytes, statBytes, versionOffset = 4, 68, 32 // the response is the data's length, the data, and a Stat
-	response, err := s.call(opGetData, record{}.text(path).flag(noWatch))
+	body, err := c.call(ctx, opGetData, record{}.text(path).flag(noWatch))
 	switch {
 	case errors.Is(err, errNoNode):
 		return znode{}, nil
 	case err != nil:
 		return znode{}, err
-	case len(response) < lengthBytes+statBytes:
+	case len(body) < lengthBytes+statBytes:
 		return znode{}, errMalformed
 	}
-	stat := len(response) - statBytes
-	return znode{exists: true, data: string(response[lengthBytes:stat]), version: response.intAt(stat + versionOffset)}, nil
+	stat := len(body) - statBytes
+	return znode{exists: true, data: string(body[lengthBytes:stat]), version: body.intAt(stat + versionOffset)}, nil
 }
 
-// call sends a request once, and returns the response without its header.
-func (s *session) call(op int32, request record) (record, error) {
-	const codeOffset, headerBytes = 12, 16 // the header is the xid, a zxid, and an error code
-	s.xid++
-	response, err := s.exchange(append(record{}.int(s.xid).int(op), request...))
+// handshake opens a new session, and returns the timeout that the member has granted.
+func handshake(conn io.ReadWriter) (time.Duration, error) {
+	const protocolVersion, lastZxid, newSession, readOnly = 0, 0, 0, 0
+	const timeoutOffset, minBytes = 4, 8 // the response begins with the protocol version and the timeout
+	noPassword := string(make([]byte, 16))
+	hello := record{}.int(protocolVersion).long(lastZxid).int(int32(sessionTimeout.Milliseconds()))
+	hello = hello.long(newSession).text(noPassword).flag(readOnly)
+	if err := writeFrame(conn, hello); err != nil {
+		return 0, err
+	}
+	frame, err := readFrame(conn)
 	switch {
-	case errors.Is(err, os.ErrDeadlineExceeded):
-		return nil, errors.New("timeout")
-	case err != nil: // its text has port numbers, which would keep reports from grouping it
-		return nil, errors.New("connection lost")
-	case len(response) < headerBytes || response.intAt(0) != s.xid:
-		return nil, errMalformed
+	case err != nil:
+		return 0, err
+	case len(frame) < minBytes:
+		return 0, errMalformed
+	case frame.intAt(timeoutOffset) <= 0:
+		return 0, errors.New("session refused")
 	}
-	code := response.intAt(codeOffset)
-	if code != 0 && errorsByCode[code] == nil {
-		return nil, fmt.Errorf("error code %d", code)
-	}
-	return response[headerBytes:], errorsByCode[code]
+	return time.Duration(frame.intAt(timeoutOffset)) * time.Millisecond, nil
 }
 
-// exchange writes one frame, and reads one. Each begins with its length.
-func (s *session) exchange(request record) (record, error) {
-	if _, err := s.conn.Write(record{}.text(string(request))); err != nil {
-		return nil, err
+func writeRequest(conn io.Writer, r request) error {
+	header := record{}.int(r.xid).int(r.op)
+	return writeFrame(conn, append(header, r.body...))
+}
+
+// readResponse only returns an error if the connection is unusable. ZooKeeper's error code is part of the response.
+func readResponse(conn io.Reader) (xid int32, r response, err error) {
+	const codeOffset, headerBytes = 12, 16 // the header is the xid, a zxid, and an error code
+	frame, err := readFrame(conn)
+	if err != nil {
+		return 0, response{}, err
 	}
+	if len(frame) < headerBytes {
+		return 0, response{}, errMalformed
+	}
+	code := frame.intAt(codeOffset)
+	r = response{body: frame[headerBytes:], err: errorsByCode[code]}
+	if code != 0 && r.err == nil {
+		r.err = fmt.Errorf("error code %d", code)
+	}
+	return frame.intAt(0), r, nil
+}
+
+// writeFrame writes a message with its length as a prefix.
+func writeFrame(conn io.Writer, frame record) error {
+	_, err := conn.Write(record{}.text(string(frame)))
+	return err
+}
+
+func readFrame(conn io.Reader) (record, error) {
 	var length uint32
-	if err := binary.Read(s.conn, binary.BigEndian, &length); err != nil {
+	if err := binary.Read(conn, binary.BigEndian, &length); err != nil {
 		return nil, err
 	}
 	if length > maxFrameBytes {
 		return nil, errMalformed
 	}
-	response := make(record, length)
-	_, err := io.ReadFull(s.conn, response)
-	return response, err
+	frame := make(record, length)
+	_, err := io.ReadFull(conn, frame)
+	return frame, err
 }
 
 // record is a message in Jute, ZooKeeper's serialization format.
