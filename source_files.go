@@ -120,6 +120,7 @@ import "embed"
 //go:embed internal/simulation/tracer/vdso/*[^t].go internal/simulation/tracer/vdso/code_linux_amd64.s
 //go:embed internal/simulation/work/*[^t].go
 //go:embed internal/stores/antithesis/*[^t].go
+//go:embed internal/stores/connpool/*[^t].go internal/stores/connpool/client.go
 //go:embed internal/stores/described/*[^t].go internal/stores/described/client.go internal/stores/described/cut.go internal/stores/described/httpfast.go internal/stores/described/request.go internal/stores/described/sent.go
 //go:embed internal/stores/described/grpc/*[^t].go internal/stores/described/grpc/without.go
 //go:embed internal/stores/dialer/*[^t].go
@@ -128,6 +129,7 @@ import "embed"
 //go:embed internal/stores/listable/*[^t].go
 //go:embed internal/stores/maelstrom/*[^t].go
 //go:embed internal/stores/secrets/*[^t].go
+//go:embed internal/stores/storebudget/*[^t].go internal/stores/storebudget/budget.go
 //go:embed internal/stores/trial/*[^t].go internal/stores/trial/attempt.go
 //go:embed internal/text/escape/*[^t].go
 //go:embed internal/text/faultnames/*[^t].go

@@ -11,6 +11,14 @@ type Capacity struct {
 	Revision int64
 	// OpenFiles and MaxFiles count the member's file descriptors. Each connection needs one.
 	OpenFiles, MaxFiles int64
+	// Connections and MaxConnections count the member's clients, if it has a limit for those.
+	Connections, MaxConnections int64
+	// InMemory says that DBBytes is the member's memory, which includes its connections, and that a write replaces its key's old value.
+	InMemory bool
+	// MachineBytes is the memory of such a member's machine, which is its only limit if it has no quota.
+	MachineBytes int64
+	// Evictions counts the keys that the member has dropped to stay within its quota.
+	Evictions int64
 }
 
 // DefaultQuotaBytes is the quota of an etcd member that was started without --quota-backend-bytes.

@@ -179,13 +179,21 @@ type Meta struct {
 	// in which each client owned every n-th operation, so that operations waited although other clients were free.
 	MostClients  int `json:"most_clients,omitempty"`
 	AddedClients int `json:"added_clients,omitempty"`
-	// ClientsLimitedBy is the machine's limit that allowed fewer clients than the scenario did, such as "ulimit -n"; "" = none.
+	// ClientsLimitedBy is the limit that allowed fewer clients than the scenario did, such as "ulimit -n"; "" = none.
 	ClientsLimitedBy string `json:"clients_limited_by,omitempty"`
+	// ConnectionLimit is to how many connections the run limited itself after a member had refused one; 0 = none was refused.
+	ConnectionLimit int `json:"connection_limit,omitempty"`
+	// ClientsCapped says that the load stopped adding clients below MostClients, because each of them needs a connection.
+	ClientsCapped bool `json:"clients_capped,omitempty"`
+	// UnmeasuredRetries counts the requests of the preload and of the final reads that were sent again.
+	UnmeasuredRetries int64 `json:"unmeasured_retries,omitempty"`
+	// Notes say how the run has adapted to its store, a sentence each. Unlike warnings, they need no action.
+	Notes []string `json:"notes,omitempty"`
 	// Shortage says what Whitewater itself ran out of during the run, and what helps; "" = nothing. ShortageAt is when that began.
 	Shortage   string        `json:"shortage,omitempty"`
 	ShortageAt time.Duration `json:"shortage_at,omitempty"`
 	// Waited counts the operations that fell due while all clients of their member were busy. Congested counts those of them whose member
-	// answered so much more slowly than at first that more clients wouldn't have helped.
+	// was stalled or at its capacity, so that more clients wouldn't have helped.
 	Waited    int64 `json:"waited,omitempty"`
 	Congested int64 `json:"congested,omitempty"`
 	// RateLimit is the lowest limit, in requests per second, at which planned operations were dropped; 0 = none were. RateLowered says that

@@ -18,6 +18,8 @@ const (
 	Corrupt           = "corrupt"
 	DeadlineExceeded  = "deadline exceeded"
 	Cancelled         = "cancelled"
+	// ConnectionLimit says that the run's other requests had used up the member's connections, so the error isn't the store's.
+	ConnectionLimit = "too many connections from Whitewater"
 )
 
 // The classes of requests that never left their client.

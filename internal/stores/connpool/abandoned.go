@@ -1,0 +1,52 @@
+package connpool
+
+import "slices"
+
+// Abandon ends a slot whose request was sent, and was then canceled or timed out. awaitResponse must return when the response arrives, or
+// when the connection is closed.
+//
+// A stalled server doesn't notice that a connection was closed, so it still counts it, and still executes its request. If the pool keeps
+// abandoned connections, they count here, too. A few are always replaced, in case the old ones lead nowhere.
+func (s *Slot) Abandon(writes bool, awaitResponse func()) {
+	const replacedPart = 16
+	p, m := s.client.pool, s.client.member
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.KeepsAbandoned || len(m.abandoned) >= m.limit-max(1, m.limit/replacedPart) {
+		s.close()
+		m.serveNewest()
+		return
+	}
+	s.writes, s.changed = writes, p.tick()
+	m.abandoned = append(m.abandoned, s)
+	p.draining.Go(func() {
+		awaitResponse()
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if i := slices.Index(m.abandoned, s); i >= 0 {
+			m.closeAbandoned(i)
+			m.serveOldest()
+		}
+	})
+}
+
+// dropOvertaken frees an abandoned slot for a waiting request, if the member has responded to a request that was sent after the timeout.
+func (m *member) dropOvertaken(answered *Slot) {
+	if len(m.waiters) > 0 && len(m.abandoned) > 0 && m.abandoned[0].changed < answered.changed {
+		m.closeAbandoned(0)
+	}
+}
+
+func (m *member) closeAbandoned(i int) {
+	m.abandoned[i].close()
+	m.abandoned = slices.Delete(m.abandoned, i, i+1)
+}
+
+// HasPendingWrites reports whether a member has yet to respond to an abandoned write.
+func (p *Pool) HasPendingWrites() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.ContainsFunc(p.members, func(m *member) bool {
+		return slices.ContainsFunc(m.abandoned, func(s *Slot) bool { return s.writes })
+	})
+}

@@ -1,0 +1,151 @@
+package connpool_test
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
+)
+
+// server counts its open connections.
+type server struct{ open atomic.Int64 }
+
+type conn struct {
+	server *server
+	once   sync.Once
+	closed chan struct{}
+}
+
+func (*conn) Reusable() bool { return true }
+
+func (c *conn) Close() error {
+	c.once.Do(func() {
+		c.server.open.Add(-1)
+		close(c.closed)
+	})
+	return nil
+}
+
+// take returns up to count connected slots: as many as are free within a second.
+func (s *server) take(t *testing.T, client *connpool.Client, count int) (slots []*connpool.Slot) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	for range count {
+		slot, err := client.Take(ctx)
+		if err != nil {
+			break
+		}
+		if slot.Conn == nil {
+			s.open.Add(1)
+			slot.Conn = &conn{server: s, closed: make(chan struct{})}
+		}
+		slots = append(slots, slot)
+	}
+	return slots
+}
+
+func (s *server) expectOpen(t *testing.T, want int64) {
+	t.Helper()
+	if got := s.open.Load(); got != want {
+		t.Errorf("%d connections are open, want %d", got, want)
+	}
+}
+
+func keep(slots []*connpool.Slot) {
+	for _, slot := range slots {
+		slot.Keep(true)
+	}
+}
+
+func TestClientsShareTheLimitAndIdleConnectionsExpire(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s server
+		var pool connpool.Pool
+		pool.SetLimit("n1", 10)
+		for _, address := range []string{"a", "a", "b"} {
+			slots := s.take(t, pool.Client("n1", address, true), 20)
+			if s.expectOpen(t, 10); len(slots) != 10 {
+				t.Errorf("a client got %d slots", len(slots))
+			}
+			keep(slots)
+		}
+		time.Sleep(5 * time.Second)
+		s.expectOpen(t, 1)
+		pool.CloseIdle()
+		s.expectOpen(t, 0)
+	})
+}
+
+func TestOnlyACrowdExplainsASilentRefusal(t *testing.T) {
+	for name, c := range map[string]struct {
+		open      int
+		explicit  bool
+		meanwhile func(*connpool.Slot)
+		want      int
+	}{
+		"at the limit":                 {open: 200, want: 150},
+		"few connections":              {open: 4},
+		"few, but the member says why": {open: 4, explicit: true, want: 3},
+		"only other clients":           {explicit: true},
+		"the member crashes":           {open: 200, meanwhile: (*connpool.Slot).Broke},
+		"it has no keep-alive":         {open: 200, meanwhile: func(s *connpool.Slot) { s.Keep(false) }},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var s server
+			var pool connpool.Pool
+			slots := s.take(t, pool.Client("n1", "a", true), c.open+1)
+			if c.meanwhile != nil {
+				time.AfterFunc(time.Millisecond, func() { c.meanwhile(slots[0]) })
+			}
+			ours := slots[c.open].Refused(t.Context(), c.explicit)
+			if ours != (c.want > 0) || pool.LearnedLimit() != c.want {
+				t.Errorf("%s: got %t and a limit of %d, want %d", name, ours, pool.LearnedLimit(), c.want)
+			}
+			if ours {
+				keep(slots[:c.open])
+				s.expectOpen(t, int64(c.want))
+			}
+		})
+	}
+}
+
+func TestUnderFaultsALimitIsTemporaryAndSparesProbes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s server
+		pool := connpool.Pool{UnderFaults: true}
+		load := pool.Client("n1", "a", true)
+		slots := s.take(t, load, 41)
+		slots[40].Refused(t.Context(), false)
+		more, probes := s.take(t, load, 1), s.take(t, pool.Client("n1", "a", false), 1)
+		time.Sleep(time.Second)
+		keep(slots[:40])
+		if later := s.take(t, load, 100); len(more) != 0 || len(probes) != 1 || len(later) != 100 {
+			t.Errorf("the load got %d slots and later %d, and a probe got %d", len(more), len(later), len(probes))
+		}
+	})
+}
+
+func TestAbandonedConnectionsCountUntilTheyAreOvertaken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s server
+		pool := connpool.Pool{KeepsAbandoned: true}
+		defer pool.Close()
+		pool.SetLimit("n1", 16)
+		client := pool.Client("n1", "a", true)
+		for _, slot := range s.take(t, client, 16) {
+			slot.Abandon(true, func() { <-slot.Conn.(*conn).closed })
+		}
+		replaced := s.take(t, client, 16)
+		if len(replaced) != 1 || !pool.HasPendingWrites() {
+			t.Fatalf("%d connections were replaced; pending writes: %t", len(replaced), pool.HasPendingWrites())
+		}
+		time.AfterFunc(time.Millisecond, func() { keep(replaced) })
+		if got := s.take(t, client, 16); len(got) != 2 {
+			t.Errorf("a response has freed %d slots, want its own and an abandoned one", len(got))
+		}
+	})
+}

@@ -1,0 +1,82 @@
+package connpool
+
+import (
+	"context"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+)
+
+const (
+	// confirmationWait is long enough for the other connections to break, too, if their member has crashed.
+	confirmationWait = 20 * time.Millisecond
+	// minCrowd is how many connections must survive for a silent close to count as a refusal.
+	minCrowd = 8
+	// recent is how long a broken connection or a refusal matters.
+	recent = time.Second
+)
+
+// refusals is what a member has shown about its limit.
+type refusals struct {
+	suspects          int    // possible refusals that aren't confirmed yet; no connection is added in the meantime
+	lowered           uint64 // when the limit was last lowered, on the pool's clock
+	refusedAt         time.Time
+	brokeAt           time.Time // when it last closed an established connection in the middle of a request
+	closesConnections bool      // its last response has closed the connection
+}
+
+// Broke is Discard for a connection that had worked, and that the member has closed without a response.
+func (s *Slot) Broke() {
+	s.client.pool.mu.Lock()
+	s.client.member.brokeAt = time.Now()
+	s.client.pool.mu.Unlock()
+	s.Discard()
+}
+
+// Refused ends a slot whose new connection the member has closed, and reports whether the run's other connections are the reason. If so,
+// the limit drops to three quarters of those, which leaves room for other clients. explicit says that the member has named its limit.
+//
+// Some servers close excess connections without a word. So do those that crash or drop requests, but they don't spare the old connections.
+func (s *Slot) Refused(ctx context.Context, explicit bool) bool {
+	p, m := s.client.pool, s.client.member
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	defer m.serveOldest()
+	s.close()
+	if !m.isCrowded(explicit) {
+		return false
+	}
+	m.suspects++
+	p.mu.Unlock()
+	_ = sleep.For(context.WithoutCancel(ctx), confirmationWait) // it can't fail
+	p.mu.Lock()
+	m.suspects--
+	m.closeIdle(func(idle *Slot) bool { return !idle.Conn.Reusable() })
+	if s.changed < m.lowered { // the limit already allows for this burst of connections
+		return true
+	}
+	if !m.isCrowded(explicit) {
+		return false
+	}
+	if limit := max(1, m.open*3/4); m.limit == 0 || limit < m.limit {
+		m.limit = limit
+	}
+	m.lowered, m.refusedAt = p.tick(), time.Now()
+	p.learn(m.limit)
+	m.closeIdle(func(*Slot) bool { return m.open > m.limit })
+	return true
+}
+
+func (m *member) isCrowded(explicit bool) bool {
+	if explicit {
+		return m.open > 0
+	}
+	return m.open >= minCrowd && !m.closesConnections && time.Since(m.brokeAt) > recent
+}
+
+// forgetUnneededLimit lifts a learned limit once requests no longer wait for it.
+func (m *member) forgetUnneededLimit() {
+	if m.limit > 0 && m.open-len(m.idle) <= (m.limit+1)/2 && time.Since(m.refusedAt) > recent {
+		m.limit = 0
+	}
+}
