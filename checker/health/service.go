@@ -69,7 +69,8 @@ func (s *service) addFailures(op *history.Op) {
 func deservedService(op *history.Op, reason string) bool {
 	req := &op.Request
 	impatient := (reason == history.DeadlineExceeded || reason == history.Cancelled) && op.Return-op.Call < leastPatience*9/10
-	return req.Kind.OnKeys() && req.User == "" && req.Lease == 0 && req.Revision == 0 && !impatient && !history.NotSent(reason)
+	reached := !history.NotSent(reason) && reason != history.ConnectionLimit
+	return req.Kind.OnKeys() && req.User == "" && req.Lease == 0 && req.Revision == 0 && !impatient && reached
 }
 
 // sampled reports whether a recent failure of a member is kept.

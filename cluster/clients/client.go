@@ -72,7 +72,11 @@ const longLineBytes = 64 << 10
 // open starts the first process, and a goroutine that reads its answers and replaces it when it ends.
 func (c *client) open(ctx context.Context) (err error) {
 	if builtIn := c.pool.Program.BuiltIn; builtIn != nil {
-		c.builtIn, err = builtIn.Open(c.target.Node, c.way, c.target.Level)
+		open := builtIn.Open
+		if c.measured.Load() {
+			open = builtIn.OpenLoad
+		}
+		c.builtIn, err = open(c.target.Node, c.way, c.target.Level)
 		return err
 	}
 	if err := c.launch(ctx); err != nil {

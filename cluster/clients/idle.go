@@ -45,7 +45,7 @@ func (c *Pool) lend(ctx context.Context, node history.NodeID) (*lent, error) {
 		return &lent{waiting[n-1], node, &c.idle}, nil
 	}
 	c.idle.mu.Unlock()
-	client, err := c.dial(ctx, node, c.Program.Best, max(c.Timeout, LeastFinalTimeout))
+	client, err := c.dial(ctx, node, c.Program.Best, max(c.Timeout, LeastFinalTimeout), false)
 	if err != nil {
 		return nil, err
 	}

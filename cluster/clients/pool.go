@@ -42,7 +42,7 @@ type Pool struct {
 
 // Dial starts the program for one member, to use the store as the load does.
 func (p *Pool) Dial(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-	c, err := p.dial(ctx, node, p.Program.Level, p.Timeout)
+	c, err := p.dial(ctx, node, p.Program.Level, p.Timeout, false)
 	if err != nil {
 		return nil, err
 	}
@@ -52,15 +52,14 @@ func (p *Pool) Dial(ctx context.Context, node history.NodeID) (cluster.Client, e
 // DialLoad is Dial for a client whose requests are measured. If the program isn't concurrent, a request that has run out of time only
 // returns when the program is done with it, or after as much time again. The next request would wait in the pipe otherwise.
 func (p *Pool) DialLoad(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-	c, err := p.dial(ctx, node, p.Program.Level, p.Timeout)
+	c, err := p.dial(ctx, node, p.Program.Level, p.Timeout, true)
 	if err != nil {
 		return nil, err
 	}
-	c.measured.Store(true)
 	return c, nil
 }
 
-func (p *Pool) dial(ctx context.Context, node history.NodeID, level string, timeout time.Duration) (*client, error) {
+func (p *Pool) dial(ctx context.Context, node history.NodeID, level string, timeout time.Duration, measured bool) (*client, error) {
 	if p.Reach == nil {
 		return nil, fmt.Errorf("client %s: this store can only be reached by Whitewater's own client", p.Program.Name)
 	}
@@ -73,6 +72,7 @@ func (p *Pool) dial(ctx context.Context, node history.NodeID, level string, time
 		return nil, err
 	}
 	c.target.TimeoutMS = timeout.Milliseconds()
+	c.measured.Store(measured)
 	return c, c.open(ctx)
 }
 

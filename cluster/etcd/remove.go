@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -13,6 +14,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 )
 
 // Leftover describes what a run wrote to an existing cluster, so that another process can remove it later.
@@ -131,9 +134,17 @@ func (c *client) removeIf(ctx context.Context, mark string, key, end []byte) (*p
 	return answer, nil
 }
 
-// inTime sends a request of a removal, and waits for at most removeTimeout.
+// inTime sends a request of a removal, and waits for at most removeTimeout. It tries again after an election or an overload.
 func inTime[Request, Response any](ctx context.Context, send func(context.Context, Request, ...grpc.CallOption) (Response, error), r Request) (Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, removeTimeout)
-	defer cancel()
-	return send(ctx, r)
+	const maxAttempts, pause = 8, time.Second
+	for attempt := 1; ; attempt++ {
+		storebudget.From(ctx).Wait(ctx)
+		limited, cancel := context.WithTimeout(ctx, removeTimeout)
+		response, err := send(limited, r)
+		cancel()
+		transient := status.Code(err) == codes.Unavailable || strings.HasSuffix(status.Convert(err).Message(), "too many requests")
+		if !transient || attempt == maxAttempts || sleep.For(ctx, pause) != nil {
+			return response, err
+		}
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -17,8 +18,10 @@ type Answer struct {
 	Meaning Meaning
 	By      history.NodeID // "" = the member that was asked
 
-	headers  http.Header // nil unless the request has asked for them
-	redirect string      // "redirect to n2"; "" = it isn't one
+	headers    http.Header   // nil unless the request has asked for them
+	redirect   string        // "redirect to n2"; "" = it isn't one
+	refusals   int           // how many connections the member had refused before
+	retryAfter time.Duration // how long the member asks us to wait; 0 = it doesn't
 	// openEnded says that only the end of the connection marked the end of the body, so a crash may have cut it off.
 	openEnded bool
 	// isStatus says that the body describes the member, so errors in it aren't about the request.

@@ -91,6 +91,8 @@ type API struct {
 	Report    Report         `json:",omitzero"`  // of Status
 	Secrets   secrets.Values `json:",omitempty"` // for {env.NAME}
 
+	AssumesDelete bool `json:"-"` // its delete is DefaultDelete, which the store may not know
+
 	Lines map[string]int `json:"-"` // where the fields are in the target file, by path
 }
 

@@ -1,6 +1,7 @@
 package described
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -13,8 +14,10 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
 	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 )
 
 // Transport carries requests to one member, any number at a time.
@@ -38,7 +41,13 @@ type Clients struct {
 	GRPC func(dialer.Dialer) (Transport, error) // only stores with that protocol need it
 	// ValueBytes is the size of the load's values.
 	ValueBytes int64
+	// Pool has the connections of the whole run; nil = these clients have their own.
+	Pool *connpool.Pool
+	// Budget is told when a response says how long to wait before the next request; nil = not needed.
+	Budget *storebudget.Budget
 
+	ownPool     connpool.Pool
+	shards      atomic.Pointer[shards] // nil unless the store is a Redis Cluster with several shards
 	requests    atomic.Int64
 	borrowed    atomic.Int64 // see Room
 	plainKeys   atomic.Bool
@@ -55,12 +64,21 @@ type Clients struct {
 
 // Open returns a client of a member. It connects when it has a request.
 func (all *Clients) Open(node history.NodeID, way cluster.Way, level string) (cluster.Client, error) {
+	return all.open(node, way, level, false)
+}
+
+// OpenLoad is Open for a client whose requests are measured.
+func (all *Clients) OpenLoad(node history.NodeID, way cluster.Way, level string) (cluster.Client, error) {
+	return all.open(node, way, level, true)
+}
+
+func (all *Clients) open(node history.NodeID, way cluster.Way, level string, sendsLoad bool) (cluster.Client, error) {
 	c := &client{Clients: all, node: node, way: way, level: level, forms: map[string]*form{}, transports: map[string]Transport{}}
 	c.hasSecrets = len(all.API.Secrets) > 0 || all.API.CapturesSecrets()
 	for name := range all.API.Calls {
 		f, err := all.API.formOf(name, level)
 		if err == nil && c.transports[f.protocol] == nil {
-			c.transports[f.protocol], err = all.transport(f.protocol, node, way)
+			c.transports[f.protocol], err = all.transport(f.protocol, node, way, sendsLoad)
 		}
 		if err != nil {
 			return nil, err
@@ -72,24 +90,25 @@ func (all *Clients) Open(node history.NodeID, way cluster.Way, level string) (cl
 	return c, nil
 }
 
-func (all *Clients) transport(protocol string, node history.NodeID, way cluster.Way) (Transport, error) {
+func (all *Clients) transport(protocol string, node history.NodeID, way cluster.Way, sendsLoad bool) (Transport, error) {
 	d, err := all.Dialer(way)
 	if err != nil {
 		return nil, err
 	}
+	speak := speakHTTP(node, way)
 	switch protocol {
 	case GRPC:
 		return all.GRPC(d)
 	case Redis:
-		speak, err := all.speakRedis(way)
+		speak, err = all.speakRedis(way)
 		if err != nil {
 			return nil, err
 		}
-		return newConnections(d, speak), nil
 	case Maelstrom:
-		return newConnections(d, all.speakMaelstrom(node)), nil
+		speak = all.speakMaelstrom(node)
 	}
-	return newConnections(d, speakHTTP(node, way)), nil
+	pool := cmp.Or(all.Pool, &all.ownPool)
+	return newConnections(pool.Client(node, protocol+"://"+way.Endpoint, sendsLoad), d, speak), nil
 }
 
 type client struct {
@@ -170,6 +189,8 @@ func (all *Clients) failure(ctx context.Context, err error) history.Result {
 	_, broken := errors.AsType[*net.OpError](err)
 	_, failedCall := errors.AsType[*os.SyscallError](err)
 	switch {
+	case errors.Is(err, connpool.ErrLimit):
+		return history.Result{Error: history.ConnectionLimit}
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return history.Result{Error: history.DeadlineExceeded}
 	case ctx.Err() != nil:

@@ -3,114 +3,186 @@ package described
 import (
 	"bufio"
 	"context"
+	"errors"
 	"net"
-	"sync"
+	"strings"
+	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
+	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
 	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
 
-// connections is the Transport of protocols that have one request at a time on a connection. It opens as many as it has
-// requests, so none waits for another. Unlike http.Transport, it never sends anything again.
+// connections is the Transport of protocols that have one request at a time on a connection. Unlike http.Transport, it never sends a
+// write again that may have arrived.
 type connections struct {
+	pooled *connpool.Client
 	dialer dialer.Dialer
 	speak  func(*connection) exchanger
-
-	mu     sync.Mutex
-	idle   []*connection
-	closed bool
 }
 
-func newConnections(d dialer.Dialer, speak func(*connection) exchanger) *connections {
-	all := &connections{dialer: d, speak: speak}
-	budget.Process.Register(all)
-	return all
+func newConnections(pooled *connpool.Client, d dialer.Dialer, speak func(*connection) exchanger) *connections {
+	budget.Process.Register(pooled)
+	return &connections{pooled: pooled, dialer: d, speak: speak}
 }
 
 // exchanger sends a request on its connection, and reads the answer.
 type exchanger func(Request) (Answer, error)
 
+// maxRefusals limits how often one request is retried because its connection was refused.
+const maxRefusals = 8
+
+// overLimit is connpool.ErrLimit for a request that has certainly had no effect.
+const overLimit NotSent = history.ConnectionLimit
+
+// Exchange implements Transport.
+func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error) {
+	for refusals := 0; ; refusals++ {
+		answer, err := all.attempt(ctx, r)
+		repeatable := errors.Is(err, overLimit) || errors.Is(err, connpool.ErrLimit) && r.readOnly
+		if !repeatable || refusals == maxRefusals || ctx.Err() != nil {
+			answer.refusals = refusals
+			return answer, err
+		}
+	}
+}
+
+func (all *connections) attempt(ctx context.Context, r Request) (Answer, error) {
+	slot, err := all.pooled.Take(ctx)
+	if err != nil {
+		return Answer{}, err
+	}
+	c, err := all.connect(ctx, slot)
+	if err != nil {
+		return Answer{}, err
+	}
+	stop := context.AfterFunc(ctx, func() { c.SetDeadline(time.Unix(1, 0)) })
+	c.limit.room, c.heard = r.Room, false
+	answer, err := c.exchange(r)
+	interrupted, isNew := !stop(), !c.used
+	c.used = true
+	if c.limit.full {
+		err = errLongAnswer
+	}
+	if rejection := dialer.Rejection(err); rejection != nil && isNew {
+		slot.Discard()
+		return answer, NotSent(rejection.Error())
+	}
+	silent := c.failed && !c.heard
+	switch {
+	case isNew && answer.namesConnectionLimit():
+		if slot.Refused(ctx, true) {
+			err = overLimit
+		}
+	case err == nil && !interrupted:
+		slot.Keep(!c.last)
+	case !silent, interrupted && c.truncated:
+		slot.Discard()
+	case interrupted:
+		slot.Abandon(!r.readOnly, c.awaitResponse)
+	case isNew:
+		err = refusal(ctx, slot, err)
+	default:
+		slot.Broke()
+	}
+	return answer, err
+}
+
+// connect returns the slot's connection, or a new one. After an error, the slot has been ended.
+func (all *connections) connect(ctx context.Context, slot *connpool.Slot) (*connection, error) {
+	if c, ok := slot.Conn.(*connection); ok {
+		if c.Reusable() { // a write on a connection that the member has closed would have an unknown outcome
+			return c, nil
+		}
+		c.Close()
+		slot.Conn = nil
+	}
+	conn, err := all.dialer.Dial(ctx)
+	if err != nil {
+		why := dialFailure(err)
+		if why == NoConnection && errors.Is(err, dialer.ErrHandshake) && ctx.Err() == nil {
+			return nil, refusal(ctx, slot, why)
+		}
+		slot.Discard()
+		return nil, why
+	}
+	c := &connection{Conn: conn}
+	c.limit.from = c
+	c.in = bufio.NewReader(&c.limit)
+	c.exchange = all.speak(c)
+	slot.Conn = c
+	return c, nil
+}
+
+// refusal ends the slot of a new connection that its member has closed without a word, and returns the request's error.
+func refusal(ctx context.Context, slot *connpool.Slot, err error) error {
+	crowded := slot.Refused(ctx, false)
+	switch {
+	case !crowded:
+		return err
+	case errors.Is(err, NoConnection):
+		return overLimit
+	}
+	return connpool.ErrLimit
+}
+
+// namesConnectionLimit recognizes what Redis, Consul, and Nomad write to a connection that they close without reading from it.
+func (a *Answer) namesConnectionLimit() bool {
+	return a.Status == "ERR" && strings.HasPrefix(a.Body, "max number of clients") ||
+		a.Status == "429" && strings.Contains(a.Body, "too many concurrent connections")
+}
+
+// Close implements Transport.
+func (all *connections) Close() error {
+	budget.Process.Unregister(all.pooled)
+	all.pooled.Close()
+	return nil
+}
+
+// connection implements connpool.Conn.
 type connection struct {
 	net.Conn
 	in       *bufio.Reader
 	limit    limitedReader // below in
 	exchange exchanger
-	used     bool // it has carried a request
-	last     bool // the connection takes no further request
+
+	used      bool // it has carried a request
+	last      bool // it takes no further request
+	heard     bool // some of the current response has arrived
+	failed    bool // a read or a write has failed
+	truncated bool // a write has failed
 }
 
-// Exchange implements Transport.
-func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error) {
-	c, err := all.take(ctx)
+func (c *connection) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	c.heard, c.failed = c.heard || n > 0, c.failed || err != nil
+	return n, err
+}
+
+func (c *connection) Write(p []byte) (int, error) {
+	n, err := c.Conn.Write(p)
+	c.heard = false // a login may have preceded the request
 	if err != nil {
-		return Answer{}, dialFailure(err)
+		c.failed, c.truncated = true, true
 	}
-	stop := context.AfterFunc(ctx, func() { dialer.Socket(c.Conn).Close() })
-	c.limit.room = r.Room
-	answer, err := c.exchange(r)
-	if c.limit.full {
-		err = errLongAnswer
-	}
-	if rejection := dialer.Rejection(err); rejection != nil && !c.used {
-		err = NotSent(rejection.Error())
-	}
-	c.used = true
-	if !stop() || err != nil || c.last || !all.keep(c) {
-		c.Close()
-	}
-	return answer, err
+	return n, err
 }
 
-func (all *connections) take(ctx context.Context) (*connection, error) {
-	for c := all.takeIdle(); c != nil; c = all.takeIdle() {
-		if c.in.Buffered() == 0 && dialer.Reusable(c.Conn) { // a write on a connection that the member has closed would have an unknown outcome
-			return c, nil
-		}
-		c.Close()
+func (c *connection) Reusable() bool { return c.in.Buffered() == 0 && dialer.Reusable(c.Conn) }
+
+// Close doesn't wait for a member that has stopped reading, as closing a TLS connection could.
+func (c *connection) Close() error {
+	if c.failed || c.last {
+		return dialer.Socket(c.Conn).Close()
 	}
-	conn, err := all.dialer.Dial(ctx)
-	if err != nil {
-		return nil, err
-	}
-	c := &connection{Conn: conn, limit: limitedReader{from: conn}}
-	c.in = bufio.NewReader(&c.limit)
-	c.exchange = all.speak(c)
-	return c, nil
+	return c.Conn.Close()
 }
 
-func (all *connections) takeIdle() (c *connection) {
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	if last := len(all.idle) - 1; last >= 0 {
-		c, all.idle = all.idle[last], all.idle[:last]
+// awaitResponse returns when the response to an abandoned request begins. After some minutes, it assumes that the request is lost.
+func (c *connection) awaitResponse() {
+	const maxWait = 2 * time.Minute
+	if c.SetReadDeadline(time.Now().Add(maxWait)) == nil {
+		_, _ = c.Conn.Read(make([]byte, 1)) // an error ends the wait, too
 	}
-	return c
-}
-
-func (all *connections) keep(c *connection) bool {
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	if !all.closed {
-		all.idle = append(all.idle, c)
-	}
-	return !all.closed
-}
-
-// Reclaim closes the idle connections.
-func (all *connections) Reclaim() {
-	for c := all.takeIdle(); c != nil; c = all.takeIdle() {
-		c.Close()
-	}
-}
-
-// Close implements Transport.
-func (all *connections) Close() error {
-	budget.Process.Unregister(all)
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	for _, c := range all.idle {
-		c.Close()
-	}
-	all.idle, all.closed = nil, true
-	return nil
 }

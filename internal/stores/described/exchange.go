@@ -23,6 +23,7 @@ type exchange struct {
 	initial, version captured
 	token            *token
 
+	earlier    []history.Attempt
 	sent       Request
 	answer     Answer
 	reading    reading
@@ -32,11 +33,11 @@ type exchange struct {
 // carryOut only sends the request again if the store has rejected its token, and so hasn't served it.
 func (x *exchange) carryOut(ctx context.Context) history.Result {
 	result := x.attempt(ctx)
-	if x.reading.field != expiredField {
-		return result
+	if x.reading.field == expiredField {
+		x.earlier = append(x.earlier, history.Attempt{Node: x.client.node, Error: result.Error, Rule: x.rule()})
+		result = x.attempt(ctx)
 	}
-	rejected := history.Attempt{Node: x.client.node, Error: result.Error, Rule: x.rule()}
-	return leaders.WithAttempts(x.attempt(ctx), []history.Attempt{rejected})
+	return leaders.WithAttempts(result, x.earlier)
 }
 
 // unsent returns the result of a request that lacks a value from an earlier response.
@@ -61,11 +62,11 @@ func (x *exchange) attempt(ctx context.Context) history.Result {
 		c.sent.add(x.key, x.request.Value, known != nil && known.openEnded || c.hasSecrets)
 	}
 	x.sent = x.form.fill(x.operand)
-	x.sent.Room, x.sent.wantsHeaders = &x.room, x.referenced
+	x.sent.Room, x.sent.wantsHeaders, x.sent.readOnly = &x.room, x.referenced, x.form.reads()
 	if err := x.send(ctx, known); err != nil {
 		why, _ := errors.AsType[NotSent](err)
 		x.answer, x.reading = Answer{Body: err.Error()}, reading{}
-		if why != "" && why != NoConnection {
+		if why != "" && why != NoConnection && why != overLimit {
 			x.reading.meaning = Misfit
 		}
 		x.recordAccess()
@@ -87,6 +88,15 @@ func (x *exchange) send(ctx context.Context, known *familiar) (err error) {
 	c := x.client
 	x.room.release()
 	x.answer, err = c.roundTrip(ctx, c.transports[x.form.protocol], x.sent)
+	for range x.answer.refusals {
+		x.earlier = append(x.earlier, history.Attempt{Node: c.node, Error: overLimit.Error()})
+	}
+	if x.answer.retryAfter > 0 && c.Budget != nil {
+		c.Budget.BackOff(x.answer.retryAfter)
+	}
+	if x.answer.Status == moved {
+		c.followMove(x.key, x.answer.Body)
+	}
 	if x.token != nil { // logins at other members may have displaced it
 		c.redactToken(x.token)
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -20,7 +21,7 @@ import (
 
 func speakHTTP(node history.NodeID, way cluster.Way) func(*connection) exchanger {
 	return func(c *connection) exchanger {
-		out, request := bufio.NewWriter(c.Conn), &http.Request{}
+		out, request := bufio.NewWriter(c), &http.Request{}
 		return func(r Request) (Answer, error) {
 			if err := writeRequest(out, way.Endpoint, r); err != nil {
 				return Answer{}, err
@@ -47,6 +48,9 @@ func speakHTTP(node history.NodeID, way cluster.Way) func(*connection) exchanger
 			}
 			c.last = response.Close || unwritten != nil
 			answer := Answer{Status: strconv.Itoa(response.StatusCode), Meaning: httpMeaning(response.StatusCode)}
+			if mayAskToWait(response.StatusCode) {
+				answer.retryAfter = parseRetryAfter(response.Header.Get("Retry-After"))
+			}
 			if r.wantsHeaders {
 				answer.headers = response.Header
 			}
@@ -57,6 +61,21 @@ func speakHTTP(node history.NodeID, way cluster.Way) func(*connection) exchanger
 			return answer, err
 		}
 	}
+}
+
+func mayAskToWait(status int) bool {
+	return status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable
+}
+
+// parseRetryAfter reads a number of seconds or a date (RFC 9110, section 10.2.3). It returns 0 for anything else.
+func parseRetryAfter(text string) time.Duration {
+	if seconds, err := strconv.ParseUint(text, 10, 31); err == nil {
+		return time.Duration(seconds) * time.Second
+	}
+	if date, err := http.ParseTime(text); err == nil {
+		return max(0, time.Until(date))
+	}
+	return 0
 }
 
 // writeRequest writes nothing if it returns an error.

@@ -21,7 +21,7 @@ func readSimpleResponse(in *bufio.Reader) (_ Answer, simple bool) {
 	if !isHTTP11 || err != nil || len(code) != 3 {
 		return Answer{}, false
 	}
-	if status < http.StatusOK || status/100 == 3 {
+	if status < http.StatusOK || status/100 == 3 || mayAskToWait(status) {
 		return Answer{}, false
 	}
 	length, body, ok := parseSimpleHeaders(rest)

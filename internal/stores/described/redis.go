@@ -14,7 +14,7 @@ import (
 
 // redisRefusals are the errors with which Redis declines to run a command. CLUSTERDOWN is missing, because some
 // stores also say that when a leader is replaced during a write.
-var redisRefusals = []string{"MOVED", "READONLY", "LOADING", "MASTERDOWN"}
+var redisRefusals = []string{moved, "READONLY", "LOADING", "MASTERDOWN"}
 
 // logsInPerConnection reports whether Login is a Redis command such as AUTH, which returns no token.
 func (a *API) logsInPerConnection() bool {
@@ -53,6 +53,9 @@ func speakRedisAfter(login Request, origin string) func(*connection) exchanger {
 			if err != nil {
 				return Answer{}, dialFailure(err)
 			}
+			if answer.namesConnectionLimit() {
+				return answer, nil
+			}
 			if answer.Meaning != Success { // the error's text may repeat the password
 				return Answer{}, NotSent(authRefused + origin)
 			}
@@ -62,7 +65,7 @@ func speakRedisAfter(login Request, origin string) func(*connection) exchanger {
 }
 
 func speakRedis(c *connection) exchanger {
-	out := bufio.NewWriter(c.Conn)
+	out := bufio.NewWriter(c)
 	return func(r Request) (Answer, error) {
 		writeAll(out, "*", strconv.Itoa(len(r.Words)), "\r\n")
 		for _, word := range r.Words {
@@ -163,7 +166,7 @@ func redisError(text string) (a Answer) {
 	switch {
 	case slices.Contains(redisRefusals, a.Status):
 		a.Meaning = Refusal
-		if _, address, found := strings.Cut(a.Body, " "); found && a.Status == "MOVED" { // without the key's slot
+		if _, address, found := strings.Cut(a.Body, " "); found && a.Status == moved { // without the key's slot
 			a.Body = address
 		}
 	case hasWords(text, "unknown command"), hasWords(text, "wrong number of arguments"):

@@ -23,6 +23,7 @@ type Request struct {
 	Room    *Room // for its answer
 
 	wantsHeaders bool // of its answer
+	readOnly     bool // sending it twice is harmless
 }
 
 // form is a call that is ready to be filled in.

@@ -84,7 +84,7 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 		return c.named(c.own, c.try(ctx, c.own, r))
 	}
 	ctx = asOneOperation(ctx)
-	node := c.first(ctx, &s)
+	node := c.first(ctx, &s, r.Key)
 	var earlier []history.Attempt
 	for {
 		result := c.try(ctx, node, r)
@@ -104,7 +104,12 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 }
 
 // first returns the member at which an operation starts.
-func (c *client) first(ctx context.Context, s *search) history.NodeID {
+func (c *client) first(ctx context.Context, s *search, key string) history.NodeID {
+	if ownerOf := c.finder.route.Owner; ownerOf != nil {
+		if owner := ownerOf(key); owner != "" && !c.finder.timedOut(owner, s.reads) {
+			return owner
+		}
+	}
 	harmless := s.reads || !c.finder.route.Doubtful
 	if c.ownFirst && harmless || !c.away.Load() && c.finder.mayLead(c.own) {
 		return c.own

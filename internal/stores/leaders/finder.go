@@ -19,6 +19,8 @@ type Route struct {
 	Doubtful bool
 	// OneWriter says that only one member acknowledges writes, which shows that it leads.
 	OneWriter bool
+	// Owner returns the member that serves a key of a sharded store, or "" if that isn't known; nil = the store isn't sharded.
+	Owner func(key string) history.NodeID
 }
 
 // Finder has what the clients of a run know about the leader.
@@ -81,6 +83,13 @@ func (f *Finder) mayLead(node history.NodeID) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.members[node].led
+}
+
+// timedOut reports whether a member's latest read, or its latest write, got no answer.
+func (f *Finder) timedOut(node history.NodeID, reads bool) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.members[node].service(reads).timedOut
 }
 
 // search is how far one operation has come in looking for the leader.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -52,9 +53,9 @@ func (t *trial) repeat(ctx context.Context, nodes []history.NodeID, r history.Re
 
 func (t *trial) send(ctx context.Context, node history.NodeID, r history.Request) attempt {
 	a := attempt{node: node}
-	ctx, cancel := context.WithTimeout(described.Traced(ctx, &a.Trace), max(requestTimeout, t.Timeout))
-	defer cancel()
-	if a.Result = t.clients[node].Do(ctx, r); answered(a) {
+	a.Result = t.Budget.Send(described.Traced(ctx, &a.Trace), t.clients[node], r, max(requestTimeout, t.Timeout))
+	t.moved = t.moved || strings.HasPrefix(a.Error, "MOVED ")
+	if answered(a) {
 		t.Revision = max(t.Revision, a.Header.Revision)
 	}
 	if a.Request == "" { // only built-in clients say what they have sent

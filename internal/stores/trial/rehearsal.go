@@ -60,7 +60,7 @@ func (t *trial) fitKeys(ctx context.Context) {
 		t.BuiltIn.UsePlainKeys()
 	}
 	if !fit && t.Slashes { // otherwise, only Whitewater's own keys have punctuation
-		t.warn("the store doesn't accept keys with a slash, so they are encoded as letters and digits: a/b as %s", described.PlainKey("a/b"))
+		t.Notes = append(t.Notes, "the store doesn't accept keys with a slash, so they are encoded as letters and digits: a/b as "+described.PlainKey("a/b"))
 	}
 }
 

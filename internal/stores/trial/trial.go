@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 )
 
 // Store is a cluster that has had no load yet.
@@ -33,6 +34,8 @@ type Store struct {
 	// LoadKeys are some keys of the load. If one of them has a value, the trial ends with ErrUsed; nil = it doesn't look for old data.
 	LoadKeys []string
 	Running  bool // Whitewater hasn't started the store
+	Budget   *storebudget.Budget
+	Reach    func(history.NodeID) (cluster.Way, error)
 }
 
 // Outcome is what a trial has found out.
@@ -40,6 +43,7 @@ type Outcome struct {
 	Route    leaders.Route
 	Revision int64 // of the store after the trial; 0 = its answers have none
 	Warnings []string
+	Notes    []string // see history.Meta
 	// PresentKey has a value. It is only set if a read of an absent key looks like an error, so that only such a key shows that a member serves.
 	PresentKey string
 }
@@ -83,7 +87,9 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 			t.awaitWrite, t.readAbsent, t.findOldData, t.readEverywhere, t.writeEverywhere, t.swap, t.delete, t.checkVersions, t.rehearse,
 		}
 		if s.Running {
-			steps = slices.Insert(steps, 0, t.awaitResponse)
+			steps = slices.Insert(steps, 0, t.awaitResponse, t.findShards, t.checkCleanup)
+		} else {
+			steps = append(steps, t.findShards)
 		}
 	case ranges && s.supports(history.Delete):
 		steps = append(steps, t.delete)
@@ -97,6 +103,9 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 		if i == 0 && s.Serving != nil {
 			s.Serving()
 		}
+	}
+	if t.Route.Owner != nil { // each member serves some keys, so none of them leads
+		t.Route.Reads, t.Route.Writes, t.Route.OneWriter = true, true, false
 	}
 	if t.refusal != "" {
 		t.Warnings = append(t.Warnings, t.refusal)
@@ -134,6 +143,7 @@ type trial struct {
 	api          *described.API // nil = a client program sends the requests
 	key, written string
 	blind        bool           // a read of an absent key looks like an error
+	moved        bool           // a member has redirected a request in the way of a Redis Cluster
 	refusal      string         // the warning about the last member that didn't serve
 	writer       history.NodeID // the member that acknowledged the first write
 	clients      map[history.NodeID]cluster.Client
@@ -144,15 +154,6 @@ type trial struct {
 func (t *trial) awaitRead(ctx context.Context) error {
 	last, ok := t.repeat(ctx, t.Nodes, get(t.key), formPatience, answered)
 	if t.Route.Leader = last.node; !ok {
-		return t.failure("no member responded to a read", last, t.formation())
-	}
-	return nil
-}
-
-// awaitResponse keeps writes from a running store that speaks another protocol, such as TLS. Nobody could tell whether they left keys.
-func (t *trial) awaitResponse(ctx context.Context) error {
-	last, ok := t.repeat(ctx, t.Nodes, get(t.key), misfitPatience, func(a attempt) bool { return a.Responded || a.Misfit })
-	if !ok {
 		return t.failure("no member responded to a read", last, t.formation())
 	}
 	return nil
